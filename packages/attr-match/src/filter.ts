@@ -14,8 +14,6 @@ export interface Filter {
   readonly source: FilterSource;
   /** The normal form as JSON text, with exact integers. Filters that differ only in order or duplicates have the same text. */
   readonly text: string;
-  /** Returns the normal form for `JSON.stringify`. That throws for a bigint if the runtime lacks `JSON.rawJSON`. Use `text` then. */
-  toJSON(): unknown;
 }
 
 /** The clauses of each filter: its compiled members. They are not part of its public form, but the index needs them. */
@@ -34,7 +32,6 @@ export function createFilter(unordered: readonly Clause[]): Filter {
     sessions: sessionClause === undefined ? undefined : new Set([...sessionClause.values].filter((value) => typeof value === 'string')),
     source: Object.freeze(source),
     text: stringifyFilter(source),
-    toJSON: () => Object.fromEntries(clauses.map(({ key, predicate }) => [key, withRawIntegers(predicate)])),
   });
   compiled.set(filter, clauses);
   return filter;
@@ -53,19 +50,8 @@ function stringifyFilter(source: FilterSource): string {
 }
 
 function stringifyPredicate(predicate: FilterPredicate): string {
-  if (isList(predicate)) return `[${predicate.map(stringifyPredicate).join(',')}]`;
+  if (Array.isArray(predicate)) return `[${predicate.map(stringifyPredicate).join(',')}]`;
   return typeof predicate === 'bigint' ? predicate.toString() : JSON.stringify(predicate);
-}
-
-/** Wraps bigints, so that `JSON.stringify` writes their digits. */
-function withRawIntegers(value: FilterPredicate): unknown {
-  if (isList(value)) return value.map(withRawIntegers);
-  const { rawJSON } = JSON as { rawJSON?: (text: string) => unknown };
-  return typeof value === 'bigint' && rawJSON !== undefined ? rawJSON(value.toString()) : value;
-}
-
-function isList(predicate: FilterPredicate): predicate is readonly FilterScalar[] {
-  return Array.isArray(predicate);
 }
 
 /**

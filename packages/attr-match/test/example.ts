@@ -6,5 +6,5 @@ const filter = parseFilter('{"type":["error.*","tool.denied"],"severity":{"gte":
 export const entry = subscriptions.add(filter, (event) => console.log(event.type, event.id));
 
 export function publish(event: AepEvent): void {
-  subscriptions.forEachMatch(event, (deliver) => deliver(event));
+  for (const deliver of subscriptions.match(event)) deliver(event);
 }

@@ -121,33 +121,3 @@ describe('FilterIndex', () => {
     expect(index.match(event(many))).toHaveLength(50);
   });
 });
-
-describe('FilterIndex.forEachMatch', () => {
-  it('FilterIndex.forEachMatch passes value and handle', () => {
-    const { index, entries } = indexOf([{ agent: 'a' }, { agent: 'b' }]);
-    const seen: unknown[] = [];
-    index.forEachMatch(event(), (value, entry) => seen.push([value, entry]));
-    expect(seen).toEqual([[0, entries[0]]]);
-  });
-
-  it('FilterIndex.forEachMatch skips an entry that a callback deleted, and one that it added', () => {
-    const { index, entries } = indexOf([{ agent: 'a' }, { agent: 'a' }, { agent: 'a' }]);
-    const seen: number[] = [];
-    index.forEachMatch(event(), (value) => {
-      seen.push(value);
-      for (const entry of entries) if (entry.value !== value) index.delete(entry);
-      index.add(compileFilter({ agent: 'a' }), value + 10);
-    });
-    expect(seen).toHaveLength(1);
-    expect(index.size).toBe(2);
-    expect(index.match(event()).sort((a, b) => a - b)).toEqual([seen[0], (seen[0]!) + 10]);
-  });
-
-  it('FilterIndex.forEachMatch may be called in a callback', () => {
-    const { index } = indexOf([{ type: ['run.*', 'run.started'] }, { agent: 'a' }]);
-    const given = event({ type: 'run.started' });
-    const counts: number[] = [];
-    index.forEachMatch(given, () => counts.push(index.match(given).length));
-    expect(counts).toEqual([2, 2]);
-  });
-});

@@ -15,9 +15,9 @@ describe('Filter', () => {
     expect(parseFilter('{"severity":{"lte":"error","gte":"info"}}').text).toBe('{"severity":{"gte":"info","lte":"error"}}');
   });
 
-  it('JSON.stringify writes a filter with exact integers', () => {
+  it('the text of a filter has exact integers', () => {
     const filter = parseFilter('{"acmecount":[9007199254740993,1],"agent":"a"}');
-    expect(JSON.stringify({ filter })).toBe('{"filter":{"acmecount":[1,9007199254740993],"agent":"a"}}');
+    expect(filter.text).toBe('{"acmecount":[1,9007199254740993],"agent":"a"}');
   });
 
   it('parseFilter returns the same filter for its own text', () => {

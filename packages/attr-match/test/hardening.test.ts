@@ -94,7 +94,7 @@ describe('a polluted Object.prototype', () => {
     expect(parseFilter('{"severity":{"lte":"info"}}').text).toBe('{"severity":{"lte":"info"}}');
   });
 
-  it('JSON.stringify of a filter ignores a polluted toJSON', () => {
+  it('the text of a filter ignores a polluted toJSON', () => {
     pollute('toJSON', () => ({ agent: 'b' }));
     expect(compileFilter({ agent: 'a', severity: { gte: 'info' } }).text).toBe('{"agent":"a","severity":{"gte":"info"}}');
   });

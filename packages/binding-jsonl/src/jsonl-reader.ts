@@ -32,17 +32,6 @@ export type JsonlItem = JsonlLineRange & (
   | { readonly type: 'tail' }
 );
 
-/** Counts of a reader. */
-export interface JsonlStats {
-  /** Complete lines: the sum of the next four counts. */
-  readonly lines: number;
-  readonly events: number;
-  readonly bad: number;
-  readonly blank: number;
-  /** Lines of unsupported versions, reported or not. */
-  readonly skipped: number;
-}
-
 /** Options of a reader. */
 export interface JsonlReaderOptions extends LineReaderOptions {
   /** Where the first chunk starts in its file, in bytes. The reader counts from there, and skips nothing. Must be the start of a line. Default: 0. */
@@ -82,7 +71,7 @@ export class JsonlReader {
   #offset: number;
   #line: number;
   #hasReportedCrlf = false;
-  readonly #counts = { event: 0, bad: 0, blank: 0, 'skipped-version': 0 };
+  #skipped = 0;
 
   /** Throws RangeError for invalid options. */
   constructor({ maxLineBytes = DEFAULT_MAX_BYTES, offset = 0, line = 1 }: JsonlReaderOptions = {}) {
@@ -102,6 +91,11 @@ export class JsonlReader {
     return this.#line;
   }
 
+  /** Number of lines with an unsupported version. Only the first of each version becomes an item. */
+  get skipped(): number {
+    return this.#skipped;
+  }
+
   /** Reads the next bytes and returns an item for each line that they complete. `chunk` can be reused afterwards. */
   push(chunk: Uint8Array): JsonlItem[] {
     // Offsets count bytes, and decoding may have replaced some. So strings are not accepted.
@@ -110,7 +104,7 @@ export class JsonlReader {
     splitLines(chunk, this.#pending, this.#maxLineBytes, (size, text) => {
       const range = { line: this.#line, start: this.#offset, end: this.#offset + size + 1 };
       const item = text === undefined ? this.#unreadable(size, range) : this.#read(this.#trim(text, range, items), range);
-      this.#counts[item.type] += 1;
+      if (item.type === 'skipped-version') this.#skipped += 1;
       if (item.type !== 'skipped-version' || this.#isNewVersion(item.version)) items.push(item);
       this.#line += 1;
       this.#offset = range.end;
@@ -122,12 +116,6 @@ export class JsonlReader {
   tail(): JsonlItem | undefined {
     if (this.#pending.size === 0) return undefined;
     return { type: 'tail', line: this.#line, start: this.#offset, end: this.#offset + this.#pending.size };
-  }
-
-  /** Returns how many lines of each kind were read. */
-  stats(): JsonlStats {
-    const { event: events, bad, blank, 'skipped-version': skipped } = this.#counts;
-    return { lines: events + bad + blank + skipped, events, bad, blank, skipped };
   }
 
   /** Removes a byte-order mark and a CR. Adds a note for the first of each. */

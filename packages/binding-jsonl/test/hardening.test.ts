@@ -65,7 +65,7 @@ describe('hostile lines', () => {
     const reader = new JsonlReader();
     let reported = 0;
     for (let turn = 0; turn < 2_000; turn += 1) reported += reader.push(bytes(`{"aep":"${String(turn)}.0"}\n`)).length;
-    expect([reported, reader.stats().skipped]).toEqual([16, 2_000]);
+    expect([reported, reader.skipped]).toEqual([16, 2_000]);
     expect(reader.push(new Uint8Array(65_536).fill(0x0a))).toHaveLength(65_536);
   });
 

@@ -86,7 +86,7 @@ describe('JsonlReader', () => {
     const text = `${other('1.0')}${E1}\n${other('1.0')}${other('0.2')}${other('1.0')}${E2}\n${other('0.2')}`;
     const items = text.split(/(?<=\n)/).flatMap((line) => reader.push(bytes(line)));
     expect(items.map((item) => (item.type === 'skipped-version' ? item.version : item.type))).toEqual(['1.0', 'event', '0.2', 'event']);
-    expect(reader.stats()).toEqual({ lines: 7, events: 2, bad: 0, blank: 0, skipped: 5 });
+    expect(reader.skipped).toBe(5);
   });
 
   it('reader skips another version even if the line breaks our limits for depth and text [B-016]', () => {

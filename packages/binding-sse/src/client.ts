@@ -1,5 +1,4 @@
 export { SubscriptionError } from '@aepkit/resume';
-export { formatEventId, parseEventId } from './format.js';
 export { SseConsumer } from './sse-consumer.js';
 
 export type { FetchLike } from '@aepkit/envelope/internal';

@@ -54,7 +54,7 @@ describe('a session name', () => {
   it.each(names)('a session with %s can be resumed after its position', async (_, session) => {
     const { url, emit } = await endpoint();
     await emit(...buildSession(3, { session }));
-    const options = { url, from: 'all', sessions: [session] } as const;
+    const options = { url, from: 'all', filter: { session: [session] } } as const;
     const first = await collect(options, (items) => eventsOf(items).length === 2);
     expect(eventsOf(first).map(({ event }) => event.seq)).toEqual([0, 1]);
     const from = [{ session, epoch: 0, seq: 1 }];
@@ -115,7 +115,7 @@ describe('a connection that is cut again and again, and an emitter that restarts
     await emit(...events);
     try {
       const items = await collect(
-        { url: `http://127.0.0.1:${proxy.port}/stream`, sessions: ['s1'], from: 'all' },
+        { url: `http://127.0.0.1:${proxy.port}/stream`, filter: { session: ['s1'] }, from: 'all' },
         (all) => eventsOf(all).length >= events.length,
       );
       expect(proxy.cuts()).toBeGreaterThanOrEqual(4);
@@ -140,7 +140,7 @@ describe('a connection that is cut again and again, and an emitter that restarts
   it('consumer reports a gap if Events were evicted meanwhile', async () => {
     const { url, emit } = await endpoint({ buffer: { perSession: 5 } });
     await emit(...buildSession(3));
-    const options = { url, sessions: ['s1'], from: [{ session: 's1', epoch: 0, seq: 2 }] };
+    const options = { url, filter: { session: ['s1'] }, from: [{ session: 's1', epoch: 0, seq: 2 }] };
     await emit(...buildSession(20, { first: 3 }));
     const items = await collect(options, (all) => eventsOf(all).length === 5);
     expect(items.slice(0, 3)).toEqual([
@@ -183,7 +183,7 @@ describe('a reader that stops reading', () => {
     expect(last).toBeLessThan(5_999);
     // Up to here, only Events are missing that may be dropped.
     expect(got.filter((seq) => seq % 10 === 0)).toEqual(Array.from({ length: Math.floor(last / 10) + 1 }, (_, index) => index * 10));
-    const rest = await collect({ url, sessions: ['s1'], from: [{ session: 's1', epoch: 0, seq: last }], live: false }, () => false);
+    const rest = await collect({ url, filter: { session: ['s1'] }, from: [{ session: 's1', epoch: 0, seq: last }], live: false }, () => false);
     expect(eventsOf(rest).map(({ event }) => event.seq)).toEqual(Array.from({ length: 5_999 - last }, (_, index) => last + 1 + index));
     expect(hub.stats().connections).toBe(0);
   });
@@ -216,7 +216,7 @@ describe('a reader that stops reading', () => {
     const last = datas(text).length - 1;
     expect((JSON.parse(datas(text)[last]!) as { seq: number }).seq).toBe(last);
     expect(last).toBeLessThan(2_999);
-    const items = await collect({ url, sessions: ['s1'], from: [{ session: 's1', epoch: 0, seq: last }] }, (all) => eventsOf(all).length === 1);
+    const items = await collect({ url, filter: { session: ['s1'] }, from: [{ session: 's1', epoch: 0, seq: last }] }, (all) => eventsOf(all).length === 1);
     expect(items[1]).toEqual({ type: 'exhausted', session: 's1', epoch: 0, seq: 3_000 });
   });
 

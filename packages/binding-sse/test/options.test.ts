@@ -39,7 +39,6 @@ describe('resolveConsumerOptions', () => {
     { heartbeatTimeoutMs: 0 },
     { connectTimeoutMs: -1 },
     { minBackoffMs: 2, maxBackoffMs: 1 },
-    { sessions: [] },
   ])('SseConsumer rejects %j', (options) => {
     expect(() => new SseConsumer({ url: 'http://127.0.0.1/stream', ...options })).toThrow(RangeError);
   });
@@ -50,8 +49,6 @@ describe('resolveConsumerOptions', () => {
     { url: 'http://me:secret@127.0.0.1/stream' },
     { url: 'http://127.0.0.1/stream?from=all' },
     { url: 'http://127.0.0.1/stream?filter={}' },
-    { sessions: ['a'], filter: '{}' },
-    { sessions: ['a'], filter: { session: 'b' } },
   ])('SseConsumer rejects the combination %j', (options) => {
     expect(() => new SseConsumer({ url: 'http://127.0.0.1/stream', ...options })).toThrow(TypeError);
   });
@@ -62,8 +59,8 @@ describe('resolveConsumerOptions', () => {
   });
 
   it('SseConsumer does not change its argument', () => {
-    const filter = Object.freeze({ agent: 'a' });
-    const options = Object.freeze({ filter, sessions: Object.freeze(['s']) });
+    const filter = Object.freeze({ agent: 'a', session: 's' });
+    const options = Object.freeze({ filter });
     expect(() => new SseConsumer({ url: 'http://127.0.0.1/stream', ...options })).not.toThrow();
   });
 });

@@ -89,10 +89,12 @@ export function scripted(options: Partial<SseConsumerOptions> = {}, handler?: (i
     fetch: endpoint.fetch,
     ...options,
   });
-  const run = consumer.run(async (item) => {
-    items.push(item);
-    await handler?.(item);
-  });
+  const run = (async () => {
+    for await (const item of consumer) {
+      items.push(item);
+      await handler?.(item);
+    }
+  })();
   run.catch(() => undefined);
   return {
     clock,

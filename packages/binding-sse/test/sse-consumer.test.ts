@@ -129,7 +129,7 @@ describe('SseConsumer', () => {
       const held = new Promise<void>((resolve) => {
         release = resolve;
       });
-      const { next, consumer, run } = scripted({ sessions: ['s1'] }, async (item) => {
+      const { next, consumer, run } = scripted({ filter: { session: ['s1'] } }, async (item) => {
         if (item.type === 'event' && item.position?.seq === 2) await held;
       });
       const first = await next();
@@ -144,7 +144,7 @@ describe('SseConsumer', () => {
     });
 
     it('SseConsumer resumes in a later epoch [B-169]', async () => {
-      const { next, again, ids, consumer } = scripted({ sessions: ['s1'] });
+      const { next, again, ids, consumer } = scripted({ filter: { session: ['s1'] } });
       const first = await next();
       first.open();
       first.send(at(50, { epoch: 1 }), at(0, { epoch: 2 }));
@@ -286,7 +286,7 @@ describe('SseConsumer', () => {
 
   describe('gaps', () => {
     it('SseConsumer reports a gap if the endpoint has evicted Events', async () => {
-      const { next, again, items, consumer } = scripted({ sessions: ['a b'] });
+      const { next, again, items, consumer } = scripted({ filter: { session: ['a b'] } });
       const first = await next();
       first.open();
       first.send(at(3, { session: 'a b' }));
@@ -481,7 +481,7 @@ describe('SseConsumer', () => {
 
     it('SseConsumer saves positions of processed Events, and resumes from them [B-166]', async () => {
       const store = memoryStore();
-      const one = scripted({ sessions: ['s1'], positions: store });
+      const one = scripted({ filter: { session: ['s1'] }, positions: store });
       const first = await one.next();
       first.open();
       first.send(at(1), at(2));
@@ -490,7 +490,7 @@ describe('SseConsumer', () => {
       await one.run;
       expect([...store.saved.values()]).toEqual([{ source: at(1).event.source, session: 's1', epoch: 0, seq: 2 }]);
 
-      const two = scripted({ sessions: ['s1'], positions: store, from: 'all' });
+      const two = scripted({ filter: { session: ['s1'] }, positions: store, from: 'all' });
       expect(from((await two.next()).url)).toEqual([{ session: 's1', epoch: 0, seq: 2 }]);
       two.consumer.close();
     });
@@ -549,7 +549,7 @@ describe('SseConsumer', () => {
     await next();
     const again = consumer[Symbol.asyncIterator]();
     await expect(again.next()).rejects.toBeInstanceOf(SubscriptionError);
-    await expect(consumer.run(() => undefined)).rejects.toMatchObject({ code: 'already-running' });
+    await expect(Array.fromAsync(consumer)).rejects.toMatchObject({ code: 'already-running' });
     consumer.close();
   });
 

@@ -51,7 +51,7 @@ describe('SseConsumer', () => {
     const state = { resuming: true, positions: [position('b'), position('a'), position('c')] };
     expect(plan({ filter: { session: 'a' } }, state)).toEqual(['positions(a:1)', 'all(all)', 'live() unlisted']);
     expect(plan({ filter: '{"session":["a","b"]}' }, state)).toEqual(['positions(a:1,b:1)', 'all(all)', 'live() unlisted']);
-    expect(plan({ sessions: ['a', 'b'] }, state)).toEqual(['positions(a:1,b:1)', 'all(all)', 'live() unlisted']);
+    expect(plan({ filter: { session: ['a', 'b'] } }, state)).toEqual(['positions(a:1,b:1)', 'all(all)', 'live() unlisted']);
   });
 
   it('SseConsumer asks for everything if a named session has no position', () => {
@@ -99,7 +99,7 @@ describe('SseConsumer', () => {
 
   it('SseConsumer keeps the maximum length of the URL', () => {
     const positions = [position('é 1'), position('b')];
-    const ask = (maxUrlChars: number) => requests({ url: `${URL_}?x=1`, sessions: ['é 1', 'b'], maxUrlChars }, { resuming: true, positions })[0]!;
+    const ask = (maxUrlChars: number) => requests({ url: `${URL_}?x=1`, filter: { session: ['é 1', 'b'] }, maxUrlChars }, { resuming: true, positions })[0]!;
     const { length } = ask(10_000).url;
     expect(ask(length)).toMatchObject({ resume: 'positions', unlisted: false });
     expect(ask(length - 1)).toMatchObject({ resume: 'all' });

@@ -27,7 +27,7 @@ describe('client of a hostile endpoint', () => {
     await fc.assert(
       fc.asyncProperty(fc.array(fc.oneof({ weight: 9, arbitrary: message }, { weight: 1, arbitrary: fc.constantFrom('CUT', 'WAIT') }), { maxLength: 60 }), async (messages) => {
         const { client, sockets, clock } = scripted({ ...emitter, minBackoffMs: 10, maxBackoffMs: 10, maxReceivedBytes: 50_000, maxQueuedBytes: 5_000 });
-        const subscriptions = [client.subscribe({ sessions: ['s1'], from: 'all' }), client.subscribe({ sessions: ['s2'] }), client.subscribe()];
+        const subscriptions = [client.subscribe({ filter: { session: ['s1'] }, from: 'all' }), client.subscribe({ filter: { session: ['s2'] } }), client.subscribe()];
         const calls = [client.send([buildWire({ id: 'e0' })]), client.command(buildWire({ id: 'c1', type: 'control.pause', seq: undefined, data: undefined })), client.roster()];
         const settled = Promise.allSettled(calls);
         const greet = (): void => {

@@ -46,7 +46,7 @@ const step = fc.oneof(
 );
 
 it('subscriptions receive each Event once and in order, whatever breaks', async () => {
-  const kinds: SubscribeOptions[] = [{ sessions: ['s1'] }, { sessions: ['s2', 's3'] }, {}];
+  const kinds = [{ filter: { session: ['s1'] } }, { filter: { session: ['s2', 's3'] } }, {}] satisfies SubscribeOptions[];
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 60 }), fc.infiniteStream(fc.nat(99)), async (steps, chance) => {
       const endpoint = new Endpoint();
@@ -78,7 +78,8 @@ it('subscriptions receive each Event once and in order, whatever breaks', async 
         for (const socket of alive()) endpoint.run(socket, Infinity, pick);
         await tick();
       }
-      for (const [index, { sessions = SESSIONS }] of kinds.entries()) {
+      for (const [index, { filter }] of kinds.entries()) {
+        const sessions: readonly string[] = filter?.session ?? SESSIONS;
         const ids = read[index]!.ids();
         expect(read[index]!.items.filter(({ type }) => type === 'gap' || type === 'rejected')).toEqual([]);
         for (const session of SESSIONS) {

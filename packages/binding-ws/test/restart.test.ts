@@ -37,11 +37,13 @@ function reader(client: SocketClient, options: Parameters<SocketClient['subscrib
   const others: SocketItem[] = [];
   let look = (): void => undefined;
   const subscription = client.subscribe(options);
-  const done = subscription.run((item) => {
-    if (item.type === 'event') ids.push(item.event.event.id);
-    else others.push(item);
-    look();
-  });
+  const done = (async () => {
+    for await (const item of subscription) {
+      if (item.type === 'event') ids.push(item.event.event.id);
+      else others.push(item);
+      look();
+    }
+  })();
   const until = (condition: () => boolean): Promise<void> =>
     new Promise((resolve) => {
       look = () => {
@@ -66,7 +68,7 @@ describe.each([
     const consumer = connectSocket({ ...fast, url });
     const sessions = ['s1', 's2', 's3'];
     const all = reader(consumer, { from: 'all' });
-    const two = reader(consumer, { sessions: ['s2'], from: 'all' });
+    const two = reader(consumer, { filter: { session: ['s2'] }, from: 'all' });
     const flooding = flood(emitter, sessions);
     for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
       const before = all.ids.length;
@@ -112,7 +114,7 @@ describe('connection that is cut repeatedly', () => {
     while (ids.length < 500) {
       const consumer = node.connectSocket({ ...fast, url });
       const before = ids.length;
-      for await (const item of consumer.subscribe({ sessions: ['p'], from: 'all', positions: store })) {
+      for await (const item of consumer.subscribe({ filter: { session: ['p'] }, from: 'all', positions: store })) {
         if (item.type === 'event') ids.push(item.event.event.id);
         if (ids.length === before + 120 || ids.length === 500) break;
       }
@@ -129,7 +131,7 @@ describe('connection that is cut repeatedly', () => {
     const emitter = node.connectSocket({ ...fast, url, role: 'emitter', identity: { agent: 'a1' } });
     const consumer = node.connectSocket({ ...fast, url, maxReceivedBytes: 50_000 });
     const native = browser.connectSocket({ ...fast, url, maxReceivedBytes: 50_000 });
-    const asleep = [consumer.subscribe({ sessions: ['q'] }), native.subscribe({ sessions: ['q'] })];
+    const asleep = [consumer.subscribe({ filter: { session: ['q'] } }), native.subscribe({ filter: { session: ['q'] } })];
     await Promise.all(asleep.map(({ opened }) => opened));
     const text = 'x'.repeat(2_000);
     for (let first = 0; first < 1_000; first += 100) {
@@ -154,7 +156,7 @@ describe('connection that is cut repeatedly', () => {
     const url = `ws://127.0.0.1:${String(proxy.port)}/socket`;
     const emitter = node.connectSocket({ ...fast, url, role: 'emitter', identity: { agent: 'a1' }, maxUnconfirmedBytes: 5_000 });
     const consumer = browser.connectSocket({ ...fast, url });
-    const read = reader(consumer, { sessions: ['r'], from: 'all' });
+    const read = reader(consumer, { filter: { session: ['r'] }, from: 'all' });
     const sending = Promise.all(Array.from({ length: 100 }, (_, seq) => emitter.send([buildWire({ session: 'r', source: 'x:r', id: `r-${String(seq)}`, seq, severity: 'notice' })])));
     await sending;
     await read.until(() => read.ids.length >= 100);

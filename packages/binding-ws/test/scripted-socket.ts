@@ -126,7 +126,9 @@ export function scripted(options: Partial<SocketClientOptions> = {}, pausable = 
 /** Reads a subscription into a list. */
 export function collect(subscription: SocketSubscription): { readonly items: SocketItem[]; readonly done: Promise<void>; ids(): string[]; types(): string[] } {
   const items: SocketItem[] = [];
-  const done = subscription.run((item) => void items.push(item));
+  const done = (async () => {
+    for await (const item of subscription) items.push(item);
+  })();
   return {
     items,
     done,

@@ -247,7 +247,7 @@ describe('open connection', () => {
 describe('a subscription', () => {
   it('subscription resumes at its position, with or without a closing [B-002, B-062, B-166]', async () => {
     const { client, socket, clock } = scripted();
-    const read = collect(client.subscribe({ sessions: ['s1'], from: 'all' }));
+    const read = collect(client.subscribe({ filter: { session: ['s1'] }, from: 'all' }));
     socket().greet();
     expect(socket().frames('subscribe')).toEqual([{ type: 'subscribe', id: 'events', from: 'all', filter: { session: ['s1'] } }]);
     takeAll(socket());
@@ -303,8 +303,8 @@ describe('a subscription', () => {
 
   it('subscription ends with the first rejection if no request is accepted, and others continue', async () => {
     const { client, sockets } = scripted();
-    const bad = collect(client.subscribe({ sessions: ['s2'], from: 'all' }));
-    const good = collect(client.subscribe({ sessions: ['s1'] }));
+    const bad = collect(client.subscribe({ filter: { session: ['s2'] }, from: 'all' }));
+    const good = collect(client.subscribe({ filter: { session: ['s1'] } }));
     for (const socket of sockets) socket.greet();
     sockets[0]!.say({ type: 'error', id: 'events', code: 'invalid-filter', detail: 'first' }, { type: 'error', id: 'events', code: 'limit-exceeded', detail: 'second' });
     sockets[1]!.say({ type: 'subscribed', id: 'events' }, s1(0));
@@ -328,7 +328,7 @@ describe('a subscription', () => {
 
   it('subscription returns the gap marker with the requested position', async () => {
     const { client, socket } = scripted();
-    const read = collect(client.subscribe({ sessions: ['s1'], from: [{ session: 's1', epoch: 0, seq: 3 }] }));
+    const read = collect(client.subscribe({ filter: { session: ['s1'] }, from: [{ session: 's1', epoch: 0, seq: 3 }] }));
     socket().greet();
     socket().say({ type: 'subscribed', id: 'events' }, { type: 'replay-exhausted', sub: 'events', session: 's1', earliest: { epoch: 0, seq: 9 } }, s1(9));
     await tick();
@@ -341,7 +341,7 @@ describe('a subscription', () => {
 
   it('subscription accepts gaps, backfill and a new epoch [B-167, B-168, B-169]', async () => {
     const { client, socket, clock } = scripted();
-    const read = collect(client.subscribe({ sessions: ['s1'] }));
+    const read = collect(client.subscribe({ filter: { session: ['s1'] } }));
     socket().greet();
     takeAll(socket());
     socket().say(s1(3), s1(9), s1(5), s1(9), buildWire({ seq: 0, epoch: 1, id: 'next' }), s1(6));
@@ -415,7 +415,7 @@ describe('a subscription', () => {
 
   it('subscription reports whether it was ever accepted', async () => {
     const { client, sockets } = scripted();
-    const [taken, left] = [client.subscribe({ sessions: ['s1'] }), client.subscribe({ sessions: ['s2'] })];
+    const [taken, left] = [client.subscribe({ filter: { session: ['s1'] } }), client.subscribe({ filter: { session: ['s2'] } })];
     sockets[0]!.greet();
     takeAll(sockets[0]!);
     left.close();
@@ -426,8 +426,8 @@ describe('a subscription', () => {
 
 it('each subscription has its own connection and position', async () => {
   const { client, sockets, clock } = scripted();
-  const all = collect(client.subscribe({ sessions: ['s1'], from: [{ session: 's1', epoch: 0, seq: 2 }] }));
-  const tools = collect(client.subscribe({ filter: { type: 'tool.*' }, sessions: ['s1'], from: [{ session: 's1', epoch: 0, seq: 10 }] }));
+  const all = collect(client.subscribe({ filter: { session: ['s1'] }, from: [{ session: 's1', epoch: 0, seq: 2 }] }));
+  const tools = collect(client.subscribe({ filter: { type: 'tool.*', session: ['s1'] }, from: [{ session: 's1', epoch: 0, seq: 10 }] }));
   const [first, second] = sockets;
   for (const socket of sockets) {
     socket.greet();
@@ -452,7 +452,7 @@ describe('a slow reader', () => {
 
   it('client stops reading for a slow reader, and continues when there is space', async () => {
     const { client, socket, clock } = scripted({ maxReceivedBytes: 20_000 }, true);
-    const subscription = client.subscribe({ sessions: ['s1'], from: 'all' });
+    const subscription = client.subscribe({ filter: { session: ['s1'] }, from: 'all' });
     socket().greet();
     takeAll(socket());
     socket().say(...flood.slice(0, 20));
@@ -471,7 +471,7 @@ describe('a slow reader', () => {
 
   it('client disconnects for a slow reader if the socket cannot be paused, and resumes exactly later', async () => {
     const { client, sockets, socket, clock } = scripted({ maxReceivedBytes: 20_000 });
-    const subscription = client.subscribe({ sessions: ['s1'], from: 'all' });
+    const subscription = client.subscribe({ filter: { session: ['s1'] }, from: 'all' });
     socket().greet();
     takeAll(socket());
     for (const event of flood) socket().say(event);
@@ -503,7 +503,7 @@ describe('stored positions', () => {
     const saved: unknown[] = [];
     const store = { load: () => [], save: (changed: unknown) => void saved.push(changed) };
     const { client, socket } = scripted();
-    const subscription = client.subscribe({ sessions: ['s1'], positions: store });
+    const subscription = client.subscribe({ filter: { session: ['s1'] }, positions: store });
     await tick();
     socket().greet();
     takeAll(socket());
@@ -520,7 +520,7 @@ describe('stored positions', () => {
   it('subscription resumes at the stored positions', async () => {
     const store = { load: () => Promise.resolve([{ source: 'x:1', session: 's1', epoch: 2, seq: 7 }]), save: () => undefined };
     const { client, socket } = scripted();
-    client.subscribe({ sessions: ['s1'], positions: store, from: 'all' });
+    client.subscribe({ filter: { session: ['s1'] }, positions: store, from: 'all' });
     await tick();
     socket().greet();
     expect(socket().frames('subscribe')).toMatchObject([{ from: [{ session: 's1', epoch: 2, seq: 7 }] }]);
@@ -532,7 +532,7 @@ describe('stored positions', () => {
     const store = { load: () => [], save: () => undefined, [part]: broken };
     const { client, socket } = scripted();
     const subscription = client.subscribe({ positions: store });
-    const failing = expect(subscription.run(() => tick())).rejects.toMatchObject({ code: 'store-failed', cause: new Error('disk') });
+    const failing = expect(Array.fromAsync(subscription, () => tick())).rejects.toMatchObject({ code: 'store-failed', cause: new Error('disk') });
     await tick();
     if (part === 'save') {
       socket().greet();
@@ -550,7 +550,7 @@ describe('stored positions', () => {
 
 it('client sends while a subscription is paused for its slow reader', async () => {
   const { client, sockets } = scripted({ ...peer, maxReceivedBytes: 20_000 }, true);
-  client.subscribe({ sessions: ['s1'], from: 'all' });
+  client.subscribe({ filter: { session: ['s1'] }, from: 'all' });
   const [main, events] = sockets;
   for (const socket of sockets) socket.greet();
   takeAll(events!);

@@ -1,5 +1,5 @@
 // A capture level says how much content an Event has: `none`, `metadata`, `redacted` or `full`. A ceiling is the highest level allowed.
-import { type Capture, CAPTURES, compareCapture } from '@aepkit/envelope';
+import { type Capture, captureRank, CAPTURES } from '@aepkit/envelope';
 import { defined, isCapture } from '@aepkit/envelope/internal';
 
 /** How much content Events may have. */
@@ -35,7 +35,7 @@ function ceilingIn({ ceiling, ceilings }: Ceilings, category: string): Capture {
 
 /** Returns the lower of two capture levels. */
 export function lowerLevel(one: Capture, other: Capture): Capture {
-  return compareCapture(one, other) < 0 ? one : other;
+  return captureRank(one) < captureRank(other) ? one : other;
 }
 
 /** Returns for each category the lower of two ceilings. */

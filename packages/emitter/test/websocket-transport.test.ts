@@ -72,12 +72,14 @@ function following(url: string): { readonly client: SocketClient; readonly event
   const events: AepEvent[] = [];
   const wires: WireEvent[] = [];
   let look = (): void => undefined;
-  void client.subscribe({ from: 'all', redeliveries: true }).run((item) => {
-    if (item.type !== 'event') return;
-    events.push(item.event.event);
-    wires.push(item.event);
-    look();
-  });
+  void (async () => {
+    for await (const item of client.subscribe({ from: 'all', redeliveries: true })) {
+      if (item.type !== 'event') continue;
+      events.push(item.event.event);
+      wires.push(item.event);
+      look();
+    }
+  })();
   const until = (condition: (all: readonly AepEvent[]) => boolean): Promise<void> =>
     new Promise((resolve) => {
       look = () => {

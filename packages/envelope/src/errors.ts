@@ -71,14 +71,12 @@ export class EnvelopeError extends CodedError<EnvelopeErrorCode> {
   readonly path: string;
   /** See {@link EnvelopeIssue}. */
   readonly section: string;
-  readonly issue: EnvelopeIssue;
 
   constructor(issue: EnvelopeIssue) {
     super(issue.code, issue.message);
     this.status = issue.code === 'too-large' ? 413 : 400;
     this.path = issue.path;
     this.section = issue.section;
-    this.issue = issue;
   }
 
   static override [Symbol.hasInstance](value: unknown): value is EnvelopeError {

@@ -5,7 +5,7 @@ export { AEP_VERSION, CATEGORIES, classify, isAgentScoped, isCommand, isEventTyp
 export { checkExtensions, CORE_ATTRIBUTES, isExtensionName } from './extensions.js';
 export { createId, createIdFactory } from './id.js';
 export { dedupeKey, sessionKey, sourceUri } from './keys.js';
-export { captureOf, captureRank, CAPTURES, compareCapture, compareSeverity, DEFAULT_CAPTURE, DEFAULT_SEVERITY, SEVERITIES, severityOf, severityRank } from './levels.js';
+export { captureOf, captureRank, CAPTURES, DEFAULT_CAPTURE, DEFAULT_SEVERITY, SEVERITIES, severityOf, severityRank } from './levels.js';
 export { isEvent, parseEvent, validateEvent, wireEvent } from './parse-event.js';
 export { decodeUtf8, DEFAULT_MAX_BYTES, DEFAULT_MAX_DEPTH, parseJson } from './parse-json.js';
 export { comparePositions, DEFAULT_EPOCH, epochOf, headOf, positionOf } from './position.js';

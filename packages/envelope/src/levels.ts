@@ -25,11 +25,6 @@ export function captureRank(capture: Capture): number {
   return CAPTURES.indexOf(capture);
 }
 
-/** Compares levels: negative if `a` contains less than `b`, 0 if equal, positive if more (AEP-0001 §8.2). */
-export function compareCapture(a: Capture, b: Capture): number {
-  return captureRank(a) - captureRank(b);
-}
-
 /** Severity of an Event, from `debug` up to `critical` (AEP-0001 §8.1). */
 export type Severity = 'debug' | 'info' | 'notice' | 'warning' | 'error' | 'critical';
 
@@ -52,9 +47,4 @@ export function severityOf(event: { readonly severity?: Severity }): Severity {
 /** Returns the rank of a severity, from 0 (`debug`) to 5 (`critical`), or −1 for an unknown one. */
 export function severityRank(severity: Severity): number {
   return SEVERITIES.indexOf(severity);
-}
-
-/** Compares severities: negative if `a` is lower than `b`, 0 if equal, positive if higher (AEP-0001 §8.1). */
-export function compareSeverity(a: Severity, b: Severity): number {
-  return severityRank(a) - severityRank(b);
 }

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 
-import { captureOf, captureRank, CAPTURES, compareCapture, DEFAULT_CAPTURE, parseEvent, type Capture } from '../src/index.js';
+import { captureOf, captureRank, CAPTURES, DEFAULT_CAPTURE, parseEvent, type Capture } from '../src/index.js';
 import { full, minimal } from './support.js';
 
 describe('capture', () => {
-  it('compareCapture uses the order none < metadata < redacted < full', () => {
+  it('captureRank uses the order none < metadata < redacted < full', () => {
     const order: readonly Capture[] = ['none', 'metadata', 'redacted', 'full'];
     expect(CAPTURES).toEqual(order);
     for (const [i, a] of order.entries()) {
       expect(captureRank(a)).toBe(i);
-      for (const [j, b] of order.entries()) expect(Math.sign(compareCapture(a, b))).toBe(Math.sign(i - j));
+      for (const [j, b] of order.entries()) expect(Math.sign(captureRank(a) - captureRank(b))).toBe(Math.sign(i - j));
     }
     expect(captureRank('all' as Capture)).toBe(-1);
   });

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 
 import { describe, expect, it } from 'vitest';
 
-import { ENVELOPE_ERROR_CODES, EnvelopeError, parseEvent } from '../src/index.js';
+import { ENVELOPE_ERROR_CODES, EnvelopeError, parseEvent, validateEvent } from '../src/index.js';
 import { formatPath, memberPath } from '../src/json.js';
 import { minimal, thrownBy } from './support.js';
 
@@ -27,12 +27,12 @@ describe('EnvelopeError', () => {
     }
   });
 
-  it('EnvelopeError has code, path, section and issue', () => {
+  it('EnvelopeError has the code, path, section and message of its issue', () => {
     const error = thrownBy(() => parseEvent(JSON.stringify({ ...minimal.agent, seq: 1 })));
     expect(error).toBeInstanceOf(Error);
+    expect(error).toBeInstanceOf(EnvelopeError);
     expect(error.name).toBe('EnvelopeError');
-    expect(error.issue).toEqual({ code: error.code, path: error.path, section: error.section, message: error.message });
-    expect(new EnvelopeError(error.issue)).toMatchObject(error.issue);
+    expect(error).toMatchObject(validateEvent({ ...minimal.agent, seq: 1 })!);
   });
 });
 

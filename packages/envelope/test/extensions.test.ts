@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import {
-  captureOf, checkExtensions, compareCapture, CORE_ATTRIBUTES, dedupeKey, EnvelopeError, epochOf, isExtensionName, positionOf, severityOf, wireEvent,
+  captureOf, checkExtensions, CORE_ATTRIBUTES, dedupeKey, EnvelopeError, epochOf, isExtensionName, positionOf, severityOf, wireEvent,
   type AepEvent,
 } from '../src/index.js';
 import { validEvent } from './arbitraries.js';
@@ -73,7 +73,7 @@ describe('extension attributes', () => {
       fc.property(validEvent, (generated) => {
         const event = generated as unknown as AepEvent;
         const bare = Object.fromEntries(Object.entries(event).filter(([name]) => CORE_ATTRIBUTES.includes(name))) as unknown as AepEvent;
-        const read = (from: AepEvent): unknown => [positionOf(from), severityOf(from), captureOf(from), epochOf(from), dedupeKey(from), compareCapture(captureOf(from), 'metadata')];
+        const read = (from: AepEvent): unknown => [positionOf(from), severityOf(from), captureOf(from), epochOf(from), dedupeKey(from)];
         expect(read(event)).toEqual(read(bare));
         expect(read(wireEvent(event).event)).toEqual(read(wireEvent(bare).event));
       }),

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 
-import { compareSeverity, DEFAULT_SEVERITY, parseEvent, SEVERITIES, severityOf, severityRank, type Severity } from '../src/index.js';
+import { DEFAULT_SEVERITY, parseEvent, SEVERITIES, severityOf, severityRank, type Severity } from '../src/index.js';
 import { full, minimal } from './support.js';
 
 describe('severity', () => {
-  it('compareSeverity uses the order debug < info < notice < warning < error < critical [E-091]', () => {
+  it('severityRank uses the order debug < info < notice < warning < error < critical [E-091]', () => {
     const order: readonly Severity[] = ['debug', 'info', 'notice', 'warning', 'error', 'critical'];
     expect(SEVERITIES).toEqual(order);
     for (const [i, a] of order.entries()) {
       expect(severityRank(a)).toBe(i);
-      for (const [j, b] of order.entries()) expect(Math.sign(compareSeverity(a, b))).toBe(Math.sign(i - j));
+      for (const [j, b] of order.entries()) expect(Math.sign(severityRank(a) - severityRank(b))).toBe(Math.sign(i - j));
     }
     expect(severityRank('loud' as Severity)).toBe(-1);
   });

@@ -65,30 +65,8 @@ function wantedPositions({ resuming, positions, from = [], sessions }: ResumeOpt
   return { positions: known, isComplete: known.length === sessions.size };
 }
 
-/** A filter as it is sent, with its sessions. */
-interface SessionFilter {
-  /** JSON text. Absent: every Event. */
-  readonly filter: string | undefined;
-  /** The sessions that the filter names, if it names all that can match. */
-  readonly sessions: ReadonlySet<string> | undefined;
-}
-
-/**
- * Combines an attr-match filter with a list of sessions, which becomes its `session` member (AEP-0003 §6). A filter that is a string is sent
- * unchanged and unchecked. Throws `RangeError` or `TypeError` for invalid options.
- *
- * @example
- * sessionFilter({ filter: { type: 'run.*' }, sessions: ['a'] }) // { filter: '{"type":"run.*","session":["a"]}', sessions: Set { 'a' } }
- */
-export function sessionFilter({ filter, sessions }: { readonly filter?: JsonObject | string | undefined; readonly sessions?: readonly string[] | undefined }): SessionFilter {
-  if (sessions === undefined) return { filter: typeof filter === 'object' ? JSON.stringify(filter) : filter, sessions: namedSessions(filter) };
-  if (sessions.length === 0) throw new RangeError('sessions must contain at least one session');
-  if (typeof filter === 'string') throw new TypeError('sessions cannot be combined with a filter that is a string');
-  if (filter !== undefined && Object.hasOwn(filter, 'session')) throw new TypeError('set either sessions or a session in filter, not both');
-  return sessionFilter({ filter: { ...filter, session: [...sessions] } });
-}
-
-function namedSessions(filter: JsonObject | string | undefined): ReadonlySet<string> | undefined {
+/** Returns the sessions that an attr-match filter names (AEP-0003 §6). Undefined if others can match, too. */
+export function namedSessions(filter: JsonObject | string | undefined): ReadonlySet<string> | undefined {
   const value = typeof filter === 'string' ? ignoreErrors((): unknown => JSON.parse(filter)) : filter;
   const named: unknown[] = [own(value, 'session')].flat();
   const sessions = named.filter((session) => typeof session === 'string');

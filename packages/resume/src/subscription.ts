@@ -5,7 +5,7 @@ import { SubscriptionError } from './errors.js';
 import { eventItem, exhaustedItems, type ResumeItem } from './items.js';
 import { Memory, type MemoryOptions, type SavedPosition } from './memory.js';
 import { type PositionStore, ProcessedPositions } from './positions.js';
-import { type ResumeOptions, resumePlan, type ResumeRequest, sessionFilter } from './resume-plan.js';
+import { namedSessions, type ResumeOptions, resumePlan, type ResumeRequest } from './resume-plan.js';
 
 /** Additional memory for a queued item in bytes. */
 const ITEM_OVERHEAD_BYTES = 512;
@@ -14,8 +14,6 @@ const ITEM_OVERHEAD_BYTES = 512;
 export interface SubscribeOptions {
   /** An attr-match filter. A string must be JSON and is sent unchanged. Default: all Events. */
   readonly filter?: JsonObject | string;
-  /** Only receive Events of these sessions. The `filter` must then have no `session`. */
-  readonly sessions?: readonly string[];
   /** Where to start without saved positions: with all stored Events, or after certain positions. Default: only new Events. */
   readonly from?: 'all' | readonly Position[];
   /** Maximum capture level of received Events. Default: as stored. */
@@ -80,7 +78,8 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
 
   /** Throws `RangeError` or `TypeError` for invalid options. Several subscriptions can share their `counts`. */
   constructor(options: Options, counts: SubscriptionStats = { events: 0, duplicates: 0, replaced: 0, invalid: 0, opened: 0 }) {
-    ({ filter: this.filter, sessions: this.#sessions } = sessionFilter(options));
+    this.filter = typeof options.filter === 'object' ? JSON.stringify(options.filter) : options.filter;
+    this.#sessions = namedSessions(options.filter);
     this.counts = counts;
     this.#options = options;
     this.#memory = new Memory(options);
@@ -90,11 +89,6 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
   /** Returns the position of the last processed Event for each session and source. */
   positions(): SavedPosition[] {
     return this.#processed.list();
-  }
-
-  /** Calls a handler for each item and waits for it. If it throws, the subscription ends with this error. */
-  async run(handler: (item: ResumeItem<Reason>) => void | Promise<void>): Promise<void> {
-    for await (const item of this) await handler(item);
   }
 
   /** Ends the subscription and drops unread items. The loop finishes without an error. */

@@ -3,7 +3,7 @@ import { EnvelopeError, type JsonValue, parseJson } from '@aepkit/envelope';
 import { deepFreeze, ignoreErrors, isObject, isPlainObject, own, resolveLimits } from '@aepkit/envelope/internal';
 
 import { FilterError } from './errors.js';
-import { clauseMatches, CRITERIA, explainClauses, type Filter, FILTER_FIELDS, type FilterClause, type FilterField, type FilterSource } from './filter.js';
+import { clauseMatches, CRITERIA, explainClauses, type Filter, FILTER_FIELDS, type FilterClause, type FilterField } from './filter.js';
 import { isDeliveryMode, MAX_DEPTH, type Routable } from './message.js';
 import { compilePattern, patternIssue, type TypePattern } from './type-pattern.js';
 
@@ -87,15 +87,6 @@ function readJson(text: string | Uint8Array, maxBytes: number): JsonValue {
     if (cause.code === 'too-deep') throw new FilterError(cause.code, '$', `a filter has more than ${MAX_DEPTH} levels`, { cause });
     throw new FilterError('invalid-json', cause.path, 'the filter is not valid JSON', { cause });
   }
-}
-
-/** Returns whether an event matches a filter, compiled or not. An empty filter matches nothing (§2.2). Throws {@link FilterError}. */
-export function matches(filter: Filter | FilterSource, event: Routable): boolean {
-  return (isCompiled(filter) ? filter : compileFilter(filter, { lenient: true })).matches(event);
-}
-
-function isCompiled(filter: Filter | FilterSource): filter is Filter {
-  return typeof filter.matches === 'function';
 }
 
 /** Compiles one field. `budget.values` counts the values of all fields so far. */

@@ -1,4 +1,4 @@
-export { compileFilter, matches, parseFilter } from './compile-filter.js';
+export { compileFilter, parseFilter } from './compile-filter.js';
 export { SubscriptionConsumer } from './consumer.js';
 export { runConsumer, runProducer } from './duplex.js';
 export { ConsumerError, FilterError, MessageError, readWireError, StreamError, WIRE_ERROR_CODES, wireError } from './errors.js';
@@ -8,7 +8,7 @@ export { CRITERIA, FILTER_FIELDS } from './filter.js';
 export { checkMessage, DELIVERY_MODES, MESSAGE_VERSION, messageOfEvent, parseMessage } from './message.js';
 export { SubscriptionProducer } from './producer.js';
 export { SubscriptionIndex } from './subscription-index.js';
-export { compilePattern, matchesType } from './type-pattern.js';
+export { compilePattern } from './type-pattern.js';
 
 export type { CompileOptions, FilterLimits } from './compile-filter.js';
 export type { ConsumerItem, ConsumerOptions, EventItem } from './consumer-options.js';

@@ -47,11 +47,6 @@ export function compilePattern(text: string, options: PatternOptions = {}): Type
   return Object.freeze({ text, segments, open, matches: createMatcher({ text, segments, open }) });
 }
 
-/** Returns whether a pattern matches a type. An invalid pattern matches nothing (S-O3). */
-export function matchesType(pattern: string, type: string): boolean {
-  return patternIssue(pattern) === undefined && compilePattern(pattern).matches(type);
-}
-
 /** Returns why a pattern is invalid, or `undefined`. */
 export function patternIssue(text: string): string | undefined {
   if (text === '') return 'the type pattern is empty';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { compileFilter, matches, parseFilter, type FilterErrorCode } from '../src/index.js';
+import { compileFilter, parseFilter, type FilterErrorCode } from '../src/index.js';
 import { message } from './support.js';
 
 /** The table of §2.2: filter, and why it is invalid. */
@@ -130,9 +130,10 @@ describe('a request', () => {
 });
 
 describe('a lenient filter', () => {
+  const matches = (filter: unknown, event: ReturnType<typeof message>): boolean => compileFilter(filter, { lenient: true }).matches(event);
+
   it('lenient empty filter matches nothing [S-043]', () => {
     expect(matches({}, message())).toBe(false);
-    expect(compileFilter({}, { lenient: true }).matches(message())).toBe(false);
     expect(matches({ from_cursor: 'a', delivery_mode: 'replayable' }, message())).toBe(false);
   });
 
@@ -140,7 +141,6 @@ describe('a lenient filter', () => {
     expect(matches({ task_id: 't' }, message({ task_id: 't' }))).toBe(true);
     expect(matches({ types: 'mem*' }, message())).toBe(false);
     expect(matches({ types: ['mem*', 'memory.*'] }, message())).toBe(true);
-    expect(matches(compileFilter({ types: 'memory.*' }), message())).toBe(true);
     expect(() => matches({ types: 7 as never }, message())).toThrow(expect.objectContaining({ code: 'invalid-value' }));
   });
 });

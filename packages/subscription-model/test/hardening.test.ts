@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { compileFilter, matchesType, memoryStream, parseFilter, parseMessage, SubscriptionIndex } from '../src/index.js';
+import { compileFilter, compilePattern, memoryStream, parseFilter, parseMessage, SubscriptionIndex } from '../src/index.js';
 import { errorOf, events, message, part, rig } from './support.js';
 
 const nested = (depth: number): string => `${'['.repeat(depth)}${']'.repeat(depth)}`;
@@ -58,7 +58,7 @@ describe('a hostile filter', () => {
     }
     expect(index.match(message({ type: `${Array.from({ length: 10 }, () => 'a').join('.')}.z` }))).toHaveLength(1_024);
     expect(index.match(message({ type: Array.from({ length: 10_000 }, () => 'a').join('.') }))).toEqual([]);
-    expect(matchesType(`${'*.'.repeat(1_000)}x`, 'a.'.repeat(100_000))).toBe(false);
+    expect(compilePattern(`${'*.'.repeat(1_000)}x`).matches('a.'.repeat(100_000))).toBe(false);
   });
 });
 

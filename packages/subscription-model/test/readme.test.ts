@@ -34,7 +34,7 @@ describe('the README', () => {
       ['*.b', 'a.b', true],
       ['*.b', 'a.c.b', false],
     ] as const) {
-      expect(model.matchesType(pattern, type)).toBe(verdict);
+      expect(model.compilePattern(pattern).matches(type)).toBe(verdict);
     }
   });
 

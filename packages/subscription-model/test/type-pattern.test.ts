@@ -1,7 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { compilePattern, FilterError, matchesType } from '../src/index.js';
+import { compileFilter, compilePattern, FilterError } from '../src/index.js';
+import { message } from './support.js';
+
+/** In a lenient filter, an invalid pattern matches nothing. */
+const matchesType = (pattern: string, type: string): boolean => compileFilter({ types: [pattern] }, { lenient: true }).matches({ ...message(), type });
 
 /** The table of §2.1: pattern, type, result. */
 const TABLE: readonly (readonly [string, string, boolean])[] = [

@@ -1,4 +1,4 @@
-import { type AepEvent, captureOf, compareSeverity, isVendorType, type JsonObject, type JsonValue, severityOf } from '@aepkit/envelope';
+import { type AepEvent, captureOf, isVendorType, type JsonObject, type JsonValue, severityOf, severityRank } from '@aepkit/envelope';
 import { elementsOf, isObject, memberPath, own } from '@aepkit/envelope/internal';
 
 import { FULL, type GateTree, levelRank, NONE } from './gate-tree.js';
@@ -24,7 +24,7 @@ export function checkEmission(event: AepEvent, options?: IssueOptions): readonly
   if ((type === 'run.step.started' || type === 'run.step.finished') && event.step === undefined) {
     report(list, 'missing-step', '$.step', 'is required, because it names the phase');
   }
-  if (type === 'attention.requested' && compareSeverity(severityOf(event), 'notice') < 0) {
+  if (type === 'attention.requested' && severityRank(severityOf(event)) < severityRank('notice')) {
     report(list, 'low-severity', '$.severity', 'is below notice, so the request may be dropped', 'warning');
   }
 

@@ -125,11 +125,6 @@ export class PipeReader {
   #end: 'fin' | 'reset' | undefined;
   #failure: WeidaDecodeError | undefined;
 
-  /** How the stream has ended, or `undefined`. If the pipe closes before that, the stream was aborted (OPEN-21). */
-  get ended(): 'fin' | 'reset' | undefined {
-    return this.#end;
-  }
-
   /**
    * Reads the next bytes. Ignores everything after a FIN or RESET.
    *

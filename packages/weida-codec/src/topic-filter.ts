@@ -75,11 +75,6 @@ export class TopicFilter {
     return this.#method === 'all' || (topic.startsWith(this.#stem) && isSegmentEnd(topic, this.#stem.length));
   }
 
-  /** Returns the text of the filter. */
-  toString(): string {
-    return this.text;
-  }
-
   /** Compares a topic with a filter that contains `*`. If the stem is shorter than the filter, a final `#` allows more segments. */
   #matchesSegments(topic: string): boolean {
     const stem = this.#stem;

@@ -79,9 +79,7 @@ describe('the chunks of a pipe', () => {
   it('FIN chunk has one byte and ends the stream [W-050, W-052]', () => {
     expect(toHex(encodePipeChunk({ type: 'fin' }))).toBe('01');
     const reader = new PipeReader();
-    expect(reader.ended).toBeUndefined();
     expect(reader.push(hex('01'))).toEqual([{ type: 'fin' }]);
-    expect(reader.ended).toBe('fin');
     expect(reader.push(hex('0001000000ff'))).toEqual([]);
     expect(reader.push(new Uint8Array(30))).toEqual([]);
     expect(new PipeReader().push(hex(`01${'00'.repeat(30)}`))).toEqual([{ type: 'fin' }]);
@@ -94,9 +92,6 @@ describe('the chunks of a pipe', () => {
     for (const code of [3, 7, 0xffff_ffff, 2 ** 40 + 5, 2n ** 63n + 258n, 2n ** 64n - 1n]) {
       for (const pieces of allSplits(encodePipeChunk({ type: 'reset', code }))) expect(joined(pieces)).toBe(` RESET ${code}`);
     }
-    const reader = new PipeReader();
-    reader.push(hex('020300000000000000'));
-    expect(reader.ended).toBe('reset');
     for (const code of [-1, 2n ** 64n]) expect(() => encodePipeChunk({ type: 'reset', code })).toThrow(RangeError);
   });
 
@@ -127,7 +122,6 @@ describe('the chunks of a pipe', () => {
     const reader = new PipeReader();
     expect(reader.push(hex('00ffffffff'))).toEqual([]);
     expect(reader.push(hex('aa'))).toEqual([{ type: 'payload', bytes: hex('aa') }]);
-    expect(reader.ended).toBeUndefined();
   });
 
   it('chunks start after the preamble, and the group token is sent without a chunk [W-031, W-048]', () => {

@@ -130,7 +130,7 @@ describe('a topic filter', () => {
     expect(rejected('a'.repeat(257))).toBe('too-long 256 W-258');
     expect(rejected('é'.repeat(129))).toBe('too-long 256 W-258');
     expect(rejected('\ud800')).toBe('invalid-utf8 0 OPEN-1');
-    expect(String(TopicFilter.parse('a.*'))).toBe('a.*');
+    expect(TopicFilter.parse('a.*').text).toBe('a.*');
   });
 
   it('filter gives the same results as a simple implementation', () => {

@@ -34,7 +34,7 @@ export async function* readLines(files: readonly string[], maxLineBytes = DEFAUL
     }
     // This function does not wait for more input, so the text after the last line feed counts as a line.
     if (reader.tail() !== undefined) yield* reader.push(Buffer.from('\n')).map(lineOf);
-    const count = reader.stats().skipped - reported;
+    const count = reader.skipped - reported;
     if (count > 0) yield { file, type: 'skipped', line: reader.line, count };
   }
 }

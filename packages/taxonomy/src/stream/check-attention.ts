@@ -1,5 +1,5 @@
 // Stream rules for `attention.*` Events, with which an agent asks a person and reports the answer.
-import { type AepEvent, captureOf, compareCapture, comparePositions, type JsonValue } from '@aepkit/envelope';
+import { type AepEvent, captureOf, captureRank, comparePositions, type JsonValue } from '@aepkit/envelope';
 import { isObject, memberPath, own, ownString } from '@aepkit/envelope/internal';
 
 import { type FormField, formOf, isChoice, isStructuralAnswer } from '../form.js';
@@ -104,7 +104,7 @@ function checkAnswer({ event, report }: Check, field: FormField, value: JsonValu
     const isAllowed = (element: JsonValue): boolean => isChoice(field, element) || (field.other && typeof element === 'string');
     if (![value].flat().every(isAllowed)) report('not-a-choice', 'is not one of the choices of its field', at);
   }
-  if (compareCapture(captureOf(event), 'redacted') < 0 && !isStructuralAnswer(field, value)) {
+  if (captureRank(captureOf(event)) < captureRank('redacted') && !isStructuralAnswer(field, value)) {
     report('ungated-answer', 'contains free text, which needs capture redacted or full', at);
   }
 }
