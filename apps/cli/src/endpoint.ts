@@ -133,8 +133,8 @@ const ADVICE: Readonly<Record<number, string>> = {
   403: '. If AEP_TOKEN is set, check its scopes, or unset it to use your own key',
 };
 
-/** Parameters of a URL. Undefined ones are left out. */
-export type Query = Readonly<Record<string, string | number | undefined>>;
+/** Parameters of a URL. Undefined ones are left out, and a list repeats its parameter. */
+export type Query = Readonly<Record<string, string | number | readonly string[] | undefined>>;
 
 interface RequestOptions {
   /** Default: GET. */
@@ -160,7 +160,7 @@ export class NotReachedError extends CliError {}
 
 /** Returns a path with parameters. */
 export function withQuery(path: string, query: Query): string {
-  const parameters = Object.entries(defined(query)).map(([name, value]) => [name, String(value)] as [string, string]);
+  const parameters = Object.entries(defined(query)).flatMap(([name, value]) => [value].flat().map((each): [string, string] => [name, String(each)]));
   return `${path}?${new URLSearchParams(parameters).toString()}`;
 }
 

@@ -112,15 +112,9 @@ function meantBy(id: string, found: readonly Session[]): readonly Session[] {
 }
 
 /** Returns the names that sessions can have for a folder: with `~` for the home folder, and with the whole path at the capture level `full`. */
-export function folderNames(path: string): readonly [string, ...string[]] {
+export function folderNames(path: string | undefined): readonly string[] | undefined {
+  if (path === undefined) return undefined;
   const home = homedir();
   const folder = resolve(path === '~' || path.startsWith('~/') ? home + path.slice(1) : path);
   return folder === home || folder.startsWith(home + sep) ? [`~${folder.slice(home.length)}`, folder] : [folder];
-}
-
-/** Returns the name of a folder under which the history has sessions. A query takes one name: if both have sessions, that with `~` wins. */
-export async function storedFolder(history: HistoryClient, path: string | undefined): Promise<string | undefined> {
-  if (path === undefined) return undefined;
-  const [short, whole] = folderNames(path);
-  return whole === undefined || (await history.sessions({ folder: short }, 1)).length > 0 ? short : whole;
 }

@@ -63,5 +63,10 @@ it('usage prints tokens and cost, and says what is an estimate and what is missi
   expect((await aep.run(['usage', '--folder', home.path], { env })).stdout).toBe('No turns in this period.\n');
   expect((await aep.run(['usage', '--explain'], { env })).stdout).toContain('$0.00 stated by agents, $0.14 estimated');
   expect(JSON.parse((await aep.run(['usage', '--json'], { env })).stdout)).toMatchObject({ by: 'day', groups: 7, total: { turns: 1 } });
+  // The capture level `full` stores the whole path of the same folder.
+  const steps = [{ type: 'session.started', data: { cwd: home.file('shop') } }, { type: 'run.started' }, { type: 'x.codex.run.usage', data: { models, cost: { total: 2.5, currency: 'USD' } } }];
+  const body = steps.map((step, seq) => buildWire({ ...step, seq, session: 's2', run: 'r2', capture: 'full', time: new Date().toISOString() }).json).join('\n');
+  await fetch(`${collector.url}/events`, { method: 'POST', body, headers });
+  expect((await aep.run(['usage', '--folder', home.file('shop')], { env })).stdout).toMatch(/^Total +202K/m);
   await collector.process.stop();
 });

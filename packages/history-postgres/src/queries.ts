@@ -8,8 +8,8 @@ import { conditions, digestOf, escaped, limitBytes, type Query, sqlInteger, unes
 
 const PAGE_EVENTS = 256;
 
-/** Condition for a row of `activities`: its agent works in a folder, or below it. */
-export const IN_FOLDER = "(starts_with(folder || '/', ? || '/') OR starts_with(folder, ? || '\\'))";
+/** Condition for a row of `activities`: its agent works in one of some folders, or below it. */
+export const IN_FOLDER = "EXISTS (SELECT FROM unnest(?::text[]) AS wanted WHERE starts_with(folder || '/', wanted || '/') OR starts_with(folder, wanted || '\\'))";
 
 const SUMMARIES = `SELECT session AS key, source, name AS session, agent, first_time AS "firstTime", last_time AS "lastTime", events AS count,
     last_type AS "lastType", ended, last_pos AS offset, json, coalesce(revision, 0) AS revision, label, pinned,
@@ -28,7 +28,7 @@ export async function sessions(query: Query, { before, limit = 100, ...wanted }:
     'last_time < ?': wanted.until ?? Infinity,
     // A condition has one value, so the pair is an array.
     '(last_time, session) < ((?::bigint[])[1], (?)[2])': before && [before.lastTime, before.key],
-    [IN_FOLDER]: wanted.folder,
+    [IN_FOLDER]: wanted.folders,
   });
   const sql = `${SUMMARIES} WHERE ${where.sql} ORDER BY last_time DESC, key DESC LIMIT ${sqlInteger(checkLimit('limit', limit, 0))}`;
   return (await query<SummaryRow>(sql, ...where.values)).map((row) => summaryOf(row, unescaped));

@@ -34,7 +34,7 @@ export function folded(text: string): string {
 export async function search(query: Query, wanted: SearchQuery): Promise<SearchPage> {
   // The query covers the values of `recency` from below `top` down to `floor`.
   const { words, limit, floor, top } = planSearch(wanted);
-  const filter = { 'session = ?': wanted.session, 'time >= ?': wanted.since, 'time < ?': wanted.until, [OF_FOLDER]: wanted.folder };
+  const filter = { 'session = ?': wanted.session, 'time >= ?': wanted.since, 'time < ?': wanted.until, [OF_FOLDER]: wanted.folders };
   let before = top;
   const hits: SearchHit[] = [];
   let looked = 0;

@@ -50,8 +50,8 @@ export function tools(query: Query, period: PeriodQuery): Promise<ToolTotals[]> 
 }
 
 /** Returns the SQL conditions for the sessions of a period. `conditions` leaves out those without a value. */
-function sessionsOf({ since, until, agent, folder, session }: PeriodQuery): Record<string, unknown> {
-  return { 'last_time >= ?': since, 'first_time < ?': until, 'agent = ?': escaped(agent), 'folder = ?': folder, 'session = ?': session };
+function sessionsOf({ since, until, agent, folders, session }: PeriodQuery): Record<string, unknown> {
+  return { 'last_time >= ?': since, 'first_time < ?': until, 'agent = ?': escaped(agent), 'folder = ANY (?)': folders, 'session = ?': session };
 }
 
 /** Runs a statement for the sessions of a period, some at a time, and adds its session to each row. */

@@ -20,8 +20,8 @@ export interface SearchQuery {
   readonly session?: number | undefined;
   readonly agent?: string | undefined;
   readonly tool?: string | undefined;
-  /** Folder that the agent works in, or one above it. */
-  readonly folder?: string | undefined;
+  /** Folders. The agent works in one of them, or below it. */
+  readonly folders?: readonly string[] | undefined;
   /** Outcomes of the call, or of the turn if the Event belongs to no call. */
   readonly outcomes?: readonly string[] | undefined;
   /** Earliest `time`, in milliseconds since 1970. */
@@ -96,12 +96,12 @@ export function planSearch(query: SearchQuery, maxOffset: number = RECENCY_PER_H
 
 /** See {@link History.search}. */
 export function* search(db: Database, query: SearchQuery): Read<never, SearchPage> {
-  const { session, folder, since, until } = query;
+  const { session, folders, since, until } = query;
   const { words, limit, floor, top } = planSearch(query, stateOf(db).offset);
   // A word of one or two characters has no trigram. It is sought as any trigram of the index that begins with it.
   const match = words?.match((from) => db.value('SELECT term FROM trigrams WHERE term >= ? LIMIT 1', from));
   const inFolder = `(SELECT ${IN_FOLDER} FROM activities WHERE session = events.session)`;
-  const where = conditions({ 'session = ?': session, 'time >= ?': since, 'time < ?': until, [inFolder]: folder });
+  const where = conditions({ 'session = ?': session, 'time >= ?': since, 'time < ?': until, [inFolder]: folders });
   // In WHERE, conditions that few Events meet could make one statement read the whole log. With `iif`, the others count for the LIMIT too.
   const sql = `SELECT recency, offset, session, time, iif(${where.sql}, json, NULL) ${match === undefined ? ALL : MATCHING} LIMIT ${STEP_EVENTS}`;
   const values = match === undefined ? where.values : [...where.values, match];

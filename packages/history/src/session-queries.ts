@@ -56,8 +56,8 @@ export interface SessionQuery {
   readonly session?: string | undefined;
   /** Beginning of the name of the session. */
   readonly prefix?: string | undefined;
-  /** Folder that the agent works in, or one above it. */
-  readonly folder?: string | undefined;
+  /** Folders. The agent works in one of them, or below it. */
+  readonly folders?: readonly string[] | undefined;
   /** Sessions whose first Event is not before this time, in milliseconds since 1970. */
   readonly since?: number | undefined;
   /** Sessions whose last Event is before this time, in milliseconds since 1970. */
@@ -73,10 +73,11 @@ export interface SessionQuery {
 const DEFAULT_LIMIT = 100;
 
 /**
- * Condition for a row of `activities`: its agent works in a folder, or below it. Each `?` is that folder, without a separator at its end. `/` or, for
- * Windows, `\` has to follow it, so that `/app` does not match `/apple`.
+ * Condition for a row of `activities`: its agent works in one of some folders, or below it. `?` is their list. A folder has no separator at its end.
+ * `/` or, for Windows, `\` has to follow it, so that `/app` does not match `/apple`.
  */
-export const IN_FOLDER = `substr((activities.json ->> '$.folder') || '/', 1, length(?) + 1) IN (? || '/', ? || '\\')`;
+export const IN_FOLDER = `EXISTS (SELECT 1 FROM json_each(?)
+  WHERE substr((activities.json ->> '$.folder') || '/', 1, length(value) + 1) IN (value || '/', value || '\\'))`;
 
 /** In the tables, `session` is the key, and `name` is the `session` of the Events. Names are JSON, because Node 22 ends a string at U+0000. */
 const SUMMARY = `session AS key, json_quote(uri) AS source, json_quote(name) AS session, json_quote(agent) AS agent, json_quote(label) AS label,
@@ -110,7 +111,7 @@ export function sessions(db: Database, { before, limit = DEFAULT_LIMIT, ...wante
     'name >= ? AND name < ? || char(1114111)': wanted.prefix,
     'first_time >= ?': wanted.since,
     'last_time < ?': wanted.until,
-    [IN_FOLDER]: wanted.folder,
+    [IN_FOLDER]: wanted.folders,
   });
   // `CROSS JOIN` makes SQLite read the tables in this order.
   const sql = `SELECT ${SUMMARY} FROM sessions CROSS JOIN sources USING (source) LEFT JOIN activities USING (session)

@@ -1,7 +1,7 @@
 // Reports over a period. A `yield` without a value lets the `Reader` pause a long query, so that other requests are served.
 import type { Request, Usage } from '@aepkit/activity';
 
-import { conditions, type Database } from './database.js';
+import { conditions, type Database, IN_LIST } from './database.js';
 import type { Read } from './reader.js';
 
 /** Period and sessions for {@link History.usage}, {@link History.waits} and {@link History.tools}. */
@@ -12,8 +12,8 @@ export interface PeriodQuery {
   readonly until: number;
   /** Only sessions of this agent. */
   readonly agent?: string;
-  /** Only sessions that work in exactly this folder. */
-  readonly folder?: string;
+  /** Only sessions that work in exactly one of these folders. */
+  readonly folders?: readonly string[] | undefined;
   /** Only this session: {@link SessionSummary.key}. */
   readonly session?: number;
 }
@@ -121,8 +121,8 @@ export function* tools(db: Database, query: PeriodQuery): Read<never, readonly T
   return Array.from(totals, ([tool, { histogram, ...sums }]) => ({ tool, ...sums, medianMs: medianOf(histogram) })).sort((a, b) => b.ms - a.ms || b.calls - a.calls);
 }
 
-function* sessionsOf(db: Database, { since, until, agent, folder, session }: PeriodQuery): Generator<SessionOfPeriod> {
-  const where = conditions({ 'last_time >= ?': since, 'first_time < ?': until, 'agent = ?': agent, 'folder = ?': folder, 'session = ?': session });
+function* sessionsOf(db: Database, { since, until, agent, folders, session }: PeriodQuery): Generator<SessionOfPeriod> {
+  const where = conditions({ 'last_time >= ?': since, 'first_time < ?': until, 'agent = ?': agent, [`folder ${IN_LIST}`]: folders, 'session = ?': session });
   const sql = `SELECT session, agent, json ->> '$.folder' AS folder FROM sessions LEFT JOIN activities USING (session)
     WHERE session > ? AND ${where.sql} ORDER BY session LIMIT ${STEP_SESSIONS}`;
   for (let after: number | undefined = 0; after !== undefined; ) {

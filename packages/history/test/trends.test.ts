@@ -50,7 +50,7 @@ it('the history adds up tokens by turn and model, with long requests apart from 
   );
   expect(usage).toHaveLength(5);
   expect(usage.find(({ requests }) => requests === 2)).toMatchObject({ agent: 'claude-code', folder: '~/shop', time: START + 180_000, outputTokens: 3, cacheReadTokens: 2 });
-  expect((await all(store.history.usage({ ...ALL_TIME, folder: '~/blog' }))).map(brief)).toEqual([[2, 1, 0, 'big', 1, 7, 0.5]]);
+  expect((await all(store.history.usage({ ...ALL_TIME, folders: ['/other', '~/blog'] }))).map(brief)).toEqual([[2, 1, 0, 'big', 1, 7, 0.5]]);
   expect(await all(store.history.usage({ ...ALL_TIME, agent: 'gemini-cli' }))).toEqual([]);
   expect((await all(store.history.usage({ since: START + 300_000, until: START + 360_000 }))).map(brief)).toEqual([[1, 1, 1, 'small', 1, 5, null]]);
 });

@@ -1,5 +1,4 @@
 import { formatCount } from '@aepkit/activity';
-import type { Session } from '@aepkit/console/schemas';
 
 import { clientCommand, CliError, EXIT, type FlagsOf, pastTime } from '../command.js';
 import { type Endpoint, fetchJson, findEndpoint } from '../endpoint.js';
@@ -45,8 +44,7 @@ async function deleteSessions(ids: readonly string[], flags: DeleteFlags): Promi
   const endpoint = await findEndpoint(flags);
   // With a URL, the client never falls back to the data folder. Hook calls of these sessions may wait in the spool, and only a collector takes them from there.
   const history = new HistoryClient({ url: endpoint.url });
-  const folders = folder === undefined ? [undefined] : folderNames(folder);
-  const found = await Promise.all<readonly Session[]>(hasIds ? ids.map((id) => history.find(id)) : folders.map((name) => history.sessions({ since, until: before, folder: name })));
+  const found = hasIds ? await Promise.all(ids.map((id) => history.find(id))) : [await history.sessions({ since, until: before, folder: folderNames(folder) })];
   // Two ids can mean the same session.
   const sessions = [...new Map(found.flat().map((session) => [session.key, session])).values()].filter((session) => agent === undefined || session.agent === agent);
   if (!yes && sessions.length > 0) {

@@ -2,7 +2,7 @@ import type { Hit, Hits, Session } from '@aepkit/console/schemas';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 
 import { filterCommand, filterOf, type FlagsOf, positive, SINCE_FLAG, UNTIL_FLAG } from '../command.js';
-import { HistoryClient, storedFolder } from '../history.js';
+import { folderNames, HistoryClient } from '../history.js';
 import { clip, column, escapeText, formatTime, paint, print, say, shortId } from '../terminal.js';
 
 /** `aep search`. */
@@ -40,7 +40,7 @@ async function search(words: readonly string[], flags: FlagsOf<typeof searchComm
     // The shell has removed the quotes around words that belong together.
     text: words.map((word) => (/\s/.test(word) && !word.includes('"') ? `"${word}"` : word)).join(' '),
     filter: filterOf(session === undefined ? flags : { ...flags, session }),
-    folder: await storedFolder(history, flags.folder),
+    folder: folderNames(flags.folder),
   };
   let left = flags.limit;
   let before: number | undefined;

@@ -6,7 +6,7 @@ import { delay, systemTimers } from '@aepkit/envelope/internal';
 
 import { clientCommand, CliError, type FlagsOf, interruptSignal, positive } from '../command.js';
 import { findEndpoint, request } from '../endpoint.js';
-import { HistoryClient, MAX_PAGE, NO_COLLECTOR, storedFolder } from '../history.js';
+import { folderNames, HistoryClient, MAX_PAGE, NO_COLLECTOR } from '../history.js';
 import { userSettings, variable } from '../installation.js';
 import { clip, column, exactJson, oneLine, paint, print, say, shortId, stringWidth } from '../terminal.js';
 
@@ -25,7 +25,7 @@ export const sessionsCommand = clientCommand('sessions')
   .addHelpText('after', '\nExample: aep sessions --folder . --limit 5')
   .action(async (flags) => {
     const history = new HistoryClient(flags);
-    const found = await history.sessions({ folder: await storedFolder(history, flags.folder) }, flags.limit);
+    const found = await history.sessions({ folder: folderNames(flags.folder) }, flags.limit);
     if (found.length === 0 && flags.json !== true) say('found no sessions. To add past ones, run: aep import --from all');
     await print(flags.json === true ? found.map(exactJson) : sessionLines(found, history.now));
   });

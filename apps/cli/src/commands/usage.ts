@@ -3,7 +3,7 @@ import type { UsageReport, UsageRow, UsageSums } from '@aepkit/console/schemas';
 import { Option } from '@commander-js/extra-typings';
 
 import { clientCommand, type FlagsOf, pastTime, positive, UNTIL_FLAG } from '../command.js';
-import { HistoryClient, storedFolder } from '../history.js';
+import { folderNames, HistoryClient } from '../history.js';
 import { column, oneLine, paint, print, shortId, stringWidth } from '../terminal.js';
 
 /** `aep usage`. */
@@ -29,7 +29,7 @@ async function usage(flags: FlagsOf<typeof usageCommand>): Promise<void> {
     limit: flags.limit,
     zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
     agent: flags.agent,
-    folder: await storedFolder(history, flags.folder),
+    folder: folderNames(flags.folder),
     since: flags.since ?? firstDay('7d'),
     until: flags.until,
   });

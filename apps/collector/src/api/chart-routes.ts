@@ -71,8 +71,8 @@ function stepsOf({ since, until }: PeriodQuery, step: number): number[] {
   return Array.from({ length }, (_, index) => since + index * step);
 }
 
-function isChosen(session: SessionSummary, { agent, folder }: PeriodQuery): boolean {
-  return (agent === undefined || agent === session.agent) && (folder === undefined || folder === session.activity?.folder);
+function isChosen(session: SessionSummary, { agent, folders }: PeriodQuery): boolean {
+  return (agent === undefined || agent === session.agent) && (folders === undefined || folders.some((folder) => folder === session.activity?.folder));
 }
 
 function valueOf(values: readonly number[], percentile: keyof typeof PERCENTILES | undefined): number | null {

@@ -6,7 +6,7 @@ import type { AepEvent } from '@aepkit/envelope';
 import type { HistoryReader, SearchHit, SearchPage, SearchQuery, SessionSummary } from '@aepkit/history';
 
 import type { AddRoute } from './api.js';
-import { filter, limit, type SessionCursor, text, texts, whole, withDefault } from './parameters.js';
+import { filter, folders, limit, type SessionCursor, text, texts, whole, withDefault } from './parameters.js';
 import { checkKey, eventFor, mayReadTexts, viewSessions, visibleTo } from './views.js';
 
 /** "Needs a key" means that the caller must have the right to read content. The `key` of a session is unrelated: its number in the history. */
@@ -15,7 +15,7 @@ const CONDITIONS = {
   session: whole('`key` of a session'),
   agent: text('name of an agent'),
   tool: text('name of a tool'),
-  folder: text('folder of the session, or one above it; needs a key'),
+  folder: folders('folder of the session, or one above it; needs a key'),
   outcome: texts('outcomes of the call, or of the turn'),
   place: text('where the words are, such as `prompt`, `command` or `error`; needs a key'),
   since: whole('earliest time'),
@@ -42,10 +42,10 @@ export function findRoutes(api: AddRoute, history: HistoryReader): void {
   });
 }
 
-function queryOf({ outcome, place, filter, ...query }: ObjectOf<typeof CONDITIONS>, reader: Principal): SearchQuery {
-  if ((query.text ?? query.folder ?? place) !== undefined) checkKey(reader);
+function queryOf({ folder, outcome, place, filter, ...query }: ObjectOf<typeof CONDITIONS>, reader: Principal): SearchQuery {
+  if ((query.text ?? folder ?? place) !== undefined) checkKey(reader);
   const matches = (event: AepEvent): boolean => filter?.matches(event) !== false && (place === undefined || place === textOfEvent(event)?.place);
-  return { ...query, outcomes: outcome, matches };
+  return { ...query, folders: folder, outcomes: outcome, matches };
 }
 
 /** Returns a page of a search. Rejects with RouteError `invalid-parameter`. */

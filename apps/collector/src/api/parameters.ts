@@ -37,6 +37,17 @@ export function texts(description: string): Parameter<readonly string[]> & Optio
   return { description, json: { type: 'array', items: { type: 'string' } }, hasCommas: true, isOptional: true, read: ([text = '']) => text.split(',') };
 }
 
+const MAX_FOLDERS = 10;
+
+/** Folders, each as a parameter of its own. A path can contain commas. */
+export function folders(description: string): Parameter<readonly string[]> & Optional {
+  const read = (paths: readonly string[], name: string): readonly string[] => {
+    if (paths.length > MAX_FOLDERS) throw invalid(`give ${name} at most ${MAX_FOLDERS} times`);
+    return paths;
+  };
+  return { description, json: { type: 'array', items: { type: 'string' }, maxItems: MAX_FOLDERS }, isOptional: true, read };
+}
+
 /** One of several names. */
 export function choice<T extends string>(description: string, names: readonly T[]): Parameter<T> & Optional {
   const read = ([text]: readonly string[], name: string): T => {

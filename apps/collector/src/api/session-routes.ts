@@ -7,7 +7,7 @@ import type { HistoryReader, SearchQuery } from '@aepkit/history';
 import type { AddRoute } from './api.js';
 import { sessionsWith } from './find-routes.js';
 import { overviewOfSession } from './overview.js';
-import { choices, filter, inPath, limit, sessionCursor, sessionKey, text, texts, whole, withDefault } from './parameters.js';
+import { choices, filter, folders, inPath, limit, sessionCursor, sessionKey, text, texts, whole, withDefault } from './parameters.js';
 import { countRows, gapsAndQuestions, indexOfRow, readOutline, ROW_FILTERS, rowsOf, targetOf, type TurnOutline, withCalls } from './turn-rows.js';
 import { checkKey, eventFor, eventOfSession, viewSession, viewSessions, visibleTo } from './views.js';
 
@@ -30,20 +30,20 @@ export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
   const sessions = {
     summary: 'sessions with what they do and need, the latest first. While there is a `next`, continue with it as `before`', scope: 'observe',
     parameters: {
-      id: text('beginning of the id of the session'), folder: text('folder, or one above it; needs a key'),
+      id: text('beginning of the id of the session'), folder: folders('folder, or one above it; needs a key'),
       since: whole('sessions whose first Event is not before this time'), until: whole('sessions whose last Event is before this time'),
       text: text('words in an Event of the session; needs a key'), filter,
       state: texts('states, such as `asks-you`. A page can then have fewer sessions than `limit`'), before: sessionCursor, limit: limit(500, 100),
     },
     answer: SESSION_LIST,
   } as const;
-  api('GET /api/sessions', sessions, async ({ id, state, text, filter, ...query }, reader) => {
+  api('GET /api/sessions', sessions, async ({ id, folder, state, text, filter, ...query }, reader) => {
     const now = Date.now();
     // First, so that `/api/changes` repeats what changes meanwhile.
     const revision = history.revision();
     // Even a match would reveal content, so `checkKey` throws unless the caller may read it. `visibleTo`, below, sets content to null instead.
-    if ((query.folder ?? text) !== undefined) checkKey(reader);
-    const sessions = await history.sessions({ ...query, prefix: id });
+    if ((folder ?? text) !== undefined) checkKey(reader);
+    const sessions = await history.sessions({ ...query, prefix: id, folders: folder });
     const last = sessions[query.limit - 1];
     const wanted: SearchQuery = { text, matches: (event) => filter?.matches(event) !== false };
     const page = (text ?? filter) === undefined ? undefined : await sessionsWith(history, sessions, wanted, query.before);

@@ -6,7 +6,7 @@ import { type EstimateCost, loadPrices } from '@aepkit/prices';
 
 import type { AddRoute } from './api.js';
 import { Calendar } from './days.js';
-import { choice, limit, text, whole, withDefault } from './parameters.js';
+import { choice, folders, limit, text, whole, withDefault } from './parameters.js';
 import { byCost, UsageAdder, type UsageGroup, usageTable } from './usage-table.js';
 import { checkKey, viewSessions, visibleTo } from './views.js';
 
@@ -32,7 +32,7 @@ export const PERIOD = {
   until: whole('end of the period, by default now', 0, MAX_TIME),
   zone: text('time zone of the days, such as `Europe/Berlin`, by default that of the collector'),
   agent: text('name of an agent'),
-  folder: text('folder of the sessions; needs a key'),
+  folder: folders('folder of the sessions; needs a key'),
   session: whole('`key` of a session, by default with all its time'),
 };
 
@@ -82,7 +82,7 @@ export function trendRoutes(api: AddRoute, history: HistoryReader): void {
 }
 
 /** Returns the period of a request, and the calendar of its time zone. Rejects with RouteError. */
-export async function periodOf(history: HistoryReader, { zone, until = Date.now(), since: given, ...query }: ObjectOf<typeof PERIOD>, reader: Principal) {
+export async function periodOf(history: HistoryReader, { zone, until = Date.now(), since: given, folder, ...query }: ObjectOf<typeof PERIOD>, reader: Principal) {
   const calendar = new Calendar(zone);
   const [session] = query.session === undefined ? [] : await history.sessions({ key: query.session });
   // The sender chooses the time of an Event, so a session can begin before 1970 or in the future.
@@ -90,8 +90,8 @@ export async function periodOf(history: HistoryReader, { zone, until = Date.now(
   const since = given ?? (firstTime === undefined ? calendar.startOfDay(until, DEFAULT_DAYS - 1) : calendar.startOfDay(firstTime));
   if (since >= until) throw new RouteError(400, 'invalid-parameter', 'since must be before until');
   // The result would tell in which folders agents work.
-  if (query.folder !== undefined) checkKey(reader);
-  return { period: { ...query, since, until }, calendar };
+  if (folder !== undefined) checkKey(reader);
+  return { period: { ...query, since, until, folders: folder }, calendar };
 }
 
 function viewRow(row: UsageGroup | undefined): UsageSums & { readonly models: readonly (UsageSums & { readonly key: string | null })[] } {
