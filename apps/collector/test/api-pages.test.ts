@@ -96,6 +96,12 @@ it('rows can begin at an Event of the session', async () => {
   expect(await get('sessions/1/turns/1/rows?at=blog-0')).toMatchObject({ error: 'unknown-event' });
 });
 
+it('each page of a search is sorted by time, also if the Events of an hour arrived in another order', async () => {
+  const hits = (await allPages('find?limit=8', 'hits')) as { time: number; event: string }[];
+  expect(hits.map(({ time }) => (time - START) / 1000)).toEqual([7, 6, 5, 5, 4, 4, 4, 0, 4, 3, 2, 1, 0]);
+  expect(new Set(hits.map(({ event }) => event)).size).toBe(13);
+});
+
 it('a search says how many Events it has checked', async () => {
   expect(await get('find?agent=other')).toMatchObject({ hits: [], looked: 13 });
 });

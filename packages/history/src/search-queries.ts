@@ -47,7 +47,7 @@ export interface SearchHit {
   readonly found: (Excerpt & { readonly place: TextPlace }) | undefined;
 }
 
-/** Events that were found, the newest first. It can have fewer than `limit` of them, or none, although there are more. */
+/** Events that were found: the latest hour first, then the last to arrive. It can have fewer than `limit` of them, or none, although there are more. */
 export interface SearchPage {
   readonly hits: readonly SearchHit[];
   /** Number of Events that were checked for this page. Those that an index rules out do not count. */

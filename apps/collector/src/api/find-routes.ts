@@ -30,7 +30,9 @@ export function findRoutes(api: AddRoute, history: HistoryReader): void {
   api('GET /api/find', { summary, scope: 'observe', parameters: { ...CONDITIONS, limit: limit(200, 50) }, answer: HITS }, async ({ limit, ...conditions }, reader) => {
     const { hits, looked, next } = await search(history, { ...queryOf(conditions, reader), limit });
     const sessions = await viewSessions(history, new Set(hits.flatMap(({ session }) => session ?? [])), reader);
-    return { now: Date.now(), looked, hits: visibleTo(reader, hits.map(viewHit)), sessions, next };
+    // Within an hour, the history has the order of arrival. `next` follows that order, so only a whole page can be sorted.
+    const newestFirst = hits.map(viewHit).sort((a, b) => b.time - a.time);
+    return { now: Date.now(), looked, hits: visibleTo(reader, newestFirst), sessions, next };
   });
 
   const counting = 'how many Events that finds, by session, folder, agent, tool, outcome, place, type, subject, severity, error and time. '

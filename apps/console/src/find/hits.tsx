@@ -13,12 +13,10 @@ import type { Found } from './search.js';
 const FIRST_HITS = 4;
 const CODE_PLACES = new Set(['command', 'path', 'output', 'error']);
 
-/** Hits by turn, the turn with the latest hit first. */
+/** Hits by turn, in the order of the collector. So loading older hits moves no turn. */
 export function HitList({ found }: { found: Found }) {
-  // The search sorts by hour, and by arrival within it.
-  const latestFirst = found.hits.toSorted((a, b) => b.time - a.time);
   // The counts of the collector have the same keys.
-  const byTurn = Map.groupBy(latestFirst, ({ session, turn }) => `${session ?? ''} ${turn?.number ?? ''}`);
+  const byTurn = Map.groupBy(found.hits, ({ session, turn }) => `${session ?? ''} ${turn?.number ?? ''}`);
   return [...byTurn].map(([key, hits]) => <HitGroup key={key} hits={hits} sessions={found.sessions} count={found.counts?.by.turn[key] ?? 0} />);
 }
 
