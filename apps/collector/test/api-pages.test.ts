@@ -116,14 +116,25 @@ it('Events are counted by type, error and a step of time', async () => {
   expect((await get('find/counts?step=1000')).by).toMatchObject({ type: { 'run.started': 2 }, error: { 'no rule': 1 }, time: { [START]: 2 } });
 });
 
-it('changes can be limited to one session', async () => {
-  const { body } = await fetch(`${collector.url}/api/changes?after=0&session=2`);
+/** Returns the keys of the sessions in the first message of a stream of changes. */
+async function changedKeys(query: string, headers: Record<string, string> = {}): Promise<number[]> {
+  const { body } = await fetch(`${collector.url}/api/changes?${query}`, { headers });
   let text = '';
   for await (const chunk of body!.pipeThrough(new TextDecoderStream())) {
     text += chunk;
     if (text.includes('"deleted"')) break;
   }
-  expect(text.match(/"key":\d+/g)).toEqual(['"key":2']);
+  return Array.from(text.matchAll(/"key":(\d+)/g), ([, key]) => Number(key));
+}
+
+it('changes can be limited to one session', async () => {
+  expect(await changedKeys('after=0&session=2')).toEqual([2]);
+});
+
+it('changes continue after Last-Event-ID, also if the address has an earlier revision', async () => {
+  const headers = { 'last-event-id': String((await get('sessions')).revision) };
+  await fetch(`${collector.url}/api/sessions/2/marks`, { method: 'PUT', body: '{"pinned":true}', headers: { authorization } });
+  expect(await Promise.all([changedKeys('', headers), changedKeys('after=0', headers)])).toEqual([[2], [2]]);
 });
 
 it.each([

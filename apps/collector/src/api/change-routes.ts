@@ -31,7 +31,8 @@ export function changeRoutes(api: AddRoute, history: History): Lifecycle {
   api('GET /api/changes', declaration, ({ after, session }, reader, c) => {
     if (clients.size >= MAX_CLIENTS) throw new RouteError(503, 'unavailable', 'too many clients read changes. Close some tabs of the page', { 'retry-after': '10' });
     const last = c.req.header('last-event-id') ?? '';
-    const revision = after ?? (/^\d{1,16}$/.test(last) ? Number(last) : history.revision());
+    // An `EventSource` reconnects to its first address, so the header is newer than `after`.
+    const revision = /^\d{1,16}$/.test(last) ? Number(last) : (after ?? history.revision());
     const client = new AbortController();
     clients.add(client);
     for (const [name, value] of Object.entries(HEADERS)) c.header(name, value);
