@@ -171,6 +171,20 @@ describe('/api/requests', () => {
   });
 });
 
+describe('/api/hour', () => {
+  it('/api/hour has the waits that ended in the last hour, also one that began before it', async () => {
+    const now = Date.now();
+    const ago = (minutes: number): number => now - minutes * 60_000;
+    const events = [200, 190, 90, 30, 20].map((minutes, seq) => {
+      const step = seq % 2 === 0 ? { type: 'attention.requested', data: { kind: 'permission' } } : { type: 'attention.answered', subject: `wait-${seq - 1}` };
+      return buildWire({ ...step, id: `wait-${seq}`, session: 'wait', seq, time: new Date(ago(minutes)).toISOString() });
+    });
+    await post(collector.url, ndjson(events));
+    const [{ key }] = (await get('sessions?id=wait')).body.sessions as unknown as [{ key: number }];
+    expect((await get('hour', {})).body.waits).toHaveProperty([key], [[ago(90), ago(30)]]);
+  });
+});
+
 describe('/api/changes', () => {
   it('/api/changes sends the sessions that changed after a revision, each in its latest state', async () => {
     const { revision } = (await get('sessions')).body as unknown as { revision: number };

@@ -207,6 +207,11 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       expect([problems, await page.evaluate('document.getAnimations().length')]).toEqual([[], 0]);
     });
 
+    it('the ribbon of a session shows the waits that a person has answered', async () => {
+      const { page } = await openView('now');
+      await page.locator(`[href="/s/${key}"] [aria-label*="waited for you"] [data-tone=waited][d^=M]`).waitFor();
+    });
+
     it('the page leads to a failure and its output by keyboard alone', async () => {
       const { page } = await openView('now');
       while ((await page.locator(`[href="/s/${key}"]:focus`).count()) === 0) await press(page, 'j', '[data-row]');

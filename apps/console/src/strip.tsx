@@ -4,7 +4,7 @@ import type { VNode } from 'preact';
 import { useEffect } from 'preact/hooks';
 
 import type { Session } from './api.js';
-import { bars, block, clamp, crosses, Icon, STEP } from './drawing.js';
+import { bars, block, clamp, crosses, Icon, type Span, STEP } from './drawing.js';
 import { callCount, formatCount, formatDuration, formatTime, MINUTE_MS, STATE_NAMES, visible } from './format.js';
 import { agentName, isNameShared, now, sessions } from './live.js';
 import { useLoad } from './load.js';
@@ -22,7 +22,7 @@ const FULL_BAR_CALLS = 6;
 
 /** When a person last looked, and the news since. The collector stores the time, so it is the same in every browser. */
 export const seen = signal<Seen | undefined>(undefined);
-const hour = signal<Hour>({ from: Date.now(), minutes: {} });
+const hour = signal<Hour>({ from: Date.now(), minutes: {}, waits: {} });
 
 /** One session in the list: state, name, what it does, and the last hour. Each field always has the same place. */
 export function Strip({ session }: { session: Session }) {
@@ -88,24 +88,27 @@ export function useHour(): void {
   useEffect(() => void (hour.value = data ?? hour.value), [data]);
 }
 
-/** The last hour of a session: calls as bars, failures as crosses below the line, waiting as a block. Bars that you have seen are grey. */
+/** The last hour of a session: calls as bars, failures as crosses below the line, waits as blocks. Bars that you have seen are grey. */
 function Ribbon({ session }: { session: Session }) {
-  const { from, minutes } = hour.value;
+  const { from, minutes, waits } = hour.value;
   // Each bucket is `[minute, calls, failures]`.
   const buckets = minutes[session.key] ?? [];
   const { state, since, lastAt, doing } = session;
   const scale = BAR_HEIGHT / Math.max(FULL_BAR_CALLS, ...buckets.map(([, calls]) => calls));
   const minuteOf = (time: number): number => clamp(Math.round((time - from) / MINUTE_MS), 0, 59);
   const untilNow = (time: number, height: number): string => block(minuteOf(time) * STEP, RIBBON_WIDTH - 1, height);
+  const waitPath = ([start, end]: Span): string => block(minuteOf(start) * STEP, (minuteOf(end) + 1) * STEP - 1, 9);
   const seenMinute = minuteOf(seen.value?.seenAt ?? 0);
   // A failed turn gets a cross, also if none of its calls failed.
   const failures = crosses(state === 'failed' ? [...buckets, [minuteOf(since), 0, 1]] : buckets);
   const calls = buckets.reduce((total, [, each]) => total + each, 0);
-  const label = `Last hour: ${formatCount(calls, 'call')}${failures === '' ? '' : ', with failures'}${state === 'asks-you' ? ', waits for you' : ''}`;
+  const notes = [failures !== '' && 'with failures', session.key in waits && 'waited for you', state === 'asks-you' && 'asks you now'];
+  const label = `Last hour: ${[formatCount(calls, 'call'), ...notes].filter(Boolean).join(', ')}`;
   return (
     <svg class="ribbon desktop" viewBox={`0 -26 ${RIBBON_WIDTH} 36`} role="img" aria-label={label}>
       <path class="base" d={`M0 .5h${RIBBON_WIDTH}`} />
       {seenMinute > 0 && <path class="base" d={`M${seenMinute * STEP - 0.5} 0v-22`} />}
+      <path data-tone="waited" d={waits[session.key]?.map(waitPath).join('')} />
       <path data-tone="grey" d={bars(buckets.filter(([step]) => step < seenMinute), scale)} />
       <path data-tone="dark" d={bars(buckets.filter(([step]) => step >= seenMinute), scale)} />
       {state === 'working' && now.value - lastAt < MINUTE_MS && <path data-tone="live" d={untilNow(now.value, 10)} />}

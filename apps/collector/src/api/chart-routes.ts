@@ -1,4 +1,4 @@
-import { HOUR, list, number, numberOrNull, object, stringOrNull } from '@aepkit/console/schemas';
+import { HOUR, type Hour, list, number, numberOrNull, object, stringOrNull } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
 import type { HistoryReader, PeriodQuery, SessionSummary } from '@aepkit/history';
 import { loadPrices } from '@aepkit/prices';
@@ -98,22 +98,37 @@ async function* samplesOf(history: HistoryReader, measure: (typeof MEASURES)[num
 const HOUR_MS = 3_600_000;
 const MINUTE_MS = 60_000;
 const MAX_CALLS = 20_000;
+const MAX_WAITS = 1000;
 
 /** Adds `GET /api/hour`. */
 export function hourRoute(api: AddRoute, history: HistoryReader): void {
-  api('GET /api/hour', { summary: 'calls per minute of the last hour, by session: minute, calls, failures', scope: 'observe', answer: HOUR }, async () => {
+  const summary = 'the last hour, by session: `minutes` with their calls and failures, and `waits` that have ended';
+  api('GET /api/hour', { summary, scope: 'observe', answer: HOUR }, async () => {
     const from = Date.now() - HOUR_MS;
-    const minutes: Record<number, [minute: number, calls: number, failed: number][]> = {};
-    for (const { session, startedAt, outcome } of await history.rows('calls', { since: from, order: 'descending', limit: MAX_CALLS, columns: ['session', 'startedAt', 'outcome'] })) {
-      // A call whose time is in the future counts for the last minute.
-      const minute = Math.min(59, Math.floor((startedAt - from) / MINUTE_MS));
-      const list = (minutes[session] ??= []);
-      let bucket = list[0];
-      // The latest call comes first, so that the limit drops the oldest ones.
-      if (bucket?.[0] !== minute) list.unshift((bucket = [minute, 0, 0]));
-      bucket[1] += 1;
-      if (outcome === 'failed') bucket[2] += 1;
-    }
-    return { from, minutes };
+    return { from, minutes: await callsByMinute(history, from), waits: await endedWaits(history, from) };
   });
+}
+
+async function callsByMinute(history: HistoryReader, from: number): Promise<Hour['minutes']> {
+  const minutes: Record<number, [minute: number, calls: number, failed: number][]> = {};
+  for (const { session, startedAt, outcome } of await history.rows('calls', { since: from, order: 'descending', limit: MAX_CALLS, columns: ['session', 'startedAt', 'outcome'] })) {
+    // A call whose time is in the future counts for the last minute.
+    const minute = Math.min(59, Math.floor((startedAt - from) / MINUTE_MS));
+    const list = (minutes[session] ??= []);
+    let bucket = list[0];
+    // The latest call comes first, so that the limit drops the oldest ones.
+    if (bucket?.[0] !== minute) list.unshift((bucket = [minute, 0, 0]));
+    bucket[1] += 1;
+    if (outcome === 'failed') bucket[2] += 1;
+  }
+  return minutes;
+}
+
+async function endedWaits(history: HistoryReader, from: number): Promise<Hour['waits']> {
+  const waits: Record<number, [askedAt: number, settledAt: number][]> = {};
+  // Without `since`, because the longest waits began before the hour.
+  for (const { session, askedAt, settledAt } of await history.rows('requests', { order: 'descending', limit: MAX_WAITS, columns: ['session', 'askedAt', 'settledAt'] })) {
+    if (settledAt !== null && settledAt > from) (waits[session] ??= []).unshift([askedAt, settledAt]);
+  }
+  return waits;
 }

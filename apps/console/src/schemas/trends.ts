@@ -37,8 +37,12 @@ export const TOOLS = object({ ...PERIOD, total: object(TOOL_SUMS), groups: numbe
 /** Value of {@link TOOLS}. */
 export type Tools = TypeOf<typeof TOOLS>;
 
-/** Calls of the last hour, by the key of their session: minute, calls, failures. Minutes count from 0 at `from`, in milliseconds since 1970. */
-export const HOUR = object({ from: number, minutes: map(list(tuple(number, number, number))) });
+/**
+ * The last hour, by the key of a session. Times are in milliseconds since 1970.
+ * - `minutes`: minute, calls, failures. Minutes count from 0 at `from`.
+ * - `waits`: start and end of each wait for a person that has ended in this hour. It can start before `from`.
+ */
+export const HOUR = object({ from: number, minutes: map(list(tuple(number, number, number))), waits: map(list(tuple(number, number))) });
 /** Value of {@link HOUR}. */
 export type Hour = TypeOf<typeof HOUR>;
 
