@@ -161,6 +161,22 @@ describe('/api/requests', () => {
     expect(await Promise.all([withKey('allow'), withKey('deny'), withKey('allow', 'k2')])).toEqual([200, 409, 409]);
   });
 
+  it('/api/requests has the command, the reason and the failure before a permission prompt, but no text for a client without a key', async () => {
+    const failure = (command: string, id: string) => [
+      { type: 'tool.requested', data: { tool: { name: 'Bash', call_id: id }, args_redacted: { command }, args_digest: command } },
+      { type: 'tool.failed', data: { tool: { name: 'Bash', call_id: id } } },
+    ];
+    const asking = { id: 'lock', type: 'attention.requested', data: { kind: 'permission', prompt: 'Permission requested: Bash — To free the table\nrm lockfile' } };
+    const steps = [{ type: 'run.started' }, ...failure('migrate', 'a'), ...failure('lint', 'b'), ...failure('migrate', 'c'), asking];
+    const send = (step: object, seq: number) => buildWire({ ...step, session: 'lock', seq, run: 'r', capture: 'redacted', time: new Date().toISOString() });
+    await post(collector.url, ndjson(steps.map(send)));
+    expect((await get('requests')).body.requests).toMatchObject([{ command: 'rm lockfile', reason: 'To free the table', failedBefore: { text: 'migrate', times: 2 } }]);
+    const { requests } = (await get('requests', {})).body;
+    expect(requests).toMatchObject([{ command: null, reason: null, failedBefore: { tool: 'Bash', text: null, times: 2 } }]);
+    expect(JSON.stringify(requests)).not.toMatch(/lockfile|table|migrate/);
+    await post(collector.url, ndjson([send({ type: 'attention.timeout', subject: 'lock' }, steps.length)]));
+  });
+
   it('an answer to a harmless copy of a permission prompt does not allow the real one', async () => {
     void hold().catch(() => undefined);
     const { event } = await waiting();

@@ -212,6 +212,12 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       await page.locator(`[href="/s/${key}"] [aria-label*="waited for you"] [data-tone=waited][d^=M]`).waitFor();
     });
 
+    it('the card of a permission prompt has its command, its reason and the call that failed before', async () => {
+      const { page } = await openView('now');
+      const card = page.locator('.card', { has: page.getByText('rm -rf build && npm run migrate', { exact: true }) });
+      for (const text of ['The old build keeps a lock', 'Before this, npm run migrate failed 3 times.']) await card.getByText(text).waitFor();
+    });
+
     it('the page leads to a failure and its output by keyboard alone', async () => {
       const { page } = await openView('now');
       while ((await page.locator(`[href="/s/${key}"]:focus`).count()) === 0) await press(page, 'j', '[data-row]');

@@ -1,14 +1,12 @@
 // Requests of the page to the collector's API.
-import type { Request } from '@aepkit/activity';
-
 import { accessToken, forgetToken } from './browser-key.js';
 import { sentence } from './format.js';
+import type { QUESTION, TypeOf } from './schemas/index.js';
 
 export type { Call, Session, SessionDetails, Turn } from './schemas/index.js';
 
 /** A question of an agent, with the session that asks. */
-export interface Question extends Request {
-  readonly session: number;
+export interface Question extends TypeOf<typeof QUESTION> {
   readonly agent: string;
   readonly name: string;
   /** The payload of its Event. Null if it was not stored. */

@@ -1,11 +1,10 @@
 // The card of one question, with its buttons or its form. An agent can send any payload, so nothing in it is trusted.
-import { readPermission } from '@aepkit/activity';
 import { useState } from 'preact/hooks';
 
 import { type Payload, type Question, type Session, stringAt } from './api.js';
 import { hasKey } from './browser-key.js';
 import { CopyButton, takeFocus, withValues } from './controls.js';
-import { formatCount, formatDuration, visible } from './format.js';
+import { formatDuration, visible } from './format.js';
 import { agents, connection, describeSession, isNameShared, now, sessions, settled } from './live.js';
 import { useAction } from './load.js';
 import { SessionName } from './strip.js';
@@ -39,7 +38,8 @@ export function RequestCard({ question, onAnswer }: RequestCardProps) {
   // `control` means that the agent accepts an answer from aepkit, not only from its terminal.
   const mayAnswer = question.respondVia === 'control' && hasKey() && isReadable;
   const isPermission = question.kind === 'permission';
-  const { what, why } = readPermission(textOf(question));
+  const { command, reason, failedBefore } = question;
+  const what = command ?? textOf(question);
   const shown = isOpen ? what : beginning(what, FIRST_LINES, FIRST_CHARS);
   const rest = what.slice(shown.length);
   // The form shows its labels, and the same words need not appear twice.
@@ -47,7 +47,6 @@ export function RequestCard({ question, onAnswer }: RequestCardProps) {
   const session = sessions.value.get(question.session);
   // The number of a session needs room, and the tool must stay in sight.
   const verb = isNameShared(question.name) ? 'wants' : 'wants to use';
-  const failedCalls = session?.turn?.failedCalls ?? 0;
   const sendAnswer = (answer: Payload): void => run(() => onAnswer(answer));
   return (
     <article class={`card box wrap${isOpen ? ' whole' : ''}`} tabIndex={-1} aria-busy={isBusy}>
@@ -59,8 +58,8 @@ export function RequestCard({ question, onAnswer }: RequestCardProps) {
       {session && isNameShared(session.name) && <WhichSession session={session} />}
       {!formHasQuestion && <p class={isPermission && isReadable ? 'well mono' : undefined}><Text text={shown} /></p>}
       <More rest={rest} onClick={() => setOpen(true)} />
-      {why !== null && <p><Text text={why.length > MAX_REASON_CHARS ? `${why.slice(0, MAX_REASON_CHARS)} …` : why} /></p>}
-      {failedCalls > 0 && <p class="note context">Before this, {formatCount(failedCalls, 'call')} of the turn failed.</p>}
+      {reason !== null && <p><Text text={reason.length > MAX_REASON_CHARS ? `${reason.slice(0, MAX_REASON_CHARS)} …` : reason} /></p>}
+      {failedBefore !== null && <FailedBefore {...failedBefore} />}
       {mayAnswer && (
         <fieldset class="stack" disabled={!connection.value.live}>
           {fields.length > 0 && <Form fields={fields} onAnswer={(values) => sendAnswer({ values })} />}
@@ -82,6 +81,11 @@ function WhichSession({ session }: { session: Session }) {
       <p class="note cut">{describeSession(session)}</p>
     </div>
   );
+}
+
+/** The text of the call gets one line, so that it cannot push the command out of sight. */
+function FailedBefore({ tool, text, times }: NonNullable<Question['failedBefore']>) {
+  return <p class="note context line">Before this, <code class="cut">{visible(text ?? tool)}</code> failed{times > 1 && ` ${times} times`}.</p>;
 }
 
 function HowToAnswer({ question: { respondVia, expiresAt, agent }, isReadable }: { question: Question; isReadable: boolean }) {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 
 import type { Principal } from '@aepkit/access';
+import { readPermission } from '@aepkit/activity';
 import { anyObject, list, number, object, optional, QUESTION, type TypeOf } from '@aepkit/console/schemas';
 import { checkAnswer, type CommandOutcome, createSender } from '@aepkit/control';
 import { RouteError } from '@aepkit/endpoint';
@@ -20,6 +21,8 @@ const MAX_SOURCES = 20;
 const MAX_PER_MILLISECOND = 200;
 /** Answers with an `idempotency-key` that are remembered. */
 const MAX_REMEMBERED = 1000;
+/** Calls before a question among which a failure is sought. */
+const RECENT_CALLS = 20;
 const STATES = ['open', 'settled'] as const;
 
 /** Adds the routes for questions of agents to people: those that wait, those that were answered, and answers. */
@@ -114,9 +117,26 @@ async function hasLookalike(history: History, { id, source, session = '' }: AepE
 /** A request with the whole question, and the session that asks. */
 async function withQuestion(history: History, row: StoredRow<'requests'>, reader: Principal): Promise<TypeOf<typeof QUESTION>> {
   const [session] = await viewSessions(history, [row.session], reader);
-  const event = session && (await history.event(session.source, row.event));
-  const question = event && eventFor(reader, event).event.data;
-  return { ...visibleTo(reader, row), agent: session?.agent, name: session?.name, folder: session?.folder, question: question ?? null };
+  const stored = session && (await history.event(session.source, row.event));
+  const event = stored && eventFor(reader, stored).event;
+  // At lower capture levels, a general sentence replaces the prompt. It must not pass for a command.
+  const prompt = event?.capture === 'redacted' || event?.capture === 'full' ? event.data?.prompt : undefined;
+  const permission = row.kind === 'permission' && typeof prompt === 'string' ? readPermission(prompt) : undefined;
+  const failedBefore = row.outcome === 'open' ? await failureBefore(history, row) : null;
+  return {
+    ...visibleTo(reader, { ...row, failedBefore }), agent: session?.agent, name: session?.name, folder: session?.folder,
+    question: event?.data ?? null, command: permission?.what ?? null, reason: permission?.why ?? null,
+  };
+}
+
+/** Returns the last failure of the turn shortly before a question. It often explains why the agent asks. */
+async function failureBefore(history: History, { session, turn, askedAt }: StoredRow<'requests'>): Promise<TypeOf<typeof QUESTION>['failedBefore']> {
+  // With turn or outcome in the query, a long session would be read to its start.
+  const calls = await history.rows('calls', { session, until: askedAt + 1, order: 'descending', limit: RECENT_CALLS });
+  const [last, ...earlier] = calls.filter((call) => call.turn === turn && call.outcome === 'failed');
+  if (last === undefined) return null;
+  const same = earlier.filter(({ tool, inputDigest }) => inputDigest !== null && inputDigest === last.inputDigest && tool === last.tool);
+  return { tool: last.tool, text: last.text, times: same.length + 1 };
 }
 
 /** Sends an answer as a client on a connection would: the agent's side decides whether it counts. */

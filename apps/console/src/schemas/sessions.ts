@@ -32,8 +32,15 @@ const request = {
 /** A question of an agent, with the beginning of its text. */
 export const REQUEST = object(request);
 
-/** A request with the payload of its Event, and the session that asks. */
-export const QUESTION = object({ ...request, agent: optional(string), name: optional(string), folder: optional(stringOrNull), question: orNull(anyObject) });
+/**
+ * A request with the payload of its Event, and the session that asks.
+ * - `command`, `reason`: what a permission prompt wants to run, open or change, and why. Null if that was not stored, or needs a key.
+ * - `failedBefore`: the last call that failed shortly before an open request, and how often the same input failed.
+ */
+export const QUESTION = object({
+  ...request, agent: optional(string), name: optional(string), folder: optional(stringOrNull), question: orNull(anyObject),
+  command: stringOrNull, reason: stringOrNull, failedBefore: orNull(object({ tool: string, text: stringOrNull, times: number })),
+});
 
 /** Tokens that a turn used with one model. */
 export const USAGE = object({
