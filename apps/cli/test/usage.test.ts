@@ -68,5 +68,7 @@ it('usage prints tokens and cost, and says what is an estimate and what is missi
   const body = steps.map((step, seq) => buildWire({ ...step, seq, session: 's2', run: 'r2', capture: 'full', time: new Date().toISOString() }).json).join('\n');
   await fetch(`${collector.url}/events`, { method: 'POST', body, headers });
   expect((await aep.run(['usage', '--folder', home.file('shop')], { env })).stdout).toMatch(/^Total +202K/m);
+  const shown = await Promise.all(['s1', 's2'].map(async (id) => /0 calls, (.*\$.*)/.exec((await aep.run(['show', id], { env })).stdout)?.[1]));
+  expect(shown).toEqual(['about $0.14', '$2.50']);
   await collector.process.stop();
 });

@@ -164,6 +164,22 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     expect(problems).toEqual([]);
   });
 
+  it('the page calls a cost an estimate only if the agent did not report it', async () => {
+    const cost = { total: 2.5, currency: 'USD' };
+    const models = [{ model: 'gpt-5', requests: 1, input: 800_000 }];
+    await test.tell('paid', 'run.started');
+    await test.tell('paid', 'tool.completed', { tool: { name: 'Read' } }, 1);
+    await test.tell('paid', 'run.finished', { cost }, 2);
+    const { page } = await test.visit(`/s/${await test.keyOf('paid')}?call=1`);
+    await page.getByText('$2.50 reported').waitFor();
+    await test.tell('paid', 'x.codex.run.usage', { models, cost }, 3);
+    await test.tell('paid', 'run.started', {}, 4, { run: 'next' });
+    await test.tell('paid', 'x.codex.run.usage', { models }, 5, { run: 'next' });
+    // An open view loads costs only every few seconds.
+    await test.open(`/s/${await test.keyOf('paid')}?turn=1&call=1`);
+    for (const text of ['$6.00 estimate', 'cost as the agent reported it']) await page.getByText(text).waitFor();
+  });
+
   it('the page says that an address was used before, and shows names and numbers only', async () => {
     const page = await test.browser.newPage();
     await page.goto(`${test.collector.url}/#code=used`);

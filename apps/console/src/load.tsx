@@ -4,7 +4,7 @@ import { useEffect, useMemo, useState } from 'preact/hooks';
 
 import { ApiError, errorText, get } from './api.js';
 import { connection } from './live.js';
-import type { UsageReport } from './schemas/index.js';
+import type { Cost, UsageReport } from './schemas/index.js';
 
 /** Answer of a route. After an error, `data` is the previous answer. */
 export interface Loaded<T> {
@@ -70,9 +70,10 @@ export function useAction() {
 
 const COSTS_RELOAD_MS = 5000;
 
-/** Returns costs in US dollars, by the key of a session or the number of a turn. The collector estimates them at list prices. */
-export function useCosts(by: 'session' | 'turn', query: string | undefined, revision: unknown): ReadonlyMap<number | undefined, number> {
+/** Returns the costs that are known: `total`, and `each` by the key of a session or the number of a turn. */
+export function useCosts(by: 'session' | 'turn', query: string | undefined, revision: unknown) {
   const { data } = useLoad<UsageReport>(query && `usage?by=${by}&${query}&limit=1000`, revision, COSTS_RELOAD_MS);
   const priced = data?.rows.filter(({ cost }) => cost.usd !== null);
-  return new Map(priced?.map(({ key, turn, cost }) => [by === 'turn' ? turn : Number(key), cost.usd ?? 0]));
+  const each = new Map<number | undefined, Cost>(priced?.map(({ key, turn, cost }) => [by === 'turn' ? turn : Number(key), cost]));
+  return { each, total: data?.total.cost.usd === null ? undefined : data?.total.cost };
 }

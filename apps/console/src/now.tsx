@@ -106,7 +106,7 @@ function Earlier() {
   const shown = isOpen ? earlier : earlier.slice(0, FIRST_EARLIER);
   const showsAll = shown.length === earlier.length;
   const oldest = Math.min(...shown.map(({ startedAt }) => startedAt));
-  const costs = useCosts('session', shown.length === 0 ? undefined : `since=${oldest}`, shown[0]?.lastAt);
+  const costs = useCosts('session', shown.length === 0 ? undefined : `since=${oldest}`, shown[0]?.lastAt).each;
   const showOlder = (): void => {
     setOpen(true);
     loadOlder();
@@ -128,7 +128,7 @@ function Earlier() {
               <div class="line desktop">
                 <span class="quiet cut">{agentName(agent)}</span>
                 <span class="num push">{formatDuration(lastAt - startedAt)}</span>
-                <span class="num price">{costs.has(key) && formatCost(costs.get(key))}</span>
+                <span class="num price">{costs.has(key) && formatCost(costs.get(key)?.usd)}</span>
               </div>
             </a>
           </li>

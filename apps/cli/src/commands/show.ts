@@ -1,5 +1,5 @@
 import { type Call, formatCallDuration, formatCost, formatCount, type Turn } from '@aepkit/activity';
-import type { Session, UsageReport } from '@aepkit/console/schemas';
+import type { Cost, Session, UsageReport } from '@aepkit/console/schemas';
 
 import { clientCommand, CliError, EXIT, type FlagsOf, positive } from '../command.js';
 import { HistoryClient, MAX_PAGE } from '../history.js';
@@ -36,7 +36,7 @@ async function show(id: string, flags: FlagsOf<typeof showCommand>): Promise<voi
   await print([...sessionLines([session], history.now), paint.dim(about.map(oneLine).join('  '))]);
   if (latest === undefined) for (const call of calls) await print(callText(call));
   for (const turn of turns) {
-    await print(`\n${turnLine(turn, session, usage.find((row) => row.turn === turn.number)?.cost.usd ?? null)}`);
+    await print(`\n${turnLine(turn, session, usage.find((row) => row.turn === turn.number)?.cost)}`);
     if (turn.prompt !== null) await print(`  > ${clip(oneLine(turn.prompt), MAX_TEXT_COLUMNS)}`);
     for (const call of turn === latest ? calls : failures.filter((each) => each.turn === turn.number)) await print(callText(call));
     if (turn.error !== null) await print(paint.red(`  Error: ${oneLine(turn.error)}`));
@@ -56,12 +56,16 @@ async function allRows<Row extends Turn | Call>(history: HistoryClient, route: s
   }
 }
 
-function turnLine({ startedAt, outcome, number, calls, failedCalls }: Turn, session: Session, usd: number | null): string {
+function turnLine({ startedAt, outcome, number, calls, failedCalls }: Turn, session: Session, cost: Cost | undefined): string {
   const failed = failedCalls === 0 ? '' : paint.red(`, ${failedCalls} failed`);
-  // Less than a cent is printed as `<$0.01`, which needs no "about".
-  const cost = usd === null ? '' : `, ${usd < 0.01 ? '' : 'about '}${formatCost(usd)}`;
   const state = session.state === 'quiet' && outcome === 'working' ? 'no end reported' : outcome;
-  return `${paint.bold(`Turn ${number}`)}  ${formatTime(startedAt)}  ${state}  ${formatCount(calls, 'call')}${failed}${cost}`;
+  return `${paint.bold(`Turn ${number}`)}  ${formatTime(startedAt)}  ${state}  ${formatCount(calls, 'call')}${failed}${costText(cost)}`;
+}
+
+function costText(cost: Cost | undefined): string {
+  if (cost === undefined || cost.usd === null) return '';
+  // A cost that the agent stated is exact. Less than a cent is printed as `<$0.01`, which needs no "about" either.
+  return `, ${cost.estimatedUsd > 0 && cost.usd >= 0.01 ? 'about ' : ''}${formatCost(cost.usd)}`;
 }
 
 function callText({ startedAt, tool, text, outcome, ms, error, exitCode }: Call): string {

@@ -8,4 +8,4 @@ export { HOUR, SEEN, TOOLS, USAGE_GROUPS, USAGE_REPORT, WAITS } from './trends.j
 export type { ObjectOf, Optional, Schema, TypeOf } from './builders.js';
 export type { Call, Hit, HitCounts, Hits, Session, SessionDetails, SessionList, Timeline, Turn, TurnRow, TurnRows } from './sessions.js';
 export type { AgentSetup, Browsers, Chosen, FoundTranscripts, ImportProgress, KnownAgent, SetupState, Transcripts, UplinkState } from './setup.js';
-export type { Hour, Seen, Tools, UsageReport, UsageRow, UsageSums, Waits } from './trends.js';
+export type { Cost, Hour, Seen, Tools, UsageReport, UsageRow, UsageSums, Waits } from './trends.js';

@@ -6,6 +6,8 @@ const PERIOD = { since: number, until: number };
 
 /** `usd` is null if no price is known. `estimatedUsd` is its part at list prices. `unpricedTokens` have an unknown price, and are not in it. */
 const COST = object({ usd: numberOrNull, estimatedUsd: number, unpricedTokens: number });
+/** Value of {@link COST}. */
+export type Cost = TypeOf<typeof COST>;
 const SUMS = { ...TOKENS, turns: number, turnsWithoutTokens: number, calls: number, cost: COST };
 const GROUP_KEY: Schema<string | number | null> = { json: { type: ['string', 'number', 'null'] } };
 const USAGE_ROW = object({

@@ -7,6 +7,7 @@ import { Icon } from '../drawing.js';
 import { formatCallDuration, formatCost, percent, timeWithSeconds, visible, withQuery } from '../format.js';
 import { LoadError, useLoad } from '../load.js';
 import { callAddress } from '../route.js';
+import type { Cost } from '../schemas/index.js';
 import { Output } from '../text.js';
 
 const OUTCOMES = { running: 'runs', completed: 'took', failed: 'failed after', denied: 'denied', unfinished: 'no end reported' };
@@ -17,8 +18,8 @@ interface CallDetailsProps {
   readonly session: Session;
   readonly number: number;
   readonly turn: Turn | undefined;
-  /** Cost of the turn in US dollars, if it is known. */
-  readonly cost: number | undefined;
+  /** Cost of the turn, if it is known. */
+  readonly cost: Cost | undefined;
   readonly onClose: () => void;
 }
 
@@ -122,12 +123,13 @@ function Part({ title, text }: { title: string; text: string }) {
   );
 }
 
-function TurnTokens({ turn, cost }: { turn: Turn; cost: number | undefined }) {
+function TurnTokens({ turn, cost }: { turn: Turn; cost: Cost | undefined }) {
   const { inputTokens, outputTokens, cacheReadTokens } = turn;
-  const sums = { Tokens: (inputTokens + outputTokens).toLocaleString('en'), 'From cache': percent(cacheReadTokens, inputTokens), Cost: formatCost(cost) };
+  const sums = { Tokens: (inputTokens + outputTokens).toLocaleString('en'), 'From cache': percent(cacheReadTokens, inputTokens), Cost: formatCost(cost?.usd) };
+  const origin = cost && (cost.estimatedUsd > 0 ? 'estimate at list prices' : 'cost as the agent reported it');
   return (
     <section class="list">
-      <h3 class="note line">This turn{turn.endedAt === null && ' so far'}{cost !== undefined && <span class="push">estimate at list prices</span>}</h3>
+      <h3 class="note line">This turn{turn.endedAt === null && ' so far'}<span class="push">{origin}</span></h3>
       <dl class="even">
         {Object.entries(sums).map(([name, sum]) => <div key={name} class="cells"><dt class="note">{name}</dt><dd><b>{sum}</b></dd></div>)}
       </dl>

@@ -11,6 +11,7 @@ import { deletions, minute, now, sessions } from '../live.js';
 import { LoadError, useCosts, useLoad } from '../load.js';
 import { isDrawerOpen } from '../requests.js';
 import { address, chosenCall, setQuery } from '../route.js';
+import type { Cost } from '../schemas/index.js';
 import { CallDetails } from './call-details.js';
 import { Overview, turnAt } from './overview.js';
 import { Title } from './title.js';
@@ -43,9 +44,8 @@ function SessionView({ session, turns, reload }: SessionDetails & { reload: () =
   const index = Math.max(0, turns.findIndex(({ number }) => String(number) === address.value.searchParams.get('turn')));
   const turn = turns[index];
   const call = chosenCall.value;
-  const tokens = session.inputTokens + session.outputTokens;
-  const costs = useCosts('turn', tokens === 0 ? undefined : `session=${session.key}`, tokens);
-  const totalCost = costs.size === 0 ? undefined : [...costs.values()].reduce((sum, cost) => sum + cost);
+  // At the end of a turn, an agent can state a cost without tokens.
+  const { each: costs, total: totalCost } = useCosts('turn', `session=${session.key}`, `${session.inputTokens + session.outputTokens} ${session.turn?.endedAt}`);
   const show = (wanted: Turn | undefined): void => {
     setSeekTime(undefined);
     if (wanted !== undefined) setQuery({ turn: wanted.number, call: null }, { replace: true });
@@ -75,7 +75,7 @@ function SessionView({ session, turns, reload }: SessionDetails & { reload: () =
 }
 
 interface TurnsProps {
-  readonly costs: ReturnType<typeof useCosts>;
+  readonly costs: ReadonlyMap<number | undefined, Cost>;
   readonly turns: readonly Turn[];
   readonly total: number;
   readonly chosen: Turn | undefined;
@@ -93,7 +93,7 @@ function Turns({ turns, costs, total, chosen, onChoose }: TurnsProps) {
               <small class="line">
                 {formatTime(turn.startedAt, minute.value)}
                 <span class="cut">{callCount(turn)}</span>
-                {costs.has(turn.number) && <span class="num push">{formatCost(costs.get(turn.number))}</span>}
+                {costs.has(turn.number) && <span class="num push">{formatCost(costs.get(turn.number)?.usd)}</span>}
               </small>
             </button>
           </li>

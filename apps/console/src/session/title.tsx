@@ -9,10 +9,11 @@ import { formatCost, formatCount, formatDuration, visible } from '../format.js';
 import { agentName, agents, describeSession, now } from '../live.js';
 import { useAction } from '../load.js';
 import { go } from '../route.js';
+import type { Cost } from '../schemas/index.js';
 import { SessionName } from '../strip.js';
 
 /** Name of the session, which people can change, and its numbers. */
-export function Title({ session, cost, onChange }: { session: Session; cost: number | undefined; onChange: () => Promise<void> }) {
+export function Title({ session, cost, onChange }: { session: Session; cost: Cost | undefined; onChange: () => Promise<void> }) {
   const [isEditing, setEditing] = useState(false);
   const { run, alert } = useAction();
   const { key, name, agent, pinned } = session;
@@ -46,7 +47,7 @@ export function Title({ session, cost, onChange }: { session: Session; cost: num
   );
 }
 
-function Totals({ session, cost }: { session: Session; cost: number | undefined }) {
+function Totals({ session, cost }: { session: Session; cost: Cost | undefined }) {
   const { turns, calls, failedCalls, inputTokens, outputTokens } = session;
   // The sum of the collector lacks the wait that has not ended.
   const waitedMs = session.waitedMs + (session.state === 'asks-you' ? now.value - session.since : 0);
@@ -57,7 +58,7 @@ function Totals({ session, cost }: { session: Session; cost: number | undefined 
       <span><b>{failedCalls}</b> failed</span>
       {waitedMs > 0 && <span><b>{formatDuration(waitedMs)}</b> waited<span class="desktop"> for you</span></span>}
       {inputTokens + outputTokens > 0 && <span class="desktop"><b>{(inputTokens + outputTokens).toLocaleString('en')}</b> tokens</span>}
-      {cost !== undefined && <span><b>{formatCost(cost)}</b> estimate</span>}
+      {cost !== undefined && <span><b>{formatCost(cost.usd)}</b> {cost.estimatedUsd > 0 ? 'estimate' : 'reported'}</span>}
     </div>
   );
 }
