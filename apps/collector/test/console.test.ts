@@ -15,6 +15,12 @@ async function sampleWork() {
   return (await import(file)) as { events: object[]; withoutText: (session: string) => object[] };
 }
 
+/** Answers a request that a test has held back, and waits until the page has had two frames to draw the answer. */
+async function answerLate(page: Page, route: Route, json: object): Promise<void> {
+  await Promise.all([page.waitForEvent('requestfinished', (request) => request === route.request()), route.fulfill({ json })]);
+  await page.evaluate(`fetch('/assets/icon.svg').then(() => new Promise(requestAnimationFrame)).then(() => new Promise(requestAnimationFrame))`);
+}
+
 /** Buttons of a view that open something, and what they open. */
 const OVERLAYS: Readonly<Record<string, readonly (readonly [name: string, selector: string])[]>> = {
   session: [['Delete', 'dialog']],
@@ -353,6 +359,44 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       expect((await page.getByText(/^2,?000,?000 events missing/).boundingBox())?.y).toBeLessThan(900);
     });
 
+    it('the page shows changes in a full page of rows, and ignores a slow answer for an earlier filter', async () => {
+      const slow = Promise.withResolvers<Route>();
+      let failed = 1;
+      const answer = (events: number) => ({ total: 200, from: 0, rows: Array(200).fill({ kind: 'gap', at: 0, until: 0, events }), counts: { failed: events } });
+      await test.tell('full', 'run.started');
+      await (await test.visit()).page.route('**/rows?*', (route) => (route.request().url().includes('only=') ? slow.resolve(route) : route.fulfill({ json: answer(failed) })));
+      const { page } = await test.visit(`/s/${await test.keyOf('full')}`);
+      await page.getByRole('button', { name: 'Failed 1', exact: true }).click();
+      const route = await slow.promise;
+      failed = 2;
+      await page.getByRole('button', { name: 'Everything' }).click();
+      await page.getByText('2 events missing').first().waitFor();
+      await answerLate(page, route, answer(1));
+      expect(await page.getByRole('button', { name: /^Failed/ }).innerText()).toMatch(/2$/);
+      failed = 3;
+      await test.tell('full', 'tool.requested', { tool: { name: 'Bash' } }, 1);
+      await page.getByText('3 events missing').first().waitFor();
+    });
+
+    it('the page stays at the chosen call if the place of an earlier choice arrives late', async () => {
+      const slow = Promise.withResolvers<Route>();
+      const long = await test.keyOf('long');
+      await (await test.visit()).page.route(/rows\?.*call=1&/, slow.resolve);
+      const { page } = await test.visit(`/s/${long}?call=1`);
+      const route = await slow.promise;
+      await test.visit(`/s/${long}?call=79`);
+      await page.locator('.row[aria-current]', { hasText: 'step 79' }).waitFor();
+      await answerLate(page, route, { from: 0 });
+      expect(await page.evaluate(`document.querySelector('.flow').scrollTop`)).toBeGreaterThan(1000);
+    });
+
+    it('the page says if the most expensive turns cannot be loaded, and loads them on request', async () => {
+      await (await test.visit()).page.route('**/usage?by=turn*', (route) => route.fulfill({ status: 503, json: { detail: 'the disk is slow' } }), { times: 1 });
+      const { page } = await test.visit('/trends');
+      await page.getByRole('region', { name: 'What did it cost?' }).getByRole('button', { name: 'Try again' }).click();
+      await page.getByText('Most expensive turns').waitFor();
+    });
+
     it('the page asks for each sum of Trends once, and lets a person try a failed one again', async () => {
       const asked: string[] = [];
       const { page } = await test.open('/trends', async (opened) => {
@@ -430,6 +474,15 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     await route.fulfill({ body: '' });
     const { since, retryAt } = await page.evaluate<{ since: number; retryAt: number }>('told');
     expect(retryAt).toBeGreaterThan(since);
+  });
+
+  it('the page connects again if the collector never answers the request for its stream', async () => {
+    const unanswered = Promise.withResolvers<Route>();
+    const { page } = await test.open('/', (tab) => Promise.all([tab.clock.install(), tab.route('**/api/changes*', unanswered.resolve, { times: 1 })]));
+    await unanswered.promise;
+    await page.clock.fastForward(41_000);
+    await test.tell('unanswered', 'run.started', { prompt: 'On the second stream' });
+    await page.getByText('On the second stream').waitFor();
   });
 
   it('the page closes its stream while it is hidden, and shows the latest state afterwards', async () => {

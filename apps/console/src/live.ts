@@ -53,7 +53,8 @@ export const ordered = computed(() => {
 
 /** Returns whether a session is in the main list of Now. The others are under "Earlier". */
 export function isRecent({ state, lastAt, pinned }: Session): boolean {
-  return pinned || state === 'asks-you' || state === 'working' || (state !== 'ended' && now.value - lastAt < HOUR_MS);
+  // With `now`, the lists would be sorted and drawn each second. The end of the minute keeps a session from staying longer than an hour.
+  return pinned || state === 'asks-you' || state === 'working' || (state !== 'ended' && minute.value + MINUTE_MS - lastAt < HOUR_MS);
 }
 
 const recentByName = computed(() => Map.groupBy(ordered.value.filter(isRecent), ({ name }) => name));

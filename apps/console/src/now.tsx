@@ -7,7 +7,7 @@ import { send, type Session } from './api.js';
 import { hasKey } from './browser-key.js';
 import { Tabs } from './controls.js';
 import { formatClock, formatCost, formatCount, formatDuration, formatTime, HOUR_MS, isSameDay, STATE_NAMES, visible } from './format.js';
-import { agentName, hasLoaded, hasOlder, isRecent, loadOlder, now, ordered, sessions, settled } from './live.js';
+import { agentName, hasLoaded, hasOlder, isRecent, loadOlder, minute, now, ordered, sessions, settled } from './live.js';
 import { useAction, useCosts, useLoad } from './load.js';
 import { AllRequests, answerWord, questionKey } from './requests.js';
 import type { Seen } from './schemas/index.js';
@@ -122,7 +122,7 @@ function Earlier() {
         {shown.map(({ key, lastAt, name, turn, turns, calls, agent, startedAt }) => (
           <li key={key}>
             <a data-row class="cells" href={`/s/${key}`}>
-              <span class="quiet">{formatTime(lastAt, now.value)}</span>
+              <span class="quiet">{formatTime(lastAt, minute.value)}</span>
               <span class="cut desktop">{visible(name)}</span>
               <h3 class="cut">{visible(turn?.prompt ?? `${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')}`)}</h3>
               <div class="line desktop">
@@ -140,7 +140,7 @@ function Earlier() {
 }
 
 function Answered() {
-  const today = settled.value.filter(({ askedAt, settledAt, outcome }) => outcome === 'answered' && isSameDay(settledAt ?? askedAt, now.value));
+  const today = settled.value.filter(({ askedAt, settledAt, outcome }) => outcome === 'answered' && isSameDay(settledAt ?? askedAt, minute.value));
   if (today.length === 0) return null;
   return (
     <section class="log answered desktop" aria-labelledby="answered">

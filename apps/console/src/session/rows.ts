@@ -15,62 +15,57 @@ const PAGE_ROWS = 200;
 /** Pages that stay loaded: 2,000 rows. */
 const MAX_PAGES = 10;
 
-/** The rows of a turn that pass one filter. */
-class RowCache {
-  /** Pages that are loaded or requested, with the number and the open folds of the request that their rows are from. */
-  readonly pages = new Map<number, { rows: readonly Row[]; request: number; folds: string }>();
-  /** Numbers of the pages in sight. A window is never as high as a page, so these are one or two. */
-  inSight = new Set([0]);
-  /** Number of the latest request. */
-  requests = 0;
-  /** Number of all rows. Undefined until the first answer. */
-  total: number | undefined;
+/** A page that is loaded or requested. `request` is the number of its latest answer, and `error` says why that one failed. */
+interface Page {
+  rows: readonly Row[];
+  request: number;
+  error?: unknown;
 }
+
+/** Requests are numbered, because an older answer can arrive after a newer one. */
+let requests = 0;
 
 /**
  * Loads the rows that are in sight, and again when an argument changes. Meanwhile the old rows stay.
+ * No page is ever final: an answered question or a growing fold changes rows in the middle of a turn.
  *
  * @param folds numbers of the open folds, with commas between them. A fold is one row for several quick calls of the same tool
  * @param revision any value. If it changes, the rows are loaded again
  */
 export function useRows(path: string, folds: string, revision: unknown) {
-  const cache = useMemo(() => new RowCache(), [path]);
-  const [{ counts, error }, setLatest] = useState<{ counts?: TurnRows['counts']; error?: unknown }>({});
+  // A window is never as high as a page, so one or two pages are in sight.
+  const cache = useMemo(() => ({ pages: new Map<number, Page>(), inSight: new Set([0]) }), [path]);
+  const [latest, setLatest] = useState<Partial<TurnRows> & { request: number; path?: string }>({ request: 0 });
   const { pages } = cache;
   const evictDownTo = (size: number): void => {
     for (const number of pages.keys()) if (pages.size > size && !cache.inSight.has(number)) pages.delete(number);
   };
   const load = async (number: number): Promise<void> => {
-    const request = ++cache.requests;
+    const request = ++requests;
     // The entry also stays after an error. Otherwise drawing the error would ask again, without end.
-    const page = pages.get(number) ?? { rows: [], request, folds };
+    const page = pages.get(number) ?? { rows: [], request };
     pages.set(number, page);
     evictDownTo(MAX_PAGES);
-    // If the rows cannot have changed, the new total is enough.
-    const finalRows = page.folds === folds && !canChange(page.rows) ? page.rows : undefined;
-    const answer = await get<TurnRows>(withQuery(path, { open: folds, from: number * PAGE_ROWS, count: finalRows ? 1 : PAGE_ROWS }));
+    const query = { open: folds, from: number * PAGE_ROWS, count: PAGE_ROWS };
+    const answer = await get<TurnRows>(withQuery(path, query)).catch((error: unknown) => ({ error }));
     // A slow answer counts although a later request is in flight. Otherwise a busy session would never show its rows.
     if (request < page.request) return;
-    Object.assign(page, { rows: finalRows ?? answer.rows, request, folds });
-    cache.total = answer.total;
-    setLatest(answer);
+    Object.assign(page, { error: undefined, ...answer, request });
+    // Total and counts come from the latest request that succeeded. A copy still draws the page that has changed.
+    setLatest((known) => ('error' in answer || request < known.request ? { ...known } : { ...answer, request, path }));
   };
-  const showError = (thrown: unknown): void => setLatest((latest) => ({ ...latest, error: thrown }));
   const reload = (): void => {
     // Rows out of sight may have changed as well.
     evictDownTo(0);
-    for (const number of cache.inSight) load(number).catch(showError);
+    for (const number of cache.inSight) void load(number);
   };
   const setInSight = (first: number, last: number): void => {
     cache.inSight = new Set([first, last].map((index) => Math.floor(index / PAGE_ROWS)));
-    for (const number of cache.inSight) if (!pages.has(number)) load(number).catch(showError);
+    for (const number of cache.inSight) if (!pages.has(number)) void load(number);
   };
   const at = (index: number): Row | undefined => pages.get(Math.floor(index / PAGE_ROWS))?.rows[index % PAGE_ROWS];
   useLayoutEffect(reload, [path, folds, revision]);
-  return { total: cache.total, counts, error, reload, at, setInSight };
-}
-
-/** Returns whether the rows of a page can still change: a call runs, or there is room for more. */
-function canChange(rows: readonly Row[]): boolean {
-  return rows.length < PAGE_ROWS || rows.some((row) => row.kind === 'call' && row.call.endedAt === null);
+  const error = [...pages.values()].find((page) => page.error !== undefined)?.error;
+  // The counts are the same for all filters, but the total is not.
+  return { total: latest.path === path ? latest.total : undefined, counts: latest.counts, error, reload, at, setInSight };
 }

@@ -8,7 +8,8 @@ import type { Tools, UsageReport, Waits } from '../schemas/index.js';
 import { costContent, failuresContent, tokensContent, toolTimeContent, type Usage, waitsContent } from './contents.js';
 import { Panel, type PanelContent } from './panel.js';
 
-const RANGES = [[1, 'Today'], [7, '7 days'], [30, '30 days']] as const;
+const MAX_DAYS = 30;
+const RANGES = [[1, 'Today'], [7, '7 days'], [MAX_DAYS, `${MAX_DAYS} days`]] as const;
 const RELOAD_MS = 300_000;
 
 /** Costs, waits and times of agents over days. */
@@ -24,9 +25,12 @@ export function Trends() {
   const byTurn = useLoad<UsageReport>(withQuery('usage?by=turn&limit=3', query), revision);
   const waits = useLoad<Waits>(withQuery('waits', query), revision);
   const tools = useLoad<Tools>(withQuery('tools?limit=200', query), revision);
+  const costParts = [byDay, byModel, byTurn];
+  const reloadCosts = async (): Promise<void> => void (await Promise.all(costParts.map(({ reload }) => reload())));
+  const costs = { data: byDay.data, error: costParts.find(({ error }) => error !== undefined)?.error, reload: reloadCosts };
   const showCost = (usage: Usage): PanelContent => costContent(usage, days, byModel.data, byTurn.data);
   // Without `query`, so that a choice does not remove the other folders from the menu.
-  const folders = useLoad<Usage>(`usage?by=folder&since=${midnight(30)}`).data?.rows.flatMap(({ key }) => key ?? []) ?? [];
+  const folders = useLoad<Usage>(`usage?by=folder&since=${midnight(MAX_DAYS - 1)}`).data?.rows.flatMap(({ key }) => key ?? []) ?? [];
   return (
     <main class="stack">
       <h1 class="sr-only">Trends</h1>
@@ -36,7 +40,7 @@ export function Trends() {
         <Select name="folder" values={folders} labelOf={visible} />
       </div>
       <div class="trends stack">
-        <Panel title="What did it cost?" name="cost" loaded={byModel.error === undefined ? byDay : byModel} show={showCost} />
+        <Panel title="What did it cost?" name="cost" loaded={costs} show={showCost} />
         <Panel title="How many tokens?" name="tokens" loaded={byDay} show={tokensContent} />
         <Panel title="How long did agents wait for you?" name="waits" loaded={waits} show={waitsContent} />
         <Panel title="Where does the time go?" name="time" loaded={tools} show={toolTimeContent} />
