@@ -97,7 +97,9 @@ function Ribbon({ session }: { session: Session }) {
   const scale = BAR_HEIGHT / Math.max(FULL_BAR_CALLS, ...buckets.map(([, calls]) => calls));
   const minuteOf = (time: number): number => clamp(Math.round((time - from) / MINUTE_MS), 0, 59);
   const untilNow = (time: number, height: number): string => block(minuteOf(time) * STEP, RIBBON_WIDTH - 1, height);
-  const waitPath = ([start, end]: Span): string => block(minuteOf(start) * STEP, (minuteOf(end) + 1) * STEP - 1, 9);
+  // Whole minutes would run into the bars beside a wait. The shortest wait is as wide as a bar.
+  const xOf = (time: number): number => Math.round(clamp((time - from) / MINUTE_MS, 0, 59) * STEP);
+  const waitPath = ([start, end]: Span): string => block(xOf(start), Math.max(xOf(start) + STEP - 1, xOf(end)), 9);
   const seenMinute = minuteOf(seen.value?.seenAt ?? 0);
   // A failed turn gets a cross, also if none of its calls failed.
   const failures = crosses(state === 'failed' ? [...buckets, [minuteOf(since), 0, 1]] : buckets);
