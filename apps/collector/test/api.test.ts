@@ -80,10 +80,13 @@ describe('/api/sessions', () => {
     ['sessions/1/events/other', 404, 'unknown-event'],
     ['sessions/x', 400, 'invalid-parameter'],
     ['sessions?limit=0', 400, 'invalid-parameter'],
-    [`sessions?${'folder=a&'.repeat(11)}`, 400, 'invalid-parameter'],
     ['sessions/1/calls?limit=501', 400, 'invalid-parameter'],
   ])('%s is rejected with %i %s', async (path, status, error) => {
     expect(await get(path)).toMatchObject({ status, body: { error } });
+  });
+
+  it('the API rejects more than 10 folders', async () => {
+    expect(await get(`sessions?${'folder=a&'.repeat(11)}`)).toMatchObject({ status: 400, body: { error: 'invalid-parameter' } });
   });
 
   it('the API rejects pages of other origins', async () => {

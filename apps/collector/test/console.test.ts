@@ -384,15 +384,18 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       await (await test.visit()).page.route(/rows\?.*call=1&/, slow.resolve);
       const { page } = await test.visit(`/s/${long}?call=1`);
       const route = await slow.promise;
-      await test.visit(`/s/${long}?call=79`);
-      await page.locator('.row[aria-current]', { hasText: 'step 79' }).waitFor();
+      await test.visit(`/s/${long}?call=55`);
+      await page.locator('.row[aria-current]', { hasText: 'step 55' }).waitFor();
       await answerLate(page, route, { from: 0 });
       expect(await page.evaluate(`document.querySelector('.flow').scrollTop`)).toBeGreaterThan(1000);
     });
 
     it('the page says if the most expensive turns cannot be loaded, and loads them on request', async () => {
-      await (await test.visit()).page.route('**/usage?by=turn*', (route) => route.fulfill({ status: 503, json: { detail: 'the disk is slow' } }), { times: 1 });
-      const { page } = await test.visit('/trends');
+      const { page } = await test.visit();
+      // A page that connects tries failed loads again without a click.
+      await page.getByText('Live', { exact: true }).waitFor();
+      await page.route('**/usage?by=turn&limit=3*', (route) => route.fulfill({ status: 503, json: { detail: 'the disk is slow' } }), { times: 1 });
+      await test.visit('/trends');
       await page.getByRole('region', { name: 'What did it cost?' }).getByRole('button', { name: 'Try again' }).click();
       await page.getByText('Most expensive turns').waitFor();
     });

@@ -3,7 +3,7 @@ import { accessToken, forgetToken } from './browser-key.js';
 import { sentence } from './format.js';
 import type { QUESTION, TypeOf } from './schemas/index.js';
 
-export type { Call, Session, SessionDetails, Turn } from './schemas/index.js';
+export type { Call, Cost, Session, SessionDetails, Turn } from './schemas/index.js';
 
 /** A question of an agent, with the session that asks. */
 export interface Question extends TypeOf<typeof QUESTION> {

@@ -58,14 +58,11 @@ async function allRows<Row extends Turn | Call>(history: HistoryClient, route: s
 
 function turnLine({ startedAt, outcome, number, calls, failedCalls }: Turn, session: Session, cost: Cost | undefined): string {
   const failed = failedCalls === 0 ? '' : paint.red(`, ${failedCalls} failed`);
-  const state = session.state === 'quiet' && outcome === 'working' ? 'no end reported' : outcome;
-  return `${paint.bold(`Turn ${number}`)}  ${formatTime(startedAt)}  ${state}  ${formatCount(calls, 'call')}${failed}${costText(cost)}`;
-}
-
-function costText(cost: Cost | undefined): string {
-  if (cost === undefined || cost.usd === null) return '';
   // A cost that the agent stated is exact. Less than a cent is printed as `<$0.01`, which needs no "about" either.
-  return `, ${cost.estimatedUsd > 0 && cost.usd >= 0.01 ? 'about ' : ''}${formatCost(cost.usd)}`;
+  const about = (cost?.estimatedUsd ?? 0) >= 0.01 ? 'about ' : '';
+  const price = typeof cost?.usd === 'number' ? `, ${about}${formatCost(cost.usd)}` : '';
+  const state = session.state === 'quiet' && outcome === 'working' ? 'no end reported' : outcome;
+  return `${paint.bold(`Turn ${number}`)}  ${formatTime(startedAt)}  ${state}  ${formatCount(calls, 'call')}${failed}${price}`;
 }
 
 function callText({ startedAt, tool, text, outcome, ms, error, exitCode }: Call): string {

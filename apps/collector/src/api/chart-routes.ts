@@ -102,8 +102,7 @@ const MAX_WAITS = 1000;
 
 /** Adds `GET /api/hour`. */
 export function hourRoute(api: AddRoute, history: HistoryReader): void {
-  const summary = 'the last hour, by session: `minutes` with their calls and failures, and `waits` that have ended';
-  api('GET /api/hour', { summary, scope: 'observe', answer: HOUR }, async () => {
+  api('GET /api/hour', { summary: 'the last hour, by session: calls and failures per minute, and waits', scope: 'observe', answer: HOUR }, async () => {
     const from = Date.now() - HOUR_MS;
     return { from, minutes: await callsByMinute(history, from), waits: await endedWaits(history, from) };
   });

@@ -129,7 +129,7 @@ async function withQuestion(history: History, row: StoredRow<'requests'>, reader
   };
 }
 
-/** Returns the last failure of the turn shortly before a question. It often explains why the agent asks. */
+/** Returns the last failure shortly before a question, which often explains why the agent asks. Earlier turns do not count. */
 async function failureBefore(history: History, { session, turn, askedAt }: StoredRow<'requests'>): Promise<TypeOf<typeof QUESTION>['failedBefore']> {
   // With turn or outcome in the query, a long session would be read to its start.
   const calls = await history.rows('calls', { session, until: askedAt + 1, order: 'descending', limit: RECENT_CALLS });

@@ -1,13 +1,12 @@
 // The right column in the view of a session: one call in full.
 import { useState } from 'preact/hooks';
 
-import { type Call, eventPath, type Payload, type Session, type StoredEvent, stringAt, type Turn } from '../api.js';
+import { type Call, type Cost, eventPath, type Payload, type Session, type StoredEvent, stringAt, type Turn } from '../api.js';
 import { CopyButton } from '../controls.js';
 import { Icon } from '../drawing.js';
 import { formatCallDuration, formatCost, percent, timeWithSeconds, visible, withQuery } from '../format.js';
 import { LoadError, useLoad } from '../load.js';
 import { callAddress } from '../route.js';
-import type { Cost } from '../schemas/index.js';
 import { Output } from '../text.js';
 
 const OUTCOMES = { running: 'runs', completed: 'took', failed: 'failed after', denied: 'denied', unfinished: 'no end reported' };
@@ -18,7 +17,7 @@ interface CallDetailsProps {
   readonly session: Session;
   readonly number: number;
   readonly turn: Turn | undefined;
-  /** Cost of the turn, if it is known. */
+  /** Undefined if the turn has no known cost. */
   readonly cost: Cost | undefined;
   readonly onClose: () => void;
 }

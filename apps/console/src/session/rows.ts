@@ -46,8 +46,7 @@ export function useRows(path: string, folds: string, revision: unknown) {
     const page = pages.get(number) ?? { rows: [], request };
     pages.set(number, page);
     evictDownTo(MAX_PAGES);
-    const query = { open: folds, from: number * PAGE_ROWS, count: PAGE_ROWS };
-    const answer = await get<TurnRows>(withQuery(path, query)).catch((error: unknown) => ({ error }));
+    const answer = await get<TurnRows>(withQuery(path, { open: folds, from: number * PAGE_ROWS, count: PAGE_ROWS })).catch((error: unknown) => ({ error }));
     // A slow answer counts although a later request is in flight. Otherwise a busy session would never show its rows.
     if (request < page.request) return;
     Object.assign(page, { error: undefined, ...answer, request });

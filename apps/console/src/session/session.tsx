@@ -2,7 +2,7 @@
 import { useSignal } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
 
-import { ApiError, send, type SessionDetails, type Turn } from '../api.js';
+import { ApiError, type Cost, send, type SessionDetails, type Turn } from '../api.js';
 import { hasKey } from '../browser-key.js';
 import type { Span } from '../drawing.js';
 import { callCount, formatCost, formatTime, visible } from '../format.js';
@@ -11,7 +11,6 @@ import { deletions, minute, now, sessions } from '../live.js';
 import { LoadError, useCosts, useLoad } from '../load.js';
 import { isDrawerOpen } from '../requests.js';
 import { address, chosenCall, setQuery } from '../route.js';
-import type { Cost } from '../schemas/index.js';
 import { CallDetails } from './call-details.js';
 import { Overview, turnAt } from './overview.js';
 import { Title } from './title.js';

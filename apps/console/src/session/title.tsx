@@ -1,7 +1,7 @@
 // The first line in the view of a session.
 import { useState } from 'preact/hooks';
 
-import { send, type Session } from '../api.js';
+import { type Cost, send, type Session } from '../api.js';
 import { hasKey } from '../browser-key.js';
 import { Dialog, takeFocus, withValues } from '../controls.js';
 import { Icon } from '../drawing.js';
@@ -9,7 +9,6 @@ import { formatCost, formatCount, formatDuration, visible } from '../format.js';
 import { agentName, agents, describeSession, now } from '../live.js';
 import { useAction } from '../load.js';
 import { go } from '../route.js';
-import type { Cost } from '../schemas/index.js';
 import { SessionName } from '../strip.js';
 
 /** Name of the session, which people can change, and its numbers. */

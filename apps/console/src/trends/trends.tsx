@@ -8,8 +8,7 @@ import type { Tools, UsageReport, Waits } from '../schemas/index.js';
 import { costContent, failuresContent, tokensContent, toolTimeContent, type Usage, waitsContent } from './contents.js';
 import { Panel, type PanelContent } from './panel.js';
 
-const MAX_DAYS = 30;
-const RANGES = [[1, 'Today'], [7, '7 days'], [MAX_DAYS, `${MAX_DAYS} days`]] as const;
+const RANGES = [[1, 'Today'], [7, '7 days'], [30, '30 days']] as const;
 const RELOAD_MS = 300_000;
 
 /** Costs, waits and times of agents over days. */
@@ -25,12 +24,11 @@ export function Trends() {
   const byTurn = useLoad<UsageReport>(withQuery('usage?by=turn&limit=3', query), revision);
   const waits = useLoad<Waits>(withQuery('waits', query), revision);
   const tools = useLoad<Tools>(withQuery('tools?limit=200', query), revision);
-  const costParts = [byDay, byModel, byTurn];
-  const reloadCosts = async (): Promise<void> => void (await Promise.all(costParts.map(({ reload }) => reload())));
-  const costs = { data: byDay.data, error: costParts.find(({ error }) => error !== undefined)?.error, reload: reloadCosts };
+  const reloadCosts = (): Promise<void> => Promise.all([byDay.reload(), byModel.reload(), byTurn.reload()]).then(() => undefined);
+  const costs = { data: byDay.data, error: byDay.error ?? byModel.error ?? byTurn.error, reload: reloadCosts };
   const showCost = (usage: Usage): PanelContent => costContent(usage, days, byModel.data, byTurn.data);
-  // Without `query`, so that a choice does not remove the other folders from the menu.
-  const folders = useLoad<Usage>(`usage?by=folder&since=${midnight(MAX_DAYS - 1)}`).data?.rows.flatMap(({ key }) => key ?? []) ?? [];
+  // Without `query`, so that a choice does not remove the other folders from the menu. The longest range has today and 29 days before.
+  const folders = useLoad<Usage>(`usage?by=folder&since=${midnight(29)}`).data?.rows.flatMap(({ key }) => key ?? []) ?? [];
   return (
     <main class="stack">
       <h1 class="sr-only">Trends</h1>
