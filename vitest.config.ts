@@ -11,8 +11,6 @@ const EMPTY_HOME = join(ROOT, 'scripts/vitest-home.mjs');
 
 /** Differences from the usual settings, by folder. */
 const SPECIAL: Record<string, TestProjectInlineConfiguration['test']> = {
-  // These tests replace modules or change the process, so each file gets its own.
-  collector: { isolate: true },
   // The package manager needs its store in the real home folder.
   packaging: { globalSetup: ['src/global-setup.ts'], setupFiles: [] },
   scripts: { name: 'structure' },

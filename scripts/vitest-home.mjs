@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { afterAll } from 'vitest';
+import { afterAll, vi } from 'vitest';
 
 /** Variables that lead to the folders, agents, collector or systemd of the developer. */
 const PERSONAL = /^(?:AEP|XDG|DBUS)_|_(?:DIR|HOME)$|^(?:LOCAL)?APPDATA$/;
@@ -12,4 +12,8 @@ const home = mkdtempSync(join(tmpdir(), 'aepkit-home-'));
 for (const name of Object.keys(process.env)) if (PERSONAL.test(name)) Reflect.deleteProperty(process.env, name);
 process.env.HOME = home;
 process.env.USERPROFILE = home;
-afterAll(() => rmSync(home, { recursive: true, force: true, maxRetries: 3 }));
+afterAll(() => {
+  // The next file runs in the same process.
+  vi.useRealTimers().restoreAllMocks().unstubAllEnvs();
+  rmSync(home, { recursive: true, force: true, maxRetries: 3 });
+});

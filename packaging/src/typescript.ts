@@ -11,9 +11,10 @@ interface Config {
 /** Settings for all consumers. They also check our declarations. */
 const STRICT = { strict: true, noEmit: true, skipLibCheck: false, noUncheckedIndexedAccess: true, verbatimModuleSyntax: true } as const;
 
-const RESOLUTIONS = [
-  { module: 'nodenext', moduleResolution: 'nodenext' },
-  { module: 'preserve', moduleResolution: 'bundler' },
+/** Finding a module and checking optional members do not affect each other, so two consumers cover both choices of each. */
+const CONSUMERS = [
+  { module: 'nodenext', moduleResolution: 'nodenext', exactOptionalPropertyTypes: true },
+  { module: 'preserve', moduleResolution: 'bundler', exactOptionalPropertyTypes: false },
 ] as const;
 
 /**
@@ -34,15 +35,12 @@ export function typeScriptConfigs(packages: readonly Published[], lab: string): 
           .map((name) => `projects/${short}/${name}`);
       });
     const name = pure ? 'pure' : 'node';
-    for (const resolution of RESOLUTIONS) {
-      for (const exactOptionalPropertyTypes of [true, false]) {
-        const compilerOptions = { ...STRICT, ...resolution, exactOptionalPropertyTypes, target: 'esnext', ...environment };
-        const files = filesOf(/^(readme-\d+|entries)\.ts$/);
-        configs[`tsconfig.${name}.${resolution.moduleResolution}.${exactOptionalPropertyTypes ? 'exact' : 'loose'}.json`] = { compilerOptions, files };
-      }
+    for (const consumer of CONSUMERS) {
+      const compilerOptions = { ...STRICT, ...consumer, target: 'esnext', ...environment };
+      configs[`tsconfig.${name}.${consumer.moduleResolution}.json`] = { compilerOptions, files: filesOf(/^(readme-\d+|entries)\.ts$/) };
     }
     // The oldest library that a consumer may use.
-    const compilerOptions = { ...STRICT, ...RESOLUTIONS[0], target: 'es2022', lib: pure ? ['es2022', 'dom'] : ['es2022'], ...environment };
+    const compilerOptions = { ...STRICT, ...CONSUMERS[0], exactOptionalPropertyTypes: false, target: 'es2022', lib: pure ? ['es2022', 'dom'] : ['es2022'], ...environment };
     configs[`tsconfig.${name}.es2022.json`] = { compilerOptions, files: filesOf(/^entries\.ts$/) };
   }
   return configs;

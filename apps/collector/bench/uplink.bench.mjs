@@ -24,6 +24,10 @@ const BACKLOG = Number(args[1] ?? size(600, 5));
 const DAY_EVENTS = size(1500, 2);
 const folder = mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
 
+// The collectors must not read your own settings, such as the uplink to your team.
+for (const name of Object.keys(process.env)) if (/^(?:AEP|XDG)_/.test(name)) Reflect.deleteProperty(process.env, name);
+Object.assign(process.env, { HOME: folder, USERPROFILE: folder, APPDATA: folder, LOCALAPPDATA: folder });
+
 async function start(name, flags = {}) {
   const script = fileURLToPath(new URL('../test/fixtures/run-collector.mjs', import.meta.url));
   const program = launchNode(script, { args: [JSON.stringify({ port: '0', data: join(folder, name), spool: 'off', ...flags })] });
