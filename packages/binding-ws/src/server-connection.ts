@@ -189,7 +189,9 @@ export class ServerConnection implements WireListener {
       // The peer should now start the close handshake. Do not wait longer than that.
       else if (frame.type === 'closing') this.#destroyLater();
     } catch (error) {
-      this.#sendError({ ...errorFrameOf(error), ...('id' in frame && { id: frame.id }) });
+      const answer = errorFrameOf(error);
+      // During a shutdown, the `closing` frame is the only answer. The codes for a `subscribe` (AEP-0003 §6.5) would make a client give up.
+      if (answer.code !== 'unavailable') this.#sendError({ ...answer, ...('id' in frame && { id: frame.id }) });
     }
   }
 

@@ -108,8 +108,7 @@ export function errorFrameOf(thrown: unknown): { readonly code: WsErrorCode; rea
   const { refusal, code, detail } = thrown;
   if (refusal !== undefined) return { code: refusal.code, detail: refusal.detail };
   if (code === 'unavailable' || code === 'overloaded') throw thrown;
-  // Only certain codes may answer a subscribe (AEP-0003 §6.5). The connection ends soon anyway.
-  if (code === 'closing') return { code: 'limit-exceeded', detail };
+  if (code === 'closing') return { code: 'unavailable', detail };
   // The hub has rejected the command without a `refusal`, so there is no more exact code.
   return { code: code === 'command-refused' ? 'unauthorized' : code, detail };
 }

@@ -1,9 +1,10 @@
+import { memoryLog } from '@aepkit/hub';
+import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildSession, buildWire } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { BOTH, CONSUMER, EMITTER, ids, newHub, opened, principal } from './server-support.js';
 
-const CLOSED_SET = ['invalid-filter', 'unknown-dialect', 'unauthorized', 'limit-exceeded'];
 const at = (seq: number, session = 's1', epoch = 0) => ({ session, epoch, seq });
 
 describe('subscribe', () => {
@@ -162,14 +163,18 @@ describe('subscribe', () => {
     expect(said.map(({ type, code }) => code ?? type)).toEqual(['subscribed', 'invalid-filter', 'invalid-filter']);
   });
 
-  it('subscribe is rejected with an allowed code while the endpoint closes [B-154]', async () => {
-    const peer = await opened({ hello: CONSUMER });
-    peer.wire.stuck = true;
-    await peer.say({ type: 'subscribe', id: 'a' });
+  it('subscribe during a shutdown is not rejected, so that the client reconnects and tries again', async () => {
+    const log = memoryLog(new ReplayBuffer({}));
+    const commit = Promise.withResolvers<[]>();
+    vi.spyOn(log, 'append').mockReturnValue(commit.promise);
+    const peer = await opened({ hello: CONSUMER, hubOptions: { log } });
+    // The shutdown waits for this commit.
+    void peer.hub.ingest([buildWire()], { principal: principal('emit'), via: 'post' });
     const closed = peer.hub.close();
-    await peer.say({ type: 'subscribe', id: 'b' });
+    await peer.say({ type: 'subscribe', id: 's' });
+    commit.resolve([]);
     await closed;
-    for (const { code } of peer.heard().filter(({ type }) => type === 'error')) expect(CLOSED_SET).toContain(code);
+    expect(peer.heard()).toEqual([{ type: 'closing', reason: 'shutdown', delivered: [] }]);
   });
 
   it('subscribe compares integers beyond 2^53 exactly', async () => {
