@@ -146,7 +146,8 @@ export class ClientConnection {
     } else if (isLargerThan(data, maxMessageBytes)) {
       this.#fail({ reason: 'protocol', detail: 'a message of the endpoint is too large. Raise maxMessageBytes' }, CLOSE_CODES.tooLarge);
     } else {
-      const message = decodeMessage(data, { maxEventBytes: Infinity });
+      // `maxMessageBytes` is the only limit here. A roster can be longer than any frame of a client.
+      const message = decodeMessage(data, { maxEventBytes: Infinity, maxFrameLength: Infinity });
       if (this.#state === 'opening') this.#handleFirst(message);
       else if (message.type === 'event') this.#events.event(message.wire);
       else if (message.type === 'frame') this.#handleFrame(message.frame);

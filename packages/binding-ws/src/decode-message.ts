@@ -38,7 +38,9 @@ export type DecodedMessage =
   | { readonly type: 'unknown' }
   | InvalidMessage;
 
-/** Maximum length of a frame in UTF-16 units. Enough for ten thousand positions. */
+type DecodeLimits = Partial<Readonly<Record<'maxEventBytes' | 'maxFrameLength', number>>>;
+
+/** Maximum length of a frame from a client, in UTF-16 units. Enough for ten thousand positions. */
 const MAX_FRAME_LENGTH = 1024 * 1024;
 /** Maximum length of a ping, which is copied into the answer. */
 const MAX_PING_LENGTH = 64 * 1024;
@@ -54,20 +56,20 @@ const MAX_ECHOED_ID_LENGTH = 1024;
  * @example
  * decodeMessage('{"type":"ping","t":1}')   // { type: 'frame', frame: { type: 'ping', t: 1 } }
  */
-export function decodeMessage(message: string | Uint8Array, { maxEventBytes = DEFAULT_MAX_BYTES }: { readonly maxEventBytes?: number } = {}): DecodedMessage {
+export function decodeMessage(message: string | Uint8Array, { maxEventBytes = DEFAULT_MAX_BYTES, maxFrameLength = MAX_FRAME_LENGTH }: DecodeLimits = {}): DecodedMessage {
   let text = '';
   try {
     text = typeof message === 'string' ? message : decodeUtf8(message);
-    return decodeText(text, maxEventBytes);
+    return decodeText(text, maxEventBytes, maxFrameLength);
   } catch (error) {
     return describeInvalid(text, error, 'invalid-filter');
   }
 }
 
 /** Throws `EnvelopeError` if the text is not strict JSON. */
-function decodeText(text: string, maxEventBytes: number): DecodedMessage {
+function decodeText(text: string, maxEventBytes: number, maxFrameLength: number): DecodedMessage {
   // Most messages are Events, so try that first. No text is valid as both.
-  const isLong = text.length > MAX_FRAME_LENGTH;
+  const isLong = text.length > maxFrameLength;
   const asEvent = isLong || text.includes('"aep"') ? readEvent(text, maxEventBytes) : undefined;
   if (asEvent?.type === 'event') return asEvent;
   if (isLong) return describeInvalid(text, asEvent?.detail, 'limit-exceeded');

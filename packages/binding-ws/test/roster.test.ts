@@ -2,10 +2,11 @@ import { createRouter } from '@aepkit/control';
 import { wireEvent } from '@aepkit/envelope';
 import type { Commands, Hub } from '@aepkit/hub';
 import { buildSession, buildWire } from '@aepkit/testkit';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 
+import { connectSocket } from '../src/client-node.js';
 import { rosterText } from '../src/server-frames.js';
-import { BOTH, CONSUMER, EMITTER, type Machine, newHub, opened, principal } from './server-support.js';
+import { BOTH, CONSUMER, EMITTER, endpoint, type Machine, newHub, opened, principal } from './server-support.js';
 
 const routed = (): Hub => newHub({ hubOptions: { commands: createRouter() } });
 const entries = async (peer: Machine, id = 'r'): Promise<unknown> => {
@@ -116,6 +117,14 @@ describe('the roster', () => {
     const peer = await opened({ hub, hello: CONSUMER, binding: { maxRosterBytes: 2_000 } });
     await peer.say({ type: 'roster', id: 'r' });
     expect(peer.heard()).toEqual([{ type: 'error', id: 'r', code: 'limit-exceeded', detail: expect.stringContaining('2000') }]);
+  });
+
+  it('client reads a roster that is longer than the frames which an endpoint accepts', async () => {
+    const claims = Array.from({ length: 2_000 }, (_, i) => ({ session: `s${String(i)}`, agent: 'x'.repeat(600) }));
+    const open = await endpoint({ hub: { commands: Object.assign(createRouter(), { roster: () => claims }) } });
+    onTestFinished(() => open.close());
+    await using client = connectSocket({ url: open.url });
+    expect(await client.roster()).toHaveLength(claims.length);
   });
 
   it('rosterText counts bytes', () => {
