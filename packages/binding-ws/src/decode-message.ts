@@ -1,6 +1,5 @@
 import { decodeUtf8, DEFAULT_MAX_BYTES, EnvelopeError, parseEvent, parseJson, type WireEvent } from '@aepkit/envelope';
 import { defined, ignoreErrors, isCount, isNonEmptyString, isObject } from '@aepkit/envelope/internal';
-import type { DeliveredPosition } from '@aepkit/hub';
 
 import type { Frame } from './frame.js';
 
@@ -152,8 +151,8 @@ export const FRAME_READERS: Readonly<Record<Frame['type'], (members: Members) =>
     if (typeof sub === 'string' && isNonEmptyString(session) && isCount(epoch) && isCount(seq)) return { type: 'replay-exhausted', sub, session, earliest: { epoch, seq } };
     return invalid('invalid-request', '$: expected sub, session and earliest with epoch and seq');
   },
-  // A `closing` is only informative, so omit its invalid parts (AEP-0003 §3.5).
-  closing: ({ reason, delivered }) => ({ type: 'closing', reason: asString(reason) ?? '', delivered: Array.isArray(delivered) ? delivered.flatMap(readPosition) : [] }),
+  // A `closing` is only informative. Its positions are not read, because a consumer must resume from its own (AEP-0003 §3.5).
+  closing: ({ reason }) => ({ type: 'closing', reason: asString(reason) ?? '' }),
   ping: ({ t }) => defined({ type: 'ping', t }),
   pong: ({ t }) => defined({ type: 'pong', t }),
 };
@@ -171,11 +170,6 @@ function readHello({ versions, role, identity = null, capabilities = null }: Mem
 
 function withId(type: 'subscribed' | 'unsubscribe' | 'unsubscribed' | 'roster', id: unknown): Frame | InvalidMessage {
   return isNonEmptyString(id) ? { type, id } : invalid('invalid-request', INVALID_ID);
-}
-
-function readPosition(entry: unknown): DeliveredPosition[] {
-  const { sub, session, epoch, seq } = membersOf(entry);
-  return typeof sub === 'string' && typeof session === 'string' && isCount(epoch) && isCount(seq) ? [{ sub, session, epoch, seq }] : [];
 }
 
 /** Returns the own members of a parsed object, so that no inherited one is read. Other values have none. */

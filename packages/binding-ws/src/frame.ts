@@ -75,8 +75,8 @@ export type Frame =
   | ErrorFrame
   /** Events after a requested position are missing (AEP-0003 §5). */
   | { readonly type: 'replay-exhausted'; readonly sub: string; readonly session: string; readonly earliest: Pick<Position, 'epoch' | 'seq'> }
-  /** Announces the end of the connection (AEP-0003 §3.5). */
-  | { readonly type: 'closing'; readonly reason: string; readonly delivered: readonly DeliveredPosition[] }
+  /** Announces the end of the connection (AEP-0003 §3.5). We always send `delivered`, but never read it. */
+  | { readonly type: 'closing'; readonly reason: string; readonly delivered?: readonly DeliveredPosition[] }
   | PingFrame;
 
 /** Close codes of this binding (RFC 6455 §7.4). AEP-0003 defines none. */

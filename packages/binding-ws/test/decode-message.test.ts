@@ -16,7 +16,7 @@ const FRAMES: readonly Frame[] = [
   { type: 'roster', id: 'r', entries: [{ session: 's', agent: 'a', control: { accepts: [] } }] },
   { type: 'error', code: 'x', id: 'i', cause: 'c', versions: ['0.1'], detail: 'd' },
   { type: 'replay-exhausted', sub: 's', session: 'x', earliest: { epoch: 1, seq: 2 } },
-  { type: 'closing', reason: 'shutdown', delivered: [{ sub: 's', session: 'x', epoch: 1, seq: 2 }] },
+  { type: 'closing', reason: 'shutdown' },
   { type: 'ping', t: [1, 'x', null] },
   { type: 'pong' },
 ];
@@ -133,10 +133,8 @@ describe('decodeMessage', () => {
     expect(decodeMessage(ping(20_000))).toMatchObject({ type: 'invalid', code: 'invalid-request' });
   });
 
-  it('decodeMessage omits invalid positions of a closing', () => {
-    const delivered = [{ sub: 's', session: 'x', epoch: 0, seq: 1 }, null, {}, { sub: 's', session: 'x', epoch: 0, seq: 1.5 }, { sub: 1, session: 'x', epoch: 0, seq: 1 }];
-    expect(decodeMessage(JSON.stringify({ type: 'closing', delivered }))).toEqual({ type: 'frame', frame: { type: 'closing', reason: '', delivered: delivered.slice(0, 1) } });
-    expect(decodeMessage('{"type":"closing","reason":5,"delivered":7}')).toEqual({ type: 'frame', frame: { type: 'closing', reason: '', delivered: [] } });
+  it('decodeMessage accepts a closing with invalid members', () => {
+    expect(decodeMessage('{"type":"closing","reason":5,"delivered":7}')).toEqual({ type: 'frame', frame: { type: 'closing', reason: '' } });
   });
 
   it('decodeMessage omits invalid members of an error', () => {
