@@ -29,6 +29,7 @@ export type BodyReaderOptions = Partial<Readonly<typeof BODY_LIMITS>>;
 /** Fills in the default limits of bodies. Throws RangeError. */
 export function resolveBodyOptions(options: BodyReaderOptions, maxEventBytes?: number): Required<BodyReaderOptions> {
   const resolved = resolveLimits(options, BODY_LIMITS);
+  // For Events, room for a single one is enough. So `maxBodyBytes` can be turned off while `maxPendingBytes` still limits memory.
   if (resolved.maxPendingBytes < Math.min(resolved.maxBodyBytes, maxEventBytes ?? Infinity)) throw new RangeError('maxPendingBytes must not be smaller than one body');
   return resolved;
 }

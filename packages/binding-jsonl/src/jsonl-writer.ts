@@ -58,7 +58,10 @@ abstract class Appender implements AsyncDisposable {
     throw Object.assign(new JsonlWriteError(first.code, first.message, first), { failed });
   }
 
-  /** Flushes everything appended so far to the disk. Rejects with {@link JsonlWriteError} `sync-failed`. */
+  /**
+   * Flushes everything appended so far to the disk. With `fsync: 'never'`, this leaves out files that were rotated, or closed because of
+   * `maxOpenFiles`. Rejects with {@link JsonlWriteError} `sync-failed`.
+   */
   sync(): Promise<void> {
     return this.enqueue(() => settleAll(Array.from(this.#files.values(), (file) => file.sync())));
   }

@@ -97,7 +97,7 @@ function comment(text: string): Uint8Array {
 export const sseEncoder: Encoder = Object.assign((wire: WireEvent): Uint8Array => Buffer.from(sseMessage(wire)), { text: sseMessage });
 
 function sseMessage(wire: WireEvent): string {
-  // A command keeps its line breaks on the way to its target. They can only be between tokens.
+  // `parseEvent` returns one line, but a `WireEvent` that was built by hand may have line breaks between its tokens.
   const json = wire.json.includes('\n') || wire.json.includes('\r') ? wire.json.replace(/[\r\n]+/g, '') : wire.json;
   const { type, session, epoch, seq } = headOf(wire);
   const id = session === undefined || seq === undefined ? undefined : formatEventId({ session, epoch, seq });

@@ -82,8 +82,9 @@ export class SocketClient implements AsyncDisposable {
    * Sends Events in the order of the calls. Resolves when the endpoint has confirmed all of them. After a reconnect, unconfirmed Events are
    * sent again with the same text.
    *
-   * Rejects with {@link SocketClientError}: `rejected` contains `index` and `reason` of the first rejected Event, and all others were
-   * accepted, unless `resend` is `false`. Rejects with `EnvelopeError` for an invalid Event.
+   * Rejects with {@link SocketClientError}: `rejected` contains `index` and `reason` of the first rejected Event. All earlier ones were
+   * accepted, and later ones may have been. If the token may not emit one Event, our endpoint also rejects those that arrived together with it.
+   * Rejects with `EnvelopeError` for an invalid Event.
    */
   async send(events: readonly (WireEvent | AepEvent)[], options: SendOptions = {}): Promise<void> {
     const { resend = true, signal } = options;

@@ -55,7 +55,7 @@ export class WebSocketBinding {
 
   /**
    * Handles an `upgrade` event of `node:http` or `node:https`. Check the path before. Rejects it with an HTTP response: 400, 401, 403, 405,
-   * 414, 421, 426 or 503.
+   * 414, 421 or 503.
    */
   readonly handleUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
     const { access, maxOpening, maxUrlChars, onRejection } = this.#options;
