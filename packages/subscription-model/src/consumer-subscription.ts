@@ -1,4 +1,6 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
+import { defined } from '@aepkit/envelope/internal';
+
 import type { Filter } from './filter.js';
 import type { DeliveryMode, Message } from './message.js';
 
@@ -35,10 +37,10 @@ export class TrackedSubscription implements ConsumerSubscription {
   resumed = false;
   /** Whether it has been active. */
   wasActive = false;
-  /** Whether it was requested again without a cursor, so events may be missing. */
-  gap = false;
-  /** Events after `cursor` by their ids, oldest first. */
-  readonly #tracked = new Map<string, { readonly cursor: string; isSettled: boolean }>();
+  /** Whether it was requested with a cursor, and the producer has not reported the end of that replay. */
+  isReplaying = false;
+  /** Events after `cursor` by their ids, oldest first. An ambiguous event has no cursor here: see `track`. */
+  readonly #tracked = new Map<string, { readonly cursor: string | undefined; isSettled: boolean }>();
   cursor: string | undefined;
   /** Highest `delivery.sequence` so far. */
   #sequence = -1;
@@ -62,8 +64,20 @@ export class TrackedSubscription implements ConsumerSubscription {
     this.cursor ??= cursor;
   }
 
-  /** Records a delivered event. Skips events older than the newest one, because they belong to the replay of another subscription. */
-  track({ id, delivery }: Message): void {
+  /** Call this when the producer reports the end of the replay. That report counts as a settled event at the end of the replay. */
+  endReplay(reportId: string, cursor: string | undefined): void {
+    this.isReplaying = false;
+    this.track({ id: reportId, delivery: defined({ cursor }) });
+    this.settle(reportId);
+  }
+
+  /**
+   * Records a delivered event. Skips events older than the newest one, because they belong to the replay of another subscription.
+   *
+   * @param isAmbiguous whether the event may have been sent for another subscription, before older events of this one. The cursor then waits
+   * for the event, but does not move to it
+   */
+  track({ id, delivery }: Pick<Message, 'id' | 'delivery'>, isAmbiguous = false): void {
     if (this.#tracked.has(id)) return;
     const { sequence, cursor } = delivery ?? {};
     // An event without a cursor cannot be requested again, and may have arrived before one that can.
@@ -71,8 +85,8 @@ export class TrackedSubscription implements ConsumerSubscription {
     this.#hasOverflowed ||= this.#tracked.size >= this.#maxTracked;
     if (this.#hasOverflowed) return;
     if (sequence !== undefined && sequence < this.#sequence) return;
-    this.#sequence = sequence ?? this.#sequence;
-    this.#tracked.set(id, { cursor, isSettled: false });
+    if (!isAmbiguous) this.#sequence = sequence ?? this.#sequence;
+    this.#tracked.set(id, { cursor: isAmbiguous ? undefined : cursor, isSettled: false });
   }
 
   /** Records that an event was processed, or never will be. Moves the cursor past all such events before the oldest open one. */
@@ -82,7 +96,7 @@ export class TrackedSubscription implements ConsumerSubscription {
     for (const [id, { cursor, isSettled }] of this.#tracked) {
       if (!isSettled) return;
       this.#tracked.delete(id);
-      this.cursor = cursor;
+      this.cursor = cursor ?? this.cursor;
     }
   }
 }

@@ -164,12 +164,16 @@ export class SubscriptionConsumer {
     const needsAck = mode !== 'best_effort';
     const isDuplicate = this.#seen.has(message.id);
     const isPending = this.#pending.has(message.id);
-    const subscriptions = [...this.#subscriptions].filter(({ state, filter }) => state === 'active' && filter.matches(message));
+    // These include a cancelled subscription until the producer confirms that, because its events may be in flight.
+    const matching = [...this.#subscriptions].filter(({ id, filter }) => id !== undefined && filter.matches(message));
+    const subscriptions = matching.filter(({ state }) => state === 'active');
+    // During a replay, subscriptions are at different places of the stream, and an event does not say for which one it was sent (S-O25).
+    const isAmbiguous = matching.length > 1 && matching.some(({ isReplaying }) => isReplaying);
     // A `best_effort` event is settled on arrival. Any other is settled once it was processed.
     const isSettled = isDuplicate ? !isPending : !needsAck;
     // A duplicate may be new for one of these subscriptions, so its cursor must move past it too.
     for (const subscription of subscriptions) {
-      subscription.track(message);
+      subscription.track(message, isAmbiguous);
       if (isSettled) subscription.settle(message.id);
     }
     if (isDuplicate || subscriptions.length === 0) {
@@ -205,6 +209,8 @@ export class SubscriptionConsumer {
       case 'subscription.expired':
         return subscription && this.#finish({ type: 'expired', subscription, reason: ownString(payload, 'reason') });
       case 'event.replayed':
+        // Our producer names the subscription. The draft does not, so otherwise take the oldest replay.
+        (subscription ?? this.#find(({ id, isReplaying }) => id !== undefined && isReplaying))?.endReplay(message.id, ownString(payload, 'to_cursor'));
         return { type: 'replayed', fromCursor: ownString(payload, 'from_cursor'), toCursor: ownString(payload, 'to_cursor'), count: ownNumber(payload, 'events_replayed') };
       case 'event.redelivered':
         return { type: 'redelivered', eventId, attempt: ownNumber(payload, 'attempt') };
@@ -240,7 +246,7 @@ export class SubscriptionConsumer {
     if (this.#state !== 'ready') return;
     const { cursor, filter } = subscription;
     subscription.resumed = subscription.state === 'ended';
-    subscription.gap = subscription.wasActive && cursor === undefined;
+    subscription.isReplaying = cursor !== undefined;
     subscription.state = 'requested';
     const payload = { ...filter.source, ...defined({ from_cursor: cursor }) } as Message['payload'];
     // Store the id first: a transport in the same process can answer before `send` returns.
@@ -256,12 +262,14 @@ export class SubscriptionConsumer {
     subscription.id = id;
     if (subscription.state === 'cancelled') this.#sendCancel(subscription);
     if (subscription.state !== 'requested') return 'handled';
+    // If it was requested again without a cursor, events may be missing.
+    const gap = subscription.wasActive && !subscription.isReplaying;
     subscription.state = 'active';
     subscription.wasActive = true;
     const mode = own(payload, 'delivery_mode');
     subscription.mode = isDeliveryMode(mode) ? mode : undefined;
     subscription.startAt(ownString(payload, 'cursor'));
-    return { type: 'created', subscription, resumed: subscription.resumed, gap: subscription.gap };
+    return { type: 'created', subscription, resumed: subscription.resumed, gap };
   }
 
   #handleRejected(subscription: TrackedSubscription | undefined, error: WireError): Outcome {

@@ -261,8 +261,8 @@ describe('a consumer', () => {
     expect(memory.cursor).toBe('s:1b');
   });
 
-  it('consumer moves the cursor past events that another subscription received first', () => {
-    const { consumer, event, events, created } = active();
+  it('consumer moves the cursor past events that another subscription received first, when its replay has ended', () => {
+    const { consumer, event, events, created, say } = active();
     event('e1', 1);
     event('e2', 2);
     consumer.processed(events()[0]!);
@@ -270,7 +270,8 @@ describe('a consumer', () => {
     created('sub_0002');
     event('e1', 1);
     event('e2', 2);
-    expect([events().length, later.cursor]).toEqual([2, 's:1']);
+    say('event.replayed', { from_cursor: 's:0', to_cursor: 's:2', events_replayed: 2 });
+    expect([events().length, later.cursor]).toEqual([2, 's:0']);
     consumer.processed(events()[1]!);
     expect(later.cursor).toBe('s:2');
   });

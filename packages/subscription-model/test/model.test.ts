@@ -120,16 +120,18 @@ async function play(steps: readonly Step[], window: number): Promise<void> {
       else consumer.receive(text);
     }
   };
+  const publish = (type: string): void => {
+    const id = `e${String(published.length + 1)}`;
+    producer.publish({ id, type, payload: null });
+    published.push({ type, source: 'memory:main', id } as Message);
+  };
   connect();
 
   for (const now of steps) {
     switch (now.do) {
-      case 'publish': {
-        const id = `e${String(published.length + 1)}`;
-        producer.publish({ id, type: now.kind, payload: null });
-        published.push({ type: now.kind, source: 'memory:main', id } as Message);
+      case 'publish':
+        publish(now.kind);
         break;
-      }
       case 'subscribe': {
         const { types, mode } = now;
         const subscription = consumer.subscribe({ types, delivery_mode: mode, ...(now.fromStart ? { from_cursor: 's:0' } : {}) });
@@ -193,7 +195,7 @@ async function play(steps: readonly Step[], window: number): Promise<void> {
   }
 
   // From here on nothing is lost, everything is processed, and time passes for rejected events.
-  for (let quiet = 0; quiet < 3; ) {
+  for (let quiet = 0; quiet < 4; ) {
     drain();
     const busy = up.length + down.length + given.length > 0;
     carry(Infinity, 'up');
@@ -204,6 +206,8 @@ async function play(steps: readonly Step[], window: number): Promise<void> {
     }
     if (!busy) {
       quiet += 1;
+      // A cursor can stay before events that were ambiguous during a replay. The next event must move it.
+      if (quiet === 2) KINDS.forEach(publish);
       await clock.advance(40_000);
     }
   }
