@@ -113,6 +113,7 @@ export function firstUnmet(effective: GuaranteeSet, required: GuaranteeSet): Gua
     // Durable deduplication has no window, which is better than any window. Other missing values reach no requirement: -1.
     const reached = effective[name] ?? core ?? (name === 'dedupWindowMs' ? Infinity : -1);
     // These two have no weaker or stronger levels, so they must be equal.
+    // Two offers must also have equal `durability` and `replicas`, but a higher value of those meets a lower requirement (OPEN-10).
     if (name === 'backpressure' || name === 'producerNaming') return reached !== wanted;
     return wanted !== undefined && reached < wanted;
   })?.name;

@@ -104,7 +104,7 @@ function combine(ours: GuaranteeSet, theirs: GuaranteeSet): GuaranteeSet | Guara
   return effective;
 }
 
-/** Dimensions that only have a value if both sides declare the same one. */
+/** Dimensions that only have a value if both sides offer the same one. `firstUnmet` has a shorter list, because it compares with a requirement. */
 const UNORDERED: readonly GuaranteeDimension[] = ['durability', 'replicas', 'backpressure', 'producerNaming'];
 
 /** Returns whether a dimension matters with the levels agreed so far. For example, `replicas` only matters if messages are replicated. */

@@ -31,7 +31,7 @@ export interface CallOptions extends Readonly<Metadata> {
 export interface PushOptions extends CallOptions {
   /**
    * Asks a queue to report when the message reaches these levels: 2 is accepted, and 5 is processed (weida §6.7). The push then lasts until
-   * the report ends. Unix sockets cannot carry such a report.
+   * the report ends, and `timeoutMs` includes that wait. Unix sockets cannot carry such a report.
    */
   readonly report?: { readonly levels: readonly number[]; readonly onRecord: (record: CursorRecord) => void } | undefined;
 }
