@@ -51,19 +51,20 @@ export function describeSettings<T extends Settings>(settings: T, { values, orig
   return Object.entries(settings)
     .map(([key, setting]) => {
       const value: unknown = values[key];
-      const isSecret = setting.secret === true || [value].flat().some(hasPassword);
+      const isSecret = setting.secret === true || [value].flat().some(hasCredentials);
       const shown = isSecret ? '(set)' : JSON.stringify(value);
       return `${key} = ${value === undefined ? '(none)' : shown} (${origins[key] ?? 'default'})`;
     })
     .join('\n');
 }
 
-/** Programs reject such a URL, but they log their settings before that. */
-function hasPassword(value: unknown): boolean {
-  if (typeof value !== 'string' || !URL.canParse(value)) return false;
-  const { password, searchParams } = new URL(value);
-  return password !== '' || searchParams.has('password') || searchParams.has('access_token');
-}
+/**
+ * Forms of an address with a secret. Programs reject such an address, but they log their settings before that. `URL` cannot find them all: it
+ * rejects a password that contains `/` or `#`.
+ */
+const CREDENTIALS = [/:\/\/.*:.*@/, /^https?:\/\/[^/]*@/i, /\b(?:password|access_token)=/];
+
+const hasCredentials = (value: unknown): boolean => CREDENTIALS.some((pattern) => pattern.test(String(value)));
 
 function defaultText(setting: Setting): string {
   if (setting.defaultText !== undefined) return setting.defaultText;

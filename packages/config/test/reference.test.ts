@@ -38,3 +38,18 @@ it('describeSettings hides a URL that contains a password', () => {
   const text = describeSettings(collectorSettings, resolveSettings(collectorSettings, { flags }));
   expect([text.includes('hunter2'), text.includes(flags.uplink)]).toEqual([false, true]);
 });
+
+it.each([
+  'postgres://kim:ab/cd#hunter2@db/aep',
+  'postgres://kim:hunter2@/aep?host=/run/postgresql',
+  'host=db password=hunter2',
+  'https://hunter2@aep.example',
+  'https://aep.example/?access_token=hunter2',
+])('describeSettings hides the secret in %s', (store) => {
+  expect(describeSettings(collectorSettings, resolveSettings(collectorSettings, { flags: { store } }))).toContain('store = (set)');
+});
+
+it('describeSettings shows the URL of a database with a user and a port', () => {
+  const store = 'postgres://kim@db:5432/aep';
+  expect(describeSettings(collectorSettings, resolveSettings(collectorSettings, { flags: { store } }))).toContain(store);
+});
