@@ -8,7 +8,7 @@ import { ReplayBuffer } from '@aepkit/replay-buffer';
  * Starts a relay: an endpoint that stores Events in memory.
  *
  * @param given settings that differ from their defaults
- * @throws EndpointError, AccessConfigError
+ * @throws ConfigError, EndpointError, AccessConfigError
  *
  * @example
  * ```ts
@@ -18,7 +18,7 @@ import { ReplayBuffer } from '@aepkit/replay-buffer';
  * ```
  */
 export async function startRelay(given: Partial<RelayValues> = {}, log?: EndpointLog): Promise<Endpoint> {
-  const values: RelayValues = { ...resolveSettings(relaySettings).values, ...given };
+  const { values } = resolveSettings(relaySettings, { options: given });
   const { buffer, sessions, 'buffer-bytes': bytes } = values;
   return await startEndpoint({
     role: 'relay',

@@ -156,3 +156,11 @@ describe('relay program', () => {
     await expect(runRelay({ flags: { upstream: 'http://elsewhere.example' }, env: {} })).rejects.toMatchObject({ code: 'upstream-unusable' });
   });
 });
+
+it.each([
+  [{ 'local-read': 'none' }, 'invalid-value'],
+  [{ buffer: 0 }, 'invalid-value'],
+  [{ tokn: 'secret' }, 'unknown-key'],
+])('startRelay rejects the option %j with %s', async (given: object, code) => {
+  await expect(startRelay({ port: 0, ...given })).rejects.toMatchObject({ name: 'ConfigError', code });
+});

@@ -7,6 +7,8 @@ import { settingGroups } from './settings.js';
 
 /** Where values come from. A flag beats the environment, the environment beats the file, the file beats the default. */
 export interface Sources {
+  /** Values by key that a program passes in code. They count as flags, but can also be settings that have none. */
+  readonly options?: Readonly<Record<string, unknown>>;
   /** Values by key, as a command line parser returns them: strings, or `true` for a flag without a value. */
   readonly flags?: Readonly<Record<string, unknown>>;
   readonly env?: Readonly<Record<string, string | undefined>>;
@@ -33,10 +35,11 @@ const allSettings: Settings = Object.fromEntries(Object.values(settingGroups).fl
  * Returns the value of every setting. Settings of other aepkit programs are ignored. So are unknown variables, since other software uses the
  * prefix `AEP_` too.
  *
- * @throws {@link ConfigError} for an unknown flag or key in the file, an invalid value, or a file that is not TOML.
+ * @throws {@link ConfigError} for an unknown option, flag or key in the file, an invalid value, or a file that is not TOML.
  */
-export function resolveSettings<const T extends Settings>(settings: T, { flags = {}, env = {}, file }: Sources = {}): Resolved<T> {
-  const given = { flag: flags, environment: variables(settings, env), file: file === undefined ? {} : parseFile(file) };
+export function resolveSettings<const T extends Settings>(settings: T, { options = {}, flags = {}, env = {}, file }: Sources = {}): Resolved<T> {
+  const given = { flag: { ...flags, ...options }, environment: variables(settings, env), file: file === undefined ? {} : parseFile(file) };
+  for (const key of Object.keys(options)) if (!Object.hasOwn(settings, key)) throw unknownKey(settings, key, 'flag', `option ${key}`);
   for (const key of Object.keys(flags)) if (settings[key]?.flag === false || !Object.hasOwn(settings, key)) throw unknownKey(settings, key, 'flag', `flag --${key}`);
   for (const key of Object.keys(given.file)) {
     if (!Object.hasOwn(settings, key) && !Object.hasOwn(allSettings, key)) throw unknownKey(settings, key, 'file', `setting ${key}${placeOf(key, file)}`);
