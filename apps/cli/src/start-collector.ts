@@ -4,6 +4,7 @@ import { connect } from 'node:net';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 
+import { AGENTS } from '@aepkit/agents';
 import { hookFolder, stateFolder } from '@aepkit/config/folders';
 
 import type { Environment, HookTarget } from './hook-target.js';
@@ -12,8 +13,18 @@ import type { Environment, HookTarget } from './hook-target.js';
 const MIN_INTERVAL_MS = 60_000;
 /** If the log is larger than this many bytes, the next start empties it. */
 const MAX_LOG_BYTES = 1_048_576;
-/** Variables of the user that the collector needs. Others belong to the agent or its project. */
-const USER_VARIABLE = /^(?:HOME|USER|LOGNAME|SHELL|PATH|LANG|LC_\w+|TZ|TMPDIR|TEMP|TMP|XDG_\w+|AEP_STATE|USERPROFILE|APPDATA|LOCALAPPDATA|SYSTEMROOT|WINDIR|NODE_EXTRA_CA_CERTS)$/i;
+/**
+ * Variables of the user that the collector needs, also for desktop notifications. Others belong to the agent or its project. `LC_ALL` is left
+ * out: the launcher has set it to `C` for Perl, and programs that the collector runs would then know only ASCII.
+ */
+const USER_VARIABLE =
+  /^(?:HOME|USER|LOGNAME|SHELL|PATH|LANG|LC_(?!ALL)\w+|TZ|TMPDIR|TEMP|TMP|XDG_\w+|DISPLAY|DBUS_SESSION_BUS_ADDRESS|AEP_STATE|USERPROFILE|APPDATA|LOCALAPPDATA|SYSTEMROOT|WINDIR|NODE_EXTRA_CA_CERTS)$/i;
+
+/** Returns the variables that move the folder of an agent, such as `CODEX_HOME`. A collector needs them to find transcripts and hooks. */
+export async function agentFolderVariables(): Promise<readonly string[]> {
+  const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
+  return agents.flatMap(({ hookSettings }) => hookSettings.folderVariable ?? []);
+}
 
 /** Returns the log of a collector that hooks have started. */
 export function collectorLog(): string {
@@ -26,7 +37,8 @@ export async function startCollector({ folder, start, collector }: Pick<HookTarg
   // A socket can be left over from a collector that was killed. An address means that one runs.
   if (collector !== undefined && (!('socket' in collector) || (await isListening(collector.socket)))) return false;
   if (!(await claimStart(join(folder, 'started')))) return false;
-  const user = Object.fromEntries(Object.entries(env).filter(([name]) => USER_VARIABLE.test(name)));
+  const agentFolders = await agentFolderVariables();
+  const user = Object.fromEntries(Object.entries(env).filter(([name]) => USER_VARIABLE.test(name) || agentFolders.includes(name)));
   // `folder` is the hook folder. Unless it is the default one, it is directly inside the data folder.
   await launchCollector(start, folder === hookFolder() ? user : { ...user, AEP_DATA: dirname(folder) });
   return true;

@@ -5,7 +5,6 @@ import { homedir } from 'node:os';
 import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 
-import { AGENTS } from '@aepkit/agents';
 import { nodePath, removeFolders, writeHookFolder } from '@aepkit/agents/hooks';
 import { findCollector, stopCollector, waitForCollector } from '@aepkit/collector/running';
 import { hookFolder } from '@aepkit/config/folders';
@@ -13,6 +12,7 @@ import { makeFolder, replaceFile } from '@aepkit/spool/files';
 
 import { CliError } from '../command.js';
 import { HOOK_PROGRAM, MAIN_PROGRAM } from '../installation.js';
+import { agentFolderVariables } from '../start-collector.js';
 import { type CommandLine, serviceManager } from './managers.js';
 
 /** State of the service that runs the collector at login. */
@@ -48,8 +48,7 @@ export async function serviceEnvironment(): Promise<Readonly<Record<string, stri
   const folders = PATH.split(delimiter).filter((folder) => isAbsolute(folder) && !folder.includes('node_modules'));
   // AEPKIT_SERVICE marks the file as ours, and keeps the collector of the service from restarting itself.
   const env: Record<string, string> = { AEPKIT_SERVICE: '1', PATH: [...new Set(folders)].join(delimiter), ...(AEP_PORT === '' ? {} : { AEP_PORT }) };
-  const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
-  for (const name of [...PATH_VARIABLES, ...agents.flatMap(({ hookSettings }) => hookSettings.folderVariable ?? [])]) {
+  for (const name of [...PATH_VARIABLES, ...(await agentFolderVariables())]) {
     const path = process.env[name] ?? '';
     if (path !== '') env[name] = resolve(path);
   }
