@@ -1,4 +1,5 @@
 // The slow part of `aep hook`, loaded only if needed. A record is a hook call that was reduced to its capture level.
+// It does not name the transcript, so its turn gets no tokens. The collector would also read errors there, and may not know the secrets in them.
 import { loadAgent } from '@aepkit/agents';
 import { captureOptions } from '@aepkit/collector/capture-options';
 import { AdapterError, type AdapterOptions, type Decision, type HookAdapter, type HookRecord, isExpendable } from '@aepkit/emitter/hooks';

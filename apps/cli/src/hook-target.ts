@@ -106,7 +106,10 @@ const NO_LIMITS: Environment = { AEP_CAPTURE: 'full', AEP_REDACT_PII: 'false' };
 /** Variables that a request cannot pass on to the collector. `launch.sh` in `@aepkit/agents` has the same list. */
 const HOOK_ONLY_SETTINGS = ['AEP_CAPTURE_CATEGORY', 'AEP_REDACT_ENV', 'AEP_REDACT_FILE', 'AEP_REDACT_PREFIX', 'AEP_REDACT_HOME'];
 
-/** The only limit that the hook command leaves to the collector is `AEP_CAPTURE=redacted`. `hook-post.ts` sends it in the header `aep-capture`. */
+/**
+ * The only limit that the hook command leaves to the collector is `AEP_CAPTURE=redacted`. `hook-post.ts` sends it in the header `aep-capture`.
+ * `launch.sh` cannot reduce a call, so it also sends `none` and `metadata` that way.
+ */
 function mustReduce(env: Environment): boolean {
   const { capture, 'redact-pii': redactsPii } = captureOf({ ...NO_LIMITS, ...env });
   return !['redacted', 'full'].includes(capture) || redactsPii || HOOK_ONLY_SETTINGS.some((name) => name in env);
