@@ -1,3 +1,6 @@
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
@@ -143,4 +146,15 @@ it.each(['usage', 'waits', 'series'])('the period of /api/%s for one session beg
   const [{ key }] = (await get('sessions?id=shop')).body.sessions as unknown as [{ key: number }];
   const { body } = await get(`${route}?session=${key}&until=${MONDAY + HOUR}&zone=Europe/Berlin`);
   expect(body).toMatchObject(route === 'series' ? { times: [SUNDAY, MONDAY] } : { since: SUNDAY });
+});
+
+it('a folder counts once, also if some sessions have it with ~ and others with the whole path', async () => {
+  const start = MONDAY + 100 * HOUR;
+  const period = `since=${start}&until=${start + HOUR}`;
+  const folders = [join('~', 'site'), join(homedir(), 'site'), `${homedir()}2`];
+  await post(collector.url, ndjson(folders.flatMap((cwd, index) => session(`site${index}`, 'codex', start, [['session.started', 'r', { cwd }], ['run.started', 'r']]))));
+  const [short = '', , outside = ''] = folders;
+  expect((await get(`usage?by=folder&${period}`)).body).toMatchObject({ groups: 2, rows: [{ key: short, turns: 2 }, { key: outside, turns: 1 }] });
+  expect((await get(`usage?folder=${short}&${period}`)).body).toMatchObject({ total: { turns: 2 } });
+  expect((await get(`find/counts?${period}`)).body).toMatchObject({ by: { folder: { [short]: 6, [outside]: 3 } } });
 });

@@ -6,7 +6,7 @@ import type { AepEvent } from '@aepkit/envelope';
 import type { HistoryReader, SearchHit, SearchPage, SearchQuery, SessionSummary } from '@aepkit/history';
 
 import type { AddRoute } from './api.js';
-import { filter, folders, limit, type SessionCursor, text, texts, whole, withDefault } from './parameters.js';
+import { filter, folders, limit, type SessionCursor, text, texts, whole, withDefault, withTilde } from './parameters.js';
 import { checkKey, eventFor, mayReadTexts, viewSessions, visibleTo } from './views.js';
 
 /** "Needs a key" means that the caller must have the right to read content. The `key` of a session is unrelated: its number in the history. */
@@ -106,7 +106,7 @@ async function countHits(history: HistoryReader, query: SearchQuery, stepMs: num
   }
   const bySession = tallies.get('session');
   const sessions = await viewSessions(history, Array.from(bySession?.keys() ?? [], Number), reader);
-  for (const { key, folder } of sessions) add('folder', folder ?? undefined, bySession?.get(String(key)));
+  for (const { key, folder } of sessions) add('folder', withTilde(folder ?? ''), bySession?.get(String(key)));
   const largest = (tally: Map<string, number>) => [...tally].sort(([, a], [, b]) => b - a).slice(0, top);
   const by = Object.fromEntries([...tallies].map(([name, tally]) => [name, Object.fromEntries(name === 'time' || top === undefined ? tally : largest(tally))]));
   const names = Object.fromEntries(sessions.map(({ key, name, startedAt }) => [key, { name, startedAt }]));

@@ -1,4 +1,7 @@
 // Declares and checks the input of routes: parameters in path and query, and the body.
+import { homedir } from 'node:os';
+import { sep } from 'node:path';
+
 import { type Filter, FilterError, parseFilter } from '@aepkit/attr-match';
 import type { ObjectOf, Optional, Schema } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
@@ -38,14 +41,24 @@ export function texts(description: string): Parameter<readonly string[]> & Optio
 }
 
 const MAX_FOLDERS = 10;
+const HOME = homedir();
 
-/** Folders, each as a parameter of its own. A path can contain commas. */
+/** Folders, each as a parameter of its own, because a path can contain commas. One with `~` also stands for its whole path: see {@link withTilde}. */
 export function folders(description: string): Parameter<readonly string[]> & Optional {
   const read = (paths: readonly string[], name: string): readonly string[] => {
     if (paths.length > MAX_FOLDERS) throw invalid(`give ${name} at most ${MAX_FOLDERS} times`);
-    return paths;
+    return paths.flatMap((path) => (isInFolder(path, '~') ? [path, HOME + path.slice(1)] : path));
   };
   return { description, json: { type: 'array', items: { type: 'string' }, maxItems: MAX_FOLDERS }, isOptional: true, read };
+}
+
+/** Returns a folder with `~` for the home folder. Sessions have it in this form, except at the capture level `full`. */
+export function withTilde(folder: string): string {
+  return isInFolder(folder, HOME) ? `~${folder.slice(HOME.length)}` : folder;
+}
+
+function isInFolder(path: string, folder: string): boolean {
+  return (path + sep).startsWith(folder + sep);
 }
 
 /** One of several names. */

@@ -1,12 +1,12 @@
 import type { Principal } from '@aepkit/access';
-import { type ObjectOf, TOOLS, USAGE_GROUPS, USAGE_REPORT, type UsageSums, WAITS, type Waits } from '@aepkit/console/schemas';
+import { type ObjectOf, TOOLS, USAGE_GROUPS, USAGE_REPORT, type UsageReport, type UsageSums, WAITS, type Waits } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
 import type { HistoryReader, TurnUsage, Wait } from '@aepkit/history';
 import { type EstimateCost, loadPrices } from '@aepkit/prices';
 
 import type { AddRoute } from './api.js';
-import { Calendar } from './days.js';
-import { choice, folders, limit, text, whole, withDefault } from './parameters.js';
+import { Calendar, type Day } from './days.js';
+import { choice, folders, limit, text, whole, withDefault, withTilde } from './parameters.js';
 import { byCost, UsageAdder, type UsageGroup, usageTable } from './usage-table.js';
 import { checkKey, viewSessions, visibleTo } from './views.js';
 
@@ -15,16 +15,6 @@ const MAX_ROWS = 1000;
 const DEFAULT_DAYS = 7;
 /** Later dates do not sort as strings. */
 const MAX_TIME = Date.UTC(9999, 0);
-
-/** For each value of `by`, the function that names the group of a usage. Days depend on the time zone of the request. */
-const KEYS = {
-  day: undefined,
-  model: ({ model }: TurnUsage) => model,
-  agent: ({ agent }: TurnUsage) => agent,
-  folder: ({ folder }: TurnUsage) => folder,
-  session: ({ session }: TurnUsage) => session,
-  turn: ({ session, turn }: TurnUsage) => `${session} ${turn}`,
-} as const;
 
 /** Parameters that choose a period and its sessions. */
 export const PERIOD = {
@@ -49,9 +39,8 @@ export function trendRoutes(api: AddRoute, history: HistoryReader): void {
     if (by === 'folder') checkKey(reader);
     const { period, calendar } = await periodOf(history, query, reader);
     const days = by === 'day' ? calendar.daysOf(period.since, period.until) : [];
-    const keyOf = KEYS[by] ?? (({ time }) => days.find(({ until }) => time < until)?.key ?? null);
     // The list of prices is large. Most collectors run for hours before a client asks for costs.
-    const table = await usageTable(history.usage(period), keyOf, await (prices ??= loadPrices()), { withModels: by !== 'turn' });
+    const table = await usageTable(history.usage(period), (usage) => groupOf(usage, by, days), await (prices ??= loadPrices()), { withModels: by !== 'turn' });
     // Some usage has no turn. The total has it too.
     const rows = table.rows.filter(({ example }) => by !== 'turn' || example.turn !== null);
     const answer = { since: period.since, until: period.until, zone: calendar.zone, by, total: table.total, groups: rows.length };
@@ -94,13 +83,20 @@ export async function periodOf(history: HistoryReader, { zone, until = Date.now(
   return { period: { ...query, since, until, folders: folder }, calendar };
 }
 
+/** Returns the key of the row in which a usage counts. */
+function groupOf(usage: TurnUsage, by: UsageReport['by'], days: readonly Day[]): UsageGroup['key'] {
+  if (by === 'day') return days.find(({ until }) => usage.time < until)?.key ?? null;
+  if (by === 'turn') return `${usage.session} ${usage.turn}`;
+  return by === 'folder' ? usage.folder && withTilde(usage.folder) : usage[by];
+}
+
 function viewRow(row: UsageGroup | undefined): UsageSums & { readonly models: readonly (UsageSums & { readonly key: string | null })[] } {
   const models = Array.from(row?.models ?? [], ([key, { sums }]) => ({ key, ...sums }));
   return { ...(row?.all ?? new UsageAdder()).sums, models: models.sort(byCost) };
 }
 
 /** Returns what tells a session or a turn from others. */
-async function detailsOf(history: HistoryReader, by: keyof typeof KEYS, { example: { session: key, turn: number } }: UsageGroup, reader: Principal): Promise<object> {
+async function detailsOf(history: HistoryReader, by: UsageReport['by'], { example: { session: key, turn: number } }: UsageGroup, reader: Principal): Promise<object> {
   if (by !== 'session' && by !== 'turn') return {};
   const [session] = await viewSessions(history, [key], reader);
   const details = { key, session: session?.session, name: session?.name, agent: session?.agent, folder: session?.folder };
