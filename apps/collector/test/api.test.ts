@@ -269,3 +269,26 @@ describe('/api/delete', () => {
     expect((await get(`sessions/${key}`)).status).toBe(404);
   });
 });
+
+describe('sessions of the past', () => {
+  const START = Date.UTC(2026, 0);
+
+  /** Stores steps a second after each other, and returns the path of their session. */
+  async function store(session: string, steps: readonly object[]): Promise<string> {
+    await post(collector.url, ndjson(steps.map((step, seq) => buildWire({ ...step, session, seq, run: 'r', time: new Date(START + seq * 1000).toISOString() }))));
+    const [{ key }] = (await get(`sessions?id=${session}`)).body.sessions as unknown as [{ key: number }];
+    return `sessions/${key}`;
+  }
+
+  it('a turn with more than 100 questions has a row for each', async () => {
+    const question = (_: unknown, index: number) => [{ type: 'attention.requested', id: `q${index}` }, { type: 'attention.answered', subject: `q${index}` }];
+    const path = await store('curious', [{ type: 'run.started' }, ...Array.from({ length: 101 }, question).flat()]);
+    expect((await get(`${path}/turns/1/rows?only=asks`)).body.total).toBe(101);
+  });
+
+  it('the overview of an agent that was killed during a turn ends at its last Event', async () => {
+    const call = { type: 'tool.completed', data: { tool: { name: 'Read' } } };
+    const path = await store('killed', [{ type: 'run.started' }, call, call]);
+    expect((await get(`${path}/overview`)).body.axis).toEqual([[START, 0], [START + 2000, 1]]);
+  });
+});

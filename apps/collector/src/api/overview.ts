@@ -1,4 +1,5 @@
 // The bar at the top of a session in the page: its calls and waits on one axis.
+import { statusOf } from '@aepkit/activity';
 import type { Timeline } from '@aepkit/console/schemas';
 import type { HistoryReader, StoredRow } from '@aepkit/history';
 
@@ -12,13 +13,16 @@ const PAGE_ROWS = 1000;
 
 /** Returns the overview of a session. */
 export async function overviewOfSession(history: HistoryReader, session: number, now: number): Promise<Timeline> {
+  const activity = (await history.sessions({ key: session }))[0]?.activity;
+  // An agent that was killed never ends its turn. The days since then would push its calls into the first bar.
+  const end = activity !== undefined && statusOf(activity, now).state === 'quiet' ? activity.lastAt : now;
   const turns = await readAll(history, 'turns', session, ['number', 'startedAt', 'endedAt', 'outcome']);
   const calls = await readAll(history, 'calls', session, ['number', 'startedAt', 'outcome']);
   const requests = await readAll(history, 'requests', session, ['number', 'askedAt', 'settledAt', 'outcome']);
   const lastAt = Math.max(0, ...[turns.at(-1)?.startedAt, calls.at(-1)?.startedAt, requests.at(-1)?.askedAt].map((time) => time ?? 0));
-  const busy = turns.map(({ startedAt, endedAt, outcome }) => [startedAt, endedAt ?? (outcome === 'working' ? now : startedAt)] as const);
+  const busy = turns.map(({ startedAt, endedAt, outcome }) => [startedAt, endedAt ?? (outcome === 'working' ? end : startedAt)] as const);
   const waits = requests.map(({ askedAt, settledAt, outcome }) => [askedAt, outcome === 'open' ? null : settledAt] as const);
-  const axis = axisOf(busy.length === 0 ? [[calls[0]?.startedAt ?? lastAt, lastAt]] : busy, waits.map(([from, until]) => [from, until ?? now]));
+  const axis = axisOf(busy.length === 0 ? [[calls[0]?.startedAt ?? lastAt, lastAt]] : busy, waits.map(([from, until]) => [from, until ?? end]));
   const bars = new Map<number, [calls: number, failed: number]>();
   // A segment is the part of the axis between two of its points.
   const startOf = (index: number): number => axis[index]?.[0] ?? Infinity;

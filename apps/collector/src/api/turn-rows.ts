@@ -70,7 +70,7 @@ type GapOrQuestion = Extract<TurnRow, { readonly kind: 'gap' | 'request' }>;
 
 /** Returns the questions of a turn that were settled, and the gaps in its Events, by time. */
 export async function gapsAndQuestions(history: HistoryReader, { key, count, activity }: SessionSummary, turn: number): Promise<readonly GapOrQuestion[]> {
-  const requests = await history.rows('requests', { session: key, turn, outcomes: SETTLED });
+  const requests = await history.rows('requests', { session: key, turn, outcomes: SETTLED, limit: Infinity });
   const rows = requests.map((request): GapOrQuestion => ({ kind: 'request', at: request.askedAt, until: request.settledAt ?? request.askedAt, request }));
   const [epoch, seq] = activity?.last ?? [0, 0];
   // Most sessions have no gap to look for: one epoch, and an Event for each `seq` from 0 to the last.
