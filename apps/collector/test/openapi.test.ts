@@ -70,7 +70,7 @@ function check(name: string, value: unknown, ...place: readonly string[]): void 
   expect([name, validate(value), validate.errors]).toEqual([name, true, null]);
 }
 
-/** Sends a request and compares request and answer with the document. Who may observe only gets the same form. */
+/** Sends a request and compares request and answer with the document. A reader without a key gets the same form, but no content. */
 async function ask(name: string, asked: Asked = {}): Promise<Answer> {
   const { responses, requestBody, security } = operations.get(name)!;
   if (requestBody !== undefined) {
@@ -92,7 +92,9 @@ async function ask(name: string, asked: Asked = {}): Promise<Answer> {
   check(name, answer, 'responses', status);
   if (name.startsWith('GET') && security[0]?.key[0] === 'observe') {
     const open = await send(name, asked, {});
-    check(name, await open.json(), 'responses', open.ok ? status : 'default');
+    const text = await open.text();
+    check(name, JSON.parse(text), 'responses', open.ok ? status : 'default');
+    expect(text, name).not.toMatch(/code\/shop|Add a test|no rule|May I|"make"/);
   }
   return answer;
 }
