@@ -1,16 +1,16 @@
 import { HOUR, type Hour, list, number, numberOrNull, object, stringOrNull } from '@aepkit/console/schemas';
-import { RouteError } from '@aepkit/endpoint';
 import type { HistoryReader, PeriodQuery, SessionSummary } from '@aepkit/history';
 import { loadPrices } from '@aepkit/prices';
 
 import { Slices } from '../slices.js';
 import type { AddRoute } from './api.js';
-import { choice, limit, whole, withDefault } from './parameters.js';
+import { choice, invalidParameter, limit, whole, withDefault } from './parameters.js';
 import { lengthOfWait, PERIOD, periodOf } from './trend-routes.js';
 import { costOf } from './usage-table.js';
 
 const MEASURES = ['calls', 'failed', 'toolMs', 'waitedMs', 'inputTokens', 'outputTokens', 'cost'] as const;
 const PERCENTILES = { p50: 0.5, p95: 0.95 };
+const HOUR_MS = 3_600_000;
 const MAX_STEPS = 1000;
 /** Maximum number of calls, questions or turns in one answer. A percentile needs all of them in memory. */
 const MAX_SAMPLES = 50_000;
@@ -38,8 +38,8 @@ const SERIES = {
   answer: object({ times: list(number), groups: number, rows: list(object({ key: stringOrNull, values: list(numberOrNull) })) }),
 } as const;
 
-/** Adds `GET /api/series`, for charts. */
-export function seriesRoute(api: AddRoute, history: HistoryReader): void {
+/** Adds `GET /api/series` and `GET /api/hour`, for charts. */
+export function chartRoutes(api: AddRoute, history: HistoryReader): void {
   api('GET /api/series', SERIES, async ({ measure, percentile, by, step, limit, ...query }, reader) => {
     const { period, calendar } = await periodOf(history, query, reader);
     const times = step === undefined ? calendar.daysOf(period.since, period.until).map(({ since }) => since) : stepsOf(period, step);
@@ -48,7 +48,7 @@ export function seriesRoute(api: AddRoute, history: HistoryReader): void {
     const slices = new Slices();
     let count = 0;
     for await (const sample of samplesOf(history, measure, period)) {
-      if (++count > MAX_SAMPLES) throw new RouteError(400, 'invalid-parameter', `the period has more than ${MAX_SAMPLES} values. Choose a shorter one`);
+      if (++count > MAX_SAMPLES) throw invalidParameter(`the period has more than ${MAX_SAMPLES} values. Choose a shorter one`);
       await slices.next();
       if (!sessions.has(sample.session)) sessions.set(sample.session, (await history.sessions({ key: sample.session }))[0]);
       const session = sessions.get(sample.session);
@@ -63,11 +63,16 @@ export function seriesRoute(api: AddRoute, history: HistoryReader): void {
     const rows = largest.map(([key, { steps }]) => ({ key, values: times.map((_, index) => valueOf(steps[index] ?? [], percentile)) }));
     return { times, groups: groups.size, rows };
   });
+
+  api('GET /api/hour', { summary: 'the last hour, by session: calls and failures per minute, and waits', scope: 'observe', answer: HOUR }, async () => {
+    const from = Date.now() - HOUR_MS;
+    return { from, minutes: await callsByMinute(history, from), waits: await endedWaits(history, from) };
+  });
 }
 
 function stepsOf({ since, until }: PeriodQuery, step: number): number[] {
   const length = Math.ceil((until - since) / step);
-  if (length > MAX_STEPS) throw new RouteError(400, 'invalid-parameter', `the period has more than ${MAX_STEPS} steps. Choose a longer step`);
+  if (length > MAX_STEPS) throw invalidParameter(`the period has more than ${MAX_STEPS} steps. Choose a longer step`);
   return Array.from({ length }, (_, index) => since + index * step);
 }
 
@@ -95,18 +100,9 @@ async function* samplesOf(history: HistoryReader, measure: (typeof MEASURES)[num
   }
 }
 
-const HOUR_MS = 3_600_000;
 const MINUTE_MS = 60_000;
 const MAX_CALLS = 20_000;
 const MAX_WAITS = 1000;
-
-/** Adds `GET /api/hour`. */
-export function hourRoute(api: AddRoute, history: HistoryReader): void {
-  api('GET /api/hour', { summary: 'the last hour, by session: calls and failures per minute, and waits', scope: 'observe', answer: HOUR }, async () => {
-    const from = Date.now() - HOUR_MS;
-    return { from, minutes: await callsByMinute(history, from), waits: await endedWaits(history, from) };
-  });
-}
 
 async function callsByMinute(history: HistoryReader, from: number): Promise<Hour['minutes']> {
   const minutes: Record<number, [minute: number, calls: number, failed: number][]> = {};

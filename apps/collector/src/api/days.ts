@@ -1,4 +1,4 @@
-import { RouteError } from '@aepkit/endpoint';
+import { invalidParameter } from './parameters.js';
 
 /** A day of a period. Times are in milliseconds since 1970. */
 export interface Day {
@@ -25,7 +25,7 @@ export class Calendar {
       // Swedish dates have the form that sorts.
       this.#format = new Intl.DateTimeFormat('sv-SE', { timeZone: zone, year: 'numeric', month: '2-digit', day: '2-digit' });
     } catch {
-      throw new RouteError(400, 'invalid-parameter', 'zone must be the name of a time zone, such as Europe/Berlin');
+      throw invalidParameter('zone must be the name of a time zone, such as Europe/Berlin');
     }
     this.zone = this.#format.resolvedOptions().timeZone;
   }
@@ -61,7 +61,7 @@ export class Calendar {
 
   /** Returns the days of a period. The first and the last one can be parts of a day. Throws RouteError if there are too many. */
   daysOf(since: number, until: number): Day[] {
-    if (until - since > MAX_DAYS * DAY_MS) throw new RouteError(400, 'invalid-parameter', `since and until must be at most ${MAX_DAYS} days apart`);
+    if (until - since > MAX_DAYS * DAY_MS) throw invalidParameter(`since and until must be at most ${MAX_DAYS} days apart`);
     const days: Day[] = [];
     for (let start = since; start < until; ) {
       const end = Math.min(until, this.nextDay(start));

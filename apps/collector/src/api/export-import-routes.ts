@@ -13,7 +13,7 @@ import { type Hub, HubError } from '@aepkit/hub';
 
 import { UPLINK_HEADER } from '../uplink/centre.js';
 import type { AddRoute, CollectorContext } from './api.js';
-import { filter, inPath, text, whole, withDefault } from './parameters.js';
+import { filter, inPath, invalidParameter, text, whole, withDefault } from './parameters.js';
 import { eventFor } from './views.js';
 
 /** Maximum size of a page in characters. Its last Event can exceed it. */
@@ -97,14 +97,14 @@ export function importRoutes({ app, api, http, history, id: ownId }: CollectorCo
   const summary = 'offset in the log of another collector up to which its uplink has sent everything';
   const parameters = { id: inPath(text('id of that collector')) };
   api('GET /api/uplinks/{id}', { summary, scope: 'emit', parameters, answer: object({ offset: number }) }, async ({ id }, caller) => {
-    if (id === ownId) throw new RouteError(400, 'invalid-parameter', 'the uplink leads to its own collector. Set it to another one');
+    if (id === ownId) throw invalidParameter('the uplink leads to its own collector. Set it to another one');
     return { offset: (await history.note(noteOf(id, caller))) ?? 0 };
   });
 }
 
 function rangeOf(header: string, sender: Principal): { readonly note: string; readonly after: number; readonly through: number } {
   const [, id, after, through] = /^(\w{26}) (\d{1,15}) (\d{1,15})$/.exec(header) ?? [];
-  if (id === undefined) throw new RouteError(400, 'invalid-parameter', `${UPLINK_HEADER} must be an id and two offsets`);
+  if (id === undefined) throw invalidParameter(`${UPLINK_HEADER} must be an id and two offsets`);
   return { note: noteOf(id, sender), after: Number(after), through: Number(through) };
 }
 

@@ -1,12 +1,11 @@
 import type { Principal } from '@aepkit/access';
 import { textOfEvent } from '@aepkit/activity';
 import { HIT_COUNTS, type HitCounts, HITS, type ObjectOf } from '@aepkit/console/schemas';
-import { RouteError } from '@aepkit/endpoint';
 import type { AepEvent } from '@aepkit/envelope';
 import type { HistoryReader, SearchHit, SearchPage, SearchQuery, SessionSummary } from '@aepkit/history';
 
 import type { AddRoute } from './api.js';
-import { filter, folders, limit, type SessionCursor, text, texts, whole, withDefault, withTilde } from './parameters.js';
+import { filter, folders, invalidParameter, limit, type SessionCursor, text, texts, whole, withDefault, withTilde } from './parameters.js';
 import { checkKey, eventFor, mayReadTexts, viewSessions, visibleTo } from './views.js';
 
 /** "Needs a key" means that the caller must have the right to read content. The `key` of a session is unrelated: its number in the history. */
@@ -55,7 +54,7 @@ async function search(history: Pick<HistoryReader, 'search'>, query: SearchQuery
   try {
     return await history.search(query);
   } catch (error) {
-    if (error instanceof RangeError) throw new RouteError(400, 'invalid-parameter', error.message);
+    if (error instanceof RangeError) throw invalidParameter(error.message);
     throw error;
   }
 }

@@ -1,7 +1,7 @@
 // The bar at the top of a session in the page: its calls and waits on one axis.
 import { statusOf } from '@aepkit/activity';
 import type { Timeline } from '@aepkit/console/schemas';
-import type { HistoryReader, StoredRow } from '@aepkit/history';
+import type { HistoryReader, RowQuery, StoredRow } from '@aepkit/history';
 
 import { Slices } from '../slices.js';
 
@@ -16,12 +16,12 @@ export async function overviewOfSession(history: HistoryReader, session: number,
   const activity = (await history.sessions({ key: session }))[0]?.activity;
   // An agent that was killed never ends its turn. The days since then would push its calls into the first bar.
   const end = activity !== undefined && statusOf(activity, now).state === 'quiet' ? activity.lastAt : now;
-  const turns = await readAll(history, 'turns', session, ['number', 'startedAt', 'endedAt', 'outcome']);
-  const calls = await readAll(history, 'calls', session, ['number', 'startedAt', 'outcome']);
-  const requests = await readAll(history, 'requests', session, ['number', 'askedAt', 'settledAt', 'outcome']);
+  const turns = await readAll(history, 'turns', { session, columns: ['number', 'startedAt', 'endedAt', 'outcome'] });
+  const calls = await readAll(history, 'calls', { session, columns: ['number', 'startedAt', 'outcome'] });
+  const requests = await readAll(history, 'requests', { session, columns: ['number', 'askedAt', 'settledAt'] });
   const lastAt = Math.max(0, ...[turns.at(-1)?.startedAt, calls.at(-1)?.startedAt, requests.at(-1)?.askedAt].map((time) => time ?? 0));
   const busy = turns.map(({ startedAt, endedAt, outcome }) => [startedAt, endedAt ?? (outcome === 'working' ? end : startedAt)] as const);
-  const waits = requests.map(({ askedAt, settledAt, outcome }) => [askedAt, outcome === 'open' ? null : settledAt] as const);
+  const waits = requests.map(({ askedAt, settledAt }) => [askedAt, settledAt] as const);
   const axis = axisOf(busy.length === 0 ? [[calls[0]?.startedAt ?? lastAt, lastAt]] : busy, waits.map(([from, until]) => [from, until ?? end]));
   const bars = new Map<number, [calls: number, failed: number]>();
   // A segment is the part of the axis between two of its points.
@@ -83,15 +83,15 @@ function placeIn(axis: Timeline['axis'], segment: number, time: number): number 
   return start + Math.min(1, Math.max(0, (time - from) / Math.max(1, to - from))) * (end - start);
 }
 
-/** Returns some columns of all rows that a session has in a table. */
-async function readAll<Table extends DrawnTable, Column extends keyof StoredRow<Table>>(history: HistoryReader, table: Table, session: number, columns: readonly (Column | 'number')[]) {
+/** Returns all rows of one session that meet a query. Its columns must include `number`. */
+export async function readAll<Table extends DrawnTable, Column extends keyof StoredRow<Table>>(history: HistoryReader, table: Table, query: RowQuery<Column | 'number'>) {
   const rows: Pick<StoredRow<Table>, Column | 'number'>[] = [];
   const slices = new Slices();
   for (;;) {
-    const page = await history.rows(table, { session, after: rows.at(-1)?.number ?? 0, limit: PAGE_ROWS, columns });
+    const page = await history.rows(table, { ...query, after: rows.at(-1)?.number ?? query.after, limit: PAGE_ROWS });
     rows.push(...page);
     if (page.length < PAGE_ROWS) return rows;
-    // Hook calls and the rows in sight must not wait for the overview of a long session.
+    // Hook calls and other requests must not wait for a long session.
     await slices.next();
   }
 }

@@ -24,15 +24,20 @@ export type Parameters = Readonly<Record<string, Parameter<unknown>>>;
 export function whole(description: string, min = 0, max: number = Number.MAX_SAFE_INTEGER): Parameter<number> & Optional {
   const read = ([text = '']: readonly string[], name: string): number => {
     const value = /^\d{1,16}$/.test(text) ? Number(text) : NaN;
-    if (!(value >= min && value <= max)) throw invalid(`${name} must be a whole number from ${min} to ${max}`);
+    if (!(value >= min && value <= max)) throw invalidParameter(`${name} must be a whole number from ${min} to ${max}`);
     return value;
   };
   return { description, json: { type: 'integer', minimum: min, maximum: max }, isOptional: true, read };
 }
 
+/** A string that `read` turns into a value. */
+function parsed<T>(description: string, read: Parameter<T>['read']): Parameter<T> & Optional {
+  return { description, json: { type: 'string' }, isOptional: true, read };
+}
+
 /** Any string. */
 export function text(description: string): Parameter<string> & Optional {
-  return { description, json: { type: 'string' }, isOptional: true, read: ([text = '']) => text };
+  return parsed(description, ([text = '']) => text);
 }
 
 /** Strings with commas between them. */
@@ -46,7 +51,7 @@ const HOME = homedir();
 /** Folders, each as a parameter of its own, because a path can contain commas. One with `~` also stands for its whole path: see {@link withTilde}. */
 export function folders(description: string): Parameter<readonly string[]> & Optional {
   const read = (paths: readonly string[], name: string): readonly string[] => {
-    if (paths.length > MAX_FOLDERS) throw invalid(`give ${name} at most ${MAX_FOLDERS} times`);
+    if (paths.length > MAX_FOLDERS) throw invalidParameter(`give ${name} at most ${MAX_FOLDERS} times`);
     return paths.flatMap((path) => (isInFolder(path, '~') ? [path, HOME + path.slice(1)] : path));
   };
   return { description, json: { type: 'array', items: { type: 'string' }, maxItems: MAX_FOLDERS }, isOptional: true, read };
@@ -65,7 +70,7 @@ function isInFolder(path: string, folder: string): boolean {
 export function choice<T extends string>(description: string, names: readonly T[]): Parameter<T> & Optional {
   const read = ([text]: readonly string[], name: string): T => {
     const found = names.find((each) => each === text);
-    if (found === undefined) throw invalid(`${name} must be one of ${names.join(', ')}`);
+    if (found === undefined) throw invalidParameter(`${name} must be one of ${names.join(', ')}`);
     return found;
   };
   return { description, json: { type: 'string', enum: names }, isOptional: true, read };
@@ -78,19 +83,14 @@ export function choices<T extends string>(description: string, names: readonly T
 }
 
 /** A filter in attr-match. */
-export const filter: Parameter<Filter> & Optional = {
-  description: 'filter in attr-match, such as `{"type":"tool.*"}`',
-  json: { type: 'string' },
-  isOptional: true,
-  read([text = '']) {
-    try {
-      return parseFilter(text);
-    } catch (error) {
-      if (error instanceof FilterError) throw new RouteError(400, 'invalid-filter', error.message);
-      throw error;
-    }
-  },
-};
+export const filter: Parameter<Filter> & Optional = parsed('filter in attr-match, such as `{"type":"tool.*"}`', ([text = '']) => {
+  try {
+    return parseFilter(text);
+  } catch (error) {
+    if (error instanceof FilterError) throw new RouteError(400, 'invalid-filter', error.message);
+    throw error;
+  }
+});
 
 /** A parameter that has a value in each request, since it is a part of the path. */
 export function inPath<T>(parameter: Parameter<T>): Parameter<T> {
@@ -119,16 +119,11 @@ export interface SessionCursor {
 }
 
 /** Parameter with a {@link SessionCursor}: its two or three numbers, with `_` between them. */
-export const sessionCursor: Parameter<SessionCursor> & Optional = {
-  description: '`next` of the answer before',
-  json: { type: 'string' },
-  isOptional: true,
-  read([text = ''], name) {
-    const [, lastTime, key, search] = /^(-?\d{1,16})_(\d{1,16})(?:_(\d{1,16}))?$/.exec(text) ?? [];
-    if (key === undefined) throw invalid(`${name} must be the value of next in an earlier answer`);
-    return { lastTime: Number(lastTime), key: Number(key), ...(search === undefined ? {} : { search: Number(search) }) };
-  },
-};
+export const sessionCursor: Parameter<SessionCursor> & Optional = parsed('`next` of the answer before', ([text = ''], name) => {
+  const [, lastTime, key, search] = /^(-?\d{1,16})_(\d{1,16})(?:_(\d{1,16}))?$/.exec(text) ?? [];
+  if (key === undefined) throw invalidParameter(`${name} must be the value of next in an earlier answer`);
+  return { lastTime: Number(lastTime), key: Number(key), ...(search === undefined ? {} : { search: Number(search) }) };
+});
 
 /** Returns the parameters of a request. Others are ignored. Throws RouteError. */
 export function readParameters<P extends Parameters>(c: Context, parameters: P): ObjectOf<P> {
@@ -140,7 +135,8 @@ export function readParameters<P extends Parameters>(c: Context, parameters: P):
   return Object.fromEntries(values.filter(([, value]) => value !== undefined)) as ObjectOf<P>;
 }
 
-function invalid(detail: string): RouteError {
+/** Returns the error `invalid-parameter`. */
+export function invalidParameter(detail: string): RouteError {
   return new RouteError(400, 'invalid-parameter', detail);
 }
 

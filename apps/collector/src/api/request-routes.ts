@@ -118,6 +118,7 @@ async function hasLookalike(history: History, { id, source, session = '' }: AepE
 async function withQuestion(history: History, row: StoredRow<'requests'>, reader: Principal): Promise<TypeOf<typeof QUESTION>> {
   const [session] = await viewSessions(history, [row.session], reader);
   const stored = session && (await history.event(session.source, row.event));
+  // `visibleTo` does not know `question`, `command` and `reason`. So they come only from this Event, which has no more than the reader may see.
   const event = stored && eventFor(reader, stored).event;
   // At lower capture levels, a general sentence replaces the prompt. It must not pass for a command.
   const prompt = event?.capture === 'redacted' || event?.capture === 'full' ? event.data?.prompt : undefined;

@@ -4,7 +4,7 @@ import { HistoryError, type HistoryReader } from '@aepkit/history';
 
 import type { AddRoute, CollectorContext } from './api.js';
 import { changeRoutes } from './change-routes.js';
-import { hourRoute, seriesRoute } from './chart-routes.js';
+import { chartRoutes } from './chart-routes.js';
 import { deletionRoutes } from './deletion-routes.js';
 import { exportRoute } from './export-import-routes.js';
 import { findRoutes } from './find-routes.js';
@@ -28,7 +28,7 @@ export function historyRoutes({ api, history, hub }: CollectorContext): Lifecycl
 
 /** Adds the routes that also work on a data folder without a collector. */
 export function readingRoutes(api: AddRoute, history: HistoryReader): void {
-  for (const add of [sessionRoutes, callRoute, findRoutes, trendRoutes, seriesRoute, hourRoute, seenRoute]) add(api, history);
+  for (const add of [sessionRoutes, callRoute, findRoutes, trendRoutes, chartRoutes, seenRoute]) add(api, history);
 }
 
 /**

@@ -6,7 +6,7 @@ import { RouteError } from '@aepkit/endpoint';
 
 import { IMPORTABLE, type ImportQuery, type Imports } from '../transcripts/import-job.js';
 import type { CollectorContext } from './api.js';
-import { choices, inPath, text, whole } from './parameters.js';
+import { choices, inPath, invalidParameter, text, whole } from './parameters.js';
 
 /** Adds the routes under `/api/setup`: which agents are connected, and the settings that people choose. Only the owner may use them. */
 export function setupRoutes({ api, settings, hookCommand }: CollectorContext): undefined {
@@ -101,9 +101,8 @@ export function transcriptRoutes({ api, settings }: CollectorContext, imports: I
 }
 
 function checkQuery({ from = IMPORTABLE, since, project }: Readonly<Record<string, unknown>>): ImportQuery {
-  const invalid = (detail: string): RouteError => new RouteError(400, 'invalid-parameter', detail);
-  if (!Array.isArray(from) || from.length === 0 || !from.every((agent) => IMPORTABLE.includes(agent as string))) throw invalid(`from must be a list of agents: ${IMPORTABLE.join(', ')}`);
-  if (since !== undefined && !(Number.isSafeInteger(since) && (since as number) >= 0)) throw invalid('since must be milliseconds since 1970');
-  if (project !== undefined && (typeof project !== 'string' || project === '')) throw invalid('project must be a folder');
+  if (!Array.isArray(from) || from.length === 0 || !from.every((agent) => IMPORTABLE.includes(agent as string))) throw invalidParameter(`from must be a list of agents: ${IMPORTABLE.join(', ')}`);
+  if (since !== undefined && !(Number.isSafeInteger(since) && (since as number) >= 0)) throw invalidParameter('since must be milliseconds since 1970');
+  if (project !== undefined && (typeof project !== 'string' || project === '')) throw invalidParameter('project must be a folder');
   return { from: [...new Set(from as string[])], since: since as number | undefined, project };
 }

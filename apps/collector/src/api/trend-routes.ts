@@ -1,12 +1,11 @@
 import type { Principal } from '@aepkit/access';
 import { type ObjectOf, TOOLS, USAGE_GROUPS, USAGE_REPORT, type UsageReport, type UsageSums, WAITS, type Waits } from '@aepkit/console/schemas';
-import { RouteError } from '@aepkit/endpoint';
 import type { HistoryReader, TurnUsage, Wait } from '@aepkit/history';
 import { type EstimateCost, loadPrices } from '@aepkit/prices';
 
 import type { AddRoute } from './api.js';
 import { Calendar, type Day } from './days.js';
-import { choice, folders, limit, text, whole, withDefault, withTilde } from './parameters.js';
+import { choice, folders, invalidParameter, limit, text, whole, withDefault, withTilde } from './parameters.js';
 import { byCost, UsageAdder, type UsageGroup, usageTable } from './usage-table.js';
 import { checkKey, viewSessions, visibleTo } from './views.js';
 
@@ -77,7 +76,7 @@ export async function periodOf(history: HistoryReader, { zone, until = Date.now(
   // The sender chooses the time of an Event, so a session can begin before 1970 or in the future.
   const firstTime = session && Math.max(0, Math.min(session.firstTime, until - 1));
   const since = given ?? (firstTime === undefined ? calendar.startOfDay(until, DEFAULT_DAYS - 1) : calendar.startOfDay(firstTime));
-  if (since >= until) throw new RouteError(400, 'invalid-parameter', 'since must be before until');
+  if (since >= until) throw invalidParameter('since must be before until');
   // The result would tell in which folders agents work.
   if (folder !== undefined) checkKey(reader);
   return { period: { ...query, since, until, folders: folder }, calendar };

@@ -3,10 +3,10 @@ import type { TurnRow } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
 import type { HistoryReader, SessionSummary, StoredRow } from '@aepkit/history';
 
+import { readAll } from './overview.js';
 import { eventOfSession, SETTLED } from './views.js';
 
 const COLUMNS = ['number', 'tool', 'helper', 'outcome', 'startedAt', 'endedAt', 'ms', 'inputDigest'] as const;
-const PAGE_CALLS = 5000;
 
 /** A call, as far as it decides which rows a turn has. */
 export interface CallOutline extends Pick<StoredRow<'calls'>, (typeof COLUMNS)[number]> {
@@ -31,23 +31,19 @@ function inputOf({ tool, inputDigest }: Pick<CallOutline, 'tool' | 'inputDigest'
 /** Returns the outline of a turn. Calls of an earlier outline that cannot have changed are not read again. */
 export async function readOutline(history: HistoryReader, summary: SessionSummary | undefined, turn: number, earlier?: TurnOutline): Promise<TurnOutline> {
   if (summary?.activity === undefined) return { calls: [], firsts: new Map(), firstOpen: 0 };
-  const read = (after: number, limit: number) => history.rows('calls', { session: summary.key, turn, after, limit, columns: COLUMNS });
-  const calls = earlier?.calls.filter(({ number }) => number < earlier.firstOpen) ?? [];
-  const last = calls.at(-1);
+  const query = { session: summary.key, turn, columns: COLUMNS };
+  const known = earlier?.calls.filter(({ number }) => number < earlier.firstOpen) ?? [];
+  const last = known.at(-1);
   // Events that arrive late change what came before. The last known call then looks different.
-  const [again] = last === undefined ? [] : await read(last.number - 1, 1);
+  const [again] = last === undefined ? [] : await history.rows('calls', { ...query, after: last.number - 1, limit: 1 });
   if (COLUMNS.some((name) => again?.[name] !== last?.[name])) return await readOutline(history, summary, turn);
   const firsts = (last && earlier?.firsts) ?? new Map<string, CallOutline>();
-  for (let isFull = true; isFull; ) {
-    const page = await read(calls.at(-1)?.number ?? 0, PAGE_CALLS);
-    linkRepeated(page, firsts);
-    calls.push(...page);
-    isFull = page.length === PAGE_CALLS;
-  }
+  const later = await readAll(history, 'calls', { ...query, after: last?.number });
+  linkRepeated(later, firsts);
   // An unclear call has ended, but a transcript may still report that it failed.
   const { openCalls, unclearCalls, calls: count } = summary.activity;
   const open = [...openCalls, ...unclearCalls.map(([, number, inTurn]) => ({ number, turn: inTurn }))].filter((call) => call.turn === turn);
-  return { calls, firsts, firstOpen: Math.min(count + 1, ...open.map(({ number }) => number)) };
+  return { calls: known.concat(later), firsts, firstOpen: Math.min(count + 1, ...open.map(({ number }) => number)) };
 }
 
 /** Sets `firstSame` of the next calls of a turn. A call that was read again replaces its earlier copy. */

@@ -13,7 +13,8 @@ const MAX_PENDING_APPROVALS = 64;
 /** Commands whose answer is remembered, so that a retry gets the same one. */
 const MAX_ANSWERED_COMMANDS = 10_000;
 
-const RESPOND = 'control.attention.respond';
+/** Type of the command that answers a question. */
+export const RESPOND = 'control.attention.respond';
 /** The options that every agent offers. Whatever else it offers is not known here. */
 const OPTIONS = ['allow', 'deny'].map((id) => ({ id, label: id }));
 

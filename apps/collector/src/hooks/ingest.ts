@@ -225,7 +225,7 @@ async function* eventsOf(history: HookIngestParts['history'], { agent, stateType
   if (source === undefined) return;
   for await (const { event } of history.events({ session, source, types: stateTypes })) yield event;
   for await (const { event } of history.events({ session, source, order: 'descending' })) {
-    // An Event without a position is sorted after another one, so it may come before the last.
+    // Events without a position, such as commands, can follow the last one that has one.
     if (event.seq === undefined) continue;
     yield event;
     return;

@@ -1,3 +1,4 @@
+// A transcript is quiet if it has had no new line for 5 minutes. We then assume that the agent no longer writes it.
 import { hash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
@@ -11,8 +12,6 @@ import { errorCode, replaceFile } from '@aepkit/spool/files';
 
 import { importedFile } from '../data-folder.js';
 import { importFile, isQuiet, startOf, type TranscriptParts } from './import-file.js';
-
-// A transcript is quiet if it has had no new line for 5 minutes. We then assume that the agent no longer writes it.
 
 /** Sessions that an import covers. */
 export interface ImportQuery {

@@ -45,7 +45,7 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watch
     const format = await TRANSCRIPT_FORMATS.get(agent)?.();
     if (format === undefined) return true;
     const cursor = cursors.get(path) ?? { reader: format.createReader(path), offset: 0 };
-    // Other files do not grow at their end, but are written anew.
+    // Only files of JSON lines grow at their end. Agents write other files anew, so those are read from their beginning each time.
     if (path.endsWith('.jsonl')) cursors.set(path, cursor);
     let hasCall = false;
     for await (const steps of newSteps(path, cursor)) {

@@ -6,7 +6,7 @@ import { isLoopbackHost } from '@aepkit/access';
 import type { CollectorValues } from '@aepkit/config';
 import { explained } from '@aepkit/endpoint';
 import type { Capture, WireEvent } from '@aepkit/envelope';
-import { bearer, endpointUrl, parseRetryAfter, responseObject, systemTimers, withDeadline } from '@aepkit/envelope/internal';
+import { bearer, CodedError, endpointUrl, parseRetryAfter, responseObject, systemTimers, withDeadline } from '@aepkit/envelope/internal';
 import { readPrivateFile } from '@aepkit/spool/files';
 
 /** Request header of an uplink: the id of its collector, the offset in its log before these Events, and the one after them. */
@@ -42,17 +42,20 @@ export async function loadUplink(values: CollectorValues): Promise<UplinkSetting
   });
 }
 
-/** The centre has not answered as expected. */
-export class CentreError extends Error {
+/**
+ * The centre has not answered as expected.
+ *
+ * - `events-rejected`: because of their size or content.
+ * - `request-rejected`: for another reason.
+ * - `not-a-collector`: another program has this URL.
+ */
+export class CentreError extends CodedError<'events-rejected' | 'request-rejected' | 'not-a-collector'> {
   override readonly name = 'CentreError';
-  /** `events-rejected`: because of their size or content. `request-rejected`: for another reason. `not-a-collector`: another program has this URL. */
-  readonly code: 'events-rejected' | 'request-rejected' | 'not-a-collector';
   /** Delay that the centre asks for, in milliseconds. */
   readonly retryAfterMs: number;
 
   constructor(code: CentreError['code'], message: string, retryAfterMs = 0) {
-    super(message);
-    this.code = code;
+    super(code, message);
     this.retryAfterMs = retryAfterMs;
   }
 }

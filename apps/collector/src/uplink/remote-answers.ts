@@ -7,10 +7,9 @@ import type { WireEvent } from '@aepkit/envelope';
 import { BoundedMap, defined, isTemporaryStatus } from '@aepkit/envelope/internal';
 import type { PeerConnection } from '@aepkit/hub';
 
-import { isAnswerable } from '../hooks/approvals.js';
+import { isAnswerable, RESPOND } from '../hooks/approvals.js';
 import type { UplinkSettings } from './centre.js';
 
-const RESPOND = 'control.attention.respond';
 /** Beyond this many open questions, the centre can no longer answer the oldest. */
 const MAX_OPEN = 100;
 const CENTRE: Principal = { name: 'uplink', scopes: new Set(['control']), authenticated: true };
