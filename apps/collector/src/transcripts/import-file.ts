@@ -41,13 +41,15 @@ export interface FileOptions {
   readonly onRead: (bytes: number) => void;
   /** Returns whether sessions of a working folder are imported. Undefined: the transcript does not name the folder. */
   readonly isWanted: (folder: string | undefined) => boolean;
+  /** Ids of the sessions that started in a wanted folder, to which the file adds its own. A helper names only its session. Default: all are wanted. */
+  readonly wantedSessions?: { has(session: string): boolean; add(session: string): void } | undefined;
 }
 
 /**
  * - `done`: the history has all of it, or it is not wanted.
  * - `open`: hooks report a turn that has not ended yet. The next import looks at it again.
  * - `stopped`: the signal came.
- * - `orphan`: the history does not know the session. The transcript of a helper can come before the one of its session.
+ * - `orphan`: the history does not know the session, or it is not known to be wanted. The transcript of a helper can come before the one of its session.
  */
 export type FileResult = 'done' | 'open' | 'stopped' | 'orphan';
 
@@ -59,7 +61,7 @@ export async function importFile(file: Transcript, parts: TranscriptParts, optio
   if (format === undefined || adapter === undefined) return 'done';
   const { totals, signal, isWanted, onRead } = options;
   const reader = format.createReader(file.path, await cwdOf(file));
-  const writer = createWriter(file.agent, parts, totals);
+  const writer = createWriter(file.agent, parts, options);
   const slices = new Slices();
   const startsOtherProject = ({ payload }: TranscriptStep): boolean => payload.hook_event_name === 'SessionStart' && !isWanted(ownString(payload, 'cwd'));
   for await (const { lines, end } of transcriptLines(file)) {
@@ -110,7 +112,7 @@ export async function startOf(file: Transcript): Promise<number> {
 }
 
 /** Creates a writer that stores those Events of a transcript that the history does not have, a few at a time. */
-function createWriter(agent: string, { history, hookIngest }: TranscriptParts, totals: ImportProgress) {
+function createWriter(agent: string, { history, hookIngest }: TranscriptParts, { totals, wantedSessions }: FileOptions) {
   const sessions = new Map<string, StoredSession>();
   const batch: AepEvent[] = [];
   let chars = 0;
@@ -127,10 +129,11 @@ function createWriter(agent: string, { history, hookIngest }: TranscriptParts, t
   async function flush(): Promise<FileResult> {
     chars = 0;
     for (const [session, events] of Map.groupBy(batch.splice(0), (event) => event.session ?? '')) {
+      if (events.some(({ type }) => type === 'session.started')) wantedSessions?.add(session);
       const stored = sessions.get(session) ?? new StoredSession(history, agent, session);
       sessions.set(session, stored);
       const create = async (adapter: HookAdapter): Promise<readonly WireEvent[]> => {
-        const found = await stored.newOnes(events);
+        const found = wantedSessions?.has(session) === false ? undefined : await stored.newOnes(events);
         if (found === undefined) result = 'orphan';
         else if (stored.hasOpenTurn) result = 'open';
         return found === undefined || found.length === 0 ? [] : adapter.append(session, found);

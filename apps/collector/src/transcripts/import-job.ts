@@ -45,6 +45,7 @@ export function createImports(folder: string, parts: TranscriptParts, log: Endpo
     await parts.flushSpools();
     const imported = await loadImportedFiles(folder, project);
     const files = (await Promise.all(from.map((agent) => writtenSince(agent, since)))).flat();
+    const limits = { isWanted: isInside(project), wantedSessions: project === undefined ? undefined : imported.sessions };
     progress.files = files.length;
     progress.bytes = sizeOf(files);
     try {
@@ -54,7 +55,7 @@ export function createImports(folder: string, parts: TranscriptParts, log: Endpo
         const onRead = (bytes: number): void => void (progress.bytesDone = before + bytes);
         // A file that the agent may still write is read again.
         const entry = isQuiet(file) ? file : toReadAgain(file, 'recent');
-        const result = imported.has(file) ? 'done' : await importFile(file, parts, { totals: progress, signal, onRead, isWanted: isInside(project) }).catch((error: unknown) => {
+        const result = imported.has(file) ? 'done' : await importFile(file, parts, { totals: progress, signal, onRead, ...limits }).catch((error: unknown) => {
           // Only errors of the file system have an `errno`.
           if (!(error instanceof Error && 'errno' in error)) throw error;
           progress.unreadable += 1;
@@ -151,7 +152,10 @@ type ImportedFiles = Awaited<ReturnType<typeof loadImportedFiles>>;
 async function loadImportedFiles(folder: string, project: string | undefined) {
   const path = importedFile(folder);
   const digests = await readFile(path, 'utf8').then((text) => new Set(JSON.parse(text) as string[])).catch(() => new Set<string>());
+  const digestOfSession = (session: string): string => hash('sha256', JSON.stringify([session, project]), 'base64url');
   return {
+    /** Sessions of the project. The next import may skip the file of a session, and still read that of its helper. */
+    sessions: { has: (session: string) => digests.has(digestOfSession(session)), add: (session: string) => void digests.add(digestOfSession(session)) },
     has: (file: Transcript) => digests.has(digestOf(file, undefined)) || digests.has(digestOf(file, project)),
     add: (file: Transcript) => void digests.add(digestOf(file, project)),
     save: () => replaceFile(path, JSON.stringify([...digests])),
