@@ -46,20 +46,20 @@ export function texts(description: string): Parameter<readonly string[]> & Optio
 }
 
 const MAX_FOLDERS = 10;
-const HOME = homedir();
 
 /** Folders, each as a parameter of its own, because a path can contain commas. One with `~` also stands for its whole path: see {@link withTilde}. */
 export function folders(description: string): Parameter<readonly string[]> & Optional {
   const read = (paths: readonly string[], name: string): readonly string[] => {
     if (paths.length > MAX_FOLDERS) throw invalidParameter(`give ${name} at most ${MAX_FOLDERS} times`);
-    return paths.flatMap((path) => (isInFolder(path, '~') ? [path, HOME + path.slice(1)] : path));
+    return paths.flatMap((path) => (isInFolder(path, '~') ? [path, homedir() + path.slice(1)] : path));
   };
   return { description, json: { type: 'array', items: { type: 'string' }, maxItems: MAX_FOLDERS }, isOptional: true, read };
 }
 
 /** Returns a folder with `~` for the home folder. Sessions have it in this form, except at the capture level `full`. */
 export function withTilde(folder: string): string {
-  return isInFolder(folder, HOME) ? `~${folder.slice(HOME.length)}` : folder;
+  const home = homedir();
+  return isInFolder(folder, home) ? `~${folder.slice(home.length)}` : folder;
 }
 
 function isInFolder(path: string, folder: string): boolean {
