@@ -5,6 +5,7 @@ import { elementsOf } from '@aepkit/envelope/internal';
 
 import { memberAt, numberAt, type RecentInput, type Step, stringAt } from './activity.js';
 import type { Call } from './rows.js';
+import { FILE_MEMBERS } from './texts.js';
 import { addToTotal, turnOf } from './turns.js';
 
 // These limits keep an activity from growing with its session. The README says what happens beyond each.
@@ -13,7 +14,7 @@ const MAX_UNCLEAR_CALLS = 100;
 const MAX_RECENT_INPUTS = 40;
 /** Members of an input that tell people what a call does, the best first. */
 const DESCRIPTIVE_MEMBERS = [
-  'command', 'cmd', 'commands', 'file_path', 'filePath', 'files', 'notebook_path', 'path', 'pattern', 'query', 'queries', 'url',
+  'command', 'cmd', 'commands', ...FILE_MEMBERS, 'files', 'pattern', 'path', 'dir_path', 'query', 'queries', 'url',
   'prompt', 'task', 'question', 'questions', 'message', 'description', 'input',
 ];
 

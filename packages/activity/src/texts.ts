@@ -28,11 +28,14 @@ const MEMBERS: Readonly<Record<string, readonly [place: TextPlace, ...paths: rea
   'error.raised': ['error', ['error', 'message']],
 };
 
-const FILE_MEMBERS = ['file_path', 'filePath', 'notebook_path', 'absolute_path'];
+/** Members of an input that name one file. `path` is not among them, because tools that search use it for a folder. */
+export const FILE_MEMBERS: readonly string[] = ['file_path', 'filePath', 'notebook_path', 'absolute_path'];
 
 /** Returns the text of an Event that people search for. Undefined if it has none, as below the capture level `redacted`. */
 export function textOfEvent({ type, data }: AepEvent): EventText | undefined {
-  const members = Object.hasOwn(MEMBERS, type) ? MEMBERS[type] : undefined;
+  // Codex and Gemini CLI report a failed turn only in their transcripts, as `x.{agent}.run.error`.
+  const coreType = type.endsWith('.run.error') ? 'run.failed' : type;
+  const members = Object.hasOwn(MEMBERS, coreType) ? MEMBERS[coreType] : undefined;
   if (members === undefined) return undefined;
   const [place, ...paths] = members;
   for (const path of paths) {

@@ -18,8 +18,7 @@ export function formatDuration(ms: number): string {
   if (minutes < 60) return minutes < 10 && seconds % 60 !== 0 ? `${minutes} min ${seconds % 60} s` : `${minutes} min`;
   const hours = Math.floor(minutes / 60);
   if (hours < 24) return minutes % 60 === 0 ? `${hours} h` : `${hours} h ${minutes % 60} min`;
-  const days = Math.floor(hours / 24);
-  return days === 1 ? '1 day' : `${days} days`;
+  return formatCount(Math.floor(hours / 24), 'day');
 }
 
 /** Returns the duration of a call, with tenths below ten seconds: `0.4 s`, `39 s`. */

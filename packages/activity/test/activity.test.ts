@@ -94,6 +94,14 @@ describe('calls', () => {
     ]);
   });
 
+  it.each([
+    [{ pattern: 'TODO', path: '/shop' }, 'TODO'],
+    [{ dir_path: '/shop' }, '/shop'],
+    [{ absolute_path: '/shop/a.ts' }, '/shop/a.ts'],
+  ])('a call with the input %j has the text %s', (args, text) => {
+    expect(read([writer()('tool.requested', tool('Search', { args }))]).calls).toMatchObject([{ text }]);
+  });
+
   it('count as failed if their status is an error', () => {
     const event = writer();
     const { activity, calls } = read([event('tool.requested', tool('Bash')), event('tool.completed', { cause: 'e0', ...tool('Bash', { status: 'error' }) })]);

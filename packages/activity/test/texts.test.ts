@@ -13,6 +13,7 @@ describe('textOfEvent', () => {
     ['tool.requested', { args_redacted: { file_path: 'a.ts', edits: [{ new: 'x' }], count: 2 } }, 'path', 'a.ts x'],
     ['tool.completed', { result: 'two\n  lines\0here' }, 'output', 'two lines here'],
     ['tool.failed', { error: { message: 'no rule' } }, 'error', 'no rule'],
+    ['x.codex.run.error', { error: { message: 'quota exceeded' } }, 'error', 'quota exceeded'],
     ['attention.requested', { prompt: 'Cafe\u0301?' }, 'question', 'Café?'],
   ] as const)('finds the text of %s', (type, data, place, text) => {
     expect(textOfEvent(eventOf(type, data))).toEqual({ place, text });
