@@ -435,6 +435,23 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       expect(streams).toEqual([]);
       await Promise.all(tabs.map((tab) => tab.close()));
     });
+
+    it('a tab whose first load fails recovers while another tab reads the stream', async () => {
+      const { page: first } = await openView('now');
+      await test.tell('reader', 'run.started', { prompt: 'Reads the stream' });
+      await first.getByText('Reads the stream').waitFor();
+      const second = await first.context().newPage();
+      const json = { error: 'catching-up', detail: 'the history is busy' };
+      await second.route('**/api/sessions?*', (route) => route.fulfill({ status: 503, json }), { times: 1 });
+      await second.goto(test.collector.url);
+      await second.getByText('The history is busy').waitFor();
+      await test.tell('listener', 'run.started', { prompt: 'Only listens' });
+      await second.getByText('Live', { exact: true }).waitFor();
+      // The false clock of Playwright would also change the first tab.
+      await second.evaluate('{ const { now } = Date; Date.now = () => now() + 61_000; }');
+      await second.getByText('Reads the stream').waitFor();
+      await second.close();
+    });
   });
 
   // A browser keeps a false clock once it has one, so these tests come last.

@@ -48,7 +48,8 @@ function connect(tabs: BroadcastChannel): AbortController {
 async function receive(message: Message): Promise<void> {
   if ('reload' in message) await loadAll().catch(() => undefined);
   else if ('update' in message) await applyUpdate(message.update);
-  else connection.value = message.connection;
+  // The message that the stream is live repeats, and must not draw the page each time.
+  else if (!message.connection.live || !connection.value.live) connection.value = message.connection;
 }
 
 /** Reads the stream until `stop`. After a break, all tabs load everything again. */
@@ -63,7 +64,8 @@ async function readForAllTabs(tabs: BroadcastChannel, firstLoad: Promise<void>, 
       await (failures === 0 ? firstLoad : loadAll());
       if (failures > 0) tabs.postMessage({ reload: true });
       for await (const block of streamBlocks(stop)) {
-        if (!connection.value.live || failures > 0) await broadcast({ connection: { live: true, since: Date.now() } });
+        // Sent for each block, because a tab whose first load has failed loads again only when it is live.
+        await broadcast({ connection: { live: true, since: Date.now() } });
         failures = 0;
         // A dot in the pattern would stop at U+2028, which JSON does not escape.
         const data = /\ndata: ([^\n]*)/.exec(block)?.[1];
