@@ -47,7 +47,7 @@ export async function request(path: string, init: RequestInit = {}, attempt = 1)
   }
   // An error response that is not JSON, for example from a proxy, gets the general message.
   const error = (await response.json().catch(() => ({}))) as { readonly error?: string; readonly detail?: string };
-  throw new ApiError(response.status, error.error ?? 'failed', error.detail ?? `the collector answered ${response.status}. Check it with: aep doctor`);
+  throw new ApiError(response.status, error.error ?? 'failed', error.detail ?? `the collector answered ${response.status}. Check it with: npx --no aep doctor`);
 }
 
 /** Returns the answer of a route under `/api/`. Throws as {@link request} does. */

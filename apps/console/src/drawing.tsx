@@ -1,7 +1,7 @@
 // Icons, and shared parts of charts. A path is the `d` attribute of an SVG path.
 import type { TargetedPointerEvent } from 'preact';
 
-/** Look of a bar or block. styles/charts.css has the colours. */
+/** Looks that a caller can choose for a bar or block. styles/charts.css has their colours, and also those of the fixed tones `live` and `asks`. */
 export type Tone = 'dark' | 'grey' | 'pale' | 'failed' | 'waited';
 
 /** Start and end of a time, or of a part of a chart. */

@@ -6,7 +6,7 @@ import { ApiError, errorText, get } from './api.js';
 import { connection } from './live.js';
 import type { Cost, UsageReport } from './schemas/index.js';
 
-/** Answer of a route. After an error, `data` is the previous answer. */
+/** Answer of a route. After an error, and while a new path loads, `data` is the previous answer. */
 export interface Loaded<T> {
   readonly data?: T | undefined;
   readonly error?: unknown;

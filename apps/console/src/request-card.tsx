@@ -158,6 +158,7 @@ function Inputs({ field }: { field: Item }) {
   const required = field.required === true;
   const choices = itemsOf(field.choices);
   if (type === 'boolean') return <label class="line"><input type="checkbox" name={name} value="true" />Yes</label>;
+  // The collector checks `min` and `max`, and the card shows its error.
   if (type === 'number') return <input class="field" name={name} type="number" step="any" required={required} aria-label={label} />;
   if (choices.length === 0) return <input class="field" name={name} required={required} aria-label={label} />;
   const kind = multi === true ? ({ type: 'checkbox' } as const) : ({ type: 'radio', required: required && other !== true } as const);

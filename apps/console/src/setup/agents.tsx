@@ -19,7 +19,7 @@ export function Agents({ all, onChange }: { all: readonly AgentSetup[]; onChange
     <Step title="Connect your agents" text="Each gets hooks or a plugin in its own settings. You see the change first, and one click takes it back.">
       <ul class="list">{(found.length === 0 ? all : found).map((agent) => <AgentRow key={agent.agent} setup={agent} onChange={onChange} />)}</ul>
       {data?.agents.map(({ agent, title, hooks: { waiting = 0 } = {} }) => waiting > 0 && (
-        <p key={agent} class="note">{title} has {formatCount(waiting, 'hook call')} waiting on disk. If that stays so, run <code>aep doctor</code>.</p>
+        <p key={agent} class="note">{title} has {formatCount(waiting, 'hook call')} waiting on disk. If that stays so, run <code>npx --no aep doctor</code>.</p>
       ))}
       {found.length > 0 && others.length > 0 && <p class="note">Not found on this machine: {others.map(({ title }) => title).join(', ')}</p>}
     </Step>
