@@ -37,7 +37,8 @@ export async function sessions(query: Query, { before, limit = 100, ...wanted }:
 /** Returns the sessions that changed between two revisions. */
 export async function changes(query: Query, after: number, upTo: number, limit = 100): Promise<Changes> {
   const range = 'WHERE revision > $1 AND revision <= $2';
-  const found = await query<SummaryRow>(`${SUMMARIES} ${range} ORDER BY activities.revision LIMIT $3`, after, upTo, sqlInteger(checkLimit('limit', limit)));
+  // An activity that is `behind` is being rebuilt, and has a past state. The end of the rebuild gives it a new revision.
+  const found = await query<SummaryRow>(`${SUMMARIES} ${range} AND NOT behind ORDER BY activities.revision LIMIT $3`, after, upTo, sqlInteger(checkLimit('limit', limit)));
   const deleted = await query<{ session: number }>(`SELECT session FROM deleted ${range}`, after, upTo);
   return { sessions: found.map((row) => summaryOf(row, unescaped)), deleted: deleted.map(({ session }) => session), revision: found[limit - 1]?.revision ?? upTo };
 }

@@ -36,7 +36,7 @@ export type SessionEvent = readonly [session: number, json: string];
 
 /**
  * Adds the Events of a commit to their activities and rows. Call it in the transaction of the commit, with the offsets before and after it.
- * If a rebuild is running, the Events are left to it. Otherwise a sender that is always out of order could keep the rebuild from ending.
+ * If a rebuild is running, the Events of all sessions are left to it. Otherwise a sender that is always out of order could keep the rebuild from ending.
  */
 export function deriveCommit(db: Database, events: readonly SessionEvent[], before: number, after: number): void {
   if (after === before || !isDerived(db, 'rows', before)) return;

@@ -23,7 +23,7 @@ export interface SessionSummary {
   readonly ended: boolean;
   /** Offset of the Event that arrived last. */
   readonly offset: LogOffset;
-  /** State, turns and calls of the session. Undefined until a rebuild has reached the session, see {@link History.caughtUp}. */
+  /** State, turns and calls of the session. During a rebuild it is undefined or has a past state, see {@link History.caughtUp}. */
   readonly activity: SessionActivity | undefined;
   /** Number of the latest change of its activity; 0 if there is none. */
   readonly revision: number;
@@ -42,7 +42,7 @@ export interface SessionMarks {
 
 /** Sessions that changed. */
 export interface Changes {
-  /** Sessions whose activity changed, each once and in its latest state. */
+  /** Sessions whose activity changed, each once and in its latest state. If an Event arrived out of order, its session comes after the rebuild. */
   readonly sessions: readonly SessionSummary[];
   /** Keys of deleted sessions. The limit does not apply to them, so the next page may repeat some. */
   readonly deleted: readonly number[];
@@ -121,8 +121,9 @@ export function sessions(db: Database, { before, limit = DEFAULT_LIMIT, ...wante
 
 /** See {@link History.changes}. */
 export function changes(db: Database, after: number, limit: number = DEFAULT_LIMIT): Changes {
+  // An activity that is `behind` is being rebuilt, and has a past state. The end of the rebuild gives it a new revision.
   const sql = `SELECT ${SUMMARY} FROM activities CROSS JOIN sessions USING (session) CROSS JOIN sources USING (source)
-    WHERE activities.revision > ? ORDER BY activities.revision LIMIT ?`;
+    WHERE activities.revision > ? AND behind = 0 ORDER BY activities.revision LIMIT ?`;
   const found = db.all<SummaryRow>(sql, after, sqlLimit(limit, 1));
   const deleted = Array.from(db.arrays<[number]>('SELECT session FROM deleted WHERE revision > ?', after), ([key]) => key);
   // After a full page more may follow, so the next one starts at its last session.

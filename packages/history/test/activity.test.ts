@@ -6,6 +6,7 @@ import { expect, it } from 'vitest';
 import { Database } from '../src/database.js';
 import { deriveSome } from '../src/derive.js';
 import { rowsOf } from '../src/group-commit.js';
+import type { Changes } from '../src/index.js';
 import { resolveOptions } from '../src/options.js';
 import { migrate } from '../src/schema.js';
 import { Writer } from '../src/writer.js';
@@ -171,4 +172,20 @@ it('a session is read again if its first Event arrives last', async () => {
   }
   expect(await history.rows('turns')).toMatchObject([{ prompt: 'Go', calls: 2 }]);
   expect(await history.rows('calls')).toHaveLength(2);
+});
+
+it('changes report a session after its rebuild, and no state from the middle of it', async () => {
+  await using store = await testStore();
+  const { history } = store;
+  const events = Array.from({ length: 150 }, (_, seq) => at(seq, { type: 'tool.completed', data }));
+  await history.append(events.slice(1));
+  await history.caughtUp();
+  const last = history.revision();
+  const reads: Promise<Changes>[] = [];
+  const stop = history.onChange(() => reads.push(history.changes(last)));
+  await history.append(events.slice(0, 1));
+  await history.caughtUp();
+  stop();
+  const reported = (await Promise.all([...reads, history.changes(last)])).flatMap(({ sessions }) => sessions);
+  expect(new Set(reported.map(({ activity }) => activity?.calls))).toEqual(new Set([150]));
 });
