@@ -118,8 +118,6 @@ describe('copies of functions', () => {
   it('no two functions have the same body', () => {
     const notMergedYet = [
       'packages/adapter-claude-code/src/adapter.ts: toolOf = packages/adapter-codex/src/adapter.ts: toolOf',
-      'packages/envelope/src/internal/values.ts: addListener = packages/history/src/open-history.ts: listen',
-      'packages/history/src/positions.ts: compareRows = packages/replay-buffer/src/stored-event.ts: compareOrdered',
     ];
     expect(findCopies(sources).filter((copy) => !notMergedYet.includes(copy))).toEqual([]);
   });

@@ -13,10 +13,10 @@ export { elementsOf, formatPath, isCount, isNonEmptyString, isObject, isPlainObj
 export { isCapture, isSeverity } from './levels.js';
 export { parseStored } from './parse-event.js';
 export { isLargerThan } from './parse-json.js';
-export { isNextPosition, lowestPositions } from './position.js';
+export { compareStored, isNextPosition, lowestPositions } from './position.js';
 export { timeMs } from './time.js';
 
 export type { FetchLike } from './internal/client.js';
 export type { RejectedRequest } from './internal/errors.js';
 export type { BufferedLine } from './internal/line-buffer.js';
-export type { SeqPosition } from './position.js';
+export type { SeqPosition, StoredPosition } from './position.js';

@@ -10,6 +10,12 @@ export interface Position {
 /** A position without its session. */
 export type SeqPosition = Pick<Position, 'epoch' | 'seq'>;
 
+/** Place of a stored Event in the order of its session. */
+export interface StoredPosition extends SeqPosition {
+  /** Order of arrival. Decides between two Events at one position (AEP-0001 §7.2). */
+  readonly offset: number;
+}
+
 /** Epoch of an Event without `epoch` (AEP-0001 §5.1). */
 export const DEFAULT_EPOCH = 0;
 
@@ -32,6 +38,11 @@ export function comparePositions(a: SeqPosition, b: SeqPosition): -1 | 0 | 1 {
   if (a.epoch !== b.epoch) return a.epoch < b.epoch ? -1 : 1;
   if (a.seq !== b.seq) return a.seq < b.seq ? -1 : 1;
   return 0;
+}
+
+/** Compares stored Events of one session: by position, then by arrival. */
+export function compareStored(a: StoredPosition, b: StoredPosition): number {
+  return a.epoch - b.epoch || a.seq - b.seq || a.offset - b.offset;
 }
 
 /** Whether a position directly follows another one, so that no Event can be between them. Never true across epochs, because the last `seq` of an epoch is unknown. */

@@ -1,8 +1,8 @@
 // `pos` is the offset of an Event. The replay depth, `buffer`, is the number of Events that a session replays. A run is the sorted list of the Events
 // of one source and kind. The rules are in `replay-rules.ts` of `@aepkit/history`.
 // A `SEQUENCED` Event has its own position. An `ANCHORED` ("foreign") one, such as a command, got the highest position of its session at its arrival.
-import { lowestPositions, type SeqPosition } from '@aepkit/envelope/internal';
-import { ANCHORED, endOfUnknown, evictedError, highest, isExhausted, LogEvent, type ReplayBounds, type ReplayWindow, type RowPosition, runsOf, SEQUENCED } from '@aepkit/history/internal';
+import { lowestPositions, type SeqPosition, type StoredPosition } from '@aepkit/envelope/internal';
+import { ANCHORED, endOfUnknown, evictedError, highest, isExhausted, LogEvent, type ReplayBounds, type ReplayWindow, runsOf, SEQUENCED } from '@aepkit/history/internal';
 import type { Replayed, ReplayFrom } from '@aepkit/hub';
 
 import { digestOf, limitBytes, type Query, unescaped } from './database.js';
@@ -66,11 +66,11 @@ async function* replaySession(query: Query, session: string, after: SeqPosition 
   let runs = windows.flatMap((window) => runsOf(window, after));
   if (after !== undefined && windows.some((window) => isExhausted(window, after))) {
     // The gap marker names the first position that follows. Anchored Events have none of their own.
-    const earliest = await query<RowPosition>(MERGE, JSON.stringify(runs.filter(({ kind }) => kind === SEQUENCED)), upTo, 1);
+    const earliest = await query<StoredPosition>(MERGE, JSON.stringify(runs.filter(({ kind }) => kind === SEQUENCED)), upTo, 1);
     yield earliest.map(({ epoch, seq }) => ({ type: 'exhausted', session, epoch, seq }));
   }
   while (runs.length > 0) {
-    const rows = await query<RowPosition & { json: string }>(MERGE, JSON.stringify(runs), upTo, PAGE_EVENTS);
+    const rows = await query<StoredPosition & { json: string }>(MERGE, JSON.stringify(runs), upTo, PAGE_EVENTS);
     await checkDeleted(query, 'session = ANY ($1)', windows.map((window) => window.session));
     const last = rows.at(-1);
     if (last === undefined) break;

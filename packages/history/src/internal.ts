@@ -4,7 +4,6 @@ export { evictedError } from './errors.js';
 export { LogEvent } from './event-queries.js';
 export { BatchQueue } from './group-commit.js';
 export { REPLAY_LIMITS } from './options.js';
-export type { RowPosition } from './positions.js';
 export { endOfUnknown, highest, isExhausted, type ReplayBounds, type ReplayWindow, runsOf } from './replay-rules.js';
 export { ANCHORED, SEQUENCED, UNANCHORED } from './schema.js';
 export { matchOf, planSearch, recencyOf } from './search-queries.js';

@@ -2,10 +2,10 @@
 // A foreign-emitter Event, such as a command, has no position. It is stored at that of its anchor: the highest Event of the session at its arrival.
 // An evicted Event is still stored, but too far back to be replayed.
 import { comparePositions } from '@aepkit/envelope';
-import type { SeqPosition } from '@aepkit/envelope/internal';
+import { compareStored, type SeqPosition, type StoredPosition } from '@aepkit/envelope/internal';
 import type { Replayed } from '@aepkit/hub';
 
-import { compareRows, NEWEST, type RowPosition, START } from './positions.js';
+import { NEWEST, START } from './positions.js';
 import { ANCHORED, SEQUENCED } from './schema.js';
 
 /** Limits of a replay. */
@@ -21,7 +21,7 @@ export interface ReplayBounds {
 }
 
 /** Place of an Event, if a session has such an Event. */
-type Landmark = RowPosition | null | undefined;
+type Landmark = StoredPosition | null | undefined;
 
 /** The part of one `(source, session)` that can be replayed. */
 export interface ReplayWindow {
@@ -37,7 +37,7 @@ export interface ReplayWindow {
 }
 
 /** The Events of one kind in a session, after a row. */
-export interface ReplayRun extends RowPosition {
+export interface ReplayRun extends StoredPosition {
   readonly session: number;
   /** `SEQUENCED` for Events with their own position, `ANCHORED` for foreign-emitter Events. */
   readonly kind: number;
@@ -58,8 +58,8 @@ export function isExhausted({ evicted, unknownBefore }: ReplayWindow, { epoch, s
 }
 
 /** Returns the last of some places. */
-export function highest(...rows: readonly Landmark[]): RowPosition {
-  const { epoch, seq, offset } = rows.map((row) => row ?? START).sort(compareRows).at(-1) ?? START;
+export function highest(...rows: readonly Landmark[]): StoredPosition {
+  const { epoch, seq, offset } = rows.map((row) => row ?? START).sort(compareStored).at(-1) ?? START;
   return { epoch, seq, offset };
 }
 

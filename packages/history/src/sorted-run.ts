@@ -1,9 +1,11 @@
 // A run is a list of Events that one index returns in order. A session has several, one for each source and kind, and reading it merges them.
-import { compareRows, type RowPosition, START } from './positions.js';
+import { compareStored, type StoredPosition } from '@aepkit/envelope/internal';
+
+import { START } from './positions.js';
 import { STEP_CHARS, STEP_ITEMS } from './reader.js';
 
 /** One Event in the order of its session, or of the log. */
-export interface SortedRow extends RowPosition {
+export interface SortedRow extends StoredPosition {
   /** `null`: the Event is not wanted. */
   readonly json: string | null;
   readonly type: string;
@@ -18,7 +20,7 @@ type Columns = readonly [offset: number, json: string | null, epoch?: number, se
  * @param runs number of runs that are merged. Together they read ahead as much as one step returns
  * @param read returns the rows that follow a given row, in order
  */
-export function* sortedRun(after: RowPosition, runs: number, read: (after: RowPosition) => Iterable<Columns>): Generator<SortedRow, void, void> {
+export function* sortedRun(after: StoredPosition, runs: number, read: (after: StoredPosition) => Iterable<Columns>): Generator<SortedRow, void, void> {
   let rows: SortedRow[] = [];
   for (let isFull = true; isFull; ) {
     const last = rows.at(-1) ?? after;
@@ -65,7 +67,7 @@ export class Merge {
     let high = this.#heads.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.#direction * compareRows(next.value, this.#heads[middle]?.row ?? START) < 0) low = middle + 1;
+      if (this.#direction * compareStored(next.value, this.#heads[middle]?.row ?? START) < 0) low = middle + 1;
       else high = middle;
     }
     this.#heads.splice(low, 0, { row: next.value, rest: run, source });

@@ -1,11 +1,12 @@
+import { compareStored } from '@aepkit/envelope/internal';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { compareRows, START } from '../src/positions.js';
+import { START } from '../src/positions.js';
 import { Merge, type SortedRow, sortedRun } from '../src/sorted-run.js';
 
 function runOf(rows: readonly SortedRow[], runs: number, onRead?: () => void): Generator<SortedRow> {
   return sortedRun(START, runs, function* (after) {
-    for (const { epoch, seq, offset, json, type } of rows.filter((row) => compareRows(row, after) > 0).sort(compareRows)) {
+    for (const { epoch, seq, offset, json, type } of rows.filter((row) => compareStored(row, after) > 0).sort(compareStored)) {
       onRead?.();
       yield [offset, json, epoch, seq, type];
     }
@@ -22,7 +23,7 @@ it('a merge puts sorted runs into one order, however far they read ahead', () =>
       for (const each of rows) merge.add(runOf(each, runs));
       const merged = rows.flat().map(() => merge.take()?.row);
       expect(merge.take()).toBeUndefined();
-      expect(merged).toEqual(rows.flat().sort(compareRows));
+      expect(merged).toEqual(rows.flat().sort(compareStored));
     }),
   );
 });

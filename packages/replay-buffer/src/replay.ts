@@ -1,12 +1,12 @@
 // An anchor is the place of an Event without a position, such as a command. A gap marker (`exhausted`) says that Events are missing.
 import { comparePositions } from '@aepkit/envelope';
-import type { SeqPosition } from '@aepkit/envelope/internal';
+import { compareStored, type SeqPosition } from '@aepkit/envelope/internal';
 
 import { type Replayed, ReplayEvictedError, type ReplayHint } from './contracts.js';
 import type { AdmissionLog } from './event-indexes.js';
 import type { EvictedSessions, SessionGroup } from './session-buffer.js';
 import type { SortedList } from './sorted-list.js';
-import { type Anchor, compareOrdered, type Ordered, type StoredEvent } from './stored-event.js';
+import type { Anchor, StoredEvent } from './stored-event.js';
 
 /** A chunk ends after this much text, in UTF-16 units. */
 const CHUNK_TEXT_LENGTH = 256 * 1024;
@@ -99,7 +99,7 @@ export class Replay {
       // Checking the next item is enough: the lowest is evicted first, and new Events are not part of this replay.
       if (runs.some(({ next }) => next?.isStored === false)) throw new ReplayEvictedError();
       // The lists may have changed during the pause, so each iterator starts again after its next item.
-      runs = runs.flatMap(({ list, next }) => (next === undefined ? [] : { list, next, items: list.from((item) => compareOrdered(item, next) <= 0) }));
+      runs = runs.flatMap(({ list, next }) => (next === undefined ? [] : { list, next, items: list.from((item) => compareStored(item, next) <= 0) }));
     }
   }
 
@@ -126,7 +126,7 @@ export class Replay {
   }
 }
 
-function startRun(list: SortedRun['list'], isBefore: (item: Ordered) => boolean, upTo: number): SortedRun {
+function startRun(list: SortedRun['list'], isBefore: (item: SeqPosition) => boolean, upTo: number): SortedRun {
   const items = list.from(isBefore);
   return { list, items, next: nextWanted(items, upTo) };
 }
@@ -140,6 +140,6 @@ function nextWanted(items: SortedRun['items'], upTo: number): SortedRun['next'] 
 
 function lowestRun(runs: readonly SortedRun[]): SortedRun | undefined {
   let lowest: SortedRun | undefined;
-  for (const run of runs) if (run.next !== undefined && (lowest?.next === undefined || compareOrdered(run.next, lowest.next) < 0)) lowest = run;
+  for (const run of runs) if (run.next !== undefined && (lowest?.next === undefined || compareStored(run.next, lowest.next) < 0)) lowest = run;
   return lowest;
 }

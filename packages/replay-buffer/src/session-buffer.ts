@@ -1,9 +1,9 @@
 import { type AepEvent, comparePositions, sessionKey } from '@aepkit/envelope';
-import { BoundedMap, isNextPosition, type SeqPosition } from '@aepkit/envelope/internal';
+import { BoundedMap, compareStored, isNextPosition, type SeqPosition } from '@aepkit/envelope/internal';
 
 import { detached, EVICTED_OVERHEAD_BYTES, SESSION_OVERHEAD_BYTES } from './memory.js';
 import { SortedList } from './sorted-list.js';
-import { type Anchor, compareOrdered, type Owner, type StoredEvent } from './stored-event.js';
+import type { Anchor, Owner, StoredEvent } from './stored-event.js';
 
 /** All buffers of one session name. Sources that use the same name own different sessions (AEP-0001 §4.1). */
 export interface SessionGroup {
@@ -19,9 +19,9 @@ export class SessionBuffer {
   /** Unique among all buffers. */
   readonly key: string;
   readonly owner: Owner;
-  readonly events: SortedList<StoredEvent> = new SortedList<StoredEvent>(compareOrdered);
+  readonly events: SortedList<StoredEvent> = new SortedList<StoredEvent>(compareStored);
   /** Places of the Events that have no position, such as commands. */
-  readonly anchors: SortedList<Anchor> = new SortedList<Anchor>(compareOrdered);
+  readonly anchors: SortedList<Anchor> = new SortedList<Anchor>(compareStored);
   /** The highest evicted position. */
   evictedTo: SeqPosition | undefined;
   readonly #isStartKnown: boolean;

@@ -1,20 +1,7 @@
 import type { AepEvent, EventHead, WireEvent } from '@aepkit/envelope';
-import { parseStored, type SeqPosition } from '@aepkit/envelope/internal';
+import { compareStored, parseStored, type SeqPosition, type StoredPosition } from '@aepkit/envelope/internal';
 
 import { detached, EVENT_OVERHEAD_BYTES, restoreText, type StoredText, storeText } from './memory.js';
-
-/** An item in the order of a session. */
-export interface Ordered extends SeqPosition {
-  /** Order of arrival. Decides between two Events at one position (AEP-0001 §7.2). */
-  readonly offset: number;
-  /** `false` after it was evicted. */
-  readonly isStored: boolean;
-}
-
-/** Compares by position, then by arrival. */
-export function compareOrdered(a: Ordered, b: Ordered): number {
-  return a.epoch - b.epoch || a.seq - b.seq || a.offset - b.offset;
-}
 
 /** Longer ids are copied, because searching the text for them takes too long. */
 const ID_CHARS_TO_SEEK = 64;
@@ -26,7 +13,7 @@ export interface Owner {
 }
 
 /** A stored Event: its text, and the members that are needed to find it again. */
-export class StoredEvent implements Ordered {
+export class StoredEvent implements StoredPosition {
   readonly owner: Owner;
   readonly id: string;
   readonly epoch: number;
@@ -34,6 +21,7 @@ export class StoredEvent implements Ordered {
   readonly offset: number;
   /** Memory that it needs, in bytes. */
   readonly bytes: number;
+  /** `false` after it was evicted. */
   isStored = true;
   #text: StoredText;
   readonly #type: string | undefined;
@@ -90,7 +78,7 @@ class ReplayedEvent implements WireEvent {
 }
 
 /** Place of a {@link ForeignEvent} in the session of one owner: after the highest position at its arrival (AEP-0003 §5). */
-export interface Anchor extends Ordered {
+export interface Anchor extends StoredPosition {
   isStored: boolean;
   readonly event: ForeignEvent;
 }
@@ -106,7 +94,7 @@ export class ForeignEvent extends StoredEvent {
   /** Creates one anchor per position, and returns them in the order of the argument. */
   anchorAt(positions: readonly SeqPosition[]): readonly Anchor[] {
     const anchors = positions.map(({ epoch, seq }) => ({ epoch, seq, offset: this.offset, isStored: true, event: this }));
-    this.#anchors = anchors.toSorted(compareOrdered);
+    this.#anchors = anchors.toSorted(compareStored);
     return anchors;
   }
 
