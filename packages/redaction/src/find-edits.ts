@@ -21,6 +21,7 @@ const PLACEHOLDER = /\[REDACTED:(?:secret|pii)\]/g;
 const JSON_MASK = '\uE000';
 const REDACTED_MASK = '\uE001';
 const UNMASKED = /[^\uE000\uE001\s]/;
+const QUOTED = /"[^"\n]*"|'[^'\n]*'/g;
 const ASSIGNED = /\s*=/y;
 /** Rejected values up to this length are read again, in search of a secret inside. Longer ones are not, so that the work stays linear. */
 const MAX_REREAD_CHARS = 256;
@@ -127,5 +128,7 @@ function valuesAt(text: string, at: number, value: RegExp | undefined): Span[] {
 
 /** Returns the part of the same command line in front of a place. */
 function commandBefore(text: string, at: number): string {
-  return text.slice(Math.max(0, at - CONTEXT_CHARS), at).split(/(?<!\\)\r?\n|[;|]|&&/).at(-1) ?? '';
+  // A separator in quotes, as in `mysql -e "select 1;" -p…`, does not end the command.
+  const before = text.slice(Math.max(0, at - CONTEXT_CHARS), at).replace(QUOTED, (quoted) => quoted.replace(/[;|&]/g, ' '));
+  return before.split(/(?<!\\)\r?\n|[;|]|&&/).at(-1) ?? '';
 }

@@ -39,6 +39,8 @@ const PROGRAMS: readonly (readonly [name: RegExp, option: RegExp, secret: string
   [/\brabbitmqctl\b/, /(?:add_user|change_password|authenticate_user) \S{1,64} /, 'rabbitmqctl add_user app ⟦pw⟧', 'rabbitmqctl list_users'],
   [/\bsqlplus\b/, /["']?[\w.$#-]{1,64}\/(?=[^\s@/]{1,64}@)/, 'sqlplus app/⟦pw1@db⟧', 'sqlplus / as sysdba'],
   [/\bsmb\w+|\brpcclient\b/, /(?:-U|--user) ["']?[^\s%"']{1,64}%/, 'smbclient -U me%⟦pw⟧ //s/x', 'smbclient -U me //s/x'],
+  // The rule for `-u name:password` below skips passwords that could be a group or a path. With curl they are neither.
+  [/\bcurl\b/, /(?:-\w{0,8}u|-U|--user|--proxy-user) ["']?[^\s:"']{0,64}:(?=[^\s"'])/, 'curl -u admin:⟦admin⟧ x', 'curl -u admin x'],
   [/\bcurl\b/, /(?:-b|--cookie) (?=["']?[\w.%-]{1,64}=)/, "curl -b '⟦sid=a⟧' x", 'curl -b cookies.txt x'],
 ];
 const ANY_PROGRAM = new RegExp(PROGRAMS.map(([name]) => name.source).join('|'), 'i');
