@@ -117,7 +117,6 @@ describe('copies of functions', () => {
 
   it('no two functions have the same body', () => {
     const notMergedYet = [
-      'packages/adapter-claude-code/src/adapter.ts: toolOf = packages/adapter-codex/src/adapter.ts: toolOf',
     ];
     expect(findCopies(sources).filter((copy) => !notMergedYet.includes(copy))).toEqual([]);
   });

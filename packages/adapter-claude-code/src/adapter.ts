@@ -1,6 +1,7 @@
 import {
   type AdapterDefinition,
   commonHooks,
+  commonTool,
   type Coverage,
   type Decision,
   defineAdapter,
@@ -18,7 +19,6 @@ import {
   questionFields,
   questionReplies,
   schemaFields,
-  type ToolCall,
 } from '@aepkit/emitter/hooks';
 
 /** Name of the agent on every Event, and in its own Event types: `x.claude-code.…`. */
@@ -80,23 +80,23 @@ const QUESTION_TOOL = 'AskUserQuestion';
 export const adapter: AdapterDefinition = defineAdapter({
   agent: AGENT,
   hooks: {
-    ...commonHooks(AGENT, 'SessionStart', 'SessionEnd', 'UserPromptSubmit', 'SubagentStart', 'SubagentStop'),
+    ...commonHooks(AGENT, 'SessionStart', 'SessionEnd', 'UserPromptSubmit', 'PreToolUse', 'SubagentStart', 'SubagentStop'),
+    // Unlike the common rows, these two do not set `endsCalls`: tool calls can outlast their turn.
     Stop: (call) => ({ type: 'run.finished', data: { summary: call.text('last_assistant_message') } }),
     StopFailure(call) {
       const message = call.text('error_details') ?? call.text('last_assistant_message') ?? call.text('error');
       return { type: 'run.failed', data: { reason: 'error', error: { type: call.token('error'), message } } };
     },
-    PreToolUse: (call) => ({ type: 'tool.requested', tool: toolOf(call) }),
-    PostToolUse: (call) => [...answered(call), { type: 'tool.completed', tool: toolOf(call), data: { result: call.value('tool_response'), duration_ms: call.count('duration_ms') } }],
+    PostToolUse: (call) => [...answered(call), { type: 'tool.completed', tool: commonTool(call), data: { result: call.value('tool_response'), duration_ms: call.count('duration_ms') } }],
     PostToolUseFailure: (call) => ({
       type: 'tool.failed',
-      tool: toolOf(call),
+      tool: commonTool(call),
       data: { error: { type: call.flag('is_interrupt') ? 'interrupted' : undefined, message: call.text('error') }, duration_ms: call.count('duration_ms') },
     }),
     // If a person denies a call in the terminal, only this hook shows that the call has ended.
     PostToolBatch: (call) => ({ endedCalls: objects(call.value('tool_calls')).flatMap((item) => ownString(item, 'tool_use_id') ?? []) }),
     PermissionRequest: permission,
-    PermissionDenied: (call) => ({ type: 'tool.denied', tool: toolOf(call), data: { by: 'policy' } }),
+    PermissionDenied: (call) => ({ type: 'tool.denied', tool: commonTool(call), data: { by: 'policy' } }),
     Notification: notification,
     Elicitation: elicitation,
     // `oob` is out of band: the answer did not come through aepkit.
@@ -133,10 +133,6 @@ function replyToPermission(call: HookCall, decision: Decision): string | undefin
   return values && hookOutput(call, { decision: { behavior, updatedInput: { ...input, answers: questionReplies(input, values) } } });
 }
 
-function toolOf(call: HookCall): ToolCall {
-  return { name: call.required('tool_name'), call: call.identifier('tool_use_id'), input: call.value('tool_input') };
-}
-
 function taskOf(call: HookCall): { readonly id: string | undefined; readonly title: string | undefined } {
   return { id: call.identifier('task_id'), title: call.text('task_subject') };
 }
@@ -146,7 +142,7 @@ const SUMMARY_MEMBERS = ['command', 'file_path', 'notebook_path', 'url', 'path',
 
 /** Returns the request for a permission prompt. It has no call id, so the call is found by name and input. */
 function permission(call: HookCall): HookEvent {
-  const tool = toolOf(call);
+  const tool = commonTool(call);
   const input = call.object('tool_input') ?? {};
   const fields = tool.name === QUESTION_TOOL ? questionFields(input) : [];
   if (fields.length > 0) return { type: 'attention.requested', tool, prompt: `${AGENT} asks ${count(fields.length, 'question')}`, data: { kind: 'form', fields } };
@@ -155,7 +151,7 @@ function permission(call: HookCall): HookEvent {
 
 /** Returns the answers of the person, if the tool has asked questions. */
 function answered(call: HookCall): readonly HookEvent[] {
-  const tool = toolOf(call);
+  const tool = commonTool(call);
   const input = call.object('tool_input');
   if (tool.name !== QUESTION_TOOL) return [];
   const values = questionAnswers(input, call.object('tool_response')?.answers);

@@ -1,5 +1,5 @@
-import type { AdapterDefinition, Coverage, HookCall, HookEvent, HookSettings, ToolCall } from '@aepkit/emitter/hooks';
-import { commonHooks, defineAdapter, firstString, own, permissionOutput, permissionRequest } from '@aepkit/emitter/hooks';
+import type { AdapterDefinition, Coverage, HookCall, HookEvent, HookSettings } from '@aepkit/emitter/hooks';
+import { commonHooks, commonTool, defineAdapter, firstString, own, permissionOutput, permissionRequest } from '@aepkit/emitter/hooks';
 
 /** Name of the agent on every Event, and in its own Event types: `x.codex.…`. */
 export const AGENT = 'codex';
@@ -73,12 +73,11 @@ export const adapter: AdapterDefinition = defineAdapter({
       type: 'session.started',
       data: { client: { name: AGENT }, trigger: call.token('source'), 'gen_ai.request.model': call.token('model'), cwd: call.text('cwd') },
     }),
-    ...commonHooks(AGENT, 'SessionEnd', 'UserPromptSubmit', 'SubagentStart', 'SubagentStop', 'PostCompact'),
+    ...commonHooks(AGENT, 'SessionEnd', 'UserPromptSubmit', 'PreToolUse', 'SubagentStart', 'SubagentStop', 'PostCompact'),
     // A call that was denied has no other end.
     Stop: () => ({ type: 'run.finished', data: {}, endsCalls: true }),
     Interrupt: () => ({ type: 'run.cancelled', data: { by: 'user' } }),
-    PreToolUse: (call) => ({ type: 'tool.requested', tool: toolOf(call) }),
-    PostToolUse: (call) => ({ type: 'tool.completed', tool: toolOf(call), data: { result: call.value('tool_response'), status: statusOf(call) } }),
+    PostToolUse: (call) => ({ type: 'tool.completed', tool: commonTool(call), data: { result: call.value('tool_response'), status: statusOf(call) } }),
     PermissionRequest: permission,
     // Compaction is reported once, when it is done.
     PreCompact: () => undefined,
@@ -98,13 +97,9 @@ function helper(call: HookCall): string | undefined {
   return call.hook === 'SubagentStart' || call.hook === 'SubagentStop' ? undefined : call.identifier('agent_id');
 }
 
-function toolOf(call: HookCall): ToolCall {
-  return { name: call.required('tool_name'), call: call.identifier('tool_use_id'), input: call.value('tool_input') };
-}
-
 /** A permission prompt has no call id, so its call is found by equal input. For that, remove the reason that Codex adds to a command. */
 function permission(call: HookCall): HookEvent {
-  const tool = toolOf(call);
+  const tool = commonTool(call);
   const { command, description, ...others } = call.object('tool_input') ?? {};
   // For other tools, `description` is a real part of the input.
   const isReason = typeof command === 'string' && description !== undefined && Object.keys(others).length === 0;

@@ -76,7 +76,8 @@ export function permissionOutput(call: HookCall, { behavior, message = '' }: Dec
 
 /** Returns the tool call of a common hook. Throws `AdapterError` `invalid-payload` if it has no name. */
 export function commonTool(call: HookCall): ToolCall {
-  return { name: call.required('tool_name'), call: call.identifier('tool_call_id'), input: call.value('tool_input') };
+  // Agents use either name for the id. Qwen Code sends both, and its transcripts have `tool_call_id`.
+  return { name: call.required('tool_name'), call: call.identifier('tool_call_id') ?? call.identifier('tool_use_id'), input: call.value('tool_input') };
 }
 
 /** Returns the answer that a person gave in the agent's terminal. It closes the request about the call, if there is one. `deny` ends the call. */
