@@ -4,7 +4,6 @@
 import { captureOf, createId as createUlid, type JsonObject, sourceUri, type WireEvent } from '@aepkit/envelope';
 import { BoundedMap, checkLimit, defined, timeMs } from '@aepkit/envelope/internal';
 import { createRedactor } from '@aepkit/redaction';
-import type { Redactor } from '@aepkit/taxonomy';
 
 import { ceilingOf, lowerCeilings, lowerLevel, resolveCeilings } from '../ceilings.js';
 import { MAX_IDENTIFIER_LENGTH } from '../members.js';
@@ -103,7 +102,7 @@ export function defineAdapter(spec: AdapterSpec): AdapterDefinition {
 
 function createAdapter(spec: AdapterSpec, asking: Pick<HookAdapter, 'question' | 'reply'>, options: AdapterOptions): HookAdapter {
   const { agent } = spec;
-  const { host, redactor = defaultRedactor(), maxContentBytes = 262_144, maxSessions = 1000 } = options;
+  const { host, redactor = createRedactor(), maxContentBytes = 262_144, maxSessions = 1000 } = options;
   const { now = Date.now, createId = () => createUlid(), namedRuns = spec.namedRuns === true } = options;
   if (host === '') throw new RangeError('host must not be empty');
   const lowering: LowerOptions = { agent, ceilings: resolveCeilings(options), redactor, maxContentBytes: checkLimit('maxContentBytes', maxContentBytes) };
@@ -218,11 +217,4 @@ function vendorType(agent: string, hook: string): string {
 function callIds(ids: readonly unknown[]): readonly string[] {
   const fits = idBudget();
   return ids.filter((id): id is string => typeof id === 'string' && id !== '' && id.length <= MAX_IDENTIFIER_LENGTH).slice(0, MAX_CALLS).filter(fits);
-}
-
-/** Returns a redactor that is created on first use, because most hook calls need none. */
-function defaultRedactor(): Redactor {
-  let created: Redactor | undefined;
-  const redactor = (): Redactor => (created ??= createRedactor());
-  return { text: (text) => redactor().text(text), value: (value) => redactor().value(value) };
 }

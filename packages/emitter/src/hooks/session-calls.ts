@@ -1,8 +1,8 @@
-import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/envelope/internal';
 
 import type { CommonHook } from './common-hooks.js';
-import type { AnswerTokens, TranscriptStep } from './transcript.js';
+import { type AnswerTokens, transcriptStep, type TranscriptStep } from './transcript.js';
 
 /** Maximum number of tool calls without an end that a session remembers. */
 const MAX_OPEN_CALLS = 1000;
@@ -50,8 +50,7 @@ export class SessionCalls {
   /** Reports a hook call. If a turn has several calls of this hook, give each its own `id`. Otherwise an import drops them as duplicates. */
   report(hook: string, members: Members = {}, id = ''): void {
     const all = { session_id: this.#session, hook_event_name: hook, time: this.#time, turn_id: this.#turn, agent_id: this.#helper, ...members };
-    const payload = Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)) as JsonObject;
-    this.#send({ id: [this.#session, this.#turn, this.#helper, hook, id].join(' '), time: all.time, payload });
+    this.#send(transcriptStep([this.#session, this.#turn, this.#helper, hook, id].join(' '), all.time, all));
   }
 
   /** Ends the open turn and starts the next. */
