@@ -30,6 +30,7 @@ export const coverage: Coverage = {
 /** How OpenCode loads plugins. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'OpenCode',
+  // `@aepkit/agents` replaces `.config` with `XDG_CONFIG_HOME`, if that is set.
   folder: '.config/opencode',
   file: '.config/opencode/plugin/aepkit.js',
   projectFile: '.opencode/plugin/aepkit.js',

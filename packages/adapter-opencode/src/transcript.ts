@@ -27,6 +27,7 @@ const LINES = `
 
 /** The past sessions of OpenCode, which are in one SQLite database. */
 export const transcript: TranscriptFormat = {
+  // `@aepkit/agents` replaces `~/.local/share` with `XDG_DATA_HOME`, if that is set.
   folders: ['~/.local/share/opencode'],
   files: /^opencode[\w-]*\.db$/,
   database: { sessions: SESSIONS, lines: LINES },

@@ -14,7 +14,7 @@ export type HttpTransportOptions = Pick<HttpEmitterOptions, 'url' | 'token' | 'f
  * Throws RangeError or TypeError for invalid options.
  *
  * @example
- * const transport = httpTransport({ url: 'http://127.0.0.1:4319/events', token });
+ * const transport = httpTransport({ url: 'http://127.0.0.1:8787/events', token });
  */
 export function httpTransport(options: HttpTransportOptions): Transport {
   // The emitter that uses this transport limits the queue and retries.

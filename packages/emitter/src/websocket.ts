@@ -35,7 +35,7 @@ export interface WebSocketTransportOptions extends Omit<SocketClientOptions, Res
  * Throws RangeError or TypeError for invalid options.
  *
  * @example
- * const transport = webSocketTransport({ url: 'ws://127.0.0.1:4319/socket', token });
+ * const transport = webSocketTransport({ url: 'ws://127.0.0.1:8787/socket', token });
  * const emitter = createEmitter({ agent: 'my-agent', transport, accepts: ['control.cancel'], onCommand });
  */
 export function webSocketTransport(options: WebSocketTransportOptions): Transport {
