@@ -47,37 +47,14 @@ export function readText(bytes: Uint8Array, from: number, to: number): string | 
   }
 }
 
-/** Returns the string in `bytes[from..to)`, or `undefined` if it is not ASCII. Builds it from parts of eight bytes. */
+/** Returns the string in `bytes[from..to)`, or `undefined` if it is not ASCII. */
 function shortAscii(bytes: Uint8Array, from: number, to: number): string | undefined {
-  let text = '';
-  for (let at = from; at < to; at += 8) {
-    const part = asciiPart(bytes, at, to - at);
-    if (part === undefined) return undefined;
-    text = at === from ? part : text + part;
+  // An array that has its final length is filled fastest.
+  const codes = new Array<number>(to - from);
+  for (let at = from; at < to; at += 1) {
+    const code = bytes[at] ?? 0;
+    if (code > 0x7f) return undefined;
+    codes[at - from] = code;
   }
-  return text;
-}
-
-/**
- * Returns the string of the first `left` bytes from `at`, but at most eight. Returns `undefined` if one is above 0x7f, and so not ASCII.
- * Each length has its own call, because a loop makes decoding a header 10 % slower.
- */
-function asciiPart(bytes: Uint8Array, at: number, left: number): string | undefined {
-  const a = bytes[at] ?? 0;
-  if (left === 1) return a > 0x7f ? undefined : String.fromCharCode(a);
-  const b = bytes[at + 1] ?? 0;
-  if (left === 2) return (a | b) > 0x7f ? undefined : String.fromCharCode(a, b);
-  const c = bytes[at + 2] ?? 0;
-  if (left === 3) return (a | b | c) > 0x7f ? undefined : String.fromCharCode(a, b, c);
-  const d = bytes[at + 3] ?? 0;
-  if (left === 4) return (a | b | c | d) > 0x7f ? undefined : String.fromCharCode(a, b, c, d);
-  const e = bytes[at + 4] ?? 0;
-  const firstFive = a | b | c | d | e;
-  if (left === 5) return firstFive > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e);
-  const f = bytes[at + 5] ?? 0;
-  if (left === 6) return (firstFive | f) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f);
-  const g = bytes[at + 6] ?? 0;
-  if (left === 7) return (firstFive | f | g) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f, g);
-  const h = bytes[at + 7] ?? 0;
-  return (firstFive | f | g | h) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f, g, h);
+  return String.fromCharCode(...codes);
 }
