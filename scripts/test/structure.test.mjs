@@ -116,8 +116,6 @@ describe('copies of functions', () => {
   });
 
   it('no two functions have the same body', () => {
-    const notMergedYet = [
-    ];
-    expect(findCopies(sources).filter((copy) => !notMergedYet.includes(copy))).toEqual([]);
+    expect(findCopies(sources)).toEqual([]);
   });
 });

@@ -77,7 +77,7 @@ export class HttpEmitError extends CodedError<HttpEmitErrorCode> {
  *
  * - `network`: no response in time.
  * - `unauthorized`: 401 or 403. The token is missing or wrong.
- * - `unavailable`: 408, 429 or 5xx. Try again later.
+ * - `unavailable`: 408, 425, 429 or 5xx. Try again later.
  * - `not-found`: any other status than 200. Check the URL.
  * - `invalid-document`: the response is not a valid discovery document.
  * - `aborted`: the signal of the caller was aborted.

@@ -1,5 +1,5 @@
 import { type JsonObject, parseJson } from '@aepkit/envelope';
-import { bearer, defined, endpointUrl, type FetchLike, ignoreErrors, isObject, own, resolveLimits, responseText, systemTimers, withDeadline } from '@aepkit/envelope/internal';
+import { bearer, defined, endpointUrl, type FetchLike, ignoreErrors, isObject, isTemporaryStatus, own, resolveLimits, responseText, systemTimers, withDeadline } from '@aepkit/envelope/internal';
 
 import { DiscoverError, type DiscoverErrorCode } from './client-errors.js';
 
@@ -76,7 +76,7 @@ export async function discover(url: string | URL, options: DiscoverOptions = {})
 
 function codeOf(status: number): DiscoverErrorCode {
   if (status === 401 || status === 403) return 'unauthorized';
-  return status === 408 || status === 429 || status >= 500 ? 'unavailable' : 'not-found';
+  return isTemporaryStatus(status) ? 'unavailable' : 'not-found';
 }
 
 function readDocument(text: string, url: string): Discovery {

@@ -1,10 +1,9 @@
 // Tracks the runs, tool calls and requests of a session. Emitters and hook adapters share this code.
 import { digest, type JsonObject } from '@aepkit/envelope';
 import { BoundedMap, defined, own, ownString } from '@aepkit/envelope/internal';
-import { type Choice, type FieldSpec, gateData } from '@aepkit/taxonomy';
+import { type Choice, choicesOf, type FieldSpec, gateData } from '@aepkit/taxonomy';
 
 import type { RequestMemory } from './epoch-store.js';
-import { objects } from './members.js';
 
 /** Types that end a run. */
 export const RUN_ENDS: ReadonlySet<string> = new Set(['run.finished', 'run.failed', 'run.cancelled']);
@@ -139,7 +138,7 @@ export class SessionState {
     else if (TOOL_ENDS.has(type)) this.#endCall(cause, callIdOf(event));
     else if (type.startsWith('x.') && type.endsWith(`.${UNFINISHED}`)) this.#markCall(cause);
     // The real labels of the options stay in memory only. The epoch store gets the result of `requestOf`, which has no content.
-    else if (type === 'attention.requested') this.addRequest({ ...requestOf(event), ...defined({ options: choicesOf(event.data) }) }, event);
+    else if (type === 'attention.requested') this.addRequest({ ...requestOf(event), ...defined({ options: optionsOf(event.data) }) }, event);
     else if (type === 'attention.answered' && request !== undefined) request.answer = id;
     else if (REQUEST_ENDS.has(type)) this.openRequests.delete(subject);
   }
@@ -208,17 +207,12 @@ export function requestOf({ id = '', subject, run, data }: EventInfo): RequestMe
   const shown = data && gateData('attention.requested', data, 'metadata', { agent: '' });
   const form = own(shown, 'fields');
   const fields = Array.isArray(form) ? (form as unknown as readonly FieldSpec[]) : undefined;
-  return defined({ id, kind: ownString(shown, 'kind') ?? 'other', subject, run, options: choicesOf(shown), fields });
+  return defined({ id, kind: ownString(shown, 'kind') ?? 'other', subject, run, options: optionsOf(shown), fields });
 }
 
-/** Returns options without other members, which a vendor may have added. */
-function choicesOf(data: JsonObject | undefined): readonly Choice[] | undefined {
-  const options = own(data, 'options');
-  if (!Array.isArray(options)) return undefined;
-  return objects(options).flatMap((option) => {
-    const [id, label] = [ownString(option, 'id'), ownString(option, 'label')];
-    return id !== undefined && label !== undefined ? [{ id, label }] : [];
-  });
+/** Undefined if a request has no list of options, so that any answer fits. */
+function optionsOf(data: JsonObject | undefined): readonly Choice[] | undefined {
+  return Array.isArray(own(data, 'options')) ? choicesOf(own(data, 'options')) : undefined;
 }
 
 /** Returns the length of the options and fields of a request, as JSON. */

@@ -1,5 +1,6 @@
 // Small helpers for the packages of this project. This entry may change in any release.
 export { isAck } from './event.js';
+export { endOfString } from './inspect-text.js';
 export { after, backgroundTimers, coalesced, delay, Fifo, MAX_TIMER_MS, serial, systemTimers, Wakeup, withDeadline, within } from './internal/async.js';
 export { BoundedMap } from './internal/bounded-map.js';
 export { backoffMs, bearer, endpointUrl, isTemporaryStatus, isWireEvent, parseRetryAfter, responseObject, responseText } from './internal/client.js';

@@ -1,6 +1,8 @@
 // A form is a request to a person that has several fields. These helpers read its fields, and decide which answers contain free text.
 import type { JsonValue } from '@aepkit/envelope';
-import { elementsOf, own } from '@aepkit/envelope/internal';
+import { elementsOf, own, ownString } from '@aepkit/envelope/internal';
+
+import type { Choice } from './generated/payloads.js';
 
 /** Rules for the answer to one field of a form. Missing flags count as false (AEP-0002 §5.2). */
 export interface FormField {
@@ -17,6 +19,14 @@ export interface FormField {
   readonly max?: number;
 }
 
+/** Returns the `options` of a request, or the `choices` of a field, without other members. Skips items without an id. The id stands in for a missing label. */
+export function choicesOf(list: unknown): Choice[] {
+  return elementsOf(list).flatMap((choice) => {
+    const id = ownString(choice, 'id');
+    return id === undefined ? [] : { id, label: ownString(choice, 'label') ?? id };
+  });
+}
+
 /** Returns the fields of a form by id. Skips invalid fields. */
 export function formOf(fields: unknown): ReadonlyMap<string, FormField> {
   const form = new Map<string, FormField>();
@@ -24,14 +34,13 @@ export function formOf(fields: unknown): ReadonlyMap<string, FormField> {
     const id = own(field, 'id');
     const type = own(field, 'type');
     if (typeof id !== 'string' || !(type === 'string' || type === 'number' || type === 'boolean' || type === 'select')) continue;
-    const choices = elementsOf(own(field, 'choices')).map((choice) => own(choice, 'id'));
     const [min, max] = [own(field, 'min'), own(field, 'max')];
     form.set(id, {
       type,
       required: own(field, 'required') === true,
       multi: own(field, 'multi') === true,
       other: own(field, 'other') === true,
-      choices: new Set(choices.filter((choice) => typeof choice === 'string')),
+      choices: new Set(choicesOf(own(field, 'choices')).map((choice) => choice.id)),
       ...(typeof min === 'number' ? { min } : {}),
       ...(typeof max === 'number' ? { max } : {}),
     });

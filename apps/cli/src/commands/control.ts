@@ -1,10 +1,11 @@
 import { checkAnswer, type CommandRequest } from '@aepkit/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { defined, elementsOf, own, systemTimers, within } from '@aepkit/envelope/internal';
+import { choicesOf } from '@aepkit/taxonomy';
 
 import { clientCommand, CliError, EXIT, type FlagsOf, jsonObjectFlag, positive, TOKEN_FLAG, whole } from '../command.js';
 import { type CreateCommand, openLink, outcomeJson, outcomeText, storedEvents } from '../control/control-link.js';
-import { choicesOf, isSameRequest } from '../control/requests.js';
+import { isSameRequest } from '../control/requests.js';
 import { type Endpoint, findEndpoint } from '../endpoint.js';
 import { eventLine } from '../event-text.js';
 import { HistoryClient } from '../history.js';

@@ -3,11 +3,11 @@ import { createInterface } from 'node:readline';
 import { checkAnswer } from '@aepkit/control';
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
 import { elementsOf, own, ownString, type Wakeup } from '@aepkit/envelope/internal';
-import { type Choice, type FormField, formOf } from '@aepkit/taxonomy';
+import { type Choice, choicesOf, type FormField, formOf } from '@aepkit/taxonomy';
 
 import { EXIT } from '../command.js';
 import { escapeText } from '../terminal.js';
-import { choicesOf, choiceText } from './requests.js';
+import { choiceText } from './requests.js';
 
 /** A conversation with a person. */
 export interface Dialogue {

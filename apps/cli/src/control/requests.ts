@@ -2,7 +2,7 @@
 import { formatDuration } from '@aepkit/activity';
 import { type AepEvent, canonicalJson, captureOf, captureRank, comparePositions, dedupeKey, type JsonValue, positionOf, type WireEvent } from '@aepkit/envelope';
 import { BoundedMap, elementsOf, own, ownString, timeMs } from '@aepkit/envelope/internal';
-import { type Choice, gate } from '@aepkit/taxonomy';
+import { type Choice, choicesOf, gate } from '@aepkit/taxonomy';
 
 import { clip, escapeText, paint, stringWidth } from '../terminal.js';
 
@@ -131,14 +131,6 @@ function fieldLine(field: JsonValue): string {
 export function isAnswerable(event: AepEvent): boolean | undefined {
   const via = own(event.data, 'respond_via');
   return Array.isArray(via) ? via.includes('control') : undefined;
-}
-
-/** Returns the valid choices in an unchecked list. */
-export function choicesOf(list: unknown): Choice[] {
-  return elementsOf(list).flatMap((choice) => {
-    const id = ownString(choice, 'id');
-    return id === undefined ? [] : { id, label: ownString(choice, 'label') ?? id };
-  });
 }
 
 /** Returns a choice for people. It always has the id, because the agent gets that, and a label can be misleading. */

@@ -1,4 +1,4 @@
-import { ignoreErrors } from '@aepkit/envelope/internal';
+import { endOfString, ignoreErrors } from '@aepkit/envelope/internal';
 
 import { AdapterError } from './errors.js';
 
@@ -45,23 +45,13 @@ function withoutCutMember(text: string): string {
   let end = 0;
   for (let at = 0; at < text.length; at += 1) {
     const character = text.charAt(at);
-    if (character === '"') at = stringEnd(text, at);
+    if (character === '"') at = endOfString(text, at);
     if (!',{}[]'.includes(character)) continue;
     if (character === '{' || character === '[') closing.push(character === '{' ? '}' : ']');
     if (character === '}' || character === ']') closing.pop();
     end = character === ',' ? at : at + 1;
   }
   return text.slice(0, end) + closing.reverse().join('');
-}
-
-/** Returns the index of the quote that closes a string, or the end of a cut text. Strings can have megabytes, and `indexOf` skips them fastest. */
-function stringEnd(text: string, start: number): number {
-  for (let at = text.indexOf('"', start + 1); at >= 0; at = text.indexOf('"', at + 1)) {
-    let backslashes = 0;
-    while (text[at - 1 - backslashes] === '\\') backslashes += 1;
-    if (backslashes % 2 === 0) return at;
-  }
-  return text.length;
 }
 
 /** A number with a fraction or an exponent is not an id, so it may be rounded. */
