@@ -122,17 +122,8 @@ export function after(timers: Timers, ms: number, callback: () => void): () => v
 }
 
 /** Waits for `ms` milliseconds. Returns false if the signal was aborted first. */
-export function delay(timers: Timers, ms: number, signal?: AbortSignal): Promise<boolean> {
-  if (signal?.aborted === true) return Promise.resolve(false);
-  return new Promise((resolve) => {
-    const abort = (): void => {
-      cancel();
-      resolve(false);
-    };
-    const cancel = after(timers, ms, () => {
-      signal?.removeEventListener('abort', abort);
-      resolve(true);
-    });
-    signal?.addEventListener('abort', abort, { once: true });
-  });
+export async function delay(timers: Timers, ms: number, signal?: AbortSignal): Promise<boolean> {
+  const never = new Promise<never>(() => undefined);
+  await within(timers, ms, never, signal);
+  return signal?.aborted !== true;
 }
