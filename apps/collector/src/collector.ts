@@ -50,7 +50,7 @@ const REPLAYED_SESSIONS = 100_000;
  *
  * @param given settings that differ from their defaults
  * @param program without it, the page can neither connect agents nor change settings
- * @throws EndpointError, AccessConfigError
+ * @throws ConfigError, EndpointError, AccessConfigError
  *
  * @example
  * ```ts
@@ -60,7 +60,7 @@ const REPLAYED_SESSIONS = 100_000;
  * ```
  */
 export async function startCollector(given: Partial<CollectorValues> = {}, log: EndpointLog = SILENT_LOG, program?: CollectorProgram): Promise<Collector> {
-  const values: CollectorValues = { ...resolveSettings(collectorSettings).values, ...given };
+  const { values } = resolveSettings(collectorSettings, { options: given });
   const { data } = values;
   const settings = createLiveSettings(values, program?.sources, log);
   const hooks = await loadHooks(settings, program && startCommand(program));

@@ -130,3 +130,10 @@ describe('start', () => {
     await expect(startCollector({ port: 0, 'tls-cert': '/nowhere', 'tls-key': '/nowhere' })).rejects.toMatchObject({ code: 'tls-unusable' });
   });
 });
+
+it.each([
+  [{ 'local-read': 'nothing' }, 'invalid-value'],
+  [{ tokn: 'secret' }, 'unknown-key'],
+])('startCollector rejects the option %j with %s', async (given: object, code) => {
+  await expect(startCollector({ port: 0, ...given })).rejects.toMatchObject({ name: 'ConfigError', code });
+});
