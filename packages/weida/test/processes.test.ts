@@ -57,7 +57,8 @@ describe('other processes', () => {
   it('serve reports a missing permission for an existing socket', async () => {
     const { dir, address } = await pair('unix', { socketMode: 0 });
     chmodSync(dir.path, 0o755);
-    const program = `await import('koffi'); if (process.getuid() === 0) process.seteuid(65534);
+    // The first server loads koffi. The other user may be unable to read this folder.
+    const program = `await (await serve(address + '2')).close(); if (process.getuid() === 0) process.seteuid(65534);
       await serve(address).catch((error) => console.log(error.message));`;
     expect((await run(address, program).exit).stdout).toContain('you have no permission');
   });
