@@ -223,7 +223,8 @@ class Reader implements TranscriptReader {
     // A denied call has no result. `Stop` ends it, as with hooks.
     if (status === 'declined') return [];
     const event: HookEvent = { type: 'tool.completed', tool: { name: known.name, input: known.input, call: id }, data: { result: output, status, duration_ms: ms } };
-    const result = this.#step(`result ${String(this.#run)} ${id}`, time, 'PostToolUse', ids, event);
+    const members = { ...ids, tool_name: known.name, tool_input: known.input, tool_response: output };
+    const result = this.#step(`result ${String(this.#run)} ${id}`, time, 'PostToolUse', members, event);
     if (status !== 'error') return [result];
     // If hooks have reported this call, `result` is dropped as a duplicate. They miss failures, so the failure needs a step of its own.
     const failure: HookEvent = { type: `x.${AGENT}.tool.status`, subject: known.name, data: { tool: { name: known.name, call_id: id }, status } };
