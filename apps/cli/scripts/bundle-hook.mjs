@@ -19,7 +19,10 @@ const OPTIONS = {
   platform: 'neutral',
   external: ['node:*'],
 };
-/** Loads a module of Node at its first use: `node:crypto` alone takes 4 ms. The proxy is the prototype, because esbuild keeps that for `import()`. */
+/**
+ * A `require` that loads a module of Node at its first use: `node:crypto` alone takes 4 ms.
+ * For an import, esbuild copies the module into a new object with the same prototype. So the proxy has to be the prototype, or it would be lost.
+ */
 const REQUIRE = `const builtin = process.getBuiltinModule ?? (await import('node:module')).createRequire(import.meta.url);
 const require = (name) => Object.create(new Proxy({}, { get: (_, member) => builtin(name)[member] }));`;
 
@@ -34,10 +37,10 @@ function replacing(filter, contents) {
 
 /** Writes the hook command, and the licences of its libraries. */
 async function bundleHook() {
-  // The list of agents names their transcripts, which the hook command never reads.
+  // The list of agents in `@aepkit/agents` imports the transcript reader of each adapter. The hook command never uses these readers.
   const withoutTranscripts = replacing(/^@aepkit\/adapter-.+\/transcript$/, '');
   const slowPart = await build({ ...OPTIONS, entryPoints: ['src/hook-record.ts'], plugins: [withoutTranscripts], minify: true, metafile: true, write: false });
-  // That is nine tenths of the code, and most calls do not need it. As a string, it is parsed only when it is imported. It is not a second file,
+  // `slowPart` is nine tenths of the code, and most calls do not need it. As a string, it is parsed only when it is imported. It is not a second file,
   // because an upgrade could not replace both in one step.
   const compile = `require('node:vm').compileFunction(${JSON.stringify(slowPart.outputFiles[0].text)}, ['module', 'require'])(module, require);`;
   await build({ ...OPTIONS, entryPoints: ['src/run-hook.ts'], outdir: 'dist', banner: { js: REQUIRE }, plugins: [replacing(/^\.\/hook-record\.js$/, compile)] });

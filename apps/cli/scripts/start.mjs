@@ -1,4 +1,4 @@
-// Runs `npm start`: installs and builds what the `aep` command needs, and starts the collector. People see its address, and nothing else.
+// Runs `npm start`: installs and builds what the `aep` command needs, and starts the collector. The output of install and build is hidden.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
@@ -30,6 +30,6 @@ clearTimeout(timer);
 const ownNode = join(ROOT, `node_modules/node24-${process.platform}-${process.arch}/bin/node${isWindows ? '.exe' : ''}`);
 const node = existsSync(ownNode) ? ownNode : process.execPath;
 const child = spawn(node, ['apps/cli/bin/aep.js', 'collector', ...process.argv.slice(2)], { cwd: ROOT, stdio: 'inherit' });
-// Ctrl-C reaches both. The collector needs a moment to end.
+// The terminal sends Ctrl-C to the collector too. So this script ignores it, and waits until the collector has ended.
 process.on('SIGINT', () => undefined).on('SIGTERM', () => child.kill('SIGTERM'));
 child.on('close', (code) => (process.exitCode = code ?? 1));

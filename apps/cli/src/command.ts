@@ -42,7 +42,7 @@ const interrupt = (): void => interruption.abort();
 
 /** Returns a signal that the next Ctrl-C or SIGTERM aborts. A second Ctrl-C ends the program immediately. */
 export function interruptSignal(): AbortSignal {
-  // `off` keeps it at one listener if this is called twice. Without a listener, Node ends at the signal.
+  // `off` prevents a second listener if this is called twice. After the first signal no listener is left, so Node exits at the second.
   for (const name of ['SIGINT', 'SIGTERM']) process.off(name, interrupt).once(name, interrupt);
   return interruption.signal;
 }
@@ -90,7 +90,7 @@ function timeOf(text: string, direction: -1 | 1): number {
   if (unitMs !== undefined) return Date.now() + direction * Number(count) * unitMs;
   if (text === 'today' || text === 'yesterday') return new Date(Date.now()).setHours(text === 'today' ? 0 : -24, 0, 0, 0);
   if (isRfc3339(text)) return timeMs(text);
-  // The Z is only for the check of the date. Without it, `Date.parse` uses local time.
+  // `isRfc3339` needs the Z to check the date. `Date.parse` gets no Z, so that the day starts in local time.
   if (isRfc3339(`${text}T00:00:00Z`)) return Date.parse(`${text}T00:00:00`);
   throw new InvalidArgumentError('Use a time such as 2026-01-31T08:00:00Z, 2026-01-31, today or yesterday, or a duration: 90s, 30m, 2h, 7d.');
 }

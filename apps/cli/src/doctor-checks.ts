@@ -220,7 +220,7 @@ async function* checkCalls({ data }: CollectorValues): AsyncGenerator<Finding> {
 }
 
 const MB = 1_000_000;
-/** Less free space than this above the limit of the collector is worth a warning, in MB. */
+/** The check warns if the free space is less than `min-free-mb` plus this many MB. */
 const SPARE_MB = 1000;
 /** File systems on which SQLite is not safe, by their number on Linux. */
 const REMOTE_FILE_SYSTEMS = new Map([[0x6969, 'NFS'], [0xff534d42, 'SMB'], [0xfe534d42, 'SMB'], [0x01021997, '9P']]);

@@ -39,12 +39,12 @@ export function endpointOf(given: string | undefined): Endpoint {
   return { url: url.origin + url.pathname.replace(/\/?$/, '/'), token: variable('AEP_TOKEN') };
 }
 
-/** Returns whether a token is from `aep token create`. Any other `AEP_TOKEN` may be meant for a collector, which reads the same variable. */
+/** Returns whether a token is from `aep token create`. Any other `AEP_TOKEN` may be set only to configure a collector, which reads the same variable. */
 export const isCreatedToken = (token = ''): boolean => /^aep_[\da-f]{64}$/.test(token);
 
 /**
  * Returns the address of the collector and the token to use there. The first of these counts: `--token-file`, a created token in `AEP_TOKEN`,
- * the key of the owner, any other `AEP_TOKEN`. The key of the owner is only sent to the address in its file.
+ * the key of the owner, any other `AEP_TOKEN`. The key of the owner is only sent to the collector that wrote it.
  */
 export async function findEndpoint({ url, tokenFile }: EndpointFlags): Promise<Endpoint> {
   const endpoint = endpointOf(url);
@@ -71,7 +71,7 @@ async function readToken(path: string): Promise<string> {
   return token;
 }
 
-/** Reads a single token, the key of an owner, or a line with the scope `control` from the token file of a collector. */
+/** Returns the token in a line. The line is a bare token, the JSON with the key of an owner, or an entry with the scope `control` from a collector's token file. */
 function tokenOf(line: string): string | undefined {
   if (line.startsWith('#')) return undefined;
   if (line.startsWith('{')) return ignoreErrors(() => ownString(JSON.parse(line), 'token'));
@@ -123,7 +123,7 @@ export function causeOf(error: unknown): string {
   return tlsHint(code) !== undefined || cause.message === '' ? code : cause.message;
 }
 
-/** Maximum size of an answer in bytes. The largest is a page of an export with an Event of the maximum size. */
+/** Maximum size of an answer: 80 MiB. The largest answer is a page of an export, whose last Event can have up to 64 MiB. */
 const MAX_ANSWER_BYTES = 83_886_080;
 
 /** End of the message for an error response, by status. */

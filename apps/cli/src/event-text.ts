@@ -12,7 +12,7 @@ export function eventLine(event: AepEvent): string {
   const date = new Date(event.time);
   // An Event can have a leap second, which `Date` rejects.
   const time = Number.isNaN(date.getTime()) ? escapeText(event.time) : date.toTimeString().slice(0, 8);
-  // Some ids begin with the time, so it takes 13 characters to tell sessions apart.
+  // Some session ids begin with the time, which takes 13 characters in a UUIDv7 or a timestamp. Fewer would not tell such sessions apart.
   const parts = [paint.dim(time), paint.cyan(escapeText(event.session?.slice(0, 13) ?? event.agent)), COLOURS[severityOf(event)](event.type)];
   if (event.subject !== undefined) parts.push(paint.bold(escapeText(event.subject)));
   const summary = scalarsOf(event.data ?? {}).join(' ');

@@ -60,7 +60,7 @@ export class HistoryClient {
     return [first, ...others];
   }
 
-  /** Returns the whole id for its beginning. An unknown one stays as it is: the session may start later, and a relay has no list. */
+  /** Completes the beginning of a session id. Returns an unknown id unchanged, because the session may start later, and a relay cannot list sessions. */
   async wholeId(id: string): Promise<string> {
     const found = id.length < MIN_PREFIX_LENGTH ? [] : await this.sessions({ id }).catch(() => []);
     return meantBy(id, found)[0]?.session ?? id;
@@ -71,7 +71,7 @@ export class HistoryClient {
     return this.get<{ uplink: UplinkState | null }>('uplink', query).then(({ uplink }) => uplink, () => null);
   }
 
-  /** The key of the owner is read each time, since a restart of the collector changes it. */
+  /** Calls `findEndpoint` for each request, because a restart of the collector changes the token of the owner. */
   async #askCollector(path: string): Promise<unknown> {
     const endpoint = await findEndpoint(this.#flags);
     try {

@@ -7,10 +7,10 @@ const MAX_WAITING_CHARS = 67_108_864;
  * Passes on the hook calls of a plugin, one from each line of standard input, in order. It reads ahead, so that the agent can exit while the
  * collector is slow.
  *
- * @param pass never rejects. It calls `onPending` if the collector has the call, and the answer to its question comes later
+ * @param pass never rejects. It calls `onPending` if the collector has the call, and the call waits for an answer, as a permission prompt does
  */
 export async function passLines(pass: (body: Buffer, onPending: () => void) => Promise<void>): Promise<void> {
-  // Other hook calls start faster without it.
+  // Only plugins need `readline`. Importing it here lets the other hook calls start faster.
   const { createInterface } = await import('node:readline');
   const lines = createInterface({ input: process.stdin });
   let passed = Promise.resolve();
@@ -23,7 +23,7 @@ export async function passLines(pass: (body: Buffer, onPending: () => void) => P
     waiting += line.length;
     if (waiting > MAX_WAITING_CHARS) process.stdin.pause();
     passed = passed.then(async () => {
-      // The next call starts when this one is done, or as soon as its question waits.
+      // The next call starts when this one is done, or as soon as this one waits for an answer.
       await new Promise<void>((next) => void pass(Buffer.from(line), next).then(next));
       waiting -= line.length;
       if (waiting <= MAX_WAITING_CHARS) process.stdin.resume();

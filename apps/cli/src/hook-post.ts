@@ -11,9 +11,9 @@ export interface HookRequest extends Partial<Pick<HookCall, 'key' | 'holdMs' | '
   readonly body: Uint8Array;
 }
 
-/** Maximum size of the head of an answer in bytes. */
+/** Maximum size of the head of an HTTP response in bytes. */
 const MAX_HEAD_BYTES = 65_536;
-/** Bytes that are read of an error. */
+/** Maximum number of bytes to read from the body of an error response. */
 const MAX_ERROR_BYTES = 500;
 /** Maximum size of the answer to a permission prompt in bytes. */
 const MAX_DECISION_BYTES = 262_144;
@@ -26,11 +26,11 @@ const PARENT_CHECK_MS = 500;
 /** Reports a problem on standard error, if `AEP_HOOK_DEBUG=1`. */
 export function report(problem: unknown): void {
   const text = problem instanceof Error ? problem.message : String(problem);
-  // The answer of a stranger must not control the terminal.
+  // The text can contain the response of any server, which must not control the terminal.
   if (process.env.AEP_HOOK_DEBUG === '1') process.stderr.write(`aep hook: ${text.replace(/[\p{Cc}\p{Cf}]/gu, ' ')}\n`);
 }
 
-/** Result of sending a call. The collector would reject a `rejected` one again. It may accept a `failed` one later, or with another token. */
+/** Result of sending a call. `rejected` is final. After `failed`, the collector may accept the call later, or with another token. */
 export type Sent = 'taken' | 'too-large' | 'rejected' | 'failed';
 
 /** Sends a new call, and waits for the answer if it is a question that may wait. Never rejects. */
@@ -51,7 +51,7 @@ export async function sendCall(call: HookCall, request: HookRequest): Promise<Se
 /**
  * Posts to the route for hooks. Returns the answer to a question that has waited, or else an empty string. The error for a rejected request has its `status`.
  *
- * Rejects if there is no answer within `timeoutMs`, connecting included. If the collector says in that time
+ * Rejects if there is no response within `timeoutMs`, connecting included. If the collector says in that time
  * that a permission prompt waits for its answer, `holdMs` counts from then on.
  *
  * Nothing is sent before the other side has proved that it is the collector: by its certificate, or on plain HTTP by the secret that both know.
@@ -77,12 +77,12 @@ export async function postHook(target: HookTarget, request: HookRequest, timeout
     let isPending = false;
     let answer = await answers.head();
     for (; answer.status < 200; answer = await answers.head()) {
-      // RFC 9110 §15.2 and the registry of status codes: the request is taken, the answer comes later.
+      // A status below 200 is an interim response (RFC 9110 §15.2). With 102, the collector says that it has the call, and that the question waits.
       if (answer.status !== 102 || holdMs === 0 || isPending) continue;
       isPending = true;
       clearTimeout(timer);
       timer = stopAfter(holdMs + HOLD_SLACK_MS);
-      // When the user has answered in the terminal, the agent may end only the shell around this process. The collector has the call.
+      // If the user answers in the terminal, the agent may end only the parent shell of this process. Exiting then loses nothing: the collector has the call.
       if (request.onPending === undefined) parentCheck = exitWithParent();
       else request.onPending();
     }
@@ -101,7 +101,7 @@ export function exitWithParent(): NodeJS.Timeout {
   return setInterval(() => process.ppid === PARENT || process.exit(), PARENT_CHECK_MS).unref();
 }
 
-/** Returns what to do if no collector has left a key for this address. */
+/** Returns the error message for a plain HTTP address whose collector cannot be identified: there is no socket, no key file and no `AEP_TOKEN`. */
 export function notRunning({ host }: URL): string {
   return `your collector does not run at ${host}. Start it with: aep collector. For a collector elsewhere, set AEP_TOKEN`;
 }
@@ -141,7 +141,7 @@ function requestHead({ token, url, capture }: HookTarget, { type, key, body, hol
     'content-type': type,
     'content-length': String(body.length),
     ...(key === undefined ? {} : { 'idempotency-key': key }),
-    // With this header, a collector at `full` redacts the call. For lower levels, the hook command sends a record: see `mustReduce`.
+    // With this header, even a collector at `full` redacts the call. For a level below `redacted`, the hook command reduces the call itself: see `mustReduce`.
     ...(capture.capture === 'redacted' ? { 'aep-capture': 'redacted' } : {}),
     ...(holdMs === 0 ? {} : { 'aep-hold': String(holdMs) }),
     ...(authorization === undefined ? {} : { authorization }),
@@ -150,7 +150,7 @@ function requestHead({ token, url, capture }: HookTarget, { type, key, body, hol
   return `POST ${url.pathname} HTTP/1.1\r\n${Object.entries(fields).map(([name, value]) => `${name}: ${value}\r\n`).join('')}\r\n`;
 }
 
-/** Reads answers in HTTP one after the other. */
+/** Reads the HTTP responses of a connection, one after the other. */
 export interface Answers {
   /** Reads the next head. Rejects if the other side does not speak HTTP. */
   head(): Promise<{ readonly status: number; readonly fields: ReadonlyMap<string, string> }>;

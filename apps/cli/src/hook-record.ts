@@ -1,5 +1,6 @@
 // The slow part of `aep hook`, loaded only if needed. A record is a hook call that was reduced to its capture level.
-// It does not name the transcript, so its turn gets no tokens. The collector would also read errors there, and may not know the secrets in them.
+// A record leaves out the path of the transcript, although the collector then cannot add the turn's tokens. With the path, the collector would
+// also store error messages from the transcript. It may not know the secrets in the environment of the agent, so it could not remove them.
 import { loadAgent } from '@aepkit/agents';
 import { captureOptions } from '@aepkit/collector/capture-options';
 import { AdapterError, type AdapterOptions, type Decision, type HookAdapter, type HookRecord, isExpendable } from '@aepkit/emitter/hooks';
@@ -30,7 +31,7 @@ export async function passRecord(call: HookCall, { maySend }: { readonly maySend
   try {
     record = adapter.read(await call.payload(), { key });
   } catch (error) {
-    // Leave a note in the spool, so that the collector counts the loss. The message of an adapter never quotes the call.
+    // Put the reason into the spool, so that the collector counts the lost call. The message of an AdapterError never quotes the call.
     if (error instanceof AdapterError) await addToSpool(call, { text: JSON.stringify({ agent, lost: error.message }), expendable: true });
     throw error;
   }
@@ -40,7 +41,7 @@ export async function passRecord(call: HookCall, { maySend }: { readonly maySend
   const spool = await addToSpool(call, { text: JSON.stringify(record), expendable: isExpendable(record) });
   if (maySend && hasBacklog) await deliverSpool(spool, target, deadline);
   else report(`the call waits in ${String(target.spool)}. To see all that wait, run: aep spool`);
-  // Last, so that the collector finds this call.
+  // Start the collector last, so that it finds this call in the spool.
   if (!maySend && (await startCollector(target, process.env))) report(`started the collector. Its log is ${collectorLog()}`);
 }
 
@@ -56,7 +57,7 @@ async function addToSpool({ agent, target }: HookCall, line: SpoolLine): Promise
 async function sendRecord(call: HookCall, record: HookRecord, adapter: HookAdapter): Promise<boolean> {
   const { target, key } = call;
   const payload = await call.payload();
-  // On plain HTTP, any machine between this one and the collector could answer.
+  // On plain HTTP, any machine between this one and the collector could forge the decision.
   const waits = call.holdMs > 0 && (target.isOwn || target.url.protocol === 'https:') && adapter.question(payload) !== undefined;
   const send = (sent: HookRecord, holdMs: number): Promise<Sent> => sendCall(call, { ...recordsOf([JSON.stringify(sent)]), holdMs });
   if (waits) {
@@ -71,7 +72,7 @@ async function sendRecord(call: HookCall, record: HookRecord, adapter: HookAdapt
 /** Prints the answer to the question of the agent, if the response of the collector has one. */
 export async function printReply({ agent, payload }: HookCall, response: string): Promise<void> {
   const { held: outcome, decision } = JSON.parse(response) as { readonly held?: string; readonly decision?: Decision };
-  // Anything else must not count as an answer.
+  // Only a clear `allow` or `deny` may reach the agent.
   if (outcome === 'answered' && decision !== undefined && ['allow', 'deny'].includes(decision.behavior)) {
     const text = (await loadAgent(agent)).adapter.reply(await payload(), decision);
     await new Promise((resolve) => process.stdout.write(`${text}\n`, resolve));

@@ -92,6 +92,7 @@ export async function hookTarget(agent: string, variables: Environment): Promise
     collector: ownCollector ?? (token === undefined ? undefined : { url: base.href, token }),
     folder,
     start: saved.start,
+    // `spoolRoot` is undefined with `AEP_SPOOL=off`, which turns off the default spool too.
     spool: spoolRoot === undefined ? undefined : (defaultSpool ?? join(spoolRoot, 'hooks', targetName(base))),
     spoolBytes: integerInRange(env.AEP_SPOOL_BYTES, 4096, Number.MAX_SAFE_INTEGER) ?? DEFAULT_HOOK_SPOOL_BYTES,
     // If the settings of the collector are known, a variable that the agent does not set limits nothing.
@@ -107,8 +108,8 @@ const NO_LIMITS: Environment = { AEP_CAPTURE: 'full', AEP_REDACT_PII: 'false' };
 const HOOK_ONLY_SETTINGS = ['AEP_CAPTURE_CATEGORY', 'AEP_REDACT_ENV', 'AEP_REDACT_FILE', 'AEP_REDACT_PREFIX', 'AEP_REDACT_HOME'];
 
 /**
- * The only limit that the hook command leaves to the collector is `AEP_CAPTURE=redacted`. `hook-post.ts` sends it in the header `aep-capture`.
- * `launch.sh` cannot reduce a call, so it also sends `none` and `metadata` that way.
+ * Returns whether the agent's environment sets a limit other than `AEP_CAPTURE=redacted`. The hook command leaves only that one to the collector,
+ * in the header `aep-capture`. `launch.sh` cannot reduce a call, so it also sends `none` and `metadata` in that header.
  */
 function mustReduce(env: Environment): boolean {
   const { capture, 'redact-pii': redactsPii } = captureOf({ ...NO_LIMITS, ...env });

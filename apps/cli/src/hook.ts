@@ -8,9 +8,9 @@ import { createCallKey, type HookCall, hookTarget } from './hook-target.js';
 const MAX_HOOK_BYTES = 67_108_864;
 /** How long an agent may take to write its call, in milliseconds. */
 const MAX_INPUT_MS = 10_000;
-/** How long it may be silent meanwhile, in milliseconds. */
+/** How long the agent may be silent before its call is complete, in milliseconds. */
 const MAX_SILENCE_MS = 1000;
-/** How long it may be silent after a complete call, in milliseconds. Some agents never close the pipe. */
+/** How long the agent may be silent after a complete call, in milliseconds. Some agents never close the pipe. */
 const MAX_FINAL_SILENCE_MS = 50;
 /** How long writing a call to the spool may take, in milliseconds. */
 const MAX_DISK_MS = 5000;
@@ -43,9 +43,9 @@ async function takeCall(agent: string, options: readonly string[], line?: Buffer
     const holdMs = options.length === 0 ? 0 : await holdTimeMs(agent, payload, options);
     const target = await hookTarget(agent, process.env);
     // A disk that hangs must not hang the agent. `process.exit` would wait for the blocked threads, so only a signal helps.
-    // The timeout counts twice: a call that is too large is sent again as a record.
+    // `timeoutMs` counts twice, because `pass` may send twice: the whole call, and a reduced one if that was too large.
     const giveUp = setTimeout(() => process.kill(process.pid, 'SIGKILL'), 2 * target.timeoutMs + MAX_DISK_MS + (holdMs === 0 ? 0 : holdMs + HOLD_SLACK_MS));
-    // If this is set, the launcher has sent the call already, and the collector may have taken it. With the same key, it is stored only once.
+    // If `AEP_HOOK_KEY` is set, the launcher has sent the call already, and the collector may have taken it. With the same key, the call is stored only once.
     const sentKey = /^[0-9A-Z]{26}$/.exec(process.env.AEP_HOOK_KEY ?? '')?.[0];
     const printReply = async (answer: string): Promise<void> => (await slowPart()).printReply(call, answer);
     const call: HookCall = { agent, target, payload, key: sentKey ?? createCallKey(), holdMs, onPending, printReply };
@@ -64,7 +64,7 @@ async function holdTimeMs(agent: string, payload: HookCall['payload'], options: 
     // Without a person at its terminal, the agent continues without an answer, and must not wait for one.
     if (hookSettings.isAttended?.(process.env) === false) return 0;
     const terminal = adapter.question(await payload());
-    // `either`: the call does not say whether the terminal asks meanwhile, as for a helper.
+    // `either`: the agent may ask in its terminal only after this wait, so a separate limit applies. This is so for helpers (subagents) of Claude Code.
     return terminal === undefined ? 0 : 1000 * Number(terminal === 'either' ? helperSeconds : seconds);
   } catch (error) {
     report(error);
@@ -74,6 +74,7 @@ async function holdTimeMs(agent: string, payload: HookCall['payload'], options: 
 
 async function pass(call: HookCall, body: Buffer, { wasSent }: { readonly wasSent: boolean }): Promise<void> {
   const { target } = call;
+  // Without TLS, a call goes only to a collector whose identity can be checked: see `HookTarget.collector`.
   let maySend = !wasSent && (target.collector !== undefined || target.url.protocol === 'https:');
   if (!maySend && !wasSent) report(notRunning(target.url));
   // Only the user's own collector gets a payload as it came. It reduces the payload to its capture level.
@@ -87,7 +88,7 @@ async function pass(call: HookCall, body: Buffer, { wasSent }: { readonly wasSen
   await passRecord(call, { maySend });
 }
 
-/** Reads standard input to the end. An agent may report a broken pipe as a broken hook. */
+/** Reads standard input, and discards what is too large. If we stopped reading there, the agent could report the broken pipe as a broken hook. */
 async function readInput(input: NodeJS.ReadStream): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;

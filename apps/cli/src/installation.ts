@@ -12,7 +12,7 @@ export const load = createRequire(import.meta.url);
 /** Version of this package. */
 export const VERSION: string = (load('../package.json') as { version: string }).version;
 
-/** File with the whole hook command, for `installHooks` and `runCollector`. */
+/** The hook command, bundled into one file with its libraries. For `installHooks` and `runCollector`. */
 export const HOOK_PROGRAM: string = fileURLToPath(new URL('./run-hook.js', import.meta.url));
 
 /** File that runs `aep`. */

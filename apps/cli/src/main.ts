@@ -15,8 +15,8 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   process.exit(EXIT.failure);
 });
 
-// Requests to this machine must not use a proxy, which would get their token. `fetch` reads `no_proxy` for each request, but does not know ranges
-// of addresses. So each address is added when it is used.
+// Requests to this machine must not use a proxy, because the proxy would see the access token. `no_proxy` cannot name a range such as 127.0.0.0/8.
+// But `fetch` reads that variable for each request, so each loopback address is added to it just before its first use.
 if (proxyVariable() !== undefined) {
   const { fetch } = globalThis;
   globalThis.fetch = async (input, init) => {

@@ -79,7 +79,7 @@ export async function runProgram(argv: readonly string[]): Promise<number> {
   }
 }
 
-/** Returns the command that runs, and the one that it explains or completes. An empty name stands for all commands. */
+/** Returns the names of the commands to load: the one that runs, and the one that `help` explains or `completion` completes. An empty name loads all. */
 function neededCommands([name = '', ...rest]: readonly string[]): readonly string[] {
   if (name === 'help') return [name, rest[0] ?? ''];
   if (name !== 'completion' || !rest.includes('--')) return [name];
@@ -88,7 +88,7 @@ function neededCommands([name = '', ...rest]: readonly string[]): readonly strin
   return completed === 'help' ? [''] : [name, completed];
 }
 
-/** Creates `aep`. If all names are commands, it loads only those, which is much faster. */
+/** Creates `aep` with only the named commands, which is much faster. If a name is unknown, it loads all commands. */
 async function createProgram(names: readonly string[]): Promise<CommandUnknownOpts> {
   const program = new Command('aep')
     .description('See what your AI coding agents do, search it, and answer them.')
@@ -112,7 +112,7 @@ const HELP_ORDER = { sortOptions: true, compareOptions: (a: Option, b: Option) =
 /** Sets up help and errors of a command and its subcommands. `words` is what you type to run it. */
 function configure(command: CommandUnknownOpts, words = 'aep'): void {
   command.configureHelp(HELP_ORDER).helpOption('-h, --help', 'Print help').exitOverride().showHelpAfterError(`For help, run: ${words} --help`);
-  // `list` is a default command, so it also gets the misspelt names of the others. Its errors point to the help of its parent.
+  // `list` is the default subcommand of `keys` and `token`, so it also runs for a misspelt subcommand. Its errors therefore point to the help of its parent.
   for (const inner of command.commands) configure(inner, inner.name() === 'list' ? words : `${words} ${inner.name()}`);
 }
 

@@ -34,7 +34,7 @@ export function collectorLog(): string {
 /** Starts the collector in the background if the user has chosen that and none runs. Returns whether it did. Never in CI, where it would outlive the job. */
 export async function startCollector({ folder, start, collector }: Pick<HookTarget, 'folder' | 'start' | 'collector'>, env: Environment): Promise<boolean> {
   if (folder === undefined || start === undefined || !['', '0', 'false'].includes(env.CI ?? '')) return false;
-  // A socket can be left over from a collector that was killed. An address means that one runs.
+  // A socket can be left over from a collector that was killed. A collector with a URL is assumed to run.
   if (collector !== undefined && (!('socket' in collector) || (await isListening(collector.socket)))) return false;
   if (!(await claimStart(join(folder, 'started')))) return false;
   const agentFolders = await agentFolderVariables();
@@ -60,7 +60,7 @@ export async function launchCollector([program, ...args]: readonly [string, ...s
   }
 }
 
-/** Returns whether no other hook command has started the collector lately. The time of the file `marker` is that of the last start. */
+/** Records a start as the time of the file `marker`. Returns false if another hook command has started the collector within {@link MIN_INTERVAL_MS}. */
 async function claimStart(marker: string): Promise<boolean> {
   const { mtimeMs } = await stat(marker).catch(() => ({ mtimeMs: undefined }));
   if (mtimeMs !== undefined) {

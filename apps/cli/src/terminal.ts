@@ -83,7 +83,7 @@ export const paint = { dim: style('dim'), bold: style('bold'), yellow: style('ye
 
 /** Returns JSON text with all digits of integers beyond 2^53, which are `bigint` values here. */
 export function exactJson(value: object): string {
-  // Node has it since version 21, the types of TypeScript do not.
+  // Node has `JSON.rawJSON` since version 21, but the types of TypeScript lack it.
   const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => unknown };
   return JSON.stringify(value, (_name, member: unknown) => (typeof member === 'bigint' ? rawJSON(member.toString()) : member));
 }

@@ -1,4 +1,4 @@
-// Made-up work of several agents in the last hours, for pictures and for looking at the page by hand.
+// Made-up work of several agents in the last week, for pictures and for looking at the page by hand.
 
 const now = Date.now();
 const MODELS = { 'claude-code': 'claude-opus-4-5', codex: 'gpt-5-codex', 'gemini-cli': 'gemini-2.5-pro' };
@@ -39,10 +39,11 @@ function session(agent, id, folder, minutes) {
       add(error === undefined ? 'tool.completed' : 'tool.failed', data, { subject: name, cause });
       return script;
     },
-    calls(count, every = 16, requests = count) {
+    /** Adds `count` calls, on average `pauseSeconds` apart, and the tokens of `requests` requests to the model. */
+    calls(count, pauseSeconds = 16, requests = count) {
       for (let n = 0; n < count; n += 1) {
         const path = `src/refunds/${FILES[(n * 5 + turn) % FILES.length]}`;
-        script.call(TOOLS[n % TOOLS.length], TOOLS[n % TOOLS.length] === 'Edit' ? { file_path: path, old_string: `step ${n}`, new_string: `step ${n + 1}` } : { file_path: path }, 0.2 + (n % 4)).wait(((n * 7) % 5) * (every / 2));
+        script.call(TOOLS[n % TOOLS.length], TOOLS[n % TOOLS.length] === 'Edit' ? { file_path: path, old_string: `step ${n}`, new_string: `step ${n + 1}` } : { file_path: path }, 0.2 + (n % 4)).wait(((n * 7) % 5) * (pauseSeconds / 2));
       }
       add(`x.${agent}.run.usage`, { models: [{ model: MODELS[agent], requests, input: requests * 21_000, output: requests * 240, cache_read: requests * 19_600, cache_write: requests * 900 }] });
       return script;
@@ -97,15 +98,15 @@ for (const [agent, id, folder, prompt, minutes] of [
   ['claude-code', 'h8', '~/code/payments-api', 'Can we migrate the settlement job without a pause?', 320],
 ]) session(agent, id, folder, minutes).prompt(prompt).calls(30, 30).answer('Done.');
 
-// Work of the last days.
+// Work of the last days. `PAST` has the number of calls and the subject of each day, the oldest first. The number in `TASKS` scales tokens and times.
 const PAST = [[11, 'the settlement job'], [0, ''], [3, 'the mail queue'], [14, 'the search cluster'], [8, 'the nightly export'], [17, 'the audit log']];
 const TASKS = [['claude-code', 'payments-api', 'Simplify', 5], ['codex', 'infra', 'Add alerts for', 3], ['gemini-cli', 'docs-site', 'Describe', 1]];
 for (const [day, [size, subject]] of PAST.entries()) {
-  for (const [agent, folder, task, part] of size === 0 ? [] : TASKS) {
-    session(agent, `${agent}-${day}`, `~/code/${folder}`, (PAST.length - day) * 1440 + 120 - part * 60)
-      .prompt(`${task} ${subject}`).calls(size, 40, size * part * 4).call('Bash', { command: 'npm test' }, size * part * 5)
-      .call('WebFetch', { url: 'https://example.com/prices' }, 2.4, part === 1 ? 'login needed' : undefined)
-      .ask('make release', 'To publish it', size * part * 4).answer(part === 3 && day > 3 ? `Done. Before you migrate ${subject}, turn the alerts off.` : 'Done.');
+  for (const [agent, folder, task, weight] of size === 0 ? [] : TASKS) {
+    session(agent, `${agent}-${day}`, `~/code/${folder}`, (PAST.length - day) * 1440 + 120 - weight * 60)
+      .prompt(`${task} ${subject}`).calls(size, 40, size * weight * 4).call('Bash', { command: 'npm test' }, size * weight * 5)
+      .call('WebFetch', { url: 'https://example.com/prices' }, 2.4, weight === 1 ? 'login needed' : undefined)
+      .ask('make release', 'To publish it', size * weight * 4).answer(weight === 3 && day > 3 ? `Done. Before you migrate ${subject}, turn the alerts off.` : 'Done.');
   }
 }
 

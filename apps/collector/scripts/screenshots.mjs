@@ -25,10 +25,11 @@ const data = mkdtempSync(join(tmpdir(), 'aepkit-'));
 for (const name of Object.keys(process.env)) if (/^(?:AEP|XDG|CLAUDE|CODEX|GEMINI)_/.test(name)) delete process.env[name];
 process.env.HOME = data;
 for (const agent of ['.claude', '.codex', '.gemini']) mkdirSync(join(data, agent));
+// No agent runs a hook here, so `hookCommand` and `main` are stand-ins.
 const program = { sources: { userConfig: join(data, 'config.toml') }, hookCommand: import.meta.filename, main: '/aep.js' };
 const collector = await startCollector({ port: 0, data, spool: 'off', 'shutdown-ms': 100 }, undefined, program);
 const owner = await readOwnerToken(ownerTokenFile(data));
-// It is always 14:03 in the pictures.
+// The time zone is chosen so that it is always 14:03 in the pictures. That is 843 minutes after midnight.
 const page = await browser.newPage({ viewport: SCREENS.wide, timezoneId: `GMT-${new Date(Date.now() - 843 * 60_000).toISOString().slice(11, 16)}` });
 
 async function send(method, path, lines) {

@@ -1,4 +1,4 @@
-// A browser registers its public key once, with a code from an address (`createCode`, `add`).
+// A browser registers its public key once, with a code that is part of the address of the page (`createCode`, `add`).
 // From then on, it signs a nonce to get a token for its requests (`createNonce`, `signIn`, `find`).
 import { createPublicKey, verify } from 'node:crypto';
 
@@ -12,7 +12,7 @@ import { Secrets } from './secrets.js';
 /** How long an address with a code works, in milliseconds. */
 const CODE_MS = 3_600_000;
 const NONCE_MS = 60_000;
-/** The last use of a key is stored at most this often, in milliseconds. So a page that opens rarely waits for the disk. */
+/** The last use of a key is stored at most this often, in milliseconds. So most sign-ins do not wait for the disk. */
 const USED_MS = 3_600_000;
 const MAX_CODES = 100;
 const MAX_NONCES = 10_000;
@@ -30,7 +30,7 @@ export interface BrowserKey {
   readonly origin: string;
   /** ECDSA key on P-256 as SPKI in base64. */
   readonly publicKey: string;
-  /** `tokenId` of the token whose rights the browser has. Null: the rights of the owner. */
+  /** The browser has the rights of the caller that created its code. This is the `tokenId` of that caller, or null for the owner. */
   readonly token: string | null;
   readonly createdAt: number;
   readonly usedAt: number;
@@ -41,13 +41,13 @@ export interface SignIn {
   readonly id: string;
   readonly nonce: string;
   readonly origin: string;
-  /** Of `id`, `nonce` and `origin`, one per line, in base64. */
+  /** Signature in base64. The signed text is `id`, `nonce` and `origin`, one per line. */
   readonly signature: string;
 }
 
 /**
- * Keys of browsers. The file has public keys only, and codes and tokens end with the collector. So nothing that a browser sends is worth anything to
- * another program that listens on the same port later.
+ * Keys of browsers. The file has public keys only, and codes and sign-in tokens are only in memory. So if another program later listens on the same
+ * port, a browser sends it no code or token that still works.
  */
 export class BrowserKeys {
   readonly #file: string;
@@ -118,14 +118,14 @@ export class BrowserKeys {
     return this.#keys.get(this.#tokens.find(token) ?? '');
   }
 
-  /** Removes keys, by default all. Their browsers have no rights from now on. Returns how many there were. */
+  /** Removes keys, by default all. Their browsers have no rights from now on. Returns the number of removed keys. */
   async remove(ids: Iterable<string> = [...this.#keys.keys()]): Promise<number> {
     const removed = [...ids].filter((id) => this.#keys.delete(id)).length;
     if (removed > 0) await this.#save();
     return removed;
   }
 
-  /** Removes the key that was unused for longest, of the token with the most keys. So a guest cannot push out the browsers of the owner. */
+  /** Finds the `token` with the most keys, and removes its least recently used key. So a guest cannot push out the browsers of the owner. */
   #evict(): void {
     const keys = this.list();
     const countOf = ({ token }: BrowserKey): number => keys.filter((key) => key.token === token).length;

@@ -42,7 +42,7 @@ export interface CollectorProgram {
   readonly main: string;
 }
 
-/** Number of sessions that a replay of everything covers. */
+/** Maximum number of sessions that a consumer gets if it asks for a replay of everything. The latest sessions count. */
 const REPLAYED_SESSIONS = 100_000;
 
 /**
@@ -75,7 +75,7 @@ export async function startCollector(given: Partial<CollectorValues> = {}, log: 
     readError: (error) => (error instanceof HookError || error instanceof ConfigError ? new RouteError(409, error.code, error.message) : readError(error)),
     open: async () => {
       const { id, history, browserKeys } = await explained('data-unusable', `cannot use the data folder ${data}`, () => openData(values, log), whyUnusable);
-      // One process has to number all hook calls of a session, so collectors that share a database take none.
+      // One process has to number all hook calls of a session, so collectors that share a database (`store`) accept no hook calls.
       const local = values.store === undefined ? [setupRoutes, hooks] : [agentsRoute];
       // `settings` is a plug-in too: it watches the settings file from start to close.
       const plugins = [consolePage, importRoutes, uplink, historyRoutes, retention, keyRoutes, ...local, notifications, () => settings];
@@ -102,8 +102,8 @@ function startCommand({ sources, main }: CollectorProgram): readonly [string, ..
 }
 
 /**
- * Runs a collector as a program; see `runEndpoint`. It replaces one from before an upgrade. If another one runs already, it says so and ends, or throws
- * EndpointError `data-unusable` if flags would have no effect.
+ * Runs a collector as a program; see `runEndpoint`. If a collector from before an upgrade uses the data folder, it is stopped first.
+ * If an up-to-date collector uses the folder, this prints its address and returns 0, or throws EndpointError `data-unusable` if flags would have no effect.
  */
 export async function runCollector(program: CollectorProgram): Promise<number> {
   const wanted = loadSettings(collectorSettings, program.sources).values;
@@ -132,7 +132,10 @@ export async function runCollector(program: CollectorProgram): Promise<number> {
   return await runEndpoint({ name: 'collector', settings: collectorSettings, liveKeys: LIVE_KEYS, start, describe, greet }, program.sources);
 }
 
-/** Returns the address of the page for a person at a terminal. Its code lets one browser in. A log gets the way to such an address instead. */
+/**
+ * Returns the message with the address of the page. In a terminal, the address contains a code that gives one browser a key.
+ * Other output may be logged, so it gets the plain address and {@link keyAdvice}.
+ */
 async function greeting(state: string, data: string, url: string, sources: SettingSources): Promise<string> {
   const owner = process.stderr.isTTY ? await readOwnerToken(ownerTokenFile(data)) : undefined;
   const address = owner && (await pageAddress(owner).catch(() => undefined));
@@ -140,7 +143,7 @@ async function greeting(state: string, data: string, url: string, sources: Setti
   return `\n${state}. Open this address to see your agents:\n\n  ${address}\n\n`;
 }
 
-/** Returns the advice that replaces the code of the page in a log. */
+/** Returns advice on how to get a key for the page. It contains no secret, so it is safe to log. */
 function keyAdvice(data: string, sources: SettingSources): string {
   const { flags, env = {}, userConfig } = sources;
   // `aep console` finds a collector by its data folder, and does not know the flags, variables and settings file of this run.

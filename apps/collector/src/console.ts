@@ -39,8 +39,8 @@ export const consolePage: Plugin = ({ route }) => {
   let own: URL | undefined;
   const page = async (c: Context): Promise<Response> => {
     const url = new URL(c.req.url);
-    // Another user may listen on the same port of another loopback address. `localhost` can lead there, and the page with it.
-    // So `localhost` is redirected to our IP address. With HTTPS, the certificate prevents that attack.
+    // Another user may listen on the same port of another loopback address. `localhost` can lead there, so the page could send its requests to that user.
+    // A redirect from `localhost` to our IP address prevents that. With HTTPS, the certificate does.
     if (own?.protocol !== 'http:' || url.host !== `localhost:${own.port}`) return await file(c, 'index.html');
     url.hostname = own.hostname;
     return new Response(null, { status: 302, headers: { location: url.href } });
@@ -71,7 +71,7 @@ async function file(c: Context, name: string): Promise<Response> {
 
 const TIMEOUT_MS = 5000;
 
-/** Returns the address of the page, with a code that gives one browser a key. Rejects if the collector does not answer. */
+/** Returns the address of the page, with a one-time code that lets a browser sign in. Rejects if the collector does not answer. */
 export async function pageAddress({ url, token }: Pick<OwnerToken, 'url' | 'token'>): Promise<string> {
   const response = await fetch(new URL('/api/keys/codes', url), { method: 'POST', headers: { authorization: `Bearer ${token}` }, redirect: 'error', signal: AbortSignal.timeout(TIMEOUT_MS) });
   const { path } = (await response.json()) as { readonly path?: unknown };

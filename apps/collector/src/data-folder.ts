@@ -2,7 +2,7 @@ import { join } from 'node:path';
 
 export { ownerTokenFile } from '@aepkit/endpoint/owner-token';
 
-/** Returns the file with the keys of browsers in a data folder. */
+/** Returns the file with the public keys of browsers in a data folder. */
 export function browserKeyFile(folder: string): string {
   return join(folder, 'browser-keys.json');
 }
@@ -24,6 +24,6 @@ export function tokenFile(folder: string): string {
 
 /** Returns whether aepkit writes a file or folder of this name into a data folder. `aep uninstall` deletes no others there. */
 export function isDataFile(name: string): boolean {
-  // `marks.json` is from earlier versions. Names and pins are in the history now.
+  // Only earlier versions wrote `marks.json`. It had the names and pins of sessions, which are in the history now.
   return /^(?:history\.sqlite(?:-wal|-shm|\.lock.*|\.new.*|\.\w+\.bak.*)?|(?:browser-keys|marks|transcripts)\.json|endpoint-id|owner-token|tokens|hook|hook-keys)$/.test(name);
 }

@@ -25,8 +25,8 @@ import { createImports } from './transcripts/import-job.js';
 import { createLiveTokens, followTurns } from './transcripts/live-transcripts.js';
 
 /**
- * Loads the adapters and checks the settings of hook calls. Returns the plug-in for `POST /hooks/{agent}`, calls that waited in spools,
- * and permission prompts that wait for an answer.
+ * Loads the adapters and checks the settings of hook calls. Returns a plug-in that serves `POST /hooks/{agent}`, reads the calls that
+ * wait in spools, and manages pending approvals.
  *
  * @throws EndpointError `config-unreadable`
  */
@@ -51,8 +51,8 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
       await Promise.all(folders.map((folder) => writeCommandSettings(folder, known)));
     };
     settings.onChange(async (changed) => {
+      // `captureOf` and `informCommands` can fail. They come first, so that the old settings then stay in force.
       const next = captureOf(changed);
-      // Both steps can fail. They come first, so that the old settings then stay in force.
       await informCommands(changed);
       options = { host, ...next };
       // The new adapters restore their sessions from the history.
@@ -111,7 +111,7 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
       async start(url) {
         folders = hookFolders(values.data, url);
         if (values.spool !== 'off') void spools.watch([...folders.map((folder) => join(folder, 'spool')), ...spoolFolders(url, values)]);
-        // After the spools: a call that comes before the spools are known would overtake those that wait in them.
+        // Open the sockets after `spools.watch`. Otherwise a new call could overtake older calls that wait in a spool.
         closeSockets = await Promise.all(folders.map((folder) => openHookSocket(folder, take, log)));
         await informCommands(settings.current()).catch((error: unknown) => {
           log.warn({ err: error }, 'cannot write the settings for hook commands: calls that wait have names and numbers only');
@@ -121,9 +121,9 @@ export async function loadHooks(settings: LiveSettings, startCommand: CommandSet
         });
       },
       async close() {
-        // First: later calls wait in the spool.
+        // Close the sockets first, so that new hook calls go to the spool.
         const closed = Promise.all(closeSockets.map(async (close) => close?.()));
-        // Agents that wait then ask in their own terminal.
+        // An agent with a pending approval then asks in its own terminal.
         approvals.close();
         await Promise.all([imports.stop(), liveTokens.close()]);
         await closed;

@@ -49,7 +49,7 @@ export function createLiveSettings(values: CollectorValues, sources: SettingSour
   return {
     /** Returns the settings in force. */
     current: () => current,
-    /** Calls `apply` for each change. During the call, `current` has the old values. If it throws, they stay, but earlier listeners are not undone. */
+    /** Calls `apply` for each change. `current` keeps the old values during the call, and for good if `apply` throws. Earlier listeners are not undone. */
     onChange: (apply: (typeof listeners)[number]) => void listeners.push(apply),
     /** Reads the settings file now, and applies it. Rejects with ConfigError. */
     reload,

@@ -17,12 +17,12 @@ const MAX_ANSWER_MS = 5000;
 const MAX_CHANGE_MS = 30_000;
 const CHECK_MS = 50;
 
-/** `aep --help` loads this file, and the endpoint is slow to load. */
+/** Imported only when needed: `@aepkit/endpoint` is slow to load, and even `aep --help` loads this file. */
 const loadEndpoint = () => import('@aepkit/endpoint');
 
 /** A collector that runs in another process. */
 export interface RunningCollector extends OwnerToken {
-  /** Undefined if it does not say so, for example because it hangs. */
+  /** Undefined if the collector does not report its version, for example because it hangs. */
   readonly version: string | undefined;
   /** Whether aepkit was upgraded since its start. */
   readonly isOutdated: boolean;
@@ -36,11 +36,12 @@ export interface RunningCollector extends OwnerToken {
 export async function findCollector(data: string, builtFile?: string): Promise<RunningCollector | undefined> {
   const owner = await readOwnerToken(ownerTokenFile(data));
   if (owner === undefined) return undefined;
-  // After a crash or a restart of the machine, the process of the file may be another program.
+  // After a crash or a restart of the machine, the process id in the token file may belong to another program.
   const socket = await socketState(join(hookFolder(data), 'socket'));
   if (socket === 'abandoned') return undefined;
   const version = await versionOf(owner.url);
-  // An open socket is proof, even if the collector hangs: only this user can create it. A port may belong to another collector by now.
+  // Only this user can create the socket, so an open one proves that the collector runs, even if it hangs.
+  // An answer on the port also needs the token as proof, because the port may belong to another collector by now.
   const isRunning = socket === 'open' || (version !== undefined && (await acceptsToken(owner)));
   if (!isRunning) return undefined;
   const { VERSION } = await loadEndpoint();
@@ -60,7 +61,7 @@ export async function stopCollector(data: string): Promise<boolean> {
   const { pid } = (await findCollector(data)) ?? {};
   if (pid === undefined) return false;
   signal(pid, 'SIGTERM');
-  // It removes its token before it closes the history, so only the end of the process frees the folder.
+  // The collector removes its token file before it closes the history, so only the end of the process frees the folder.
   if (await until(async () => !signal(pid, 0) || (await isZombie(pid)))) return true;
   const { EndpointError } = await loadEndpoint();
   throw new EndpointError('data-unusable', `a collector still uses ${data}, and does not end. Stop it first: kill -9 ${pid}`);
@@ -98,7 +99,7 @@ function socketState(path: string): Promise<'open' | 'abandoned' | 'missing'> {
   return once(socket, 'connect').then(() => 'open' as const, stateAfter).finally(() => socket.destroy());
 }
 
-/** Each start creates a new token, so only the collector that wrote it accepts it. */
+/** Each start creates a new token, so only the collector that wrote the token file accepts this one. `live=0` ends the stream without waiting for Events. */
 async function acceptsToken({ url, token }: OwnerToken): Promise<boolean> {
   const response = await get(new URL('/stream?live=0', url), bearer(token)).catch(() => undefined);
   await response?.body?.cancel();

@@ -4,11 +4,11 @@ import { BoundedMap } from '@aepkit/envelope/internal';
 
 /** Random strings that each stand for a value, for a limited time. They are in memory only, so they end with the collector. */
 export class Secrets<T> {
-  /** By SHA-256: the time of a look-up says nothing about a secret. */
+  /** The key is the SHA-256 of a secret, so that the duration of a look-up reveals nothing about the secret. */
   readonly #entries: BoundedMap<{ readonly value: T; readonly expiresAt: number }>;
   readonly #lifetimeMs: number;
 
-  /** Beyond `count` secrets, the one that was unused for longest ends. */
+  /** Stores at most `count` secrets. A further one replaces the secret that was unused for longest. */
   constructor(count: number, lifetimeMs: number) {
     this.#entries = new BoundedMap(count);
     this.#lifetimeMs = lifetimeMs;

@@ -21,7 +21,7 @@ export function openData(folder: string): ReadOnlyHistory {
   return withData(`cannot read the data folder ${folder}`, () => readHistory(historyFile(folder)));
 }
 
-/** Longest time to derive what a collector has left undone, in milliseconds. The next command continues. */
+/** Longest wait for the search index and the rebuilds that a collector has not finished, in milliseconds. The next command continues that work. */
 const CATCH_UP_MS = 60_000;
 
 /** A user who can open the file can read all of it. */
@@ -71,7 +71,10 @@ export function rescueData(folder: string): Rescued {
   });
 }
 
-/** The history may lack sessions that were imported, so the next import has to read all transcripts. If a restore fails, that only costs time. */
+/**
+ * Makes the next import read all transcripts, because a restored or rescued history may lack sessions that were imported.
+ * If the restore or rescue then fails, the needless reading only costs time.
+ */
 function forgetImports(folder: string): void {
   rmSync(importedFile(folder), { force: true });
 }

@@ -16,7 +16,7 @@ export default {
   },
 };
 
-/** The icon of the tab counts questions that wait. */
+/** Writes icons for the tab that show the number of waiting questions. The highest number must equal `MAX_ICON` in src/notify.ts. */
 function writeIcons() {
   const icon = readFileSync('src/public/assets/icon.svg', 'utf8');
   for (let count = 1; count <= 9; count += 1) {
@@ -25,7 +25,7 @@ function writeIcons() {
   }
 }
 
-/** The collector sends these files to browsers that accept them. Their extensions are values of `Content-Encoding`. */
+/** Writes compressed copies, which the collector sends to browsers that accept them. Their extensions are values of `Content-Encoding`. */
 function compress() {
   for (const file of globSync('dist/page/**/*.{css,html,mjs}')) {
     writeFileSync(`${file}.gzip`, gzipSync(readFileSync(file), { level: 9 }));

@@ -41,7 +41,7 @@ export async function request(path: string, init: RequestInit = {}, attempt = 1)
   const response = await fetch(`/api/${path}`, { ...init, headers, credentials: 'omit' });
   if (response.ok) return response;
   if (response.status === 401 && token !== undefined && attempt === 1) {
-    // The collector was started again, or this browser lost its key.
+    // The collector was restarted, or no longer knows the key of this browser. The second attempt signs in again, or goes without a token.
     forgetToken(token);
     return request(path, init, attempt + 1);
   }

@@ -12,7 +12,7 @@ interface StoredKey {
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 
-/** IndexedDB is the only storage that takes a key which scripts cannot read. With other names, browsers would lose their keys. */
+/** IndexedDB is the only storage that takes a key which scripts cannot read. Do not rename the database or the store: browsers would lose their keys. */
 const keyStore = idb.createStore('aepkit', 'keys');
 const key = signal<StoredKey | undefined>(undefined);
 /** Why the code in the address gave this browser no key, as a sentence. */
@@ -32,10 +32,10 @@ export function hasKey(): boolean {
 
 /** Loads the key of this browser. If the address of the page has a code, trades it for a new key first. */
 async function loadKey(): Promise<void> {
-  // A new address in the tab of the page differs only after #, so the browser would load nothing.
+  // If an address with a code differs from the open one only after #, the browser does not load the page again.
   addEventListener('hashchange', () => location.hash.startsWith('#code=') && location.reload());
   firstNonce = createNonce();
-  // A browser without a key never awaits it. `signIn` still gets the error.
+  // Avoid an unhandled rejection: a browser without a key never awaits the nonce. `signIn` still gets the error.
   firstNonce.catch(() => undefined);
   try {
     const code = new URLSearchParams(location.hash.slice(1)).get('code');
@@ -47,7 +47,7 @@ async function loadKey(): Promise<void> {
 }
 
 async function tradeCode(code: string): Promise<void> {
-  // The code must not stay in the history of the browser. The parameter `new` only made the browser load the page again.
+  // The code must not stay in the history of the browser. The collector added the parameter `new` only to bypass the browser's cache.
   history.replaceState(null, '', withQuery(location.pathname + location.search, { new: null }));
   if (!isSecureContext) throw new Error('a browser can store a key only for an address with https. Start aepkit with TLS');
   const { publicKey, privateKey } = await crypto.subtle.generateKey(ALGORITHM, false, ['sign', 'verify']);

@@ -1,7 +1,7 @@
 // Icons, and shared parts of charts. A path is the `d` attribute of an SVG path.
 import type { TargetedPointerEvent } from 'preact';
 
-/** Looks that a caller can choose for a bar or block. styles/charts.css has their colours, and also those of the fixed tones `live` and `asks`. */
+/** Looks that a caller can choose for a bar or block. styles/charts.css has their colours, and those of `live` and `asks`, which components set directly. */
 export type Tone = 'dark' | 'grey' | 'pale' | 'failed' | 'waited';
 
 /** Start and end of a time, or of a part of a chart. */
@@ -42,7 +42,7 @@ export function trackPointer({ currentTarget, clientX, pointerId }: TargetedPoin
   return clamp((clientX - left) / width, 0, 1);
 }
 
-/** A bar that fills a part of its room, from 0 to 1. */
+/** A bar that fills `part` of the available width. `part` is from 0 to 1. */
 export function Meter({ part, tone }: { part: number; tone: Tone }) {
   return <span class="meter"><i data-tone={tone} style={{ width: `${Math.max(1, 100 * part)}%` }} /></span>;
 }

@@ -11,7 +11,7 @@ export const HOUR_MS = 3_600_000;
 /** One day in milliseconds. */
 export const DAY_MS = 86_400_000;
 
-/** Returns a time: `13:02` today, `Wed 13:02` this week, `3 Nov` before. */
+/** Returns a time: `13:02` today, `Wed 13:02` in the last six days, `3 Nov` before. */
 export function formatTime(at: number, now: number): string {
   if (isSameDay(at, now)) return formatClock(at);
   // Six days, so that the name of a day never is that of today.
@@ -23,7 +23,7 @@ export function formatClock(at: number): string {
   return timeWithSeconds(at).slice(0, 5);
 }
 
-/** Returns a day of the week: `Wed`. It is English, as the page is. The first use of `Intl` would delay the page by 30 ms. */
+/** Returns a day of the week: `Wed`. It is English, as the page is. This avoids `Intl`, whose first use would delay the page by 30 ms. */
 export function formatWeekday(at: number): string {
   return new Date(at).toDateString().slice(0, 3);
 }
@@ -43,7 +43,7 @@ export function isSameDay(a: number, b: number): boolean {
   return new Date(a).toDateString() === new Date(b).toDateString();
 }
 
-/** Returns a message of the collector as a sentence. They start in lower case. */
+/** Returns a message of the collector as a sentence. Its messages start in lower case. */
 export function sentence(text: string): string {
   return visible(text.charAt(0).toUpperCase() + text.slice(1));
 }

@@ -33,7 +33,7 @@ export function listenToKeys(keys: Keys): void {
     const target = event.target as HTMLElement;
     if (target.matches('[data-row]')) {
       runKey({ ArrowDown: next, ArrowUp: previous }, event);
-      // A list is one stop for Tab, however long it is: the browser continues from its end.
+      // Tab skips the rest of a list: focus its last row (with Shift, its first), and the browser moves on from there.
       if (event.key === 'Tab') rowsIn(target.closest('ol, ul')).at(event.shiftKey ? 0 : -1)?.focus({ preventScroll: true });
     }
     runKey({ ...keys, j: next, k: previous }, event);
@@ -46,7 +46,7 @@ function runKey(keys: Keys, event: KeyboardEvent): void {
   const action = keys[event.key];
   if (action === undefined || event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
   if (document.querySelector('dialog[open], select:focus, input:focus:not([type=checkbox], [type=radio])') !== null) return;
-  // The setting turns off letters, digits and signs. Escape and the arrows always work.
+  // If the setting "Single keys" is off, letters, digits and signs do nothing. Escape and the arrows always work.
   if (event.key.length === 1 && !settings.value.keys) return;
   event.preventDefault();
   action();

@@ -10,7 +10,7 @@ export interface Connection {
   readonly live: boolean;
   /** Start of this state, in milliseconds since 1970. */
   readonly since: number;
-  /** When the page tries again, by the clock of this machine. {@link now} stands still in a hidden tab. */
+  /** When the page tries again, by the clock of this machine. It is not based on {@link now}, which stands still in a hidden tab. */
   readonly retryAt?: number;
 }
 
@@ -46,14 +46,14 @@ export const needsKey = computed(() => listError.value?.status === 401);
 /** The collector serves another version of this page. */
 export const isOutdated = signal(false);
 
-/** Sessions, pinned ones first, then the one that began last: a change of state never moves them. */
+/** Sessions: pinned ones first, then by their start, latest first. So a session does not move when its state changes. */
 export const ordered = computed(() => {
   return [...sessions.value.values()].sort((a, b) => Number(b.pinned) - Number(a.pinned) || b.startedAt - a.startedAt || b.key - a.key);
 });
 
-/** Returns whether a session is in the main list of Now. The others are under "Earlier". */
+/** Returns whether a session is in the main list of the view "Now". The others are under "Earlier". */
 export function isRecent({ state, lastAt, pinned }: Session): boolean {
-  // With `now`, the lists would be sorted and drawn each second. The end of the minute keeps a session from staying longer than an hour.
+  // With `now`, the lists would be sorted and drawn each second. `minute` is rounded up here, so that no session stays longer than an hour.
   return pinned || state === 'asks-you' || state === 'working' || (state !== 'ended' && minute.value + MINUTE_MS - lastAt < HOUR_MS);
 }
 
@@ -138,7 +138,7 @@ export async function applyUpdate(update: Update): Promise<void> {
   const concernsQuestions = update.sessions.some(({ key, openRequests }) => openRequests > 0 || sessions.value.get(key)?.openRequests);
   setSessions(update, [...sessions.value.values()], new Set(update.deleted));
   deletions.value += update.deleted.length;
-  // Nobody may miss a question. If they cannot be loaded, the next tick loads everything.
+  // Nobody may miss a question. If the questions cannot be loaded, the next tick loads everything.
   if (concernsQuestions || update.deleted.length > 0) await loadQuestions().catch(() => (loadedAt = 0));
 }
 

@@ -16,7 +16,7 @@ export interface Loaded<T> {
 
 /**
  * Runs a task, and again when `revision` changes. All changes during a run cause one further run. A hidden page waits until it is shown.
- * Returns `rerun`, and a signal that aborts when `key` changes or the component is removed.
+ * Returns `rerun`, which asks for another run, and `stop`, a signal that aborts when `key` changes or the component is removed.
  *
  * @param key the subject of the task. With a new key, a new task starts immediately
  * @param pauseMs time between two runs
@@ -42,7 +42,7 @@ export function useLoad<T>(path: string | undefined, revision?: unknown, pauseMs
     if (path === undefined) return;
     const result: typeof state = await get<T>(path).then((data) => ({ data }), (error: unknown) => ({ error }));
     if (!stop.aborted) setState(({ data }) => ({ data, ...result }));
-    // The collector has waited for seconds before this response, so the next request does not come too soon.
+    // The collector still indexes new Events. It waits 5 seconds before it sends this error, so we can ask again without a pause.
     if (result.error instanceof ApiError && result.error.code === 'catching-up') void rerun();
   });
   useEffect(() => {

@@ -49,7 +49,7 @@ listenToKeys({
   },
 });
 announceQuestions();
-// Without any session, the page opens set-up. It stays open when the first session arrives.
+// If there is no session, go to the view "Setup". The page does not leave that view when the first session arrives.
 effect(() => {
   if (hasLoaded.value && ordered.value.length === 0 && address.peek().pathname === '/') go('/setup', { replace: true });
 });

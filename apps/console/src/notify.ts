@@ -26,7 +26,7 @@ export function announceQuestions(): void {
     const icon = length === 0 ? 'icon' : `icon-${Math.min(MAX_ICON, length)}`;
     document.querySelector('link[rel=icon]')?.setAttribute('href', `/assets/${icon}.svg`);
     if (!hasLoaded.value) return;
-    // A screen reader speaks only if the string changes, and the same session may ask again.
+    // Clear the text when a question ends. A screen reader speaks only if the text changes, and the same session may ask again.
     if (length < (known?.size ?? 0)) spoken.value = '';
     // Questions that waited before the page was opened are not news.
     const added = waiting.filter(({ event }) => known !== undefined && !known.has(event));
@@ -43,7 +43,7 @@ export function announceQuestions(): void {
 
 function notify({ name, text, tool, event }: Question): void {
   try {
-    // All tabs use the same tag, so it appears once.
+    // All tabs use the same tag, so the browser shows the notification once.
     const notification = new Notification(`${visible(name)} asks you`, { body: visible(text ?? tool ?? ''), tag: event, icon: '/assets/icon.svg' });
     notification.onclick = () => {
       focus();

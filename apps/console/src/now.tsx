@@ -87,7 +87,7 @@ function Loading() {
   return <div class="list" role="status">{[text, '', '', ''].map((each) => <div class="strip sheet cells quiet">{each}</div>)}</div>;
 }
 
-/** Times of the ribbons below it. The label "you looked" has room only in the middle. */
+/** Time axis for the ribbons, the charts of the last hour in the rows below. The label "you looked" has room only in the middle. */
 function Axis() {
   // Place of `seenAt` on the axis: 0 is an hour ago, and 1 is now.
   const looked = 1 - (now.value - (seen.value?.seenAt ?? 0)) / HOUR_MS;

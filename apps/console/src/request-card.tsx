@@ -23,7 +23,7 @@ type Item = Payload & { readonly id: string; readonly label: string };
 
 interface RequestCardProps {
   readonly question: Question;
-  /** Sends an answer. Rejects if it does not count. */
+  /** Sends an answer. Rejects if the collector cannot be reached or does not accept the answer. */
   readonly onAnswer: (answer: Payload) => Promise<void>;
 }
 
@@ -45,7 +45,7 @@ export function RequestCard({ question, onAnswer }: RequestCardProps) {
   // The form shows its labels, and the same words need not appear twice.
   const formHasQuestion = mayAnswer && what === fields[0]?.label;
   const session = sessions.value.get(question.session);
-  // The number of a session needs room, and the tool must stay in sight.
+  // If sessions share a name, `SessionName` adds the id. The shorter verb then keeps the tool in sight.
   const verb = isNameShared(question.name) ? 'wants' : 'wants to use';
   const sendAnswer = (answer: Payload): void => run(() => onAnswer(answer));
   return (
@@ -83,7 +83,7 @@ function WhichSession({ session }: { session: Session }) {
   );
 }
 
-/** The text of the call gets one line, so that it cannot push the command out of sight. */
+/** Names the call that failed before this question. Its text gets one line, so that it cannot push the command out of sight. */
 function FailedBefore({ tool, text, times }: NonNullable<Question['failedBefore']>) {
   return <p class="note context line">Before this, <code class="cut">{visible(text ?? tool)}</code> failed{times > 1 && ` ${times} times`}.</p>;
 }
@@ -91,7 +91,7 @@ function FailedBefore({ tool, text, times }: NonNullable<Question['failedBefore'
 function HowToAnswer({ question: { respondVia, expiresAt, agent }, isReadable }: { question: Question; isReadable: boolean }) {
   if (!hasKey()) return 'This browser may look, not answer.';
   const command = `npx --no aep hooks install ${agent} --hold 60`;
-  // `control` means that aepkit can answer. If it could before, the person has run this command already.
+  // `control` means that aepkit can answer. If that was true for a recent question of this agent, the person has run `command` already.
   const knowsCommand = settled.value.some((question) => question.agent === agent && question.respondVia === 'control');
   if (respondVia !== 'control' && agents.value.get(agent)?.needsHold === true && !knowsCommand) {
     return <>Answer it in its terminal. To answer such questions here, run <code>{command}</code> <CopyButton text={command} /></>;
@@ -172,13 +172,13 @@ function Inputs({ field }: { field: Item }) {
 
 /** Returns the answer to a field. Undefined if it was left empty. */
 function valueOf({ id, type, multi, choices }: Item, form: FormData): unknown {
-  // An answer that equals the id of a choice means that choice (AEP-0006). A space keeps free text such as `2` apart from it.
+  // An answer that equals the id of a choice means that choice (AEP-0006). So if free text equals such an id, a space is appended.
   const texts = form.getAll(`other-${id}`).map((text) => itemsOf(choices).find((choice) => choice.id === text)?.id.concat(' ') ?? text);
   const values = [...form.getAll(inputName(id)), ...texts].filter((value) => value !== '');
   if (type === 'boolean') return values.length > 0;
   if (values.length === 0) return undefined;
   if (multi === true) return values;
-  // Text comes after the choice that it replaces.
+  // If there is both a choice and free text, the text is last in `values`, and wins.
   return type === 'number' ? Number(values[0]) : values.at(-1);
 }
 

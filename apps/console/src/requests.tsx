@@ -19,7 +19,7 @@ const SETTLE_MS = 500;
  * Questions that wait, the oldest first. While the pointer or the focus is among them, none of them moves: an answered one keeps its place.
  *
  * @param session only questions of this session
- * @param rowsAbove number of rows above the questions. New ones can push them down
+ * @param rowsAbove number of rows above the questions. New rows can push the questions down
  */
 export function Requests({ session, rowsAbove }: { session?: number; rowsAbove?: number | undefined }) {
   const waiting = session === undefined ? questions.value : questions.value.filter((question) => question.session === session);
@@ -44,11 +44,12 @@ export function Requests({ session, rowsAbove }: { session?: number; rowsAbove?:
 /** Returns the `ref` for a list that ignores clicks after it has changed, moved or come into sight. `cardKeys` names its cards. */
 function useClickGuard(cardKeys: string, rowsAbove: number | undefined) {
   const list = useRef<HTMLDivElement>(null);
-  // `top` and `uncoveredAt` have one use: a new value runs the last effect again.
+  // `top` and `uncoveredAt` exist only so that a new value runs `disableAfterMoves` again.
   const [top, setTop] = useState<number>();
   useLayoutEffect(() => setTop(cardKeys === '' ? undefined : list.current?.getBoundingClientRect().top), [cardKeys, rowsAbove]);
   const [uncoveredAt, setUncoveredAt] = useState(0);
   // Another site can open this page below its own window, and close that window in the middle of a double click.
+  // So if nobody has clicked or typed in this page yet (`hasBeenActive`), the list ignores clicks just after the window gets the focus.
   useListener('focus', ({ target }) => target === window && !navigator.userActivation.hasBeenActive && setUncoveredAt(Date.now()));
   useLayoutEffect(() => (list.current === null ? undefined : disableAfterMoves(list.current)), [cardKeys, top, uncoveredAt]);
   return list;
@@ -91,7 +92,7 @@ export function answerWord({ answer }: Pick<Question, 'answer'>): string {
 /** Where an answer came from, by the name of its sender. */
 const SENDERS = new Map<string | null, string>([['aep-cli', 'in the terminal'], ['aepkit-notification', 'from a notification']]);
 
-/** Returns how a question ended. `page` is the place to name if a page has answered it. */
+/** Returns how a question ended. `page` is the word for an answer from a browser: `here` for this page, `elsewhere` for another. */
 function resultOf(question: Question | undefined, page: 'here' | 'elsewhere'): string {
   if (question?.outcome === 'expired') return 'Nobody answered in time';
   if (question?.outcome !== 'answered') return 'No longer asked';
@@ -105,7 +106,7 @@ function Slot({ question, isWaiting }: { question: Question; isWaiting: boolean 
   const height = useRef(0);
   const hasFocus = slot.current?.contains(document.activeElement) === true;
   const [isFromHere, setFromHere] = useState(false);
-  // The open card is still in the page while its result is rendered for the first time.
+  // In the first render after the question has ended, the page still shows the open card. So this measures the height of that card.
   if (!isWaiting) height.current ||= slot.current?.offsetHeight ?? 0;
   // If a button had the focus, the result takes it, so that the keyboard keeps its place.
   useLayoutEffect(() => {
@@ -137,7 +138,7 @@ function Slot({ question, isWaiting }: { question: Question; isWaiting: boolean 
 /** Whether {@link Drawer} is shown. */
 export const isDrawerOpen = signal(false);
 
-/** Brings the oldest question into focus. On other views than Now, it opens the drawer first. Its buttons need further keys. */
+/** Focuses the card of the oldest question, not a button, so that Enter answers nothing. Outside the start view, Now, it opens the drawer first. */
 export function focusOldest(): void {
   if (questions.value.length === 0) return;
   if (location.pathname !== '/') isDrawerOpen.value = true;

@@ -4,7 +4,7 @@ import { computed, signal } from '@preact/signals';
 import type { Call } from './api.js';
 import { type QueryChanges, withQuery } from './format.js';
 
-/** Address of the page: path and conditions. Links and the browser's buttons change it. */
+/** Address of the page: path and query parameters. Links and the browser's buttons change it. */
 export const address = signal(new URL(location.href));
 
 /** Number of the call whose details are open. Calls count from 1. */
@@ -15,7 +15,7 @@ export function callAddress({ session, turn, number }: Call): string {
   return withQuery(`/s/${session}`, { turn, call: number });
 }
 
-/** Marks an entry in the history of the browser that follows another view of this page. */
+/** State of each entry that `go` adds to the history of the browser. From such an entry, going back stays on this page. */
 const HAS_BACK = 'has-back';
 
 /** Goes to a view without loading the page again. */
@@ -27,7 +27,7 @@ export function go(href: string, { replace = false } = {}): void {
   if (address.value.pathname !== from) scrollTo(0, 0);
 }
 
-/** Returns to the view before. If the page was opened here, goes to Now. */
+/** Returns to the previous view. If the page was opened at the current view, goes to the view "Now". */
 export function goBack(): void {
   if (history.state === HAS_BACK) history.back();
   else go('/', { replace: true });

@@ -19,7 +19,7 @@ type Message = { readonly update: Update } | { readonly connection: Connection }
 /** Keeps the signals of live.ts up to date while the page is open. */
 export function followChanges(): void {
   setInterval(tick, 1000);
-  // Tabs with and without a key see different content.
+  // A tab that is signed in with the key of the browser sees more content, so it shares no stream with a tab that is not.
   const tabs = new BroadcastChannel(`aepkit ${hasKey() ? 'key' : 'open'}`);
   let stream = connect(tabs);
   let timer: ReturnType<typeof setTimeout> | undefined;
@@ -64,7 +64,7 @@ async function readForAllTabs(tabs: BroadcastChannel, firstLoad: Promise<void>, 
       await (failures === 0 ? firstLoad : loadAll());
       if (failures > 0) tabs.postMessage({ reload: true });
       for await (const block of streamBlocks(stop)) {
-        // Sent for each block, because a tab whose first load has failed loads again only when it is live.
+        // Sent for each block, to reach tabs that were opened later. If the first load of such a tab has failed, `tick` loads again only after this message.
         await broadcast({ connection: { live: true, since: Date.now() } });
         failures = 0;
         // A dot in the pattern would stop at U+2028, which JSON does not escape.

@@ -82,7 +82,7 @@ function callOf(tool: string, text: string | null): VNode {
   return <code><span class="quiet">{visible(tool)}</span> {visible(text ?? '')}</code>;
 }
 
-/** Loads the last hour for the ribbons of a view: after the sessions, and again while they change. */
+/** Loads the last hour for the ribbons of a view as soon as there are sessions. Loads it again when the sessions change. */
 export function useHour(): void {
   const { data } = useLoad<Hour>(sessions.value.size === 0 ? undefined : 'hour', sessions.value, RIBBON_RELOAD_MS);
   useEffect(() => void (hour.value = data ?? hour.value), [data]);
@@ -97,7 +97,7 @@ function Ribbon({ session }: { session: Session }) {
   const scale = BAR_HEIGHT / Math.max(FULL_BAR_CALLS, ...buckets.map(([, calls]) => calls));
   const minuteOf = (time: number): number => clamp(Math.round((time - from) / MINUTE_MS), 0, 59);
   const untilNow = (time: number, height: number): string => block(minuteOf(time) * STEP, RIBBON_WIDTH - 1, height);
-  // Whole minutes would run into the bars beside a wait. The shortest wait is as wide as a bar.
+  // A wait is drawn at its exact times. Rounded to minutes, its block would overlap the bars beside it. The block is at least as wide as a bar.
   const xOf = (time: number): number => Math.round(clamp((time - from) / MINUTE_MS, 0, 59) * STEP);
   const waitPath = ([start, end]: Span): string => block(xOf(start), Math.max(xOf(start) + STEP - 1, xOf(end)), 9);
   const seenMinute = minuteOf(seen.value?.seenAt ?? 0);
@@ -111,8 +111,8 @@ function Ribbon({ session }: { session: Session }) {
       <path class="base" d={`M0 .5h${RIBBON_WIDTH}`} />
       {seenMinute > 0 && <path class="base" d={`M${seenMinute * STEP - 0.5} 0v-22`} />}
       <path data-tone="waited" d={waits[session.key]?.map(waitPath).join('')} />
-      <path data-tone="grey" d={bars(buckets.filter(([step]) => step < seenMinute), scale)} />
-      <path data-tone="dark" d={bars(buckets.filter(([step]) => step >= seenMinute), scale)} />
+      <path data-tone="grey" d={bars(buckets.filter(([minute]) => minute < seenMinute), scale)} />
+      <path data-tone="dark" d={bars(buckets.filter(([minute]) => minute >= seenMinute), scale)} />
       {state === 'working' && now.value - lastAt < MINUTE_MS && <path data-tone="live" d={untilNow(now.value, 10)} />}
       {state === 'working' && doing !== null && <path data-tone="live" d={untilNow(doing.startedAt, 5)} />}
       {state === 'asks-you' && <path data-tone="asks" d={untilNow(since, 9)} />}

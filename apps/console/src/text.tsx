@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 
 import { formatCount, visible } from './format.js';
 
-/** Size of the first page of an output, and of each further one. A line can have a megabyte. */
+/** Size of the first page of an output, and of each further one. Characters are limited too, because one line can have a megabyte. */
 const FIRST_PAGE = { lines: 30, chars: 4000 };
 const NEXT_PAGE = { lines: 500, chars: 60_000 };
 const LONG_WORD = /(\S{400})/;
@@ -35,7 +35,7 @@ export function beginning(text: string, lines: number, chars: number): string {
 /** A button that says how much of a string is not shown: `36 more lines`. */
 export function More({ rest, onClick }: { rest: string; onClick: () => void }) {
   if (rest === '') return null;
-  // A single line can be very long, so its characters say more.
+  // If at most one more line follows, the button counts characters, because that line can be very long.
   const lines = rest.split('\n').length - 1;
   return <button class="more" onClick={onClick}>{lines > 1 ? formatCount(lines, 'more line') : formatCount(rest.length, 'more character')}</button>;
 }

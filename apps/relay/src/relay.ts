@@ -27,7 +27,7 @@ export async function startRelay(given: Partial<RelayValues> = {}, log?: Endpoin
     ownerTokenFile: values['owner-token'],
     open: () => ({
       id: createId(),
-      // A slice of a string keeps the whole string in memory. Our bindings decode each Event separately, so the buffer needs no copy.
+      // By default the buffer copies each text, because a slice of a batch would keep the whole batch in memory. Our bindings decode each Event separately.
       events: memoryLog(new ReplayBuffer({ perSession: buffer, sessions, bytes, copy: false })),
       sessions,
     }),

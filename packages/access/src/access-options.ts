@@ -18,7 +18,7 @@ export interface AccessOptions {
   readonly tokens?: readonly TokenEntry[];
   /**
    * Key of the person who runs the endpoint. It gives all rights, `owner` included. `owner` needs a request from this machine, to a loopback
-   * address. The key does not count as a token where other machines are concerned. Default: nobody has the right `owner`.
+   * address. The key alone does not open the endpoint to other machines: that needs `tokens`. Default: nobody has the right `owner`.
    */
   readonly ownerKey?: string | undefined;
   /**

@@ -38,8 +38,8 @@ export class Access {
   }
 
   /**
-   * Accepts tokens that come and go while the endpoint runs, besides the configured ones. Look them up by their hash, so that the time of a look-up
-   * says nothing about them.
+   * Accepts tokens that come and go while the endpoint runs, besides the configured ones. `find` should look a token up by its hash,
+   * so that the duration of a look-up says nothing about the tokens.
    */
   addTokens(find: (token: string) => Principal | undefined): void {
     const others = this.#findToken;
@@ -116,13 +116,13 @@ export class Access {
 
   /** If a token is sent, it is checked, even if the caller does not need one. A wrong token must not count as an anonymous caller. */
   #mustCheckToken(request: RequestInfo): boolean {
-    // An endpoint that never had a token or an owner key ignores tokens. One whose last token was removed stays closed.
+    // `size` includes the owner key. An endpoint that never had a token ignores tokens. If its last token was removed, `servesOthers` keeps it closed.
     if (this.#tokens.size === 0) return this.#access.servesOthers;
     return this.#access.anonymous.length === 0 || headerOf(request, 'authorization') !== undefined || request.queryToken !== undefined;
   }
 
   #tokenOf(request: RequestInfo, route: AdmitOptions): string {
-    // The header counts, even if its token is invalid.
+    // The header takes precedence over `?access_token=`, even if its token is invalid.
     const header = headerOf(request, 'authorization');
     if (header !== undefined) {
       const token = parseBearer(header);
@@ -139,6 +139,7 @@ export class Access {
   }
 }
 
+/** The scope `owner` counts only for requests from this machine. A principal with that scope must have no `ceiling`, `only` or `rate`: they are not copied. */
 function withoutOwner({ name, scopes, authenticated }: Principal): Principal {
   return { name, scopes: new Set([...scopes].filter((scope) => scope !== 'owner')), authenticated };
 }

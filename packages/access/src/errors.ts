@@ -9,7 +9,7 @@ import { CodedError, isStatusError, RouteError } from '@aepkit/envelope/internal
  * - `insufficient-scope`: the caller does not have the required scope (403).
  * - `host-not-allowed`: the `Host` header is missing, invalid or unknown (421).
  * - `origin-not-allowed`: a page of another website sent the request (403).
- * - `proxied-without-token`: the request comes from another machine, and some callers need no token (403).
+ * - `proxied-without-token`: the endpoint accepts callers without a token, so it serves only this machine. The request comes from another one (403).
  */
 export type AccessErrorCode = keyof typeof STATUS;
 

@@ -8,13 +8,13 @@ export interface ParsedHost {
   readonly port: number | undefined;
 }
 
-// A name has at most 253 characters. Brackets and a port can be added.
+// Enough for the longest name (253 characters) with a port.
 const MAX_HOST_CHARS = 262;
 // Checked before the conversion to lower case, which turns some non-ASCII letters into ASCII ones.
 const PRINTABLE = /^[\x21-\x7e]+$/;
 const AUTHORITY = /^(?:\[([0-9a-f:.]+)\]|([^[\]:]+))(?::([0-9]{1,5}))?$/;
 const NAME = /^[a-z0-9_-]+(?:\.[a-z0-9_-]+)*$/;
-// Some resolvers read `127.1`, `0177.0.0.1`, `2130706433` and `0x7f.1` as addresses, others as names.
+// Some resolvers read `127.1`, `0177.0.0.1`, `2130706433` and `0x7f.1` as addresses, others as names. So `parseHost` rejects them.
 const ENDS_IN_NUMBER = /(?:^|\.)(?:[0-9]+|0x[0-9a-f]*)$/;
 
 /** Returns the shortest form of an IPv6 address (RFC 5952). */
@@ -72,7 +72,7 @@ export function isLoopbackHost(host: string): boolean {
   return parsed !== undefined && isLoopback(parsed);
 }
 
-/** An origin with another scheme, such as `chrome-extension://id`. */
+/** An origin whose scheme is not `http` or `https`, such as `chrome-extension://id`. */
 const OPAQUE_ORIGIN = /^[a-z][a-z0-9+.-]{0,31}:\/\/[A-Za-z0-9._-]{1,253}$/;
 
 /** Returns the {@link originKey} of a host with the scheme `http` or `https`. It is only compared, and is not a URL. */
@@ -80,7 +80,7 @@ export function webOriginKey(scheme: string, { name, port }: ParsedHost): string
   return `${scheme}://${name} ${port ?? (scheme === 'https' ? 443 : 80)}`;
 }
 
-/** Returns a string that is equal for equal origins. Undefined for `null`, paths and several values. */
+/** Returns a string that is equal for equal origins. Undefined for the origin `null`, an origin with a path, and a list of origins. */
 export function originKey(text: string): string | undefined {
   if (!/^https?:/i.test(text)) return OPAQUE_ORIGIN.test(text) ? text : undefined;
   const [, scheme = '', authority = ''] = /^(https?):\/\/(.*)$/.exec(text) ?? [];

@@ -6,7 +6,7 @@ import type { Capture } from '@aepkit/envelope';
  */
 export type Scope = 'emit' | 'observe' | 'control' | 'metrics' | 'owner';
 
-/** Scopes of a token with all rights. `observe` includes `metrics`. Only the `ownerKey` of an endpoint gives `owner`. */
+/** Scopes of a token with all rights. `metrics` is missing because `observe` includes it, and `owner` because only the option `ownerKey` gives it. */
 export const SCOPES: readonly Scope[] = Object.freeze(['emit', 'observe', 'control'] as const);
 
 /** Restricts a caller to some Events. If there are two lists, an Event must be in both. */

@@ -47,7 +47,7 @@ function isFromElsewhere(request: RequestInfo): boolean {
 }
 
 /**
- * Returns whether the page comes from this endpoint. Host and port must be equal: another port is another web application.
+ * Returns whether `key`, made from the `Origin` header, names this endpoint. Host and port must be equal: another port is another web application.
  */
 function isSameOrigin(key: string | undefined, host: ParsedHost, request: RequestInfo, access: ResolvedAccess): boolean {
   return key === webOriginKey(request.encrypted ? 'https' : 'http', host) || (access.hasTlsProxy && key === webOriginKey('https', host));
@@ -65,7 +65,7 @@ function isOwnHost(host: ParsedHost, access: ResolvedAccess): boolean {
  * sends its `Origin`. If its own name resolves to 127.0.0.1, that name is the `Host`.
  */
 export function checkHostAndOrigin(request: RequestInfo, access: ResolvedAccess): void {
-  // Through a proxy, other machines can reach a loopback address, so they need a token.
+  // Listening on loopback is not enough: other machines can reach it through a proxy. So their requests are rejected if no token is configured.
   if (!access.servesOthers && isFromElsewhere(request)) {
     throw new AccessError('proxied-without-token', 'no token is configured, and the request was not made on this machine. The operator has to configure a token');
   }

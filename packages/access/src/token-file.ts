@@ -44,7 +44,7 @@ function parseLine(content: string, line: number): TokenEntry {
     const [, key, value = ''] = /^(agent|session|expires|rate)=(.*)$/.exec(word) ?? [];
     if (key === undefined || seen.has(key)) throw invalid();
     seen.add(key);
-    // `checkEntry` rejects NaN and unknown scopes.
+    // An invalid time or rate becomes NaN, which `checkEntry` rejects.
     if (key === 'expires') entry = { ...entry, expiresAt: isRfc3339(value) ? Date.parse(value) : NaN };
     else if (key === 'rate') entry = { ...entry, rate: Number(value) };
     else entry = { ...entry, only: { ...entry.only, [key]: value.split(',').map((each) => unescape(each)) } };

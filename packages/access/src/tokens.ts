@@ -25,7 +25,7 @@ export interface TokenEntry {
   readonly rate?: number | undefined;
 }
 
-// RFC 6750 §2.1, b64token. It has no comma, so two joined headers are rejected.
+// RFC 6750 §2.1, b64token. It has no comma, so two `Authorization` headers that were joined with a comma are rejected.
 const TOKEN = /^[A-Za-z0-9._~+/-]+=*$/;
 /** Spaces that are accepted between `Bearer` and a token of the maximum length. */
 const MAX_SPACES = 8;
@@ -68,7 +68,7 @@ export function hashToken(token: string, place: string, line?: number): string {
   throw new AccessConfigError('invalid-token', `${place}: ${rule}`, line);
 }
 
-/** Checks an entry. `place` names it in errors. Errors quote no member, because a user may have swapped the columns. */
+/** Checks an entry. `place` names it in errors. Errors quote no member: after a mistake in a token file, any member could contain the token. */
 export function checkEntry(entry: TokenEntry, place: string, line?: number): TokenEntry {
   const { name, token, scopes, only, expiresAt, rate } = entry;
   const invalid = (code: AccessConfigErrorCode, rule: string): AccessConfigError => new AccessConfigError(code, `${place}: ${rule}`, line);
@@ -85,7 +85,7 @@ export function checkEntry(entry: TokenEntry, place: string, line?: number): Tok
 /** Returns whether a value is a list that has only allowed scopes. */
 export const isScopeList = (value: unknown, allowed: readonly Scope[]): boolean => Array.isArray(value) && value.every((scope: Scope) => allowed.includes(scope));
 
-/** The values become part of filters, which allow no `*` there. */
+/** The values become part of filters, which allow no `*` in `agent` and `session`. */
 function isValueList(values: unknown): boolean {
   if (!Array.isArray(values) || values.length === 0 || values.length > MAX_RESTRICTED_VALUES) return false;
   return values.every((value) => typeof value === 'string' && value !== '' && !value.includes('*'));
@@ -101,7 +101,7 @@ function storedToken(hashed: string, principal: Principal, expiresAt = Infinity)
   return { digest: Buffer.from(hashed.slice('sha256:'.length), 'hex'), principal: Object.freeze(principal), expiresAt };
 }
 
-/** Throws if two entries have the same name or token. */
+/** Throws if two entries have the same name or token, or if there are more than {@link MAX_TOKENS}. */
 export function checkUnique(entries: readonly TokenEntry[], place: (index: number) => string, lines?: readonly number[]): void {
   if (entries.length > MAX_TOKENS) throw new AccessConfigError('too-many-tokens', `more than ${MAX_TOKENS} tokens. Remove some`);
   const names = new Set<string>();
@@ -126,7 +126,7 @@ export class TokenTable {
     checkUnique(checked, (index) => `tokens[${index}]`);
     this.hashes = checked.map(({ token }) => token);
     for (const { name, token, scopes, only, rate, expiresAt } of checked) {
-      // `token` is a hash already, but a secret one: see `Access.tokenHashes`. So the id has a hash of it.
+      // `token` is a hash already, but a secret one: see `Access.tokenHashes`. The id is not secret, so it gets a hash of that hash.
       const tokenId = `${name}#${hash('sha256', token).slice(0, 16)}`;
       this.#byId.set(tokenId, storedToken(token, { name, scopes: new Set(scopes), authenticated: true, only, tokenId, rate }, expiresAt));
     }

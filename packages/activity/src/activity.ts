@@ -44,7 +44,7 @@ export interface SessionActivity extends Tokens {
   recentTurns: Turn[];
   /** Calls without a reported end, oldest first. */
   openCalls: Call[];
-  /** Latest calls that ended, but whose agent cannot say whether they failed: id, number in `Call`, number in `Turn`. */
+  /** Latest calls that ended, but whose agent cannot say whether they failed. `number` and `turn` are those of the `Call` row. */
   unclearCalls: [callId: string, number: number, turn: number | null][];
   /** Requests without an answer, oldest first. */
   openRequests: Request[];
@@ -56,8 +56,8 @@ export interface SessionActivity extends Tokens {
 export type RecentInput = [digest: string, first: number, times: number, ms: number | null];
 
 /**
- * A row that an Event added or changed. Rows of one kind have numbers from 1. A row changes with later Events: store it before
- * you add the next Event.
+ * A row that an Event added or changed. Rows of one kind have numbers from 1. Later Events change the same row object, so store
+ * the row before you add the next Event.
  */
 export type Change =
   | { readonly kind: 'turn'; readonly row: Readonly<Turn> }

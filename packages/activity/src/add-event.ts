@@ -66,7 +66,7 @@ function compareOrder(a: Order, b: Order): number {
   return a[0] - b[0] || a[1] - b[1] || Number(a[2] > b[2]) - Number(a[2] < b[2]);
 }
 
-/** Types that agents send under their own name. `READERS` has them without the prefix: `x.codex.run.usage` is `run.usage`. */
+/** Vendor types, which have the name of the agent as a prefix. `READERS` has them without the prefix: `x.codex.run.usage` is `run.usage`. */
 const VENDOR = /^x\.[^.]+\.(tool\.unfinished|tool\.status|run\.usage|run\.error|session\.ended|session\.branch)$/;
 
 /** Effect of each type of Event. Other types only show that the session is alive. */
@@ -100,7 +100,7 @@ function endSession(step: Step): void {
 
 function startRun(step: Step): void {
   resume(step);
-  // Stop waiting for the ends of earlier unfinished calls. Calls can also be later than this Event, since an import adds the past.
+  // Stop waiting for the real ends of calls that are `unfinished`. Keep calls that started after this turn: an import can add a turn from the past.
   step.activity.openCalls = step.activity.openCalls.filter(({ outcome, startedAt }) => outcome === 'running' || startedAt > step.time);
   // An agent has one turn at a time. If an earlier turn does continue, its next call opens it again.
   endOpenTurns(step);
@@ -120,7 +120,7 @@ function useTool(step: Step): void {
 
 function ask(step: Step): void {
   resume(step);
-  // Claude Code reports that it waits for a prompt like a question. Nobody has to answer it.
+  // `idle_prompt` only says that Claude Code waits for the next prompt. It comes as a request, but nobody has to answer it.
   if (step.event.subject === 'idle_prompt') endOpenTurns(step);
   else startRequest(step);
 }

@@ -87,6 +87,7 @@ function addCall(step: Step, startedAt: number): Call {
   const [, sameInputAs, timesSeen] = inputDigest === null ? [null, null, 1] : noteInput(activity.recentInputs, inputDigest, activity.calls);
   const input = memberAt(data, 'args') ?? memberAt(data, 'args_redacted');
   const call: Call = {
+    // `addToTotal` has already counted this call, so the first call has number 1.
     number: activity.calls,
     turn,
     tool: stringAt(data, 'tool', 'name') ?? event.subject ?? '',
@@ -138,7 +139,7 @@ function describeInput(input: JsonValue | undefined): string | null {
   return null;
 }
 
-/** Claude Code and Codex report it in the first lines of the output, Gemini CLI in the last ones. */
+/** Claude Code and Codex report the exit code in the first lines of the output, Gemini CLI in the last ones. */
 const EXIT_CODE = /^(?:Exit code:?|Process exited with code) (\d{1,3})$/gim;
 
 /** Returns the exit code of a command that failed, if the agent states it. */

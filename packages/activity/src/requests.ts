@@ -6,7 +6,7 @@ import { type Step, stringAt } from './activity.js';
 import type { Request } from './rows.js';
 import { addToTotal, turnOf } from './turns.js';
 
-/** Keeps an activity from growing with its session. Beyond it, the oldest request counts as dismissed. */
+/** Keeps an activity from growing with its session. If more requests are open, the oldest counts as dismissed. */
 const MAX_OPEN_REQUESTS = 50;
 
 /** Handles `attention.requested`. */
@@ -39,8 +39,8 @@ export function startRequest(step: Step): void {
 }
 
 /**
- * Returns what an agent wants to do, and why, from the prompt of a request for a permission. Adapters begin it with
- * `Permission requested: {tool} — {why}`, and write the rest on lines of its own. Without such lines, the part after the dash is `what`.
+ * Returns what an agent wants to do, and why, from the prompt of a request for a permission. Adapters write
+ * `Permission requested: {tool} — {why}`, and `what` on the lines below. Without such lines, `what` is the part after the dash, or else the tool.
  * Any other prompt is returned as it is.
  */
 export function readPermission(prompt: string): { readonly what: string; readonly why: string | null } {

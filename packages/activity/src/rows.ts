@@ -10,7 +10,7 @@ export interface Tokens {
   cacheWriteTokens: number;
 }
 
-/** Totals before the first report. */
+/** Totals before the agent has reported any tokens. */
 export const NO_TOKENS: Readonly<Tokens> = { inputTokens: 0, outputTokens: 0, cacheReadTokens: 0, cacheWriteTokens: 0 };
 
 /** A prompt and all that the agent did until it stopped: a `run` of AEP. */
@@ -63,9 +63,9 @@ export interface Call {
   /** Hashes of input and result. They show equal content even if it is not stored. */
   readonly inputDigest: string | null;
   resultDigest: string | null;
-  /** Number of the first recent call with the same input, which may be this one. Null without a digest. */
+  /** Number of the first call with the same input, which may be this one. Only the latest 40 different inputs are remembered. Null without a digest. */
   readonly sameInputAs: number | null;
-  /** How many recent calls had this input, this one included. */
+  /** How many calls had this input, from `sameInputAs` to this one. */
   readonly timesSeen: number;
   startEvent: string | null;
   endEvent: string | null;
@@ -75,7 +75,7 @@ export interface Call {
 export interface Request {
   readonly number: number;
   readonly turn: number | null;
-  /** Id of its Event, which has the whole question. Answers name it. */
+  /** Id of the Event that has the whole question. An answer refers to this id. */
   readonly event: string;
   /** `permission`, `input`, `auth`, `review`, `form` or `other`. */
   readonly kind: string;
@@ -101,7 +101,7 @@ export interface Request {
 /** Tokens that a turn used with one model. */
 export interface Usage extends Readonly<Tokens> {
   readonly number: number;
-  /** Number in `Turn`. Null outside of turns, and if the usage comes when more turns have followed than an activity remembers. */
+  /** Number in `Turn`. Null outside of turns. Also null if the usage arrives late, when its turn is no longer among the 4 that are remembered. */
   readonly turn: number | null;
   /** Run that used the tokens. It names the turn even if `turn` is null. */
   readonly run: string | null;
@@ -111,7 +111,7 @@ export interface Usage extends Readonly<Tokens> {
   readonly requests: number | null;
   /** Part of `cacheWriteTokens` that the cache stores for an hour. That costs more than the usual minutes. */
   readonly cacheWrite1hTokens: number;
-  /** Cost as the agent states it, and its currency (ISO 4217). It is on the first row of a report, the other rows have 0. */
+  /** Cost as the agent states it, and its currency (ISO 4217). If an Event reports several models, its first row has the whole cost, and the others have 0. */
   readonly cost: number | null;
   readonly currency: string | null;
 }

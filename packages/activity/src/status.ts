@@ -6,15 +6,15 @@ export interface SessionStatus {
   /**
    * - `ended`: the session has ended.
    * - `asks-you`: the agent needs your decision to continue.
-   * - `working`: a turn is open, and there was a sign of it within 30 minutes.
+   * - `working`: a turn is open, and the session was active within the last 30 minutes.
    * - `failed`: the latest turn failed.
-   * - `quiet`: nothing for 30 minutes. Nobody reported that the turn ended, or you have seen its result.
+   * - `quiet`: no activity for 30 minutes. Either the turn is still open, or it has ended and you have seen its result.
    * - `your-turn`: the agent has finished and waits for a prompt.
    */
   readonly state: 'ended' | 'asks-you' | 'working' | 'failed' | 'quiet' | 'your-turn';
   /** Start of this state, in milliseconds since 1970. */
   readonly since: number;
-  /** The agent did not report this state. It follows from silence, or from a turn without a reported end. */
+  /** Whether the state is a guess, because the agent never reported the end of its work: `quiet` during a turn or call, or `your-turn` after an unfinished turn. */
   readonly inferred: boolean;
 }
 

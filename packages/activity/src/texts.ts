@@ -2,7 +2,7 @@ import type { AepEvent, JsonValue } from '@aepkit/envelope';
 
 import { memberAt } from './activity.js';
 
-/** Origin of a string in an Event. `path` is the input of a tool that works on one file, and `command` that of any other tool. */
+/** Origin of a string in an Event. The input of a tool is `path` if the tool works on one file, and otherwise `command`. */
 export type TextPlace = 'prompt' | 'command' | 'path' | 'output' | 'answer' | 'error' | 'question';
 
 /** A string that people search for. */
@@ -15,7 +15,7 @@ export interface EventText {
 /** Maximum length of a string. A longer one loses its middle, because a build log has its errors at the end. */
 const MAX_CHARS = 4000;
 
-/** Members of `data` with text, by type. The first one that is there counts, since `args` has the same content as `args_redacted`. */
+/** By Event type: the place, and the paths to text in `data`. Only the first path with text counts, since `args` has the same content as `args_redacted`. */
 const MEMBERS: Readonly<Record<string, readonly [place: TextPlace, ...paths: readonly (readonly string[])[]]>> = {
   'run.started': ['prompt', ['prompt']],
   'run.finished': ['answer', ['summary']],

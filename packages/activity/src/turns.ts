@@ -3,7 +3,7 @@
 import { numberAt, type Step, stringAt } from './activity.js';
 import { NO_TOKENS, type Turn } from './rows.js';
 
-/** Number of turns that a late Event can still change. For an older turn, it still counts in the totals of the session. */
+/** Number of turns that a late Event can still change. An Event of an older turn counts only in the totals of the session. */
 const MAX_RECENT_TURNS = 4;
 
 /** A number that both a session and each of its turns add up. */
@@ -33,7 +33,7 @@ export function startTurn(step: Step): void {
   setOutcome(step, turn, 'working');
 }
 
-/** Marks the turn of a call as working, if its start is missing or its end was only assumed. */
+/** Marks the turn of a call as working. Adds the turn if its start is missing, and reopens it if {@link endOpenTurns} ended it as `unfinished`. */
 export function continueTurn(step: Step): void {
   const turn = turnOf(step);
   if (turn === undefined && step.event.run !== undefined) setOutcome(step, addTurn(step, step.time), 'working');

@@ -7,7 +7,7 @@ import { turnOf } from './turns.js';
 /** Maximum number of models in one Event. Further ones are ignored. */
 const MAX_MODELS = 100;
 
-/** Handles `run.finished` with usage, and `x.*.run.usage`, which brings what the agent reports later. */
+/** Handles `run.finished` with usage, and `x.*.run.usage`, which brings tokens from a transcript or a plugin. */
 export function addUsage(step: Step): void {
   const turn = turnOf(step);
   const { activity, data, time } = step;
@@ -17,7 +17,7 @@ export function addUsage(step: Step): void {
   for (const [index, part] of parts.entries()) {
     // The first row has the cost of all models. The others have 0, so that readers do not add an estimate for them.
     const stated = index > 0 && cost !== null ? 0 : cost;
-    // Most hooks report neither tokens nor cost. `inputTokens` includes those of the cache.
+    // Most hooks report neither tokens nor cost, and get no row. The tokens of the cache need no check, because `inputTokens` includes them.
     if (part.inputTokens + part.outputTokens === 0 && !stated) continue;
     activity.usages += 1;
     const usage: Usage = {

@@ -41,9 +41,9 @@ export const hookSettings: HookSettings = {
   // `claude -p` and programs that start Claude Code have no terminal with a person.
   isAttended: ({ CLAUDE_CODE_ENTRYPOINT = 'cli', CLAUDE_CODE_SESSION_ATTENDED, CI = '' }) =>
     CLAUDE_CODE_ENTRYPOINT === 'cli' && CLAUDE_CODE_SESSION_ATTENDED !== '0' && ['', '0', 'false'].includes(CI),
-  // `PostCompact` reports the same compaction.
+  // `PreCompact` adds nothing: `PostCompact` reports the same compaction.
   optionalHooks: ['PreCompact'],
-  // These versions ignore the whole file if it has an unknown hook. Each hook is listed under the first version that knows it.
+  // Versions below `before` ignore the whole settings file if it has an unknown hook. Each hook is listed under the first version that knows it.
   strictVersions: {
     program: 'claude',
     before: '2.1.101',
@@ -115,7 +115,7 @@ export const adapter: AdapterDefinition = defineAdapter({
   helper: (call) => call.identifier('agent_id'),
   // `terminal` says when Claude Code shows its own prompt: while the hook waits for an answer from aepkit, or after that.
   questions: {
-    // A helper can work in the background. Then the terminal asks after the hook, or in older versions never.
+    // The call does not say whether a helper works in the background. If it does, the terminal asks after the hook, or in older versions never.
     PermissionRequest: { terminal: 'meanwhile', helperTerminal: 'either', reply: replyToPermission },
     Elicitation: {
       terminal: 'afterwards',
@@ -125,7 +125,7 @@ export const adapter: AdapterDefinition = defineAdapter({
   },
 });
 
-/** The answers to questions go into the input of their tool. Returns undefined for an `allow` without answers. */
+/** Returns the output of the hook. For `QUESTION_TOOL`, the answers go into its input, so an `allow` without answers returns undefined. */
 function replyToPermission(call: HookCall, decision: Decision): string | undefined {
   const { behavior, values } = decision;
   if (call.required('tool_name') !== QUESTION_TOOL || behavior === 'deny') return permissionOutput(call, decision);
@@ -140,7 +140,7 @@ function taskOf(call: HookCall): { readonly id: string | undefined; readonly tit
 /** Members of the inputs of the agent's tools that say what a call is about, in order. */
 const SUMMARY_MEMBERS = ['command', 'file_path', 'notebook_path', 'url', 'path', 'pattern', 'query', 'plan', 'prompt'];
 
-/** Returns the request for a permission prompt. It has no call id, so the call is found by name and input. */
+/** Returns the request for a permission prompt. This hook has no id of the tool call, so that call is found by its name and input. */
 function permission(call: HookCall): HookEvent {
   const tool = commonTool(call);
   const input = call.object('tool_input') ?? {};

@@ -132,7 +132,10 @@ export class TranscriptSession {
     return isLast && text !== undefined ? [...steps, ...this.#endTurn()] : steps;
   }
 
-  /** Later versions name the session that asked. In older ones, a copy has no id of a request, and all of it has the time of copying. */
+  /**
+   * Returns whether an answer was copied from another session. Later versions of Claude Code name the session that asked the model. In older ones,
+   * a copied answer has no `requestId`, and has the same time as its prompt: the time of copying.
+   */
   #isCopiedAnswer({ requestSessionId, requestId }: JsonObject, time: number): boolean {
     if (requestSessionId !== undefined) return requestSessionId !== this.#session;
     return requestId === undefined && (this.#isCopy || this.#prompt?.time === time);
@@ -156,7 +159,7 @@ export class TranscriptSession {
     return [answer.step];
   }
 
-  /** Counts the answers that broke off. */
+  /** Reports the tokens of the answers that broke off without a `stop_reason`. `except` is the id of an answer that may still continue. */
   #countAnswers(except?: unknown): readonly TranscriptStep[] {
     return [...this.#answers.keys()].filter((id) => id !== except).flatMap((id) => this.#countAnswer(id));
   }
@@ -201,7 +204,7 @@ function helperOf(line: JsonObject): string | undefined {
   return line.isSidechain === true ? (firstString(line, 'agentId') ?? 'helper') : undefined;
 }
 
-/** Returns the tokens of an answer. The agent counts input without the cache. */
+/** Returns the tokens of an answer. The agent's `input_tokens` leaves out the cache, but our `input` includes it. */
 function tokensOf(message: JsonObject): AnswerTokens {
   const { usage } = message;
   const cacheRead = countOf(usage, 'cache_read_input_tokens');

@@ -35,7 +35,7 @@ export const hookSettings: HookSettings = {
 
 const common = commonSpec(AGENT);
 
-/** The calls of the plugin for Cline as Events. */
+/** Turns the hook calls of our Cline plugin into Events. */
 export const adapter: AdapterDefinition = defineAdapter({
   ...common,
   // Each hook call names its turn, so it is never assigned to another turn that is open.

@@ -19,14 +19,14 @@ export function readAnswer(calls: SessionCalls, message: unknown): void {
     cacheWrite: countOf(metrics, 'cacheWriteTokens'),
   });
   const parts = objects(own(message, 'content'));
-  // This only notes how the turn would end. A tool call below marks the turn as unfinished again.
+  // `answered` does not end the turn. It notes that the turn has finished if nothing follows. `startCall` below marks the turn as unfinished again.
   calls.answered(messageText(parts));
   for (const part of parts.filter(({ type }) => type === 'tool-call' || type === 'tool_use')) {
     const id = ownString(part, 'toolCallId') ?? ownString(part, 'id');
     const name = ownString(part, 'toolName') ?? ownString(part, 'name');
     calls.startCall(id, name, part.input);
     if (name === 'ask_question') calls.reportCall(id, 'Question');
-    // Without a person, this tool ends the turn.
+    // If Cline runs unattended, it ends the turn with this tool.
     if (name === 'submit_and_exit') calls.answered(ownString(part.input, 'summary'));
   }
 }

@@ -11,13 +11,13 @@ export interface Plugin {
 }
 
 /**
- * Creates the plugin that Cline loads. It leaves out the other hooks on purpose: with `beforeTool`, `afterTool` or `beforeModel`, Cline prints
- * warnings. For `onEvent`, it copies the whole conversation for each word of an answer.
+ * Creates the plugin that Cline loads. The plugin has only three hooks on purpose. With `beforeTool`, `afterTool` or `beforeModel`, Cline prints
+ * warnings. With `onEvent`, Cline copies the whole conversation for each word of an answer.
  */
 export function createPlugin(host: PluginHost): Plugin {
   let session: { readonly calls: SessionCalls; readonly cwd: string | undefined; isStarted: boolean } | undefined;
 
-  /** Creates a hook. It reports new results of tools, and then calls `handle`. For a helper, it reports `helperHook` instead, if there is one. */
+  /** Creates a hook that reports new results of tools, and then calls `handle`. For a helper, a report of `helperHook`, if given, replaces `handle`. */
   const hook = (handle: (calls: SessionCalls, context: unknown) => void, helperHook?: string): Plugin['hooks'][string] =>
     host.guard((context: unknown) => {
       if (session === undefined) return;
@@ -59,7 +59,7 @@ function latestMessages(context: unknown): readonly unknown[] {
 
 function startRun(calls: SessionCalls, context: unknown): void {
   const message = latestMessages(context).findLast((each) => promptOf(each) !== undefined);
-  // The transcript also names a turn after its prompt, so an import does not add the turn again.
+  // An import of the transcript also uses the id of the prompt as the turn id. So it does not add the turn again.
   const id = ownString(message, 'id') ?? ownString(own(context, 'snapshot'), 'runId');
   if (id !== undefined) calls.startTurn(id, promptOf(message));
 }

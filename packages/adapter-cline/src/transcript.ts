@@ -15,7 +15,7 @@ import type { JsonValue } from '@aepkit/envelope';
 import { AGENT } from './adapter.js';
 import { promptOf, readAnswer, readResults } from './messages.js';
 
-/** The transcripts of Cline: a folder for each session. It has a description, the messages of the agent, and those of each helper. */
+/** The transcripts of Cline: a folder of JSON files for each session. They have its description, the messages of the agent, and those of each helper. */
 export const transcript: TranscriptFormat = {
   folders: ['data/sessions'],
   // `{session}/{session}.messages.json` stands for the whole folder.

@@ -74,7 +74,7 @@ export const adapter: AdapterDefinition = defineAdapter({
       data: { client: { name: AGENT }, trigger: call.token('source'), 'gen_ai.request.model': call.token('model'), cwd: call.text('cwd') },
     }),
     ...commonHooks(AGENT, 'SessionEnd', 'UserPromptSubmit', 'PreToolUse', 'SubagentStart', 'SubagentStop', 'PostCompact'),
-    // A call that was denied has no other end.
+    // No hook reports the end of a denied call, so `endsCalls` ends it here.
     Stop: () => ({ type: 'run.finished', data: {}, endsCalls: true }),
     Interrupt: () => ({ type: 'run.cancelled', data: { by: 'user' } }),
     PostToolUse: (call) => ({ type: 'tool.completed', tool: commonTool(call), data: { result: call.value('tool_response'), status: statusOf(call) } }),
@@ -82,7 +82,7 @@ export const adapter: AdapterDefinition = defineAdapter({
     // Compaction is reported once, when it is done.
     PreCompact: () => undefined,
   },
-  // The calls of a helper belong to the turn that waits for it. Only transcripts name that turn.
+  // The calls of a helper belong to the turn that waits for the helper. Only the calls that `transcript.ts` creates name that turn, in `root_turn_id`.
   run: (call) => call.token(helper(call) === undefined ? 'turn_id' : 'root_turn_id'),
   // Each hook call names its turn, so it is never assigned to another turn that is open.
   namedRuns: true,
@@ -93,7 +93,7 @@ export const adapter: AdapterDefinition = defineAdapter({
 
 /** Returns the id of the helper that called a hook. Its hooks have the session of the agent that started it, and a turn of their own. */
 function helper(call: HookCall): string | undefined {
-  // These two are about a helper, but belong to the agent that started it.
+  // These two hooks are about a helper, but belong to the agent that started the helper.
   return call.hook === 'SubagentStart' || call.hook === 'SubagentStop' ? undefined : call.identifier('agent_id');
 }
 
@@ -106,9 +106,9 @@ function permission(call: HookCall): HookEvent {
   return permissionRequest(isReason ? { ...tool, input: { command } } : tool, firstString(tool.input, 'command'), firstString(tool.input, 'description'));
 }
 
-/** Codex does not report how a call ended: the output of a failed command looks like any other. Without a status it would count as a success (AEP-0002 §8). */
+/** The hook does not say whether a command failed, so the status is `unknown`. A call without a status would count as a success (AEP-0002 §8). */
 function statusOf(call: HookCall): 'success' | 'error' | 'unknown' {
-  // An MCP server says so itself.
+  // Only the response of an MCP tool says whether the call failed.
   const failed = call.object('tool_response')?.isError;
   if (typeof failed !== 'boolean') return 'unknown';
   return failed ? 'error' : 'success';

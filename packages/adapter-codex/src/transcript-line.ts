@@ -43,7 +43,7 @@ function commandOf(command: JsonValue | undefined): string {
   return words.length === 3 && /(?:sh|shell)(?:\.exe)?$/.test(program) && /^-\w*c$/.test(flag) ? script : words.join(' ');
 }
 
-/** Returns how a call ended, from the item that later versions write when it is done. */
+/** Returns how a call ended, from the item of an `item_completed` line. Older versions of Codex do not write that line. */
 export function outcomeOfItem(item: JsonValue | undefined): CallOutcome {
   const duration = own(item, 'duration');
   const [seconds, nanos] = [own(duration, 'secs'), own(duration, 'nanos')];

@@ -9,7 +9,7 @@ import { addedTokens, callIn, type CallOutcome, outcomeOfItem, statusOfOutput, t
 
 /** Maximum number of calls without a result, and of helpers, that a reader remembers. */
 const MAX_OPEN = 1000;
-/** Older versions copy the history of a forked session without a mark where it ends. They write all of it within this time, in milliseconds. */
+/** A fork begins with a copy of the original session. Older versions of Codex do not mark the end of the copy, but write it within this many milliseconds. */
 const COPY_MS = 1000;
 
 /** `codex migrate-rollouts` names turns of older versions after the line where they start. Many sessions have the same names then. */
@@ -71,7 +71,10 @@ class Reader implements TranscriptReader {
     return isCopy && steps !== undefined ? this.#skipCopy() : steps;
   }
 
-  /** Older versions do not report the end of a turn. If the last thing in it is a call, it broke off, and the next prompt cancels it. */
+  /**
+   * Ends the open turn at the last message of the agent, because older versions do not report the end of a turn.
+   * If a call came after that message, the turn broke off. It then stays open, and the next prompt cancels it.
+   */
   end(): readonly TranscriptStep[] {
     return this.#lastMessage === undefined ? [] : this.#endTurn(this.#lastMessage.time, 'Stop', endOf(this.#lastMessage.text));
   }
@@ -82,14 +85,14 @@ class Reader implements TranscriptReader {
     return ids.length === 0 ? undefined : { folder: '../../..', ids };
   }
 
-  /** A helper starts to work immediately, so time alone cannot tell its lines from the copy. Its own turns are younger than its id. */
+  /** A helper starts to work immediately, so `COPY_MS` cannot tell its lines from the copy. Ids can: the ids of its own turns were created after the id of the helper. */
   #findEndOfCopy(turn: string): void {
     const id = this.#helper ?? this.#session;
     // After an older turn, every line is a copy (`Infinity`), until a younger turn ends the copy (0).
     if (TIMED_ID.test(turn) && TIMED_ID.test(id)) this.#endOfCopy.time = turn < id ? Infinity : 0;
   }
 
-  /** The first line counts. Copied histories have the line of the other session as well. */
+  /** The first `session_meta` line describes this session. A later one with another id comes from a copied session. */
   #openSession(meta: JsonValue | undefined, time: number): readonly TranscriptStep[] | undefined {
     const id = ownString(meta, 'id');
     if (id === undefined) return undefined;
@@ -226,12 +229,12 @@ class Reader implements TranscriptReader {
     const members = { ...ids, tool_name: known.name, tool_input: known.input, tool_response: output };
     const result = this.#step(`result ${String(this.#run)} ${id}`, time, 'PostToolUse', members, event);
     if (status !== 'error') return [result];
-    // If hooks have reported this call, `result` is dropped as a duplicate. They miss failures, so the failure needs a step of its own.
+    // If hooks have reported this call, `result` is dropped as a duplicate. Hooks miss failures, so the failure needs a step of its own.
     const failure: HookEvent = { type: `x.${AGENT}.tool.status`, subject: known.name, data: { tool: { name: known.name, call_id: id }, status } };
     return [result, this.#step(`status ${String(this.#run)} ${id}`, time, 'Status', {}, failure)];
   }
 
-  /** Later versions report each answer once. */
+  /** Newer versions report the tokens of each answer of the model once. */
   #readUsage(record: JsonValue | undefined, time: number): readonly TranscriptStep[] | undefined {
     const tokens = tokensIn(own(record, 'usage'));
     if (tokens === undefined) return undefined;

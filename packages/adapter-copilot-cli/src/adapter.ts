@@ -42,7 +42,7 @@ export const adapter: AdapterDefinition = defineAdapter({
     // The compaction is reported when it starts, with the Event that other agents send at its end.
     PreCompact: common.hooks.PostCompact,
   },
-  // Most calls of a helper have a session of its own, so its parent comes first. Some hooks write their members in camel case.
+  // In most hook calls of a helper, `session_id` is the id of the helper, and `parent_agent_id` is the session. Some hooks use camel case.
   session: (payload) => payload.parent_agent_id ?? payload.session_id ?? payload.sessionId,
   // The call of `SubagentStart` does not name its hook.
   hook: (payload) => payload.hook_event_name ?? payload.hookName ?? ('agentName' in payload ? 'SubagentStart' : undefined),
@@ -56,13 +56,13 @@ function toolEnd(call: HookCall): HookEvent {
   return message === undefined ? { type: 'tool.completed', tool, data: { result } } : { type: 'tool.failed', tool, data: { error: { message } } };
 }
 
-/** A notification names no tool. So its request has no `subject`, and is linked to the call that was reported last. */
+/** A notification names no tool. So an `attention.requested` Event has no `subject`, and is linked to the tool call that was reported last. */
 function notification(call: HookCall): HookEvent {
-  const subject = call.token('notification_type');
+  const notificationType = call.token('notification_type');
   const message = call.text('message');
-  if (subject === 'permission_prompt') return { type: 'attention.requested', data: { kind: 'permission', prompt: message?.replace(/^Run command: /, '') } };
-  if (subject === 'elicitation_dialog') return { type: 'attention.requested', data: { kind: 'input', prompt: message } };
-  return { type: 'progress.status', subject, data: { message } };
+  if (notificationType === 'permission_prompt') return { type: 'attention.requested', data: { kind: 'permission', prompt: message?.replace(/^Run command: /, '') } };
+  if (notificationType === 'elicitation_dialog') return { type: 'attention.requested', data: { kind: 'input', prompt: message } };
+  return { type: 'progress.status', subject: notificationType, data: { message } };
 }
 
 const EXIT_CODE = /\n?<(?:shellId: \S{1,100} completed|exited) with exit code ([1-9]\d*)>$/;

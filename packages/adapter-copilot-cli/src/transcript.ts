@@ -45,7 +45,7 @@ function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): 
   const id = ownString(line, 'id');
   const time = timeOf(line);
   if (id === undefined || Number.isNaN(time)) return false;
-  // Lines from before the session are copies from another one.
+  // A line that is older than the start of this session was copied from another session, so it is skipped.
   if (time < header.time) return true;
   const type = ownString(line, 'type') ?? '';
   if (Object.hasOwn(READERS, type)) READERS[type]?.(calls.at(time, ownString(line, 'agentId')), own(line, 'data'), id);

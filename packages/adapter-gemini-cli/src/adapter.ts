@@ -23,7 +23,7 @@ export const hookSettings: HookSettings = {
   folderVariable: 'GEMINI_CLI_HOME',
   subfolder: '.gemini',
   timeoutUnitMs: 1,
-  // Gemini CLI calls them around each request to the model and for each piece of an answer, with the whole conversation.
+  // Gemini CLI calls these hooks around each request to the model and for each piece of an answer, with the whole conversation.
   optionalHooks: ['PreCompress', 'BeforeModel', 'BeforeToolSelection', 'AfterModel'],
   entry: { name: 'aepkit' },
   // Gemini CLI accepts comments in the file, and skips an invalid entry.
@@ -36,7 +36,7 @@ export const hookSettings: HookSettings = {
   },
   // `tools.enableHooks`, and `hooks.disabled` below, are the names in older versions.
   offSwitches: { 'hooksConfig.enabled': false, 'tools.enableHooks': false },
-  // `/hooks disable aepkit` turns off all our hooks, since they share the name. The lists of all files count.
+  // `/hooks disable aepkit` turns off all our hooks, since they share the name. A list in any file counts, whatever the precedence of the file.
   problems: ({ valuesOf }) =>
     ['hooksConfig.disabled', 'hooks.disabled'].flatMap((name) => {
       const lists = valuesOf(name).filter(({ value }) => Array.isArray(value) && value.includes('aepkit'));
@@ -69,7 +69,7 @@ export const adapter: AdapterDefinition = defineAdapter({
     Notification: (call) =>
       call.token('notification_type') === 'ToolPermission' ? permission(call) : { type: 'progress.status', subject: call.token('notification_type'), data: { message: call.text('message') } },
   },
-  // Only transcripts name turns.
+  // Hooks do not name their turn. Only the calls that `transcript.ts` creates have `run`.
   run: (call) => call.token('run'),
   time: (call) => parseTime(call.text('timestamp') ?? ''),
 });
@@ -82,8 +82,8 @@ function permission(call: HookCall): HookEvent {
 }
 
 /**
- * An `error` in the response is a failure of the tool. If a command failed, the tool did what it should, and only a line in the text for the model
- * says so: that is the `status`.
+ * An `error` in the response means that the tool itself failed. A failed shell command has no `error`, so it gives `tool.completed`.
+ * Its `status` comes from `llmContent`, the text for the model.
  */
 function toolEnded(call: HookCall): HookEvent {
   const tool = commonTool(call);
@@ -127,7 +127,7 @@ const CANCELLED = /^(?:<untrusted_context>\n)?Command was (?:automatically )?can
 
 /**
  * Returns how the command of the shell tool ended. Only the text for the model says so, in a report after the output of the command. If the output
- * itself ends with such a line, it counts as the report.
+ * itself ends with a line such as `Exit Code: 1`, that line is mistaken for the report.
  */
 function shellStatus(tool: string, text: unknown): 'error' | 'cancelled' | undefined {
   if (tool !== SHELL || typeof text !== 'string') return undefined;

@@ -6,7 +6,7 @@ import { BoundedMap, ignoreErrors, isObject, utf8Length } from '@aepkit/envelope
 
 import { AGENT } from './adapter.js';
 
-/** Maximum number of records that a reader remembers, because the agent repeats them. A forgotten one gives the same steps again, and these count once. */
+/** Maximum number of records that a reader remembers to skip duplicates. A forgotten record repeats its steps, but each step id counts only once. */
 const MAX_RECORDS = 20_000;
 
 /** `chats/{session}/{helper}.jsonl` */
@@ -43,7 +43,7 @@ export const transcript: TranscriptFormat = {
 };
 
 class Reader implements TranscriptReader {
-  /** Transcripts do not name it. */
+  /** Transcripts do not name the version of the agent. */
   readonly version = undefined;
   /** Session that a helper works for. */
   readonly #parent: string | undefined;
@@ -118,7 +118,7 @@ class Reader implements TranscriptReader {
     if (this.#records.has(id) || this.#isHelper || prompt === undefined) return [];
     this.#records.set(id, 'seen');
     if (GENERATED_ID.test(id) || CONTEXT.test(prompt)) {
-      // The message comes before `.project_root`, which is in lower case on Windows.
+      // Prefer the folder in this message to the one from `.project_root`, which is in lower case on Windows.
       this.#cwd = FOLDER.exec(prompt)?.[1] ?? this.#cwd;
       return [];
     }
@@ -128,7 +128,7 @@ class Reader implements TranscriptReader {
     return [...steps, this.#step(`prompt ${id}`, time, 'BeforeAgent', { prompt })];
   }
 
-  /** The agent repeats a record with its calls when they have ended. After resuming, tokens and calls can be missing. */
+  /** When the calls of an answer have ended, the agent writes its record again, with the calls. After resuming, tokens and calls can be missing. */
   #readAnswer(record: JsonValue, id: string, time: number): readonly TranscriptStep[] {
     const steps: TranscriptStep[] = [];
     const tokens = own(record, 'tokens');
@@ -171,11 +171,11 @@ class Reader implements TranscriptReader {
 }
 
 /**
- * Returns whether a message came with a call that is not in its record. The agent writes a call only when it has ended, so never if the agent is killed
- * meanwhile. Only the tokens show it: the model has written more than the message.
+ * Returns whether a message came with a call that is not in its record. The agent writes a call only after the call has ended, so a killed agent
+ * leaves it out. The only trace is that the model wrote more tokens than the message needs.
  */
 function announcesCall(text: string, outputTokens: number): boolean {
-  // In any language, a token has at least one byte.
+  // In any language, a token has at least one byte. So the text alone cannot have this many tokens.
   if (outputTokens > utf8Length(text) + 2 * CALL_TOKENS) return true;
   // The average is only a guess, so the message must also be a single line that announces an action.
   return outputTokens > text.length / TOKEN_CHARS + CALL_TOKENS && !text.trim().includes('\n') && ANNOUNCEMENT.test(text);
@@ -186,8 +186,8 @@ const MAX_MESSAGE_CHARS = 8_388_608;
 const SESSION = /^ {2}("sessionId": ".*"),$/;
 
 /**
- * Reads a transcript of older versions: one JSON document, indented by two spaces. Its messages are the lines of later versions, so it passes them to
- * their reader one by one.
+ * Reads a transcript of older versions: one JSON document, indented by two spaces. Each message has the form of one line of later versions,
+ * so the reader `lines` gets the messages one by one.
  */
 function documentReader(lines: TranscriptReader): TranscriptReader {
   let message: string | undefined;

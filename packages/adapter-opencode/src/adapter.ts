@@ -34,7 +34,7 @@ export const hookSettings: HookSettings = {
   folder: '.config/opencode',
   file: '.config/opencode/plugin/aepkit.js',
   projectFile: '.opencode/plugin/aepkit.js',
-  // JavaScript for a plugin that does nothing. The installed file exports it if aepkit was removed.
+  // JavaScript for a plugin that does nothing. If aepkit was removed but the plugin file remains, that file exports this plugin instead.
   emptyPlugin: '(async () => ({}))',
 };
 
@@ -65,12 +65,15 @@ export const adapter: AdapterDefinition = defineAdapter({
   },
 });
 
-/** Returns the questions as `questionFields` takes them: it knows `multiple` as `multiSelect`. */
+/** Returns the questions for `questionFields`, which reads `multiSelect` where OpenCode writes `multiple`. */
 function questionsOf(call: HookCall): readonly JsonObject[] {
   return objects(call.value('questions')).map((question) => ({ ...question, multiSelect: question.multiple === true }));
 }
 
-/** OpenCode takes a list of labels for each question. Fields and choices have their positions from 1 as ids. Any other answer is free text. */
+/**
+ * OpenCode takes a list of labels for each question. In `values`, the id of a question or a choice is its position, counted from 1.
+ * An answer that is not the id of a choice is free text, and stays as it is.
+ */
 function replyToQuestion(call: HookCall, { values }: Decision): string | undefined {
   if (values === undefined) return undefined;
   const answers = questionsOf(call).map(({ options }, index) => {

@@ -10,7 +10,7 @@ export function textIn(parts: unknown): string | undefined {
   return messageText(objects(parts).filter(({ synthetic }) => synthetic !== true));
 }
 
-/** Reports the end of a tool call, if its part has one. */
+/** Reports the end of a tool call, unless the call is still open. `part` is the part of a message that describes the call. */
 export function endTool(calls: SessionCalls, part: unknown): void {
   const id = ownString(part, 'callID');
   const state = own(part, 'state');
@@ -37,7 +37,7 @@ export function endAnswer(calls: SessionCalls, info: unknown, text: string | und
   const error = own(info, 'error');
   if (error !== undefined) noteError(calls, error);
   else if (ownString(info, 'finish') === 'tool-calls') calls.unfinished();
-  // A summary is what remains of a compacted session, and no answer.
+  // `summary` marks the message that OpenCode writes when it compacts a session. That message is not an answer to the user.
   else if (own(info, 'summary') !== true) calls.answered(text);
 }
 

@@ -6,7 +6,7 @@ import { endAnswer, endTool, noteError, textIn } from './messages.js';
 
 /** Maximum number of sessions, prompts, requests and answers that the plugin remembers, each. */
 const MAX_ITEMS = 1000;
-/** Events that repeat what others say. Those without a handler are not reported as unknown. */
+/** Types of events that are not reported as unknown, because they repeat what other events say. If such a type has a handler, the handler still runs. */
 const IGNORED = /^(?:message\.|todo\.|session\.(?:created|updated|status|diff)$)/;
 
 /** Object that OpenCode passes to a plugin. */
@@ -37,7 +37,7 @@ export function createPlugin(host: PluginHost): (input: PluginInput) => Promise<
   };
 }
 
-/** A session of OpenCode. That of a helper reports to the session that started it. */
+/** A session of OpenCode. A helper has its own session, but reports to the session that started the helper. */
 interface Session {
   readonly calls: SessionCalls;
   readonly helper?: string;
@@ -61,7 +61,7 @@ class Project {
   readonly #requests = new BoundedMap<Request>(MAX_ITEMS);
   /** Prompts that were typed while the agent worked, by id of their message. */
   readonly #queued = new BoundedMap<string>(MAX_ITEMS);
-  /** Answers and unknown types of events that were reported before. */
+  /** Answers of the model and unknown types of events, once they have been reported. */
   readonly #reported = new BoundedMap<true>(MAX_ITEMS);
   /** Handlers of events, by type. */
   readonly #handlers: Readonly<Record<string, (session: Session, data: unknown) => void>> = {
@@ -96,7 +96,7 @@ class Project {
   startTool(call: unknown, input: JsonValue | undefined): void {
     const [session, tool] = [ownString(call, 'sessionID'), ownString(call, 'tool')];
     this.#session(session)?.calls.startCall(ownString(call, 'callID'), tool, input);
-    // The agent continues a helper, which another process may have started.
+    // With `task_id`, the agent continues a helper. Another process may have started that helper, so it can be unknown here.
     if (tool === 'task') this.#addHelper(ownString(input, 'task_id'), session);
   }
 
@@ -172,6 +172,7 @@ class Project {
     const command = ownString(own(data, 'metadata'), 'command');
     const patterns = [own(data, 'patterns')].flat().filter((pattern) => typeof pattern === 'string');
     const permission = ownString(data, 'permission');
+    // The name of the permission serves as the reason. `bash` would only repeat the name of the tool.
     const why = permission === 'bash' ? undefined : permission?.replaceAll('_', ' ');
     this.#ask(calls, data, 'permission', { what: command ?? patterns.join('\n'), why });
   }

@@ -4,14 +4,14 @@ import type { JsonValue } from '@aepkit/envelope';
 import { AGENT } from './adapter.js';
 import { endAnswer, endTool, textIn } from './messages.js';
 
-/** A row for each session. Sessions with a parent are helpers: `LINES` reads them with their parent. */
+/** A row for each session without a parent. The others are helpers: `LINES` reads them with their parent. */
 const SESSIONS = `
   SELECT session.id, max(message.time_updated) AS modifiedAt, sum(octet_length(message.data)) AS bytes
   FROM session JOIN message ON message.session_id = session.id
   WHERE session.parent_id IS NULL
   GROUP BY session.id`;
 
-/** A line for each message of a session and its helpers. A fork starts with copies, which are older than it. */
+/** A line for each message of a session and its helpers. A forked session starts with copied messages. They are older than the session, and are left out. */
 const LINES = `
   WITH RECURSIVE
     root AS (SELECT id, directory, version, time_created FROM session WHERE id = ?),

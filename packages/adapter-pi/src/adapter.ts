@@ -21,9 +21,9 @@ export const hookSettings: HookSettings = {
   folderVariable: 'PI_CODING_AGENT_DIR',
   file: '.pi/agent/extensions/aepkit.js',
   projectFile: '.pi/extensions/aepkit.js',
-  // JavaScript for a plugin that does nothing. The installed file exports it if aepkit was removed.
+  // JavaScript for a plugin that does nothing. The installed `aepkit.js` exports this plugin if aepkit was removed.
   emptyPlugin: '(() => {})',
 };
 
-/** The calls of the extension for pi as Events. `namedRuns`: each call names its turn, and belongs to no other. */
+/** Turns the hook calls of our extension for pi into Events. `namedRuns`: a hook call belongs to the turn that it names, even if another turn is open. */
 export const adapter: AdapterDefinition = defineAdapter({ ...commonSpec(AGENT), namedRuns: true });

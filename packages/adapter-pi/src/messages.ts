@@ -1,7 +1,7 @@
 // Reads the messages of pi, both for the plugin and for transcripts.
 import { countOf, messageText, objects, own, ownString, type SessionCalls } from '@aepkit/emitter/hooks';
 
-/** Reports a complete message. Its time serves as its id, because the extension and the transcript share no other one. */
+/** Reports a complete message. Its timestamp serves as its id, because the plugin and the transcript share no other id. */
 export function readMessage(calls: SessionCalls, message: unknown): void {
   const id = String(countOf(message, 'timestamp'));
   const text = messageText(own(message, 'content'));

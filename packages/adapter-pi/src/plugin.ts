@@ -24,7 +24,7 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
 
     on('message_end', (event, { sessionManager, cwd, model }) => {
       const id = sessionManager.getSessionId();
-      // A session starts with its first message, as pi's own file does. Older versions change sessions without a shutdown.
+      // A session starts with its first message, as pi's transcript does. Older versions of pi change sessions without `session_shutdown`.
       if (session?.id !== id) {
         current()?.report('SessionEnd');
         session = { id, calls: host.session(id) };
@@ -34,7 +34,7 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
     });
 
     on('agent_end', () => {
-      // The turn is still open if a tool has finished it, in place of an answer. Otherwise these two do nothing.
+      // If pi stops after a tool call, without a final answer, the turn is still open. If the turn has ended, these two calls do nothing.
       current()?.answered();
       current()?.endTurn();
     });

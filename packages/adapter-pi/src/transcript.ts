@@ -20,7 +20,7 @@ function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): 
   const type = ownString(line, 'type');
   const time = timeOf(line);
   if (type === undefined || Number.isNaN(time)) return false;
-  // A fork starts with copies, which are older than it.
+  // A forked session starts with lines that pi has copied from the original session. They are older than the header, and are left out.
   if (time < header.time) return true;
   if (type === 'message') readMessage(calls.at(time), own(line, 'message'));
   // The time serves as an id, so that two compactions after the same prompt both count.

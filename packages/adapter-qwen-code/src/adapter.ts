@@ -36,7 +36,7 @@ export const hookSettings: HookSettings = {
   title: 'Qwen Code',
   file: '.qwen/settings.json',
   folderVariable: 'QWEN_HOME',
-  // Newer versions count in seconds, but still read numbers from 1000 on as milliseconds.
+  // Milliseconds work in old and new versions. Newer ones count in seconds, but still read numbers from 1000 on as milliseconds.
   timeoutUnitMs: 1,
   entry: { name: 'aepkit' },
   // The agent accepts comments in its settings, and skips an invalid entry.
@@ -47,7 +47,7 @@ export const hookSettings: HookSettings = {
 
 /** The tool whose permission prompt is a list of questions. */
 const QUESTION_TOOL = 'ask_user_question';
-/** Members of the inputs of the agent's tools that say what a call is about, in order. */
+/** Members of a tool's input that say what a call is about. A permission prompt shows the first one that the input has. */
 const SUMMARY_MEMBERS = ['command', 'file_path', 'url', 'path', 'plan', 'prompt'];
 
 const common = commonSpec(AGENT);
@@ -58,9 +58,10 @@ export const adapter: AdapterDefinition = defineAdapter({
   hooks: {
     ...commonHooks(AGENT, 'SessionStart', 'SessionEnd', 'Stop', 'StopFailure', 'PostToolUse', 'SubagentStart', 'SubagentStop', 'PostCompact'),
     UserPromptSubmit: startTurn,
-    // The agent asks first, and reports the call only if it may run.
+    // The agent calls this hook before `PreToolUse`, so the tool call has to start here.
     PermissionRequest: (call) => [{ type: 'tool.requested', tool: commonTool(call) }, request(call)],
-    // So this hook means "allowed". The answer is dropped if nobody was asked, and `tool.requested` if the call is already known.
+    // The agent calls this hook only if the tool may run, so it means "allowed".
+    // The answer is dropped if nobody was asked. `tool.requested` is dropped if the call is already known.
     PreToolUse: (call) => [permissionAnswer(commonTool(call), 'allow'), { type: 'tool.requested', tool: commonTool(call) }],
     PostToolUseFailure: (call) => (call.flag('is_interrupt') ? common.hooks.Interrupt(call) : common.hooks.PostToolUseFailure(call)),
     PostToolBatch: deniedCalls,

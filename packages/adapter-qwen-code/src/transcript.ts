@@ -14,7 +14,7 @@ import type { JsonValue } from '@aepkit/envelope';
 
 import { AGENT } from './adapter.js';
 
-/** The transcripts of Qwen Code: a file for each session. It has the tokens of helpers, too. */
+/** The transcripts of Qwen Code: a file for each session. The file also has the tokens of the session's helpers (subagents). */
 export const transcript: TranscriptFormat = {
   folders: ['projects'],
   files: /^[^/]+\/chats\/[^/]+\.jsonl$/,
@@ -39,7 +39,7 @@ function readLine(calls: SessionCalls, line: JsonValue): boolean {
       return true;
     case 'assistant':
       calls.answered(messageText(parts));
-      // `startCall` ignores parts without a call. A call marks the turn as unfinished again.
+      // `answered` has noted that the turn may end here. `startCall` takes that back, unless the part has no call.
       for (const { functionCall: call } of parts) calls.startCall(ownString(call, 'id'), ownString(call, 'name'), own(call, 'args'));
       if (parts.every(({ functionCall }) => functionCall === undefined)) calls.endTurn();
       return true;
@@ -59,7 +59,7 @@ function readResult(calls: SessionCalls, result: unknown, status: string | undef
   const response = own(result, 'response');
   const error = ownString(response, 'error');
   if (status === 'cancelled') calls.endCall(id, 'unfinished');
-  // Hooks report the output as `llmContent`, too.
+  // The output gets the name that it has in a real hook call of Qwen Code: `llmContent`.
   else if (error === undefined) calls.endCall(id, 'completed', { llmContent: own(response, 'output') ?? null });
   else calls.endCall(id, 'failed', error);
 }

@@ -33,14 +33,14 @@ export function appendChild(text: string, container: Node, value: unknown, name?
   const at = end + rest.trimEnd().length;
   const hasTrailingComma = last !== undefined && commaAfter(text, last) !== undefined;
 
-  // In a block, each child has a line of its own. An empty container follows the rest of the file.
+  // In a block, each child has a line of its own. An empty container becomes a block if the file has several lines, or is only `{}`.
   const isBlock = first === undefined ? text.trim().includes('\n') || text.trim() === '{}' : text.slice(container.offset, first.offset).includes('\n');
   const eol = text.includes('\r\n') ? '\r\n' : '\n';
   const indent = /\n([ \t]+)\S/.exec(text)?.[1] ?? '  ';
   const closingBreak = eol + indentAt(text, container.offset);
   const childBreak = isBlock && first !== undefined ? eol + indentAt(text, first.offset) : closingBreak + indent;
 
-  // On one line, the indented form is joined again. That leaves a space after each colon and comma.
+  // Outside a block, we indent the value and then join its lines, to get a space after each colon and comma.
   const json = isBlock ? JSON.stringify(value, null, indent).replaceAll('\n', childBreak) : JSON.stringify(value, null, 1).replace(/\n */g, ' ');
   const space = last === undefined ? '' : ' ';
   // After a line comment, the child needs a new line.
@@ -65,7 +65,7 @@ export function removeAt(text: string, root: Node, path: JSONPath): string {
   const comma = commaAfter(text, child) ?? (previous === undefined ? undefined : commaAfter(text, previous));
   const code = text.slice(0, child.offset).trimEnd();
   const lineBefore = code.slice(Math.max(previous === undefined ? open : endOf(previous), code.lastIndexOf('\n')));
-  // A line comment must not swallow the code after it.
+  // After a line comment, keep the line break if code follows the child on its line. Otherwise, that code would become part of the comment.
   const isCommented = lineBefore.includes('//') && !/^,?[ \t]*\r?\n/.test(text.slice(endOf(child)));
   const start = isCommented ? child.offset : code.length;
   const edits = [{ offset: start, length: endOf(child) - start, content: '' }];

@@ -10,7 +10,7 @@ import { nodePath, PROGRAM_NAME } from './hook-folder.js';
 
 /**
  * End of a command line. If the launcher is broken, dash (the `sh` of Debian) ends with 2. For agents that means "block this call".
- * `cat` ends with 0 instead. It also reads the call, since an agent that cannot write it reports a broken hook.
+ * `cat` ends with 0 instead. It also reads standard input, since an agent that cannot write the hook call there reports a broken hook.
  */
 const FALLBACK = ' 2>/dev/null || cat >/dev/null';
 
@@ -24,7 +24,7 @@ interface HookCommandOptions {
   readonly shared: boolean;
   /** Longest wait for the answer to a permission prompt, in seconds. Default: no wait. */
   readonly holdS?: number | undefined;
-  /** The same for prompts of helpers that the terminal may show only afterwards. Needs `holdS`. Default: no wait. */
+  /** Replaces `holdS` if a helper asks, because the terminal may show that prompt only after the wait. Needs `holdS`. Default: no wait. */
   readonly helperHoldS?: number | undefined;
 }
 
@@ -38,7 +38,7 @@ export function hookCommand({ agent, folder, shared, holdS, helperHoldS }: HookC
     const node = /\s/.test(nodePath(system)) ? 'node' : nodePath(system);
     return `${node.replaceAll('\\', '/')} "${join(folder, PROGRAM_NAME).replaceAll('\\', '/')}" hook ${call}`;
   }
-  // Not `~`: without HOME, dash would look for a folder of that name in the project.
+  // Write `$HOME`, not `~`. If HOME is not set, dash would look for a folder named `~` in the project.
   const launcher = shared ? `"${join(hookFolder(undefined, { platform: 'linux', env: {}, home: '$HOME' }), 'launch')}"` : shellWord(join(folder, 'launch'));
   // An empty launcher would succeed without reading the call. `test` is part of the shell, so it starts no process.
   return `test -s ${launcher} && sh ${launcher} ${call}${FALLBACK}`;

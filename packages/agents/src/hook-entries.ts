@@ -50,7 +50,7 @@ export function findHooks(text: string, agent: string): readonly InstalledHook[]
   );
 }
 
-/** Adds hooks after those that are there: Codex remembers by place which hooks it trusts. */
+/** Adds hooks after the existing ones, so that those keep their indexes. Codex remembers by index which hooks it trusts. */
 export function addHooks(text: string, wanted: readonly WantedHook[], { entry }: HookSettings): string {
   let edited = text.trim() === '' ? `{}${/\r?\n/.exec(text)?.[0] ?? '\n'}` : text;
   for (const { event, command, timeout } of wanted) {

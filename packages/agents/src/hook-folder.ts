@@ -17,8 +17,8 @@ const PLUGINS = new URL('../dist/plugins/', import.meta.url);
 const MAX_LOOKUP_MS = 5000;
 
 /**
- * Writes the folder that installed hooks run: a launcher, the hook command, the plugins, and a link to this Node. Their paths last, whatever happens to the
- * program that wrote them. Agents may run them at the same time, so each is replaced in one step. Throws {@link HookError} `unwritable`.
+ * Writes the folder that installed hooks run: a launcher, the hook command, the plugins, and a link to this Node. They stay there if aepkit
+ * is moved or removed. Agents may run them at the same time, so each is replaced in one step. Throws {@link HookError} `unwritable`.
  *
  * @param folder a folder of `hookFolder` in `@aepkit/config/folders`
  * @param program file with the whole hook command
@@ -26,7 +26,7 @@ const MAX_LOOKUP_MS = 5000;
 export async function writeHookFolder(folder: string, program: string): Promise<void> {
   try {
     makeFolder(folder);
-    // A user who could write here could read hook calls.
+    // A user who could write here could replace the launcher, and so read hook calls.
     await chmod(folder, 0o700);
     if (process.platform !== 'win32') await rejectShared(folder);
     await replaceFile(join(folder, PROGRAM_NAME), await readFile(program), { sync: true });
@@ -40,8 +40,8 @@ export async function writeHookFolder(folder: string, program: string): Promise<
 }
 
 /**
- * Rejects if another user could put a folder of their own at this path: agents would run their launcher. The home folder and those around it do
- * not count, since they also protect the settings of the agents.
+ * Rejects if another user could put a folder of their own at this path: agents would run their launcher. The home folder and its parents are
+ * not checked: a user who can change them can also change the settings of the agents.
  */
 async function rejectShared(folder: string): Promise<void> {
   // Root, this user, and the owner of the home folder, who may differ under sudo.
@@ -80,7 +80,7 @@ async function replaceLink(path: string, target: string): Promise<void> {
   await rename(draft, path);
 }
 
-/** Returns the path of this Node, by its name on the search path if there is one: upgrades keep that name. */
+/** Returns the path of this Node. Prefers a path in `PATH` that leads to it, such as a link, because upgrades keep that path. */
 export function nodePath({ platform, env, execPath }: Pick<NodeJS.Process, 'platform' | 'env' | 'execPath'> = process): string {
   // Relative folders and those in `node_modules` belong to one project, but hooks run in all.
   const folders = (env.PATH ?? '').split(delimiter).filter((folder) => isAbsolute(folder) && !/[\\/]node_modules[\\/]/.test(folder));
@@ -91,7 +91,7 @@ function realPath(path: string): string {
   return ignoreErrors(() => realpathSync(path)) ?? path;
 }
 
-/** The count starts again after this long without a loss, in milliseconds. */
+/** The count of lost calls starts again after this long without a loss, in milliseconds. */
 const WEEK_MS = 7 * 86_400_000;
 
 /** Hook calls that a collector could not store. */
@@ -112,6 +112,6 @@ export function lostCalls(folder: string): LostCalls | undefined {
 /** Adds to {@link lostCalls}. Never throws. */
 export function countLostCalls(folder: string, count: number, reason: string): void {
   const lost: LostCalls = { count: count + (lostCalls(folder)?.count ?? 0), time: Date.now(), reason };
-  // The log of the collector has the loss as well.
+  // A failed write is ignored, because the collector also logs each loss.
   ignoreErrors(() => writeFileSync(join(folder, 'lost.json'), JSON.stringify(lost), { mode: 0o600 }));
 }

@@ -49,6 +49,7 @@ export async function hookProblems(checked: CheckedHooks): Promise<readonly stri
     if (!(await exists(file))) problems.push(`hooks need ${file}, which ${remedy}`);
   }
   for (const folder of new Set(commands.flatMap(({ folder = [] }) => folder))) {
+    // The folder of the launcher can have its own `node`.
     if ((await exists(join(folder, 'node'))) || (await exists('node'))) continue;
     // The launcher reaches a running collector with Perl alone. A plugin always needs Node.
     problems.push(`hooks need Node.js, which is not on the search path. Without it, calls are lost${isPlugin ? '' : ' while the collector is not running'}`);
@@ -66,10 +67,10 @@ export async function hookProblems(checked: CheckedHooks): Promise<readonly stri
 /** Returns why the agent ignores its whole settings file, if it does. */
 function reasonToIgnore({ settings, text, version }: CheckedHooks): string | undefined {
   if (settings.isLenient === true) return undefined;
-  // Our own parser has accepted the text, and it allows only these two additions to JSON.
+  // Our own parser has accepted the text. Beyond JSON, it allows only comments and trailing commas.
   if (ignoreErrors<unknown>(() => JSON.parse(text.replace(/^\ufeff/, ''))) === undefined) return 'it contains comments or trailing commas';
   for (const [event, groups] of Object.entries(membersOf(readSettingsText(text).hooks))) {
-    // Some tools turn hooks off by a new name, such as "_Stop". No version knows it.
+    // Some tools turn a hook off by renaming it, for example to "_Stop". No version of the agent knows such a name.
     const isName = /^[A-Z][A-Za-z]*$/.test(event);
     const invalid = isName ? invalidPart(groups, settings) : undefined;
     if (invalid !== undefined) return `hooks.${event}${invalid} is not valid`;

@@ -108,7 +108,7 @@ export async function uninstallHooks(name: string, options: UninstallOptions = {
   return changeSettings(await loadAgent(name), options, (_, original) => original);
 }
 
-/** Returns the new text of a settings file, from the current one and that without our hooks. Undefined stands for no file. */
+/** Returns the new text of a settings file, from its `current` text and from `original`, the text without our hooks. Undefined stands for no file. */
 type SettingsEdit = (current: string | undefined, original: string | undefined) => string | undefined;
 
 /** Changes the settings file of an agent. It saves a copy first, and records how to take the change back. */
@@ -168,7 +168,7 @@ export async function hookStatus(name: string, options: StatusOptions = {}): Pro
   }
 }
 
-/** Returns the folder that hooks run. People who share a project have it at the same place. */
+/** Returns the folder with the programs that hooks run. A project always uses the default folder, so that its settings work for everyone who shares them. */
 function folderOf({ project, data }: InstallOptions): string {
   return hookFolder(project === undefined ? data : undefined);
 }
@@ -193,7 +193,7 @@ async function wantedHooks(name: string, agent: Agent, options: InstallOptions):
   return (events ?? defaultHooks(agent, version)).map((event) => {
     const waitS = waits[questions[event] ?? ''];
     const timeoutS = waitS === undefined ? Math.min(TIMEOUT_S, maxTimeoutsS?.[event] ?? TIMEOUT_S) : waitS + HOLD_MARGIN_S;
-    // The terminal may show the prompt of a helper only afterwards, so that gets the wait that the user chose.
+    // For a helper, the terminal may show the prompt only after the wait. So helpers wait only as long as the user chose.
     const helperHoldS = questions[event] === 'meanwhile' ? holdS : undefined;
     const command = hookCommand({ agent: name, folder: folderOf(options), shared: project !== undefined, holdS: waitS, helperHoldS });
     return { event, command, timeout: (timeoutS * 1000) / timeoutUnitMs };

@@ -29,13 +29,14 @@ export function inHome(path: string): string {
   return join(homedir(), path);
 }
 
-/** Without the version, hooks could be installed that make the agent ignore all its settings. So a busy machine gets time. */
+/** Time limit for `--version`, long enough for a busy machine. Without the version, we might install hooks that make the agent ignore all its settings. */
 const MAX_WAIT_MS = 30_000;
 
-/** Returns the version of the installed agent, if it decides which hooks the agent accepts. Undefined if it does not, or cannot be found. */
+/** Returns the version of the installed agent. Undefined if the version cannot be found, or if the agent has no `strictVersions`, so that it does not matter. */
 export async function agentVersion({ strictVersions }: HookSettings): Promise<string | undefined> {
   if (strictVersions === undefined) return undefined;
-  // Installers put agents into ~/.local/bin, but only the shells of people search it. An empty entry would stand for the current folder.
+  // Installers put agents into ~/.local/bin, which may be in `PATH` only in the shell of the user.
+  // `filter` drops an empty `PATH`, because an empty entry would stand for the current folder.
   const path = [process.env.PATH, join(homedir(), '.local', 'bin')].filter(Boolean).join(delimiter);
   try {
     // On Windows, npm installs programs as `.cmd` files, which only a shell runs.
@@ -46,7 +47,7 @@ export async function agentVersion({ strictVersions }: HookSettings): Promise<st
   }
 }
 
-/** Returns whether an agent reads a settings file with this hook. If its version is unknown, it counts as a new one. */
+/** Returns whether an agent reads a settings file with this hook. If the version is unknown, we assume a recent agent, which accepts all hooks. */
 export function acceptsHook({ strictVersions }: HookSettings, event: string, version: string | undefined): boolean {
   // Versions older than `before` ignore the whole file if it has a hook that they do not know.
   if (strictVersions === undefined || version === undefined || !isOlder(version, strictVersions.before)) return true;

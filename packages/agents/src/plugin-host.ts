@@ -18,10 +18,10 @@ const MAX_FLUSH_MS = 1000;
 const BUN_BUFFER_BYTES = 16_384;
 
 /**
- * Creates the host of a plugin. It writes calls to a hook command that runs beside the agent, and that ends after it has passed them all on.
+ * Creates the host of a plugin. The host writes calls to a hook command, a separate process that ends only after it has passed all calls on.
  * So the agent waits neither for the collector nor for the disk, and can exit at any time.
  *
- * @param url URL of a file in the hook folder
+ * @param url URL of the plugin file. It is in the hook folder, beside the hook command `aep.mjs` and a link to Node
  */
 export function createPluginHost(agent: string, url: string): PluginHost {
   const listeners = new Set<(line: string) => Promise<void>>();
@@ -32,7 +32,7 @@ export function createPluginHost(agent: string, url: string): PluginHost {
   const send = guard((payload: unknown) => {
     if (input?.writable !== true) input = startHookCommand(agent, url, listeners);
     if (input.writableLength > MAX_WAITING_CHARS) return;
-    // For `node:readline`, the separators of Unicode end a line, too.
+    // For `node:readline`, U+2028 and U+2029 end a line, too.
     const line = `${JSON.stringify(payload).replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')}\n`;
     written = new Promise((resolve) => input?.write(line, resolve)).catch(ignore);
     clearTimeout(idle);
@@ -61,7 +61,7 @@ function startHookCommand(agent: string, url: string, listeners: Iterable<(line:
     // The data folder contains the hook folder. `slice` drops the final slash. The agent's options for Node are not meant for this process.
     env: { ...process.env, AEP_DATA: pathOf('..').slice(0, -1), NODE_OPTIONS: '' },
     stdio: ['pipe', 'pipe', 'ignore'],
-    // Ctrl-C in the agent's terminal must not end it.
+    // Ctrl-C in the agent's terminal must not end the hook command.
     detached: true,
     windowsHide: true,
   });

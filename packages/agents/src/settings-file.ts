@@ -1,4 +1,4 @@
-// Reads and replaces settings files, and records how to restore them. Callers put the path of the file before each error message.
+// Reads and replaces settings files, and records how to restore them. Error messages have no subject: callers start them with the path of the file.
 import { createHash } from 'node:crypto';
 import { constants, readFileSync } from 'node:fs';
 import { access, chown, readdir, readFile, readlink, realpath, rm, rmdir, stat } from 'node:fs/promises';
@@ -34,12 +34,12 @@ export interface SettingsChange {
   readonly before: string | undefined;
   /** New text. Undefined removes the file. */
   readonly after: string | undefined;
-  /** Permissions of a new file. Others keep theirs. */
+  /** Permissions of a new file. An existing file keeps its permissions. */
   readonly mode?: number;
 }
 
 /**
- * Replaces or removes a settings file. Links stay, and so does the owner. Returns the outermost folder that it had to create.
+ * Replaces or removes a settings file. Follows symbolic links, and keeps the owner of the file. Returns the outermost folder that it had to create.
  *
  * Throws {@link HookError} `unwritable`, or `changed` if the text is no longer the one that was read.
  */
@@ -50,7 +50,7 @@ export async function replaceSettings(path: string, { before, after, mode = 0o60
   try {
     const target = await targetOf(path);
     const stats = before === undefined ? undefined : await stat(target);
-    // A rename would also replace a file that is read-only.
+    // `replaceFile` and `rm` would succeed even for a read-only file, so check the permission here.
     if (stats !== undefined) await access(target, constants.W_OK);
     if (after === undefined) {
       await check();
@@ -109,7 +109,7 @@ export interface InstallRecord {
   readonly project?: string | undefined;
 }
 
-/** Returns the folder with the record and the last copy of a settings file. */
+/** Returns the folder with the {@link InstallRecord} and the latest backup of a settings file. */
 export function recordFolder(agent: string, file: string): string {
   return join(stateFolder(), 'hooks', `${agent}-${createHash('sha256').update(file).digest('hex').slice(0, 16)}`);
 }

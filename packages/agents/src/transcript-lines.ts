@@ -15,14 +15,14 @@ export interface TranscriptLines {
 
 /**
  * Reads the lines of a transcript, a few at a time. The last line comes only if it is complete: the agent may still write it. Lines of any length are
- * read in little memory, because long strings in them are cut. They are images, mostly.
+ * read in little memory, because long strings in them are cut. Such strings are usually images.
  *
  * A file that ends in `.zst` is unpacked, from Node.js 22.15 on, and always read from its beginning. Rejects with the error of the file system or of zlib.
  *
  * @param from offset of the first line to read. Pass 0 for a `.zst` file
  */
 export async function* readTranscript(path: string, from = 0): AsyncGenerator<TranscriptLines> {
-  // A link would lead out of the folder that was searched, and a pipe would wait for its other end. On Windows the flags count as 0.
+  // A link could lead out of the folder that was searched, and a pipe would wait for a writer. Windows lacks the last two flags: `undefined` counts as 0.
   const file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   try {
     const line = new PartialLine();
@@ -64,7 +64,7 @@ function unpacked(file: FileHandle): AsyncIterable<Buffer> {
 
 /** Lines up to this size are read as they are, in bytes. In longer ones, long strings are cut. */
 const MAX_WHOLE_BYTES = 1_048_576;
-/** Strings are cut after this many bytes. It is more than an Event can have. */
+/** Strings are cut after this many bytes. By default, an adapter keeps less of a string anyway: see `maxContentBytes`. */
 const MAX_STRING_BYTES = 300_000;
 /** Maximum size of a line after its strings were cut, in bytes. A longer line comes as an empty string. */
 const MAX_LINE_BYTES = 8_388_608;
@@ -85,7 +85,7 @@ export class PartialLine {
 
   add(part: Buffer): void {
     if (part.length === 0) return;
-    // The system provides only the pages that are written.
+    // The buffer is large, but the system provides memory only for the parts that are written.
     const buffer = (this.#buffer ??= Buffer.allocUnsafe(MAX_LINE_BYTES));
     if (this.#scan === undefined) this.bytes += part.copy(buffer, this.bytes);
     else this.#shorten(part, buffer, this.bytes);
@@ -101,7 +101,7 @@ export class PartialLine {
     return text ?? '';
   }
 
-  /** Copies JSON without the ends of long strings. It never cuts inside an escape sequence. The target ignores bytes after its end. */
+  /** Copies JSON without the ends of long strings. It never cuts inside an escape sequence. Bytes that do not fit into `target` are lost, but still count in `bytes`. */
   #shorten(source: Buffer, target: Buffer, start: number): void {
     let { limit = Infinity, escapeRest = 0, isCut = false } = this.#scan ?? {};
     // Usually this is the middle of an image.

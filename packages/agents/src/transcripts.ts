@@ -29,7 +29,7 @@ export interface Transcript {
 }
 
 /**
- * Returns the transcripts of an agent, the one that was written last at the end. Folders that do not exist or cannot be read count as empty.
+ * Returns the transcripts of an agent, sorted by `modifiedAt`, oldest first. Folders that do not exist or cannot be read count as empty.
  * Links are not followed: they could lead out of the agent's folder.
  */
 export async function findTranscripts(agent: string): Promise<readonly Transcript[]> {
@@ -66,7 +66,7 @@ export async function cwdOf({ agent, path }: Transcript): Promise<string | undef
   return await readFile(file.path, 'utf8').then((text) => text.trim() || undefined, () => undefined);
 }
 
-/** An import recognises an unreadable file by `errno`. Errors of SQLite and of JSON have none, so they get -5, which is EIO. */
+/** An import recognises an unreadable file by `errno`. Errors of SQLite and of JSON have none, so every cause gets -5, which is EIO. */
 function throwUnreadable(path: string, cause: unknown): never {
   throw Object.assign(new Error(`cannot read ${path}`, { cause }), { code: errorCode(cause) ?? 'EIO', errno: -5, path });
 }
@@ -88,7 +88,7 @@ export async function transcriptAt(agent: string, path: string): Promise<Transcr
   return isInside ? await describe(agent, file) : undefined;
 }
 
-/** Returns the transcripts of the helpers of a session, at the place that its reader names. It looks only inside the agent's own folder. */
+/** Returns the transcripts of a session's helpers (subagents), at the place from `TranscriptReader.helpers`. Looks only inside the agent's own folder. */
 export async function helperTranscripts({ agent, path }: Transcript, { folder, ids = [''] }: HelperFiles): Promise<readonly Transcript[]> {
   const start = join(path, '..', folder);
   if (!(await storeOf(agent)).roots.some((root) => (start + sep).startsWith(root + sep))) return [];

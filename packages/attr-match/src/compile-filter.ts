@@ -8,7 +8,7 @@ import { createFilter, type Filter } from './filter.js';
 
 /** Limits of a filter. `Infinity` turns one off. */
 export interface FilterLimits {
-  /** Maximum size of the filter text in bytes of UTF-8. Without text, the keys and strings count. Default 64 KiB. A larger filter throws `too-large`. */
+  /** Maximum size of the filter text in bytes of UTF-8. `compileFilter` counts keys, strings and bigints. Default 64 KiB. More throw `too-large`. */
   readonly maxTextBytes?: number;
   /** Maximum number of members. Default 64. More throw `too-many-keys`. */
   readonly maxKeys?: number;
@@ -19,8 +19,8 @@ export interface FilterLimits {
 const DEFAULT_LIMITS: Required<FilterLimits> = { maxTextBytes: 65_536, maxKeys: 64, maxValues: 1_000 };
 
 /**
- * Core attributes that a filter cannot use (AEP-0003 §6.2.1). Positions are for resuming, trace context is only passed on, and routing never
- * reads payloads.
+ * Core attributes that a filter cannot use (AEP-0003 §6.2.1). `seq` is for resuming, `traceparent` is only passed on, and routing never
+ * reads `data`.
  */
 const NOT_FILTERABLE: ReadonlySet<string> = new Set(['time', 'seq', 'aep', 'traceparent', 'data']);
 
@@ -100,7 +100,7 @@ function listClause(key: string, given: readonly FilterScalar[]): Clause {
 }
 
 function rangeClause(range: Record<string, unknown>, path: string): Clause {
-  // Without a prototype, a polluted Object.prototype cannot add a bound.
+  // `bounds` has no prototype, so that it cannot inherit `gte` or `lte` from a polluted Object.prototype.
   const bounds = Object.create(null) as { gte?: Severity; lte?: Severity };
   const operators = Reflect.ownKeys(range);
   for (const operator of operators) {

@@ -12,8 +12,8 @@ import { CodedError } from '@aepkit/envelope/internal';
  * - `inexact-integer`: a JavaScript number beyond ±(2^53−1) may have been rounded. Pass a bigint.
  * - `empty-inclusion`: an array is empty.
  * - `invalid-pattern`: a `*` in `type` is not the end of a valid `prefix.*`.
- * - `pattern-not-allowed`: a string of another key contains a `*`.
- * - `comparison-not-allowed`: another key than `severity`, or an array, has `gte` or `lte`.
+ * - `pattern-not-allowed`: a string contains a `*`, but its key is not `type`.
+ * - `comparison-not-allowed`: `gte` or `lte` is used inside an array, or for a key other than `severity`.
  * - `invalid-comparison`: a comparison has an unknown operator, an unknown severity or no bound.
  * - `too-large`, `too-many-keys`, `too-many-values`: a limit was exceeded. Subscribers get `limit-exceeded`.
  */

@@ -16,7 +16,7 @@ export interface Filter {
   readonly text: string;
 }
 
-/** The clauses of each filter: its compiled members. They are not part of its public form, but the index needs them. */
+/** The clauses of each filter: its compiled members. They are not part of its public form, but filter-index.ts needs them. */
 const compiled = new WeakMap<Filter, readonly Clause[]>();
 
 /** Creates a filter from checked clauses. */

@@ -1,7 +1,7 @@
 import { CodedError } from '@aepkit/envelope/internal';
 
 /**
- * Code of an {@link HttpEmitError}. Only `network`, `unavailable` and `overloaded` were tried several times.
+ * Code of an {@link HttpEmitError}. The emitter retries a request only for `network`, `unavailable` and `overloaded`.
  *
  * - `invalid-event`: 400. `index` is the place of the invalid Event.
  * - `unauthorized`: 401. The token is missing or wrong.

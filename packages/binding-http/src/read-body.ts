@@ -29,7 +29,7 @@ export type BodyReaderOptions = Partial<Readonly<typeof BODY_LIMITS>>;
 /** Fills in the default limits of bodies. Throws RangeError. */
 export function resolveBodyOptions(options: BodyReaderOptions, maxEventBytes?: number): Required<BodyReaderOptions> {
   const resolved = resolveLimits(options, BODY_LIMITS);
-  // For Events, room for a single one is enough. So `maxBodyBytes` can be turned off while `maxPendingBytes` still limits memory.
+  // If bodies contain Events, `maxPendingBytes` only needs room for one Event. So `maxBodyBytes` can be turned off while `maxPendingBytes` still limits memory.
   if (resolved.maxPendingBytes < Math.min(resolved.maxBodyBytes, maxEventBytes ?? Infinity)) throw new RangeError('maxPendingBytes must not be smaller than one body');
   return resolved;
 }
@@ -63,7 +63,7 @@ export type ReadBody = <T>(request: RequestView, maxBytes: number, use: (body: B
 /** Creates a {@link ReadBody} whose calls share one byte budget. */
 export function sharedBodyReader({ maxPendingBytes, bodyTimeoutMs: timeoutMs }: Required<BodyReaderOptions>): ReadBody {
   let pendingBytes = 0;
-  // A body counts only after it was decompressed, so decompress one at a time. That also keeps a core for the event loop.
+  // Decompressed bytes count towards the budget only when the whole body is decompressed. So decompress one at a time. That also keeps a core for the event loop.
   const oneAtATime = serial();
   return async (request, maxBytes, use) => {
     const { header, incoming } = request;
@@ -114,13 +114,13 @@ export function readIncoming(incoming: Readable, { maxBytes, timeoutMs, reserve 
     };
     const onClose = (): void => stop(rejection('invalid-event', 'the body is incomplete', { code: 'body-aborted' }));
     const cancel = after(systemTimers, timeoutMs, () => stop(rejection('timeout', `the body took longer than ${timeoutMs} ms`, { code: 'body-timeout' })));
-    // The listener for errors stays, because a late reset needs one.
+    // `stop` leaves the listener for errors in place. Without it, a later reset of the connection would be an uncaught error.
     incoming.on('data', onData).on('end', stop).on('close', onClose).on('error', onClose);
     if (incoming.destroyed) onClose();
   });
 }
 
-/** Reads a web body in the same way, and cancels its rest. */
+/** Reads a web body like {@link readIncoming}, and cancels what was not read. */
 export function readStream(body: ReadableStream<Uint8Array> | null, bounds: BodyBounds): Promise<Buffer> {
   const stream = body === null ? Readable.from([]) : Readable.fromWeb(body);
   return readIncoming(stream, bounds).finally(() => stream.destroy());

@@ -79,7 +79,7 @@ export function contentCoding(header: string | null | undefined): Coding | undef
   throw rejection('unsupported-content-encoding', `Content-Encoding is not one of ${CODINGS}`, {}, { 'accept-encoding': CODINGS });
 }
 
-/** Returns the headers of a response to a page of an allowed origin. Credentials are not allowed, because tokens are sent in headers. */
+/** Returns the headers of a response to a page of an allowed origin. They do not allow cookies, because a page sends its token in a header. */
 export function corsHeaders(origin: string | undefined): Record<string, string> | undefined {
   if (origin === undefined) return undefined;
   return { 'access-control-allow-origin': origin, 'access-control-expose-headers': 'retry-after', vary: 'origin' };

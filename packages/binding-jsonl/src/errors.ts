@@ -50,7 +50,7 @@ export class JsonlWriteError extends JsonlError<JsonlWriteErrorCode> {
   override readonly name = 'JsonlWriteError';
   /**
    * Indexes, from 0, of the Events that may be missing in the file. All others were written. `undefined` if the call was rejected as a
-   * whole. With `sync-failed` these Events are in the file, but may not be on the disk.
+   * whole. With `sync-failed` these Events are in the file, but may not be on the disk. `append` sets this member after it creates the error.
    */
   readonly failed: readonly number[] | undefined;
 }
@@ -76,7 +76,7 @@ const CODES_BY_ERRNO: readonly (readonly [JsonlWriteErrorCode, readonly string[]
   ['closed', ['ERR_STREAM_DESTROYED', 'ERR_STREAM_WRITE_AFTER_END']],
 ];
 
-/** Wraps an error of the system. Without `path`, it comes from a stream. `code` replaces the one that follows from the error. */
+/** Wraps an error of the system. Leave out `path` for an error of a stream. `code` overrides the code from `CODES_BY_ERRNO`. */
 export function writeError(cause: unknown, path?: string, code?: JsonlWriteErrorCode): JsonlWriteError {
   if (cause instanceof JsonlWriteError) return cause;
   const detail = errorCode(cause) ?? (cause instanceof Error ? cause.message : String(cause));

@@ -26,7 +26,7 @@ export function logPath(root: string, event: { readonly agent: string; readonly 
   return join(root, encodeName(event.agent), name);
 }
 
-/** Maximum length of an encoded name in characters. File systems allow 255, and rotation adds 40. Longer names are replaced by a hash. */
+/** Maximum length of an encoded name in characters. File systems allow 255, and extension and rotation add 39. Longer names are replaced by a hash. */
 export const MAX_NAME_LENGTH = 160;
 /** Reserved device names on Windows, with any extension. */
 const DEVICE = /^(?:con|prn|aux|nul|com[0-9]|lpt[0-9]|conin\$|conout\$)(?=\.|$)/i;

@@ -16,7 +16,7 @@ export function fileId({ dev, ino }: BigIntStats): string {
   return `${dev}:${ino}`;
 }
 
-/** Reads the bytes in `[start, end)` with one system call, or fewer if the file is shorter. */
+/** Reads the bytes in `[start, end)` with one system call. Returns fewer bytes if the file is shorter. */
 export async function readRange(file: FileHandle, start: number, end: number): Promise<Buffer> {
   const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(end - start), 0, end - start, start);
   return buffer.subarray(0, bytesRead);

@@ -100,7 +100,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     }
   }
 
-  /** Opens the first file. Lists rotated files before, so that the next scan finds every later rotation. */
+  /** Opens the first file. Scans for rotated files first, so that a rotation right after the opening counts as new in the next scan. */
   async *#begin(): Batches {
     const { from } = this.#settings;
     const rotated = await this.#scan();
@@ -124,7 +124,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     } else if (own !== undefined) {
       const listed = rotated.find(({ path }) => path === own.path) ?? own;
       yield* this.#readRotated(own);
-      // If the order is unknown, yield Events twice rather than skip them.
+      // Continue with the newer files, and with those whose age compares as equal (0). It is better to yield Events twice than to skip them.
       yield* this.#switchFile(rotated.filter((file) => compareAge(file, listed) >= 0));
     } else if (from.offset > 0) {
       yield [{ type: 'lost', file: from.file, offset: from.offset }];
@@ -245,7 +245,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     return appeared;
   }
 
-  /** Call this before opening the path. Reading from a pipe would remove its content. */
+  /** Throws if the path is not a regular file. Call this before opening the path, because reading from a pipe would remove its content. */
   async #stat(): Promise<BigIntStats | undefined> {
     const stats = await statPath(this.#path);
     if (stats?.isFile() === false) throw new JsonlFollowError('not-a-file', `${this.#path} is not a regular file. Read pipes with readJsonl`, { path: this.#path });

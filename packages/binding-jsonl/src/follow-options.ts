@@ -30,8 +30,8 @@ export type FollowedLine = JsonlItem & { readonly file: string };
  * - `truncated`: `file` was cut or rewritten after it had been read up to `offset`. Reading starts again at 0. Unread lines are lost,
  *   unless the file was copied before the cut, as log rotation does, and that copy was found.
  * - `missing`: there is no file at the path.
- * - `lost`: the position to resume at no longer exists. Reading starts with the file at the path. With `offset` 0, a rotated file
- *   disappeared before it was read.
+ * - `lost`: the position to resume at no longer exists. Reading starts with the file at the path. If `offset` is 0, the note
+ *   instead means that a rotated file disappeared before it was read.
  * - `polling`: the system cannot watch the folder, so changes are found by polling.
  */
 export type FollowNote =
@@ -46,8 +46,8 @@ export type FollowItem = FollowedLine | FollowNote;
 /** Options of {@link followJsonl}. */
 export interface FollowOptions extends LineReaderOptions {
   /**
-   * Where to start: at the beginning (`start`, the default), after the last complete line (`end`), or at a stored position. After `end`,
-   * lines are counted from there.
+   * Where to start: at the beginning (`start`, the default), after the last complete line (`end`), or at a stored position. With `end`,
+   * line numbers do not count the skipped lines.
    */
   readonly from?: 'start' | 'end' | JsonlPosition;
   /** Ends the iteration when aborted. */
@@ -75,7 +75,7 @@ export type FollowSettings = FollowOptions & Required<Pick<FollowOptions, 'from'
 /** Adds defaults. Throws RangeError, or {@link JsonlFollowError} `invalid-position`. */
 export function resolveFollowOptions(options: FollowOptions): FollowSettings {
   const { from = 'start', lateMs = 10_000, maxLateFiles = 16 } = options;
-  // The caller has probably read the position from a file.
+  // The type proves nothing here, because a position usually comes from a stored file.
   if (from !== 'start' && from !== 'end' && !isPosition(from)) {
     throw new JsonlFollowError('invalid-position', 'from must be start, end, or a position that a follower returned');
   }

@@ -22,7 +22,7 @@ export type JsonlItem = JsonlLineRange & (
   | { readonly type: 'event'; readonly event: WireEvent }
   /** An invalid line, which the reader skips. `path` is the JSON path of the problem. `message` contains member names, but never values. */
   | { readonly type: 'bad'; readonly code: JsonlBadCode; readonly path: string; readonly message: string }
-  /** The first line of an unsupported version. Later ones are only counted. `version` is untrusted, and cut after 64 characters. */
+  /** The first line of an unsupported version. Its further lines are only counted. `version` is untrusted, and cut after 64 characters. */
   | { readonly type: 'skipped-version'; readonly version: string }
   /** A line that contains only white space. */
   | { readonly type: 'blank' }
@@ -98,7 +98,7 @@ export class JsonlReader {
 
   /** Reads the next bytes and returns an item for each line that they complete. `chunk` can be reused afterwards. */
   push(chunk: Uint8Array): JsonlItem[] {
-    // Offsets count bytes, and decoding may have replaced some. So strings are not accepted.
+    // Offsets count bytes. A string does not tell how many bytes it had, because decoding replaces invalid ones.
     if (!(chunk instanceof Uint8Array)) throw new TypeError('a chunk must be a Uint8Array');
     const items: JsonlItem[] = [];
     splitLines(chunk, this.#pending, this.#maxLineBytes, (size, text) => {
@@ -131,7 +131,7 @@ export class JsonlReader {
   #read(text: string, range: JsonlLineRange): CompleteLine {
     if (isBlank(text)) return { type: 'blank', ...range };
     try {
-      // The size was checked before. `parseEvent` is faster with its default limit, so keep that if it has no effect.
+      // The line is within `maxLineBytes`. `parseEvent` is faster without options, so lift its own size limit only if that is the lower one.
       const event = parseEvent(text, this.#maxLineBytes > DEFAULT_MAX_BYTES ? { maxBytes: Infinity } : undefined);
       return { type: 'event', event, line: range.line, start: range.start, end: range.end };
     } catch (error) {
@@ -156,8 +156,8 @@ export class JsonlReader {
 }
 
 /**
- * Returns the version if the line belongs to an unsupported one, which is anything but `0.1` (AEP-0003 §3.1). Such a line may break
- * our limits on depth and text. A duplicate member is always invalid, because the line could name two versions.
+ * Returns the version if the line belongs to an unsupported one, which is anything but `0.1` (AEP-0003 §3.1). Another version may allow
+ * deeper nesting or lone surrogates, so these errors count too. A duplicate member is always invalid, because the line could name two versions.
  */
 function otherVersion(text: string, code: EnvelopeError['code']): string | undefined {
   if (code !== 'unsupported-version' && code !== 'too-deep' && code !== 'lone-surrogate') return undefined;

@@ -93,7 +93,7 @@ abstract class Appender implements AsyncDisposable {
     return file;
   }
 
-  /** Writes to as many files at the same time as may be open. All calls with Events for a file share a write. */
+  /** Writes the waiting lines, to at most `maxOpenFiles` files at a time. All lines for one file share a write. */
   async #writeWaiting(): Promise<void> {
     const { fsync, onError } = this.#settings;
     const byPath = [...Map.groupBy(this.#waiting.splice(0), ({ path }) => path)];

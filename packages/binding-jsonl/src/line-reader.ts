@@ -5,7 +5,7 @@ const LF = 0x0a;
 /** Returns whether a line has only white space. */
 export const isBlank = (line: string): boolean => /^[ \t\r]*$/.test(line);
 
-/** Number of bytes decoded together. The JSON text of an Event is a slice of a decoded block, so a stored Event keeps up to this much in memory. */
+/** Number of bytes decoded together. Each line is a slice of a decoded block, so a line that the caller stores keeps up to this much in memory. */
 const BLOCK_BYTES = 8_192;
 
 /** Receives the size of a line in bytes, without its line feed, and its text. The text is missing if the line is too long or not UTF-8. */
@@ -14,7 +14,7 @@ type OnLine = (size: number, text: string | undefined) => void;
 /** Calls back for each line that a chunk completes. The rest of the chunk stays in `pending`. */
 export function splitLines(chunk: Uint8Array, pending: LineBuffer, maxLineBytes: number, onLine: OnLine): void {
   let start = 0;
-  /** Lines that start before this offset are decoded separately: they began in an earlier chunk, or their block is not UTF-8. */
+  /** Lines that start before this offset are decoded one by one, because their block is not UTF-8. 1 selects the first line, which continues `pending`. */
   let separateUntil = pending.size > 0 ? 1 : 0;
   for (let end = chunk.indexOf(LF); end >= 0; end = chunk.indexOf(LF, start)) {
     const blockEnd = start < separateUntil ? 0 : chunk.lastIndexOf(LF, start + Math.min(BLOCK_BYTES, maxLineBytes)) + 1;

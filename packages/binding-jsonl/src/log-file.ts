@@ -35,7 +35,7 @@ interface FileEnd {
 interface OpenFile {
   readonly file: FileHandle;
   readonly id: string;
-  /** The end of the file after our last complete write. Another size shows that it must be checked again. */
+  /** The end of the file after our last complete write. If the file has another size now, its end must be checked again. */
   end?: FileEnd;
 }
 
@@ -79,7 +79,7 @@ export class LogFile {
 
   /**
    * Renames the file, unless it is empty or missing. If another writer has just rotated, this renames the new, small file. No Events are lost,
-   * because names of rotated files are unique and every writer looks up the path.
+   * because names of rotated files are unique and every writer checks before each write which file is at the path.
    */
   async rotate(): Promise<string | undefined> {
     const to = rotatedPath(this.#path, Date.now(), randomBytes(6).toString('hex'));
@@ -181,7 +181,7 @@ export class LogFile {
 
 /**
  * Checks the end of a file. Another process may be writing at this moment, so a missing line feed only counts if the file has stopped
- * growing. A wrong result only costs a blank line, because the system never mixes two writes.
+ * growing. A wrong `torn: true` only costs a blank line, because the system never mixes two writes.
  */
 export async function fileEnd(file: FileHandle): Promise<FileEnd> {
   let previousSize = -1;

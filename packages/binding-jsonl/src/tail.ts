@@ -15,7 +15,7 @@ const CHUNK_BYTES = 65_536;
 /** Items in groups, because each step of an asynchronous generator costs time. */
 export type Batches<Result = void> = AsyncGenerator<Iterable<FollowItem>, Result, void>;
 
-/** An open file that is read as it grows. Its inode cannot be reused while it is open. */
+/** An open file that is read as it grows. While it is open, no other file can get its inode, and so its `id`. */
 export class Tail {
   readonly path: string;
   readonly stats: BigIntStats;
@@ -28,7 +28,7 @@ export class Tail {
   #reader = new JsonlReader();
   /** The bytes before `offset`, to compare at the next read. */
   #window: Buffer = Buffer.alloc(0);
-  /** End of the last line that the caller received, and the bytes before it. `position` saves computing their hash again. */
+  /** End of the last line that the caller received, and the bytes before it. `position` caches the result of `position()`, which hashes those bytes. */
   #delivered: { offset: number; line: number; window: Buffer; position?: JsonlPosition } = { offset: 0, line: 1, window: this.#window };
 
   private constructor(path: string, stats: BigIntStats, file: FileHandle, maxLineBytes: number) {
@@ -59,7 +59,7 @@ export class Tail {
     return fileId(this.stats);
   }
 
-  /** Continues at the start of a line with this number. */
+  /** Continues at `offset`, which must be the start of a line. `line` is the number that this line gets. */
   async seek(offset: number, line = 1): Promise<void> {
     this.#window = await readRange(this.file, Math.max(0, offset - WINDOW_BYTES), offset);
     this.#reader = new JsonlReader({ maxLineBytes: this.#maxLineBytes, offset, line });
@@ -67,7 +67,7 @@ export class Tail {
     this.offset = offset;
   }
 
-  /** Reads to the end of the file. Each read starts with known bytes. If they differ, the file was truncated, even if it is larger now. */
+  /** Reads to the end of the file. Each read includes the bytes of `#window` again. If they have changed, the file was truncated, even if it is larger now. */
   async *read(): Batches<'end' | 'truncated'> {
     for (;;) {
       const known = this.#window.length;
@@ -96,7 +96,7 @@ export class Tail {
     return tail === undefined ? [] : [{ ...tail, file: this.id }];
   }
 
-  /** Yields the items after the known bytes, and moves the position with each. */
+  /** Yields the items in `bytes`, and moves the position with each. The first `known` bytes were read before, and are skipped. */
   *#deliver(bytes: Buffer, known: number): Generator<FollowItem> {
     const file = this.id;
     const start = this.offset - known;

@@ -17,7 +17,7 @@ export interface FoundFile {
 
 /** Notices changes of a log and of its rotated files, through the system and by polling. */
 export class Watcher {
-  /** Folders that cannot be watched. The follower reports and removes these notes. */
+  /** A `polling` note for each folder that cannot be watched. The follower yields and removes these notes. */
   readonly failures: FollowNote[] = [];
   readonly #path: string;
   readonly #settings: FollowSettings;
@@ -43,7 +43,7 @@ export class Watcher {
       while (signal?.aborted !== true) {
         // Start to wait before the check, so that no change during it is missed.
         const changed = this.#wakeup.wait();
-        // There is no timer at the start, and after it has fired.
+        // The first round is a poll, and so is each round after the timer has fired.
         const isPoll = cancelPoll === undefined;
         cancelPoll ??= after(systemTimers, pollMs, () => {
           cancelPoll = undefined;

@@ -43,7 +43,7 @@ export interface JsonlWriterOptions extends JsonlCommonOptions {
 
 /** Options of {@link JsonlLog}. */
 export interface JsonlLogOptions extends JsonlCommonOptions {
-  /** Folder that contains the folders of the agents. */
+  /** Folder of the logs. The file of a session is `{root}/{agent}/{session}.jsonl`. */
   readonly root: string;
   /** Maximum number of open files. Default: 64. */
   readonly maxOpenFiles?: number;

@@ -5,7 +5,7 @@ import { ignoreErrors, utf8Length } from '@aepkit/envelope/internal';
 /** Maximum length of an `id:` value in bytes of UTF-8. nginx accepts header lines of 8 KB, Node 16 KB for all headers. */
 export const MAX_EVENT_ID_BYTES = 4096;
 
-/** Bytes of an id that are reserved for epoch, seq and their colons. */
+/** Bytes of an id that are reserved for epoch, seq and their colons. With 16 digits for each number, they need at most 34. */
 const POSITION_BYTES = 36;
 
 /** The last comment of a stream says why it ends. */
@@ -14,9 +14,8 @@ export const CLOSING_COMMENTS = ['shutting-down', 'slow-consumer', 'replay-stall
 /**
  * Returns a position as the `id:` of an SSE message: `{session}:{epoch}:{seq}` (AEP-0003 §3.3).
  *
- * Returns `undefined` if a `Last-Event-ID` header could not contain the session.
- * Such a session is empty, has a control character other than a tab inside,
- * starts with a space or tab, or makes the id longer than {@link MAX_EVENT_ID_BYTES}. Such an Event is sent without an id. Resume its session with `from`.
+ * Returns `undefined` if a `Last-Event-ID` header could not contain the session. Such a session is empty, starts with a space or tab, has a control
+ * character other than a tab, or is too long for {@link MAX_EVENT_ID_BYTES}. Its Events are sent without an id. Resume it with the parameter `from`.
  *
  * @example
  * formatEventId({ session: 'a:b', epoch: 3, seq: 17 }) // 'a:b:3:17'
@@ -38,8 +37,8 @@ export function parseEventId(id: string): Position | undefined {
 }
 
 /**
- * Reads a `Last-Event-ID` header. Returns `malformed` if it is not a position. The stream is live then, because a browser can neither
- * correct the header nor recover from an error status (AEP-0003 §3.3).
+ * Reads a `Last-Event-ID` header. Returns `malformed` if it is not a position. The server then ignores the header, because a browser can neither
+ * correct it nor recover from an error status (AEP-0003 §3.3).
  */
 export function readLastEventId(header: string | undefined): Position | 'malformed' | undefined {
   if (header === undefined || header === '') return undefined;
@@ -53,8 +52,8 @@ function fromLatin1(header: string): string {
 }
 
 /**
- * Returns the comment for a gap marker, without the colon and the space before it (AEP-0003 §3.3). CR, LF and NUL in the session are percent-encoded,
- * because the comment must stay on one line. So is a `%` that could be read as one of these.
+ * Returns the comment for a gap marker, without the leading `: ` (AEP-0003 §3.3). It says that the Events of a session before this position are missing.
+ * CR, LF and NUL in the session are percent-encoded, because the comment must stay on one line. A `%` is encoded if it could be read as such an escape.
  *
  * @example
  * formatExhausted({ session: 'build 7', epoch: 0, seq: 12 }) // 'replay-exhausted build 7 0:12'

@@ -17,8 +17,8 @@ export interface NodeResponse {
 }
 
 /**
- * Writes the body of one response as a web stream. On Node, it writes to the raw response whenever the server has sent all earlier bytes, which is
- * faster. The server still sends the head and the end. So middlewares can add headers.
+ * Writes the body of one response as a web stream, `body`. `@hono/node-server` copies that stream to the raw response of Node, `outgoing`.
+ * If all earlier bytes are copied, this class writes directly to `outgoing`, which is faster. Hono still sends the head and the end, so middlewares can add headers.
  */
 export class ResponseWriter {
   readonly body: ReadableStream<Uint8Array>;
@@ -71,11 +71,11 @@ export class ResponseWriter {
     if (outgoing?.destroyed === true) this.#close();
     if (!this.isOpen) return;
     if (this.#hasPulled && outgoing?.headersSent === true) {
-      // `drain` fires only above the limit of Node. The callback also works for a lower one.
+      // Node emits `drain` only after its own high-water mark was reached. The callback also wakes the hub if our mark is lower.
       outgoing.write(bytes, this.#onSent);
       return;
     }
-    // Close the connection with the stream, so that a shutdown does not wait for an idle one.
+    // Close the connection when the stream ends, so that a shutdown does not wait for an idle connection.
     if (outgoing?.shouldKeepAlive === true) outgoing.shouldKeepAlive = false;
     this.#hasPulled = false;
     this.#controller?.enqueue(bytes);

@@ -83,10 +83,10 @@ function answer(c: Context, options: SseBindingOptions & typeof LIMITS, cors: Re
   const { url, method } = c.req;
   const info = requestInfo(incoming ?? c.req.raw);
   const origin = options.access.crossOrigin(info);
-  // Error responses need these headers, too. Otherwise the page could not read the status.
+  // Error responses need these headers, too. Otherwise a page from another origin could not read the status.
   if (origin !== undefined) Object.assign(cors, { 'Access-Control-Allow-Origin': origin, Vary: 'Origin' });
   if (origin !== undefined && method === 'OPTIONS') return c.body(null, 204, { ...cors, ...PREFLIGHT_HEADERS });
-  // Hono calls the handler of GET for HEAD. A stream without a body would never end.
+  // This rejects HEAD, too. Hono would discard the body, and the subscription would never end.
   if (method !== 'GET') throw new RouteError(405, 'method-not-allowed', 'Use GET.', { Allow: 'GET' });
   if (url.includes('?') && url.length - url.indexOf('?') - 1 > options.maxQueryChars) {
     throw new RouteError(400, 'limit-exceeded', `The query string is longer than ${options.maxQueryChars} characters.`);
@@ -95,7 +95,7 @@ function answer(c: Context, options: SseBindingOptions & typeof LIMITS, cors: Re
   const principal = options.access.admit({ ...info, queryToken: parameters.access_token }, 'observe', { queryToken: true });
   if (!acceptsEventStream(c.req.header('accept'))) throw new RouteError(406, 'not-acceptable', 'This resource is a text/event-stream.');
 
-  // With `from`, the header is ignored (AEP-0003 §3.3).
+  // With `from`, `Last-Event-ID` is ignored (AEP-0003 §3.3).
   const last = parameters.from === undefined ? readLastEventId(c.req.header('last-event-id')) : undefined;
   const sink = new SseSink(options.heartbeatMs, outgoing?.headersSent === false ? outgoing : undefined);
   const connection = connect(options, sink, principal);
@@ -151,8 +151,8 @@ function rejectionOf(thrown: unknown): RouteError<SseRejectionError> {
 const RANGES = [['text/event-stream'], ['text/*'], ['*/*', '*']];
 
 /**
- * Whether an `Accept` header allows an event stream. Only a header that clearly excludes it does not, because many simple clients send
- * none, or `*\/*`. The most specific range decides.
+ * Whether an `Accept` header allows an event stream. A missing or empty header does, because many simple clients send none.
+ * Otherwise the most specific range that matches decides.
  */
 export function acceptsEventStream(accept: string | undefined): boolean {
   if (accept === undefined || accept.trim() === '') return true;

@@ -45,7 +45,7 @@ export class SseConsumer extends Subscription<ClosedReason> {
     return { ...this.counts };
   }
 
-  /** The first call starts the consumer, so it does not connect before its loop begins. */
+  /** Called when the reader, the `for await` loop of the program, waits for an item. The first call connects, so nothing arrives before that loop begins. */
   protected override onIdle(): void {
     this.#idle.wake();
     if (this.#hasStarted) return;
@@ -73,7 +73,7 @@ export class SseConsumer extends Subscription<ClosedReason> {
     return positions.length;
   }
 
-  /** Tries the possible requests, best first, and reads the stream. If all fail, it returns the first rejection. */
+  /** Tries each way to resume, best first, and reads the first stream that opens. If the endpoint rejects all of them, it returns the first rejection. */
   async #attempt(): Promise<Rejected | Ending> {
     this.#request = new AbortController();
     await this.#waitForReader();
@@ -133,11 +133,12 @@ export class SseConsumer extends Subscription<ClosedReason> {
         parse(read.value);
       }
     } catch (error) {
+      // `parse` throws `RangeError` for a message that is too large.
       return error instanceof RangeError ? 'protocol' : 'cut';
     }
   }
 
-  /** Limits the queue to the items of one chunk. */
+  /** Waits until the reader has processed all queued items. So the queue never has more than the items of one chunk. */
   async #waitForReader(): Promise<void> {
     if (this.queuedBytes > 0 && !this.ended.aborted) await this.#idle.wait();
   }
@@ -156,7 +157,7 @@ export class SseConsumer extends Subscription<ClosedReason> {
     const earliest = parseExhausted(text);
     if (earliest !== undefined) this.receiveGapMarker(earliest);
     if (CLOSING_COMMENTS.some((known) => known === text)) this.#closingComment = text;
-    // The stream lasted until a ping, so it was useful.
+    // The stream lasted until a ping, so the connection works. The next delay before a reconnect is short again.
     if (text === 'ping') this.#reconnector.reset();
   }
 }

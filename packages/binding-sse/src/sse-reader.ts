@@ -15,7 +15,8 @@ const CR = 13;
 const LF = 10;
 
 /**
- * Returns a function that parses the bytes of one response, cut anywhere. It throws `RangeError` if a message with many lines is too large.
+ * Returns a function that parses the bytes of one response, cut anywhere. A `data` line that is too long is reported to `onDamage`.
+ * If only the sum of the lines of a message is too large, the function throws `RangeError`.
  * `eventsource-parser` gets only checked lines, because it would accept invalid UTF-8 and lines of any length.
  */
 export function sseReader(maxMessageBytes: number, callbacks: SseCallbacks): (chunk: Uint8Array) => void {
@@ -37,7 +38,7 @@ export function sseReader(maxMessageBytes: number, callbacks: SseCallbacks): (ch
     const isTooLong = size > maxMessageBytes;
     const text = isTooLong ? undefined : ignoreErrors(() => decodeUtf8(bytes));
     if (text !== undefined) return text;
-    // Other lines contain no Event. A long one becomes an empty comment.
+    // Only `data` lines contain Events, so damage to another line is not reported. If it is too long, it becomes an empty comment.
     if (!isData(bytes)) return isTooLong ? ':' : new TextDecoder().decode(bytes);
     damage ??= isTooLong ? 'too-large' : 'invalid-utf8';
     // Pass empty data, so that the loss is reported at the end of the message.

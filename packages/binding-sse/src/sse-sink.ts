@@ -7,7 +7,7 @@ import { type NodeResponse, ResponseWriter } from './response-writer.js';
 
 /** Time for the last bytes of a stream that ends. Then it is destroyed. */
 const CLOSE_GRACE_MS = 2_000;
-/** The same for a complete replay. This time starts again while the client reads. */
+/** Time for the last bytes of a stream that ends because its replay is complete. It starts again if the client has read anything meanwhile. */
 const REPLAY_GRACE_MS = 30_000;
 
 /** Connects the hub with the response of one stream. The hub must not write to it before `start`. */
@@ -104,7 +104,7 @@ function sseMessage(wire: WireEvent): string {
   return `event: ${oneLine(type)}\ndata: ${json}\n${id === undefined ? '' : `id: ${id}\n`}\n`;
 }
 
-/** The envelope does not allow such a type. But an Event that was built by hand must not split a stream either. */
+/** A valid type contains no line break or NUL. But an Event that was built by hand may have one, and must not split the SSE message. */
 function oneLine(type: string): string {
   return /[\0\r\n]/.test(type) ? type.replace(/[\0\r\n]+/g, ' ') : type;
 }

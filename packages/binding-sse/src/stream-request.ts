@@ -33,7 +33,7 @@ const LIMITS = {
 
 /** Options of {@link SseConsumer}. `Infinity` means no limit. */
 export interface SseConsumerOptions extends SubscribeOptions, ReconnectOptions, MemoryOptions, Partial<Readonly<typeof LIMITS>> {
-  /** URL of the stream, for example `http://127.0.0.1:4319/stream`. Its other parameters are kept. */
+  /** URL of the stream, for example `http://127.0.0.1:4319/stream`. Its query is kept, but must not contain `filter`, `capture`, `from` or `live`. */
   readonly url: string | URL;
   /** Sent as `Authorization: Bearer`. Never part of the URL, an item or an error. */
   readonly token?: string;
@@ -82,7 +82,7 @@ export async function openStream(settings: ConsumerSettings, url: string, abort:
   try {
     return await readAnswer(await fetch(url, { headers, cache: 'no-store', signal: abort.signal }));
   } catch (thrown) {
-    // Do not pass on the message, because it can contain the URL with a token.
+    // Do not pass on the message, because it can contain the URL, and the caller may have put a secret into its query.
     const code = (thrown as { cause?: { code?: unknown } } | undefined)?.cause?.code;
     return { type: 'closed', reason: 'no-answer', detail: abort.signal.aborted ? 'no answer in time' : (shorten(code) ?? 'no connection') };
   } finally {

@@ -40,6 +40,7 @@ const FIXED_LIMITS = {
   maxBufferedBytes: 1_048_576,
   /** Total size of all incomplete messages. Above it, the connections with the largest ones are closed, whatever `maxMessageBytes` allows. */
   maxUnfinishedBytes: 67_108_864,
+  /** Maximum size of the answer to a roster request. If the roster is larger, the client gets `limit-exceeded`. */
   maxRosterBytes: 4_194_304,
   /** Number of connections without a `hello`. */
   maxOpening: 1_000,

@@ -18,7 +18,7 @@ interface ConnectionEvents {
   /** The connection has ended or could not be opened. After `rejected`, there is no further attempt. */
   closed(end: Closed<ClosedReason> | Rejected): void;
 
-  /** Returns whether no connection should be opened now. Then call `resume` later. */
+  /** Returns true to put off opening a connection. Call `resume` when you are ready for it. */
   isBusy?(): boolean;
 }
 

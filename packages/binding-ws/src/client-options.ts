@@ -38,13 +38,13 @@ const LIMITS = {
   /** Time for the answer to a `roster` request, in milliseconds. Default: 10 s. */
   requestTimeoutMs: 10_000,
   /**
-   * Maximum size of received Events that you have not read yet, in bytes per subscription. Each Event counts as its text plus 512. Default:
-   * 16 MiB.
+   * Maximum size of received Events that you have not read yet, in bytes per subscription.
+   * Each Event counts as its text plus 512 bytes of overhead. Default: 16 MiB.
    */
   maxReceivedBytes: 16_777_216,
-  /** Maximum size of Events that are not confirmed yet, in bytes. Each Event counts as its text plus 512. Default: 16 MiB. */
+  /** Maximum size of Events that wait to be sent or confirmed, in bytes. Each Event counts as its text plus 512 bytes of overhead. Default: 16 MiB. */
   maxQueuedBytes: 16_777_216,
-  /** Maximum size of Events in flight, in bytes. Default: 1 MiB. */
+  /** Maximum size of Events that are sent but not confirmed yet, in bytes. Further Events wait in the queue. Default: 1 MiB. */
   maxUnconfirmedBytes: 1_048_576,
   /** Maximum size of a sent Event in bytes. Default: 1 MiB, the limit of most endpoints. */
   maxEventBytes: 1_048_576,
@@ -92,7 +92,7 @@ export interface SocketClientOptions extends MemoryOptions, ReconnectOptions, Pa
 /** Validated {@link SocketClientOptions} with defaults. `url` contains the token if `tokenIn` is `query`, so never show it. */
 export type SocketClientSettings = SocketClientOptions & typeof LIMITS & Required<Pick<SocketClientOptions, 'headers' | 'role' | 'versions' | 'webSocket'>>;
 
-/** Adds the defaults for browsers. Throws `RangeError` or `TypeError` for invalid options. */
+/** Adds the defaults. Those of `tokenIn` and `webSocket` are for browsers: `client-node.ts` passes its own. Throws `RangeError` or `TypeError` for invalid options. */
 export function resolveClientOptions(options: SocketClientOptions): SocketClientSettings {
   const platform = globalThis as { readonly WebSocket?: unknown };
   const { token, identity, tokenIn = 'query', webSocket = platform.WebSocket as WebSocketConstructor | undefined, versions = SUPPORTED_VERSIONS } = options;

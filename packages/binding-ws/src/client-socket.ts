@@ -18,7 +18,7 @@ export interface SocketEnd {
 export function onSocketEnd(socket: WebSocketLike, callback: (end: SocketEnd) => void): void {
   let failure: SocketEnd = {};
   socket.onerror = (event?: { readonly message?: unknown; readonly error?: { readonly code?: unknown } }) => {
-    // The error of `ws` has the status only in its message. Browsers do not reveal it.
+    // The error of `ws` has the HTTP status only in its message. Browsers do not reveal the status.
     const status = /^Unexpected server response: ([1-5]\d\d)$/.exec(String(event?.message))?.[1];
     failure = { status: status === undefined ? undefined : Number(status), errno: /^[A-Z0-9_]{1,40}$/.exec(String(event?.error?.code))?.[0] };
   };

@@ -25,7 +25,7 @@ const RESUME_BELOW = 1 / 4;
 /** Number of positions that all endpoints must accept (AEP-0003 §6.5). */
 const MAX_POSITIONS = 1_000;
 
-/** Approximate maximum length of the positions in a `subscribe`. An endpoint that accepts 1 MiB can read it in any encoding. */
+/** Approximate maximum length of the positions in a `subscribe`, in characters. Even with session names outside ASCII, they fit into a message of 1 MiB. */
 const MAX_POSITIONS_LENGTH = 262_144;
 /** Approximate length of a position as JSON text, without the name of its session. */
 const POSITION_OVERHEAD = 64;
@@ -89,7 +89,7 @@ export class SocketSubscription extends Subscription<ClosedReason> {
     if (load > 1) this.#connection.drop('overrun', 'Events were not read in time. Read faster, or raise maxReceivedBytes');
   }
 
-  /** Returns false if there is no request. */
+  /** Sends a `subscribe`. Returns false if `request` is undefined, which means that no alternative is left to try. */
   #sendRequest(request: ResumeRequest | undefined): boolean {
     this.#request = request;
     if (request === undefined) return false;

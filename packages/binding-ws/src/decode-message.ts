@@ -10,7 +10,7 @@ import type { Frame } from './frame.js';
  * - `invalid-event`: the `type` has a dot, but the message is not a valid Event.
  * - `invalid-hello`: a `hello` has an unknown role, a member of the wrong type, or no `identity.agent` although the peer emits.
  * - `version-unsupported`: `versions` of a `hello` is not a list of strings, or is empty.
- * - `invalid-filter`: a `subscribe` has no valid `id`. Only certain codes may answer a `subscribe` (AEP-0003 §6.5).
+ * - `invalid-filter`: a `subscribe` has no valid `id`. `invalid-request` must not answer a `subscribe` (AEP-0003 §6.5).
  * - `limit-exceeded`: a `subscribe` is too long.
  * - `invalid-request`: the members of another frame are invalid (AEP-0003 §2).
  */
@@ -81,7 +81,7 @@ function decodeText(text: string, maxEventBytes: number, maxFrameLength: number)
     return read.type === 'event' ? read : defined({ ...read, cause: echoed(members.id) });
   }
   if (!isFrameType(type)) return { type: 'unknown' };
-  // Pings have a lower limit, because the answer copies `t`, and a number such as 1e20 becomes longer there.
+  // Pings have a lower limit, because the answer copies `t`, and can be longer than the ping: 1e20 is written back as 21 digits.
   const isLongPing = type === 'ping' && text.length > MAX_PING_LENGTH;
   const frame = isLongPing ? invalid('invalid-request', `$: more than ${MAX_PING_LENGTH} characters`) : FRAME_READERS[type](members);
   return frame.type === 'invalid' ? { ...frame, frame: type } : { type: 'frame', frame };
@@ -132,7 +132,7 @@ const INVALID_ID = '$.id: expected a non-empty string';
 /** Validates the members of each frame type (AEP-0003 §2). Unknown members are ignored. */
 export const FRAME_READERS: Readonly<Record<Frame['type'], (members: Members) => Frame | InvalidMessage>> = {
   hello: readHello,
-  // Keep any value, even null: ignoring a filter or capture level would deliver too much.
+  // `filter`, `from` and `capture` are passed on unchecked, even if they are null. Dropping an invalid filter or capture level would deliver too much.
   subscribe: ({ id, filter, from, capture }) => (isNonEmptyString(id) ? defined({ type: 'subscribe', id, filter, from, capture }) : invalid('invalid-filter', INVALID_ID)),
   subscribed: ({ id }) => withId('subscribed', id),
   unsubscribe: ({ id }) => withId('unsubscribe', id),

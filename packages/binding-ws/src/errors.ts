@@ -1,7 +1,7 @@
 import { CodedError } from '@aepkit/envelope/internal';
 
 /**
- * Why a call of the client failed. Problems with a subscription are items instead.
+ * Why a call of the client failed. A subscription yields its problems as items instead.
  *
  * - `closed`: the client was closed.
  * - `rejected`: the endpoint has rejected the connection, an Event or the request. `reason` is its code.
@@ -19,7 +19,7 @@ export type SocketClientErrorInfo = Partial<Pick<SocketClientError, 'reason' | '
 /** Thrown by the client. Contains no token and no URL. Strings from the endpoint are untrusted. */
 export class SocketClientError extends CodedError<SocketClientErrorCode> {
   override readonly name = 'SocketClientError';
-  /** Error code of the endpoint. With `disconnected` and `closed`, it is `written` if the Events may have arrived. */
+  /** Error code of the endpoint. With `disconnected` and `closed`, the client sets it instead: `written` means that the Events may have arrived. */
   readonly reason: string | undefined;
   /** Index of the first rejected Event in the call. */
   readonly index: number | undefined;

@@ -22,7 +22,7 @@ export interface HelloFrame {
   readonly versions: readonly string[];
   readonly role: Role;
   readonly identity?: Identity;
-  /** Original capabilities, including unknown ones. Integers above 2^53−1 are `bigint`s. */
+  /** Capabilities as the sender wrote them, including unknown ones. Integers above 2^53−1 are `bigint`s. */
   readonly capabilities?: ExactJsonObject;
 }
 
@@ -59,7 +59,7 @@ export interface ErrorFrame {
   readonly detail?: string;
 }
 
-/** A `ping` requests a `pong` (AEP-0003 §3.5). A `pong` of this endpoint also means that all earlier Events are stored. */
+/** A `ping` requests a `pong` (AEP-0003 §3.5). A `pong` from our server also confirms that the Events before the `ping` are stored. */
 export interface PingFrame {
   readonly type: 'ping' | 'pong';
   /** Any value. The answer contains a copy. */
@@ -120,7 +120,7 @@ export function encodeFrame(frame: Frame): string {
  */
 export function exactJson(value: unknown): string {
   if (typeof value === 'function' || typeof value === 'symbol') throw new TypeError(`a ${typeof value} cannot be written as JSON`);
-  // Many trailing zeros become an exponent. Otherwise, a number like 1e300 would become much longer.
+  // `parseJson` reads `1e300` as a bigint of 301 digits. Write many trailing zeros as an exponent, so that the text stays short.
   if (typeof value === 'bigint') return String(value).replace(/0{24,}$/, (zeros) => `e${zeros.length}`);
   if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? '-0' : JSON.stringify(value ?? null);
   if (Array.isArray(value)) return `[${value.map(exactJson).join(',')}]`;

@@ -37,7 +37,7 @@ interface InboundHost {
 interface Batch {
   readonly events: WireEvent[];
   readonly pongs: PingFrame[];
-  /** Length of their JSON in UTF-16 units, as an estimate of the bytes. */
+  /** Length of the JSON of `events` in UTF-16 units, as an estimate of the bytes. */
   bytes: number;
   isSettled?: true;
 }
@@ -76,14 +76,14 @@ export class InboundQueue {
     this.wake();
   }
 
-  /** Continues after answers can be sent again. */
+  /** Handles the queued messages at the end of the tick. Call it when a message may no longer have to wait. */
   wake(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     queueMicrotask(() => this.#run());
   }
 
-  /** Stops handling messages and answering pings, because queued Events may never be stored. */
+  /** Drops the queued messages. Also drops the waiting pongs, because they would confirm Events that may never be stored. */
   stop(): void {
     this.#isStopped = true;
     this.#batches.length = 0;
@@ -154,7 +154,7 @@ export class InboundQueue {
 
   /**
    * Passes a batch to the hub. The next one must wait until the hub has accepted this one. Otherwise, it could overtake a batch that the
-   * hub rejected because it was overloaded. The hub accepts or rejects during the call, but a wrapper around it may do so later.
+   * hub rejected because it was overloaded. If `ingest` does not call `accepted`, the next batch waits until this one is stored.
    */
   async #offer(batch: Batch, since: number): Promise<void> {
     const { options, ingress } = this.#host;

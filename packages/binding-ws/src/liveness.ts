@@ -69,7 +69,8 @@ export class Liveness {
   #check(): void {
     const { wire, options } = this.#host;
     const { idleTimeoutMs, messageTimeoutMs, pingMs, maxBufferedBytes } = options;
-    // We stopped reading from this peer, so its silence proves nothing. But it does count if we stopped because the peer does not read.
+    // We stopped reading from this peer, so its silence proves nothing. But the silence counts if we stopped because the peer does not read.
+    // Such a pause lasts until the unsent bytes fall to half of `maxBufferedBytes`: see `#limitReading` in `server-connection.ts`.
     if (this.#host.paused() && wire.buffered < maxBufferedBytes / 2) this.alive();
     // `unfinished` is an incoming message of which only a part has arrived.
     const { unfinished } = wire;

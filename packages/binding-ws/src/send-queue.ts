@@ -12,9 +12,10 @@ const ENTRY_OVERHEAD_BYTES = 512;
 /** Options of `send`. */
 export interface SendOptions {
   /**
-   * Whether to send unconfirmed Events again after a reconnect. With `false`, the call fails with `disconnected`, and a missing connection
-   * is opened immediately. If an Event is too large for the endpoint, the call then fails with an `index`, and its later Events are not sent.
-   * Default: `true`.
+   * Whether to send unconfirmed Events again after a reconnect. Default: `true`. With `false`:
+   * - If there is no connection, the client opens one immediately.
+   * - If the connection ends, the call fails with `disconnected`.
+   * - If an Event is too large for the endpoint, the call fails with the `index` of that Event. Its later Events are not sent.
    */
   readonly resend?: boolean;
   /** Aborts the call. Events that were not written yet are not sent. */
@@ -96,7 +97,7 @@ export class SendQueue {
     this.#giveUp(this.#waiting.filter(({ call }) => call.once), disconnectedError('not-written'));
   }
 
-  /** Rejects all calls. With `closed`, those whose Events may have arrived get the reason `written`. With `rejected`, the reason is the code of the endpoint. */
+  /** Rejects all calls with `error`. If its code is `closed`, a call whose Events may have arrived gets the reason `written`. */
   end(error: SocketClientError): void {
     const entries = [...this.#written, ...this.#waiting];
     if (error.code === 'closed') this.#giveUp(entries.filter(({ ping }) => ping > 0), new SocketClientError('closed', error.message, { reason: 'written' }));
@@ -128,7 +129,7 @@ export class SendQueue {
     this.#suspectBytes = Math.min(this.#suspectBytes, largest.bytes);
     if (others.length > 0) return;
     this.#settle(0, 1, { code: 'too-large', detail: 'the Event is too large for the endpoint. Shorten it' });
-    // After `disconnected`, the caller would send the same Event again and again.
+    // Fail the call with its rejection now. Otherwise `closed` would fail it with `disconnected`, and the caller would send the same Event again and again.
     if (largest.call.once) this.#giveUp([largest], largest.call.rejection);
   }
 

@@ -153,7 +153,7 @@ export class ServerConnection implements WireListener {
     });
   }
 
-  /** A target that does not read gets no command, so that the sender does not wait in vain. */
+  /** Returns the functions that send commands to this peer. A peer that does not read gets none, so that their sender does not wait in vain. */
   #commandWriter(): Pick<PeerConnection, 'send' | 'canSend'> {
     const canSend = (): boolean => this.#state === 'open' && this.#wire.buffered < this.#options.maxBufferedBytes;
     const send = (command: WireEvent): boolean => {
@@ -186,18 +186,18 @@ export class ServerConnection implements WireListener {
       else if (frame.type === 'subscribe') this.#subscribe(frame);
       else if (frame.type === 'unsubscribe') this.#unsubscribe(frame.id);
       else if (frame.type === 'roster') this.#sendRoster(frame.id);
-      // The peer should now start the close handshake. Do not wait longer than that.
+      // The peer should now start the close handshake. Wait at most `closeGraceMs` for it.
       else if (frame.type === 'closing') this.#destroyLater();
     } catch (error) {
       const answer = errorFrameOf(error);
-      // During a shutdown, the `closing` frame is the only answer. The codes for a `subscribe` (AEP-0003 §6.5) would make a client give up.
+      // `unavailable` means a shutdown, so the `closing` frame is the only answer. An error for a `subscribe` (AEP-0003 §6.5) would make a client give up.
       if (answer.code !== 'unavailable') this.#sendError({ ...answer, ...('id' in frame && { id: frame.id }) });
     }
   }
 
   #subscribe({ id, filter, from, capture }: SubscribeFrame): void {
     const asJson = (value: unknown) => (value === undefined ? undefined : { value });
-    // The hub validates all three members, also `capture`.
+    // The hub validates `filter`, `from` and `capture`, so the cast is safe.
     this.#connection?.subscribe(defined({ id, filter: asJson(filter), from: asJson(from), capture: capture as string | undefined }));
     this.#send({ type: 'subscribed', id });
   }

@@ -19,7 +19,7 @@ export function textFrame(text: string): Uint8Array {
   return frame;
 }
 
-/** 126 and 127 announce a length of 16 and 64 bits. A buffer keeps only the lowest byte of each number. */
+/** 126 and 127 announce a length of 16 and 64 bits. The shifted numbers need no `& 0xff`, because a buffer stores only their lowest byte. */
 function frameHeader(length: number): number[] {
   if (length < 126) return [FIN_TEXT, length];
   if (length < 65_536) return [FIN_TEXT, 126, length >>> 8, length];
@@ -84,7 +84,7 @@ export const END_CODES: Readonly<Record<EndReason, CloseCode>> = {
   'idle-timeout': CLOSE_CODES.policy,
   'message-timeout': CLOSE_CODES.policy,
   'too-many-faults': CLOSE_CODES.policy,
-  // All peers together have sent too much. After `tooLarge`, a client would drop a valid Event.
+  // All peers together have sent too much. The close code `tooLarge` would make a client drop a valid Event.
   'limit-exceeded': CLOSE_CODES.overload,
   'binary-unsupported': CLOSE_CODES.binary,
 };
@@ -102,7 +102,7 @@ export const END_CODES: Readonly<Record<EndReason, CloseCode>> = {
  */
 export type WsErrorCode = InvalidMessageCode | Refused['code'] | 'hello-required' | 'binary-unsupported' | 'too-many-faults' | 'unavailable';
 
-/** Returns `code` and `detail` of the `error` frame for an error of the hub. Throws the error again if the peer did not cause it. */
+/** Returns `code` and `detail` of the `error` frame for an error of the hub. Rethrows other errors, and the hub's `unavailable` and `overloaded`. */
 export function errorFrameOf(thrown: unknown): { readonly code: WsErrorCode; readonly detail: string } {
   if (!(thrown instanceof HubError)) throw thrown;
   const { refusal, code, detail } = thrown;

@@ -14,7 +14,7 @@ import { type SendOptions, SendQueue } from './send-queue.js';
  * Result of sending a command. The answer of its target arrives as Events (AEP-0004 §3).
  *
  * - `sent`: the endpoint has accepted it.
- * - `rejected`: the endpoint has rejected it, with any code.
+ * - `rejected`: the endpoint has rejected it. `code` is the error code of the endpoint, and can be any string.
  * - `unknown`: the connection ended before the confirmation, so the command may have arrived. You can safely send it again with the same id.
  * - `not-sent`: there was no connection.
  */
@@ -166,6 +166,7 @@ export class SocketClient implements AsyncDisposable {
     if (frame.type !== 'error') return;
     const { id = '', cause } = frame;
     this.#rosters.get(id)?.reject(rejectionError(rejectedItem(frame), 'request'));
+    // `cause` is the id of a rejected Event or command.
     if (cause === undefined) return;
     this.#queue.reject(frame);
     ignoreErrors(() => this.#settings.onRejected?.({ ...frame, cause }));
@@ -184,7 +185,7 @@ function rejectionError({ code, detail }: Rejected, subject: string): SocketClie
 
 /**
  * Creates a client for the socket of an endpoint (AEP-0003 §3.5). It reconnects until you close it or the endpoint rejects it permanently.
- * Node uses `ws`, which can send the token as a header, stop reading, and limit the size of messages.
+ * In Node, the client uses the package `ws`, which can send the token as a header, stop reading, and limit the size of messages.
  *
  * @example
  * const client = connectSocket({ url: 'ws://127.0.0.1:4319/socket' });

@@ -54,8 +54,8 @@ export class WebSocketBinding {
   }
 
   /**
-   * Handles an `upgrade` event of `node:http` or `node:https`. Check the path before. Rejects it with an HTTP response: 400, 401, 403, 405,
-   * 414, 421 or 503.
+   * Handles an `upgrade` event of `node:http` or `node:https`. The caller must check the path first. A rejected upgrade gets an HTTP response:
+   * 400, 401, 403, 405, 414, 421 or 503.
    */
   readonly handleUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
     const { access, maxOpening, maxUrlChars, onRejection } = this.#options;
@@ -101,7 +101,10 @@ export class WebSocketBinding {
     this.#peers.set(id, { connection, wire });
   }
 
-  /** Above the limit, destroys the connection with the largest incomplete message. That calls this method again. */
+  /**
+   * Above `maxUnfinishedBytes`, destroys the connection with the largest incomplete message. Its wire then calls this method to subtract its bytes,
+   * so this repeats until the sum is within the limit.
+   */
   #countUnfinished(change: number): void {
     this.#unfinishedBytes += change;
     if (this.#unfinishedBytes <= this.#options.maxUnfinishedBytes) return;
@@ -112,7 +115,7 @@ export class WebSocketBinding {
 }
 
 function createUpgradeServer({ maxMessageBytes }: ResolvedBindingOptions): WebSocketServer {
-  // `ws` uses 0 for no limit, and 31-bit numbers.
+  // `ws` cuts its limits to signed 32-bit integers. So a larger limit becomes 0, which means no limit.
   const wsLimit = (count: number): number => (count > 0x7fff_ffff ? 0 : count);
   const options = {
     noServer: true,

@@ -50,8 +50,8 @@ const CONTROL_HEADER_BYTES = 6;
  * Wraps a WebSocket of `ws` as a {@link Wire}. Frames are written directly to the socket. Without compression, `ws` also writes its control frames
  * there in one piece, so frames never mix.
  *
- * An incomplete message counts with the bytes since the last complete one, without control frames. If a chunk completes a message, the rest of
- * this chunk is not counted. `onUnfinished` receives every change, for a sum over all connections.
+ * The size in `unfinished` is the number of bytes received since the last complete message, without control frames. If a chunk completes a message,
+ * the rest of this chunk is not counted. `onUnfinished` receives every change of that size, for a sum over all connections.
  */
 export function nodeWire(ws: WebSocket, socket: Duplex, listener: () => WireListener, onUnfinished: (change: number) => void): Wire {
   let unfinished: Wire['unfinished'];
@@ -64,7 +64,7 @@ export function nodeWire(ws: WebSocket, socket: Duplex, listener: () => WireList
     onUnfinished(change);
   };
   ws.on('message', (data, isBinary) => {
-    // This resets the count to 0 at the end of the chunk.
+    // With Infinity, the `data` listener below computes 0 unfinished bytes for this chunk.
     finishedBytes = Infinity;
     listener().receive(isBinary ? 'binary' : (data as Buffer));
   });

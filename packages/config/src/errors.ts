@@ -17,7 +17,7 @@ export class ConfigError extends Error {
   readonly code: ConfigErrorCode;
   /** Name of the setting. Empty if the error concerns the whole file. */
   readonly key: string;
-  /** Undefined if a program has checked the value after all sources were merged. */
+  /** Undefined if the origin is unknown, because a program rejected the value after all sources were merged. */
   readonly origin: ConfigOrigin | undefined;
   /** An existing name close to an unknown one. */
   readonly suggestion: string | undefined;

@@ -28,8 +28,8 @@ export function settingsFile({ platform, env, home }: UserEnvironment = userEnvi
 }
 
 /**
- * Returns the folder with the launcher that agents run for each hook, and the socket of the collector. By default it has the same path on every
- * platform, since people share the settings of a project, which name the launcher. With another data folder, it is inside that one.
+ * Returns the folder with the launcher that agents run for each hook, and the socket of the collector. With another data folder, it is inside that one.
+ * The default path is the same on every platform, because the agent settings of a project name the launcher, and people share these settings.
  *
  * @param data the data folder, if it is not the default one
  */

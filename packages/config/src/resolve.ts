@@ -7,7 +7,7 @@ import { settingGroups } from './settings.js';
 
 /** Where values come from. A flag beats the environment, the environment beats the file, the file beats the default. */
 export interface Sources {
-  /** Values by key that a program passes in code. They count as flags, but can also be settings that have none. */
+  /** Values by key that a program passes in code. They count as flags, but also work for settings without a flag, such as secrets. */
   readonly options?: Readonly<Record<string, unknown>>;
   /** Values by key, as a command line parser returns them: strings, or `true` for a flag without a value. */
   readonly flags?: Readonly<Record<string, unknown>>;
@@ -28,7 +28,7 @@ const PREFIX = 'AEP_';
 /** Characters of a misspelt name that are compared. */
 const MAX_LENGTH = 64;
 
-/** Programs share an environment and can share a file, so each ignores the settings of the others. */
+/** Settings of all aepkit programs. They share an environment and can share a file, so a setting of another program must not count as a mistake. */
 const allSettings: Settings = Object.fromEntries(Object.values(settingGroups).flatMap((settings) => Object.entries(settings)));
 
 /**
@@ -60,7 +60,7 @@ function variables(settings: Settings, env: NonNullable<Sources['env']>): Readon
 }
 
 function misspelt(env: NonNullable<Sources['env']>): string[] {
-  // `AEP_STATE` names a folder, and looks like a misspelt `AEP_STORE`.
+  // `AEP_STATE` is not a setting, but `stateFolder` reads it. Without this entry, it would count as a misspelt `AEP_STORE`.
   const known = ['STATE', ...Object.values(allSettings).map(({ env: name }) => name.slice(PREFIX.length))];
   return Object.keys(env).flatMap((name) => {
     const word = name.slice(PREFIX.length);

@@ -6,7 +6,10 @@ export interface Row {
   readonly help: string;
   /** Environment variable. Default: `AEP_` and the key, such as `AEP_LOG_LEVEL`. */
   readonly env?: string;
-  /** Default: true. A secret has no flag, because other users can see command lines. Neither has a setting that must outlast one run, such as `autostart`. */
+  /**
+   * Whether the setting has a command-line flag. Default: true. A secret has none, because other users can see command lines.
+   * A flag lasts for one run, so a setting that must last longer, such as `autostart`, has none either.
+   */
   readonly flag?: false;
   /** Whether the value is never shown. Default: false. */
   readonly secret?: true;

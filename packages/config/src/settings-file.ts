@@ -11,7 +11,7 @@ import type { Settings } from './setting.js';
 export interface SettingSources extends Omit<Sources, 'file'> {
   /** Path of the settings file. Default: the one in `AEP_CONFIG`. */
   readonly config?: string | undefined;
-  /** Path of the settings file that counts if no other is named. It may not exist. Default: none. */
+  /** Path of the settings file that counts if no other is named. It does not have to exist. Default: none. */
   readonly userConfig?: string | undefined;
 }
 
@@ -30,7 +30,7 @@ export function loadSettings<const T extends Settings>(settings: T, sources: Set
   return resolveSettings(settings, { ...sources, file: name === undefined ? undefined : { name, text: readText(name, sources) } });
 }
 
-/** The user's own file may not exist. It then counts as empty. */
+/** If the file of `userConfig` is missing, it counts as empty. Any other missing file is an error. */
 function readText(name: string, { userConfig }: SettingSources): string {
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(readFileSync(name));
@@ -55,7 +55,7 @@ export function changeSettings(settings: Settings, file: { readonly text: string
   let { text } = file;
   for (const [key, value] of Object.entries(changes)) {
     const line = stringify({ [key]: value }).trim();
-    // Matches `key = value` in one line, each with or without quotes. A comment after it stays.
+    // Matches `key = value` in one line. Key and value can have quotes. A comment after the value stays.
     const old = new RegExp(`^[ \\t]*(?:${key}|"${key}"|'${key}')[ \\t]*=[ \\t]*(?:"(?:[^"\\\\\\n]|\\\\.)*"|'[^'\\n]*'|[^"'#\\s]+)(?=[ \\t]*(?:#.*)?\\r?$)`, 'm');
     if (old.test(text)) text = text.replace(old, () => line);
     else text += `${text === '' || text.endsWith('\n') ? '' : eol}${line}${eol}`;

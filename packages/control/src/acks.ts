@@ -24,7 +24,7 @@ export function ackWindowOf(control: unknown): number {
   return typeof window === 'number' && Number.isFinite(window) && window > 0 ? Math.min(Math.ceil(window), MAX_TIMER_MS) : DEFAULT_ACK_WINDOW_MS;
 }
 
-/** Reason in a `control.rejected` (AEP-0004 §3). Never `timeout`. */
+/** Reason in a `control.rejected` (AEP-0004 §3). Never `timeout`, which exists only inside the sender. */
 export type RejectReason = 'unsupported' | 'unauthorized' | 'busy' | 'refused' | 'invalid';
 
 /** Every {@link RejectReason}. */
@@ -44,9 +44,9 @@ export type CommandOutcome =
   | { readonly type: 'refused'; readonly code: string; readonly detail?: string }
   | { readonly type: 'timeout' };
 
-/** Maximum number of remembered commands, and of Events between them and their results. */
+/** Maximum number of remembered commands. Acks and `attention.answered` Events share a second limit of this size. */
 export const MAX_COMMANDS = 1_000;
-/** Maximum length of their ids, in UTF-16 units. */
+/** Maximum total length of the ids in each map of a {@link Correlation}, in UTF-16 units. */
 const MAX_LENGTH = 1024 * 1024;
 
 /** Relation between an Event and a command (AEP-0004 §6). */
@@ -55,7 +55,7 @@ export interface Link {
   readonly command: string;
   /** `ack`: whether the target will try. `outcome`: the result. */
   readonly role: 'ack' | 'outcome';
-  /** Type of the Event in `cause`: the command, its ack, or its `attention.answered`. */
+  /** The Event that `cause` names: the command, its ack, or its `attention.answered`. */
   readonly via: 'command' | 'ack' | 'answered';
 }
 
@@ -88,7 +88,7 @@ export function createCorrelation(): Correlation {
       const key = dedupeKey({ source: session, id: cause });
       // An ack has to name the command itself.
       const found = commands.get(key) ?? (isAck(type) ? undefined : steps.get(key));
-      // An answer leads only to the end of its request.
+      // Only `attention.resolved` may belong to a command through its `attention.answered`.
       if (found === undefined || (found.via === 'answered' && type !== 'attention.resolved')) return undefined;
       if (isAck(type)) remember(steps, found.command, 'ack');
       if (type === 'attention.answered') remember(steps, found.command, 'answered');

@@ -12,7 +12,7 @@ export type AnswerVerdict =
 export interface EffectiveAnswer {
   /** `id` of an option. */
   readonly option?: string;
-  /** Free text: the answer, or the reason for the option. Needs the capture level `redacted`. */
+  /** Free text: the answer, or the reason for the option. An Event has it only at the capture level `redacted` or above. */
   readonly text?: string;
   /** Answers to the fields of a form. Unknown fields are left out. */
   readonly values?: JsonObject;
@@ -28,11 +28,11 @@ export interface CheckAnswerOptions {
 }
 
 /**
- * Checks the answer of a `control.attention.respond` command against its request (AEP-0002 §5.2, §5.3; AEP-0006, AEP-0008). For the owner of the
- * request. Consumers and relays never change an answer.
+ * Checks the answer of a `control.attention.respond` command against its request (AEP-0002 §5.2, §5.3; AEP-0006, AEP-0008). The emitter that
+ * asked applies the result. Consumers and relays may check an answer, but never change it.
  *
  * Text without an option counts as an option if it is the id or the label of exactly one, ignoring case and surrounding space. Other text never
- * permits anything.
+ * grants a permission.
  *
  * @param request the `attention.requested` Event, or its `data`, with the labels and fields that were shown
  * @param answer `data.answer` of the command, unchecked
@@ -78,7 +78,7 @@ function checkForm(form: ReadonlyMap<string, FormField>, values: unknown, text: 
   for (const [index, [id, field]] of [...form].entries()) {
     const value = own(values, id);
     const issue = fieldIssue(field, value);
-    // The ids of fields may be content. So error messages contain the number of the field.
+    // The id of a field may reveal what the form asks. So error messages name a field by its number.
     if (issue !== undefined) return invalid(`answer.values: field ${index + 1} of the form ${issue}`);
     if (value !== undefined) kept.push([id, value]);
   }

@@ -23,7 +23,7 @@ export interface CommandRequest {
   readonly capture?: Capture;
   readonly severity?: Severity;
   readonly traceparent?: string;
-  /** Fields of the form. With them, choices need only `metadata`. */
+  /** For an answer to a form: the `fields` of its request. With them, the id of a choice does not count as content, so it needs only `metadata`. */
   readonly fields?: readonly FieldSpec[];
 }
 
@@ -97,7 +97,7 @@ export function checkCommand(command: AepEvent): string | undefined {
   return command.type === 'control.attention.respond' && !hasAnswer ? 'answer: expected option, text or values' : missingMember(command);
 }
 
-/** Checks the rules that the schema of the payload lacks. Only the target judges the content of an answer. */
+/** Checks the rules that the schema of the payload lacks. An empty answer passes here: only the target rejects it, in `checkCommand`. */
 function missingMember({ type, subject = '', run, data }: AepEvent): string | undefined {
   if (type === 'control.attention.respond') {
     if (subject === '') return 'subject: expected the id of the request';

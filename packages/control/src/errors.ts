@@ -5,8 +5,8 @@ import { CodedError } from '@aepkit/envelope/internal';
  *
  * - `not-a-command`: the type is neither a core command nor `x.{vendor}.control.{verb}` (AEP-0004 §2).
  * - `invalid-command`: a required member is missing or invalid (AEP-0004 §5).
- * - `content-above-capture`: text needs a higher capture level than the requested one (AEP-0004 §5).
- * - `unknown-command`: there is no command with this id, or it was dropped.
+ * - `content-above-capture`: the command contains text, but its `capture` is below `redacted`, or is `redacted` without the option `redact` (AEP-0004 §5).
+ * - `unknown-command`: `retry` found no command with this id. A sender drops old commands that have an outcome, to make room for new ones.
  * - `too-many-commands`: too many commands wait for an answer.
  * - `closed`: the sender was closed.
  */

@@ -13,13 +13,13 @@ export const MAX_DECISION_LENGTH: number = 16 * 1024 * 1024;
 export const MAX_PENDING = 100;
 /** Minimum time for which a decision is remembered, in ack windows. */
 const KEPT_WINDOWS = 6;
-/** Share of the ack window that a decision may take. The rest is for the way of the ack. */
+/** Share of the ack window that a decision may take. The rest is time for the ack to reach the sender. */
 const DECISION_SHARE = 0.8;
 
 /** Decision of a target about a command (AEP-0004 §3). */
 export type Decision =
   /**
-   * The target will try. `execute` runs once, after the ack was sent. The Events that it emits name the command or the ack as their cause.
+   * The target will try to execute the command. `execute` runs once, after the ack was sent. The Events that it emits name the command or the ack as their cause.
    *
    * `confirm` is called in the tick of the ack. It can return a rejection if the decision is no longer right, for example because another client
    * has answered the request.
@@ -27,7 +27,7 @@ export type Decision =
   | { readonly type: 'accepted'; readonly confirm?: () => Rejection | undefined; readonly execute?: (ack: WireEvent) => void | Promise<void> }
   | Rejection;
 
-/** The target will not. `detail` is content, so it is sent only at `redacted` or above. */
+/** The target will not execute the command. `detail` is content, so it is sent only at `redacted` or above. */
 export interface Rejection {
   readonly type: 'rejected';
   readonly reason: Exclude<RejectReason, 'unsupported'>;
@@ -57,7 +57,7 @@ export type Received =
   | 'not-owned'
   /** The Event is not a command. */
   | 'not-a-command'
-  /** Too many decisions are remembered. There is no answer, because dropping one early could execute its command twice. */
+  /** Too many decisions are remembered. The command gets no ack. If an older decision were dropped to make room, its command could run twice. */
   | 'overloaded'
   /** The inbox is closed. */
   | 'closed';
@@ -87,7 +87,7 @@ export interface InboxOptions {
   readonly decide: (command: AepEvent) => Decision | Promise<Decision>;
   /** Creates the Event of an ack, with the next position of its session. */
   readonly createAck: (draft: AckDraft) => WireEvent;
-  /** Sends an ack, also one that was sent before, unchanged. */
+  /** Sends an ack unchanged. If a command arrives again, this is called again with the same ack. */
   readonly emit: (ack: WireEvent) => void | Promise<void>;
   /** Maximum capture level of acks. Default `metadata`. */
   readonly capture?: Capture;
@@ -138,7 +138,7 @@ export class Inbox {
     this.#entries = new BoundedMap(MAX_DECISIONS, { maxSize: MAX_DECISION_LENGTH, canEvict });
   }
 
-  /** Receives a command. Pass only those that the endpoint has routed to this target: a subscription also replays old ones, which would run again. */
+  /** Receives a command. Pass only commands that the endpoint has routed to this target. A subscription also replays old commands, which would run again. */
   receive({ event }: WireEvent): Received {
     const { session, type } = event;
     if (this.#closed) return 'closed';
@@ -157,8 +157,8 @@ export class Inbox {
   }
 
   /**
-   * Drops a decision whose ack could not be stored, so that no receiver has it. The next copy of the command counts as new. A pending
-   * decision stays.
+   * Drops the decision about a command. Call it if the ack could not be stored, and so has reached nobody. The next copy of the command counts as new.
+   * A pending decision stays.
    */
   forget({ event }: WireEvent): void {
     const key = dedupeKey(event);

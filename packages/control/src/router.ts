@@ -5,11 +5,11 @@ import type { Commands, Handed, PeerConnection, Refused, RosterEntry } from '@ae
 
 import { acceptsOf } from './acks.js';
 
-/** Maximum number of sessions that one connection claims, and of ended ones that are remembered. */
+/** Maximum number of sessions that one connection claims. The router remembers as many ended sessions per connection. */
 export const MAX_CLAIMS = 10_000;
 /** Maximum number of commands that the router remembers per connection. */
 export const MAX_HANDED = 10_000;
-/** Maximum length of the names and ids in each of these lists, in UTF-16 units. */
+/** Maximum total length of the keys in UTF-16 units, separately for the claims, the ended sessions and the commands of a connection. */
 export const MAX_LENGTH: number = 1024 * 1024;
 
 /** Request to a policy (AEP-0004 §4.3). */
@@ -64,8 +64,8 @@ interface Peer {
 /**
  * Creates the command side of an endpoint, for `new Hub({ commands })`. Opens no connection and starts no timer.
  *
- * A connection claims a session with its first numbered Event. The claim ends with the session or the connection. A `session.started` after the end
- * claims the session again. A command is sent to the one connection that claims its session, or to none.
+ * A connection claims a session with its first Event that has a `seq`. The claim ends with the session or the connection. A `session.started` after
+ * the end claims the session again. A command is sent to the one connection that claims its session, or to none.
  *
  * @example
  * const router = createRouter({ allow: ({ principal }) => (principal.name === 'ops' ? 'allow' : 'deny') });
@@ -104,7 +104,8 @@ export class Router implements Commands {
     this.closed(connection);
     const peer = this.#add(connection);
     for (const session of sessions) this.#claim(peer, session);
-    // The highest order sorts last: if a local connection also got the command, that one gets the retry. Otherwise two processes could point at each other.
+    // `#handedTo` picks the lowest order, so a local connection that also got the command gets the retry.
+    // Otherwise two processes could each pass the retry to the other.
     for (const key of handed) peer.handed.set(key, Number.MAX_SAFE_INTEGER, key.length);
   }
 
@@ -125,7 +126,7 @@ export class Router implements Commands {
     const peer = this.#peers.get(connection.id);
     const { session, type } = event;
     if (peer === undefined || connection.role === 'consumer' || session === undefined) return;
-    // Only numbered Events count. Inherited members do not, since any code can change `Object.prototype`.
+    // Only Events with a `seq` count. Inherited members do not, since any code can change `Object.prototype`.
     if (!Object.hasOwn(event, 'seq') || !Object.hasOwn(event, 'session')) return;
     const position = { epoch: epochOf(event), seq: event.seq ?? 0 };
     const end = peer.ended.get(session);
@@ -136,12 +137,12 @@ export class Router implements Commands {
       peer.ended.set(session, position, session.length);
       this.#options.onChange?.(connection);
     } else if (!peer.claims.has(session)) {
-      // Agents resume sessions under their old names. Only `session.started` shows that, because acks also come after the end.
+      // Agents resume sessions under their old names. Only `session.started` proves a resume, because an ended session can still send acks.
       if (end !== undefined && type !== 'session.started') return;
       const others = [...(this.#claimants.get(session) ?? [])];
       if (!this.#claim(peer, session)) return;
       this.#options.onChange?.(connection);
-      // The older connections may be half-open ones of the same emitter. Merging or choosing is forbidden (AEP-0004 §4.5).
+      // The older connections may be half-open ones of the same emitter. The router must not merge the claims or pick one (AEP-0004 §4.5).
       this.#probe(others);
     }
   }

@@ -24,7 +24,7 @@ export interface SendRequest extends CommandRequest {
 /** A command that has to be sent now, because its ack window has started. */
 export interface SentCommand {
   readonly id: string;
-  /** Send it over an authenticated WebSocket. Send it again unchanged for a retry. Subscribe to the session before. */
+  /** First subscribe to the session, so that you get the ack. Then send this over an authenticated WebSocket. For a retry, send it again unchanged. */
   readonly wire: WireEvent;
   /** Never rejects. */
   readonly outcome: Promise<CommandOutcome>;
@@ -124,7 +124,7 @@ export class Sender {
     this.#checkOpen();
     const command = this.#commands.get(id);
     if (command === undefined) throw new ControlError('unknown-command', 'there is no command with this id. Create a new command');
-    // An answered command stays answered. Its copy only makes the target send the ack again.
+    // An answered command stays answered. Sending it again only makes the target send the ack again.
     if (hasAck(command.state)) return { id, wire: command.wire, outcome: Promise.resolve(command.state) };
     return this.#startWindow(command);
   }
@@ -186,7 +186,7 @@ export class Sender {
     if (hasAck(before)) return { type: dedupeKey(before.ack) === dedupeKey(ack) ? 'repeated' : 'misrouted', command: id };
     const outcome = outcomeOf(ack);
     this.#settle(command, outcome);
-    // Only now, because a misrouted ack must not lead to a result.
+    // After the checks above, so that an Event caused by a misrouted ack does not count as the outcome of the command.
     this.#correlation.push(ack);
     return { type: 'ack', command: id, outcome, late: before !== undefined };
   }

@@ -36,7 +36,7 @@ export function subjectIdentifier(value: unknown): string {
   return subject;
 }
 
-/** Each value of a payload counts as this many characters more, so that the number of values is limited, too. */
+/** Characters that each value adds to the length of a payload. So `maxLength` also limits the number of values. */
 const VALUE_LENGTH = 16;
 
 /**
@@ -46,7 +46,7 @@ const VALUE_LENGTH = 16;
  * Throws {@link EmitterError} `too-large`, and `invalid-payload` for a value without a JSON form (`NaN`, a `bigint`, a `Date`, a cycle).
  *
  * @param name start of the path in errors
- * @param maxLength maximum number of characters in all names and strings
+ * @param maxLength maximum number of characters in all names and strings, plus `VALUE_LENGTH` for each value
  */
 export function snapshot(root: unknown, name: string, maxDepth: number, maxLength: number): JsonObject {
   const path: (string | number)[] = [];
@@ -92,7 +92,10 @@ export function snapshot(root: unknown, name: string, maxDepth: number, maxLengt
   throw new EmitterError('invalid-payload', 'must be an object', { path: `$.${name}` });
 }
 
-/** Returns a shallow copy of an optional argument, or throws `code` if it is not an object. A getter or proxy could return another value the second time, or throw later. */
+/**
+ * Returns a shallow copy of an optional argument, or throws `code` if it is not an object.
+ * The copy is safe to read again. In the original, a getter or proxy could return another value the second time, or throw.
+ */
 export function copyArgument<T extends object>(given: T | undefined, code: EmitterErrorCode, path = '$'): Partial<T> {
   const copy = ignoreErrors(() => (given === undefined || isObject(given) ? { ...given } : undefined));
   if (copy === undefined) throw new EmitterError(code, 'must be a plain object', { path });

@@ -30,7 +30,7 @@ export function commandInbox(settings: EmitterSettings, sender: Sender, findSess
   return createInbox({
     accepts,
     ackWindowMs,
-    // The inbox need not remove content, because `createAck` applies the ceiling, as for any Event.
+    // The inbox need not remove content, because `createAck` applies the ceiling, the highest capture level that the emitter may send.
     capture: 'full',
     owns: (name) => findSession(name) !== undefined,
     decide: (command) => decide(command, sessionOf(command.session), onCommand),
@@ -72,7 +72,7 @@ function decide(command: AepEvent, session: OwnedSession, onCommand: CommandHand
 type CommandCheck = { readonly type: 'fits'; readonly respond?: CheckedAnswer } | Rejection;
 
 /**
- * Checks whether a command matches its session: the answered request must be open and the answer valid, and a cancelled run must not have ended.
+ * Checks whether a command matches its session: an answer must be valid and its request open, and a run to cancel must still be open.
  * While an answer is being executed, another answer to the same request gets `busy`.
  */
 function checkCommand({ type, subject, run, data }: AepEvent, session: OwnedSession): CommandCheck {

@@ -37,7 +37,7 @@ export function createDraft(scope: 'agent' | 'session', type: unknown, emission:
   checkIdentifier('step', step, type.startsWith('run.step.'));
   checkIdentifier('subject', subject, type.startsWith('attention.') && type !== 'attention.requested');
   checkIdentifier('cause', cause, isAck(type));
-  // A full queue never drops a `notice` to make room (AEP-0003 §8.4).
+  // `attention.*` Events are `notice` by default, so that a full queue does not drop them to make room (AEP-0003 §8.4).
   const severity = given.severity ?? (type.startsWith('attention.') ? 'notice' : undefined);
   const [time, extensions, data] = [timeOf(given.time), extensionsOf(given.extensions), payloadOf(given)];
   return { type, subject, time, run, step, cause, traceparent, severity, capture, data, extensions, late, requests };
@@ -48,7 +48,7 @@ function checkIdentifier(name: 'run' | 'step' | 'subject' | 'cause', value: unkn
   else if (isRequired) throw new EmitterError(`missing-${name}`, 'must be set for this type', { path: `$.${name}` });
 }
 
-/** Vendor types of the category `agent` are not allowed in 0.1: such types have no session, but vendor types need one. */
+/** Vendor types of the category `agent` are not allowed in AEP 0.1: such types have no session, but vendor types need one. */
 function isKnownType(type: unknown): type is string {
   if (typeof type !== 'string') return false;
   if (isVendorType(type)) return CATEGORIES.includes(categoryOf(type)) && categoryOf(type) !== 'agent';
@@ -80,7 +80,7 @@ function payloadOf(given: AnyEmission): JsonObject | undefined {
   return { ...data, ...members };
 }
 
-/** Returns a checked copy of extension attributes. One with the name of a core attribute would replace it (AEP-0001 §5.4). */
+/** Returns a checked copy of extension attributes. Without the check, an extension such as `id` would replace the core attribute (AEP-0001 §5.4). */
 export function extensionsOf(given: object | undefined): Record<string, ExtensionValue> {
   if (given === undefined) return {};
   const copy = copyArgument(given, 'invalid-extension', '$.extensions') as Record<string, ExtensionValue>;

@@ -19,7 +19,7 @@ export type SessionType = Exclude<
 
 /** Optional attributes of all Events. */
 export interface EmissionAttributes {
-  /** Identifier of the object, such as the name of a tool. Never content. Later Events of a request have its id here. */
+  /** Identifier of the thing that the Event is about, such as the name of a tool. Never content. For the answer or end of a request: the id of the request. */
   readonly subject?: string;
   readonly run?: string;
   readonly step?: string;
@@ -130,7 +130,7 @@ export type CommandDecision =
 
 /**
  * Decides about a command for a session of the emitter. It is called once per command, even if the command arrives again. It must only decide: put
- * the work into `execute`. After four fifths of the ack window, the answer is `busy`, and the decision is ignored.
+ * the work into `execute`. If it takes longer than four fifths of `ackWindowMs`, the emitter answers `busy` and ignores the decision.
  *
  * The emitter itself answers `invalid` in these cases. It checks them again when it creates the ack:
  *

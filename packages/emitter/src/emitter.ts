@@ -17,8 +17,8 @@ import { OwnedSession } from './session.js';
 /** Options of `emitter.session`. */
 export interface SessionOptions extends SessionAttributes {
   /**
-   * Earlier Events of this session, in order. Pass them if no epoch store remembers the session. Its source, ends and open requests are taken from
-   * them. An epoch that is not higher than theirs is rejected.
+   * Earlier Events of this session, in order. Pass them if no epoch store remembers the session. They give the session its source and open requests,
+   * and show what has already ended. The epoch store must return a higher epoch than these Events have.
    */
   readonly history?: Iterable<AepEvent> | AsyncIterable<AepEvent>;
 }
@@ -50,7 +50,7 @@ export class Emitter implements AsyncDisposable {
   readonly #open = new Map<string, OwnedSession | Promise<OwnedSession>>();
   /** Ended sessions stay known for `late` Events, and to reject commands for them. */
   readonly #ended: BoundedMap<OwnedSession>;
-  /** Latest epoch of each session, also of a released one. */
+  /** Latest epoch of each session, also after `session.release`. */
   readonly #epochs: BoundedMap<number>;
   readonly #inbox: Inbox | undefined;
   #closing: Promise<FlushOutcome> | undefined;
@@ -118,7 +118,7 @@ export class Emitter implements AsyncDisposable {
   /** Stops accepting Events, flushes, and closes transport and epoch store. Events that are still in memory are lost. */
   async close({ timeoutMs = FLUSH_TIMEOUT_MS }: FlushOptions = {}): Promise<FlushOutcome> {
     this.#closing ??= this.#sender.close(checkDuration('timeoutMs', timeoutMs, 0));
-    // No more acks: a repeated command goes to the next process that owns the session.
+    // Pending commands get no ack. If the sender repeats one, it goes to the next process that owns the session.
     this.#inbox?.close();
     return this.#closing;
   }

@@ -1,5 +1,6 @@
 // An epoch store on disk: one shared counter, and a file of notes for each session.
 // An epoch is a number that grows each time a session is opened, so that `seq` can start at 0 again.
+// A note is one line of JSON. It says that the session or a run has ended, or that a request was opened or settled.
 import { appendFileSync } from 'node:fs';
 import { mkdtemp, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -91,7 +92,7 @@ async function loadSession(file: string, session: string, source: string): Promi
   return memory;
 }
 
-/** Forgets the sessions that were unused for longest. It removes a tenth more than needed, so that it does not run each time. */
+/** Forgets the sessions that were unused for longest. It keeps only 90 % of `maxSessions`, so that the next new sessions need no pruning. */
 async function prune(folder: string, maxSessions: number, keep: ReadonlySet<string>): Promise<void> {
   if (maxSessions === Infinity) return;
   const names = await readdir(folder);
@@ -131,10 +132,10 @@ function readRequest(value: unknown): RequestMemory[] {
   return id === undefined || kind === undefined ? [] : [defined({ id, kind, subject, run, options, fields })];
 }
 
-// Accept only the form that this file writes. A number in another form would not be found when it is renamed.
+// Accept only the form that this file writes. `nextEpoch` builds the name from the number, so it could not rename a file such as `epoch.007`.
 const COUNTER_FILE = /^epoch\.(0|[1-9]\d{0,15})$/;
 
-/** Maximum number of reads without a result. The file is missing only while it is renamed. */
+/** Maximum number of times that `readCounter` lists the folder without finding the file. A listing can miss the file while another process renames it. */
 const MAX_MISSES = 200;
 
 /**
@@ -167,7 +168,7 @@ async function readCounter(folder: string): Promise<number> {
   throw new EpochStoreError('not-a-store', `${folder} does not contain a counter. Remove it, or use another folder`);
 }
 
-/** Creates the folder together with its file. Two processes could put a file into an empty folder. */
+/** Creates the folder together with its file, in one rename. If the folder were empty at first, two processes could each put a counter into it. */
 async function createCounter(folder: string): Promise<void> {
   const draft = await mkdtemp(`${folder}.new-`);
   try {

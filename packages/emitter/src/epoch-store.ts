@@ -4,7 +4,7 @@ import type { Choice, FieldSpec } from '@aepkit/taxonomy';
 import { EmitterError } from './errors.js';
 
 /**
- * An open request for attention, which answers are compared with. Stores get no content. After a restart, the ids of options replace their labels.
+ * An open `attention.requested`, remembered to check its answers. A store gets it without content, so after a restart each option has its id as its label.
  */
 export interface RequestMemory {
   readonly id: string;
@@ -64,7 +64,7 @@ export function clockEpochs(): EpochStore {
   let last = 0;
   return {
     open(_session, _source, above = -1) {
-      // The second clock never goes back, but only the first one follows a correction forwards.
+      // The `performance` clock never goes back, but only `Date.now` notices if the system clock is set forward.
       const time = Math.floor(Math.max(Date.now(), performance.timeOrigin + performance.now()));
       if (time < EARLIEST_MS) return Promise.reject(new EmitterError('invalid-epoch', 'the clock shows a time before 2026. Set it, or use fileEpochs', { path: '$.epoch' }));
       last = Math.max(time, last + 1, above + 1);

@@ -24,7 +24,7 @@ import type { PayloadIssue } from '@aepkit/taxonomy';
  * - `no-epoch-memory`: a session by name needs the option `epochs` (AEP-0001 §7.2).
  * - `invalid-epoch`: the epoch store returned an epoch that was used before, or an invalid one.
  * - `too-many-sessions`, `too-many-requests`: a limit of this emitter is reached.
- * - `not-for-models`: the program itself reports this type (AEP-0001 §9).
+ * - `not-for-models`: `emitFromModel` got a type that only the program may report, not its model (AEP-0001 §9).
  *
  * About the emitter:
  * - `queue-full`: with `whenFull: 'throw'`, the queue is full of Events that are never dropped.
@@ -112,7 +112,7 @@ export function transportErrorInfo(error: unknown, events: number): Pick<Transpo
   const { retryable, accepted = 0, index = -1, retryAfterMs } = (isKnown ? error : {}) as Partial<TransportErrorInfo>;
   const taken = Number.isInteger(accepted) ? Math.max(0, Math.min(accepted, events)) : 0;
   const isIndexValid = Number.isInteger(index) && index >= taken && index < events;
-  // A single Event needs no index.
+  // If only one Event was not accepted, it must be the rejected one. The transport then need not give an index.
   const onlyEvent = events - taken === 1 ? taken : undefined;
   return {
     retryable: retryable !== false,

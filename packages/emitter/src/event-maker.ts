@@ -10,7 +10,7 @@ import type { EmitterSettings } from './options.js';
 /** Warnings of `checkEmission` that are errors for an emitter. */
 const REJECTED_WARNINGS: ReadonlySet<string> = new Set(['missing-data', 'missing-source', 'duplicate-id']);
 
-/** Creates and numbers the Events of one session. Without a session, it creates those of the agent, which have no position. */
+/** Creates and numbers the Events of one session. Without a session, it creates the Events about the agent as a whole, which have no position. */
 export class EventMaker {
   /** Number of Events of this source that were lost. If it has changed, the next Event reports it (AEP-0003 §8.4). */
   drops = 0;
@@ -51,7 +51,7 @@ export class EventMaker {
     if (severity !== undefined) attributes.severity = severity;
     if (capture !== 'metadata') attributes.capture = capture;
     if (data !== undefined) attributes.data = data;
-    // Extensions cannot replace the attributes above, because their names were checked.
+    // Extensions cannot replace the attributes above, because `extensionsOf` in `draft.ts` has checked their names.
     Object.assign(attributes, draft.extensions);
     if (this.drops !== this.#reportedDrops) attributes[DROPS_ATTRIBUTE] = this.drops;
     const event = attributes as AepEvent;
@@ -64,7 +64,7 @@ export class EventMaker {
     throw new EmitterError('too-large', `the Event has more than ${maxEventBytes} bytes. Shorten it, or raise maxEventBytes`);
   }
 
-  /** Records that an Event of `make` is used. */
+  /** Call it if you keep an Event from `make`. The next Event then gets the next `seq`, and does not report the same drops again. */
   advance({ event }: WireEvent): void {
     this.#nextSeq += 1;
     this.#reportedDrops = Number(event[DROPS_ATTRIBUTE] ?? this.#reportedDrops);

@@ -11,7 +11,7 @@ const NOTICE: number = severityRank('notice');
 /** Priority of an Event if the queue is full: `debug` (0) and `info` (1) can be dropped, others (2) cannot (AEP-0003 §8.4). */
 type Priority = 0 | 1 | 2;
 
-/** Returns the priority of an Event. Acks are never dropped, because the sender of the command waits for them. */
+/** Returns the priority of an Event. `control.*` Events are never dropped, because the sender of a command waits for its ack. */
 export function priorityOf({ event }: WireEvent): Priority {
   const rank = severityRank(severityOf(event));
   if (rank >= NOTICE || event.type.startsWith('control.')) return 2;
@@ -48,7 +48,7 @@ export class EventQueue {
   /** Number and size of all Events, including those in flight. */
   count = 0;
   bytes = 0;
-  /** Number of the newest Event that was ever added. */
+  /** `order` of the newest Event that was ever added. */
   newest = 0;
   inFlight: readonly QueueEntry[] = [];
   readonly #limits: QueueLimits;
@@ -58,7 +58,7 @@ export class EventQueue {
     this.#limits = limits;
   }
 
-  /** Number of the oldest queued Event. Undefined if the queue is empty. */
+  /** `order` of the oldest queued Event. Undefined if the queue is empty. */
   get oldest(): number | undefined {
     return (this.inFlight[0] ?? this.#oldestLevel().entries.first)?.order;
   }

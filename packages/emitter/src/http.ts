@@ -3,7 +3,7 @@ import { HttpEmitError, HttpEmitter, type HttpEmitterOptions } from '@aepkit/bin
 import { TransportError } from './errors.js';
 import type { Transport } from './transport.js';
 
-/** Options of {@link httpTransport}. Those for queue and retries belong to the emitter. */
+/** Options of {@link httpTransport}. Set the options for queue and retries on the emitter that uses the transport. */
 export type HttpTransportOptions = Pick<HttpEmitterOptions, 'url' | 'token' | 'fetch' | 'maxBatchEvents' | 'maxBatchBytes' | 'requestTimeoutMs'>;
 
 /**
@@ -18,10 +18,10 @@ export type HttpTransportOptions = Pick<HttpEmitterOptions, 'url' | 'token' | 'f
  */
 export function httpTransport(options: HttpTransportOptions): Transport {
   // The emitter that uses this transport limits the queue and retries.
-  const emitter = new HttpEmitter({ ...options, maxQueuedBytes: Infinity, maxAttempts: 1 });
+  const client = new HttpEmitter({ ...options, maxQueuedBytes: Infinity, maxAttempts: 1 });
   return {
     async send(batch, { signal }) {
-      await emitter.send(batch, { signal }).catch((error: unknown) => {
+      await client.send(batch, { signal }).catch((error: unknown) => {
         if (!(error instanceof HttpEmitError)) throw error;
         const { message, accepted, index, retryAfterMs } = error;
         throw new TransportError(message, { retryable: !isAboutEvent(error), accepted, index, retryAfterMs, cause: error });
@@ -32,9 +32,10 @@ export function httpTransport(options: HttpTransportOptions): Transport {
 
 /** Returns whether the response rejects an Event, not the request. */
 function isAboutEvent({ code, reason, index }: HttpEmitError): boolean {
-  // A 400 without details may come from a proxy.
+  // A 400 without a `reason` may come from a proxy, which has not checked the Event.
   if (code === 'invalid-event') return reason !== undefined;
-  // A POST never accepts commands, and an index names an Event that this token may not send. A missing scope can be added later.
+  // A POST never accepts commands, and an index names an Event that this token may not send.
+  // Any other 403 is about the token. The Events then wait, because the token may still get the missing scope.
   if (code === 'forbidden') return reason === 'command-refused' || index !== undefined;
   // The batch was already split until one Event was left.
   return code === 'too-large';

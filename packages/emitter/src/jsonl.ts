@@ -33,7 +33,7 @@ function throwForTransport(error: unknown): never {
   if (!(error instanceof JsonlWriteError)) throw error;
   const { code, message, failed } = error;
   // `failed` has indexes into the batch. After `sync-failed`, written lines may not be on the disk, so none counts as accepted.
-  // Events before the first failed one are not sent again. Later ones are, so other files can get duplicates, which have the same id.
+  // A retry starts at the first failed Event. So a later Event that was written to another file is written twice, with the same id.
   const accepted = code === 'sync-failed' ? 0 : (failed?.[0] ?? 0);
   throw new TransportError(message, { retryable: !['too-large', 'invalid-name', 'not-one-line'].includes(code), accepted, cause: error });
 }

@@ -25,7 +25,7 @@ export const LIMITS = {
   maxAttempts: Infinity as number,
   /** Size of an Event in bytes. Default 1 MiB, the limit of endpoints. */
   maxEventBytes: 1_048_576,
-  /** Open sessions. The emitter remembers as many that have ended. Default 10,000. */
+  /** Open sessions. The emitter also remembers up to this many ended sessions. Default 10,000. */
   maxSessions: 10_000,
 };
 
@@ -54,8 +54,8 @@ export interface EmitterOptions extends CeilingOptions, Partial<Readonly<typeof 
   readonly source?: (session?: string) => string;
   readonly transport: Transport;
   /**
-   * Exact types of the commands that this emitter accepts, for a transport such as `webSocketTransport`. Other types are answered
-   * `unsupported`, and commands that do not fit their session `invalid`, see {@link CommandHandler}. Default: none.
+   * Exact types of the commands that this emitter accepts, for a transport such as `webSocketTransport`. Other types are rejected as
+   * `unsupported`. Commands that do not fit their session are rejected as `invalid`: see {@link CommandHandler}. Default: none.
    */
   readonly accepts?: readonly string[];
   /** Decides about commands for sessions of this emitter. Required with `accepts`. */
@@ -66,8 +66,9 @@ export interface EmitterOptions extends CeilingOptions, Partial<Readonly<typeof 
    */
   readonly redactor?: Redactor | false;
   /**
-   * Source of epochs for sessions that continue after a restart. Default: every session is a new one. `'clock'` uses the system time and remembers
-   * nothing, so pass the `history` of a session. If the clock can be set back between two runs, use `fileEpochs`.
+   * Source of epochs for sessions that continue after a restart. Default: none, so `emitter.session(name)` cannot continue a session.
+   * `'clock'` uses the system time and remembers nothing, so pass the earlier Events to `emitter.session` as `history`.
+   * If the clock can be set back between two runs, use `fileEpochs`.
    */
   readonly epochs?: EpochStore | 'clock';
   /**
@@ -80,8 +81,8 @@ export interface EmitterOptions extends CeilingOptions, Partial<Readonly<typeof 
   /** Receives every failed attempt to send. Its errors are ignored. */
   readonly onError?: (failure: TransportFailure) => void;
   /**
-   * Receives errors of the pipeline, the epoch store and commands. After an error of the pipeline, the Event is sent at `metadata`. If a command gets no
-   * decision, it is answered `busy`. Its own errors are ignored.
+   * Receives errors of the redaction pipeline, the epoch store and commands. After an error of the pipeline, the Event is sent at `metadata`. If a command
+   * gets no decision, it is answered `busy`. Errors of `onIssue` itself are ignored.
    */
   readonly onIssue?: (issue: EmitterIssue) => void;
 }
@@ -101,7 +102,7 @@ export type EmitterSettings = Omit<EmitterOptions, 'redactor' | 'epochs'> & type
   readonly onIssue: (issue: EmitterIssue) => void;
 };
 
-/** All emitters share this store, because two can start in the same millisecond. */
+/** All emitters share this store, so that two that open a session in the same millisecond get different epochs. */
 const CLOCK_EPOCHS = clockEpochs();
 
 /**

@@ -50,7 +50,7 @@ export interface EmitterStats {
 /** Maximum time for a transport or store to close, in milliseconds. */
 const CLOSE_GRACE_MS = 1_000;
 
-/** Time for a transport to settle after the timeout of a flush, in milliseconds. */
+/** Extra wait for `transport.flush` to resolve or reject after the timeout of a flush, in milliseconds. */
 const FLUSH_GRACE_MS = 100;
 
 /** Longest delay before a retry during a flush, in milliseconds. */
@@ -132,7 +132,7 @@ export class Sender {
       while (!isDone() && !signal.aborted) await this.#progress.wait();
       this.#flushes -= 1;
       const flushed = this.#flushTransport(signal);
-      // This wait ends with the signal of the deadline.
+      // `Infinity`, because `signal` ends this wait at the deadline.
       await within(systemTimers, Infinity, flushed, signal);
       if (signal.aborted) await within(systemTimers, FLUSH_GRACE_MS, flushed);
     });
@@ -162,7 +162,7 @@ export class Sender {
     return defined({ done, left, leftBytes, spooled, lost: this.#losses.total, issue });
   }
 
-  /** Starts the next attempt, now or after `batchDelayMs`. */
+  /** Starts the next attempt, now or after `batchDelayMs`. Events that an earlier attempt has left in flight do not wait for that delay. */
   #wake(): void {
     if (this.#running !== undefined || this.#stop.signal.aborted || this.#queue.count === 0) return;
     const { maxBatchEvents, maxBatchBytes, batchDelayMs } = this.#settings;

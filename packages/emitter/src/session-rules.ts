@@ -5,7 +5,7 @@ import type { SessionMemory } from './epoch-store.js';
 import { EmitterError } from './errors.js';
 import { type EventInfo, isFinal, MAX_REQUESTS, REQUEST_ENDS, requestSize, RUN_ENDS, SessionState } from './session-state.js';
 
-/** Number of runs, tool calls, closed requests, acks and states that a session remembers, of each. */
+/** A session remembers at most this many of each: runs, tool calls, closed requests, acks and keys of `state.*` Events. */
 const MAX_REMEMBERED = 10_000;
 /** Maximum length of the options and fields of all open requests, as JSON. */
 const MAX_REQUESTS_LENGTH = 4_194_304;
@@ -14,7 +14,7 @@ const MAX_REQUESTS_LENGTH = 4_194_304;
 export class SessionRules extends SessionState {
   readonly #closedRequests = new BoundedMap<true>(MAX_REMEMBERED);
   readonly #ackedCommands = new BoundedMap<true>(MAX_REMEMBERED);
-  /** The revision of each state, or -1 if it has none. */
+  /** The latest `rev` for each `key` of `state.snapshot` and `state.delta` Events, or -1 if there is none. */
   readonly #revisions = new BoundedMap<number>(MAX_REMEMBERED);
   readonly #isNew: boolean;
 
@@ -24,7 +24,7 @@ export class SessionRules extends SessionState {
     this.#isNew = isNew;
   }
 
-  /** Adds what an epoch store remembers. Requests that the history has closed stay closed. */
+  /** Adds what an epoch store remembers. A request stays closed if an Event in the option `history` of the session has closed it. */
   remember({ ended = false, closedRuns = [], requests = [] }: SessionMemory): void {
     this.ended ||= ended;
     // The store does not know how a run ended. Any end has the same effect here.
@@ -85,7 +85,7 @@ function secondEnd(unit: string, path: string): EmitterError {
   return new EmitterError('second-terminal', `the ${unit} has ended before, and can end only once`, { path });
 }
 
-/** States without a key belong together, too. */
+/** Returns `key` and `rev` of a `state.*` Event. All Events without a `key` describe the same state. */
 function stateOf({ data }: EventInfo): { readonly key: string; readonly revision: number | undefined } {
   const revision = own(data, 'rev');
   return { key: JSON.stringify(ownString(data, 'key') ?? null), revision: typeof revision === 'number' ? revision : undefined };

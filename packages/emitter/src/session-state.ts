@@ -79,7 +79,7 @@ export class SessionState {
   ended = false;
   /** Runs have a map of their own, because a run ends long after thousands of its calls. A run that was only mentioned has no value. */
   protected readonly runs: BoundedMap<Unit | undefined>;
-  /** Open requests by id, with the size of their options and fields. */
+  /** Open requests by id. The map adds up their `requestSize`, so that session-rules.ts can reject a request when they need too much memory. */
   protected readonly openRequests: BoundedMap<OpenRequest> = new BoundedMap<OpenRequest>(MAX_REQUESTS);
   /** Calls without an end, by the id of their `tool.requested`. */
   protected readonly calls: Map<string, OpenCall> = new Map<string, OpenCall>();
@@ -170,7 +170,10 @@ export class SessionState {
     if (call !== undefined) this.calls.delete(call.id);
   }
 
-  /** Marks a call as unfinished. Above the limit it is dropped, too: the owner of the session marks each `overdueCall`, which bounds `calls`. */
+  /**
+   * Marks a call as unfinished. If too many calls are open, it is also dropped.
+   * The owner of the session marks the call that `overdueCall` returns, so `calls` cannot grow without limit.
+   */
   #markCall(id: string): void {
     const call = this.calls.get(id);
     if (call !== undefined) call.unfinished = true;

@@ -69,7 +69,7 @@ export class OwnedSession implements Session {
   }
 
   release(): void {
-    // A later session may have the same name by now.
+    // The epoch store releases by name. A second call could release a later session with the same name.
     if (this.isReleased) return;
     this.isReleased = true;
     this.#host.settings.epochs?.release?.(this.name);
@@ -77,8 +77,8 @@ export class OwnedSession implements Session {
   }
 
   /**
-   * Creates the ack of a command, with the next position. It skips the rules of the session, because an ack can follow the end. Also, the same id
-   * from another source is another command (AEP-0004 §2.3).
+   * Creates the ack of a command, with the next position. It skips the rules of the session, because an ack can follow the end of the session.
+   * Also, the rules allow one ack per command id, but commands from different sources can have the same id (AEP-0004 §2.3).
    */
   createAck({ type, cause, data }: AckDraft): WireEvent {
     const wire = this.events.make(this.#draft(type, { cause, data }));
@@ -120,7 +120,7 @@ export class OwnedSession implements Session {
     if (request !== undefined) checkAnswered(wire.event, request);
     sender.add(wire);
     this.events.advance(wire);
-    // Answers are compared with the options that consumers have seen. If they have seen none, the original ones count.
+    // Remember the request as it was sent, so that answers are compared with the options that consumers saw. If no data was sent, the original options count.
     if (draft.type === 'attention.requested') draft.data = wire.event.data ?? draft.data;
     const event = Object.assign(draft, { id: wire.event.id });
     this.state.apply(event);

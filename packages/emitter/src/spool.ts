@@ -44,7 +44,7 @@ export interface SpoolTransportOptions extends SpoolOptions, Partial<Readonly<ty
  * Adds a spool on disk to a transport. If the transport cannot deliver, Events are written to the spool until it is empty again, so that their order
  * stays. Events of an earlier process are sent first. Several processes can share a folder.
  *
- * `flush` and `close` of the emitter also deliver the Events in the spool. If the disk is full, `debug` and `info` Events are dropped, and others
+ * `flush` and `close` of the emitter also deliver the Events in the spool. If the spool is full, `debug` and `info` Events are dropped, and others
  * stay in the queue of the emitter. `close` leaves the spool on disk.
  *
  * Rejects with `SpoolError` if the folder is unusable.
@@ -74,7 +74,7 @@ class SpoolTransport implements Required<Transport> {
   #draining: Promise<void> | undefined;
   #cancelRetry: (() => void) | undefined;
   #failures = 0;
-  /** Error of the last Event from the spool that the endpoint has rejected, since a flush began. */
+  /** The last error with which the endpoint rejected an Event from the spool for good. `flush` clears it at its start, and throws it at its end. */
   #rejection: unknown;
 
   constructor(options: SpoolTransportOptions, spool: Spool) {
@@ -102,7 +102,7 @@ class SpoolTransport implements Required<Transport> {
     });
   }
 
-  /** Waits as long as deliveries continue. Rejects if the inner transport fails, still hangs, or ends no delivery within `directTimeoutMs`. */
+  /** Waits until the spool is empty. Rejects if the inner transport fails, rejects an Event, still hangs, or ends no delivery within `directTimeoutMs`. */
   async flush({ signal }: TransportOptions): Promise<void> {
     const isOver = (): boolean => !this.#hasBacklog || signal.aborted || this.#closed.signal.aborted;
     this.#rejection = undefined;
@@ -119,7 +119,7 @@ class SpoolTransport implements Required<Transport> {
   }
 
   pending(): number {
-    // A drain can deliver Events that another process has added since the last count.
+    // `#waiting` can be negative: a drain also subtracts Events that another process has added since the last count.
     return Math.max(0, this.#waiting);
   }
 
@@ -160,13 +160,13 @@ class SpoolTransport implements Required<Transport> {
   async #store(batch: readonly WireEvent[], start: number): Promise<void> {
     let accepted = start;
     const all = batch.slice(start).map((wire) => ({ text: wire.json, expendable: isDroppable(wire) }));
-    // The spool only reports how many lines it has stored. So those that may be dropped go in appends of their own.
+    // The spool reports how many lines it has stored, but not which. To know whether a missing line was expendable, each append has lines of only one kind.
     for (const lines of groupAdjacent(all, (first, line) => first.expendable === line.expendable)) {
       const { kept, dropped } = await this.#spool.append(lines).catch((cause: unknown) => {
         const isTooLong = cause instanceof SpoolError && cause.code === 'line-too-long';
         throw new TransportError('cannot write to the spool', { retryable: !isTooLong, accepted, cause });
       });
-      // The spool counts these as dropped, but they stay in the queue of the emitter.
+      // Lines without room that must not be dropped stay in the queue of the emitter. The spool still counts them in `dropped`.
       const returned = lines[0].expendable ? 0 : lines.length - kept;
       this.#waiting += lines.length - dropped;
       accepted += lines.length - returned;

@@ -13,7 +13,7 @@ export interface TransportOptions {
 export interface TransportPeer {
   /** `agent` of the Events. */
   readonly agent: string;
-  /** Names of the sessions that are open at any moment: neither ended nor released. */
+  /** Names of the open sessions: neither ended nor released. The emitter keeps this set up to date. */
   readonly openSessions: Pick<ReadonlySet<string>, 'has' | 'size'>;
   /** Accepted commands. Missing if there are none. */
   readonly control?: { readonly accepts: readonly string[]; readonly ack_window_ms: number };
@@ -24,8 +24,8 @@ export interface TransportPeer {
 /** Sends Events. The emitter makes one call at a time, with all Events in order. */
 export interface Transport {
   /**
-   * Resolves when all Events are accepted. Rejects with a `TransportError`. After other errors, the emitter sends the same Events again, in the
-   * same order.
+   * Resolves when all Events are accepted. Rejects with a `TransportError`, which says whether to retry. Any other error counts as retryable:
+   * the emitter sends the same Events again, in the same order.
    */
   send(batch: readonly WireEvent[], options: TransportOptions): Promise<void>;
   /**
@@ -93,7 +93,7 @@ function codesOf(error: unknown, depth: number): string[] {
   return 'code' in error && typeof error.code === 'string' && error.code !== '' ? [error.code, ...inner] : inner;
 }
 
-// A terminal obeys control characters.
+// The text may come from the endpoint and be printed. Control characters are replaced, because a terminal would obey them.
 function oneLine(text: string, length: number): string {
   return text.replaceAll(/[\p{Cc}\p{Cf}\u2028\u2029]+/gu, ' ').slice(0, length).toWellFormed();
 }

@@ -30,7 +30,7 @@ export interface WebSocketTransportOptions extends Omit<SocketClientOptions, Res
  *
  * A pong of the endpoint confirms a batch. If the endpoint rejects one Event, only that Event is lost. After other errors, such as a wrong token, the
  * transport tries again. If the emitter accepts commands, the last Event of each open session is sent again after a reconnect, so that the
- * endpoint knows where to send them.
+ * endpoint knows where to send commands.
  *
  * Throws RangeError or TypeError for invalid options.
  *
@@ -46,7 +46,7 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
   let lastStatus: SocketStatus | undefined;
   /** Sessions that can get commands. */
   let targets: TransportPeer['openSessions'] = new Set();
-  /** The last Event of each of them. It claims the session for the connection that sends it (AEP-0003 §4.1). */
+  /** The last Event of each session in `targets`. Sending it claims the session: its commands then come to this connection (AEP-0003 §4.1). */
   const claims = new Map<string, WireEvent>();
 
   function dropClosedClaims(): void {
@@ -56,7 +56,7 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
   function handleStatus(status: SocketStatus): void {
     lastStatus = status;
     dropClosedClaims();
-    // A receiver ignores a second copy by its id. If the connection breaks, the next one sends the claims again.
+    // Receivers recognise these Events as duplicates by their ids. A failure is harmless, because the next connection sends the claims again.
     if (status.type === 'open' && claims.size > 0) client?.send([...claims.values()], { resend: false }).catch(() => undefined);
     onStatus?.(status);
   }
@@ -88,7 +88,7 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
         claims.delete(session);
         if (targets.has(session)) claims.set(session, wire);
       }
-      // No Event says that a session was released. Looking after each batch would be slow with many sessions.
+      // No Event says that a session was released. Checking all claims after each batch would be slow, so wait until most of them are outdated.
       if (claims.size > 2 * targets.size) dropClosedClaims();
     },
 
@@ -98,12 +98,12 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
 
 function transportError(error: SocketClientError, lastStatus: SocketStatus | undefined): TransportError {
   const { code, reason, index, message } = error;
-  // Without a reason, the client itself has rejected the Event, and has not sent the batch.
+  // If there is an `index` but no `reason`, the client itself has rejected that Event, and has not sent the batch.
   const accepted = reason === undefined ? 0 : (index ?? 0);
   // A token can get the missing scope later. All other errors with an index concern that Event.
   if (index !== undefined && reason !== 'unauthorized') return new TransportError(message, { retryable: false, accepted, index, code, cause: error });
   if (code !== 'disconnected') return new TransportError(message, { retryable: true, code: reason === 'unauthorized' ? 'forbidden' : code, cause: error });
-  // The error only says that the connection has ended. The reason is in the status. Use the same codes as over HTTP.
+  // The error only says that the connection has ended. `lastStatus` says why. Use the same codes as over HTTP.
   const { detail = message, status = 0 } = lastStatus?.type === 'closed' ? lastStatus : {};
   const httpCode = { 401: 'unauthorized', 403: 'forbidden' }[status] ?? (status >= 400 && status < 500 ? 'rejected' : 'network');
   return new TransportError(detail, { retryable: true, code: httpCode, cause: error });

@@ -16,14 +16,14 @@ interface Incoming {
   [ADMITTED]?: { readonly request: RequestInfo; readonly options: AdmitOptions | undefined; principal: Principal };
 }
 
-/** The access rules of an endpoint. All routes and bindings ask them, so rate limits and revocation need no code there. */
+/** The access rules of an endpoint. All routes and bindings use this class, so rate limits and revocation need no code there. */
 export class EndpointAccess extends Access {
   readonly rates: RateLimits;
   /** Watches disk and memory. Its `problem` says why the endpoint accepts no Events now. */
   readonly #watermarks: Watermarks;
 
   /**
-   * @param ownerKey key with all rights, that of the owner included
+   * @param ownerKey key that gives all scopes, `owner` included
    * @throws AccessConfigError
    */
   constructor(values: EndpointValues, tokens: readonly TokenEntry[], ownerKey: string | undefined, watermarks: Watermarks) {
@@ -33,6 +33,7 @@ export class EndpointAccess extends Access {
       ...(values.port === 0 ? {} : { port: values.port }),
       tokens,
       ownerKey,
+      // Without tokens, local callers may emit and read by default. With tokens they may do neither, so `off` has nothing to take away.
       ...(values['local-read'] === 'off' && tokens.length === 0 ? { anonymous: ['emit'] } : {}),
       anonymousCeiling: values['local-read'] === 'full' ? 'full' : 'metadata',
       tls: values['tls-cert'] !== undefined,
@@ -67,7 +68,7 @@ export class EndpointAccess extends Access {
     const admitted = (incoming as Incoming)[ADMITTED];
     if (admitted === undefined) return false;
     const { request, options, principal } = admitted;
-    // The same object means that the tokens were not reloaded. That saves the comparison with all of them.
+    // The same object means that the tokens were not reloaded. Then the request need not be authenticated again.
     if (principal === this.principalOf(principal.tokenId ?? '')) return false;
     const now = ignoreErrors(() => super.authenticate(request, options));
     if (now === undefined) return true;

@@ -9,7 +9,7 @@ import type { EndpointLog } from './log.js';
 import type { Watermarks } from './limits.js';
 import { type Chain, describeChain } from './upstream/chain.js';
 
-/** How long a failed commit makes the endpoint not ready, in milliseconds. A load balancer sends nothing that could show the recovery. */
+/** How long a failed commit makes the endpoint not ready, in milliseconds. It has to expire by time: a load balancer sends no Events to an endpoint that is not ready. */
 const FAILED_MS = 10_000;
 
 /** Log of an endpoint. If several processes share it, commands need its own router. */

@@ -3,15 +3,15 @@ import { CodedError } from '@aepkit/envelope/internal';
 /**
  * Why an endpoint did not start.
  *
- * - `config-unreadable`: the program cannot use the value of a setting, or it names a file that cannot be read.
+ * - `config-unreadable`: the program cannot use the value of a setting, or the setting names a file that cannot be read.
  * - `token-file-unusable`: a file of tokens cannot be read, or other users can read it.
  * - `tls-unusable`: certificate or key are missing, unreadable, or do not belong together.
  * - `data-unusable`: the data folder cannot be created or opened, for example because another collector uses it.
- * - `address-unusable`: the server cannot listen there, most often because the port is in use.
+ * - `address-unusable`: the server cannot listen at its address, most often because the port is in use.
  * - `owner-token-unusable`: the file for the owner's token cannot be written.
  * - `upstream-unusable`: the URL of an upstream or its token cannot be used.
  *
- * A setting of the wrong type or range is a `ConfigError`, an address that needs a token or TLS an `AccessConfigError`.
+ * A setting of the wrong type or range is a `ConfigError`. An address that needs a token or TLS is an `AccessConfigError`.
  */
 export type EndpointErrorCode =
   | 'config-unreadable'

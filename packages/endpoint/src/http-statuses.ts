@@ -1,5 +1,5 @@
 // To add an HTTP status, add a row to STATUSES and throw `httpError(code, message)`. `binding-http` has such a table for `POST /events`.
-// Other routes throw `new RouteError(status, code, message)`. Errors of hub, access and envelope bring their status, from the `errors.ts` of their package.
+// Routes of other packages throw `new RouteError(status, code, message)`. Errors of hub, access and envelope bring their status, from the `errors.ts` of their package.
 import { AccessError } from '@aepkit/access';
 import { EnvelopeError } from '@aepkit/envelope';
 import { RouteError } from '@aepkit/envelope/internal';

@@ -70,7 +70,7 @@ export interface WatermarkValues {
   readonly 'min-free-mb'?: number;
 }
 
-/** Watches disk and memory. Senders keep the Events that an endpoint rejects, so it rejects them before a write fails or the system kills it. */
+/** Watches disk and memory, so that the endpoint rejects Events before a write fails or the system kills the process. Senders keep rejected Events. */
 export class Watermarks {
   /** Why no Events are accepted now. It contains no numbers, because `/readyz` shows it without a token. */
   problem: string | undefined;
@@ -104,7 +104,7 @@ export class Watermarks {
   }
 
   async #exceedsMemory(): Promise<boolean> {
-    // It fails if no file descriptor is left.
+    // Reading `/proc` fails if no file descriptor is left.
     this.memoryBytes = await ownMemoryBytes().catch(() => this.memoryBytes);
     if (this.memoryBytes <= (this.#values['max-memory-mb'] * MB || this.#defaultMemoryBytes)) return false;
     if (performance.now() - this.#collectedAt >= COLLECT_MS) {
@@ -116,13 +116,13 @@ export class Watermarks {
   }
 }
 
-/** Without new Events, V8 would keep its garbage for minutes, and the endpoint would reject Events for that long. The session opens no port. */
+/** Without new Events, V8 would keep its garbage for minutes, and the endpoint would reject Events for that long. An inspector session opens no port. */
 async function collectGarbage(): Promise<void> {
   const { Session } = await import('node:inspector/promises');
   const session = new Session();
   session.connect();
   await session.post('HeapProfiler.collectGarbage');
-  // V8 holds a lock during the answer, which `disconnect` needs.
+  // `disconnect` needs a lock that V8 still holds while it delivers the result of `post`.
   setImmediate(() => session.disconnect());
 }
 

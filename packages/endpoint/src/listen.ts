@@ -33,7 +33,7 @@ export interface ListenOptions {
   readonly onError: (error: unknown) => void;
   /** Called with the status of each error response of the app. */
   readonly onRejected: (status: number) => void;
-  /** Called when a browser asks for the script of a service worker, which is then removed. If it rejects, the request gets 403. */
+  /** Called when a browser asks for the script of a service worker. If the promise resolves, the worker is removed. Otherwise the request gets 403. */
   readonly onForeignWorker: (request: IncomingMessage) => Promise<void>;
 }
 
@@ -65,7 +65,7 @@ export async function listen({ app, host, port, tls, socket: binding, onError, o
     maxHeaderSize: MAX_HEAD_BYTES,
     // The app rejects a missing Host header like a wrong one.
     requireHostHeader: false,
-    // Since Node 24.9.
+    // Node ignores this option before 24.9. `handleUpgrades` covers those versions.
     shouldUpgradeCallback: isWebSocket,
   };
   const secure = tls && createTlsServer({ ...options, ...tls });
@@ -111,7 +111,7 @@ function isWebSocket({ url = '', headers }: IncomingMessage): boolean {
 function handleUpgrades(server: Server, binding: ListenOptions['socket']): ReadonlySet<IncomingMessage> {
   const open = new Set<IncomingMessage>();
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
-    // Node has removed its own listener.
+    // Node has removed its `error` listener from this socket. Without one, an error would end the process.
     socket.on('error', () => socket.destroy());
     if (!isWebSocket(request)) {
       // Before Node 24.9, such a request cannot be answered like an ordinary one.
@@ -152,7 +152,7 @@ function rejectBrokenRequests(server: Server, pending: PendingResponses): void {
     else rejectUpgrade(socket, parserError(error));
   });
   server.on('connect', (_request: IncomingMessage, socket: Duplex) => {
-    // Node has removed its own listener.
+    // As for an upgrade, Node has removed its `error` listener.
     socket.on('error', () => socket.destroy());
     rejectUpgrade(socket, httpError('method-not-allowed', 'this is not a proxy', { Allow: 'GET, HEAD, POST' }));
   });

@@ -12,7 +12,7 @@ export interface MetricSources {
   readonly storeBytes: (() => Promise<number>) | undefined;
 }
 
-/** Name and help, then a value, or values by label and the name of the label. A name that ends in `_total` is a counter. */
+/** A metric. If `value` is an object, its keys are the values of `label`. A name that ends in `_total` is a counter. */
 type Row = readonly [name: string, help: string, value: number | Readonly<Record<string, number>> | undefined, label?: string];
 
 const STORE_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 5];
@@ -39,7 +39,7 @@ async function readRows({ hub, watermarks, upstreams, storeBytes }: MetricSource
     ['aep_replays_total', 'Subscriptions that asked for stored Events.', stats.replays],
     ['aep_replay_misses_total', 'Times that a consumer missed Events that cannot be replayed.', stats.gaps],
     ['aep_upstreams', 'Links to upstreams.', links, 'state'],
-    // The other numbers matter most when the store fails.
+    // If the store fails, only this row is left out, because the other numbers matter most then.
     ['aep_store_bytes', 'Size of the history on disk.', await storeBytes?.().catch(() => undefined)],
     ['aep_disk_free_bytes', 'Free space on the disk of the history.', watermarks.freeBytes],
     ['aep_memory_bytes', 'Memory that counts for max-memory-mb.', watermarks.memoryBytes],

@@ -35,11 +35,11 @@ export function createOwnerToken(): string {
 /**
  * Writes the file of an endpoint that has started, readable by its owner only. It replaces the file of an earlier run.
  *
- * Rejects if another kind of file has this name, if other users can read it, and with the error of the file system.
+ * Rejects if a file with this name exists and is not a token file, or is readable by other users. Also rejects with the errors of the file system.
  */
 export async function writeOwnerToken(file: string, owner: OwnerToken): Promise<void> {
   const old = await orMissing(readPrivateFile(file, MAX_BYTES));
-  // A relay takes the path from a setting, so a mistake there must not destroy a file.
+  // A relay takes the path from its setting `owner-token`. A wrong path must not destroy an unrelated file.
   if (old !== undefined && parse(old) === undefined) throw new Error('another kind of file has this name. Move it away, or name another file');
   await replaceFile(file, `${JSON.stringify(owner)}\n`);
 }
@@ -62,7 +62,7 @@ export async function removeOwnerToken(file: string, token: string): Promise<voi
  */
 export async function readOwnerToken(file: string, { url }: { readonly url?: string | URL } = {}): Promise<OwnerToken | undefined> {
   const owner = parse(await readPrivateFile(file, MAX_BYTES).catch(() => ''));
-  // Signal 0 only checks that the process exists. It also fails for a process of another user. Then the endpoint has ended, too.
+  // Signal 0 only checks that the process exists. It also fails if a process of another user now has this pid. In both cases the endpoint has ended.
   if (owner === undefined || !ignoreErrors(() => process.kill(owner.pid, 0))) return undefined;
   return url === undefined || isSameEndpoint(url, owner.url) ? owner : undefined;
 }

@@ -15,7 +15,7 @@ export const SOCKET_PATH = '/socket';
 /** Options of {@link endpointRoutes}. */
 export interface EndpointRoutesOptions {
   readonly access: Access;
-  /** Called by `GET /healthz`; rejects if the endpoint cannot work. */
+  /** Called by `GET /healthz` and `GET /readyz`. Rejects if the endpoint cannot work. */
   readonly check?: (() => Promise<unknown>) | undefined;
   /** Called by `GET /readyz`. Returns why the endpoint accepts no Events now. */
   readonly problem?: () => string | undefined;

@@ -17,7 +17,10 @@ export interface EndpointProgram<T extends Settings, E> {
   readonly start: (values: Values<T>, log: EndpointLog) => Promise<E>;
   /** Returns what people need to know at the start, in addition to the URL. */
   readonly describe?: (endpoint: E) => string;
-  /** Returns what a person at a terminal reads instead. A log must not contain it. The terminal then shows only warnings and errors by default. */
+  /**
+   * Returns a greeting that replaces the start message if standard error is a terminal. It never goes to a log, so it may contain a secret.
+   * With a greeting, the default log level is `warn`.
+   */
   readonly greet?: (endpoint: E) => string | Promise<string>;
 }
 
@@ -41,7 +44,7 @@ export async function runEndpoint<T extends Settings, E extends Endpoint>({ name
   for (const warning of resolved.warnings) report(`warning: ${warning}`);
   log.debug({ settings: describeSettings(settings, resolved).split('\n') }, 'settings');
   const starting = start(resolved.values, log);
-  // Before the start has ended, because SIGHUP without a listener ends the process.
+  // Listen while the endpoint is still starting, because SIGHUP without a listener ends the process.
   onReloadSignal(async () => {
     try {
       const next = loadSettings(settings, sources);

@@ -22,7 +22,7 @@ import { OwnChain } from './upstream/chain.js';
 import { Link, type LinkState } from './upstream/link.js';
 import { loadUpstreams } from './upstream/load-upstreams.js';
 
-/** Minimum number of sessions whose position a link remembers. */
+/** Minimum number of sessions whose position a link to an upstream remembers. */
 const MIN_SESSIONS = 10_000;
 /** Time between two runs of the work in `upkeep.ts`, in milliseconds. */
 const UPKEEP_MS = 1000;
@@ -35,16 +35,16 @@ export interface EndpointOptions {
   readonly role: 'collector' | 'relay';
   /** Settings that differ from their defaults. */
   readonly values?: Partial<EndpointValues & WatermarkValues>;
-  /** File of tokens if the setting `token-file` names none. It may not exist. Default: none. */
+  /** File of tokens if the setting `token-file` names none. The file may be missing. Default: none. */
   readonly tokenFile?: string;
   /** Default: nothing is logged. */
   readonly log?: EndpointLog | undefined;
   /**
-   * File for the owner's token. The endpoint creates one at each start. It gives the right `owner`, and without configured tokens only its owner
-   * can send commands. Default: none.
+   * File for the owner's token. The endpoint creates a new token at each start, with all rights, `owner` included. If no other tokens are
+   * configured, only this one can send commands. Default: none.
    */
   readonly ownerTokenFile?: string | undefined;
-  /** Opens the store. Called when the settings have been checked, so that a rejected one leaves no trace on disk. */
+  /** Opens the store. Called when the settings have been checked, so that an invalid setting leaves no trace on disk. */
   readonly open: () => EndpointStore | Promise<EndpointStore>;
   /** Turns errors of the plug-ins into responses. */
   readonly readError?: ErrorReader;
@@ -107,7 +107,7 @@ export interface Endpoint {
   upstreams(): ReadonlyMap<string, LinkState>;
   /** Applies new values of `token`, `rate-limit`, `max-memory-mb` and `min-free-mb`, and reads tokens and TLS files now. Logs errors and never rejects. */
   reload(values?: EndpointOptions['values']): Promise<void>;
-  /** Closes the plug-ins, ends the streams of consumers, commits what was accepted, closes the store. Settles within `shutdown-ms` and a moment. */
+  /** Closes the plug-ins, ends the streams of consumers, commits what was accepted, closes the store. Cuts open connections `shutdown-ms` after that. */
   close(): Promise<void>;
 }
 
@@ -140,7 +140,7 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
   const onError = (error: unknown): void => log.error({ err: error }, 'a request failed');
   const onForeignWorker = async (request: IncomingMessage): Promise<void> => {
     access.checkOrigin(requestInfo(request));
-    // The request needs no token, so anyone on the network could otherwise sign all browsers out.
+    // The collector's plug-in reacts by signing all browsers out. The request needs no token, so only requests from this machine count.
     if (!isLocal(requestInfo(request))) return;
     for (const plugin of started) await plugin.foreignWorker?.();
   };
@@ -203,7 +203,7 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
   }
 }
 
-/** Adds `/events` and `/stream`. Returns the options of the first. */
+/** Adds `/events` and `/stream`. Returns the options of the binding for `/events`. */
 function addBindings({ app, hub, access, log }: Pick<EndpointContext, 'app' | 'hub' | 'access' | 'log'>, values: EndpointValues): HttpBindingOptions {
   const onRejection = (rejection: object): void => log.debug({ rejection }, 'a request was rejected');
   const http: HttpBindingOptions = {

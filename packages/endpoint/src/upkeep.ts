@@ -8,19 +8,21 @@ import { type Listening, loadTls, type TlsPair } from './listen.js';
 /** Options of {@link createUpkeep}. */
 export interface UpkeepOptions extends EndpointParts {
   readonly tokenFile: string | undefined;
-  /** Content of that file, and of the TLS files, at the start. */
+  /** Content of `tokenFile` at the start. */
   readonly tokenText: string;
+  /** Content of the TLS files at the start. */
   readonly tls: TlsPair | undefined;
   readonly listening: Listening;
 }
 
 /**
- * Returns the work that an endpoint does once a second. It reads tokens and TLS files, ends requests whose token no longer works, and measures disk
- * and memory. It resolves with the reasons why files could not be loaded, and never rejects.
+ * Returns the function that an endpoint calls once a second. A call reads tokens and TLS files, ends requests whose token no longer works, and measures
+ * disk and memory. It resolves with the reasons why files could not be loaded, and never rejects.
  *
- * It compares the content of the files. Notifications of the system miss a symbolic link that gets a new target, as with certbot and Kubernetes.
+ * Each call compares the content of the files, because file watchers miss a symbolic link that gets a new target, as with certbot and Kubernetes.
  */
 export function createUpkeep({ values, tokenFile, tokenText, tls, access, watermarks, listening, log }: UpkeepOptions): () => Promise<readonly string[]> {
+  // `reload` of the endpoint changes `values` in place, so the token is copied for comparison.
   const loaded = { tokenText, token: values.token, tls };
   let problems: readonly string[] = [];
 

@@ -148,14 +148,14 @@ function invalid(name: string, detail: string): EnvelopeIssue {
   return issueAt('invalid-attribute', memberPath(name), SECTION, detail);
 }
 
-/** Returns why `isCount` rejected a value. For a positive integer, the reason can only be its size: parsing creates no small bigints. */
+/** Returns why `isCount` rejected a value. A positive integer must be too large. That includes a bigint, since parsing creates one only beyond ±(2^53−1). */
 function countIssue(name: string, attribute: unknown): EnvelopeIssue {
   const isTooLarge = typeof attribute === 'bigint' ? attribute > 0n : Number.isInteger(attribute) && (attribute as number) > 0;
   if (!isTooLarge) return invalid(name, 'must be an integer of at least 0');
   return issueAt('unsafe-integer', memberPath(name), 'AEP-0001 §7.1', 'must be at most 2^53-1');
 }
 
-/** The last valid source, at first any valid one. Consecutive Events often have the same source, and this is the longest string to check. */
+/** Cache of the last valid source, so its initial value must be valid too. Consecutive Events often share their source, the longest string to check. */
 let lastSource = 'aep:';
 const MAX_CACHED_SOURCE_LENGTH = 512;
 

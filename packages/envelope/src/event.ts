@@ -98,8 +98,8 @@ export interface WireEvent {
 }
 
 /**
- * The attributes that an endpoint reads of every Event that it forwards. A store that has them beside the text does not need to parse it
- * for a replay.
+ * The attributes that an endpoint reads of every Event that it forwards. If a store saves these attributes beside the JSON text,
+ * a replay does not need to parse that text.
  */
 export interface EventHead {
   readonly type: string;

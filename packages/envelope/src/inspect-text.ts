@@ -13,7 +13,7 @@ const NUMBER_TOKEN = /[-+.\deE]+/y;
  * Reads a JSON text token by token, and returns the first problem that `JSON.parse` hides: a duplicate member, too many levels, or half of a
  * surrogate pair. Calls `onNumber` with each number as written and its path. Copy the path to keep it, because the array is reused.
  *
- * `JSON.parse` must accept the text. Takes linear time and needs no recursion. Used only if the fast checks in `proof.ts` do not decide.
+ * `JSON.parse` must accept the text. Takes linear time and needs no recursion. To find problems, try the faster checks in `proof.ts` first.
  */
 export function inspectText(text: string, maxDepth: number, onNumber?: (path: readonly PathSegment[], token: string) => void): TextFinding | undefined {
   const path: PathSegment[] = [];
@@ -56,7 +56,7 @@ export function inspectText(text: string, maxDepth: number, onNumber?: (path: re
   return undefined;
 }
 
-/** Whether a string has more levels than allowed. It need not be JSON. */
+/** Whether the brackets and braces of a string nest deeper than `maxDepth`. The string need not be valid JSON. */
 export function opensDeeperThan(text: string, maxDepth: number): boolean {
   let depth = 0;
   for (let at = 0; at < text.length && depth <= maxDepth; at += 1) {
@@ -82,7 +82,7 @@ export function endOfString(text: string, from: number): number {
   return at === -1 ? text.length : at;
 }
 
-/** Returns all integers beyond ±(2^53−1) with their exact values. `undefined` stands for a fraction that rounds to an integer. */
+/** Returns all numbers beyond ±(2^53−1) with their exact values. `integer` is `undefined` for a fraction, which `JSON.parse` would round to an integer. */
 export function unsafeIntegers(text: string): { readonly path: readonly PathSegment[]; readonly integer: bigint | undefined }[] {
   const found: { path: readonly PathSegment[]; integer: bigint | undefined }[] = [];
   inspectText(text, Infinity, (path, token) => {

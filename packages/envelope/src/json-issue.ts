@@ -2,7 +2,7 @@ import { type EnvelopeErrorCode, type EnvelopeIssue, issueAt } from './errors.js
 import { formatPath, type PathSegment } from './json.js';
 
 /**
- * Returns the first problem of a value that its text would be rejected for: too many levels, or half of a surrogate pair.
+ * Returns the first reason to reject the JSON text of a value: too many levels, or half of a surrogate pair.
  *
  * @param origin `built` for a value that was built in code. Then parts without a JSON form, such as `NaN`, are problems too
  * @param at path of the value, for the issue
@@ -83,7 +83,7 @@ export function isJsonContainer(value: object): boolean {
 /** Maximum depth of a recursive walk, far below the limit of the call stack. Deeper values are checked without recursion. */
 const WALK_DEPTH = 256;
 
-/** Returns the maximum depth of a recursive walk under a limit. */
+/** Returns how deep a recursive walk may go if values may have `maxDepth` levels. */
 export function walkDepth(maxDepth: number): number {
   return Math.min(maxDepth, WALK_DEPTH);
 }

@@ -25,14 +25,15 @@ export function parseEvent(input: string | Uint8Array, options?: ParseOptions): 
   const text = decodeInput(input, limits.maxBytes);
   const value = parseNatively(text, limits.maxDepth);
   const lengthOrIssue = checkEnvelope(value, walkDepth(limits.maxDepth));
-  // The usual case: a valid Event in its shortest form, which cannot hide anything (see proof.ts).
+  // For a valid Event, `checkEnvelope` returns the length of its shortest JSON text. Usually the text has that length.
+  // Then it has no duplicate member, nor anything else that `JSON.parse` hides (see proof.ts).
   if (typeof lengthOrIssue === 'number' && isCompact(text, lengthOrIssue)) return { event: value as unknown as AepEvent, json: text };
 
   // Report a duplicate member before any other issue: with it, the text has two meanings, and the issue concerns only one.
   rejectHiddenProblems(text, value, limits.maxDepth);
   if (typeof lengthOrIssue !== 'number') throw new EnvelopeError(lengthOrIssue);
   const event = value as unknown as AepEvent;
-  // A rounded integer always makes the length NaN, so most Events skip the search for one.
+  // With an integer that `JSON.parse` has rounded, `checkEnvelope` always returns NaN. So most Events skip the search for one.
   if (Number.isNaN(lengthOrIssue) && hasRoundedInteger(event)) restoreIntegers(event, text);
   const json = oneLine(text);
   // A command must reach its target exactly as it was sent (AEP-0004 §4.4).

@@ -65,7 +65,7 @@ function withExactIntegers(value: JsonValue, text: string): ExactJsonValue {
   // The value itself may be such an integer, so it needs a container too.
   const root = { value };
   for (const { path, integer } of unsafeIntegers(text)) {
-    // A fraction has no bigint, so it stays rounded.
+    // A large number with a fraction, such as 9007199254740993.5, has no bigint. So it stays rounded.
     if (integer === undefined) continue;
     const steps = ['value', ...path];
     const name = steps.pop() ?? 'value';
@@ -111,7 +111,7 @@ export function parseNatively(text: string, maxDepth: number): JsonValue {
 
 /** Throws for problems of a JSON text that `JSON.parse` accepts: `duplicate-member`, `too-deep`, `lone-surrogate`. */
 export function rejectHiddenProblems(text: string, value: JsonValue, maxDepth: number): void {
-  // A shortcut: if text and value have the same number of members, none is a duplicate. It also checks the depth and surrogates.
+  // A shortcut: if text and value have the same number of members, none is a duplicate. `isProvenByCount` also checks the depth and surrogates.
   const finding = isProvenByCount(text, value, maxDepth) ? undefined : inspectText(text, maxDepth);
   if (finding !== undefined) reject(finding.code, MESSAGES[finding.code], formatPath(finding.path));
 }

@@ -19,7 +19,7 @@ export interface StoredPosition extends SeqPosition {
 /** Epoch of an Event without `epoch` (AEP-0001 §5.1). */
 export const DEFAULT_EPOCH = 0;
 
-/** Returns the epoch of an Event. Default 0 (AEP-0001 §5.1). Reads own properties only. */
+/** Returns the epoch of an Event. Default 0 (AEP-0001 §5.1). Reads own properties only, so that a polluted Object.prototype has no effect. */
 export function epochOf(event: { readonly epoch?: number }): number {
   return (Object.hasOwn(event, 'epoch') ? event.epoch : undefined) ?? DEFAULT_EPOCH;
 }
@@ -33,7 +33,7 @@ export function positionOf(event: AepEvent): Position | undefined {
   return { session, epoch: epochOf(event) + 0, seq: seq + 0 };
 }
 
-/** Compares positions of one session: `epoch` first, then `seq` (AEP-0001 §7.3). Both may be up to 2^53−1, so they never fit into one number. */
+/** Compares positions of one session: `epoch` first, then `seq` (AEP-0001 §7.3). Each may be up to 2^53−1, so one number cannot combine them. */
 export function comparePositions(a: SeqPosition, b: SeqPosition): -1 | 0 | 1 {
   if (a.epoch !== b.epoch) return a.epoch < b.epoch ? -1 : 1;
   if (a.seq !== b.seq) return a.seq < b.seq ? -1 : 1;

@@ -76,7 +76,7 @@ export function compactLength(value: unknown, levelsLeft: number): number {
   return Array.isArray(value) ? arrayLength(value, levelsLeft - 1) : objectLength(value, levelsLeft - 1);
 }
 
-/** Like {@link compactLength}, for a number. Returns NaN for an integer beyond ±(2^53−1). Callers rely on that. */
+/** Like {@link compactLength}, for a number. Returns NaN for an integer beyond ±(2^53−1). `parseEvent` looks for rounded integers only after a NaN. */
 function numberLength(value: number): number {
   if (value < 0) return 1 + numberLength(-value);
   if (value > Number.MAX_SAFE_INTEGER) return Number.NaN;

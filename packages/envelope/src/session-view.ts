@@ -37,7 +37,7 @@ function interleave(numbered: readonly AepEvent[], unnumbered: readonly AepEvent
   }
   const times = numbered.map(({ time }) => timeMs(time));
   const gaps: AepEvent[][] = Array.from({ length: numbered.length + 1 }, () => []);
-  /** The same for the other Events. `cause` names no source, so if two sources share an id, the Event placed last counts. */
+  /** Like `gapAfter`, for unnumbered Events. `cause` names no source, so if two sources share an id, the Event placed last counts. */
   const gapOfUnnumbered = new Map<string | undefined, number>();
   for (const event of inCausalOrder(unnumbered)) {
     const lastGap = gapBeforeEffects.get(event.id) ?? numbered.length;

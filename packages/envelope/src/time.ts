@@ -25,7 +25,7 @@ function twoDigits(time: string, at: number): number {
   return (time.charCodeAt(at) - DIGIT_ZERO) * 10 + time.charCodeAt(at + 1) - DIGIT_ZERO;
 }
 
-/** Returns an RFC 3339 date-time in milliseconds since 1970. `Date.parse` rejects a leap second, so it counts as the second before it. */
+/** Returns an RFC 3339 date-time in milliseconds since 1970. Second 60, a leap second, counts as second 59, because `Date.parse` rejects it. */
 export function timeMs(time: string): number {
   // The seconds start at index 17, after YYYY-MM-DDTHH:MM:. An invalid time gives 0.
   return Date.parse(time.startsWith('60', 17) ? `${time.slice(0, 17)}59${time.slice(19)}` : time) || 0;

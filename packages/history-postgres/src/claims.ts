@@ -19,7 +19,7 @@ const WRITE = `
   INSERT INTO claims SELECT connection, $1, version, json FROM given WHERE json IS NOT NULL
   ON CONFLICT (connection) DO UPDATE SET version = excluded.version, json = excluded.json`;
 
-/** Returns the rows whose version differs from the known one. Those that have ended have no `json`. */
+/** Returns the rows whose version differs from the known one. `json` is NULL if a known row is gone, or its process has no recent heartbeat. */
 const DIFFERENCES = `
   SELECT connection, live.version, json FROM unnest($1::text[], $2::bigint[]) AS known (connection, version)
   FULL JOIN (SELECT connection, version, json FROM claims JOIN replicas USING (replica) WHERE at > ${RECENT}) AS live USING (connection)
@@ -88,7 +88,7 @@ export class SharedClaims {
   async #read(): Promise<void> {
     const rows = await this.#query<{ connection: string; version: number; json: string | null }>(DIFFERENCES, [...this.#known.keys()], [...this.#known.values()]);
     for (const { connection: id, version, json } of rows) {
-      // The database has lost a write of this process.
+      // If a row of this process differs from what it wrote, the database has lost that write. Write the row again.
       if (replicaOf(id) === this.replica) this.change(id);
       else if (json === null) {
         this.#router.closed({ id });
@@ -108,7 +108,7 @@ export function replicaOf(id: string): string {
   return id.slice(0, id.indexOf('/'));
 }
 
-/** Tells all processes that there are new claims or mail. They also poll, so it may fail. */
+/** Tells all processes that there are new claims or mail. A failure is ignored, because they also poll. */
 export function notify(query: Query): void {
   query("NOTIFY aepkit, 'commands'").catch(() => undefined);
 }
@@ -123,7 +123,7 @@ export function encodePeer(peer: PeerConnection): string {
 
 /** Returns the connection that {@link encodePeer} has written. Its `send` only reports success: `SharedRouter` forwards the command. */
 export function decodePeer(json: string): PeerConnection {
-  // Not `parseJson`: one row above its limits would stop the commands of all.
+  // Not `parseJson`: it throws for a row above its limits, and that would stop the commands for all connections.
   const peer = JSON.parse(json, (_name, member: unknown, { source = '' }: { source?: string } = {}) => {
     return /^-?\d+$/.test(source) && !Number.isSafeInteger(member) ? BigInt(source) : member;
   }) as PeerConnection;

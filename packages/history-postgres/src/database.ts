@@ -16,7 +16,7 @@ export type Query = <Row>(sql: string, ...values: readonly unknown[]) => Promise
 export interface Database {
   /** For queries and edits, which can take long. */
   readonly read: Query;
-  /** For the log. Queries cannot use up these connections. */
+  /** For the log. It has its own connections, so slow statements on `read` cannot use them up. */
   readonly log: Query;
   /** Listens for `NOTIFY aepkit`, unless it does already. Call it from time to time, since connections break. */
   listen(onNotice: (payload: string | undefined) => void): void;
@@ -37,7 +37,7 @@ export function connect(url: URL, password: string | undefined): Database {
     keepAlive: true,
     connectionTimeoutMillis: CONNECT_MS,
     statement_timeout: STATEMENT_MS,
-    // A server that has lost its power ends no statement.
+    // The server enforces `statement_timeout`. If the server has lost its power, only this timeout of the client ends the wait.
     query_timeout: STATEMENT_MS + CONNECT_MS,
   };
   // The next query replaces an idle connection that broke.
@@ -72,7 +72,7 @@ export function connect(url: URL, password: string | undefined): Database {
   };
 }
 
-/** A user without special rights sees that there are standbys, but not their state. */
+/** Returns a row if commits can be lost. It does not check the state of standbys, because a user without special rights sees only that they exist. */
 const MAY_LOSE_COMMITS = `SELECT FROM current_setting('synchronous_commit') AS level WHERE level = 'off'
   OR (level = 'local' OR current_setting('synchronous_standby_names') = '') AND EXISTS (SELECT FROM pg_stat_replication WHERE application_name <> 'pg_basebackup')`;
 
@@ -103,7 +103,7 @@ export function jsonb(value: unknown): string {
   return JSON.stringify(value, (_name, member: unknown) => (typeof member === 'string' ? member.replace(/[\0\p{Surrogate}]/gu, '\ufffd') : member));
 }
 
-/** Limits the size of the answer to an ordered query with a column `json`. Only the rows before a row count, so the first one always comes. */
+/** Wraps an ordered query so that it ends with the row at which the column `json` adds up to `PAGE_BYTES`. The first row is returned, however large. */
 export function limitBytes(sql: string): string {
   return `SELECT * FROM (
     SELECT *, coalesce(sum(octet_length(json)) OVER (ROWS UNBOUNDED PRECEDING), 0) - coalesce(octet_length(json), 0) AS earlier FROM (${sql}) AS found

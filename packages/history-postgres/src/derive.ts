@@ -28,8 +28,8 @@ interface StoredActivity {
 /**
  * Stores a step. It writes nothing if the revision has changed since the step began, or if a failover has lost the Events that it has read. `won` has
  * no row then, and all other parts depend on it. Each activity gets its own revision, so that `changes` can continue after any. $1 is the revision at
- * the start, $2 the tag of the last commit, and $3 the offset reached. `Step.changes` returns the rest. `aep_after` returns a higher revision
- * that follows the clock, so that none is used twice after a failover.
+ * the start, $2 is `Head.tag`, and $3 the offset reached. `Step.changes` returns $4 to $7. `aep_after` returns a higher revision
+ * that follows the clock, so that no revision is used twice after a failover.
  */
 const SAVE = `
   WITH won AS (
@@ -57,7 +57,7 @@ export async function derive(query: Query, worker: string, head: Head): Promise<
   if (state === undefined) return false;
   const step = new Step(query);
   await step.readAgain(state.derived);
-  // With a LIMIT instead, PostgreSQL may sort all later Events.
+  // Limit the step by a range of offsets. With a LIMIT in the query, PostgreSQL may sort all later Events.
   const upTo = Math.min(head.pos, state.derived + STEP_EVENTS);
   const derived = await step.read(state.derived, Math.max(state.derived, upTo));
   await query(SAVE, state.revision, head.tag, derived, ...step.changes());
@@ -98,7 +98,7 @@ class Step {
     return rows.at(-1)?.pos ?? upTo;
   }
 
-  /** Reads some Events of a session again that had a late Event. */
+  /** Picks one session that is `behind`, if there is any, and reads its next Events again, in the order of their positions. */
   async readAgain(upTo: number): Promise<void> {
     await this.#load('behind LIMIT 1');
     for (const [session, stored] of this.#sessions) {
@@ -149,7 +149,7 @@ class Step {
     return { ...usage, turn: turn.number };
   }
 
-  /** Returns the latest row with a value. Changes to it are saved. */
+  /** Returns the latest fact of a kind whose `data[member]` is `value`. The step saves any change that the caller makes to this fact. */
   async #find(session: number, kind: string, member: string, value: unknown): Promise<Fact | undefined> {
     const changed = [...this.#facts.values()].findLast((fact) => fact.session === session && fact.kind === kind && Reflect.get(fact.data, member) === value);
     if (changed !== undefined) return changed;

@@ -34,15 +34,15 @@ export interface PostgresOptions extends Pick<HistoryOptions, 'buffer' | 'sessio
 export interface PostgresHistory extends History {
   /** Identity of the history, the same in all processes. */
   readonly id: string;
-  /** Resolves when this process has all that any process has acknowledged. */
+  /** Resolves when this process has all Events that any process has acknowledged. */
   sync(): Promise<void>;
-  /** Returns `commands` for the hub of this process. They reach the emitters of all processes. Throws TypeError if it is called twice. */
+  /** Returns `commands` for the hub of this process. Commands reach the emitters of all processes. A second call throws TypeError. */
   readonly createRouter: (options?: Omit<RouterOptions, 'onChange'>) => Commands;
 }
 
 const POLL_MS = 1000;
 const TIDY_MS = 600_000;
-/** While commits keep coming, deriving gets one part of the time, and commits get this many. */
+/** If commits arrive during a round of `derive`, the pause after it is this many times as long as the round, up to `POLL_MS`. */
 const COMMIT_SHARE = 3;
 
 /** `head` and `state` have one row each. `count(last_time)` leaves out rows that have only commands for an unknown session. */
@@ -75,7 +75,7 @@ export async function openPostgresHistory(options: PostgresOptions): Promise<Pos
 export async function historyOn(db: Database, options: PostgresOptions): Promise<PostgresHistory> {
   const { buffer, sessions: replayedSessions } = resolveLimits(options, REPLAY_LIMITS);
   const limits = { buffer: sqlInteger(buffer), sessions: sqlInteger(replayedSessions) };
-  // `read` runs queries and also edits. `db.log` has its own connections, so slow queries cannot use them up.
+  // Despite its name, `read` also runs edits. `db.log` has separate connections, so slow queries and edits cannot use them up.
   const { read } = db;
   await migrate(db.log);
   const [head] = await read<{ id: string }>('SELECT id FROM head');
@@ -87,7 +87,7 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
   let router: SharedRouter | undefined;
   const onNotice = (payload: string | undefined): void => {
     if (payload === 'commands') router?.wake();
-    // `follow` polls as well, and reports errors.
+    // An error can be ignored here: `follow` also calls `sync`, and reports its errors.
     else log.sync().catch(() => undefined);
   };
   const following = follow(db, log, closing.signal, onNotice, options);
@@ -136,10 +136,11 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
     delete: (keys) => announced(deleteSessions(read, keys)),
     prune: (retention) => announced(prune(read, retention, log.offset)),
     stats: async () => ({ events: 0, sessions: 0, databaseBytes: 0, walBytes: 0, ...(await read<object>(STATS))[0], ...log.counts }),
+    // Ignores the parameter `part`, because rows and the search are derived together here.
     async caughtUp() {
       await log.sync();
       const { pos } = log.head;
-      // `pos` is the last offset, and a failover can lower it. Rows and the search are derived together here, so there is no part to choose.
+      // `pos` is the last offset. A failover can lower it during the wait.
       while (log.head.derived < Math.min(pos, log.head.pos) && !closing.signal.aborted) {
         await waitFor(log, 'change', closing.signal);
         await log.sync();
@@ -184,7 +185,7 @@ async function follow(db: Database, log: SharedLog, signal: AbortSignal, onNotic
       await delay(systemTimers, POLL_MS, signal);
     }
   }
-  // Another process can derive now. If this fails, the lease expires.
+  // Release the lease, so that another process can derive now. If the update fails, the lease expires instead.
   await db.log("UPDATE state SET lease = '-infinity' WHERE worker = $1", worker).catch(() => undefined);
 }
 

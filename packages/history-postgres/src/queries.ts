@@ -16,7 +16,7 @@ const SUMMARIES = `SELECT session AS key, source, name AS session, agent, first_
     greatest(seen_at, (SELECT value FROM notes WHERE name = 'seenAt')) AS "seenAt"
   FROM sessions LEFT JOIN activities USING (session)`;
 
-/** See `History.sessions` in `@aepkit/history`, as for the functions below. */
+/** Returns sessions. `HistoryReader` in `@aepkit/history` describes this function and those below. */
 export async function sessions(query: Query, { before, limit = 100, ...wanted }: SessionQuery = {}): Promise<SessionSummary[]> {
   const where = conditions({
     'source = ?': escaped(wanted.source),
@@ -24,7 +24,7 @@ export async function sessions(query: Query, { before, limit = 100, ...wanted }:
     'starts_with(name, ?)': escaped(wanted.prefix),
     'session = ?': wanted.key,
     'first_time >= ?': wanted.since,
-    // Always set, to leave out rows without a time. They have only commands for an unknown session.
+    // Always set, to leave out rows without a `last_time`. Such a row has only commands for an unknown session.
     'last_time < ?': wanted.until ?? Infinity,
     // A condition has one value, so the pair is an array.
     '(last_time, session) < ((?::bigint[])[1], (?)[2])': before && [before.lastTime, before.key],
@@ -72,8 +72,8 @@ export async function* events(query: Query, { session, after, order, limit = Inf
   if (session !== undefined && after !== undefined) [last] = await query<typeof last>('SELECT epoch, seq, pos FROM events WHERE pos = $1', after);
   if (last === undefined) throw new RangeError('after must be the offset of a stored Event');
   while (last !== undefined && left > 0) {
-    // Only numbers and a hexadecimal digest are put into the SQL. The index is sorted within each source and kind, so `inSession` reads a page of each
-    // and merges them.
+    // Only numbers and a hexadecimal digest are put into the SQL. The index is sorted within each source and `kind` (sequenced, anchored or unanchored).
+    // So `inSession` reads a page for each source and kind, and merges the pages.
     const inLog = `${select} WHERE pos ${sign} ${last.pos} ORDER BY pos ${direction} LIMIT ${PAGE_EVENTS}`;
     const inSession = `SELECT e.* FROM sessions AS s, generate_series(${SEQUENCED}, ${UNANCHORED}) AS each, LATERAL (
       ${select} WHERE session = s.session AND kind = each AND (epoch, seq, pos) ${sign} (${last.epoch}, ${last.seq}, ${last.pos}) ${byPosition}

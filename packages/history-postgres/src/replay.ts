@@ -9,14 +9,14 @@ import { digestOf, limitBytes, type Query, unescaped } from './database.js';
 
 const PAGE_EVENTS = 256;
 
-/** Returns SQL for the place of one Event of the session `s`: the next one after skipping some in this order. */
+/** Returns SQL for the position and offset of one Event of the session `s`. It sorts the Events of a kind by position, skips `skipped`, and takes the next. */
 const landmark = (kind: number, order: string, skipped: string): string => `(
   SELECT json_build_object('epoch', epoch, 'seq', seq, 'offset', pos) FROM (
     SELECT epoch, seq, pos FROM events WHERE session = s.session AND kind = ${kind} AND pos <= $2
     ORDER BY epoch ${order}, seq ${order}, pos ${order} OFFSET ${skipped} LIMIT 1
   ) AS one)`;
 
-/** Returns a {@link ReplayWindow} for each source. Takes the digest of a name, the highest offset, and the replay depth. */
+/** Returns a {@link ReplayWindow} for each source of a session. $1 is the digest of the session name, $2 the highest offset, and $3 the replay depth. */
 const WINDOWS = `SELECT session, CASE WHEN NOT start_known THEN ${landmark(SEQUENCED, 'ASC', '0')} END AS "unknownBefore",
     ${landmark(ANCHORED, 'DESC', '$3')} AS "evictedForeign",
     CASE WHEN events >= $3 THEN ${landmark(SEQUENCED, 'DESC', '$3 - 1')} END AS first,
@@ -81,7 +81,7 @@ async function* replaySession(query: Query, session: string, after: SeqPosition 
   yield [isUnknown ? endOfUnknown(session, after, await deletedPosition(query, session)) : { type: 'session-end', session }];
 }
 
-/** Call it after a read: a replay must not skip Events silently. */
+/** Throws if a deleted session meets the condition. Call it after each read, because a replay must not skip deleted Events silently. */
 async function checkDeleted(query: Query, condition: string, value: unknown): Promise<void> {
   const deleted = await query(`SELECT FROM deleted WHERE ${condition} LIMIT 1`, value);
   if (deleted.length > 0) throw evictedError();

@@ -69,6 +69,7 @@ const INSERT_PENDING = 'INSERT INTO events SELECT * FROM unnest(pending); pendin
  * One INSERT for all Events is much faster than one for each. So rows wait in `pending`, until the end or until a decision has to read them.
  * `buffer` is the number of Events that a replay returns per session. Each array has one element per Event.
  * `h` is the head, `e` the current Event, and `s` its session. `checked` is the name for which `deleted_at` was read.
+ * `stored` counts the new Events of all sessions, so the sum `s.events + stored` may be higher than the number of Events in `s`.
  */
 const COMMIT = `
   CREATE FUNCTION aep_commit(
@@ -154,6 +155,8 @@ const COMMIT = `
  * search by session and not by offset.
  *
  * With `keep_after`, `aep_delete` keeps pinned sessions and those with Events after that offset. `aep_erase` returns false if nothing was left to erase.
+ *
+ * `aep_tidy` needs a lock on `events` to drop an empty partition. While it waits for a reader, it blocks commits. So it gives up after 200 ms.
  */
 const DELETE = `
   -- Revisions follow the clock, so that they also grow after a failover that lost some.
@@ -204,8 +207,8 @@ const DELETE = `
 `;
 
 /**
- * `replicas` has the heartbeat of each process, `claims` a row for each connection of an emitter, and `mail` the messages between processes. They are
- * empty after a crash or a failover, so no mail is read twice. Processes write their claims again.
+ * `replicas` has the heartbeat of each process, `claims` a row for each connection of an emitter, and `mail` the messages between processes. These
+ * tables are unlogged: a crash or a failover empties them, so no mail is read twice. Processes write their claims again.
  */
 const COMMANDS = `
   CREATE UNLOGGED TABLE replicas (replica uuid PRIMARY KEY, at timestamptz NOT NULL);
@@ -213,7 +216,10 @@ const COMMANDS = `
   CREATE UNLOGGED TABLE mail (replica uuid NOT NULL, at timestamptz NOT NULL, json text NOT NULL);
 `;
 
-/** To change the schema, add an entry. Collectors of the version before keep running. If they could not, the entry also raises `aep_version.oldest`. */
+/**
+ * To change the schema, add an entry. Older collectors keep using the database. If the entry would break them, it must also raise
+ * `aep_version.oldest`: `migrate` rejects if it knows fewer entries than that number.
+ */
 export const MIGRATIONS: readonly string[] = [TABLES + DELETE, COMMANDS, COMMIT];
 
 /** Creates or upgrades the tables. Several processes may do it at the same time. Rejects with HistoryError `newer-schema` or `unavailable`. */

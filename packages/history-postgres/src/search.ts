@@ -6,16 +6,18 @@ import { LogEvent, matchOf, planSearch } from '@aepkit/history/internal';
 import { conditions, jsonb, limitBytes, type Query } from './database.js';
 import { IN_FOLDER } from './queries.js';
 
-/** A page covers at most this many steps, and this many entries of the index. A step reads at most this many Events. */
+/** Maximum number of steps for one page. A step is one query for candidates. */
 const PAGE_STEPS = 10;
+/** Maximum number of rows of the table `search` that one page covers. */
 const PAGE_ENTRIES = 200_000;
+/** Maximum number of candidates that one step reads. */
 const STEP_EVENTS = 500;
 
 const OF_FOLDER = `session IN (SELECT session FROM activities WHERE ${IN_FOLDER})`;
 
 /**
  * Finds the call and the turn of each hit, and adds `session` to both. Calls are indexed by the `md5` of ids, which can be long. `+ 0` keeps
- * PostgreSQL from searching calls by session, and turns by time. If the Event or a turn has no `run`, the time alone decides.
+ * PostgreSQL from using the wrong index: by session for calls, by time for turns. If the Event or a turn has no `run`, the time alone decides.
  */
 const CONTEXT = `SELECT
   (SELECT data FROM facts WHERE kind = 'calls' AND session + 0 = hit.session
@@ -25,7 +27,7 @@ const CONTEXT = `SELECT
   FROM ROWS FROM (jsonb_to_recordset($1) AS (session bigint, time float8, id text, run text)) WITH ORDINALITY AS hit,
     jsonb_build_object('session', hit.session) AS owner ORDER BY hit.ordinality`;
 
-/** Returns a string as the index has it. The locale of the database may not know capitals outside of ASCII. */
+/** Returns a string in upper case, as the index stores it. SQL does not do this, because the locale of the database may know the case of ASCII letters only. */
 export function folded(text: string): string {
   return text.toUpperCase();
 }
@@ -38,8 +40,8 @@ export async function search(query: Query, wanted: SearchQuery): Promise<SearchP
   let before = top;
   const hits: SearchHit[] = [];
   let looked = 0;
-  const skip = `SELECT recency FROM search WHERE recency < $1 AND recency >= $2 ORDER BY recency DESC OFFSET ${PAGE_ENTRIES} LIMIT 1`;
-  const end = (await query<{ recency: number }>(skip, before, floor))[0]?.recency ?? floor;
+  const endSql = `SELECT recency FROM search WHERE recency < $1 AND recency >= $2 ORDER BY recency DESC OFFSET ${PAGE_ENTRIES} LIMIT 1`;
+  const end = (await query<{ recency: number }>(endSql, before, floor))[0]?.recency ?? floor;
   for (let step = 0; step < PAGE_STEPS; step += 1) {
     const where = conditions({ ...filter, 'recency < ?': before, 'recency >= ?': end });
     for (const word of words?.words ?? []) {
@@ -57,8 +59,8 @@ export async function search(query: Query, wanted: SearchQuery): Promise<SearchP
       const match = matchOf(event.event, wanted, words);
       return match === undefined ? [] : [{ ...row, event, ...match }];
     });
-    const places = matching.map(({ session, time, event: { event } }) => ({ session, time, id: event.id, run: event.run }));
-    const contexts = await query<Pick<SearchHit, 'call' | 'turn'>>(CONTEXT, jsonb(places));
+    const hitKeys = matching.map(({ session, time, event: { event } }) => ({ session, time, id: event.id, run: event.run }));
+    const contexts = await query<Pick<SearchHit, 'call' | 'turn'>>(CONTEXT, jsonb(hitKeys));
     for (const [index, { event, session, found, recency }] of matching.entries()) {
       const [call, turn] = [contexts[index]?.call ?? undefined, contexts[index]?.turn ?? undefined];
       if (wanted.outcomes?.includes(call?.outcome ?? turn?.outcome ?? '') === false) continue;

@@ -19,7 +19,7 @@ export interface Head {
   readonly tag: string;
   /** Number that grows when the summary of a session changes, or a session is deleted. */
   readonly revision: number;
-  /** Offset up to which activities and the search are complete. -1 while a session is read again. */
+  /** Offset up to which activities and the search are complete. -1 while an activity is rebuilt, after an Event that arrived out of order. */
   readonly derived: number;
 }
 
@@ -29,7 +29,7 @@ interface Commit {
   readonly previous_tag: string;
 }
 
-/** The head, and the Event at the offset `at` if there is a new one. `intact`: the database still has the commits that were named. */
+/** The head, and the Event at the offset `at` if there is a new one. `intact`: the database still has all commits whose tags are in `$2` of `FEED`. */
 type FeedRow = Head & { readonly intact: boolean; readonly at: number; readonly admission: Admission; readonly json: string | null };
 
 /**
@@ -56,7 +56,7 @@ const FEED = `
  * It emits `commit` with Events, `change` for a new revision, and `reset` if the database has lost commits that this process has seen.
  */
 export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: []; reset: [] }> {
-  /** No commit has this tag, so the first {@link sync} starts at the end. */
+  /** No commit has this tag, so the first {@link sync} acts as after a failover: it emits `reset` and skips to the end of the log. */
   head: Head = { pos: 0, tag: '00000000-0000-0000-0000-000000000000', revision: 0, derived: 0 };
   /** Offset up to which Events were emitted. */
   offset = 0;
@@ -64,7 +64,7 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
   /** Runs before each commit. If it rejects, the commit fails. */
   beforeCommit: () => Promise<void> = () => Promise.resolve();
   readonly #query: Query;
-  /** Number of Events that a session replays. */
+  /** Maximum number of Events that a replay returns per session. */
   readonly #buffer: number;
   readonly #waiting = new BatchQueue();
   readonly #writes = serial();
@@ -81,12 +81,12 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
 
   /** Resolves when the batch is committed and emitted. After a rejection it may be stored anyway, and sending it again is harmless. */
   append(events: readonly WireEvent[]): Promise<readonly Admission[]> {
-    // The commit starts only after this function has returned.
+    // `#commit` runs only after this function has returned, so it finds the batch that the next line adds.
     void this.#writes(() => this.#commit());
     return this.#waiting.add(events);
   }
 
-  /** Wakes the other processes. Inside a commit, it would take a lock of the whole server. They also poll, so it may fail. */
+  /** Wakes the other processes. They also poll, so errors are ignored. NOTIFY is not part of the commit, where it would take a lock of the whole server. */
   notify(): void {
     this.#query('NOTIFY aepkit').catch(() => undefined);
   }
@@ -127,7 +127,7 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
     }
   }
 
-  /** Emits all that is committed now. With the tag of a commit, it rejects if the database has lost that one, or the last known one. */
+  /** Emits all that is committed now. Emits `reset` instead if the database has lost `head` or a commit in `tags`. With `tags`, it then also rejects. */
   async #read(...tags: readonly string[]): Promise<void> {
     let target: number | undefined;
     do {
@@ -148,7 +148,7 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
         this.emit('commit', { events, admissions: rows.map(({ admission }) => admission), offset: this.offset });
       }
       if (hasChanged) this.emit('change');
-      // It stops at the first head that it saw. Otherwise steady commits could keep it here forever.
+      // The loop stops at the head of its first query. Otherwise steady commits could keep it running forever.
       target ??= pos;
     } while (this.offset < target);
   }

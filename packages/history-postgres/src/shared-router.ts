@@ -1,4 +1,4 @@
-// A replica is one of the processes that share the database. A claim says which connection receives the commands for a session: their target.
+// A replica is one of the processes that share the database. A claim says which connection receives the commands for a session. That connection is the target.
 import { randomUUID } from 'node:crypto';
 
 import { createRouter, type Router, type RouterOptions } from '@aepkit/control';
@@ -11,6 +11,7 @@ import type { Query } from './database.js';
 import type { SharedLog } from './shared-log.js';
 
 const HEARTBEAT_MS = 1000;
+/** Longest wait for the process that got a forwarded command. */
 const ANSWER_MS = 5000;
 /** Mail is deleted when it is read, so no command is passed on twice. */
 const TAKE_MAIL = `WITH taken AS (DELETE FROM mail WHERE replica = $1 RETURNING *) SELECT json FROM taken WHERE at > ${RECENT}`;
@@ -31,7 +32,7 @@ export class SharedRouter implements Commands {
   readonly #query: Query;
   readonly #log: SharedLog;
   readonly #options: RouterOptions;
-  /** Knows the claims of all processes. It only decides: `send` of its connections writes nothing. */
+  /** Knows the claims of all processes. It only chooses the target: `send` of its connections writes nothing. `#decide` sends the command. */
   readonly #router: Router;
   readonly #claims: SharedClaims;
   readonly #waiting = new Map<string, (answer: Answer) => void>();
@@ -48,7 +49,7 @@ export class SharedRouter implements Commands {
     this.#options = options;
     this.#router = createRouter({ ...options, probe: (connection) => this.#probe(connection), onChange: (connection) => this.#changed(connection) });
     this.#claims = new SharedClaims(query, this.#router);
-    // A sender that has seen an Event must find the claim that it made.
+    // An Event can start a claim. Store the claim first, so that a client that has seen the Event can send a command through any process.
     log.beforeCommit = () => this.#claims.flush();
     this.wake();
   }
@@ -113,7 +114,7 @@ export class SharedRouter implements Commands {
   async #exchange(): Promise<void> {
     for (const connection of this.#probes) this.#post(replicaOf(connection), { type: 'probe', connection });
     this.#probes.clear();
-    // Mail comes first, so that a command is decided with claims that are newer than it.
+    // Read the mail before the claims, so that the claims are newer than each command in the mail.
     const mail = await this.#query<{ json: string }>(TAKE_MAIL, this.#claims.replica);
     await this.#claims.sync();
     // After an error no answer is sent. `#forward` handles that, and lost mail, with its timeout.

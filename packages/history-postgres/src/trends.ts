@@ -12,8 +12,9 @@ const IN_STEP = 'session = ANY ($1) AND time >= $2 AND time < $3';
 const number = (member: string): string => `(data ->> '${member}')::float8`;
 
 /**
- * Groups as in `@aepkit/history`: by 15 minutes, so that each belongs to one day in any time zone, and by size, since long requests cost more. Usages
- * without a cost or a number of requests stay apart, since the sums would not fit their tokens. The second part adds turns without tokens.
+ * Adds up only usages that can be priced together, as `@aepkit/history` does. A group spans 15 minutes, so it belongs to one day in any time zone.
+ * Groups also differ by input tokens per request, since long requests cost more. Usages without a cost or a number of requests get their own groups.
+ * Otherwise these two sums would cover only part of a group's tokens. The query after `UNION ALL` adds turns without tokens.
  */
 const USAGE = `
   SELECT used.*, coalesce((SELECT ${number('calls')} FROM facts WHERE session = used.session AND kind = 'turns' AND number = turn), 0) AS calls FROM (

@@ -10,7 +10,7 @@ import { createDraft, freeName, hasContent, locateFile, lockFile, schemaVersionO
 import { openStored } from './read-history.js';
 import { migrate, NO_SOURCE, SCHEMA_VERSION, SEQUENCED, summaries, UNANCHORED } from './schema.js';
 
-/** All pages in one step. Otherwise each commit of another process would make it start again. */
+/** Makes SQLite copy all pages in one step. With several steps, each commit of another process would restart the backup. */
 const ALL_PAGES = 2_000_000_000;
 
 /**
@@ -44,7 +44,7 @@ export async function backupHistory(path: string, copy: string): Promise<void> {
 
 /**
  * Puts a backup in the place of a history, which must not be in use. Returns where the replaced history is now, or undefined if there was none.
- * A deletion removes that file, as it removes {@link Rescued.damaged}.
+ * {@link History.delete} removes that file, because it may contain the deleted sessions.
  *
  * Throws HistoryError: `locked`, and as {@link openHistory} if the backup cannot be used. The history is unchanged then.
  */
@@ -53,7 +53,7 @@ export function restoreHistory(path: string, copy: string): string | undefined {
   withFileErrors(copy, () => withDatabase(copy, (db) => checkHistory(db, copy), { readOnly: true }));
   return replaceHistory(locateFile(path), (draft) => {
     copyFileSync(copy, draft);
-    // The copy has the permissions of the backup.
+    // `copyFileSync` has given the draft the permissions of the backup.
     chmodSync(draft, 0o600);
   });
 }
@@ -68,7 +68,7 @@ function replaceHistory(path: string, write: (draft: string) => void): string | 
       if (kept === undefined) return;
       // The old file must stay if the disk cannot take the new one.
       syncFile(draft);
-      // First the write-ahead log: SQLite would add it to the new file.
+      // Move the old write-ahead log first. If it stayed, SQLite would apply it to the new file.
       if (existsSync(`${path}-wal`)) renameSync(`${path}-wal`, `${kept}-wal`);
       rmSync(`${path}-shm`, { force: true });
       renameSync(path, kept);
@@ -93,15 +93,15 @@ export interface Rescued {
   /** Events that could not be read. */
   readonly lost: number;
   /**
-   * The damaged file. To keep it, move it to another folder. {@link History.delete} removes it. So does the next start, if a deletion was
-   * interrupted.
+   * Where the damaged file is now. To keep it, move it to another folder. {@link History.delete} removes this file, and so does a start that
+   * finishes an interrupted deletion.
    */
   readonly damaged: string | undefined;
 }
 
 /** Rows that a rescue tries to copy with one statement. */
 const STEP_ROWS = 1000;
-/** Other places that know an offset of the log. No new Event may get an old offset, or a reader would skip it. */
+/** Places outside `events` that store an offset of the log. No new Event may get an old offset, or a reader would skip it. */
 const LAST_OFFSETS = [
   'SELECT max(last_offset) FROM damaged.sessions',
   'SELECT max(last_offset) FROM damaged.deleted',
@@ -112,7 +112,8 @@ const LAST_OFFSETS = [
 
 /**
  * Saves what is readable of a damaged history, and continues with that. The history must not be in use. Search and activities are built again when
- * it is opened. Marks, notes and deletions stay. If Events are lost, notes that begin with `received from ` are removed.
+ * it is opened. Names and pins of sessions, notes and deletions stay. If Events are lost, notes that begin with `received from ` are removed,
+ * so that senders start again.
  *
  * Throws HistoryError: `locked`, or `corrupt` if nothing can be read. The file is unchanged then.
  */
@@ -145,11 +146,12 @@ function copyReadable(db: Database, path: string): { readonly events: number; re
   if (events === 0) throw new HistoryError('corrupt', `${path}: nothing can be read. Restore a backup, or try ".recover" in the SQLite shell`);
   // Each offset up to the last one was given to an Event.
   const lost = Math.max(0, last - events - ask('SELECT deletedEvents FROM damaged.state'));
+  // `erase` is set while a deletion is unfinished. `revision` continues, because readers ask for the changes after one.
   tryCopy(db, 'UPDATE main.state SET revision = old.revision + 1, erase = old.erase FROM damaged.state AS old');
   // Without these notes, senders start again and bring the lost Events back.
   if (lost > 0) db.exec("DELETE FROM main.notes WHERE name GLOB 'received from *'");
   // Lost rows of sources and sessions are made from their Events. Then all summaries are counted again.
-  // `SEQUENCED` Events have their own position. `UNANCHORED` ones came from another emitter before their session had Events.
+  // `SEQUENCED` Events have their own position. `UNANCHORED` ones, such as commands, have none and arrived before their session had Events.
   // Lost Events count as deleted from now on, since `stats` subtracts that number from the last offset.
   db.exec(`
     INSERT OR IGNORE INTO sources (source, uri) SELECT source, json ->> '$.source' FROM events GROUP BY source;

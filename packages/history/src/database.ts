@@ -8,16 +8,16 @@ import { checkLimit } from '@aepkit/envelope/internal';
 import { HistoryError, NO_SHARED_MEMORY } from './errors.js';
 import type { HistoryOptions } from './options.js';
 
-/** Size of a page of the file. It means few system calls per commit, and still little to write for a single Event. */
+/** Size of a page of the file. Large enough for few system calls per commit, and small enough that a single Event writes little. */
 export const PAGE_BYTES = 8192;
 /** Longest wait for another program that uses the file, in milliseconds. */
 const BUSY_TIMEOUT_MS = 5000;
 /** Size of the write-ahead log at which the writer moves its content into the database, between two commits. */
 const CHECKPOINT_BYTES = 16 * 1024 ** 2;
-/** Writing needs few pages, at the ends of the trees. A larger cache costs fresh memory for each: with 64 MiB inserts took three times as long. */
+/** Writing needs few pages, at the ends of the B-trees. A larger cache only takes fresh memory for every page: with 64 MiB, inserts took three times as long. */
 const WRITER_CACHE_KIB = 16 * 1024;
 const READER_CACHE_KIB = 4 * 1024;
-/** Mapped reads are several times faster. If the disk fails under a mapped page, the process dies. */
+/** Mapped reads are several times faster. The price: a disk error while reading a mapped page kills the process. */
 const MAPPED_BYTES = 1024 ** 3;
 
 /** Values for each `?` of a statement, or one object with the values for names such as `:session`. */
@@ -138,7 +138,7 @@ export function openWriter({ path, synchronous = 'NORMAL', maxBytes = Infinity }
 export function openReader(path: string | URL): Database {
   const db = new Database(path, { readOnly: true, timeout: BUSY_TIMEOUT_MS });
   try {
-    // The query makes SQLite open the files now.
+    // Reading `application_id` makes SQLite open the files now.
     db.exec(`PRAGMA cache_size = ${-READER_CACHE_KIB}; PRAGMA mmap_size = ${MAPPED_BYTES}; PRAGMA application_id`);
     return db;
   } catch (error) {
@@ -161,12 +161,12 @@ export function withDatabase<T>(path: string, use: (db: Database) => T, options:
 const SYNC_WORK_MS = 30;
 /** Above this size a checkpoint waits for readers. */
 const MAX_WAL_BYTES = 4 * CHECKPOINT_BYTES;
-/** Our own readers need less. A reader of another program may stay, and must not stop the commits. */
+/** Longest wait of a checkpoint for readers. Our own readers finish sooner. Another program may read for a long time, and must not stop the commits. */
 const READER_WAIT_MS = 50;
 
 /**
- * Returns a function that keeps the write-ahead log small, by moving its content into the database. Call that after the answers have left, so that
- * only the next commit waits for the disk. The end of the thread closes the file.
+ * Returns a function that keeps the write-ahead log small, by moving its content into the database. Call it after the result of a commit was sent,
+ * so that only the next commit waits for the disk. The log file stays open until the thread ends.
  */
 export function createCheckpoint(db: Database, path: string): () => void {
   const file = openSync(`${path}-wal`, 'r+');
@@ -179,7 +179,7 @@ export function createCheckpoint(db: Database, path: string): () => void {
       // It may fail: the checkpoint syncs anyway, and then has more to do.
       fdatasync(file, () => (syncAt = workedMs() + SYNC_WORK_MS));
     }
-    // SQLite cuts the file back to CHECKPOINT_BYTES when the log starts over. So a larger file is full.
+    // SQLite cuts the file back to CHECKPOINT_BYTES when the log starts over. So only a larger file proves that the log has passed that size.
     const { size } = fstatSync(file);
     if (size <= CHECKPOINT_BYTES) return;
     const pages = db.get<{ log: number; checkpointed: number }>('PRAGMA wal_checkpoint(PASSIVE)');

@@ -1,4 +1,4 @@
-// Deletes sessions: first from all lists, then their Events, some at a time, and last their text from the file. After a crash, this continues.
+// Deletes sessions: first from all lists, then their Events, some at a time, and last their text from the file. After a crash, the next start continues.
 import { rmSync, statSync } from 'node:fs';
 
 import type { Database } from './database.js';
@@ -29,16 +29,16 @@ export interface Retention {
   readonly keepAfter?: number | undefined;
 }
 
-/** Sessions that one step of a retention deletes: few, so that the size is not missed by much. */
+/** Sessions that one step of a retention deletes. They are few, so that the history does not shrink far below `maxBytes`. */
 const STEP_SESSIONS = 20;
-/** To save space, a session is deleted only after this time without an Event. */
+/** A session is deleted because of `maxBytes` only if it has had no Event for this time. */
 export const QUIET_MS = 3_600_000;
 
 /** Returns the keys of some sessions that a retention does not keep, the oldest first. Empty: all others stay. */
 export function expiredSessions(db: Database, { before = -NEWEST, maxBytes = Infinity, keepAfter = NEWEST }: Retention): readonly number[] {
   // Space of deleted Events is free for new ones.
   const bytes = db.value('SELECT (page_count - freelist_count) * page_size FROM pragma_page_count, pragma_freelist_count, pragma_page_size') ?? 0;
-  // `last_offset` leaves out anchored Events, such as commands, so they are checked separately.
+  // `last_offset` leaves out Events that other sources sent about the session (`ANCHORED`), such as commands, so they are checked separately.
   // Each `+` keeps SQLite from searching by offset. The indexes by time and by session fit better.
   const sql = `SELECT session FROM sessions WHERE last_time < :before AND pinned = 0 AND +last_offset <= :keepAfter
       AND NOT EXISTS (SELECT 1 FROM events WHERE session = sessions.session AND kind = ${ANCHORED} AND +offset > :keepAfter)
@@ -62,8 +62,9 @@ export function startDeletion(db: Database, sessions: readonly number[], reason:
     const [name, events, lastTime] = row;
     deleted.sessions += 1;
     deleted.events += events;
-    // Events up to this time are not stored again. After a retention, the session may continue with Events that are in flight now.
+    // Events of this session up to `time` are dropped from now on. So a request also drops the Events in flight, but a retention does not.
     const time = Math.max(lastTime, reason === 'request' ? Date.now() : 0);
+    // If the session continues, its emitter has to start after this position.
     const { epoch = 0, seq = 0 } = nthHighest(db, session, SEQUENCED, 1) ?? {};
     // Commands that came before the first Event of the session have a row without a source.
     const rows = `sessions WHERE session = ? OR (name = CAST(? AS TEXT) AND source = ${NO_SOURCE})`;
@@ -85,7 +86,7 @@ export function* finishDeletion(db: Database, path: string): Generator<void, voi
   }
   // `erase` is set by a deletion on request, and stays set until the text has left the file.
   if (stateOf(db).erase === 0) return;
-  // The index keeps the words of deleted Events until its parts are merged. A negative number begins that with all parts.
+  // The index keeps the words of deleted Events until its parts are merged. A negative number of pages tells SQLite to start a merge of all parts.
   mergeIndex(db, -MERGE_PAGES);
   while (mergeIndex(db, MERGE_PAGES)) yield;
   rewriteFile(db, path);
@@ -115,6 +116,7 @@ function mergeIndex(db: Database, pages: number): boolean {
 function rewriteFile(db: Database, path: string): void {
   // The address of a source can contain the name of its session.
   db.exec('DELETE FROM sources WHERE source NOT IN (SELECT source FROM events)');
+  // Copies that an upgrade or a restore has left can contain the text, too.
   for (const copy of copiesOf(path)) rmSync(copy, { force: true });
   try {
     // VACUUM makes a temporary copy of the database, which may not fit into memory.

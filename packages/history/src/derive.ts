@@ -14,7 +14,10 @@ export type Derived = 'rows' | 'search';
 /** A step checks the clock after each page. A page has this many Events, or this many characters for the index of words (about 3 ms). */
 const PAGE_EVENTS = 100;
 const PAGE_CHARS = 32 * 1024;
-/** With it, each character of a text begins a group of three. That is how words of one or two characters are found. */
+/**
+ * The index stores groups of three characters (trigrams). A search for a shorter word looks for the trigrams that begin with it.
+ * With two spaces appended, the last two characters of a string also begin a trigram.
+ */
 const PADDING = '  ';
 
 /** Values of `activities.behind`. If an Event arrives out of order, its session is read again from the start. */
@@ -26,7 +29,7 @@ const NEXT_BEHIND = 'SELECT session FROM activities WHERE behind > 0 LIMIT 1';
 
 /** Returns whether all Events up to an offset are derived. */
 export function isDerived(db: Database, part: Derived, upTo: number): boolean {
-  // The offsets up to which these two tables are filled.
+  // The offsets up to which the tables `activities` and `texts` (the index of words) are filled.
   const { activities, texts } = stateOf(db);
   return activities >= upTo && (part === 'rows' || texts >= upTo) && db.value(NEXT_BEHIND) === undefined;
 }
@@ -86,7 +89,7 @@ class Step {
     return true;
   }
 
-  /** Adds the next Events of the log. `end` is the offset that they reach. */
+  /** Adds the next Events of the log. Afterwards, the log counts as read up to the offset `end`. */
   addEvents(events: Iterable<SessionEvent>, end: number): void {
     for (const [session, json] of events) {
       const event = JSON.parse(json) as AepEvent;
@@ -117,7 +120,8 @@ class Step {
     const rows = this.#db.all<{ json: string }>(sql, session, ...(stored.activity.last ?? [0, 0, '']), this.#state.activities);
     for (const { json } of rows) {
       const event = JSON.parse(json) as AepEvent;
-      // SQLite and JavaScript order some ids differently. That matters only for two Events at one position. Skip the second, so that reading advances.
+      // SQLite and JavaScript order some ids differently. So of two Events at one position, `isNext` may reject the second.
+      // Skip that Event, but move `last` to it, so that the next page begins after it.
       if (isNext(stored.activity, event)) this.#add(session, stored.activity, event);
       else stored.activity.last = [epochOf(event), event.seq ?? 0, event.id];
     }
@@ -140,7 +144,7 @@ class Step {
       end = offset;
       break;
     }
-    // FTS5 writes a part of the index to the disk at each number that is lower than the one before, so they are sorted.
+    // FTS5 writes a part of the index to the disk whenever a rowid is lower than the one before. So the rows are inserted in ascending order.
     // The CAST is there because numbers of JavaScript are bound as REAL.
     for (const text of texts.sort(([a], [b]) => a - b)) this.#db.run('INSERT INTO texts (rowid, text) VALUES (CAST(? AS INTEGER), ?)', ...text);
     this.#state.texts = end;
@@ -191,7 +195,10 @@ function writeChange(db: Database, session: number, { kind, row }: Change): void
   db.run(`INSERT OR REPLACE INTO ${kind}s (session, ${names.join()}) VALUES (?${',?'.repeat(names.length)})`, session, ...Object.values(stored));
 }
 
-/** An activity remembers the latest turns only, but transcripts bring the tokens of any turn. Returns the number of the turn. */
+/**
+ * Adds tokens to the stored turn of their `run`. Returns the number of that turn, or null if there is none.
+ * An activity remembers the latest turns only, but transcripts bring the tokens of any turn.
+ */
 function addToOldTurn(db: Database, session: number, { run, inputTokens, outputTokens, cacheReadTokens, cacheWriteTokens }: Usage): number | null {
   const sql = `UPDATE turns SET inputTokens = inputTokens + :inputTokens, outputTokens = outputTokens + :outputTokens,
       cacheReadTokens = cacheReadTokens + :cacheReadTokens, cacheWriteTokens = cacheWriteTokens + :cacheWriteTokens

@@ -24,7 +24,7 @@ export class HistoryError extends CodedError<HistoryErrorCode> {
 export const BUSY = 'another program uses the file. Close it and try again';
 const DISK_FULL = 'the disk is full, or the file has reached its maximum size. Free some space';
 export const NOT_WRITABLE = 'the file cannot be written. Check the permissions of the file and its folder';
-/** Network drives and some mounts of containers. */
+/** Occurs on network drives and on some mounts of containers. */
 export const NO_SHARED_MEMORY = 'the file system has no shared memory, which SQLite needs. Use a folder on a local disk, or a named volume of a container';
 export const DAMAGED = 'the file is damaged. Stop the program that uses it. Then save what is readable with "aep rescue", or restore a backup with "aep restore"';
 

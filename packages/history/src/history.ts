@@ -1,4 +1,4 @@
-// An activity is the state of a session, derived from its Events. A rescue (`aep rescue`) saves the readable parts of a damaged file.
+// An activity is the state of a session, derived from its Events.
 import type { Position } from '@aepkit/envelope';
 import type { EventLog, LogOffset } from '@aepkit/hub';
 
@@ -27,8 +27,8 @@ export interface HistoryReader {
   offset(): LogOffset;
   /**
    * Resolves when activities, their rows and the search have all Events that are committed now. The search needs milliseconds, but longer after a
-   * flood of Events. With `rows`, it waits only for rebuilds: after an upgrade, or after an Event that arrived out of order.
-   * Rejects with HistoryError `unavailable` if the file cannot be written.
+   * flood of Events. If `part` is `rows`, it does not wait for the search, only for rebuilds. A rebuild follows an upgrade, or an Event that
+   * arrived out of order. Rejects with HistoryError `unavailable` if the file cannot be written.
    */
   caughtUp(part?: 'rows' | 'search'): Promise<void>;
   /** Returns sessions, the one with the latest Event first. */
@@ -70,9 +70,9 @@ export interface History extends EventLog, HistoryReader {
   /** Registers a listener that is called after activities have changed. Returns a function that removes it. */
   onChange(listener: () => void): () => void;
   /**
-   * Deletes sessions, by their {@link SessionSummary.key}, and resolves when their text is in no part of the file. That takes about a second per GB,
-   * and appends wait for the last step. It also deletes copies that upgrades made of the file. Events of these sessions from before the deletion
-   * are not stored again if a client sends them once more.
+   * Deletes sessions, by their {@link SessionSummary.key}, and resolves when their text is in no part of the file. The last step rewrites the file.
+   * That takes about a second per GB, and appends wait for it. Copies that upgrades made of the file are deleted too. Events of these sessions
+   * from before the deletion are not stored again if a client sends them once more.
    *
    * Rejects with HistoryError `unavailable` if the disk is too full, or if another program reads the file. The sessions are deleted then, but
    * their text may remain in the file.
@@ -86,9 +86,11 @@ export interface History extends EventLog, HistoryReader {
   /** Changes marks of a session, by its {@link SessionSummary.key}. {@link changes} reports it. */
   mark(session: number, marks: Partial<SessionMarks>): Promise<void>;
   /**
-   * Stores a whole number beside the Events, such as the offset that a reader has reached. Backups have it as well. If a note says that Events
-   * have arrived, begin its name with `received from `. A rescue that loses Events removes such notes. If a note is the offset up to
-   * which you have sent Events, begin its name with `sent to `. After a rescue, new Events get higher offsets.
+   * Stores a whole number beside the Events, such as the offset that a reader has reached. Backups have it as well.
+   *
+   * A rescue (`aep rescue`) saves the readable parts of a damaged file. It treats a note specially if the name begins with:
+   * - `received from `: the note says which Events have arrived. If the rescue loses Events, it removes the note, so that the sender starts again.
+   * - `sent to `: the note is the offset up to which you have sent Events. After the rescue, new Events get higher offsets than this one.
    */
   setNote(name: string, value: number): Promise<void>;
   /** Returns the size of the history. Rejects with HistoryError `corrupt` once the file is known to be damaged. */

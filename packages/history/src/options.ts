@@ -8,9 +8,9 @@ const LEAST_MAX_BYTES = 1024 ** 2;
 export interface HistoryOptions {
   /** The database file. If it or its folder does not exist, it is created, readable by its owner only. */
   readonly path: string;
-  /** Events that each session can replay. Default 10,000. At least 1. `Infinity`: all stored Events. Advertise it as `replay.buffer`. */
+  /** Events that each session can replay. Default 10,000. At least 1. `Infinity`: all stored Events. Declare it as the capability `replay.buffer`. */
   readonly buffer?: number;
-  /** Sessions that a replay of everything covers: those with the latest commits. Default 1,000. At least 1. `Infinity`: all. */
+  /** Maximum number of sessions in a replay of everything. Those with the latest commits count. Default 1,000. At least 1. `Infinity`: all. */
   readonly sessions?: number;
   /**
    * `NORMAL` (default): an acknowledged Event survives the death of the process. `FULL`: it also survives a power cut, at the price of one
@@ -27,7 +27,7 @@ export type ResolvedOptions = Required<HistoryOptions>;
 /** Checks the options and fills in defaults. Throws RangeError or TypeError. */
 export function resolveOptions(options: HistoryOptions): ResolvedOptions {
   const { path, synchronous = 'NORMAL', maxBytes = Infinity } = options;
-  // SQLite reads these as "no file" and as a file in another place.
+  // For SQLite, an empty path and `:memory:` mean a temporary database. A `file:` URI or a path with a NUL would open another file than the one named.
   if (typeof path !== 'string' || path === '' || path === ':memory:' || path.startsWith('file:') || path.includes('\0')) {
     throw new TypeError('path must be the name of a file');
   }

@@ -21,7 +21,7 @@ export function locateFile(path: string): string {
   });
 }
 
-/** Creates a file if there is none. It does not open an existing one. */
+/** Creates a file if there is none. It does not open an existing one, because closing it would release the locks of SQLite. */
 function ensureWritable(path: string): void {
   if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) accessSync(path, constants.W_OK);
   else closeSync(openSync(path, 'a', 0o600));
@@ -49,7 +49,7 @@ export function lockFile(path: string): () => void {
 
 /**
  * Brings a file to the latest schema: creates the tables in an empty one, and upgrades an older one after copying it. Returns the path of
- * the copy. Call it under the lock.
+ * the copy. Call it under the lock. Only tests pass `migrations`, to try an upgrade to a future schema.
  *
  * Throws HistoryError `not-a-history`, `newer-schema`, `migration-failed`, `corrupt`, and errors of the disk. The file is unchanged then.
  */
@@ -137,7 +137,7 @@ export function createDraft(path: string): string {
   return draft;
 }
 
-/** Waits until a copy is on the disk. SQLite does not. */
+/** Waits until a file is on the disk. Neither `VACUUM INTO` nor `copyFileSync` guarantees that. */
 export function syncFile(path: string): void {
   const file = openSync(path, 'r+');
   fsyncSync(file);

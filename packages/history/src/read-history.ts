@@ -26,8 +26,8 @@ export interface ReadOnlyHistory extends HistoryReader {
 }
 
 /**
- * Opens a store for reading. Only `caughtUp` may write to it. It creates and upgrades nothing, and a writer may run meanwhile. Events committed by a process that
- * was killed are there. SQLite may create `-wal` and `-shm` files beside the store.
+ * Opens a store for reading, and does not create or upgrade it. Only `caughtUp` may write to the store. Another process may write meanwhile.
+ * The reader also sees Events that a process committed before it was killed. SQLite may create `-wal` and `-shm` files beside the store.
  *
  * Throws HistoryError `not-a-history`, `newer-schema`, `corrupt` or `unavailable`. The last one also means that there is no file, or one with
  * an older schema, which {@link openHistory} upgrades.
@@ -100,7 +100,8 @@ function openReadable(path: string): Database {
   try {
     return openReader(path);
   } catch (error) {
-    // `hasContent` throws a better error than SQLite. But it releases the locks of this process, so it must not come first.
+    // If the file is damaged or not a database, `hasContent` throws a clearer error than SQLite. Call it only after SQLite has failed:
+    // it opens and closes the file, and closing a file releases all locks that this process has on it.
     if (problemOf(error) !== BUSY) hasContent(path);
     if (problemOf(error) !== NOT_WRITABLE || sizeOf(`${path}-wal`) > 0) throw error;
     // `immutable` makes SQLite read without those files and without locks, as on a read-only disk.

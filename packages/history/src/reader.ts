@@ -3,7 +3,7 @@ import { setImmediate as nextTick } from 'node:timers/promises';
 import type { Database } from './database.js';
 import { closedError, type HistoryError, historyError, isSqliteError } from './errors.js';
 
-/** Limits of what one step returns. */
+/** A long read runs in steps. A step ends when it has found this many items, or this many characters. */
 export const STEP_ITEMS = 256;
 export const STEP_CHARS: number = 256 * 1024;
 /** A step that finds little ends after this time. */
@@ -13,8 +13,8 @@ const STEP_MS = 2;
 export type Read<Item, Result = void> = Generator<Item | undefined, Result, void>;
 
 /**
- * Runs reads in steps: one per tick of the event loop, each in its own transaction. So checkpoints complete, and other requests are served,
- * during a long read.
+ * Runs reads in steps: one per tick of the event loop, each in its own transaction. So during a long read, other requests are served,
+ * and SQLite can complete checkpoints of its write-ahead log.
  */
 export class Reader {
   /** The latest error that found the file damaged. */

@@ -14,13 +14,13 @@ export interface ReplayBounds {
   readonly buffer: number;
   /** Number of sessions in a replay of everything. */
   readonly sessions: number;
-  /** Highest offset. Later commits do not move the window of a session, so nothing in it can be lost. */
+  /** Highest offset to replay. The replay depth is counted back from here, so later commits cannot evict Events during the replay. */
   readonly upTo: number;
   /** Names of the only sessions that the consumer wants. */
   readonly wanted: ReadonlySet<string> | undefined;
 }
 
-/** Place of an Event, if a session has such an Event. */
+/** Position and offset of an Event. Null or undefined if the session has no such Event. */
 type Landmark = StoredPosition | null | undefined;
 
 /** The part of one `(source, session)` that can be replayed. */
@@ -29,10 +29,10 @@ export interface ReplayWindow {
   readonly session: number;
   /** The earliest Event, unless it is known to be the start of the session. */
   readonly unknownBefore: Landmark;
-  /** The first Event within the replay depth, and the last one below it. */
+  /** The first Event within the replay depth, and the last evicted one. */
   readonly first: Landmark;
   readonly evicted: Landmark;
-  /** The last foreign-emitter Event below their own depth. */
+  /** The last evicted foreign-emitter Event. These Events are counted separately, with the same replay depth. */
   readonly evictedForeign: Landmark;
 }
 
@@ -43,7 +43,7 @@ export interface ReplayRun extends StoredPosition {
   readonly kind: number;
 }
 
-/** Returns where a replay begins. Foreign-emitter Events leave with their anchor. If the anchor is the position that was asked for, they come after it. */
+/** Returns where a replay begins. A foreign-emitter Event is evicted together with its anchor. If its anchor is exactly at `after`, it is replayed. */
 export function runsOf({ session, first, evicted, evictedForeign }: ReplayWindow, after: SeqPosition = START): readonly [sequenced: ReplayRun, anchored: ReplayRun] {
   // A run begins after a row. The offset NEWEST skips all rows at that position, and -1 includes them.
   return [
@@ -57,16 +57,16 @@ export function isExhausted({ evicted, unknownBefore }: ReplayWindow, { epoch, s
   return comparePositions({ epoch, seq }, evicted ?? START) < 0 || comparePositions({ epoch, seq: seq + 1 }, unknownBefore ?? START) < 0;
 }
 
-/** Returns the last of some places. */
+/** Returns the highest of the landmarks. A missing one counts as `START`. */
 export function highest(...rows: readonly Landmark[]): StoredPosition {
   const { epoch, seq, offset } = rows.map((row) => row ?? START).sort(compareStored).at(-1) ?? START;
   return { epoch, seq, offset };
 }
 
-/** Ends a session of which nothing is stored. There is no earliest position to name, so the hub reports the gap with its next Event. */
+/** Ends the replay of a session of which nothing is stored. A gap marker needs a position, so the hub waits for the next Event of the session. */
 export function endOfUnknown(session: string, { epoch, seq }: SeqPosition, deleted: SeqPosition | undefined): Replayed {
   const after = { epoch, seq };
-  // If later Events were deleted, there is a gap. Otherwise the hub compares the next Event with `after`.
+  // If later Events were deleted, there is a gap. Otherwise a gap is only possible: the hub decides by comparing the next Event with `after`.
   const isCertain = comparePositions(after, deleted ?? after) < 0;
   return isCertain ? { type: 'session-end', session, gap: true } : { type: 'session-end', session, gap: true, after };
 }

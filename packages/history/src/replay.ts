@@ -30,20 +30,23 @@ export function replay(db: Database, from: ReplayFrom, bounds: ReplayBounds): Re
   return from.type === 'offset' ? replayLog(db, from.offset, bounds) : replaySessions(db, from, bounds);
 }
 
-/** Returns all admitted Events after an offset, however deep. Late and unanchored Events, and those without a session, are not admitted. */
+/**
+ * Returns the Events after an offset. The limit `buffer` does not apply. Leaves out late Events, Events without a session, and foreign-emitter
+ * Events that found no anchor.
+ */
 function* replayLog(db: Database, after: LogOffset, { upTo, wanted }: ReplayBounds): Read<Replayed> {
   const where = conditions({ [`session ${IN_LIST}`]: wanted && [...wanted].flatMap((name) => keysOf(db, name)) });
-  // Unwanted Events come without `json`. With the conditions in WHERE, one statement could read the whole log before it finds a row.
+  // Unwanted Events come as rows without `json`, so that the caller can pause. If WHERE left them out, SQLite could read the whole log without a pause.
   const sql = `SELECT offset, iif(late = 0 AND kind IN (${SEQUENCED}, ${ANCHORED}) AND ${where.sql}, json, NULL) FROM events WHERE offset > ? AND offset <= ? ORDER BY offset`;
   const rows = sortedRun({ ...START, offset: after }, 1, ({ offset }) => {
-    // Any deleted session counts, since `wanted` is not compared with the hashed names. The consumer then resumes by position.
+    // `deleted` has only hashes of names, so this also throws for a session that is not in `wanted`. The consumer then resumes by position.
     if (db.value('SELECT 1 FROM deleted WHERE last_offset > ?', offset) !== undefined) throw evictedError();
     return db.arrays(sql, ...where.values, offset, upTo);
   });
   for (const { json, offset } of rows) yield json === null ? undefined : { type: 'event', event: new LogEvent(json, offset) };
 }
 
-/** Returns session by session, each by position. */
+/** Returns the Events of one session after the other. Within a session, they are sorted by position. */
 function* replaySessions(db: Database, from: ReplayFrom, bounds: ReplayBounds): Read<Replayed> {
   const positions = from.type === 'positions' ? lowestPositions(from.positions) : undefined;
   for (const session of positions?.keys() ?? recentNames(db, bounds)) {
@@ -53,7 +56,7 @@ function* replaySessions(db: Database, from: ReplayFrom, bounds: ReplayBounds): 
     const merge = yield* openSession(db, session, owners, after, bounds);
     for (let next = merge.take(); next !== undefined; next = merge.take()) {
       const { row: { json, offset, type, epoch, seq }, source } = next;
-      // With a head, the hub need not parse the Event. Anchored Events get none, since the position in their row is not their own.
+      // `head` saves the hub from parsing the Event. Anchored Events get no `head`, since the position in their row is not their own.
       const head = source === undefined ? undefined : { type, source, session, epoch, seq };
       if (json !== null) yield { type: 'event', event: new LogEvent(json, offset, head) };
     }
@@ -75,7 +78,7 @@ function* openSession(db: Database, session: string, owners: readonly Owner[], a
     foreign.push(anchored);
     yield;
   }
-  // The marker names the first position that follows. Foreign-emitter Events have none, so they join afterwards.
+  // The gap marker names the first position after the gap. Foreign-emitter Events have no position, so they join the merge only after the marker.
   if (hasGap && merge.first !== undefined) yield { type: 'exhausted', session, epoch: merge.first.epoch, seq: merge.first.seq };
   for (const run of foreign) {
     merge.add(readRun(db, run, owners.length, bounds.upTo));

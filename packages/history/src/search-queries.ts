@@ -47,7 +47,7 @@ export interface SearchHit {
   readonly found: (Excerpt & { readonly place: TextPlace }) | undefined;
 }
 
-/** Events that were found: the latest hour first, then the last to arrive. It can have fewer than `limit` of them, or none, although there are more. */
+/** Events that were found: the latest hour first, then the last to arrive. A page can have fewer than `limit` hits, or none, although more follow. */
 export interface SearchPage {
   readonly hits: readonly SearchHit[];
   /** Number of Events that were checked for this page. Those that an index rules out do not count. */
@@ -57,8 +57,9 @@ export interface SearchPage {
 }
 
 const DEFAULT_LIMIT = 50;
-/** A page ends after this many steps, and a step after this many entries of the index, Events, or characters of them. */
+/** A page ends after this many steps. */
 const PAGE_STEPS = 40;
+/** A step ends at the first of these limits: Events that the index of words searches, candidates that are read, and characters of their JSON text. */
 const STEP_ENTRIES = 50_000;
 const STEP_EVENTS = 512;
 const STEP_CHARS = 1024 ** 2;
@@ -102,7 +103,7 @@ export function* search(db: Database, query: SearchQuery): Read<never, SearchPag
   const match = words?.match((from) => db.value('SELECT term FROM trigrams WHERE term >= ? LIMIT 1', from));
   const inFolder = `(SELECT ${IN_FOLDER} FROM activities WHERE session = events.session)`;
   const where = conditions({ 'session = ?': session, 'time >= ?': since, 'time < ?': until, [inFolder]: folders });
-  // In WHERE, conditions that few Events meet could make one statement read the whole log. With `iif`, the others count for the LIMIT too.
+  // In WHERE, conditions that few Events meet could make one statement read the whole log. With `iif`, Events that fail them count for the LIMIT too.
   const sql = `SELECT recency, offset, session, time, iif(${where.sql}, json, NULL) ${match === undefined ? ALL : MATCHING} LIMIT ${STEP_EVENTS}`;
   const values = match === undefined ? where.values : [...where.values, match];
   let before = top;
@@ -154,8 +155,8 @@ export function matchOf(event: AepEvent, { agent, tool, matches }: SearchQuery, 
 }
 
 /**
- * Returns the lowest recency in the hour of a time. `@aepkit/history-postgres` also passes the offset of an Event. It wraps at 2^32, which only
- * changes the order within that hour.
+ * Returns the recency of the Event with this time and offset. Without an offset, that is the lowest recency of the hour. The offset wraps at 2^32,
+ * which only changes the order within that hour.
  */
 export function recencyOf(time: number, offset = 0): number {
   return Math.min(Math.max(Math.trunc(time / HOUR_MS), 0), LAST_HOUR) * RECENCY_PER_HOUR + (offset % RECENCY_PER_HOUR);

@@ -9,8 +9,8 @@ const MAX_CHARS = 1000;
 /** Limits of a query for the index, which has trigrams: groups of three characters. More conditions would hardly exclude another Event. */
 const MAX_TRIGRAMS = 40;
 const MAX_SHORT_WORDS = 3;
-/** A short word that begins more groups than this is common, so reading all Events soon finds it. */
-const MAX_ENDINGS = 100;
+/** If more trigrams than this begin with a short word (one or two characters), the word is common. The search soon finds it without the index. */
+const MAX_TRIGRAMS_PER_SHORT_WORD = 100;
 /** A phrase without a closing quote lasts to the end. */
 const PHRASE_OR_WORD = /"([^"]+)"?|[^\s"]+/g;
 /** Length of an excerpt, and of its part before the first word. */
@@ -37,9 +37,9 @@ export class SearchWords {
   }
 
   /**
-   * Returns the query for the index, which has groups of three characters. Undefined: the index cannot help, so read all Events.
+   * Returns the query for the index. Undefined: the index cannot help, so read all Events.
    *
-   * @param firstFrom returns the first group in the index that is not before a string
+   * @param firstFrom returns the first trigram of the index that is equal to `from` or sorts after it
    */
   match(firstFrom: (from: string) => string | undefined): string | undefined {
     const trigrams = new Set(this.words.flatMap(trigramsOf));
@@ -65,20 +65,20 @@ function trigramsOf(word: string): string[] {
   return characters.slice(2).map((last, index) => characters.slice(index, index + 2).join('') + last);
 }
 
-/** Returns the condition for any group that begins with a word of one or two characters. */
+/** Returns the condition for any trigram that begins with a word of one or two characters. Undefined if the index cannot help. */
 function startsWith(word: string, firstFrom: (from: string) => string | undefined): string | undefined {
   // The index has small letters. Outside of ASCII, SQLite and JavaScript do not always agree on them.
   if (/(?!\p{ASCII})\p{Cased}/u.test(word)) return undefined;
   const start = word.toLowerCase();
-  // A condition must not be empty, even if no text has the word.
-  const groups = [`${start}${' '.repeat(3 - Array.from(start).length)}`];
-  // With a space added, the string sorts after this group and before the next one.
-  for (let group = firstFrom(start); group?.startsWith(start) === true; group = firstFrom(`${group} `)) {
-    if (groups.push(group) > MAX_ENDINGS) return undefined;
+  // The list starts with the word padded with spaces, so that the condition is not empty if no text has the word.
+  const trigrams = [`${start}${' '.repeat(3 - Array.from(start).length)}`];
+  // With a space added, the string sorts after this trigram and before the next one.
+  for (let trigram = firstFrom(start); trigram?.startsWith(start) === true; trigram = firstFrom(`${trigram} `)) {
+    if (trigrams.push(trigram) > MAX_TRIGRAMS_PER_SHORT_WORD) return undefined;
   }
-  return `(${groups.map(quoted).join(' OR ')})`;
+  return `(${trigrams.map(quoted).join(' OR ')})`;
 }
 
-function quoted(group: string): string {
-  return `"${group.replaceAll('"', '""')}"`;
+function quoted(trigram: string): string {
+  return `"${trigram.replaceAll('"', '""')}"`;
 }

@@ -6,8 +6,9 @@ import type { Database } from './database.js';
 import { hashOf, nthHighest, START } from './positions.js';
 import { SEQUENCED } from './schema.js';
 
-/** Characters in the cache before it starts over, and what an entry costs besides its name. */
+/** Size at which the cache is full, in characters. */
 const CACHE_CHARS = 32 * 1024 ** 2;
+/** Size that is counted for each entry besides its name, in characters. */
 const ENTRY_CHARS = 400;
 
 /** One `(source, session)`. */
@@ -16,18 +17,18 @@ export interface Session {
   /** Number of its sequenced Events, and their highest position. */
   events: number;
   highest: SeqPosition | undefined;
-  /** An Event below this position is too far back to be replayed. The writer remembers it to save a query. It only rises. */
+  /** A replay has only the highest `buffer` Events of a session. Those below this position are known to be outside it, which saves the writer a query. */
   lateBelow: SeqPosition | undefined;
 }
 
-/** Sessions of one name. */
+/** Sessions of one name, which is the attribute `session` of their Events. */
 interface Named {
   readonly bySource: Map<number, Session>;
   /** Events up to this time belong to a deleted session, in milliseconds since 1970. */
   readonly deletedAt: number | undefined;
 }
 
-/** Keys of deleted sessions are not used again: their Events are removed later, by that key. */
+/** Adds a session with a new key. The key of a deleted session is not used again, because Events with that key may still wait to be erased. */
 const OPEN = `INSERT INTO sessions (session, name, source, agent, first_offset, start_known)
   VALUES (1 + max((SELECT ifnull(max(session), 0) FROM sessions), (SELECT ifnull(max(session), 0) FROM deleted)), ?, ?, ?, ?, ?) RETURNING session`;
 
@@ -75,7 +76,7 @@ export class SessionCache {
   /** Adds a session for its first Event. `isStart`: nothing can have come before that Event (AEP-0003 §5). */
   open(name: string, source: number, first: { readonly agent: string; readonly offset: number; readonly isStart: boolean }): Session {
     const { bySource, deletedAt } = this.named(name);
-    // After a deletion, earlier Events have existed, whatever this one says.
+    // If a session of this name was deleted, it had earlier Events, even if `isStart` is true.
     const key = Number(this.#db.value(OPEN, name, source, first.agent, first.offset, Number(first.isStart && deletedAt === undefined)));
     const session = { key, events: 0, highest: undefined, lateBelow: undefined };
     bySource.set(source, session);

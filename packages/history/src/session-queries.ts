@@ -30,13 +30,13 @@ export interface SessionSummary {
   readonly marks: SessionMarks;
 }
 
-/** Notes of people about a session. */
+/** Marks that people have set on a session. */
 export interface SessionMarks {
   /** Name that a person gave. */
   readonly name: string | null;
   /** {@link History.prune} does not delete a pinned session. */
   readonly pinned: boolean;
-  /** When a person last looked at it, in milliseconds since 1970. It is at least the note `seenAt`, which counts for all sessions. */
+  /** When a person last looked at it, in milliseconds since 1970. `setNote('seenAt', time)` of the history sets a minimum for all sessions. */
   readonly seenAt: number;
 }
 
@@ -126,7 +126,7 @@ export function changes(db: Database, after: number, limit: number = DEFAULT_LIM
     WHERE activities.revision > ? AND behind = 0 ORDER BY activities.revision LIMIT ?`;
   const found = db.all<SummaryRow>(sql, after, sqlLimit(limit, 1));
   const deleted = Array.from(db.arrays<[number]>('SELECT session FROM deleted WHERE revision > ?', after), ([key]) => key);
-  // After a full page more may follow, so the next one starts at its last session.
+  // After a full page more may follow, so the next page starts after the last session of this page.
   return { sessions: found.map((row) => summaryOf(row, JSON.parse)), deleted, revision: found[limit - 1]?.revision ?? stateOf(db).revision };
 }
 
@@ -145,7 +145,7 @@ export type StoredRow<Table extends keyof Rows> = Rows[Table] & { readonly sessi
 export interface RowQuery<Column = string> {
   /** Columns to read. They become part of the SQL, so never take them from a request. Default: all. */
   readonly columns?: readonly Column[] | undefined;
-  /** Rows of one session, by `number`. Default: all sessions, by time. */
+  /** Key of a session. Its rows are sorted by `number`. Default: rows of all sessions, sorted by time. */
   readonly session?: number | undefined;
   /** Rows of one turn of that session. */
   readonly turn?: number | undefined;

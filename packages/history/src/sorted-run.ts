@@ -1,4 +1,5 @@
-// A run is a list of Events that one index returns in order. A session has several, one for each source and kind, and reading it merges them.
+// A run is a list of Events that one index returns in order. Reading a session merges its runs.
+// A session has one run for each source and each `kind` of position (`KINDS` in event-queries.ts).
 import { compareStored, type StoredPosition } from '@aepkit/envelope/internal';
 
 import { START } from './positions.js';
@@ -6,7 +7,7 @@ import { STEP_CHARS, STEP_ITEMS } from './reader.js';
 
 /** One Event in the order of its session, or of the log. */
 export interface SortedRow extends StoredPosition {
-  /** `null`: the Event is not wanted. */
+  /** `null` if the Event does not match the query. The row still comes, so that a long read can pause. */
   readonly json: string | null;
   readonly type: string;
 }

@@ -50,10 +50,11 @@ export interface ToolTotals {
 
 /** Rows that one step adds up. */
 const STEP_ROWS = 10_000;
+/** Sessions that one query reads. */
 const STEP_SESSIONS = 100;
-/** All time zones differ by a multiple of this, so each 15 minutes belong to one day. */
+/** A quarter of an hour. All time zones differ by a multiple of this, so a quarter of an hour never spans two days. */
 export const QUARTER_MS = 900_000;
-/** Some models cost more if a request has more than 200,000 tokens. From there on, requests are added up by their size in steps of this. */
+/** Some models cost more if a request has more than 200,000 tokens. So longer requests are grouped by size, in classes that are this many tokens wide. */
 export const LONG_REQUEST_STEP = 100_000;
 /** For the median, durations are counted in a histogram with this many buckets per power of ten. Each is 6 % wider than the one before. */
 const BUCKETS = 40;
@@ -62,8 +63,8 @@ const BUCKETS = 40;
 export const TOKENS: readonly string[] = ['inputTokens', 'outputTokens', 'cacheReadTokens', 'cacheWriteTokens', 'cacheWrite1hTokens'];
 
 /**
- * Adds up only usages that can be priced together. Those with a reported cost stay apart from those that need an estimate. The last term is the size
- * of a request: 1 below 200,000 tokens, and NULL if the number of requests is unknown.
+ * Adds up only usages that can be priced together. Those with a reported cost stay apart from those that need an estimate. The last term of `GROUP BY`
+ * is the size class of the average request: 1 below 200,000 tokens, and NULL if the number of requests is unknown.
  */
 const USAGE = `SELECT turn, min(time) AS time, model, currency, ${['requests', 'cost', ...TOKENS].map((name) => `sum(${name}) AS ${name}`).join(', ')},
     ifnull((SELECT calls FROM turns WHERE session = :session AND number = turn), 0) AS calls
@@ -101,7 +102,7 @@ export function* tools(db: Database, query: PeriodQuery): Read<never, readonly T
   const between = 'FROM calls WHERE startedAt >= ? AND startedAt < ?';
   for (let { since } = query; since < query.until; ) {
     const next = db.value(`SELECT startedAt ${between} ORDER BY startedAt LIMIT 1 OFFSET ${STEP_ROWS}`, since, query.until) ?? query.until;
-    // Calls that start in the same millisecond must not stop the loop.
+    // If more than `STEP_ROWS` calls start in one millisecond, `next` can equal `since`. The loop must still advance.
     const until = Math.max(next, since + 1);
     const calls = db.arrays<[number, string, number | null, 0 | 1]>(`SELECT session, tool, ms, outcome = 'failed' ${between}`, since, until);
     for (const [session, name, ms, failed] of calls) {

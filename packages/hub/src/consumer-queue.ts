@@ -15,7 +15,7 @@ const KEEP_UP_DIVISOR = 4;
 /**
  * Events that wait for one consumer, in order, with bounded memory. `HubConnection` adds the subscriptions.
  *
- * Fan-out matches each commit against all subscriptions, and calls `deliver`. It splits a large commit into slices.
+ * Fan-out matches each commit against all subscriptions, and calls `deliver`. Fan-out splits a large commit into slices, with one call for each.
  * The sink is the connection to the consumer. An admitted Event is one that the log has stored and can replay.
  *
  * The queue is a list of segments that are sent from the front. An Event is written in the tick of its commit if nothing waits and the
@@ -24,12 +24,12 @@ const KEEP_UP_DIVISOR = 4;
  * **A replay and the live Events after it lose nothing and repeat nothing** (AEP-0003 §7). Fan-out moves its offset and hands a batch to
  * all consumers in one tick. A subscription is registered, reads the offset and appends its segments in one tick as well. So there are two
  * cases. An Event up to the offset is in the replay, which ends there, and was never matched for the subscription. An Event after the
- * offset was put into the segment after the replay. This has to be the offset of fan-out. The log may already have more, and fan-out would
- * send that a second time.
+ * offset was put into the segment after the replay. The replay must end at the offset of fan-out, not at the end of the log. The log may
+ * already have later Events, and fan-out would send those a second time.
  *
  * **Dropping admitted Events loses nothing.** A live segment has exactly what fan-out gave this connection between two offsets. If it
  * outgrows the limit, its admitted Events are dropped. Later they are read from the log between the same offsets, and the segment starts
- * over after them. Events with any other `Admission` stay in the segment, since a replay of the log does not have them. A subscription
+ * over after them. Events that are not admitted, such as duplicates, stay in the segment, since the log does not replay them. A subscription
  * that joins meanwhile opens a new segment, so a catch-up never sends it Events from before it existed.
  *
  * **Live Events of all sessions wait while a replay runs.** Otherwise one could overtake the history of its own session, whichever
@@ -56,7 +56,7 @@ export abstract class ConsumerQueue implements Consumer {
   protected readonly segments: Segment[];
   /** The last segment, which gets the live Events. */
   #last: LiveSegment;
-  /** The committed batch that is being delivered, and whether all of it is accepted. */
+  /** Number of the commit that is being delivered, and whether all its slices may be queued even above `maxQueueBytes`. */
   #commit = 0;
   #acceptsWholeCommit = false;
   /** The sink has drained since the previous commit. */
@@ -92,8 +92,8 @@ export abstract class ConsumerQueue implements Consumer {
   deliver(queued: QueuedBatch, commit: number): void {
     if (this.isClosed) return;
     if (commit !== this.#commit) {
-      // A consumer that keeps up gets a commit whole, since no sink can drain between two slices of it. Events that still wait when
-      // the next commit comes count against the consumer.
+      // No sink can drain between two slices of a commit. So if the consumer keeps up, the limit of its queue does not apply to this commit.
+      // Events that still wait at the next commit count when we decide again whether the consumer keeps up.
       this.#commit = commit;
       this.#acceptsWholeCommit = this.#isIdle || (this.#hasDrained && this.queuedBytes * KEEP_UP_DIVISOR <= this.hub.options.maxQueueBytes);
       this.#hasDrained = false;
@@ -123,7 +123,7 @@ export abstract class ConsumerQueue implements Consumer {
   /** A subscription without a replay joins: a later catch-up must not send it anything from before this offset. */
   protected addLive(): void {
     const isUnused = this.#last.from === this.hub.offset && this.#last.isEmpty && !this.#last.needsCatchUp;
-    // The first segment never drops Events for a catch-up, so a single one can continue.
+    // The first segment never drops Events for a catch-up, so it can take the new subscription if it is the only segment.
     if (this.segments.length > 1 && !isUnused) this.#startLiveSegment();
   }
 
@@ -182,7 +182,7 @@ export abstract class ConsumerQueue implements Consumer {
     } catch (error) {
       this.fail(error);
     }
-    // The pump checked the segments in this same tick, so nothing can have been added without starting it again.
+    // No `await` comes between the last check of the segments and this line. So no call of `#pump` for new work was turned away in between.
     this.#isPumping = false;
   }
 

@@ -58,8 +58,8 @@ export interface Ingress {
   /** Required if `via` is `connection`. */
   readonly connection?: PeerConnection;
   /**
-   * Called when the batch was accepted, before its commit. `hub.ingest` calls it before it returns. If an asynchronous function wraps
-   * `hub.ingest`, this tells the caller that the next batch can no longer overtake this one.
+   * Called when the batch was accepted, before its commit. From then on, the next batch cannot overtake this one. `hub.ingest` calls it
+   * synchronously, but not for a command that {@link Commands.route} answers with a promise.
    */
   readonly accepted?: () => void;
 }
@@ -84,7 +84,7 @@ export interface PeerConnection {
    * `no-route`. The command is appended to the log after this returns, so a peer in the same process must not answer within the call.
    */
   send(command: WireEvent): boolean;
-  /** Returns whether `send` would write now. A router that stores a command before it sends it asks first. Default: it would. */
+  /** Returns whether `send` would write now. For a router that must know this before it stores a command. Default: `true`. */
   canSend?(): boolean;
 }
 
@@ -97,7 +97,7 @@ export interface Handed {
 /** The process that has the target stores the command and passes it on. */
 export interface Routed {
   readonly type: 'routed';
-  /** Result of its append. Empty if that process did not answer in time. The command may still be executed. */
+  /** Result of storing the command. Empty if that process did not answer in time. The command may then still be executed. */
   readonly admissions: readonly Admission[];
 }
 
@@ -205,7 +205,7 @@ export interface Connection {
 /** Capabilities that the endpoint announces, both in `hello` and in discovery (AEP-0003 §3.4, §4). */
 export interface EndpointCapabilities {
   readonly filters: readonly string[];
-  /** `buffer` counts Events per session. */
+  /** `buffer` counts Events per session. `all` is present if a subscription may start with `from: 'all'`. */
   readonly replay: { readonly buffer: number; readonly all?: true };
   readonly capture: readonly Capture[];
   /** Present if the endpoint routes commands. */

@@ -15,11 +15,11 @@ export interface SourcePosition extends Position {
 /** One Event at one ceiling. Created once per commit, and shared by every connection that gets it in this form. */
 export class SharedDelivery implements Delivery {
   readonly event: WireEvent;
-  /** The log can deliver the Event again, so a queue may drop it. */
+  /** Whether the log can deliver the Event again. If so, a queue may drop it, and catch up from the log later. */
   readonly isInLog: boolean;
   /** Unique among the deliveries of a committed batch, so that fan-out can recognise equal batches. 0 in a replay. */
   readonly number: number;
-  /** Number of batches that contain it. Its frame is cached only if there is more than one. */
+  /** Number of batches that contain it. `frame` caches the encoded bytes only if there is more than one batch. */
   shares = 0;
   #bytes: number | undefined;
   #frames: Map<Encoder, Uint8Array> | undefined;
@@ -35,7 +35,7 @@ export class SharedDelivery implements Delivery {
     return (this.#bytes ??= Buffer.byteLength(this.event.json) + DELIVERY_OVERHEAD_BYTES);
   }
 
-  /** Whether it may be dropped if the consumer is slow (AEP-0003 §8.4). Commands and acks may not. */
+  /** Whether a slow consumer may lose it for good, without a catch-up (AEP-0003 §8.4). Commands and acks must arrive. */
   get isDroppable(): boolean {
     const { event } = this.event;
     const severity = severityOf(event);
@@ -77,7 +77,7 @@ export class SharedBatch implements DeliveryBatch {
     return (this.#latest ??= latestOf(this.deliveries));
   }
 
-  /** The Events that must not be dropped. The batch itself if that is all of them. */
+  /** The Events that a slow consumer must not lose. The batch itself if that is all of them. */
   get essential(): SharedBatch {
     return (this.#essential ??= this.#part((delivery) => !delivery.isDroppable));
   }

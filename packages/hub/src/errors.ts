@@ -6,9 +6,9 @@ import type { Refused } from './contracts.js';
 const STATUS = {
   /** An entry of the batch is not a `WireEvent`. */
   'invalid-event': 400,
-  /** The principal lacks the scope, or the role of the connection does not allow it (AEP-0003 §8). */
+  /** The principal lacks the scope, or the role of the connection does not allow the request (AEP-0003 §8). */
   unauthorized: 403,
-  /** The batch contains a command that came with other Events, or without a duplex connection such as a WebSocket, or that has no target (AEP-0004 §4.1). */
+  /** A command was not alone in its batch, did not come over a duplex connection such as a WebSocket, or was not passed on: see `refusal` (AEP-0004 §4.1). */
   'command-refused': 403,
   /** `filter`, `from`, `capture` or `id` of a subscription is invalid (AEP-0003 §6.5). */
   'invalid-filter': 400,
@@ -29,7 +29,7 @@ export type HubErrorCode = keyof typeof STATUS;
 export interface HubErrorContext {
   /** Zero-based index of the Event in its batch. */
   readonly index?: number;
-  /** Answer of `Commands`, if it rejected the command. */
+  /** Why a command was not passed on to an agent. */
   readonly refusal?: Refused;
   /** The original error. */
   readonly cause?: unknown;
@@ -44,7 +44,7 @@ export class HubError extends CodedError<HubErrorCode> {
   readonly detail: string;
   /** Zero-based index of the invalid Event in its batch. */
   readonly index: number | undefined;
-  /** Answer of `Commands`, if it rejected the command. */
+  /** Why a command was not passed on to an agent. */
   readonly refusal: Refused | undefined;
 
   constructor(code: HubErrorCode, detail: string, context: HubErrorContext = {}) {

@@ -10,7 +10,7 @@ export type LogOffset = number;
 
 /** Events that were committed together, in the order of the log. */
 export interface CommittedBatch {
-  /** All Events of the commit, duplicates and late ones included, since live consumers get them as received. */
+  /** All Events of the commit, even those that were not stored, such as duplicates. Live consumers get every Event. */
   readonly events: readonly WireEvent[];
   /** The result of storing each Event, such as `admitted` or `duplicate`, in the same order. */
   readonly admissions: readonly Admission[];
@@ -45,20 +45,20 @@ export interface EventLog {
    */
   replay(from: ReplayFrom, upTo: LogOffset, hint?: ReplayHint): AsyncIterable<readonly Replayed[]>;
   /**
-   * Treats all Events of a session before a position as evicted, stored or not. Optional for a log that only emitters fill, and for one
-   * that loses nothing.
+   * Called if an upstream no longer has the Events of a session before a position. The log then treats them as evicted, stored or not.
+   * Optional for a log that only emitters fill, and for one that loses nothing.
    */
   missed?(earliest: Exhausted): void;
   /**
-   * For a log that several processes write: resolves when the listeners have all that any of them has acknowledged. Wait for it before a replay
-   * without a live part. Such a log may report a batch in several parts.
+   * For a log that several processes write: resolves when the commit listeners have got every Event that any process has acknowledged.
+   * Wait for it before a replay that does not continue with live Events. Such a log may report a batch in several parts.
    */
   sync?(): Promise<void>;
-  /** Registers a listener for the loss of the log's end, as in a failover. The log then reuses offsets. Returns a function that removes it. */
+  /** Calls `listener` if the log has lost its latest commits, as in a database failover. The log then reuses offsets. Returns a function that removes the listener. */
   onReset?(listener: () => void): () => void;
   /** The offset after the last committed batch. */
   offset(): LogOffset;
-  /** Events that each session can replay. The endpoint announces it as `replay.buffer`. */
+  /** Number of Events that can be replayed per session. The endpoint announces it as `replay.buffer`. */
   readonly buffer: number;
 }
 

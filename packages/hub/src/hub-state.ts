@@ -25,7 +25,7 @@ const DEFAULT_LIMITS = {
   replayWriteBytes: 65_536,
 };
 
-/** An error that no caller waits for: a sink that throws, or a replay that fails. */
+/** An error that no caller waits for: a sink throws, a replay fails, or `commands` throws while the hub reports a peer to it. */
 export interface HubIncident {
   readonly type: 'sink-failed' | 'replay-failed' | 'commands-failed';
   readonly connection: string;
@@ -57,7 +57,7 @@ export interface HubOptions extends Partial<Readonly<typeof DEFAULT_LIMITS>> {
 /** Every option with its default filled in. */
 export type ResolvedOptions = HubOptions & Required<Omit<HubOptions, 'commands' | 'control' | 'experimental' | 'onIncident'>>;
 
-/** The numbers that a hub counts as things happen, each at its start. */
+/** The counters of a hub, with their initial values. */
 export const INITIAL_COUNTERS = {
   /** Committed Events, duplicates included. */
   ingested: 0,
@@ -111,7 +111,7 @@ export interface HubState {
   readonly options: ResolvedOptions;
   readonly counters: Counters;
   readonly fanout: Fanout;
-  /** The offset of fan-out. Later Events have not been handed to any consumer. */
+  /** Offset after the latest batch that was passed to the fan-out. Later Events have not been handed to any consumer. */
   offset: LogOffset;
   /** Set when the shutdown has started. */
   closing: Promise<void> | undefined;
@@ -123,7 +123,7 @@ export function reportIncident({ counters, options }: HubState, incident: HubInc
   options.onIncident?.(incident);
 }
 
-/** Calls `Commands` about a peer, if there are both. An error becomes an incident. */
+/** Runs `call`, unless `peer` or the option `commands` is missing. An error becomes an incident. */
 export function notifyCommands(hub: HubState, peer: PeerConnection | undefined, call: (commands: Commands, peer: PeerConnection) => void): void {
   if (peer === undefined || hub.options.commands === undefined) return;
   try {

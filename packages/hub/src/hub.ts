@@ -42,7 +42,7 @@ export class Hub {
    * @throws HubError synchronously, if it rejects the batch: `unauthorized`, `command-refused`, `invalid-event`, `overloaded` or
    * `closing`. `index` names the invalid Event. The promise rejects with `unavailable` if the log could not store the batch, and with
    * `command-refused` if `commands` rejects a command later. No Event of the batch is sent to consumers, unless a shared log has
-   * stored it and lost the answer.
+   * stored the batch but its confirmation was lost.
    */
   ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
     // Everything up to the append happens synchronously, so batches keep their order.
@@ -50,7 +50,7 @@ export class Hub {
       const peer = from.via === 'connection' ? from.connection : undefined;
       const bytes = this.#checkBatch(events, from, peer);
       const routing = peer && this.#claimAndRoute(events, peer);
-      // Do not call `accepted` here, since the command is not in the log yet. The next one of the sender could overtake it.
+      // `from.accepted` would let the sender pass its next batch. That batch could overtake the command, which is not in the log yet.
       if (routing !== undefined) return this.#routed(routing, bytes);
       const append = async (): Promise<IngestReceipt> => ({ admissions: await this.#state.options.log.append(events) });
       const receipt = events.length === 0 ? Promise.resolve({ admissions: [] }) : this.#store(append, bytes);
@@ -195,8 +195,8 @@ export class Hub {
   }
 
   /**
-   * Delivers a committed batch. A sink may subscribe while it is written to. Then it reads an offset that covers this batch, and the batch
-   * was not matched for the new subscription. So the batch is in the replay, and is not sent live as well.
+   * Delivers a committed batch. The offset is set before the fan-out, because a sink may subscribe during a write. The replay of the new
+   * subscription then includes this batch. The fan-out has already matched the batch, so it does not send it live as well.
    */
   #committed(batch: CommittedBatch): void {
     const { counters, fanout } = this.#state;
@@ -206,7 +206,7 @@ export class Hub {
     fanout.run(batch);
   }
 
-  /** Queues may have Events that the log has lost. Consumers resume, and get only what it has. */
+  /** The log has lost its latest commits, and queues may still have those Events. So all connections end, and consumers resume from the log. */
   #reset(): void {
     this.#state.offset = this.#state.options.log.offset();
     for (const connection of [...this.#connections.values()]) connection.end('unavailable');

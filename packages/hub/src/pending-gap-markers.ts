@@ -8,9 +8,9 @@ import type { LiveSubscription } from './fanout.js';
 
 /** Condition on the Event that a marker waits for. */
 export interface GapCondition {
-  /** The Event is at or after this position: earlier ones came before the loss. */
+  /** The marker waits for an Event at or after this position. Earlier Events came before the loss. */
   readonly from?: SeqPosition;
-  /** The consumer resumed after this position, and nothing was known of the session. The Event shows whether any is missing. */
+  /** The consumer resumed after this position, but the log did not know the session. The marker is uncertain: the next Event shows whether there is a gap. */
   readonly after?: SeqPosition;
 }
 
@@ -26,10 +26,10 @@ export const MAX_GAP_LENGTH: number = 8 * 1024 * 1024;
 export class PendingGapMarkers {
   readonly #bySession = new BoundedMap<Map<LiveSubscription, GapCondition>>(MAX_GAP_SESSIONS, { maxSize: MAX_GAP_LENGTH, canEvict: () => false });
   readonly #maxUncertain: number;
-  /** Number of markers with `after`. Only the next Event shows whether they are needed. */
+  /** Number of uncertain markers, which are those with `after`. */
   #uncertain = 0;
 
-  /** @param maxUncertain limit of sessions that the log has never seen. A consumer can name any number of them, so the rest is ignored. */
+  /** @param maxUncertain maximum number of uncertain markers. Further ones are ignored, because a consumer can name any number of unknown sessions. */
   constructor(maxUncertain: number) {
     this.#maxUncertain = maxUncertain;
   }
@@ -38,13 +38,13 @@ export class PendingGapMarkers {
     return this.#bySession.size === 0;
   }
 
-  /** Returns `false` if there is no room and a loss could go unnoticed. An upstream can name any number of sessions. */
+  /** Schedules a marker. Returns `false` if a certain one does not fit, for example after an upstream has reported losses in very many sessions. */
   add(session: string, subscription: LiveSubscription, condition: GapCondition = {}): boolean {
     const waiting = this.#bySession.get(session) ?? new Map<LiveSubscription, GapCondition>();
     const known = waiting.get(subscription);
     const isUncertain = condition.after !== undefined;
     if (isUncertain && (known !== undefined || this.#uncertain >= this.#maxUncertain)) return true;
-    // The earlier loss comes first, and its marker covers the later one as well.
+    // If a certain marker is due no later than the new one, it covers both losses.
     if (known !== undefined && known.after === undefined && isDueFirst(known.from, condition.from)) return true;
     // Without room, only an uncertain marker may be left out.
     if (!this.#bySession.set(session, waiting, session.length)) return isUncertain;

@@ -4,9 +4,9 @@ import { BoundedMap } from '@aepkit/envelope/internal';
 import type { DeliveredPosition } from './contracts.js';
 import type { SourcePosition } from './delivery.js';
 
-/** Maximum number of further sources for one session name. Above it, the oldest is forgotten. */
+/** Maximum number of sources for one session name, besides the first. If more appear, the oldest of them is forgotten. */
 const MAX_SOURCES = 64;
-/** Sessions above `maxSessions` that are tolerated until the silent ones are removed together. An LRU cache would slow each delivery. */
+/** A subscription may exceed `maxSessions` by this many sessions. Then the excess is removed in one step, because an LRU cache would slow each delivery. */
 const SLACK = 64;
 
 const latestFirst = (a: SessionEntry, b: SessionEntry): number => b.stamp - a.stamp;
@@ -27,8 +27,7 @@ interface SessionEntry {
 
 /**
  * The last position written per subscription and session, which a consumer gets when it is closed (AEP-0003 §3.5).
- * If there are more sessions than `maxSessions`,
- * those that were silent for longest are removed.
+ * If there are more sessions than `maxSessions`, those that were silent for longest are left out.
  */
 export class DeliveredPositions {
   readonly #maxSessions: number;

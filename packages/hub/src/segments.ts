@@ -16,7 +16,7 @@ export interface ReplaySegment {
   readonly type: 'replay' | 'catch-up';
   /** Subscriptions that get the Events. A replay has exactly one. */
   readonly wanted: readonly LiveSubscription[];
-  /** `undefined`: nothing to read. */
+  /** `undefined` if the subscription wants neither stored nor live Events. Its empty replay ends it. */
   readonly from: ReplayFrom | undefined;
   readonly upTo: LogOffset;
 }
@@ -97,7 +97,7 @@ export class LiveSegment {
 function withBatch(queued: QueuedBatch, part: SharedBatch): QueuedBatch | undefined {
   if (part === queued.batch) return queued;
   if (part.deliveries.length === 0) return undefined;
-  // `sole` is the only subscription of a connection. Without it, `matched[i]` lists the subscriptions that want delivery `i`.
+  // `sole` is the only subscription of a connection. If `sole` is undefined, `matched[i]` lists the subscriptions that want delivery `i`.
   if (queued.sole !== undefined) return { ...queued, batch: part };
   const kept = new Set(part.deliveries);
   const { deliveries } = queued.batch;
@@ -125,7 +125,7 @@ type ReplayStep = (QueuedBatch & { readonly type: 'events' }) | Exclude<Replayed
 export async function* readReplay(options: ResolvedOptions, { from, upTo, wanted }: ReplaySegment): AsyncGenerator<ReplayStep> {
   if (from === undefined || wanted.every(({ closed }) => closed)) return;
   const sole = wanted.length === 1 ? wanted[0] : undefined;
-  // A log may parse an Event only when it is read. The empty filter does not read it.
+  // A log may put off parsing until `step.event.event` is read. The empty filter matches every Event, so skip it and save the parsing.
   const wantsAll = sole?.filter.text === '{}';
   const deliveries: SharedDelivery[] = [];
   const matched: (readonly LiveSubscription[])[] = [];
@@ -134,7 +134,7 @@ export async function* readReplay(options: ResolvedOptions, { from, upTo, wanted
   for await (const chunk of options.log.replay(from, upTo, hintOf(wanted))) {
     for (const step of chunk) {
       if (step.type !== 'event') {
-        // The marker has to come after the Events of the previous session and before those of its own (AEP-0003 §5).
+        // A gap marker (`exhausted`) has to come after the Events of the previous session and before those of its own (AEP-0003 §5).
         if (step.type === 'exhausted') yield take();
         if (step.type === 'exhausted' || step.gap === true) yield step;
         continue;

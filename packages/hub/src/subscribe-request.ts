@@ -15,7 +15,7 @@ interface CheckedRequest extends Pick<LiveSubscription, 'id' | 'filter' | 'rank'
   readonly from: ReplayFrom | undefined;
 }
 
-/** Maximum length in UTF-16 units. */
+/** Maximum length of a subscription's id, in UTF-16 units. */
 const MAX_ID_LENGTH = 256;
 const MATCH_ALL: Filter = compileFilter({});
 /** Positions such as `[{"session":…}]` have two levels. More are parsed, so that the error can name the real problem. */
@@ -30,7 +30,7 @@ export function checkRequest(request: SubscribeRequest, options: ResolvedOptions
   const filter = restrict(request.filter === undefined ? MATCH_ALL : checkFilter(request.filter), principal.only);
   // A ceiling is the highest capture level to send. CEILINGS ascends, so the lower of the request's and the token's counts.
   const rank = Math.min(CEILINGS.indexOf(checkCapture(request.capture)), CEILINGS.indexOf(principal.ceiling));
-  // With an unknown ceiling, the consumer would get the Events as they are stored.
+  // An unknown ceiling has the rank -1. `lower` in fanout.ts would take that as no ceiling, and send the Events as they are stored.
   if (rank < 0) throw new HubError('unauthorized', `principal.ceiling is unknown. Set it to one of ${CAPTURES.join(', ')}`);
   const from = withinFilter(checkFrom(request.from, options), filter);
   return { id, filter, rank, from, live: request.live !== false };
@@ -85,7 +85,7 @@ function checkFrom(from: unknown, options: ResolvedOptions): ReplayFrom | undefi
   return { type: 'positions', positions: [...lowestPositions(value.map(checkPosition)).values()] };
 }
 
-/** In a URL, `all` has no quotes. For the JSON string `"all"` this returns undefined, which `checkFrom` rejects. */
+/** Parses `from` of a URL. Only `all` without quotes is valid there, so the JSON string `"all"` becomes undefined, which `checkFrom` rejects. */
 function parsePositions(text: string): unknown {
   try {
     const value = parseJson(text, { maxDepth: FROM_DEPTH });
@@ -112,7 +112,7 @@ function checkCount(member: Record<string, unknown>, name: 'epoch' | 'seq', path
   return value + 0;
 }
 
-/** Sessions that the filter excludes are not replayed. Their gap markers would reveal that they exist, so these are not sent either. */
+/** Sessions that the filter excludes are not replayed. They get no gap markers either, since a marker would reveal that the session exists. */
 function withinFilter(from: ReplayFrom | undefined, filter: Filter): ReplayFrom | undefined {
   if (from?.type !== 'positions') return from;
   const { sessions } = filter;

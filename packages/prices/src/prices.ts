@@ -28,7 +28,10 @@ const DAY_MS = 86_400_000;
 const HALF_HOUR_MS = 1_800_000;
 /** Maximum number of cached prices. Each is for one model in one period. */
 const MAX_REMEMBERED = 10_000;
-/** Price lists in the order of the search. Without a provider, the library chooses one by the name of the model. That misses `codex-mini-latest` and `us.anthropic.…`. */
+/**
+ * Price lists in the order of the search. With `{}`, the library chooses the provider by the name of the model. It finds no price for
+ * `codex-mini-latest` and `us.anthropic.…` that way, so two providers follow.
+ */
 const PROVIDERS = [{}, { providerId: 'openai' }, { providerId: 'aws' }];
 
 /** Loads the price list, which takes about 0.1 seconds. The list is part of a package: nothing is fetched from the network. */
@@ -56,13 +59,14 @@ export async function loadPrices(): Promise<EstimateCost> {
 }
 
 function dependsOnTimeOfDay({ prices }: ModelInfo): boolean {
+  // The library really writes `time_of_date` for the time of day.
   return Array.isArray(prices) && prices.some(({ constraint }) => constraint?.type === 'time_of_date');
 }
 
 function costOf(usage: TokenUsage, prices: ModelPrice): number {
   const { inputTokens, outputTokens, requests, cacheReadTokens = 0, cacheWriteTokens = 0, cacheWrite1hTokens = 0 } = usage;
   const requestTokens = requests ? inputTokens / requests : 0;
-  /** A kind of tokens without a price of its own costs as much as the next kind. */
+  /** Returns the cost of tokens at the first of `kinds` that has a price. `mtok` means a million tokens. */
   const cost = (tokens: number, ...kinds: readonly string[]): number => {
     const price = kinds.map((kind) => prices[kind]).find((each) => each !== undefined) ?? 0;
     // With tiers, the average input of a request chooses one price for all tokens of this kind.

@@ -12,13 +12,13 @@ export interface Edit extends Span {
   readonly text: string;
 }
 
-/** Sorts edits and unites those that overlap. Edits that touch are united if they have the same text. The text of the first one stays. */
+/** Sorts edits and unites those that overlap. Edits that touch are united if they have the same text. A united edit has the text of the edit that starts first. */
 export function uniteEdits(edits: readonly Edit[]): Edit[] {
   const united: Edit[] = [];
   for (const edit of edits.toSorted((a, b) => a.start - b.start || b.end - a.end)) {
     const last = united.at(-1);
     if (last === undefined || edit.start > last.end || (edit.start === last.end && edit.text !== last.text)) united.push(edit);
-    // If two edits have the same range, the later one counts: it hides a JSON member that was edited before.
+    // If two edits have the same range, the later one counts. `JsonReader` first edits inside a value, and may then hide the whole value.
     else if (edit.start === last.start && edit.end === last.end) united[united.length - 1] = edit;
     else if (edit.end > last.end) united[united.length - 1] = { ...last, end: edit.end };
   }

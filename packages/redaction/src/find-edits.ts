@@ -23,11 +23,11 @@ const REDACTED_MASK = '\uE001';
 const UNMASKED = /[^\uE000\uE001\s]/;
 const QUOTED = /"[^"\n]*"|'[^'\n]*'/g;
 const ASSIGNED = /\s*=/y;
-/** Rejected values up to this length are read again, in search of a secret inside. Longer ones are not, so that the work stays linear. */
+/** If a value is not a secret, its rule also searches inside it, up to this length. Longer values are skipped, so that the work stays linear. */
 const MAX_REREAD_CHARS = 256;
 /** Number of characters that a rule sees on each side of a value. */
 const CONTEXT_CHARS = 400;
-/** How often a string is decoded, such as a command in a script in a JSON string that was cut. */
+/** Maximum levels of escapes that are decoded. For example, a command in a script in a truncated JSON string has several. */
 const MAX_LEVEL = 3;
 
 /**
@@ -72,7 +72,7 @@ function maskJson(text: string, reader: JsonReader): string {
     const part = reader.read(start);
     // In `{"a":"{"b":1}"`, where escapes are missing, the inner JSON begins a few characters before the error. So go back by 8.
     next = part?.end ?? Math.max(start + 1, reader.at - 8);
-    // `env["TOKEN"] = …` has an index and no JSON.
+    // In `env["TOKEN"] = …`, the brackets are an index and not a JSON list. Leave them unmasked for the rules.
     if (part === undefined || (text[start] === '[' && (/[\w)\]$]/.test(text.charAt(start - 1)) || matchAt(ASSIGNED, text, part.end) !== null))) continue;
     masked += source.slice(at, start) + JSON_MASK.repeat(part.end - start);
     at = part.end;
@@ -112,7 +112,8 @@ function findSecrets(rule: Rule, text: string, starts: readonly number[]): Span[
       const { start, end } = span;
       const value = text.slice(start, end);
       const context = { match: match[0], before: text.slice(Math.max(0, index - CONTEXT_CHARS), index), after: text.slice(end, end + CONTEXT_CHARS) };
-      // Redacting twice must change nothing. If a value contains a placeholder, `accepts` has rejected it in the first run, so do not ask again.
+      // Redacting twice must change nothing. A value that starts with a placeholder is redacted already.
+      // If the placeholder is further inside, `accepts` did not take the whole value in the first run. Do not ask it again about the changed value.
       const isSecret = start < end && text[start] !== REDACTED_MASK && (rule.accepts === undefined || (!value.includes(REDACTED_MASK) && rule.accepts(value, context)));
       if (isSecret) found.push(span);
       if (isSecret || end - start > MAX_REREAD_CHARS) pattern.lastIndex = Math.max(pattern.lastIndex, end);

@@ -141,7 +141,7 @@ export class JsonReader {
     }
   }
 
-  /** Reads a string. `names` counts the redacted names of an object: if two become equal, the second one gets a number. */
+  /** Reads a string. For a member name, `names` counts the names of its object after redaction. If redaction makes two equal, the second gets a number. */
   #string(depth: number, names?: Map<string, number>): string | undefined {
     const start = this.at + 1;
     // Find the closing quote (0x22). A backslash (0x5c) escapes the next character. Control characters (below 0x20) are invalid.
@@ -183,7 +183,7 @@ export class JsonReader {
 
   /** Skips characters and the white space after them. */
   #skip(count: number): void {
-    // A string that is cut after a backslash ends after the source.
+    // If the text is cut after a backslash in a string, `at` is past its end. `SPACE` would fail there, and set `lastIndex` to 0.
     SPACE.lastIndex = Math.min(this.at + count, this.#text.length);
     SPACE.test(this.#text);
     this.at = SPACE.lastIndex;

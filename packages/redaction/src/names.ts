@@ -7,7 +7,7 @@ export const CREDENTIAL: string = [
 const STAGE = 'prod(?:uction)?|dev(?:elopment)?|test(?:ing)?|stag(?:e|ing)|live';
 /** Ends of longer names: `SECRET_KEY_BASE`, `passwordProd`, `token_2`. */
 export const SUFFIX: string = String.raw`(?:[-_]?(?:key|base|value|val|string|hash|plain|raw|text|${STAGE}|old|new|current|primary|secondary|default|main|master|\d{1,3})){0,3}`;
-/** Names with other meanings too. `isVagueSecret` decides. */
+/** Names that can also mean something harmless. `isVagueSecret` decides whether their value is a secret. */
 export const VAGUE = '(?:pass|pwd|pw|psk|pin|seed|pk|otp|totp|auth|jwt|sig|creds|key)';
 
 const WHOLE_NAME = new RegExp(`^(?:x-)?(?:${CREDENTIAL}|credentials|(?:proxy-)?authorization|(?:set-)?cookies?)$`, 'i');
@@ -28,7 +28,7 @@ const SETTING = /^(?:true|false|yes|no|on|off|null|none|nil|undefined|all|any|ok
 /** A call or an index in code: `getpass()`, `auth[0]`. */
 const CODE = /^[\w.$]+[([]/;
 
-/** Environment variables whose first words make a vague name clear: `SESSION_KEY`, `TOTP_SEED`. */
+/** Environment variables in which the word before a vague ending shows that the value is a secret: `SESSION_KEY`, `TOTP_SEED`. */
 const CLEAR = /(?:SECRET|SESSION|OTP|MFA|2FA|WALLET|LOGIN|LICEN[CS]E|DEPLOY|CLIENT|SERVICE|AUTH|JWT)S?_[A-Z]+$/;
 /** Paths, addresses and variables. */
 const REFERENCE = /^(?:[~./\\$<{%]|[A-Za-z]:[\\/]|[a-z][a-z0-9+.-]*:\/\/)/;
@@ -65,7 +65,7 @@ export function isVagueSecret(name: string, value: string, { assigned }: { reado
   }
 }
 
-/** Returns the first 300 characters that a word encodes in base64, if they are readable. Callers only check its kind. */
+/** Returns the first 300 characters that a word encodes in base64, if they are readable. That is enough for callers, which only check the form of the text. */
 export function decodeBase64(word: string): string | undefined {
   if (word.length % 4 !== 0 || !/^[A-Za-z0-9+/]{8,}={0,2}$/.test(word)) return undefined;
   const text = atob(word.slice(0, 400));
@@ -81,6 +81,6 @@ export function looksSecret(value: string, minLength: number): boolean {
   // A number, date or version, or else a UUID or ULID.
   if (/^v?\d+(?:[.:,/_-]\d+)*[a-z]{0,3}$/i.test(value) || /^(?:[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|0[0-9A-HJKMNP-TV-Z]{25})$/i.test(value)) return false;
   if (!/[a-zA-Z]/.test(value)) return false;
-  // Letters alone: long, mixed, and no name in camel case.
+  // A digit or one of these symbols is enough. A value of letters alone must be long, have both cases, and not look like a name in camel case.
   return /[\d!@#$%^&*+=?~]/.test(value) || (value.length >= 24 && /^[a-zA-Z]+$/.test(value) && hasBothCases(value) && !/[a-z][A-Z][a-z]+[A-Z][a-z]/.test(value));
 }

@@ -17,7 +17,7 @@ export const RULES: readonly { readonly replacement: string; readonly rules: rea
   { replacement: PII, rules: PERSONAL },
 ];
 
-/** A single word of up to 13 characters. It is too short for a token, and has no name such as `password` before it. */
+/** Strings that skip all rules: one word of up to 13 characters. It is too short for a token, and has no name such as `password` before it. */
 const SHORT_WORD = /^(?=.{0,13}$)[A-Za-z_-]*\d{0,6}$/;
 
 /** Options of {@link createRedactor}. */
@@ -32,7 +32,7 @@ export interface RedactorOptions {
   readonly pii?: boolean;
 }
 
-/** Removes secrets, home folders and personal data (AEP-0003 §9.4). Placeholders stay if a string is redacted again. */
+/** Removes secrets, home folders and personal data (AEP-0003 §9.4). Placeholders such as `[REDACTED:secret]` stay if you redact again. */
 export interface Redactor {
   /** Redacts a string. JSON in it stays valid JSON. */
   text(text: string): string;
@@ -67,7 +67,7 @@ export function createRedactor(options: RedactorOptions = {}): Redactor {
     const keys = [...new Set(all.map(({ needs }) => needs))];
     return { replacement, groups: new Map(keys.map((key) => [key, all.filter(({ needs }) => needs === key)])) };
   });
-  // A configured value can be any word with 4 characters or more.
+  // A configured secret can be any word of 4 characters or more. So with `names`, only shorter strings may skip the rules.
   const pipeline: Pipeline = { steps, harmless: names.length === 0 ? SHORT_WORD : /^.{0,3}$/ };
   return {
     text: (text) => applyEdits(text, findEdits(text, pipeline)),

@@ -8,9 +8,9 @@ interface RuleBase {
   readonly harmless: readonly string[];
   /** Name of the secrets, in the plural. */
   readonly finds: string;
-  /** The rule is skipped if the string does not contain this. */
+  /** The rule is skipped for a string in which this pattern matches nowhere. */
   readonly needs?: RegExp;
-  /** The same command must contain this before the match. */
+  /** A match counts only if this pattern occurs earlier in the same shell command, such as `curl` before its flags. */
   readonly command?: RegExp;
   /** Decides about a value that was found. Default: every value is a secret. */
   readonly accepts?: (value: string, context: Context) => boolean;
@@ -23,7 +23,7 @@ interface Matched {
 }
 
 interface Followed {
-  /** Matches the text before the secret. Global, or sticky if it can only start where a global `needs` matches. */
+  /** Matches the text before the secret. Global or sticky. A sticky one is tried only where `needs` matches, so `needs` must then be global. */
   readonly before: RegExp;
   /** Matches the secret. Sticky. Default: a value as shells, code and settings files write it. */
   readonly value?: RegExp;
@@ -45,14 +45,14 @@ export interface Span {
 }
 
 interface Value extends Span {
-  /** The end with the closing mark. */
+  /** The offset after the closing quote, or `end` if there is none. */
   readonly next: number;
 }
 
 /** An opening quote, with the prefix of a string in Python or C#: `rb"`, `$@"`. */
 const OPENING = /(?:[bBrRuUfF@$]{1,2}(?=["'`]))?(["'`“‘«])/y;
 const CLOSING: Readonly<Record<string, string>> = { '“': '”', '‘': '’', '«': '»' };
-/** Ends a value without quotes: the next pair of a list, or a mark that ends the text around. */
+/** Ends a value without quotes: the next pair of a list (`&name=`), the closing quote of a surrounding string, an escape such as `\n`, or a tag. */
 const STOP = /(?:[&;,]\s?|\\[nrt])["']?[\w.$-]{1,40}["']?\s?[=:]|["'`](?=[\s,;)}\]:>]|$)|\\+[nrt](?![\w-])|\\+["'`]|<\/?\w/iy;
 /** Characters that never end a value. U+E000 stands for JSON that find-edits.ts has masked. */
 const PLAIN = /[\w.+/=~\uE000-]+/y;
@@ -60,7 +60,7 @@ const TRAILING = /[,;)}\]>.?:\\\r\n]+$/;
 const CONTINUED = /\\\r?\n/y;
 /** A block of YAML: all lines indented like the first one. */
 const BLOCK = /[|>][+-]?\d?[ \t]*\r?\n([ \t]+)(?=\S)[^\n]*(?:\r?\n\1[^\n]*|\r?\n[ \t]*(?=\r?\n))*/y;
-/** Joins a value to the next part: `"a" + "b"`, `a: string = "b"`. */
+/** Joins a value to the next part: `"a" + "b"`. In `password: string = "b"`, the first part is the type, and `=` joins the real value. */
 const JOINT = /[ \t]*(?:(?:\+|\.{1,2}|->|\|\||\?\?|\bor\b|\\\r?\n)[ \t]*(?=["'`])|=[ \t]*(?![=>]))/y;
 const MAX_PARTS = 16;
 
@@ -119,7 +119,7 @@ function wordAt(text: string, start: number, from: number): Value {
       continue;
     }
     if ((at > from || character === '\\') && matchAt(STOP, text, at) !== null) break;
-    // `str("a b")`
+    // A quoted part inside the value may contain spaces, as in `str("a b")`.
     const closing = at > from && /["'`]/.test(character) ? closingAt(text, at + 1, character) : -1;
     at = closing > 0 && text[closing] === character ? closing + 1 : at + 1;
   }

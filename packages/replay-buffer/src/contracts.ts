@@ -11,7 +11,7 @@ export interface ReplayBufferOptions {
   readonly sessions?: number;
   /** Maximum memory for the Events and everything stored with them, in bytes. Default 256 MiB. */
   readonly bytes?: number;
-  /** Maximum number of steps in a chunk of a replay. Default 256. */
+  /** Maximum number of steps ({@link Replayed}) in a chunk of a replay. Default 256. */
   readonly chunk?: number;
   /**
    * Maximum number of completely evicted sessions whose last position is remembered. Default 10,000. With 0, a consumer that asks for an
@@ -19,8 +19,8 @@ export interface ReplayBufferOptions {
    */
   readonly evictedSessions?: number;
   /**
-   * Whether `admit` copies the text of an Event. Default true. A part of a larger string keeps the whole string in memory. `false` is faster,
-   * and right if each text was decoded separately.
+   * Whether `admit` copies the text of an Event. Default true. Without a copy, a substring keeps the whole original string
+   * in memory. `false` is faster, and right if each text was decoded separately.
    */
   readonly copy?: boolean;
 }
@@ -62,12 +62,12 @@ export interface ReplayHint {
 /**
  * One step of a replay.
  *
- * - `exhausted`: Events after the requested position are missing. `epoch` and `seq` are those of the next one. Comes before the Events of its
- *   session.
+ * - `exhausted`: Events after the requested position are missing. `epoch` and `seq` are those of the next stored Event. This step comes
+ *   before the Events of its session.
  * - `session-end`: comes after the last Event of a session, also if it has none.
- *   `gap`: Events are missing, and there is no later one to name. Send the marker before the next live Event of the session, with its position.
- *   `after`: the requested position, if the buffer knows nothing about the session. Then Events are missing unless the next one starts
- *   the session, directly follows that position, or is not after it.
+ *   `gap`: Events are missing, and there is no later one to name. Send a gap marker before the next live Event of the session, with that Event's position.
+ *   `after`: the requested position, if the buffer knows nothing about the session. The next live Event then shows whether Events are missing.
+ *   None are missing if that Event starts the session, directly follows `after`, or is not later than `after`.
  */
 export type Replayed =
   | { readonly type: 'event'; readonly event: WireEvent }

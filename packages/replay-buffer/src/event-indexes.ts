@@ -2,7 +2,7 @@
 import { detached, SOURCE_OVERHEAD_BYTES } from './memory.js';
 import { SortedList } from './sorted-list.js';
 
-/** `(source, id)` of the stored Events (AEP-0003 §5). Each source is stored once, each id as a part of a stored text. */
+/** `(source, id)` of the stored Events (AEP-0003 §5). Each source is stored once. Ids are shared with `StoredEvent`, which counts their memory. */
 export class SeenIds {
   readonly #bySource = new Map<string, SourceIds>();
   /** Memory for the sources, in bytes. */
@@ -85,7 +85,7 @@ function compareIds(a: string, b: string): number {
 /** Offsets per chunk. Small, because a single remaining Event keeps its whole chunk in memory. */
 const CHUNK = 64;
 
-/** Stored Events by offset. The numbers increase by one, so the place of each Event is known and no search is needed. */
+/** Stored Events by offset. Offsets increase by one, so the place of each Event is known and no search is needed. */
 export class AdmissionLog<T extends { readonly offset: number }> {
   readonly #chunks = new Map<number, { readonly items: (T | undefined)[]; count: number }>();
   size = 0;

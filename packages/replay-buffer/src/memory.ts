@@ -1,5 +1,5 @@
-// Memory that is needed besides the JSON text, in bytes. Rounded up from the results of `bench/memory.bench.mjs`. Names count twice their length,
-// since a string may need two bytes per character.
+// Memory that is needed besides the JSON text, in bytes. Rounded up from the results of `bench/memory.bench.mjs`.
+// Callers add two bytes for each character of a source or session name, since a string may need that much.
 
 /** Per Event. */
 export const EVENT_OVERHEAD_BYTES = 260;
@@ -60,7 +60,7 @@ const MAX_TYPE_CHARS = 256;
 export class TypeNames {
   readonly #names = new Map<string, string>();
 
-  /** Returns the stored string for a type, or `undefined` if there are too many. */
+  /** Returns the stored string for a type, or `undefined` if there are too many types or this one is too long. */
   of(type: string): string | undefined {
     const known = this.#names.get(type);
     if (known !== undefined || this.#names.size >= MAX_TYPES || type.length > MAX_TYPE_CHARS) return known;

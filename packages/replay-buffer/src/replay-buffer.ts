@@ -78,8 +78,8 @@ export class ReplayBuffer {
   }
 
   /**
-   * Reads stored Events in chunks, up to an offset. New Events may be admitted between two chunks. Each requested session ends with a
-   * `session-end`, and so does each stored one for `all`. A replay in the order of arrival has only Events.
+   * Reads stored Events in chunks, up to an offset. New Events may be admitted between two chunks. A replay from `positions` or of `all`
+   * ends each session with a `session-end`. A replay from an `offset` is in the order of arrival, and has only Events.
    *
    * @param hint sessions to read. Others return neither Events nor markers.
    * @throws ReplayEvictedError from the iterator, if its next Event was evicted between two chunks
@@ -95,7 +95,7 @@ export class ReplayBuffer {
   }
 
   /**
-   * Reports that the endpoint that fills this buffer no longer has the Events of a session before a position (AEP-0003 §5). They count as
+   * Call this if the upstream of this buffer no longer has the Events of a session before a position (AEP-0003 §5). They count as
    * evicted, stored or not, so a resume from before the position gets a gap marker.
    */
   missed({ session, ...position }: Position): void {
@@ -121,10 +121,10 @@ export class ReplayBuffer {
     const { source } = wire.event;
     const known = this.#find(session, source);
     const evictedTo = known === undefined ? this.#evicted.get(session, source) : known.evictedTo;
-    // If such a late Event were stored, replays would start before a gap (AEP-0003 §5).
+    // Events up to `evictedTo` are gone. If this one were stored, a replay would return it and skip the others silently (AEP-0003 §5).
     if (evictedTo !== undefined && comparePositions(position, evictedTo) <= 0) return 'late';
     if (known !== undefined && known.events.size >= this.perSession && isBelow(position, known.events.first)) {
-      // It would be evicted first. It is never replayed, so it counts as evicted for consumers that resume from before it.
+      // The session is full, and this Event would be evicted first. It counts as evicted, so a resume from before it gets a gap marker.
       known.raiseEvicted(position);
       return 'late';
     }
@@ -234,7 +234,7 @@ export class ReplayBuffer {
     if (event === undefined) return;
     buffer.raiseEvicted(event);
     this.#release(event);
-    // An anchored Event is evicted with its position, unless another Event has the same one.
+    // An anchor is removed with the Event at its position, unless another stored Event has the same position.
     while (isBelow(buffer.anchors.first, buffer.events.first)) this.#removeLowestAnchor(buffer);
   }
 

@@ -16,7 +16,7 @@ interface Contents {
   readonly groups: ReadonlyMap<string, SessionGroup>;
   readonly evicted: EvictedSessions;
   readonly log: AdmissionLog<StoredEvent>;
-  /** Maximum number of steps in a chunk. */
+  /** Maximum number of steps in a chunk. A step is an Event, a gap marker or the end of a session. */
   readonly chunk: number;
 }
 
@@ -56,8 +56,8 @@ export class Replay {
   }
 
   /**
-   * Returns Events session by session, each in the order of positions. Missing Events of a session are determined when its turn comes. So its
-   * marker covers Events that were evicted while other sessions were read.
+   * Returns Events session by session, each in the order of positions. It looks for a gap in a session only when it reaches that session. So the
+   * gap marker also covers Events that were evicted while other sessions were read.
    *
    * @param starts sessions, each with the position after which it is wanted. `undefined`: all of it
    */
@@ -76,12 +76,12 @@ export class Replay {
     const events = (upTo: number): SortedRun[] => buffers.map((buffer) => startRun(buffer.events, (event) => compare(event) <= 0, upTo));
     const evicted = this.#contents.evicted.positions(session);
     const hasGap = after !== undefined && (buffers.some((buffer) => buffer.hasGapAfter(after)) || evicted.some((position) => compare(position) > 0));
-    // If no Event is within the bound of the replay, the marker names a later one.
+    // The gap marker names the first Event after the gap. If there is none up to the offset `#upTo`, it names one that arrived later.
     const first = hasGap ? (lowestRun(events(this.#upTo)) ?? lowestRun(events(Infinity)))?.next : undefined;
     if (first !== undefined) this.#steps.push({ type: 'exhausted', session, epoch: first.epoch, seq: first.seq });
     // Skip Events up to and including `after`, but anchors only below it: an anchored Event comes after the Event at its position.
     yield* this.#merge([...events(this.#upTo), ...buffers.map(({ anchors }) => startRun(anchors, (anchor) => compare(anchor) < 0, this.#upTo))]);
-    // Read again, since the buffer may have changed between the chunks. `Replayed` explains the three ends.
+    // Read again, since the buffer may have changed between the chunks. `Replayed` explains `gap` and `after` of a `session-end`.
     const isKnown = this.#contents.groups.has(session) || this.#contents.evicted.positions(session).length > 0;
     const end = { type: 'session-end', session } as const;
     if (hasGap && first === undefined) this.#steps.push({ ...end, gap: true });
@@ -96,7 +96,7 @@ export class Replay {
       run.next = nextWanted(run.items, this.#upTo);
       if (!this.#isFull()) continue;
       yield this.#take();
-      // Checking the next item is enough: the lowest is evicted first, and new Events are not part of this replay.
+      // Checking the next item of each run is enough: the lowest position is evicted first, and new Events are not part of this replay.
       if (runs.some(({ next }) => next?.isStored === false)) throw new ReplayEvictedError();
       // The lists may have changed during the pause, so each iterator starts again after its next item.
       runs = runs.flatMap(({ list, next }) => (next === undefined ? [] : { list, next, items: list.from((item) => compareStored(item, next) <= 0) }));

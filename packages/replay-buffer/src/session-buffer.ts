@@ -31,7 +31,7 @@ export class SessionBuffer {
     this.key = sessionKey(owner);
     this.owner = owner;
     this.evictedTo = evictedTo;
-    // Nothing can precede such an Event. If it was the first one, no Event before it is missing (AEP-0003 §5).
+    // Nothing can precede `session.started` or position (0, 0). If the buffer starts there, no earlier Event is missing (AEP-0003 §5).
     this.#isStartKnown = first.type === 'session.started' || (position.epoch === 0 && position.seq === 0);
   }
 
@@ -71,7 +71,7 @@ interface EvictedSession {
 export class EvictedSessions {
   readonly #maxSessions: number;
   readonly #maxBytes: number;
-  /** Used for its order only. `remember` applies the limits, since they count positions and not names. */
+  /** A BoundedMap only because it finds its oldest key quickly. `remember` applies the limits, since they count positions and not session names. */
   readonly #sessions = new BoundedMap<EvictedSession>(Infinity);
   /** Number of positions, one for each `(source, session)`. */
   #size = 0;
@@ -94,7 +94,7 @@ export class EvictedSessions {
     return [...(this.#sessions.get(session)?.bySource.values() ?? [])];
   }
 
-  /** Returns an offset that no evicted Event of the session exceeds. Any session may be among the forgotten ones, so they count too. */
+  /** Returns an offset that no evicted Event of the session exceeds. The session may have been dropped from this list, so `#forgottenOffset` counts too. */
   offset(session: string): number {
     return Math.max(this.#sessions.get(session)?.offset ?? 0, this.#forgottenOffset);
   }
@@ -111,7 +111,7 @@ export class EvictedSessions {
     known.bySource.set(detached(source), { epoch: position.epoch, seq: position.seq });
     known.offset = Math.max(known.offset, offset);
     this.#sessions.set(detached(session), known);
-    // One is kept even if its name alone exceeds the limit.
+    // The last position is kept even if it alone exceeds the byte limit.
     while (this.#size > this.#maxSessions || (this.bytes > this.#maxBytes && this.#size > 1)) this.#forgetFirst();
   }
 

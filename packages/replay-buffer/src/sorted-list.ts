@@ -55,8 +55,8 @@ export class SortedList<T> {
   }
 
   /**
-   * Iterates from the first item for which `isBefore` is false. It must be true for all items before that, and false for all after it. The
-   * list must not change meanwhile.
+   * Iterates from the first item for which `isBefore` is false. `isBefore` must be true for all earlier items, and false for all later ones.
+   * The list must not change meanwhile.
    */
   *from(isBefore: (item: T) => boolean): Generator<T, undefined> {
     let { number, index } = this.#locate(isBefore);

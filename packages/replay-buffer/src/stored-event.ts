@@ -36,7 +36,7 @@ export class StoredEvent implements StoredPosition {
     this.epoch = position.epoch;
     this.seq = position.seq;
     this.offset = offset;
-    // An id that is a part of the stored text needs no memory of its own: a slice refers to its string. Any place with the same characters will do.
+    // Take the id as a slice of the stored text: a slice shares the memory of its string. Any match will do, even outside the `id` member.
     const { id } = wire.event;
     const at = copy && typeof text === 'string' && id.length <= ID_CHARS_TO_SEEK ? text.indexOf(id) : -1;
     if (at >= 0) this.id = restoreText(text).slice(at, at + id.length);
@@ -84,8 +84,8 @@ export interface Anchor extends StoredPosition {
 }
 
 /**
- * A command or `attention.routed`. It has the source of its author and no position. So it gets an anchor in each session of that name, and
- * stays as long as one of its anchors.
+ * A command or `attention.routed`. It names a session, but has the source of its author and no position: its `epoch` and `seq` are placeholders.
+ * Several sources can use one session name, so the Event gets an anchor in the session of each. It stays stored while any anchor does.
  */
 export class ForeignEvent extends StoredEvent {
   /** In ascending order. */

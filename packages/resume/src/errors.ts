@@ -1,7 +1,7 @@
 import { CodedError } from '@aepkit/envelope/internal';
 
 /**
- * Code of a {@link SubscriptionError}. Problems of the endpoint are items, not errors.
+ * Code of a {@link SubscriptionError}. Problems of the endpoint are not thrown: the loop over the subscription gets them as items.
  *
  * - `already-running`: a subscription can be read only once.
  * - `store-failed`: positions could not be loaded or saved. `cause` has the error of the store. Events after the saved positions arrive again in the

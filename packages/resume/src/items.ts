@@ -4,7 +4,7 @@ import type { Missing, Verdict } from './memory.js';
 import type { ResumeMode } from './resume-plan.js';
 
 /**
- * Reason why Events may be missing.
+ * Reason why Events may be missing. `after` is the position in the {@link GapItem}.
  *
  * - `exhausted`: the endpoint reported that it no longer has the Events after `after`.
  * - `not-stored`: a replay of everything contained neither the Event at `after` nor the next one.
@@ -13,8 +13,10 @@ import type { ResumeMode } from './resume-plan.js';
 export type GapReason = 'exhausted' | 'not-stored' | 'not-listed';
 
 /**
- * An Event. `replaces`: it was received before, with a lower `capture`. `redelivered`: it was received before, and was sent again. Only for
- * clients that ask for these. `position` is absent if the Event has none.
+ * An Event. `position` is absent if the Event has none.
+ *
+ * - `replaces`: the Event was received before, with a lower `capture`.
+ * - `redelivered`: the Event was received before, and its emitter has sent it again. Occurs only with the option `redeliveries`.
  */
 export interface EventItem {
   readonly type: 'event';
@@ -44,7 +46,7 @@ export interface Rejected {
   readonly status?: number;
 }
 
-/** The end of a connection. The next attempt starts after `retryInMs` milliseconds. Without it, there is none. */
+/** The end of a connection. The next attempt starts after `retryInMs` milliseconds. Without `retryInMs`, there is no further attempt. */
 export interface Closed<Reason extends string = string> {
   readonly type: 'closed';
   readonly reason: Reason;

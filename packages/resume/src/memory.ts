@@ -10,7 +10,7 @@ export interface SavedPosition extends Position {
 
 /** Default limits of {@link Memory}. */
 export const MEMORY_LIMITS = {
-  /** Number of remembered `(source, id)` pairs, and as many for Events without a position. Default: 50,000. */
+  /** Number of remembered `(source, id)` pairs. The limit applies separately to Events with and without a position. Default: 50,000. */
   maxSeen: 50_000,
   /** Number of `(source, session)` pairs with a remembered position. Default: 10,000. */
   maxSessions: 10_000,
@@ -48,8 +48,8 @@ interface SessionProgress {
   /** Up to here, ids have been forgotten or were never known. Only the position can show that an Event is a duplicate. */
   forgotten: SeqPosition | undefined;
   /**
-   * How far this connection has come, compared with `resumed`: it has sent `nothing`, only Events `before` it, the Event `at` it, or its replay
-   * is `over`. After that, an Event before `resumed` is live.
+   * How far this connection has come, compared with `resumed`: it has sent `nothing`, only Events `before` that position, or the Event `at` it.
+   * The replay is `over` when an Event after `resumed` arrives, or an earlier one follows `at`. From then on, an Event before `resumed` is live.
    */
   replay: 'nothing' | 'before' | 'at' | 'over';
   /** `high` at the start of this connection. Absent if the session was new. */
@@ -84,10 +84,10 @@ interface SeenEvent {
 export class Memory {
   /** The least recently used session is dropped first. */
   readonly #sessions: BoundedMap<SessionProgress>;
-  // Events without a position have a map of their own, because only their id shows a duplicate. Others must not evict them.
+  // Events without a position have a map of their own, because only their id shows a duplicate. Events with a position must not evict them.
   readonly #seen: BoundedMap<SeenEvent>;
   readonly #seenWithoutPosition: BoundedMap<SeenEvent>;
-  /** Positions from the caller. Their sources are unknown. */
+  /** Positions from {@link Memory.startAfter}, by session. Their sources are unknown. */
   #given = new Map<string, Position>();
   /** The replay that this connection asked for: none (`live`), the Events after given `positions`, or `all` stored Events. */
   #resume: ResumeMode = 'live';
@@ -114,7 +114,7 @@ export class Memory {
     }
   }
 
-  /** Starts after these positions, and live for all other sessions. Earlier Events of those are not wanted, also in later replays. */
+  /** Starts after these positions, and live for all other sessions. Events before these starting points are not wanted, even if a later replay has them. */
   startAfter(positions: readonly Position[]): void {
     this.#beganLive = true;
     this.#given = lowestPositions([...this.#given.values(), ...positions]);
@@ -224,7 +224,7 @@ export class Memory {
   }
 }
 
-/** Called when an id is forgotten. From now on, its position shows a duplicate. */
+/** Called when the id of an Event is evicted. From now on, only the position can show that this Event is a duplicate. */
 function forget({ progress, reached }: SeenEvent): void {
   if (progress === undefined || reached === undefined) return;
   if (progress.forgotten === undefined || comparePositions(progress.forgotten, reached) < 0) progress.forgotten = reached;

@@ -14,7 +14,7 @@ export interface PositionStore {
 
 /**
  * Positions of processed Events, for a client with a queue. {@link Memory} has the positions of received Events. Only processed ones are saved, so
- * that queued Events are sent again after a restart. Limited: the session that changed longest ago is dropped first.
+ * that queued Events are sent again after a restart. Above `maxSessions`, the session that changed longest ago is dropped.
  */
 export class ProcessedPositions {
   readonly #positions: BoundedMap<SavedPosition>;
@@ -71,7 +71,7 @@ export class ProcessedPositions {
 
   /** Makes one call at a time. Changes during a call are part of the next one. */
   async #save(store: PositionStore): Promise<void> {
-    // Wait for all changes of this tick. `#saving` also has to be set before it can be cleared.
+    // Wait for all changes of this tick. This also lets the caller assign `#saving` first, even if `store.save` throws immediately and the last line clears it.
     await Promise.resolve();
     try {
       while (this.#changed.size > 0) {

@@ -20,7 +20,8 @@ export interface SubscribeOptions {
   readonly capture?: Capture;
   /**
    * How to resume if the filter does not name the sessions. `all` requests all stored Events and drops known ones. This misses nothing, but
-   * after a live start also delivers older Events of new sessions. `positions` only requests known sessions, and reports a `gap`. Default: `all`.
+   * a subscription that started with only new Events then also gets older Events of sessions that it has not seen.
+   * `positions` only requests known sessions, and reports a `gap`. Default: `all`.
    */
   readonly resume?: 'all' | 'positions';
   /** Also deliver Events that their emitter has sent again, but not those that a replay repeats. A relay needs this (AEP-0003 §5). Default: `false`. */
@@ -33,7 +34,7 @@ export interface SubscribeOptions {
 export interface SubscriptionStats {
   /** Received Events without duplicates. Includes replacements. */
   events: number;
-  /** Dropped duplicates, and Events from before a live start. */
+  /** Dropped duplicates, and dropped Events from before the point at which the subscription started. */
   duplicates: number;
   /** Events that were received again with more content. */
   replaced: number;
@@ -67,7 +68,7 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
   #failure: { readonly error: unknown } | undefined;
   /** The current request, then its alternatives. */
   #requests: ResumeRequest[] = [];
-  /** The only sessions to request, if the subscription wants just a replay after positions. */
+  /** The sessions in `from`, if `live` is false and no positions were saved. Only these sessions are requested. */
   #replayed: ReadonlySet<string> | undefined;
   #isResuming = false;
   /** Whether the endpoint has rejected a request for `all` on this connection. */

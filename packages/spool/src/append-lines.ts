@@ -27,9 +27,9 @@ export interface AppendOutcome {
  * Appends lines. Each group of lines is written to a temporary file and gets its place in the queue by one `rename`. So a process that dies leaves
  * whole groups or none, and no append waits for another.
  *
- * The place is one after the highest existing one. An append that ended before this one started is in the folder or has been delivered. Appends at
- * the same time may get the same number. Any order is right for those. Each of them counts the free space alone, so together they can
- * exceed `maxBytes`.
+ * A new file gets the highest number in the folder plus one. That keeps the order, because the files of a finished append are either in the folder
+ * or already delivered. Concurrent appends may get the same number, and any order is right for them. Each of them counts the free space alone, so
+ * together they can exceed `maxBytes`.
  *
  * @param label becomes a part of the file names, so that `Spool.linesByLabel` can count without reading
  */

@@ -1,5 +1,5 @@
 // A drain delivers the lines of a spool, and removes them. An entry is one file of lines, and a draft is an entry that is being written.
-// The name of an entry states its numbers of lines and bytes. `skipped` counts its lines that were already delivered.
+// The name of an entry states its numbers of lines and bytes. `Entry.skipped` is the number of its lines that were already delivered.
 import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
@@ -7,7 +7,7 @@ import { buffer } from 'node:stream/consumers';
 import { errorCode } from './files.js';
 import { type Entry, firstThatFit, type Folder, type Listing, nonce } from './folder.js';
 
-/** Number of files that are read in parallel. Each one mostly waits for a thread, not for the disk. */
+/** Number of files that are read in parallel. A read mostly waits for the thread pool of Node, not for the disk. */
 const PARALLEL = 16;
 /** Age after which the writer of a draft counts as dead, in milliseconds. */
 const ABANDONED_MS = 86_400_000;
@@ -55,7 +55,7 @@ export async function drainLines(folder: Folder, lock: string, deliver: (lines: 
     const left = found.entries.length > 0;
     if (!left || bounds.isStopped() || found.locks[0]?.name !== lock) return { delivered, left, busy: false };
     await folder.touch(lock);
-    // Read the entries that do not fill the batch yet, and the one that does.
+    // Read the entries that together stay below both limits, and one more, which fills the batch.
     const withinLines = firstThatFit(found.entries, maxLines - 1, ({ lines, skipped }) => lines - skipped);
     const needed = found.entries.slice(0, firstThatFit(withinLines, maxBytes - 1, ({ bytes }) => bytes).length + 1);
     const files = (await inParallel(needed, (entry) => readEntry(folder, entry))).flat();
@@ -73,11 +73,11 @@ async function readEntry(folder: Folder, entry: Entry): Promise<EntryContent[]> 
     const content = await readOwnFile(folder.pathOf(entry.name), entry.bytes);
     const all = content.toString().split('\n');
     const isIntact = all.pop() === '' && content.length === entry.bytes && all.length === entry.lines;
-    // Only a power cut leaves other content than the name says. Blocks that never reached the disk read as zeros.
+    // An entry differs from the numbers in its name only after a power cut. Blocks that never reached the disk read as zeros.
     const lines = isIntact ? all : all.filter((line) => line !== '' && !line.includes('\0'));
     return [{ entry, lines: lines.slice(entry.skipped), lost: Math.max(0, entry.lines - lines.length) }];
   } catch (error) {
-    // It would block the queue for ever. It is not removed, because it may belong to another user. No drain reads `odd-…` files.
+    // A file that we cannot read would block the spool for ever. It may belong to another user, so we only rename it. No drain reads `odd-…` files.
     if (FOREIGN_FILE_CODES.has(errorCode(error) ?? '')) await folder.rename(entry.name, `odd-${nonce()}-${entry.name}`);
     else if (errorCode(error) !== 'ENOENT') throw error;
     return [];
@@ -102,7 +102,7 @@ async function readOwnFile(path: string, bytes: number): Promise<Buffer> {
 async function removeLines(folder: Folder, files: readonly EntryContent[], count: number): Promise<void> {
   const whole = firstThatFit(files, count, ({ lines }) => lines.length);
   // If a file is gone, an append that needed room has dropped it during its delivery, and counted its lines.
-  // They have arrived after all, so a negative number takes that count back.
+  // Those lines have arrived after all, so a negative number takes that count back.
   await inParallel(whole, async ({ entry, lines, lost }) => folder.countDropped((await folder.remove(entry.name)) ? lost : -lines.length));
   const rest = count - whole.flatMap(({ lines }) => lines).length;
   const partial = files[whole.length]?.entry;

@@ -5,17 +5,17 @@ import { hostname } from 'node:os';
 import { errorCode } from './files.js';
 import { type Folder, nonce } from './folder.js';
 
-/** Time without a sign of life after which a reader counts as dead if we cannot check its process, in milliseconds. */
+/** Time without a sign of life after which the holder of the lock counts as dead if we cannot check its process, in milliseconds. */
 const LOCK_TIMEOUT_MS = 60_000;
 
-/** Locks of this process that could not be released. */
+/** Holder names in the locks that this process failed to release. */
 const unreleased = new Set<string>();
 
 /**
- * Runs a task with the lock of the reader, or returns undefined if another process has it. The task gets the name of the lock. It must stop if that
- * is not the newest one.
+ * Runs a task with the lock, or returns undefined if another process has the lock. The task gets the name of its lock file. If a newer lock file
+ * appears, another process has taken over, and the task must stop.
  *
- * The state of the lock is the name of a file: `lock-{number}-{subject}`. The subject is the holder or `free`. Taking and releasing each add 1.
+ * The state of the lock is the name of a file: `lock-{number}-{subject}`. The subject is the holder or `free`. Taking and releasing each add 1 to the number.
  * Every change is a `rename` of the name that was read, and only one process can succeed. So the lock of
  * a dead process can be taken over safely: a slower process finds that the name no longer exists.
  */

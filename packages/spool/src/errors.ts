@@ -8,7 +8,7 @@ import { errorCode } from './files.js';
  * - `invalid-line`: a line is empty or contains a line break.
  * - `not-a-spool`: the path is not a folder, contains other files, or belongs to another user.
  * - `no-space`: the disk or the quota of the user is full, or a file exceeds `ulimit -f`. At `maxBytes`, a spool drops lines and does not throw.
- * - `unavailable`: the file system failed. `cause` has its error. Also for a label that is invalid in a file name.
+ * - `unavailable`: the file system failed. `cause` has its error. Also if the `label` passed to `append` cannot be part of a file name.
  * - `closed`: the spool was closed.
  */
 export type SpoolErrorCode = 'line-too-long' | 'invalid-line' | 'not-a-spool' | 'no-space' | 'unavailable' | 'closed';

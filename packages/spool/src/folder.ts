@@ -82,7 +82,7 @@ export interface Listing {
   readonly skips: readonly StateFile[];
   /** `dropped-{lines}-{nonce}`: the dropped lines. */
   readonly counters: readonly StateFile[];
-  /** `lock-{generation}-{holder or free}`, newest first. Only that one counts. Processes that saw none may have created others. */
+  /** `lock-{generation}-{holder or free}`, newest first. Only the newest counts. There can be several, because a process that sees no lock creates one. */
   readonly locks: readonly StateFile[];
   /** Entries that are being written. Earlier versions named them `tmp-…`. */
   readonly drafts: readonly string[];
@@ -97,7 +97,7 @@ export class Folder {
     this.options = options;
   }
 
-  /** Creates the folder with a lock, and makes it private. */
+  /** Creates the folder with its lock file and counter, and makes it private. */
   async prepare(): Promise<void> {
     const { path } = this.options;
     try {
@@ -118,7 +118,7 @@ export class Folder {
   }
 
   async list(): Promise<Listing> {
-    // Equal places belong to appends at the same time. Their order does not matter, as long as it stays the same.
+    // Appends at the same time can get the same `seq`. Their order does not matter, as long as it stays the same.
     const names = (await readdir(this.options.path)).toSorted();
     const skips = stateFiles(names, /^skip-(\d{1,9})-(.+\.lines)$/);
     const entries = matchesOf(names, ENTRY_NAME).map(([name, seq, kind, lines, bytes, label = '']) => {

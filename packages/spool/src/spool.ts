@@ -31,11 +31,12 @@ export class Spool {
    * Adds lines at the end. After the promise resolves, they survive the death of any process, and with `fsync` a power cut. If one append
    * resolves before another starts, its lines are delivered first.
    *
-   * If there is no room, the oldest expendable lines are dropped for lines that are not expendable. Lines without room are dropped and counted.
+   * If the spool is full, the oldest lines marked `expendable` make room for new lines without that mark. New lines that still do not fit are dropped
+   * and counted.
    *
    * @param label name for {@link Spool.linesByLabel}: letters, digits, `_` and `-`. Default: none
-   * @throws {@link SpoolError} `line-too-long` or `invalid-line`, and no line is stored; `no-space`, `unavailable` or `closed`, and the first lines may
-   * be stored.
+   * @throws {@link SpoolError} After `line-too-long` or `invalid-line`, no line is stored. After `no-space`, `unavailable` or `closed`, the first
+   * lines may be stored.
    */
   append(lines: readonly SpoolLine[], label = ''): Promise<AppendOutcome> {
     // The caller may change its list while this append waits.
@@ -62,7 +63,7 @@ export class Spool {
       this.#draining = this.#use(() => withDrainLock(this.#folder, (lock) => drainLines(this.#folder, lock, track, bounds)));
       return (await this.#draining) ?? busy;
     } catch (error) {
-      // `#use` has wrapped the error as one of the file system. If it came from the delivery, this throws the original instead.
+      // `#use` has wrapped the error as one of the file system. If `deliver` failed, awaiting its promise throws the original error instead.
       await delivery;
       throw error;
     } finally {

@@ -1,4 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
+// Marks such as §2.2 and S-O3 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { EnvelopeError, type JsonValue, parseJson } from '@aepkit/envelope';
 import { deepFreeze, ignoreErrors, isObject, isPlainObject, own, resolveLimits } from '@aepkit/envelope/internal';
 
@@ -24,7 +24,7 @@ export function resolveFilterLimits(limits: FilterLimits): Required<FilterLimits
 
 /** Options of {@link compileFilter}. */
 export interface CompileOptions extends FilterLimits {
-  /** Accepts filters that cannot be requested: `{}` matches nothing, and an invalid pattern selects nothing (§2.2, S-O3). Default: false. */
+  /** Accepts a filter without a criterion, and invalid type patterns (§2.2, S-O3). `{}` and an invalid pattern then match nothing. Default: false. */
   readonly lenient?: boolean;
 }
 

@@ -12,7 +12,7 @@ const ADDED_BYTES = 65_536;
 
 /** Options of a {@link SubscriptionConsumer}. Limits are positive integers or `Infinity`. */
 export interface ConsumerOptions extends PeerOptions {
-  /** `target` of its requests, for example `memory:main`. Default: none. */
+  /** The `target` member of the messages that the consumer sends, for example `memory:main`. Default: none. */
   readonly target?: string;
   /** Sends the text of one message. */
   readonly send: (text: string) => unknown;

@@ -58,7 +58,7 @@ export class TrackedSubscription implements ConsumerSubscription {
     return this.state === 'rejected' || this.state === 'cancelled' || this.state === 'expired';
   }
 
-  /** Call this when the producer confirms the subscription. Its cursor counts only if we have none, because ours may be before unprocessed events. */
+  /** Call this when the producer confirms the subscription. A cursor that we already have stays, because the producer's could skip unprocessed events. */
   startAt(cursor: string | undefined): void {
     this.#hasOverflowed = false;
     this.cursor ??= cursor;
@@ -74,13 +74,13 @@ export class TrackedSubscription implements ConsumerSubscription {
   /**
    * Records a delivered event. Skips events older than the newest one, because they belong to the replay of another subscription.
    *
-   * @param isAmbiguous whether the event may have been sent for another subscription, before older events of this one. The cursor then waits
-   * for the event, but does not move to it
+   * @param isAmbiguous whether the event may have been sent for another subscription. Older events of this one may then still follow. So the cursor
+   * never moves to this event, and passes it only after it is settled
    */
   track({ id, delivery }: Pick<Message, 'id' | 'delivery'>, isAmbiguous = false): void {
     if (this.#tracked.has(id)) return;
     const { sequence, cursor } = delivery ?? {};
-    // An event without a cursor cannot be requested again, and may have arrived before one that can.
+    // An event without a cursor cannot be requested again. It may also have overtaken events that have a cursor, so it must not raise `#sequence`.
     if (cursor === undefined) return;
     this.#hasOverflowed ||= this.#tracked.size >= this.#maxTracked;
     if (this.#hasOverflowed) return;

@@ -31,7 +31,7 @@ export class SubscriptionConsumer {
   readonly #settings: ConsumerSettings;
   /** Ids of the latest events, to detect duplicates (C4). */
   readonly #seen: BoundedMap<true>;
-  /** Those of them that were passed on, but are not processed yet. */
+  /** Ids in `#seen` whose events were passed to `onItem`, but are not processed yet. */
   readonly #pending = new Set<string>();
   readonly #subscriptions = new Set<TrackedSubscription>();
   #state: SessionState = 'closed';
@@ -89,7 +89,7 @@ export class SubscriptionConsumer {
     if (subscription === undefined) throw new ConsumerError('unknown-subscription', 'the subscription has ended or belongs to another consumer. Pass one of consumer.subscriptions');
     const { state } = subscription;
     subscription.state = 'cancelled';
-    // If the id is not known yet, the subscription is cancelled when it arrives.
+    // A requested subscription has no id yet. `#handleCreated` sends the cancellation when the id arrives.
     if (state === 'requested' || state === 'cancelled') return;
     if (state === 'active') this.#sendCancel(subscription);
     else this.#subscriptions.delete(subscription);
@@ -164,19 +164,20 @@ export class SubscriptionConsumer {
     const needsAck = mode !== 'best_effort';
     const isDuplicate = this.#seen.has(message.id);
     const isPending = this.#pending.has(message.id);
-    // These include a cancelled subscription until the producer confirms that, because its events may be in flight.
+    // `matching` includes a cancelled subscription until the producer confirms the cancellation, because its events may be in flight.
     const matching = [...this.#subscriptions].filter(({ id, filter }) => id !== undefined && filter.matches(message));
     const subscriptions = matching.filter(({ state }) => state === 'active');
     // During a replay, subscriptions are at different places of the stream, and an event does not say for which one it was sent (S-O25).
     const isAmbiguous = matching.length > 1 && matching.some(({ isReplaying }) => isReplaying);
     // A `best_effort` event is settled on arrival. Any other is settled once it was processed.
     const isSettled = isDuplicate ? !isPending : !needsAck;
-    // A duplicate may be new for one of these subscriptions, so its cursor must move past it too.
+    // A duplicate may be new for one of these subscriptions, whose cursor must then move past the event too.
     for (const subscription of subscriptions) {
       subscription.track(message, isAmbiguous);
       if (isSettled) subscription.settle(message.id);
     }
     if (isDuplicate || subscriptions.length === 0) {
+      // Without an acknowledgement, the producer would send the event again. `processed` acknowledges a pending event.
       if (needsAck && !isPending) this.#acknowledge(message);
       return { type: isDuplicate ? 'duplicate' : 'late', message };
     }
@@ -209,7 +210,7 @@ export class SubscriptionConsumer {
       case 'subscription.expired':
         return subscription && this.#finish({ type: 'expired', subscription, reason: ownString(payload, 'reason') });
       case 'event.replayed':
-        // Our producer names the subscription. The draft does not, so otherwise take the oldest replay.
+        // Our producer names the subscription. The draft does not require that, so the fallback is the oldest subscription that is replaying.
         (subscription ?? this.#find(({ id, isReplaying }) => id !== undefined && isReplaying))?.endReplay(message.id, ownString(payload, 'to_cursor'));
         return { type: 'replayed', fromCursor: ownString(payload, 'from_cursor'), toCursor: ownString(payload, 'to_cursor'), count: ownNumber(payload, 'events_replayed') };
       case 'event.redelivered':
@@ -262,7 +263,7 @@ export class SubscriptionConsumer {
     subscription.id = id;
     if (subscription.state === 'cancelled') this.#sendCancel(subscription);
     if (subscription.state !== 'requested') return 'handled';
-    // If it was requested again without a cursor, events may be missing.
+    // If the subscription was active before and was requested again without a cursor, events may be missing.
     const gap = subscription.wasActive && !subscription.isReplaying;
     subscription.state = 'active';
     subscription.wasActive = true;

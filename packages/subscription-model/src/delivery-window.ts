@@ -99,7 +99,7 @@ export class DeliveryWindow {
     const { retry } = this.#session.core.settings;
     this.#overdue.delete(pending);
     pending.cancelTimer?.();
-    // The draft has no error code for a missing acknowledgement (C3).
+    // The draft has no error code for a missing acknowledgement (C3), so we use `internal_error`.
     pending.cancelTimer =
       pending.attempts < retry.maxAttempts
         ? schedule(waitMs + retryDelayMs(retry, pending.attempts), () => this.#redeliver(pending))

@@ -17,8 +17,8 @@ export interface TextDuplex {
 }
 
 /**
- * Serves a consumer over a transport until it closes. Does not read while the transport is full, so that a peer must read its answers. Errors
- * of the transport are passed on after its sessions have ended.
+ * Serves a consumer over a transport until it closes. Does not read while the transport is full, so answers cannot pile up for a peer that only sends.
+ * Errors of the transport are passed on after its sessions have ended.
  *
  * @example
  * server.on('connection', (socket) => runProducer(producer, webSocketDuplex(socket), { transport: 'websocket' }));
@@ -42,7 +42,7 @@ export async function runProducer<I>(
     try {
       await duplex.drained();
     } catch {
-      // This also ends the loop that reads, which then ends the sessions.
+      // The transport has failed. Closing it also ends the loop over `incoming` below.
       duplex.close();
       connection.close();
     }

@@ -58,7 +58,7 @@ export class FilterError extends CodedError<FilterErrorCode> {
  */
 export type MessageErrorCode = keyof typeof MESSAGE_WIRE_CODES;
 
-/** The readable parts of an invalid message, to answer it. */
+/** Fields that could still be read from an invalid message. The rejection uses them to refer to the message. */
 export type MessageParts = Readonly<Partial<Record<'id' | 'type' | 'session_id' | 'correlation_id', string>>>;
 
 /** Thrown if a string or value is not a message of this draft. */
@@ -93,7 +93,7 @@ const MESSAGE_WIRE_CODES = {
  * Why a stream cannot return or accept events.
  *
  * - `evicted`: the stream has dropped the next event.
- * - `not-appendable`: the stream reads from an event log. Publish there instead.
+ * - `not-appendable`: the stream reads from an event log. Append to that log instead.
  * - `reserved-type`: control events (`session`, `subscription`, `capabilities`, `event`) cannot be published.
  */
 export type StreamErrorCode = 'evicted' | 'not-appendable' | 'reserved-type';
@@ -111,7 +111,7 @@ export class StreamError extends CodedError<StreamErrorCode> {
  */
 export type ConsumerErrorCode = 'already-open' | 'unknown-subscription';
 
-/** Thrown if the state of a consumer does not allow a call. Errors of the producer go to `onItem` instead. */
+/** Thrown if the state of a consumer does not allow a call. Errors of the producer go to the consumer's option `onItem` instead. */
 export class ConsumerError extends CodedError<ConsumerErrorCode> {
   override readonly name = 'ConsumerError';
 }

@@ -43,7 +43,10 @@ export interface EventLogStreamOptions {
   readonly toMessage?: (event: WireEvent['event']) => Message | undefined;
 }
 
-/** Maximum number of remembered commit offsets. A replayed cursor starts from the nearest one before it, and expires when the log drops the next Event. */
+/**
+ * Maximum number of remembered commit offsets. The cursor of a replayed Event counts from the nearest known offset before that Event.
+ * A cursor expires when the log drops the first Event after its offset, so a nearer offset keeps it valid for longer.
+ */
 const MAX_OFFSETS = 1_024;
 
 /** A position in the log: a number of admitted Events after an offset. */
@@ -111,7 +114,7 @@ class LogStream implements EventStream {
       if (isEvicted(error)) return undefined;
       throw error;
     }
-    // Read them again later, because a waiting replay must not keep events in memory.
+    // The entries of the check are not reused, because a waiting replay must not keep events in memory.
     return this.read({ cursor, order: NaN });
   }
 
@@ -164,7 +167,7 @@ class LogStream implements EventStream {
     const { id, toMessage = messageOfEvent } = this.#options;
     const message = toMessage(event);
     if (message === undefined) return undefined;
-    // Offsets need not grow by one per Event. The sequence stops at the next offset, so that it never decreases.
+    // Offsets need not grow by one per Event. `sequence` must never decrease, so it is limited to the offset from which later Events count.
     const entry = { order, cursor: `${id}:${offset}+${count}`, message, sequence: Math.min(offset + count, nextOffset), bytes: json.length, stored: true };
     if (event.data === undefined || message.payload !== event.data) return entry;
     // Use the original text of `data`, so that numbers above 2^53 stay exact.

@@ -9,7 +9,7 @@ import type { Message } from './message.js';
 export interface StreamPosition {
   /** Increases by one with each event that can be read again. Only comparable within one running stream. */
   readonly order: number;
-  /** The same position for consumers (§5). The format is private to the stream. */
+  /** The position as a string that consumers get and send back to resume (§5). The format is private to the stream. */
   readonly cursor: string;
 }
 
@@ -23,7 +23,7 @@ export interface StreamEntry extends StreamPosition {
   readonly text?: () => string;
   /** `delivery.sequence` (C1). Never decreases within a stream. */
   readonly sequence: number;
-  /** Approximate size in memory and on the wire, in bytes. */
+  /** Approximate size in bytes, for the limits of a delivery window. */
   readonly bytes: number;
   /** False if the stream cannot return the event again. It is then delivered once, in `best_effort` mode. */
   readonly stored: boolean;
@@ -110,7 +110,7 @@ export function memoryStream(options: MemoryStreamOptions = {}): EventStream & {
     open(cursor) {
       const order = Number(cursor.slice(id.length + 1));
       const isStored = order === newest || (Number.isInteger(order) && stored.has(String(order + 1)));
-      // Writing the cursor again rejects the id of another stream, and other forms of the number.
+      // The comparison rejects the id of another stream, and other forms of the number, such as `01`.
       return isStored && cursor === positionAt(order).cursor ? read(positionAt(order)) : undefined;
     },
     read,

@@ -10,7 +10,7 @@ export class DeliveryEncoder {
   #entry: StreamEntry | undefined;
   readonly #texts = new Map<string, string>();
 
-  /** Returns the text of an event with this mode and cursor, whatever it was published with. Other members of `delivery` stay (S-O36). */
+  /** Returns the text of an event with `mode`, `sequence` and `cursor` of this delivery. Other members of a published `delivery` stay (S-O36). */
   encode(entry: StreamEntry, mode: DeliveryMode, cursor: string | undefined): string {
     if (this.#entry !== entry) this.#texts.clear();
     this.#entry = entry;

@@ -143,7 +143,7 @@ export function checkMessage(value: unknown): Message {
 
 const isString = (value: unknown): value is string => typeof value === 'string';
 const isExpiry = (value: unknown): boolean => value === null || (isString(value) && isRfc3339(value));
-// Unlike `isCount` of envelope, this accepts integers above 2^53.
+// The draft sets no upper limit for `sequence`. So unlike `isCount` of envelope, this accepts integers above 2^53.
 const isCount = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= 0;
 
 /** Returns the parts of a message that an answer needs. The message may be invalid. */

@@ -16,7 +16,7 @@ export interface PeerOptions {
   readonly maxMessageBytes?: number;
 }
 
-/** Adds defaults. `addedBytes` raises that of `maxMessageBytes`. Throws RangeError or TypeError. */
+/** Adds defaults. `addedBytes` raises the default of `maxMessageBytes`. Throws RangeError or TypeError. */
 export function resolvePeerOptions(options: PeerOptions, addedBytes = 0): Required<PeerOptions> {
   const { source } = options;
   if (typeof source !== 'string' || source === '') throw new TypeError('source must be a string that is not empty');
@@ -53,7 +53,7 @@ export function createMessage({ source }: PeerOptions, outgoing: Outgoing): Pick
   return { aep_version: MESSAGE_VERSION, id: createMessageId(), source, created_at: new Date().toISOString(), ...outgoing };
 }
 
-/** Returns an `event.rejected` (C4), without id if that could not be read. The draft calls the id `acknowledged_event_id` here too. */
+/** Returns an `event.rejected` (C4). `id` names the rejected message, if it was readable. Even in a rejection, the draft calls it `acknowledged_event_id`. */
 export function rejectionMessage(id: string | undefined, error: WireError): Outgoing {
   return { type: 'event.rejected', payload: defined({ acknowledged_event_id: id, error: { ...error } }), causation_id: id };
 }

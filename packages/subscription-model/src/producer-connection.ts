@@ -119,7 +119,7 @@ export class ConnectionCore implements ProducerConnection, Link {
   }
 
   reject({ id, type, session_id, correlation_id }: MessageParts, error: WireError): void {
-    // Do not answer errors and acknowledgements. Two peers could reject each other's rejections forever.
+    // Do not answer errors and delivery messages, such as `event.acknowledged` and `event.rejected`. Two peers could reject each other's rejections forever.
     if (type === 'session.error' || type?.startsWith('event.') === true) this.#core.counts.ignored += 1;
     else this.send({ ...rejectionMessage(id, error), session_id, correlation_id });
   }
@@ -151,7 +151,7 @@ export class ConnectionCore implements ProducerConnection, Link {
     const { maxIdLength, maxSessions } = this.#core.settings;
     if (id === '' || version === undefined || (message.session_id ?? id) !== id) return wireError('invalid_envelope', 'the payload must have version and the session_id of the message');
     if (version !== MESSAGE_VERSION) return wireError('unsupported_version', `version must be ${MESSAGE_VERSION}`, { supported: [MESSAGE_VERSION] });
-    // Both are stored for as long as the connection exists.
+    // The id and the source are stored for as long as the connection exists.
     if (id.length > maxIdLength) return wireError('session_error', 'the session id is too long');
     if (message.source.length > maxIdLength) return wireError('session_error', 'the source is too long');
     if (this.sessions.has(id)) return wireError('session_error', 'the session already exists or has ended');

@@ -30,7 +30,7 @@ const DEFAULT_LIMITS = {
   maxUnacknowledged: 256,
   /** Maximum total size of these events in bytes. A single event may be larger. Default: 8 MiB. */
   maxUnacknowledgedBytes: 8_388_608,
-  /** Maximum number of unread answers before a connection is closed. Default: 1,024. */
+  /** Maximum number of control messages that are sent to a connection while it is full. One more closes the connection. Default: 1,024. */
   maxControlBacklog: 1_024,
 };
 
@@ -51,7 +51,7 @@ export interface ProducerOptions<I = unknown> extends PeerOptions, FilterLimits,
   readonly authorize?: (filter: Filter, subscriber: Subscriber<I>) => boolean | string;
   /** Decides whether a subscriber may receive an event, for example one of another tenant (C7). Default: all events are visible. */
   readonly visible?: (message: Message, subscriber: Subscriber<I>) => boolean;
-  /** Receives messages of a peer that do not concern subscriptions, with their original text. You can pass it to `publish`. */
+  /** Receives messages of a peer that do not concern subscriptions, with their original text. You can pass that text to `publish`. */
   readonly onMessage?: (message: Message, sender: { readonly identity: I | undefined; readonly text: string }) => void;
   /** Receives losses and errors. Must not throw. */
   readonly onIncident?: (incident: ProducerIncident) => void;
@@ -70,7 +70,7 @@ export function resolveProducerOptions(options: ProducerOptions): ProducerSettin
     ...resolveLimits(options, DEFAULT_LIMITS),
     modes,
     stream: options.stream ?? memoryStream(),
-    // Not in `DEFAULT_LIMITS`, whose durations end at the 24.8 days of one timer.
+    // Not in `DEFAULT_LIMITS`, because `resolveLimits` limits names that end in `Ms` to the 24.8 days of one timer.
     lifetimeMs: checkLimit('lifetimeMs', options.lifetimeMs ?? Infinity),
     retry: resolveRetry(options.retry),
     authorize: options.authorize ?? (() => true),
@@ -131,7 +131,7 @@ export type ProducerIncident =
   | { readonly type: 'events-lost'; readonly sessionId: string; readonly subscriptionId: string }
   /** A peer did not read the answers to its requests. Its connection was closed. */
   | { readonly type: 'overloaded' }
-  /** `send` threw an error, or `visible` did for a live event. The connection was closed. */
+  /** The function `send` that was passed to `connect` threw an error, or `visible` did for a live event. The connection was closed. */
   | { readonly type: 'connection-failed'; readonly error: unknown }
   /** Opening or reading the stream failed, or `visible` threw an error for an event that was read from it. */
   | { readonly type: 'stream-failed'; readonly sessionId: string; readonly error: unknown };

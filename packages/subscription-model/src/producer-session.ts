@@ -28,11 +28,11 @@ export class ProducerSession implements Session {
   readonly delivery: SessionDelivery;
   /** `source` of the peer. Our messages use it as their target. */
   readonly #peer: string;
-  /** A producer answers `session.opened` immediately, so the session is ready until it ends. */
+  /** No other state is needed: a producer answers `session.opened` immediately, so the session is ready until it ends. */
   ended = false;
   /** Number of subscriptions so far, including ended ones. */
   #issued = 0;
-  /** Number of requests whose cursors are being opened. */
+  /** Number of subscription requests that wait for the stream to open their cursor. They count against the limits. */
   #opening = 0;
   #heartbeat: Heartbeat | undefined;
 
@@ -176,7 +176,7 @@ export class ProducerSession implements Session {
   /** Opens a cursor, synchronously if the stream can. Meanwhile the request counts against the limits. */
   #openCursor({ id, source, correlation_id, payload }: Message, filter: Filter, cursor: string): void {
     const { stream, onIncident } = this.core.settings;
-    // Do not keep the whole message, because its other fields are not limited.
+    // Keep only the fields that `count` adds to `filterBytes`. The other fields of the message would use memory that no limit counts.
     const request = defined({ id, source, payload, correlation_id });
     const count = (change: 1 | -1): void => {
       this.#opening += change;

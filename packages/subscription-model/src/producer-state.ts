@@ -1,5 +1,5 @@
-// A producer has connections, a connection has sessions, and a session has subscriptions. Each sees its owner through a type of this file.
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
+// A producer has connections, a connection has sessions, and a session has subscriptions. Each refers to its owner through an interface of this file.
+// Marks such as §3 and C4 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import type { MessageParts, WireError } from './errors.js';
 import type { StreamEntry, StreamPosition } from './event-stream.js';
 import type { Filter } from './filter.js';
@@ -14,7 +14,7 @@ export interface ProducerCore {
   readonly settings: ProducerSettings;
   readonly index: SubscriptionIndex<ActiveSubscription>;
   readonly encoder: DeliveryEncoder;
-  /** Number of requests that wait for the stream to open their cursors. They already count against `maxSubscriptions`. */
+  /** Number of requests for a subscription that wait until the stream can read from their cursor. They already count against `maxSubscriptions`. */
   opening: number;
   readonly counts: { dropped: number; deadLettered: number; ignored: number };
 }

@@ -21,7 +21,7 @@ export interface ProducerStats {
   /** `best_effort` events that were dropped because of slow consumers. */
   readonly dropped: number;
   readonly deadLettered: number;
-  /** Invalid acknowledgements and rejections, which are not answered. */
+  /** Invalid acknowledgements, rejections and errors from consumers. The producer sends no error for them. */
   readonly ignored: number;
 }
 
@@ -125,7 +125,7 @@ export class SubscriptionProducer<I = unknown> {
     const before = this.#position;
     this.#position = { order: entry.order, cursor: entry.cursor };
     // `liveAfter` is the place in the stream after which a subscription gets new events.
-    // An event that is not stored has the order of the one before it.
+    // An event that the stream does not store has the same `order` as the event before it. So it is new even if its `order` equals `liveAfter`.
     const matching = this.#core.index.match(entry.message).filter(({ liveAfter }) => (entry.stored ? entry.order > liveAfter : entry.order >= liveAfter));
     for (const [session, subscriptions] of Map.groupBy(matching, ({ session }) => session)) session.offer(entry, before, subscriptions);
   }

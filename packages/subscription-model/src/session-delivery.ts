@@ -1,4 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
+// Marks such as S-O16 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { DeliveryWindow } from './delivery-window.js';
 import { isEvicted } from './errors.js';
 import type { StreamEntry, StreamPosition, StreamReader } from './event-stream.js';
@@ -100,7 +100,7 @@ export class SessionDelivery {
         const next = reader.next();
         const entries = next instanceof Promise ? await next : next;
         if (entries !== undefined) backlog.rest = entries.toReversed();
-        // Its subscriptions may have ended during the read.
+        // `remove` may have discarded the backlog during the read.
         else if (this.#backlogs.has(backlog)) this.#finish(backlog, reader.upTo);
       } catch (error) {
         if (this.#backlogs.has(backlog)) this.#fail(backlog, error);
@@ -137,7 +137,7 @@ export class SessionDelivery {
     if (!this.#isUpToDate()) return;
     for (const subscription of this.#lossless().filter(({ catchingUp }) => catchingUp)) {
       subscription.catchingUp = false;
-      // New events up to here may still arrive through `offer`.
+      // The producer may still offer events that a backlog has already delivered. This keeps the subscription from getting them twice.
       subscription.liveAfter = Math.max(subscription.liveAfter, this.#handledUpTo);
     }
   }
@@ -149,7 +149,7 @@ export class SessionDelivery {
     if (backlog.replayOf === undefined) this.#catchUpFrom = undefined;
     if (!isEvicted(error)) core.settings.onIncident({ type: 'stream-failed', sessionId, error });
     for (const subscription of backlog.replayOf === undefined ? this.#lossless() : [backlog.replayOf]) {
-      // A transport in the same process may have ended it after the previous message.
+      // `expire` sends a message. A consumer in the same process can react immediately, and end a later subscription of this loop.
       if (!subscriptions.has(subscription.id)) continue;
       if (isEvicted(error)) core.settings.onIncident({ type: 'events-lost', sessionId, subscriptionId: subscription.id });
       this.#session.expire(subscription, isEvicted(error) ? 'events_lost' : 'stream_failed');

@@ -9,8 +9,9 @@ export interface IndexEntry<T> {
 }
 
 /**
- * Estimates how many events share a value of a field. An entry is stored under the field with the lowest estimate times number of entries,
- * so that many subscriptions to one session are spread over other fields. The numbers are rough weights, and affect only speed.
+ * Estimates how many events share a value of a field. The numbers are rough weights, and affect only speed.
+ * A new entry is stored under the field of its filter that costs least. The cost grows with this weight, and with the entries under the same value.
+ * So if one session has many subscriptions, further ones are stored under another field of their filters.
  */
 const FREQUENCY: Readonly<Record<FilterField, number>> = {
   task_id: 4,
@@ -110,7 +111,7 @@ export class SubscriptionIndex<T> {
   #cost(field: FilterField, path: readonly string[]): number {
     const node = path.reduce<Node<T> | undefined>((parent, key) => parent?.children?.get(key), this.#root);
     const wildcards = path.filter((key) => key === '*' || key === REST).length;
-    // The pattern `*` matches every event, so every other field is better. Other patterns count up to four wildcards, to stay below it.
+    // The pattern `*` matches every event, so every other field is better. Other patterns count at most four wildcards, so that their frequency stays below 1e9.
     const frequency = path[1] === REST ? 1e9 : FREQUENCY[field] * WILDCARD_FACTOR ** Math.min(wildcards, 4);
     return frequency * (1 + (node?.entries?.size ?? 0));
   }
@@ -132,12 +133,12 @@ function childOf<T>(parent: Node<T>, key: string): Node<T> {
   return child;
 }
 
-/** Visits the node of each pattern that matches a type (§2.1). Passes each node at most once, so the cost never exceeds their number. */
+/** Visits the node of each pattern that matches a type (§2.1). Passes each node at most once, so the work is limited by the size of the tree. */
 function visitPatterns<T>(root: Node<T>, type: string, visit: (node: Node<T> | undefined) => void): void {
   // `from` is the index in the type at which the next segment starts.
   const waiting: { node: Node<T> | undefined; from: number }[] = [{ node: root, from: 0 }];
   for (let { node, from } of waiting) {
-    // Follow the equal segments. The wildcards next to them wait for a later round.
+    // Follow the children that equal the segments of the type. Each `*` child on the way is added to `waiting`.
     while (node?.children !== undefined && from <= type.length) {
       const dot = type.indexOf('.', from);
       const segment = type.slice(from, dot < 0 ? type.length : dot);

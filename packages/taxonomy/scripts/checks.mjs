@@ -29,6 +29,7 @@ export const validators: ReadonlyMap<string, (data: unknown, list: IssueList, pa
 `;
 }
 
+/** Returns the source of a function that checks a value. The title is dropped, or `checks` would call this function again without end. */
 function checkFunction({ title: _, ...schema }, shared) {
   return `(value, list, path) => {\n${[...checks(schema, 'value', '${path}', shared)].join('\n')}\n}`;
 }
@@ -89,6 +90,7 @@ export const requiredMembers: ReadonlySet<string> = /* @__PURE__ */ new Set(${js
 function gateTree({ properties = {} }) {
   return Object.entries(properties).flatMap(([name, schema]) => {
     const level = RANK[schema['x-aep-capture'] ?? 'metadata'];
+    // A `$comment` such as `[metadata*] prompt` marks a member whose text is replaced below `redacted`. See `Degraded` in src/table/nodes.ts.
     const degraded = /^\[metadata\*\] (\w+)$/.exec(schema.$comment ?? '')?.[1];
     const below = gateTree(schema.items ?? schema);
     // A gate keeps or removes such a member as a whole.

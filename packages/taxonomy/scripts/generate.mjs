@@ -1,4 +1,4 @@
-// Writes src/generated from the payload table in dist. A test fails if a file is out of date.
+// Writes src/generated from the compiled src/table/payloads.ts. Use `pnpm run generate`, which compiles first. A test fails if a generated file is out of date.
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 

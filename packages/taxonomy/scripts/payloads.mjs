@@ -58,7 +58,7 @@ function typeOf(schema, shared, indent) {
   return `readonly ${item.includes('|') ? `(${item})` : item}[]`;
 }
 
-/** Returns the comment of a member: its level unless it is the usual one, its bounds and its note. */
+/** Returns the comment of a member: its capture level unless that is `metadata`, its description and its bounds. */
 function comment(schema, indent) {
   const parts = [];
   const level = schema['x-aep-capture'];

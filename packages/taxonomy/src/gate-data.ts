@@ -46,7 +46,7 @@ interface Pruning {
   readonly context: GateContext;
 }
 
-/** Returns an object at the level. `index` is its place in a list, for labels. */
+/** Lowers one object to the level. `index` is its place in a list. If its label is replaced and it has no `id`, `index + 1` becomes the label. */
 function prune(tree: GateTree, data: JsonObject, index: number, pruning: Pruning): JsonObject {
   let changed = false;
   const kept: [string, JsonValue][] = [];

@@ -40,7 +40,7 @@ export function promptOf({ agent, subject }: { readonly agent: string; readonly 
   return subject === undefined ? asks : `${asks}: ${subject}`;
 }
 
-/** Returns the label of an option, field or choice below `redacted`: the id next to it, otherwise its number in the list, from 1. */
+/** Returns the label of an option, field or choice below `redacted`: its `id`, otherwise its number in the list, from 1. */
 export function labelOf(owner: JsonValue | undefined, index: number): string {
   const id = own(owner, 'id');
   return String(typeof id === 'string' || typeof id === 'number' ? id : index + 1);

@@ -58,7 +58,7 @@ interface Lowering {
   readonly isLevelLowered: boolean;
 }
 
-/** Edits the text of an Event. Without a tree, all of `data` is removed. Without `capture`, the Event keeps its level. */
+/** Edits the text of an Event. If `tree` is undefined, all of `data` is removed. If `capture` is undefined, the Event keeps its level. */
 function lower({ event, json }: WireEvent, tree: GateTree | undefined, rank: number, capture?: Capture): WireEvent {
   const editor = new JsonEditor(json);
   let data: JsonObject | undefined;
@@ -74,11 +74,11 @@ function lower({ event, json }: WireEvent, tree: GateTree | undefined, rank: num
   } catch {
     throw new GateError('text-mismatch', 'json must be the text of one JSON object');
   }
-  // Without `capture` an Event is at `metadata`, so another level has to be written.
+  // An Event without the attribute `capture` counts as `metadata`, so `none` has to be added to its text.
   if (capture === 'none' && own(event, 'capture') === undefined) editor.append('capture', '"none"');
   const lowered: AepEvent & { capture?: Capture } = data === undefined ? withoutData(event) : { ...event, data };
   if (capture !== undefined) lowered.capture = capture;
-  // `received` may contain content above the ceiling, so it is left out.
+  // `WireEvent.received`, the original text of a command, is left out because it may contain content above the ceiling.
   return { event: lowered, json: editor.result() };
 }
 
@@ -86,7 +86,7 @@ function withoutData({ data: _, ...attributes }: AepEvent): AepEvent {
   return attributes;
 }
 
-/** Lowers the next object of the text. `parsed` is its value, and `index` its place in a list. */
+/** Lowers the next object of the text. `parsed` is its value, and `index` its place in a list, which `labelOf` needs if the object has no id. */
 function lowerMembers(lowering: Lowering, tree: GateTree, parsed: JsonValue | undefined, index: number): void {
   const { editor, event, rank, isLevelLowered } = lowering;
   editor.filter('{', (name) => {
@@ -106,8 +106,8 @@ function lowerContainer(lowering: Lowering, node: Extract<GateNode, object | 'va
   const open = node !== 'values' && 'elements' in node ? '[' : '{';
   // Text or structure of another type cannot be classified. Numbers, booleans and null stay.
   if (editor.peek() !== open) return !isLevelLowered || !'"{['.includes(editor.peek());
-  // Without the form, only numbers and booleans in answers are known to contain no free text (AEP-0006).
-  // They start with a minus sign, a digit, `t` or `f`.
+  // `values` are the answers to a form. We do not have that form here, so any string could be free text (AEP-0006).
+  // Only numbers and booleans stay. Their JSON starts with a minus sign, a digit, `t` or `f`.
   if (node === 'values') editor.filter(open, () => /[-\dtf]/.test(editor.peek()));
   else if ('members' in node) lowerMembers(lowering, node.members, parsed, index);
   else editor.filter(open, (_, at) => lowerContainer(lowering, { members: node.elements }, elementsOf(parsed)[at], at));

@@ -10,7 +10,7 @@ import { fitContent, redactContent, type Redactor } from './redactor.js';
 export interface LowerContext extends GateContext {
   /** Redaction pipeline. Without one, `redacted` becomes `metadata`, because removing members does not redact text (AEP-0001 §8.2(e)). */
   readonly redactor?: Redactor | undefined;
-  /** Maximum size of the payload in bytes of JSON. Long strings above `metadata` are cut to fit. Default: no limit. */
+  /** Maximum size of the payload in bytes of JSON. Long strings that `metadata` would not show are cut to fit. Default: no limit. */
   readonly maxBytes?: number | undefined;
 }
 
@@ -25,7 +25,7 @@ export interface LoweredData {
 
 /**
  * Lowers a full payload to a capture level, for emitters (AEP-0003 §9.1 to §9.5). Adds digests of the original content and removes members above
- * the level. At `redacted`, the rest of the content goes through the redaction pipeline. At `metadata`, prompts and labels are made from structure.
+ * the level. At `redacted`, the rest of the content goes through the redaction pipeline. At `metadata`, prompts and labels are built from names and ids.
  *
  * Throws {@link GateError} `unknown-level`.
  *
@@ -40,8 +40,8 @@ export function lowerData(type: string, original: JsonObject, level: Capture, co
   const fallback: LoweredData = { capture: 'metadata', data: gateData(type, data, 'metadata', context) };
   if (level === 'metadata' || (level === 'redacted' && redactor === undefined)) return fallback;
   const content = gateData(type, level === 'full' ? data : withRedactedCopies(type, data), level, context) ?? {};
-  // Values that are missing or different at `metadata` are the content. If there is none, `metadata` shows everything.
-  // `gateData` returns the same object if it changes nothing.
+  // Only values that are missing or different in `atMetadata` have to be redacted or cut.
+  // If there are none, `gateData` returns the same object, and `metadata` shows everything.
   const atMetadata = gateData(type, content, 'metadata', context);
   if (atMetadata === undefined || atMetadata === content) return fallback;
   const pipeline = level === 'full' ? undefined : redactor;
@@ -71,7 +71,7 @@ function withDerived(type: string, data: JsonObject, { agent, subject, prompt }:
   const { [name]: content = null, ...others } = data;
   const derived = { ...others, [digestName]: digest(content) };
   // `args` must be an object, and `result` an object or a string (AEP-0002 §8). Agents may send other types.
-  // Of `null` and of such `args`, only the digest stays. `withValidResult` converts any other result later.
+  // If the content is `null`, or `args` is not an object, only the digest stays. `withValidResult` converts other invalid results after redaction.
   return content === null || (name === 'args' && !isObject(content)) ? derived : { ...derived, [name]: content };
 }
 

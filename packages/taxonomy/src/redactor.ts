@@ -79,7 +79,7 @@ export function fitContent(content: JsonObject, atMetadata: JsonObject, redactor
   return undefined;
 }
 
-/** Changes every string in a value, and replaces everything below {@link MAX_DEPTH} by an ellipsis. */
+/** Changes every string in a value, and replaces arrays and objects deeper than {@link MAX_DEPTH} by an ellipsis. */
 function mapStrings(value: JsonValue, change: (text: string) => string, depth = 0): JsonValue {
   if (typeof value === 'string') return change(value);
   if (typeof value !== 'object' || value === null) return value;

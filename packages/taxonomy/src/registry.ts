@@ -5,7 +5,7 @@ import type { CoreType } from './generated/payloads.js';
 /** How far consumers and emitters have to support a type (AEP-0002 §1). */
 export type TypeStatus = 'mandatory' | 'optional' | 'reserved';
 
-/** Subject of the Events of a type: a session, the agent as a whole, or a command to a session (AEP-0002 §3). */
+/** Scope of the Events of a type: a session, the agent as a whole, or a command to a session (AEP-0002 §3). */
 export type TypeScope = 'session' | 'agent' | 'command';
 
 /** One row of the {@link registry}. */

@@ -6,7 +6,7 @@ import { tick } from './waiting.js';
 export type FakeClock = ReturnType<typeof fakeClock>;
 
 /**
- * Replaces `setTimeout`, `Date` and `performance` until the end of the test. The date is 2026-01-01. All calls in one test share the clock.
+ * Replaces `setTimeout`, `Date` and `performance` until the end of the test. The date is 2026-01-01. A second `fakeClock()` in a test uses the same clock.
  * `advance` moves the time and runs the timers that are due. `pending` returns the number of timers that wait.
  * `now` is the time of `performance`, not the date. `setImmediate` and `setInterval` stay real.
  */

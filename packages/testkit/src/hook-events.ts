@@ -25,7 +25,7 @@ interface CreateOptions {
   readonly createId: () => string;
 }
 
-/** Every capture level, and the default, which mixes levels. */
+/** Every capture level, and the default: `redacted` for `attention.*` Events, and `metadata` for the rest. */
 const LEVELS = ['none', 'metadata', 'redacted', 'full', 'default'] as const;
 type Level = (typeof LEVELS)[number];
 
@@ -72,7 +72,7 @@ function eventsAt<Stored>(level: Level, create: (options: CreateOptions) => Test
     now: () => Date.UTC(2026, 0, 1) + call * 1000,
     createId: () => `${call}-${(ids += 1)}`,
   };
-  // Adapters have state, so each role gets its own. Both ways start at `ids = 0`, so that they create the same ids.
+  // Adapters have state, so `handle`, `read` and `place` each get their own. `ids` is reset before `handle` and before `read`, so that both create the same ids.
   const [direct, reader, placer] = [create(options), create(options), create(options)];
   return calls.map(({ payload, ...reading }) => {
     call += 1;

@@ -12,8 +12,9 @@ const DATE: Varying = [/^(date: )\w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d GMT$/gim
 /**
  * Talks to a server over real sockets, one connection for each conversation, and returns its answers as text.
  *
- * The text shows every byte. A line break stands for CRLF. LF alone is `\n` before the break. A byte that is not printable ASCII is `\xNN`. The
+ * The text shows every byte. A line break stands for CRLF. A lone LF appears as `\n` and a line break. A byte that is not printable ASCII is `\xNN`. The
  * chunks of a body are joined. A WebSocket frame starts with its header in hex. `(closed)` means that the server ended the connection.
+ * `(unfinished)` means that a chunked body lacks its last chunk.
  *
  * If the last step is a pattern, the record ends where it matches. Otherwise it ends with the answer, or with the connection.
  */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 
-/** A hook call of a real agent, or what it gave to a plugin. */
+/** A hook call of a real agent, or a call that the agent made to a plugin. */
 export interface RecordedLine {
   /** Name of the situation, such as `permission-denied`. */
   readonly scenario?: string | undefined;
@@ -15,12 +15,15 @@ export interface RecordedLine {
   readonly context?: JsonObject;
 }
 
-/** Returns the lines of a file in the `recordings` of an adapter. */
+/** Returns the lines of a file in the folder `recordings` of an adapter. */
 export function readRecording(file: URL): RecordedLine[] {
   return readFileSync(file, 'utf8').trim().split('\n').map((line) => JSON.parse(line) as RecordedLine);
 }
 
-/** Copies recorded transcripts to where an agent has them, as old files, so that an import takes their sessions as quiet. A file `NAME.sql` becomes the database `NAME`. */
+/**
+ * Copies recorded transcripts to the folder in which an agent keeps them. A file `NAME.sql` becomes the database `NAME`.
+ * The copies get a date in 1970, because an import leaves the last turn of a recent file open.
+ */
 export function copyTranscripts(from: URL, to: string): void {
   cpSync(from, to, { recursive: true });
   for (const name of readdirSync(to, { recursive: true, encoding: 'utf8' })) {

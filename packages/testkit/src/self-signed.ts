@@ -14,7 +14,7 @@ const ALGORITHM = der(SEQUENCE, Buffer.from('06082a8648ce3d040302', 'hex'));
 /** Object identifier 2.5.4.3, already encoded. */
 const COMMON_NAME = Buffer.from('0603550403', 'hex');
 
-/** Creates a private key and an X.509 certificate of version 1 (RFC 5280 §4.1), both as PEM. So the repository needs no key. */
+/** Creates a private key and an X.509 certificate of version 1 (RFC 5280 §4.1), both as PEM. So tests need no key file in the repository. */
 export function selfSigned(name = 'localhost') {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
   const subject = der(SEQUENCE, der(SET, der(SEQUENCE, COMMON_NAME, der(UTF8_STRING, Buffer.from(name)))));

@@ -10,7 +10,7 @@ export const tick = (): Promise<void> => setImmediate();
 export class Watcher extends Wakeup {
   #finalOutput: string | undefined;
 
-  /** Resolves to the first result of `find` that is not null or undefined. Rejects if the output ends before, and names what was `awaited`. */
+  /** Resolves to the first result of `find` that is not null or undefined. Rejects if the output ends first. `awaited` is only for the error message. */
   async until<T>(awaited: unknown, find: () => T): Promise<NonNullable<T>> {
     for (;;) {
       const found = find();

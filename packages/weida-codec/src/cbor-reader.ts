@@ -2,7 +2,7 @@
 // type, and the low five bits are the "info". The head has one number, the argument: the value of an integer, or the length of anything else.
 // An info below 24 is that argument. An info of 24, 25, 26 or 27 means that the argument follows in 1, 2, 4 or 8 bytes.
 //
-// Each error names the rule that the data breaks, such as W-121 of spec/clauses/weida.tsv.
+// Each error names the rule that the data breaks, such as W-121 of spec/clauses/weida.tsv, or OPEN-1 of spec/weida-wire-v0.md.
 import { invalidUtf8At, readText } from './bytes.js';
 import { WeidaDecodeError, type WeidaDecodeErrorCode } from './errors.js';
 import { joinUint, type Uint } from './integers.js';
@@ -63,7 +63,7 @@ export class CborReader {
   map(): number {
     const at = this.#at;
     const entries = Number(this.#head(MAJOR.map, 'a map'));
-    // Check only a longer head in advance. One byte announces at most 23 entries, and reading them finds the exact place of an error.
+    // A head of one byte announces at most 23 entries, so it needs no check that they fit. Reading the entries finds the exact place of an error.
     if (this.#at > at + 1) this.#checkItems(at, 2 * entries);
     return entries;
   }
@@ -174,7 +174,7 @@ export class CborReader {
   /** Moves past `length` bytes of the item at `at`, and returns the index of the first one. */
   #advance(at: number, length: Uint): number {
     const from = this.#at;
-    // A `bigint` is longer than any header, so any step beyond the end will do.
+    // A length that needs a `bigint` exceeds any header. Adding `#end` instead also moves past the end, so the next line throws.
     this.#at += typeof length === 'number' ? length : this.#end;
     return this.#at > this.#end ? this.#truncated(at) : from;
   }
@@ -197,7 +197,7 @@ export class CborReader {
     return value;
   }
 
-  /** Throws for a next item of the wrong type. If no header may contain that item, the error says so instead. */
+  /** Throws because the next item has the wrong type. If the item is forbidden everywhere, such as a tag, the error names that rule instead. */
   #unexpected(code: WeidaDecodeErrorCode, clause: string, detail: string): never {
     this.#rejectForbidden();
     return this.failAt(this.#at, code, clause, detail);
@@ -214,7 +214,7 @@ export class CborReader {
     }
     if (major === MAJOR.tag) this.failAt(at, 'tag', 'W-168', 'tags are not allowed');
     if (info > MAX_INFO) this.failAt(at, 'malformed', 'W-121', 'a byte does not start an item');
-    // The allowed infos are 20 to 23 (false, true, null, undefined), and 26 and 27 (floats of 32 and 64 bits).
+    // For `simple`, the allowed infos are 20 to 23 (false, true, null, undefined), and 26 and 27 (floats of 32 and 64 bits).
     if (major === MAJOR.simple && info === 25) this.failAt(at, 'half-float', 'W-169', 'half-precision floats are not allowed');
     if (major === MAJOR.simple && (info < 20 || info === 24)) this.failAt(at, 'simple-value', 'W-170', 'a simple value is not allowed here');
   }

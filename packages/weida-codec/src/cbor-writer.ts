@@ -6,8 +6,8 @@ import { isUint, type Uint } from './integers.js';
 import { MAX_LIST_ITEMS, MAX_TEXT_BYTES } from './limits.js';
 
 /**
- * Larger than any header, because all strings and lists are limited. Three lists of 64 integers and two guarantee sets take less than 2 KiB,
- * as do all strings of DATA.
+ * Larger than any header, because all strings and lists are limited. A HELLO frame has three lists of up to 64 integers and two guarantee sets.
+ * They take less than 2 KiB, as do all strings of a DATA frame.
  */
 const BUFFER_BYTES = 4096;
 /** Index of the header in the buffer. Before it is space for the preamble: `MAGIC`, the frame kind, and a length of up to two bytes. */
@@ -41,7 +41,8 @@ export class CborWriter {
   /** Returns a copy of the header. If a frame kind is given, the preamble comes first (weida §3). */
   finish(kind?: number): Uint8Array {
     if (kind === undefined) return this.#bytes.slice(HEADER_START, this.#at);
-    // A length of two bytes is marked with 0x4000. A length below 64 needs only the second byte, so the kind overwrites the first.
+    // Bytes 2 and 3 get the length, and 0x4000 marks it as two bytes long. A length below 64 needs only byte 3.
+    // The preamble then starts at byte 1, so the kind overwrites byte 2 and its mark.
     const start = this.length < 64 ? 1 : 0;
     this.#view.setUint16(2, 0x4000 | this.length);
     this.#view.setUint16(start, (MAGIC << 8) | kind);

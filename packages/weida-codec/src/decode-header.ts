@@ -57,7 +57,7 @@ export function readHeader(kind: FrameKind, bytes: Uint8Array, start: number, en
   }
 }
 
-/** Reads `count` entries of a map and skips unknown keys, which later versions may add. Stores the index of each value in `offsets`, for errors. */
+/** Reads `count` entries of a map and skips unknown keys, which later versions may add. Stores the byte offset of each value in `offsets`, for errors. */
 function readEntries(count: number, fields: readonly Field[], offsets: Record<string, number>): Record<string, unknown> {
   const values: Record<string, unknown> = {};
   let key: Uint = -1;
@@ -84,7 +84,8 @@ function readFields(kind: FrameKind, fields: readonly Field[], offsets: Record<s
 }
 
 function readHello(): HelloFrame {
-  // `readFields` overwrites this if the member exists. A missing one requires the defaults, so the error then points to the header.
+  // A HELLO without `guaranteesRequired` requires the default guarantees, so it can still require too much. That error points to the start of the header.
+  // If the member exists, `readFields` overwrites this offset.
   const offsets = { guaranteesRequired: reader.at };
   const frame = readFields('HELLO', HELLO, offsets) as HelloFrame;
   const excess = firstUnmet(frame.guaranteesOffered ?? {}, frame.guaranteesRequired ?? {});
@@ -101,7 +102,7 @@ function readGuarantees(): GuaranteeSet {
   return reader.failAt(offsets[issue.dimension] ?? start, 'guarantee-combination', issue.clause, `${issue.dimension} ${issue.detail}`);
 }
 
-// SUBSCRIBE and DATA do not use a list of fields, because named members are faster.
+// SUBSCRIBE and DATA do not use a list of fields, because assigning to fixed names is faster than `values[name]`.
 function readSubscription(kind: 'SUBSCRIBE' | 'UNSUBSCRIBE'): Frame {
   const start = reader.at;
   let endpoint: string | undefined;
@@ -128,7 +129,7 @@ function readFilter(): string {
 
 function readData(): DataFrame {
   const frame: { -readonly [K in keyof DataFrame]: DataFrame[K] } = { kind: 'DATA' };
-  // Index of `reportId` (key 9) or `report` (key 10). Each requires the other. 0 means neither, because the head of the map comes first.
+  // Byte offset of `reportId` (key 9) or `report` (key 10), for errors. Each requires the other. 0 means neither, because no value starts at byte 0.
   let reportAt = 0;
   let key: Uint = -1;
   for (let left = reader.headerMap(); left > 0; left--) {

@@ -77,7 +77,7 @@ function reject(transfer: TransferKind, registration: Registration, rejection: R
   if (transfer === 'uni') return { action: 'reject', code, stop: code };
   // weida §9.4 adds a stop for a wrong path or pattern. A request without permission or space gets only the ERROR.
   if (transfer === 'bidi' && rejection !== 'rejected') return { action: 'reject', code, stop: code, reply };
-  // A local connection cannot carry a stop code, and a one-way path writes nothing back. So its sender learns nothing (OPEN-27).
+  // A local connection cannot carry a stop code. If the path is also one-way, it writes no ERROR either, so the sender gets no code (OPEN-27).
   const isOneWayPath = registration !== undefined && !SERVES[registration].includes('bidi');
   return isOneWayPath ? { action: 'reject', code } : { action: 'reject', code, reply };
 }

@@ -129,7 +129,7 @@ export class FrameReader {
     }
     this.#headerAt = at + 1;
     this.#headerLength = Number(length);
-    // An empty header is not a map, and there will be no byte to detect that.
+    // A header must be a map, so it cannot be empty. Check here, because `#readHeader` runs only if another byte arrives.
     if (length === 0) throw new WeidaDecodeError('malformed', this.#headerAt, 'W-121', 'the header is empty');
   }
 

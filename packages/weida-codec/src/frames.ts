@@ -113,8 +113,8 @@ export type Frame = HelloFrame | DataFrame | ErrorFrame | SubscriptionFrame<'SUB
  * Where a frame arrives.
  *
  * - On QUIC: a one-way stream (`uni`), or the `initiating` or `reply` half of a two-way stream.
- * - On a local transport: the `control` connection for HELLO, a `transfer` connection from the client, or a `reverse` connection for the
- *   server. The other direction of the last two is `reply`.
+ * - On a local transport: the `control` connection for HELLO, a `transfer` connection from the client, or a `reverse` connection. The client
+ *   opens that one in advance, so that the server can start a stream on it. On the last two, the direction of the answer is `reply`.
  */
 export type StreamRole = 'uni' | 'initiating' | 'reply' | 'control' | 'transfer' | 'reverse';
 

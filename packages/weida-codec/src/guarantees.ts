@@ -34,7 +34,7 @@ export interface GuaranteeSet {
   readonly backpressure?: 0 | 1 | 2 | 3 | 4 | undefined;
   /** How senders are identified: 0 by the fingerprint of their key, 1 by a stable name. Default: 0. */
   readonly producerNaming?: 0 | 1 | undefined;
-  /** 1 means that large transfers cannot delay control traffic. */
+  /** 1 means that large transfers cannot delay control traffic. Default: 0. */
   readonly controlIsolated?: 0 | 1 | undefined;
 }
 
@@ -113,7 +113,7 @@ export function firstUnmet(effective: GuaranteeSet, required: GuaranteeSet): Gua
     // Durable deduplication has no window, which is better than any window. Other missing values reach no requirement: -1.
     const reached = effective[name] ?? core ?? (name === 'dedupWindowMs' ? Infinity : -1);
     // These two have no weaker or stronger levels, so they must be equal.
-    // Two offers must also have equal `durability` and `replicas`, but a higher value of those meets a lower requirement (OPEN-10).
+    // `durability` and `replicas` must be equal only between two offers. Here, a higher value meets a lower requirement (OPEN-10 in spec/weida-wire-v0.md).
     if (name === 'backpressure' || name === 'producerNaming') return reached !== wanted;
     return wanted !== undefined && reached < wanted;
   })?.name;

@@ -44,7 +44,7 @@ export const DEFAULT_CONNECTION_LIMITS: ConnectionLimits = Object.freeze(CONNECT
 
 const RUNTIME = {
   maxConnections: 1024,
-  /** Connections of peers that have proved the same key. */
+  /** Connections of one peer, which is identified by the key that it has proved. Without such a key, only `maxConnections` applies. */
   maxConnectionsPerPeer: 64,
   /** QUIC handshakes in progress. */
   maxHandshakes: 256,
@@ -96,7 +96,7 @@ export const MAX_LIST_ITEMS = 64;
 /** Maximum length of strings in bytes (weida §6). */
 export const MAX_TEXT_BYTES = { endpoint: 512, contentType: 256, traceparent: 128, tracestate: 512, topic: 256, filter: 256, message: 1024 } as const;
 
-/** Maximum number of levels in `report` (weida §6.2 R3). */
+/** Maximum number of levels of progress that a sender can ask for in the header field `report` (weida §6.2 R3). */
 export const MAX_REPORT_LEVELS = 16;
 
 /** Size of `producer` in bytes (weida §6.2). */

@@ -60,7 +60,7 @@ export interface LocalCredentials {
 export interface LocalGroup {
   readonly token: Uint8Array;
   readonly credentials: LocalCredentials;
-  /** False after the control connection has ended (OPEN-20). */
+  /** False after the control connection has ended (OPEN-20 in spec/weida-wire-v0.md). */
   readonly live: boolean;
 }
 

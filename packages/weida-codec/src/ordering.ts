@@ -1,5 +1,5 @@
 // Each message has its own stream, so messages can overtake each other. If both sides agree, the sender numbers them. It counts separately
-// for each "scope", which is a path with a topic. "weida §6.2" and OPEN-15 refer to spec/weida-wire-v0.md.
+// for each "scope", which is an endpoint with a topic. "weida §6.2" and OPEN-15 refer to spec/weida-wire-v0.md.
 import type { DataFrame } from './frames.js';
 import { ascending, MAX_UINT, normalizeUint, type Uint } from './integers.js';
 import { DEFAULT_CONNECTION_LIMITS, resolveLimit } from './limits.js';
@@ -19,7 +19,7 @@ function remember<T>(map: Map<string, T>, max: number, key: string, value: T): T
 }
 
 /**
- * Numbers the messages of each scope from 0 (OPEN-15). All copies of a message have the same number (weida §6.2).
+ * Numbers the messages of each scope from 0 (OPEN-15). If a message goes to several subscribers, all copies have the same number (weida §6.2).
  * Above 1024 scopes, it forgets the one that was idle for longest, which then starts at 0 again (weida §10).
  */
 export class SequenceCounter {
@@ -92,7 +92,7 @@ export class ReorderBuffer<T> {
     const forgotten = remember(this.#scopes, DEFAULT_CONNECTION_LIMITS.maxSequenceScopes, scope, state);
     const released = forgotten === undefined ? [] : this.#skipGaps(forgotten, MAX_UINT);
     if (number === state.next) state.next++;
-    // The message is the expected one, or late. The first message of a new scope always ends here, so `released` is empty below.
+    // The message is the expected one, or late. Only a new scope can fill `released`, and its first message always returns here.
     if (number < state.next) return [...released, { value, scope, sequence: normalizeUint(sequence), missed: 0 }, ...this.#releaseFrom(state, state.next)];
     const item: Waiting<T> = { value, scope: state, sequence: number };
     this.#waiting.add(item);

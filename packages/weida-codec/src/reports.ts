@@ -39,7 +39,7 @@ export function encodeRecord({ level, offset }: CursorRecord): Uint8Array {
 
 /**
  * The progress of a payload as reported by its receiver (weida §6.7): the largest offset of each requested level. Repeated or smaller
- * offsets and other levels are ignored. A level may never be reported.
+ * offsets and other levels are ignored. The receiver does not have to report every requested level.
  */
 export class Cursor {
   /** Has a key for each requested level. Its value is `undefined` until the first record. */

@@ -1,5 +1,6 @@
 // A client subscribes with a path (`endpoint`) and a topic filter. If the path has a queue, the client also grants "credit": the number of
 // messages that it takes. A delivered message is "unsettled" until the client has processed or returned it.
+// Marks such as §6.6 and OPEN-17 refer to spec/weida-wire-v0.md.
 import { isUint, type Uint } from './integers.js';
 import { DEFAULT_BROKER_LIMITS, DEFAULT_CONNECTION_LIMITS, resolveLimit } from './limits.js';
 import { TopicFilter, type TopicFilterEntry, TopicFilterIndex } from './topic-filter.js';

@@ -154,7 +154,7 @@ function childOf<T>(parent: Node<T>, segment: string): Node<T> {
 /** Adds the values below a node that match a topic from the index `start`. The maximum length of a filter limits the recursion. */
 function collect<T>(node: Node<T> | undefined, topic: string, start: number, found: T[]): void {
   if (node === undefined) return;
-  // A start beyond the end means that all segments have matched. `#` jumps there.
+  // A start beyond the end means that all segments have matched. `#` matches all remaining segments, so its node gets such a start.
   if (start > topic.length) for (const { value } of node.entries) found.push(value);
   if (node.children.size === 0) return;
   collect(node.children.get('#'), topic, topic.length + 1, found);
@@ -162,7 +162,7 @@ function collect<T>(node: Node<T> | undefined, topic: string, start: number, fou
   const dot = topic.indexOf('.', start);
   const end = dot < 0 ? topic.length : dot;
   const segment = topic.slice(start, end);
-  // In a topic, these two are ordinary segments. They must not find the wildcards a second time.
+  // In a topic, `*` and `#` are ordinary segments. Looking them up by name would visit the node of a wildcard a second time.
   if (segment !== '*' && segment !== '#') collect(node.children.get(segment), topic, end + 1, found);
   collect(node.children.get('*'), topic, end + 1, found);
 }

@@ -16,8 +16,8 @@ const OPEN_RETRY_MS = 20;
 const TEMPORARY: readonly WeidaErrorCode[] = ['unreachable', 'connection-lost', 'shutdown', 'restarting', 'limit-exceeded', 'timeout', 'rejected'];
 
 /**
- * Keeps a client connected for one path, because each path has a connection of its own (weida §2.5). It connects when that is needed, with
- * growing delays after failures. A link is such a connection, and its session speaks the protocol on it.
+ * Keeps a client connected for one path. Each path has a connection of its own (weida §2.5), called a link. A session speaks the protocol on a link.
+ * The dialer connects on demand, with growing delays after failures.
  */
 export class Dialer {
   /** Why there is no connection. */
@@ -43,7 +43,7 @@ export class Dialer {
     return this.#closed.signal.aborted;
   }
 
-  /** Returns whether to try again after an error. That includes a server that did not greet in time, because it may be full. */
+  /** Returns whether to try again after an error. The cause `timeout` means that the server sent no HELLO in time. It may only be full. */
   shouldRetry(error: WeidaError): boolean {
     return !this.isClosed && this.#transport.settings.options.reconnect !== false && (TEMPORARY.includes(error.code) || error.cause === 'timeout');
   }
@@ -105,7 +105,7 @@ export class Dialer {
     const session = new Session(link, { onTransfer });
     if (this.isClosed) link.close(new WeidaError('shutdown'));
     await session.ready;
-    // The server checks our requirement too, but it can only close the socket without a reason.
+    // The server also checks the ordering that we require, but it can only close the socket without a reason.
     if (session.agreed?.guarantees.ordering !== link.settings.guarantees.required?.ordering) {
       link.close(new WeidaError('negotiation-failed', 'the server does not offer this ordering. Connect without the option'));
     }

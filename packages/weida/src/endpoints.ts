@@ -45,7 +45,7 @@ export interface Endpoint {
 export interface Client {
   readonly session: Session;
   readonly subscriptions: SubscriptionTable;
-  /** Counts the bytes of publications that it has not taken yet. */
+  /** Counts the bytes of publications that this client has not taken yet. */
   readonly buffer: ByteBudget;
   /** Paths at which it has a subscription. */
   readonly paths: Set<string>;
@@ -97,7 +97,7 @@ export class Endpoints implements SessionHandler {
     if (decision.action === 'accept') endpoint?.onTransfer?.(transfer);
     else {
       answer(transfer, decision.reply, decision.code);
-      // On a socket, a path that never replies cannot inform the sender. So report the loss on this side (OPEN-27).
+      // If the pattern of the path has no replies, a socket cannot carry the error to the sender. So report the loss on this side (OPEN-27).
       const message = `dropped a message for ${path}: the path does not take it from this sender. Check its pattern and the option authorize`;
       if (decision.reply === undefined) this.settings.options.onError?.(fromWire('application', decision.code, message));
     }
@@ -145,7 +145,7 @@ export class Endpoints implements SessionHandler {
     this.#endpoints.get(path)?.onChange?.(client);
   }
 
-  /** Any other result than `allowed`, and any error, denies access. `authorize` gets no process id, because those are reused (weida §9.4). */
+  /** If `authorize` throws or returns an unknown value, access is rejected. It gets no process id, because the system reuses those (weida §9.4). */
   #authorization({ link: { identity } }: Session, path: string): Authorization {
     const { authorize } = this.settings.options;
     if (authorize === undefined) return 'allowed';

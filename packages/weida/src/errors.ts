@@ -67,7 +67,7 @@ export function toWeidaError(cause: unknown): WeidaError {
   if (cause instanceof WeidaError) return cause;
   if (cause instanceof WeidaEncodeError) return new WeidaError('invalid-argument', cause.message, { cause });
   if (cause instanceof WeidaDecodeError) {
-    // The only error of a single stream is a header that breaks off.
+    // The only decode error with the scope `stream` is `truncated-header`: the data ended early.
     const code = cause.scope === 'connection' ? 'protocol-violation' : 'connection-lost';
     return new WeidaError(code, `the other side sent invalid data: ${cause.message}. Check that it speaks weida 0`, { cause });
   }

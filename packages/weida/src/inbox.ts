@@ -7,7 +7,7 @@ import type { Settings } from './options.js';
 import { answer, type Transfer } from './session.js';
 import { Semaphore } from './waiting.js';
 
-/** Incoming messages for `for await`. Leaving the loop closes the source. */
+/** Incoming messages for `for await`. Leaving the loop calls `close`. */
 export interface Messages<M = Message> extends AsyncIterableIterator<M, undefined> {
   /** Ends the loop and discards unread messages. */
   close(): void;
@@ -23,7 +23,7 @@ export class Inbox<M> implements Messages<M> {
   readonly #onClose: () => void;
   readonly #queue: Transfer[] = [];
   readonly #changed = new Wakeup();
-  /** The source has ended. Queued messages can still be read. */
+  /** No more messages will arrive. Queued messages can still be read. */
   #isEnded = false;
   /** The application has stopped reading. */
   #isClosed = false;
@@ -47,7 +47,7 @@ export class Inbox<M> implements Messages<M> {
       isQueued = true;
       this.#queue.push(transfer);
       this.#changed.wake();
-      // The end of our direction tells the sender that we have taken the message.
+      // Ending our side of the stream tells the sender that we have taken the message.
       stream.endWriting();
     });
     stream.onClose(() => {
@@ -74,7 +74,7 @@ export class Inbox<M> implements Messages<M> {
   }
 
   async next(): Promise<IteratorResult<M, undefined>> {
-    // Several loops can share an inbox, so another one may have taken the message.
+    // Several loops can share an inbox, so the queue may be empty again after the wait.
     while (this.#queue.length === 0 && !this.#isEnded) await this.#changed.wait();
     const transfer = this.#take();
     if (transfer !== undefined) return { value: this.#toMessage(transfer) };

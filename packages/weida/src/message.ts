@@ -41,7 +41,7 @@ export class Message implements AsyncIterable<Uint8Array> {
       const discardIfUnused = (): void => {
         if (!this.#hasReader) this.discard();
       };
-      // `after` starts the timer now. It returns the function that stops it.
+      // `after` starts the timer now, and returns a function that stops the timer.
       transfer.stream.onClose(after(systemTimers, transfer.session.link.settings.idleTimeoutMs, discardIfUnused));
     }
   }
@@ -130,7 +130,7 @@ export class Message implements AsyncIterable<Uint8Array> {
     try {
       const chunk = await stream.read();
       this.bytesRead += chunk?.length ?? 0;
-      // The announced length is only a hint (weida §6.2). But `plain` framing has no end marker, so there it is the only sign of a dead sender.
+      // The announced length is only a hint (weida §6.2). But `plain` framing has no end marker, so missing bytes are its only sign of a dead sender.
       if (chunk === undefined && stream.isEndUncertain && this.bytesRead < (this.header.contentLen ?? 0)) throw new WeidaError('connection-lost');
       return chunk;
     } catch (cause) {

@@ -60,10 +60,10 @@ export const DEFAULT_TIMEOUT_MS = 30_000;
 
 /** Returns the settings, with a default for each missing limit. Throws `RangeError` for an invalid limit. */
 export function settingsOf(options: Settings['options'], guarantees: Settings['guarantees']): Settings {
-  // This is the only limit that can be 0, so it has its own check.
+  // `maxParkedReverse` is the only limit that can be 0, so it has its own check below.
   const { maxParkedReverse: wanted, ...others } = options;
   const limits = resolveLimits(others, { ...DEFAULT_CONNECTION_LIMITS, ...DEFAULT_RUNTIME_LIMITS });
-  // This is the maximum of `FrameReader`. Without the check, it would throw only when a peer connects.
+  // `FrameReader` accepts at most 2^30. Without this check, a larger value would throw only when a peer connects.
   checkInteger('maxHeaderBytes', limits.maxHeaderBytes, 1, 2 ** 30);
   // The sockets that a subscriber opens in advance ("parks") count as streams. One stream must remain for SUBSCRIBE.
   const most = checkInteger('maxLocalStreams', limits.maxLocalStreams, 1) - 1;

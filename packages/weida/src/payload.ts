@@ -22,7 +22,7 @@ export interface Outgoing {
 
 /** Returns the header and body for a payload. Throws `invalid-argument` if it cannot be sent. */
 export function toOutgoing(endpoint: string | undefined, payload: Payload, metadata: Metadata): Outgoing {
-  // An error before we start to read, such as a missing file, would end the process. Reading throws it again.
+  // Without a listener, an error before we start to read, such as a missing file, would end the process. The error is not lost: reading throws it.
   if (payload instanceof Readable) payload.on('error', ignoreError);
   const raw = isStreamed(payload) ? payload : asBytes(payload);
   const body = raw ?? toJson(payload);
@@ -87,7 +87,7 @@ export async function writeTransfer(stream: Stream, head: Uint8Array, body: Outg
   } catch (cause) {
     const error = toWeidaError(cause);
     if (body instanceof Readable) body.destroy();
-    // If the other side has declined the payload, its answer may still arrive. Then give up only our direction.
+    // `cancel` gives up both directions, `reset` only ours. If the other side has declined the payload (`failure` is set), its answer may still arrive.
     if (stream.failure === undefined) stream.cancel(error);
     else stream.reset();
     throw error;
@@ -95,7 +95,7 @@ export async function writeTransfer(stream: Stream, head: Uint8Array, body: Outg
 }
 
 async function writePieces(stream: Stream, head: Uint8Array, body: Outgoing['body']): Promise<void> {
-  // If this fails, the next write does too. The loop must start anyway, because only leaving it closes the source.
+  // The loop must start even if this write fails, because only leaving a `for await` closes the source. The next write then throws the error.
   await stream.write([head], 'more').catch(ignoreError);
   for await (const piece of piecesOf(body)) await stream.write([piece], 'more');
   await stream.write([], 'fin');

@@ -84,7 +84,7 @@ export class Peer implements AsyncDisposable {
       upload(encodeHead(header, session.agreed)).catch(ignoreError);
       if (await stream.hasAnswer()) return new Message(await session.readReply(stream));
       const silence = `the connection ended without a reply. Check that the server still runs and that ${path} takes requests`;
-      // "Indeterminate" means that the server may or may not have processed the request.
+      // The server may or may not have processed the request.
       throw asIndeterminate(errorOf(stream.failure ?? new WeidaError('connection-lost', silence)));
     });
   }
@@ -107,7 +107,7 @@ export class Peer implements AsyncDisposable {
     return this.addSubscriber({ path, filters: [filter].flat(), signal: options.signal, toMessage: (transfer) => new Message(transfer) });
   }
 
-  /** @internal For `consume`. */
+  /** @internal Not private, because `consume` in broker/consume.ts subscribes with its own options. */
   addSubscriber<M>(options: SubscriberOptions<M>): Subscription<M> {
     this.#checkOpen();
     const subscriber = new Subscriber(this.#transport, options);

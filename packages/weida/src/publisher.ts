@@ -110,7 +110,7 @@ export class Publisher {
   ready(timeoutMs: number = DEFAULT_READY_TIMEOUT_MS): Promise<boolean> {
     const isFull = (client: Client | undefined): boolean => client?.paths.has(this.#path) === true && !client.session.link.canOpen;
     let full: Client[] = [];
-    // This runs at each change, so it checks all subscribers again only after the known ones have a stream.
+    // This runs at each change. To save time, it searches all subscribers only after each one in `full` has got a free stream.
     const isReady = (): boolean => {
       while (full.length > 0 && !isFull(full.at(-1))) full.pop();
       if (full.length === 0) full = [...this.#endpoints.subscribersOf(this.#path)].filter(isFull);
@@ -129,7 +129,7 @@ export class Publisher {
   /** Returns a copy for each matching subscriber that accepts its header. A streamed message has no `body` yet. */
   #copiesOf(header: DataFrame, body: Uint8Array = new Uint8Array()): Copy[] {
     if (this.#isClosed) throw new WeidaError('shutdown', 'the publisher is closed. Create a new one');
-    // Each subscriber has chosen whether it wants numbers. A dropped copy uses up its number too, so that the subscriber sees the gap.
+    // Each subscriber has chosen whether it wants sequence numbers. A dropped copy uses up its number too, so that the subscriber sees the gap.
     const plain = encodeHead(header);
     const numbered = this.#counter.use(sequenceScope(header), (sequence) => encodeHead({ ...header, sequence }));
     const copies: Copy[] = [];
@@ -170,12 +170,12 @@ export class Publisher {
     const older = unsent.get(topic);
     if (!client.buffer.tryTake(bytesOf(copy) - (older === undefined ? 0 : bytesOf(older)))) return false;
     if (older !== undefined) this.#dropped++;
-    // The new message takes the place of the old one, so that a busy topic still gets its turn.
+    // `set` keeps the place of the topic in the order of sending. Otherwise, a busy topic would move to the end again and again.
     this.#unsent.set(client, unsent.set(topic, copy));
     return true;
   }
 
-  /** Sends the unsent messages that a subscriber can take now. Drops them if either side has left. */
+  /** Sends the unsent messages that a subscriber can take now. Drops them if the publisher is closed or the subscriber has left. */
   #sendUnsent(client: Client): void {
     const isGone = this.#isClosed || !client.paths.has(this.#path);
     for (const [topic, copy] of this.#unsent.get(client) ?? []) {
@@ -190,8 +190,8 @@ export class Publisher {
 }
 
 /**
- * Returns whether a peer accepts the header of an encoded frame. Three bytes precede a header below 64 bytes, and four a longer one.
- * From 16 KiB on there are six, so the result errs on the safe side by two bytes.
+ * Returns whether the header in `head` is within the size limit of a peer. Before the header come the magic byte, the kind and the length of the header.
+ * These take 3 bytes for a header below 64 bytes, and 4 for a longer one. From 16 KiB on they take 6, so the result errs on the safe side by 2 bytes.
  */
 function fitsPeer(head: Uint8Array, { agreed }: Session): boolean {
   return head.length - (head.length < 3 + 64 ? 3 : 4) <= (agreed?.sendMaxHeaderBytes ?? 0);

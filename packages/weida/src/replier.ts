@@ -5,7 +5,7 @@ import { Message } from './message.js';
 import { encodeHead, type Metadata, type Payload, toOutgoing, writeTransfer } from './payload.js';
 import { answer, type Transfer } from './session.js';
 
-/** Maximum length of the reason for a rejection. Each unit of a string takes up to 3 bytes, and an ERROR frame allows 1024. */
+/** Maximum length of the reason for a rejection. Each UTF-16 unit takes up to 3 bytes in UTF-8, and an ERROR frame allows 1024 bytes. */
 const MAX_REASON_LENGTH = 300;
 /** Errors that the requester has caused, so it learns the reason. */
 const REJECTIONS: readonly WeidaErrorCode[] = ['rejected', 'too-large', 'invalid-payload'];

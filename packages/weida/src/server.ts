@@ -40,7 +40,7 @@ export async function serve(addresses: string | readonly string[], options: Serv
     await server.close();
     throw error;
   }
-  // Clients that were waiting must not arrive before the caller has registered its paths.
+  // Start the sessions a tick later, so that the caller can register its paths before the first message is handled.
   setImmediate(() => started.resolve(undefined));
   return server;
 }

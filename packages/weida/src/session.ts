@@ -11,7 +11,7 @@ import type { Link } from './transport/link.js';
 import type { Stream } from './transport/stream.js';
 import { Semaphore } from './waiting.js';
 
-/** A message waits at most this long for missing earlier ones, in milliseconds. A dropped publication never arrives. */
+/** A message waits at most this long for missing earlier ones, in milliseconds. The limit is needed because a dropped publication never arrives. */
 const REORDER_WAIT_MS = 1000;
 
 /** An incoming message whose header was read. Its payload follows on the stream. */
@@ -166,14 +166,14 @@ export class Session {
       }
       if (frame.kind === 'HELLO') this.#negotiate(frame);
       else if (frame.kind === 'CURSOR') await this.#readReport(stream, frame.reportId, head);
-      // The reader has rejected an ERROR already. That test is for the compiler.
+      // The reader allows ERROR only in a reply, so it cannot arrive here. The comparison only narrows the type.
       else if (frame.kind !== 'ERROR' && this.link.endReason === undefined) this.#handler.onSubscription?.(this, frame);
       stream.stop();
       stream.endWriting();
     } catch (cause) {
       const error = this.handleReadError(cause);
       stream.abort(error);
-      // A sender may give up. A failed HELLO ends the link, which is reported then.
+      // No warning if the sender has canceled its stream, which is allowed. None for a failed HELLO either: it ends the link, and that end is reported.
       if (error.code !== 'canceled' && stream.role !== 'control') this.warn(error);
     }
   }
@@ -237,7 +237,7 @@ export class Session {
           // `cursor.record` returns false unless the level has progressed.
           if (event.type === 'record' && cursor.record(event.record)) this.#reports.get(reportId)?.onRecord(event.record);
         }
-        // The work that is reported can take any time.
+        // No timeout here: the other side may need any time to process the message.
         const chunk = await stream.read(Infinity);
         if (chunk === undefined) break;
         events = reader.push(chunk);

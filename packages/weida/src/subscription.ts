@@ -29,7 +29,7 @@ export class Subscriber<M> extends Inbox<M> implements Subscription<M> {
   readonly #subscribed = Promise.withResolvers<undefined>();
   readonly ready: Promise<void> = this.#subscribed.promise;
   readonly dialer: Dialer;
-  /** Resolves when it has stopped connecting. */
+  /** Resolves when the subscription has ended and no longer reconnects. */
   readonly finished: Promise<void>;
 
   constructor(transport: Transport, options: SubscriberOptions<M>) {

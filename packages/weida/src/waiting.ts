@@ -80,7 +80,7 @@ export class Condition {
   }
 }
 
-/** Cancels the current step of a call. Unlike an `AbortSignal`, it has one listener and costs almost nothing. */
+/** Cancels a call that waits in several steps, one after the other. Unlike an `AbortSignal`, it has one listener and costs almost nothing. */
 export class Cancellation {
   #error: WeidaError | undefined;
   #listener: ((error: WeidaError) => void) | undefined;
@@ -90,7 +90,7 @@ export class Cancellation {
     this.#listener?.(this.#error);
   }
 
-  /** Replaces the listener, because the step before has ended. Calls it immediately if the call is already canceled. */
+  /** Sets the listener of the current step, in place of that of the previous step. If the call is already canceled, the listener runs immediately. */
   onCancel(listener: (error: WeidaError) => void): void {
     this.#listener = listener;
     if (this.#error !== undefined) listener(this.#error);

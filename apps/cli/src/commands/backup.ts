@@ -50,7 +50,7 @@ export const rescueCommand = dataCommand('rescue')
     say('When you are ready, start the collector again.');
   });
 
-/** Returns the data folder of your collector. Throws if that uses PostgreSQL: a history in the folder would be an outdated one. */
+/** Returns the data folder of your collector. Throws if the collector uses PostgreSQL, because a history in that folder would be outdated. */
 function ownData(): string {
   const { data, store } = userSettings();
   if (store !== undefined) throw new CliError('the history is in PostgreSQL. Use pg_dump and pg_restore, or name a folder with --data', EXIT.usage);

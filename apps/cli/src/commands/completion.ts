@@ -6,7 +6,7 @@ import { fetchJson, findEndpoint } from '../endpoint.js';
 import { escapeText, print } from '../terminal.js';
 import { helpWords } from './help.js';
 
-/** Each script asks `aep` at every Tab, so it stays right after an upgrade. Without a suggestion, the shell offers files. */
+/** Each script asks `aep` at every Tab, so the suggestions are current after an upgrade. Without a suggestion, the shell offers files. */
 const SCRIPTS = {
   bash: `_aep() {
   local line
@@ -62,6 +62,7 @@ Add one line to the profile of your shell.
     for (const [value, about] of await suggest(self.parent ?? self, before, word)) {
       const firstSentence = about.replace(/\.(?: .*)?$/s, '');
       // Other programs choose the ids of sessions, and bash puts a suggestion into the command line without quotes.
+      // So a value with special characters could run a command, and is left out.
       if (value.startsWith(word) && /^[\w.-]+$/.test(value)) await print(`${value}\t${escapeText(firstSentence)}`);
     }
   });

@@ -67,7 +67,7 @@ export async function* runChecks(target: Target): AsyncGenerator<CheckResult> {
 
 /** Returns the discovery document, in which the endpoint lists its routes. An empty POST tests the token. */
 async function discover(target: Target): Promise<Message | undefined> {
-  // A probe takes its routes from the document, so this one gets a stand-in with the only route that it needs.
+  // A probe takes its routes from the discovery document, which is not loaded yet. So this probe gets a stand-in with the only route that it needs.
   const probe = new Probe(target, { endpoints: { events: 'events' } });
   const [document, post] = await Promise.all([probe.request(probe.url('events')), probe.post([])])
     .catch((error: unknown) => {

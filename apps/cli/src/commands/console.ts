@@ -17,7 +17,7 @@ export const consoleCommand = new Command('console')
 export async function printConsoleAddress({ phone, ...flags }: EndpointFlags & { readonly phone?: boolean }): Promise<void> {
   const { url, token } = await findEndpoint(flags);
   if (token === undefined) {
-    // Only to check that a collector answers there. `missing` goes into the error message if the endpoint lacks the route.
+    // This request only checks that a collector answers at `url`. If the endpoint lacks the route, `missing` goes into the error message.
     await fetchJson({ url, token }, 'api/sessions?limit=1', { missing: 'has no page' });
     if (phone === true) throw new CliError('--phone needs a token. Set AEP_TOKEN to a token of this collector');
     say('without a token, the page shows names and numbers only: set AEP_TOKEN to a token of this collector');

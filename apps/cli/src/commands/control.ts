@@ -92,7 +92,7 @@ async function findQuestion(endpoint: Endpoint, id: string, session: string | un
   for await (const wire of storedEvents(endpoint, { type: 'attention.requested', session })) {
     const { event } = wire;
     if (event.id !== id) continue;
-    // You may have read one question, and your answer would go to the other.
+    // If two different questions have this id, the user may have read one of them while the answer goes to the other.
     if (found !== undefined && (found.event.source !== event.source || !isSameRequest(found, wire))) throw new CliError(`two questions have the id ${id}. Answer in the terminal of the agent`);
     found = wire;
   }
@@ -130,7 +130,7 @@ export const rosterCommand = clientCommand('roster')
   .option(...TOKEN_FLAG)
   .addHelpText('after', '\nExample: aep roster')
   .action(async (flags) => {
-    // A link always subscribes. The roster needs no Events, so this filter matches few.
+    // `openLink` always subscribes. The roster needs no Events, so the filter names a rare type.
     await using link = await openLink(await findEndpoint(flags), { filter: { type: 'control.accepted' } });
     const entries = await link.client.roster();
     if (entries.length === 0) say('no agent with a session is connected');

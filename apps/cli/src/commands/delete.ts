@@ -29,7 +29,7 @@ export const pruneCommand = clientCommand('prune')
 const SESSIONS_PER_REQUEST = 10_000;
 /** Maximum number of sessions that are listed before the question. */
 const MAX_SHOWN = 10;
-/** Deleting takes about a second per GB. */
+/** Time limit of one request, with a wide margin: deleting takes about a second per GB. */
 const TIMEOUT_MS = 30 * 60_000;
 const TRANSCRIPTS_STAY = "The agent's own transcript is not deleted. To remove that text too, delete the session in the agent or in its folder, such as ~/.claude/projects.";
 
@@ -42,7 +42,7 @@ async function deleteSessions(ids: readonly string[], flags: DeleteFlags): Promi
   // An unset variable in a script would otherwise mean the current folder.
   if (folder === '') throw new CliError('--folder must not be empty', EXIT.usage);
   const endpoint = await findEndpoint(flags);
-  // With a URL, the client never falls back to the data folder. Hook calls of these sessions may wait in the spool, and only a collector takes them from there.
+  // With a URL, the client needs a running collector, and never reads the data folder instead. That folder lacks the hook calls that still wait in the spool.
   const history = new HistoryClient({ url: endpoint.url });
   const found = hasIds ? await Promise.all(ids.map((id) => history.find(id))) : [await history.sessions({ since, until: before, folder: folderNames(folder) })];
   // Two ids can mean the same session.

@@ -96,7 +96,7 @@ async function playInteractiveAgent(flags: EndpointFlags): Promise<void> {
 
   function cancel(session: Session, by: 'control' | 'user'): void {
     if (asked === undefined) return;
-    // After a command, the emitter names that as the cause. After Ctrl-C there is none.
+    // After a command, the emitter names that as the cause. After Ctrl-C there is no command.
     session.emit('attention.resolved', { subject: asked, run, ...(by === 'user' && { cause: asked }), data: { resolution: 'dismissed' } });
     session.emit('run.cancelled', { run, data: { by } });
     end(session, 'killed');

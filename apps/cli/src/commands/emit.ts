@@ -63,8 +63,8 @@ async function emit(file: string | undefined, flags: EmitFlags): Promise<void> {
 /** Returns the Event that the flags describe. An invalid payload is only a warning, because endpoints accept it (AEP-0003 §3.2). */
 function eventOf({ type = '', session, agent, subject, run, severity, ...flags }: EmitFlags): WireEvent {
   const source = sourceUri(defined({ host: 'localhost', agent, session: isAgentScoped(type) ? undefined : session }));
-  // No counter survives the end of this command, so each run starts a new epoch (AEP-0001 §7.1).
-  // Events about the agent itself, and those that others add to its session, have no position.
+  // No counter survives the end of this command, so each call of it starts a new epoch (AEP-0001 §7.1).
+  // Events about the agent itself have no position. Nor do commands and `attention.routed`, which do not come from the owner of the session.
   const position = isAgentScoped(type) || isForeignEmitter(type) ? {} : { seq: flags.seq ?? 0, epoch: flags.epoch ?? Date.now() };
   const data = flags.data === undefined ? undefined : jsonObjectFlag('data', flags.data);
   const members = { aep: AEP_VERSION, id: createId(), type, subject, time: new Date().toISOString(), source, agent, session, run, ...position, severity, data };

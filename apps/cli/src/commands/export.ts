@@ -22,7 +22,7 @@ export const exportCommand = filterCommand('export')
   .addHelpText('after', '\nExamples: aep export backup\n          aep export - --session s1 --since 7d > s1.jsonl\n          aep export backup --data ./history');
 exportCommand.action((target, flags) => exportEvents(target, flags, interruptSignal()));
 
-/** Characters that are collected before they are written. Each write may open every file of a folder. */
+/** Size of a batch in characters. Batches are large, because writing one may open the file of every session. */
 const BATCH_CHARS = 4_194_304;
 
 /** Writes the Events of a collector or a data folder as JSONL, to a folder of logs or to standard output. */

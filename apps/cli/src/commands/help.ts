@@ -23,7 +23,7 @@ export function helpWords(): readonly string[] {
 }
 
 function entries(): readonly Entry[] {
-  // The build collects them from the documentation of the packages: see scripts/collect-codes.mjs.
+  // The build collects the error codes from the documentation of the packages: see scripts/collect-codes.mjs.
   const codes = load('../dist/codes.json') as readonly Entry[];
   const settings = Object.entries(collectorSettings).flatMap(([key, setting]): Entry[] => {
     const text = `Setting: ${flagHelp(setting)}\n  Set ${key} in ${SETTINGS_FILE}, or the variable ${setting.env}.`;
@@ -41,7 +41,7 @@ async function explain(words: readonly string[]): Promise<void> {
   for (const [word, texts] of Map.groupBy(found, ([name]) => name)) await print(`${word}\n${texts.map(([, text]) => `  ${text}\n`).join('')}`);
 
   // A word can also be a command, as `spool` is.
-  // Without words, this stays `aep` itself, and prints its help.
+  // Without words, `command` stays the parent, so the help of `aep` is printed.
   let command: CommandUnknownOpts | null | undefined = helpCommand.parent;
   for (const word of words) command = command?.commands.find((each) => each.name() === word);
   command?.outputHelp();

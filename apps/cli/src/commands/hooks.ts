@@ -112,13 +112,16 @@ async function uninstall(agent: string, { project, dryRun }: HookFlags): Promise
   else say(change.after === undefined ? `removed ${change.file}, which had nothing but hooks of aep` : `removed the hooks of aep from ${change.file}`);
 }
 
-/** `aep hooks status`. Fails without hooks, if an agent has only broken ones, or if they go to a relay. A stopped collector is fine: calls wait for it. */
+/**
+ * `aep hooks status`. Fails if no hooks are installed, if an agent has a problem in every file with hooks, or if hook calls go to a relay.
+ * A stopped collector is not a failure, because hook calls wait for it in the spool.
+ */
 async function status(name: string | undefined, { json }: { readonly json?: boolean }): Promise<void> {
   const scopes: ScopeStatus[] = [];
   for (const agent of name === undefined ? AGENTS.keys() : [name]) {
     const [user, project] = await bothStatuses(agent);
     scopes.push({ agent, scope: 'user', ...user });
-    // In the home folder, both can be the same file.
+    // In the home folder, the settings of the project can be the same file as those of the user.
     if (project.file !== user.file) scopes.push({ agent, scope: 'project', ...project });
   }
   const collector = await collectorStatus();
@@ -133,7 +136,7 @@ async function status(name: string | undefined, { json }: { readonly json?: bool
 
 /** Returns the hooks in the settings of the user, and in those of the project in this folder. */
 export async function bothStatuses(agent: string): Promise<readonly [HookStatus, HookStatus]> {
-  // `folder` still reads the user's hooks, but also checks whether this project turns them off.
+  // With `folder`, `hookStatus` reads the hooks of the user, and checks whether the project in that folder turns them off.
   return [await hookStatus(agent, { folder: process.cwd() }), await hookStatus(agent, { project: process.cwd() })];
 }
 

@@ -66,6 +66,7 @@ async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Pr
     while (!isOver()) {
       const answer = await askAnswer(event, dialogue);
       if (isOver()) break;
+      // The only strings are `skip` and `quit`.
       if (typeof answer === 'string') return answer === 'skip';
       const { outcome } = await link.send(event.session ?? '', (sender, window) => sender.respond(event, answer, window));
       await print(outcomeText(outcome));

@@ -56,7 +56,10 @@ async function search(words: readonly string[], flags: FlagsOf<typeof searchComm
   if (left === flags.limit && flags.json !== true) say(`aep: found nothing. ${await adviceOf(history)}`);
 }
 
-/** Returns what to do after a search without results. The latest sessions show what is stored, also on another machine and without a collector. */
+/**
+ * Returns what to do after a search without results. It looks at the latest sessions to learn whether prompts are stored.
+ * That also works for a collector on another machine, and without a running collector.
+ */
 async function adviceOf(history: HistoryClient): Promise<string> {
   const turns = (await history.sessions({}, MAX_PAGE)).flatMap(({ turn }) => turn ?? []);
   if (turns.length === 0) return 'To add your past sessions, run: aep import --from all';
@@ -67,9 +70,9 @@ async function adviceOf(history: HistoryClient): Promise<string> {
 /** Returns a result as a line: time, session, place, and the text around the words. */
 function hitLine({ time, call, place, text = '', matches = [] }: Hit, session: Session | undefined): string {
   let end = 0;
-  const parts = matches.map(([start, next]) => {
-    const part = `${escapeText(text.slice(end, start))}${paint.bold(escapeText(text.slice(start, next)))}`;
-    end = next;
+  const parts = matches.map(([start, matchEnd]) => {
+    const part = `${escapeText(text.slice(end, start))}${paint.bold(escapeText(text.slice(start, matchEnd)))}`;
+    end = matchEnd;
     return part;
   });
   const where = [call?.tool, place].filter(Boolean).join(' ');

@@ -30,7 +30,7 @@ export const relayCommand = serverCommand('relay', relaySettings, async (sources
 
 async function startCollector(given: SettingSources): Promise<number> {
   const sources = { userConfig: settingsFile(), ...given };
-  // If a service runs an outdated collector, restart that first. `runCollector` then reports that one runs already.
+  // If a service runs an outdated collector, restart the service first. `runCollector` then finds the new collector, and reports that it is already running.
   await upgradeService(loadSettings(collectorSettings, sources).values.data);
   const { runCollector } = await import('@aepkit/collector');
   return await runCollector({ sources, hookCommand: HOOK_PROGRAM, main: MAIN_PROGRAM });

@@ -90,7 +90,7 @@ function statusLines(current: readonly Session[], now: number, { seenAt, finishe
   return lines;
 }
 
-/** Returns a warning if your own collector has lost hook calls since the last `--seen`. The sessions above it may then be out of date. */
+/** Returns a warning if your own collector has lost hook calls since the last `--seen`. The listed sessions may then be out of date. */
 function lostLines(url: string | undefined, { seenAt }: Seen): string[] {
   const lost = (url ?? variable('AEP_URL')) === undefined ? lostCalls(hookFolder(userSettings().data)) : undefined;
   return lost === undefined || lost.time <= seenAt ? [] : [`${formatCount(lost.count, 'hook call')} got lost lately. For details, run: aep doctor`];
@@ -128,7 +128,7 @@ function aligned(texts: readonly string[]): string[] {
   return cells.map((cell) => column(cell, width));
 }
 
-/** `aep emit`, and emitters without a `host`, say `localhost`. That can be any machine, so it has no name here. */
+/** `aep emit` and emitters without a `host` have `localhost` in their source. That can be any machine, so the result is empty for them. */
 function machineOf({ source }: Session): string {
   const host = URL.parse(source)?.hostname ?? '';
   return host === 'localhost' ? '' : host;

@@ -17,7 +17,7 @@ import { importPast } from './import.js';
 /** `aep setup`. */
 export const setupCommand = new Command('setup')
   .description('Connect your agents, and choose what aepkit stores.')
-  // An open pipe would keep this process running.
+  // If a script pipes the answers in, the open pipe would keep this process running.
   .action(() => setup().finally(() => process.stdin.destroy()));
 
 const YES_OR_NO = { y: 'Yes', n: 'No' };
@@ -32,7 +32,7 @@ async function setup(): Promise<void> {
   const wasReadable = origins.capture === 'default' || values.capture === 'redacted' || values.capture === 'full';
   const levels = { 1: 'Readable prompts, commands and answers (recommended)', 2: 'Names and numbers only' };
   const isReadable = (await choose('What should aepkit store? It removes the keys, tokens and passwords that it recognises.', levels, wasReadable ? '1' : '2')) === '1';
-  // A stricter level, such as `none`, stays as it is. `full` becomes `redacted`, since the question promises to remove secrets.
+  // Answer 2 keeps a stricter level, such as `none`. Answer 1 turns `full` into `redacted`, since the question promises to remove secrets.
   if (isReadable || wasReadable) await saveSettings(SETTINGS_FILE, { capture: isReadable ? 'redacted' : 'default' });
 
   const autostart = (await choose('Should your agents start aepkit in the background if it does not run?', YES_OR_NO, values.autostart ? 'y' : 'n')) === 'y';
@@ -63,7 +63,7 @@ async function connectAgents(data: string): Promise<void> {
 async function offerHooks(agent: string, question: string, data: string): Promise<void> {
   const answer = await choose(question, { ...YES_OR_NO, s: 'Show the change first' }, 'y');
   if (answer === 'n') return;
-  // `holdS` keeps the wait for answers that the installed hooks already have.
+  // `holdS` is how long a permission prompt waits for an answer in aepkit. Keep the value of the installed hooks.
   const change = await installHooks(agent, { program: HOOK_PROGRAM, data, holdS: (await hookStatus(agent)).holdS, dryRun: answer === 's' });
   if (answer === 's') {
     await print(paintedDiff(change));

@@ -23,7 +23,7 @@ async function show(id: string, flags: FlagsOf<typeof showCommand>): Promise<voi
   const [session] = await history.find(id);
   const route = `sessions/${session.key}`;
   const all = await allRows<Turn>(history, `${route}/turns`);
-  // Numbers have the order of arrival, and an import adds past turns after later ones.
+  // Sort by time, because turns are numbered in order of arrival, and an import can add old turns after newer ones.
   const turns = all.filter(({ number }) => number === (flags.turn ?? number)).sort((a, b) => a.startedAt - b.startedAt);
   const latest = turns.at(-1);
   if (latest === undefined && flags.turn !== undefined) throw new CliError(`the session has ${formatCount(all.length, 'turn')}. Leave out --turn to list them`, EXIT.usage);
@@ -58,7 +58,7 @@ async function allRows<Row extends Turn | Call>(history: HistoryClient, route: s
 
 function turnLine({ startedAt, outcome, number, calls, failedCalls }: Turn, session: Session, cost: Cost | undefined): string {
   const failed = failedCalls === 0 ? '' : paint.red(`, ${failedCalls} failed`);
-  // A cost that the agent stated is exact. Less than a cent is printed as `<$0.01`, which needs no "about" either.
+  // `estimatedUsd` is the part of the cost that comes from list prices and not from the agent. Print "about" only if that part is at least a cent.
   const about = (cost?.estimatedUsd ?? 0) >= 0.01 ? 'about ' : '';
   const price = typeof cost?.usd === 'number' ? `, ${about}${formatCost(cost.usd)}` : '';
   const state = session.state === 'quiet' && outcome === 'working' ? 'no end reported' : outcome;

@@ -38,7 +38,7 @@ spoolCommand
 
 /** Timeout of one request, in milliseconds. */
 const FLUSH_TIMEOUT_MS = 30_000;
-/** The calls of all agents wait in one spool. The hook route of any agent accepts them. */
+/** `hookTarget` needs an agent for its route. Any will do: the calls of all agents wait in one spool, and every hook route accepts them. */
 const ANY_AGENT = 'claude-code';
 
 /** Shows the number of calls that wait for each collector. */
@@ -56,7 +56,7 @@ async function spoolStatus({ json }: { readonly json?: boolean }): Promise<void>
   if (spools.length === 0) say(spoolFolder() === undefined ? 'the spool is turned off: AEP_SPOOL=off' : 'no hook calls are waiting');
 }
 
-/** Returns the spools of this user. The target `collector` is the one of the data folder. */
+/** Returns the spools of this user. The spool in the data folder has the target `collector`. Other targets are named after a URL, such as `local-8787`. */
 export async function findSpools(data: string): Promise<readonly (readonly [target: string, path: string])[]> {
   const root = spoolFolder();
   if (root === undefined) return [];

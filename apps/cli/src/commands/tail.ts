@@ -72,7 +72,7 @@ export async function tail(logOrUrl: string | undefined, flags: FlagsOf<typeof t
 
 async function* followCollector(endpoint: Endpoint, capture: Capture | undefined, { filter, live, follow, positionFile, signal }: TailOptions): AsyncGenerator<WireEvent> {
   const positions = positionFile && (await sessionPositions(positionFile));
-  // A reconnect must not bring the Events that --live skips.
+  // With `resume: 'all'`, a reconnect requests all stored Events, also those that --live skips. `positions` only continues the known sessions.
   const start = live === true ? ({ resume: 'positions' } as const) : ({ from: 'all', resume: 'all' } as const);
   const consumer = new SseConsumer({ ...routeOf(endpoint, 'stream'), ...defined({ filter, capture, positions }), ...start, live: follow, signal });
   const silence = setTimeout(() => say(`waiting for ${endpoint.url}`), SILENCE_MS).unref();
@@ -92,7 +92,7 @@ async function* followCollector(endpoint: Endpoint, capture: Capture | undefined
   }
 }
 
-/** Another attempt does not help if the history is damaged. Only then does the error of the health check name `aep rescue`. */
+/** Throws if the history is damaged, because reconnecting does not help then. The error of the health check names `aep rescue` only in that case. */
 async function throwIfDamaged(endpoint: Endpoint): Promise<void> {
   await request(endpoint, 'healthz').catch((error: unknown) => {
     if (error instanceof CliError && error.message.includes('aep rescue')) throw error;

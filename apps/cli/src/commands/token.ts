@@ -58,7 +58,7 @@ type FileFlags = FlagsOf<ReturnType<typeof fileCommand>>;
 
 async function createToken(name: string, { scope, agent, session, expires: expiresAt, rate, ...flags }: FlagsOf<typeof createCommand>): Promise<void> {
   if (scope === undefined) throw new CliError('say what the token may do: --scope with one or more of emit, observe, control and metrics', EXIT.usage);
-  // By its prefix, redaction recognises the token.
+  // The prefix lets redaction recognise the token as a secret.
   const token = `aep_${randomBytes(32).toString('hex')}`;
   const line = tokenLine({ name, token, scopes: scope, only: { ...(agent && { agent }), ...(session && { session }) }, expiresAt, rate });
   const { file, count } = await changeTokens(flags, (text, names) => {
@@ -122,7 +122,7 @@ async function changeTokens(flags: FileFlags, change: (text: string, names: read
   const file = await realpath(found.file).catch(() => found.file);
   makeFolder(dirname(file));
   // The new file is private to this user. A collector of another user could not read it, and would keep its old tokens.
-  // If a collector runs, its key belongs to its user.
+  // The token file may belong to root, so also check the file `owner-token`. It belongs to the user of the running collector.
   const isForOtherUser = [existsSync(file) ? file : dirname(file), ownerTokenFile(found.data)].some(belongsToOtherUser);
   if (isForOtherUser) throw new CliError(`${file} is for another user. Run this command as the user of the collector, who has to own the file`, EXIT.usage);
   const count = await withLock(`${file}.lock`, async () => {
@@ -138,7 +138,7 @@ async function changeTokens(flags: FileFlags, change: (text: string, names: read
   return { file, count };
 }
 
-/** The owner 0 does not count: a collector of root can read any file, and Windows reports 0 for all files. */
+/** User id 0 never counts as another user: a collector that runs as root can read any file, and Windows reports 0 for all files. */
 function belongsToOtherUser(path: string): boolean {
   const uid = ignoreErrors(() => statSync(path).uid) ?? 0;
   return uid !== 0 && uid !== process.getuid?.();

@@ -16,7 +16,7 @@ import { confirm } from '../prompts.js';
 import { serviceStatus, uninstallService } from '../service/service.js';
 import { say } from '../terminal.js';
 
-/** Names in a hook folder. In a data folder that a person has chosen, `hook` can have other files, too. */
+/** Names that aepkit uses in a hook folder. Only these are deleted, because `hook` in a data folder that a person has chosen can have other files, too. */
 const HOOK_PROGRAMS = ['launch', 'node', ...['aep', ...AGENTS.keys()].map((name) => `${name}.mjs`)];
 const HOOK_DATA = ['socket', 'spool', 'started', 'settings.json', 'lost.json'];
 
@@ -32,7 +32,7 @@ async function uninstall({ yes, deleteData }: FlagsOf<typeof uninstallCommand>):
   const data = resolve(userSettings().data);
   if (yes !== true && !(await confirm('Disconnect all agents and stop aepkit?'))) throw new CliError('nothing was changed');
   const failures = await removeHooks();
-  // Agents that run keep their hooks. Without these files, those do nothing, and cannot start the collector again.
+  // A running agent still calls the removed hooks. Without their programs, the hooks do nothing and cannot start the collector again.
   for (const folder of new Set([hookFolder(data), hookFolder()])) {
     for (const name of await readdir(folder).catch(() => [])) if (HOOK_PROGRAMS.includes(name)) await rm(join(folder, name), { force: true });
   }
@@ -42,7 +42,7 @@ async function uninstall({ yes, deleteData }: FlagsOf<typeof uninstallCommand>):
   const places = await dataPlaces(data);
   const isDeleting = places.length > 0 && (deleteData === true || (yes !== true && (await confirmDeletion(places))));
   if (isDeleting) {
-    // The default folder is deleted too. If `data` is another one, a second collector may use it.
+    // The default data folder is deleted too. If `data` is another folder, a second collector may run on the default one.
     await stopCollector(dataFolder());
     for (const place of places) if (existsSync(place)) await deletePlace(place, data);
     say('Deleted history and settings.');
@@ -82,7 +82,7 @@ async function dataPlaces(data: string): Promise<readonly string[]> {
   return [...new Set([data, ...defaultFolders(), log])].filter((path) => isAbsolute(path) && existsSync(path));
 }
 
-/** Returns the folders that only aepkit uses. A folder in AEP_STATE can be any, so that variable is ignored. */
+/** Returns the folders that only aepkit uses. AEP_STATE is ignored, because it can name a folder with other files. */
 function defaultFolders(): readonly string[] {
   return [dataFolder(), dirname(hookFolder()), dirname(settingsFile()), stateFolder({ home: homedir(), env: { ...process.env, AEP_STATE: '' } })];
 }
@@ -94,7 +94,7 @@ async function confirmDeletion(places: readonly string[]): Promise<boolean> {
 
 /** Deletes a folder or file of aepkit. If a folder can have other files too, only those of aepkit are deleted. */
 async function deletePlace(place: string, data: string): Promise<void> {
-  // A folder that a person has chosen can be any, even the home folder. Removing only a link to one would leave the history.
+  // A person can choose any folder, even the home folder, by a setting or by a link. Removing only the link would leave the history.
   const isLinked = (await lstat(place)).isSymbolicLink() && (await stat(place)).isDirectory();
   const isShared = isLinked || (place === data && !defaultFolders().includes(place)) || isInside(place, MAIN_PROGRAM);
   if (isShared) {
@@ -109,7 +109,7 @@ async function deletePlace(place: string, data: string): Promise<void> {
   if (isInside(homedir(), place) && top.startsWith('.')) await removeFolders(place, join(homedir(), top));
 }
 
-/** Returns what aepkit has written into a folder. Its `tokens` is a file, so a folder of that name stays. */
+/** Returns what aepkit has written into a folder. aepkit writes `tokens` as a file, so a folder of that name is left out. */
 async function ownFiles(folder: string): Promise<readonly string[]> {
   const entries = await readdir(folder, { withFileTypes: true });
   const names = entries.filter((entry) => isDataFile(entry.name) && (entry.name !== 'tokens' || !entry.isDirectory())).map(({ name }) => name);

@@ -54,8 +54,9 @@ export function usageLines(usage: UsageReport, notesOf = summary): string[] {
   const rows = by === 'day' ? usage.rows.filter((row) => !isEmpty(row)) : usage.rows;
   const names = rows.map((row) => oneLine(nameOf(row, usage)));
   const width = Math.min(MAX_NAME_COLUMNS, Math.max('Total'.length, ...names.map((name) => stringWidth(name))));
-  // Each cell has 10 columns. The last one, the cost, has another for the + that marks unknown prices.
+  // Each cell is 10 characters wide. The last cell, the cost, has one more character for the + that marks unknown prices.
   const line = (name: string, cells: readonly string[]): string => `${column(name, width)}  ${cells.map((cell, index) => cell.padStart(index === cells.length - 1 ? 11 : 10)).join('')}`.trimEnd();
+  // `groups` is the number of rows without the limit.
   const more = groups > usage.rows.length ? [paint.dim(`${formatCount(groups - rows.length, by)} more: use --limit`)] : [];
   return [
     paint.dim(line(by.replace(/^./, (letter) => letter.toUpperCase()), ['tokens', 'cached', 'turns', 'calls', 'cost '])),

@@ -19,7 +19,7 @@ validateCommand.action(validate);
 
 type Issue = Pick<PayloadIssue, 'severity' | 'message'> & { readonly code: string; readonly path?: string };
 
-/** Maximum number of questions whose line is remembered. The end reports those that were never closed. */
+/** Maximum size of `questionLines`. A question that is never closed shows only at the end of the file, but is reported with its own line. */
 const MAX_REMEMBERED = 1_000_000;
 
 /** Prints each problem. The exit code is 1 if there is an error. Warnings do not count. */
@@ -38,7 +38,7 @@ async function validate(file: string, flags: FlagsOf<typeof validateCommand>): P
     if (item.type === 'blank') await report({ severity: 'warning', code: 'blank-line', message: 'a log must not have blank lines' });
     if (item.type === 'note' && item.code === 'byte-order-mark') await report({ ...item, severity: 'warning', message: 'the file begins with a byte-order mark' });
     if (item.type === 'bad') await report({ ...item, severity: 'error' });
-    // Further lines of an unknown protocol version. Only the first one was printed.
+    // For an unknown protocol version, only the first line is printed as an error. The other lines are only counted.
     if (item.type === 'skipped') counts.error += item.count;
     if (item.type !== 'event') continue;
     counts.event += 1;

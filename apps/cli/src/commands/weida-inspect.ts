@@ -26,7 +26,8 @@ const MAGIC = 0x57;
 
 /**
  * Prints the frames of a weida stream with their offsets, and the first error. The input is a file, standard input (`-`) or hex digits. A file can
- * also contain hex digits, and several streams if each ends with its header. The exit code is 1 if there is an error.
+ * also contain hex digits. A further stream may follow a frame that has only a header, which is any frame but DATA and CURSOR.
+ * The exit code is 1 if there is an error.
  */
 async function inspect(input: string, { json, stream, maxHeaderBytes }: FlagsOf<typeof inspectCommand>): Promise<void> {
   const show = (finding: Finding, text: string) => print(json === true ? JSON.stringify(finding, wireValue) : escapeText(`${String(finding.at).padStart(8)}  ${text}`));
@@ -35,10 +36,10 @@ async function inspect(input: string, { json, stream, maxHeaderBytes }: FlagsOf<
   let reader = new FrameReader({ stream, maxHeaderBytes });
   /** Offset of the current stream in the input. */
   let base = 0;
-  /** The last part of the input, which is only counted. */
+  /** Start of the bytes that are counted but not printed: a payload, or bytes after a finished stream that do not start a new one. */
   let rest: { readonly type: 'payload' | 'ignored'; readonly at: number } | undefined;
 
-  /** Byte by byte: if a larger piece has an error, the reader returns none of it, not even the frames before the error. */
+  /** Passes one byte to the reader. Given a larger piece with an error, the reader would throw without returning the frames before the error. */
   async function readByte(byte: number, offset: number): Promise<void> {
     if (reader.finished && byte !== MAGIC) {
       rest = { type: 'ignored', at: offset };

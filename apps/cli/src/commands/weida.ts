@@ -164,13 +164,13 @@ async function publishLines(publisher: Publisher, signal: AbortSignal): Promise<
   process.stdin.destroy();
 }
 
-/** Prints one line for each complete message, and settles it if it comes from a queue. */
+/** Prints one line for each complete message, and then removes the message from its queue, if it has one. */
 async function printMessages(messages: Messages<Message | Delivery>, flags: { readonly json?: boolean; readonly count?: number }): Promise<void> {
   let printed = 0;
   for await (const message of messages) {
     const { topic, header } = message;
     const payload = await message.text({ maxBytes: MAX_PRINTED_BYTES }).catch((error: unknown) => {
-      // A queue would deliver the same message again and again.
+      // Only a message from a queue has `processed`. If we skipped it, the queue would deliver it again and again.
       if ('processed' in message) throw error;
       warn(error);
     });

@@ -118,7 +118,7 @@ async function checkFilters(probe: Probe): Promise<void> {
   await expectSeqs(probe, 'the Events that match session, type and severity', readers, [0, 1, 2]);
   for (const filter of [{ type: '*' }, { seq: 1 }, { severity: { gt: 'info' } }]) {
     const { status } = await probe.request(probe.url('stream', { filter }), undefined, { accept: 'text/event-stream' });
-    // These filters are invalid. Any 4xx passes, and the error names the usual one.
+    // These filters are invalid. Any 4xx passes. For another status, the check fails and names 400 as expected.
     if (status < 400 || status >= 500) expectEqual(`status for the filter ${JSON.stringify(filter)}`, status, 400);
   }
 }
@@ -172,6 +172,7 @@ async function checkExhaustion(probe: Probe): Promise<void> {
   const seq = (await stream.next('the earliest Event'))?.seq;
   expectEqual('comment before the earliest Event', stream.comments.find((text) => text.startsWith('replay-exhausted')), `replay-exhausted ${session} 0:${String(seq)}`);
   if (!hasSocket(probe)) return;
+  // `probe.subscribe` gives its subscription the id `first`.
   const socket = await probe.subscribe({ from });
   const [marker, earliest] = [await socket.next('replay-exhausted'), await socket.next('the earliest Event')];
   expectMembers('frame before the earliest Event', marker, { type: 'replay-exhausted', sub: 'first', session, earliest: { epoch: 0, seq: earliest?.seq } });

@@ -22,7 +22,7 @@ export type Message = Readonly<Record<string, unknown>>;
 export interface Target extends Endpoint {
   /** Longest wait for one answer. */
   readonly timeoutMs: number;
-  /** Whether the replay buffer may be overfilled. */
+  /** Whether a check may overfill the replay buffer of the endpoint (`--exhaust`). That can evict other Events. */
   readonly exhaust: boolean;
 }
 
@@ -68,7 +68,7 @@ export interface Socket extends Reader {
   ask(message: Message): Promise<Message | undefined>;
 }
 
-/** The connections and the session of one check. Other traffic at the endpoint does not disturb it. */
+/** The connections and the session of one check. The session is new, so other traffic at the endpoint does not disturb the check. */
 export class Probe {
   readonly session: string = `conformance-${createId()}`;
   readonly target: Target;
@@ -126,7 +126,7 @@ export class Probe {
     if (status !== 207 || events.length === 1) expectEqual('status for valid Events', status, 202);
   }
 
-  /** Emits one more Event, and returns the Events that each reader gets before it. So no check waits to see that nothing comes. */
+  /** Emits a last Event as an end mark, and returns the Events that each reader gets before it. So a check needs no timeout to see that an Event did not come. */
   async collect(...readers: readonly Reader[]): Promise<Message[][]> {
     const last = this.event();
     await this.emit(last);
@@ -182,7 +182,7 @@ export class Probe {
   /** Opens a WebSocket and sends nothing. */
   async socket(): Promise<Socket> {
     const socket = new WebSocket(this.url('socket'), { headers: bearer(this.target.token), maxPayload: MAX_BYTES });
-    // Errors reach the check through `once` and `on`. This listener is for those after its end.
+    // Errors reach the check through `once` and `on`. This listener keeps an error after the end of the check from crashing the process.
     socket.on('error', () => undefined);
     this.#end.signal.addEventListener('abort', () => socket.terminate());
     let size = 0;

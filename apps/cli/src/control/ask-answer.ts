@@ -34,7 +34,7 @@ export async function askAnswer(event: AepEvent, dialogue: Dialogue): Promise<Re
   }
 }
 
-/** Introduces a question. Returns its prompt, and a function that reads the line after it. That returns undefined to ask again. */
+/** Prints the options of a question, and returns its prompt. `read` turns the typed line into a reply, or returns undefined to ask again. */
 function questionOf({ data }: AepEvent, dialogue: Dialogue): { prompt: string; read: (line: string) => Reply | Promise<Reply> | undefined } {
   const options = listChoices(data?.options, dialogue);
   if (options.length > 0) return { prompt: `answer 1-${options.length}, and a reason if you like`, read: (line) => readOption(options, line, dialogue) };
@@ -110,7 +110,7 @@ function booleanOf(line: string): boolean | undefined {
 
 /**
  * Opens standard input for answers. In a terminal, only a line that is typed after a question answers it. In a script, the lines answer the
- * questions in their order. A menu would not do here: one stray Enter would allow a command.
+ * questions in their order. There is no menu with a preselected option, because one stray Enter would then allow a command.
  *
  * @param changed is woken by each line, and by the end of the input
  */

@@ -26,7 +26,7 @@ interface LinkOptions {
   readonly retries?: number;
 }
 
-/** Creates a command with this time for the agent to accept it. */
+/** Creates a command. `ackWindowMs` is the time that the agent has to accept it. */
 export type CreateCommand = (sender: Sender, window: { readonly ackWindowMs?: number }) => SentCommand;
 
 /** Opens a connection for commands and their answers. Throws CliError. */
@@ -50,7 +50,7 @@ export async function openLink(endpoint: Endpoint, { filter, onEvent, id, ackWin
     // A repeated command may have its answer already.
     const earlier = id === undefined ? [] : await Array.fromAsync(storedEvents(endpoint, { session }));
     let sent = create(sender, defined({ ackWindowMs: ackWindow ?? (await windowOf(client, session)) }));
-    // Only now, because the sender ignores Events of a command that it has not created yet.
+    // This must follow `create`, because the sender ignores Events of a command that it has not created yet.
     earlier.forEach(observe);
     for (let left = retries; ; left -= 1) {
       const receipt = await client.command(sent.wire);
@@ -99,6 +99,7 @@ export async function* storedEvents(endpoint: Endpoint, filter: object): AsyncGe
   for await (const item of new SseConsumer({ ...routeOf(endpoint, 'stream'), filter: JSON.stringify(filter), from: 'all', live: false })) {
     if (item.type === 'event') yield item.event;
     if (item.type === 'rejected') throw rejectedError(endpoint, item);
+    // `retryInMs` is set only if the stream broke off before its end.
     if (item.type === 'closed' && item.retryInMs !== undefined) throw closedError(endpoint, item);
   }
 }

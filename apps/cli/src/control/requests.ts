@@ -13,13 +13,13 @@ export const REQUEST_TYPES: readonly string[] = ['attention.requested', 'attenti
 const MAX_REQUESTS = 10_000;
 
 /**
- * Finds the open questions in a stream of Events. An answer may come before its question, but `session.ended` closes only known questions.
- * Only the source of a question can close it. Otherwise any emitter could hide it.
+ * Finds the open questions in a stream of Events. An answer closes its question even if the answer arrives first. `session.ended` closes only
+ * questions that have already arrived. Only the source of a question can close it. Otherwise any emitter could hide a question.
  */
 export class OpenRequests {
   readonly #open = new BoundedMap<WireEvent>(MAX_REQUESTS);
   readonly #ended = new BoundedMap<AepEvent>(MAX_REQUESTS);
-  /** Source of each id. */
+  /** `source` of the latest question with each `id`, to notice two sources that use the same id. */
   readonly #sources = new BoundedMap<string>(MAX_REQUESTS);
   readonly #disputedIds = new BoundedMap<true>(MAX_REQUESTS);
 
@@ -70,6 +70,7 @@ export class OpenRequests {
   }
 }
 
+/** Returns whether both Events have the same source and session, and the question has the lower position. */
 function isBefore(request: AepEvent, end: AepEvent): boolean {
   const [from, to] = [positionOf(request), positionOf(end)];
   if (from === undefined || to === undefined) return false;

@@ -11,7 +11,7 @@ import { unreadable } from '../command.js';
 /** Files of one log: the rotated ones, oldest first, then the current one. `-` is standard input. */
 export type LogFiles = readonly string[];
 
-/** Maximum number of logs that are merged. More logs of a session are read after them. */
+/** Maximum number of logs in a group, whose Events are merged. A session with more logs gets several groups. */
 const MAX_MERGED = 64;
 
 /**
@@ -62,8 +62,8 @@ function logName(file: string): string | undefined {
 }
 
 /**
- * Names show the age of rotated files if all have a number, or all have a time. Otherwise the time of the last change decides, which a copy does
- * not preserve.
+ * Sorts the files of a log by age. The names decide if all rotated files have a number, or all have a date. The time of the last change decides
+ * only otherwise, because copying a file can change that time.
  *
  * @param files sorted by name
  */

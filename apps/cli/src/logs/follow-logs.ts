@@ -41,7 +41,7 @@ export async function* followLogs(root: string, { filter, live, lines, follow, p
   const { positions, track, save } = await logPositions(positionFile);
   /** State of the files of each log when it was last read. */
   let states = new Map<string, string>();
-  /** Start in a log that has no position. */
+  /** Where to begin in a log that has no entry in `positions`. */
   let start: 'start' | 'end' = live === true ? 'end' : 'start';
   let invalidLines = 0;
 
@@ -96,7 +96,7 @@ export async function* followLogs(root: string, { filter, live, lines, follow, p
     const stats = await stat(root).catch(() => undefined);
     if (stats === undefined && !follow) throw new CliError(`${root} does not exist. To wait for it, leave out --no-follow`, EXIT.usage);
     const isFolder = stats?.isDirectory() === true;
-    // This moves the positions to the end, so the next line repeats nothing.
+    // `lastOf` reads the logs to their ends and so moves `positions` there. The second `yield*` therefore repeats no Event.
     if (lines !== undefined && stats !== undefined) yield* await lastOf(isFolder ? readChangedLogs() : readLog(root, { once: true }), lines, { byTime: isFolder });
     yield* isFolder ? followFolder() : readLog(root, { once: !follow });
   } catch (error) {

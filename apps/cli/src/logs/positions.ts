@@ -52,7 +52,7 @@ export async function logPositions(file: PositionFile | undefined) {
   const inOrder = serial();
   let timer: NodeJS.Timeout | undefined;
   let failure: Error | undefined;
-  /** Takes the position of the open log. That is slower than reading a line, so it only happens before a write. */
+  /** Copies the position of the open log to `positions`. That is slower than reading a line, so `save` calls it only before a write. */
   let update: (() => void) | undefined;
 
   async function save(): Promise<void> {
@@ -62,7 +62,7 @@ export async function logPositions(file: PositionFile | undefined) {
     if (file !== undefined && positions.size > 0) await inOrder(() => writePositions(file.path, { logs: Object.fromEntries(positions) }));
   }
 
-  /** Yields the items of a log. The position after an item is saved only when the caller is done with it. */
+  /** Yields the items of a log. The position after an item is taken only when the caller asks for the next item or ends the iteration. */
   async function* track(log: string, follower: JsonlFollower): AsyncGenerator<FollowItem> {
     const takePosition = (): void => {
       const position = follower.position();
@@ -70,6 +70,7 @@ export async function logPositions(file: PositionFile | undefined) {
     };
     try {
       for await (const item of follower) {
+        // The follower is already past this item, so a save must not take its position yet.
         update = undefined;
         yield item;
         update = takePosition;

@@ -11,7 +11,7 @@ import { CliError, EXIT, unreadable } from '../command.js';
 /** Maximum length of a line for `import` and `tail`, in bytes. The collector has its own limit. */
 export const MAX_LINE_BYTES = 67_108_864;
 
-/** A line of a file. Only the first line of an unknown version is `bad`. At the end of the file, `skipped` counts the others. */
+/** A line of a file. For each unknown protocol version, only the first line is `bad`. A `skipped` item at the end of the file counts the other such lines. */
 export type Line = (JsonlItem | { readonly type: 'skipped'; readonly line: number; readonly count: number }) & { readonly file: string };
 
 /** Yields the lines of files, one file after the other. `-` is standard input. Ends early if the signal is aborted. Throws CliError. */
@@ -40,8 +40,8 @@ export async function* readLines(files: readonly string[], maxLineBytes = DEFAUL
 }
 
 /**
- * Merges logs of the same session by time. The order within each log stays. So a command, which is in the log of its sender, comes after the
- * Event that it answers.
+ * Merges logs of the same session by time, and keeps the order within each log. A command is in the log of its sender, not in the log of the
+ * agent. The merge puts the command after the Event that it answers.
  */
 export async function* mergeByTime(logs: readonly AsyncGenerator<Line, void>[]): AsyncGenerator<Line> {
   const nextLines = new Map<AsyncGenerator<Line, void>, Line>();

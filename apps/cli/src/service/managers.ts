@@ -61,7 +61,7 @@ function systemd(user: UserEnvironment): ServiceManager {
     encoding: 'utf8',
     log: 'journalctl --user-unit aepkit',
     quote,
-    // `/usr/bin/env` starts Node, since systemd rejects some characters in the path of a program. Exit code 2 means wrong settings.
+    // `/usr/bin/env` starts Node, since systemd rejects some characters in the path of a program. Exit code 2 means wrong settings, so a restart would not help.
     describe: ({ node, main, env }) => `[Unit]
 Description=${DESCRIPTION}
 ConditionPathExists=${escapePercent(main)}
@@ -97,7 +97,7 @@ function launchd({ home }: UserEnvironment): ServiceManager {
     encoding: 'utf8',
     log,
     quote,
-    // Agents wait for the collector, so the system must not slow it down as it does with background work.
+    // Agents wait for the collector, so its `ProcessType` is `Interactive`. launchd would otherwise slow it down as background work.
     describe: ({ node, main, env }) => `<?xml version="1.0" encoding="UTF-8"?>
 <plist version="1.0">
 <dict>
@@ -170,7 +170,7 @@ function taskScheduler(user: UserEnvironment): ServiceManager {
     probe: ['schtasks', '/?'],
     enable: [['schtasks', '/Create', '/F', '/TN', name, '/XML', file], ['schtasks', '/Run', '/TN', name]],
     disable: [['schtasks', '/End', '/TN', name], ['schtasks', '/Delete', '/F', '/TN', name]],
-    // schtasks would translate the state.
+    // schtasks would print the state in the language of the user, and `running` would not match it.
     query: ['powershell', '-NoProfile', '-Command', `(Get-ScheduledTask -TaskName ${literal(name)}).State`],
     running: /^Running/,
   };

@@ -28,7 +28,7 @@ export interface ServiceStatus {
 
 /** Longest wait for a command of the service manager, in milliseconds. */
 const MAX_COMMAND_MS = 60_000;
-/** Variables that say where things are. Commands and service have to agree on them. Others can be secret. */
+/** Variables with paths, on which commands and service have to agree. The service does not get the whole environment, which can contain secrets. */
 const PATH_VARIABLES = ['XDG_CONFIG_HOME', 'XDG_DATA_HOME', 'XDG_STATE_HOME', 'AEP_CONFIG', 'AEP_DATA', 'AEP_STATE', 'NODE_EXTRA_CA_CERTS'];
 
 const manager = serviceManager({ platform: process.platform, env: process.env, home: homedir() });
@@ -62,14 +62,14 @@ export async function installService(data: string): Promise<void> {
     throw new CliError(`cannot use ${manager.title} here (${(error as Error).message}). Let your agents start aepkit instead: aep setup`);
   });
   await rejectForeignFile();
-  // This link follows upgrades of Node.
+  // `node` in the hook folder is a link that `restart` writes. It points to Node by a name that upgrades keep.
   const node = process.platform === 'win32' ? nodePath() : join(hookFolder(data), 'node');
   makeFolder(dirname(manager.file));
   await replaceFile(manager.file, Buffer.from(manager.describe({ node, main: MAIN_PROGRAM, env: await serviceEnvironment() }), manager.encoding));
   await restart(data);
 }
 
-/** After an upgrade, lets the service run the new code. Otherwise the collector in a terminal would replace it, and end with that terminal. */
+/** Restarts the service if its collector is outdated. Otherwise `aep collector` in a terminal would replace that collector, and end with the terminal. */
 export async function upgradeService(data: string): Promise<void> {
   if (process.env.AEPKIT_SERVICE === '1') return;
   const { running, current } = await serviceStatus();
@@ -82,7 +82,7 @@ export async function uninstallService(data: string): Promise<boolean> {
   await rejectForeignFile();
   const wasRunning = await isRunning();
   await disable();
-  // Task Scheduler ends only the loop around the collector.
+  // On Windows, `disable` ends only the PowerShell loop that restarts the collector, not the collector itself.
   if (wasRunning) await stopCollector(data);
   await rm(manager.file);
   await removeFolders(manager.file, dirname(dirname(manager.file)));
@@ -103,7 +103,7 @@ async function restart(data: string): Promise<void> {
   if (!(await waitForCollector(data))) throw new CliError(`the service is installed, but its collector did not start. Its log says why: ${manager.log}`);
 }
 
-/** The commands fail if the service is not enabled, or does not run. */
+/** Ignores errors, because the commands fail if the service is not enabled, or does not run. */
 async function disable(): Promise<void> {
   for (const command of manager.disable) await run(command).catch(() => undefined);
 }

@@ -32,7 +32,7 @@ export interface Declaration<P = Parameters, Answer = unknown> {
   readonly contentType?: string;
 }
 
-/** Adds a route. It returns its answer, or a `Response` if that needs other headers. */
+/** Adds a route. `handle` returns the answer, which is sent as JSON, or a whole `Response` if it needs other headers. */
 export type AddRoute = <Answer, P extends Parameters = Readonly<Record<string, never>>>(
   name: RouteName,
   declaration: Declaration<P, Answer>,
@@ -68,7 +68,7 @@ export function routeAdder(route: Route, declarations?: Map<RouteName, Declarati
   };
 }
 
-/** Returns plug-ins that add their routes to one API, and the one that serves its description. */
+/** Turns `plugins` into plug-ins of the endpoint, and adds one that describes all their routes at `GET /api/openapi.json`. */
 export function createApi(parts: Omit<CollectorContext, keyof EndpointContext | 'api'>, plugins: readonly ApiPlugin[]): readonly Plugin[] {
   const declarations = new Map<RouteName, Declaration>();
   const description: ApiPlugin = ({ api }) => {
@@ -99,7 +99,7 @@ function describeApi(routes: ReadonlyMap<RouteName, Declaration>): object {
     paths,
     components: {
       securitySchemes: { key: { type: 'http', scheme: 'bearer', description: aboutKey } },
-      // Copies, so that a name is not replaced by a reference to itself.
+      // Copies, because the step below would replace each original with a reference to itself.
       schemas: Object.fromEntries(Object.entries(NAMED).map(([name, { json }]) => [name, { ...json }])),
     },
   };

@@ -19,8 +19,8 @@ const MAX_CLIENTS = 100;
 const HEADERS = { 'content-type': 'text/event-stream', 'cache-control': 'no-store', 'x-accel-buffering': 'no' };
 
 /**
- * Adds `GET /api/changes`: Server-Sent Events with the sessions that changed, each in its latest state, and the keys of deleted ones. `id` is the revision to continue from,
- * so a client that slept gets one update, however much happened.
+ * Adds `GET /api/changes`: Server-Sent Events with the sessions that changed, each in its latest state, and the keys of deleted ones.
+ * The `id` of a message is the revision of the history to continue from, so a client that slept gets one update, however much happened.
  */
 export function changeRoutes(api: AddRoute, history: History): Lifecycle {
   const clients = new Set<AbortController>();
@@ -31,7 +31,7 @@ export function changeRoutes(api: AddRoute, history: History): Lifecycle {
   api('GET /api/changes', declaration, ({ after, session }, reader, c) => {
     if (clients.size >= MAX_CLIENTS) throw new RouteError(503, 'unavailable', 'too many clients read changes. Close some tabs of the page', { 'retry-after': '10' });
     const last = c.req.header('last-event-id') ?? '';
-    // An `EventSource` reconnects to its first address, so the header is newer than `after`.
+    // An `EventSource` reconnects with its original URL, so `Last-Event-ID` is newer than `after`.
     const revision = /^\d{1,16}$/.test(last) ? Number(last) : (after ?? history.revision());
     const client = new AbortController();
     clients.add(client);
@@ -39,7 +39,7 @@ export function changeRoutes(api: AddRoute, history: History): Lifecycle {
     return stream(c, async (output) => {
       output.onAbort(() => client.abort());
       try {
-        // A write waits for a client that does not read. That client then gets the latest state.
+        // If the client does not read, `write` waits and no updates pile up. The next update then has the latest state.
         for await (const message of updates(history, revision, session, reader, client.signal)) await output.write(message);
       } catch {
         // The history cannot be read. The client connects again.

@@ -12,10 +12,10 @@ const MEASURES = ['calls', 'failed', 'toolMs', 'waitedMs', 'inputTokens', 'outpu
 const PERCENTILES = { p50: 0.5, p95: 0.95 };
 const HOUR_MS = 3_600_000;
 const MAX_STEPS = 1000;
-/** Maximum number of calls, questions or turns in one answer. A percentile needs all of them in memory. */
+/** Maximum number of samples that one request may read. A percentile needs all of them in memory. */
 const MAX_SAMPLES = 50_000;
 
-/** A call, a question, or the usage of a turn with one model. */
+/** A call, a wait for a person's answer, or the usage of a turn with one model. */
 interface Sample {
   readonly time: number;
   readonly value: number | null;
@@ -111,7 +111,7 @@ async function callsByMinute(history: HistoryReader, from: number): Promise<Hour
     const minute = Math.min(59, Math.floor((startedAt - from) / MINUTE_MS));
     const list = (minutes[session] ??= []);
     let bucket = list[0];
-    // The latest call comes first, so that the limit drops the oldest ones.
+    // The calls come latest first, so that `MAX_CALLS` drops the oldest ones. `unshift` puts the minutes in ascending order.
     if (bucket?.[0] !== minute) list.unshift((bucket = [minute, 0, 0]));
     bucket[1] += 1;
     if (outcome === 'failed') bucket[2] += 1;

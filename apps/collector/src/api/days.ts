@@ -5,11 +5,11 @@ export interface Day {
   /** Date, such as `2026-01-31`. */
   readonly key: string;
   readonly since: number;
-  /** The day does not include it. */
+  /** End of the day, exclusive. */
   readonly until: number;
 }
 
-/** Days are longer or shorter than 24 hours when clocks change. One has 48 if a country crosses the date line. None is this long. */
+/** Upper bound for the length of a day, in seconds. A date can last 48 hours if a country moves to the other side of the date line. */
 const LONGEST_DAY_S = 49 * 3600;
 const MAX_DAYS = 400;
 const DAY_MS = 86_400_000;
@@ -22,7 +22,7 @@ export class Calendar {
   /** Throws RouteError if the zone is unknown. Default: the zone of this machine. */
   constructor(zone?: string) {
     try {
-      // Swedish dates have the form that sorts.
+      // The Swedish format is 2026-01-31, so dates can be compared as strings.
       this.#format = new Intl.DateTimeFormat('sv-SE', { timeZone: zone, year: 'numeric', month: '2-digit', day: '2-digit' });
     } catch {
       throw invalidParameter('zone must be the name of a time zone, such as Europe/Berlin');

@@ -20,7 +20,7 @@ export function deletionRoutes(api: AddRoute, history: History): void {
     try {
       return await history.delete(sessions);
     } catch (error) {
-      // `readError` would hide this message, which says what the person has to do.
+      // This message says what the person has to do. `readError` in api.ts would replace it with a general one.
       if (error instanceof HistoryError && error.code === 'unavailable') throw new RouteError(503, 'unavailable', error.message);
       throw error;
     }
@@ -34,7 +34,7 @@ function areKeys(value: unknown): value is readonly number[] {
 const DAY_MS = 86_400_000;
 const INTERVAL_MS = 3_600_000;
 
-/** Deletes old sessions once an hour, and adds `POST /api/prune`, which does it now. Pinned sessions stay, and those that the uplink has not sent. */
+/** Deletes old sessions once an hour, and adds `POST /api/prune`, which does it now. It keeps pinned sessions, and sessions that the uplink has not sent. */
 export function retention({ api, history, settings, centre, log }: CollectorContext): Lifecycle | undefined {
   // These two settings change only with a restart. 0 means no limit.
   const { 'keep-days': days, 'keep-mb': megabytes } = settings.current();

@@ -1,5 +1,5 @@
-// An uplink sends the history of another collector to this one. A note, which is a named number in our history, stores the offset that it has reached.
-// Events as NDJSON, for `aep export`, `aep import FILE` and uplinks. For the past sessions of agents, see `setup-routes.ts`.
+// Exports and imports Events as NDJSON, for `aep export`, `aep import FILE` and uplinks. For the past sessions of agents, see `setup-routes.ts`.
+// An uplink sends the history of another collector to this one. We store the offset that it has reached in a note: a named number in our history.
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 import type { Principal } from '@aepkit/access';
@@ -26,7 +26,7 @@ const PARAMETERS = {
   after: withDefault(whole('`aep-next` of the page before'), 0), through: whole('`aep-through` of the page before'),
 };
 
-/** Adds `GET /api/export`. If its Events are imported into an empty history in this order, a replay returns the same result. */
+/** Adds `GET /api/export`. If its Events are imported into an empty history in this order, both histories give the same replay. */
 export function exportRoute(api: AddRoute, history: History): void {
   const summary = 'everything stored as NDJSON, in the order of the log, page by page. `aep-through` and `aep-next` are `through` and `after` of the next page';
   const contentType = 'application/x-ndjson';
@@ -35,7 +35,7 @@ export function exportRoute(api: AddRoute, history: History): void {
     await history.sync?.();
     const through = Math.min(given, history.offset());
     const { lines, next } = await exportPage(history.events(query), through, (stored) => (filter?.matches(stored.event) === false ? undefined : eventFor(reader, stored).json));
-    // A client compares the number of lines with `aep-count`, since a proxy may have changed the length.
+    // `aep-count` lets a client notice an incomplete page. `content-length` is not enough, since a proxy may change it.
     const headers = defined({ 'aep-count': String(lines.length), 'aep-through': String(through), 'aep-next': next?.toString() });
     return new Response(lines.join(''), { headers: { 'content-type': contentType, 'cache-control': 'no-store', 'x-content-type-options': 'nosniff', ...headers } });
   });
@@ -64,11 +64,11 @@ export async function exportPage(events: AsyncIterable<StoredEvent>, through: nu
 
 /**
  * Adds `POST /api/import/events` for Events from another log, and `GET /api/uplinks/{id}`. Commands among the Events are stored and shown, but not sent
- * to agents. A token needs the scope `control` for them. Otherwise it could forge who has given a command to an agent.
+ * to agents. A token needs the scope `control` to import commands. Otherwise its owner could forge who has given a command to an agent.
  * Callers without a token are not checked. They get here only from this machine, and only while no tokens are configured.
  */
 export function importRoutes({ app, api, http, history, id: ownId }: CollectorContext): undefined {
-  // The HTTP binding reads the body, and knows nothing about uplinks. This carries their header to `ingest`, and the number of duplicates to the response.
+  // The HTTP binding reads the body, and knows nothing about uplinks. `requests` carries the uplink header to `ingest`, and the count of duplicates back.
   const requests = new AsyncLocalStorage<{ readonly uplink: string | undefined; duplicates: number }>();
   const hub: Pick<Hub, 'ingest' | 'info'> = {
     info: () => http.hub.info(),
@@ -81,7 +81,7 @@ export function importRoutes({ app, api, http, history, id: ownId }: CollectorCo
         throw new RouteError(409, 'events-missing', 'earlier Events are missing here. Send them first');
       }
       const receipt = await http.hub.ingest(events, { principal, via: 'link' });
-      // After the Events, so that no backup has the offset without them.
+      // Store the offset after the Events, so that no backup has the offset without them.
       if (range !== undefined) await history.setNote(range.note, range.through);
       if (request !== undefined) request.duplicates = receipt.admissions.filter((admission) => admission === 'duplicate').length;
       return receipt;
@@ -102,13 +102,17 @@ export function importRoutes({ app, api, http, history, id: ownId }: CollectorCo
   });
 }
 
+/** Parses the uplink header: the id of the sending collector, and the range of offsets in its log that the batch covers. */
 function rangeOf(header: string, sender: Principal): { readonly note: string; readonly after: number; readonly through: number } {
   const [, id, after, through] = /^(\w{26}) (\d{1,15}) (\d{1,15})$/.exec(header) ?? [];
   if (id === undefined) throw invalidParameter(`${UPLINK_HEADER} must be an id and two offsets`);
   return { note: noteOf(id, sender), after: Number(after), through: Number(through) };
 }
 
-/** With the name of the token, no sender can change the offset of another. `rescueHistory` knows these notes by their first words. */
+/**
+ * Returns the name of the note for an uplink. It includes the name of the token, so that no sender can change the offset of another.
+ * If `rescueHistory` loses Events, it removes the notes that begin with `received from `, so that the uplinks start again.
+ */
 function noteOf(id: string, { name }: Principal): string {
   return `received from ${id} ${name}`;
 }

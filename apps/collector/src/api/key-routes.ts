@@ -22,7 +22,7 @@ export function keyRoutes({ api, access, browserKeys: keys, settings, log }: Col
   const origins = new Set(publicUrls.map((url) => new URL(url).origin));
   let isStarted = false;
 
-  /** Another program could pass on what a page signs at the address of that program. So keys belong to an address of this collector. */
+  /** Returns the origin of the page, which must be an address of this collector. Otherwise a program at another address could pass on what a browser signs there. */
   const originOf = (c: Context): string => {
     const origin = c.req.header('origin') ?? '';
     if (!isStarted) throw new RouteError(503, 'unavailable', 'the collector is starting. Try again in a moment');
@@ -41,13 +41,13 @@ export function keyRoutes({ api, access, browserKeys: keys, settings, log }: Col
 
   const codesSummary = '`path` of the page with a code that lets one browser in. Needs the key of the owner, or a token';
   api('POST /api/keys/codes', { summary: codesSummary, scope: 'observe', answer: object({ path: string, expiresAt: number, publicUrl: stringOrNull }) }, (_parameters, caller) => {
-    // A page could otherwise make keys that outlast its own.
+    // A browser may not create codes. Otherwise it could get a second key, and keep its rights after the owner has removed the first.
     if (!caller.authenticated || caller.name.startsWith(BROWSER)) throw new RouteError(403, 'key-needed', 'only the owner, or a caller with a token, can let browsers in');
     // Null stands for the owner. Away from this machine, the key of the owner has neither the scope `owner` nor a `tokenId`.
     const token = caller.scopes.has('owner') ? null : caller.tokenId;
     if (token === undefined) throw new RouteError(403, 'key-needed', 'at this address a browser needs a token. Create one with: aep token create');
     const { code, expiresAt } = keys.createCode(token);
-    // No cache knows this address, so the browser asks us for the page. Another program may have left its own page in the cache.
+    // Another program on this port may have left its own page in the cache of the browser. `new` makes an address that is not in that cache.
     return { path: `/?new=${Date.now().toString(36)}#code=${code}`, expiresAt, publicUrl: publicUrls[0] ?? null };
   });
 
@@ -69,13 +69,13 @@ export function keyRoutes({ api, access, browserKeys: keys, settings, log }: Col
     const origin = originOf(c);
     const { nonce, signature } = readStrings(body, 'nonce', 'signature');
     const token = await keys.signIn({ id, nonce, origin, signature });
-    // A browser deletes a key that is not known. It must keep one whose nonce has only expired, as after a restart.
+    // The two errors differ because a browser deletes its key after `unknown-key`. It must keep the key if only the nonce has expired, as after a restart.
     if (token === undefined && keys.list().some((key) => key.id === id)) throw new RouteError(403, 'invalid-signature', 'the nonce has expired, or the signature is wrong. Sign a new nonce');
     if (token === undefined) throw new RouteError(403, 'unknown-key', 'the collector does not know this key. Get a new address with: aep console');
     return { token };
   });
 
-  // Last, since it would also match the paths above.
+  // This route comes last. A path takes requests of all methods, so `{id}` would otherwise catch the POSTs to `codes` and `nonces`.
   api('DELETE /api/keys/{id}', { summary: 'takes the rights of a browser away', scope: 'owner', parameters: { id: ID }, answer: anyObject }, async ({ id }) => {
     if ((await keys.remove([id])) === 0) throw new RouteError(404, 'unknown-key', 'no browser has this key. aep keys lists them');
     return {};
@@ -86,7 +86,7 @@ export function keyRoutes({ api, access, browserKeys: keys, settings, log }: Col
       origins.add(new URL(localUrl(url)).origin);
       isStarted = true;
     },
-    // A service worker of another program runs at our origin, so it could use the key of its browser.
+    // Called if a browser has a service worker that another program left at our origin. The worker could use the key of that browser, so we remove all keys.
     async foreignWorker() {
       const removed = await keys.remove();
       if (removed > 0) log.warn({ browsers: removed }, 'another program has used the address of the page while this collector was not running, so browsers need a new address: aep console');
@@ -96,7 +96,7 @@ export function keyRoutes({ api, access, browserKeys: keys, settings, log }: Col
 
 /** Returns what a browser may do: what the owner may, or the token that let it in. Undefined if that token was removed. */
 function callerOf({ id, token, origin }: BrowserKey, access: Access): Principal | undefined {
-  // A proxy that hides itself makes a phone look like this machine. The address at which the key was made tells them apart.
+  // Behind a proxy that does not reveal itself, a phone seems to be on this machine. So the scope `owner` depends on the origin at which the key was made.
   const scopes = new Set<Scope>(isLoopbackHost(new URL(origin).hostname) ? [...SCOPES, 'owner'] : SCOPES);
   const rights = token === null ? { scopes, authenticated: true } : access.principalOf(token);
   return rights && { ...rights, name: `${BROWSER}${id}` };

@@ -27,7 +27,7 @@ export function seenRoute(api: AddRoute, history: HistoryReader): void {
   });
 }
 
-/** Adds routes that store notes of people: names, pins, and what they have seen. */
+/** Adds the routes that store marks. */
 export function marksRoutes(api: AddRoute, history: History): void {
   api('PUT /api/seen', { summary: 'marks everything up to a time as seen', scope: 'control', body: object({ at: number }), answer: object({ seenAt: number }) }, async ({ body: { at } }) => {
     // The clock of the browser may be a second ahead.

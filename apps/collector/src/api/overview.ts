@@ -7,14 +7,14 @@ import { Slices } from '../slices.js';
 
 /** Number of bars across the width of an overview. The page stretches them to fit, so the exact number does not matter. */
 const BARS = 345;
-/** A time in which the agent did nothing takes at most this part of the time in which it worked. */
+/** Maximum width of one pause on the axis, as a fraction of the total time that the agent worked. */
 const GAP_PART = 0.08;
 const PAGE_ROWS = 1000;
 
 /** Returns the overview of a session. */
 export async function overviewOfSession(history: HistoryReader, session: number, now: number): Promise<Timeline> {
   const activity = (await history.sessions({ key: session }))[0]?.activity;
-  // An agent that was killed never ends its turn. The days since then would push its calls into the first bar.
+  // An agent that was killed never ends its turn. If that turn lasted until now, it would fill the axis and squeeze all calls into the first bar.
   const end = activity !== undefined && statusOf(activity, now).state === 'quiet' ? activity.lastAt : now;
   const turns = await readAll(history, 'turns', { session, columns: ['number', 'startedAt', 'endedAt', 'outcome'] });
   const calls = await readAll(history, 'calls', { session, columns: ['number', 'startedAt', 'outcome'] });

@@ -15,13 +15,13 @@ import type { AddRoute, CollectorContext } from './api.js';
 import { choice, inPath, limit, sessionKey, text, whole, withDefault } from './parameters.js';
 import { eventFor, SETTLED, viewSessions, visibleTo } from './views.js';
 
-/** A real session has one source, or a few. With more, an attacker could hide the real one. */
+/** Sources of a session that `hasLookalike` checks. A real session has a few. At this limit it reports a lookalike, since an unchecked source could have one. */
 const MAX_SOURCES = 20;
-/** Maximum number of questions of one millisecond that a list has. */
+/** Maximum number of questions that are read for one millisecond. */
 const MAX_PER_MILLISECOND = 200;
 /** Answers with an `idempotency-key` that are remembered. */
 const MAX_REMEMBERED = 1000;
-/** Calls before a question among which a failure is sought. */
+/** Number of calls before a question that `failureBefore` checks. */
 const RECENT_CALLS = 20;
 const STATES = ['open', 'settled'] as const;
 
@@ -39,7 +39,7 @@ export function requestRoutes(api: AddRoute, history: History, hub: Hub): void {
     const oldestFirst = { order: 'ascending', since: before === undefined ? undefined : before + 1 } as const;
     const page = await history.rows('requests', { outcomes, limit, ...(state === 'settled' ? latestFirst : oldestFirst) });
     const next = page[limit - 1]?.askedAt;
-    // `next` is a time, so a page has all questions of its last millisecond.
+    // `next` is a time, and the following page skips that millisecond. So this page needs all questions of that millisecond, even above `limit`.
     const last = next === undefined ? [] : await history.rows('requests', { outcomes, since: next, until: next + 1, limit: MAX_PER_MILLISECOND });
     const rows = [...page.filter(({ askedAt }) => askedAt !== next), ...last];
     return { now: Date.now(), next, requests: await Promise.all(rows.map((row) => withQuestion(history, row, reader))) };
@@ -70,7 +70,7 @@ export interface GivenAnswer extends Pick<CollectorContext, 'history' | 'hub'> {
   readonly answer: JsonObject;
 }
 
-/** For a retry, returns the result of the first try, unless that has failed. Another answer with the same key is not a retry: "deny" must not get the success of "allow". */
+/** For a retry, returns the result of the first try, unless that has failed. A different answer is never a retry: "deny" must not get the success of "allow". */
 function answerOnce(remembered: BoundedMap<Promise<CommandOutcome>>, idempotencyKey: string, given: GivenAnswer): Promise<CommandOutcome> {
   const { principal, key, event, answer } = given;
   const digest = createHash('sha256').update(JSON.stringify([idempotencyKey, principal.name, key, event, answer])).digest('hex');
@@ -118,9 +118,9 @@ async function hasLookalike(history: History, { id, source, session = '' }: AepE
 async function withQuestion(history: History, row: StoredRow<'requests'>, reader: Principal): Promise<TypeOf<typeof QUESTION>> {
   const [session] = await viewSessions(history, [row.session], reader);
   const stored = session && (await history.event(session.source, row.event));
-  // `visibleTo` does not know `question`, `command` and `reason`. So they come only from this Event, which has no more than the reader may see.
+  // `visibleTo` does not hide `question`, `command` and `reason`. So take them only from this Event, which `eventFor` reduces to what the reader may see.
   const event = stored && eventFor(reader, stored).event;
-  // At lower capture levels, a general sentence replaces the prompt. It must not pass for a command.
+  // At lower capture levels, a general sentence replaces the prompt. That sentence must not be shown as a command.
   const prompt = event?.capture === 'redacted' || event?.capture === 'full' ? event.data?.prompt : undefined;
   const permission = row.kind === 'permission' && typeof prompt === 'string' ? readPermission(prompt) : undefined;
   const failedBefore = row.outcome === 'open' ? await failureBefore(history, row) : null;
@@ -132,7 +132,7 @@ async function withQuestion(history: History, row: StoredRow<'requests'>, reader
 
 /** Returns the last failure shortly before a question, which often explains why the agent asks. Earlier turns do not count. */
 async function failureBefore(history: History, { session, turn, askedAt }: StoredRow<'requests'>): Promise<TypeOf<typeof QUESTION>['failedBefore']> {
-  // With turn or outcome in the query, a long session would be read to its start.
+  // Filter here, not in the query. In search of enough failed calls of this turn, the query could read a long session back to its start.
   const calls = await history.rows('calls', { session, until: askedAt + 1, order: 'descending', limit: RECENT_CALLS });
   const [last, ...earlier] = calls.filter((call) => call.turn === turn && call.outcome === 'failed');
   if (last === undefined) return null;

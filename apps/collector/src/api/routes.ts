@@ -18,7 +18,7 @@ const CATCH_UP_MS = 5000;
 
 /** Adds the routes that read and change the history. Each file beside this one serves a subject. */
 export function historyRoutes({ api, history, hub }: CollectorContext): Lifecycle {
-  // Only a database that several collectors share has `sync`. There, another collector may derive the rows, and this one cannot hurry it.
+  // Only a database that several collectors share has `sync`. Requests do not wait there: another collector may derive the rows, at its own pace.
   const caughtUp = history.sync === undefined ? afterCatchingUp(api, history, CATCH_UP_MS) : api;
   readingRoutes(caughtUp, history);
   requestRoutes(caughtUp, history, hub);
@@ -39,7 +39,7 @@ export function afterCatchingUp(api: AddRoute, history: HistoryReader, maxWaitMs
   return (name, declaration, handle) => api(name, declaration, async (parameters, caller, c) => {
     // `text` has the words of a search. Other requests need only the rows of sessions, turns and calls.
     const caughtUp = history.caughtUp('text' in parameters ? 'search' : 'rows').catch((error: unknown) => {
-      // If the history cannot catch up, the answer has older rows. With a full disk, people need the list of sessions to delete some.
+      // If the history cannot catch up, answer with older rows. A full disk is such a case, and people then need the list of sessions to delete some.
       if (!(error instanceof HistoryError)) throw error;
     });
     if (await within(backgroundTimers, maxWaitMs, caughtUp.then(() => true))) return await handle(parameters, caller, c);

@@ -39,9 +39,9 @@ export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
   } as const;
   api('GET /api/sessions', sessions, async ({ id, folder, state, text, filter, ...query }, reader) => {
     const now = Date.now();
-    // First, so that `/api/changes` repeats what changes meanwhile.
+    // Read the revision before the sessions. A client continues `/api/changes` from it, and so also gets the changes made during this request.
     const revision = history.revision();
-    // Even a match would reveal content, so `checkKey` throws unless the caller may read it. `visibleTo`, below, sets content to null instead.
+    // The list of sessions that match a folder or a word reveals content. So `checkKey` throws unless the caller may read content.
     if ((folder ?? text) !== undefined) checkKey(reader);
     const sessions = await history.sessions({ ...query, prefix: id, folders: folder });
     const last = sessions[query.limit - 1];
@@ -56,7 +56,7 @@ export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
     const [session] = await viewSessions(history, [key], reader);
     if (session === undefined) throw new RouteError(404, 'unknown-session', 'there is no such session');
     const turns = await history.rows('turns', { session: key, order: 'descending', limit: MAX_ROWS });
-    // Numbers have the order of arrival, and an import adds past turns after later ones.
+    // Sort by start, because turns are numbered in the order of arrival, and an import can add past turns after newer ones.
     return { now: Date.now(), session, turns: visibleTo(reader, turns.toSorted((a, b) => b.startedAt - a.startedAt || b.number - a.number)) };
   });
 
@@ -64,7 +64,7 @@ export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
     const { summary, row, conditions } = TABLES[table];
     const parameters = {
       key: sessionKey, turn: whole('`number` of a turn'), after: whole('`number` of the last row in the answer before'), limit: limit(MAX_ROWS, 100),
-      // A condition that a table lacks is never given.
+      // The cast is safe: only declared parameters are read, so the handler gets undefined for a condition that this table lacks.
       ...(conditions as typeof CALL_CONDITIONS),
     };
     api(`GET /api/sessions/{key}/${table}`, { summary, scope: 'observe', parameters, answer: object({ rows: list<object>(row) }) }, async ({ key, turn, outcome, input, ...query }, reader) => {

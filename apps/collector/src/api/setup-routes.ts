@@ -67,7 +67,7 @@ export function agentsRoute({ api }: CollectorContext, hookStates?: () => Promis
     const hooksOf = await hookStates?.();
     const agents = await Promise.all([...AGENTS].map(async ([agent, load]) => {
       const { hookSettings, adapter, coverage } = await load();
-      // Such an agent shows its own prompt only after the hook has ended. So it waits for aepkit only if its hooks were installed with `--hold`.
+      // `afterwards`: the agent shows its own prompt only after the hook has ended. So it waits for aepkit only if its hooks were installed with `--hold`.
       const needsHold = adapter.questions.PermissionRequest === 'afterwards';
       return { agent, title: hookSettings.title, limits: limitsOf(coverage), needsHold, hooks: hooksOf?.(agent) };
     }));

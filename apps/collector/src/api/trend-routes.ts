@@ -12,7 +12,7 @@ import { checkKey, viewSessions, visibleTo } from './views.js';
 const MAX_ROWS = 1000;
 /** Today and the days before it, if the request names no period. */
 const DEFAULT_DAYS = 7;
-/** Later dates do not sort as strings. */
+/** Dates after the year 9999 do not sort as strings. */
 const MAX_TIME = Date.UTC(9999, 0);
 
 /** Parameters that choose a period and its sessions. */
@@ -40,7 +40,7 @@ export function trendRoutes(api: AddRoute, history: HistoryReader): void {
     const days = by === 'day' ? calendar.daysOf(period.since, period.until) : [];
     // The list of prices is large. Most collectors run for hours before a client asks for costs.
     const table = await usageTable(history.usage(period), (usage) => groupOf(usage, by, days), await (prices ??= loadPrices()), { withModels: by !== 'turn' });
-    // Some usage has no turn. The total has it too.
+    // Usage without a turn gets no row in a report by turn, but it counts in the total.
     const rows = table.rows.filter(({ example }) => by !== 'turn' || example.turn !== null);
     const answer = { since: period.since, until: period.until, zone: calendar.zone, by, total: table.total, groups: rows.length };
     if (by === 'day') {
@@ -73,7 +73,7 @@ export function trendRoutes(api: AddRoute, history: HistoryReader): void {
 export async function periodOf(history: HistoryReader, { zone, until = Date.now(), since: given, folder, ...query }: ObjectOf<typeof PERIOD>, reader: Principal) {
   const calendar = new Calendar(zone);
   const [session] = query.session === undefined ? [] : await history.sessions({ key: query.session });
-  // The sender chooses the time of an Event, so a session can begin before 1970 or in the future.
+  // The sender chooses the time of an Event, so a session can begin before 1970 or in the future. Keep its start between 1970 and `until`.
   const firstTime = session && Math.max(0, Math.min(session.firstTime, until - 1));
   const since = given ?? (firstTime === undefined ? calendar.startOfDay(until, DEFAULT_DAYS - 1) : calendar.startOfDay(firstTime));
   if (since >= until) throw invalidParameter('since must be before until');

@@ -34,13 +34,13 @@ export async function readOutline(history: HistoryReader, summary: SessionSummar
   const query = { session: summary.key, turn, columns: COLUMNS };
   const known = earlier?.calls.filter(({ number }) => number < earlier.firstOpen) ?? [];
   const last = known.at(-1);
-  // Events that arrive late change what came before. The last known call then looks different.
+  // An Event that arrives late can change earlier calls. So read the last known call again, and start over if it differs.
   const [again] = last === undefined ? [] : await history.rows('calls', { ...query, after: last.number - 1, limit: 1 });
   if (COLUMNS.some((name) => again?.[name] !== last?.[name])) return await readOutline(history, summary, turn);
   const firsts = (last && earlier?.firsts) ?? new Map<string, CallOutline>();
   const later = await readAll(history, 'calls', { ...query, after: last?.number });
   linkRepeated(later, firsts);
-  // An unclear call has ended, but a transcript may still report that it failed.
+  // An unclear call has ended, but its hook did not say whether it failed. A transcript may still report that.
   const { openCalls, unclearCalls, calls: count } = summary.activity;
   const open = [...openCalls, ...unclearCalls.map(([, number, inTurn]) => ({ number, turn: inTurn }))].filter((call) => call.turn === turn);
   return { calls: known.concat(later), firsts, firstOpen: Math.min(count + 1, ...open.map(({ number }) => number)) };
@@ -80,11 +80,11 @@ export async function gapsAndQuestions(history: HistoryReader, { key, count, act
 const SLOW_MS = 10_000;
 /** A time without calls has its own row from this length on, in milliseconds. */
 const PAUSE_MS = 300_000;
-/** A fold is one row for at least this many similar calls. */
+/** A fold is one row for at least this many similar calls. The page also gets this many calls of each fold, as examples. */
 const MIN_FOLD = 3;
 /** Tools that run shell commands. Their calls differ too much to share one row. */
 const COMMANDS = /bash|shell|exec|command|terminal/i;
-/** Calls before an Event among which its own call is looked for. */
+/** Maximum number of calls that {@link targetOf} searches, backwards from the time of the Event. */
 const TARGET_CALLS = 5000;
 
 const PASSES: Readonly<Record<RowFilter, (call: CallOutline) => boolean>> = {
@@ -103,7 +103,7 @@ export function countRows(calls: readonly CallOutline[]): Readonly<Record<RowFil
  * row, and pauses have rows.
  *
  * @param others questions and gaps, by time
- * @param open numbers of the first calls of folds whose calls have rows
+ * @param open folds that the user has opened, each by the number of its first call. Their calls get rows too
  */
 export function rowsOf(calls: readonly CallOutline[], others: readonly GapOrQuestion[], only: readonly (RowFilter | 'asks')[] | undefined, open: ReadonlySet<number>): readonly TurnRow[] {
   if (only !== undefined) {

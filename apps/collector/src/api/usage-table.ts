@@ -7,9 +7,9 @@ import type { EstimateCost } from '@aepkit/prices';
 export interface UsageGroup {
   readonly key: string | number | null;
   readonly all: UsageAdder;
-  /** The same by model, for usage with tokens. */
+  /** Sums for each model. Usage with neither tokens nor a cost is left out. */
   readonly models: Map<string | null, UsageAdder>;
-  /** One of the usages in this row. */
+  /** The first usage in this row. In a table by session or by turn, it names that session or turn. */
   readonly example: TurnUsage;
 }
 
@@ -21,7 +21,7 @@ interface Cost {
 /**
  * Adds up usage by a key. The most expensive row comes first.
  *
- * @param usages by session and turn, as from `History.usage`
+ * @param usages sorted by session and turn, as from `History.usage`
  * @param withModels whether rows have {@link UsageGroup.models}. This is slow for tens of thousands of rows
  */
 export async function usageTable(usages: AsyncIterable<TurnUsage>, keyOf: (usage: TurnUsage) => UsageGroup['key'], prices: EstimateCost, { withModels }: { withModels: boolean }) {
@@ -42,7 +42,7 @@ export async function usageTable(usages: AsyncIterable<TurnUsage>, keyOf: (usage
   return { total: total.sums, rows: [...rows.values()].sort((a, b) => byCost(a.all.sums, b.all.sums)) };
 }
 
-/** Returns a cost, if it is known. An agent knows best what it cost. Amounts in other currencies cannot be added, but the estimate can. */
+/** Returns the cost that the agent reported in US dollars, or else an estimate from the tokens. Other currencies are ignored, since the sums are in dollars. */
 export function costOf(usage: TurnUsage, estimateCost: EstimateCost): Cost | undefined {
   if (usage.cost !== null && usage.currency === 'USD') return { usd: usage.cost, isEstimate: false };
   const usd = tokensOf(usage) === 0 ? undefined : estimateCost(usage);

@@ -10,12 +10,12 @@ import { gate } from '@aepkit/taxonomy';
 /** Members of rows and sessions that can hold what people and agents wrote. */
 const TEXTS = new Set(['prompt', 'answer', 'error', 'text', 'folder', 'branch', 'label']);
 
-/** Returns whether a caller may read content. Only callers without a token have a `ceiling`, since they may be other users of this machine. */
+/** Returns whether a caller may read content. A caller without a token may be another user of this machine, so its `ceiling` limits the capture level. */
 export function mayReadTexts({ ceiling = 'full' }: Principal): boolean {
   return ceiling === 'full';
 }
 
-/** Throws RouteError `key-needed` unless a caller may read content. Even the number of hits for a word or a folder would reveal it. */
+/** Throws RouteError `key-needed` unless a caller may read content. For queries by word or folder, where even the number of hits reveals content. */
 export function checkKey(reader: Principal): void {
   if (!mayReadTexts(reader)) throw new RouteError(403, 'key-needed', 'words and folders need a key. Send a token, or open the page with: aep console');
 }
@@ -39,7 +39,7 @@ export function viewSession({ key, activity, marks: { name, pinned, seenAt } }: 
   return activity && { key, pinned, seenAt, ...overviewOf(visibleTo(reader, { ...activity, label: name ?? activity.label }), now, seenAt) };
 }
 
-/** Returns the sessions with some keys for the API. Unknown ones are left out. */
+/** Returns sessions for the API, by their keys in the history. Unknown keys are left out. */
 export async function viewSessions(history: HistoryReader, keys: Iterable<number>, reader: Principal): Promise<Session[]> {
   const summaries = await Promise.all(Array.from(keys, (key) => history.sessions({ key })));
   return summaries.flat().flatMap((summary) => viewSession(summary, Date.now(), reader) ?? []);

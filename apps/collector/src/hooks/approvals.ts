@@ -15,7 +15,7 @@ const MAX_ANSWERED_COMMANDS = 10_000;
 
 /** Type of the command that answers a question. */
 export const RESPOND = 'control.attention.respond';
-/** The options that every agent offers. Whatever else it offers is not known here. */
+/** The options that every agent offers. They are assumed if a request has no data that lists its options. */
 const OPTIONS = ['allow', 'deny'].map((id) => ({ id, label: id }));
 
 /** Parts of {@link Approvals}. */
@@ -40,13 +40,13 @@ export interface ApprovalResult {
 export interface PendingApproval {
   /** Never rejects. */
   readonly result: Promise<ApprovalResult>;
-  /** Its hook command is gone: the person has answered in the terminal, or the agent asks there now. */
+  /** Call this when the hook command is gone: the person has answered in the terminal, or the agent asks there now. */
   readonly abandon: () => void;
 }
 
 /**
- * Permission prompts that wait for an answer from elsewhere. For each agent there is one control target (AEP-0004 §7). It claims a session with
- * the first prompt that waits there.
+ * Permission prompts that wait for an answer from elsewhere. For each agent there is one control target (AEP-0004 §7). With the first prompt
+ * that waits in a session, the target claims that session: the hub then sends it the commands for the session.
  */
 export type Approvals = ReturnType<typeof createApprovals>;
 
@@ -77,7 +77,7 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
     pending.settle(result);
   };
 
-  /** Ends a wait without an answer, and stores Events that say so, unless a hook closes the request first. */
+  /** Ends a wait without an answer, and stores Events that say so. It stores none if a hook call has closed the request meanwhile. */
   const giveUp = (pending: Pending, outcome: 'expired' | 'released', eventsOf: (adapter: HookAdapter, request: AepEvent) => readonly WireEvent[]): void => {
     const { agent, request } = pending;
     const { id, session = '' } = request;
@@ -164,7 +164,7 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
       capabilities: { control: { accepts: [RESPOND], ack_window_ms: DEFAULT_ACK_WINDOW_MS } },
       send(command) {
         if (isClosed) return false;
-        // The ack has to come after the command, which is in the log when this returns.
+        // The hub appends the command to the log after `send` returns, in the same tick. The ack has to come after the command.
         queueMicrotask(() => void receive(agent, command.event));
         return true;
       },
@@ -196,7 +196,7 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
         const cancelTimer = after(backgroundTimers, Math.max(0, deadline - Date.now()), () => giveUp(pending, 'expired', askInTerminal));
         const pending: Pending = { agent, request, deadline, cancelTimer, settle, isAnswered: false };
         open.set(request.id, pending);
-        // Without a deadline the terminal asks as well, and the agent ends the hook when the person answers there.
+        // A request without `expires_at` is shown in the terminal as well. The agent ends the hook command when the person answers there.
         const isInTerminal = request.data !== undefined && request.data.expires_at === undefined;
         const abandon = (): void => {
           giveUp(pending, 'released', isInTerminal ? answered : askInTerminal);

@@ -6,7 +6,8 @@ import { AdapterError, own, parsePayload } from '@aepkit/emitter/hooks';
 import { captureOptions } from './capture-options.js';
 import type { LargeCall, ThreadAnswer } from './large-calls.js';
 
-// The thread that reads large calls. An agent waits for its start, so it loads little. Its adapters only read: positions are given in the main thread.
+// The thread that reads large calls. An agent waits while the thread starts, so this file imports little.
+// The thread only turns calls into records. The main thread creates the Events and gives them their positions.
 parentPort?.on('message', (call: LargeCall) => void read(call).then((answer) => parentPort?.postMessage(answer)));
 
 async function read({ agent, bytes, options, settings }: LargeCall): Promise<ThreadAnswer> {
@@ -17,7 +18,7 @@ async function read({ agent, bytes, options, settings }: LargeCall): Promise<Thr
     const record = adapter.create({ host: 'localhost', ...captureOptions(settings) }).read(payload, options);
     return { record, transcript: own(payload, 'transcript_path') };
   } catch (error) {
-    // This ends the thread. `LargeCalls` rejects the call, and starts a new thread for the next one.
+    // An unexpected error ends the thread. `LargeCalls` rejects the call, and starts a new thread for the next one.
     if (!(error instanceof AdapterError)) throw error;
     const { code, path, message } = error;
     // The message starts with `path: `, and the main thread adds that again.

@@ -7,11 +7,11 @@ import { type Capture, CAPTURES } from '@aepkit/envelope';
 import { isCapture } from '@aepkit/envelope/internal';
 import { createRedactor } from '@aepkit/redaction';
 
-/** Settings for capture levels and redaction, from the collector or the environment of a hook. There, `capture` can be any string. */
+/** Settings for capture levels and redaction, from the collector or the environment of a hook. `capture` is any string, because a hook passes it unchecked. */
 export type CaptureSettings = Pick<CollectorValues, 'capture-category' | (keyof CollectorValues & `redact-${string}`)> & { readonly capture: string };
 
 /**
- * Returns the options of an adapter (AEP-0003 §9.1, §9.4). With several settings, the lowest level counts, and the secrets of all are removed.
+ * Returns the options of an adapter (AEP-0003 §9.1, §9.4). With several arguments, the lowest level counts, and the redaction settings add up.
  *
  * Throws RangeError for an invalid setting, and the error of the file system for `redact-file`. Callers must not continue with a default, which
  * could show more.
@@ -33,7 +33,7 @@ function secretsOf({ 'redact-env': variables, 'redact-file': file }: CaptureSett
 }
 
 function ceilingsOf({ capture, 'capture-category': categories }: CaptureSettings): Ceilings {
-  // By default the folder of a session is readable. Without it, people see an id that says nothing.
+  // By default the folder of a session is readable. Otherwise people would see only the id of the session.
   const ceilings: Record<string, Capture> = capture === 'default' ? { session: 'redacted' } : {};
   for (const item of categories) {
     const [, category, level] = /^([a-z0-9][a-z0-9_-]{0,63})=(.+)$/.exec(item) ?? [];

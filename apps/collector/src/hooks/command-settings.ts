@@ -5,11 +5,11 @@ import { ignoreErrors } from '@aepkit/envelope/internal';
 import { makeFolder, replaceFile } from '@aepkit/spool/files';
 
 /**
- * Settings that a hook command obeys while no collector runs. It has no time to read the settings file, so the collector writes them into the hook
- * folder.
+ * Settings that a hook command obeys while no collector runs. The command has no time to read the collector's settings file, so the collector
+ * writes these into the hook folder.
  */
 export interface CommandSettings {
-  /** Settings of capture, as environment variables say them. */
+  /** Capture settings in the form of environment variables, such as `AEP_CAPTURE`. */
   readonly env: Readonly<Record<string, string>>;
   /** Program and arguments that start the collector. Missing if hooks do not start it. */
   readonly start?: readonly [string, ...string[]];
@@ -23,7 +23,7 @@ export async function writeCommandSettings(folder: string, settings: CommandSett
   await replaceFile(join(folder, FILE), JSON.stringify(settings));
 }
 
-/** Returns the settings in a hook folder. If they are missing or damaged, hooks store names and numbers, and do not start the collector. */
+/** Returns the settings in a hook folder. If they are missing or damaged, the hook command uses only its own environment, and starts no collector. */
 export function readCommandSettings(folder: string): CommandSettings {
   return ignoreErrors(() => JSON.parse(readFileSync(join(folder, FILE), 'utf8')) as CommandSettings) ?? { env: {} };
 }

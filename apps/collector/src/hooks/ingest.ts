@@ -88,7 +88,8 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
       const connection = owners.touch(owned);
       const { admissions } = await hub.ingest(events, connection === undefined ? from : { principal: from.principal, via: 'connection', connection });
       const stored = events.filter((_, index) => admissions[index] !== 'duplicate');
-      // Events of a deleted session are not stored again: their positions are still free.
+      // The history reports an Event as a duplicate if it has it already, or if its session was deleted later than the Event happened.
+      // The adapter has given that Event a position. Restore the session from the log, so that the position is used again and leaves no gap.
       if (stored.length < events.length) adapter.forget(session);
       return stored;
     } catch (error) {
@@ -112,8 +113,8 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
     for (const call of calls.toReversed()) {
       const { record } = call;
       if (await isKnown(adapter, record)) hasLaterStored = true;
-      // A call that said nothing new left no trace in the log. If a later call was stored, so was this one, and by now it could look like
-      // news: the request that made it silent may be closed. Of two copies in one batch, the first one counts.
+      // Some calls create no Event, such as a reminder of an open request, so `isKnown` cannot find them. If a later call was stored, such a call
+      // was handled too. Skip it: the request may be closed by now, and the reminder would open a new one. Of two copies, the first one counts.
       else if (!(hasLaterStored && mayBeSilent(record))) {
         // `set` alone would leave the entry at the place of the later copy.
         fresh.delete(record.key ?? call);
@@ -215,8 +216,8 @@ function isFinal(error: unknown): error is RejectedRecord['error'] {
 }
 
 /**
- * Yields the Events from which a session is restored. It does not collect them, because a session can have hundreds of thousands. The last Event
- * comes last, so that Events of later commits are included.
+ * Yields the Events from which a session is restored. It does not collect them, because a session can have hundreds of thousands. First come those
+ * that change the state of the adapter. Then comes the last Event of any type, from which the adapter learns the next free position.
  */
 async function* eventsOf(history: HookIngestParts['history'], { agent, stateTypes }: HookAdapter, session: string): AsyncGenerator<AepEvent> {
   // The latest source counts. Other agents may use the same session id.

@@ -6,13 +6,13 @@ import { serial } from '@aepkit/envelope/internal';
 
 import type { CaptureSettings } from './capture-options.js';
 
-/** Calls above this size, in bytes, are read in a thread: to digest 10 MB and remove secrets from the rest takes half a second. */
+/** Calls above this size, in bytes, are read in a thread. For a call of 10 MB, computing digests and removing secrets takes half a second. */
 export const LARGE_CALL_BYTES = 131_072;
 
 /** A hook call at its capture level. */
 export interface ReadCall {
   readonly record: HookRecord;
-  /** File in which the agent writes the session down, as the call says. It is not checked yet. */
+  /** The `transcript_path` of the call: the file in which the agent stores the session. The value is not checked yet. */
   readonly transcript: unknown;
 }
 
@@ -30,7 +30,7 @@ export type ThreadAnswer = ReadCall | { readonly code: AdapterErrorCode; readonl
 // Tests run this file as TypeScript, which a thread cannot load. They use the built file.
 const THREAD = new URL(import.meta.url.endsWith('.ts') ? '../../dist/hooks/call-thread.js' : './call-thread.js', import.meta.url);
 
-/** Reads large calls in a thread, so that the others do not wait for them. The thread starts with the first call. */
+/** Reads large calls in a thread, so that small calls do not wait for them. The thread starts with the first call. */
 export class LargeCalls {
   readonly #inOrder = serial();
   readonly #closing = new AbortController();

@@ -9,7 +9,7 @@ import { dataFolder, type UserEnvironment } from '@aepkit/config/folders';
  */
 export const PROOF_HEADER = 'aep-proof';
 
-/** Two strings that only those can compute who know a secret. */
+/** Two strings that cannot be computed without the secret. */
 export interface HookProof {
   readonly ask: string;
   readonly answer: string;
@@ -25,7 +25,7 @@ export interface HookProofOptions {
   readonly nonce: string;
 }
 
-/** Returns 26 digits and capital letters that nobody can predict. Collectors accept only this form. */
+/** Returns 26 random hex digits in upper case. Collectors accept only a nonce of 26 digits and capital letters. */
 export function createProofNonce(): string {
   return randomBytes(13).toString('hex').toUpperCase();
 }

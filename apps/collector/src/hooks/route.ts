@@ -72,11 +72,12 @@ export function hookRoute({ settings, adapters, hookIngest, spools, approvals, l
     if (lines.at(-1) === '') lines.pop();
     if (lines.length > maxRecords) throw new RouteError(413, 'too-large', `a request has at most ${maxRecords} records`);
     const records = lines.map(parseLine);
+    // A new call is stored after the older calls that wait on disk.
     if (c.req.header(KEY_HEADER) !== undefined) await spools.flush();
     const waitMs = Number(c.req.header(WAIT_HEADER));
     if (waitMs > 0 && records.length === 1) {
       const deadline = approvals.deadline(agent, waitMs);
-      // Such a record says already that its request can be answered here.
+      // The record already says that its question can be answered in aepkit, so it must not be stored as an ordinary call.
       if (deadline === undefined) throw new RouteError(412, 'not-held', `this call cannot wait here; send it without ${WAIT_HEADER}`);
       return approvals.take(hookIngest.parse(records[0]), deadline, principal);
     }
@@ -96,11 +97,11 @@ export function hookRoute({ settings, adapters, hookIngest, spools, approvals, l
     const takeBody = type === RECORDS_TYPE ? takeRecords : takePayload;
     /** Undefined until the whole body was read. That tells errors of reading from errors of storing. */
     let storing: ReturnType<TakeBody> | undefined;
-    // This releases the memory of the body before the request waits for an answer.
+    // The body counts towards the byte budget until `bodies.take` settles. So the wait for an answer comes after it, in `resultOf`.
     const taken = await bodies.take(c, (bytes) => (storing = takeBody(c, adapter, bytes, principal))).catch((error: unknown) => {
-      // If the body broke off, the hook command keeps the call in its spool.
-      const isBroken = error instanceof RouteError && error.status === 400 && error.members.code !== 'body-aborted';
-      if (isBroken || error instanceof AdapterError) onUnreadable(adapter.agent, error.message);
+      // A call whose body broke off is not lost: the hook command puts it into its spool.
+      const isUnreadable = error instanceof RouteError && error.status === 400 && error.members.code !== 'body-aborted';
+      if (isUnreadable || error instanceof AdapterError) onUnreadable(adapter.agent, error.message);
       throw storing === undefined && error instanceof RouteError ? bodyError(error) : error;
     });
     if (taken instanceof Response) return taken;
@@ -132,7 +133,7 @@ function resultOf(c: Context, { result, abandon }: PendingApproval): Promise<App
 }
 
 /**
- * Creates the secrets by which hook commands recognise this collector: a key for this run, and the access tokens.
+ * Creates a key by which hook commands recognise this collector while it runs. An access token can replace the key in that proof: see proof.ts.
  *
  * @param tokens returns the hashes of the access tokens, for hook commands that cannot read the key
  */
@@ -141,7 +142,7 @@ export function createHookKeys(tokens: () => readonly string[], publicUrls: read
   const ports = new Set(publicUrls.map((url) => new URL(url).port));
   let file: string | undefined;
   return {
-    /** Returns the answer to the `ask` of a hook command, or `undefined` if the sender does not know a secret or means another port. */
+    /** Returns the answer to the `ask` of a hook command. Undefined if `ask` proves no secret, or if the port in `host` is not one of this collector. */
     answer(ask: string, host: string): string | undefined {
       const nonce = /^([0-9A-Z]{26}) /.exec(ask)?.[1];
       if (nonce === undefined || !URL.canParse(`http://${host}`) || !ports.has(new URL(`http://${host}`).port)) return undefined;

@@ -11,7 +11,7 @@ const MAX_WAIT_S = 3600;
 
 /** Returns the options of adapters. Throws EndpointError `config-unreadable`. */
 export function captureOf(values: CollectorValues): ReturnType<typeof captureOptions> {
-  // Only errors of the file system have a code.
+  // Only errors of the file system have a code, and `redact-file` is the only file that `captureOptions` reads.
   const reasonOf = (error: Error): string => (errorCode(error) === undefined ? error.message : `cannot read redact-file: ${error.message}`);
   return explained('config-unreadable', 'invalid setting', () => captureOptions(values), reasonOf);
 }
@@ -19,7 +19,7 @@ export function captureOf(values: CollectorValues): ReturnType<typeof captureOpt
 /** Settings of capture. They can change while the collector runs. */
 export const CAPTURE_KEYS = ['capture', 'capture-category', 'redact-env', 'redact-file', 'redact-prefix', 'redact-home', 'redact-pii'] as const;
 
-/** Returns the settings of capture as environment variables say them, for hook commands. */
+/** Returns the settings of capture as environment variables, for hook commands. */
 export function captureVariables(values: Pick<CollectorValues, (typeof CAPTURE_KEYS)[number]>): Readonly<Record<string, string>> {
   const file = values['redact-file'];
   const given = { ...values, 'redact-file': file === undefined ? '' : resolve(file) };
@@ -27,7 +27,7 @@ export function captureVariables(values: Pick<CollectorValues, (typeof CAPTURE_K
 }
 
 /**
- * Returns how long questions of each agent may wait, in milliseconds. Agents that may not are missing. An item of the setting is a number of
+ * Returns how long questions of each agent may wait, in milliseconds. Agents with 0 seconds are left out. An item of `hold` is a number of
  * seconds for every agent, or `agent=seconds`. A later item beats an earlier one. Throws EndpointError `config-unreadable`.
  */
 export function approvalTimes(items: readonly string[], agents: readonly string[]): ReadonlyMap<string, number> {

@@ -13,7 +13,7 @@ import { getRequestListener } from '@hono/node-server';
 
 import { readError } from '../api/api.js';
 
-/** Longest wait for requests that have begun when the socket closes, in milliseconds. The launcher waits for a second. */
+/** Longest wait for requests that have begun when the socket closes, in milliseconds. The launcher, too, waits about a second for its response. */
 const MAX_CLOSE_MS = 1000;
 
 /** Only the owner can enter the folder of the socket, so there is no token, Host or Origin to check. */
@@ -29,11 +29,11 @@ export function hookFolders(data: string, url: string): readonly string[] {
 }
 
 /**
- * Listens on the socket of a hook folder for `POST /hooks/{agent}`, and for nothing else. A socket that is there is replaced: this collector holds the
- * lock of the data folder, or the default port for the default folder. So the one that left it is gone.
+ * Listens on the socket of a hook folder for `POST /hooks/{agent}`, and for nothing else. An existing socket is replaced: this collector has the
+ * lock of the data folder, or the default port for the default folder. So the collector that created that socket is gone.
  *
  * Returns a function that stops taking new calls, and settles when those that have begun are answered.
- * Returns undefined on Windows, and if the system does not allow it. Then hook commands use the port, or put their calls into the spool.
+ * Returns undefined on Windows, and if the socket cannot be opened. Then hook commands use the port, or put their calls into the spool.
  */
 export async function openHookSocket(folder: string, handle: RouteHandler, log: EndpointLog): Promise<(() => Promise<void>) | undefined> {
   if (process.platform === 'win32') return undefined;

@@ -12,7 +12,7 @@ import type { HookIngest } from './ingest.js';
 
 /** How often the collector looks into a spool, in milliseconds. */
 const POLL_MS = 1000;
-/** Attempts to empty a spool that another process is reading, and the milliseconds between them. After that, a new call no longer waits. */
+/** Attempts to empty a spool that another process is reading, and the milliseconds between them. After the last attempt, `flush` gives up. */
 const MAX_TRIES = 50;
 const TRY_MS = 20;
 
@@ -52,7 +52,10 @@ export class HookSpools {
     }
   }
 
-  /** Stores the calls in the spools, as far as that is possible now. Direct calls must not overtake them, nor each other. Never rejects. */
+  /**
+   * Stores the calls in the spools, as far as that is possible now. Never rejects. The hook route awaits this before it takes a new call.
+   * Flushes run one after the other, so a new call overtakes neither the calls in the spools nor an earlier new call.
+   */
   flush({ maxTries = MAX_TRIES } = {}): Promise<void> {
     return this.#inOrder(async () => {
       for (const path of this.#folders) await this.#drain(path, maxTries);
@@ -101,7 +104,7 @@ export class HookSpools {
     const { events, known, rejected } = await hookIngest.takeAll(records, SPOOL);
     if (rejected.length > 0) onLost(rejected.length, 'a call that waited for the collector was unreadable');
     for (const { index, error } of rejected) {
-      // A hook command that cannot read a call leaves the reason.
+      // A hook command that cannot read a call leaves the reason in `lost`.
       log.warn({ spool, agent: own(records[index], 'agent'), reason: own(records[index], 'lost') ?? error.message }, 'a hook call is lost: it cannot be read');
     }
     log.info({ spool, calls: lines.length - rejected.length - known, known, events: events.length }, 'stored hook calls that had waited');
@@ -113,7 +116,7 @@ export function parseLine(line: string): unknown {
   return ignoreErrors<unknown>(() => JSON.parse(line));
 }
 
-/** Returns the folders in which hook commands of this user leave calls for a collector: one for this machine, one for each other name it has. */
+/** Returns the folders in which hook commands of this user leave calls for a collector: one for localhost, one for each of its other URLs. */
 export function spoolFolders(url: string, { spool, 'public-url': publicUrls }: Pick<CollectorValues, 'spool' | 'public-url'>): readonly string[] {
   const local = new URL(url);
   // A collector that listens on every address is reached from here by the names of this machine.

@@ -7,15 +7,15 @@ import type { Message } from './message.js';
 
 const LIFETIME_MS = 3_600_000;
 const MAX_BUTTONS = 1000;
-/** A connection to ntfy is replaced after this time: one that broke during sleep never ends. */
+/** A connection to the push service ntfy is replaced after this time. If it broke while the machine slept, it would never end. */
 const CONNECTION_MS = 60_000;
 const RECONNECT_MS = 5000;
 /** Body of a button, as it arrives in the topic for answers. 43 characters are 32 bytes in base64url. */
 const TOKEN = /\{"token":"([\w-]{43})"\}/g;
-/** End of a chunk that is searched again with the next one. It is longer than the body of a button. */
+/** Number of characters at the end of a chunk that are searched again with the next chunk, because the body of a button can span both. */
 const OVERLAP_CHARS = 100;
 
-/** Buttons in notifications. Each has a token that does one thing, once, within an hour. Tokens end with the collector. */
+/** Buttons in notifications. Each has a token that does one thing, once, within an hour. Tokens become invalid when the collector stops. */
 export class Buttons {
   readonly #values: CollectorValues;
   readonly #log: EndpointLog;
@@ -36,7 +36,7 @@ export class Buttons {
     if (way === 'off') return [];
     const token = this.#actions.create(action);
     this.#lastExpiresAt = Date.now() + LIFETIME_MS;
-    // With `ntfy`, a push service, the phone posts to a second topic that the collector reads. With `public-url`, it posts to the collector.
+    // With `ntfy`, the phone posts to a second topic that the collector reads. With `public-url`, it posts to the collector.
     const url = way === 'ntfy' ? `${topicUrl}-answers` : new URL('/api/notifications/answer', publicUrl).href;
     if (way === 'ntfy' && !this.#isListening) void this.#listen(url);
     // Proxies log addresses, and programs open them for previews. So the token is in the body of a POST.

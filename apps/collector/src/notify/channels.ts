@@ -111,7 +111,7 @@ const MAC_NOTIFICATION = [
 function desktopCommand(platform: NodeJS.Platform, { title, summary }: Message): readonly string[] {
   if (platform === 'win32') return ['powershell.exe', '-NoProfile', '-NonInteractive', '-Command', WINDOWS_TOAST];
   if (platform === 'darwin') return ['osascript', '-l', 'JavaScript', '-e', MAC_NOTIFICATION];
-  // Other users can see arguments, so they have no content. notify-send reads backslashes as escapes, and desktops read markup.
+  // Other users can see the arguments of a program, so the text of the agent is left out. notify-send reads backslashes as escapes, and desktops read markup.
   const body = summary.replaceAll('\\', '\\\\').replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
   return ['notify-send', '--app-name=aepkit', '--', title, body];
 }

@@ -70,7 +70,7 @@ async function detailsOf(history: Pick<History, 'event'>, occasion: Occasion): P
     return { titleEnd: ': your turn', action: `finished after ${length}`, content: answer ?? '', options: [] };
   }
   const { kind, tool, event, respondVia } = occasion.request;
-  // The request has only the beginning of the question.
+  // `occasion.request` has only the beginning of the prompt, so read the whole Event.
   const { prompt, options } = (await history.event(occasion.activity.source, event))?.event.data ?? {};
   const isPermission = kind === 'permission';
   // `control` means that the agent accepts an answer from aepkit, not only from its terminal.
@@ -83,7 +83,7 @@ async function detailsOf(history: Pick<History, 'event'>, occasion: Occasion): P
   };
 }
 
-/** Any program that can send Events chooses these names. */
+/** Makes a name safe to show on one short line. Any program that can send Events chooses the names of agents, sessions and tools. */
 function shortName(name: string): string {
   return visibleText(name.replace(/\s+/g, ' ')).slice(0, MAX_NAME_CHARS).toWellFormed();
 }

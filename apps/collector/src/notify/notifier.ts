@@ -20,15 +20,16 @@ import { isQuietTime, NOTIFY_KEYS } from './settings.js';
 export function notifications({ api, history, hub, settings, log }: CollectorContext): Lifecycle {
   let notifier = new Notifier(settings.current(), { history, hub, log });
   settings.onChange((values) => {
+    // During this call, `settings.current()` still returns the old values.
     if (NOTIFY_KEYS.every((key) => isDeepStrictEqual(values[key], settings.current()[key]))) return;
-    // The old buttons end, too: a person may change the topic because others know it.
+    // The buttons of sent notifications stop working, too: a person may have changed the ntfy topic because others know it.
     notifier.close();
     notifier = new Notifier(values, { history, hub, log });
   });
 
   const results = object({ results: list(object({ channel: string, error: stringOrNull })) });
   api('POST /api/notifications/test', { summary: 'sends a notification in each way that the settings turn on', scope: 'owner', answer: results }, async () => {
-    // A person who has just edited the file wants to test that.
+    // A person who has just edited the settings file wants to test the new settings.
     await settings.reload();
     return { results: await notifier.test() };
   });
@@ -46,9 +47,9 @@ const MINUTE_MS = 60_000;
 const MAX_PER_MINUTE = 20;
 /** Notifications that can wait at a time. Further ones are dropped. */
 const MAX_PENDING = 1000;
-/** Waits before the attempts to deliver a message, in milliseconds. */
+/** Delay before each attempt to deliver a message, in milliseconds. */
 const ATTEMPTS_MS = [0, 5000, 60_000];
-/** Sender of answers from buttons. The page knows this name. */
+/** Sender of answers from buttons. The page shows this name as "from a notification". */
 const SENDER = 'aepkit-notification';
 const PRINCIPAL = { name: SENDER, scopes: new Set(['observe', 'control'] as const), authenticated: true };
 
@@ -67,7 +68,7 @@ class Notifier {
 
   constructor(values: CollectorValues, parts: NotifierParts) {
     const { signal } = this.#closing;
-    // Each notification that waits listens to it.
+    // Each notification that waits listens to this signal.
     setMaxListeners(Infinity, signal);
     this.#values = values;
     this.#parts = parts;
@@ -109,7 +110,7 @@ class Notifier {
     }));
   }
 
-  /** Waits for the delay. A question also waits for the end of quiet hours, or of a flood. Returns false if nothing is to be sent. */
+  /** Waits for `notify-delay-ms`. In quiet hours or at `MAX_PER_MINUTE`, a question waits longer, and other occasions are dropped. Returns whether to send. */
   async #waitUntilDue(occasion: Occasion): Promise<boolean> {
     for (let waitMs = this.#values['notify-delay-ms']; await this.#isStillNeededAfter(waitMs, occasion); waitMs = MINUTE_MS) {
       const now = new Date();

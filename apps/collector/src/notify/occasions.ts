@@ -16,8 +16,8 @@ export type Occasion = {
 
 /** Older occasions cause no notification. They come from an import, or have waited on disk. */
 const MAX_AGE_MS = 600_000;
-/** A hook that starts the collector reports something from just before the start. */
-const START_MS = 10_000;
+/** Occasions from this long before the start still count, because a hook call can itself start the collector. */
+const BEFORE_START_MS = 10_000;
 /** Shortest time between two reads of the changes, in milliseconds. */
 const PAUSE_MS = 250;
 const MAX_KNOWN = 10_000;
@@ -54,7 +54,7 @@ export function watchOccasions(history: History, signal: AbortSignal, onOccasion
         ({ revision } = changes);
         const now = Date.now();
         for (const occasion of changes.sessions.flatMap((summary) => occasionsOf(summary, now))) {
-          if (known.has(occasion.id) || occasion.since < Math.max(startedAt - START_MS, now - MAX_AGE_MS)) continue;
+          if (known.has(occasion.id) || occasion.since < Math.max(startedAt - BEFORE_START_MS, now - MAX_AGE_MS)) continue;
           known.set(occasion.id, true);
           onOccasion(occasion);
         }

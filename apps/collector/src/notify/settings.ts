@@ -8,11 +8,11 @@ export const NOTIFY_KEYS: readonly NotifyKey[] = Object.keys(collectorSettings).
 
 const REASONS = ['asks-you', 'your-turn', 'failed'];
 const QUIET_HOURS = /^(?:[01]\d|2[0-3]):[0-5]\d-(?:[01]\d|2[0-3]):[0-5]\d$/;
-/** ntfy allows 64 characters, and the topic for answers has eight more. */
+/** ntfy allows 64 characters in a topic. Buttons use a second topic, with `-answers` appended, which leaves 56. */
 const TOPIC_URL = /^https?:\/\/[^?#]+\/([\w-]{1,56})$/;
 const MIN_SECRET_CHARS = 16;
 
-/** Checks the settings of notifications. Messages never have a value, since most are secret. Throws ConfigError `invalid-value`. */
+/** Checks the settings of notifications. Error messages never quote a value, since most values are secret. Throws ConfigError `invalid-value`. */
 export function checkNotifySettings(values: CollectorValues): void {
   const { 'notify-ntfy': ntfy, 'notify-ntfy-token': token, 'notify-webhook': webhook, 'notify-buttons': buttons, 'notify-quiet': quiet } = values;
   const hasButtons = buttons !== 'off';

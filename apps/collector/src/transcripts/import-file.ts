@@ -11,7 +11,7 @@ import type { HookIngest } from '../hooks/ingest.js';
 import { Slices } from '../slices.js';
 import { StoredSession } from './stored-session.js';
 
-/** Events of one commit, and their characters. Hook calls wait for it. */
+/** A batch is stored when it reaches this number of Events or characters. Batches are small, because hook calls wait for their commit. */
 const MAX_BATCH = 200;
 const MAX_BATCH_CHARS = 500_000;
 /** Part of a transcript in which its first step is looked for. */
@@ -19,12 +19,12 @@ const START_BYTES = 1024 ** 2;
 /** Time without a new line after which the agent no longer writes a file, in milliseconds. */
 const QUIET_MS = 300_000;
 
-/** Only this user can write transcripts. */
+/** Sender of imported Events. It counts as authenticated, because only the user who runs the collector can write the transcripts. */
 export const FROM_TRANSCRIPTS: Ingress = { principal: { name: 'transcripts', scopes: new Set(['emit'] as const), authenticated: true }, via: 'adapter' };
 
 /** Parts of the collector that reading transcripts needs. */
 export interface TranscriptParts {
-  /** Creates an adapter with the capture levels and the redaction of hooks. Its runs are those that a transcript names. */
+  /** Creates an adapter with the capture levels and the redaction of hooks. It assigns each call to the turn that the transcript names. */
   readonly createAdapter: (agent: string) => HookAdapter | undefined;
   readonly hookIngest: Pick<HookIngest, 'add'>;
   readonly history: Pick<History, 'events' | 'has' | 'sessions' | 'deletedPosition'>;
@@ -41,14 +41,17 @@ export interface FileOptions {
   readonly onRead: (bytes: number) => void;
   /** Returns whether sessions of a working folder are imported. Undefined: the transcript does not name the folder. */
   readonly isWanted: (folder: string | undefined) => boolean;
-  /** Ids of the sessions that started in a wanted folder, to which the file adds its own. A helper names only its session. Default: all are wanted. */
+  /**
+   * Ids of the sessions that started in a wanted folder. `importFile` adds those that start in this file. The transcript of a helper may name only
+   * its session. These ids then decide whether it is wanted. Default: all sessions are wanted.
+   */
   readonly wantedSessions?: { has(session: string): boolean; add(session: string): void } | undefined;
 }
 
 /**
  * - `done`: the history has all of it, or it is not wanted.
  * - `open`: hooks report a turn that has not ended yet. The next import looks at it again.
- * - `stopped`: the signal came.
+ * - `stopped`: the signal was aborted.
  * - `orphan`: the history does not know the session, or it is not known to be wanted. The transcript of a helper can come before the one of its session.
  */
 export type FileResult = 'done' | 'open' | 'stopped' | 'orphan';
@@ -56,7 +59,7 @@ export type FileResult = 'done' | 'open' | 'stopped' | 'orphan';
 /** Imports a transcript. Rejects with errors of the file system and of the hub. */
 export async function importFile(file: Transcript, parts: TranscriptParts, options: FileOptions): Promise<FileResult> {
   const format = await TRANSCRIPT_FORMATS.get(file.agent)?.();
-  // An adapter of its own, so that links depend on this file alone.
+  // An adapter remembers the open turn and calls, and links Events to them. Each file gets a new adapter, so that other files cannot affect the links.
   const adapter = parts.createAdapter(file.agent);
   if (format === undefined || adapter === undefined) return 'done';
   const { totals, signal, isWanted, onRead } = options;
@@ -88,7 +91,7 @@ export function isQuiet({ modifiedAt }: Transcript): boolean {
   return Date.now() - modifiedAt > QUIET_MS;
 }
 
-/** Returns the Events of some steps. Undefined if a step is not what a hook could have sent. `levels` can lower those of the adapter. */
+/** Returns the Events of some steps. Undefined if a step is not what a hook could have sent. `levels` can lower the capture levels of the adapter. */
 export function eventsOf(adapter: HookAdapter, steps: readonly TranscriptStep[], levels?: Ceilings): readonly WireEvent[] | undefined {
   try {
     return steps.flatMap(({ id, time, payload, events }) => adapter.handle(payload, { ...levels, key: callKey(`${adapter.agent} ${id}`), time, events }));

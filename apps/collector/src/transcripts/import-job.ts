@@ -29,7 +29,7 @@ export type Imports = ReturnType<typeof createImports>;
 /** Names of the agents whose transcripts can be imported. */
 export const IMPORTABLE: readonly string[] = [...TRANSCRIPT_FORMATS.keys()];
 
-/** Number of files, the oldest first, that are opened to find the oldest session. A copy of a file has lost its date. */
+/** How many of the oldest files are opened to find the first session. File dates are not enough, because a copied file has the date of the copy. */
 const DATED_FILES = 200;
 
 const NOTHING_YET = { sessions: 0, turns: 0, calls: 0, answers: 0, inputTokens: 0, outputTokens: 0, events: 0, unknownLines: 0, unknownVersions: [] };
@@ -63,7 +63,8 @@ export function createImports(folder: string, parts: TranscriptParts, log: Endpo
         });
         if (result === 'done') imported.add(entry);
         if (result === 'orphan') imported.add(toReadAgain(file, 'orphan'));
-        // The session of a helper can come later, so the helper gets a second try at the end. The loop reaches the files that it adds.
+        // The file of a helper can come before the file of its session. So we append it to `files` for a second try.
+        // `progress.files` is the original length of the list, so there is no third try.
         const isPutOff = result === 'orphan' && index < progress.files;
         if (isPutOff) files.push(file);
         else progress.filesDone += 1;
@@ -75,7 +76,7 @@ export function createImports(folder: string, parts: TranscriptParts, log: Endpo
   }
 
   async function run(query: ImportQuery, progress: ImportProgress): Promise<void> {
-    // Otherwise V8 answers gigabytes of short-lived strings with a hundred megabytes more for its young generation. 2 is its default.
+    // An import creates gigabytes of short-lived strings. With the default factor of 2, V8 would grow its young generation by about 100 MB.
     setFlagsFromString('--semi-space-growth-factor=1');
     try {
       await importAll(query, progress);
@@ -127,8 +128,8 @@ async function describe(agent: string, files: readonly Transcript[], imported: I
 
 /**
  * Returns the entry in {@link ImportedFiles} for a file that no longer counts as new, but is read again.
- * - `recent`: it was read before it was quiet.
- * - `orphan`: it is that of a helper without a session. Claude Code 2.0 leaves some at each start without a prompt.
+ * - `recent`: the file was read before it was quiet.
+ * - `orphan`: the file belongs to a helper whose session is unknown. Claude Code 2.0 leaves such files each time it starts and gets no prompt.
  */
 function toReadAgain(file: Transcript, reason: 'recent' | 'orphan'): Transcript {
   return { ...file, path: `${reason} ${file.path}` };
@@ -138,7 +139,7 @@ function sizeOf(files: readonly Transcript[]): number {
   return files.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
-/** Returns whether a working folder is a project or lies in it. An unknown folder is in no project. */
+/** Returns a function that checks whether a working folder is `project` or lies below it. An unknown folder is in no project. */
 function isInside(project: string | undefined): (folder: string | undefined) => boolean {
   if (project === undefined) return () => true;
   const root = resolve(project.startsWith('~') ? join(homedir(), project.slice(1)) : project);
@@ -148,13 +149,13 @@ function isInside(project: string | undefined): (folder: string | undefined) => 
 /** Transcripts that were imported as they are now, so that the next import skips them. It is harmless to lose this list. */
 type ImportedFiles = Awaited<ReturnType<typeof loadImportedFiles>>;
 
-/** Reads that list in a data folder, for an import that may be limited to a project. */
+/** Reads {@link ImportedFiles} from a data folder. An entry made with a `project` counts only for that project. An entry made without one counts for all. */
 async function loadImportedFiles(folder: string, project: string | undefined) {
   const path = importedFile(folder);
   const digests = await readFile(path, 'utf8').then((text) => new Set(JSON.parse(text) as string[])).catch(() => new Set<string>());
   const digestOfSession = (session: string): string => hash('sha256', JSON.stringify([session, project]), 'base64url');
   return {
-    /** Sessions of the project. The next import may skip the file of a session, and still read that of its helper. */
+    /** Sessions of the project. They are stored because the next import may skip the file of a session, and still read the file of its helper. */
     sessions: { has: (session: string) => digests.has(digestOfSession(session)), add: (session: string) => void digests.add(digestOfSession(session)) },
     has: (file: Transcript) => digests.has(digestOf(file, undefined)) || digests.has(digestOf(file, project)),
     add: (file: Transcript) => void digests.add(digestOf(file, project)),
@@ -162,7 +163,7 @@ async function loadImportedFiles(folder: string, project: string | undefined) {
   };
 }
 
-/** The path names a project and a session, and must not outlast their deletion. */
+/** The list stores only digests, because a path reveals a project and a session. Those names must not remain after the session is deleted. */
 function digestOf({ path, bytes, modifiedAt }: Transcript, project: string | undefined): string {
   return hash('sha256', JSON.stringify([path, bytes, modifiedAt, project]), 'base64url');
 }

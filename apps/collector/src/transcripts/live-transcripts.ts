@@ -14,7 +14,7 @@ const MAX_WAIT_MS = 2000;
 const RETRY_MS = 100;
 /** Time between two looks at the transcript of a turn that has not ended, in milliseconds. */
 const WATCH_MS = 5000;
-/** Transcripts whose reader is remembered. Others are read from their beginning. */
+/** Maximum number of transcripts with a cursor, and of sessions that the timer watches. A transcript without a cursor is read from its beginning. */
 const MAX_READERS = 200;
 
 const ENDS = /^(?:run\.(?:finished|failed|cancelled)|session\.ended)$/;
@@ -40,7 +40,10 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watch
   /** By session: one read after the other. */
   const reads = new Map<string, Promise<void>>();
 
-  /** Reads the new lines of a transcript, and stores their tokens. Returns whether they include the hook call, so that no earlier line is missing. */
+  /**
+   * Reads the new lines of a transcript, and stores their tokens. Returns whether a new line stands for the hook call `record`. If so, the agent
+   * has written all lines before that call.
+   */
   const readOn = async ({ agent, path }: Transcript, record: HookRecord): Promise<boolean> => {
     const format = await TRANSCRIPT_FORMATS.get(agent)?.();
     if (format === undefined) return true;
@@ -49,7 +52,7 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watch
     if (path.endsWith('.jsonl')) cursors.set(path, cursor);
     let hasCall = false;
     for await (const steps of newSteps(path, cursor)) {
-      // Agents have different names for the member with the id of a turn, so any member counts. Without an id, the line could be that of an earlier turn.
+      // Without the turn id, the line could belong to an earlier turn. Agents name that member differently, so any member counts.
       hasCall ||= steps.some(({ payload }) => payload.hook_event_name === record.hook && record.run !== undefined && Object.values(payload).includes(record.run));
       await store(record, steps);
       if (closing.signal.aborted) break;
@@ -57,10 +60,10 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watch
     return hasCall;
   };
 
-  /** Stores tokens of turns that hooks have reported. Those from before belong to the past, which people import if they want to. */
+  /** Stores the steps that hooks do not report. Skips those that are older than the first stored Event of the session: people import the past if they want it. */
   const store = async ({ agent, session, run, ceiling, ceilings }: HookRecord, steps: readonly TranscriptStep[]): Promise<void> => {
     const adapter = parts.createAdapter(agent);
-    // The levels of the hook call include the limit in the environment of the agent.
+    // Use the capture levels of the hook call, because the environment of the agent can lower those of the collector.
     const found = adapter === undefined ? [] : (eventsOf(adapter, steps.filter(isUnreported), { ceiling, ceilings }) ?? []);
     if (found.length === 0) return;
     const known = (await parts.history.sessions({ session })).find((summary) => summary.agent === agent);
@@ -80,7 +83,7 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watch
       isComplete = (await readOn(file, record)) || endedRun === undefined || performance.now() > deadline;
       if (!isComplete) await delay(systemTimers, RETRY_MS, closing.signal);
     }
-    // Helpers can have helpers. The loop reaches those that it adds.
+    // Helpers can have helpers. The loop also visits the files that it adds to the map.
     const files = new Map([[file.path, file]]);
     for (const each of files.values()) {
       if (each !== file) await readOn(each, record);
@@ -147,7 +150,7 @@ async function* newSteps(path: string, cursor: Cursor): AsyncGenerator<readonly 
   }
 }
 
-/** Tokens, the branch, and calls and turns that have failed without the hooks knowing. */
+/** Returns whether a step has something that hooks do not report: tokens, the branch, or the failure of a call or turn. */
 function isUnreported({ events }: TranscriptStep): boolean {
   return events?.some(({ type }) => /\.(?:run\.usage|run\.error|tool\.status|session\.branch)$/.test(type ?? '')) === true;
 }
@@ -172,7 +175,7 @@ export function followTurns(tokens: LiveTokens, { hookIngest }: TranscriptParts,
   };
 
   const store = async (start: HookRecord, path: string, { payload, time, events }: TranscriptStep, signal: AbortSignal): Promise<void> => {
-    // Hooks know the turn under another name.
+    // Remove the turn id, because the hooks of this agent do not use the ids of the transcript.
     const call = { ...payload, session_id: start.session, turn_id: null };
     const options = { time, events, ceiling: start.ceiling, ceilings: start.ceilings };
     const stored = await hookIngest.add(start, (adapter) => (signal.aborted ? [] : adapter.handle(call, options)), FROM_TRANSCRIPTS);

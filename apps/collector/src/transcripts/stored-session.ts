@@ -18,17 +18,17 @@ export class StoredSession {
   readonly #history: Pick<History, 'events' | 'has' | 'deletedPosition'>;
   readonly #agent: string;
   readonly #session: string;
-  /** Ids of the Events that hooks reported, by what they say. */
+  /** Ids of the Events that hooks reported, by {@link meaningOf}. The key `run {name}` shows that hooks reported any Event of that run. */
   readonly #reported = new Map<string, string>();
-  /** For Events that are left out: the stored one that says the same. Others name it as their cause. */
+  /** By the id of an Event that is left out: the id of the stored Event that says the same. The stored id replaces the other in `cause`. */
   readonly #same = new Map<string, string>();
   /** The name that hooks gave to a run, by its name in the transcript. */
   readonly #runs = new Map<string, string>();
   /** By run: the calls that hooks reported without an id, as {@link inputOf} names them. Each one matches one call of the transcript. */
   readonly #namelessCalls = new Map<string, (string | undefined)[]>();
-  /** Ids of the Events that start the other calls of these runs. */
+  /** Ids of the transcript's `tool.requested` Events that match none of the `#namelessCalls` of their run. These calls are imported. */
   readonly #missedCalls = new Set<string>();
-  /** Runs from hooks that the agent did not name. They are matched by their start. */
+  /** Runs from hooks that the agent did not name. They are matched by their start time. */
   readonly #namelessRuns: { readonly run: string; readonly time: number }[] = [];
   /** Whether Events of a turn were left out because hooks still report it. The file then does not count as imported, since hooks may miss something. */
   hasOpenTurn = false;
@@ -43,7 +43,10 @@ export class StoredSession {
     this.#session = session;
   }
 
-  /** Returns the Events that say something new, with the runs and causes that the history knows. Undefined: nothing is known of the session, and they do not start it. */
+  /**
+   * Returns the Events that say something new, with the runs and causes that the history knows. Returns undefined if the history does not have the
+   * session and `events` has no `session.started`.
+   */
   async newOnes(events: readonly AepEvent[]): Promise<readonly AepEvent[] | undefined> {
     this.#isDeleted ??= (await this.#history.deletedPosition(this.#session)) !== undefined;
     if (this.#isDeleted) return [];
@@ -58,7 +61,7 @@ export class StoredSession {
     return found;
   }
 
-  /** Hook calls may have come since the last look. */
+  /** Reads the Events that were stored since the last time. Hooks may report more during an import. */
   async #refresh(): Promise<void> {
     const types = [...TYPES, `x.${this.#agent}.tool.unfinished`, `x.${this.#agent}.run.usage`];
     for await (const stored of this.#history.events({ session: this.#session, types, after: this.#last?.offset })) {
@@ -73,7 +76,7 @@ export class StoredSession {
     const meaning = meaningOf(event);
     if (meaning !== undefined) this.#reported.set(meaning, id);
     if (run === undefined) return;
-    // An end without a cause is a call whose start was missed, or whose input was changed after it.
+    // A call without an id counts at its start. It also counts at an end without a cause: the start was missed, or the input changed after the start.
     if (meaning === undefined && type.startsWith('tool.') && (type === 'tool.requested' || cause === undefined)) {
       const calls = this.#namelessCalls.get(run) ?? [];
       calls.push(inputOf(event));
@@ -82,7 +85,7 @@ export class StoredSession {
     this.#reported.set(`run ${run}`, id);
     if (type === 'run.started') {
       this.#openRun = run;
-      // If the agent does not name a run, it has the key of its hook call.
+      // If the agent does not name a run, the run is named after the hook call that started it, with a ULID.
       if (isCallKey(run)) this.#namelessRuns.push({ run, time: timeMs(time) });
     } else if (type.startsWith('run.') && run === this.#openRun) this.#openRun = undefined;
   }
@@ -109,16 +112,16 @@ export class StoredSession {
     if (type.endsWith('.run.usage')) return this.#reported.has(`usage ${run}`);
     const meaning = meaningOf(event);
     const reported = meaning === undefined ? undefined : this.#reported.get(meaning);
-    // A status completes a result from a hook, which may not say whether the call has failed. Without such a result it adds nothing.
+    // `tool.status` reports a failure that the result from a hook does not show. If hooks reported no result, the transcript's own result shows it.
     if (type.endsWith('.tool.status')) return reported === undefined;
     if (reported !== undefined) this.#same.set(id, reported);
     if (reported !== undefined || run === undefined) return reported !== undefined;
-    // Its next hook calls may tell the same.
+    // Hooks have not ended this turn yet, so they may still report this Event.
     if (run === this.#openRun) this.hasOpenTurn = true;
     return run === this.#openRun || (/(?:^|\.)tool\./.test(type) && this.#matchNamelessCall(event, run));
   }
 
-  /** Returns whether hooks may have reported this call without an id. If calls cannot be compared, all of their run count as reported. */
+  /** Returns whether hooks may have reported this call without an id. If the inputs cannot be compared, the call counts as reported. */
   #matchNamelessCall(event: AepEvent, run: string): boolean {
     const calls = this.#namelessCalls.get(run);
     if (calls === undefined) return false;

@@ -9,7 +9,7 @@ import type { Capture, WireEvent } from '@aepkit/envelope';
 import { bearer, CodedError, endpointUrl, parseRetryAfter, responseObject, systemTimers, withDeadline } from '@aepkit/envelope/internal';
 import { readPrivateFile } from '@aepkit/spool/files';
 
-/** Request header of an uplink: the id of its collector, the offset in its log before these Events, and the one after them. */
+/** Request header of an uplink: `<id> <after> <through>`. The request has the Events of collector `id` after the offset `after`, up to and including `through`. */
 export const UPLINK_HEADER = 'aep-uplink';
 
 const TIMEOUT_MS = 60_000;
@@ -70,6 +70,7 @@ const ADVICE: Readonly<Record<number, string>> = {
  * Creates a client for the collector that an uplink sends to. Its methods reject with {@link CentreError}, or with the error of `fetch`.
  *
  * @param id identity of this collector
+ * @param closing aborts all requests when the uplink closes
  */
 export function centreClient({ url, token }: UplinkSettings, id: string, closing: AbortSignal) {
   function request(path: string, expected: number, init: RequestInit = {}, headers = {}): Promise<Readonly<Record<string, unknown>>> {

@@ -17,11 +17,11 @@ const CENTRE: Principal = { name: 'uplink', scopes: new Set(['control']), authen
 const PEER: PeerConnection = { id: 'uplink', principal: CENTRE, role: 'consumer', send: () => false };
 
 /**
- * Lets people at the centre answer the questions of agents on this machine. Only an Event on a WebSocket claims a session (AEP-0003 §4.1), so each
- * open question is sent there once more. Acks reach the centre as all other Events do.
+ * Lets people at the centre answer the questions of agents on this machine. The uplink sends Events by POST, but only an Event on a WebSocket
+ * claims a session (AEP-0003 §4.1). So this class sends each open question again, on its own WebSocket. Acks reach the centre as all other Events do.
  */
 export class RemoteAnswers {
-  /** Questions that the centre has, by id. */
+  /** Open questions that the centre has stored and may answer, by id. */
   readonly #open = new BoundedMap<WireEvent>(MAX_OPEN);
   readonly #endpoint: Pick<EndpointContext, 'hub' | 'log'>;
   readonly #socket: SocketClient;
@@ -51,7 +51,7 @@ export class RemoteAnswers {
   sent(events: readonly WireEvent[]): void {
     for (const wire of events) {
       const { id, type, capture, subject = '' } = wire.event;
-      // People must see what they allow. A question loses its text if it is stored at a higher level than the uplink sends.
+      // People must see what they allow. The uplink cannot redact, so it lowers a `full` question to `metadata` if `uplink-capture` is `redacted`.
       if (isAnswerable(wire) && (capture === 'redacted' || capture === 'full')) this.#open.set(id, wire);
       else if (type === 'attention.resolved' || type === 'attention.timeout') this.#open.delete(subject);
     }
@@ -63,12 +63,12 @@ export class RemoteAnswers {
   }
 
   #claim(questions: readonly WireEvent[]): void {
-    // If this fails, the next connection claims them.
+    // If this fails, `onStatus` sends all open questions again on the next connection.
     if (questions.length > 0) this.#socket.send(questions).catch(() => undefined);
   }
 
   async #receive(command: WireEvent): Promise<void> {
-    // The setting allows only answers to those questions, whatever the centre sends.
+    // The setting allows only answers to the questions in `#open`, whatever the centre sends.
     if (command.event.type !== RESPOND || !this.#open.has(command.event.subject ?? '')) return;
     try {
       await this.#endpoint.hub.ingest([command], { principal: CENTRE, via: 'connection', connection: PEER });

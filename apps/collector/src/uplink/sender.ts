@@ -19,7 +19,7 @@ const BATCH_EVENTS = 500;
 const BATCH_CHARS = 131_072;
 /** Time in which new Events join the same request, in milliseconds. */
 const GATHER_MS = 100;
-/** Longest wait for the centre in a check, in milliseconds. */
+/** Longest wait for the centre in {@link UplinkSender.check}, in milliseconds. */
 const CHECK_MS = 5000;
 const BACKOFF = { minMs: 500, maxMs: 60_000 };
 /** Longest wait in milliseconds, whatever the centre asks for. An idle uplink checks this often that the centre still has everything. */
@@ -46,7 +46,10 @@ export async function sentOffset(history: Pick<History, 'note'>, { url }: Uplink
   return (await history.note(noteOf(url))) ?? 0;
 }
 
-/** Returns the name under which the history stores the offset. `rescueHistory` looks for `sent to `, so that new Events get higher offsets. */
+/**
+ * Returns the name under which the history stores the offset. `rescueHistory` depends on the prefix `sent to `.
+ * After a rescue, new Events must get offsets above the stored one, or the uplink would skip them.
+ */
 function noteOf(url: string): string {
   return `sent to ${url}`;
 }
@@ -60,8 +63,9 @@ export class UplinkSender {
   readonly #closing = new AbortController();
   readonly #centre: ReturnType<typeof centreClient>;
   readonly #done: Promise<void>;
-  /** Offsets of the last Event that was acknowledged, and of the last one that was sent or left out. */
+  /** Offset of the last Event that the centre has acknowledged. */
   #sent = 0;
+  /** Offset of the last Event that was sent or left out. */
   #read = 0;
   #error: string | null = null;
   #failures = 0;
@@ -78,7 +82,7 @@ export class UplinkSender {
     return { url: settings.url, capture: settings.capture, waiting: history.offset() - this.#read, error: this.#error };
   }
 
-  /** Returns the state after a request to the centre. An uplink with nothing to send does not notice that the centre is down. */
+  /** Asks the centre, then returns the state. Without this request, an idle uplink may not have noticed that the centre is down. */
   async check(): Promise<UplinkState> {
     this.#checking ??= this.#centre.offset().then(() => null, reasonOf).finally(() => (this.#checking = undefined));
     const error = await Promise.race([this.#checking, sleep(CHECK_MS, 'it did not answer in time', { ref: false })]);
@@ -148,7 +152,7 @@ export class UplinkSender {
     this.#read = end;
   }
 
-  /** One Event that the centre rejects must not hold up all later ones. It is sent with less content, so its session has no gap. */
+  /** An Event that the centre rejects must not block all later ones. It is sent again with less content, because skipping it would leave a gap in its session. */
   async #send(batch: readonly Outgoing[], through: number): Promise<void> {
     const [first] = batch;
     if (first === undefined) return;
@@ -204,7 +208,7 @@ function reasonOf(error: unknown): string {
   return error instanceof TypeError && error.cause instanceof Error ? error.cause.message || 'it does not accept connections' : error.message;
 }
 
-const POLL_MS = 20;
+const CLOSE_POLL_MS = 20;
 
 /** Sends the history to the collector of a team, the centre, and adds `GET /api/uplink`. */
 export function uplink({ api, id, hub, history, settings, centre, log }: CollectorContext): Lifecycle | undefined {
@@ -228,7 +232,7 @@ export function uplink({ api, id, hub, history, settings, centre, log }: Collect
     async close() {
       // Wait for the last Events, because the machine of a CI job has no next start.
       const deadline = performance.now() + settings.current()['shutdown-ms'];
-      while (sender?.state.error === null && sender.state.waiting > 0 && performance.now() < deadline) await sleep(POLL_MS);
+      while (sender?.state.error === null && sender.state.waiting > 0 && performance.now() < deadline) await sleep(CLOSE_POLL_MS);
       await Promise.all([sender?.close(), answers?.close()]);
     },
   };

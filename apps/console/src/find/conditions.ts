@@ -43,9 +43,9 @@ export function commandOf(search: string, session: string | undefined): string {
   const given = Object.fromEntries(query);
   const { agent, tool, outcome, place } = given;
   const values = { agent, tool, outcome, place, session: session ?? given.session, since: given.time ?? isoOf(given.since), until: isoOf(given.until) };
-  // Any site can link to an address, so every value is quoted.
+  // Any site can link to this page with values of its choice, so each value must be safe to paste into a shell.
   const flags = Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, quote(value)]));
-  // As in the search itself, words in double quotes follow each other. The command takes such words as one argument.
+  // As in the search itself, words in double quotes are a phrase. The command takes a phrase as one argument.
   const words = Array.from((query.get('text') ?? '').matchAll(/"([^"]+)"?|[^\s"]+/g), ([word, phrase]) => quote(phrase ?? word));
   const looksLikeFlag = words.some((word) => word.startsWith('-'));
   return ['npx --no aep search', ...(looksLikeFlag ? [...flags, '--', ...words] : [...words, ...flags])].join(' ');

@@ -24,7 +24,7 @@ export function Facets({ counts }: { counts: Counts }) {
   );
 }
 
-/** Returns the name of a session. If another one has the same name, its start tells them apart. */
+/** Returns the name of a session. If another one has the same name, adds the start time. */
 function sessionName(sessions: Counts['sessions'], key: string): string {
   const session = sessions[key];
   if (session === undefined) return `Session ${key}`;
@@ -116,8 +116,8 @@ export function Histogram({ counts }: { counts: Counts }) {
 /** Widens a span of time, so that its labels are at round times. */
 function roundSpan(first: number, last: number): Span {
   // One step is spare, because the start is rounded down by up to a step.
-  const least = (last - first) / (LABELS - 1) / MINUTE_MS;
-  const step = (LABEL_MINUTES.find((minutes) => minutes >= least) ?? Math.ceil(least / DAY_MINUTES) * DAY_MINUTES) * MINUTE_MS;
+  const minStepMinutes = (last - first) / (LABELS - 1) / MINUTE_MS;
+  const step = (LABEL_MINUTES.find((minutes) => minutes >= minStepMinutes) ?? Math.ceil(minStepMinutes / DAY_MINUTES) * DAY_MINUTES) * MINUTE_MS;
   const from = first - ((first - new Date(first).setHours(0, 0, 0, 0)) % step);
   return [from, from + LABELS * step];
 }

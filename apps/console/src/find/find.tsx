@@ -22,7 +22,7 @@ const TYPING_MS = 250;
 export function Find() {
   const { search, searchParams } = address.value;
   const isFollowing = useSignal(false);
-  // A new value repeats the search and drops the older hits. So the last value stays when a person stops following.
+  // Any change of `revision` repeats the search and drops the older hits. So it is not reset when a person stops following new hits.
   const revision = useRef<unknown>(undefined);
   if (isFollowing.value) revision.current = sessions.value;
   const { found, loadOlder, countOlder, retry } = useSearch(search, revision.current);

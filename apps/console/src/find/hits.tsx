@@ -13,9 +13,9 @@ import type { Found } from './search.js';
 const FIRST_HITS = 4;
 const CODE_PLACES = new Set(['command', 'path', 'output', 'error']);
 
-/** Hits by turn, in the order of the collector. So loading older hits moves no turn. */
+/** Hits, grouped by turn. The groups keep the order in which the collector sent the hits, so loading older hits moves no group. */
 export function HitList({ found }: { found: Found }) {
-  // The counts of the collector have the same keys.
+  // The key must match the keys of `found.counts.by.turn`, which the collector creates.
   const byTurn = Map.groupBy(found.hits, ({ session, turn }) => `${session ?? ''} ${turn?.number ?? ''}`);
   return [...byTurn].map(([key, hits]) => <HitGroup key={key} hits={hits} sessions={found.sessions} count={found.counts?.by.turn[key] ?? 0} />);
 }
@@ -66,7 +66,7 @@ function contentOf(hit: Hit) {
   return { label: PLACES.prompt, text: visible(hit.turn?.prompt ?? '') };
 }
 
-/** Returns how the call of a hit ended. Hits in its output or error leave that out, so that it appears once. */
+/** Returns how the call of a hit ended. Returns nothing for a hit in the output or error, so that the ending does not repeat for one call. */
 function endingOf({ place, event, call }: Hit): VNode | string {
   if (questions.value.some((question) => question.event === event)) return <span class="line ask"><Icon shape="asks-you" />waits</span>;
   if (call === undefined || place === 'output' || place === 'error') return '';

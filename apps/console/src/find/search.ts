@@ -11,7 +11,7 @@ import { apiQuery } from './conditions.js';
 /** Counts of hits by value. */
 export type Tally = Readonly<Record<string, number>>;
 
-/** How many hits there are, from now back to `from`. */
+/** Numbers of hits, in total and by group. If older hits are not counted yet, `from` is the earliest time that was counted. */
 export interface Counts extends HitCounts {
   readonly by: Readonly<Record<'session' | 'agent' | 'tool' | 'outcome' | 'place' | 'turn' | 'time', Tally>>;
 }
@@ -26,7 +26,7 @@ export interface Found extends Pick<Hits, 'hits' | 'sessions' | 'next'> {
 
 const PAGE_HITS = 100;
 const MAX_SAVED = 20_000;
-/** Answers of the collector that are added up before the page asks whether to continue. */
+/** The collector counts hits in parts, one for each request. After this many parts, the page asks whether to continue. */
 const COUNT_ANSWERS = 10;
 /** Minimum time between two runs of the same search. */
 const FOLLOW_MS = 2000;

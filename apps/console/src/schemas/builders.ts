@@ -64,7 +64,7 @@ export function tuple<T extends readonly unknown[]>(...items: { readonly [Index 
   return { json: { type: 'array', prefixItems: items.map(({ json }) => json), minItems: items.length, items: false } };
 }
 
-/** Objects whose names are data, such as keys of sessions. */
+/** Objects with any member names, such as keys of sessions. All their values have this schema. */
 export function map<T>({ json }: Schema<T>): Schema<Readonly<Record<string, T>>> {
   return { json: { type: 'object', additionalProperties: json } };
 }

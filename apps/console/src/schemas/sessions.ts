@@ -34,7 +34,7 @@ export const REQUEST = object(request);
 
 /**
  * A request with the payload of its Event, and the session that asks.
- * - `command`, `reason`: what a permission prompt wants to run, open or change, and why. Null if that was not stored, or needs a key.
+ * - `command`, `reason`: what a permission prompt wants to run, open or change, and why. Null if that was not stored, or if the caller may not read content.
  * - `failedBefore`: the last call that failed shortly before an open request, and how often the same input failed.
  */
 export const QUESTION = object({
@@ -49,7 +49,7 @@ export const USAGE = object({
 });
 
 /**
- * A session. `key` is its number in this collector, and `session` its id in Events. Up to `seenAt`, a person has seen what it did.
+ * A session. `key` is its number in this collector, and `session` its id in Events. Up to `seenAt`, a person has seen what the agent did.
  * Its `state` began at `since`, and is `inferred` if it follows from silence. `usualMs` is how long the last call with the same input took.
  */
 export const SESSION = object({
@@ -76,7 +76,8 @@ export type SessionDetails = TypeOf<typeof SESSION_DETAILS>;
 /**
  * A whole session on one axis, from 0 to 1.
  * - `axis`: time and place of its points. Between two of them, time runs evenly. Long pauses are shortened.
- * - `calls`: number of a bar, its calls and its failures.
+ * - `bars`: how many bars of equal width the axis has.
+ * - `calls`: for each bar with calls, its index, the number of its calls, and how many of them failed.
  * - `waits`: start and end of each wait for a person. The end is null while the agent waits.
  */
 export const TIMELINE = object({
@@ -92,7 +93,10 @@ const TURN_ROW = either(
   object({ kind: oneOf('gap'), at: number, until: number, events: number }),
   object({ kind: oneOf('request'), at: number, until: number, request: REQUEST }),
 );
-/** A row of a turn. `fold` is for several calls of one tool, `pause` for a time without any, `gap` for Events that are missing. */
+/**
+ * A row of a turn. `fold` is for several calls of one tool, `pause` for a time without calls, `gap` for Events that are missing.
+ * `sameAs` is the time of the first call in this turn with the same input. `different` is the number of different inputs in a fold.
+ */
 export type TurnRow = TypeOf<typeof TURN_ROW>;
 
 /** Some rows of a turn, beginning with the row `from`. */

@@ -1,7 +1,10 @@
 // Answers about the collector itself: its agents, settings, imports, browsers and uplink.
 import { boolean, list, number, numberOrNull, object, oneOf, optional, string, stringOrNull, type TypeOf } from './builders.js';
 
-/** Hook calls of one agent. `refused` counts rejected ones, `waiting` those on disk. `holdMs` is how long a permission prompt waits for an answer. */
+/**
+ * Hook calls of one agent. `refused` counts rejected ones, `waiting` those on disk. `holdMs` is how long a permission prompt waits for an answer.
+ * `categories` is the setting `capture-category`, with entries such as `tool=redacted`.
+ */
 const HOOKS = object({ lastCallAt: numberOrNull, refused: number, waiting: optional(number), holdMs: number, capture: string, categories: list(string) });
 /** An agent. `limits` say what aepkit cannot see of it. With `needsHold`, aepkit can answer its permission prompts only if the hooks have `--hold`. */
 export const KNOWN_AGENT = object({ agent: string, title: string, limits: list(string), needsHold: boolean, hooks: optional(HOOKS) });
@@ -41,9 +44,9 @@ export type Transcripts = TypeOf<typeof TRANSCRIPTS>;
 
 /**
  * State of an import. If it has `failed`, the Events until then are stored.
- * - `sessions` to `events`: only those that were not in the history.
+ * - `sessions`, `turns`, `calls`, `answers`, the tokens and `events`: only those that were not in the history yet.
  * - `unreadable`: transcripts that could not be read.
- * - `unknownLines`: lines that aepkit does not understand. `unknownVersions` names the agents that wrote them.
+ * - `unknownLines`: lines that aepkit does not understand. `unknownVersions` has name and version of the agents that wrote them.
  */
 export const IMPORT_PROGRESS = object({
   state: oneOf('running', 'done', 'stopped', 'failed'), startedAt: number, endedAt: numberOrNull,
@@ -54,7 +57,7 @@ export const IMPORT_PROGRESS = object({
 /** Value of {@link IMPORT_PROGRESS}. */
 export type ImportProgress = TypeOf<typeof IMPORT_PROGRESS>;
 
-/** Browsers that were let in. `token` is the id of the token whose rights one has, or null for the rights of the owner. */
+/** Browsers that were let in. A browser has the rights of the token with the id `token`. If that is null, it has the rights of the owner. */
 export const BROWSERS = object({ keys: list(object({ id: string, name: string, origin: string, token: stringOrNull, createdAt: number, usedAt: number })) });
 /** Value of {@link BROWSERS}. */
 export type Browsers = TypeOf<typeof BROWSERS>;

@@ -4,7 +4,7 @@ import { TOKENS } from './sessions.js';
 
 const PERIOD = { since: number, until: number };
 
-/** `usd` is null if no price is known. `estimatedUsd` is its part at list prices. `unpricedTokens` have an unknown price, and are not in it. */
+/** `usd` is null if no price is known. `estimatedUsd` is the part of `usd` that is estimated from list prices. `usd` leaves out the `unpricedTokens`. */
 const COST = object({ usd: numberOrNull, estimatedUsd: number, unpricedTokens: number });
 /** Value of {@link COST}. */
 export type Cost = TypeOf<typeof COST>;
@@ -15,12 +15,12 @@ const USAGE_ROW = object({
   session: optional(string), name: optional(string), agent: optional(string), folder: optional(stringOrNull),
   turn: optional(number), startedAt: optional(number), prompt: optional(stringOrNull),
 });
-/** Usage of one group. A day has `since` and `until`. The `key` of a session, and of its turns, is the key of the session. */
+/** Usage of one group. A day has `since` and `until`. In rows by session or by turn, `key` is the number of the session in the history. */
 export type UsageRow = TypeOf<typeof USAGE_ROW>;
 
 /** Groups by which usage can be added up. */
 export const USAGE_GROUPS = ['day', 'model', 'agent', 'folder', 'session', 'turn'] as const;
-/** Answer of `GET /api/usage`. `groups` is the number of rows without a limit. */
+/** Answer of `GET /api/usage`. `groups` is the number of all rows, including those that the parameter `limit` leaves out. */
 export const USAGE_REPORT = object({ ...PERIOD, zone: string, by: oneOf(...USAGE_GROUPS), total: object(SUMS), groups: number, rows: list(USAGE_ROW) });
 /** Value of {@link USAGE_REPORT}. */
 export type UsageReport = TypeOf<typeof USAGE_REPORT>;
@@ -48,7 +48,7 @@ export const HOUR = object({ from: number, minutes: map(list(tuple(number, numbe
 /** Value of {@link HOUR}. */
 export type Hour = TypeOf<typeof HOUR>;
 
-/** Turns that ended, and waits that began, since a person looked. */
+/** Turns that ended, and waits that began, since a person last looked at the page (`seenAt`). `finished` includes the `failed` turns. */
 export const SEEN = object({ seenAt: number, finished: number, failed: number, waitedMs: number });
 /** Value of {@link SEEN}. */
 export type Seen = TypeOf<typeof SEEN>;

@@ -22,7 +22,7 @@ interface CallDetailsProps {
   readonly onClose: () => void;
 }
 
-/** One call in full: its input and output as far as they were stored, and when the agent gave the same input. */
+/** One call in full: its input and output as far as they were stored, and links to the calls with the same input. */
 export function CallDetails({ session, number, turn, cost, onClose }: CallDetailsProps) {
   // `useLoad` loads nothing without a path. It loads again when its second argument changes.
   const calls = useLoad<{ rows: Call[] }>(`sessions/${session.key}/calls?after=${number - 1}&limit=1`, session);
@@ -93,12 +93,12 @@ function Repeats({ call, same }: { call: Call; same: readonly Call[] }) {
 function Texts({ call, start, end }: { call: Call; start: Payload; end: Payload }) {
   const input = start.args ?? start.args_redacted;
   const output = textOf(end.result ?? end.result_redacted);
-  // Tools that edit a file, such as Edit of Claude Code, have the first two members.
+  // Tools that edit a file, such as Edit of Claude Code, have `old_string` and `new_string`.
   const [before, after, command] = ['old_string', 'new_string', 'command'].map((name) => stringAt(input, name));
   const isEdit = before !== undefined && after !== undefined;
   const inputText = isEdit ? call.text : textOf(input);
   const inputTitle = command === undefined ? 'Input' : 'Command';
-  // The call has only the beginning of the error.
+  // `call.error` is only the beginning of the message, so prefer the Event.
   const error = stringAt(end.error, 'message') ?? call.error;
   const [exitLine = '', exitCode] = /^Exit code (\d+)\n?/.exec(error ?? '') ?? [];
   return (

@@ -13,7 +13,7 @@ import { windowSize } from './virtual-list.js';
 interface OverviewProps {
   readonly session: Session;
   readonly turns: readonly Turn[];
-  /** Time of the rows in sight. */
+  /** Times of the first and the last row that are visible in the list of calls. */
   readonly sight: Signal<Span | undefined>;
   readonly onSeek: (time: number) => void;
   readonly onStep: (turns: number) => void;
@@ -27,7 +27,7 @@ const LABEL_PX = 76;
 const FULL_BAR_CALLS = 4;
 const TURNS_BY_KEY: Readonly<Record<string, number>> = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1 };
 
-/** The whole session: calls as bars, failures below the line, waiting as blocks. The window shows which rows are in sight. Drag it. */
+/** The whole session: calls as bars, failures below the line, waiting as blocks. A rectangle, the window, marks the rows in sight. Drag it to scroll. */
 export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProps) {
   const { data } = useLoad<Timeline>(`sessions/${session.key}/overview`, `${session.lastAt} ${session.state}`, RELOAD_MS);
   if (data === undefined || data.axis.length < 2) return <div class="overview sheet" />;
@@ -70,7 +70,7 @@ export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProp
   );
 }
 
-/** The start of each turn, if there is room between the label before it and the right edge. */
+/** Labels that show when turns started. A label is left out if it is too close to the previous label or to the right edge. */
 function TurnTimes({ turns, axis }: { turns: readonly Turn[]; axis: Timeline['axis'] }) {
   let lastX = -1;
   return turns.toReversed().map(({ number, startedAt }) => {

@@ -1,4 +1,4 @@
-// One row of a turn: a call, a fold, or a note. A fold stands for several quick calls of the same tool.
+// One row of a turn: a call, a fold, a question, a pause, or a gap of missing Events. A fold stands for several quick calls of the same tool.
 // `data-row` marks a row for keyboard navigation. A link with `data-replace` adds no step for the back button.
 import type { Request } from '@aepkit/activity';
 import type { Signal } from '@preact/signals';
@@ -94,7 +94,7 @@ function SettledQuestion({ request }: { request: Request }) {
   );
 }
 
-/** Shows when a call ran within its turn, in front of a line for each quarter. */
+/** Shows when a call ran within its turn. Three vertical lines in the background divide the turn into quarters. */
 function Bar({ part: [from, to], span: [start, end], tone }: { part: Span; span: Span; tone: Tone }) {
   const whole = Math.max(1, end - start);
   // A bar is at least two units wide, also at the right edge.

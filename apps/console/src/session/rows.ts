@@ -15,7 +15,7 @@ const PAGE_ROWS = 200;
 /** Pages that stay loaded: 2,000 rows. */
 const MAX_PAGES = 10;
 
-/** A page that is loaded or requested. `request` is the number of its latest answer, and `error` says why that one failed. */
+/** A page that is loaded or requested. `request` is the number of its latest answered request. `error` says why that request failed. */
 interface Page {
   rows: readonly Row[];
   request: number;
@@ -29,11 +29,12 @@ let requests = 0;
  * Loads the rows that are in sight, and again when an argument changes. Meanwhile the old rows stay.
  * No page is ever final: an answered question or a growing fold changes rows in the middle of a turn.
  *
+ * @param path path of the rows in the API, with the {@link Filter} in its query
  * @param folds numbers of the open folds, with commas between them. A fold is one row for several quick calls of the same tool
  * @param revision any value. If it changes, the rows are loaded again
  */
 export function useRows(path: string, folds: string, revision: unknown) {
-  // A window is never as high as a page, so one or two pages are in sight.
+  // The browser window never shows more than `PAGE_ROWS` rows, so one or two pages are in sight.
   const cache = useMemo(() => ({ pages: new Map<number, Page>(), inSight: new Set([0]) }), [path]);
   const [latest, setLatest] = useState<Partial<TurnRows> & { request: number; path?: string }>({ request: 0 });
   const { pages } = cache;
@@ -50,7 +51,7 @@ export function useRows(path: string, folds: string, revision: unknown) {
     // A slow answer counts although a later request is in flight. Otherwise a busy session would never show its rows.
     if (request < page.request) return;
     Object.assign(page, { error: undefined, ...answer, request });
-    // Total and counts come from the latest request that succeeded. A copy still draws the page that has changed.
+    // Total and counts come from the latest request that succeeded. Otherwise, a copy of the old state makes Preact draw the changed page.
     setLatest((known) => ('error' in answer || request < known.request ? { ...known } : { ...answer, request, path }));
   };
   const reload = (): void => {

@@ -16,12 +16,12 @@ import { Overview, turnAt } from './overview.js';
 import { Title } from './title.js';
 import { TurnFlow } from './turn-flow.js';
 
-/** A busy session changes four times a second. Its turns and rows are loaded less often. */
+/** Pause between two loads of a session, in milliseconds. The collector reports the changes of a busy session up to four times a second. */
 const RELOAD_MS = 500;
 
 /** Loads a session, and marks it as seen when you come and when you leave. */
 export function SessionPage({ id }: { id: number }) {
-  // `sessions` lacks an old session until it changes. Such a session is loaded again after each deletion, to see whether it still exists.
+  // A change of the second argument causes a reload. An old session is not in `sessions`, so it is reloaded after any deletion, to see whether it still exists.
   const { data, error, reload } = useLoad<SessionDetails>(`sessions/${id}`, sessions.value.get(id) ?? deletions.value, RELOAD_MS);
   useEffect(() => {
     if (!hasKey()) return;
@@ -43,7 +43,7 @@ function SessionView({ session, turns, reload }: SessionDetails & { reload: () =
   const index = Math.max(0, turns.findIndex(({ number }) => String(number) === address.value.searchParams.get('turn')));
   const turn = turns[index];
   const call = chosenCall.value;
-  // At the end of a turn, an agent can state a cost without tokens.
+  // The costs are reloaded when the tokens change, and when a turn ends: an agent can then state a cost without tokens.
   const { each: costs, total: totalCost } = useCosts('turn', `session=${session.key}`, `${session.inputTokens + session.outputTokens} ${session.turn?.endedAt}`);
   const show = (wanted: Turn | undefined): void => {
     setSeekTime(undefined);

@@ -48,7 +48,7 @@ export function Title({ session, cost, onChange }: { session: Session; cost: Cos
 
 function Totals({ session, cost }: { session: Session; cost: Cost | undefined }) {
   const { turns, calls, failedCalls, inputTokens, outputTokens } = session;
-  // The sum of the collector lacks the wait that has not ended.
+  // `session.waitedMs` counts only waits that have ended, so add the current one.
   const waitedMs = session.waitedMs + (session.state === 'asks-you' ? now.value - session.since : 0);
   return (
     <div class="totals wrap apart num quiet">

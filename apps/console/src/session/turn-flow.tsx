@@ -18,7 +18,7 @@ import { type Filter, useRows } from './rows.js';
 import { LARGE_WINDOW, scroller, VirtualList } from './virtual-list.js';
 
 const FILTERS = [[undefined, 'Everything'], ['failed', 'Failed'], ['repeated', 'Repeated'], ['slow', 'Slow']] as const;
-/** A turn has this many characters of its prompt and answer. The rest is in their Events. */
+/** A `Turn` contains at most this many characters of its prompt, and of its answer. The Events have the whole text. */
 const STORED_CHARS = 1000;
 /** A prompt of this length reads well in bold. */
 const SHORT_CHARS = 160;
@@ -34,7 +34,7 @@ interface TurnFlowProps {
   readonly previous: Turn | undefined;
   /** Scrolls to the rows of this time when it changes. */
   readonly seekTime: number | undefined;
-  /** Gets the time of the rows in sight. It is a signal, because rendering the turn during a scroll would move it back to its end. */
+  /** `TurnFlow` writes the time span of the rows in sight here. A signal avoids a render during a scroll, in which `useFollow` could jump back to the end. */
   readonly sight: Signal<Span | undefined>;
 }
 
@@ -58,7 +58,7 @@ export function TurnFlow({ turn, previous, seekTime, sight }: TurnFlowProps) {
     if (!isLoaded || !hasTarget) return undefined;
     let isCurrent = true;
     const target = seekTime === undefined ? { call: chosenCall.value } : { time: Math.round(seekTime) };
-    // Only the collector knows the index of that row. If the request fails, the list stays where it is.
+    // Only the collector knows the index of the target's row. If the request fails, the list stays where it is.
     get<TurnRows>(withQuery(path, { ...target, open: openFolds.value.join(), count: 1 })).then(({ from }) => isCurrent && setTargetRow(from), () => undefined);
     return () => void (isCurrent = false);
   }, [chosenCall.value, seekTime, isLoaded]);
@@ -95,7 +95,7 @@ export function TurnFlow({ turn, previous, seekTime, sight }: TurnFlowProps) {
 async function goToFailure(path: string, direction: 'next' | 'previous'): Promise<void> {
   const isNext = direction === 'next';
   const chosen = chosenCall.value ?? (isNext ? 0 : Number.MAX_SAFE_INTEGER);
-  // The answer begins with the last failure that is not after `call`.
+  // The response begins with the last failure that is not after `call`. So the next failure can be its second row.
   const query = { only: 'failed', call: isNext ? chosen : chosen - 1, count: 2 };
   const answer = await get<{ rows: { call: Call }[] }>(withQuery(path, query)).catch(() => undefined);
   const failure = answer?.rows.find(({ call }) => (isNext ? call.number > chosen : call.number < chosen));
@@ -134,7 +134,7 @@ const WITHOUT_ANSWER: Readonly<Record<Turn['outcome'], string>> = {
   unfinished: 'The end was not reported.',
 };
 
-/** The prompt of a turn, or its answer or error. An answer whose prompt is not in sight has that prompt as its `title`. */
+/** The prompt of a turn, or its answer or error. `title` is only for the answer of the previous turn, and says which prompt that answer belongs to. */
 function Message({ turn, part, title }: { turn: Turn; part: 'prompt' | 'answer'; title?: string }) {
   const [wantsAll, setWantsAll] = useState(false);
   const isPrompt = part === 'prompt';

@@ -21,7 +21,7 @@ interface VirtualListProps {
   readonly row: (index: number) => VNode;
   /** Called with the first and last row in the window. */
   readonly onSight: (first: number, last: number) => void;
-  /** Scrolls to this row when it changes. */
+  /** Index of a row. When the index changes, the list scrolls that row into sight. */
   readonly target: number | undefined;
 }
 
@@ -50,7 +50,7 @@ export function VirtualList({ total, row, onSight, target }: VirtualListProps) {
     const isGoodMargin = (rows: number): boolean => rows >= OVERSCAN / 2 && rows <= 2 * OVERSCAN;
     setRange((range) => (isGoodMargin(from - range[0]) && isGoodMargin(range[1] - to) ? range : [from - OVERSCAN, to + OVERSCAN]));
   };
-  // After every render, since content above the list can move it. This ends as soon as no state changes.
+  // Measure after every render, since content above can move the list. Only a changed state causes another render, so this does not loop forever.
   useEffect(measure);
   useListener('scroll', measure);
   useLayoutEffect(() => {
@@ -84,7 +84,7 @@ export function scroller(): Element {
   return (LARGE_WINDOW.matches ? document.querySelector('.flow') : null) ?? document.documentElement;
 }
 
-/** Returns the part of the window in which rows show. The head of the panel and questions cover some of it. */
+/** Returns the part of the window in which rows show. It starts below the head of the panel, and ends above the first card of a question. */
 function rowWindow(): { readonly top: number; readonly bottom: number } {
   const covered = document.querySelector('.flow-head')?.getBoundingClientRect().bottom ?? 0;
   const questions = document.querySelector('.flow .card')?.getClientRects()[0]?.top ?? Infinity;

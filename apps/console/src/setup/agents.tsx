@@ -12,7 +12,7 @@ import { Step } from './steps.js';
 /** Connects agents. The change to their settings is shown first. */
 export function Agents({ all, onChange }: { all: readonly AgentSetup[]; onChange: () => Promise<void> }) {
   const found = all.filter((agent) => agent.found || agent.connected);
-  // The signal `agents` can be a minute old, so the numbers of waiting hook calls are loaded with each new `all`.
+  // Load the numbers of waiting hook calls whenever `all` changes. The imported signal `agents` has them too, but can be a minute old.
   const { data } = useLoad<{ agents: KnownAgent[] }>('agents', all);
   const others = all.filter((agent) => !found.includes(agent));
   return (

@@ -14,7 +14,7 @@ import { Autostart, CaptureLevel, ImportPast, Step } from './steps.js';
 /** Connects agents, and asks what to keep. The page opens here until the first session is there. */
 export function Setup() {
   const { data: state, error, reload } = useLoad<SetupState>('setup');
-  // People change things in a terminal meanwhile.
+  // The user may have changed the set-up in a terminal while this window had no focus.
   useListener('focus', ({ target }) => target === window && void reload());
   const save = (changes: object): Promise<void> => send('PUT', 'setup/settings', changes).then(reload);
   return (

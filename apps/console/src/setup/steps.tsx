@@ -62,7 +62,7 @@ export function CaptureLevel({ choice, save }: SettingProps<'capture'>) {
   const keep = (capture: string): void => run(() => save({ capture }).finally(() => setPicked(undefined)));
   const pick = (value: string): void => {
     setPicked(value);
-    // The first choice needs a click of its own, since one is selected already.
+    // The first choice is saved by the button below: a click on the preselected level would not call `onChange`.
     if (isChosen) keep(value);
   };
   return (
@@ -101,7 +101,7 @@ export function Autostart({ choice: { value }, save }: SettingProps<'autostart'>
 const MONTH_MS = 30 * DAY_MS;
 const REFRESH_MS = 500;
 
-/** Imports past sessions. An import stores what the settings allow, so it waits for that choice. */
+/** Imports past sessions. An import stores only what the capture level allows, so `mayStart` is false until that level is chosen. */
 export function ImportPast({ mayStart }: { mayStart: boolean }) {
   const [monthAgo] = useState(Date.now() - MONTH_MS);
   const [wantsAll, setWantsAll] = useState(false);
@@ -109,11 +109,11 @@ export function ImportPast({ mayStart }: { mayStart: boolean }) {
   const progress = useLoad<{ import: ImportProgress | null }>('import', undefined, REFRESH_MS);
   const job = progress.data?.import ?? undefined;
   const isRunning = job?.state === 'running';
-  // Each answer is a new `job`, so this asks again until the import ends.
+  // Polls until the import ends: each response is a new `job` object, which runs this effect again.
   useEffect(() => {
     if (isRunning) void progress.reload();
   }, [job]);
-  // `useLoad` loads again when its second argument changes. So the transcripts are counted again after each import.
+  // `useLoad` loads again when its second argument changes. It stays `true` during an import, so polling does not count the transcripts again.
   const all = useLoad<Transcripts>('transcripts', isRunning || job);
   const latest = useLoad<Transcripts>(`transcripts?since=${monthAgo}`, isRunning || job);
   const [allCount, latestCount] = [countNew(all.data), countNew(latest.data)];

@@ -9,7 +9,7 @@ export interface Usage extends UsageReport {
   readonly rows: readonly (UsageRow & { readonly key: string | null; readonly since: number })[];
 }
 
-/** Tones of the most expensive models. All others share the last one. */
+/** Tones of the most expensive models. All other models are `pale` too. */
 const TONES: readonly Tone[] = ['dark', 'grey', 'pale'];
 const MAX_MODELS = 5;
 /** A smaller amount of US dollars is an error of rounding. */
@@ -17,7 +17,7 @@ const MIN_USD = 1e-6;
 /** A tool with fewer calls says little about how often it fails. */
 const MIN_CALLS = 5;
 
-/** Returns the costs by day and model, and the most expensive turns. The last two reports are undefined while they load. */
+/** Returns the costs by day and model, and the most expensive turns. `byModel` and `byTurn` are undefined while they load. */
 export function costContent({ total, rows }: Usage, days: number, byModel?: Usage, byTurn?: UsageReport): PanelContent {
   const models = byModel?.rows.filter((row) => row.models.length > 0) ?? [];
   const turns = byTurn?.rows.filter(({ cost }) => cost.usd !== null) ?? [];
@@ -88,7 +88,7 @@ export function waitsContent({ total, rows }: Waits): PanelContent {
   };
 }
 
-/** Returns which tools take the time. The collector sorts the rows by it. */
+/** Returns which tools take the time. The collector sorts the rows by `toolMs`. */
 export function toolTimeContent({ total, rows }: Tools): PanelContent {
   const tools = rows.filter(({ toolMs }) => toolMs > 0).map(({ key, toolMs, medianMs }) => {
     return { key, size: toolMs, value: shortDuration(toolMs), note: medianMs === null ? '' : `usually ${shortDuration(medianMs)}` };

@@ -58,7 +58,7 @@ interface ColumnsProps<Day> {
   readonly format: (sum: number) => string;
 }
 
-/** More columns than this leave no room for a value and a name on each. Then every fifth day has a name. */
+/** More columns than this leave no room to label each one. The sums are then hidden, and only every fifth day shows its date. */
 const MAX_LABELS = 10;
 const MAX_TOOLS = 6;
 

@@ -1,4 +1,4 @@
-// The view "Trends". It loads the reports, and contents.tsx turns them into answers.
+// The view "Trends". It loads the reports, and contents.tsx turns them into the content of the panels.
 import { Tabs } from '../controls.js';
 import { visible, withQuery } from '../format.js';
 import { agentName, agents, minute, now } from '../live.js';

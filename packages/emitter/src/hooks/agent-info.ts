@@ -14,8 +14,8 @@ export interface HookSettings {
   /** The agent's own folder in the home folder. It contains `file`. Default: the folder of `file`. */
   readonly folder?: string;
   /**
-   * For an agent that loads plugins in place of hook commands: a plugin that does nothing, as JavaScript. `file` is then a module of ours. It
-   * exports the plugin of the adapter, or this one if aepkit is gone.
+   * For an agent that loads plugins in place of hook commands: a plugin that does nothing, as JavaScript. `file` is then a module that aepkit writes.
+   * That module exports the plugin of the adapter, or the empty plugin if aepkit cannot be loaded.
    */
   readonly emptyPlugin?: string;
   /** Environment variable that names another folder for the settings of the user. */
@@ -30,9 +30,9 @@ export interface HookSettings {
   readonly isAttended?: (env: Readonly<Record<string, string | undefined>>) => boolean;
   /** Hooks of the adapter that are only installed on request, since they say little or come very often. */
   readonly optionalHooks?: readonly string[];
-  /** More members of an entry. */
+  /** Members to write beside `type`, `command` and `timeout` in each entry, such as `{ name: 'aepkit' }`. */
   readonly entry?: Readonly<Record<string, string>>;
-  /** Whether the agent accepts comments, and skips an invalid entry. Default: it ignores the whole file because of either. */
+  /** Whether the agent accepts comments, and skips an invalid entry. Default: a comment or an invalid entry makes it ignore the whole file. */
   readonly isLenient?: boolean;
   /** Whether a member with the value `null` counts as missing. Default: it is invalid. */
   readonly acceptsNull?: boolean;
@@ -52,7 +52,7 @@ export interface StrictVersions {
   readonly program: string;
   /** First version that skips unknown hooks. */
   readonly before: string;
-  /** Hooks that older versions know, by the first version that does. */
+  /** Hooks that older versions know. The key is the first version that knows them. */
   readonly hooks: Readonly<Record<string, readonly string[]>>;
 }
 
@@ -60,7 +60,7 @@ export interface StrictVersions {
 export interface AgentPlace {
   /** Folder with the settings of the user. */
   readonly folder: string;
-  /** Folder of the project. Undefined if any can be meant. */
+  /** Folder of the project. Undefined if no particular project is checked. */
   readonly project: string | undefined;
   readonly platform: string;
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -72,7 +72,7 @@ export interface HookSituation {
   readonly settings: Readonly<Record<string, unknown>>;
   /** Returns the values that a setting such as `hooks.enabled` has in the {@link HookSettings.switchFiles}, in rising order of precedence. Also pass its former names. */
   readonly valuesOf: (...names: readonly string[]) => readonly { readonly file: string; readonly value: unknown }[];
-  /** Names that the settings file has, with and without links. */
+  /** Path of the settings file, and the same path with symbolic links resolved. */
   readonly files: readonly string[];
   /** The installed hooks. */
   readonly hooks: readonly InstalledHook[];
@@ -98,7 +98,7 @@ export type Subject = 'turns' | 'calls' | 'outcomes' | 'helpers' | 'tokens' | 'p
 
 /** Limits of what aepkit sees of an agent. Its package exports one as `coverage`. Subjects that it does not name are seen in full. */
 export interface Coverage {
-  /** Version of the agent that the recordings are from. */
+  /** Version of the agent that produced the recorded sessions in the adapter package. */
   readonly recordedVersion: string;
   /** Subjects that are seen with a limit, each with sentences for people. */
   readonly partly: Readonly<Partial<Record<Subject, string>>>;

@@ -13,8 +13,8 @@ export function isCallKey(value: unknown): value is string {
 }
 
 /**
- * Returns the key for a call that has a name: a ULID made of the digest of the name, without a time. The same name has the same key in every
- * session. A call from a transcript is named after its agent and its id there.
+ * Returns a key that depends only on `name`: a ULID with the time 0, made of the digest of the name. For a hook call that is rebuilt from a
+ * transcript, the name is the agent and the id of the step in the transcript. So each import gives that call the same key.
  */
 export function callKey(name: string): string {
   const hash = BigInt(`0x${digest(name)}`);

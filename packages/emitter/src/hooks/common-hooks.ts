@@ -106,7 +106,7 @@ export function permissionRequest(tool: ToolCall, what?: string, why?: string): 
 
 /**
  * Returns the prompt of a request for a permission: `Permission requested: {name} — {why}`, and below it what the agent wants to run, open or change.
- * Parts that are missing are left out. On a line of its own, a command cannot pass for a reason.
+ * Parts that are missing are left out. `what` has a line of its own, so that nobody mistakes part of a command for the reason.
  */
 export function permissionPrompt(name: string, what?: string, why?: string): string {
   const reason = why?.replace(/\s+/g, ' ').trim() ?? '';

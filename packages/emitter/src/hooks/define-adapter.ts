@@ -30,8 +30,8 @@ export interface AdapterSpec extends PayloadNames {
   /** Run that the agent names on a call. Default: none. */
   readonly run?: (call: HookCall) => string | undefined;
   /**
-   * Whether that name is exact: a call belongs to the run that it names and to no other. Default false: the open run comes first, and a name that was
-   * used before is replaced.
+   * Whether a hook call always belongs to the run that `run` returns. Default false: it belongs to the open run, if there is one. A new run then gets
+   * another id if it has the name of a run that has ended.
    */
   readonly namedRuns?: boolean;
   /** Id of the helper (subagent) that called the hook. Its turns and its end are not those of the session. Default: the agent itself called it. */
@@ -45,7 +45,7 @@ export interface AdapterSpec extends PayloadNames {
 /** A hook whose output answers a question of the agent. */
 export interface QuestionHook {
   readonly terminal: TerminalPrompt;
-  /** When the terminal asks the questions of helpers. Default: `terminal`. */
+  /** When the terminal asks the questions of helpers. Default: the value of `terminal`. */
   readonly helperTerminal?: TerminalPrompt;
   /** Returns whether the output counts for this call. Default: always. */
   readonly accepts?: (call: HookCall) => boolean;
@@ -115,7 +115,7 @@ function createAdapter(spec: AdapterSpec, asking: Pick<HookAdapter, 'question' |
       sessions.set(name, session);
       return events;
     } catch (error) {
-      // The Events are discarded, so forget the session to free their positions.
+      // The session may have counted positions for Events that are now discarded. Forget it, so that these positions can be used again.
       sessions.delete(name);
       throw error;
     }
@@ -157,7 +157,7 @@ function createAdapter(spec: AdapterSpec, asking: Pick<HookAdapter, 'question' |
         ...ceilings,
         run: isRunId(run) ? run : undefined,
         events: kept.map((event) => recordEvent(event, vendorType(agent, hook), { request, helper }, { ...lowering, ceilings })),
-        // At `none`, a record has no ids of calls.
+        // At the capture level `none`, a record has no ids of calls.
         endedCalls: endedCalls === undefined || ceilingOf(ceilings, 'tool.requested') === 'none' ? undefined : callIds(endedCalls),
       });
     },
@@ -181,7 +181,7 @@ function createAdapter(spec: AdapterSpec, asking: Pick<HookAdapter, 'question' |
       const session = sessions.get(name);
       if (session === undefined) throw new AdapterError('unknown-session', '$.session', 'this session is not in memory. Restore it first');
       const level = ceilingOf(lowering.ceilings, type);
-      // If the Event answers a form, the fields decide which values are content.
+      // If the Event answers a form, the fields of that form decide which values are content.
       const fields = session.request(subject)?.fields as readonly JsonObject[] | undefined;
       const shown = data === undefined ? { capture: lowerLevel(level, 'metadata') } : lowered(type, data, level, { subject, fields }, lowering);
       return session.place(defined({ type, subject, severity: SEVERITIES[type], ...shown }), { id: createId(), time: now(), run: run ?? session.run?.id, cause });

@@ -4,8 +4,8 @@ import { CodedError } from '@aepkit/envelope/internal';
  * Why an adapter rejects something.
  *
  * - `invalid-payload`: not a hook payload. It is not an object, has no session or hook name, has a member of the wrong kind, or is nested too deeply.
- * - `invalid-record`: not a record of a hook call of this agent.
- * - `invalid-key`: the key of a call is not a ULID.
+ * - `invalid-record`: not a `HookRecord` of this agent. A record is the form in which a hook call is stored and sent.
+ * - `invalid-key`: the option `key` of `read`, which identifies a hook call, is not a ULID.
  * - `invalid-definition`: `defineAdapter` was given a table that cannot work.
  * - `unknown-session`: `createEvent` was called for a session that the adapter does not know.
  */

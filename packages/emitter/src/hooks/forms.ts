@@ -6,7 +6,7 @@ import { isObject, objects, own, ownString } from '../members.js';
 /** Maximum number of fields of a form, and of choices of a field. More are left out. */
 export const MAX_FORM_ITEMS = 100;
 
-/** Maximum length of all ids of a form, or of one list, in UTF-16 units: an Event that is too large would hide the request. */
+/** Maximum total length of the ids in a form, its answers or a list of calls, in UTF-16 units. If an Event gets too large, nobody sees its request. */
 const MAX_ID_CHARS = 50_000;
 
 /** Returns a function that accepts ids until their total length reaches the limit. */
@@ -38,7 +38,7 @@ export function questionAnswers(input: JsonObject | undefined, answers: JsonValu
   );
 }
 
-/** The agent joins several chosen labels with a comma. If a part is not a label, the whole answer is free text. */
+/** Claude Code joins several chosen labels with a comma. If a part is not a label, the whole answer is free text. */
 function answerOf(question: JsonObject, answer: string): JsonValue {
   const labels = optionsOf(question).map((option) => own(option, 'label'));
   const multi = own(question, 'multiSelect') === true;
@@ -102,8 +102,8 @@ export function formAnswers(values: JsonObject | undefined): JsonObject {
 }
 
 /**
- * Returns a mark for each answer that is a string: four digits of its digest. A string is content unless it is one of the choices, which only
- * the session knows. The mark finds it among the choices, but is too short to reveal free text.
+ * Returns a mark for each answer that is a string: four digits of its digest. Without the form, a choice looks like free text, so a capture level
+ * may remove it from the record. {@link answersByField} later has the form, and finds the choice by its mark. A mark is too short to reveal free text.
  */
 export function answerMarks(values: JsonValue | undefined): JsonObject {
   return Object.fromEntries((isObject(values) ? Object.entries(values) : []).flatMap(([id, value]) => (typeof value === 'string' ? [[id, markOf(value)]] : [])));

@@ -41,19 +41,19 @@ export interface AdapterOptions extends CeilingOptions {
 
 /** How a call is read. */
 export interface ReadOptions {
-  /** ULID of this call. Its Events have the same ids, however often they are made. */
+  /** ULID of this call. The ids of its Events follow from the key, so a repeated call gives the same ids. */
   readonly key?: string | undefined;
   /** Whether the agent waits for an answer, so that a command can answer its request (AEP-0008). */
   readonly isWaiting?: boolean | undefined;
-  /** Until when it waits, in milliseconds since 1970. The request says so only if the terminal does not ask meanwhile. */
+  /** End of the agent's wait, in milliseconds since 1970. It becomes `expires_at` of the request, unless the {@link TerminalPrompt} is `meanwhile`. */
   readonly expiresAt?: number | undefined;
   /** Highest capture level of this call, if it is lower than that of the adapter. */
   readonly ceiling?: Capture | undefined;
-  /** Levels of single categories, in place of `ceiling`. They count only together with it. */
+  /** Exceptions to `ceiling` for single categories. Ignored if `ceiling` is not set. */
   readonly ceilings?: CeilingOptions['ceilings'];
   /** When it happened, in milliseconds since 1970. Default: as the agent says, or now. */
   readonly time?: number | undefined;
-  /** Events of this call, in place of those that the table has for its hook. */
+  /** Events of this call, in place of those that the adapter maps its hook to. */
   readonly events?: readonly HookEvent[] | undefined;
 }
 
@@ -71,12 +71,12 @@ export interface EventDraft {
 /**
  * Turns the hook calls of one agent into Events (AEP-0002 Annex A, AEP-0003 §9).
  *
- * It knows the position of each session, and its open runs, calls and requests. Both follow from the Events that it made, so {@link HookAdapter.restore} continues a session
- * after a restart.
+ * The adapter knows the position of each session, and its open runs, calls and requests. This state follows from the Events that the adapter made,
+ * so {@link HookAdapter.restore} can continue a session after a restart.
  */
 export interface HookAdapter {
   readonly agent: string;
-  /** Types of the Events that a session is restored from, besides its last one. */
+  /** Types of the Events that {@link restore} needs. It also needs the last Event of the session, of any type. */
   readonly stateTypes: readonly string[];
   /** Whether a session is in memory. If not, restore it before its next call. */
   knows(session: string): boolean;

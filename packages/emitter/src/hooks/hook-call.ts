@@ -19,7 +19,7 @@ const RUN_ID = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
 /** Finds tokens that look like secrets. It is created on first use. */
 let secrets: Redactor | undefined;
 
-/** Returns whether a value is a structural word: a short name, such as that of a model, which `metadata` may show. A word that looks like a secret is not. */
+/** Returns whether a value is a short name that the capture level `metadata` may show, such as that of a model. False if it looks like a secret. */
 export function isToken(value: unknown): value is string {
   if (typeof value !== 'string' || !TOKEN.test(value)) return false;
   secrets ??= createRedactor({ pii: false });
@@ -41,7 +41,7 @@ export interface Members {
   required(name: string): string;
   /** Returns an identifier, or undefined if it is absent, `null` or empty. Throws {@link AdapterError} if it is too long or another kind of value. */
   identifier(name: string): string | undefined;
-  /** Returns a structural word, or undefined. */
+  /** Returns a short name that {@link isToken} accepts, or undefined. */
   token(name: string): string | undefined;
   /** Returns a whole number of at least 0, or undefined. */
   count(name: string): number | undefined;
@@ -54,7 +54,7 @@ export interface Members {
   object(name: string): JsonObject | undefined;
 }
 
-/** One hook call, as a mapping sees it. */
+/** One hook call, as a `HookMapping` of an adapter gets it. */
 export interface HookCall extends Members {
   readonly hook: string;
   readonly session: string;

@@ -33,7 +33,7 @@ export interface HookEvent {
   readonly isContent?: boolean;
   /** The tool call that the Event is about. Events of type `tool.*` get `data.tool` from it, and `tool.requested` gets `data.args`. */
   readonly tool?: ToolCall;
-  /** Prompt for `metadata`, made from structure. Default: `{agent} requests {kind}: {subject}`. */
+  /** Prompt of a request at the level `metadata`, so it must have no content. Default: `{agent} requests {kind}: {subject}`. */
   readonly prompt?: string;
   /** Fields of the answered form. Default: those of the request. */
   readonly fields?: readonly JsonObject[];
@@ -45,7 +45,7 @@ export interface HookEvent {
   readonly outsideRun?: boolean;
 }
 
-/** Ids of tool calls that have ended. Their open requests were denied, and calls without an end are marked. */
+/** Ids of tool calls that have ended. Their open requests are dismissed, and calls that no hook has ended are marked as unfinished. */
 export interface EndedCalls {
   readonly endedCalls: readonly string[];
 }
@@ -92,7 +92,7 @@ export function recordEvent(event: HookEvent, defaultType: string, common: CallM
   const subject = event.subject ?? tool?.name;
   const level = ceilingOf(options.ceilings, type);
   const data = payloadOf(event, type, common);
-  // Keep only the metadata of the fields. The name of the agent is used for prompts only.
+  // Keep only the metadata of the fields. `agent` can be empty, because `gateData` uses it only to make a prompt.
   const fields = event.fields === undefined ? undefined : (gateData('attention.requested', { fields: event.fields }, 'metadata', { agent: '' })?.fields as readonly JsonObject[]);
   const isShown = level !== 'none';
   return defined({
@@ -100,7 +100,7 @@ export function recordEvent(event: HookEvent, defaultType: string, common: CallM
     subject,
     severity: event.severity ?? SEVERITIES[type],
     ...(event.isContent === true ? loweredContent(data, level, options) : lowered(type, data, level, { subject, prompt, fields }, options)),
-    // At `none` there is no digest and no id of a call. `tool` finds an earlier call, so a `tool.requested` does not need it.
+    // At `none` there is no digest and no id of a call. `tool` serves to find an earlier call, so `tool.requested`, which starts a call, has none.
     tool: tool === undefined || type === 'tool.requested' ? undefined : { name: tool.name, ...(isShown ? defined({ call: tool.call, input: digest(tool.input) }) : {}) },
     prompt: isShown ? prompt : undefined,
     fields: isShown ? fields : undefined,

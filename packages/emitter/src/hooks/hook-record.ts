@@ -17,10 +17,10 @@ export const RECORD_VERSION = 3;
 /** Maximum number of Events in a record. */
 const MAX_RECORD_EVENTS = 100;
 
-/** Maximum number of calls that one record ends. */
+/** Maximum number of tool calls that one record ends. */
 export const MAX_CALLS = 1000;
 
-/** Latest time of a call, in milliseconds since 1970. An Event has four digits for the year. */
+/** Latest time of a hook call, in milliseconds since 1970. An Event has four digits for the year. */
 export const MAX_TIME_MS: number = Date.UTC(9999, 11, 31);
 
 /**
@@ -46,7 +46,7 @@ export interface HookRecord extends Ceilings {
 const RECORD_MEMBERS = ['v', 'agent', 'hook', 'session', 'time', 'key', 'ceiling', 'ceilings', 'run', 'events', 'endedCalls'];
 const EVENT_MEMBERS = ['type', 'subject', 'severity', 'capture', 'data', 'tool', 'prompt', 'fields', 'marks', 'unless', 'endsCalls', 'outsideRun'];
 
-/** Checks a record from a disk or a network, and lowers it to the capture levels of its reader. Throws {@link AdapterError} `invalid-record`. */
+/** Checks a record from a disk or a network, and lowers it to the capture levels in `options`. Throws {@link AdapterError} `invalid-record`. */
 export function parseRecord(value: unknown, options: LowerOptions): HookRecord {
   if (own(value, 'v') === 2) return parseRecord(fromVersion2(value as JsonObject), options);
   const record = readerOf(value, '$', RECORD_MEMBERS);
@@ -108,7 +108,7 @@ function parseEvent(value: unknown, path: string, options: LowerOptions): Record
 
 const DIGEST = /^[0-9a-f]{32}$/;
 
-/** Returns the part of a payload that the reader may show. Redacted content passes the pipeline of the reader as well, which may know more secrets. */
+/** Returns the part of a payload that `options.ceilings` allow. Redacted content is redacted again, because `options.redactor` may know more secrets. */
 function shownData(type: string, data: JsonObject, capture: Capture, context: LowerContext, options: LowerOptions): Payload {
   const level = lowerLevel(capture, ceilingOf(options.ceilings, type));
   if (level === 'none') return { capture: level };
@@ -144,7 +144,7 @@ export function isExpendable({ events, endedCalls }: HookRecord): boolean {
   return endedCalls === undefined && events.every(({ type, severity = 'info' }) => (severity === 'info' || severity === 'debug') && !/^(?:session|run|attention)\./.test(type));
 }
 
-/** Returns whether a call may leave no Event although it was accepted, because another hook has reported the same. */
+/** Returns whether a hook call may leave no Event although it was accepted, because another hook has reported the same. */
 export function mayBeSilent({ events }: HookRecord): boolean {
   // `unless` lists kinds of requests. If one of them is open, the Event is left out.
   return events.length > 0 && events.every(({ unless }) => unless !== undefined);

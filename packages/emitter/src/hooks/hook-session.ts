@@ -7,7 +7,10 @@ import type { RecordedEvent } from './hook-event.js';
 /** Maximum number of open calls and ended runs that are remembered for each session. */
 const MAX_REMEMBERED = 1000;
 
-/** Reports of one start of a session are at most this far apart, in milliseconds. A start has no id, and a killed agent resumes without an end. */
+/**
+ * Two equal `session.started` within this time, in milliseconds, are duplicates. Only the time can tell: a start has no id, and a killed agent
+ * starts the session again without having ended it.
+ */
 const SAME_START_MS = 5000;
 
 /** Attributes of an Event besides its payload. */
@@ -37,7 +40,7 @@ export class HookSession extends SessionState {
     if (deleted !== undefined) [this.#epoch, this.#nextSeq] = [deleted.epoch, deleted.seq + 1];
   }
 
-  /** Updates the state with the next Event of the session. It can be stored or new. The last stored one may come twice. */
+  /** Updates the state with the next Event of the session, a stored or a new one. The last stored Event may come twice: a restore reads it again for its `seq`. */
   restore(event: AepEvent): void {
     const { type, id, run, seq } = event;
     if (seq === undefined) return;
@@ -58,7 +61,7 @@ export class HookSession extends SessionState {
     if (type === 'attention.answered' && this.request(event.subject)?.kind === 'permission') this.permissionAnsweredAt = time;
   }
 
-  /** Makes an Event at the next position. An Event about the agent has none. */
+  /** Makes an Event at the next position. An `agent.*` Event belongs to no session, so it gets no position. */
   place({ type, subject, severity, capture, data }: Pick<RecordedEvent, 'type' | 'subject' | 'severity' | 'capture' | 'data'>, { id, time, run, cause }: Placement): WireEvent {
     const { host, agent, session } = this.#names;
     const position = type.startsWith('agent.')
@@ -69,7 +72,7 @@ export class HookSession extends SessionState {
     return wire;
   }
 
-  /** Returns whether a run has ended after a time, in milliseconds since 1970. Then an import has added it, and a hook call from that time says nothing new. */
+  /** Returns whether a run ended after `time`, the time of a hook call in milliseconds since 1970. If so, an import has added the run already. */
   hasEndedAfter(run: string, time: number): boolean {
     return this.hasEnded(run) && Date.parse(this.runs.get(run)?.time ?? '') > time;
   }

@@ -14,7 +14,7 @@ import type { RecordedEvent } from './hook-event.js';
 import type { HookRecord } from './hook-record.js';
 import type { HookSession } from './hook-session.js';
 
-/** A reminder of a permission prompt can arrive this long after the answer, in milliseconds. One of a new prompt takes longer. */
+/** A reminder of a permission prompt can arrive this long after the answer, in milliseconds. A later reminder belongs to a new permission prompt. */
 const LATE_REMINDER_MS = 2000;
 
 /** How the Events of a hook call are made. */
@@ -56,7 +56,7 @@ class Linker {
   add(event: RecordedEvent): void {
     const { type } = event;
     const { run, time } = this.#record;
-    // If the run ended after the time of this hook call, an import has added it already.
+    // If the run ended after the time of this hook call, an import of the transcript has added the run already.
     const isImportedRun = type.startsWith('run.') && run !== undefined && run !== this.#session.run?.id && this.#session.hasEndedAfter(run, time);
     if (isImportedRun) return;
     if (type === 'run.started') this.#startRun(event);
@@ -89,10 +89,10 @@ class Linker {
 
   #startRun(event: RecordedEvent): void {
     const { run } = this.#record;
-    // The prompt adds to its run, was reported twice, or comes after the end of the run.
+    // The user's prompt starts no run if it adds to the open run, was reported twice, or names a run that has ended.
     if (run !== undefined && (run === this.#session.run?.id || (this.#options.namedRuns && this.#session.hasEnded(run)))) return;
     for (const request of this.#session.requests()) {
-      // The prompt answers a request for input. A dialog that is still open was left.
+      // The user's prompt answers a request for input. The user has left any other request without an answer.
       if (request.memory.kind === 'input' && request.call === undefined) this.#settle(request, {});
       else this.#dismiss(request);
     }

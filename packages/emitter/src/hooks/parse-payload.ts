@@ -21,7 +21,7 @@ export function parsePayload(payload: string | Uint8Array): unknown {
   const text = typeof payload === 'string' ? payload : decode(payload);
   // Errors of the parser are not passed on, because they quote the payload.
   let value = ignoreErrors(() => parse(text));
-  // JSON allows control characters between values only, where they are white space.
+  // Valid JSON has tabs and line breaks only between values, so replacing them with spaces is safe.
   if (value === undefined) value = ignoreErrors(() => parse(withoutCutMember(text.replace(/\p{Cc}/gu, ' '))));
   if (value === undefined) throw new AdapterError('invalid-payload', '$', 'must be JSON');
   return value;
@@ -54,7 +54,7 @@ function withoutCutMember(text: string): string {
   return text.slice(0, end) + closing.reverse().join('');
 }
 
-/** A number with a fraction or an exponent is not an id, so it may be rounded. */
+/** Returns whether a number would become infinite, or is an integer that would be rounded. One with a fraction or an exponent is not an id, and may be rounded. */
 function losesDigits(value: number, source: string | undefined): boolean {
   if (source === undefined || Math.abs(value) <= Number.MAX_SAFE_INTEGER) return false;
   return !Number.isFinite(value) || (/^-?\d+$/.test(source) && String(value) !== source);

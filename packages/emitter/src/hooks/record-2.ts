@@ -1,4 +1,5 @@
-// A record of version 2 has a list of steps. The member `do` of a step is `end-calls`, `answer` (to a form), or a way to add its `event`.
+// A record of version 2 has a list of steps. The member `do` of a step is its kind.
+// `end-calls` ends open calls, and `answer` answers a form. Any other kind, such as `emit`, adds the `event` of the step.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { defined } from '@aepkit/envelope/internal';
 
@@ -7,7 +8,7 @@ import { membersOf } from './hook-call.js';
 
 /** Returns a record of version 2 in the form of version 3. Old spools can contain such records. `parseRecord` checks the result. */
 export function fromVersion2({ steps: given, ...record }: JsonObject): JsonObject {
-  // `value` limits the depth, so that `merge` cannot overflow the stack.
+  // Reading the steps with `.value()` rejects deep nesting, so that `merge` cannot overflow the stack.
   const steps = objects(membersOf({ steps: given }, '$', 'invalid-record').value('steps'));
   const level = own(record.ceilings, 'attention') ?? record.ceiling ?? null;
   const endedCalls = steps.find((step) => step.do === 'end-calls')?.calls;

@@ -6,7 +6,7 @@ import { type AnswerTokens, transcriptStep, type TranscriptStep } from './transc
 
 /** Maximum number of tool calls without an end that a session remembers. */
 const MAX_OPEN_CALLS = 1000;
-/** Longest time between the last step of a turn and a prompt that has waited for it, in milliseconds. */
+/** A prompt within this many milliseconds after the last step of a turn counts as typed while the agent worked. See `steer`. */
 const MAX_STEER_MS = 5000;
 
 type Members = Readonly<Record<string, JsonValue | undefined>>;
@@ -36,7 +36,7 @@ export class SessionCalls {
   }
 
   /**
-   * Sets the time and the helper for the next reports. Prompts and answers of a helper do not start or end turns.
+   * Sets the time and the helper for the next reports. A helper is a subagent. Its prompts and answers do not start or end turns.
    *
    * @param time milliseconds since 1970. If it is 0 or NaN, the last time stays
    * @param helper id of a helper. Default: the agent itself
@@ -62,7 +62,10 @@ export class SessionCalls {
     this.report('UserPromptSubmit', { prompt });
   }
 
-  /** Starts a turn with a prompt that may have been typed while the agent worked. A turn that was just active then counts as finished, not cancelled. */
+  /**
+   * Starts a turn with a prompt that may have been typed while the agent worked.
+   * If the last step of the open turn was less than 5 seconds before, that turn counts as finished, not cancelled.
+   */
   steer(id: string, prompt: string | undefined): void {
     if (this.#ending?.hook === 'Interrupt' && this.#time - this.#ending.time < MAX_STEER_MS) this.answered();
     this.startTurn(id, prompt);
@@ -83,7 +86,7 @@ export class SessionCalls {
     this.#setEnding('Interrupt', {});
   }
 
-  /** Ends the open turn as it was last noted. */
+  /** Ends the open turn as finished, failed or cancelled, depending on the last call of `answered`, `failed` or `unfinished`. */
   endTurn(): void {
     if (this.#ending === undefined || this.#helper !== undefined) return;
     const { hook, time, members } = this.#ending;
@@ -91,7 +94,7 @@ export class SessionCalls {
     this.report(hook, { ...members, time });
   }
 
-  /** Reports the start of a tool call, unless it is open or lacks id or name. */
+  /** Reports the start of a tool call, unless that call is already open, or lacks id or name. */
   startCall(id: string | undefined, name: string | undefined, input: JsonValue | undefined): void {
     if (id === undefined || name === undefined || this.#calls.has(id)) return;
     this.#calls.set(id, { tool_call_id: id, tool_name: name, tool_input: input });
@@ -112,11 +115,11 @@ export class SessionCalls {
     if (outcome === 'failed') this.reportCall(id, 'PostToolUseFailure', { error: output });
     if (outcome === 'denied') this.reportCall(id, 'PermissionReply', { allowed: false });
     this.#calls.delete(id ?? '');
-    // If nothing follows, the turn ends at the time of this step.
+    // Moves the time of the ending forward, so that a cancelled turn ends with its last call.
     if (this.#ending?.hook === 'Interrupt') this.unfinished();
   }
 
-  /** Reports the tokens of one answer of a model, if there are any. The hook `Usage` ignores `cacheWrite1h`. */
+  /** Reports the tokens of one answer of a model, if there are any. `tokens.cacheWrite1h` does not reach the Event. */
   usage(id: string | undefined, tokens: AnswerTokens): void {
     if (tokens.input + tokens.output > 0) this.report('Usage', { ...tokens }, id);
   }
@@ -139,6 +142,6 @@ export interface PluginHost {
   guard<Args extends unknown[]>(handler: (...args: Args) => unknown): (...args: Args) => Promise<void>;
   /** Adds a listener for answers that people give in aepkit. It gets the `reply` of the adapter, parsed. Returns a function that removes it. */
   onReply(listener: (reply: JsonValue) => unknown): () => void;
-  /** Resolves when the calls so far will outlast this process, or after a second. */
+  /** Resolves when the calls so far are written to the hook command, so that the agent can exit without losing them. Waits at most a second. */
   flush(): Promise<void>;
 }

@@ -24,7 +24,7 @@ export interface SessionHeader {
 export type LineReader = (calls: SessionCalls, line: JsonValue, header: SessionHeader) => boolean;
 
 /**
- * Creates the reader of a transcript with one session. Its steps bring their Events, so the adapter does not need the common hooks.
+ * Creates the reader of a transcript with one session. Each step has its Events already, so the adapter's table does not need the common hooks.
  *
  * @param readLine gets every line, also the first one
  */
@@ -35,7 +35,7 @@ export function sessionReader(agent: string, headerOf: (line: JsonValue) => Sess
 
   const add = (step: TranscriptStep): void => {
     const call = hookCall(step.payload);
-    // Other hooks ask questions, which nobody can answer any more.
+    // Leave out hooks that are not common, such as Cline's `Question`. Nobody can answer a past question.
     if (Object.hasOwn(hooks, call.hook)) steps.push({ ...step, events: [hooks[call.hook as CommonHook](call) as HookEvent] });
   };
 
@@ -61,7 +61,7 @@ export function sessionReader(agent: string, headerOf: (line: JsonValue) => Sess
       }
     },
     end() {
-      // `at(0)` keeps the last time and leaves a helper, which could not end the turn.
+      // `at(0)` keeps the last time and switches back to the agent itself. For a helper, `endTurn` does nothing.
       known?.calls.at(0).endTurn();
       return steps.splice(0);
     },

@@ -15,7 +15,7 @@ export interface TranscriptFormat {
   readonly files: RegExp;
   /**
    * Queries for files that are SQLite databases with many sessions. `sessions` returns `id`, `modifiedAt` (milliseconds since 1970) and `bytes` of each.
-   * `lines` takes an id, and returns a `line` in each row.
+   * `lines` takes the id of a session, and returns one row for each line of its transcript, in the column `line`.
    */
   readonly database?: { readonly sessions: string; readonly lines: string };
   /** For sessions that are a folder of JSON files: returns the lines, as values, from the contents of these files. */
@@ -51,7 +51,7 @@ export interface TranscriptReader {
   readonly version: string | undefined;
 }
 
-/** Place of the transcripts of a session's helpers. */
+/** Place of the transcripts of a session's helpers: the agents that its agent has started. */
 export interface HelperFiles {
   /** Folder that has them at any depth, relative to the folder of the session's transcript. */
   readonly folder: string;
@@ -73,7 +73,7 @@ export interface TranscriptStep {
   readonly time: number;
   /** The call as the hook would have sent it, with session, name of the hook and run. */
   readonly payload: JsonObject;
-  /** Events in place of those that the table has for this hook. For what no hook reports; see {@link usageEvent}. */
+  /** Events to use instead of those from the table of the adapter. They carry information that no hook reports, as {@link usageEvent} does. */
   readonly events?: readonly HookEvent[];
 }
 
@@ -105,7 +105,7 @@ export function usageEvent(agent: string, { model, input, output, cacheRead = 0,
 
 const MAX_ERROR_CHARS = 10_000;
 
-/** Returns the Event for a failed turn that hooks do not report as such: `x.{agent}.run.error`. It counts even if the stored turn has another end. */
+/** Returns the Event for a failed turn that hooks do not report as such: `x.{agent}.run.error`. It marks the turn as failed, even if the turn has already ended. */
 export function errorEvent(agent: string, message: string): HookEvent {
   return { type: `x.${agent}.run.error`, data: { error: { message: message.slice(0, MAX_ERROR_CHARS) } }, isContent: true };
 }

@@ -3,7 +3,7 @@ import { own } from '@aepkit/envelope/internal';
 
 /** Member of `capabilities.experimental` in which endpoints of aepkit state their chain. */
 export const CHAIN_MEMBER = 'aepkit.chain';
-/** Maximum length of a chain that is read or stated. */
+/** Maximum number of ids in `from`, in a chain that is read or stated. */
 export const MAX_CHAIN = 1000;
 
 /** An endpoint and all endpoints that it reads from, directly or not. An endpoint that finds its own id in the chain of an upstream has found a loop. */
@@ -12,7 +12,7 @@ export interface Chain {
   readonly from: readonly string[];
 }
 
-/** The chain of this endpoint. It changes with its links. */
+/** The chain of this endpoint. It changes with the chains of its upstreams. */
 export class OwnChain implements Chain {
   readonly id: string;
   /** Chains of the upstreams, by their URLs. */

@@ -32,14 +32,14 @@ export type LinkState = 'connecting' | 'open' | 'rejected';
 export interface LinkOptions extends Pick<OpenUpstreamOptions, 'positions' | 'maxSessions'> {
   readonly upstream: Upstream;
   readonly hub: Pick<Hub, 'ingest' | 'missed'>;
-  /** This endpoint and all endpoints that it reads from, directly or not. If its id is in the chain of an upstream, there is a loop. */
+  /** This endpoint and all endpoints that it reads from, directly or not. If the chain of an upstream has the id of this endpoint, there is a loop. */
   readonly chain: OwnChain;
   readonly log: EndpointLog;
 }
 
 /**
  * Reads all Events of an upstream until it is closed: those that the upstream has stored, then new ones. After a break it reconnects and
- * continues. Events that the upstream has dropped meanwhile count as evicted here.
+ * continues. If the upstream has dropped Events meanwhile, the consumers of this endpoint get a gap marker.
  */
 export class Link {
   readonly url: string;
@@ -49,7 +49,7 @@ export class Link {
   readonly #stop = new AbortController();
   readonly #running: Promise<void>;
   #positions: readonly SavedPosition[];
-  /** Each attempt meets the same problem, so it is logged once. */
+  /** The problem that was logged last. Further attempts with the same problem log nothing. */
   #reported: string | undefined;
   /** Counts since the stream last opened. Each check for a loop also resets `redelivered`. */
   #counts = { attempts: 0, gaps: 0, invalid: 0, redelivered: 0 };
@@ -80,7 +80,7 @@ export class Link {
     const upstream = await withOwnerToken(this.#options.upstream);
     const inspect = (): Promise<Discovery> => inspectUpstream(upstream, chain, this.#stop.signal);
     const check = (): Promise<unknown> => inspect().catch((error: unknown) => {
-      // If the upstream does not answer, its stream reports that.
+      // An EndpointError means that the upstream is unusable. Other errors mean that it does not answer, and the stream reports that itself.
       if (error instanceof EndpointError) throw error;
     });
     const stream = openUpstream(await inspect(), { token: upstream.token, id: chain.id, positions: this.#positions, maxSessions });
@@ -98,7 +98,7 @@ export class Link {
     }
   }
 
-  /** A link between two other endpoints can create a loop at any time, and then redelivered Events would travel for ever. */
+  /** A link between two other endpoints can create a loop at any time. Hubs pass duplicates on to live consumers, so Events would circle for ever. */
   async #watchForLoop(check: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
     const { upstreams } = this.#options.chain;
     let pauseMs = 0;
@@ -120,7 +120,7 @@ export class Link {
         if (item.redelivered === true) this.#counts.redelivered += 1;
         await this.#ingest.add(item.event);
       } else if (item.type === 'open') {
-        // Before the first Event: another process may have taken the place of the one that was inspected.
+        // Check again before the first Event. Since the last check, another endpoint may have started at this address.
         await check();
         this.#opened(upstream);
       } else if (item.type === 'gap') {
@@ -167,7 +167,7 @@ export class Link {
   }
 }
 
-/** Limits of one batch. The Event that reaches the second limit still belongs to the batch. */
+/** Limits of one batch. The Event that reaches `MAX_BATCH_CHARS` still belongs to the batch. */
 const MAX_BATCH_EVENTS = 512;
 const MAX_BATCH_CHARS = 256 * 1024;
 /** Pause if the hub is overloaded, in milliseconds. */

@@ -11,8 +11,8 @@ import { unusable, type Upstream } from './load-upstreams.js';
 /**
  * Reads the discovery document of an upstream and checks that this endpoint can read from it.
  *
- * Adds the chain of the upstream to ours before any Event is read. If two endpoints inspect each other at the same moment, at least one of them
- * then sees the loop at its next check.
+ * Adds the chain of the upstream to `chain` before any Event is read. Two endpoints that inspect each other at the same moment can both miss the loop.
+ * `Link` repeats this call while it reads, and then at least one of them sees the loop.
  *
  * @throws EndpointError `upstream-unusable`, DiscoverError
  */
@@ -23,6 +23,7 @@ export async function inspectUpstream({ url, token }: Upstream, chain: OwnChain,
   const theirs = readChain(found.capabilities);
   if (theirs === 'invalid') throw unusable('it does not say clearly which endpoints it reads from, so the link could create a loop');
   if (theirs !== undefined && [theirs.id, ...theirs.from].includes(chain.id)) {
+    // An earlier call may have added the chain of this upstream.
     chain.upstreams.delete(url);
     throw unusable(theirs.id === chain.id ? 'it is this program itself' : 'the link would create a loop: that endpoint already reads from this one');
   }
@@ -57,13 +58,13 @@ export interface OpenUpstreamOptions {
   readonly id: string;
   /** How far each session was read before. */
   readonly positions: readonly SavedPosition[];
-  /** Maximum number of sessions whose position is remembered. The Events of others arrive again after a break. */
+  /** Maximum number of sessions whose position is remembered. The Events of further sessions arrive again after a break. */
   readonly maxSessions: number;
 }
 
 /**
- * Opens the stream of an upstream: its WebSocket if it has one, else SSE. It brings all stored Events, then new ones, and redelivered ones again
- * (AEP-0003 §5). This endpoint is a consumer there, because an emitter would claim the sessions of other agents.
+ * Opens the stream of an upstream: its WebSocket if it has one, else SSE. It brings all stored Events, then new ones. If an emitter sends an Event again,
+ * so does the stream (AEP-0003 §5). This endpoint connects as a consumer, because an emitter would claim the sessions of other agents.
  */
 export function openUpstream({ endpoints }: Discovery, { token, id, positions, maxSessions }: OpenUpstreamOptions): UpstreamStream {
   const common = defined({ ...RETRY_MS, maxSessions, token });

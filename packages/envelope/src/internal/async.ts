@@ -1,6 +1,6 @@
 // Helpers for tasks that wait: queues, order, deadlines and timers.
 
-/** A first-in, first-out queue. Unlike that of a long array, its `shift` takes constant time on average. */
+/** A first-in, first-out queue. Its `shift` takes constant time on average. `shift` of a long array does not. */
 export class Fifo<T> {
   #newer: T[] = [];
   /** The oldest items, in reverse order. */
@@ -54,7 +54,7 @@ export function serial(): <T>(task: () => T | Promise<T>) => Promise<T> {
 }
 
 /**
- * Returns a function that runs a task after its current run has ended. Callers share a run that has not started yet.
+ * Returns a function that runs `task`. If `task` is running, the next run waits for its end. Callers share a run that has not started yet.
  *
  * @param inOrder result of {@link serial}, if other tasks must not run at the same time either
  */
@@ -67,7 +67,7 @@ export function coalesced<T>(task: () => Promise<T>, inOrder: ReturnType<typeof 
   return () => (next ??= inOrder(start));
 }
 
-/** Waits for a promise. Resolves to `undefined` instead after `ms` milliseconds, or if the signal aborts. That cancels nothing. */
+/** Waits for a promise. Resolves to `undefined` instead after `ms` milliseconds, or if the signal aborts. The work of the promise continues then. */
 export function within<T>(timers: Timers, ms: number, promise: Promise<T>, signal?: AbortSignal): Promise<T | undefined> {
   return withDeadline(timers, ms, signal, (deadline) => new Promise((resolve, reject) => {
     if (deadline.aborted) resolve(undefined);

@@ -117,7 +117,7 @@ export class BoundedMap<V> {
     if (size > maxSize || entries > this.#maxEntries) return false;
     while (this.#entries.size + entries > this.#maxEntries || this.#totalSize + size > maxSize) {
       const oldest = this.#oldest;
-      // Without a new entry, the newest one is what `set` has just replaced.
+      // If `entries` is 0, `set` has just replaced the value of the newest entry. That entry must stay.
       if (oldest === undefined || (entries === 0 && oldest === this.#newest) || canEvict?.(oldest.value) === false) return false;
       this.delete(oldest.key);
       this.#evicted += 1;

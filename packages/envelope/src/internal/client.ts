@@ -6,7 +6,7 @@ import { ignoreErrors } from './values.js';
 /** The part of `fetch` that clients use. */
 export type FetchLike = (url: string, init: RequestInit) => Promise<Response>;
 
-/** Returns whether an Event comes with its text. An extension attribute is never an object, so an `AepEvent` cannot look like this. */
+/** Returns whether an Event comes with its JSON text. An `AepEvent` may have an extension attribute named `event`, but that is never an object. */
 export function isWireEvent(event: WireEvent | AepEvent): event is WireEvent {
   return typeof event.event === 'object' && typeof event.json === 'string';
 }
@@ -20,7 +20,7 @@ export function endpointUrl(given: string | URL, schemes: readonly string[] = ['
   return url;
 }
 
-/** Returns the header for a token. Throws TypeError if it does not fit into a header, because `fetch` would repeat it in its own error. */
+/** Returns the header for a token. Throws TypeError for characters other than visible ASCII, because the error of `fetch` could quote the token. */
 export function bearer(token: string | undefined): Record<string, string> {
   if (token === undefined) return {};
   if (!/^[\x21-\x7e]+$/.test(token)) throw new TypeError('token must be visible ASCII characters, without spaces');

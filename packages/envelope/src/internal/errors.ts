@@ -12,8 +12,8 @@ export class CodedError<Code extends string> extends Error {
 }
 
 /**
- * Whether a value is an error with this name and an HTTP status. For `instanceof` of our error classes: an app may have two copies of a
- * package, so it compares no classes.
+ * Whether a value is an error with this name and an HTTP status. Our error classes use this for `instanceof`. An app may have two
+ * copies of a package, and so two different classes for the same error.
  */
 export function isStatusError(value: unknown, name: string): boolean {
   return value instanceof Error && value.name === name && 'status' in value && typeof value.status === 'number';
@@ -60,7 +60,8 @@ export class RouteError<Code extends string = string> extends CodedError<Code> {
 
 /**
  * Returns the parameters of a URL that have one of these names. Throws RouteError 400 with the given code if one comes twice or is not
- * percent-encoded UTF-8: a guess could let in the wrong caller or send too much. `URLSearchParams` would accept both.
+ * percent-encoded UTF-8. `URLSearchParams` would accept both. But the values are tokens and filters, so a wrong guess could let in the wrong caller
+ * or send too much.
  */
 export function queryParameters<Name extends string>(url: string, names: readonly Name[], code: string): ReadonlyMap<Name, string> {
   const values = new Map<Name, string>();

@@ -46,7 +46,7 @@ export class JsonEditor {
       const isKept = keep(name, index);
       if (this.#at === valueStart) this.#skip();
       hasMore = this.#peekCode() === COMMA;
-      // A removed value takes the comma before it along, or the one after it if it is the first.
+      // Remove the comma before the value, too. If no earlier value was kept, remove the comma after it instead.
       if (!isKept) this.#splice(hasKept ? start - 1 : start, !hasKept && hasMore ? this.#at + 1 : this.#at, '');
       hasKept ||= isKept;
       if (hasMore) this.#at += 1;

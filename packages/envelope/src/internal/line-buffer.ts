@@ -1,4 +1,4 @@
-/** A complete line with its size in bytes. If that is above the limit, `bytes` may be only the start of the line. */
+/** A complete line with its size in bytes. If `size` is above the limit of the buffer, `bytes` may be only the start of the line. */
 export interface BufferedLine {
   readonly bytes: Uint8Array;
   readonly size: number;

@@ -14,6 +14,7 @@ export const ADDRESSES: readonly Rule[] = [
     before: /(?<=https?):\/\/[^\s/:@"'`<>]{0,256}:(?=[^\s"'`<>/?#@]{1,400}@)/g,
     value: /[^\s"'`<>/?#]+(?=@)/y,
     accepts: isLiteral,
+    // The second example matches because the rules also run on the decoded text (../find-edits.ts).
     secret: ['https://me:⟦pw⟧@h/x', 'https%3A%2F%2Fme%3A⟦pw⟧%40h'],
     harmless: ['http://localhost:5173/@vite/client', 'https://u:${PASS}@h', 'https://h/@scope/pkg'],
   },

@@ -16,7 +16,7 @@ const NAMED = new RegExp(CREDENTIAL, 'gi');
 
 /** Returns the patterns of a rule for values after the name of a credential. `start` and `end` match the text around the name. */
 function afterName(start: string, end: string): { readonly needs: RegExp; readonly before: RegExp } {
-  // A pattern that starts with the name is sticky (`y`): it is only tried where the shared search `NAMED` has found one.
+  // A pattern that starts with the name is sticky (`y`): it is only tried where the shared search `NAMED` has found a name.
   return { needs: NAMED, before: new RegExp(`${start}(?:${CREDENTIAL})${SUFFIX}${end}`, start === '' ? 'yi' : 'gi') };
 }
 
@@ -163,6 +163,7 @@ export const NAMED_VALUES: readonly Rule[] = [
     finds: 'tokens after `Bearer`, and longer ones after `bearer`',
     before: /bearer[ +]+(?=\S)/gi,
     value: /[^\s"'`<>,;)}\]\\|]+(?<![.:!?])/y,
+    // `bearer` is also an everyday word. So it must be a whole word, and the value must start with 8 characters of a token.
     accepts: (value, { match, before }) => !isShellVariable(value) && (match.startsWith('Bearer') || (/^[\w+/=.-]{8}/.test(value) && !/[a-zA-Z]$/.test(before))),
     secret: ['Bearer ⟦x⟧', '-H "authorization: bearer ⟦abcdefgh1⟧"', 'Bearer%20⟦{a20}⟧'],
     harmless: ['Authorization: Bearer $TOKEN', 'the bearer of news', 'a bearer token', 'forbearer abcdefghijk'],
@@ -170,6 +171,7 @@ export const NAMED_VALUES: readonly Rule[] = [
   {
     finds: 'arguments of flags such as --password and --token',
     ...afterName('', raw`(?<=(?:^|[\s"'${'`'}(,[|])--?[\w-]{0,80})${ARGUMENT}`),
+    // `--secret-id` takes the name of a secret, not the secret itself.
     accepts: (value, { match }) => isLiteral(value) && !/^secret-id/i.test(match),
     secret: ['x --password ⟦hunter2⟧ -v', 'x --token \\\n  ⟦a1⟧', '"--password", "⟦a b⟧", "-v"'],
     harmless: ['usage: x [--token TOKEN] [--api-key <key>]', 'the --token flag', 'use --password-stdin here', '--token is required', '"--password","--force"',

@@ -33,7 +33,7 @@ const LETTER = 'a-zA-Z\u00c0-\u052f\u1e00-\u1fff\u3040-\ud7a3';
 /** The part of an e-mail address before the `@`. */
 const LOCAL = raw`[\w.%+${LETTER}-]+`;
 const GAP = '[ .\\-/\u00a0\u2009\u2011]';
-/** Formats of telephone numbers: international, North America, Britain, France, Germany, and any number after a word such as `tel`. */
+/** Formats of telephone numbers: international, North America, Britain, France, Germany, and any number after a word such as `tel` or the German `Handy`. */
 const PHONE = [
   raw`\(?\+[1-9]\d{0,3}\)?${GAP}?(?:\(\d{1,5}\)${GAP}?)?\d{1,5}(?:${GAP}\d{1,9}){1,5}`,
   raw`\+[1-9]\d{8,14}`,

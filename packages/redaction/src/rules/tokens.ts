@@ -1,5 +1,5 @@
 // Each rule ends with examples that the tests run: first secrets, then harmless strings. `⟦…⟧` marks a secret that is only a part of its example.
-// `{a20}` stands for 20 letters and digits. With `x` they are hexadecimal, and with `u` capitals. ../rule.ts describes all members of a rule.
+// `{a20}` stands for 20 letters and digits. `{x20}` is hexadecimal, and `{u20}` has capitals and digits. ../rule.ts describes all members of a rule.
 import type { Rule } from '../rule.js';
 
 /** Prefixes of tokens that share one rule: at least 20 more characters, with a digit to tell them from ordinary names. */

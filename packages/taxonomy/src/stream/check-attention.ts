@@ -8,7 +8,7 @@ import { type Check, keyOf, quoted, type Report, type RequestState, shortened, t
 
 const FOLLOW_UP_TYPES: ReadonlySet<string> = new Set(['attention.answered', 'attention.resolved', 'attention.timeout']);
 
-/** Checks that an attention Event names its request, from any source (AEP-0002 §7.1, AEP-0004 §6). */
+/** Checks that an attention Event names its request and its cause (AEP-0002 §7.1, AEP-0004 §6). This also applies to Events without a position. */
 export function checkAttentionLinks(event: AepEvent, report: Report): void {
   const isFollowUp = FOLLOW_UP_TYPES.has(event.type) || event.type === 'attention.routed';
   if (!isFollowUp && event.type !== 'control.attention.respond') return;
@@ -59,12 +59,12 @@ function requestOf({ state, session }: Check, id: string, size?: number): Reques
   const known = state.requests.touch(key);
   if (known !== undefined && size === undefined) return known;
   const request = known ?? { id: shortened(id), sessionKey: session.key };
-  // Cap the size, or the map would reject a form above the limit. The next request evicts such a form.
+  // `state.requests` would reject a form that is larger than `maxRequests`. With the capped size, the form stays until the next request evicts it.
   state.requests.set(key, request, Math.min(size ?? 1, state.options.maxRequests));
   return request;
 }
 
-/** Reports the requests that were open when their session ended. For a stream in the order of arrival, call it at the end. */
+/** Reports the requests that were open when their session ended. With `order: 'arrival'`, call it at the end of the stream, because Events may arrive late. */
 export function* openRequests(state: StreamState): Generator<StreamIssue> {
   for (const { id, sessionKey, raised, terminal } of state.requests.values()) {
     const end = state.sessions.touch(sessionKey)?.end;

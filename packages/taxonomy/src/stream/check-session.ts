@@ -9,7 +9,7 @@ import { type Check, keyOf, quoted, shortened, type StreamState } from './stream
 export function checkOrder({ state, session, position, report }: Check): void {
   const { epoch, seq } = position;
   const { highest } = session;
-  // Events may arrive in any order. Then only a position that is used twice is wrong.
+  // With `arrival`, Events may come in any order, so only a position that is used twice is wrong.
   if (state.options.order === 'arrival') {
     const key = keyOf(session.key, String(epoch), String(seq));
     if (state.positions.touch(key) === true) report('position-taken', `another Event has epoch ${epoch}, seq ${seq}`, '$.seq');
@@ -99,7 +99,7 @@ export function checkAck({ state, event, session, report }: Check): void {
     return;
   }
   const named = state.events.touch(keyOf(event.source, event.cause));
-  // Ids are unique only within a source. So a command may have the same id as an Event of its target, and then the command counts.
+  // Ids are unique only within a source. So a command may have the same id as an Event of its target, and then `cause` means the command.
   const isKnownCommand = state.commands.touch(keyOf(session.nameKey, event.cause)) === true;
   if (!isKnownCommand && named?.nameKey === session.nameKey && !named.isCommand) {
     report('wrong-cause', `cause ${quoted(event.cause)} is an Event of type ${named.type}`, '$.cause');

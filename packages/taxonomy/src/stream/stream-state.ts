@@ -18,8 +18,8 @@ export interface StreamOptions {
   /** Maximum number of remembered sessions. Default: 20,000. Order and end of older ones are no longer checked. */
   readonly maxSessions?: number;
   /**
-   * Maximum number of remembered runs, tool calls, steps, tasks and subagents together, and of commands and acks. Default: 100,000. A second
-   * end of an older one is not noticed.
+   * Maximum number of remembered runs, tool calls, steps, tasks and subagents together. Default: 100,000. A second end of an older one is not noticed.
+   * Commands and acks each have a separate limit of the same size.
    */
   readonly maxUnits?: number;
   /**
@@ -143,10 +143,10 @@ export function quoted(name: string): string {
 }
 
 /**
- * Returns a number that is equal for Events that are equal as JSON values, whatever the order of their members (AEP-0001 §7.4). It has 52
- * bits (13 hex digits) of the digest.
- * It is only compared for the same `(source, id)`, so a difference is missed once in 2^52. A number needs a fifth of
- * the memory of a string.
+ * Returns a number that is equal for Events that are equal as JSON values, whatever the order of their members (AEP-0001 §7.4).
+ *
+ * The number is the first 52 bits (13 hex digits) of the digest, and needs a fifth of the memory of a string.
+ * It is only compared for the same `(source, id)`, so a difference is missed once in 2^52.
  */
 export function fingerprintOf(event: AepEvent, { merged }: Required<StreamOptions>): number {
   const members = Object.entries(event).filter(([name, value]) => value !== undefined && (!merged || STABLE_ATTRIBUTES.has(name)));

@@ -47,7 +47,7 @@ export class StreamValidator {
     const position = positionOf(event);
     const session = position && sessionOf(state, source, position.session);
     if (position !== undefined && session !== undefined) {
-      // Rules store the position. Leave out the name of the session, because its length has no limit.
+      // The rules store `check.position`, so it must not contain the name of the session, whose length has no limit.
       const check = { state, event, session, position: { epoch: position.epoch, seq: position.seq }, report };
       for (const rule of [checkOrder, checkUnits, checkAttention, checkAck, checkSessionEnd]) rule(check);
     }
@@ -70,7 +70,7 @@ export class StreamValidator {
     return issues;
   }
 
-  /** Number of entries that were dropped because of the limits. */
+  /** Number of entries that were dropped because of the limits. A unit is a run, tool call, step, task or helper. */
   get forgotten(): number {
     const { events, sessions, units, requests, commands, acks, positions } = this.#state;
     return [events, sessions, units, requests, commands, acks, positions].reduce((sum, map) => sum + map.evicted, 0);

@@ -3,7 +3,10 @@ import { defined } from '@aepkit/envelope/internal';
 /** Capture level that a payload member can require. `none` is missing, because there is no payload at `none`. */
 export type GatedLevel = 'metadata' | 'redacted' | 'full';
 
-/** Kind of a member whose text is replaced below `redacted`. The specification marks these as `[metadata*]` (AEP-0002 §5.3). */
+/**
+ * Kind of a member whose text is replaced below `redacted`. The specification marks these as `[metadata*]` (AEP-0002 §5.3).
+ * A `prompt` is then made from agent, kind and subject. A `label` becomes the `id` next to it. The `values` of a form lose their free text.
+ */
 export type Degraded = 'prompt' | 'label' | 'values';
 
 /**
@@ -31,7 +34,7 @@ export interface PayloadSchema {
   readonly 'x-aep-capture'?: GatedLevel;
 }
 
-// Building blocks of the payload table. Every member states its capture level, as AEP-0002 §5.1 requires. `note` becomes its description.
+// Building blocks of the payload table. Every member states its capture level, as AEP-0002 §5.1 requires. The parameter `note` becomes the `description`.
 // Numbers, booleans and fixed strings contain no free text, so they are at `metadata`.
 
 type Members = Readonly<Record<string, PayloadSchema>>;

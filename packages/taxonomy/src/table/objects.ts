@@ -60,6 +60,7 @@ export const guardrail: PayloadSchema = named('Guardrail', [], {
   explanation: text('May quote the offending content.'),
 });
 
+/** Text of a choice or a field. Below the capture level `redacted`, the `id` of that choice or field replaces the text. */
 const label = degraded(token('Below `redacted` the `id` next to it.'), 'label');
 
 const choice = named('Choice', ['id', 'label'], { id: token(), label });

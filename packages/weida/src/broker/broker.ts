@@ -169,13 +169,13 @@ class Queue implements Endpoint {
       onEnd: () => {
         credit.settle();
         this.#unsettled--;
-        // A settled message no longer counts, so a consumer must not keep it in memory by not reading.
+        // If the consumer has not read the payload, the open stream would keep it in memory, even after its bytes are released from the budget.
         stream.cancel();
         if (isProcessed) {
           this.#budget.release(entry.bytes);
           void entry.reporter?.end();
         } else this.#waiting.add(entry);
-        // Older messages are sent first, so that one message that always fails does not block the queue. Attempts have no limit.
+        // A failed message is now the last in `#waiting`, so one that always fails does not block the queue. Attempts have no limit.
         this.onChange(client);
         // If this consumer has not taken it again, offer it to the others.
         if (this.#waiting.has(entry)) this.#enqueue(entry);
@@ -184,7 +184,7 @@ class Queue implements Endpoint {
     // A consumer reads a large message only after it has processed the earlier ones, which can take any time.
     stream.idleTimeoutMs = Infinity;
     const header = { ...entry.header, ...reportFields, deliveryAttempt: entry.attempts };
-    // `async` turns an error of the encoder into a rejection. The header was valid before, so `invalid-argument` means that it is too large.
+    // `async` turns an error of the encoder into a rejection. The header was valid when the queue accepted it, so `invalid-argument` means too large for this consumer.
     const send = async (): Promise<void> => writeTransfer(stream, session.encodeNumbered(header), entry.body);
     send().catch((cause: unknown) => {
       const error = toWeidaError(cause);

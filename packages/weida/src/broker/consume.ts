@@ -50,7 +50,7 @@ export class Delivery extends Message {
     return (this.#settling ??= this.#reporter.end().then((isTaken) => {
       if (!this.transfer.stream.isReadEnded) this.discard();
       if (isTaken) this.#onSettled();
-      // The queue would wait for this report for ever. A new connection gets the message again.
+      // The queue would wait for the failed report for ever. Closing the connection returns the message to the queue.
       else if (this.header.reportId !== undefined) this.transfer.session.link.close(new WeidaError('connection-lost'));
       return isTaken;
     }));
@@ -64,12 +64,12 @@ export class Delivery extends Message {
 export function consume(peer: Peer, path: string, options: ConsumeOptions = {}): Subscription<Delivery> {
   const { filter = '', signal } = options;
   const credit = checkInteger('credit', options.credit ?? DEFAULT_CREDIT, 1, DEFAULT_BROKER_LIMITS.maxUnsettled);
-  // Credit starts again with each connection, so each has its own function.
+  // Credit starts again with each connection, so each session has its own `limit`, and its own function to raise it.
   const grantAnother = new WeakMap<Session, () => void>();
 
   function onSubscribed(session: Session): Promise<void> {
     let limit = credit;
-    // A CREDIT frame states the total so far. So only one is in flight, and the next one includes all grants since.
+    // A CREDIT frame states the total so far. So we send one frame at a time, and the next one includes all grants made meanwhile.
     const sendCredit = coalesced(() => session.send({ kind: 'CREDIT', endpoint: path, filter, limit }));
     grantAnother.set(session, () => {
       limit++;

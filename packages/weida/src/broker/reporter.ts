@@ -16,7 +16,7 @@ export class Reporter {
   readonly #transfer: Transfer;
   /** The largest unsent offset of each level. */
   readonly #unsent = new Map<Uint, Uint>();
-  /** Writes the unsent records after the current write. */
+  /** Writes the unsent records. If a write is running, all calls until its end share the next write. */
   readonly #flush = coalesced(() => this.#write());
   #stream: Stream | undefined;
   #ending: Promise<boolean> | undefined;

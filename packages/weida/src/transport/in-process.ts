@@ -59,6 +59,7 @@ class MemoryLink extends Link {
 
   start(handler: LinkHandler, hello: Uint8Array): void {
     this.handler = handler;
+    // Each side only reads its own `#control`. So we write our HELLO into the opposite end of the other side's `#control`.
     this.other.#control.createOpposite(Infinity).write([hello], 'fin').catch(ignoreError);
     if (this.endReason === undefined) handler.onStream(this.#control);
     else handler.onEnd(this.endReason);

@@ -3,7 +3,7 @@ import type { Settings } from '../options.js';
 import { type Cancellation, Condition, Semaphore } from '../waiting.js';
 import type { Stream } from './stream.js';
 
-/** Time for open streams to finish after the other side has left, in milliseconds (weida §2.1). */
+/** Time for open streams to finish after the link has ended, in milliseconds (weida §2.1). */
 const GRACE_MS = 10_000;
 
 /** The other process, as the kernel reports it. A link inside one process has none. */
@@ -55,7 +55,7 @@ export abstract class Link {
     this.slots = new Semaphore(settings.maxLocalStreams);
   }
 
-  /** Whether `tryOpen` would succeed. It says nothing about `open`. */
+  /** Whether `tryOpen` would succeed. `open` may succeed even if this is false. */
   abstract readonly canOpen: boolean;
 
   /** Sends our HELLO, the frame that starts a connection. The HELLO of the other side arrives as a stream. */

@@ -22,7 +22,7 @@ export async function bindSocketFile(server: NetServer, path: string, mode: numb
   // Bind in a private folder first, so that nobody can connect before the file has its mode.
   const folder = join(dirname(path), `.${randomBytes(4).toString('base64url')}`);
   const hidden = join(folder, 's');
-  // The hidden path must fit too, so its names are short. The error names the folder that the caller knows.
+  // `hidden` must fit the limit too, so its names are short. We check the parent folder against a lower limit, so that the error names a path that the caller knows.
   checkSocketPath(dirname(path), MAX_PATH_BYTES - (hidden.length - dirname(path).length));
   try {
     await removeStale(path);

@@ -34,11 +34,11 @@ export function toWire(framing: Framing, parts: readonly Uint8Array[], next: Nex
 export class SocketStream extends Stream {
   /** If it is not set, the first incoming byte decides. */
   framing: Framing | undefined;
-  /** The first bytes of a client's socket, which tell the server whose it is. They leave with the first write, which saves a system call. */
+  /** The first bytes of a client's socket, which tell the server its client and its role. They leave with the first write, which saves a system call. */
   preamble: Uint8Array = NOTHING;
   /** Called before the first incoming bytes are handled. */
   onFirstBytes: ((framing: Framing) => void) | undefined;
-  /** If it is set, the socket of a successful stream stays open until then. Otherwise, it closes in the next tick. */
+  /** The socket of a successful stream stays open until this promise resolves. Without a promise, the socket closes in the next tick. */
   closeAfter: Promise<unknown> | undefined;
   readonly #socket: Socket;
   readonly #reader = new PipeReader();
@@ -78,14 +78,14 @@ export class SocketStream extends Stream {
     const mayBeFin = this.framing === 'plain' && this.#hasBytes;
     if (!mayBeFin) this.receiveEnd('connection-lost');
     if (this.isClosed) return;
-    // A peer that has only ended its direction still takes an empty write. A peer that has closed or died does not.
+    // An empty write tests the peer. It succeeds if the peer has only ended its direction. If the peer has closed or died, `writable` becomes false.
     if (this.#socket.writable) this.#socket.write(NOTHING);
     // A plain stream has no end marker. If its sender is gone, it may have finished or died.
     this.isEndUncertain = mayBeFin && !this.#socket.writable;
     this.receiveEnd('fin');
   }
 
-  /** Ends the link that has this as its control stream, together with its parked sockets. */
+  /** Ends the link that has this as its control stream. `parked` are the idle sockets that the client has opened for the server to send on. */
   disconnect(parked: Iterable<Socket>, reason: WeidaError): void {
     for (const socket of [this.#socket, ...parked]) socket.destroy();
     this.abort(reason);
@@ -116,7 +116,7 @@ export class SocketStream extends Stream {
     // The first socket of a client stays open after its stream, because closing it means that the client has left.
     if (this.role === 'control') this.#socket.resume();
     else if (this.failure !== undefined) this.#socket.destroy();
-    // Closing takes longer than a write, so other messages come first.
+    // Closing takes longer than a write, so it waits until the messages of this tick are handled.
     else if (this.closeAfter === undefined) setImmediate(() => this.#socket.destroy());
     else void this.closeAfter.then(() => this.#socket.destroy());
   }
@@ -128,7 +128,7 @@ export class SocketStream extends Stream {
 const PAUSE_MS = 5;
 /** A burst also ends after this time, in milliseconds. Otherwise a series of new peers could keep sockets open for ever. */
 const MAX_BURST_MS = 100;
-/** Maximum number of used sockets that all subscriptions together replace in one tick. */
+/** A parked socket carries one stream, and the client then opens a new one. All subscriptions together replace at most this many in one tick. */
 const REPLACEMENTS_PER_TICK = 32;
 
 const pause = new Wakeup();
@@ -150,7 +150,7 @@ function endBurst(): void {
   pause.wake();
 }
 
-/** Resolves in a later tick, for a few callers at a time. So messages are read in between, and the server works at the same time. */
+/** Resolves when the caller may replace a used socket. Only a few callers continue per tick, so the client reads messages in between. */
 export function nextReplacementTick(): Promise<void> {
   if (replacements.length === 0) setImmediate(startReplacements);
   return new Promise((resolve) => replacements.push(resolve));

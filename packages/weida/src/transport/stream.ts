@@ -34,7 +34,7 @@ export abstract class Stream {
   /** `undefined` after the stream has closed. */
   #closeListeners: (() => void)[] | undefined = [];
   #chunks: Uint8Array[] = [];
-  /** Bytes since `#chunks` was last empty. So a paused transport continues only after all chunks were read. */
+  /** Bytes received since `#chunks` was last empty. Reading a part does not lower it, so a paused transport continues only after all chunks were read. */
   #unreadBytes = 0;
   /** How the incoming direction has ended. */
   #readEnd: 'fin' | Failure | undefined;
@@ -73,7 +73,7 @@ export abstract class Stream {
     return errorOf(this.failure ?? 'canceled');
   }
 
-  /** Waits for data or the end. Resolves to true if there is data, or an error with details, such as the code of a reset. */
+  /** Waits for data or the end. Resolves to true if data has arrived, or if the end is a failure with details, such as the code of a reset. */
   async hasAnswer(): Promise<boolean> {
     await this.#changed.until(() => this.#isReadable());
     // A failure without details, such as a closed socket, is stored as a string.
@@ -121,7 +121,7 @@ export abstract class Stream {
     this.endWriting();
   }
 
-  /** Discards the incoming payload. A sender that does not end it loses the stream after `idleTimeoutMs`. With a code, it gets a stop. */
+  /** Discards the incoming payload. With a code, also sends a stop. If the payload is still arriving, the stream has `idleTimeoutMs` to close, or is aborted. */
   stop(code?: number): void {
     if (this.#isDiscarding) return;
     this.#isDiscarding = true;
@@ -165,7 +165,7 @@ export abstract class Stream {
   /** Frees the resources of a closed stream. */
   protected abstract release(): void;
 
-  /** Stores incoming bytes that keep `memoryBytes` in use. Returns false if the transport must pause. */
+  /** Stores incoming bytes. `memoryBytes` is the size of the chunk that they came in, which they may keep in memory. Returns false if the transport must pause. */
   protected receive(bytes: Uint8Array, memoryBytes: number): boolean {
     if (this.isReadEnded || this.#isDiscarding || bytes.length === 0) return true;
     this.#chunks.push(bytes);

@@ -13,8 +13,8 @@ function descriptorOf(socket: Socket): number | undefined {
 }
 
 /**
- * Writes bytes, and returns true if the kernel has taken all of them. Otherwise, it calls back later. It never blocks. Unlike `socket.write`,
- * it does not wait for the event `connect`, which comes a tick after a Unix socket has connected.
+ * Writes bytes, and returns true if the kernel has taken all of them. Otherwise, it queues the rest, and calls `onWritten` when that is written.
+ * It never blocks. Unlike `socket.write`, it does not wait for the event `connect`, which comes a tick after a Unix socket has connected.
  */
 export function writeNow(socket: Socket, bytes: Uint8Array, onWritten?: (error?: Error | null) => void): boolean {
   const fd = socket.writable && socket.writableLength === 0 ? descriptorOf(socket) : undefined;

@@ -77,7 +77,7 @@ class ClientLink extends Link {
   readonly #openSocket: () => Promise<Connection>;
   readonly #framing: Framing = this.settings.options.framing ?? 'chunks';
   readonly #parked = new Set<Socket>();
-  /** Limits parked and used reverse connections, so that unread messages leave slots for our answers to a queue. */
+  /** Limits parked and used reverse connections, so that unread messages leave slots for the CREDIT and CURSOR frames that we send to a queue. */
   readonly #reverseSlots: Semaphore;
   readonly #preambles: { transfer?: Buffer; reverse?: Buffer } = {};
   #token = Buffer.alloc(0);
@@ -113,6 +113,7 @@ class ClientLink extends Link {
     await Promise.all(Array.from({ length }, () => new Promise<void>((resolve) => void this.#keepParked(resolve))));
   }
 
+  /** Opens a `transfer` connection. The role of a stream describes what arrives on it, so here it is `reply`. */
   protected async createStream(): Promise<Stream> {
     const stream = this.#streamOf(await this.#openSocket(), 'reply');
     stream.preamble = this.#preamble('transfer');
@@ -161,7 +162,7 @@ class ClientLink extends Link {
       socket.on('end', () => this.#parked.has(socket) && socket.destroy());
       socket.on('close', () => this.#parked.delete(socket) && resolve('unused'));
       connection.onBytes = (bytes) => {
-        // While all others are still parked, the messages of other subscriptions are more urgent than replacing this one.
+        // Replacing a socket is slow. If all other sockets of this link are still parked, it can wait, so that other subscriptions get their messages first.
         const hasReserve = this.#parked.size === this.settings.maxParkedReverse && this.#parked.size > 1;
         this.#parked.delete(socket);
         const stream = this.#streamOf(connection, 'reverse');

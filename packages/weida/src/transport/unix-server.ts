@@ -132,7 +132,7 @@ class Acceptor {
       pending.cancelTimer();
       // If a slot was free, `acquire` has not returned yet.
       if (pending.stopWaiting === undefined) callback();
-      // Not directly after a wait: thousands of streams that close immediately would overflow the stack.
+      // Another stream has just released this slot. With a direct call, thousands of streams that close immediately would overflow the stack.
       else queueMicrotask(callback);
     });
   }
@@ -159,7 +159,7 @@ class Acceptor {
     const { socket, rest, role } = pending;
     pending.cancelTimer();
     pending.stopWaiting?.();
-    // A silent close would look as if we had taken the message. Only a stream in chunks, which starts with 0, can carry a reset.
+    // A silent close would look as if we had taken the message. Only a stream in chunks can carry a reset. Its first byte is 0, the type of a payload chunk.
     if (role === 'transfer' && rest[0] === 0 && socket.writable) {
       socket.write(encodePipeChunk({ type: 'reset', code: error ? applicationCodeOf(error) : APPLICATION_CODE.shutdown }));
     }
@@ -182,7 +182,7 @@ class ServerLink extends Link implements LocalGroup {
   readonly #control: PendingSocket;
   readonly #helloStream: SocketStream;
   readonly #parked = new Set<Socket>();
-  /** Whether a used connection waits for the end of a burst. Only one does, because it keeps a file descriptor. */
+  /** Whether a used reverse socket stays open until a burst of messages ends. Closing is slow, but only one socket waits, since each keeps a file descriptor. */
   #hasDelayedClose = false;
 
   constructor(control: PendingSocket, settings: Settings, identity: PeerIdentity) {
@@ -225,7 +225,7 @@ class ServerLink extends Link implements LocalGroup {
   /** Takes a reverse connection that has a slot. Anything that the peer writes on it is discarded. */
   park(socket: Socket): void {
     this.#parked.add(socket);
-    // An empty write fails if the peer has closed, and not only ended its direction.
+    // `end` does not say whether the peer has closed the socket, or only stopped writing. An empty write fails only in the first case.
     socket.on('end', () => this.#parked.has(socket) && socket.write(NOTHING)).resume();
     socket.on('close', () => this.#parked.delete(socket) && this.slots.release());
     if (socket.readableEnded) socket.write(NOTHING);
