@@ -2,7 +2,7 @@
 const REPLACEMENT_LEAD = 0xef;
 
 /**
- * Throws `TypeError` if a value is not a `Uint8Array`. Otherwise, an `ArrayBuffer` would look empty, and a string like invalid data of the peer.
+ * Throws `TypeError` if a value is not a `Uint8Array`. Without this check, an `ArrayBuffer` would look empty, and a string would look like invalid data of the peer.
  * It accepts arrays of other realms, such as an iframe or `node:vm`.
  */
 export function checkBytes(value: unknown): asserts value is Uint8Array {
@@ -16,7 +16,7 @@ export function isBytes(value: unknown): value is Uint8Array {
 
 /** Returns the index of the first invalid character in bytes that are not valid UTF-8. */
 export function invalidUtf8At(bytes: Uint8Array): number {
-  // Decoding replaces that character, so the bytes first differ inside its replacement.
+  // Decoding replaces the invalid character with U+FFFD. So the first difference is within the three bytes of that U+FFFD.
   const repaired = new TextEncoder().encode(new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes));
   const difference = repaired.findIndex((byte, at) => byte !== bytes[at]);
   return repaired.lastIndexOf(REPLACEMENT_LEAD, difference);
@@ -38,7 +38,7 @@ let decoder: { decode(bytes: Uint8Array): string } | undefined;
 export function readText(bytes: Uint8Array, from: number, to: number): string | undefined {
   const text = to - from <= MAX_SHORT_BYTES ? shortAscii(bytes, from, to) : undefined;
   if (text !== undefined) return text;
-  // Despite its name, `ignoreBOM` keeps a byte-order mark. Topics are compared exactly.
+  // Despite its name, `ignoreBOM` keeps a byte-order mark. The mark must stay, because strings such as topics are compared exactly.
   decoder ??= new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   try {
     return decoder.decode(bytes.subarray(from, to));
@@ -47,14 +47,37 @@ export function readText(bytes: Uint8Array, from: number, to: number): string | 
   }
 }
 
-/** Returns the string in `bytes[from..to)`, or `undefined` if it is not ASCII. */
+/** Returns the string in `bytes[from..to)`, or `undefined` if it is not ASCII. Builds it from parts of eight bytes. */
 function shortAscii(bytes: Uint8Array, from: number, to: number): string | undefined {
-  // An array that has its final length is filled fastest.
-  const codes = new Array<number>(to - from);
-  for (let at = from; at < to; at += 1) {
-    const code = bytes[at] ?? 0;
-    if (code > 0x7f) return undefined;
-    codes[at - from] = code;
+  let text = '';
+  for (let at = from; at < to; at += 8) {
+    const part = asciiPart(bytes, at, to - at);
+    if (part === undefined) return undefined;
+    text = at === from ? part : text + part;
   }
-  return String.fromCharCode(...codes);
+  return text;
+}
+
+/**
+ * Returns the string of the first `left` bytes from `at`, but at most eight. Returns `undefined` if one is above 0x7f, and so not ASCII.
+ * Each length has its own call, because a loop makes decoding a header 10 % slower.
+ */
+function asciiPart(bytes: Uint8Array, at: number, left: number): string | undefined {
+  const a = bytes[at] ?? 0;
+  if (left === 1) return a > 0x7f ? undefined : String.fromCharCode(a);
+  const b = bytes[at + 1] ?? 0;
+  if (left === 2) return (a | b) > 0x7f ? undefined : String.fromCharCode(a, b);
+  const c = bytes[at + 2] ?? 0;
+  if (left === 3) return (a | b | c) > 0x7f ? undefined : String.fromCharCode(a, b, c);
+  const d = bytes[at + 3] ?? 0;
+  if (left === 4) return (a | b | c | d) > 0x7f ? undefined : String.fromCharCode(a, b, c, d);
+  const e = bytes[at + 4] ?? 0;
+  const firstFive = a | b | c | d | e;
+  if (left === 5) return firstFive > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e);
+  const f = bytes[at + 5] ?? 0;
+  if (left === 6) return (firstFive | f) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f);
+  const g = bytes[at + 6] ?? 0;
+  if (left === 7) return (firstFive | f | g) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f, g);
+  const h = bytes[at + 7] ?? 0;
+  return (firstFive | f | g | h) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f, g, h);
 }
