@@ -39,8 +39,8 @@ const PROGRAMS: readonly (readonly [name: RegExp, option: RegExp, secret: string
   [/\brabbitmqctl\b/, /(?:add_user|change_password|authenticate_user) \S{1,64} /, 'rabbitmqctl add_user app ⟦pw⟧', 'rabbitmqctl list_users'],
   [/\bsqlplus\b/, /["']?[\w.$#-]{1,64}\/(?=[^\s@/]{1,64}@)/, 'sqlplus app/⟦pw1@db⟧', 'sqlplus / as sysdba'],
   [/\bsmb\w+|\brpcclient\b/, /(?:-U|--user) ["']?[^\s%"']{1,64}%/, 'smbclient -U me%⟦pw⟧ //s/x', 'smbclient -U me //s/x'],
-  // The rule for `-u name:password` below skips passwords that could be a group or a path. With curl they are neither.
-  [/\bcurl\b/, /(?:-\w{0,8}u|-U|--user|--proxy-user) ["']?[^\s:"']{0,64}:(?=[^\s"'])/, 'curl -u admin:⟦admin⟧ x', 'curl -u admin x'],
+  // The rule for `-u name:password` below skips values that could be a Docker group (`node:node`) or a path (`host:/a`). After curl, they are passwords.
+  [/\bcurl\b/, /(?:-\w{0,8}u|-U|--user|--proxy-user) ["']?(?!["']?\+)[^\s:"']{0,64}:(?=[^\s"'])/, 'curl -u admin:⟦admin⟧ x', 'curl "x?t=$(date -u +%H:%M)"'],
   [/\bcurl\b/, /(?:-b|--cookie) (?=["']?[\w.%-]{1,64}=)/, "curl -b '⟦sid=a⟧' x", 'curl -b cookies.txt x'],
 ];
 const ANY_PROGRAM = new RegExp(PROGRAMS.map(([name]) => name.source).join('|'), 'i');
@@ -49,12 +49,12 @@ const ANY_PROGRAM = new RegExp(PROGRAMS.map(([name]) => name.source).join('|'), 
 export const COMMANDS: readonly Rule[] = [
   {
     finds: 'passwords in `-u name:password`',
-    before: /(?<=[\s"'`])(?:-\w{1,8}u(?=\s)|-u|-U|-a|--user|--proxy-user|--auth)(?:["'`]?(?:,\s*|\s+)|=)?["'`]?[\w.@\\-]{1,64}:(?=[^\s/~.:$])/g,
-    value: /(?<=["'`][\w.@\\-]{1,64}:)[^"'`\n]+|[^\s"'`]+/y,
+    before: /(?<=[\s"'`])(?:-\w{1,8}u(?=\s)|-u|-U|-a|--user|--proxy-user|--auth)(?:["'`]?(?:,\s*|\s+)|=)?["'`]?[\w.@\\${}-]{1,64}:(?=[^\s/~.:$])/g,
+    value: /(?<=["'`][\w.@\\${}-]{1,64}:)[^"'`\n]+|[^\s"'`]+/y,
     // Docker has the same form for user and group: `1000:1000`, `node:node`.
     accepts: (value, { match }) => !/^\d+$/.test(value) && !match.endsWith(`${value}:`),
-    secret: ['curl -u me:⟦pw⟧ http://x', 'curl -sSLu "me:⟦a b⟧" x'],
-    harmless: ['docker run -u 1000:1000 x', 'link -out:x.dll', 'rsync -u h:/a b', 'docker run --user node:node app'],
+    secret: ['curl -u me:⟦pw⟧ http://x', 'curl -sSLu "me:⟦a b⟧" x', 'curl -u "$USER:⟦a b⟧" x', 'curl -u "me+ci:⟦pw⟧" x'],
+    harmless: ['docker run -u 1000:1000 x', 'link -out:x.dll', 'rsync -u h:/a b', 'docker run --user node:node app', 'docker run -u $UID:$GID x'],
   },
   {
     finds: 'secrets that are piped into a command',
