@@ -9,7 +9,6 @@ describe('capture', () => {
     expect(CAPTURES).toEqual(order);
     for (const [i, a] of order.entries()) {
       expect(captureRank(a)).toBe(i);
-      for (const [j, b] of order.entries()) expect(Math.sign(captureRank(a) - captureRank(b))).toBe(Math.sign(i - j));
     }
     expect(captureRank('all' as Capture)).toBe(-1);
   });

@@ -9,7 +9,6 @@ describe('severity', () => {
     expect(SEVERITIES).toEqual(order);
     for (const [i, a] of order.entries()) {
       expect(severityRank(a)).toBe(i);
-      for (const [j, b] of order.entries()) expect(Math.sign(severityRank(a) - severityRank(b))).toBe(Math.sign(i - j));
     }
     expect(severityRank('loud' as Severity)).toBe(-1);
   });
