@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { resolve, sep } from 'node:path';
+import { resolve } from 'node:path';
 
 import { historyFile } from '@aepkit/collector/data-folder';
+import { withTilde } from '@aepkit/config/folders';
 import type { Session, SessionList, UplinkState } from '@aepkit/console/schemas';
 import { own } from '@aepkit/envelope/internal';
 
@@ -114,7 +115,6 @@ function meantBy(id: string, found: readonly Session[]): readonly Session[] {
 /** Returns the names that sessions can have for a folder: with `~` for the home folder, and with the whole path at the capture level `full`. */
 export function folderNames(path: string | undefined): readonly string[] | undefined {
   if (path === undefined) return undefined;
-  const home = homedir();
-  const folder = resolve(path === '~' || path.startsWith('~/') ? home + path.slice(1) : path);
-  return folder === home || folder.startsWith(home + sep) ? [`~${folder.slice(home.length)}`, folder] : [folder];
+  const folder = resolve(path === '~' || path.startsWith('~/') ? homedir() + path.slice(1) : path);
+  return [...new Set([withTilde(folder), folder])];
 }

@@ -69,9 +69,3 @@ export function errorText(error: unknown): string {
 export function eventPath(session: number, id: string | null | undefined): string | undefined {
   return typeof id === 'string' ? `sessions/${session}/events/${encodeURIComponent(id)}` : undefined;
 }
-
-/** Returns a member of a payload, if it is a string. An agent can send anything. */
-export function stringAt(payload: unknown, name: string): string | undefined {
-  const value = (payload as Payload | null | undefined)?.[name];
-  return typeof value === 'string' ? value : undefined;
-}

@@ -1,7 +1,8 @@
 // The card of one question, with its buttons or its form. An agent can send any payload, so nothing in it is trusted.
+import { ownString } from '@aepkit/envelope/internal';
 import { useState } from 'preact/hooks';
 
-import { type Payload, type Question, type Session, stringAt } from './api.js';
+import { type Payload, type Question, type Session } from './api.js';
 import { hasKey } from './browser-key.js';
 import { CopyButton, takeFocus, withValues } from './controls.js';
 import { formatDuration, visible } from './format.js';
@@ -184,13 +185,13 @@ function valueOf({ id, type, multi, choices }: Item, form: FormData): unknown {
 
 /** Text of a question: the whole one if it was stored. */
 function textOf({ question, text }: Question): string {
-  return stringAt(question, 'prompt') ?? text ?? (hasKey() ? 'The question was not stored.' : '');
+  return ownString(question, 'prompt') ?? text ?? (hasKey() ? 'The question was not stored.' : '');
 }
 
 /** Returns the entries of a list that have an id. The id replaces a missing label. */
 function itemsOf(list: unknown): Item[] {
   return (Array.isArray(list) ? list : []).flatMap((item: Payload | null) => {
-    const id = stringAt(item, 'id');
-    return id === undefined ? [] : [{ ...item, id, label: stringAt(item, 'label') ?? id }];
+    const id = ownString(item, 'id');
+    return id === undefined ? [] : [{ ...item, id, label: ownString(item, 'label') ?? id }];
   });
 }

@@ -38,13 +38,11 @@ export async function agentVersion({ strictVersions }: HookSettings): Promise<st
   // Installers put agents into ~/.local/bin, which may be in `PATH` only in the shell of the user.
   // `filter` drops an empty `PATH`, because an empty entry would stand for the current folder.
   const path = [process.env.PATH, join(homedir(), '.local', 'bin')].filter(Boolean).join(delimiter);
-  try {
-    // On Windows, npm installs programs as `.cmd` files, which only a shell runs.
-    const { stdout } = await promisify(execFile)(strictVersions.program, ['--version'], { env: { ...process.env, PATH: path }, timeout: MAX_WAIT_MS, shell: process.platform === 'win32' });
-    return /\d+(\.\d+)+/.exec(stdout)?.[0];
-  } catch {
-    return undefined;
-  }
+  // On Windows, npm installs programs as `.cmd` files, which only a shell runs.
+  const options = { env: { ...process.env, PATH: path }, timeout: MAX_WAIT_MS, shell: process.platform === 'win32' };
+  // `execFile` can also throw immediately. The async function turns that into a rejection.
+  const ask = async (): Promise<string> => (await promisify(execFile)(strictVersions.program, ['--version'], options)).stdout;
+  return /\d+(\.\d+)+/.exec(await ask().catch(() => ''))?.[0];
 }
 
 /** Returns whether an agent reads a settings file with this hook. If the version is unknown, we assume a recent agent, which accepts all hooks. */

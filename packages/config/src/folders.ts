@@ -1,5 +1,5 @@
 import { homedir } from 'node:os';
-import { isAbsolute, join, resolve } from 'node:path';
+import { isAbsolute, join, resolve, sep } from 'node:path';
 
 /** Platform, variables and home of a user. */
 export interface UserEnvironment {
@@ -63,4 +63,15 @@ function given(value: string | undefined): string | undefined {
 /** The XDG specification says to ignore relative paths. */
 function baseFolder(path: string | undefined): string | undefined {
   return path !== undefined && isAbsolute(path) ? path : undefined;
+}
+
+/** Returns whether a path is a folder, or lies below it. Only the names are compared, so links are not followed. */
+export function isInFolder(path: string, folder: string): boolean {
+  return path === folder || path.startsWith(folder.endsWith(sep) ? folder : folder + sep);
+}
+
+/** Returns a path with `~` for the home folder. Sessions have their folder in this form, except at the capture level `full`. */
+export function withTilde(path: string): string {
+  const home = homedir();
+  return isInFolder(path, home) ? `~${path.slice(home.length)}` : path;
 }

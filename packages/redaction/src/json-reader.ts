@@ -1,3 +1,5 @@
+import { ignoreErrors } from '@aepkit/envelope/internal';
+
 import { applyEdits, decode, type Edit, SECRET, uniteEdits } from './edit.js';
 import { credentialName, isVagueSecret } from './names.js';
 import { matchAt, type Span } from './rule.js';
@@ -154,12 +156,8 @@ export class JsonReader {
     }
     const source = this.#text.slice(start, this.at);
     this.at += 1;
-    let text = source;
-    try {
-      if (source.includes('\\')) text = JSON.parse(`"${source}"`) as string;
-    } catch {
-      return undefined;
-    }
+    const text = source.includes('\\') ? ignoreErrors(() => JSON.parse(`"${source}"`) as string) : source;
+    if (text === undefined) return undefined;
     const found = this.#findEdits(text, depth);
     const decoded = found.length === 0 ? undefined : decode(source, 'json');
     for (const edit of found) {

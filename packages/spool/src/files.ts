@@ -19,7 +19,7 @@ export function orMissing<T>(operation: Promise<T>): Promise<T | undefined> {
  * Creates a folder and its missing parents, by default readable by their owner only. Returns the outermost folder that it created. Throws
  * the error of the file system.
  *
- * `mkdir` with `recursive` never returns if the parent exists but cannot contain folders, as in `/proc`.
+ * It avoids `mkdir` with `recursive`, which never returns if the parent exists but cannot contain folders, as in `/proc`.
  */
 export function makeFolder(path: string, mode = 0o700): string | undefined {
   const folder = resolve(path);
@@ -35,11 +35,7 @@ export function makeFolder(path: string, mode = 0o700): string | undefined {
 }
 
 function isFolder(path: string): boolean {
-  try {
-    return statSync(path).isDirectory();
-  } catch {
-    return false;
-  }
+  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
 /** Options of {@link replaceFile}. */
@@ -58,7 +54,7 @@ export interface ReplaceFileOptions {
  * It replaces a symbolic link, and does not follow it. The README says why no library does this job.
  */
 export async function replaceFile(path: string, content: string | Uint8Array, { mode = 0o600, sync = false, check }: ReplaceFileOptions = {}): Promise<void> {
-  // The name is not a secret. `wx` fails if it is in use.
+  // `Math.random` is enough: the name is not a secret, and `wx` fails if the file exists.
   const draft = `${path}.${String(process.pid)}-${Math.random().toString(36).slice(2)}.tmp`;
   const file = await open(draft, 'wx', mode);
   try {
@@ -90,12 +86,12 @@ export function isPrivate({ mode, uid }: Pick<Stats, 'mode' | 'uid'>): boolean {
  */
 // oxlint-disable-next-line typescript/require-await -- to start the threads for asynchronous reading would cost each hook command 4 ms
 export async function readPrivateFile(path: string, maxBytes = 1_048_576): Promise<string> {
-  // Opening a pipe would wait for its other end. On Windows the flag is undefined, which counts as 0.
+  // Without `O_NONBLOCK`, opening a pipe would wait for its other end. On Windows that flag is undefined, which counts as 0.
   const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
     const stats = fstatSync(file);
     if (!stats.isFile()) throw new Error(`${path} is not a file`);
-    // If the best mode would not make the file private, its owner is the problem.
+    // With the fixed mode 0o600, `isPrivate` checks only the owner.
     if (!isPrivate({ mode: 0o600, uid: stats.uid })) throw new Error(`${path} belongs to another user. Run as that user, or use a file of your own`);
     if (!isPrivate(stats)) throw new Error(`other users can read ${path}. Run: chmod 600 ${path}`);
     if (stats.size > maxBytes) throw new Error(`${path} is larger than ${String(maxBytes)} bytes`);

@@ -7,7 +7,7 @@ import { AGENTS } from '@aepkit/agents';
 import { hookedProjects, removeFolders, uninstallHooks } from '@aepkit/agents/hooks';
 import { isDataFile } from '@aepkit/collector/data-folder';
 import { stopCollector } from '@aepkit/collector/running';
-import { dataFolder, hookFolder, settingsFile, stateFolder } from '@aepkit/config/folders';
+import { dataFolder, hookFolder, isInFolder, settingsFile, stateFolder } from '@aepkit/config/folders';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf } from '../command.js';
@@ -96,7 +96,7 @@ async function confirmDeletion(places: readonly string[]): Promise<boolean> {
 async function deletePlace(place: string, data: string): Promise<void> {
   // A person can choose any folder, even the home folder, by a setting or by a link. Removing only the link would leave the history.
   const isLinked = (await lstat(place)).isSymbolicLink() && (await stat(place)).isDirectory();
-  const isShared = isLinked || (place === data && !defaultFolders().includes(place)) || isInside(place, MAIN_PROGRAM);
+  const isShared = isLinked || (place === data && !defaultFolders().includes(place)) || isInFolder(MAIN_PROGRAM, place);
   if (isShared) {
     for (const path of await ownFiles(place)) await rm(path, { recursive: true, force: true });
     // `rmdir` removes only empty folders.
@@ -106,7 +106,7 @@ async function deletePlace(place: string, data: string): Promise<void> {
   await rm(place, { recursive: true, force: true });
   // aepkit may have created the parents too, such as ~/.local/state. Remove those that are empty now.
   const [top = ''] = relative(homedir(), place).split(sep);
-  if (isInside(homedir(), place) && top.startsWith('.')) await removeFolders(place, join(homedir(), top));
+  if (isInFolder(place, homedir()) && top.startsWith('.')) await removeFolders(place, join(homedir(), top));
 }
 
 /** Returns what aepkit has written into a folder. aepkit writes `tokens` as a file, so a folder of that name is left out. */
@@ -115,10 +115,6 @@ async function ownFiles(folder: string): Promise<readonly string[]> {
   const names = entries.filter((entry) => isDataFile(entry.name) && (entry.name !== 'tokens' || !entry.isDirectory())).map(({ name }) => name);
   const paths = names.flatMap((name) => (name === 'hook' ? HOOK_DATA.map((file) => join(folder, name, file)) : [join(folder, name)]));
   return paths.filter((path) => existsSync(path));
-}
-
-function isInside(folder: string, path: string): boolean {
-  return path.startsWith(join(folder, sep));
 }
 
 /** Returns how to remove the program itself, which is an installed package or a clone. */

@@ -1,11 +1,12 @@
 import type { Principal } from '@aepkit/access';
 import { textOfEvent } from '@aepkit/activity';
+import { withTilde } from '@aepkit/config/folders';
 import { HIT_COUNTS, type HitCounts, HITS, type ObjectOf } from '@aepkit/console/schemas';
 import type { AepEvent } from '@aepkit/envelope';
 import type { HistoryReader, SearchHit, SearchPage, SearchQuery, SessionSummary } from '@aepkit/history';
 
 import type { AddRoute } from './api.js';
-import { filter, folders, invalidParameter, limit, type SessionCursor, text, texts, whole, withDefault, withTilde } from './parameters.js';
+import { filter, folders, invalidParameter, limit, type SessionCursor, text, texts, whole, withDefault } from './parameters.js';
 import { checkKey, eventFor, mayReadTexts, viewSessions, visibleTo } from './views.js';
 
 /** "Needs a key" means that the caller must have the right to read content. The `key` of a session is unrelated: its number in the history. */
@@ -29,12 +30,12 @@ export function findRoutes(api: AddRoute, history: HistoryReader): void {
   api('GET /api/find', { summary, scope: 'observe', parameters: { ...CONDITIONS, limit: limit(200, 50) }, answer: HITS }, async ({ limit, ...conditions }, reader) => {
     const { hits, looked, next } = await search(history, { ...queryOf(conditions, reader), limit });
     const sessions = await viewSessions(history, new Set(hits.flatMap(({ session }) => session ?? [])), reader);
-    // Within an hour, the history has the order of arrival. `next` follows that order, so only a whole page can be sorted.
+    // The history orders hits by the hour of their time, and within an hour by arrival. `next` follows that order, so hits are sorted by time only within a page.
     const newestFirst = hits.map(viewHit).sort((a, b) => b.time - a.time);
     return { now: Date.now(), looked, hits: visibleTo(reader, newestFirst), sessions, next };
   });
 
-  const counting = 'how many Events that finds, by session, folder, agent, tool, outcome, place, type, subject, severity, error and time. '
+  const counting = 'the number of Events that a search finds, by session, folder, agent, tool, outcome, place, type, subject, severity, error and time. '
     + 'It stops after 2,000: continue with `next` as `before`, and add up';
   const step = withDefault(whole('width of a bar in `by.time`, in milliseconds', 1), 600_000);
   const top = whole('most keys in each group but `time`: those with the largest numbers', 1);
@@ -112,7 +113,7 @@ async function countHits(history: HistoryReader, query: SearchQuery, stepMs: num
   return { hits, from: page?.next === undefined ? undefined : from, next: page?.next, by, sessions: names };
 }
 
-/** A page starts no further search after this time, in milliseconds. */
+/** `sessionsWith` starts no further search after this time, in milliseconds. */
 const PAGE_MS = 500;
 
 /** Returns the sessions in which a search finds an Event. With `next`, it has stopped early, and continues at this {@link SessionCursor}. */
@@ -126,7 +127,7 @@ export async function sessionsWith(
   const found: SessionSummary[] = [];
   for (const summary of sessions) {
     const { key, firstTime, lastTime } = summary;
-    // A cursor excludes its own key, and keys descend. So a search that stops inside this session continues at `key + 1`.
+    // The next page of sessions begins below the key of the cursor. So a search that stops inside a session puts `key + 1` there, to get that session again.
     const before = cursor?.key === key + 1 ? cursor.search : undefined;
     const { hits, next } = await search(history, { ...query, before, session: key, since: firstTime, until: lastTime + 1, limit: 1 });
     if (hits.length > 0) found.push(summary);

@@ -1,8 +1,8 @@
 // Declares and checks the input of routes: parameters in path and query, and the body.
 import { homedir } from 'node:os';
-import { sep } from 'node:path';
 
 import { type Filter, FilterError, parseFilter } from '@aepkit/attr-match';
+import { isInFolder } from '@aepkit/config/folders';
 import type { ObjectOf, Optional, Schema } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
 import { ignoreErrors, isObject } from '@aepkit/envelope/internal';
@@ -47,23 +47,16 @@ export function texts(description: string): Parameter<readonly string[]> & Optio
 
 const MAX_FOLDERS = 10;
 
-/** Folders, each as a parameter of its own, because a path can contain commas. One with `~` also stands for its whole path: see {@link withTilde}. */
+/**
+ * Folders, each as a parameter of its own, because a path can contain commas. For `~/x`, the result has both `~/x` and the absolute path, because
+ * a session can have either form: see `withTilde` in `@aepkit/config/folders`.
+ */
 export function folders(description: string): Parameter<readonly string[]> & Optional {
   const read = (paths: readonly string[], name: string): readonly string[] => {
     if (paths.length > MAX_FOLDERS) throw invalidParameter(`give ${name} at most ${MAX_FOLDERS} times`);
     return paths.flatMap((path) => (isInFolder(path, '~') ? [path, homedir() + path.slice(1)] : path));
   };
   return { description, json: { type: 'array', items: { type: 'string' }, maxItems: MAX_FOLDERS }, isOptional: true, read };
-}
-
-/** Returns a folder with `~` for the home folder. Sessions have it in this form, except at the capture level `full`. */
-export function withTilde(folder: string): string {
-  const home = homedir();
-  return isInFolder(folder, home) ? `~${folder.slice(home.length)}` : folder;
-}
-
-function isInFolder(path: string, folder: string): boolean {
-  return (path + sep).startsWith(folder + sep);
 }
 
 /** One of several names. */
@@ -114,7 +107,7 @@ export const sessionKey: Parameter<number> = inPath(whole('`key` of the session'
 export interface SessionCursor {
   readonly lastTime: number;
   readonly key: number;
-  /** Where the search continues in the next session. */
+  /** Where the search continues inside the first session of the next page, if it stopped in the middle of that session. */
   readonly search?: number;
 }
 

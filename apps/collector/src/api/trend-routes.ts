@@ -1,11 +1,12 @@
 import type { Principal } from '@aepkit/access';
+import { withTilde } from '@aepkit/config/folders';
 import { type ObjectOf, TOOLS, USAGE_GROUPS, USAGE_REPORT, type UsageReport, type UsageSums, WAITS, type Waits } from '@aepkit/console/schemas';
 import type { HistoryReader, TurnUsage, Wait } from '@aepkit/history';
 import { type EstimateCost, loadPrices } from '@aepkit/prices';
 
 import type { AddRoute } from './api.js';
 import { Calendar, type Day } from './days.js';
-import { choice, folders, invalidParameter, limit, text, whole, withDefault, withTilde } from './parameters.js';
+import { choice, folders, invalidParameter, limit, text, whole, withDefault } from './parameters.js';
 import { byCost, UsageAdder, type UsageGroup, usageTable } from './usage-table.js';
 import { checkKey, viewSessions, visibleTo } from './views.js';
 

@@ -2,10 +2,11 @@
 import { hash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { join, resolve, sep } from 'node:path';
+import { join, resolve } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 
 import { findTranscripts, type Transcript, TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
+import { isInFolder } from '@aepkit/config/folders';
 import type { FoundTranscripts, ImportProgress } from '@aepkit/console/schemas';
 import type { EndpointLog } from '@aepkit/endpoint';
 import { errorCode, replaceFile } from '@aepkit/spool/files';
@@ -143,7 +144,7 @@ function sizeOf(files: readonly Transcript[]): number {
 function isInside(project: string | undefined): (folder: string | undefined) => boolean {
   if (project === undefined) return () => true;
   const root = resolve(project.startsWith('~') ? join(homedir(), project.slice(1)) : project);
-  return (folder = '') => folder === root || folder.startsWith(root.endsWith(sep) ? root : root + sep);
+  return (folder = '') => isInFolder(folder, root);
 }
 
 /** Transcripts that were imported as they are now, so that the next import skips them. It is harmless to lose this list. */

@@ -1,7 +1,8 @@
 // The right column in the view of a session: one call in full.
+import { ownString } from '@aepkit/envelope/internal';
 import { useState } from 'preact/hooks';
 
-import { type Call, type Cost, eventPath, type Payload, type Session, type StoredEvent, stringAt, type Turn } from '../api.js';
+import { type Call, type Cost, eventPath, type Payload, type Session, type StoredEvent, type Turn } from '../api.js';
 import { CopyButton } from '../controls.js';
 import { Icon } from '../drawing.js';
 import { formatCallDuration, formatCost, percent, timeWithSeconds, visible, withQuery } from '../format.js';
@@ -94,12 +95,12 @@ function Texts({ call, start, end }: { call: Call; start: Payload; end: Payload 
   const input = start.args ?? start.args_redacted;
   const output = textOf(end.result ?? end.result_redacted);
   // Tools that edit a file, such as Edit of Claude Code, have `old_string` and `new_string`.
-  const [before, after, command] = ['old_string', 'new_string', 'command'].map((name) => stringAt(input, name));
+  const [before, after, command] = ['old_string', 'new_string', 'command'].map((name) => ownString(input, name));
   const isEdit = before !== undefined && after !== undefined;
   const inputText = isEdit ? call.text : textOf(input);
   const inputTitle = command === undefined ? 'Input' : 'Command';
   // `call.error` is only the beginning of the message, so prefer the Event.
-  const error = stringAt(end.error, 'message') ?? call.error;
+  const error = ownString(end.error, 'message') ?? call.error;
   const [exitLine = '', exitCode] = /^Exit code (\d+)\n?/.exec(error ?? '') ?? [];
   return (
     <>

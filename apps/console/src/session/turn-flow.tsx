@@ -1,8 +1,9 @@
 // The middle column in the view of a session: one turn from its prompt to its answer.
+import { ownString } from '@aepkit/envelope/internal';
 import { type Signal, useSignal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
-import { type Call, eventPath, get, type StoredEvent, stringAt, type Turn } from '../api.js';
+import { type Call, eventPath, get, type StoredEvent, type Turn } from '../api.js';
 import { Tabs } from '../controls.js';
 import { Icon, type Span } from '../drawing.js';
 import { formatCount, formatDuration, timeWithSeconds, visible, withQuery } from '../format.js';
@@ -140,7 +141,7 @@ function Message({ turn, part, title }: { turn: Turn; part: 'prompt' | 'answer';
   const isPrompt = part === 'prompt';
   const event = useLoad<StoredEvent>(wantsAll ? eventPath(turn.session, isPrompt ? turn.startEvent : turn.endEvent) : undefined);
   const payload = event.data?.data;
-  const whole = stringAt(payload, isPrompt ? 'prompt' : 'summary') ?? stringAt(payload?.error, 'message');
+  const whole = ownString(payload, isPrompt ? 'prompt' : 'summary') ?? ownString(payload?.error, 'message');
   const text = whole ?? (isPrompt ? turn.prompt : (turn.error ?? turn.answer));
   if (title !== undefined && text === null) return null;
   return (
