@@ -108,12 +108,13 @@ export function filterCommand(name: string) {
     .option('--agent <agent...>', 'Only these agents, such as claude-code')
     .option('--source <source...>', 'Only these sources (URIs)')
     .addOption(new Option('--severity <level>', 'Only this severity and higher').choices(SEVERITIES))
-    .option('--filter <json>', 'Filter in attr-match. Other filter flags add conditions to it')
+    .option('--filter <json>', 'Only Events with these attributes, such as {"type":"tool.*"}. Other filter flags add conditions to it')
     .option(...URL_FLAG);
 }
 
 /**
- * Returns the attr-match filter of the flags as JSON text. Without other flags, `--filter` is returned unchanged, and the collector checks it.
+ * Returns the filter of the flags as JSON text, in the language of `@aepkit/attr-match`.
+ * Without other flags, `--filter` is returned unchanged, and the collector checks it.
  */
 export function filterOf(flags: FlagsOf<ReturnType<typeof filterCommand>>): string | undefined {
   const clauses: Record<string, JsonObject[string]> = {};

@@ -24,6 +24,7 @@ export interface Endpoint {
 /** Flags that select a collector and a token. */
 export interface EndpointFlags {
   readonly url?: string | undefined;
+  /** Only commands that control agents, or play one, have this flag. So its token needs the scope `control`. */
   readonly tokenFile?: string;
 }
 
@@ -39,7 +40,7 @@ export function endpointOf(given: string | undefined): Endpoint {
   return { url: url.origin + url.pathname.replace(/\/?$/, '/'), token: variable('AEP_TOKEN') };
 }
 
-/** Returns whether a token is from `aep token create`. Any other `AEP_TOKEN` may be set only to configure a collector, which reads the same variable. */
+/** Returns whether a token is from `aep token create`. Any other `AEP_TOKEN` might merely configure a collector, which reads the same variable. */
 export const isCreatedToken = (token = ''): boolean => /^aep_[\da-f]{64}$/.test(token);
 
 /**

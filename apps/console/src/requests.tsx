@@ -19,7 +19,7 @@ const SETTLE_MS = 500;
  * Questions that wait, the oldest first. While the pointer or the focus is among them, none of them moves: an answered one keeps its place.
  *
  * @param session only questions of this session
- * @param rowsAbove number of rows above the questions. New rows can push the questions down
+ * @param rowsAbove number of rows of the turn, if the questions are shown below them. A new row pushes the questions down, which starts the guard against wrong clicks
  */
 export function Requests({ session, rowsAbove }: { session?: number; rowsAbove?: number | undefined }) {
   const waiting = session === undefined ? questions.value : questions.value.filter((question) => question.session === session);

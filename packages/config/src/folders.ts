@@ -43,7 +43,10 @@ export function stateFolder({ env, home }: Omit<UserEnvironment, 'platform'> = u
   return given(env.AEP_STATE) ?? xdgStateFolder(env, home);
 }
 
-/** Returns the folder for hook calls that wait for a collector, or undefined if `AEP_SPOOL` is `off`. `AEP_SPOOL` can also name another folder. */
+/**
+ * Returns the folder for hook calls that wait for a collector, or undefined if `AEP_SPOOL` is `off`. `AEP_SPOOL` can also name another folder.
+ * Only Linux has a standard folder for state. Other systems keep such files with the data of a program. `AEP_STATE` does not move the spool.
+ */
 export function spoolFolder(environment: UserEnvironment = userEnvironment()): string | undefined {
   const { platform, env, home } = environment;
   if (env.AEP_SPOOL === 'off') return undefined;

@@ -112,7 +112,7 @@ export function firstUnmet(effective: GuaranteeSet, required: GuaranteeSet): Gua
     const wanted = required[name] ?? core;
     // Durable deduplication has no window, which is better than any window. Other missing values reach no requirement: -1.
     const reached = effective[name] ?? core ?? (name === 'dedupWindowMs' ? Infinity : -1);
-    // These two have no weaker or stronger levels, so they must be equal.
+    // `backpressure` and `producerNaming` have no weaker or stronger levels, so they must be equal.
     // `durability` and `replicas` must be equal only between two offers. Here, a higher value meets a lower requirement (OPEN-10 in spec/weida-wire-v0.md).
     if (name === 'backpressure' || name === 'producerNaming') return reached !== wanted;
     return wanted !== undefined && reached < wanted;

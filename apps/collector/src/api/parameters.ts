@@ -107,7 +107,7 @@ export const sessionKey: Parameter<number> = inPath(whole('`key` of the session'
 export interface SessionCursor {
   readonly lastTime: number;
   readonly key: number;
-  /** Where the search continues inside the first session of the next page, if it stopped in the middle of that session. */
+  /** A list with `text` searches the Events of each session. If a page ended in the middle of such a search, this is `next` of that `SearchPage`. */
   readonly search?: number;
 }
 

@@ -116,7 +116,7 @@ export function createLiveTokens(parts: TranscriptParts, log: EndpointLog, watch
       if (typeof path !== 'string') return;
       const end = events.find(({ event }) => ENDS.test(event.type))?.event;
       if (end !== undefined) enqueue(record, path, end.run);
-      // If hooks do not name the run, the transcript is read only after it has ended.
+      // The timer is needed only for Codex, whose hooks name the run. Agents whose hooks do not are read once, when the run ends.
       if (record.run === undefined || ENDS.test(events.at(-1)?.event.type ?? '')) working.delete(record.session);
       else working.set(record.session, { record: { ...record, events: [] }, path, until: Date.now() + QUIET_AFTER_MS });
     },
@@ -162,8 +162,9 @@ const MAX_TURNS = 32;
 const UNREPORTED_HOOKS: readonly unknown[] = ['Interrupt', 'StopFailure', 'PermissionReply'];
 
 /**
- * Adds to {@link LiveTokens} what some agents write only into their transcript: that a turn was interrupted or has failed, and that a person has
- * answered a permission prompt. Without it, such a session would seem to work or ask until its next prompt.
+ * Follows turns of agents whose transcript format has a `followedFile`, which today is Copilot CLI. It writes only into its transcript that a turn was
+ * interrupted or has failed, and that a person has answered a permission prompt. Such a session would seem to work or ask until its next prompt.
+ * The timer of {@link LiveTokens} does not cover this: it adds tokens and errors to stored turns, while these lines stand in for missing hook calls.
  */
 export function followTurns(tokens: LiveTokens, { hookIngest }: TranscriptParts, log: EndpointLog): LiveTokens {
   const turns = new Map<string, AbortController>();
