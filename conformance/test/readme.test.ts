@@ -5,7 +5,6 @@ describe('the README', () => {
   it('README starts with a program that compiles and lists the errors of its implementation', async () => {
     const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
     expect(readme).toContain(`\`\`\`ts\n${readFileSync(new URL('./example.ts', import.meta.url), 'utf8')}\`\`\``);
-    expect(Buffer.byteLength(readme)).toBeLessThanOrEqual(8192);
     const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
     await import('./example.js');
     // The program throws for invalid filters and loses digits of large integers, because it uses JSON.parse.

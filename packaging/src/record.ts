@@ -1,16 +1,14 @@
-// `npm run record` measures every package and writes sizes.json. `--raise hub access` sets new budgets for these packages. `--pins hub`
-// writes the exports of the hub to its test/pins.json. `all` selects every package.
+// `npm run record` measures every package and writes sizes.json. `--raise hub access` sets new budgets for these packages.  `all` selects every package.
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 
 import { buildLab } from './lab.js';
-import { pinsFile, pinsOf } from './pins.js';
 import { measure, overruns, type PackageSizes, readRecord, RECORD, recordOf } from './sizes.js';
 import { publishedPackages } from './workspace.js';
 
-const { values, positionals } = parseArgs({ options: { raise: { type: 'boolean', default: false }, pins: { type: 'boolean', default: false } }, allowPositionals: true });
+const { values, positionals } = parseArgs({ options: { raise: { type: 'boolean', default: false } }, allowPositionals: true });
 const named = (short: string): boolean => positionals.includes('all') || positionals.includes(short);
 
 const shorts = (await publishedPackages()).map(({ short }) => short);
@@ -19,8 +17,8 @@ if (unknown.length > 0) {
   console.error(`no package is named ${unknown.join(', ')}; there are: all, ${shorts.join(', ')}`);
   process.exit(2);
 }
-if ((positionals.length > 0) !== (values.raise || values.pins)) {
-  console.error('--raise and --pins take names of packages, or all; without them no name is taken');
+if ((positionals.length > 0) !== values.raise) {
+  console.error('--raise takes names of packages, or all; without it no name is taken');
   process.exit(2);
 }
 
@@ -46,7 +44,6 @@ try {
       const was = before[each.name]?.entries[entry];
       console.log(`${(each.name + entry.slice(1)).padEnd(40)} ${String(raw).padStart(8)} ${String(gzip).padStart(8)} gzip ${was === undefined ? '  new' : `  was ${was.raw.size} ${was.gzip.size}`}`);
     }
-    if (values.pins && named(each.short)) writeFileSync(pinsFile(each), `${JSON.stringify(await pinsOf(lab, each), undefined, 2)}\n`);
     for (const problem of overruns(each.name, measured, after)) console.error(`over budget: ${problem}; --raise ${each.short} sets it anew`);
   }
   writeFileSync(RECORD, `${JSON.stringify(after, undefined, 2)}\n`);

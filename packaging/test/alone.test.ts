@@ -1,9 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs';
-
 import { describe, expect, inject, it } from 'vitest';
 
 import { NODES } from '../src/nodes.js';
-import { pinsFile, pinsOf } from '../src/pins.js';
 import { tryOn, type Tried } from '../src/try.js';
 import { specifier } from '../src/workspace.js';
 
@@ -22,8 +19,6 @@ describe.each(NODES)('packages on Node $major', ({ major, path }) => {
     expect(Object.keys(tried.entries)).toEqual(each.entries.map((entry) => specifier(each.name, entry)));
     for (const names of Object.values(tried.entries)) expect(Object.keys(names).length).toBeGreaterThan(0);
     if (tried.expected !== undefined) expect(tried.result).toEqual(tried.expected);
-    // Everything that callers can depend on, if the package records it.
-    if (major === 24 && existsSync(pinsFile(each))) expect(await pinsOf(lab, each, tried)).toEqual(JSON.parse(readFileSync(pinsFile(each), 'utf8')));
     // The result must be the same on each Node version.
     const before = await (first.get(each.name) ?? run);
     first.set(each.name, Promise.resolve(before));

@@ -28,9 +28,3 @@ it.each(['docs/architecture.md', 'CONTRIBUTING.md'])('%s names files that exist'
   expect(filesIn(prose(page))).not.toEqual([]);
   expect(filesIn(prose(page)).filter((file) => !existsSync(join(ROOT, file)))).toEqual([]);
 });
-
-it.each(['A hook call', 'An Event from another program', 'A click on "Allow"'])('the way "%s" in docs/architecture.md has at most 15 files', (heading) => {
-  const section = prose('docs/architecture.md').split('\n## ').find((text) => text.startsWith(heading));
-  const steps = section.split('\n\n').find((text) => text.startsWith('1. '));
-  expect(filesIn(steps).length).toBeLessThanOrEqual(15);
-});

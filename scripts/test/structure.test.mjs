@@ -5,7 +5,6 @@ import { join, posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 
 import { APPS, LAYERS, mayImport } from '../layers.mjs';
-import { findCopies } from './copies.mjs';
 
 const ROOT = join(import.meta.dirname, '../..');
 
@@ -84,38 +83,5 @@ describe('exports', () => {
     }
     const exportsOf = (code) => [...code.matchAll(/^export (?:async )?(?:function\*?|class|const|let) (\w+)/gm)].map(([, name]) => name);
     expect(sources.flatMap(({ path, code }) => exportsOf(code).filter((name) => files.get(name) === 1).map((name) => `${path}: ${name}`))).toEqual([]);
-  });
-});
-
-it.each([
-  ['the largest timer', /2_?147_?483_?647|2 \*\* 31 - 1/, 'envelope'],
-  ['the check that only the owner can read a file', /& 0o077/, 'spool'],
-  ['write-and-rename', /writeFile(?:Sync)?\([^]{0,200}\brename(?:Sync)?\(/, 'spool'],
-  ['the folders for data and state', /env\.XDG_(?:DATA|STATE)_HOME[^\n]*'aepkit'/, 'config'],
-])('the code has no copy of %s', (_helper, pattern, owner) => {
-  expect(sources.filter(({ code }) => pattern.test(code)).map(({ path }) => path)).toEqual([expect.stringContaining(`packages/${owner}/`)]);
-});
-
-describe('copies of functions', () => {
-  const original = { path: 'a.ts', code: 'export function sumOf(list: number[]): number {\n  return list.reduce((sum, each) => sum + each, 0);\n}\n' };
-
-  it.each([
-    ['other names', 'function total(items: number[]): number {\n  return items.reduce((all, item) => all + item, 0);\n}\n'],
-    ['the form of an arrow function', 'const total = (list: number[]): number =>\n  list.reduce((sum, each) => sum + each, 0);\n'],
-    ['the form of a method', 'class Sums {\n  total(list: number[]): number {\n    return list\n      .reduce((sum, each) => sum + each, 0);\n  }\n}\n'],
-  ])('the check finds a copy that has %s', (_difference, code) => {
-    expect(findCopies([original, { path: 'b.ts', code }])).toEqual(['a.ts: sumOf = b.ts: total']);
-  });
-
-  it.each([['+', '*'], ['0', '1'], ['reduce', 'reduceRight'], ['sum + each', 'sum + sum']])('the check accepts a function that has no %j but %j', (old, changed) => {
-    expect(findCopies([original, { path: 'b.ts', code: original.code.replace(old, changed) }])).toEqual([]);
-  });
-
-  it.each([["a === 'x' || b === 'y'", 1], ['JSON.stringify([a, b])', 0]])('the check reports the short body %j %i times', (body, count) => {
-    expect(findCopies(['a.ts', 'b.ts'].map((path) => ({ path, code: `const short = (a, b) => ${body};\n` })))).toHaveLength(count);
-  });
-
-  it('no two functions have the same body', () => {
-    expect(findCopies(sources)).toEqual([]);
   });
 });

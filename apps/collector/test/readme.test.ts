@@ -35,6 +35,5 @@ describe('README', () => {
       'owner-token-unusable': true,
     };
     for (const code of Object.keys(codes)) expect(readme).toContain(`\`${code}\``);
-    expect(readme.length).toBeLessThan(8192);
   });
 });

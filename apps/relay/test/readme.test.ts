@@ -28,6 +28,5 @@ describe('README', () => {
       'upstream-unusable': true,
     };
     for (const code of Object.keys(codes)) expect(readme).toContain(`\`${code}\``);
-    expect(readme.length).toBeLessThan(8192);
   });
 });

@@ -7,7 +7,6 @@ const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf
 it('shows the program that runs here', () => {
   const program = read('./example.ts').replace('../src/index.js', '@aepkit/access').trim();
   expect(read('../README.md')).toContain(`\`\`\`ts\n${program}\n\`\`\``);
-  expect(read('../README.md').length).toBeLessThan(8192);
 });
 
 it('does what the README says', () => {

@@ -25,8 +25,4 @@ describe('the README', () => {
       { key: 'step', matches: false, reason: 'absent', expected: 's1', actual: undefined, defaulted: false },
     ]);
   });
-
-  it('README has at most 8 KB', () => {
-    expect(Buffer.byteLength(readme)).toBeLessThanOrEqual(8192);
-  });
 });

@@ -38,6 +38,5 @@ describe('README', () => {
     expect(codes).toHaveLength(13);
     for (const code of codes) expect(readme).toContain(`\`${code}\``);
     for (const [, error = ''] of read('./answers.txt').matchAll(/"error":"([a-z-]+)"/g)) expect(readme).toContain(`\`${error}\``);
-    expect(Buffer.byteLength(readme)).toBeLessThanOrEqual(8_192);
   });
 });

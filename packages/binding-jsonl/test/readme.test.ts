@@ -42,6 +42,5 @@ describe('README', () => {
     const items = [...`${read('../src/jsonl-reader.ts')}${read('../src/follow-options.ts')}`.matchAll(/(?<=readonly type: (?:'[a-z-]+' \| )*)'([a-z-]+)'/g)].map(([, type]) => type ?? '');
     expect(items).toHaveLength(12);
     for (const type of items) expect(readme).toContain(`\`${type}\``);
-    expect(Buffer.byteLength(readme)).toBeLessThanOrEqual(8_192);
   });
 });

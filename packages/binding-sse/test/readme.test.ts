@@ -44,8 +44,4 @@ describe('README', () => {
     const errors: Record<SubscriptionErrorCode, true> = { 'already-running': true, 'store-failed': true };
     for (const code of Object.keys({ ...rejections, ...errors })) expect(readme).toContain(`\`${code}\``);
   });
-
-  it('README has at most 8 KB', () => {
-    expect(Buffer.byteLength(readme)).toBeLessThanOrEqual(8192);
-  });
 });

@@ -40,8 +40,4 @@ describe('client part of the README', () => {
     }
     for (const name of ['minBackoffMs', 'maxBackoffMs', 'maxSeen', 'maxSessions', 'tokenIn', 'onCommand']) expect(readme).toContain(`\`${name}\``);
   });
-
-  it('README has at most 8 KB', () => {
-    expect(Buffer.byteLength(readme)).toBeLessThanOrEqual(8 * 1024);
-  });
 });

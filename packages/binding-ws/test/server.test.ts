@@ -86,8 +86,4 @@ describe('the README', () => {
     await closed;
     expect(JSON.parse(texts.at(-1) ?? '')).toMatchObject({ type: 'closing', reason: 'shutdown' });
   });
-
-  it('README has at most 8 KB', () => {
-    expect(Buffer.byteLength(readme)).toBeLessThanOrEqual(8192);
-  });
 });

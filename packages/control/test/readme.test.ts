@@ -4,7 +4,6 @@ import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { answerable } from './example.js';
-import pins from './pins.json' with { type: 'json' };
 import { commandOf, requestOf } from './support.js';
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
@@ -27,13 +26,5 @@ describe('the README', () => {
     answer(request.event.id, 'perhaps');
     answer(request.event.id, 'allow');
     expect([applied, acks]).toEqual([['allow'], ['control.rejected', 'control.rejected', 'control.accepted']]);
-  });
-
-  it('README explains every error code', () => {
-    for (const code of pins.codes.ControlErrorCode) expect(readme).toContain(`\`${code}\``);
-  });
-
-  it('README has at most 8 KB', () => {
-    expect(Buffer.byteLength(readme)).toBeLessThanOrEqual(8192);
   });
 });

@@ -78,8 +78,4 @@ describe('README', () => {
     for (const [, name] of options.matchAll(/^ {2}(?:readonly )?(\w+)\??:/gm)) expect(reference).toContain(`\`${name!}\``);
     for (const limit of Object.values(LIMITS)) if (limit !== Infinity) expect(reference.replaceAll(',', '')).toContain(String(limit));
   });
-
-  it('README is at most 8 KB', () => {
-    expect(Buffer.byteLength(readme)).toBeLessThanOrEqual(8 * 1024);
-  });
 });

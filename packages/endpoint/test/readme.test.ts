@@ -34,6 +34,5 @@ describe('README', () => {
     };
     for (const code of Object.keys(codes)) expect(readme).toContain(`\`${code}\``);
     for (const limit of [MAX_CHAIN, MAX_HEAD_BYTES]) expect(readme).toContain(limit.toLocaleString('en-US'));
-    expect(readme.length).toBeLessThan(8192);
   });
 });

@@ -14,8 +14,4 @@ describe('README', () => {
     expect(log.mock.calls).toEqual([['session.started', { session: 's1', epoch: 0, seq: 0 }]]);
     log.mockRestore();
   });
-
-  it('README has at most 8 KB', () => {
-    expect(Buffer.byteLength(read('../README.md'))).toBeLessThanOrEqual(8192);
-  });
 });

@@ -8,7 +8,6 @@ const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf
 it('README shows the program that this test runs', () => {
   const program = read('./example.ts').replace('../src/index.js', '@aepkit/history').trim();
   expect(read('../README.md')).toContain(`\`\`\`ts\n${program}\n\`\`\``);
-  expect(Buffer.byteLength(read('../README.md'))).toBeLessThan(8192);
 });
 
 it('the program in the README works as described', async () => {

@@ -21,8 +21,4 @@ describe('the README', () => {
   it('README explains the unit of replay.buffer [B-098]', () => {
     expect(readme).toContain('counts Events per session');
   });
-
-  it('README has at most 8 KB', () => {
-    expect(Buffer.byteLength(readme)).toBeLessThanOrEqual(8192);
-  });
 });

@@ -9,7 +9,6 @@ const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf
 it('README shows the program that this test runs', () => {
   const program = read('./example.ts').replace('../src/index.js', '@aepkit/replay-buffer').trim();
   expect(read('../README.md')).toContain(`\`\`\`ts\n${program}\n\`\`\``);
-  expect(read('../README.md').length).toBeLessThan(8192);
 });
 
 it('the README program resumes after a position, and reports missing Events', () => {

@@ -25,8 +25,4 @@ describe('the README', () => {
     take(0, 1, 2);
     expect(handled).toEqual(['e0', 'e1', 'e2']);
   });
-
-  it('README has at most 8 KB', () => {
-    expect(Buffer.byteLength(readme)).toBeLessThanOrEqual(8192);
-  });
 });

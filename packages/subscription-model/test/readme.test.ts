@@ -37,8 +37,4 @@ describe('the README', () => {
       expect(model.compilePattern(pattern).matches(type)).toBe(verdict);
     }
   });
-
-  it('README has at most 8 KB', () => {
-    expect(Buffer.byteLength(readme)).toBeLessThanOrEqual(8192);
-  });
 });

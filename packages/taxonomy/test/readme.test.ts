@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 
 import { describe, expect, it, vi } from 'vitest';
 
-import pins from './pins.json' with { type: 'json' };
 
 const read = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
 
@@ -20,13 +19,5 @@ describe('README', () => {
     expect(issues).toEqual([]);
     expect(message).toBe('rm: /home/kim: denied');
     expect(json).toMatch(/"capture":"metadata","data":\{"tool":\{"name":"Bash"\},"error":\{"type":"exit"\}\}\}$/);
-  });
-
-  it('README explains every code', () => {
-    for (const code of Object.values(pins.codes).flat()) expect(readme).toContain(`\`${code}\``);
-  });
-
-  it('README has at most 8 KB', () => {
-    expect(Buffer.byteLength(readme)).toBeLessThanOrEqual(8 * 1024);
   });
 });

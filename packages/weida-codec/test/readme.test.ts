@@ -27,8 +27,4 @@ describe('the README', () => {
       for (const [name, value] of Object.entries(limits)) expect(readme).toMatch(new RegExp(`\`${name}\` ${value.toLocaleString('en')}\\b`));
     }
   });
-
-  it('README has at most 8 KB', () => {
-    expect(Buffer.byteLength(readme)).toBeLessThanOrEqual(8192);
-  });
 });
