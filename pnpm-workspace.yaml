@@ -1,9 +1,10 @@
 packages:
   - packages/*
+  - packages/adapters/*
+  - packages/plugins/*
   - apps/*
+  - tools/*
   - conformance
-  - bench
-  - packaging
 pmOnFail: ignore
 nodeVersion: 24.21.0
 updateNotifier: false

@@ -1,36 +1,66 @@
-// Every folder with tests is a project of the same name: `npx vitest run --project hub`.
-import { globSync } from 'node:fs';
+// Every folder with tests is a project: `npx vitest run --project hub`.
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 
 const ROOT = import.meta.dirname;
-const SEED = join(ROOT, 'scripts/vitest-setup.mjs');
-const EMPTY_HOME = join(ROOT, 'scripts/vitest-home.mjs');
+const FOLDERS = ['conformance', '{apps,packages,tools}/*', 'packages/{adapters,plugins}/*'];
+const SEED = join(ROOT, 'tools/scripts/vitest-setup.mjs');
+const EMPTY_HOME = join(ROOT, 'tools/scripts/vitest-home.mjs');
 
-/** Differences from the usual settings, by folder. */
+interface Manifest {
+  readonly name: string;
+  readonly exports?: Readonly<Record<string, string | Readonly<Record<string, string>>>>;
+}
+
+/** Differences from the usual settings, by project. */
 const SPECIAL: Record<string, TestProjectInlineConfiguration['test']> = {
   // The package manager needs its store in the real home folder.
   packaging: { globalSetup: ['src/global-setup.ts'], setupFiles: [] },
-  scripts: { name: 'structure' },
 };
 
-function project(folder: string): TestProjectInlineConfiguration {
+/** Returns the folders of the workspace that contain this file or folder. */
+function foldersWith(name: string): string[] {
+  const patterns = FOLDERS.map((folder) => `${folder}/${name}`);
+  return globSync(patterns, { cwd: ROOT }).map((path) => join(ROOT, dirname(path)));
+}
+
+function readManifest(folder: string): Manifest {
+  return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
+}
+
+/** Maps the entries of a package to their sources, so that a test never runs an old build. */
+function sourceAliases(folder: string): { find: RegExp; replacement: string }[] {
+  const { name, exports = {} } = readManifest(folder);
+  return Object.entries(exports).flatMap(([entry, target]) => {
+    const built = typeof target === 'string' ? undefined : (target.node ?? target.default);
+    if (built === undefined) return [];
+    const source = join(folder, built.replace('/dist/', '/src/').replace(/\.js$/, '.ts'));
+    if (!existsSync(source)) return [];
+    return [{ find: new RegExp(`^${name}${entry.slice(1)}$`), replacement: source }];
+  });
+}
+
+const alias = foldersWith('package.json').flatMap(sourceAliases);
+
+function project(root: string): TestProjectInlineConfiguration {
+  const hasManifest = existsSync(join(root, 'package.json'));
+  const name = basename(hasManifest ? readManifest(root).name : root);
   return {
+    resolve: { alias },
     test: {
-      name: basename(folder),
-      root: join(ROOT, folder),
+      name,
+      root,
       include: ['test/**/*.test.{ts,mjs}'],
       isolate: false,
       setupFiles: [SEED, EMPTY_HOME],
-      // Node loads built packages faster than the test runner, and runs them as users do.
-      server: { deps: { external: [/\/(?:packages|apps)\/[^/]+\/dist\//] } },
       // Time limits only end a test that hangs. A busy machine must not reach them.
       testTimeout: 120_000,
       hookTimeout: 120_000,
       expect: { poll: { timeout: 20_000 } },
-      ...SPECIAL[basename(folder)],
+      ...SPECIAL[name],
     },
   };
 }
@@ -38,6 +68,4 @@ function project(folder: string): TestProjectInlineConfiguration {
 // Many tests wait for processes, so use more workers than cores. Unlike `maxWorkers`, the variable reaches all projects.
 process.env.VITEST_MAX_WORKERS ??= String(availableParallelism() + 1);
 
-export default defineConfig({
-  test: { projects: globSync(['*/test', 'packages/*/test', 'apps/*/test'], { cwd: ROOT }).map((tests) => project(dirname(tests))) },
-});
+export default defineConfig({ test: { projects: foldersWith('test').map(project) } });

@@ -12,7 +12,7 @@ import { startCollector } from '@aepkit/collector';
 import { historyFile } from '@aepkit/collector/data-folder';
 import { openData } from '@aepkit/collector/stored-events';
 
-import { args, median, openBench, size } from '../../../bench/lib/bench.mjs';
+import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
 
 const { row, done } = openBench('questions');
 const AEP = fileURLToPath(new URL('../bin/aep.js', import.meta.url));

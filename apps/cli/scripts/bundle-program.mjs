@@ -13,7 +13,7 @@ const OUTPUT = new URL('../dist/program/', import.meta.url);
 const ownAddresses = {
   name: 'own-addresses',
   setup({ onLoad }) {
-    onLoad({ filter: /(?:apps|packages).[\w-]+.dist.*\.js$/ }, async ({ path }) => {
+    onLoad({ filter: /(?:apps|packages|plugins).[\w-]+.dist.*\.js$/ }, async ({ path }) => {
       const [, name, file] = /.*\/([\w-]+)\/(dist\/.*)/.exec(pathToFileURL(path).pathname);
       const manifest = name === 'cli' ? '../../package.json' : `@aepkit/${name}/package.json`;
       // The thread of the history is in the bundle, since each start waits for it.

@@ -1,4 +1,4 @@
-// Runs where the package is installed alone: see packaging/README.md.
+// Runs where the package is installed alone: see tools/packaging/README.md.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';

@@ -10,8 +10,8 @@ import { consoleFolder } from '@aepkit/console';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { chromium } from 'playwright-core';
 
-import { args, median, openBench, size } from '../../../bench/lib/bench.mjs';
-import { findChromium } from '../../../packaging/dist/chromium.js';
+import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
+import { findChromium } from '../../../tools/packaging/dist/chromium.js';
 import { ownerTokenFile } from '../dist/data-folder.js';
 import { startCollector } from '../dist/index.js';
 import { pageAddress } from '../dist/console.js';

@@ -11,7 +11,7 @@ import { createId } from '@aepkit/envelope';
 import { gate } from '@aepkit/taxonomy';
 import { buildWire, launchNode } from '@aepkit/testkit';
 
-import { args, median, openBench, size } from '../../../bench/lib/bench.mjs';
+import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { openData } from '../dist/stored-events.js';
 import { UplinkSender } from '../dist/uplink/sender.js';
 

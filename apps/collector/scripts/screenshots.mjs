@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { chromium } from 'playwright-core';
 
-import { findChromium } from '../../../packaging/dist/chromium.js';
+import { findChromium } from '../../../tools/packaging/dist/chromium.js';
 import { ownerTokenFile } from '../dist/data-folder.js';
 import { startCollector } from '../dist/index.js';
 import { pageAddress } from '../dist/console.js';

@@ -12,7 +12,7 @@ const NAMES = [...AGENTS.keys()];
 
 /** Recorded hook calls of an agent, without those of the `notify` program of Codex. */
 function recordedOf(agent: string): object[] {
-  const file = new URL(`../../../packages/adapter-${agent}/recordings/sessions.jsonl`, import.meta.url);
+  const file = new URL(`../../../packages/adapters/${agent}/recordings/sessions.jsonl`, import.meta.url);
   return readRecording(file).filter(({ hook }) => hook !== 'notify').map(({ payload }) => payload);
 }
 

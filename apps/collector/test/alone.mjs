@@ -1,4 +1,4 @@
-// Runs where the package is installed alone: see packaging/README.md.
+// Runs where the package is installed alone: see tools/packaging/README.md.
 export const expected = [true, 202, 1];
 
 export async function run({ logged }) {

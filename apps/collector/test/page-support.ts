@@ -6,7 +6,7 @@ import { buildWire, tempDir } from '@aepkit/testkit';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { vi } from 'vitest';
 
-import { findChromium } from '../../../packaging/src/chromium.js';
+import { findChromium } from '../../../tools/packaging/src/chromium.js';
 import { pageAddress } from '../src/console.js';
 import { ownerTokenFile } from '../src/data-folder.js';
 import { type Collector, startCollector } from '../src/index.js';

@@ -4,5 +4,5 @@ import { fileURLToPath } from 'node:url';
 /** Returns the folder with the files of the page: `index.html`, and `assets` that it loads from `/assets/`. */
 export function consoleFolder(): string {
   // This file runs from dist, and Vite builds the page into dist/page.
-  return fileURLToPath(new URL('./page/', import.meta.url));
+  return fileURLToPath(new URL('../dist/page/', import.meta.url));
 }

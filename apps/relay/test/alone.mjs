@@ -1,4 +1,4 @@
-// Runs where only this package is installed; see packaging/README.md.
+// Runs where only this package is installed; see tools/packaging/README.md.
 export const expected = [true, 202, 'e0'];
 
 export async function run({ logged }) {

@@ -1,4 +1,4 @@
-// Runs where the package is installed alone: see packaging/README.md.
+// Runs where the package is installed alone: see tools/packaging/README.md.
 export const expected = ['laptop-hooks', 401, 421];
 
 export function run({ programs: [{ whoWatches }] }) {

@@ -1,4 +1,4 @@
-// Runs where the package is installed alone: see packaging/README.md.
+// Runs where the package is installed alone: see tools/packaging/README.md.
 export const expected = [['Bash failed: make'], ['your-turn', 0, 1]];
 
 export function run({ programs: [{ report }], logged }) {

@@ -73,7 +73,7 @@ function section({ name, hookSettings, coverage }: RecordedAgent): string {
   return `## ${title}
 
 \`aep hooks install ${name}\` ${emptyPlugin === undefined ? 'adds hooks to' : 'writes the plugin'} \`~/${file}\`, or with \`--project\` \`${projectFile}\`.
-${folderVariable === undefined ? '' : `It follows \`${folderVariable}\`. `}The [adapter](../packages/adapter-${name}) is tested with recordings of version ${coverage.recordedVersion}.
+${folderVariable === undefined ? '' : `It follows \`${folderVariable}\`. `}The [adapter](../packages/adapters/${name}) is tested with recordings of version ${coverage.recordedVersion}.
 
 ${SUBJECTS.filter((subject) => subject in limits).map((subject) => `- **${COLUMNS[subject]}:** ${limits[subject]}\n`).join('')}`;
 }

@@ -15,7 +15,7 @@ export interface RecordedAgent extends Agent {
   readonly lines: readonly RecordedLine[];
 }
 
-export const fileOf = (name: string, path: string): URL => new URL(`../../adapter-${name}/${path}`, import.meta.url);
+export const fileOf = (name: string, path: string): URL => new URL(`../../adapters/${name}/${path}`, import.meta.url);
 
 export const agents: readonly RecordedAgent[] = await Promise.all(
   [...AGENTS].map(async ([name, load]) => {

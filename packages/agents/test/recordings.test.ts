@@ -25,7 +25,7 @@ function storyOf(events: readonly AepEvent[]): string {
 // After a change on purpose, record them again with `npx vitest run --project agents recordings -u`, and read the difference.
 it.for(toured)('the hooks and the transcript of $name tell what happened in its recorded session', async (agent) => {
   const story = `# From hooks alone\n${storyOf(liveEvents(agent))}\n# From the transcript alone\n${storyOf(await pastEvents(agent))}`;
-  await expect(story).toMatchFileSnapshot(`../../adapter-${agent.name}/test/story.txt`);
+  await expect(story).toMatchFileSnapshot(`../../adapters/${agent.name}/test/story.txt`);
 });
 
 it.for(toured)('the Events of $name are valid at each capture level, and have text only from redacted on', async (agent) => {

@@ -1,5 +1,5 @@
 // Prints ratios and asserts nothing. Run after a build: node bench/attr-match.bench.mjs
-import { openBench, size } from '../../../bench/lib/bench.mjs';
+import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { FilterIndex, compileFilter } from '../dist/index.js';
 
 const { say, row, done } = openBench('attr-match');

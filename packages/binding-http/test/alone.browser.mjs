@@ -1,4 +1,4 @@
-// Runs in a page: see packaging/README.md.
+// Runs in a page: see tools/packaging/README.md.
 import { discover, HttpEmitter } from '@aepkit/binding-http/client';
 
 const event = (seq) => ({ aep: '0.1', id: `e${seq}`, type: 'tool.requested', time: '2026-01-01T00:00:00Z', source: 'aep://h/agent/a', agent: 'a', session: 's', seq });

@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 
 import split2 from 'split2';
 
-import { openBench, size } from '../../../bench/lib/bench.mjs';
+import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { JsonlReader, readJsonl } from '../dist/reader.js';
 
 const { say, row, done } = openBench('jsonl-reader');

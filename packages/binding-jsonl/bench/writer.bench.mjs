@@ -6,7 +6,7 @@ import { join } from 'node:path';
 
 import { wireEvent } from '@aepkit/envelope';
 
-import { openBench, size } from '../../../bench/lib/bench.mjs';
+import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { JsonlLog, JsonlWriter } from '../dist/writer.js';
 
 const { say, row, done } = openBench('jsonl-writer');

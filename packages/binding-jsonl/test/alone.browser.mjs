@@ -1,4 +1,4 @@
-// Runs in a browser page; see packaging/README.md.
+// Runs in a browser page; see tools/packaging/README.md.
 import { JsonlReader, readJsonl } from '@aepkit/binding-jsonl/reader';
 
 const line = '{"aep":"0.1","id":"é","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a","agent":"a","session":"s","seq":0}';

@@ -1,4 +1,4 @@
-// Runs where only this package is installed; see packaging/README.md.
+// Runs where only this package is installed; see tools/packaging/README.md.
 import { logPath } from '@aepkit/binding-jsonl/writer';
 
 const event = (seq) => ({ aep: '0.1', id: `e${seq}`, type: 'tool.requested', time: '2026-01-01T00:00:00Z', source: 'aep://h/agent/a', agent: 'a', session: 's', seq });

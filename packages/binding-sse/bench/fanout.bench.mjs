@@ -13,7 +13,7 @@ import { Hub, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { serve } from '@hono/node-server';
 
-import { args, median, openBench, size } from '../../../bench/lib/bench.mjs';
+import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { sseBinding, sseEncoder } from '../dist/server.js';
 
 const READER = 'reader';

@@ -1,4 +1,4 @@
-// Runs in a page: see packaging/README.md.
+// Runs in a page: see tools/packaging/README.md.
 import { SseConsumer } from '@aepkit/binding-sse/client';
 
 export const expected = { all: ['open', 'é0', 'é1', 'é2', 'closed'], resumed: ['open', 'é2', 'closed'] };

@@ -1,4 +1,4 @@
-// Runs in a project that has only this package installed: see packaging/README.md.
+// Runs in a project that has only this package installed: see tools/packaging/README.md.
 import { once } from 'node:events';
 
 import { parseEvent } from '@aepkit/envelope';

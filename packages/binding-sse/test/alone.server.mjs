@@ -1,4 +1,4 @@
-// Serves the page that runs alone.browser.mjs: see packaging/README.md.
+// Serves the page that runs alone.browser.mjs: see tools/packaging/README.md.
 import { once } from 'node:events';
 
 import { Access } from '@aepkit/access';

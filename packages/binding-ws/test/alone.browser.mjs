@@ -1,4 +1,4 @@
-// Runs in a browser page; see packaging/README.md.
+// Runs in a browser page; see tools/packaging/README.md.
 import { connectSocket } from '@aepkit/binding-ws/client';
 
 export const expected = { ids: ['é0', 'é1', 'é2'], sent: true, rejected: 'no-route' };

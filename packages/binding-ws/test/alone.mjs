@@ -1,4 +1,4 @@
-// Runs where only this package is installed; see packaging/README.md.
+// Runs where only this package is installed; see tools/packaging/README.md.
 import { once } from 'node:events';
 
 process.env.PORT = '0';

@@ -2,8 +2,8 @@ import { buildWire, launchNode, tempDir } from '@aepkit/testkit';
 import { build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 
-import { findChromium, openChromium } from '../../../packaging/src/chromium.js';
-import { openPageSite } from '../../../packaging/src/page-site.js';
+import { findChromium, openChromium } from '../../../tools/packaging/src/chromium.js';
+import { openPageSite } from '../../../tools/packaging/src/page-site.js';
 import { connectSocket } from '../src/client-node.js';
 
 const TOKEN = 'a-token-of-the-test-0123456789abcdef';

@@ -1,4 +1,4 @@
-// Runs where the package is installed alone: see packaging/README.md.
+// Runs where the package is installed alone: see tools/packaging/README.md.
 export const expected = [[[9000, 'environment', '127.0.0.1']], 'invalid-value'];
 
 export async function run({ logged }) {

@@ -1,4 +1,4 @@
-// Runs in a project that has only this package installed: see packaging/README.md.
+// Runs in a project that has only this package installed: see tools/packaging/README.md.
 const common = { aep: '0.1', time: '2026-01-01T00:00:00Z', session: 's' };
 const request = { ...common, id: 'r', type: 'attention.requested', source: 'aep://h/agent/a', agent: 'a', seq: 1, data: { kind: 'permission', prompt: '?', options: [{ id: 'allow', label: 'Allow' }] } };
 

@@ -2,7 +2,7 @@
 // Prints ratios of one run. Each number is the best of many short rounds, and both sides alternate.
 import { Ajv2020 } from 'ajv/dist/2020.js';
 
-import { openBench, size } from '../../../bench/lib/bench.mjs';
+import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { eventSchema, isRfc3339, parseEvent, validateEvent } from '../dist/index.js';
 
 const { say, row, done } = openBench('envelope');

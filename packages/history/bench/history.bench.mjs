@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseEvent } from '@aepkit/envelope';
-import { args, openBench, size } from '../../../bench/lib/bench.mjs';
+import { args, openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { openHistory } from '../dist/index.js';
 import { makeTexts } from './events.mjs';
 

@@ -1,4 +1,4 @@
-// Runs where the package is installed alone: see packaging/README.md.
+// Runs where the package is installed alone: see tools/packaging/README.md.
 import { existsSync } from 'node:fs';
 
 const line = (seq) => `{"aep":"0.1","id":"e${seq}","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a","agent":"a","session":"s","seq":${seq}}`;

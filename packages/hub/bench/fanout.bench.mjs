@@ -1,7 +1,7 @@
 // Cost of fan-out in one process: node bench/fanout.bench.mjs (build first). Prints ratios and asserts nothing.
 import { wireEvent } from '@aepkit/envelope';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { cpuSince, median, openBench, size as sized } from '../../../bench/lib/bench.mjs';
+import { cpuSince, median, openBench, size as sized } from '../../../tools/bench/lib/bench.mjs';
 import { Hub, memoryLog } from '../dist/index.js';
 
 const { say, row, done } = openBench('hub-fanout');

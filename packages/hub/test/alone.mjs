@@ -1,4 +1,4 @@
-// Runs in a project that has only this package installed: see packaging/README.md.
+// Runs in a project that has only this package installed: see tools/packaging/README.md.
 const line = (type) => `{"aep":"0.1","id":"${type}","type":"${type}","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a","agent":"a","session":"s","seq":1}`;
 
 export const expected = [line('tool.requested'), 'shutdown', 'shutdown'];

@@ -1,7 +1,7 @@
 // Memory that a stored Event needs, compared with what the buffer counts for it.
 // Run: node --expose-gc bench/memory.bench.mjs   (after `tsc -p tsconfig.build.json`)
 import { createId, parseEvent } from '@aepkit/envelope';
-import { openBench, size } from '../../../bench/lib/bench.mjs';
+import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { ReplayBuffer } from '../dist/index.js';
 
 const { say, row, done } = openBench('memory');

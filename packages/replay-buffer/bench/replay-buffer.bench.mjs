@@ -1,7 +1,7 @@
 // Cost of order, duplicate checks, limits and compact storage, compared with an array of the received Events.
 // Run: node bench/replay-buffer.bench.mjs   (after `tsc -p tsconfig.build.json`)
 import { parseEvent } from '@aepkit/envelope';
-import { openBench, size } from '../../../bench/lib/bench.mjs';
+import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { ReplayBuffer } from '../dist/index.js';
 
 const { say, row, done } = openBench('replay-buffer');

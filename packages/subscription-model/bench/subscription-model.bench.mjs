@@ -1,5 +1,5 @@
 // Prints ratios and checks nothing. Run after a build: node bench/subscription-model.bench.mjs [--json] [--smoke]
-import { openBench, size } from '../../../bench/lib/bench.mjs';
+import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { SubscriptionIndex, SubscriptionProducer, compileFilter, memoryStream } from '../dist/index.js';
 
 const [FEW, MANY] = [size(100, 10), size(10_000, 100)];

@@ -4,7 +4,7 @@
 import { decode as cborgDecode, encode as cborgEncode } from 'cborg';
 import { Decoder, Encoder } from 'cbor-x';
 
-import { openBench, size } from '../../../bench/lib/bench.mjs';
+import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { decodeHeader, encodeHeader, TopicFilter, TopicFilterIndex } from '../dist/index.js';
 
 const bench = openBench('weida-codec');

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 
-import { args, median, openBench, size, smoke } from '../../../bench/lib/bench.mjs';
+import { args, median, openBench, size, smoke } from '../../../tools/bench/lib/bench.mjs';
 import { LIBRARIES } from './peers/libraries.mjs';
 
 const SUBSCRIBERS = size(256, 2);
