@@ -1,6 +1,6 @@
 // Parts that all commands share: exit codes, errors, Ctrl-C and flags.
-import { isRfc3339, type JsonObject, SEVERITIES } from '@aepkit/envelope';
-import { ignoreErrors, isObject, timeMs } from '@aepkit/envelope/internal';
+import { isRfc3339, type JsonObject, SEVERITIES, timeMs } from '@aepkit/envelope';
+import { ignoreErrors, isObject } from '@aepkit/utils';
 import { Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 
 /** Exit codes of `aep`. A command throws {@link CliError}, or sets `process.exitCode` if it has already printed its result. */

@@ -6,8 +6,9 @@ import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { HttpEmitError } from '@aepkit/binding-http/client';
 import { ownerTokenFile } from '@aepkit/collector/data-folder';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
-import { bearer, defined, ignoreErrors, isObject, ownString } from '@aepkit/envelope/internal';
-import { errorCode, readPrivateFile } from '@aepkit/spool/files';
+import { bearer } from '@aepkit/utils/http';
+import { defined, ignoreErrors, isObject, ownString } from '@aepkit/utils';
+import { errorCode, readPrivateFile } from '@aepkit/utils/files';
 import { isLoopback } from '@aepkit/spool/place';
 
 import { CliError, EXIT } from './command.js';

@@ -1,5 +1,5 @@
 import { type AepEvent, type JsonObject, severityOf } from '@aepkit/envelope';
-import { isObject, memberPath } from '@aepkit/envelope/internal';
+import { isObject, memberPath } from '@aepkit/utils';
 import { checkEmission, type PayloadIssue, payloadSchemas, validatePayload } from '@aepkit/taxonomy';
 
 import { clip, escapeText, paint } from './terminal.js';

@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { historyFile } from '@aepkit/collector/data-folder';
 import { withTilde } from '@aepkit/config/folders';
 import type { Session, SessionList, UplinkState } from '@aepkit/console/schemas';
-import { own } from '@aepkit/envelope/internal';
+import { own } from '@aepkit/utils';
 
 import { CliError, EXIT } from './command.js';
 import { type EndpointFlags, fetchJson, findEndpoint, isCreatedToken, NotReachedError, type Query, responseError, withQuery } from './endpoint.js';

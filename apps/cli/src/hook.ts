@@ -1,4 +1,4 @@
-import { ignoreErrors } from '@aepkit/envelope/internal';
+import { ignoreErrors } from '@aepkit/utils';
 
 import { passLines } from './hook-lines.js';
 import { HOLD_SLACK_MS, notRunning, report, sendCall } from './hook-post.js';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { styleText } from 'node:util';
 
-import { BoundedMap } from '@aepkit/envelope/internal';
+import { BoundedMap } from '@aepkit/utils';
 
 import { load } from './installation.js';
 

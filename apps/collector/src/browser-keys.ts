@@ -4,8 +4,8 @@ import { createPublicKey, verify } from 'node:crypto';
 
 import { EndpointError } from '@aepkit/endpoint';
 import { createId } from '@aepkit/envelope';
-import { ignoreErrors, serial } from '@aepkit/envelope/internal';
-import { orMissing, readPrivateFile, replaceFile } from '@aepkit/spool/files';
+import { ignoreErrors, serial } from '@aepkit/utils';
+import { orMissing, readPrivateFile, replaceFile } from '@aepkit/utils/files';
 
 import { Secrets } from './secrets.js';
 

@@ -7,7 +7,7 @@ import { type Endpoint, EndpointError, type EndpointLog, explained, RouteError, 
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { createId, type Position, positionOf } from '@aepkit/envelope';
 import { type History, type HistoryReader, openHistory, type SessionSummary } from '@aepkit/history';
-import { errorCode, makeFolder, orMissing, readPrivateFile } from '@aepkit/spool/files';
+import { errorCode, makeFolder, orMissing, readPrivateFile } from '@aepkit/utils/files';
 
 import { createApi, readError } from './api/api.js';
 import { retention } from './api/deletion-routes.js';

@@ -5,7 +5,7 @@ import { readSettings, replaceSettings } from '@aepkit/agents/hooks';
 import { changeSettings, collectorSettings, type CollectorValues, configPath, loadSettings, type SettingChanges, type SettingSources } from '@aepkit/config';
 import type { Chosen } from '@aepkit/console/schemas';
 import { type EndpointLog, RouteError } from '@aepkit/endpoint';
-import { serial } from '@aepkit/envelope/internal';
+import { serial } from '@aepkit/utils';
 
 import { CAPTURE_KEYS } from './hooks/settings.js';
 import { checkNotifySettings, NOTIFY_KEYS } from './notify/settings.js';

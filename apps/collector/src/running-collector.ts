@@ -6,8 +6,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { hookFolder } from '@aepkit/config/folders';
 import { type OwnerToken, readOwnerToken } from '@aepkit/endpoint/owner-token';
-import { bearer, ignoreErrors, ownString, responseObject } from '@aepkit/envelope/internal';
-import { errorCode } from '@aepkit/spool/files';
+import { bearer, responseObject } from '@aepkit/utils/http';
+import { ignoreErrors, ownString } from '@aepkit/utils';
+import { errorCode } from '@aepkit/utils/files';
 
 import { ownerTokenFile } from './data-folder.js';
 

@@ -1,6 +1,6 @@
 import { hash, randomBytes } from 'node:crypto';
 
-import { BoundedMap } from '@aepkit/envelope/internal';
+import { BoundedMap } from '@aepkit/utils';
 
 /** Random strings that each stand for a value, for a limited time. They are in memory only, so they end with the collector. */
 export class Secrets<T> {

@@ -4,7 +4,7 @@ import { existsSync, rmSync } from 'node:fs';
 import type { Principal } from '@aepkit/access';
 import { createApp, explained } from '@aepkit/endpoint';
 import { backupHistory, readHistory, type ReadOnlyHistory, type Rescued, rescueHistory, restoreHistory } from '@aepkit/history';
-import { errorCode } from '@aepkit/spool/files';
+import { errorCode } from '@aepkit/utils/files';
 
 import { readError, routeAdder } from './api/api.js';
 import { afterCatchingUp, readingRoutes } from './api/routes.js';

@@ -3,8 +3,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 
 import { changeSettings, collectorSettings, type CollectorValues, resolveSettings, type SettingChanges } from '@aepkit/config';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
-import { backgroundTimers } from '@aepkit/envelope/internal';
-import { replaceFile } from '@aepkit/spool/files';
+import { backgroundTimers } from '@aepkit/utils';
+import { replaceFile } from '@aepkit/utils/files';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 

@@ -7,7 +7,7 @@ import type { CollectorValues } from '@aepkit/config';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import type { WireEvent } from '@aepkit/envelope';
-import { systemTimers } from '@aepkit/envelope/internal';
+import { systemTimers } from '@aepkit/utils';
 import { openHistory } from '@aepkit/history';
 import { gate } from '@aepkit/taxonomy';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';

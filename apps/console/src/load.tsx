@@ -1,5 +1,5 @@
 // Preact hooks that load data from the collector, and run the work that a click starts.
-import { coalesced, delay, systemTimers } from '@aepkit/envelope/internal';
+import { coalesced, delay, systemTimers } from '@aepkit/utils';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 
 import { ApiError, errorText, get } from './api.js';

@@ -1,5 +1,5 @@
 // The view "Now". Each recent session has a row from strip.tsx.
-import { after, systemTimers } from '@aepkit/envelope/internal';
+import { after, systemTimers } from '@aepkit/utils';
 import { signal } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
 

@@ -1,5 +1,5 @@
 // The card of one question, with its buttons or its form. An agent can send any payload, so nothing in it is trusted.
-import { ownString } from '@aepkit/envelope/internal';
+import { ownString } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
 import { type Payload, type Question, type Session } from './api.js';

@@ -1,5 +1,5 @@
 // Settings that this browser stores, and their dialog.
-import { ignoreErrors } from '@aepkit/envelope/internal';
+import { ignoreErrors } from '@aepkit/utils';
 import { effect, signal } from '@preact/signals';
 
 import { closeDialog, Dialog, Tabs } from './controls.js';

@@ -1,5 +1,5 @@
 // Reads the collector's stream of changes. Browsers allow six connections to one address, so one tab reads it and tells the other tabs.
-import { delay, systemTimers } from '@aepkit/envelope/internal';
+import { delay, systemTimers } from '@aepkit/utils';
 
 import { request } from './api.js';
 import { hasKey } from './browser-key.js';

@@ -1,4 +1,5 @@
-import { CodedError, isStatusError, RouteError } from '@aepkit/envelope/internal';
+import { CodedError, isStatusError } from '@aepkit/utils';
+import { RouteError } from '@aepkit/utils/http';
 
 /**
  * Reasons to reject a request. A new code is a breaking change.

@@ -1,5 +1,5 @@
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
-import { own } from '@aepkit/envelope/internal';
+import { own } from '@aepkit/utils';
 
 import { type Call, NO_TOKENS, type Request, type Tokens, type Turn, type Usage } from './rows.js';
 

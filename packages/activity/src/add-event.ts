@@ -1,6 +1,5 @@
 // An activity is the summary of one session. Rows are its details, such as turns and calls. The protocol calls a turn a "run".
-import { type AepEvent, epochOf } from '@aepkit/envelope';
-import { timeMs } from '@aepkit/envelope/internal';
+import { type AepEvent, epochOf, timeMs } from '@aepkit/envelope';
 
 import { type Change, emptyActivity, type SessionActivity, type Step, stringAt } from './activity.js';
 import { endCall, failCall, startCall } from './calls.js';

@@ -1,7 +1,7 @@
 // Keeps track of the uses of tools.
 // A `Step` has the Event that is being added, and the `activity` that it changes: the state of its session.
 import type { JsonValue } from '@aepkit/envelope';
-import { elementsOf } from '@aepkit/envelope/internal';
+import { elementsOf } from '@aepkit/utils';
 
 import { memberAt, numberAt, type RecentInput, type Step, stringAt } from './activity.js';
 import type { Call } from './rows.js';

@@ -1,6 +1,7 @@
 // Keeps track of the questions of an agent to a person.
 // A `Step` has the Event that is being added, and the `activity` that it changes: the state of its session.
-import { elementsOf, timeMs } from '@aepkit/envelope/internal';
+import { elementsOf } from '@aepkit/utils';
+import { timeMs } from '@aepkit/envelope';
 
 import { type Step, stringAt } from './activity.js';
 import type { Request } from './rows.js';

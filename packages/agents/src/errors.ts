@@ -1,4 +1,4 @@
-import { CodedError } from '@aepkit/envelope/internal';
+import { CodedError } from '@aepkit/utils';
 
 /** Why hooks cannot be installed, checked or removed. The README explains each code. */
 export type HookErrorCode = 'unsupported' | 'invalid-settings' | 'unreadable' | 'unwritable' | 'changed';

@@ -4,8 +4,8 @@ import { chmod, readdir, readFile, realpath, rename, rm, stat, symlink } from 'n
 import { homedir } from 'node:os';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
 
-import { ignoreErrors } from '@aepkit/envelope/internal';
-import { makeFolder, replaceFile } from '@aepkit/spool/files';
+import { ignoreErrors } from '@aepkit/utils';
+import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 import { HookError } from './errors.js';
 

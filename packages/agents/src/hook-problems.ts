@@ -2,7 +2,7 @@ import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { delimiter, isAbsolute, join } from 'node:path';
 
 import type { AgentPlace, HookSettings, HookSituation, InstalledHook } from '@aepkit/emitter/hooks';
-import { ignoreErrors, own } from '@aepkit/envelope/internal';
+import { ignoreErrors, own } from '@aepkit/utils';
 import { parse } from 'smol-toml';
 
 import { parseHookCommand, pluginParts } from './hook-command.js';

@@ -6,7 +6,7 @@ import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 
 import { type PluginHost, SessionCalls } from '@aepkit/emitter/hooks';
-import { addListener, systemTimers, within } from '@aepkit/envelope/internal';
+import { addListener, systemTimers, within } from '@aepkit/utils';
 
 /** Silence after which the hook command may end, in milliseconds. The next call starts a new one. */
 const IDLE_MS = 60_000;

@@ -5,8 +5,8 @@ import { access, chown, readdir, readFile, readlink, realpath, rm, rmdir, stat }
 import { dirname, join, resolve } from 'node:path';
 
 import { stateFolder } from '@aepkit/config/folders';
-import { ignoreErrors } from '@aepkit/envelope/internal';
-import { errorCode, makeFolder, replaceFile } from '@aepkit/spool/files';
+import { ignoreErrors } from '@aepkit/utils';
+import { errorCode, makeFolder, replaceFile } from '@aepkit/utils/files';
 import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';
 
 import { HookError } from './errors.js';

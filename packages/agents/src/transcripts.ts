@@ -2,7 +2,7 @@ import { lstat, readdir, readFile, realpath } from 'node:fs/promises';
 import { basename, dirname, join, parse, relative, sep } from 'node:path';
 
 import type { HelperFiles, TranscriptFormat } from '@aepkit/emitter/hooks';
-import { errorCode } from '@aepkit/spool/files';
+import { errorCode } from '@aepkit/utils/files';
 
 import { agentFolder, inHome } from './installed-agent.js';
 import { AGENTS, REGISTRY } from './list.js';

@@ -1,6 +1,6 @@
 // Validates a filter and compiles it into clauses, one for each of its members.
-import { CORE_ATTRIBUTES, EnvelopeError, isExtensionName, parseJson, SEVERITIES, type Severity, severityRank } from '@aepkit/envelope';
-import { defined, isPlainObject, isSeverity, memberPath, resolveLimits, utf8Length } from '@aepkit/envelope/internal';
+import { CORE_ATTRIBUTES, EnvelopeError, isExtensionName, parseJson, SEVERITIES, type Severity, severityRank, isSeverity } from '@aepkit/envelope';
+import { defined, isPlainObject, memberPath, resolveLimits, utf8Length } from '@aepkit/utils';
 
 import { canonicalScalar, type Clause, clauseTest, type FilterScalar, scalarKind, type SeverityRange } from './clause.js';
 import { FilterError, type FilterErrorCode } from './errors.js';

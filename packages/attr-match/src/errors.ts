@@ -1,4 +1,4 @@
-import { CodedError } from '@aepkit/envelope/internal';
+import { CodedError } from '@aepkit/utils';
 
 /**
  * Code of a {@link FilterError}. Answers to subscribers use `invalid-filter` for all except the three limits (AEP-0003 §6.1, §6.5).

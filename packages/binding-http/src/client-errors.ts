@@ -1,4 +1,4 @@
-import { CodedError } from '@aepkit/envelope/internal';
+import { CodedError } from '@aepkit/utils';
 
 /**
  * Code of an {@link HttpEmitError}. The emitter retries a request only for `network`, `unavailable` and `overloaded`.

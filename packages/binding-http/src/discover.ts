@@ -1,5 +1,6 @@
 import { type JsonObject, parseJson } from '@aepkit/envelope';
-import { bearer, defined, endpointUrl, type FetchLike, ignoreErrors, isObject, isTemporaryStatus, own, resolveLimits, responseText, systemTimers, withDeadline } from '@aepkit/envelope/internal';
+import { bearer, endpointUrl, type FetchLike, isTemporaryStatus, responseText } from '@aepkit/utils/http';
+import { defined, ignoreErrors, isObject, own, resolveLimits, systemTimers, withDeadline } from '@aepkit/utils';
 
 import { DiscoverError, type DiscoverErrorCode } from './client-errors.js';
 

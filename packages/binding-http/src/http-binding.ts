@@ -1,6 +1,7 @@
 import type { Access } from '@aepkit/access';
 import { isSupportedVersion } from '@aepkit/envelope';
-import { defined, ignoreErrors, resolveLimits, type RouteError } from '@aepkit/envelope/internal';
+import { defined, ignoreErrors, resolveLimits } from '@aepkit/utils';
+import { type RouteError } from '@aepkit/utils/http';
 import { type Hub, HubError } from '@aepkit/hub';
 import { Hono } from 'hono';
 

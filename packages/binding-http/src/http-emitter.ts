@@ -1,8 +1,6 @@
-import { AEP_VERSION, type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
-import {
-  backoffMs, bearer, defined, delay, endpointUrl, type FetchLike, ignoreErrors, isCount, isWireEvent,
-  parseRetryAfter, resolveLimits, responseObject, systemTimers, utf8Length, withDeadline, within,
-} from '@aepkit/envelope/internal';
+import { AEP_VERSION, type AepEvent, type WireEvent, wireEvent, isWireEvent } from '@aepkit/envelope';
+import { backoffMs, bearer, endpointUrl, type FetchLike, parseRetryAfter, responseObject } from '@aepkit/utils/http';
+import { defined, delay, ignoreErrors, isCount, resolveLimits, systemTimers, utf8Length, withDeadline, within } from '@aepkit/utils';
 
 import { errorCodeOf, HttpEmitError, type HttpEmitErrorCode } from './client-errors.js';
 

@@ -1,7 +1,8 @@
 // Error responses of `POST /events`. To add one, add a row to STATUSES and throw `rejection(code, message)`.
 import { AccessError } from '@aepkit/access';
 import { EnvelopeError } from '@aepkit/envelope';
-import { defined, type RejectedRequest, RouteError } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
+import { type RejectedRequest, RouteError } from '@aepkit/utils/http';
 import { HubError } from '@aepkit/hub';
 
 /** HTTP status of each error of this binding. Errors of hub, access and envelope bring their own (AEP-0003 §3.2). */

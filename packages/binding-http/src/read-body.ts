@@ -7,7 +7,8 @@ import { promisify } from 'node:util';
 import { brotliDecompress, gunzip, inflate as inflateDeflate, type Zlib } from 'node:zlib';
 
 import { DEFAULT_MAX_BYTES, parseEvent, type WireEvent } from '@aepkit/envelope';
-import { after, resolveLimits, type RouteError, serial, systemTimers } from '@aepkit/envelope/internal';
+import { after, resolveLimits, serial, systemTimers } from '@aepkit/utils';
+import { type RouteError } from '@aepkit/utils/http';
 import type { Context } from 'hono';
 
 import { type EventLocation, rejection, rejectionOf } from './http-statuses.js';

@@ -3,7 +3,8 @@ import type { IncomingMessage } from 'node:http';
 import { setImmediate as nextTick } from 'node:timers/promises';
 
 import { type RequestInfo, requestInfo } from '@aepkit/access';
-import { type RouteError, systemTimers, within } from '@aepkit/envelope/internal';
+import { type RouteError } from '@aepkit/utils/http';
+import { systemTimers, within } from '@aepkit/utils';
 import type { Context } from 'hono';
 
 import { rejection } from './http-statuses.js';

@@ -1,4 +1,4 @@
-export { RouteError } from '@aepkit/envelope/internal';
+export { RouteError } from '@aepkit/utils/http';
 export { bodyReader } from './read-body.js';
 export { httpBinding } from './http-binding.js';
 

@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib';
 
-import { systemTimers } from '@aepkit/envelope/internal';
+import { systemTimers } from '@aepkit/utils';
 import type { EventLog } from '@aepkit/hub';
 import { buildEvent, httpRequest, recordAnswers } from '@aepkit/testkit';
 import { expect, it, vi } from 'vitest';

@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { systemTimers } from '@aepkit/envelope/internal';
+import { systemTimers } from '@aepkit/utils';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 

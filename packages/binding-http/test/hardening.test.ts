@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib';
 
-import { systemTimers } from '@aepkit/envelope/internal';
+import { systemTimers } from '@aepkit/utils';
 import { buildWire, rawClient, type RawClient, tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, vi } from 'vitest';

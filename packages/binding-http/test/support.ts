@@ -4,7 +4,7 @@ import type { Server } from 'node:http';
 
 import { Access, singleToken, type AccessOptions } from '@aepkit/access';
 import type { WireEvent } from '@aepkit/envelope';
-import { RouteError } from '@aepkit/envelope/internal';
+import { RouteError } from '@aepkit/utils/http';
 import { Hub, memoryLog, type EventLog, type HubOptions } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { serve } from '@hono/node-server';

@@ -1,5 +1,5 @@
-import { CodedError } from '@aepkit/envelope/internal';
-import { errorCode } from '@aepkit/spool/files';
+import { CodedError } from '@aepkit/utils';
+import { errorCode } from '@aepkit/utils/files';
 
 /**
  * Why Events were not written.

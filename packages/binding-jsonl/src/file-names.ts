@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 
-import { ignoreErrors } from '@aepkit/envelope/internal';
+import { ignoreErrors } from '@aepkit/utils';
 
 import { JsonlWriteError } from './errors.js';
 

@@ -1,7 +1,7 @@
 import type { BigIntStats } from 'node:fs';
 import { type FileHandle, stat } from 'node:fs/promises';
 
-import { orMissing } from '@aepkit/spool/files';
+import { orMissing } from '@aepkit/utils/files';
 
 /** The byte of a line feed. */
 export const LF = 0x0a;

@@ -1,6 +1,6 @@
 import type { BigIntStats } from 'node:fs';
 
-import { errorCode } from '@aepkit/spool/files';
+import { errorCode } from '@aepkit/utils/files';
 
 import { JsonlFollowError } from './errors.js';
 import { fileId, pathOption, statPath } from './file-system.js';

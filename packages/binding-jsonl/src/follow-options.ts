@@ -1,5 +1,5 @@
 import { DEFAULT_MAX_BYTES, type JsonObject } from '@aepkit/envelope';
-import { checkLimit, isCount, isObject, resolveLimits } from '@aepkit/envelope/internal';
+import { checkLimit, isCount, isObject, resolveLimits } from '@aepkit/utils';
 
 import { JsonlFollowError } from './errors.js';
 import type { JsonlItem } from './jsonl-reader.js';

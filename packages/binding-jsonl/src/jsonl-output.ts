@@ -1,5 +1,5 @@
-import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
-import { isWireEvent, resolveLimits } from '@aepkit/envelope/internal';
+import { type AepEvent, type WireEvent, wireEvent, isWireEvent } from '@aepkit/envelope';
+import { resolveLimits } from '@aepkit/utils';
 
 import { JsonlWriteError, writeError } from './errors.js';
 

@@ -1,5 +1,5 @@
 import { DEFAULT_MAX_BYTES, EnvelopeError, type EnvelopeErrorCode, isSupportedVersion, parseEvent, type WireEvent } from '@aepkit/envelope';
-import { checkInteger, checkLimit, ignoreErrors, LineBuffer, own } from '@aepkit/envelope/internal';
+import { checkInteger, checkLimit, ignoreErrors, LineBuffer, own } from '@aepkit/utils';
 
 import { isBlank, type LineReaderOptions, splitLines } from './line-reader.js';
 

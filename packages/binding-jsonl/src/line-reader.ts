@@ -1,5 +1,5 @@
 import { decodeUtf8, DEFAULT_MAX_BYTES } from '@aepkit/envelope';
-import { checkLimit, ignoreErrors, LineBuffer } from '@aepkit/envelope/internal';
+import { checkLimit, ignoreErrors, LineBuffer } from '@aepkit/utils';
 
 const LF = 0x0a;
 /** Returns whether a line has only white space. */

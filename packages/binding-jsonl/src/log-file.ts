@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { type FileHandle, open as openFile, rename } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 
-import { makeFolder, orMissing, syncFolder } from '@aepkit/spool/files';
+import { makeFolder, orMissing, syncFolder } from '@aepkit/utils/files';
 
 import { JsonlWriteError, writeError } from './errors.js';
 import { rotatedPath } from './file-names.js';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { type BigIntStats, constants } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 
-import { orMissing } from '@aepkit/spool/files';
+import { orMissing } from '@aepkit/utils/files';
 
 import { fileId, LF, readRange } from './file-system.js';
 import type { FollowItem, FollowSettings, JsonlPosition } from './follow-options.js';

@@ -2,8 +2,8 @@ import { type BigIntStats, watch } from 'node:fs';
 import { readdir, realpath } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 
-import { after, systemTimers, Wakeup } from '@aepkit/envelope/internal';
-import { errorCode, orMissing } from '@aepkit/spool/files';
+import { after, systemTimers, Wakeup } from '@aepkit/utils';
+import { errorCode, orMissing } from '@aepkit/utils/files';
 
 import { isRotatedName } from './file-names.js';
 import { fileId, statPath } from './file-system.js';

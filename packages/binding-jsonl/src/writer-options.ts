@@ -1,4 +1,4 @@
-import { checkInteger, checkLimit, ignoreErrors, MAX_TIMER_MS, resolveLimits } from '@aepkit/envelope/internal';
+import { checkInteger, checkLimit, ignoreErrors, MAX_TIMER_MS, resolveLimits } from '@aepkit/utils';
 
 import type { JsonlWriteError } from './errors.js';
 import { OUTPUT_LIMITS } from './jsonl-output.js';

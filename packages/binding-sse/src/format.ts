@@ -1,6 +1,6 @@
 // The parts of an event stream that server and client share: `id:` values, gap markers and closing comments.
 import { decodeUtf8, type Position } from '@aepkit/envelope';
-import { ignoreErrors, utf8Length } from '@aepkit/envelope/internal';
+import { ignoreErrors, utf8Length } from '@aepkit/utils';
 
 /** Maximum length of an `id:` value in bytes of UTF-8. nginx accepts header lines of 8 KB, Node 16 KB for all headers. */
 export const MAX_EVENT_ID_BYTES = 4096;

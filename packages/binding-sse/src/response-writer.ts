@@ -1,4 +1,4 @@
-import { Wakeup } from '@aepkit/envelope/internal';
+import { Wakeup } from '@aepkit/utils';
 
 /** Unsent bytes of one response that make the hub wait. */
 const HIGH_WATER_MARK_BYTES = 65_536;

@@ -2,7 +2,8 @@ import type { IncomingMessage } from 'node:http';
 
 import { type Access, type Principal, requestInfo, streamRejection } from '@aepkit/access';
 import type { Position } from '@aepkit/envelope';
-import { checkInteger, defined, ignoreErrors, queryParameters, type RejectedRequest, resolveLimits, RouteError } from '@aepkit/envelope/internal';
+import { checkInteger, defined, ignoreErrors, resolveLimits } from '@aepkit/utils';
+import { queryParameters, type RejectedRequest, RouteError } from '@aepkit/utils/http';
 import { type Connection, type Hub, HubError } from '@aepkit/hub';
 import { type Context, Hono } from 'hono';
 import { parseAccept } from 'hono/utils/accept';

@@ -1,5 +1,5 @@
 import { EnvelopeError, parseEvent, type Position } from '@aepkit/envelope';
-import { defined, systemTimers, Wakeup, within } from '@aepkit/envelope/internal';
+import { defined, systemTimers, Wakeup, within } from '@aepkit/utils';
 import { Reconnector, type Rejected, type ResumeRequest, Subscription, type SubscriptionStats } from '@aepkit/resume';
 
 import { CLOSING_COMMENTS, parseExhausted } from './format.js';

@@ -1,5 +1,5 @@
 import { decodeUtf8 } from '@aepkit/envelope';
-import { type BufferedLine, ignoreErrors, LineBuffer } from '@aepkit/envelope/internal';
+import { type BufferedLine, ignoreErrors, LineBuffer } from '@aepkit/utils';
 import { createParser, type ParserCallbacks } from 'eventsource-parser';
 
 type Damage = 'invalid-utf8' | 'too-large';

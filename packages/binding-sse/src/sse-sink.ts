@@ -1,5 +1,5 @@
 import { headOf, type WireEvent } from '@aepkit/envelope';
-import { after, backgroundTimers } from '@aepkit/envelope/internal';
+import { after, backgroundTimers } from '@aepkit/utils';
 import type { CloseReason, DeliveryBatch, Encoder, Exhausted, Sink } from '@aepkit/hub';
 
 import { type CLOSING_COMMENTS, formatEventId, formatExhausted } from './format.js';

@@ -1,5 +1,6 @@
 // Options of the SSE client, and the HTTP request that opens one stream.
-import { after, bearer, defined, endpointUrl, type FetchLike, isTemporaryStatus, parseRetryAfter, resolveLimits, responseObject, systemTimers } from '@aepkit/envelope/internal';
+import { after, defined, resolveLimits, systemTimers } from '@aepkit/utils';
+import { bearer, endpointUrl, type FetchLike, isTemporaryStatus, parseRetryAfter, responseObject } from '@aepkit/utils/http';
 import type { Closed, MemoryOptions, ReconnectOptions, Rejected, ResumeItem, ResumeRequest, SubscribeOptions } from '@aepkit/resume';
 
 /**

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 
 import type { WireEvent } from '@aepkit/envelope';
-import { backgroundTimers } from '@aepkit/envelope/internal';
+import { backgroundTimers } from '@aepkit/utils';
 import { buildSession, buildWire, cuttingProxy } from '@aepkit/testkit';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 

@@ -1,5 +1,6 @@
 import type { Access } from '@aepkit/access';
-import { type RejectedRequest, resolveLimits } from '@aepkit/envelope/internal';
+import { type RejectedRequest } from '@aepkit/utils/http';
+import { resolveLimits } from '@aepkit/utils';
 import type { Hub } from '@aepkit/hub';
 
 /** The `error` member of the response to a rejected upgrade. */

@@ -1,5 +1,6 @@
-import type { WireEvent } from '@aepkit/envelope';
-import { after, defined, ignoreErrors, isLargerThan, isTemporaryStatus, systemTimers } from '@aepkit/envelope/internal';
+import { type WireEvent, isLargerThan } from '@aepkit/envelope';
+import { after, defined, ignoreErrors, systemTimers } from '@aepkit/utils';
+import { isTemporaryStatus } from '@aepkit/utils/http';
 import { type Closed, Reconnector, type Rejected } from '@aepkit/resume';
 
 import type { ClosedReason, EndpointHello, SocketClientSettings } from './client-options.js';

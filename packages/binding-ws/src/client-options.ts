@@ -1,5 +1,6 @@
 import { type JsonObject, SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
-import { bearer, endpointUrl, resolveLimits } from '@aepkit/envelope/internal';
+import { bearer, endpointUrl } from '@aepkit/utils/http';
+import { resolveLimits } from '@aepkit/utils';
 import type { Closed, MemoryOptions, ReconnectOptions, Rejected, ResumeItem } from '@aepkit/resume';
 
 import type { WebSocketConstructor } from './client-socket.js';

@@ -1,5 +1,5 @@
 // Hides the differences between the WebSocket of browsers and that of the `ws` package.
-import { systemTimers, within } from '@aepkit/envelope/internal';
+import { systemTimers, within } from '@aepkit/utils';
 
 /** Time for closing a connection, in milliseconds. */
 export const CLOSE_TIMEOUT_MS = 2_000;

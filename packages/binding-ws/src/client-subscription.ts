@@ -1,5 +1,5 @@
 import type { Capture, Position } from '@aepkit/envelope';
-import { defined, ignoreErrors } from '@aepkit/envelope/internal';
+import { defined, ignoreErrors } from '@aepkit/utils';
 import { type Rejected, type ResumeRequest, type SubscribeOptions, Subscription, type SubscriptionStats } from '@aepkit/resume';
 
 import { ClientConnection, rejectedItem } from './client-connection.js';

@@ -1,5 +1,5 @@
 import { decodeUtf8, DEFAULT_MAX_BYTES, EnvelopeError, parseEvent, parseJson, type WireEvent } from '@aepkit/envelope';
-import { defined, ignoreErrors, isCount, isNonEmptyString, isObject } from '@aepkit/envelope/internal';
+import { defined, ignoreErrors, isCount, isNonEmptyString, isObject } from '@aepkit/utils';
 
 import type { Frame } from './frame.js';
 

@@ -1,4 +1,4 @@
-import { CodedError } from '@aepkit/envelope/internal';
+import { CodedError } from '@aepkit/utils';
 
 /**
  * Why a call of the client failed. A subscription yields its problems as items instead.

@@ -1,5 +1,5 @@
 import type { ExactJsonObject, Position } from '@aepkit/envelope';
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 import type { DeliveredPosition, RosterEntry } from '@aepkit/hub';
 
 /** Role of a peer on a connection (AEP-0003 §4). */

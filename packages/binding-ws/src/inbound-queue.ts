@@ -1,5 +1,5 @@
 import { isCommand, type WireEvent } from '@aepkit/envelope';
-import { after, backgroundTimers, Fifo } from '@aepkit/envelope/internal';
+import { after, backgroundTimers, Fifo } from '@aepkit/utils';
 import { HubError, type Ingress } from '@aepkit/hub';
 
 import type { ResolvedBindingOptions } from './binding-options.js';

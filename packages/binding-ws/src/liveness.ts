@@ -1,4 +1,4 @@
-import { after, backgroundTimers } from '@aepkit/envelope/internal';
+import { after, backgroundTimers } from '@aepkit/utils';
 
 import type { ResolvedBindingOptions } from './binding-options.js';
 import type { Wire } from './wire.js';

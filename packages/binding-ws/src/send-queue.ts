@@ -1,5 +1,5 @@
-import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
-import { isWireEvent, utf8Length } from '@aepkit/envelope/internal';
+import { type AepEvent, type WireEvent, wireEvent, isWireEvent } from '@aepkit/envelope';
+import { utf8Length } from '@aepkit/utils';
 
 import { type ClientConnection, rejectedItem } from './client-connection.js';
 import type { SocketClientSettings } from './client-options.js';

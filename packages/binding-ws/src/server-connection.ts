@@ -1,6 +1,6 @@
 import type { Principal } from '@aepkit/access';
 import type { ExactJsonObject, WireEvent } from '@aepkit/envelope';
-import { after, backgroundTimers, defined, ignoreErrors, Wakeup } from '@aepkit/envelope/internal';
+import { after, backgroundTimers, defined, ignoreErrors, Wakeup } from '@aepkit/utils';
 import type { Connection, DeliveredPosition, PeerConnection, Sink } from '@aepkit/hub';
 
 import type { ResolvedBindingOptions } from './binding-options.js';

@@ -1,6 +1,6 @@
 // Encodes the messages of the endpoint, and chooses their error codes and close codes.
 import { SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
-import { utf8Length } from '@aepkit/envelope/internal';
+import { utf8Length } from '@aepkit/utils';
 import { type CloseReason, type DeliveredPosition, HubError, type Refused, type RosterEntry } from '@aepkit/hub';
 
 import type { InvalidMessageCode } from './decode-message.js';

@@ -1,5 +1,5 @@
 import { type AepEvent, createId, isCommand, type WireEvent } from '@aepkit/envelope';
-import { defined, ignoreErrors, isObject, systemTimers, within } from '@aepkit/envelope/internal';
+import { defined, ignoreErrors, isObject, systemTimers, within } from '@aepkit/utils';
 import type { RosterEntry } from '@aepkit/hub';
 import type { Rejected, SubscribeOptions, SubscriptionStats } from '@aepkit/resume';
 

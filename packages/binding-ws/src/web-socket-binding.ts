@@ -2,7 +2,8 @@ import { type IncomingMessage, type Server, STATUS_CODES } from 'node:http';
 import type { Duplex } from 'node:stream';
 
 import { type Principal, requestInfo, streamRejection } from '@aepkit/access';
-import { ignoreErrors, queryParameters, RouteError, Wakeup } from '@aepkit/envelope/internal';
+import { ignoreErrors, Wakeup } from '@aepkit/utils';
+import { queryParameters, RouteError } from '@aepkit/utils/http';
 import { type WebSocket, WebSocketServer } from 'ws';
 
 import { resolveBindingOptions, type ResolvedBindingOptions, type WebSocketBindingOptions, type WsRejectionError } from './binding-options.js';

@@ -1,7 +1,7 @@
 // The target is the agent that receives a command, and the ack is its answer: `control.accepted` or `control.rejected`.
 // This file has the time limit of an ack (its window), its results, and the way from later Events back to the command.
-import { type AepEvent, dedupeKey, isCommand } from '@aepkit/envelope';
-import { BoundedMap, isAck, MAX_TIMER_MS, own } from '@aepkit/envelope/internal';
+import { type AepEvent, dedupeKey, isCommand, isAck } from '@aepkit/envelope';
+import { BoundedMap, MAX_TIMER_MS, own } from '@aepkit/utils';
 
 /** Default time for an ack, in milliseconds, if the `hello` of the target does not state one (AEP-0004 §3). */
 export const DEFAULT_ACK_WINDOW_MS = 10_000;

@@ -1,5 +1,5 @@
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
-import { defined, elementsOf, isObject, own, ownString } from '@aepkit/envelope/internal';
+import { defined, elementsOf, isObject, own, ownString } from '@aepkit/utils';
 import { type FormField, formOf } from '@aepkit/taxonomy';
 
 /** Result of {@link checkAnswer}. `answer` takes effect and is recorded in `attention.answered` (AEP-0002 §5.3). */

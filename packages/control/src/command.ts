@@ -1,6 +1,6 @@
 // Creates and checks commands. The target of a command is the agent that receives it.
 import { type AepEvent, type Capture, captureRank, createId, isCommand, type JsonObject, type JsonValue, type Severity, wireEvent, type WireEvent } from '@aepkit/envelope';
-import { defined, isObject, own } from '@aepkit/envelope/internal';
+import { defined, isObject, own } from '@aepkit/utils';
 import { type FieldSpec, gateData, validatePayload } from '@aepkit/taxonomy';
 
 import { ControlError } from './errors.js';

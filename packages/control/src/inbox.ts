@@ -1,6 +1,6 @@
 // The target is the agent that receives a command. It answers with an ack: `control.accepted`, or `control.rejected`, which is called a nack.
-import { type AepEvent, type Capture, captureRank, dedupeKey, isCommand, type WireEvent } from '@aepkit/envelope';
-import { after, BoundedMap, checkInteger, isAck, MAX_TIMER_MS, systemTimers } from '@aepkit/envelope/internal';
+import { type AepEvent, type Capture, captureRank, dedupeKey, isCommand, type WireEvent, isAck } from '@aepkit/envelope';
+import { after, BoundedMap, checkInteger, MAX_TIMER_MS, systemTimers } from '@aepkit/utils';
 
 import { DEFAULT_ACK_WINDOW_MS, type RejectReason } from './acks.js';
 import { checkCommand } from './command.js';

@@ -1,6 +1,6 @@
 import { mayAccess, type Principal } from '@aepkit/access/principal';
-import { type AepEvent, comparePositions, dedupeKey, epochOf, isCommand, type WireEvent } from '@aepkit/envelope';
-import { BoundedMap, defined, ignoreErrors, own, type SeqPosition } from '@aepkit/envelope/internal';
+import { type AepEvent, comparePositions, dedupeKey, epochOf, isCommand, type WireEvent, type SeqPosition } from '@aepkit/envelope';
+import { BoundedMap, defined, ignoreErrors, own } from '@aepkit/utils';
 import type { Commands, Handed, PeerConnection, Refused, RosterEntry } from '@aepkit/hub';
 
 import { acceptsOf } from './acks.js';

@@ -1,6 +1,6 @@
 // The target is the agent that receives a command. It has to answer with an ack within a time limit, the ack window.
-import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
-import { after, BoundedMap, checkDuration, defined, isAck, own, ownString, systemTimers } from '@aepkit/envelope/internal';
+import { type AepEvent, dedupeKey, type JsonObject, type WireEvent, isAck } from '@aepkit/envelope';
+import { after, BoundedMap, checkDuration, defined, own, ownString, systemTimers } from '@aepkit/utils';
 import type { FieldSpec } from '@aepkit/taxonomy';
 
 import { type CommandOutcome, createCorrelation, DEFAULT_ACK_WINDOW_MS, type Link, MAX_COMMANDS, REJECT_REASONS } from './acks.js';

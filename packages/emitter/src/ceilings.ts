@@ -1,6 +1,6 @@
 // A capture level says how much content an Event has: `none`, `metadata`, `redacted` or `full`. A ceiling is the highest level allowed.
-import { type Capture, captureRank, CAPTURES } from '@aepkit/envelope';
-import { defined, isCapture } from '@aepkit/envelope/internal';
+import { type Capture, captureRank, CAPTURES, isCapture } from '@aepkit/envelope';
+import { defined } from '@aepkit/utils';
 
 /** How much content Events may have. */
 export interface CeilingOptions {

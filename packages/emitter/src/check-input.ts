@@ -1,6 +1,6 @@
 // Checks and copies the values that a program passes to the emitter.
-import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import { formatPath, ignoreErrors, isJsonContainer, isObject } from '@aepkit/envelope/internal';
+import { type JsonObject, type JsonValue, isJsonContainer } from '@aepkit/envelope';
+import { formatPath, ignoreErrors, isObject } from '@aepkit/utils';
 
 import { EmitterError, type EmitterErrorCode } from './errors.js';
 import { MAX_IDENTIFIER_LENGTH } from './members.js';

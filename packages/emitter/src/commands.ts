@@ -1,7 +1,7 @@
 // Handles the commands that an emitter receives. An ack is the Event that accepts or rejects a command.
 import { checkAnswer, createInbox, type Decision, type Inbox, type Rejection } from '@aepkit/control';
 import type { AepEvent } from '@aepkit/envelope';
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 
 import { copyArgument } from './check-input.js';
 import type { AnyEmission } from './draft.js';

@@ -1,6 +1,6 @@
 // First step of `emit`: turns its arguments into a draft. event-maker.ts then turns the draft into an Event.
-import { CATEGORIES, checkExtensions, DEFAULT_MAX_DEPTH, EnvelopeError, type ExtensionValue, isAgentScoped, isForeignEmitter, isVendorType, type JsonObject } from '@aepkit/envelope';
-import { isAck, isCapture, memberPath } from '@aepkit/envelope/internal';
+import { CATEGORIES, checkExtensions, DEFAULT_MAX_DEPTH, EnvelopeError, type ExtensionValue, isAgentScoped, isForeignEmitter, isVendorType, type JsonObject, isAck, isCapture } from '@aepkit/envelope';
+import { memberPath } from '@aepkit/utils';
 import { typeEntry } from '@aepkit/taxonomy';
 
 import { categoryOf } from './ceilings.js';

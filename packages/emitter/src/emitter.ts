@@ -1,6 +1,6 @@
 import type { Inbox } from '@aepkit/control';
 import { type AepEvent, createId, epochOf } from '@aepkit/envelope';
-import { BoundedMap, checkDuration } from '@aepkit/envelope/internal';
+import { BoundedMap, checkDuration } from '@aepkit/utils';
 
 import { identifier } from './check-input.js';
 import { commandInbox } from './commands.js';

@@ -6,8 +6,8 @@ import { mkdtemp, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
 import { digest } from '@aepkit/envelope';
-import { checkLimit, defined, ignoreErrors, own, ownString } from '@aepkit/envelope/internal';
-import { errorCode, makeFolder, orMissing, replaceFile, syncFolder } from '@aepkit/spool/files';
+import { checkLimit, defined, ignoreErrors, own, ownString } from '@aepkit/utils';
+import { errorCode, makeFolder, orMissing, replaceFile, syncFolder } from '@aepkit/utils/files';
 
 import type { EpochStore, RequestMemory, SessionMemory, SessionNote } from './epoch-store.js';
 import { EpochStoreError } from './errors.js';

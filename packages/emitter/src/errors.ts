@@ -1,4 +1,4 @@
-import { CodedError } from '@aepkit/envelope/internal';
+import { CodedError } from '@aepkit/utils';
 import type { PayloadIssue } from '@aepkit/taxonomy';
 
 /**

@@ -1,5 +1,4 @@
-import { AEP_VERSION, type AepEvent, createId, EnvelopeError, validateEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
-import { isLargerThan } from '@aepkit/envelope/internal';
+import { AEP_VERSION, type AepEvent, createId, EnvelopeError, validateEvent, type WireEvent, wireEvent, isLargerThan } from '@aepkit/envelope';
 import { checkEmission, type FieldSpec, lowerData, type PayloadIssue, validatePayload } from '@aepkit/taxonomy';
 
 import { ceilingOf, lowerLevel } from './ceilings.js';

@@ -1,5 +1,5 @@
 import { severityOf, severityRank, type WireEvent } from '@aepkit/envelope';
-import { Fifo } from '@aepkit/envelope/internal';
+import { Fifo } from '@aepkit/utils';
 
 import type { EmitterSettings } from './options.js';
 

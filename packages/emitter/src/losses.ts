@@ -1,5 +1,5 @@
 import { type AepEvent, SEVERITIES, type Severity, severityOf } from '@aepkit/envelope';
-import { defined, ignoreErrors } from '@aepkit/envelope/internal';
+import { defined, ignoreErrors } from '@aepkit/utils';
 
 /** Maximum number of Events in a {@link Loss}. Its `count` includes all. */
 const MAX_NAMED_LOSSES = 100;

@@ -1,6 +1,6 @@
 // Reads members of untrusted JSON. An "own" member is not inherited. A missing or invalid member never causes an error.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import { isCount, isObject, own, ownString } from '@aepkit/envelope/internal';
+import { isCount, isObject, own, ownString } from '@aepkit/utils';
 
 export { isObject, own, ownString };
 

@@ -1,5 +1,5 @@
 import { CATEGORIES, sourceUri } from '@aepkit/envelope';
-import { checkInteger, defined, ignoreErrors, MAX_TIMER_MS, resolveLimits } from '@aepkit/envelope/internal';
+import { checkInteger, defined, ignoreErrors, MAX_TIMER_MS, resolveLimits } from '@aepkit/utils';
 import { createRedactor } from '@aepkit/redaction';
 import type { Redactor } from '@aepkit/taxonomy';
 
@@ -21,7 +21,7 @@ export const LIMITS = {
   /** Size of a batch in bytes. A larger Event is sent alone. Default 1 MiB. */
   maxBatchBytes: 1_048_576,
   /** Attempts to send a batch. Default: no limit. */
-  // oxlint-disable-next-line typescript/no-unnecessary-type-assertion -- the declaration file needs the type
+  // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-assertion -- the declaration file needs the type
   maxAttempts: Infinity as number,
   /** Size of an Event in bytes. Default 1 MiB, the limit of endpoints. */
   maxEventBytes: 1_048_576,

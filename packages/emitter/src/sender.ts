@@ -1,5 +1,6 @@
 import type { AepEvent, Severity, WireEvent } from '@aepkit/envelope';
-import { after, backgroundTimers, backoffMs, defined, delay, ignoreErrors, systemTimers, utf8Length, Wakeup, withDeadline, within } from '@aepkit/envelope/internal';
+import { after, backgroundTimers, defined, delay, ignoreErrors, systemTimers, utf8Length, Wakeup, withDeadline, within } from '@aepkit/utils';
+import { backoffMs } from '@aepkit/utils/http';
 
 import { EmitterError, transportErrorInfo } from './errors.js';
 import { EventQueue, isDroppable } from './event-queue.js';

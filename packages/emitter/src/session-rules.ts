@@ -1,4 +1,5 @@
-import { BoundedMap, isAck, own, ownString } from '@aepkit/envelope/internal';
+import { BoundedMap, own, ownString } from '@aepkit/utils';
+import { isAck } from '@aepkit/envelope';
 
 import type { Draft } from './draft.js';
 import type { SessionMemory } from './epoch-store.js';

@@ -1,6 +1,6 @@
 // Tracks the runs, tool calls and requests of a session. Emitters and hook adapters share this code.
 import { digest, type JsonObject } from '@aepkit/envelope';
-import { BoundedMap, defined, own, ownString } from '@aepkit/envelope/internal';
+import { BoundedMap, defined, own, ownString } from '@aepkit/utils';
 import { type Choice, choicesOf, type FieldSpec, gateData } from '@aepkit/taxonomy';
 
 import type { RequestMemory } from './epoch-store.js';

@@ -1,6 +1,6 @@
 import type { AckDraft } from '@aepkit/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 import { StreamValidator } from '@aepkit/taxonomy';
 
 import { snapshot } from './check-input.js';

@@ -1,6 +1,7 @@
 // A transport that stores undelivered Events in a spool, which is a queue on disk. A drain delivers them from there.
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
-import { after, backgroundTimers, backoffMs, defined, delay, groupAdjacent, ignoreErrors, serial, systemTimers, Wakeup, within } from '@aepkit/envelope/internal';
+import { after, backgroundTimers, defined, delay, groupAdjacent, ignoreErrors, serial, systemTimers, Wakeup, within } from '@aepkit/utils';
+import { backoffMs } from '@aepkit/utils/http';
 import { openSpool, type Spool, SpoolError, type SpoolOptions } from '@aepkit/spool';
 
 import { TransportError, transportErrorInfo } from './errors.js';

@@ -1,5 +1,5 @@
 import type { WireEvent } from '@aepkit/envelope';
-import { ignoreErrors } from '@aepkit/envelope/internal';
+import { ignoreErrors } from '@aepkit/utils';
 
 import { TransportError } from './errors.js';
 

@@ -1,6 +1,6 @@
 import { connectSocket, type SocketClient, SocketClientError, type SocketClientOptions, type SocketStatus } from '@aepkit/binding-ws/client';
 import type { WireEvent } from '@aepkit/envelope';
-import { backgroundTimers, defined, withDeadline, within } from '@aepkit/envelope/internal';
+import { backgroundTimers, defined, withDeadline, within } from '@aepkit/utils';
 
 import { TransportError } from './errors.js';
 import { resolveTimes } from './options.js';

@@ -1,5 +1,5 @@
 import { type AepEvent, wireEvent, type WireEvent } from '@aepkit/envelope';
-import { backgroundTimers } from '@aepkit/envelope/internal';
+import { backgroundTimers } from '@aepkit/utils';
 import { openSpool } from '@aepkit/spool';
 import { buildEvent, tempDir } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';

@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { Access, type AdmitOptions, parseTokenFile, type Principal, type RequestInfo, type Scope, singleToken, type TokenEntry } from '@aepkit/access';
 import type { EndpointValues } from '@aepkit/config';
-import { ignoreErrors } from '@aepkit/envelope/internal';
-import { errorCode, readPrivateFile } from '@aepkit/spool/files';
+import { ignoreErrors } from '@aepkit/utils';
+import { errorCode, readPrivateFile } from '@aepkit/utils/files';
 
 import { EndpointError, reason } from './errors.js';
 import { httpError } from './http-statuses.js';

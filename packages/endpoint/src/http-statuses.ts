@@ -2,7 +2,7 @@
 // Routes of other packages throw `new RouteError(status, code, message)`. Errors of hub, access and envelope bring their status, from the `errors.ts` of their package.
 import { AccessError } from '@aepkit/access';
 import { EnvelopeError } from '@aepkit/envelope';
-import { RouteError } from '@aepkit/envelope/internal';
+import { RouteError } from '@aepkit/utils/http';
 import { HubError } from '@aepkit/hub';
 import { Hono } from 'hono';
 

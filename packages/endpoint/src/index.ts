@@ -1,4 +1,4 @@
-export { RouteError } from '@aepkit/envelope/internal';
+export { RouteError } from '@aepkit/utils/http';
 export { EndpointError, type EndpointErrorCode, explained } from './errors.js';
 export { type EndpointLog, SILENT_LOG } from './log.js';
 export { createApp, type ErrorReader, json } from './http-statuses.js';

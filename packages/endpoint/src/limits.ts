@@ -2,7 +2,8 @@ import { readFile, statfs } from 'node:fs/promises';
 import { totalmem } from 'node:os';
 
 import { MAX_TOKENS, type Principal } from '@aepkit/access';
-import { BoundedMap, type RouteError } from '@aepkit/envelope/internal';
+import { BoundedMap } from '@aepkit/utils';
+import { type RouteError } from '@aepkit/utils/http';
 import { HubError, type Ingress } from '@aepkit/hub';
 
 import type { EndpointLog } from './log.js';

@@ -8,7 +8,7 @@ import type { Duplex } from 'node:stream';
 import { createSecureContext } from 'node:tls';
 
 import { rejectUpgrade, type WebSocketBinding } from '@aepkit/binding-ws/server';
-import { errorCode } from '@aepkit/spool/files';
+import { errorCode } from '@aepkit/utils/files';
 import { getRequestListener, RequestError } from '@hono/node-server';
 import type { Hono } from 'hono';
 

@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { ignoreErrors } from '@aepkit/envelope/internal';
-import { orMissing, readPrivateFile, replaceFile } from '@aepkit/spool/files';
+import { ignoreErrors } from '@aepkit/utils';
+import { orMissing, readPrivateFile, replaceFile } from '@aepkit/utils/files';
 
 /** Token of the owner of a running endpoint. */
 export interface OwnerToken {

@@ -1,4 +1,4 @@
-import { coalesced } from '@aepkit/envelope/internal';
+import { coalesced } from '@aepkit/utils';
 
 import { parseTokens, readTokenFile } from './endpoint-access.js';
 import type { EndpointParts } from './endpoint-hub.js';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { chmod, rm, writeFile } from 'node:fs/promises';
 
-import { replaceFile } from '@aepkit/spool/files';
+import { replaceFile } from '@aepkit/utils/files';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 

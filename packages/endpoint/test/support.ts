@@ -2,7 +2,7 @@ import { on, once } from 'node:events';
 
 import { type EventLog, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { replaceFile } from '@aepkit/spool/files';
+import { replaceFile } from '@aepkit/utils/files';
 import { buildWire, tempDir, watchLog } from '@aepkit/testkit';
 import { onTestFinished } from 'vitest';
 

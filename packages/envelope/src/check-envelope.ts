@@ -1,7 +1,7 @@
 import { type EnvelopeIssue, issueAt } from './errors.js';
 import { AEP_VERSION, isAgentScoped, isEventType, isForeignEmitter } from './event.js';
 import { CORE_ATTRIBUTES, extensionIssue } from './extensions.js';
-import { isCount, isNonEmptyString, isObject, memberPath } from './json.js';
+import { isCount, isNonEmptyString, isObject, memberPath } from '@aepkit/utils';
 import { isCapture, isSeverity } from './levels.js';
 import { compactLength } from './proof.js';
 import { isRfc3339 } from './time.js';

@@ -4,7 +4,7 @@ import canonicalize from 'canonicalize';
 
 import { EnvelopeError } from './errors.js';
 import { jsonIssue } from './json-issue.js';
-import type { JsonValue } from './json.js';
+import type { JsonValue } from '@aepkit/utils';
 
 const DIGEST_BYTES = 16;
 

@@ -1,4 +1,4 @@
-import { CodedError, isStatusError } from './internal/errors.js';
+import { CodedError, isStatusError } from '@aepkit/utils';
 
 /**
  * Code of an {@link EnvelopeError}.

@@ -1,7 +1,6 @@
 import { TRACEPARENT } from './check-envelope.js';
 import { CORE_TYPE, VENDOR_TYPE } from './event.js';
-import { deepFreeze } from './internal/values.js';
-import type { JsonObject } from './json.js';
+import { deepFreeze, type JsonObject } from '@aepkit/utils';
 import { CAPTURES, SEVERITIES } from './levels.js';
 import { DATE_TIME } from './time.js';
 

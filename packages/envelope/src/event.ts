@@ -1,4 +1,4 @@
-import { type JsonObject, own } from './json.js';
+import { type JsonObject, own } from '@aepkit/utils';
 import type { Capture, Severity } from './levels.js';
 
 /** Envelope version that this package reads and writes. */
@@ -169,4 +169,9 @@ export function isCommand(type: string): boolean {
 /** Returns whether Events of this type answer a command (AEP-0004). */
 export function isAck(type: string): boolean {
   return type === 'control.accepted' || type === 'control.rejected';
+}
+
+/** Returns whether an Event comes with its JSON text. An `AepEvent` may have an extension attribute named `event`, but that is never an object. */
+export function isWireEvent(event: WireEvent | AepEvent): event is WireEvent {
+  return typeof event.event === 'object' && typeof event.json === 'string';
 }

@@ -1,5 +1,5 @@
 import { type EnvelopeIssue, issueAt } from './errors.js';
-import { isObject, memberPath } from './json.js';
+import { isObject, memberPath } from '@aepkit/utils';
 
 /** The sixteen context attributes and `data`, in the order of AEP-0001 §5.1. Extension attributes must not use these names. */
 export const CORE_ATTRIBUTES: readonly string[] = Object.freeze([

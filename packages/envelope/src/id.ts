@@ -1,6 +1,6 @@
 import { monotonicFactory, TIME_MAX } from 'ulid';
 
-import { checkInteger } from './internal/options.js';
+import { checkInteger } from '@aepkit/utils';
 
 /**
  * Creates a function that returns ULIDs for `id` (AEP-0001 §5.1): 26 characters that sort by time. Each id is greater than the one before,

@@ -1,4 +1,4 @@
-import type { PathSegment } from './json.js';
+import { endOfString, type PathSegment } from '@aepkit/utils';
 
 /** A problem in a JSON text that `JSON.parse` accepts. */
 export interface TextFinding {
@@ -6,7 +6,6 @@ export interface TextFinding {
   readonly path: readonly PathSegment[];
 }
 
-const BACKSLASH = 0x5c;
 const NUMBER_TOKEN = /[-+.\deE]+/y;
 
 /**
@@ -66,20 +65,6 @@ export function opensDeeperThan(text: string, maxDepth: number): boolean {
     else if (char === '}' || char === ']') depth -= 1;
   }
   return depth > maxDepth;
-}
-
-/** Whether the quote at `at` is escaped: an odd number of backslashes comes before it. */
-export function isEscaped(text: string, at: number): boolean {
-  let first = at;
-  while (first > 0 && text.charCodeAt(first - 1) === BACKSLASH) first -= 1;
-  return (at - first) % 2 === 1;
-}
-
-/** Returns the index of the quote that ends the string starting at `from`, or the end of the text if there is none. */
-export function endOfString(text: string, from: number): number {
-  let at = text.indexOf('"', from + 1);
-  while (at !== -1 && isEscaped(text, at)) at = text.indexOf('"', at + 1);
-  return at === -1 ? text.length : at;
 }
 
 /** Returns all numbers beyond ±(2^53−1) with their exact values. `integer` is `undefined` for a fraction, which `JSON.parse` would round to an integer. */

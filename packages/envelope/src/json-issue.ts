@@ -1,5 +1,5 @@
 import { type EnvelopeErrorCode, type EnvelopeIssue, issueAt } from './errors.js';
-import { formatPath, type PathSegment } from './json.js';
+import { formatPath, type PathSegment } from '@aepkit/utils';
 
 /**
  * Returns the first reason to reject the JSON text of a value: too many levels, or half of a surrogate pair.

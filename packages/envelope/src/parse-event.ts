@@ -3,7 +3,7 @@ import { EnvelopeError, type EnvelopeIssue, issueAt } from './errors.js';
 import { type AepEvent, isCommand, type WireEvent } from './event.js';
 import { unsafeIntegers } from './inspect-text.js';
 import { jsonIssue, walkDepth } from './json-issue.js';
-import { formatPath } from './json.js';
+import { formatPath } from '@aepkit/utils';
 import { decodeInput, parseNatively, type ParseOptions, rejectHiddenProblems, resolveParseLimits } from './parse-json.js';
 import { isCompact } from './proof.js';
 

@@ -1,9 +1,7 @@
 import { EnvelopeError, type EnvelopeErrorCode, issueAt } from './errors.js';
 import { inspectText, opensDeeperThan, type TextFinding, unsafeIntegers } from './inspect-text.js';
-import { resolveLimits } from './internal/options.js';
-import { utf8Length } from './internal/values.js';
+import { resolveLimits, utf8Length, type ExactJsonValue, formatPath, type JsonValue } from '@aepkit/utils';
 import { walkDepth } from './json-issue.js';
-import { type ExactJsonValue, formatPath, type JsonValue } from './json.js';
 import { compactLength, isCompact, isProvenByCount } from './proof.js';
 
 /** Default of `maxBytes`: 1 MiB of UTF-8. */

@@ -1,8 +1,7 @@
 // `JSON.parse` silently accepts duplicate members, lone surrogates and any depth. Finding them token by token (inspect-text.ts) is slow.
 // The two fast checks here, `isCompact` and `isProvenByCount`, prove for most inputs that there are none.
-import { isEscaped } from './inspect-text.js';
+import { isEscaped, type JsonValue } from '@aepkit/utils';
 import { jsonIssue, walkDepth } from './json-issue.js';
-import type { JsonValue } from './json.js';
 
 const QUOTE = 0x22;
 const SPACE = 0x20;

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 
 import { ENVELOPE_ERROR_CODES, EnvelopeError, parseEvent, validateEvent } from '../src/index.js';
-import { formatPath, memberPath } from '../src/json.js';
+import { formatPath, memberPath } from '@aepkit/utils';
 import { minimal, thrownBy } from './support.js';
 
 describe('EnvelopeError', () => {

@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { inspectText, isEscaped, opensDeeperThan } from '../src/inspect-text.js';
+import { inspectText, opensDeeperThan } from '../src/inspect-text.js';
+import { isEscaped } from '@aepkit/utils';
 import { json } from './arbitraries.js';
 import { runs } from './support.js';
 

@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto';
 
 import type { Claims, Router } from '@aepkit/control';
-import { serial } from '@aepkit/envelope/internal';
+import { serial } from '@aepkit/utils';
 import type { PeerConnection } from '@aepkit/hub';
 
 import type { Query } from './database.js';

@@ -1,5 +1,5 @@
 // Changes to a history other than new Events. `schema.ts` defines the tables and the SQL functions `aep_…`.
-import { checkLimit } from '@aepkit/envelope/internal';
+import { checkLimit } from '@aepkit/utils';
 import { type Deleted, HistoryError, type Retention, type SessionMarks } from '@aepkit/history';
 import { QUIET_MS } from '@aepkit/history/internal';
 

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { once, setMaxListeners } from 'node:events';
 
 import type { RouterOptions } from '@aepkit/control';
-import { delay, resolveLimits, systemTimers, withDeadline } from '@aepkit/envelope/internal';
+import { delay, resolveLimits, systemTimers, withDeadline } from '@aepkit/utils';
 import type { History, HistoryOptions } from '@aepkit/history';
 import { REPLAY_LIMITS } from '@aepkit/history/internal';
 import type { Commands } from '@aepkit/hub';

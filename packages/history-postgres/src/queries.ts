@@ -1,6 +1,6 @@
 // `pos` is the offset of an Event. Columns that end in `_key` are digests of names. `schema.ts` describes the tables.
 // `conditions` leaves out each condition without a value. In the others, every `?` stands for that one value.
-import { checkLimit } from '@aepkit/envelope/internal';
+import { checkLimit } from '@aepkit/utils';
 import type { Changes, EventGap, EventQuery, RowQuery, Rows, SessionQuery, SessionSummary, StoredEvent } from '@aepkit/history';
 import { LogEvent, SEQUENCED, summaryOf, type SummaryRow, UNANCHORED } from '@aepkit/history/internal';
 

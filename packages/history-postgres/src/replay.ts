@@ -1,7 +1,7 @@
 // `pos` is the offset of an Event. The replay depth, `buffer`, is the number of Events that a session replays. A run is the sorted list of the Events
 // of one source and kind. The rules are in `replay-rules.ts` of `@aepkit/history`.
 // A `SEQUENCED` Event has its own position. An `ANCHORED` ("foreign") one, such as a command, got the highest position of its session at its arrival.
-import { lowestPositions, type SeqPosition, type StoredPosition } from '@aepkit/envelope/internal';
+import { lowestPositions, type SeqPosition, type StoredPosition } from '@aepkit/envelope';
 import { ANCHORED, endOfUnknown, evictedError, highest, isExhausted, LogEvent, type ReplayBounds, type ReplayWindow, runsOf, SEQUENCED } from '@aepkit/history/internal';
 import type { Replayed, ReplayFrom } from '@aepkit/hub';
 

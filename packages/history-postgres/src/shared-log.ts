@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 
-import { epochOf, type WireEvent } from '@aepkit/envelope';
-import { coalesced, serial, timeMs } from '@aepkit/envelope/internal';
+import { epochOf, type WireEvent, timeMs } from '@aepkit/envelope';
+import { coalesced, serial } from '@aepkit/utils';
 import { HistoryError } from '@aepkit/history';
 import { BatchQueue, LogEvent } from '@aepkit/history/internal';
 import type { Admission, CommittedBatch } from '@aepkit/hub';

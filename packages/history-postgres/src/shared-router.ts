@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 
 import { createRouter, type Router, type RouterOptions } from '@aepkit/control';
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
-import { coalesced, ignoreErrors, serial, systemTimers, within } from '@aepkit/envelope/internal';
+import { coalesced, ignoreErrors, serial, systemTimers, within } from '@aepkit/utils';
 import type { Commands, PeerConnection, Refused, RosterEntry, Routed } from '@aepkit/hub';
 
 import { decodePeer, encodePeer, notify, RECENT, replicaOf, SharedClaims } from './claims.js';

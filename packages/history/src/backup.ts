@@ -2,7 +2,7 @@
 import { chmodSync, copyFileSync, existsSync, renameSync, rmSync } from 'node:fs';
 import { backup } from 'node:sqlite';
 
-import { ignoreErrors } from '@aepkit/envelope/internal';
+import { ignoreErrors } from '@aepkit/utils';
 
 import { type Database, withDatabase } from './database.js';
 import { DAMAGED, HistoryError, historyError, problemOf, withFileErrors } from './errors.js';

@@ -1,9 +1,9 @@
-/* oxlint-disable typescript/no-unnecessary-type-parameters -- only the caller knows what its SQL returns */
+/* eslint-disable @typescript-eslint/no-unnecessary-type-parameters -- only the caller knows what its SQL returns */
 import { fdatasync, fstatSync, openSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
 import { DatabaseSync, type SQLInputValue } from 'node:sqlite';
 
-import { checkLimit } from '@aepkit/envelope/internal';
+import { checkLimit } from '@aepkit/utils';
 
 import { HistoryError, NO_SHARED_MEMORY } from './errors.js';
 import type { HistoryOptions } from './options.js';

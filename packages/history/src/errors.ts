@@ -1,4 +1,4 @@
-import { CodedError } from '@aepkit/envelope/internal';
+import { CodedError } from '@aepkit/utils';
 
 /**
  * Why a {@link HistoryError} was thrown. The README explains each code.

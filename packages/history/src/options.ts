@@ -1,4 +1,4 @@
-import { checkLimit, resolveLimits } from '@aepkit/envelope/internal';
+import { checkLimit, resolveLimits } from '@aepkit/utils';
 
 /** Defaults of the options `buffer` and `sessions`. */
 export const REPLAY_LIMITS = { buffer: 10_000, sessions: 1000 };

@@ -3,7 +3,7 @@
 import { accessSync, closeSync, constants, existsSync, fsyncSync, openSync, readdirSync, readSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 
-import { makeFolder } from '@aepkit/spool/files';
+import { makeFolder } from '@aepkit/utils/files';
 
 import { Database, withDatabase } from './database.js';
 import { BUSY, DAMAGED, HistoryError, historyError, problemOf, withFileErrors } from './errors.js';

@@ -1,8 +1,7 @@
 // Which Events a replay of a session returns (AEP-0003 §5). `@aepkit/history-postgres` follows the same rules.
 // A foreign-emitter Event, such as a command, has no position. It is stored at that of its anchor: the highest Event of the session at its arrival.
 // An evicted Event is still stored, but too far back to be replayed.
-import { comparePositions } from '@aepkit/envelope';
-import { compareStored, type SeqPosition, type StoredPosition } from '@aepkit/envelope/internal';
+import { comparePositions, compareStored, type SeqPosition, type StoredPosition } from '@aepkit/envelope';
 import type { Replayed } from '@aepkit/hub';
 
 import { NEWEST, START } from './positions.js';

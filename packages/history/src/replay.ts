@@ -1,7 +1,7 @@
 // A sequenced Event has its own position. A foreign-emitter Event, such as a command, is anchored at the highest position of the session at its arrival.
 // An Event is late if its session already had `buffer` higher ones when it arrived.
 // A `Read` is a generator. It yields `undefined` after work that found no item, so that its caller can pause.
-import { lowestPositions, type SeqPosition } from '@aepkit/envelope/internal';
+import { lowestPositions, type SeqPosition } from '@aepkit/envelope';
 import type { LogOffset, Replayed, ReplayFrom } from '@aepkit/hub';
 
 import { conditions, type Database, IN_LIST } from './database.js';

@@ -2,7 +2,7 @@
 // has groups of three characters (trigrams) but not their order. So it only names candidates, and each is read to see whether it matches.
 import { textOfEvent, type TextPlace } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
-import { checkLimit, own } from '@aepkit/envelope/internal';
+import { checkLimit, own } from '@aepkit/utils';
 
 import { conditions, type Database } from './database.js';
 import { LogEvent, type StoredEvent } from './event-queries.js';

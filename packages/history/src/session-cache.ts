@@ -1,6 +1,5 @@
 // A sequenced Event has a position (epoch and seq). A foreign-emitter Event, such as a command, has none and is sorted after one: its anchor.
-import { comparePositions } from '@aepkit/envelope';
-import type { SeqPosition } from '@aepkit/envelope/internal';
+import { comparePositions, type SeqPosition } from '@aepkit/envelope';
 
 import type { Database } from './database.js';
 import { hashOf, nthHighest, START } from './positions.js';

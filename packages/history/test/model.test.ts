@@ -1,6 +1,5 @@
 import type { WireEvent } from '@aepkit/envelope';
-import { memoryLog } from '@aepkit/hub';
-import type { EventLog, ReplayFrom } from '@aepkit/hub';
+import { memoryLog, type EventLog, type ReplayFrom } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-import { compareStored } from '@aepkit/envelope/internal';
+import { compareStored } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { START } from '../src/positions.js';

@@ -1,4 +1,4 @@
-import { after, backgroundTimers, isObject, Wakeup } from '@aepkit/envelope/internal';
+import { after, backgroundTimers, isObject, Wakeup } from '@aepkit/utils';
 
 import type { CloseReason, ConnectOptions, DeliveredPosition, DeliveryBatch, Sink } from './contracts.js';
 import { joinBatches, sourcePositionOf } from './delivery.js';

@@ -1,4 +1,4 @@
-import { CodedError, isStatusError } from '@aepkit/envelope/internal';
+import { CodedError, isStatusError } from '@aepkit/utils';
 
 import type { Refused } from './contracts.js';
 

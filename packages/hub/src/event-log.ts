@@ -1,5 +1,5 @@
 import type { Position, WireEvent } from '@aepkit/envelope';
-import { addListener } from '@aepkit/envelope/internal';
+import { addListener } from '@aepkit/utils';
 import type { Admission, ReplayBuffer, Replayed, ReplayFrom, ReplayHint } from '@aepkit/replay-buffer';
 
 // All logs share these types with the replay buffer.

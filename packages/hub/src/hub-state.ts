@@ -1,6 +1,6 @@
 // Options, counters and state that the hub shares with its connections.
 import type { JsonObject } from '@aepkit/envelope';
-import { checkDuration, resolveLimits } from '@aepkit/envelope/internal';
+import { checkDuration, resolveLimits } from '@aepkit/utils';
 
 import type { Commands, PeerConnection } from './contracts.js';
 import type { EventLog, LogOffset } from './event-log.js';

@@ -1,6 +1,6 @@
 import { mayAccess } from '@aepkit/access/principal';
 import { CAPTURES, isCommand, SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
-import { backgroundTimers, isObject, Wakeup, within } from '@aepkit/envelope/internal';
+import { backgroundTimers, isObject, Wakeup, within } from '@aepkit/utils';
 
 import type { CloseReason, Connection, ConnectOptions, EndpointInfo, IngestReceipt, Ingress, PeerConnection, Refused, Routed } from './contracts.js';
 import { HubError } from './errors.js';

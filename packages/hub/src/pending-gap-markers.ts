@@ -1,6 +1,6 @@
 // A gap marker tells a consumer that Events of a session are missing. A position is the epoch and seq of an Event in its session.
-import { type AepEvent, comparePositions, positionOf } from '@aepkit/envelope';
-import { BoundedMap, isNextPosition, type SeqPosition } from '@aepkit/envelope/internal';
+import { type AepEvent, comparePositions, positionOf, isNextPosition, type SeqPosition } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/utils';
 
 import type { Delivery } from './contracts.js';
 import type { Exhausted } from './event-log.js';

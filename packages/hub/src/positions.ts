@@ -1,5 +1,5 @@
 import { comparePositions } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/envelope/internal';
+import { BoundedMap } from '@aepkit/utils';
 
 import type { DeliveredPosition } from './contracts.js';
 import type { SourcePosition } from './delivery.js';

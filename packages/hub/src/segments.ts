@@ -1,7 +1,7 @@
 // The parts of a consumer's queue (consumer-queue.ts): live Events that wait in memory, and ranges that are read from the log.
 import { setImmediate } from 'node:timers/promises';
 
-import { Fifo } from '@aepkit/envelope/internal';
+import { Fifo } from '@aepkit/utils';
 
 import { SharedBatch, SharedDelivery } from './delivery.js';
 import type { LogOffset, Replayed, ReplayFrom, ReplayHint } from './event-log.js';

@@ -1,7 +1,7 @@
 import type { Principal, Restriction } from '@aepkit/access';
 import { compileFilter, type Filter, FilterError, parseFilter } from '@aepkit/attr-match';
-import { CAPTURES, parseJson, type Position } from '@aepkit/envelope';
-import { isCapture, isCount, isObject, lowestPositions, own } from '@aepkit/envelope/internal';
+import { CAPTURES, parseJson, type Position, isCapture, lowestPositions } from '@aepkit/envelope';
+import { isCount, isObject, own } from '@aepkit/utils';
 
 import type { Ceiling, FilterRequest, SubscribeRequest } from './contracts.js';
 import { HubError } from './errors.js';

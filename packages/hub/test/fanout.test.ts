@@ -1,7 +1,6 @@
-import { type AepEvent, parseEvent, type WireEvent } from '@aepkit/envelope';
+import { type AepEvent, parseEvent, type WireEvent, type Capture } from '@aepkit/envelope';
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
-import type { Capture } from '@aepkit/envelope';
 import type { DeliveryBatch, Encoder, Sink } from '../src/index.js';
 import { testEndpoint, EVERYTHING, POST, settle, TestSink, textEncoder } from './support.js';
 

@@ -1,22 +1,7 @@
 import type { Principal, Scope } from '@aepkit/access';
 import type { WireEvent } from '@aepkit/envelope';
 import { tick } from '@aepkit/testkit';
-import type {
-  Admission,
-  CloseReason,
-  CommittedBatch,
-  DeliveredPosition,
-  Encoder,
-  EventLog,
-  Exhausted,
-  Ingress,
-  LogOffset,
-  Replayed,
-  ReplayFrom,
-  ReplayHint,
-  Sink,
-} from '../src/index.js';
-import { Hub, type HubOptions } from '../src/index.js';
+import { type Admission, type CloseReason, type CommittedBatch, type DeliveredPosition, type Encoder, type EventLog, type Exhausted, type Ingress, type LogOffset, type Replayed, type ReplayFrom, type ReplayHint, type Sink, Hub, type HubOptions } from '../src/index.js';
 
 export function principal(...scopes: Scope[]): Principal {
   return { name: 'tester', scopes: new Set(scopes), authenticated: true };

@@ -1,4 +1,4 @@
-import { BoundedMap } from '@aepkit/envelope/internal';
+import { BoundedMap } from '@aepkit/utils';
 import type { ModelInfo, ModelPrice, PriceCalculation } from '@pydantic/genai-prices';
 
 /** Tokens that were used with one model. `Usage` of `@aepkit/activity` is one. */

@@ -1,4 +1,4 @@
-import { ignoreErrors } from '@aepkit/envelope/internal';
+import { ignoreErrors } from '@aepkit/utils';
 
 import { applyEdits, decode, type Edit, SECRET, uniteEdits } from './edit.js';
 import { credentialName, isVagueSecret } from './names.js';

@@ -1,5 +1,5 @@
-import type { Position, WireEvent } from '@aepkit/envelope';
-import { checkLimit, resolveLimits, type SeqPosition } from '@aepkit/envelope/internal';
+import type { Position, WireEvent, SeqPosition } from '@aepkit/envelope';
+import { checkLimit, resolveLimits } from '@aepkit/utils';
 
 const DEFAULT_LIMITS = { perSession: 10_000, sessions: 1_000, bytes: 256 * 1024 * 1024, chunk: 256 };
 

@@ -1,5 +1,5 @@
-import { comparePositions, type Position, positionOf, type WireEvent } from '@aepkit/envelope';
-import { BoundedMap, lowestPositions, type SeqPosition } from '@aepkit/envelope/internal';
+import { comparePositions, type Position, positionOf, type WireEvent, lowestPositions, type SeqPosition } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/utils';
 
 import { type Admission, type ReplayBufferOptions, type Replayed, type ReplayFrom, type ReplayHint, type ResolvedOptions, resolveOptions } from './contracts.js';
 import { AdmissionLog, SeenIds } from './event-indexes.js';

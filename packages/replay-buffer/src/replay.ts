@@ -1,6 +1,5 @@
 // An anchor is the place of an Event without a position, such as a command. A gap marker (`exhausted`) says that Events are missing.
-import { comparePositions } from '@aepkit/envelope';
-import { compareStored, type SeqPosition } from '@aepkit/envelope/internal';
+import { comparePositions, compareStored, type SeqPosition } from '@aepkit/envelope';
 
 import { type Replayed, ReplayEvictedError, type ReplayHint } from './contracts.js';
 import type { AdmissionLog } from './event-indexes.js';

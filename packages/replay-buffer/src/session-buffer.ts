@@ -1,5 +1,5 @@
-import { type AepEvent, comparePositions, sessionKey } from '@aepkit/envelope';
-import { BoundedMap, compareStored, isNextPosition, type SeqPosition } from '@aepkit/envelope/internal';
+import { type AepEvent, comparePositions, sessionKey, compareStored, isNextPosition, type SeqPosition } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/utils';
 
 import { detached, EVICTED_OVERHEAD_BYTES, SESSION_OVERHEAD_BYTES } from './memory.js';
 import { SortedList } from './sorted-list.js';

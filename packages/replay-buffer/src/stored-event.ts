@@ -1,5 +1,4 @@
-import type { AepEvent, EventHead, WireEvent } from '@aepkit/envelope';
-import { compareStored, parseStored, type SeqPosition, type StoredPosition } from '@aepkit/envelope/internal';
+import { type AepEvent, type EventHead, type WireEvent, compareStored, parseStored, type SeqPosition, type StoredPosition } from '@aepkit/envelope';
 
 import { detached, EVENT_OVERHEAD_BYTES, restoreText, type StoredText, storeText } from './memory.js';
 

@@ -1,4 +1,4 @@
-import { CodedError } from '@aepkit/envelope/internal';
+import { CodedError } from '@aepkit/utils';
 
 /**
  * Code of a {@link SubscriptionError}. Problems of the endpoint are not thrown: the loop over the subscription gets them as items.

@@ -1,5 +1,5 @@
-import { captureOf, captureRank, comparePositions, dedupeKey, type Position, positionOf, sessionKey, type WireEvent } from '@aepkit/envelope';
-import { BoundedMap, isNextPosition, lowestPositions, resolveLimits, type SeqPosition } from '@aepkit/envelope/internal';
+import { captureOf, captureRank, comparePositions, dedupeKey, type Position, positionOf, sessionKey, type WireEvent, isNextPosition, lowestPositions, type SeqPosition } from '@aepkit/envelope';
+import { BoundedMap, resolveLimits } from '@aepkit/utils';
 
 import type { ResumeMode } from './resume-plan.js';
 

@@ -1,5 +1,5 @@
 import { comparePositions, positionOf, sessionKey, type WireEvent } from '@aepkit/envelope';
-import { BoundedMap, resolveLimits } from '@aepkit/envelope/internal';
+import { BoundedMap, resolveLimits } from '@aepkit/utils';
 
 import { SubscriptionError } from './errors.js';
 import { MEMORY_LIMITS, type MemoryOptions, type SavedPosition } from './memory.js';

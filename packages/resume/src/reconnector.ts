@@ -1,4 +1,5 @@
-import { after, backoffMs, resolveLimits, systemTimers } from '@aepkit/envelope/internal';
+import { after, resolveLimits, systemTimers } from '@aepkit/utils';
+import { backoffMs } from '@aepkit/utils/http';
 
 /** Default delays of a {@link Reconnector}. */
 const BACKOFF = {

@@ -1,5 +1,5 @@
 import type { JsonObject, Position } from '@aepkit/envelope';
-import { ignoreErrors, own } from '@aepkit/envelope/internal';
+import { ignoreErrors, own } from '@aepkit/utils';
 
 /** How a request asks for missed Events. `live`: not at all. */
 export type ResumeMode = 'live' | 'positions' | 'all';

@@ -1,5 +1,5 @@
 import type { Capture, JsonObject, Position, WireEvent } from '@aepkit/envelope';
-import { Fifo, Wakeup } from '@aepkit/envelope/internal';
+import { Fifo, Wakeup } from '@aepkit/utils';
 
 import { SubscriptionError } from './errors.js';
 import { eventItem, exhaustedItems, type ResumeItem } from './items.js';

@@ -1,5 +1,5 @@
 import { SpoolError } from './errors.js';
-import { replaceFile, syncFolder } from './files.js';
+import { replaceFile, syncFolder } from '@aepkit/utils/files';
 import { BLOCK_BYTES, entryName, firstThatFit, type Folder, diskBytes, totalOf } from './folder.js';
 
 /** Maximum size of a file in bytes. A single line may be larger. */

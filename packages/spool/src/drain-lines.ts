@@ -4,7 +4,7 @@ import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 
-import { errorCode } from './files.js';
+import { errorCode } from '@aepkit/utils/files';
 import { type Entry, firstThatFit, type Folder, type Listing, nonce } from './folder.js';
 
 /** Number of files that are read in parallel. A read mostly waits for the thread pool of Node, not for the disk. */

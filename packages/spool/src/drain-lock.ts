@@ -2,7 +2,7 @@
 import { readFile, readlink } from 'node:fs/promises';
 import { hostname } from 'node:os';
 
-import { errorCode } from './files.js';
+import { errorCode } from '@aepkit/utils/files';
 import { type Folder, nonce } from './folder.js';
 
 /** Time without a sign of life after which the holder of the lock counts as dead if we cannot check its process, in milliseconds. */

@@ -1,5 +1,5 @@
 // A spool is a folder on disk in which lines wait until they can be delivered.
-import { errorCode } from './files.js';
+import { errorCode } from '@aepkit/utils/files';
 
 /**
  * Code of a {@link SpoolError}.

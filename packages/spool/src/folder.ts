@@ -4,7 +4,7 @@ import { chmod, open, readdir, rename, stat, unlink, utimes } from 'node:fs/prom
 import { join } from 'node:path';
 
 import { SpoolError } from './errors.js';
-import { errorCode, isPrivate, makeFolder } from './files.js';
+import { errorCode, isPrivate, makeFolder } from '@aepkit/utils/files';
 
 /** Options of {@link openSpool}. */
 export interface SpoolOptions {

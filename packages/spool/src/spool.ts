@@ -2,7 +2,7 @@ import { appendLines, type AppendOutcome, type SpoolLine } from './append-lines.
 import { drainLines, type DrainOptions, type DrainOutcome } from './drain-lines.js';
 import { withDrainLock } from './drain-lock.js';
 import { SpoolError, toSpoolError } from './errors.js';
-import { errorCode } from './files.js';
+import { errorCode } from '@aepkit/utils/files';
 import { Folder, type SpoolOptions, totalOf } from './folder.js';
 
 /** Current size of a spool. */

@@ -1,6 +1,6 @@
 // Marks such as §2.2 and S-O3 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { EnvelopeError, type JsonValue, parseJson } from '@aepkit/envelope';
-import { deepFreeze, ignoreErrors, isObject, isPlainObject, own, resolveLimits } from '@aepkit/envelope/internal';
+import { deepFreeze, ignoreErrors, isObject, isPlainObject, own, resolveLimits } from '@aepkit/utils';
 
 import { FilterError } from './errors.js';
 import { clauseMatches, CRITERIA, explainClauses, type Filter, FILTER_FIELDS, type FilterClause, type FilterField } from './filter.js';

@@ -1,6 +1,6 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import type { JsonValue } from '@aepkit/envelope';
-import { resolveLimits } from '@aepkit/envelope/internal';
+import { resolveLimits } from '@aepkit/utils';
 
 import type { ConsumerSubscription } from './consumer-subscription.js';
 import type { MessageError, WireError } from './errors.js';

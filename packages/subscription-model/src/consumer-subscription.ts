@@ -1,5 +1,5 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 
 import type { Filter } from './filter.js';
 import type { DeliveryMode, Message } from './message.js';

@@ -1,6 +1,6 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { createId, decodeUtf8, type JsonValue } from '@aepkit/envelope';
-import { BoundedMap, defined, own, ownString, Wakeup } from '@aepkit/envelope/internal';
+import { BoundedMap, defined, own, ownString, Wakeup } from '@aepkit/utils';
 
 import { compileFilter } from './compile-filter.js';
 import { type ConsumerItem, type ConsumerOptions, type ConsumerSettings, type EventItem, resolveConsumerOptions } from './consumer-options.js';

@@ -1,6 +1,6 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import type { JsonObject } from '@aepkit/envelope';
-import { CodedError, defined, isObject } from '@aepkit/envelope/internal';
+import { CodedError, defined, isObject } from '@aepkit/utils';
 
 /**
  * Why a filter is invalid. On the wire, all of them are `subscription_rejected` with this code in `details.reason` (§2, §3.3).

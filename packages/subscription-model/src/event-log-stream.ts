@@ -1,6 +1,6 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import type { WireEvent } from '@aepkit/envelope';
-import { isObject } from '@aepkit/envelope/internal';
+import { isObject } from '@aepkit/utils';
 
 import { isEvicted, StreamError } from './errors.js';
 import type { EventStream, StreamEntry, StreamPosition, StreamReader } from './event-stream.js';

@@ -1,6 +1,6 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { createId } from '@aepkit/envelope';
-import { addListener, BoundedMap, checkLimit } from '@aepkit/envelope/internal';
+import { addListener, BoundedMap, checkLimit } from '@aepkit/utils';
 
 import { StreamError } from './errors.js';
 import type { Message } from './message.js';

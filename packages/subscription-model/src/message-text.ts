@@ -1,6 +1,6 @@
 // Edits messages as JSON text, because parsing and writing them again would round numbers above 2^53.
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
-import { JsonEditor } from '@aepkit/envelope/internal';
+import { JsonEditor } from '@aepkit/utils';
 
 import type { StreamEntry } from './event-stream.js';
 import type { DeliveryMode } from './message.js';

@@ -1,6 +1,6 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { type AepEvent, dedupeKey, EnvelopeError, isRfc3339, type JsonObject, type JsonValue, parseJson } from '@aepkit/envelope';
-import { checkLimit, defined, isObject, own, ownString } from '@aepkit/envelope/internal';
+import { checkLimit, defined, isObject, own, ownString } from '@aepkit/utils';
 
 import { MessageError, type MessageParts } from './errors.js';
 

@@ -1,7 +1,7 @@
 // Shared parts of producers and consumers: options, states of a session, the envelope of their messages, and heartbeats.
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { createId, type JsonValue } from '@aepkit/envelope';
-import { after, backgroundTimers, checkInteger, checkLimit, defined, MAX_TIMER_MS, own } from '@aepkit/envelope/internal';
+import { after, backgroundTimers, checkInteger, checkLimit, defined, MAX_TIMER_MS, own } from '@aepkit/utils';
 
 import { MessageError, type WireError, wireError } from './errors.js';
 import { DEFAULT_MAX_MESSAGE_BYTES, type Message, MESSAGE_VERSION, parseMessage } from './message.js';

@@ -1,6 +1,6 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import { decodeUtf8 } from '@aepkit/envelope';
-import { ignoreErrors, ownString } from '@aepkit/envelope/internal';
+import { ignoreErrors, ownString } from '@aepkit/utils';
 
 import { MessageError, type MessageParts, wireError, type WireError } from './errors.js';
 import { isControlType, type Message, MESSAGE_VERSION } from './message.js';

@@ -1,6 +1,6 @@
 // Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
 import type { JsonObject } from '@aepkit/envelope';
-import { defined, own, ownString } from '@aepkit/envelope/internal';
+import { defined, own, ownString } from '@aepkit/utils';
 
 import { compileFilter } from './compile-filter.js';
 import { FilterError, readWireError, wireError, type WireError } from './errors.js';

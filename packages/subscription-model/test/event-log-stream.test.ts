@@ -1,5 +1,4 @@
-import type { EventLog } from '@aepkit/hub';
-import { memoryLog } from '@aepkit/hub';
+import { type EventLog, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildEvent, buildSession, buildWire, tick } from '@aepkit/testkit';
 import { describe, expect, expectTypeOf, it } from 'vitest';

@@ -3,9 +3,8 @@ import { PassThrough } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 
 import { stdioDuplex } from '../examples/stdio.js';
-import { runConsumer, runProducer, SubscriptionConsumer, type ConsumerItem } from '../src/index.js';
+import { runConsumer, runProducer, SubscriptionConsumer, type ConsumerItem, type Message } from '../src/index.js';
 import { errorOf, message, part, rig } from './support.js';
-import type { Message } from '../src/index.js';
 
 const line = (type: string, payload: unknown, id = type): string => JSON.stringify(message({ id, type, source: 'agent:a', session_id: 's', payload }));
 

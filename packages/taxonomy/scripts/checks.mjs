@@ -1,5 +1,5 @@
 // Turns the payload schemas into what runs for every Event: checks, and the rules of a gate. A test compares the checks with ajv.
-import { memberPath } from '@aepkit/envelope/internal';
+import { memberPath } from '@aepkit/utils';
 
 const RANK = { metadata: 1, redacted: 2, full: 3 };
 /** Keywords of JSON Schema that this generator knows. */
@@ -16,7 +16,7 @@ export function validatorsSource(schemas) {
   const rows = withMembers(schemas).map(([type, schema]) => `['${type}', ${checkFunction(schema, shared)}],`);
   return `// @ts-nocheck
 import { isRfc3339 } from '@aepkit/envelope';
-import { isObject } from '@aepkit/envelope/internal';
+import { isObject } from '@aepkit/utils';
 
 import { type IssueList, report } from '../payload-issue.js';
 

@@ -1,5 +1,5 @@
 import { type AepEvent, captureOf, isVendorType, type JsonObject, type JsonValue, severityOf, severityRank } from '@aepkit/envelope';
-import { elementsOf, isObject, memberPath, own } from '@aepkit/envelope/internal';
+import { elementsOf, isObject, memberPath, own } from '@aepkit/utils';
 
 import { FULL, type GateTree, levelRank, NONE } from './gate-tree.js';
 import { gates, requiredMembers } from './generated/gates.js';

@@ -1,6 +1,6 @@
 // A form is a request to a person that has several fields. These helpers read its fields, and decide which answers contain free text.
 import type { JsonValue } from '@aepkit/envelope';
-import { elementsOf, own, ownString } from '@aepkit/envelope/internal';
+import { elementsOf, own, ownString } from '@aepkit/utils';
 
 import type { Choice } from './generated/payloads.js';
 

@@ -1,6 +1,6 @@
 // To gate means to remove the content above a capture level. A rank is a level as a number, in the order `none`, `metadata`, `redacted`, `full`.
 import type { Capture, JsonObject, JsonValue } from '@aepkit/envelope';
-import { isObject } from '@aepkit/envelope/internal';
+import { isObject } from '@aepkit/utils';
 
 import { formOf, isStructural, isStructuralAnswer } from './form.js';
 import { FULL, type GateNode, type GateTree, labelOf, levelRank, METADATA, nodeOf, NONE, promptOf, REDACTED } from './gate-tree.js';

@@ -1,6 +1,6 @@
 // A gate tree says which capture level each member of a payload needs. A rank is a level as a number, from 0 for `none` to 3 for `full`.
 import { type AepEvent, type Capture, captureOf, type JsonObject, type JsonValue, type WireEvent } from '@aepkit/envelope';
-import { elementsOf, isObject, JsonEditor, own } from '@aepkit/envelope/internal';
+import { elementsOf, isObject, JsonEditor, own } from '@aepkit/utils';
 
 import { GateError } from './errors.js';
 import { FULL, type GateNode, type GateTree, labelOf, levelRank, METADATA, nodeOf, NONE, promptOf } from './gate-tree.js';

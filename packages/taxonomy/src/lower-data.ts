@@ -1,6 +1,6 @@
 // The capture levels, from least to most content: `none` (no payload), `metadata` (names and numbers), `redacted` (text without secrets), `full`.
 import { type Capture, digest, type JsonObject } from '@aepkit/envelope';
-import { elementsOf, isObject, own } from '@aepkit/envelope/internal';
+import { elementsOf, isObject, own } from '@aepkit/utils';
 
 import { type GateContext, gateData } from './gate-data.js';
 import { promptOf } from './gate-tree.js';

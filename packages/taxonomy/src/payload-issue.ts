@@ -1,4 +1,4 @@
-import { checkLimit } from '@aepkit/envelope/internal';
+import { checkLimit } from '@aepkit/utils';
 
 /**
  * Code of a {@link PayloadIssue}.

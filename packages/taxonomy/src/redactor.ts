@@ -1,6 +1,6 @@
 // Redacts and shortens the content of a payload. Content is every value that differs from the same payload at the level `metadata`.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import { isObject, utf8Length } from '@aepkit/envelope/internal';
+import { isObject, utf8Length } from '@aepkit/utils';
 
 /** A redaction pipeline (AEP-0003 §9.4), such as `createRedactor` of `@aepkit/redaction` returns. */
 export interface Redactor {

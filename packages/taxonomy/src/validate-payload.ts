@@ -1,5 +1,5 @@
 import type { AepEvent } from '@aepkit/envelope';
-import { own } from '@aepkit/envelope/internal';
+import { own } from '@aepkit/utils';
 
 import type { PayloadOf, PayloadType } from './generated/payloads.js';
 import { validators } from './generated/validators.js';

@@ -1,4 +1,5 @@
-import { backgroundTimers, backoffMs, delay, systemTimers } from '@aepkit/envelope/internal';
+import { backgroundTimers, delay, systemTimers } from '@aepkit/utils';
+import { backoffMs } from '@aepkit/utils/http';
 import { APPLICATION_CODE } from '@aepkit/weida-codec';
 
 import { toWeidaError, WeidaError, type WeidaErrorCode } from './errors.js';

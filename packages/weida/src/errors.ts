@@ -1,4 +1,4 @@
-import { CodedError } from '@aepkit/envelope/internal';
+import { CodedError } from '@aepkit/utils';
 import { APPLICATION_CODE, ERROR_CODE, type Uint, WeidaDecodeError, WeidaEncodeError } from '@aepkit/weida-codec';
 
 /** Why an operation failed. The README explains each code. The first eleven are codes of the protocol (weida §6.3, §7). */

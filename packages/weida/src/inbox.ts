@@ -1,4 +1,4 @@
-import { Wakeup } from '@aepkit/envelope/internal';
+import { Wakeup } from '@aepkit/utils';
 import { APPLICATION_CODE } from '@aepkit/weida-codec';
 
 import { WeidaError } from './errors.js';

@@ -1,4 +1,4 @@
-import { after, checkLimit, systemTimers } from '@aepkit/envelope/internal';
+import { after, checkLimit, systemTimers } from '@aepkit/utils';
 import { APPLICATION_CODE, type DataFrame, type TraceContext, traceContext } from '@aepkit/weida-codec';
 
 import { asIndeterminate, WeidaError } from './errors.js';

@@ -1,6 +1,5 @@
-import { checkInteger, resolveLimits } from '@aepkit/envelope/internal';
-import { BACKPRESSURE, DEFAULT_CONNECTION_LIMITS, DEFAULT_RUNTIME_LIMITS, ORDERING } from '@aepkit/weida-codec';
-import type { Authorization, ConnectionLimits, GuaranteeSet, HelloOptions, RuntimeLimits } from '@aepkit/weida-codec';
+import { checkInteger, resolveLimits } from '@aepkit/utils';
+import { BACKPRESSURE, DEFAULT_CONNECTION_LIMITS, DEFAULT_RUNTIME_LIMITS, ORDERING, type Authorization, type ConnectionLimits, type GuaranteeSet, type HelloOptions, type RuntimeLimits } from '@aepkit/weida-codec';
 
 import type { WeidaError } from './errors.js';
 

@@ -1,4 +1,4 @@
-import { checkDuration, MAX_TIMER_MS } from '@aepkit/envelope/internal';
+import { checkDuration, MAX_TIMER_MS } from '@aepkit/utils';
 import type { CursorRecord, DataFrame } from '@aepkit/weida-codec';
 
 import { Dialer } from './dialer.js';

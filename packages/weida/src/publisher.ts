@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 
-import { checkDuration, serial } from '@aepkit/envelope/internal';
+import { checkDuration, serial } from '@aepkit/utils';
 import { BACKPRESSURE, type DataFrame, SequenceCounter, sequenceScope } from '@aepkit/weida-codec';
 
 import { type Client, type Endpoints, MESSAGE_OVERHEAD_BYTES } from './endpoints.js';

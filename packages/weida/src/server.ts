@@ -1,4 +1,4 @@
-import { checkDuration } from '@aepkit/envelope/internal';
+import { checkDuration } from '@aepkit/utils';
 
 import { Endpoints } from './endpoints.js';
 import { WeidaError } from './errors.js';

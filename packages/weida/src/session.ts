@@ -1,9 +1,8 @@
 // Each stream starts with a frame. HELLO starts the connection, and both sides then agree on limits and guarantees. DATA is a message.
 // SUBSCRIBE, UNSUBSCRIBE and CREDIT say which messages a client wants, and how many. CURSOR is a report: a series of records that say which
 // "levels" a message has reached at its receiver, such as accepted or processed.
-import { after, systemTimers } from '@aepkit/envelope/internal';
-import { APPLICATION_CODE, Cursor, encodeFrame, FrameReader, hello, negotiate, ORDERING, ReorderBuffer, SequenceCounter, sequenceScope } from '@aepkit/weida-codec';
-import type { Agreed, CreditFrame, CursorRecord, DataFrame, ErrorFrame, Frame, FrameEvent, HelloFrame, Released, SubscriptionFrame, Uint } from '@aepkit/weida-codec';
+import { after, systemTimers } from '@aepkit/utils';
+import { APPLICATION_CODE, Cursor, encodeFrame, FrameReader, hello, negotiate, ORDERING, ReorderBuffer, SequenceCounter, sequenceScope, type Agreed, type CreditFrame, type CursorRecord, type DataFrame, type ErrorFrame, type Frame, type FrameEvent, type HelloFrame, type Released, type SubscriptionFrame, type Uint } from '@aepkit/weida-codec';
 
 import { asIndeterminate, errorOf, fromWire, ignoreError, toWeidaError, WeidaError } from './errors.js';
 import { encodeHead } from './payload.js';

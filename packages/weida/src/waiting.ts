@@ -1,4 +1,4 @@
-import { after, systemTimers } from '@aepkit/envelope/internal';
+import { after, systemTimers } from '@aepkit/utils';
 
 import { WeidaError } from './errors.js';
 

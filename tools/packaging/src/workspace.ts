@@ -53,7 +53,7 @@ function workspaceFolders(): string[] {
 
 /** Returns every published package of the workspace, sorted by name. */
 export async function publishedPackages(): Promise<Published[]> {
-  const layers = (await import(pathToFileURL(join(ROOT, 'tools/scripts/layers.mjs')).href)) as {
+  const layers = (await import(pathToFileURL(join(ROOT, 'tools/eslint-config/src/layers.mjs')).href)) as {
     LAYERS: readonly { pure?: boolean; packages: readonly string[] }[];
   };
   const pureNames = new Set(layers.LAYERS.filter((layer) => layer.pure).flatMap((layer) => layer.packages));

@@ -1,5 +1,5 @@
 import { type AepEvent, wireEvent, type WireEvent } from '@aepkit/envelope';
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 
 /** Members that differ from the default Event. `undefined` removes a member. */
 export type EventOverrides = Readonly<Record<string, unknown>>;

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { inspect } from 'node:util';
 
-import { Wakeup } from '@aepkit/envelope/internal';
+import { Wakeup } from '@aepkit/utils';
 
 /** Lets everything run that is already queued: microtasks, I/O callbacks and immediates. */
 export const tick = (): Promise<void> => setImmediate();

@@ -1,6 +1,6 @@
 import { checkAnswer, type CommandRequest } from '@aepkit/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
-import { defined, elementsOf, own, systemTimers, within } from '@aepkit/envelope/internal';
+import { defined, elementsOf, own, systemTimers, within } from '@aepkit/utils';
 import { choicesOf } from '@aepkit/taxonomy';
 
 import { clientCommand, CliError, EXIT, type FlagsOf, jsonObjectFlag, positive, TOKEN_FLAG, whole } from '../command.js';

@@ -1,7 +1,7 @@
 import { formatCount } from '@aepkit/activity';
 import { HttpEmitError, HttpEmitter } from '@aepkit/binding-http/client';
 import { AEP_VERSION, type AepEvent, createId, EnvelopeError, isAgentScoped, isForeignEmitter, SEVERITIES, sourceUri, type WireEvent, wireEvent } from '@aepkit/envelope';
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 import { checkEmission } from '@aepkit/taxonomy';
 import { Command, Option } from '@commander-js/extra-typings';
 

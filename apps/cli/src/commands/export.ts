@@ -2,7 +2,7 @@ import { formatCount } from '@aepkit/activity';
 import { readJsonl } from '@aepkit/binding-jsonl/reader';
 import { JsonlWriteError } from '@aepkit/binding-jsonl/writer';
 import type { WireEvent } from '@aepkit/envelope';
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 
 import { CliError, EXIT, filterCommand, filterOf, type FlagsOf, interruptSignal, SINCE_FLAG, UNTIL_FLAG } from '../command.js';
 import { type Endpoint, findEndpoint, request, withQuery } from '../endpoint.js';

@@ -6,7 +6,7 @@ import { formatCount } from '@aepkit/activity';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import { HttpEmitError, HttpEmitter } from '@aepkit/binding-http/client';
 import type { ImportProgress, Transcripts } from '@aepkit/console/schemas';
-import type { FetchLike } from '@aepkit/envelope/internal';
+import type { FetchLike } from '@aepkit/utils/http';
 import { Option } from '@commander-js/extra-typings';
 
 import { clientCommand, CliError, EXIT, type FlagsOf, interruptSignal, pastTime, positive } from '../command.js';

@@ -1,5 +1,5 @@
 import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
-import { defined, Wakeup } from '@aepkit/envelope/internal';
+import { defined, Wakeup } from '@aepkit/utils';
 
 import { clientCommand, CliError, EXIT, type FlagsOf, TOKEN_FLAG } from '../command.js';
 import { askAnswer, type Dialogue, openInput } from '../control/ask-answer.js';

@@ -2,7 +2,7 @@ import { formatCount, formatDuration, STATE_NAMES } from '@aepkit/activity';
 import { lostCalls } from '@aepkit/agents/hooks';
 import { hookFolder } from '@aepkit/config/folders';
 import type { Seen, Session } from '@aepkit/console/schemas';
-import { delay, systemTimers } from '@aepkit/envelope/internal';
+import { delay, systemTimers } from '@aepkit/utils';
 
 import { clientCommand, CliError, type FlagsOf, interruptSignal, positive } from '../command.js';
 import { findEndpoint, request } from '../endpoint.js';

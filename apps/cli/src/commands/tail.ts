@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 
 import { SseConsumer } from '@aepkit/binding-sse/client';
 import { type Capture, CAPTURES, type WireEvent } from '@aepkit/envelope';
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 import { gate } from '@aepkit/taxonomy';
 import { Option } from '@commander-js/extra-typings';
 

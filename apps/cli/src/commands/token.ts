@@ -8,8 +8,8 @@ import { parseTokenFile, type TokenEntry, tokenLine } from '@aepkit/access';
 import { ownerTokenFile, tokenFile } from '@aepkit/collector/data-folder';
 import { collectorSettings, loadSettings } from '@aepkit/config';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
-import { ignoreErrors } from '@aepkit/envelope/internal';
-import { errorCode, makeFolder, readPrivateFile, replaceFile } from '@aepkit/spool/files';
+import { ignoreErrors } from '@aepkit/utils';
+import { errorCode, makeFolder, readPrivateFile, replaceFile } from '@aepkit/utils/files';
 import { Command, Option } from '@commander-js/extra-typings';
 
 import { CliError, DATA_FLAG, EXIT, type FlagsOf, futureTime, positive } from '../command.js';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { StringDecoder } from 'node:string_decoder';
 
-import { MAX_TIMER_MS } from '@aepkit/envelope/internal';
+import { MAX_TIMER_MS } from '@aepkit/utils';
 import { connect, type Message, type Messages, type Peer, type Publisher, serve, type Status, unixAddress, WeidaError, type WeidaErrorCode } from '@aepkit/weida';
 import { LEVEL } from '@aepkit/weida-codec';
 import { Broker, consume, type Delivery } from '@aepkit/weida/broker';

@@ -1,6 +1,6 @@
 // `probe.stated` reads a member of the discovery document (`GET /events`). `probe.need` also skips the check if the endpoint does not offer it.
 // `probe.collect` emits one more Event, and returns the Events that each reader got before it.
-import { own } from '@aepkit/envelope/internal';
+import { own } from '@aepkit/utils';
 
 import { type Check, expectEqual, expectMembers, expectVersions, type Message, type Probe, type Reader, Skipped } from './probe.js';
 

@@ -2,7 +2,8 @@ import { on, once } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
 
 import { createId } from '@aepkit/envelope';
-import { bearer, own, responseObject, systemTimers, within } from '@aepkit/envelope/internal';
+import { bearer, responseObject } from '@aepkit/utils/http';
+import { own, systemTimers, within } from '@aepkit/utils';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
 import { WebSocket } from 'ws';
 

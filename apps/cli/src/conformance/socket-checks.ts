@@ -1,4 +1,4 @@
-import { own } from '@aepkit/envelope/internal';
+import { own } from '@aepkit/utils';
 
 import { AGENT, type Check, expectEqual, expectMembers, expectVersions, type Message, type Probe, Skipped, type Socket } from './probe.js';
 

@@ -2,7 +2,7 @@ import { createInterface } from 'node:readline';
 
 import { checkAnswer } from '@aepkit/control';
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
-import { elementsOf, own, ownString, type Wakeup } from '@aepkit/envelope/internal';
+import { elementsOf, own, ownString, type Wakeup } from '@aepkit/utils';
 import { type Choice, choicesOf, type FormField, formOf } from '@aepkit/taxonomy';
 
 import { EXIT } from '../command.js';

@@ -2,7 +2,7 @@ import { SseConsumer } from '@aepkit/binding-sse/client';
 import { connectSocket, type SocketClient, type SocketStatus } from '@aepkit/binding-ws/client';
 import { ackWindowOf, type CommandOutcome, createSender, type Sender, type SentCommand } from '@aepkit/control';
 import { createId, type JsonObject, sourceUri, type WireEvent } from '@aepkit/envelope';
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 
 import { CliError, EXIT } from '../command.js';
 import { closedError, type Endpoint, routeOf } from '../endpoint.js';

@@ -1,7 +1,7 @@
 // Requests are the questions of agents. This file finds the open ones, and shows them to people.
 import { formatDuration } from '@aepkit/activity';
-import { type AepEvent, canonicalJson, captureOf, captureRank, comparePositions, dedupeKey, type JsonValue, positionOf, type WireEvent } from '@aepkit/envelope';
-import { BoundedMap, elementsOf, own, ownString, timeMs } from '@aepkit/envelope/internal';
+import { type AepEvent, canonicalJson, captureOf, captureRank, comparePositions, dedupeKey, type JsonValue, positionOf, type WireEvent, timeMs } from '@aepkit/envelope';
+import { BoundedMap, elementsOf, own, ownString } from '@aepkit/utils';
 import { type Choice, choicesOf, gate } from '@aepkit/taxonomy';
 
 import { clip, escapeText, paint, stringWidth } from '../terminal.js';

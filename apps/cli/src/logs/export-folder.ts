@@ -6,7 +6,7 @@ import { Readable } from 'node:stream';
 
 import { JsonlLog, LOG_EXTENSION } from '@aepkit/binding-jsonl/writer';
 import type { WireEvent } from '@aepkit/envelope';
-import { makeFolder, syncFolder } from '@aepkit/spool/files';
+import { makeFolder, syncFolder } from '@aepkit/utils/files';
 
 import { CliError, EXIT } from '../command.js';
 import { say } from '../terminal.js';

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 
 import { isRotatedName } from '@aepkit/binding-jsonl/follow';
 import { AGENT_LOG_NAME, LOG_EXTENSION } from '@aepkit/binding-jsonl/writer';
-import { ignoreErrors } from '@aepkit/envelope/internal';
+import { ignoreErrors } from '@aepkit/utils';
 
 import { unreadable } from '../command.js';
 

@@ -4,7 +4,7 @@ import { relative } from 'node:path';
 import { formatCount } from '@aepkit/activity';
 import { type FollowItem, followJsonl, JsonlFollowError } from '@aepkit/binding-jsonl/follow';
 import type { WireEvent } from '@aepkit/envelope';
-import { delay, systemTimers } from '@aepkit/envelope/internal';
+import { delay, systemTimers } from '@aepkit/utils';
 
 import { CliError, EXIT } from '../command.js';
 import { issueText } from '../event-text.js';

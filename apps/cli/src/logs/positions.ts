@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import { type FollowItem, followJsonl, type JsonlFollower, type JsonlPosition } from '@aepkit/binding-jsonl/follow';
 import type { PositionStore, SavedPosition } from '@aepkit/binding-sse/client';
 import { stateFolder } from '@aepkit/config/folders';
-import { ignoreErrors, isObject, own, serial } from '@aepkit/envelope/internal';
-import { makeFolder, replaceFile } from '@aepkit/spool/files';
+import { ignoreErrors, isObject, own, serial } from '@aepkit/utils';
+import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 import { CliError, EXIT, unreadable } from '../command.js';
 

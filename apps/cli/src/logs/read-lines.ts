@@ -3,8 +3,7 @@ import { addAbortSignal } from 'node:stream';
 
 import { FilterError, parseFilter } from '@aepkit/attr-match';
 import { type JsonlItem, JsonlReader } from '@aepkit/binding-jsonl/reader';
-import { DEFAULT_MAX_BYTES, type WireEvent } from '@aepkit/envelope';
-import { timeMs } from '@aepkit/envelope/internal';
+import { DEFAULT_MAX_BYTES, type WireEvent, timeMs } from '@aepkit/envelope';
 
 import { CliError, EXIT, unreadable } from '../command.js';
 

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { nodePath, removeFolders, writeHookFolder } from '@aepkit/agents/hooks';
 import { findCollector, stopCollector, waitForCollector } from '@aepkit/collector/running';
 import { hookFolder } from '@aepkit/config/folders';
-import { makeFolder, replaceFile } from '@aepkit/spool/files';
+import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 import { CliError } from '../command.js';
 import { HOOK_PROGRAM, MAIN_PROGRAM } from '../installation.js';

@@ -1,7 +1,7 @@
 import type { Principal } from '@aepkit/access';
 import { string } from '@aepkit/console/schemas';
 import { type Lifecycle, RouteError } from '@aepkit/endpoint';
-import { delay, systemTimers, within } from '@aepkit/envelope/internal';
+import { delay, systemTimers, within } from '@aepkit/utils';
 import type { History } from '@aepkit/history';
 import { stream } from 'hono/streaming';
 

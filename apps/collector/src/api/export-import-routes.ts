@@ -7,7 +7,7 @@ import { httpBinding } from '@aepkit/binding-http/server';
 import { number, object, string } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
 import { isCommand } from '@aepkit/envelope';
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 import type { History, StoredEvent } from '@aepkit/history';
 import { type Hub, HubError } from '@aepkit/hub';
 

@@ -1,7 +1,7 @@
 // Marks are what people add to the history: names of sessions, pins, and the time of their last look.
 import { boolean, number, object, optional, SEEN, stringOrNull } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 import type { History, HistoryReader } from '@aepkit/history';
 
 import type { AddRoute } from './api.js';

@@ -5,7 +5,7 @@ import { type Filter, FilterError, parseFilter } from '@aepkit/attr-match';
 import { isInFolder } from '@aepkit/config/folders';
 import type { ObjectOf, Optional, Schema } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
-import { ignoreErrors, isObject } from '@aepkit/envelope/internal';
+import { ignoreErrors, isObject } from '@aepkit/utils';
 import type { Context } from 'hono';
 
 /** A parameter in a path or a query. */

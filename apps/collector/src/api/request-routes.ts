@@ -6,7 +6,7 @@ import { anyObject, list, number, object, optional, QUESTION, type TypeOf } from
 import { checkAnswer, type CommandOutcome, createSender } from '@aepkit/control';
 import { RouteError } from '@aepkit/endpoint';
 import { type AepEvent, createId, type JsonObject } from '@aepkit/envelope';
-import { BoundedMap, isObject } from '@aepkit/envelope/internal';
+import { BoundedMap, isObject } from '@aepkit/utils';
 import type { History, StoredRow } from '@aepkit/history';
 import { type Hub, HubError, type PeerConnection } from '@aepkit/hub';
 

@@ -1,5 +1,5 @@
 import { type Lifecycle, RouteError } from '@aepkit/endpoint';
-import { backgroundTimers, within } from '@aepkit/envelope/internal';
+import { backgroundTimers, within } from '@aepkit/utils';
 import { HistoryError, type HistoryReader } from '@aepkit/history';
 
 import type { AddRoute, CollectorContext } from './api.js';

@@ -1,7 +1,7 @@
 import { anyObject, anything, CALL, list, number, object, oneOf, optional, orNull, REQUEST, SESSION_DETAILS, SESSION_LIST, string, TIMELINE, TURN, TURN_ROWS, USAGE } from '@aepkit/console/schemas';
 import { RouteError } from '@aepkit/endpoint';
 import type { AepEvent } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/envelope/internal';
+import { BoundedMap } from '@aepkit/utils';
 import type { HistoryReader, SearchQuery } from '@aepkit/history';
 
 import type { AddRoute } from './api.js';

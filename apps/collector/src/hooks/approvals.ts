@@ -3,7 +3,7 @@ import { checkAnswer, DEFAULT_ACK_WINDOW_MS } from '@aepkit/control';
 import type { Decision, EventDraft, HookAdapter, HookRecord } from '@aepkit/emitter/hooks';
 import type { EndpointLog } from '@aepkit/endpoint';
 import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
-import { after, backgroundTimers, BoundedMap } from '@aepkit/envelope/internal';
+import { after, backgroundTimers, BoundedMap } from '@aepkit/utils';
 import type { Connection, Hub, PeerConnection, Sink } from '@aepkit/hub';
 
 import type { HookIngest } from './ingest.js';

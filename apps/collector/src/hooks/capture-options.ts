@@ -3,8 +3,7 @@ import { homedir } from 'node:os';
 
 import type { CollectorValues } from '@aepkit/config';
 import { type AdapterOptions, type Ceilings, lowerCeilings, resolveCeilings } from '@aepkit/emitter/hooks';
-import { type Capture, CAPTURES } from '@aepkit/envelope';
-import { isCapture } from '@aepkit/envelope/internal';
+import { type Capture, CAPTURES, isCapture } from '@aepkit/envelope';
 import { createRedactor } from '@aepkit/redaction';
 
 /** Settings for capture levels and redaction, from the collector or the environment of a hook. `capture` is any string, because a hook passes it unchecked. */

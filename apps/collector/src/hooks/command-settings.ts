@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { ignoreErrors } from '@aepkit/envelope/internal';
-import { makeFolder, replaceFile } from '@aepkit/spool/files';
+import { ignoreErrors } from '@aepkit/utils';
+import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 /**
  * Settings that a hook command obeys while no collector runs. The command has no time to read the collector's settings file, so the collector

@@ -1,6 +1,6 @@
 import { AdapterError, type HookAdapter, type HookRecord, mayBeSilent } from '@aepkit/emitter/hooks';
 import { type AepEvent, EnvelopeError, type WireEvent } from '@aepkit/envelope';
-import { BoundedMap, groupAdjacent, ownString } from '@aepkit/envelope/internal';
+import { BoundedMap, groupAdjacent, ownString } from '@aepkit/utils';
 import type { History } from '@aepkit/history';
 import { type Hub, HubError, type Ingress, type PeerConnection } from '@aepkit/hub';
 

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 
 import { AdapterError, type AdapterErrorCode, type HookRecord, type ReadOptions } from '@aepkit/emitter/hooks';
-import { serial } from '@aepkit/envelope/internal';
+import { serial } from '@aepkit/utils';
 
 import type { CaptureSettings } from './capture-options.js';
 

@@ -7,8 +7,9 @@ import { bodyReader } from '@aepkit/binding-http/server';
 import { AdapterError, type HookAdapter, parsePayload } from '@aepkit/emitter/hooks';
 import { json, RouteError, type RouteHandler } from '@aepkit/endpoint';
 import { createOwnerToken, localUrl, removeOwnerToken, writeOwnerToken } from '@aepkit/endpoint/owner-token';
-import { ignoreErrors, isCapture, own } from '@aepkit/envelope/internal';
-import { makeFolder } from '@aepkit/spool/files';
+import { ignoreErrors, own } from '@aepkit/utils';
+import { isCapture } from '@aepkit/envelope';
+import { makeFolder } from '@aepkit/utils/files';
 import type { Context } from 'hono';
 
 import type { LiveSettings } from '../live-settings.js';

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 
 import { collectorSettings, type CollectorValues } from '@aepkit/config';
 import { EndpointError, explained } from '@aepkit/endpoint';
-import { errorCode } from '@aepkit/spool/files';
+import { errorCode } from '@aepkit/utils/files';
 
 import { captureOptions } from './capture-options.js';
 

@@ -7,8 +7,8 @@ import type { Principal } from '@aepkit/access';
 import { collectorSettings } from '@aepkit/config';
 import { hookFolder } from '@aepkit/config/folders';
 import { createApp, type EndpointLog, type RouteHandler } from '@aepkit/endpoint';
-import { systemTimers, within } from '@aepkit/envelope/internal';
-import { makeFolder } from '@aepkit/spool/files';
+import { systemTimers, within } from '@aepkit/utils';
+import { makeFolder } from '@aepkit/utils/files';
 import { getRequestListener } from '@hono/node-server';
 
 import { readError } from '../api/api.js';

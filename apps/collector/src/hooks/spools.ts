@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { CollectorValues } from '@aepkit/config';
 import type { EndpointLog } from '@aepkit/endpoint';
-import { backgroundTimers, delay, ignoreErrors, own, serial } from '@aepkit/envelope/internal';
+import { backgroundTimers, delay, ignoreErrors, own, serial } from '@aepkit/utils';
 import type { Ingress } from '@aepkit/hub';
 import { hasLines, openSpool } from '@aepkit/spool';
 import { targetName } from '@aepkit/spool/place';

@@ -1,6 +1,7 @@
 import type { CollectorValues } from '@aepkit/config';
 import { type EndpointLog, RouteError } from '@aepkit/endpoint';
-import { backgroundTimers, bearer, delay } from '@aepkit/envelope/internal';
+import { backgroundTimers, delay } from '@aepkit/utils';
+import { bearer } from '@aepkit/utils/http';
 
 import { Secrets } from '../secrets.js';
 import type { Message } from './message.js';

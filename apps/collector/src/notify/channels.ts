@@ -2,8 +2,9 @@ import { spawn } from 'node:child_process';
 import { createHmac } from 'node:crypto';
 
 import type { CollectorValues } from '@aepkit/config';
-import { bearer, CodedError } from '@aepkit/envelope/internal';
-import { errorCode } from '@aepkit/spool/files';
+import { bearer } from '@aepkit/utils/http';
+import { CodedError } from '@aepkit/utils';
+import { errorCode } from '@aepkit/utils/files';
 
 import type { Message } from './message.js';
 import { signingKey } from './settings.js';

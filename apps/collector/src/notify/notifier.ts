@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { CollectorValues } from '@aepkit/config';
 import { anyObject, list, object, string, stringOrNull } from '@aepkit/console/schemas';
 import { type Lifecycle, RouteError } from '@aepkit/endpoint';
-import { backgroundTimers, delay } from '@aepkit/envelope/internal';
+import { backgroundTimers, delay } from '@aepkit/utils';
 
 import type { CollectorContext } from '../api/api.js';
 import { readStrings } from '../api/parameters.js';

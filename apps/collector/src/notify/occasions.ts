@@ -1,5 +1,5 @@
 import { type Request, type SessionActivity, statusOf, type Turn } from '@aepkit/activity';
-import { backgroundTimers, BoundedMap, delay } from '@aepkit/envelope/internal';
+import { backgroundTimers, BoundedMap, delay } from '@aepkit/utils';
 import type { History, SessionSummary } from '@aepkit/history';
 
 /** A reason to notify a person: a question that waits, or the end of a turn. */

@@ -3,7 +3,7 @@ import { cwdOf, type Transcript, TRANSCRIPT_FORMATS, transcriptLines } from '@ae
 import type { ImportProgress } from '@aepkit/console/schemas';
 import { AdapterError, callKey, type Ceilings, type HookAdapter, type TranscriptStep } from '@aepkit/emitter/hooks';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
-import { elementsOf, own, ownString } from '@aepkit/envelope/internal';
+import { elementsOf, own, ownString } from '@aepkit/utils';
 import type { History } from '@aepkit/history';
 import type { Ingress } from '@aepkit/hub';
 

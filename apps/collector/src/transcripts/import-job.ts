@@ -9,7 +9,7 @@ import { findTranscripts, type Transcript, TRANSCRIPT_FORMATS } from '@aepkit/ag
 import { isInFolder } from '@aepkit/config/folders';
 import type { FoundTranscripts, ImportProgress } from '@aepkit/console/schemas';
 import type { EndpointLog } from '@aepkit/endpoint';
-import { errorCode, replaceFile } from '@aepkit/spool/files';
+import { errorCode, replaceFile } from '@aepkit/utils/files';
 
 import { importedFile } from '../data-folder.js';
 import { importFile, isQuiet, startOf, type TranscriptParts } from './import-file.js';

@@ -3,8 +3,8 @@ import { QUIET_AFTER_MS } from '@aepkit/activity';
 import { followedTranscript, helperTranscripts, readTranscript, type Transcript, TRANSCRIPT_FORMATS, transcriptAt } from '@aepkit/agents/transcripts';
 import type { HookRecord, TranscriptReader, TranscriptStep } from '@aepkit/emitter/hooks';
 import type { EndpointLog } from '@aepkit/endpoint';
-import type { AepEvent, WireEvent } from '@aepkit/envelope';
-import { backgroundTimers, BoundedMap, delay, systemTimers, timeMs } from '@aepkit/envelope/internal';
+import { type AepEvent, type WireEvent, timeMs } from '@aepkit/envelope';
+import { backgroundTimers, BoundedMap, delay, systemTimers } from '@aepkit/utils';
 
 import { Slices } from '../slices.js';
 import { eventsOf, FROM_TRANSCRIPTS, type TranscriptParts } from './import-file.js';

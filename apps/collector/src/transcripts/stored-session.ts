@@ -1,6 +1,6 @@
 import { isCallKey } from '@aepkit/emitter/hooks';
-import type { AepEvent } from '@aepkit/envelope';
-import { ownString, timeMs } from '@aepkit/envelope/internal';
+import { type AepEvent, timeMs } from '@aepkit/envelope';
+import { ownString } from '@aepkit/utils';
 import type { History, StoredEvent } from '@aepkit/history';
 
 /** The first ten characters of an id are its time. Events from transcripts have zeros there: see `callKey` in `@aepkit/emitter/hooks`. */

@@ -6,8 +6,9 @@ import { isLoopbackHost } from '@aepkit/access';
 import type { CollectorValues } from '@aepkit/config';
 import { explained } from '@aepkit/endpoint';
 import type { Capture, WireEvent } from '@aepkit/envelope';
-import { bearer, CodedError, endpointUrl, parseRetryAfter, responseObject, systemTimers, withDeadline } from '@aepkit/envelope/internal';
-import { readPrivateFile } from '@aepkit/spool/files';
+import { bearer, endpointUrl, parseRetryAfter, responseObject } from '@aepkit/utils/http';
+import { CodedError, systemTimers, withDeadline } from '@aepkit/utils';
+import { readPrivateFile } from '@aepkit/utils/files';
 
 /** Request header of an uplink: `<id> <after> <through>`. The request has the Events of collector `id` after the offset `after`, up to and including `through`. */
 export const UPLINK_HEADER = 'aep-uplink';

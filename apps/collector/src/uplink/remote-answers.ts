@@ -4,7 +4,8 @@ import { connectSocket, type SocketClient } from '@aepkit/binding-ws/client';
 import { DEFAULT_ACK_WINDOW_MS } from '@aepkit/control';
 import type { EndpointContext } from '@aepkit/endpoint';
 import type { WireEvent } from '@aepkit/envelope';
-import { BoundedMap, defined, isTemporaryStatus } from '@aepkit/envelope/internal';
+import { BoundedMap, defined } from '@aepkit/utils';
+import { isTemporaryStatus } from '@aepkit/utils/http';
 import type { PeerConnection } from '@aepkit/hub';
 
 import { isAnswerable, RESPOND } from '../hooks/approvals.js';

@@ -4,7 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { object, orNull, UPLINK_STATE, type UplinkState } from '@aepkit/console/schemas';
 import type { EndpointLog, Lifecycle } from '@aepkit/endpoint';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
-import { backoffMs, delay, systemTimers, Wakeup, within } from '@aepkit/envelope/internal';
+import { backoffMs } from '@aepkit/utils/http';
+import { delay, systemTimers, Wakeup, within } from '@aepkit/utils';
 import type { History } from '@aepkit/history';
 import { gate } from '@aepkit/taxonomy';
 

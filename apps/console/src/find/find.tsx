@@ -1,5 +1,5 @@
 // The view "Find". Its headings call a hit a "place". The condition `place` is the part of an Event that has the words, such as its prompt.
-import { after, systemTimers } from '@aepkit/envelope/internal';
+import { after, systemTimers } from '@aepkit/utils';
 import { computed, type Signal, useSignal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 

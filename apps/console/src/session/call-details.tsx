@@ -1,5 +1,5 @@
 // The right column in the view of a session: one call in full.
-import { ownString } from '@aepkit/envelope/internal';
+import { ownString } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
 import { type Call, type Cost, eventPath, type Payload, type Session, type StoredEvent, type Turn } from '../api.js';

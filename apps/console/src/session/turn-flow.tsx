@@ -1,5 +1,5 @@
 // The middle column in the view of a session: one turn from its prompt to its answer.
-import { ownString } from '@aepkit/envelope/internal';
+import { ownString } from '@aepkit/utils';
 import { type Signal, useSignal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 

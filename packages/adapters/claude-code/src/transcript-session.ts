@@ -1,6 +1,6 @@
 import { type AnswerTokens, branchEvent, countOf, firstString, type HookEvent, messageText, objects, own, ownString, transcriptStep, type TranscriptStep, usageEvent } from '@aepkit/emitter/hooks';
 import type { JsonObject } from '@aepkit/envelope';
-import { BoundedMap, isObject } from '@aepkit/envelope/internal';
+import { BoundedMap, isObject } from '@aepkit/utils';
 
 import { AGENT } from './adapter.js';
 

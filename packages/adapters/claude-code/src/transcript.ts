@@ -1,5 +1,5 @@
 import { firstString, type HelperFiles, ownString, parsePayload, timeOf, type TranscriptFormat, type TranscriptReader, type TranscriptStep } from '@aepkit/emitter/hooks';
-import { BoundedMap, ignoreErrors, isObject } from '@aepkit/envelope/internal';
+import { BoundedMap, ignoreErrors, isObject } from '@aepkit/utils';
 
 import { TranscriptSession } from './transcript-session.js';
 

@@ -1,5 +1,4 @@
-import type { AdapterDefinition, Coverage, HookCall, HookEvent, HookSettings } from '@aepkit/emitter/hooks';
-import { commonHooks, commonTool, defineAdapter, firstString, own, permissionOutput, permissionRequest } from '@aepkit/emitter/hooks';
+import { type AdapterDefinition, type Coverage, type HookCall, type HookEvent, type HookSettings, commonHooks, commonTool, defineAdapter, firstString, own, permissionOutput, permissionRequest } from '@aepkit/emitter/hooks';
 
 /** Name of the agent on every Event, and in its own Event types: `x.codex.…`. */
 export const AGENT = 'codex';

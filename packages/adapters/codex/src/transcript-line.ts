@@ -1,7 +1,7 @@
 // Reads tool calls and tokens from single lines of a Codex transcript.
 import { countOf, own, ownString } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
-import { ignoreErrors } from '@aepkit/envelope/internal';
+import { ignoreErrors } from '@aepkit/utils';
 
 /** A call of a tool, with the name and input that hooks report. */
 export interface ToolUse {

@@ -1,8 +1,7 @@
 // Turns the lines of a transcript into steps: the hook calls that would have reported the same.
-import type { HelperFiles, HookEvent, TranscriptFormat, TranscriptReader, TranscriptStep } from '@aepkit/emitter/hooks';
-import { branchEvent, errorEvent, objects, own, ownString, parsePayload, timeOf, transcriptStep, usageEvent } from '@aepkit/emitter/hooks';
+import { type HelperFiles, type HookEvent, type TranscriptFormat, type TranscriptReader, type TranscriptStep, branchEvent, errorEvent, objects, own, ownString, parsePayload, timeOf, transcriptStep, usageEvent } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
-import { BoundedMap, ignoreErrors } from '@aepkit/envelope/internal';
+import { BoundedMap, ignoreErrors } from '@aepkit/utils';
 
 import { AGENT } from './adapter.js';
 import { addedTokens, callIn, type CallOutcome, outcomeOfItem, statusOfOutput, type Tokens, tokensIn, type ToolUse } from './transcript-line.js';

@@ -1,8 +1,7 @@
 // Turns the session files of Gemini CLI into steps: the calls that its hooks would have sent. A record is one message in such a file.
-import type { HelperFiles, HookEvent, TranscriptFormat, TranscriptReader, TranscriptStep } from '@aepkit/emitter/hooks';
-import { countOf, errorEvent, messageText, objects, own, ownString, parsePayload, timeOf, transcriptStep, usageEvent } from '@aepkit/emitter/hooks';
+import { type HelperFiles, type HookEvent, type TranscriptFormat, type TranscriptReader, type TranscriptStep, countOf, errorEvent, messageText, objects, own, ownString, parsePayload, timeOf, transcriptStep, usageEvent } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
-import { BoundedMap, ignoreErrors, isObject, utf8Length } from '@aepkit/envelope/internal';
+import { BoundedMap, ignoreErrors, isObject, utf8Length } from '@aepkit/utils';
 
 import { AGENT } from './adapter.js';
 

@@ -1,6 +1,6 @@
 import { countOf, own, ownString, type PluginHost, type SessionCalls } from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/envelope/internal';
+import { BoundedMap } from '@aepkit/utils';
 
 import { endAnswer, endTool, noteError, textIn } from './messages.js';
 

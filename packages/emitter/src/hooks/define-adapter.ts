@@ -1,8 +1,8 @@
 // Builds an adapter from a table of hooks. An adapter handles a hook call in two steps, which can run in different processes:
 // 1. `read` maps the payload to a record, and removes content above the capture level. It needs no state.
 // 2. `place` gives the Events of the record their ids, positions and links. It needs the session.
-import { captureOf, createId as createUlid, type JsonObject, sourceUri, type WireEvent } from '@aepkit/envelope';
-import { BoundedMap, checkLimit, defined, timeMs } from '@aepkit/envelope/internal';
+import { captureOf, createId as createUlid, type JsonObject, sourceUri, type WireEvent, timeMs } from '@aepkit/envelope';
+import { BoundedMap, checkLimit, defined } from '@aepkit/utils';
 import { createRedactor } from '@aepkit/redaction';
 
 import { ceilingOf, lowerCeilings, lowerLevel, resolveCeilings } from '../ceilings.js';

@@ -1,6 +1,6 @@
 // Reads the payload of a hook call, which is untrusted JSON.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import { isCount } from '@aepkit/envelope/internal';
+import { isCount } from '@aepkit/utils';
 import { createRedactor } from '@aepkit/redaction';
 import type { Redactor } from '@aepkit/taxonomy';
 

@@ -1,6 +1,6 @@
 // The Events of a hook call before they have ids and positions. To lower an Event means to remove content above its capture level.
 import { type Capture, digest, type JsonObject, type JsonValue, type Severity } from '@aepkit/envelope';
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 import { gateData, lowerData, type Redactor } from '@aepkit/taxonomy';
 
 import { ceilingOf, type Ceilings } from '../ceilings.js';

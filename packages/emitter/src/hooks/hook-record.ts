@@ -1,6 +1,6 @@
 // A record is a hook call in the form that the hook command sends to the collector, or stores in a spool.
 import { type Capture, CAPTURES, type JsonObject, SEVERITIES } from '@aepkit/envelope';
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 
 import { ceilingOf, type Ceilings, lowerCeilings, lowerLevel } from '../ceilings.js';
 import { objects, own } from '../members.js';

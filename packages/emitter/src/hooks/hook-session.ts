@@ -1,5 +1,5 @@
 import { type AepEvent, digest, type Position, sourceUri, type WireEvent, wireEvent } from '@aepkit/envelope';
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 
 import { type EventInfo, isFinal, type OpenCall, type OpenRequest, RUN_ENDS, SessionState, startsUnit } from '../session-state.js';
 import type { RecordedEvent } from './hook-event.js';

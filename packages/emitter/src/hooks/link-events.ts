@@ -2,7 +2,7 @@
 // drops duplicates, and adds the missing ends.
 // A run is a turn. A call is a tool call. A request is a question to a person. `none` is the capture level without any `data`.
 import { digest, type JsonObject, type WireEvent } from '@aepkit/envelope';
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 import { gateData } from '@aepkit/taxonomy';
 
 import { ceilingOf } from '../ceilings.js';

@@ -1,4 +1,4 @@
-import { endOfString, ignoreErrors } from '@aepkit/envelope/internal';
+import { endOfString, ignoreErrors } from '@aepkit/utils';
 
 import { AdapterError } from './errors.js';
 

@@ -1,7 +1,7 @@
 // A record of version 2 has a list of steps. The member `do` of a step is its kind.
 // `end-calls` ends open calls, and `answer` answers a form. Any other kind, such as `emit`, adds the `event` of the step.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 
 import { isObject, objects, own } from '../members.js';
 import { membersOf } from './hook-call.js';

@@ -1,5 +1,5 @@
 import type { JsonValue } from '@aepkit/envelope';
-import { BoundedMap } from '@aepkit/envelope/internal';
+import { BoundedMap } from '@aepkit/utils';
 
 import type { CommonHook } from './common-hooks.js';
 import { type AnswerTokens, transcriptStep, type TranscriptStep } from './transcript.js';

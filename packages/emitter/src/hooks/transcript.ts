@@ -1,5 +1,5 @@
 import type { JsonObject } from '@aepkit/envelope';
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 
 import { MAX_IDENTIFIER_LENGTH } from '../members.js';
 import type { HookEvent } from './hook-event.js';

@@ -1,5 +1,5 @@
 import type { JsonObject } from '@aepkit/envelope';
-import { own } from '@aepkit/envelope/internal';
+import { own } from '@aepkit/utils';
 
 /** Member of `capabilities.experimental` in which endpoints of aepkit state their chain. */
 export const CHAIN_MEMBER = 'aepkit.chain';

@@ -5,7 +5,8 @@ import type { Principal } from '@aepkit/access';
 import type { Discovery } from '@aepkit/binding-http/client';
 import type { SavedPosition } from '@aepkit/binding-sse/client';
 import type { WireEvent } from '@aepkit/envelope';
-import { backoffMs, coalesced, delay, systemTimers } from '@aepkit/envelope/internal';
+import { backoffMs } from '@aepkit/utils/http';
+import { coalesced, delay, systemTimers } from '@aepkit/utils';
 import { type Hub, HubError } from '@aepkit/hub';
 
 import { EndpointError, reason } from '../errors.js';

@@ -3,7 +3,7 @@ import { discover, DiscoverError, type Discovery } from '@aepkit/binding-http/cl
 import { type PositionStore, type SavedPosition, SseConsumer, type SseItem } from '@aepkit/binding-sse/client';
 import { connectSocket, type SocketItem } from '@aepkit/binding-ws/client';
 import { SUPPORTED_VERSIONS } from '@aepkit/envelope';
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 
 import { type OwnChain, readChain } from './chain.js';
 import { unusable, type Upstream } from './load-upstreams.js';

@@ -1,7 +1,7 @@
 // Made by scripts/generate.mjs from the payload table. Do not edit.
 // @ts-nocheck
 import { isRfc3339 } from '@aepkit/envelope';
-import { isObject } from '@aepkit/envelope/internal';
+import { isObject } from '@aepkit/utils';
 
 import { type IssueList, report } from '../payload-issue.js';
 

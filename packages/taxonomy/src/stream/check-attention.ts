@@ -1,6 +1,6 @@
 // Stream rules for `attention.*` Events, with which an agent asks a person and reports the answer.
 import { type AepEvent, captureOf, captureRank, comparePositions, type JsonValue } from '@aepkit/envelope';
-import { isObject, memberPath, own, ownString } from '@aepkit/envelope/internal';
+import { isObject, memberPath, own, ownString } from '@aepkit/utils';
 
 import { type FormField, formOf, isChoice, isStructuralAnswer } from '../form.js';
 import type { StreamIssue } from './stream-issue.js';

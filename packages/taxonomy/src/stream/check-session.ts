@@ -1,7 +1,7 @@
 // Stream rules within a session: the order of positions, starts and ends, and the acknowledgements (acks) of commands.
 // The `key` of a session includes its source. `nameKey` does not, because the source of a command is its sender.
-import { type AepEvent, comparePositions, type JsonValue } from '@aepkit/envelope';
-import { isAck, own } from '@aepkit/envelope/internal';
+import { type AepEvent, comparePositions, type JsonValue, isAck } from '@aepkit/envelope';
+import { own } from '@aepkit/utils';
 
 import { type Check, keyOf, quoted, shortened, type StreamState } from './stream-state.js';
 

@@ -1,5 +1,5 @@
-import { type AepEvent, CORE_ATTRIBUTES, digest, type JsonObject } from '@aepkit/envelope';
-import { BoundedMap, ignoreErrors, resolveLimits, type SeqPosition } from '@aepkit/envelope/internal';
+import { type AepEvent, CORE_ATTRIBUTES, digest, type JsonObject, type SeqPosition } from '@aepkit/envelope';
+import { BoundedMap, ignoreErrors, resolveLimits } from '@aepkit/utils';
 
 import type { FormField } from '../form.js';
 import type { StreamIssue, StreamIssueCode } from './stream-issue.js';

@@ -1,5 +1,5 @@
 import { type AepEvent, isCommand, positionOf } from '@aepkit/envelope';
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 
 import { typeEntry } from '../registry.js';
 import { checkAttention, checkAttentionLinks, openRequests } from './check-attention.js';

@@ -1,4 +1,4 @@
-import { defined } from '@aepkit/envelope/internal';
+import { defined } from '@aepkit/utils';
 
 /** Capture level that a payload member can require. `none` is missing, because there is no payload at `none`. */
 export type GatedLevel = 'metadata' | 'redacted' | 'full';

@@ -1,7 +1,7 @@
 // A producer sends a message to a queue, and the queue delivers it to one consumer that has "credit", which means that it has asked for more.
 // The consumer answers with a report of the "levels" that the message reaches. When that report ends, the message is "settled": the queue
 // removes it if it has reached the level Processed, and otherwise delivers it again. A producer can ask the queue for such a report too.
-import { checkLimit } from '@aepkit/envelope/internal';
+import { checkLimit } from '@aepkit/utils';
 import { APPLICATION_LEVEL_FLOOR, type DataFrame, DEFAULT_BROKER_LIMITS, LEVEL, type Uint } from '@aepkit/weida-codec';
 
 import { ByteBudget, type Client, type Endpoint, type Endpoints, MESSAGE_OVERHEAD_BYTES } from '../endpoints.js';

@@ -1,4 +1,4 @@
-import { checkInteger, coalesced } from '@aepkit/envelope/internal';
+import { checkInteger, coalesced } from '@aepkit/utils';
 import { DEFAULT_BROKER_LIMITS, LEVEL } from '@aepkit/weida-codec';
 
 import { toWeidaError, WeidaError } from '../errors.js';

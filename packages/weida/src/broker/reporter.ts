@@ -1,4 +1,4 @@
-import { coalesced } from '@aepkit/envelope/internal';
+import { coalesced } from '@aepkit/utils';
 import { type CursorRecord, encodeRecord, type Uint } from '@aepkit/weida-codec';
 
 import { encodeHead } from '../payload.js';

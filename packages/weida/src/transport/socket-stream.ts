@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 
-import { after, systemTimers, Wakeup } from '@aepkit/envelope/internal';
+import { after, systemTimers, Wakeup } from '@aepkit/utils';
 import { encodePipeChunk, PipeReader, type StreamRole } from '@aepkit/weida-codec';
 
 import { fromWire, toWeidaError, type WeidaError } from '../errors.js';

@@ -1,4 +1,4 @@
-import { after, systemTimers } from '@aepkit/envelope/internal';
+import { after, systemTimers } from '@aepkit/utils';
 import { APPLICATION_CODE, type StreamRole } from '@aepkit/weida-codec';
 
 import { errorOf, type Failure, WeidaError } from '../errors.js';

@@ -2,7 +2,7 @@
 import { writeSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
-import { ignoreErrors } from '@aepkit/envelope/internal';
+import { ignoreErrors } from '@aepkit/utils';
 
 import { WeidaError } from '../errors.js';
 import type { PeerIdentity } from './link.js';

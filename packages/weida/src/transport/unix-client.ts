@@ -5,7 +5,7 @@
 // - `reverse`: one for each message from the server. A server cannot connect, so a subscriber opens these in advance and "parks" them.
 import { createConnection, type Socket } from 'node:net';
 
-import { backgroundTimers, delay } from '@aepkit/envelope/internal';
+import { backgroundTimers, delay } from '@aepkit/utils';
 import { encodeLocalPreamble, GROUP_TOKEN_BYTES, type StreamRole } from '@aepkit/weida-codec';
 
 import { ignoreError, WeidaError } from '../errors.js';

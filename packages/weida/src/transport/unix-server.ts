@@ -7,7 +7,7 @@ import { randomBytes } from 'node:crypto';
 import { createServer, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 
-import { after, checkInteger, systemTimers } from '@aepkit/envelope/internal';
+import { after, checkInteger, systemTimers } from '@aepkit/utils';
 import { APPLICATION_CODE, belongsToGroup, decodeLocalPreamble, encodePipeChunk, GROUP_TOKEN_BYTES, type LocalCredentials, type LocalGroup, type LocalPreamble } from '@aepkit/weida-codec';
 
 import { applicationCodeOf, toWeidaError, WeidaError } from '../errors.js';

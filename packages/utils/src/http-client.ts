@@ -1,15 +1,9 @@
 // Helpers for HTTP clients: URLs, tokens, responses within a size limit, and the delay before a retry.
-import type { AepEvent, WireEvent } from '../event.js';
-import { isObject } from '../json.js';
+import { isObject } from './json.js';
 import { ignoreErrors } from './values.js';
 
 /** The part of `fetch` that clients use. */
 export type FetchLike = (url: string, init: RequestInit) => Promise<Response>;
-
-/** Returns whether an Event comes with its JSON text. An `AepEvent` may have an extension attribute named `event`, but that is never an object. */
-export function isWireEvent(event: WireEvent | AepEvent): event is WireEvent {
-  return typeof event.event === 'object' && typeof event.json === 'string';
-}
 
 /** Returns the URL of an endpoint without its fragment. Throws TypeError. The message never contains the URL, which may contain secrets. */
 export function endpointUrl(given: string | URL, schemes: readonly string[] = ['http', 'https']): URL {

@@ -1,4 +1,4 @@
-import { endOfString } from '../inspect-text.js';
+import { endOfString } from './json.js';
 
 const SPACE = 0x20;
 const QUOTE = 0x22;

@@ -2,7 +2,7 @@ import { getEventListeners } from 'node:events';
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
-import { defined, Fifo, serial, systemTimers, Wakeup, withDeadline, within } from '../src/internal.js';
+import { defined, Fifo, serial, systemTimers, Wakeup, withDeadline, within } from '../src/index.js';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { queryParameters } from '../../src/internal.js';
+import { queryParameters } from '../src/http.js';
 
 const NAMES = ['filter', 'from', 'access_token'] as const;
 const read = (query: string): unknown => Object.fromEntries(queryParameters(`http://h/stream${query}`, NAMES, 'invalid-filter'));

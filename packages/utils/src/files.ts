@@ -1,4 +1,4 @@
-// Entry `@aepkit/spool/files`: file operations that other packages use, too.
+// Entry `@aepkit/utils/files`: private folders and files. It needs Node.
 import { closeSync, constants, fstatSync, mkdirSync, openSync, readFileSync, type Stats, statSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
@@ -84,7 +84,7 @@ export function isPrivate({ mode, uid }: Pick<Stats, 'mode' | 'uid'>): boolean {
  * Reads a file with secrets. Rejects if another user owns it or can read it, if it is too large, or if it is not a file.
  * Also rejects with the errors of the file system.
  */
-// oxlint-disable-next-line typescript/require-await -- to start the threads for asynchronous reading would cost each hook command 4 ms
+// eslint-disable-next-line @typescript-eslint/require-await -- to start the threads for asynchronous reading would cost each hook command 4 ms
 export async function readPrivateFile(path: string, maxBytes = 1_048_576): Promise<string> {
   // Without `O_NONBLOCK`, opening a pipe would wait for its other end. On Windows that flag is undefined, which counts as 0.
   const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { BoundedMap } from '../../src/internal.js';
+import { BoundedMap } from '../src/index.js';
 
 const KEYS = ['a', 'b', 'c', 'd', 'e', '__proto__'];
 

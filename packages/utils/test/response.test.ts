@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { responseObject, responseText } from '../../src/internal.js';
+import { responseObject, responseText } from '../src/http.js';
 
 /** A response that arrives byte by byte. */
 function slowly(text: string): Response {

@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { chmod, chown, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 
-import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
 import { makeFolder, readPrivateFile, replaceFile } from '../src/files.js';
+import { tempDir } from './temp-dir.js';
 
 const modeOf = async (path: string): Promise<number> => (await stat(path)).mode & 0o777;
 

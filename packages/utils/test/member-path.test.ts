@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { memberPath } from '../../src/internal.js';
+import { memberPath } from '../src/index.js';
 
 describe('memberPath', () => {
   it.each([

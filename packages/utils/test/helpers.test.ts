@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
-import { after, backgroundTimers, backoffMs, checkDuration, checkInteger, checkLimit, delay, MAX_TIMER_MS, parseRetryAfter, resolveLimits, systemTimers, utf8Length } from '../../src/internal.js';
+import { after, backgroundTimers, checkDuration, checkInteger, checkLimit, delay, MAX_TIMER_MS, resolveLimits, systemTimers, utf8Length } from '../src/index.js';
+import { backoffMs, parseRetryAfter } from '../src/http.js';
 
 describe('numeric options', () => {
   it('checkLimit and checkInteger accept whole numbers, and Infinity if the limit can be turned off', () => {

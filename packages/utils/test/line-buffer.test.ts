@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { LineBuffer } from '../src/internal.js';
+import { LineBuffer } from '../src/index.js';
 
 it('LineBuffer joins copies of its parts', () => {
   const [buffer, part] = [new LineBuffer(Infinity), Uint8Array.of(1, 2)];

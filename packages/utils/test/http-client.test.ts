@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { bearer, endpointUrl } from '../src/internal.js';
+import { bearer, endpointUrl } from '../src/http.js';
 
 describe('endpointUrl', () => {
   it.each([

@@ -1,0 +1,2 @@
+export { backoffMs, bearer, endpointUrl, type FetchLike, isTemporaryStatus, parseRetryAfter, responseObject, responseText } from './http-client.js';
+export { queryParameters, type RejectedRequest, RouteError } from './http-server.js';
