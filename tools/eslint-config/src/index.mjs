@@ -1,0 +1,102 @@
+import js from '@eslint/js';
+import stylistic from '@stylistic/eslint-plugin';
+import { defineConfig, globalIgnores } from 'eslint/config';
+import importSort from 'eslint-plugin-simple-import-sort';
+import globals from 'globals';
+import tseslint from 'typescript-eslint';
+
+import { layerRule } from './layer-rule.mjs';
+
+const SCRIPTS = ['**/*.{js,mjs}'];
+const SOURCES = ['{apps,packages}/**/src/**'];
+const TESTS = ['**/test/**', '**/bench/**', 'tools/testkit/**'];
+
+/** Ways to pack several steps into one line. */
+const PACKED = [
+  {
+    selector: ':not(ExpressionStatement, ForStatement) > AssignmentExpression',
+    message: 'Give an assignment its own statement.',
+  },
+  {
+    selector: 'VariableDeclarator[id.type="ArrayPattern"][init.type="ArrayExpression"]',
+    message: 'Declare one variable per statement.',
+  },
+  {
+    selector: 'TSTupleType[elementTypes.length>1]:not(:has(> TSNamedTupleMember, > TSRestType))',
+    message: 'Name the members of a tuple, or use an object.',
+  },
+];
+
+const WILDCARD_EXPORTS = {
+  selector: 'ExportAllDeclaration, ExportDefaultDeclaration',
+  message: 'List exports by name.',
+};
+
+/** The lint rules of the workspace. Prettier owns the layout. */
+export const config = defineConfig(
+  globalIgnores(['**/dist/', '**/generated/', '**/recordings/']),
+  js.configs.recommended,
+  tseslint.configs.strictTypeChecked,
+  tseslint.configs.stylisticTypeChecked,
+  {
+    linterOptions: { reportUnusedDisableDirectives: 'error' },
+    languageOptions: { parserOptions: { projectService: true } },
+    plugins: {
+      '@stylistic': stylistic,
+      'simple-import-sort': importSort,
+      aepkit: { rules: { layers: layerRule } },
+    },
+    rules: {
+      complexity: ['warn', { max: 15, variant: 'modified' }],
+      curly: ['error', 'multi-line'],
+      eqeqeq: 'error',
+      // Protocols and terminals are about control characters.
+      'no-control-regex': 'off',
+      'no-duplicate-imports': ['error', { allowSeparateTypeImports: true }],
+      'no-nested-ternary': 'warn',
+      'no-restricted-syntax': ['warn', ...PACKED],
+      'no-sequences': ['warn', { allowInParentheses: false }],
+      'simple-import-sort/imports': 'error',
+      // Prettier does not wrap comments.
+      '@stylistic/max-len': ['warn', { code: Number.MAX_SAFE_INTEGER, comments: 100, ignoreUrls: true }],
+      '@typescript-eslint/consistent-type-imports': ['error', { fixStyle: 'inline-type-imports' }],
+      '@typescript-eslint/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true, ignoreVoidOperator: true }],
+      '@typescript-eslint/no-unnecessary-condition': ['error', { allowConstantLoopConditions: 'only-allowed-literals' }],
+      '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
+      '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true, allowBoolean: true }],
+      '@typescript-eslint/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
+    },
+  },
+  {
+    files: SOURCES,
+    rules: {
+      'aepkit/layers': 'error',
+      'no-console': 'error',
+      'no-restricted-syntax': ['warn', ...PACKED, WILDCARD_EXPORTS],
+    },
+  },
+  {
+    // Tests build wrong values on purpose, and a failed assertion about `undefined` is a fine result.
+    files: TESTS,
+    rules: {
+      'no-loss-of-precision': 'off',
+      'no-restricted-syntax': 'off',
+      'no-sparse-arrays': 'off',
+      'no-unsafe-optional-chaining': 'off',
+      '@typescript-eslint/no-empty-function': 'off',
+      '@typescript-eslint/no-non-null-assertion': 'off',
+      '@typescript-eslint/no-unsafe-argument': 'off',
+      '@typescript-eslint/no-unsafe-assignment': 'off',
+      '@typescript-eslint/no-unsafe-call': 'off',
+      '@typescript-eslint/no-unsafe-member-access': 'off',
+      '@typescript-eslint/no-unsafe-return': 'off',
+      '@typescript-eslint/require-await': 'off',
+      '@typescript-eslint/unbound-method': 'off',
+    },
+  },
+  {
+    files: [...SCRIPTS, 'vitest.config.ts'],
+    extends: [tseslint.configs.disableTypeChecked],
+    languageOptions: { globals: { ...globals.node, ...globals.browser } },
+  },
+);

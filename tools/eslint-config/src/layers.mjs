@@ -1,0 +1,62 @@
+import { existsSync, readdirSync } from 'node:fs';
+
+/** Returns the names of the packages in `packages/adapters` or `packages/plugins`. */
+function family(folder, prefix) {
+  const url = new URL(`../../../packages/${folder}`, import.meta.url);
+  return existsSync(url) ? readdirSync(url).map((name) => prefix + name) : [];
+}
+
+/**
+ * The packages from the bottom up. A package may import those that come earlier in this list, and
+ * none of its own line. `pure` packages reach no module of Node. They import only pure packages and
+ * the `pureEntries` of others.
+ */
+export const LAYERS = [
+  { packages: ['utils'], pureEntries: ['utils', 'utils/http'] },
+  { pure: true, packages: ['envelope'] },
+  {
+    pure: true,
+    packages: ['taxonomy', 'activity', 'prices', 'attr-match', 'redaction', 'replay-buffer', 'resume', 'weida-codec', 'subscription-model'],
+  },
+  { packages: ['access', 'config', 'spool', 'weida'] },
+  { packages: ['hub'] },
+  { packages: ['control'] },
+  { packages: ['history'] },
+  { packages: ['history-postgres'] },
+  { packages: ['binding-jsonl', 'binding-http', 'binding-sse', 'binding-ws'] },
+  { packages: ['emitter'], pureEntries: ['emitter/hooks'] },
+  { pure: true, packages: family('adapters', 'adapter-') },
+  { packages: ['agents'] },
+  { packages: ['endpoint'] },
+];
+
+/** Packages that our bindings may use. Other people's bindings can use the same. */
+const BINDING_IMPORTS = ['utils', 'envelope', 'access', 'spool', 'hub', 'resume'];
+
+/** Apps, and the apps that each may import. */
+const APPS = {
+  console: [],
+  collector: ['console'],
+  relay: [],
+  cli: ['console', 'collector', 'relay'],
+};
+
+/** Returns whether a package or app may import a module, such as `@aepkit/hub` or `node:fs`. */
+export function mayImport(name, specifier) {
+  const level = LAYERS.findIndex(({ packages }) => packages.includes(name));
+  const isPure = LAYERS[level]?.pure === true;
+  if (specifier.startsWith('node:')) return !isPure;
+  if (!specifier.startsWith('@aepkit/')) return true;
+
+  const entry = specifier.slice('@aepkit/'.length);
+  const [imported] = entry.split('/');
+  if (name.startsWith('binding-')) return BINDING_IMPORTS.includes(imported);
+  if (APPS[name]?.includes(imported)) return true;
+
+  // A package without a place in the list may import nothing.
+  const below = name in APPS ? LAYERS : LAYERS.slice(0, Math.max(0, level));
+  const layer = below.find(({ packages }) => packages.includes(imported));
+  if (layer === undefined) return false;
+  if (!isPure || layer.pure) return true;
+  return layer.pureEntries?.includes(entry) ?? false;
+}
