@@ -65,7 +65,8 @@ function project(root: string): TestProjectInlineConfiguration {
   };
 }
 
-// Many tests wait for processes, so use more workers than cores. Unlike `maxWorkers`, the variable reaches all projects.
+// Many tests wait for processes, so use more workers than cores. Unlike `maxWorkers`, the variable
+// reaches all projects.
 process.env.VITEST_MAX_WORKERS ??= String(availableParallelism() + 1);
 
 export default defineConfig({ test: { projects: foldersWith('test').map(project) } });

@@ -1,7 +1,21 @@
 import { FilterError, parseFilter } from '@aepkit/attr-match';
 import { formatEventId, parseEventId } from '@aepkit/binding-sse/server';
-import { EnvelopeError, checkExtensions, comparePositions, digest, parseEvent, parseJson, positionOf } from '@aepkit/envelope';
-import { StreamValidator, checkEmission, gate, validatePayload, type StreamIssueCode } from '@aepkit/taxonomy';
+import {
+  checkExtensions,
+  comparePositions,
+  digest,
+  EnvelopeError,
+  parseEvent,
+  parseJson,
+  positionOf,
+} from '@aepkit/envelope';
+import {
+  checkEmission,
+  gate,
+  type StreamIssueCode,
+  StreamValidator,
+  validatePayload,
+} from '@aepkit/taxonomy';
 
 import type { StreamFinding } from './case.js';
 import type { Implementation, Verdict } from './implementation.js';
@@ -32,9 +46,11 @@ const FINDINGS: Readonly<Partial<Record<StreamIssueCode, StreamFinding>>> = {
 export const aepkit: Implementation = {
   name: 'aepkit',
   envelope: (bytes) => verdictOf(() => parseEvent(bytes), EnvelopeError),
-  payload: (event) => (validatePayload(parseEvent(event).event).some(isError) ? 'reject' : 'accept'),
+  payload: (event) =>
+    validatePayload(parseEvent(event).event).some(isError) ? 'reject' : 'accept',
   emission: (event) => (checkEmission(parseEvent(event).event).some(isError) ? 'reject' : 'accept'),
-  extensions: (attributes) => (checkExtensions(parseJson(attributes, { bigints: true })) === undefined ? 'accept' : 'reject'),
+  extensions: (attributes) =>
+    checkExtensions(parseJson(attributes, { bigints: true })) === undefined ? 'accept' : 'reject',
   attrMatch: (text, event) => {
     const given = parseEvent(event).event;
     if (verdictOf(() => parseFilter(text), FilterError) === 'reject') return 'reject';
@@ -44,7 +60,9 @@ export const aepkit: Implementation = {
   stream: (events) => {
     const validator = new StreamValidator();
     const issues = events.flatMap((event) => validator.push(parseEvent(event).event));
-    return [...issues, ...validator.end()].filter(isError).flatMap(({ code }) => FINDINGS[code] ?? []);
+    return [...issues, ...validator.end()]
+      .filter(isError)
+      .flatMap(({ code }) => FINDINGS[code] ?? []);
   },
   digest: (value) => digest(parseJson(value)),
   order: (a, b) => {

@@ -4,7 +4,10 @@ import type { JsonValue } from '@aepkit/envelope';
 export interface CaseBase {
   /** Unique in the corpus. Starts with the area, for example `envelope/type-upper-case`. */
   readonly id: string;
-  /** Clauses of the specification that a wrong answer violates. Empty if only our interpretation requires the answer. */
+  /**
+   * Clauses of the specification that a wrong answer violates. Empty if only our interpretation
+   * requires the answer.
+   */
   readonly clauses: readonly string[];
   /** A sentence with the expected outcome, followed by the clauses in brackets. */
   readonly title: string;
@@ -26,7 +29,10 @@ export type PayloadCase = CaseBase & EventInput & { readonly verdict: 'accept' |
 export type EmissionCase = CaseBase & EventInput & { readonly verdict: 'accept' | 'reject' };
 
 /** Does an emitting library accept these extension attributes? */
-export type ExtensionsCase = CaseBase & { readonly text: string; readonly verdict: 'accept' | 'reject' };
+export type ExtensionsCase = CaseBase & {
+  readonly text: string;
+  readonly verdict: 'accept' | 'reject';
+};
 
 /** Does the filter match the Event? */
 export type AttrMatchCase = CaseBase &
@@ -75,7 +81,11 @@ export interface Place {
 }
 
 /** Which of two positions in a session comes first? */
-export type OrderCase = CaseBase & { readonly a: Place; readonly b: Place; readonly expected: 'a' | 'b' | 'same' };
+export type OrderCase = CaseBase & {
+  readonly a: Place;
+  readonly b: Place;
+  readonly expected: 'a' | 'b' | 'same';
+};
 
 /** What is the `id:` field of the SSE message? `null` if there is none. */
 export type SseIdCase = CaseBase & EventInput & { readonly expected: string | null };

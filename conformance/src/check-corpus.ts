@@ -1,4 +1,4 @@
-import { AREAS, STREAM_FINDINGS, type Area } from './case.js';
+import { type Area, AREAS, STREAM_FINDINGS } from './case.js';
 import type { CorpusFile } from './load-corpus.js';
 
 type Check = (value: unknown) => boolean;
@@ -9,7 +9,8 @@ const oneOf =
   (...words: readonly unknown[]): Check =>
   (value) =>
     words.includes(value);
-const place: Check = (value) => isObject(value) && Number.isSafeInteger(value.epoch) && Number.isSafeInteger(value.seq);
+const place: Check = (value) =>
+  isObject(value) && Number.isSafeInteger(value.epoch) && Number.isSafeInteger(value.seq);
 const levels = oneOf('none', 'metadata', 'redacted', 'full');
 const verdict = oneOf('accept', 'reject');
 const findings: Check = (value) => Array.isArray(value) && value.every(oneOf(...STREAM_FINDINGS));
@@ -28,21 +29,43 @@ const SHAPES: Readonly<Record<Area, Shape>> = {
   payload: { input: event, required: { verdict } },
   emission: { input: event, required: { verdict } },
   extensions: { required: { text, verdict } },
-  'attr-match': { input: event, required: { filter: text, verdict: oneOf('match', 'no-match', 'reject') } },
-  capture: { input: event, required: { ceiling: levels, expected: text }, optional: { verbatim: oneOf(true) } },
+  'attr-match': {
+    input: event,
+    required: { filter: text, verdict: oneOf('match', 'no-match', 'reject') },
+  },
+  capture: {
+    input: event,
+    required: { ceiling: levels, expected: text },
+    optional: { verbatim: oneOf(true) },
+  },
   stream: { required: { events: Array.isArray, expected: findings } },
-  digest: { required: { text, expected: (value) => typeof value === 'string' && /^[0-9a-f]{32}$/.test(value) } },
+  digest: {
+    required: {
+      text,
+      expected: (value) => typeof value === 'string' && /^[0-9a-f]{32}$/.test(value),
+    },
+  },
   order: { required: { a: place, b: place, expected: oneOf('a', 'b', 'same') } },
   'sse-id': { input: event, required: { expected: (value) => value === null || text(value) } },
   'last-event-id': {
-    required: { text, expected: (value) => value === null || (place(value) && isObject(value) && text(value.session)) },
+    required: {
+      text,
+      expected: (value) =>
+        value === null || (place(value) && isObject(value) && text(value.session)),
+    },
   },
 };
 
 const ID = /^[a-z-]+\/[a-z0-9]+(?:-[a-z0-9]+)*$/;
 
-/** Checks the structure of a corpus: members and types, unique ids, and clauses that exist and match the title. Returns one line per problem. */
-export function checkCorpus(files: readonly CorpusFile[], clauses: ReadonlySet<string>): readonly string[] {
+/**
+ * Checks the structure of a corpus: members and types, unique ids, and clauses that exist and match
+ * the title. Returns one line per problem.
+ */
+export function checkCorpus(
+  files: readonly CorpusFile[],
+  clauses: ReadonlySet<string>,
+): readonly string[] {
   const problems: string[] = [];
   const seen = new Set<string>();
   for (const { area, path, cases } of files) {
@@ -59,21 +82,31 @@ export function checkCorpus(files: readonly CorpusFile[], clauses: ReadonlySet<s
       }
     }
   }
-  const empty = AREAS.filter((area) => !files.some((file) => file.area === area && file.cases.length > 0));
+  const empty = AREAS.filter(
+    (area) => !files.some((file) => file.area === area && file.cases.length > 0),
+  );
   return [...problems, ...empty.map((area) => `${area}: has no case`)];
 }
 
 function checkNames(item: Item, area: Area, clauses: ReadonlySet<string>, say: Say): void {
   const { id, title, reason, clauses: named } = item;
-  if (typeof id !== 'string' || !ID.test(id) || !id.startsWith(`${area}/`)) say(`id must be ${area}/ and lower-case words`);
+  if (typeof id !== 'string' || !ID.test(id) || !id.startsWith(`${area}/`)) {
+    say(`id must be ${area}/ and lower-case words`);
+  }
   if (typeof reason !== 'string' || reason === '') say('has no reason');
   if (!Array.isArray(named) || !named.every(text)) {
     say('clauses are a list of ids');
     return;
   }
-  for (const clause of named as readonly string[]) if (!clauses.has(clause)) say(`${clause} is not a known clause`);
+  for (const clause of named as readonly string[]) {
+    if (!clauses.has(clause)) say(`${clause} is not a known clause`);
+  }
   const suffix = named.length === 0 ? '' : ` [${named.join(', ')}]`;
-  if (typeof title !== 'string' || !title.endsWith(suffix) || /\[[A-Z]-/.test(title.slice(0, title.length - suffix.length))) {
+  if (
+    typeof title !== 'string' ||
+    !title.endsWith(suffix) ||
+    /\[[A-Z]-/.test(title.slice(0, title.length - suffix.length))
+  ) {
     say('the title must end with the clauses of the case');
   }
 }
@@ -81,7 +114,9 @@ function checkNames(item: Item, area: Area, clauses: ReadonlySet<string>, say: S
 function checkShape(item: Item, shape: Shape, say: Say): void {
   const { input = {}, required, optional = {} } = shape;
   const inputs = Object.keys(input).filter((name) => name in item);
-  if (Object.keys(input).length > 0 && inputs.length !== 1) say(`has to have one of ${Object.keys(input).join(', ')}`);
+  if (Object.keys(input).length > 0 && inputs.length !== 1) {
+    say(`has to have one of ${Object.keys(input).join(', ')}`);
+  }
   const known: Readonly<Record<string, Check>> = { ...input, ...required, ...optional };
   for (const name of Object.keys(required)) if (!(name in item)) say(`${name} is missing`);
   for (const [name, value] of Object.entries(item)) {

@@ -4,8 +4,9 @@ import type { Place, StreamFinding } from './case.js';
 export type Verdict = 'accept' | 'reject';
 
 /**
- * The implementation to test: one function per area. Cases of an area without a function are skipped. Events are passed as JSON text, so
- * that the implementation can be in any language. Functions may be asynchronous.
+ * The implementation to test: one function per area. Cases of an area without a function are
+ * skipped. Events are passed as JSON text, so that the implementation can be in any language.
+ * Functions may be asynchronous.
  */
 export interface Implementation {
   readonly name: string;
@@ -19,7 +20,10 @@ export interface Implementation {
   extensions?(attributes: string): Answer<Verdict>;
   /** Returns whether a filter matches a valid Event, or `reject` if the filter is invalid. */
   attrMatch?(filter: string, event: string): Answer<'match' | 'no-match' | 'reject'>;
-  /** Returns the JSON text that an endpoint without redaction delivers of a valid Event at a capture level. */
+  /**
+   * Returns the JSON text that an endpoint without redaction delivers of a valid Event at a capture
+   * level.
+   */
   capture?(event: string, ceiling: 'none' | 'metadata' | 'redacted' | 'full'): Answer<string>;
   /** Returns the issues of a stream of valid Events, in emission order. */
   stream?(events: readonly string[]): Answer<readonly StreamFinding[]>;

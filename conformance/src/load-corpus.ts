@@ -1,6 +1,6 @@
-import { readFileSync, readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 
-import { AREAS, type Area, type CorpusCase } from './case.js';
+import { type Area, AREAS, type CorpusCase } from './case.js';
 
 /** A file of the corpus. */
 export interface CorpusFile {
@@ -32,7 +32,9 @@ export function readCorpus(folder: URL = CORPUS_FOLDER): readonly CorpusFile[] {
 
 /** Returns all cases of a corpus. `checkCorpus` checks their structure. */
 export function loadCorpus(folder: URL = CORPUS_FOLDER): readonly CorpusCase[] {
-  return readCorpus(folder).flatMap(({ area, cases }) => cases.map((item) => ({ area, case: item }) as CorpusCase));
+  return readCorpus(folder).flatMap(({ area, cases }) =>
+    cases.map((item) => ({ area, case: item }) as CorpusCase),
+  );
 }
 
 function isArea(name: string): name is Area {

@@ -4,8 +4,9 @@ import { loadCorpus } from './load-corpus.js';
 import { sameJson } from './same-json.js';
 
 /**
- * Outcome of a case. `expected-failure`: failed, as listed. `unexpected-pass`: passed although it is listed as a failure, so the list is
- * wrong. `skipped`: the implementation has no function for the area.
+ * Outcome of a case. `expected-failure`: failed, as listed. `unexpected-pass`: passed although it
+ * is listed as a failure, so the list is wrong. `skipped`: the implementation has no function for
+ * the area.
  */
 export type Outcome = 'passed' | 'failed' | 'expected-failure' | 'unexpected-pass' | 'skipped';
 
@@ -34,20 +35,37 @@ export async function runCorpus(options: RunOptions): Promise<readonly CaseResul
   const { implementation, cases = loadCorpus(), expectedFailures = {} } = options;
   const listed = new Set(Object.keys(expectedFailures));
   const results: CaseResult[] = [];
-  for (const item of cases) results.push(await runCase(implementation, item, listed.delete(item.case.id)));
-  if (listed.size > 0) throw new Error(`expected failures that are not in the corpus: ${[...listed].join(', ')}`);
+  for (const item of cases) {
+    results.push(await runCase(implementation, item, listed.delete(item.case.id)));
+  }
+  if (listed.size > 0) {
+    throw new Error(`expected failures that are not in the corpus: ${[...listed].join(', ')}`);
+  }
   return results;
 }
 
-/** Returns whether a result needs attention: an unlisted failure, or a listed failure that passes. */
+/**
+ * Returns whether a result needs attention: an unlisted failure, or a listed failure that passes.
+ */
 export function isBad(result: CaseResult): boolean {
   return result.outcome === 'failed' || result.outcome === 'unexpected-pass';
 }
 
-async function runCase(implementation: Implementation, item: CorpusCase, listed: boolean): Promise<CaseResult> {
+async function runCase(
+  implementation: Implementation,
+  item: CorpusCase,
+  listed: boolean,
+): Promise<CaseResult> {
   const { id, title } = item.case;
   const expected = 'verdict' in item.case ? item.case.verdict : item.case.expected;
-  const result = (outcome: Outcome, actual?: unknown): CaseResult => ({ id, area: item.area, title, outcome, expected, actual });
+  const result = (outcome: Outcome, actual?: unknown): CaseResult => ({
+    id,
+    area: item.area,
+    title,
+    outcome,
+    expected,
+    actual,
+  });
   if (implementation[FUNCTIONS[item.area]] === undefined) return result('skipped');
   let actual: unknown;
   let right: boolean;
@@ -79,7 +97,9 @@ const FUNCTIONS: Readonly<Record<CorpusCase['area'], keyof Implementation>> = {
 function answer(implementation: Implementation, item: CorpusCase): unknown {
   switch (item.area) {
     case 'envelope':
-      return implementation.envelope?.('base64' in item.case ? Buffer.from(item.case.base64, 'base64') : encode(textOf(item.case)));
+      return implementation.envelope?.(
+        'base64' in item.case ? Buffer.from(item.case.base64, 'base64') : encode(textOf(item.case)),
+      );
     case 'payload':
       return implementation.payload?.(textOf(item.case));
     case 'emission':
@@ -107,10 +127,15 @@ function isRight(item: CorpusCase, actual: unknown): boolean {
   switch (item.area) {
     case 'capture':
       if (typeof actual !== 'string') return false;
-      return item.case.verbatim === true ? actual === item.case.expected : sameJson(actual, item.case.expected);
+      return item.case.verbatim === true
+        ? actual === item.case.expected
+        : sameJson(actual, item.case.expected);
     case 'stream': {
       const found = new Set(actual as Iterable<string>);
-      return found.size === item.case.expected.length && item.case.expected.every((finding) => found.has(finding));
+      return (
+        found.size === item.case.expected.length &&
+        item.case.expected.every((finding) => found.has(finding))
+      );
     }
     case 'last-event-id': {
       const { expected } = item.case;

@@ -1,6 +1,8 @@
-import { readFileSync, readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
+
 import { describe, expect, it } from 'vitest';
-import { AREAS, checkCorpus, readCorpus, type CorpusFile } from '../src/index.js';
+
+import { AREAS, checkCorpus, type CorpusFile, readCorpus } from '../src/index.js';
 
 const tables = new URL('../../spec/clauses/', import.meta.url);
 const clauses = new Set(
@@ -15,10 +17,19 @@ const clauses = new Set(
 
 // Uses invented ids, because a test title may only name clauses that the test checks.
 const known = new Set(['X-036', 'X-037']);
-const good = { id: 'payload/a-case', clauses: ['X-036'], title: 'accepts it [X-036]', reason: 'because', event: {}, verdict: 'accept' };
+const good = {
+  id: 'payload/a-case',
+  clauses: ['X-036'],
+  title: 'accepts it [X-036]',
+  reason: 'because',
+  event: {},
+  verdict: 'accept',
+};
 
 function problemsOf(item: unknown, area: CorpusFile['area'] = 'payload'): readonly string[] {
-  return checkCorpus([{ area, path: `${area}/x.json`, cases: [item] }], known).filter((line) => !line.endsWith('has no case'));
+  return checkCorpus([{ area, path: `${area}/x.json`, cases: [item] }], known).filter(
+    (line) => !line.endsWith('has no case'),
+  );
 }
 
 describe('checkCorpus', () => {
@@ -33,17 +44,37 @@ describe('checkCorpus', () => {
   });
 
   it.each<[string, unknown, string]>([
-    ['an unknown clause', { ...good, clauses: ['X-999'], title: 'accepts it [X-999]' }, 'X-999 is not a known clause'],
-    ['a title without its clauses', { ...good, title: 'accepts it' }, 'the title must end with the clauses of the case'],
-    ['a title with other clauses', { ...good, title: 'accepts it [X-037]' }, 'the title must end with the clauses of the case'],
-    ['a title with more clauses', { ...good, title: 'accepts [X-037] it [X-036]' }, 'the title must end with the clauses of the case'],
+    [
+      'an unknown clause',
+      { ...good, clauses: ['X-999'], title: 'accepts it [X-999]' },
+      'X-999 is not a known clause',
+    ],
+    [
+      'a title without its clauses',
+      { ...good, title: 'accepts it' },
+      'the title must end with the clauses of the case',
+    ],
+    [
+      'a title with other clauses',
+      { ...good, title: 'accepts it [X-037]' },
+      'the title must end with the clauses of the case',
+    ],
+    [
+      'a title with more clauses',
+      { ...good, title: 'accepts [X-037] it [X-036]' },
+      'the title must end with the clauses of the case',
+    ],
     ['no reason', { ...good, reason: '' }, 'has no reason'],
     ['an unknown verdict', { ...good, verdict: 'maybe' }, 'verdict has a wrong value'],
     ['no verdict', { ...good, verdict: undefined }, 'verdict has a wrong value'],
     ['an unknown member', { ...good, note: 'x' }, 'note is not a member of this kind of case'],
     ['two inputs', { ...good, text: '{}' }, 'has to have one of event, text'],
     ['no input', (({ event: _, ...rest }) => rest)(good), 'has to have one of event, text'],
-    ['an id of another area', { ...good, id: 'capture/a-case' }, 'id must be payload/ and lower-case words'],
+    [
+      'an id of another area',
+      { ...good, id: 'capture/a-case' },
+      'id must be payload/ and lower-case words',
+    ],
     ['an id in capitals', { ...good, id: 'payload/A' }, 'id must be payload/ and lower-case words'],
   ])('checkCorpus reports %s', (_, item, problem) => {
     expect(problemsOf(item).map((line) => line.replace(/^[^:]*: /, ''))).toContain(problem);
@@ -53,10 +84,14 @@ describe('checkCorpus', () => {
     const file = { area: 'payload' as const, path: 'payload/x.json', cases: [good] };
     const problems = checkCorpus([file, { ...file, path: 'payload/y.json' }], known);
     expect(problems[0]).toBe('payload/a-case: stands twice');
-    expect(problems.slice(1)).toEqual(AREAS.filter((area) => area !== 'payload').map((area) => `${area}: has no case`));
+    expect(problems.slice(1)).toEqual(
+      AREAS.filter((area) => area !== 'payload').map((area) => `${area}: has no case`),
+    );
   });
 
   it('checkCorpus reports values that are not cases', () => {
-    for (const item of [null, [], 'x', 5]) expect(problemsOf(item)).toEqual(['payload/x.json[0]: must be an object']);
+    for (const item of [null, [], 'x', 5]) {
+      expect(problemsOf(item)).toEqual(['payload/x.json[0]: must be an object']);
+    }
   });
 });

@@ -7,7 +7,12 @@ const SPAN_MS = Number(args[1] ?? size(500, 30));
 
 const { say, row, done } = openBench('ingest');
 const servers = [];
-for (const mode of size(['bare', 'stub', 'relay', 'filtered', 'collector'], ['bare', 'relay', 'collector'])) servers.push(await startServer(mode));
+for (const mode of size(
+  ['bare', 'stub', 'relay', 'filtered', 'collector'],
+  ['bare', 'relay', 'collector'],
+)) {
+  servers.push(await startServer(mode));
+}
 const [, ...ours] = servers;
 
 /** Rates of both servers per round, with one Event per POST, or 100 in a batch. */
@@ -16,21 +21,42 @@ for (const [perBatch, title, targets] of [
   [1, 'one Event per POST', { relay: 0.8 }],
 ]) {
   const found = new Map(servers.map(({ mode }) => [mode, []]));
-  for (const server of servers) await warmUp(server, perBatch, { events: size(perBatch === 1 ? 20_000 : 150_000, 1), ms: size(4_000, SPAN_MS) });
-  for (let round = 0; round < ROUNDS; round += 1) {
-    for (const server of servers) found.get(server.mode).push(await load(server, perBatch, SPAN_MS));
+  for (const server of servers) {
+    await warmUp(server, perBatch, {
+      events: size(perBatch === 1 ? 20_000 : 150_000, 1),
+      ms: size(4_000, SPAN_MS),
+    });
   }
-  const ratio = (mode, measure) => median(found.get(mode).map((reached, round) => reached[measure] / found.get('bare')[round][measure]));
-  const rate = (mode, measure) => Math.round(median(found.get(mode).map((each) => each[measure])) / 1000);
-  say(`${title}: bare ${rate('bare', 'wall')} k Events/s, ${rate('bare', 'cpu')} k per second of processor time`);
+  for (let round = 0; round < ROUNDS; round += 1) {
+    for (const server of servers) {
+      found.get(server.mode).push(await load(server, perBatch, SPAN_MS));
+    }
+  }
+  const ratio = (mode, measure) =>
+    median(
+      found.get(mode).map((reached, round) => reached[measure] / found.get('bare')[round][measure]),
+    );
+  const rate = (mode, measure) =>
+    Math.round(median(found.get(mode).map((each) => each[measure])) / 1000);
+  say(
+    `${title}: bare ${rate('bare', 'wall')} k Events/s, ${rate('bare', 'cpu')} k per second of processor time`,
+  );
   for (const { mode } of ours) {
     const note = `by processor time ${ratio(mode, 'cpu').toFixed(2)}×, without the system's part ${ratio(mode, 'user').toFixed(2)}×; ${rate(mode, 'wall')} k Events/s`;
-    row(`${title}: ${names(mode)}`, ratio(mode, 'wall'), { ...(targets[mode] === undefined ? {} : { atLeast: targets[mode] }), note });
+    row(`${title}: ${names(mode)}`, ratio(mode, 'wall'), {
+      ...(targets[mode] === undefined ? {} : { atLeast: targets[mode] }),
+      note,
+    });
   }
 }
 
 function names(mode) {
-  return { stub: 'binding alone', relay: 'relay', filtered: 'relay with a filtered consumer', collector: 'collector, durable' }[mode];
+  return {
+    stub: 'binding alone',
+    relay: 'relay',
+    filtered: 'relay with a filtered consumer',
+    collector: 'collector, durable',
+  }[mode];
 }
 
 for (const server of servers) server.stop();

@@ -1,5 +1,6 @@
-// Compares the time from POST to an SSE consumer, at 50 Events per second, with a plain server. That server parses each Event and writes it to its
-// one response. Each part is a separate process. The servers take turns after every Event.
+// Compares the time from POST to an SSE consumer, at 50 Events per second, with a plain server.
+// That server parses each Event and writes it to its one response. Each part is a separate process.
+// The servers take turns after every Event.
 import { connect } from 'node:net';
 
 import { median, openBench, size } from './lib/bench.mjs';
@@ -38,7 +39,9 @@ async function open(mode) {
       const body = eventText(seq, { id });
       const came = new Promise((resolve) => (waiting = { id, came: resolve }));
       const start = performance.now();
-      post.write(`POST /events HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\nAEP-Version: 0.1\r\nContent-Length: ${body.length}\r\n\r\n${body}`);
+      post.write(
+        `POST /events HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\nAEP-Version: 0.1\r\nContent-Length: ${body.length}\r\n\r\n${body}`,
+      );
       return (await came) - start;
     },
     stop() {
@@ -49,7 +52,8 @@ async function open(mode) {
   };
 }
 
-const percentile = (values, share) => values.toSorted((a, b) => a - b)[Math.min(values.length - 1, Math.floor(values.length * share))];
+const percentile = (values, share) =>
+  values.toSorted((a, b) => a - b)[Math.min(values.length - 1, Math.floor(values.length * share))];
 const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
 const modes = ['bare', 'relay', 'collector'];
@@ -67,9 +71,13 @@ for (let round = 0; round < ROUNDS; round += 1) {
 }
 for (const [at, mode] of modes.entries()) {
   if (at === 0) continue;
-  const ratio = (share) => median(rounds.map((found) => percentile(found[at], share) / percentile(found[0], share)));
+  const ratio = (share) =>
+    median(rounds.map((found) => percentile(found[at], share) / percentile(found[0], share)));
   const ms = (share) => median(rounds.map((found) => percentile(found[at], share))).toFixed(2);
-  row(`delivery latency p99 at 50 Events/s, POST to SSE, ${mode}`, ratio(0.99), { atMost: 2, note: `${ms(0.99)} ms; p50 ${ratio(0.5).toFixed(2)}×, ${ms(0.5)} ms` });
+  row(`delivery latency p99 at 50 Events/s, POST to SSE, ${mode}`, ratio(0.99), {
+    atMost: 2,
+    note: `${ms(0.99)} ms; p50 ${ratio(0.5).toFixed(2)}×, ${ms(0.5)} ms`,
+  });
 }
 for (const side of sides) side.stop();
 done();

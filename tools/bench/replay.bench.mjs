@@ -1,4 +1,5 @@
-// Compares a complete replay of stored Events over SSE with a server that writes the same bytes, and measures how long others wait.
+// Compares a complete replay of stored Events over SSE with a server that writes the same bytes,
+// and measures how long others wait.
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -24,10 +25,15 @@ const WRITE_BYTES = 65_536;
 const SEVERITIES = ['debug', 'info', 'notice', 'warning', 'error', 'critical'];
 
 const { row, done } = openBench('replay');
-const events = Array.from({ length: HELD }, (_, seq) => parseEvent(Buffer.from(eventText(seq, { severity: SEVERITIES[seq % 6] }))));
+const events = Array.from({ length: HELD }, (_, seq) =>
+  parseEvent(Buffer.from(eventText(seq, { severity: SEVERITIES[seq % 6] }))),
+);
 const frames = events.map(sseEncoder);
 const total = frames.reduce((sum, { length }) => sum + length, 0);
-const from = { principal: { name: 'bench', scopes: new Set(['emit']), authenticated: true }, via: 'post' };
+const from = {
+  principal: { name: 'bench', scopes: new Set(['emit']), authenticated: true },
+  via: 'post',
+};
 
 /** Writes the same bytes in chunks of the same size, as fast as the socket accepts them. */
 async function bare() {
@@ -35,7 +41,9 @@ async function bare() {
   const server = createServer(async (_, response) => {
     response.writeHead(200, { 'content-type': 'text/event-stream' });
     for (let at = 0; at < all.length; at += WRITE_BYTES) {
-      if (!response.write(all.subarray(at, at + WRITE_BYTES)) && !response.destroyed) await once(response.socket, 'drain');
+      if (!response.write(all.subarray(at, at + WRITE_BYTES)) && !response.destroyed) {
+        await once(response.socket, 'drain');
+      }
     }
   }).listen(0, HOST);
   await once(server, 'listening');
@@ -45,20 +53,32 @@ async function bare() {
 async function endpoint(log, end) {
   const hub = new Hub({ id: 'bench', log });
   for (let at = 0; at < HELD; at += 100) await hub.ingest(events.slice(at, at + 100), from);
-  // Measures a reader who may see everything. Reducing Events for a reader without a token halves the speed.
-  const server = serve({ fetch: sseBinding({ hub, access: new Access({ host: HOST, anonymousCeiling: 'full' }) }).fetch, port: 0, hostname: HOST });
+  // Measures a reader who may see everything. Reducing Events for a reader without a token halves
+  // the speed.
+  const server = serve({
+    fetch: sseBinding({ hub, access: new Access({ host: HOST, anonymousCeiling: 'full' }) }).fetch,
+    port: 0,
+    hostname: HOST,
+  });
   await once(server, 'listening');
   return { server, end: () => hub.close().then(end) };
 }
 
 /** Runs one replay. Other clients wait for the longest tick of the event loop. */
 async function replay({ server }) {
-  const child = fork(join(import.meta.dirname, 'lib/sse-reader.mjs'), [server.address().port, 1, total, '/stream?from=all']);
+  const child = fork(join(import.meta.dirname, 'lib/sse-reader.mjs'), [
+    server.address().port,
+    1,
+    total,
+    '/stream?from=all',
+  ]);
   let longest = 0;
   let last = 0;
   let running = true;
   await once(child, 'message');
-  const over = new Promise((resolve) => child.on('message', (step) => step === 'done' && resolve()));
+  const over = new Promise((resolve) =>
+    child.on('message', (step) => step === 'done' && resolve()),
+  );
   const cpu = process.cpuUsage();
   const start = performance.now();
   last = start;
@@ -79,7 +99,11 @@ async function replay({ server }) {
 
 const folder = mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
 const history = await openHistory({ path: join(folder, 'history.db') });
-const sides = { bare: await bare(), memory: await endpoint(memoryLog(new ReplayBuffer({ copy: false })), () => undefined), history: await endpoint(history, () => history.close()) };
+const sides = {
+  bare: await bare(),
+  memory: await endpoint(memoryLog(new ReplayBuffer({ copy: false })), () => undefined),
+  history: await endpoint(history, () => history.close()),
+};
 const found = Object.fromEntries(Object.keys(sides).map((name) => [name, []]));
 for (let round = -1; round < ROUNDS; round += 1) {
   for (const [name, side] of Object.entries(sides)) {
@@ -87,12 +111,17 @@ for (let round = -1; round < ROUNDS; round += 1) {
     if (round >= 0) found[name].push(result);
   }
 }
-for (const [name, title] of [['memory', 'from memory'], ['history', 'from the history']]) {
-  const ratio = (measure) => median(found[name].map((result, round) => found.bare[round][measure] / result[measure]));
+for (const [name, title] of [
+  ['memory', 'from memory'],
+  ['history', 'from the history'],
+]) {
+  const ratio = (measure) =>
+    median(found[name].map((result, round) => found.bare[round][measure] / result[measure]));
   const rate = Math.round(HELD / median(found[name].map(({ wall }) => wall)));
   const longest = median(found[name].map((each) => each.longest)).toFixed(1);
   row(`replay of ${HELD}, ${title}, of writing the same bytes`, ratio('wall'), {
-    atLeast: 0.5, note: `by processor time ${ratio('cpu').toFixed(2)}×; ${rate} k Events/s; others wait ${longest} ms at most`,
+    atLeast: 0.5,
+    note: `by processor time ${ratio('cpu').toFixed(2)}×; ${rate} k Events/s; others wait ${longest} ms at most`,
   });
 }
 for (const { server, end } of Object.values(sides)) {

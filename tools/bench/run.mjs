@@ -11,12 +11,19 @@ import { show, target } from './lib/bench.mjs';
 const root = resolve(import.meta.dirname, '../..');
 const options = process.argv.slice(2).filter((arg) => arg !== '--');
 const given = options.indexOf('--json');
-const out = given < 0 ? join(import.meta.dirname, 'results.json') : resolve(options.splice(given, 2)[1] ?? '');
-const flag = (name) => options.includes(name) && options.splice(options.indexOf(name), 1).length > 0;
+const out =
+  given < 0
+    ? join(import.meta.dirname, 'results.json')
+    : resolve(options.splice(given, 2)[1] ?? '');
+const flag = (name) =>
+  options.includes(name) && options.splice(options.indexOf(name), 1).length > 0;
 const list = flag('--list');
 const smoke = flag('--smoke');
 
-/** Returns the name of a benchmark: `hub/fanout` for `packages/hub/bench/fanout.bench.mjs`, `ingest` for `tools/bench/ingest.bench.mjs`. */
+/**
+ * Returns the name of a benchmark: `hub/fanout` for `packages/hub/bench/fanout.bench.mjs`, `ingest`
+ * for `tools/bench/ingest.bench.mjs`.
+ */
 const nameOf = (file) => {
   const path = relative(root, file);
   const own = basename(file, '.bench.mjs');
@@ -24,14 +31,25 @@ const nameOf = (file) => {
   return folder === undefined ? own : `${folder}/${own}`;
 };
 
-const files = globSync(['tools/bench/*.bench.mjs', 'packages/*/bench/*.bench.mjs', 'apps/*/bench/*.bench.mjs'], { cwd: root })
+const files = globSync(
+  ['tools/bench/*.bench.mjs', 'packages/*/bench/*.bench.mjs', 'apps/*/bench/*.bench.mjs'],
+  { cwd: root },
+)
   .map((file) => join(root, file))
   .sort();
 // Only benchmarks that use lib/bench.mjs support tiny sizes. The others only print text.
-const shares = (file) => readFileSync(file, 'utf8').includes('bench/lib/bench.mjs') || readFileSync(file, 'utf8').includes('./lib/bench.mjs');
-const wanted = files.filter((file) => (shares(file) || !smoke) && (options.length === 0 || options.some((name) => nameOf(file).includes(name))));
+const shares = (file) =>
+  readFileSync(file, 'utf8').includes('bench/lib/bench.mjs') ||
+  readFileSync(file, 'utf8').includes('./lib/bench.mjs');
+const wanted = files.filter(
+  (file) =>
+    (shares(file) || !smoke) &&
+    (options.length === 0 || options.some((name) => nameOf(file).includes(name))),
+);
 if (wanted.length === 0) {
-  console.error(`no benchmark is named like ${options.join(', ')}; there are:\n${files.map((file) => `  ${nameOf(file)}`).join('\n')}`);
+  console.error(
+    `no benchmark is named like ${options.join(', ')}; there are:\n${files.map((file) => `  ${nameOf(file)}`).join('\n')}`,
+  );
   process.exit(2);
 }
 if (list) {
@@ -42,10 +60,14 @@ if (list) {
 /** Runs one benchmark and passes its text on to standard error. */
 function run(file) {
   return new Promise((settle) => {
-    const child = spawn(process.execPath, ['--expose-gc', '--no-warnings', file, '--json', ...(smoke ? ['--smoke'] : [])], {
-      cwd: join(file, '../..'),
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
+    const child = spawn(
+      process.execPath,
+      ['--expose-gc', '--no-warnings', file, '--json', ...(smoke ? ['--smoke'] : [])],
+      {
+        cwd: join(file, '../..'),
+        stdio: ['ignore', 'pipe', 'inherit'],
+      },
+    );
     let text = '';
     child.stdout.setEncoding('utf8').on('data', (chunk) => (text += chunk));
     child.on('close', (code) => {
@@ -69,7 +91,9 @@ const lane = async () => {
 // Measure one at a time. In a smoke run the results do not matter, so run two.
 await Promise.all(smoke ? [lane(), lane()] : [lane()]);
 const failed = wanted.filter((file) => results.get(file) === undefined).map(nameOf);
-const rows = wanted.flatMap((file) => (results.get(file) ?? []).map((row) => ({ ...row, bench: nameOf(file) })));
+const rows = wanted.flatMap((file) =>
+  (results.get(file) ?? []).map((row) => ({ ...row, bench: nameOf(file) })),
+);
 
 const cells = rows.map((row) => [
   row.bench,
@@ -80,15 +104,26 @@ const cells = rows.map((row) => [
   row.load.toFixed(1),
 ]);
 const head = ['bench', 'row', 'figure', 'target', 'met', 'load'];
-const widths = head.map((title, at) => Math.max(title.length, ...cells.map((cell) => cell[at].length)));
-const line = (cell) => cell.map((text, at) => (at === 2 ? text.padStart(widths[at]) : text.padEnd(widths[at]))).join('  ').trimEnd();
+const widths = head.map((title, at) =>
+  Math.max(title.length, ...cells.map((cell) => cell[at].length)),
+);
+const line = (cell) =>
+  cell
+    .map((text, at) => (at === 2 ? text.padStart(widths[at]) : text.padEnd(widths[at])))
+    .join('  ')
+    .trimEnd();
 console.log(`\n${line(head)}\n${widths.map((width) => '─'.repeat(width)).join('  ')}`);
 for (const cell of cells) console.log(line(cell));
 
 const missed = rows.filter(({ met }) => met === false).length;
 const targets = rows.filter(({ met }) => met !== undefined).length;
-console.log(`\n${rows.length} rows, ${targets - missed} of ${targets} targets met, ${cpus().length} processors, load ${loadavg()[0].toFixed(1)}${smoke ? '; a smoke run, its figures say nothing' : ''}`);
-writeFileSync(out, `${JSON.stringify({ started: started.toISOString(), node: process.version, processors: cpus().length, smoke, failed, rows }, null, 2)}\n`);
+console.log(
+  `\n${rows.length} rows, ${targets - missed} of ${targets} targets met, ${cpus().length} processors, load ${loadavg()[0].toFixed(1)}${smoke ? '; a smoke run, its figures say nothing' : ''}`,
+);
+writeFileSync(
+  out,
+  `${JSON.stringify({ started: started.toISOString(), node: process.version, processors: cpus().length, smoke, failed, rows }, null, 2)}\n`,
+);
 console.log(`written to ${relative(process.cwd(), out) || out}`);
 if (failed.length > 0) {
   console.error(`failed: ${failed.join(', ')}`);

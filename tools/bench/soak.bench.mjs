@@ -1,4 +1,5 @@
-// Runs a collector at half of its capacity while consumers come and go. Its memory, handles and latency must not grow.
+// Runs a collector at half of its capacity while consumers come and go. Its memory, handles and
+// latency must not grow.
 //
 //   node tools/bench/soak.bench.mjs [MINUTES]     default 1. The history takes about 1 GB for a million Events
 import { spawn } from 'node:child_process';
@@ -25,7 +26,11 @@ const SESSION_EVENTS = 1000;
 const bench = openBench('soak');
 const home = mkdtempSync(join(tmpdir(), 'aepkit-soak-'));
 const token = randomUUID();
-const collector = spawn(process.execPath, [join(import.meta.dirname, '../../apps/cli/bin/aep.js'), 'collector', '--port', '0'], { env: { HOME: home, AEP_TOKEN: token } });
+const collector = spawn(
+  process.execPath,
+  [join(import.meta.dirname, '../../apps/cli/bin/aep.js'), 'collector', '--port', '0'],
+  { env: { HOME: home, AEP_TOKEN: token } },
+);
 process.once('SIGINT', () => process.exit(130));
 process.once('exit', () => {
   collector.kill('SIGKILL');
@@ -45,8 +50,15 @@ let sent = 0;
 let visits = 0;
 
 async function open(path, body) {
-  const headers = { authorization: `Bearer ${token}`, 'aep-version': '0.1', 'content-type': 'application/x-ndjson' };
-  const [response] = await once(request(`${url}${path}`, { method: body === undefined ? 'GET' : 'POST', headers }).end(body), 'response');
+  const headers = {
+    authorization: `Bearer ${token}`,
+    'aep-version': '0.1',
+    'content-type': 'application/x-ndjson',
+  };
+  const [response] = await once(
+    request(`${url}${path}`, { method: body === undefined ? 'GET' : 'POST', headers }).end(body),
+    'response',
+  );
   if (response.statusCode >= 300) throw new Error(`${path}: ${await text(response)}`);
   return response;
 }
@@ -56,11 +68,17 @@ async function emit(ms, perSecond = Infinity) {
   const [start, before] = [performance.now(), sent];
   const pauseMs = (1000 * BATCH_EVENTS * emitters.length) / perSecond;
   const sending = emitters.map(async (emitter) => {
-    for (let due = start + Math.random() * pauseMs; performance.now() < start + ms; due += pauseMs) {
+    for (
+      let due = start + Math.random() * pauseMs;
+      performance.now() < start + ms;
+      due += pauseMs
+    ) {
       const waitMs = due - performance.now();
       if (waitMs > 0) await sleep(waitMs);
       if (emitter.seq >= SESSION_EVENTS) Object.assign(emitter, { session: randomUUID(), seq: 0 });
-      const lines = Array.from({ length: BATCH_EVENTS }, () => eventText(emitter.seq++, { session: emitter.session }));
+      const lines = Array.from({ length: BATCH_EVENTS }, () =>
+        eventText(emitter.seq++, { session: emitter.session }),
+      );
       const posted = performance.now();
       await text(await open('/events', lines.join('\n')));
       latencies.push(performance.now() - posted);
@@ -93,14 +111,17 @@ const CONSUMERS = [
   () => visitStream('/stream'),
   () => visitStream('/stream', { reads: false }),
   () => visitStream('/api/changes'),
-  ({ session }) => visitStream(`/stream?from=all&capture=none&filter=${JSON.stringify({ session })}`),
+  ({ session }) =>
+    visitStream(`/stream?from=all&capture=none&filter=${JSON.stringify({ session })}`),
   ({ session }) => visitSocket({ filter: { session } }),
   ({ session }) => visitSocket({ filter: { session }, from: [{ session, epoch: 0, seq: 0 }] }),
 ];
 
 async function readMetrics() {
   const metrics = await text(await open('/metrics'));
-  return Object.fromEntries([...metrics.matchAll(/^(\w\S*) (\S+)$/gm)].map(([, name, value]) => [name, Number(value)]));
+  return Object.fromEntries(
+    [...metrics.matchAll(/^(\w\S*) (\S+)$/gm)].map(([, name, value]) => [name, Number(value)]),
+  );
 }
 
 /** Returns the figures of one stretch of the run. */
@@ -118,7 +139,9 @@ async function sample(perSecond) {
     handles: metrics.nodejs_active_resources + (existsSync(files) ? readdirSync(files).length : 0),
     'median ms': median(latencies),
     'p99 ms': latencies.toSorted((a, b) => a - b)[Math.floor(latencies.length * 0.99)],
-    'µs/Event': (1e6 * (metrics.process_cpu_seconds_total - before.process_cpu_seconds_total)) / (latencies.length * BATCH_EVENTS),
+    'µs/Event':
+      (1e6 * (metrics.process_cpu_seconds_total - before.process_cpu_seconds_total)) /
+      (latencies.length * BATCH_EVENTS),
     load: loadavg()[0],
   };
 }
@@ -130,25 +153,55 @@ const visiting = CONSUMERS.map(async (visit, index) => {
 // The first run is a warm-up.
 await emit(CAPACITY_MS);
 const capacity = await emit(CAPACITY_MS);
-bench.row(`capacity with consumers, ${BATCH_EVENTS} Events per POST`, capacity, { unit: 'Events/s' });
+bench.row(`capacity with consumers, ${BATCH_EVENTS} Events per POST`, capacity, {
+  unit: 'Events/s',
+});
 
 const samples = [];
 while (samples.length < SAMPLES) {
   const figures = await sample(capacity / 2);
-  if (samples.push(figures) === 1) bench.say(Object.keys(figures).map((name) => name.padStart(11)).join(''));
-  bench.say(Object.values(figures).map((value) => value.toFixed(1).padStart(11)).join(''));
+  if (samples.push(figures) === 1) {
+    bench.say(
+      Object.keys(figures)
+        .map((name) => name.padStart(11))
+        .join(''),
+    );
+  }
+  bench.say(
+    Object.values(figures)
+      .map((value) => value.toFixed(1).padStart(11))
+      .join(''),
+  );
 }
 isOver = true;
 await Promise.all(visiting);
 
-// In the first quarter, caches fill. On a busy machine, latency follows the column `load`, and processor time says more.
+// In the first quarter, caches fill. On a busy machine, latency follows the column `load`, and
+// processor time says more.
 for (const name of ['memory MB', 'handles', 'median ms', 'p99 ms', 'µs/Event']) {
-  const [early, late] = [1, 3].map((quarter) => median(samples.slice((quarter * SAMPLES) / 4, ((quarter + 1) * SAMPLES) / 4).map((figures) => figures[name])));
-  bench.row(`${name}, last quarter against the second`, late / early, { atMost: 1.1, note: `${early.toFixed(1)} → ${late.toFixed(1)}` });
+  const [early, late] = [1, 3].map((quarter) =>
+    median(
+      samples
+        .slice((quarter * SAMPLES) / 4, ((quarter + 1) * SAMPLES) / 4)
+        .map((figures) => figures[name]),
+    ),
+  );
+  bench.row(`${name}, last quarter against the second`, late / early, {
+    atMost: 1.1,
+    note: `${early.toFixed(1)} → ${late.toFixed(1)}`,
+  });
 }
 await sleep(VISIT_MS);
 const metrics = await readMetrics();
-bench.row('Events sent but not stored', sent - metrics['aep_ingested_events_total{outcome="stored"}'], { unit: 'Events', atMost: 0, note: `of ${sent}` });
-bench.row('connections left open', metrics.aep_connections, { unit: 'connections', atMost: 0, note: `${visits} consumers came and went` });
+bench.row(
+  'Events sent but not stored',
+  sent - metrics['aep_ingested_events_total{outcome="stored"}'],
+  { unit: 'Events', atMost: 0, note: `of ${sent}` },
+);
+bench.row('connections left open', metrics.aep_connections, {
+  unit: 'connections',
+  atMost: 0,
+  note: `${visits} consumers came and went`,
+});
 bench.done();
 collector.kill();

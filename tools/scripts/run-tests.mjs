@@ -1,4 +1,5 @@
-// Runs every test of the workspace in one process and ends with the one line that says how many there were.
+// Runs every test of the workspace in one process and ends with the one line that says how many
+// there were.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,11 +8,15 @@ import { join, relative } from 'node:path';
 const folder = mkdtempSync(join(tmpdir(), 'aepkit-tests-'));
 const file = join(folder, 'results.json');
 const reporter = process.env.CI ? ['--reporter=dot'] : ['--reporter=default'];
-const run = spawnSync('vitest', ['run', ...reporter, '--reporter=json', `--outputFile.json=${file}`, ...process.argv.slice(2)], {
-  stdio: 'inherit',
-  // Tests start the same programs a thousand times. With this cache, Node compiles them once.
-  env: { ...process.env, NODE_COMPILE_CACHE: join(folder, 'compiled') },
-});
+const run = spawnSync(
+  'vitest',
+  ['run', ...reporter, '--reporter=json', `--outputFile.json=${file}`, ...process.argv.slice(2)],
+  {
+    stdio: 'inherit',
+    // Tests start the same programs a thousand times. With this cache, Node compiles them once.
+    env: { ...process.env, NODE_COMPILE_CACHE: join(folder, 'compiled') },
+  },
+);
 
 let results;
 try {
@@ -26,17 +31,30 @@ try {
 const passed = results.numPassedTests;
 const skipped = results.numPendingTests + results.numTodoTests;
 // A file that cannot be loaded has no failed test, but counts as a failure.
-const failed = results.numFailedTests + results.testResults.filter((suite) => suite.status === 'failed' && suite.assertionResults.length === 0).length;
+const failed =
+  results.numFailedTests +
+  results.testResults.filter(
+    (suite) => suite.status === 'failed' && suite.assertionResults.length === 0,
+  ).length;
 for (const suite of results.testResults) {
   for (const test of suite.assertionResults) {
-    if (test.status === 'pending' || test.status === 'skipped') console.log(`skipped: ${test.fullName}`);
+    if (test.status === 'pending' || test.status === 'skipped') {
+      console.log(`skipped: ${test.fullName}`);
+    }
   }
 }
 // List the slowest files, so that a new slow test is noticed early.
 const slowest = results.testResults
-  .map((suite) => ({ name: relative(process.cwd(), suite.name), seconds: (suite.endTime - suite.startTime) / 1000 }))
+  .map((suite) => ({
+    name: relative(process.cwd(), suite.name),
+    seconds: (suite.endTime - suite.startTime) / 1000,
+  }))
   .sort((a, b) => b.seconds - a.seconds)
   .slice(0, 12);
-for (const { name, seconds } of slowest) console.log(`slowest: ${seconds.toFixed(1).padStart(6)} s  ${name}`);
-console.log(`tests: ${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`);
+for (const { name, seconds } of slowest) {
+  console.log(`slowest: ${seconds.toFixed(1).padStart(6)} s  ${name}`);
+}
+console.log(
+  `tests: ${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`,
+);
 process.exit(run.status !== 0 || failed > 0 || passed === 0 ? 1 : 0);

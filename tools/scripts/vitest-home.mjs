@@ -1,4 +1,5 @@
-// Gives each test file an empty home folder. Collectors write keys there, and tests connect agents and run `aep uninstall`.
+// Gives each test file an empty home folder. Collectors write keys there, and tests connect agents
+// and run `aep uninstall`.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +10,9 @@ import { afterAll, vi } from 'vitest';
 const PERSONAL = /^(?:AEP|XDG|DBUS)_|_(?:DIR|HOME)$|^(?:LOCAL)?APPDATA$/;
 
 const home = mkdtempSync(join(tmpdir(), 'aepkit-home-'));
-for (const name of Object.keys(process.env)) if (PERSONAL.test(name)) Reflect.deleteProperty(process.env, name);
+for (const name of Object.keys(process.env)) {
+  if (PERSONAL.test(name)) Reflect.deleteProperty(process.env, name);
+}
 process.env.HOME = home;
 process.env.USERPROFILE = home;
 afterAll(() => {

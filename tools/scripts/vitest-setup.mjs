@@ -2,13 +2,20 @@ import { readFileSync } from 'node:fs';
 
 import { expect } from 'vitest';
 
-// Property tests use the same cases in every run, so only a change of the code can make them fail. For other cases, set
-// AEPKIT_SEED to a number or to `random`. fast-check prints the seed of a failure.
+// Property tests use the same cases in every run, so only a change of the code can make them fail.
+// For other cases, set AEPKIT_SEED to a number or to `random`. fast-check prints the seed of a
+// failure.
 const named = process.env.AEPKIT_SEED ?? '20261130';
 const file = expect.getState().testPath;
-if (named !== 'random' && file !== undefined && readFileSync(file, 'utf8').includes("from 'fast-check'")) {
+if (
+  named !== 'random' &&
+  file !== undefined &&
+  readFileSync(file, 'utf8').includes("from 'fast-check'")
+) {
   const seed = Number(named);
-  if (!Number.isSafeInteger(seed)) throw new TypeError(`AEPKIT_SEED is neither an integer nor 'random': ${named}`);
+  if (!Number.isSafeInteger(seed)) {
+    throw new TypeError(`AEPKIT_SEED is neither an integer nor 'random': ${named}`);
+  }
   const { default: fc } = await import('fast-check');
   fc.configureGlobal({ ...fc.readConfigureGlobal(), seed });
 }

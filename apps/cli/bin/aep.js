@@ -3,10 +3,13 @@ const [, , command, ...rest] = process.argv;
 // `hook --help` is for people, so the full program answers it.
 const isHook = command === 'hook' && !rest.includes('--help') && !rest.includes('-h');
 const [major, minor] = process.versions.node.split('.').map(Number);
-// The hook command runs with whatever Node an agent finds, so it must work on Node 20. The other commands need the `engines` of package.json.
+// The hook command runs with whatever Node an agent finds, so it must work on Node 20. The other
+// commands need the `engines` of package.json.
 const oldest = isHook ? [20, 0] : [22, 16];
 if (major < oldest[0] || (major === oldest[0] && minor < oldest[1])) {
-  process.stderr.write(`aep: needs Node.js ${oldest.join('.')} or later; this is ${process.versions.node}\n`);
+  process.stderr.write(
+    `aep: needs Node.js ${oldest.join('.')} or later; this is ${process.versions.node}\n`,
+  );
   // A hook command exits with 0, because a failed hook could stop the agent.
   process.exit(isHook ? 0 : 2);
 }
@@ -14,7 +17,8 @@ if (major < oldest[0] || (major === oldest[0] && minor < oldest[1])) {
 if (isHook) await import('../dist/run-hook.js');
 else {
   const { createRequire, enableCompileCache } = process.getBuiltinModule('node:module');
-  // Not in the default folder: other users can write there, and the cache would remain after an uninstall. Node ignores a read-only folder.
+  // Not in the default folder: other users can write there, and the cache would remain after an
+  // uninstall. Node ignores a read-only folder.
   enableCompileCache(`${import.meta.dirname}/../node_modules/.cache`);
   const load = createRequire(import.meta.url);
   if (command === '--version') process.stdout.write(`${load('../package.json').version}\n`);

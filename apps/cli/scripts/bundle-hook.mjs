@@ -1,5 +1,5 @@
-// Bundles the hook command into one file, which replaces the compiled entry. `aep hooks install` copies that file. Loading many small files would
-// take longer than starting Node.
+// Bundles the hook command into one file, which replaces the compiled entry. `aep hooks install`
+// copies that file. Loading many small files would take longer than starting Node.
 import { readdirSync, readFileSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -20,8 +20,9 @@ const OPTIONS = {
   external: ['node:*'],
 };
 /**
- * A `require` that loads a module of Node at its first use: `node:crypto` alone takes 4 ms.
- * For an import, esbuild copies the module into a new object with the same prototype. So the proxy has to be the prototype, or it would be lost.
+ * A `require` that loads a module of Node at its first use: `node:crypto` alone takes 4 ms. For an
+ * import, esbuild copies the module into a new object with the same prototype. So the proxy has to
+ * be the prototype, or it would be lost.
  */
 const REQUIRE = `const builtin = process.getBuiltinModule ?? (await import('node:module')).createRequire(import.meta.url);
 const require = (name) => Object.create(new Proxy({}, { get: (_, member) => builtin(name)[member] }));`;
@@ -37,26 +38,53 @@ function replacing(filter, contents) {
 
 /** Writes the hook command, and the licences of its libraries. */
 async function bundleHook() {
-  // The list of agents in `@aepkit/agents` imports the transcript reader of each adapter. The hook command never uses these readers.
+  // The list of agents in `@aepkit/agents` imports the transcript reader of each adapter. The hook
+  // command never uses these readers.
   const withoutTranscripts = replacing(/^@aepkit\/adapter-.+\/transcript$/, '');
-  const slowPart = await build({ ...OPTIONS, entryPoints: ['src/hook-record.ts'], plugins: [withoutTranscripts], minify: true, metafile: true, write: false });
-  // `slowPart` is nine tenths of the code, and most calls do not need it. As a string, it is parsed only when it is imported. It is not a second file,
-  // because an upgrade could not replace both in one step.
+  const slowPart = await build({
+    ...OPTIONS,
+    entryPoints: ['src/hook-record.ts'],
+    plugins: [withoutTranscripts],
+    minify: true,
+    metafile: true,
+    write: false,
+  });
+  // `slowPart` is nine tenths of the code, and most calls do not need it. As a string, it is parsed
+  // only when it is imported. It is not a second file, because an upgrade could not replace both in
+  // one step.
   const compile = `require('node:vm').compileFunction(${JSON.stringify(slowPart.outputFiles[0].text)}, ['module', 'require'])(module, require);`;
-  await build({ ...OPTIONS, entryPoints: ['src/run-hook.ts'], outdir: 'dist', banner: { js: REQUIRE }, plugins: [replacing(/^\.\/hook-record\.js$/, compile)] });
-  await writeFile(join(ROOT, 'dist/run-hook.licenses.txt'), licences(Object.keys(slowPart.metafile.inputs)));
+  await build({
+    ...OPTIONS,
+    entryPoints: ['src/run-hook.ts'],
+    outdir: 'dist',
+    banner: { js: REQUIRE },
+    plugins: [replacing(/^\.\/hook-record\.js$/, compile)],
+  });
+  await writeFile(
+    join(ROOT, 'dist/run-hook.licenses.txt'),
+    licences(Object.keys(slowPart.metafile.inputs)),
+  );
   // This source map describes the compiled entry, which the bundle has just replaced.
   await rm(join(ROOT, 'dist/run-hook.js.map'), { force: true });
 }
 
 /** Returns the licences of the libraries among the inputs of a bundle. */
 export function licences(inputs) {
-  const folders = new Set(inputs.map((path) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0]).filter((folder) => folder !== undefined));
-  return [...folders].toSorted().map((folder) => {
-    const { name, version } = JSON.parse(readFileSync(join(ROOT, folder, 'package.json'), 'utf8'));
-    const file = readdirSync(join(ROOT, folder)).find((path) => /^licen[cs]e/i.test(path));
-    return `${name} ${version}\n\n${readFileSync(join(ROOT, folder, file), 'utf8').trim()}\n`;
-  }).join('\n----\n\n');
+  const folders = new Set(
+    inputs
+      .map((path) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0])
+      .filter((folder) => folder !== undefined),
+  );
+  return [...folders]
+    .toSorted()
+    .map((folder) => {
+      const { name, version } = JSON.parse(
+        readFileSync(join(ROOT, folder, 'package.json'), 'utf8'),
+      );
+      const file = readdirSync(join(ROOT, folder)).find((path) => /^licen[cs]e/i.test(path));
+      return `${name} ${version}\n\n${readFileSync(join(ROOT, folder, file), 'utf8').trim()}\n`;
+    })
+    .join('\n----\n\n');
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) await bundleHook();

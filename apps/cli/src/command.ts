@@ -3,7 +3,10 @@ import { isRfc3339, type JsonObject, SEVERITIES, timeMs } from '@aepkit/envelope
 import { ignoreErrors, isObject } from '@aepkit/utils';
 import { Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 
-/** Exit codes of `aep`. A command throws {@link CliError}, or sets `process.exitCode` if it has already printed its result. */
+/**
+ * Exit codes of `aep`. A command throws {@link CliError}, or sets `process.exitCode` if it has
+ * already printed its result.
+ */
 export const EXIT = {
   ok: 0,
   /** The command failed, or its answer is no. */
@@ -31,7 +34,10 @@ export class CliError extends Error {
 
 /** Returns the error for a file or folder that cannot be read. */
 export function unreadable(path: string, error: unknown): CliError {
-  return new CliError(`cannot read ${path}: ${(error as Error).message}. Check the path, and your right to read it`, EXIT.usage);
+  return new CliError(
+    `cannot read ${path}: ${(error as Error).message}. Check the path, and your right to read it`,
+    EXIT.usage,
+  );
 }
 
 /** Values of the flags of a command. */
@@ -40,38 +46,68 @@ export type FlagsOf<T extends { opts(): object }> = Readonly<ReturnType<T['opts'
 const interruption = new AbortController();
 const interrupt = (): void => interruption.abort();
 
-/** Returns a signal that the next Ctrl-C or SIGTERM aborts. A second Ctrl-C ends the program immediately. */
+/**
+ * Returns a signal that the next Ctrl-C or SIGTERM aborts. A second Ctrl-C ends the program
+ * immediately.
+ */
 export function interruptSignal(): AbortSignal {
-  // `off` prevents a second listener if this is called twice. After the first signal no listener is left, so Node exits at the second.
+  // `off` prevents a second listener if this is called twice. After the first signal no listener is
+  // left, so Node exits at the second.
   for (const name of ['SIGINT', 'SIGTERM']) process.off(name, interrupt).once(name, interrupt);
   return interruption.signal;
 }
 
 /** Flag that selects a collector. */
-export const URL_FLAG = ['--url <url>', 'URL of the collector (default: AEP_URL, or your own collector)'] as const;
+export const URL_FLAG = [
+  '--url <url>',
+  'URL of the collector (default: AEP_URL, or your own collector)',
+] as const;
 /** Flag that selects a token. */
-export const TOKEN_FLAG = ['--token-file <file>', 'File with a token that has the scope control (default: AEP_TOKEN, or the key of your own collector)'] as const;
+export const TOKEN_FLAG = [
+  '--token-file <file>',
+  'File with a token that has the scope control (default: AEP_TOKEN, or the key of your own collector)',
+] as const;
 /** Flag that selects a data folder. */
-export const DATA_FLAG = ['--data <folder>', 'Data folder (default: the one of your collector)'] as const;
+export const DATA_FLAG = [
+  '--data <folder>',
+  'Data folder (default: the one of your collector)',
+] as const;
 /** Flags that select a period. */
-export const SINCE_FLAG = ['--since <time>', 'Only this time and later: 2026-01-31T08:00:00Z, 2026-01-31, today, yesterday, or how long ago, such as 2h or 7d', pastTime] as const;
+export const SINCE_FLAG = [
+  '--since <time>',
+  'Only this time and later: 2026-01-31T08:00:00Z, 2026-01-31, today, yesterday, or how long ago, such as 2h or 7d',
+  pastTime,
+] as const;
 /** See {@link SINCE_FLAG}. */
 export const UNTIL_FLAG = ['--until <time>', 'Only before this time', pastTime] as const;
 
-const atLeast = (least: number) => (text: string): number => {
-  const value = /^\d{1,16}$/.test(text) ? Number(text) : NaN;
-  if (!(value >= least && Number.isSafeInteger(value))) throw new InvalidArgumentError(`Use a whole number of at least ${least}.`);
-  return value;
-};
+const atLeast =
+  (least: number) =>
+  (text: string): number => {
+    const value = /^\d{1,16}$/.test(text) ? Number(text) : NaN;
+    if (!(value >= least && Number.isSafeInteger(value))) {
+      throw new InvalidArgumentError(`Use a whole number of at least ${least}.`);
+    }
+    return value;
+  };
 
 /** Parses the value of a flag: a whole number of at least 1. */
 export const positive = atLeast(1);
 /** Parses the value of a flag: a whole number of at least 0. */
 export const whole = atLeast(0);
 
-const UNITS_MS: Readonly<Record<string, number | undefined>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 };
+const UNITS_MS: Readonly<Record<string, number | undefined>> = {
+  s: 1000,
+  m: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+  w: 604_800_000,
+};
 
-/** Parses the value of a flag: an RFC 3339 time, a day (from midnight, local time), or how long ago. Returns milliseconds since 1970. */
+/**
+ * Parses the value of a flag: an RFC 3339 time, a day (from midnight, local time), or how long ago.
+ * Returns milliseconds since 1970.
+ */
 export function pastTime(text: string): number {
   return Math.max(0, timeOf(text, -1));
 }
@@ -88,11 +124,16 @@ function timeOf(text: string, direction: -1 | 1): number {
   const [, count, unit = ''] = /^(\d{1,9})(\w)$/.exec(text) ?? [];
   const unitMs = UNITS_MS[unit];
   if (unitMs !== undefined) return Date.now() + direction * Number(count) * unitMs;
-  if (text === 'today' || text === 'yesterday') return new Date(Date.now()).setHours(text === 'today' ? 0 : -24, 0, 0, 0);
+  if (text === 'today' || text === 'yesterday') {
+    return new Date(Date.now()).setHours(text === 'today' ? 0 : -24, 0, 0, 0);
+  }
   if (isRfc3339(text)) return timeMs(text);
-  // `isRfc3339` needs the Z to check the date. `Date.parse` gets no Z, so that the day starts in local time.
+  // `isRfc3339` needs the Z to check the date. `Date.parse` gets no Z, so that the day starts in
+  // local time.
   if (isRfc3339(`${text}T00:00:00Z`)) return Date.parse(`${text}T00:00:00`);
-  throw new InvalidArgumentError('Use a time such as 2026-01-31T08:00:00Z, 2026-01-31, today or yesterday, or a duration: 90s, 30m, 2h, 7d.');
+  throw new InvalidArgumentError(
+    'Use a time such as 2026-01-31T08:00:00Z, 2026-01-31, today or yesterday, or a duration: 90s, 30m, 2h, 7d.',
+  );
 }
 
 /** Creates a command that talks to a collector. It has the flags `--url` and `--json`. */
@@ -103,12 +144,23 @@ export function clientCommand(name: string) {
 /** Creates a command with the flags that filter Events. */
 export function filterCommand(name: string) {
   return new Command(name)
-    .option('--type <type...>', 'Only these types, such as run.failed, or tool.* for all tool types')
-    .option('--session <session...>', 'Only these sessions: their ids, or at least four first characters')
+    .option(
+      '--type <type...>',
+      'Only these types, such as run.failed, or tool.* for all tool types',
+    )
+    .option(
+      '--session <session...>',
+      'Only these sessions: their ids, or at least four first characters',
+    )
     .option('--agent <agent...>', 'Only these agents, such as claude-code')
     .option('--source <source...>', 'Only these sources (URIs)')
-    .addOption(new Option('--severity <level>', 'Only this severity and higher').choices(SEVERITIES))
-    .option('--filter <json>', 'Only Events with these attributes, such as {"type":"tool.*"}. Other filter flags add conditions to it')
+    .addOption(
+      new Option('--severity <level>', 'Only this severity and higher').choices(SEVERITIES),
+    )
+    .option(
+      '--filter <json>',
+      'Only Events with these attributes, such as {"type":"tool.*"}. Other filter flags add conditions to it',
+    )
     .option(...URL_FLAG);
 }
 
@@ -126,7 +178,12 @@ export function filterOf(flags: FlagsOf<ReturnType<typeof filterCommand>>): stri
   if (Object.keys(clauses).length === 0) return flags.filter;
   const base = jsonObjectFlag('filter', flags.filter ?? '{}');
   for (const key of Object.keys(clauses)) {
-    if (Object.hasOwn(base, key)) throw new CliError(`--filter and --${key} both filter by ${key}. Use one of them`, EXIT.usage);
+    if (Object.hasOwn(base, key)) {
+      throw new CliError(
+        `--filter and --${key} both filter by ${key}. Use one of them`,
+        EXIT.usage,
+      );
+    }
   }
   return JSON.stringify({ ...base, ...clauses });
 }
@@ -134,6 +191,8 @@ export function filterOf(flags: FlagsOf<ReturnType<typeof filterCommand>>): stri
 /** Parses the value of a flag: a JSON object. Throws CliError. */
 export function jsonObjectFlag(flag: string, text: string): JsonObject {
   const value = ignoreErrors((): unknown => JSON.parse(text));
-  if (!isObject(value)) throw new CliError(`--${flag} must be a JSON object, such as '{"name":"value"}'`, EXIT.usage);
+  if (!isObject(value)) {
+    throw new CliError(`--${flag} must be a JSON object, such as '{"name":"value"}'`, EXIT.usage);
+  }
   return value;
 }

@@ -19,13 +19,24 @@ import { bothStatuses } from './commands/hooks.js';
 import { findSpools, statsOf } from './commands/spool.js';
 import { fetchJson, findEndpoint } from './endpoint.js';
 import { HistoryClient } from './history.js';
-import { HOOK_PROGRAM, hookSocket, proxyVariable, SETTINGS_FILE, USER_SOURCES, userSettings, variable, VERSION } from './installation.js';
+import {
+  HOOK_PROGRAM,
+  hookSocket,
+  proxyVariable,
+  SETTINGS_FILE,
+  USER_SOURCES,
+  userSettings,
+  variable,
+  VERSION,
+} from './installation.js';
 import { serviceStatus } from './service/service.js';
 import { isListening } from './start-collector.js';
 
 /** Result of a check of `aep doctor`. */
 export interface Finding {
-  /** With a `problem`, aepkit does not work. With a `warning` it does, but less well than it could. */
+  /**
+   * With a `problem`, aepkit does not work. With a `warning` it does, but less well than it could.
+   */
   readonly level: 'ok' | 'warning' | 'problem';
   readonly text: string;
   /** Action that helps. Missing if the level is `ok`. */
@@ -42,7 +53,9 @@ const warning = (text: string, remedy: string): Finding => ({ level: 'warning', 
 const problem = (text: string, remedy: string): Finding => ({ level: 'problem', text, remedy });
 
 /** Checks by topic. */
-const CHECKS: Readonly<Record<string, (values: CollectorValues) => AsyncIterable<Finding> | Iterable<Finding>>> = {
+const CHECKS: Readonly<
+  Record<string, (values: CollectorValues) => AsyncIterable<Finding> | Iterable<Finding>>
+> = {
   collector: checkCollector,
   uplink: checkUplink,
   start: checkStart,
@@ -56,21 +69,35 @@ const CHECKS: Readonly<Record<string, (values: CollectorValues) => AsyncIterable
 
 /** Runs all checks, and yields each finding with its topic. */
 export async function* checkAll(): AsyncGenerator<[topic: string, Finding]> {
-  yield ['versions', ok(`aepkit ${VERSION}, Node.js ${process.versions.node}, ${process.platform} ${process.arch}`)];
+  yield [
+    'versions',
+    ok(`aepkit ${VERSION}, Node.js ${process.versions.node}, ${process.platform} ${process.arch}`),
+  ];
   try {
     const { values, warnings } = loadSettings(collectorSettings, USER_SOURCES);
     checkNotifySettings(values);
     yield ['settings', ok(`valid. Their file is ${SETTINGS_FILE}`)];
-    for (const text of warnings) yield ['settings', warning(text, 'To list all settings, run: aep config reference')];
+    for (const text of warnings) {
+      yield ['settings', warning(text, 'To list all settings, run: aep config reference')];
+    }
   } catch (error) {
-    yield ['settings', problem((error as Error).message, 'Correct this first: the other checks need your settings.')];
+    yield [
+      'settings',
+      problem((error as Error).message, 'Correct this first: the other checks need your settings.'),
+    ];
     return;
   }
   for (const [topic, check] of Object.entries(CHECKS)) {
     try {
       for await (const finding of check(userSettings())) yield [topic, finding];
     } catch (error) {
-      yield [topic, problem(`cannot be checked: ${(error as Error).message}`, 'Correct this, and run aep doctor again.')];
+      yield [
+        topic,
+        problem(
+          `cannot be checked: ${(error as Error).message}`,
+          'Correct this, and run aep doctor again.',
+        ),
+      ];
     }
   }
 }
@@ -85,7 +112,10 @@ const usesOtherCollector = (): boolean => variable('AEP_URL') !== undefined;
 /** Checks that the collector runs, and that commands and hooks find it. */
 async function* checkCollector(values: CollectorValues): AsyncGenerator<Finding> {
   if (usesOtherCollector()) {
-    yield await checkAnswer(undefined, 'Check AEP_URL and AEP_TOKEN. To use your own collector, unset both.');
+    yield await checkAnswer(
+      undefined,
+      'Check AEP_URL and AEP_TOKEN. To use your own collector, unset both.',
+    );
     return;
   }
   const own = await findCollector(values.data, HOOK_PROGRAM);
@@ -95,19 +125,34 @@ async function* checkCollector(values: CollectorValues): AsyncGenerator<Finding>
   }
   yield await checkAnswer(own.url, `If it hangs, run: kill -9 ${own.pid}. Then run: aep collector`);
   const { port } = new URL(own.url);
-  if (port !== '' && Number(port) !== values.port) yield warning(`your settings name another port, ${values.port}`, `To keep this one, put port = ${port} into ${SETTINGS_FILE}.`);
+  if (port !== '' && Number(port) !== values.port) {
+    yield warning(
+      `your settings name another port, ${values.port}`,
+      `To keep this one, put port = ${port} into ${SETTINGS_FILE}.`,
+    );
+  }
   // A new collector replaces an outdated one, so you need not stop it first.
-  if (own.isOutdated) yield warning('it runs the code from before your last upgrade', 'Run: aep collector');
+  if (own.isOutdated) {
+    yield warning('it runs the code from before your last upgrade', 'Run: aep collector');
+  }
   if (process.platform !== 'win32' && !(await isListening(hookSocket()))) {
-    yield warning('hooks cannot use its socket, so agents wait longer', 'Restart the collector. If that does not help, choose a data folder with a shorter path.');
+    yield warning(
+      'hooks cannot use its socket, so agents wait longer',
+      'Restart the collector. If that does not help, choose a data folder with a shorter path.',
+    );
   }
 }
 
 async function checkAnswer(url: string | undefined, remedy: string): Promise<Finding> {
   try {
     const endpoint = await findEndpoint({ url });
-    await fetchJson(endpoint, 'api/sessions?limit=1', { missing: 'stores no sessions', timeoutMs: TIMEOUT_MS });
-    const { version } = await fetchJson<{ readonly version: string }>(endpoint, 'healthz', { timeoutMs: TIMEOUT_MS });
+    await fetchJson(endpoint, 'api/sessions?limit=1', {
+      missing: 'stores no sessions',
+      timeoutMs: TIMEOUT_MS,
+    });
+    const { version } = await fetchJson<{ readonly version: string }>(endpoint, 'healthz', {
+      timeoutMs: TIMEOUT_MS,
+    });
     return ok(`version ${version} answers at ${endpoint.url}`);
   } catch (error) {
     return problem((error as Error).message, remedy);
@@ -119,17 +164,27 @@ async function checkAddress({ host, port, autostart }: CollectorValues): Promise
   const server = createServer();
   try {
     await once(server.listen(port, host), 'listening');
-    return autostart ? warning('it does not run until an agent starts it', 'Run: aep collector') : problem('it does not run', 'Run: aep collector');
+    return autostart
+      ? warning('it does not run until an agent starts it', 'Run: aep collector')
+      : problem('it does not run', 'Run: aep collector');
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (code !== 'EADDRINUSE') return problem(`it cannot start: ${message}`, `Change host or port in ${SETTINGS_FILE}.`);
-    return problem(`it does not run, and another program uses its port ${port}`, `Set another port in ${SETTINGS_FILE}. If that program is your collector, set data there to its folder.`);
+    if (code !== 'EADDRINUSE') {
+      return problem(`it cannot start: ${message}`, `Change host or port in ${SETTINGS_FILE}.`);
+    }
+    return problem(
+      `it does not run, and another program uses its port ${port}`,
+      `Set another port in ${SETTINGS_FILE}. If that program is your collector, set data there to its folder.`,
+    );
   } finally {
     server.close();
   }
 }
 
-/** Checks that your collector can send its history to the centre, the collector of a team. Finds nothing without an uplink, or if the collector does not answer. */
+/**
+ * Checks that your collector can send its history to the centre, the collector of a team. Finds
+ * nothing without an uplink, or if the collector does not answer.
+ */
 async function* checkUplink({ data }: CollectorValues): AsyncGenerator<Finding> {
   const own = await findCollector(data);
   if (usesOtherCollector() || own?.version === undefined) return;
@@ -139,21 +194,40 @@ async function* checkUplink({ data }: CollectorValues): AsyncGenerator<Finding> 
   const { url, waiting, error } = uplink;
   const left = `${formatCount(waiting, 'Event')} to send`;
   if (error === null) yield ok(`${url} answers, ${left}`);
-  else yield problem(`cannot send to ${url}: ${error} (${left})`, 'Check that the centre runs, and the settings uplink and uplink-token-file. Events wait until then.');
+  else {
+    yield problem(
+      `cannot send to ${url}: ${error} (${left})`,
+      'Check that the centre runs, and the settings uplink and uplink-token-file. Events wait until then.',
+    );
+  }
 }
 
 /** Checks that something starts the collector after a restart of the machine. */
 async function* checkStart({ data, autostart }: CollectorValues): AsyncGenerator<Finding> {
   const { installed, running, current, log } = await serviceStatus();
   // The command that starts the collector begins with two files: Node and aep.
-  const missing = readCommandSettings(hookFolder(data)).start?.slice(0, 2).find((file) => !existsSync(file));
-  if (installed && !current) yield warning('the service belongs to another copy of aepkit', 'Run: aep service install');
-  else if (installed) yield running ? ok('the service starts aepkit when you log in') : warning(`the service does not run. Its log says why: ${log}`, 'Run: aep service install');
-  else if (autostart) yield missing === undefined ? ok('agents start aepkit when they need it') : problem(`agents cannot start aepkit: ${missing} is gone`, 'Run once: aep collector');
-  else if (!usesOtherCollector()) yield warning('nothing starts aepkit when you log in', 'Run: aep service install');
+  const missing = readCommandSettings(hookFolder(data))
+    .start?.slice(0, 2)
+    .find((file) => !existsSync(file));
+  if (installed && !current) {
+    yield warning('the service belongs to another copy of aepkit', 'Run: aep service install');
+  } else if (installed) {
+    yield running
+      ? ok('the service starts aepkit when you log in')
+      : warning(`the service does not run. Its log says why: ${log}`, 'Run: aep service install');
+  } else if (autostart) {
+    yield missing === undefined
+      ? ok('agents start aepkit when they need it')
+      : problem(`agents cannot start aepkit: ${missing} is gone`, 'Run once: aep collector');
+  } else if (!usesOtherCollector()) {
+    yield warning('nothing starts aepkit when you log in', 'Run: aep service install');
+  }
 }
 
-/** Compares the clock with that of the collector, and with the latest Events. Finds nothing if the collector does not answer. */
+/**
+ * Compares the clock with that of the collector, and with the latest Events. Finds nothing if the
+ * collector does not answer.
+ */
 async function* checkClock({ data }: CollectorValues): AsyncGenerator<Finding> {
   const own = await findCollector(data);
   if (!usesOtherCollector() && own?.version === undefined) return;
@@ -163,9 +237,11 @@ async function* checkClock({ data }: CollectorValues): AsyncGenerator<Finding> {
   const skewMs = Math.abs(history.now - Date.now());
   const aheadMs = Math.max(0, ...sessions.map(({ lastAt }) => lastAt - history.now));
   const remedy = 'Turn on automatic time on each machine that runs agents or the collector.';
-  if (skewMs > MAX_SKEW_MS) yield warning(`this machine and the collector differ by ${formatDuration(skewMs)}`, remedy);
-  else if (aheadMs > MAX_SKEW_MS) yield warning(`the latest Event is ${formatDuration(aheadMs)} in the future`, remedy);
-  else yield ok('agrees with the collector and the latest Events');
+  if (skewMs > MAX_SKEW_MS) {
+    yield warning(`this machine and the collector differ by ${formatDuration(skewMs)}`, remedy);
+  } else if (aheadMs > MAX_SKEW_MS) {
+    yield warning(`the latest Event is ${formatDuration(aheadMs)} in the future`, remedy);
+  } else yield ok('agrees with the collector and the latest Events');
 }
 
 /** Checks the hooks of each agent on this machine, also those of the project in this folder. */
@@ -177,32 +253,57 @@ async function* checkAgents(): AsyncGenerator<Finding> {
     isConnected ||= inProject || user.hooks.length > 0;
     yield* checkHooks(user, `aep hooks install ${agent}`);
     if (inProject) yield* checkHooks(project, `aep hooks install ${agent} --project`);
-    if (inProject && user.hooks.length > 0) yield warning(`${user.title} reports each call twice: you and this project both have hooks`, `Run: aep hooks uninstall ${agent} --project`);
-    if (!inProject && user.found && user.hooks.length === 0) yield warning(`${user.title} is not connected`, `Run: aep hooks install ${agent}`);
+    if (inProject && user.hooks.length > 0) {
+      yield warning(
+        `${user.title} reports each call twice: you and this project both have hooks`,
+        `Run: aep hooks uninstall ${agent} --project`,
+      );
+    }
+    if (!inProject && user.found && user.hooks.length === 0) {
+      yield warning(`${user.title} is not connected`, `Run: aep hooks install ${agent}`);
+    }
   }
   if (!isConnected) yield problem('no agent is connected', 'Run: aep setup');
 }
 
-function* checkHooks({ title, file, hooks, holdS, outdated, problems, notes }: HookStatus, command: string): Generator<Finding> {
+function* checkHooks(
+  { title, file, hooks, holdS, outdated, problems, notes }: HookStatus,
+  command: string,
+): Generator<Finding> {
   // Installing without --hold would turn off the wait that the user has chosen.
   const install = holdS === undefined ? command : `${command} --hold ${holdS}`;
   for (const text of problems) {
     // Some problems end with their remedy.
-    const [, fact = text, remedy = remedyFor(text, file, install)] = /^(.*)\. ((?:Run|Install it): .*)$/.exec(text) ?? [];
+    const [, fact = text, remedy = remedyFor(text, file, install)] =
+      /^(.*)\. ((?:Run|Install it): .*)$/.exec(text) ?? [];
     yield problem(fact.includes(title) ? fact : `${title}: ${fact}`, remedy);
   }
-  if (outdated) yield warning(`${title} lacks some hooks, or has those of an earlier version`, `Run: ${install}`);
-  else for (const note of notes) yield warning(note, `In a terminal where ${title} starts, run: ${install}`);
+  if (outdated) {
+    yield warning(
+      `${title} lacks some hooks, or has those of an earlier version`,
+      `Run: ${install}`,
+    );
+  } else {
+    for (const note of notes) {
+      yield warning(note, `In a terminal where ${title} starts, run: ${install}`);
+    }
+  }
   if (hooks.length > 0 && problems.length === 0) yield ok(`${title} is connected in ${file}`);
 }
 
 /** Problems have no codes, so this recognises the sentences that `hookStatus` returns. */
 function remedyFor(text: string, file: string, install: string): string {
-  if (text.startsWith('your organization')) return 'Ask your administrator to allow the hooks of aepkit.';
-  if (text.includes('/hooks there') || text.endsWith('enter /hooks')) return 'In that list, trust the hooks of aepkit and turn them on.';
+  if (text.startsWith('your organization')) {
+    return 'Ask your administrator to allow the hooks of aepkit.';
+  }
+  if (text.includes('/hooks there') || text.endsWith('enter /hooks')) {
+    return 'In that list, trust the hooks of aepkit and turn them on.';
+  }
   if (text.includes('turned off')) return 'Remove this setting, and start the agent again.';
   if (text.startsWith('hooks need')) return `Run: ${install}`;
-  if (text.includes('not know the hook')) return `Run: ${install}. If that hook is not one of aepkit, remove it from ${file}, or update the agent.`;
+  if (text.includes('not know the hook')) {
+    return `Run: ${install}. If that hook is not one of aepkit, remove it from ${file}, or update the agent.`;
+  }
   return `Correct ${/^([/\\].*|\w:.*) is not valid$/.exec(text)?.[1] ?? file}, and start the agent again.`;
 }
 
@@ -211,11 +312,24 @@ async function* checkCalls({ data }: CollectorValues): AsyncGenerator<Finding> {
   const lost = lostCalls(hookFolder(data));
   const fillGaps = 'To fill gaps from the files of your agents, run: aep import --from all';
   if (lost === undefined) yield ok('the collector has counted no lost calls in the last week');
-  else yield warning(`${formatCount(lost.count, 'hook call')} got lost, the last one ${formatDuration(Date.now() - lost.time)} ago: ${lost.reason}`, fillGaps);
+  else {
+    yield warning(
+      `${formatCount(lost.count, 'hook call')} got lost, the last one ${formatDuration(Date.now() - lost.time)} ago: ${lost.reason}`,
+      fillGaps,
+    );
+  }
   for (const [target, path] of await findSpools(data)) {
     const { lines, dropped } = await statsOf(path);
-    const remedy = target === 'collector' ? 'They arrive when the collector runs.' : `Start the collector of ${target}, and run: aep spool flush --url URL. If it is gone, delete that folder.`;
-    if (lines > 0) yield warning(`${path} has ${formatCount(lines, 'waiting call')}${dropped > 0 ? `. It is full, and has dropped ${dropped}` : ''}`, remedy);
+    const remedy =
+      target === 'collector'
+        ? 'They arrive when the collector runs.'
+        : `Start the collector of ${target}, and run: aep spool flush --url URL. If it is gone, delete that folder.`;
+    if (lines > 0) {
+      yield warning(
+        `${path} has ${formatCount(lines, 'waiting call')}${dropped > 0 ? `. It is full, and has dropped ${dropped}` : ''}`,
+        remedy,
+      );
+    }
   }
 }
 
@@ -223,47 +337,89 @@ const MB = 1_000_000;
 /** The check warns if the free space is less than `min-free-mb` plus this many MB. */
 const SPARE_MB = 1000;
 /** File systems on which SQLite is not safe, by their number on Linux. */
-const REMOTE_FILE_SYSTEMS = new Map([[0x6969, 'NFS'], [0xff534d42, 'SMB'], [0xfe534d42, 'SMB'], [0x01021997, '9P']]);
+const REMOTE_FILE_SYSTEMS = new Map([
+  [0x6969, 'NFS'],
+  [0xff534d42, 'SMB'],
+  [0xfe534d42, 'SMB'],
+  [0x01021997, '9P'],
+]);
 
 /** Checks that the data folder is writable, local and private, and that its disk has room. */
-async function* checkDisk({ data, 'min-free-mb': minFreeMb }: CollectorValues): AsyncGenerator<Finding> {
+async function* checkDisk({
+  data,
+  'min-free-mb': minFreeMb,
+}: CollectorValues): AsyncGenerator<Finding> {
   let folder = resolve(data);
   // If the data folder does not exist yet, check its nearest parent.
   while (!existsSync(folder) && folder !== dirname(folder)) folder = dirname(folder);
   const move = `Set data in ${SETTINGS_FILE} to a folder of yours on a local disk.`;
-  const isWritable = (await stat(folder)).isDirectory() && (await access(folder, constants.W_OK).then(() => true, () => false));
+  const isWritable =
+    (await stat(folder)).isDirectory() &&
+    (await access(folder, constants.W_OK).then(
+      () => true,
+      () => false,
+    ));
   if (!isWritable) yield problem(`you cannot create files in ${folder}`, move);
 
   const { bavail, bsize, type } = await statfs(folder);
   const freeMb = Math.floor((bavail * bsize) / MB);
   const room = `${freeMb.toLocaleString('en')} MB are free for ${data}`;
   const remedy = 'Free some space. To delete old sessions, run: aep delete --before 90d';
-  if (freeMb < minFreeMb) yield problem(`${room}. The collector stores nothing below ${minFreeMb.toLocaleString('en')} MB (min-free-mb)`, remedy);
-  else yield freeMb < minFreeMb + SPARE_MB ? warning(`only ${room}`, remedy) : ok(room);
+  if (freeMb < minFreeMb) {
+    yield problem(
+      `${room}. The collector stores nothing below ${minFreeMb.toLocaleString('en')} MB (min-free-mb)`,
+      remedy,
+    );
+  } else yield freeMb < minFreeMb + SPARE_MB ? warning(`only ${room}`, remedy) : ok(room);
 
   const remote = REMOTE_FILE_SYSTEMS.get(type);
-  if (remote !== undefined) yield warning(`${folder} is on a network drive (${remote}), which can damage the history`, move);
+  if (remote !== undefined) {
+    yield warning(
+      `${folder} is on a network drive (${remote}), which can damage the history`,
+      move,
+    );
+  }
   const history = await stat(historyFile(data)).catch(() => undefined);
   // Group or others may read the file (0o044), and enter its folder (0o011).
-  const isOpen = history !== undefined && (history.mode & 0o044) !== 0 && ((await stat(folder)).mode & 0o011) !== 0;
-  if (isOpen && process.platform !== 'win32') yield problem('other users can read the history', `Run: chmod 700 ${data}`);
+  const isOpen =
+    history !== undefined &&
+    (history.mode & 0o044) !== 0 &&
+    ((await stat(folder)).mode & 0o011) !== 0;
+  if (isOpen && process.platform !== 'win32') {
+    yield problem('other users can read the history', `Run: chmod 700 ${data}`);
+  }
 }
 
 /** Checks the proxy of the environment. Its address can contain a password, so it is not shown. */
 function* checkProxy(): Generator<Finding> {
   const variable = proxyVariable();
-  const isUsed = process.env.NODE_USE_ENV_PROXY === '1' || process.env.NODE_OPTIONS?.includes('--use-env-proxy') === true;
+  const isUsed =
+    process.env.NODE_USE_ENV_PROXY === '1' ||
+    process.env.NODE_OPTIONS?.includes('--use-env-proxy') === true;
   if (variable === undefined) yield ok('none is set');
   else if (isUsed) yield ok(`${variable} is set. Requests to this machine do not use it`);
-  else yield warning(`${variable} is set, but Node.js ignores it`, 'If aepkit cannot reach other machines, set NODE_USE_ENV_PROXY=1.');
+  else {
+    yield warning(
+      `${variable} is set, but Node.js ignores it`,
+      'If aepkit cannot reach other machines, set NODE_USE_ENV_PROXY=1.',
+    );
+  }
 }
 
 /** Finds histories that aepkit no longer uses. */
 async function* checkLeftovers({ data }: CollectorValues): AsyncGenerator<Finding> {
-  const copies = (await readdir(data).catch(() => [])).map((name) => join(data, name)).filter((path) => path.startsWith(historyFile(data)) && /\.bak(?:-\d+)?$/.test(path));
-  const unused = resolve(data) !== dataFolder() && existsSync(historyFile(dataFolder())) ? [historyFile(dataFolder())] : [];
+  const copies = (await readdir(data).catch(() => []))
+    .map((name) => join(data, name))
+    .filter((path) => path.startsWith(historyFile(data)) && /\.bak(?:-\d+)?$/.test(path));
+  const unused =
+    resolve(data) !== dataFolder() && existsSync(historyFile(dataFolder()))
+      ? [historyFile(dataFolder())]
+      : [];
   for (const path of [...copies, ...unused]) {
-    yield warning(`${path} is a history of ${Math.ceil((await stat(path)).size / MB)} MB that your collector does not use`, 'Delete it if you no longer need it.');
+    yield warning(
+      `${path} is a history of ${Math.ceil((await stat(path)).size / MB)} MB that your collector does not use`,
+      'Delete it if you no longer need it.',
+    );
   }
   if (copies.length + unused.length === 0) yield ok('none');
 }

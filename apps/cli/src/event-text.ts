@@ -1,19 +1,41 @@
 import { type AepEvent, type JsonObject, severityOf } from '@aepkit/envelope';
+import {
+  checkEmission,
+  type PayloadIssue,
+  payloadSchemas,
+  validatePayload,
+} from '@aepkit/taxonomy';
 import { isObject, memberPath } from '@aepkit/utils';
-import { checkEmission, type PayloadIssue, payloadSchemas, validatePayload } from '@aepkit/taxonomy';
 
 import { clip, escapeText, paint } from './terminal.js';
 
 const MAX_SUMMARY_COLUMNS = 160;
-const COLOURS = { debug: String, info: String, notice: paint.yellow, warning: paint.yellow, error: paint.red, critical: paint.red };
+const COLOURS = {
+  debug: String,
+  info: String,
+  notice: paint.yellow,
+  warning: paint.yellow,
+  error: paint.red,
+  critical: paint.red,
+};
 
-/** Returns one line about an Event: time, session, type, subject and payload. The colour shows the severity. */
+/**
+ * Returns one line about an Event: time, session, type, subject and payload. The colour shows the
+ * severity.
+ */
 export function eventLine(event: AepEvent): string {
   const date = new Date(event.time);
   // An Event can have a leap second, which `Date` rejects.
-  const time = Number.isNaN(date.getTime()) ? escapeText(event.time) : date.toTimeString().slice(0, 8);
-  // Some session ids begin with the time, which takes 13 characters in a UUIDv7 or a timestamp. Fewer would not tell such sessions apart.
-  const parts = [paint.dim(time), paint.cyan(escapeText(event.session?.slice(0, 13) ?? event.agent)), COLOURS[severityOf(event)](event.type)];
+  const time = Number.isNaN(date.getTime())
+    ? escapeText(event.time)
+    : date.toTimeString().slice(0, 8);
+  // Some session ids begin with the time, which takes 13 characters in a UUIDv7 or a timestamp.
+  // Fewer would not tell such sessions apart.
+  const parts = [
+    paint.dim(time),
+    paint.cyan(escapeText(event.session?.slice(0, 13) ?? event.agent)),
+    COLOURS[severityOf(event)](event.type),
+  ];
   if (event.subject !== undefined) parts.push(paint.bold(escapeText(event.subject)));
   const summary = scalarsOf(event.data ?? {}).join(' ');
   if (summary !== '') parts.push(paint.dim(clip(escapeText(summary), MAX_SUMMARY_COLUMNS)));
@@ -28,13 +50,27 @@ function scalarsOf(data: JsonObject, prefix = ''): string[] {
   });
 }
 
-/** Returns the problems of a single Event: an invalid payload, and members that an emitter must not send. */
+/**
+ * Returns the problems of a single Event: an invalid payload, and members that an emitter must not
+ * send.
+ */
 export function eventIssues(event: AepEvent): PayloadIssue[] {
   return [...validatePayload(event), ...checkEmission(event)];
 }
 
-/** Returns a validation issue in one line. Some messages start with the path, which would then appear twice. */
-export function issueText({ code, path, message }: { readonly code: string; readonly path: string; readonly message: string }): string {
+/**
+ * Returns a validation issue in one line. Some messages start with the path, which would then
+ * appear twice.
+ */
+export function issueText({
+  code,
+  path,
+  message,
+}: {
+  readonly code: string;
+  readonly path: string;
+  readonly message: string;
+}): string {
   const prefix = `${path}: `;
   return `${code} at ${path}: ${message.startsWith(prefix) ? message.slice(prefix.length) : message}`;
 }
@@ -45,8 +81,9 @@ interface Members {
 }
 
 /**
- * Returns the paths of members that the schema of the type does not list. They are allowed (AEP-0002 §5). But in a payload that was typed by hand,
- * they are usually mistakes. And they count as `metadata`, so every reader sees them.
+ * Returns the paths of members that the schema of the type does not list. They are allowed
+ * (AEP-0002 §5). But in a payload that was typed by hand, they are usually mistakes. And they count
+ * as `metadata`, so every reader sees them.
  */
 export function unknownMembers({ type, data }: AepEvent): string[] {
   const schema = new Map<string, Members>(Object.entries(payloadSchemas)).get(type);

@@ -1,15 +1,20 @@
 import { exitWithParent } from './hook-post.js';
 
-/** Maximum size of the calls that wait in memory, in characters. Further calls wait in the agent. */
+/**
+ * Maximum size of the calls that wait in memory, in characters. Further calls wait in the agent.
+ */
 const MAX_WAITING_CHARS = 67_108_864;
 
 /**
- * Passes on the hook calls of a plugin, one from each line of standard input, in order. It reads ahead, so that the agent can exit while the
- * collector is slow.
+ * Passes on the hook calls of a plugin, one from each line of standard input, in order. It reads
+ * ahead, so that the agent can exit while the collector is slow.
  *
- * @param pass never rejects. It calls `onPending` if the collector has the call, and the call waits for an answer, as a permission prompt does
+ * @param pass never rejects. It calls `onPending` if the collector has the call, and the call waits
+ *   for an answer, as a permission prompt does
  */
-export async function passLines(pass: (body: Buffer, onPending: () => void) => Promise<void>): Promise<void> {
+export async function passLines(
+  pass: (body: Buffer, onPending: () => void) => Promise<void>,
+): Promise<void> {
   // Only plugins need `readline`. Importing it here lets the other hook calls start faster.
   const { createInterface } = await import('node:readline');
   const lines = createInterface({ input: process.stdin });
@@ -29,6 +34,7 @@ export async function passLines(pass: (body: Buffer, onPending: () => void) => P
       if (waiting <= MAX_WAITING_CHARS) process.stdin.resume();
     });
   });
-  // After the last call, only questions that wait for an answer keep this process running. They must not outlive the agent.
+  // After the last call, only questions that wait for an answer keep this process running. They
+  // must not outlive the agent.
   lines.on('close', () => void passed.then(exitWithParent));
 }

@@ -1,4 +1,5 @@
-// Decides where `aep hook` sends a call: to the socket of your collector, to a URL, or into a spool.
+// Decides where `aep hook` sends a call: to the socket of your collector, to a URL, or into a
+// spool.
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
@@ -26,11 +27,15 @@ export interface HookTarget {
   readonly url: URL;
   readonly token: string | undefined;
   readonly timeoutMs: number;
-  /** Whether the destination is this user's collector on this machine. Only that one may get a call with all its content. */
+  /**
+   * Whether the destination is this user's collector on this machine. Only that one may get a call
+   * with all its content.
+   */
   readonly isOwn: boolean;
   /**
-   * How to reach the collector without TLS. Only its owner can open a `socket`. At a `url`, the collector first has to prove that it knows the
-   * `token`. If this is undefined, calls are sent only to an HTTPS address.
+   * How to reach the collector without TLS. Only its owner can open a `socket`. At a `url`, the
+   * collector first has to prove that it knows the `token`. If this is undefined, calls are sent
+   * only to an HTTPS address.
    */
   readonly collector: { readonly socket: string } | Pick<OwnerToken, 'url' | 'token'> | undefined;
   /** Hook folder of the collector on this machine. Undefined if `AEP_URL` names another one. */
@@ -42,7 +47,10 @@ export interface HookTarget {
   readonly spoolBytes: number;
   /** Capture settings in the environment of the agent. */
   readonly capture: CaptureSettings;
-  /** Capture settings that this user's collector has saved. They apply as well, so a spool has no more content than the history. */
+  /**
+   * Capture settings that this user's collector has saved. They apply as well, so a spool has no
+   * more content than the history.
+   */
   readonly collectorCapture: CaptureSettings | undefined;
   /** Whether the hook command has to apply `capture` itself, even for this user's collector. */
   readonly mustReduce: boolean;
@@ -52,15 +60,26 @@ export interface HookTarget {
 export interface HookCall {
   readonly agent: string;
   readonly target: HookTarget;
-  /** Returns the parsed body, the same value each time. Rejects with `AdapterError` if it is not JSON. */
+  /**
+   * Returns the parsed body, the same value each time. Rejects with `AdapterError` if it is not
+   * JSON.
+   */
   readonly payload: () => Promise<unknown>;
   /** ULID of the call. */
   readonly key: string;
-  /** How long a question of the agent waits for an answer in aepkit, in milliseconds. 0: not at all. */
+  /**
+   * How long a question of the agent waits for an answer in aepkit, in milliseconds. 0: not at all.
+   */
   readonly holdMs: number;
-  /** Called when the question starts to wait. Default: from then on, this process ends with its parent. */
+  /**
+   * Called when the question starts to wait. Default: from then on, this process ends with its
+   * parent.
+   */
   readonly onPending: (() => void) | undefined;
-  /** Prints the answer in a response of the collector. That needs an adapter, so `hook.ts` passes a function that loads it on first use. */
+  /**
+   * Prints the answer in a response of the collector. That needs an adapter, so `hook.ts` passes a
+   * function that loads it on first use.
+   */
   readonly printReply: (answer: string) => Promise<void>;
 }
 
@@ -71,31 +90,50 @@ export async function hookTarget(agent: string, variables: Environment): Promise
   const { AEP_URL: url, AEP_TOKEN: token } = env;
   // Without a URL, the collector is the one of the data folder.
   const folder = url === undefined ? hookFolder(env.AEP_DATA) : undefined;
-  // With a socket, this default only supplies path and Host header, so the collector can have any port.
+  // With a socket, this default only supplies path and Host header, so the collector can have any
+  // port.
   const base = new URL(url ?? 'http://127.0.0.1:8787');
   if (!base.pathname.endsWith('/')) base.pathname += '/';
   const isLocal = isLoopback(base.hostname);
   const here = { platform: process.platform, home: homedir(), env };
   const spoolRoot = spoolFolder(here);
-  const defaultSpool = folder !== undefined && env.AEP_SPOOL === undefined ? join(folder, 'spool') : undefined;
-  const socket = folder !== undefined && existsSync(join(folder, 'socket')) ? { socket: join(folder, 'socket') } : undefined;
-  const ownCollector = socket ?? (isLocal ? await readOwnerToken(hookKeyFile(base, here)) : undefined);
-  // A local URL that needs a token leads to another collector, such as one in a container or at the end of a tunnel.
-  const isForeign = !isLocal || (ownCollector === undefined && url !== undefined && token !== undefined);
-  const saved: CommandSettings = isForeign ? { env: {} } : readCommandSettings(hookFolder(env.AEP_DATA));
-  const collectorCapture = 'AEP_CAPTURE' in saved.env ? captureOf(withoutEmpty(saved.env)) : undefined;
+  const defaultSpool =
+    folder !== undefined && env.AEP_SPOOL === undefined ? join(folder, 'spool') : undefined;
+  const socket =
+    folder !== undefined && existsSync(join(folder, 'socket'))
+      ? { socket: join(folder, 'socket') }
+      : undefined;
+  const ownCollector =
+    socket ?? (isLocal ? await readOwnerToken(hookKeyFile(base, here)) : undefined);
+  // A local URL that needs a token leads to another collector, such as one in a container or at the
+  // end of a tunnel.
+  const isForeign =
+    !isLocal || (ownCollector === undefined && url !== undefined && token !== undefined);
+  const saved: CommandSettings = isForeign
+    ? { env: {} }
+    : readCommandSettings(hookFolder(env.AEP_DATA));
+  const collectorCapture =
+    'AEP_CAPTURE' in saved.env ? captureOf(withoutEmpty(saved.env)) : undefined;
   return {
     url: new URL(`hooks/${encodeURIComponent(agent)}`, base),
     token,
-    timeoutMs: integerInRange(env.AEP_HOOK_TIMEOUT_MS, 1, 60_000) ?? (isLocal ? DEFAULT_HOOK_TIMEOUT_MS : DEFAULT_REMOTE_HOOK_TIMEOUT_MS),
+    timeoutMs:
+      integerInRange(env.AEP_HOOK_TIMEOUT_MS, 1, 60_000) ??
+      (isLocal ? DEFAULT_HOOK_TIMEOUT_MS : DEFAULT_REMOTE_HOOK_TIMEOUT_MS),
     isOwn: ownCollector !== undefined,
     collector: ownCollector ?? (token === undefined ? undefined : { url: base.href, token }),
     folder,
     start: saved.start,
     // `spoolRoot` is undefined with `AEP_SPOOL=off`, which turns off the default spool too.
-    spool: spoolRoot === undefined ? undefined : (defaultSpool ?? join(spoolRoot, 'hooks', targetName(base))),
-    spoolBytes: integerInRange(env.AEP_SPOOL_BYTES, 4096, Number.MAX_SAFE_INTEGER) ?? DEFAULT_HOOK_SPOOL_BYTES,
-    // If the settings of the collector are known, a variable that the agent does not set limits nothing.
+    spool:
+      spoolRoot === undefined
+        ? undefined
+        : (defaultSpool ?? join(spoolRoot, 'hooks', targetName(base))),
+    spoolBytes:
+      integerInRange(env.AEP_SPOOL_BYTES, 4096, Number.MAX_SAFE_INTEGER) ??
+      DEFAULT_HOOK_SPOOL_BYTES,
+    // If the settings of the collector are known, a variable that the agent does not set limits
+    // nothing.
     capture: captureOf(collectorCapture === undefined ? env : { ...NO_LIMITS, ...env }),
     collectorCapture,
     mustReduce: mustReduce(env),
@@ -104,23 +142,40 @@ export async function hookTarget(agent: string, variables: Environment): Promise
 
 const NO_LIMITS: Environment = { AEP_CAPTURE: 'full', AEP_REDACT_PII: 'false' };
 
-/** Variables that a request cannot pass on to the collector. `launch.sh` in `@aepkit/agents` has the same list. */
-const HOOK_ONLY_SETTINGS = ['AEP_CAPTURE_CATEGORY', 'AEP_REDACT_ENV', 'AEP_REDACT_FILE', 'AEP_REDACT_PREFIX', 'AEP_REDACT_HOME'];
+/**
+ * Variables that a request cannot pass on to the collector. `launch.sh` in `@aepkit/agents` has the
+ * same list.
+ */
+const HOOK_ONLY_SETTINGS = [
+  'AEP_CAPTURE_CATEGORY',
+  'AEP_REDACT_ENV',
+  'AEP_REDACT_FILE',
+  'AEP_REDACT_PREFIX',
+  'AEP_REDACT_HOME',
+];
 
 /**
- * Returns whether the agent's environment sets a limit other than `AEP_CAPTURE=redacted`. The hook command leaves only that one to the collector,
- * in the header `aep-capture`. `launch.sh` cannot reduce a call, so it also sends `none` and `metadata` in that header.
+ * Returns whether the agent's environment sets a limit other than `AEP_CAPTURE=redacted`. The hook
+ * command leaves only that one to the collector, in the header `aep-capture`. `launch.sh` cannot
+ * reduce a call, so it also sends `none` and `metadata` in that header.
  */
 function mustReduce(env: Environment): boolean {
   const { capture, 'redact-pii': redactsPii } = captureOf({ ...NO_LIMITS, ...env });
-  return !['redacted', 'full'].includes(capture) || redactsPii || HOOK_ONLY_SETTINGS.some((name) => name in env);
+  return (
+    !['redacted', 'full'].includes(capture) ||
+    redactsPii ||
+    HOOK_ONLY_SETTINGS.some((name) => name in env)
+  );
 }
 
 function withoutEmpty(env: Environment): Environment {
   return Object.fromEntries(Object.entries(env).filter(([, value]) => value !== ''));
 }
 
-/** Reads the same variables as the collector, but without `@aepkit/config`: the agent waits for this process. */
+/**
+ * Reads the same variables as the collector, but without `@aepkit/config`: the agent waits for this
+ * process.
+ */
 function captureOf(env: Environment): CaptureSettings {
   return {
     capture: env.AEP_CAPTURE ?? 'default',
@@ -134,7 +189,10 @@ function captureOf(env: Environment): CaptureSettings {
 }
 
 function list(text = ''): string[] {
-  return text.split(',').map((item) => item.trim()).filter((item) => item !== '');
+  return text
+    .split(',')
+    .map((item) => item.trim())
+    .filter((item) => item !== '');
 }
 
 function integerInRange(text: string | undefined, min: number, max: number): number | undefined {
@@ -144,10 +202,15 @@ function integerInRange(text: string | undefined, min: number, max: number): num
 
 const DIGITS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 
-/** Creates the ULID of a hook call. `createId` of `@aepkit/envelope` does the same, but takes too long to load. */
+/**
+ * Creates the ULID of a hook call. `createId` of `@aepkit/envelope` does the same, but takes too
+ * long to load.
+ */
 export function createCallKey(): string {
   let time = '';
-  for (let left = Date.now(), at = 0; at < 10; at += 1, left = Math.floor(left / 32)) time = (DIGITS[left % 32] ?? '0') + time;
+  for (let left = Date.now(), at = 0; at < 10; at += 1, left = Math.floor(left / 32)) {
+    time = (DIGITS[left % 32] ?? '0') + time;
+  }
   // The key only tells duplicates apart and is not a secret, so `Math.random` is enough.
   return time + Array.from({ length: 16 }, () => DIGITS[Math.floor(Math.random() * 32)]).join('');
 }

@@ -6,13 +6,18 @@ import { fileURLToPath } from 'node:url';
 import { collectorSettings, type CollectorValues, configPath, loadSettings } from '@aepkit/config';
 import { hookFolder, settingsFile } from '@aepkit/config/folders';
 
-/** Loads a JSON file or a library synchronously. Paths are relative to this file, not to the caller. */
+/**
+ * Loads a JSON file or a library synchronously. Paths are relative to this file, not to the caller.
+ */
 export const load = createRequire(import.meta.url);
 
 /** Version of this package. */
 export const VERSION: string = (load('../package.json') as { version: string }).version;
 
-/** The hook command, bundled into one file with its libraries. For `installHooks` and `runCollector`. */
+/**
+ * The hook command, bundled into one file with its libraries. For `installHooks` and
+ * `runCollector`.
+ */
 export const HOOK_PROGRAM: string = fileURLToPath(new URL('./run-hook.js', import.meta.url));
 
 /** File that runs `aep`. */

@@ -15,15 +15,18 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   process.exit(EXIT.failure);
 });
 
-// Requests to this machine must not use a proxy, because the proxy would see the access token. `no_proxy` cannot name a range such as 127.0.0.0/8.
-// But `fetch` reads that variable for each request, so each loopback address is added to it just before its first use.
+// Requests to this machine must not use a proxy, because the proxy would see the access token.
+// `no_proxy` cannot name a range such as 127.0.0.0/8. But `fetch` reads that variable for each
+// request, so each loopback address is added to it just before its first use.
 if (proxyVariable() !== undefined) {
   const { fetch } = globalThis;
   globalThis.fetch = async (input, init) => {
     const { hostname } = new URL(input instanceof Request ? input.url : input);
     const direct = process.env.no_proxy ?? process.env.NO_PROXY ?? '';
     // `*` means all hosts only if it stands alone, so nothing is added to it.
-    if (isLoopback(hostname) && direct !== '*' && !direct.split(',').includes(hostname)) process.env.no_proxy = `${hostname},${direct}`;
+    if (isLoopback(hostname) && direct !== '*' && !direct.split(',').includes(hostname)) {
+      process.env.no_proxy = `${hostname},${direct}`;
+    }
     return await fetch(input, init);
   };
 }

@@ -1,10 +1,18 @@
-import { Command, CommanderError, type CommandUnknownOpts, type Option } from '@commander-js/extra-typings';
+import {
+  Command,
+  CommanderError,
+  type CommandUnknownOpts,
+  type Option,
+} from '@commander-js/extra-typings';
 
 import { CliError, EXIT } from './command.js';
 import { VERSION } from './installation.js';
 import { say } from './terminal.js';
 
-/** All commands, by their heading in the help. The file of a command has its flags, its help and its work. */
+/**
+ * All commands, by their heading in the help. The file of a command has its flags, its help and its
+ * work.
+ */
 const COMMANDS: Record<string, Record<string, () => Promise<CommandUnknownOpts>>> = {
   'Start:': {
     setup: async () => (await import('./commands/setup.js')).setupCommand,
@@ -79,7 +87,10 @@ export async function runProgram(argv: readonly string[]): Promise<number> {
   }
 }
 
-/** Returns the names of the commands to load: the one that runs, and the one that `help` explains or `completion` completes. An empty name loads all. */
+/**
+ * Returns the names of the commands to load: the one that runs, and the one that `help` explains or
+ * `completion` completes. An empty name loads all.
+ */
 function neededCommands([name = '', ...rest]: readonly string[]): readonly string[] {
   if (name === 'help') return [name, rest[0] ?? ''];
   if (name !== 'completion' || !rest.includes('--')) return [name];
@@ -88,16 +99,23 @@ function neededCommands([name = '', ...rest]: readonly string[]): readonly strin
   return completed === 'help' ? [''] : [name, completed];
 }
 
-/** Creates `aep` with only the named commands, which is much faster. If a name is unknown, it loads all commands. */
+/**
+ * Creates `aep` with only the named commands, which is much faster. If a name is unknown, it loads
+ * all commands.
+ */
 async function createProgram(names: readonly string[]): Promise<CommandUnknownOpts> {
   const program = new Command('aep')
     .description('See what your AI coding agents do, search it, and answer them.')
     .version(VERSION, '-V, --version', 'Print the version')
     .addHelpText('after', AFTER_HELP);
-  const isKnown = names.every((name) => Object.values(COMMANDS).some((group) => Object.hasOwn(group, name)));
+  const isKnown = names.every((name) =>
+    Object.values(COMMANDS).some((group) => Object.hasOwn(group, name)),
+  );
   for (const [heading, group] of Object.entries(COMMANDS)) {
     program.commandsGroup(heading);
-    for (const [each, load] of Object.entries(group)) if (!isKnown || names.includes(each)) program.addCommand(await load());
+    for (const [each, load] of Object.entries(group)) {
+      if (!isKnown || names.includes(each)) program.addCommand(await load());
+    }
   }
   // `aep help` is our own command, which also explains words.
   program.helpCommand(false);
@@ -107,41 +125,81 @@ async function createProgram(names: readonly string[]): Promise<CommandUnknownOp
 
 /** Flags that many commands share. The help lists them last, in this order. */
 const SHARED_FLAGS = ['url', 'json', 'help'];
-const HELP_ORDER = { sortOptions: true, compareOptions: (a: Option, b: Option) => SHARED_FLAGS.indexOf(a.name()) - SHARED_FLAGS.indexOf(b.name()) };
+const HELP_ORDER = {
+  sortOptions: true,
+  compareOptions: (a: Option, b: Option) =>
+    SHARED_FLAGS.indexOf(a.name()) - SHARED_FLAGS.indexOf(b.name()),
+};
 
 /** Sets up help and errors of a command and its subcommands. `words` is what you type to run it. */
 function configure(command: CommandUnknownOpts, words = 'aep'): void {
-  command.configureHelp(HELP_ORDER).helpOption('-h, --help', 'Print help').exitOverride().showHelpAfterError(`For help, run: ${words} --help`);
-  // `list` is the default subcommand of `keys` and `token`, so it also runs for a misspelt subcommand. Its errors therefore point to the help of its parent.
-  for (const inner of command.commands) configure(inner, inner.name() === 'list' ? words : `${words} ${inner.name()}`);
+  command
+    .configureHelp(HELP_ORDER)
+    .helpOption('-h, --help', 'Print help')
+    .exitOverride()
+    .showHelpAfterError(`For help, run: ${words} --help`);
+  // `list` is the default subcommand of `keys` and `token`, so it also runs for a misspelt
+  // subcommand. Its errors therefore point to the help of its parent.
+  for (const inner of command.commands) {
+    configure(inner, inner.name() === 'list' ? words : `${words} ${inner.name()}`);
+  }
 }
 
 /** Reports an error in one line, without a stack. Returns the exit code. */
 function report(error: unknown): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
-  const { name = '', code = '', message = String(error) } = error instanceof Error ? (error as Error & { code?: string }) : {};
+  const {
+    name = '',
+    code = '',
+    message = String(error),
+  } = error instanceof Error ? (error as Error & { code?: string }) : {};
   const hint = name === 'AccessConfigError' ? HINTS[code] : undefined;
-  const advice = FILE_ERROR.test(message) ? '. Check the path, your rights there, and the free space' : '';
+  const advice = FILE_ERROR.test(message)
+    ? '. Check the path, your rights there, and the free space'
+    : '';
   say(`aep: ${hint ?? message}${advice}`);
   if (error instanceof CliError) return error.exitCode;
-  // Errors are recognised by name, since importing their classes would load their packages for every command.
-  const isUsage = USAGE_ERRORS.has(name) || UNUSABLE_SETTINGS.has(code) || (name === 'HookError' && code !== 'unwritable' && code !== 'changed');
+  // Errors are recognised by name, since importing their classes would load their packages for
+  // every command.
+  const isUsage =
+    USAGE_ERRORS.has(name) ||
+    UNUSABLE_SETTINGS.has(code) ||
+    (name === 'HookError' && code !== 'unwritable' && code !== 'changed');
   return isUsage ? EXIT.usage : EXIT.failure;
 }
 
-/** Matches a message that ends with an error of the file system, such as `ENOENT: no such file or directory, open 'x'`. */
+/**
+ * Matches a message that ends with an error of the file system, such as
+ * `ENOENT: no such file or directory, open 'x'`.
+ */
 const FILE_ERROR = /\bE[A-Z]+: [a-z -]+, \w+(?: '.*')?$/;
 
 /** Errors of packages for a wrong flag or setting. */
-const USAGE_ERRORS: ReadonlySet<string> = new Set(['ConfigError', 'AccessConfigError', 'ControlError']);
+const USAGE_ERRORS: ReadonlySet<string> = new Set([
+  'ConfigError',
+  'AccessConfigError',
+  'ControlError',
+]);
 
-/** Messages for the errors of `@aepkit/access`. Its own messages name options, but people know settings. */
+/**
+ * Messages for the errors of `@aepkit/access`. Its own messages name options, but people know
+ * settings.
+ */
 const HINTS: Readonly<Record<string, string | undefined>> = {
-  'token-required': 'other machines can reach this host, so it needs a token: run aep token create, or set AEP_TOKEN or token-file',
-  'tls-required': 'other machines can reach this host, so it needs TLS: set tls-cert and tls-key, or tls-proxy if a proxy handles TLS',
+  'token-required':
+    'other machines can reach this host, so it needs a token: run aep token create, or set AEP_TOKEN or token-file',
+  'tls-required':
+    'other machines can reach this host, so it needs TLS: set tls-cert and tls-key, or tls-proxy if a proxy handles TLS',
   'invalid-url': 'public-url takes absolute http or https URLs, such as https://aep.example',
-  'invalid-origin': 'allowed-origin takes origins, such as https://dash.example, with scheme, host and port only',
+  'invalid-origin':
+    'allowed-origin takes origins, such as https://dash.example, with scheme, host and port only',
 };
 
 /** Codes of EndpointError for an unusable setting, or an unusable file that a setting names. */
-const UNUSABLE_SETTINGS: ReadonlySet<string> = new Set(['config-unreadable', 'token-file-unusable', 'tls-unusable', 'owner-token-unusable', 'upstream-unusable']);
+const UNUSABLE_SETTINGS: ReadonlySet<string> = new Set([
+  'config-unreadable',
+  'token-file-unusable',
+  'tls-unusable',
+  'owner-token-unusable',
+  'upstream-unusable',
+]);

@@ -1,4 +1,5 @@
-// Entry of `aep hook`. The build bundles it into one file, and installed hooks run a copy of that file.
+// Entry of `aep hook`. The build bundles it into one file, and installed hooks run a copy of that
+// file.
 import { runHook } from './hook.js';
 
 // The arguments after `node FILE hook`.

@@ -9,18 +9,25 @@ import { hookFolder, stateFolder } from '@aepkit/config/folders';
 
 import type { Environment, HookTarget } from './hook-target.js';
 
-/** Minimum time between two starts, in milliseconds. Otherwise each hook call would start a process if the collector fails. */
+/**
+ * Minimum time between two starts, in milliseconds. Otherwise each hook call would start a process
+ * if the collector fails.
+ */
 const MIN_INTERVAL_MS = 60_000;
 /** If the log is larger than this many bytes, the next start empties it. */
 const MAX_LOG_BYTES = 1_048_576;
 /**
- * Variables of the user that the collector needs, also for desktop notifications. Others belong to the agent or its project. `LC_ALL` is left
- * out: the launcher has set it to `C` for Perl, and programs that the collector runs would then know only ASCII.
+ * Variables of the user that the collector needs, also for desktop notifications. Others belong to
+ * the agent or its project. `LC_ALL` is left out: the launcher has set it to `C` for Perl, and
+ * programs that the collector runs would then know only ASCII.
  */
 const USER_VARIABLE =
   /^(?:HOME|USER|LOGNAME|SHELL|PATH|LANG|LC_(?!ALL)\w+|TZ|TMPDIR|TEMP|TMP|XDG_\w+|DISPLAY|DBUS_SESSION_BUS_ADDRESS|AEP_STATE|USERPROFILE|APPDATA|LOCALAPPDATA|SYSTEMROOT|WINDIR|NODE_EXTRA_CA_CERTS)$/i;
 
-/** Returns the variables that move the folder of an agent, such as `CODEX_HOME`. A collector needs them to find transcripts and hooks. */
+/**
+ * Returns the variables that move the folder of an agent, such as `CODEX_HOME`. A collector needs
+ * them to find transcripts and hooks.
+ */
 export async function agentFolderVariables(): Promise<readonly string[]> {
   const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
   return agents.flatMap(({ hookSettings }) => hookSettings.folderVariable ?? []);
@@ -31,28 +38,64 @@ export function collectorLog(): string {
   return join(stateFolder(), 'collector.log');
 }
 
-/** Starts the collector in the background if the user has chosen that and none runs. Returns whether it did. Never in CI, where it would outlive the job. */
-export async function startCollector({ folder, start, collector }: Pick<HookTarget, 'folder' | 'start' | 'collector'>, env: Environment): Promise<boolean> {
-  if (folder === undefined || start === undefined || !['', '0', 'false'].includes(env.CI ?? '')) return false;
-  // A socket can be left over from a collector that was killed. A collector with a URL is assumed to run.
-  if (collector !== undefined && (!('socket' in collector) || (await isListening(collector.socket)))) return false;
+/**
+ * Starts the collector in the background if the user has chosen that and none runs. Returns whether
+ * it did. Never in CI, where it would outlive the job.
+ */
+export async function startCollector(
+  { folder, start, collector }: Pick<HookTarget, 'folder' | 'start' | 'collector'>,
+  env: Environment,
+): Promise<boolean> {
+  if (folder === undefined || start === undefined || !['', '0', 'false'].includes(env.CI ?? '')) {
+    return false;
+  }
+  // A socket can be left over from a collector that was killed. A collector with a URL is assumed
+  // to run.
+  if (
+    collector !== undefined &&
+    (!('socket' in collector) || (await isListening(collector.socket)))
+  ) {
+    return false;
+  }
   if (!(await claimStart(join(folder, 'started')))) return false;
   const agentFolders = await agentFolderVariables();
-  const user = Object.fromEntries(Object.entries(env).filter(([name]) => USER_VARIABLE.test(name) || agentFolders.includes(name)));
-  // `folder` is the hook folder. Unless it is the default one, it is directly inside the data folder.
-  await launchCollector(start, folder === hookFolder() ? user : { ...user, AEP_DATA: dirname(folder) });
+  const user = Object.fromEntries(
+    Object.entries(env).filter(([name]) => USER_VARIABLE.test(name) || agentFolders.includes(name)),
+  );
+  // `folder` is the hook folder. Unless it is the default one, it is directly inside the data
+  // folder.
+  await launchCollector(
+    start,
+    folder === hookFolder() ? user : { ...user, AEP_DATA: dirname(folder) },
+  );
   return true;
 }
 
-/** Starts the collector as a process that outlives this one. Its messages go to {@link collectorLog}. */
-export async function launchCollector([program, ...args]: readonly [string, ...string[]], env: Environment): Promise<void> {
+/**
+ * Starts the collector as a process that outlives this one. Its messages go to
+ * {@link collectorLog}.
+ */
+export async function launchCollector(
+  [program, ...args]: readonly [string, ...string[]],
+  env: Environment,
+): Promise<void> {
   await mkdir(dirname(collectorLog()), { recursive: true, mode: 0o700 });
-  const size = await stat(collectorLog()).then((file) => file.size, () => 0);
+  const size = await stat(collectorLog()).then(
+    (file) => file.size,
+    () => 0,
+  );
   const log = await open(collectorLog(), size > MAX_LOG_BYTES ? 'w' : 'a', 0o600);
   try {
     const { spawn } = await import('node:child_process');
-    // Detached, because agents end the process group of their hooks. In the home folder, because a project may be moved or unmounted.
-    spawn(program, args, { detached: true, stdio: ['ignore', log.fd, log.fd], env, cwd: homedir(), windowsHide: true })
+    // Detached, because agents end the process group of their hooks. In the home folder, because a
+    // project may be moved or unmounted.
+    spawn(program, args, {
+      detached: true,
+      stdio: ['ignore', log.fd, log.fd],
+      env,
+      cwd: homedir(),
+      windowsHide: true,
+    })
       .on('error', () => undefined)
       .unref();
   } finally {
@@ -60,22 +103,41 @@ export async function launchCollector([program, ...args]: readonly [string, ...s
   }
 }
 
-/** Records a start as the time of the file `marker`. Returns false if another hook command has started the collector within {@link MIN_INTERVAL_MS}. */
+/**
+ * Records a start as the time of the file `marker`. Returns false if another hook command has
+ * started the collector within {@link MIN_INTERVAL_MS}.
+ */
 async function claimStart(marker: string): Promise<boolean> {
   const { mtimeMs } = await stat(marker).catch(() => ({ mtimeMs: undefined }));
   if (mtimeMs !== undefined) {
     if (Math.abs(Date.now() - mtimeMs) < MIN_INTERVAL_MS) return false;
-    // If several hook commands get here together, usually only one renames the old marker and creates the new one.
-    // A slow one can still rename the new marker. Its collector then ends, because the data folder is in use.
+    // If several hook commands get here together, usually only one renames the old marker and
+    // creates the new one. A slow one can still rename the new marker. Its collector then ends,
+    // because the data folder is in use.
     const old = `${marker}.${process.pid}`;
-    if (!(await rename(marker, old).then(() => true, () => false))) return false;
+    if (
+      !(await rename(marker, old).then(
+        () => true,
+        () => false,
+      ))
+    ) {
+      return false;
+    }
     await rm(old, { force: true });
   }
-  return await writeFile(marker, '', { flag: 'wx', mode: 0o600 }).then(() => true, () => false);
+  return await writeFile(marker, '', { flag: 'wx', mode: 0o600 }).then(
+    () => true,
+    () => false,
+  );
 }
 
 /** Returns whether a program listens on a socket. */
 export function isListening(path: string): Promise<boolean> {
   const socket = connect(path);
-  return once(socket, 'connect').then(() => true, () => false).finally(() => socket.destroy());
+  return once(socket, 'connect')
+    .then(
+      () => true,
+      () => false,
+    )
+    .finally(() => socket.destroy());
 }

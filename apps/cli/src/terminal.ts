@@ -5,8 +5,14 @@ import { BoundedMap } from '@aepkit/utils';
 
 import { load } from './installation.js';
 
-/** Writes lines to standard output. If the reader is slow, it waits, or rejects when the signal aborts. */
-export async function print(lines: string | readonly string[], signal?: AbortSignal): Promise<void> {
+/**
+ * Writes lines to standard output. If the reader is slow, it waits, or rejects when the signal
+ * aborts.
+ */
+export async function print(
+  lines: string | readonly string[],
+  signal?: AbortSignal,
+): Promise<void> {
   const text = typeof lines === 'string' ? `${lines}\n` : lines.map((line) => `${line}\n`).join('');
   if (!process.stdout.write(text)) await once(process.stdout, 'drain', { signal });
 }
@@ -29,23 +35,33 @@ export function sayOnce(text: string, key = text): void {
 
 let progress = '';
 
-/** Shows the progress of a command in one line, in a terminal only. An empty text removes the line, and so does {@link say}. */
+/**
+ * Shows the progress of a command in one line, in a terminal only. An empty text removes the line,
+ * and so does {@link say}.
+ */
 export function showProgress(text: string): void {
   // The escape sequence clears the line.
   if (text !== progress && process.stderr.isTTY) process.stderr.write(`\r\u001b[K${text}`);
   progress = text;
 }
 
-// A terminal obeys control characters, and other programs write the Events. So these are escaped: C0, DEL, C1, line and paragraph separators,
-// marks that change the direction of text, and invisible characters, which make different words look the same. Joiners of emoji stay.
-const UNSAFE = /[\u0000-\u001f\u007f-\u009f\u00ad\u061c\u180e\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb\ud800-\udfff\u{e0000}-\u{e007f}]/gu;
+// A terminal obeys control characters, and other programs write the Events. So these are escaped:
+// C0, DEL, C1, line and paragraph separators, marks that change the direction of text, and
+// invisible characters, which make different words look the same. Joiners of emoji stay.
+const UNSAFE =
+  /[\u0000-\u001f\u007f-\u009f\u00ad\u061c\u180e\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb\ud800-\udfff\u{e0000}-\u{e007f}]/gu;
 
-/** Returns text that is safe to print in a terminal: control characters and invisible ones become escapes. */
+/**
+ * Returns text that is safe to print in a terminal: control characters and invisible ones become
+ * escapes.
+ */
 export function escapeText(text: string): string {
   return text.replace(UNSAFE, (char) => {
     const code = char.codePointAt(0) ?? 0;
     if (code > 0xffff) return `\\u{${code.toString(16)}}`;
-    return code < 256 ? `\\x${code.toString(16).padStart(2, '0')}` : `\\u${code.toString(16).padStart(4, '0')}`;
+    return code < 256
+      ? `\\x${code.toString(16).padStart(2, '0')}`
+      : `\\u${code.toString(16).padStart(4, '0')}`;
   });
 }
 
@@ -56,7 +72,10 @@ export function stringWidth(text: string): number {
   return (load('string-width') as { default: (text: string) => number }).default(text);
 }
 
-/** Cuts a string to a number of columns, never inside a character. A cut string ends with an ellipsis. */
+/**
+ * Cuts a string to a number of columns, never inside a character. A cut string ends with an
+ * ellipsis.
+ */
 export function clip(text: string, columns: number): string {
   if (stringWidth(text) <= columns) return text;
   let kept = '';
@@ -79,13 +98,22 @@ export function column(text: string, columns: number): string {
 const style = (name: Parameters<typeof styleText>[0]) => (text: string) => styleText(name, text);
 
 /** Functions that colour a string if standard output is a terminal, and `NO_COLOR` is not set. */
-export const paint = { dim: style('dim'), bold: style('bold'), yellow: style('yellow'), red: style('red'), green: style('green'), cyan: style('cyan') };
+export const paint = {
+  dim: style('dim'),
+  bold: style('bold'),
+  yellow: style('yellow'),
+  red: style('red'),
+  green: style('green'),
+  cyan: style('cyan'),
+};
 
 /** Returns JSON text with all digits of integers beyond 2^53, which are `bigint` values here. */
 export function exactJson(value: object): string {
   // Node has `JSON.rawJSON` since version 21, but the types of TypeScript lack it.
   const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => unknown };
-  return JSON.stringify(value, (_name, member: unknown) => (typeof member === 'bigint' ? rawJSON(member.toString()) : member));
+  return JSON.stringify(value, (_name, member: unknown) =>
+    typeof member === 'bigint' ? rawJSON(member.toString()) : member,
+  );
 }
 
 /** Returns text of people and agents for a cell of a table: on one line, and escaped. */
@@ -98,7 +126,10 @@ export function formatTime(ms: number): string {
   return new Date(ms).toLocaleString('sv-SE');
 }
 
-/** Returns the beginning of a session id, enough to find the session. Some ids need 13 characters: UUIDv7 and timestamps begin with the time, `ses_…` with a prefix. */
+/**
+ * Returns the beginning of a session id, enough to find the session. Some ids need 13 characters:
+ * UUIDv7 and timestamps begin with the time, `ses_…` with a prefix.
+ */
 export function shortId(id: string): string {
   return escapeText(id.slice(0, /^(?:[\da-f]{8}-[\da-f]{4}-7|[a-z]+_|\d{13})/.test(id) ? 13 : 8));
 }

@@ -16,15 +16,30 @@ let home: TempDir;
 let collector: Awaited<ReturnType<typeof startCollector>>;
 
 vi.setConfig({ testTimeout: 60_000 });
-const aep = (...args: string[]) => aepIn(home.path).run(args, { env: { AEP_PORT: collector.port } });
+const aep = (...args: string[]) =>
+  aepIn(home.path).run(args, { env: { AEP_PORT: collector.port } });
 
 beforeAll(async () => {
   home = await tempDir();
   await writeFiles(home, { '.codex/sessions/rollout-copied.jsonl': TRANSCRIPT.join('') });
-  collector = await startCollector(aepIn(home.path), ['--capture', 'redacted', '--uplink', 'http://127.0.0.1:2']);
+  collector = await startCollector(aepIn(home.path), [
+    '--capture',
+    'redacted',
+    '--uplink',
+    'http://127.0.0.1:2',
+  ]);
   const steps = Object.entries({ 'run.started': {}, 'tool.failed': { tool: { name: 'Bash' } } });
-  const body = steps.map(([type, data], seq) => buildWire({ session: 'bare', run: 'r', time: TIME, type, data, seq }).json).join('\n');
-  await fetch(`${collector.url}/events`, { method: 'POST', body, headers: { 'content-type': 'application/x-ndjson', 'aep-version': '0.1' } });
+  const body = steps
+    .map(
+      ([type, data], seq) =>
+        buildWire({ session: 'bare', run: 'r', time: TIME, type, data, seq }).json,
+    )
+    .join('\n');
+  await fetch(`${collector.url}/events`, {
+    method: 'POST',
+    body,
+    headers: { 'content-type': 'application/x-ndjson', 'aep-version': '0.1' },
+  });
 }, 60_000);
 
 afterAll(async () => {
@@ -38,20 +53,33 @@ it('show and search name aep setup if no text is stored, and a silent turn is no
 });
 
 it('usage by model has a line for turns without a model', async () => {
-  expect((await aep('usage', '--by', 'model', '--since', '2019-12-01')).stdout).toMatch(/^unknown +– +– +1 +1 .*\nTotal +– +– +1 +1 /m);
+  expect((await aep('usage', '--by', 'model', '--since', '2019-12-01')).stdout).toMatch(
+    /^unknown +– +– +1 +1 .*\nTotal +– +– +1 +1 /m,
+  );
 });
 
-it.each([[[]], [['--from', 'codex']]])('import %j with a folder of transcripts names the command that reads them', async (flags) => {
-  expect((await aep('import', ...flags, home.file('.codex/sessions'))).stderr).toMatch(/folder of their agent.* Run: aep import --from (all|codex)\n$/);
-});
+it.each([[[]], [['--from', 'codex']]])(
+  'import %j with a folder of transcripts names the command that reads them',
+  async (flags) => {
+    expect((await aep('import', ...flags, home.file('.codex/sessions'))).stderr).toMatch(
+      /folder of their agent.* Run: aep import --from (all|codex)\n$/,
+    );
+  },
+);
 
 it('a fresh copy of an old transcript is new only once, and search then needs no set-up', async () => {
   await aep('import', '--from', 'codex');
-  expect((await aep('import', '--from', 'codex', '--dry-run')).stderr).toMatch(/no changes\n.*import again in 5 minutes/);
+  expect((await aep('import', '--from', 'codex', '--dry-run')).stderr).toMatch(
+    /no changes\n.*import again in 5 minutes/,
+  );
   expect((await aep('show', 'copied')).stdout).toMatch(/Turn 1 .* no end reported/);
-  expect((await aep('search', 'zebra')).stderr).toBe('aep: found nothing. Try fewer words, or fewer filters.\n');
+  expect((await aep('search', 'zebra')).stderr).toBe(
+    'aep: found nothing. Try fewer words, or fewer filters.\n',
+  );
 });
 
 it('doctor reports that the collector of the team is down', async () => {
-  expect((await aep('doctor')).stdout).toMatch(/^problem +uplink +cannot send to http:\/\/127.0.0.1:2/m);
+  expect((await aep('doctor')).stdout).toMatch(
+    /^problem +uplink +cannot send to http:\/\/127.0.0.1:2/m,
+  );
 });

@@ -7,7 +7,11 @@ import { fileURLToPath } from 'node:url';
 const bin = (name) => fileURLToPath(new URL(`node_modules/.bin/${name}`, import.meta.url));
 
 function start(args, env) {
-  return spawn(bin('aep'), args, { stdio: ['pipe', 'pipe', 'pipe'], env: { ...process.env, ...env }, shell: process.platform === 'win32' });
+  return spawn(bin('aep'), args, {
+    stdio: ['pipe', 'pipe', 'pipe'],
+    env: { ...process.env, ...env },
+    shell: process.platform === 'win32',
+  });
 }
 
 async function aep(args, env = {}, input = '') {
@@ -20,11 +24,26 @@ async function aep(args, env = {}, input = '') {
   return { code, out };
 }
 
-export const expected = { version: 0, hook: 0, emit: 0, sessions: 0, named: ['s1'], types: ['progress.status'], valid: 0, stopped: 0 };
+export const expected = {
+  version: 0,
+  hook: 0,
+  emit: 0,
+  sessions: 0,
+  named: ['s1'],
+  types: ['progress.status'],
+  valid: 0,
+  stopped: 0,
+};
 
 export async function run() {
   const version = (await aep(['--version'])).code;
-  const hook = (await aep(['hook', 'claude-code'], { AEP_URL: 'http://127.0.0.1:9' }, '{"session_id":"try","hook_event_name":"SessionStart"}')).code;
+  const hook = (
+    await aep(
+      ['hook', 'claude-code'],
+      { AEP_URL: 'http://127.0.0.1:9' },
+      '{"session_id":"try","hook_event_name":"SessionStart"}',
+    )
+  ).code;
   const collector = start(['collector', '--port', '0', '--data', './data'], {});
   let url;
   for await (const line of createInterface({ input: collector.stderr })) {
@@ -33,10 +52,16 @@ export async function run() {
   }
   collector.stderr.resume();
   const env = { AEP_URL: url, AEP_STATE: './state' };
-  const emit = await aep(['emit', '--type', 'progress.status', '--session', 's1', '--data', '{"phase":"build"}'], env);
+  const emit = await aep(
+    ['emit', '--type', 'progress.status', '--session', 's1', '--data', '{"phase":"build"}'],
+    env,
+  );
   const sessions = await aep(['sessions', '--limit', '5', '--json'], env);
   const tail = await aep(['tail', '--json', '--no-follow', '--no-resume'], env);
-  const types = tail.out.trim().split('\n').map((line) => JSON.parse(line).type);
+  const types = tail.out
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line).type);
   const valid = (await aep(['validate', '-'], {}, tail.out)).code;
   const ended = once(collector, 'close');
   collector.kill('SIGTERM');

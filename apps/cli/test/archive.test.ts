@@ -1,4 +1,12 @@
-import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 
 import { logPath } from '@aepkit/binding-jsonl/writer';
@@ -8,62 +16,113 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { mixedCorpus, NAMES, treeOf } from './corpus.js';
 import { type Aep, aepIn, lines, startCollector } from './support.js';
 
-const collectorIn = (aep: Aep, data: string): ReturnType<typeof startCollector> => startCollector(aep, ['--data', data, '--buffer', '3']);
+const collectorIn = (aep: Aep, data: string): ReturnType<typeof startCollector> =>
+  startCollector(aep, ['--data', data, '--buffer', '3']);
 
 const data = await tempDir();
-const { url, process: shared } = await startCollector(aepIn(data.path), ['--data', data.path, '--buffer', '3', '--max-event-bytes', '2000', '--max-batch', '3']);
+const { url, process: shared } = await startCollector(aepIn(data.path), [
+  '--data',
+  data.path,
+  '--buffer',
+  '3',
+  '--max-event-bytes',
+  '2000',
+  '--max-batch',
+  '3',
+]);
 afterAll(() => shared.stop().then(data.remove));
 
 /** Returns the replay of a session, which shows the Events that commands refer to. */
 async function replay(url: string, session: string): Promise<string[]> {
-  const query = new URLSearchParams({ from: 'all', live: '0', filter: JSON.stringify({ session }) });
-  return (await (await fetch(`${url}/stream?${query.toString()}`)).text()).split('\n').filter((line) => line.startsWith('data: '));
+  const query = new URLSearchParams({
+    from: 'all',
+    live: '0',
+    filter: JSON.stringify({ session }),
+  });
+  return (await (await fetch(`${url}/stream?${query.toString()}`)).text())
+    .split('\n')
+    .filter((line) => line.startsWith('data: '));
 }
 
 describe('export, import into an empty collector, export', () => {
-  it('the two exports are byte-identical, for all kinds and orders of Events [B-015]', { timeout: 120_000 }, async () => {
-    await using home = await tempDir();
-    const aep = aepIn(home.path);
-    const first = await collectorIn(aep, home.file('one'));
-    const texts = mixedCorpus();
-    const incoming = await aep.run(['import', '-', '--url', first.url], { input: `\uFEFF${texts.map((text) => `${text} \r\n`).join('')}` });
-    expect([incoming.code, incoming.stderr]).toEqual([0, `${texts.length} Events accepted: ${texts.length - 1} new, 1 already stored\n`]);
-    const kept = texts.slice(0, 17).concat(texts.slice(18));
+  it(
+    'the two exports are byte-identical, for all kinds and orders of Events [B-015]',
+    { timeout: 120_000 },
+    async () => {
+      await using home = await tempDir();
+      const aep = aepIn(home.path);
+      const first = await collectorIn(aep, home.file('one'));
+      const texts = mixedCorpus();
+      const incoming = await aep.run(['import', '-', '--url', first.url], {
+        input: `\uFEFF${texts.map((text) => `${text} \r\n`).join('')}`,
+      });
+      expect([incoming.code, incoming.stderr]).toEqual([
+        0,
+        `${texts.length} Events accepted: ${texts.length - 1} new, 1 already stored\n`,
+      ]);
+      const kept = texts.slice(0, 17).concat(texts.slice(18));
 
-    const exported = await aep.run(['export', home.file('a'), '--url', first.url]);
-    expect([exported.code, exported.stdout, exported.stderr]).toEqual([0, '', expect.stringMatching(/^112 Events in \d+ files\n$/)]);
-    const tree = await treeOf(home.file('a'));
-    // Each line is unchanged, and the lines of a file are in the order of their arrival.
-    const files = new Map<string, string>();
-    for (const text of kept) {
-      const { agent, session } = JSON.parse(text) as { agent: string; session?: string };
-      const path = logPath('', { agent, session });
-      files.set(path, `${files.get(path) ?? ''}${text}\n`);
-    }
-    expect(tree).toEqual(new Map([...files].map(([path, text]) => [path, Buffer.from(text).toString('latin1')] as const).sort(([a], [b]) => (a < b ? -1 : 1))));
-    expect((await aep.run(['export', '-', '--url', first.url])).stdout).toBe(kept.map((text) => `${text}\n`).join(''));
+      const exported = await aep.run(['export', home.file('a'), '--url', first.url]);
+      expect([exported.code, exported.stdout, exported.stderr]).toEqual([
+        0,
+        '',
+        expect.stringMatching(/^112 Events in \d+ files\n$/),
+      ]);
+      const tree = await treeOf(home.file('a'));
+      // Each line is unchanged, and the lines of a file are in the order of their arrival.
+      const files = new Map<string, string>();
+      for (const text of kept) {
+        const { agent, session } = JSON.parse(text) as { agent: string; session?: string };
+        const path = logPath('', { agent, session });
+        files.set(path, `${files.get(path) ?? ''}${text}\n`);
+      }
+      expect(tree).toEqual(
+        new Map(
+          [...files]
+            .map(([path, text]) => [path, Buffer.from(text).toString('latin1')] as const)
+            .sort(([a], [b]) => (a < b ? -1 : 1)),
+        ),
+      );
+      expect((await aep.run(['export', '-', '--url', first.url])).stdout).toBe(
+        kept.map((text) => `${text}\n`).join(''),
+      );
 
-    const second = await collectorIn(aep, home.file('two'));
-    const imported = await aep.run(['import', home.file('a'), '--url', second.url]);
-    expect([imported.code, imported.stderr]).toEqual([0, '112 Events accepted: 112 new, 0 already stored\n']);
-    expect((await aep.run(['export', home.file('b'), '--url', second.url])).code).toBe(0);
-    expect(await treeOf(home.file('b'))).toEqual(tree);
-    for (const session of ['s', ...NAMES]) expect(await replay(second.url, session)).toEqual(await replay(first.url, session));
+      const second = await collectorIn(aep, home.file('two'));
+      const imported = await aep.run(['import', home.file('a'), '--url', second.url]);
+      expect([imported.code, imported.stderr]).toEqual([
+        0,
+        '112 Events accepted: 112 new, 0 already stored\n',
+      ]);
+      expect((await aep.run(['export', home.file('b'), '--url', second.url])).code).toBe(0);
+      expect(await treeOf(home.file('b'))).toEqual(tree);
+      for (const session of ['s', ...NAMES]) {
+        expect(await replay(second.url, session)).toEqual(await replay(first.url, session));
+      }
 
-    // Another import changes nothing.
-    const again = await aep.run(['import', home.file('a'), '--json', '--url', second.url]);
-    expect([again.code, JSON.parse(again.stdout)]).toEqual([0, { accepted: 112, new: 0, duplicates: 112, bad: 0 }]);
-    expect((await aep.run(['export', home.file('b'), '--force', '--url', second.url])).code).toBe(0);
-    expect(await treeOf(home.file('b'))).toEqual(tree);
+      // Another import changes nothing.
+      const again = await aep.run(['import', home.file('a'), '--json', '--url', second.url]);
+      expect([again.code, JSON.parse(again.stdout)]).toEqual([
+        0,
+        { accepted: 112, new: 0, duplicates: 112, bad: 0 },
+      ]);
+      expect((await aep.run(['export', home.file('b'), '--force', '--url', second.url])).code).toBe(
+        0,
+      );
+      expect(await treeOf(home.file('b'))).toEqual(tree);
 
-    // Directly from the data folder: while a collector runs, after a clean stop, and after a kill.
-    await first.process.stop();
-    await second.process.stop('SIGKILL');
-    for (const [from, to] of [['one', 'c'], ['two', 'd']] as const) {
-      expect((await aep.run(['export', home.file(to), '--data', home.file(from)])).code).toBe(0);
-      expect(await treeOf(home.file(to))).toEqual(tree);
-    }
-  });
+      // Directly from the data folder: while a collector runs, after a clean stop, and after a
+      // kill.
+      await first.process.stop();
+      await second.process.stop('SIGKILL');
+      for (const [from, to] of [
+        ['one', 'c'],
+        ['two', 'd'],
+      ] as const) {
+        expect((await aep.run(['export', home.file(to), '--data', home.file(from)])).code).toBe(0);
+        expect(await treeOf(home.file(to))).toEqual(tree);
+      }
+    },
+  );
 });
 
 describe('aep export', () => {
@@ -71,8 +130,16 @@ describe('aep export', () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const old = buildSession(3, { session: 'old', agent: 'x', time: '2020-05-05T00:00:00.000Z' });
-    const now = buildSession(3, { session: 'new', agent: 'y', time: new Date().toISOString(), type: 'run.started', data: undefined });
-    await aep.run(['emit', '-', '--url', url], { input: [...old, ...now].map(({ json }) => `${json}\n`).join('') });
+    const now = buildSession(3, {
+      session: 'new',
+      agent: 'y',
+      time: new Date().toISOString(),
+      type: 'run.started',
+      data: undefined,
+    });
+    await aep.run(['emit', '-', '--url', url], {
+      input: [...old, ...now].map(({ json }) => `${json}\n`).join(''),
+    });
     const both = async (...args: string[]): Promise<string[]> => {
       const live = await aep.run(['export', '-', ...args, '--url', url]);
       const stored = await aep.run(['export', '-', ...args, '--data', data.path]);
@@ -84,9 +151,13 @@ describe('aep export', () => {
     expect(await both('--agent', 'y', '--type', 'run.*')).toEqual(texts(now));
     expect(await both('--since', '1d')).toEqual(texts(now));
     expect(await both('--until', '2021-01-01')).toEqual(texts(old));
-    expect(await both('--since', '2020-05-05T00:00:00Z', '--until', '2020-05-05T00:00:00.001Z')).toEqual(texts(old));
+    expect(
+      await both('--since', '2020-05-05T00:00:00Z', '--until', '2020-05-05T00:00:00.001Z'),
+    ).toEqual(texts(old));
     expect(await both('--session', 'none')).toEqual([]);
-    expect((await aep.run(['export', home.file('none'), '--session', 'none', '--url', url])).code).toBe(0);
+    expect(
+      (await aep.run(['export', home.file('none'), '--session', 'none', '--url', url])).code,
+    ).toBe(0);
     expect(readdirSync(home.file('none'))).toEqual([]);
   });
 
@@ -102,7 +173,10 @@ describe('aep export', () => {
     mkdirSync(home.file('photos', 'summer'), { recursive: true });
     writeFileSync(home.file('photos', 'summer', 'sea.jpg'), 'sea');
     const foreign = await aep.run(['export', home.file('photos'), '--force', '--url', url]);
-    expect([foreign.code, foreign.stderr]).toEqual([2, expect.stringContaining('sea.jpg does not belong to an export')]);
+    expect([foreign.code, foreign.stderr]).toEqual([
+      2,
+      expect.stringContaining('sea.jpg does not belong to an export'),
+    ]);
     expect(readFileSync(home.file('photos', 'summer', 'sea.jpg'), 'utf8')).toBe('sea');
     const file = await aep.run(['export', home.file('photos', 'summer', 'sea.jpg'), '--url', url]);
     const name = await aep.run(['export', home.file('all.jsonl'), '--url', url]);
@@ -110,9 +184,15 @@ describe('aep export', () => {
     const time = await aep.run(['export', '-', '--since', 'recently']);
     expect([file.code, name.code, both.code, time.code]).toEqual([2, 2, 2, 2]);
     const here = aep.start(['export', '.', '--url', url], undefined, home.file('empty'));
-    expect(await here.exit).toMatchObject({ code: 2, stderr: expect.stringContaining('you are in it') as string });
+    expect(await here.exit).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('you are in it') as string,
+    });
     const nowhere = await aep.run(['export', home.file('x'), '--data', home.file('nowhere')]);
-    expect([nowhere.code, nowhere.stderr]).toEqual([1, expect.stringContaining('cannot read the data folder')]);
+    expect([nowhere.code, nowhere.stderr]).toEqual([
+      1,
+      expect.stringContaining('cannot read the data folder'),
+    ]);
     expect([existsSync(home.file('nowhere')), existsSync(home.file('x'))]).toEqual([false, false]);
     expect(readdirSync(home.path).filter((entry) => /partial|old-/.test(entry))).toEqual([]);
   });
@@ -124,9 +204,28 @@ describe('aep import', () => {
     const aep = aepIn(home.path);
     const events = buildSession(4, { session: 'invalid' }).map(({ json }) => json);
     const file = home.file('log.jsonl');
-    writeFileSync(file, [events[0], '', '{"aep":"0.1"', events[1], '{"aep":"1.0","id":"v1"}', '{"aep":"1.0","id":"v2"}', events[2], 'x', events[3]].join('\r\n'));
+    writeFileSync(
+      file,
+      [
+        events[0],
+        '',
+        '{"aep":"0.1"',
+        events[1],
+        '{"aep":"1.0","id":"v1"}',
+        '{"aep":"1.0","id":"v2"}',
+        events[2],
+        'x',
+        events[3],
+      ].join('\r\n'),
+    );
     const stopped = await aep.run(['import', file, '--url', url]);
-    expect([stopped.code, stopped.stdout, stopped.stderr]).toEqual([1, '', expect.stringMatching(/^aep: .*log\.jsonl:3: invalid-json at \$: .*\. 1 Event accepted before it\. --keep-going/)]);
+    expect([stopped.code, stopped.stdout, stopped.stderr]).toEqual([
+      1,
+      '',
+      expect.stringMatching(
+        /^aep: .*log\.jsonl:3: invalid-json at \$: .*\. 1 Event accepted before it\. --keep-going/,
+      ),
+    ]);
     const through = await aep.run(['import', file, '--keep-going', '--url', url]);
     expect(through.code).toBe(1);
     expect(lines(through.stderr)).toEqual([
@@ -135,21 +234,38 @@ describe('aep import', () => {
       expect.stringMatching(/log\.jsonl:8: invalid-json at /),
       '4 Events accepted: 3 new, 1 already stored, 4 invalid lines skipped',
     ]);
-    expect(lines((await aep.run(['export', '-', '--session', 'invalid', '--url', url])).stdout)).toEqual(events);
+    expect(
+      lines((await aep.run(['export', '-', '--session', 'invalid', '--url', url])).stdout),
+    ).toEqual(events);
   });
 
   it('import names the line of an Event that the collector rejects, and sends the lines around it', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
     const events = buildSession(9, { session: 'around' }).map(({ json }) => json);
-    const large = buildSession(1, { session: 'large', data: { text: 'x'.repeat(3000) } })[0]?.json ?? '';
+    const large =
+      buildSession(1, { session: 'large', data: { text: 'x'.repeat(3000) } })[0]?.json ?? '';
     const file = home.file('log.jsonl');
-    writeFileSync(file, [...events.slice(0, 5), large, ...events.slice(5)].map((line) => `${line}\n`).join(''));
+    writeFileSync(
+      file,
+      [...events.slice(0, 5), large, ...events.slice(5)].map((line) => `${line}\n`).join(''),
+    );
     const stopped = await aep.run(['import', file, '--url', url]);
-    expect([stopped.code, stopped.stderr]).toEqual([1, expect.stringMatching(/log\.jsonl:6: .*413.*\. 5 Events accepted before/)]);
+    expect([stopped.code, stopped.stderr]).toEqual([
+      1,
+      expect.stringMatching(/log\.jsonl:6: .*413.*\. 5 Events accepted before/),
+    ]);
     const through = await aep.run(['import', file, '--keep-going', '--url', url]);
-    expect([through.code, lines(through.stderr)]).toEqual([1, [expect.stringMatching(/log\.jsonl:6: /), '9 Events accepted: 4 new, 5 already stored, 1 invalid line skipped']]);
-    expect(lines((await aep.run(['export', '-', '--session', 'around', '--url', url])).stdout)).toEqual(events);
+    expect([through.code, lines(through.stderr)]).toEqual([
+      1,
+      [
+        expect.stringMatching(/log\.jsonl:6: /),
+        '9 Events accepted: 4 new, 5 already stored, 1 invalid line skipped',
+      ],
+    ]);
+    expect(
+      lines((await aep.run(['export', '-', '--session', 'around', '--url', url])).stdout),
+    ).toEqual(events);
   });
 
   it('import reads rotated files by age, and names the files that it skips', async () => {
@@ -165,14 +281,27 @@ describe('aep import', () => {
     writeFileSync(log, events[11] ?? '');
     writeFileSync(`${log}.12.gz`, 'packed');
     const { code, stderr } = await aep.run(['import', home.file('logs'), '--url', url]);
-    expect([code, lines(stderr)]).toEqual([0, [`skipped, because it is not a log: ${log}.12.gz`, '12 Events accepted: 12 new, 0 already stored']]);
-    expect((await aep.run(['export', '-', '--session', 'rotated', '--url', url])).stdout).toBe(events.join(''));
+    expect([code, lines(stderr)]).toEqual([
+      0,
+      [
+        `skipped, because it is not a log: ${log}.12.gz`,
+        '12 Events accepted: 12 new, 0 already stored',
+      ],
+    ]);
+    expect((await aep.run(['export', '-', '--session', 'rotated', '--url', url])).stdout).toBe(
+      events.join(''),
+    );
   });
 
   it('import names the first 20 files that it skips, and counts the rest', async () => {
     await using home = await tempDir();
     for (let count = 0; count < 23; count += 1) writeFileSync(home.file(`note-${count}.txt`), '');
-    const { stderr } = await aepIn(home.path).run(['import', home.path, '--url', 'http://127.0.0.1:9']);
+    const { stderr } = await aepIn(home.path).run([
+      'import',
+      home.path,
+      '--url',
+      'http://127.0.0.1:9',
+    ]);
     const said = lines(stderr).filter((line) => line.startsWith('skipped'));
     expect([said.length, said.at(-1)]).toEqual([21, 'skipped 3 more files']);
   });
@@ -187,6 +316,11 @@ describe('aep import', () => {
     const nothing = await aep.run(['import']);
     expect([missing.code, twice.code, nothing.code]).toEqual([2, 2, 2]);
     const nobody = await aep.run(['import', file, '--url', 'http://127.0.0.1:9']);
-    expect([nobody.code, nobody.stderr]).toEqual([1, expect.stringMatching(/cannot reach .*\. 0 Events accepted before the error\. Run the command again/)]);
+    expect([nobody.code, nobody.stderr]).toEqual([
+      1,
+      expect.stringMatching(
+        /cannot reach .*\. 0 Events accepted before the error\. Run the command again/,
+      ),
+    ]);
   });
 });

@@ -7,7 +7,11 @@ import { expect, it } from 'vitest';
 
 import { aepIn, cleanEnv, freePort } from './support.js';
 
-const CALL = JSON.stringify({ session_id: 's', hook_event_name: 'UserPromptSubmit', prompt: 'Say hello' });
+const CALL = JSON.stringify({
+  session_id: 's',
+  hook_event_name: 'UserPromptSubmit',
+  prompt: 'Say hello',
+});
 
 async function until<T>(read: () => Promise<T | undefined>): Promise<T> {
   for (;;) {
@@ -17,50 +21,72 @@ async function until<T>(read: () => Promise<T | undefined>): Promise<T> {
   }
 }
 
-it.runIf(process.platform === 'linux')('hooks start one collector in the background if the user wants that, and calls that waited are as readable as others', { timeout: 90_000 }, async () => {
-  await using home = await tempDir();
-  const aep = aepIn(home.path);
-  const port = await freePort();
-  await mkdir(home.file('.config/aepkit'), { recursive: true });
-  await writeFile(home.file('.config/aepkit/config.toml'), `port = ${port}\ncapture = "redacted"\n`);
-  await aep.run(['hooks', 'install', 'claude-code', '--events', 'UserPromptSubmit']);
-  const [, command = ''] = /"command": "(.*)"/.exec(await readFile(home.file('.claude/settings.json'), 'utf8')) ?? [];
-  const hook = async (env: Readonly<Record<string, string>> = {}): Promise<void> => {
-    const shell = launch('/bin/sh', { args: ['-c', command], env: { ...cleanEnv(home.path), CI: '', ...env } });
-    shell.child.stdin?.end(CALL);
-    expect(await shell.exit).toMatchObject({ code: 0, stdout: '', stderr: '' });
-  };
-  const mark = home.file('.local/share/aepkit/hook/started');
-  const ownerFile = home.file('.local/share/aepkit/owner-token');
+it.runIf(process.platform === 'linux')(
+  'hooks start one collector in the background if the user wants that, and calls that waited are as readable as others',
+  { timeout: 90_000 },
+  async () => {
+    await using home = await tempDir();
+    const aep = aepIn(home.path);
+    const port = await freePort();
+    await mkdir(home.file('.config/aepkit'), { recursive: true });
+    await writeFile(
+      home.file('.config/aepkit/config.toml'),
+      `port = ${port}\ncapture = "redacted"\n`,
+    );
+    await aep.run(['hooks', 'install', 'claude-code', '--events', 'UserPromptSubmit']);
+    const [, command = ''] =
+      /"command": "(.*)"/.exec(await readFile(home.file('.claude/settings.json'), 'utf8')) ?? [];
+    const hook = async (env: Readonly<Record<string, string>> = {}): Promise<void> => {
+      const shell = launch('/bin/sh', {
+        args: ['-c', command],
+        env: { ...cleanEnv(home.path), CI: '', ...env },
+      });
+      shell.child.stdin?.end(CALL);
+      expect(await shell.exit).toMatchObject({ code: 0, stdout: '', stderr: '' });
+    };
+    const mark = home.file('.local/share/aepkit/hook/started');
+    const ownerFile = home.file('.local/share/aepkit/owner-token');
 
-  const first = aep.start(['collector']);
-  await first.output(/ready at/);
-  await first.stop();
-  await hook();
-  expect(existsSync(mark)).toBe(false);
+    const first = aep.start(['collector']);
+    await first.output(/ready at/);
+    await first.stop();
+    await hook();
+    expect(existsSync(mark)).toBe(false);
 
-  const second = aep.start(['collector']);
-  await second.output(/ready at/);
-  await writeFile(home.file('.config/aepkit/config.toml'), `port = ${port}\ncapture = "redacted"\nautostart = true\n`);
-  // The running collector notices the change and tells hooks.
-  await until(async () => ((await readFile(home.file('.local/share/aepkit/hook/settings.json'), 'utf8')).includes('"start"') ? true : undefined));
-  await second.stop();
-  await hook({ CI: 'true' });
-  expect(existsSync(mark)).toBe(false);
+    const second = aep.start(['collector']);
+    await second.output(/ready at/);
+    await writeFile(
+      home.file('.config/aepkit/config.toml'),
+      `port = ${port}\ncapture = "redacted"\nautostart = true\n`,
+    );
+    // The running collector notices the change and tells hooks.
+    await until(async () =>
+      (await readFile(home.file('.local/share/aepkit/hook/settings.json'), 'utf8')).includes(
+        '"start"',
+      )
+        ? true
+        : undefined,
+    );
+    await second.stop();
+    await hook({ CI: 'true' });
+    expect(existsSync(mark)).toBe(false);
 
-  await Promise.all([hook({ AEP_CAPTURE: '', AEP_PORT: '1' }), hook(), hook()]);
-  const { pid, url } = await until(async () => JSON.parse(await readFile(ownerFile, 'utf8')) as { pid: number; url: string });
-  try {
-    expect(url).toBe(`http://127.0.0.1:${port}`);
-    const log = await readFile(home.file('.local/state/aepkit/collector.log'), 'utf8');
-    expect(log).not.toContain('another collector');
-    const session = await until(async () => {
-      const { stdout } = await aep.run(['status', '--json']);
-      return stdout.includes('Say hello') ? stdout : undefined;
-    });
-    expect(session).toContain('Say hello');
-  } finally {
-    process.kill(pid, 'SIGTERM');
-    await until(() => Promise.resolve(existsSync(ownerFile) ? undefined : true));
-  }
-});
+    await Promise.all([hook({ AEP_CAPTURE: '', AEP_PORT: '1' }), hook(), hook()]);
+    const { pid, url } = await until(
+      async () => JSON.parse(await readFile(ownerFile, 'utf8')) as { pid: number; url: string },
+    );
+    try {
+      expect(url).toBe(`http://127.0.0.1:${port}`);
+      const log = await readFile(home.file('.local/state/aepkit/collector.log'), 'utf8');
+      expect(log).not.toContain('another collector');
+      const session = await until(async () => {
+        const { stdout } = await aep.run(['status', '--json']);
+        return stdout.includes('Say hello') ? stdout : undefined;
+      });
+      expect(session).toContain('Say hello');
+    } finally {
+      process.kill(pid, 'SIGTERM');
+      await until(() => Promise.resolve(existsSync(ownerFile) ? undefined : true));
+    }
+  },
+);

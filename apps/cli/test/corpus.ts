@@ -36,12 +36,38 @@ export function mixedCorpus(): string[] {
     return JSON.stringify(buildEvent({ id: `c-${String(n)}`, time: minute(n), ...overrides }));
   };
   const placed = (agent: string, session: string, seq: number, more: EventOverrides = {}): string =>
-    text({ agent, session, source: `aep://host/agent/${encodeURIComponent(agent)}/session/${encodeURIComponent(session)}`, seq, ...more });
-  const command = (session: string, id: string): string => text({ id, type: 'control.cancel', agent: 'operator', source: 'aep://host/operator', session, seq: undefined, data: undefined });
-  const heartbeat = (agent: string): string => text({ type: 'agent.heartbeat', agent, source: `aep://host/agent/${encodeURIComponent(agent)}`, session: undefined, seq: undefined, data: undefined });
+    text({
+      agent,
+      session,
+      source: `aep://host/agent/${encodeURIComponent(agent)}/session/${encodeURIComponent(session)}`,
+      seq,
+      ...more,
+    });
+  const command = (session: string, id: string): string =>
+    text({
+      id,
+      type: 'control.cancel',
+      agent: 'operator',
+      source: 'aep://host/operator',
+      session,
+      seq: undefined,
+      data: undefined,
+    });
+  const heartbeat = (agent: string): string =>
+    text({
+      type: 'agent.heartbeat',
+      agent,
+      source: `aep://host/agent/${encodeURIComponent(agent)}`,
+      session: undefined,
+      seq: undefined,
+      data: undefined,
+    });
   const texts = [
     // Digits, escapes and the order of members must not change.
-    placed('a', 's', 1).replace('"data":{', '"big":9007199254740993123,"data":{"n":1.0e+2,"big":123456789012345678901234567890,'),
+    placed('a', 's', 1).replace(
+      '"data":{',
+      '"big":9007199254740993123,"data":{"n":1.0e+2,"big":123456789012345678901234567890,',
+    ),
     `{"data":{"text":"\\u00e9\\u0000\\/ caf\u00e9 \u2028 \u{1f600} \\ud83d\\ude00"},"seq":2,"zed":"z","session":"s","agent":"a",` +
       `"source":"aep://host/agent/a/session/s","time":"${minute(2)}","type":"x.acme.odd.order","id":"odd","aep":"0.1"}`,
     placed('a', 's', 3).replace('{"aep"', '{ \t"aep"'),
@@ -59,13 +85,28 @@ export function mixedCorpus(): string[] {
     placed('b', 's', 7, { source: 'aep://other/agent/b/session/s' }),
     command('s', 'command-2'),
     placed('b', 's', 8, { source: 'aep://other/agent/b/session/s' }),
-    text({ type: 'attention.routed', agent: 'operator', source: 'aep://host/operator', session: 's', seq: undefined, data: undefined }),
+    text({
+      type: 'attention.routed',
+      agent: 'operator',
+      source: 'aep://host/operator',
+      session: 's',
+      seq: undefined,
+      data: undefined,
+    }),
     // The same Event id from two sources, and a duplicate.
     placed('a', 's', 11, { id: 'shared' }),
     placed('b', 's', 9, { id: 'shared', source: 'aep://other/agent/b/session/s' }),
   ];
   texts.push(texts[0] ?? '');
-  for (const name of NAMES) texts.push(placed(name, 'named', 1), placed('namer', name, 1), placed(name, name, 1), heartbeat(name), command(name, `command-${String(texts.length)}`));
+  for (const name of NAMES) {
+    texts.push(
+      placed(name, 'named', 1),
+      placed('namer', name, 1),
+      placed(name, name, 1),
+      heartbeat(name),
+      command(name, `command-${String(texts.length)}`),
+    );
+  }
   return texts;
 }
 
@@ -73,7 +114,12 @@ export function mixedCorpus(): string[] {
 export async function treeOf(root: string): Promise<Map<string, string>> {
   const tree = new Map<string, string>();
   for (const entry of await readdir(root, { recursive: true, withFileTypes: true })) {
-    if (entry.isFile()) tree.set(join(entry.parentPath, entry.name).slice(root.length + 1), (await readFile(join(entry.parentPath, entry.name))).toString('latin1'));
+    if (entry.isFile()) {
+      tree.set(
+        join(entry.parentPath, entry.name).slice(root.length + 1),
+        (await readFile(join(entry.parentPath, entry.name))).toString('latin1'),
+      );
+    }
   }
   return new Map([...tree].sort(([a], [b]) => (a < b ? -1 : 1)));
 }

@@ -9,10 +9,24 @@ import { type Aep, aepIn, bin, cleanEnv, lines, silentServer, startCollector } f
 import { startSession, writeFiles } from './user.js';
 
 /** Returns the exit code, and a line for each warning and problem. */
-async function doctor(home: TempDir, env: Readonly<Record<string, string>> = {}): Promise<{ code: number | null; found: string }> {
-  const { code, stdout } = await aepIn(home.path).start(['doctor', '--json'], { PATH: `${home.file('bin')}:/usr/bin:/bin`, ...env }, home.path).exit;
-  const findings = (JSON.parse(stdout) as { findings: Finding[] }).findings.filter(({ level }) => level !== 'ok');
-  return { code, found: findings.map(({ level, text, remedy = '' }) => `${level}: ${text} → ${remedy}`).join('\n') };
+async function doctor(
+  home: TempDir,
+  env: Readonly<Record<string, string>> = {},
+): Promise<{ code: number | null; found: string }> {
+  const { code, stdout } = await aepIn(home.path).start(
+    ['doctor', '--json'],
+    { PATH: `${home.file('bin')}:/usr/bin:/bin`, ...env },
+    home.path,
+  ).exit;
+  const findings = (JSON.parse(stdout) as { findings: Finding[] }).findings.filter(
+    ({ level }) => level !== 'ok',
+  );
+  return {
+    code,
+    found: findings
+      .map(({ level, text, remedy = '' }) => `${level}: ${text} → ${remedy}`)
+      .join('\n'),
+  };
 }
 
 it('doctor names each fault of a machine with its remedy', { timeout: 60_000 }, async () => {
@@ -28,17 +42,33 @@ it('doctor names each fault of a machine with its remedy', { timeout: 60_000 }, 
   });
   await aepIn(home.path).run(['hooks', 'install', 'claude-code', '--events', 'StopFailure']);
   await startSession(home, 's');
-  const { code, found } = await doctor(home, { HTTPS_PROXY: 'http://me:hunter2@127.0.0.1:9', NODE_USE_ENV_PROXY: '' });
+  const { code, found } = await doctor(home, {
+    HTTPS_PROXY: 'http://me:hunter2@127.0.0.1:9',
+    NODE_USE_ENV_PROXY: '',
+  });
   expect(code).toBe(1);
   expect(found).toMatch(/problem: .*another program uses its port.* → Set another port/);
-  expect(found).toMatch(/problem: Claude Code ignores this whole file, because version 2.1.70 .* → Run: aep hooks install claude-code/);
+  expect(found).toMatch(
+    /problem: Claude Code ignores this whole file, because version 2.1.70 .* → Run: aep hooks install claude-code/,
+  );
   expect(found).toMatch(/problem: .*"disableAllHooks".* → Remove this setting/);
   expect(found).toMatch(/problem: .*your organization.* → Ask your administrator/);
   expect(found).toMatch(/problem: .*MB are free.* → Free some space/);
   expect(found).toMatch(/warning: Gemini CLI is not connected → Run: aep hooks install gemini-cli/);
-  for (const text of ['lacks some hooks', 'nothing starts aepkit', '1 waiting call', 'HTTPS_PROXY is set', 'history.sqlite.v1.bak']) expect(found).toContain(text);
+  for (const text of [
+    'lacks some hooks',
+    'nothing starts aepkit',
+    '1 waiting call',
+    'HTTPS_PROXY is set',
+    'history.sqlite.v1.bak',
+  ]) {
+    expect(found).toContain(text);
+  }
   expect(found).not.toContain('hunter2');
-  expect(await doctor(home, { AEP_PORT: 'x' })).toEqual({ code: 1, found: expect.stringMatching(/^problem: .*AEP_PORT.* → Correct this first/) as string });
+  expect(await doctor(home, { AEP_PORT: 'x' })).toEqual({
+    code: 1,
+    found: expect.stringMatching(/^problem: .*AEP_PORT.* → Correct this first/) as string,
+  });
 });
 
 describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
@@ -61,22 +91,37 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
 
   it('doctor finds no problem, and warns of a clock that differs', async () => {
     const late = 'const { now } = Date; Date.now = () => now() + 7_200_000;';
-    const result = await doctor(home, { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(late)}` });
-    expect(result).toEqual({ code: 0, found: expect.stringContaining('this machine and the collector differ by 2 h') as string });
+    const result = await doctor(home, {
+      NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(late)}`,
+    });
+    expect(result).toEqual({
+      code: 0,
+      found: expect.stringContaining('this machine and the collector differ by 2 h') as string,
+    });
   });
 
   it('a proxy gets requests to other machines, and none to this one', async () => {
     const requests: string[] = [];
     await using proxy = createServer((socket) => {
-      socket.on('error', () => undefined).once('data', (chunk) => {
-        requests.push(chunk.toString());
-        socket.end('HTTP/1.1 403 Forbidden\r\ncontent-length: 0\r\n\r\n');
-      });
+      socket
+        .on('error', () => undefined)
+        .once('data', (chunk) => {
+          requests.push(chunk.toString());
+          socket.end('HTTP/1.1 403 Forbidden\r\ncontent-length: 0\r\n\r\n');
+        });
     });
     await once(proxy.listen(0, '127.0.0.1'), 'listening');
-    const env = { NODE_USE_ENV_PROXY: '1', http_proxy: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`, no_proxy: 'intranet.invalid' };
-    for (const args of [['sessions'], ['tail', '--no-follow'], ['roster']]) expect(await aep.run(args, { env })).toMatchObject({ code: 0 });
-    for (const url of ['http://[::1]:2', 'http://127.0.0.2:2', 'http://collector.invalid']) await aep.run(['sessions', '--url', url], { env });
+    const env = {
+      NODE_USE_ENV_PROXY: '1',
+      http_proxy: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`,
+      no_proxy: 'intranet.invalid',
+    };
+    for (const args of [['sessions'], ['tail', '--no-follow'], ['roster']]) {
+      expect(await aep.run(args, { env })).toMatchObject({ code: 0 });
+    }
+    for (const url of ['http://[::1]:2', 'http://127.0.0.2:2', 'http://collector.invalid']) {
+      await aep.run(['sessions', '--url', url], { env });
+    }
     expect(requests).toEqual([expect.stringContaining('collector.invalid')]);
   });
 
@@ -86,7 +131,18 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
       eval "$(aep completion bash)"
       tab() { COMP_WORDS=(aep "$@"); COMP_CWORD=$#; _aep aep "\${!#}"; echo "[\${COMPREPLY[*]}]"; }
       tab doc; tab hooks install --dry; tab hooks install --hold 5 clau; tab show 3; tab search x --session ''; tab backup ''`;
-    const { stdout } = await launch('bash', { args: ['-c', script], input: '', env: cleanEnv(home.path) }).exit;
-    expect(lines(stdout)).toEqual(['[doctor]', '[--dry-run]', '[claude-code]', '[3f2a-first]', '[3f2a-first]', '[]']);
+    const { stdout } = await launch('bash', {
+      args: ['-c', script],
+      input: '',
+      env: cleanEnv(home.path),
+    }).exit;
+    expect(lines(stdout)).toEqual([
+      '[doctor]',
+      '[--dry-run]',
+      '[claude-code]',
+      '[3f2a-first]',
+      '[3f2a-first]',
+      '[]',
+    ]);
   });
 });

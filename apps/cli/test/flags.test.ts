@@ -8,7 +8,11 @@ describe('filterOf', () => {
   });
 
   it('filterOf combines flags with AND', () => {
-    expect(JSON.parse(filterOf({ type: ['tool.*', 'run.failed'], session: ['s1'], severity: 'warning' }) ?? '')).toEqual({
+    expect(
+      JSON.parse(
+        filterOf({ type: ['tool.*', 'run.failed'], session: ['s1'], severity: 'warning' }) ?? '',
+      ),
+    ).toEqual({
       type: ['tool.*', 'run.failed'],
       session: 's1',
       severity: { gte: 'warning' },
@@ -21,7 +25,10 @@ describe('filterOf', () => {
   });
 
   it('filterOf adds flags to --filter, and rejects two conditions for one attribute', () => {
-    expect(JSON.parse(filterOf({ filter: '{"agent":"a"}', type: ['run.*'] }) ?? '')).toEqual({ agent: 'a', type: 'run.*' });
+    expect(JSON.parse(filterOf({ filter: '{"agent":"a"}', type: ['run.*'] }) ?? '')).toEqual({
+      agent: 'a',
+      type: 'run.*',
+    });
     expect(() => filterOf({ filter: '{"type":"a"}', type: ['run.*'] })).toThrow(CliError);
     expect(() => filterOf({ filter: '[]', type: ['run.*'] })).toThrow(CliError);
     expect(() => filterOf({ filter: '{', type: ['run.*'] })).toThrow(CliError);
@@ -34,13 +41,29 @@ describe('pastTime', () => {
     using _clock = vi.spyOn(Date, 'now').mockReturnValue(now);
     expect(pastTime('2026-01-31T08:00:00+01:00')).toBe(Date.UTC(2026, 0, 31, 7));
     expect(pastTime('2026-01-31')).toBe(new Date(2026, 0, 31).getTime());
-    expect(['90s', '30m', '2h', '7d', '1w'].map((text) => now - pastTime(text))).toEqual([90_000, 1_800_000, 7_200_000, 604_800_000, 604_800_000]);
+    expect(['90s', '30m', '2h', '7d', '1w'].map((text) => now - pastTime(text))).toEqual([
+      90_000, 1_800_000, 7_200_000, 604_800_000, 604_800_000,
+    ]);
     const today = new Date(now);
-    expect(['today', 'yesterday'].map(pastTime)).toEqual([0, 1].map((days) => new Date(today.getFullYear(), today.getMonth(), today.getDate() - days).getTime()));
+    expect(['today', 'yesterday'].map(pastTime)).toEqual(
+      [0, 1].map((days) =>
+        new Date(today.getFullYear(), today.getMonth(), today.getDate() - days).getTime(),
+      ),
+    );
     expect(pastTime('1960-01-01T00:00:00Z')).toBe(0);
   });
 
-  it.each(['', 'recently', '5', '5x', '2026-13-01', '2026-02-31', '2026-1-1', '2026-01-31T08:00:00', '-5m'])('pastTime rejects %j', (text) => {
+  it.each([
+    '',
+    'recently',
+    '5',
+    '5x',
+    '2026-13-01',
+    '2026-02-31',
+    '2026-1-1',
+    '2026-01-31T08:00:00',
+    '-5m',
+  ])('pastTime rejects %j', (text) => {
     expect(() => pastTime(text)).toThrow('Use a time such as');
   });
 });

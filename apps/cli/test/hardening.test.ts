@@ -41,8 +41,15 @@ describe('aep emit', () => {
     await once(server.listen(0, '127.0.0.1'), 'listening');
     await using home = await tempDir();
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const { code, stderr } = await aepIn(home.path).run(['emit', '-', '--url', url], { input: buildSession(2).map(({ json }) => `${json}\n`).join('') });
-    expect([code, stderr]).toEqual([1, expect.stringMatching(/\. 1 Event accepted before the error$/m)]);
+    const { code, stderr } = await aepIn(home.path).run(['emit', '-', '--url', url], {
+      input: buildSession(2)
+        .map(({ json }) => `${json}\n`)
+        .join(''),
+    });
+    expect([code, stderr]).toEqual([
+      1,
+      expect.stringMatching(/\. 1 Event accepted before the error$/m),
+    ]);
     server.close();
   });
 
@@ -53,7 +60,10 @@ describe('aep emit', () => {
     const events = buildSession(510, { session: 's' });
     const file = home.file('events.jsonl');
     // validate also accepts a mark at the start.
-    await writeFile(file, `\uFEFF${events.map(({ json }) => `${json}\n`).join('')}{"bad":1}\n${buildWire({ session: 't' }).json}\n`);
+    await writeFile(
+      file,
+      `\uFEFF${events.map(({ json }) => `${json}\n`).join('')}{"bad":1}\n${buildWire({ session: 't' }).json}\n`,
+    );
     const { code, stderr } = await aep.run(['emit', file, '--url', url]);
     expect(code).toBe(1);
     expect(stderr).toMatch(/:511: .*Lines from 501 on were not sent\. 500 Events accepted before/);
@@ -69,14 +79,21 @@ describe.runIf(existsSync(FULL))('standard output on a full disk', () => {
     const aep = aepIn(home.path);
     const { url, process: collector } = await startCollector(aep);
     const events = buildSession(20, { session: 's' });
-    await aep.run(['emit', '-', '--url', url], { input: events.map(({ json }) => `${json}\n`).join('') });
+    await aep.run(['emit', '-', '--url', url], {
+      input: events.map(({ json }) => `${json}\n`).join(''),
+    });
     for (const verb of [['tail', '--no-follow'], ['sessions']]) {
       const script = `exec "$0" "$@" > ${FULL}`;
       const args = ['-c', script, process.execPath, bin, ...verb, '--url', url];
       const { code, stderr } = await launch('/bin/sh', { args, env: cleanEnv(home.path) }).exit;
-      expect([code, stderr]).toEqual([1, expect.stringMatching(/^aep: cannot write to standard output: .*ENOSPC/m)]);
+      expect([code, stderr]).toEqual([
+        1,
+        expect.stringMatching(/^aep: cannot write to standard output: .*ENOSPC/m),
+      ]);
     }
-    expect(lines((await aep.run(['tail', '--no-follow', '--json', '--url', url])).stdout)).toHaveLength(20);
+    expect(
+      lines((await aep.run(['tail', '--no-follow', '--json', '--url', url])).stdout),
+    ).toHaveLength(20);
     await collector.stop();
   });
 });

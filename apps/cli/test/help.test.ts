@@ -30,15 +30,35 @@ describe('help', () => {
   });
 
   it('aep help explains the code of every error response', () => {
-    const sources = globSync(`${import.meta.dirname}/../../../{apps,packages}/*/src/**/*.ts`).map((file) => readFileSync(file, 'utf8'));
+    const sources = globSync(`${import.meta.dirname}/../../../{apps,packages}/*/src/**/*.ts`).map(
+      (file) => readFileSync(file, 'utf8'),
+    );
     const codes = new Set(sources.join('').match(/(?<=new RouteError\(\w+, ')[a-z-]+/g));
     expect(codes.size).toBeGreaterThan(20);
-    expect([...codes].filter((code) => !helpWords().includes(code)), 'add them to the errors in apps/collector/docs/api.md').toEqual([]);
+    expect(
+      [...codes].filter((code) => !helpWords().includes(code)),
+      'add them to the errors in apps/collector/docs/api.md',
+    ).toEqual([]);
   });
 
   it.each([
-    'collector', 'tail', 'export', 'import', 'emit', 'validate', 'sessions', 'demo', 'inbox', 'respond', 'cancel', 'pause', 'resume', 'roster',
-    'hooks install', 'hooks uninstall', 'hooks status',
+    'collector',
+    'tail',
+    'export',
+    'import',
+    'emit',
+    'validate',
+    'sessions',
+    'demo',
+    'inbox',
+    'respond',
+    'cancel',
+    'pause',
+    'resume',
+    'roster',
+    'hooks install',
+    'hooks uninstall',
+    'hooks status',
   ])('help of %s has an example', async (verb) => {
     const out = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
     expect(await runProgram(['node', 'aep', ...verb.split(' '), '--help'])).toBe(0);
@@ -48,6 +68,8 @@ describe('help', () => {
   it.each([['pause'], ['respond']])('help of %s lists the exit codes', async (verb) => {
     const out = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
     await runProgram(['node', 'aep', verb, '--help']);
-    expect(out.mock.calls.map(([text]) => String(text)).join('')).toContain('3 rejected; 4 no answer in time');
+    expect(out.mock.calls.map(([text]) => String(text)).join('')).toContain(
+      '3 rejected; 4 no answer in time',
+    );
   });
 });

@@ -13,12 +13,16 @@ describe('the bundled hook command', () => {
   });
 
   it('the bundled hook command parses the adapters only when it needs them', async () => {
-    expect(await readFile(dist('run-hook.js'), 'utf8')).not.toMatch(/^\/\/ .*(?:packages\/(?:adapter|emitter|redaction)|node_modules)/m);
+    expect(await readFile(dist('run-hook.js'), 'utf8')).not.toMatch(
+      /^\/\/ .*(?:packages\/(?:adapter|emitter|redaction)|node_modules)/m,
+    );
   });
 
   it('the bundled hook command has the licences of the libraries in it', async () => {
     const licences = await readFile(dist('run-hook.licenses.txt'), 'utf8');
-    for (const name of ['@noble/hashes', 'canonicalize', 'ulid']) expect(licences).toMatch(new RegExp(`^${name} \\d+\\.\\d+\\.\\d+\\n\\n`, 'm'));
+    for (const name of ['@noble/hashes', 'canonicalize', 'ulid']) {
+      expect(licences).toMatch(new RegExp(`^${name} \\d+\\.\\d+\\.\\d+\\n\\n`, 'm'));
+    }
     expect(licences).toContain('Permission is hereby granted');
   });
 });

@@ -20,9 +20,17 @@ export const APPROVED_STORY = [
 ];
 
 /** Returns the Events that a collector has of a session. */
-export async function storedEvents(url: string, session: string, token?: string): Promise<AepEvent[]> {
-  const response = await fetch(`${url}/stream?from=all&live=0`, { headers: token === undefined ? {} : { authorization: `Bearer ${token}` } });
-  const events = [...(await response.text()).matchAll(/^data: ?(.*)$/gm)].map(([, json = '']) => JSON.parse(json) as AepEvent);
+export async function storedEvents(
+  url: string,
+  session: string,
+  token?: string,
+): Promise<AepEvent[]> {
+  const response = await fetch(`${url}/stream?from=all&live=0`, {
+    headers: token === undefined ? {} : { authorization: `Bearer ${token}` },
+  });
+  const events = [...(await response.text()).matchAll(/^data: ?(.*)$/gm)].map(
+    ([, json = '']) => JSON.parse(json) as AepEvent,
+  );
   return events.filter((event) => event.session === session);
 }
 

@@ -21,16 +21,29 @@ describe('aep hooks', () => {
     await mkdir(dirname(file));
     await writeFile(file, MODEL);
     const installed = await aep.run(['hooks', 'install', 'claude-code', '--hold', '30']);
-    expect(installed).toMatchObject({ code: 0, stdout: '', stderr: expect.stringContaining(`Claude Code has 20 hooks in ${file}\n`) as string });
-    expect(await readFile(/^copy of the file before the change: (.*)$/m.exec(installed.stderr)?.[1] ?? '', 'utf8')).toBe(MODEL);
-    expect(await readFile(file, 'utf8')).toContain(` && sh ${home.file('.local/share/aepkit/hook/launch')} claude-code --hold 30 2>/dev/null || cat >/dev/null"`);
+    expect(installed).toMatchObject({
+      code: 0,
+      stdout: '',
+      stderr: expect.stringContaining(`Claude Code has 20 hooks in ${file}\n`) as string,
+    });
+    expect(
+      await readFile(
+        /^copy of the file before the change: (.*)$/m.exec(installed.stderr)?.[1] ?? '',
+        'utf8',
+      ),
+    ).toBe(MODEL);
+    expect(await readFile(file, 'utf8')).toContain(
+      ` && sh ${home.file('.local/share/aepkit/hook/launch')} claude-code --hold 30 2>/dev/null || cat >/dev/null"`,
+    );
     expect(installed.stderr).toContain('To add past ones, run: aep import --from all\n');
     const { stderr: again } = await aep.run(['hooks', 'install', 'claude-code', '--hold', '30']);
     expect(again).toContain('nothing to do');
     expect(again).not.toContain('aep import');
     expect(await aep.run(['hooks', 'uninstall', 'claude-code'])).toMatchObject({ code: 0 });
     expect(await readFile(file, 'utf8')).toBe(MODEL);
-    expect((await aep.run(['hooks', 'uninstall', 'claude-code'])).stderr).toContain('nothing to do');
+    expect((await aep.run(['hooks', 'uninstall', 'claude-code'])).stderr).toContain(
+      'nothing to do',
+    );
   });
 
   it('install and uninstall with --dry-run only show the change', async () => {
@@ -39,7 +52,15 @@ describe('aep hooks', () => {
     const file = home.file('.claude/settings.json');
     await mkdir(dirname(file));
     await writeFile(file, MODEL);
-    const { stdout, stderr } = await aep.run(['hooks', 'install', 'claude-code', '--events', 'Stop', 'PreToolUse', '--dry-run']);
+    const { stdout, stderr } = await aep.run([
+      'hooks',
+      'install',
+      'claude-code',
+      '--events',
+      'Stop',
+      'PreToolUse',
+      '--dry-run',
+    ]);
     expect(stdout).toContain(`--- ${file}\n+++ ${file}\n@@ `);
     expect(stdout).toMatch(/^\+ {4}"PreToolUse": \[$/m);
     expect(stdout.split('\n').filter((line) => /^-(?!--)/.test(line))).toEqual(['-  "model": "x"']);
@@ -52,9 +73,17 @@ describe('aep hooks', () => {
     const aep = aepIn(home.path);
     await mkdir(home.file('work'));
     await aep.run(['hooks', 'install', 'codex']);
-    const exit = await aep.start(['hooks', 'install', 'codex', '--project'], {}, home.file('work')).exit;
-    expect(exit).toMatchObject({ code: 0, stderr: expect.stringContaining('every call is reported twice. Remove one: aep hooks uninstall codex\n') as string });
-    expect(await readFile(home.file('work/.codex/hooks.json'), 'utf8')).toContain(String.raw` && sh \"$HOME/.local/share/aepkit/hook/launch\" codex 2>/dev/null || cat >/dev/null"`);
+    const exit = await aep.start(['hooks', 'install', 'codex', '--project'], {}, home.file('work'))
+      .exit;
+    expect(exit).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining(
+        'every call is reported twice. Remove one: aep hooks uninstall codex\n',
+      ) as string,
+    });
+    expect(await readFile(home.file('work/.codex/hooks.json'), 'utf8')).toContain(
+      String.raw` && sh \"$HOME/.local/share/aepkit/hook/launch\" codex 2>/dev/null || cat >/dev/null"`,
+    );
     await aep.start(['hooks', 'uninstall', 'codex', '--project'], {}, home.file('work')).exit;
     expect(await readdir(home.file('work'))).toEqual([]);
   });
@@ -62,12 +91,23 @@ describe('aep hooks', () => {
   it('install and uninstall with --all change every agent that is found, and report those that fail', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    expect(await aep.run(['hooks', 'install', '--all'])).toMatchObject({ code: 1, stderr: expect.stringContaining('found none of these agents') as string });
-    for (const [file, text] of [['.claude/settings.json', '{'], ['.gemini/settings.json', '{}']] as const) {
+    expect(await aep.run(['hooks', 'install', '--all'])).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('found none of these agents') as string,
+    });
+    for (const [file, text] of [
+      ['.claude/settings.json', '{'],
+      ['.gemini/settings.json', '{}'],
+    ] as const) {
       await mkdir(dirname(home.file(file)));
       await writeFile(home.file(file), text);
     }
-    expect(await aep.run(['hooks', 'install', '--all'])).toMatchObject({ code: 1, stderr: expect.stringMatching(/claude-code: .* is not valid JSON[^]*Gemini CLI has 7 hooks/) as string });
+    expect(await aep.run(['hooks', 'install', '--all'])).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(
+        /claude-code: .* is not valid JSON[^]*Gemini CLI has 7 hooks/,
+      ) as string,
+    });
     expect((await readdir(home.path)).includes('.codex')).toBe(false);
     await writeFile(home.file('.claude/settings.json'), '{}');
     expect(await aep.run(['hooks', 'uninstall', '--all'])).toMatchObject({ code: 0 });
@@ -77,8 +117,14 @@ describe('aep hooks', () => {
   it('install succeeds even if its output is closed', async () => {
     await using home = await tempDir();
     const line = '{ "$0" "$1" hooks install gemini-cli; echo $? > "$HOME/code"; } 2>&1 | :';
-    await once(spawn('sh', ['-c', line, process.execPath, bin], { env: cleanEnv(home.path) }), 'close');
-    expect([await readFile(home.file('code'), 'utf8'), await readdir(home.path)]).toEqual(['0\n', ['.gemini', '.local', 'code']]);
+    await once(
+      spawn('sh', ['-c', line, process.execPath, bin], { env: cleanEnv(home.path) }),
+      'close',
+    );
+    expect([await readFile(home.file('code'), 'utf8'), await readdir(home.path)]).toEqual([
+      '0\n',
+      ['.gemini', '.local', 'code'],
+    ]);
   });
 
   it.each([
@@ -97,33 +143,59 @@ describe('aep hooks', () => {
   it('install explains AEP_URL if it is set, and how to answer Codex in aepkit unless that was chosen', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    const { stderr } = await aep.run(['hooks', 'install', 'codex'], { env: { AEP_URL: 'http://127.0.0.1:9000' } });
-    expect(stderr).toContain('set AEP_URL=http://127.0.0.1:9000 also where you start Codex: hooks get their environment from the agent\n');
+    const { stderr } = await aep.run(['hooks', 'install', 'codex'], {
+      env: { AEP_URL: 'http://127.0.0.1:9000' },
+    });
+    expect(stderr).toContain(
+      'set AEP_URL=http://127.0.0.1:9000 also where you start Codex: hooks get their environment from the agent\n',
+    );
     expect(stderr).toContain('aep hooks install codex --hold 60');
-    expect((await aep.run(['hooks', 'install', 'codex', '--hold', '60'])).stderr).not.toMatch(/--hold|AEP_URL/);
+    expect((await aep.run(['hooks', 'install', 'codex', '--hold', '60'])).stderr).not.toMatch(
+      /--hold|AEP_URL/,
+    );
   });
 
   it('status shows the hooks, their command and their problems, and whether a collector answers', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    const none = await aep.run(['hooks', 'status', 'claude-code'], { env: { AEP_URL: 'http://127.0.0.1:9' } });
-    expect(none).toMatchObject({ code: 1, stdout: expect.stringMatching(/not installed[^]*does not answer/) as string });
+    const none = await aep.run(['hooks', 'status', 'claude-code'], {
+      env: { AEP_URL: 'http://127.0.0.1:9' },
+    });
+    expect(none).toMatchObject({
+      code: 1,
+      stdout: expect.stringMatching(/not installed[^]*does not answer/) as string,
+    });
     expect((await aep.run(['hooks', 'install', 'claude-code'])).stderr).not.toContain('--hold');
     const server = createServer((_request, response) => response.end('{"role":"relay"}'));
     await once(server.listen(0, '127.0.0.1'), 'listening');
-    const { code, stdout } = await aep.run(['hooks', 'status', 'claude-code'], { env: { AEP_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}` } });
+    const { code, stdout } = await aep.run(['hooks', 'status', 'claude-code'], {
+      env: { AEP_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}` },
+    });
     server.close();
     expect(code).toBe(1);
     expect(await aep.run(['hooks', 'status'])).toMatchObject({ code: 0 });
     expect(stdout).toMatch(/^claude-code {2}user {2}.*\.claude\/settings\.json: 20 hooks$/m);
     expect(stdout).toMatch(/^ {2}PermissionRequest: test -s .* claude-code --hold 3600 .*$/m);
     expect(stdout).toContain('is a relay, which does not accept hook calls');
-    await writeFile(home.file('.claude/settings.json'), (await readFile(home.file('.claude/settings.json'), 'utf8')).replace('{', '{ "disableAllHooks": true,'));
-    expect(await aep.run(['hooks', 'status', 'claude-code'])).toMatchObject({ code: 1, stdout: expect.stringContaining('  problem: hooks are turned off') as string });
-    const { scopes } = JSON.parse((await aep.run(['hooks', 'status', '--json'])).stdout) as { scopes: { agent: string; scope: string; hooks: object[] }[] };
-    expect(scopes.map(({ agent, scope, hooks }) => [agent, scope, hooks.length])).toEqual([...AGENTS.keys()].flatMap((agent) => [
-      [agent, 'user', agent === 'claude-code' ? 20 : 0],
-      [agent, 'project', 0],
-    ]));
+    await writeFile(
+      home.file('.claude/settings.json'),
+      (await readFile(home.file('.claude/settings.json'), 'utf8')).replace(
+        '{',
+        '{ "disableAllHooks": true,',
+      ),
+    );
+    expect(await aep.run(['hooks', 'status', 'claude-code'])).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining('  problem: hooks are turned off') as string,
+    });
+    const { scopes } = JSON.parse((await aep.run(['hooks', 'status', '--json'])).stdout) as {
+      scopes: { agent: string; scope: string; hooks: object[] }[];
+    };
+    expect(scopes.map(({ agent, scope, hooks }) => [agent, scope, hooks.length])).toEqual(
+      [...AGENTS.keys()].flatMap((agent) => [
+        [agent, 'user', agent === 'claude-code' ? 20 : 0],
+        [agent, 'project', 0],
+      ]),
+    );
   });
 });

@@ -32,33 +32,73 @@ const STOPPED = {
   unknownVersions: [],
 } as const;
 
-it('import --from says what it will store, imports past sessions once, and shows them until prune deletes them', { timeout: 60_000 }, async () => {
-  await using home = await tempDir();
-  cpSync(fileURLToPath(new URL('recordings/transcripts', import.meta.resolve('@aepkit/adapter-claude-code/package.json'))), home.file('.claude/projects'), { recursive: true });
-  // The agent has not written them for an hour.
-  const time = Date.now() / 1000 - 3600;
-  for (const entry of readdirSync(home.file('.claude'), { recursive: true, withFileTypes: true })) utimesSync(join(entry.parentPath, entry.name), time, time);
-  const aep = aepIn(home.path);
-  const collector = await startCollector(aep, ['--data', home.file('data'), '--capture', 'redacted', '--keep-days', '1']);
-  const env = { AEP_URL: collector.url, AEP_DATA: home.file('data') };
-  const runImport = (...flags: string[]) => aep.run(['import', '--from', 'claude-code', ...flags], { env });
-  const found = await runImport('--dry-run');
-  expect([found.code, found.stdout, lines(found.stderr)]).toEqual([
-    0,
-    '',
-    [expect.stringMatching(/^claude-code: 5 files since .*, 27 KB; 5 new or changed$/), expect.stringMatching(/^Stores prompts, commands and output, with secrets removed\. /)],
-  ]);
-  expect((await runImport('--project', '/home/dev/other')).stdout).toBe('Nothing new.\n');
-  const result = await runImport('--since', '1d');
-  expect([result.code, lines(result.stdout)]).toEqual([
-    0,
-    ['Imported 4 sessions with 7 turns, 6 calls and 114,240 tokens.', '2 lines were not understood, written by claude-code 2.1.150. A newer version of aepkit may know them.'],
-  ]);
-  expect(JSON.parse((await runImport('--json')).stdout)).toMatchObject({ state: 'done', events: 0 });
-  expect((await aep.run(['show', 'a000'], { env })).stdout).toMatch(/4 calls, 1 failed, about \$0\.11\n {2}> Fix the price of the red shoes\n/);
-  expect((await aep.run(['import', '--from', 'claude-code', 'file'], { env })).code).toBe(2);
-  expect(await aep.run(['prune'], { env })).toMatchObject({ code: 0, stdout: expect.stringMatching(/^Deleted 4 sessions with \d+ Events\.\n$/) as string });
-});
+it(
+  'import --from says what it will store, imports past sessions once, and shows them until prune deletes them',
+  { timeout: 60_000 },
+  async () => {
+    await using home = await tempDir();
+    cpSync(
+      fileURLToPath(
+        new URL(
+          'recordings/transcripts',
+          import.meta.resolve('@aepkit/adapter-claude-code/package.json'),
+        ),
+      ),
+      home.file('.claude/projects'),
+      { recursive: true },
+    );
+    // The agent has not written them for an hour.
+    const time = Date.now() / 1000 - 3600;
+    for (const entry of readdirSync(home.file('.claude'), {
+      recursive: true,
+      withFileTypes: true,
+    })) {
+      utimesSync(join(entry.parentPath, entry.name), time, time);
+    }
+    const aep = aepIn(home.path);
+    const collector = await startCollector(aep, [
+      '--data',
+      home.file('data'),
+      '--capture',
+      'redacted',
+      '--keep-days',
+      '1',
+    ]);
+    const env = { AEP_URL: collector.url, AEP_DATA: home.file('data') };
+    const runImport = (...flags: string[]) =>
+      aep.run(['import', '--from', 'claude-code', ...flags], { env });
+    const found = await runImport('--dry-run');
+    expect([found.code, found.stdout, lines(found.stderr)]).toEqual([
+      0,
+      '',
+      [
+        expect.stringMatching(/^claude-code: 5 files since .*, 27 KB; 5 new or changed$/),
+        expect.stringMatching(/^Stores prompts, commands and output, with secrets removed\. /),
+      ],
+    ]);
+    expect((await runImport('--project', '/home/dev/other')).stdout).toBe('Nothing new.\n');
+    const result = await runImport('--since', '1d');
+    expect([result.code, lines(result.stdout)]).toEqual([
+      0,
+      [
+        'Imported 4 sessions with 7 turns, 6 calls and 114,240 tokens.',
+        '2 lines were not understood, written by claude-code 2.1.150. A newer version of aepkit may know them.',
+      ],
+    ]);
+    expect(JSON.parse((await runImport('--json')).stdout)).toMatchObject({
+      state: 'done',
+      events: 0,
+    });
+    expect((await aep.run(['show', 'a000'], { env })).stdout).toMatch(
+      /4 calls, 1 failed, about \$0\.11\n {2}> Fix the price of the red shoes\n/,
+    );
+    expect((await aep.run(['import', '--from', 'claude-code', 'file'], { env })).code).toBe(2);
+    expect(await aep.run(['prune'], { env })).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/^Deleted 4 sessions with \d+ Events\.\n$/) as string,
+    });
+  },
+);
 
 it('import --from draws a progress bar in a terminal, and removes it before the result', async () => {
   await using home = await tempDir();
@@ -69,12 +109,23 @@ it('import --from draws a progress bar in a terminal, and removes it before the 
     vi.unstubAllEnvs();
   });
   vi.stubEnv('AEP_DATA', home.path);
-  const states = [{ state: 'running', bytes: 0, bytesDone: 0, sessions: 0, turns: 0 }, { state: 'running', sessions: 2 }, { state: 'done', unreadable: 0 }];
-  const answers = [{ agents: [{ agent: 'codex', files: 0 }] }, ...states.map((state) => ({ import: { ...STOPPED, ...state } }))];
-  await using server = createServer((_request, response) => response.end(JSON.stringify(answers.shift())));
+  const states = [
+    { state: 'running', bytes: 0, bytesDone: 0, sessions: 0, turns: 0 },
+    { state: 'running', sessions: 2 },
+    { state: 'done', unreadable: 0 },
+  ];
+  const answers = [
+    { agents: [{ agent: 'codex', files: 0 }] },
+    ...states.map((state) => ({ import: { ...STOPPED, ...state } })),
+  ];
+  await using server = createServer((_request, response) =>
+    response.end(JSON.stringify(answers.shift())),
+  );
   await once(server.listen(0, '127.0.0.1'), 'listening');
   let screen = '';
-  for (const stream of [process.stdout, process.stderr]) vi.spyOn(stream, 'write').mockImplementation((text) => Boolean((screen += String(text))));
+  for (const stream of [process.stdout, process.stderr]) {
+    vi.spyOn(stream, 'write').mockImplementation((text) => Boolean((screen += String(text))));
+  }
   process.stderr.isTTY = true;
   await importPast({ url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
   expect(screen.split('\r\u001b[K').slice(1)).toEqual([

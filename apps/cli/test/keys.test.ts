@@ -3,21 +3,50 @@ import { expect, it } from 'vitest';
 
 import { aepIn, startCollector } from './support.js';
 
-it('aep console lets a browser in, and aep keys lists it and takes its rights away', { timeout: 60_000 }, async () => {
-  await using home = await tempDir();
-  const aep = aepIn(home.path);
-  const { url, process } = await startCollector(aep);
-  const run = (...args: readonly string[]) => aep.run([...args, '--url', url]);
-  const code = /#code=([\w-]+)$/m.exec((await run('console')).stdout)?.[1];
-  const { publicKey } = await crypto.subtle.generateKey({ name: 'ECDSA', namedCurve: 'P-256' }, false, ['sign', 'verify']);
-  const body = JSON.stringify({ code, name: 'Firefox \u001b[31mon Linux', publicKey: Buffer.from(await crypto.subtle.exportKey('spki', publicKey)).toString('base64') });
-  const { id } = (await (await fetch(`${url}/api/keys`, { method: 'POST', headers: { origin: url, 'content-type': 'application/json' }, body })).json()) as { id: string };
-  expect((await run('keys')).stdout).toMatch(new RegExp(`^${id}  Firefox \\\\x1b`));
-  expect(await run('keys', 'remove')).toMatchObject({ code: 2, stderr: expect.stringContaining('--all') as string });
-  expect((await run('keys', 'remove', '--all')).stderr).toBe(`removed ${id}\n`);
-  expect(await run('keys')).toMatchObject({ code: 0, stdout: '', stderr: expect.stringContaining('aep console') as string });
-  await using stranger = await tempDir();
-  const phone = await aepIn(stranger.path).run(['console', '--phone', '--url', url]);
-  expect(phone).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining('--phone needs a token') as string });
-  await process.stop();
-});
+it(
+  'aep console lets a browser in, and aep keys lists it and takes its rights away',
+  { timeout: 60_000 },
+  async () => {
+    await using home = await tempDir();
+    const aep = aepIn(home.path);
+    const { url, process } = await startCollector(aep);
+    const run = (...args: readonly string[]) => aep.run([...args, '--url', url]);
+    const code = /#code=([\w-]+)$/m.exec((await run('console')).stdout)?.[1];
+    const { publicKey } = await crypto.subtle.generateKey(
+      { name: 'ECDSA', namedCurve: 'P-256' },
+      false,
+      ['sign', 'verify'],
+    );
+    const body = JSON.stringify({
+      code,
+      name: 'Firefox \u001b[31mon Linux',
+      publicKey: Buffer.from(await crypto.subtle.exportKey('spki', publicKey)).toString('base64'),
+    });
+    const { id } = (await (
+      await fetch(`${url}/api/keys`, {
+        method: 'POST',
+        headers: { origin: url, 'content-type': 'application/json' },
+        body,
+      })
+    ).json()) as { id: string };
+    expect((await run('keys')).stdout).toMatch(new RegExp(`^${id}  Firefox \\\\x1b`));
+    expect(await run('keys', 'remove')).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('--all') as string,
+    });
+    expect((await run('keys', 'remove', '--all')).stderr).toBe(`removed ${id}\n`);
+    expect(await run('keys')).toMatchObject({
+      code: 0,
+      stdout: '',
+      stderr: expect.stringContaining('aep console') as string,
+    });
+    await using stranger = await tempDir();
+    const phone = await aepIn(stranger.path).run(['console', '--phone', '--url', url]);
+    expect(phone).toMatchObject({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringContaining('--phone needs a token') as string,
+    });
+    await process.stop();
+  },
+);

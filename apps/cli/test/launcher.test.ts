@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmod, mkdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 
-import { replaceFile } from '@aepkit/utils/files';
 import { type Exit, launch, type Launched, type TempDir, tempDir } from '@aepkit/testkit';
+import { replaceFile } from '@aepkit/utils/files';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { APPROVED_STORY, SILENT, storedEvents, storyOf } from './hook-support.js';
@@ -17,20 +17,30 @@ interface User extends AsyncDisposable {
   /** Folder of the launcher. */
   readonly folder: string;
   /** Runs the installed command line as an agent does. */
-  hook(input: string | Buffer, options?: { readonly env?: Readonly<Record<string, string | undefined>>; readonly shell?: string }): Promise<Exit>;
+  hook(
+    input: string | Buffer,
+    options?: {
+      readonly env?: Readonly<Record<string, string | undefined>>;
+      readonly shell?: string;
+    },
+  ): Promise<Exit>;
 }
 
 async function user(): Promise<User> {
   const home = await tempDir();
   const aep = aepIn(home.path);
   await aep.run(['hooks', 'install', 'claude-code', '--events', 'Stop']);
-  const [, command = ''] = /"command": "(.*)"/.exec(await readFile(home.file('.claude/settings.json'), 'utf8')) ?? [];
+  const [, command = ''] =
+    /"command": "(.*)"/.exec(await readFile(home.file('.claude/settings.json'), 'utf8')) ?? [];
   return {
     home,
     aep,
     folder: home.file('.local/share/aepkit/hook'),
     hook(input, { env = {}, shell = '/bin/sh' } = {}) {
-      const hook = launch(shell, { args: ['-c', command], env: { ...cleanEnv(home.path), ...env } });
+      const hook = launch(shell, {
+        args: ['-c', command],
+        env: { ...cleanEnv(home.path), ...env },
+      });
       hook.child.stdin?.end(input);
       return hook.exit;
     },
@@ -39,14 +49,22 @@ async function user(): Promise<User> {
 }
 
 function call(session: string, text = ''): string {
-  return JSON.stringify({ session_id: session, hook_event_name: 'PostToolUse', tool_name: 'Bash', tool_use_id: 't', tool_input: {}, tool_response: text });
+  return JSON.stringify({
+    session_id: session,
+    hook_event_name: 'PostToolUse',
+    tool_name: 'Bash',
+    tool_use_id: 't',
+    tool_input: {},
+    tool_response: text,
+  });
 }
 
 describe('the launcher with a collector and without Node', { timeout: 60_000 }, () => {
   let me: User;
   let url: string;
   let collector: Launched;
-  const stored = async (session: string): Promise<number> => (await storedEvents(url, session)).length;
+  const stored = async (session: string): Promise<number> =>
+    (await storedEvents(url, session)).length;
   beforeAll(async () => {
     me = await user();
     await chmod(me.folder, 0o755);
@@ -66,7 +84,17 @@ describe('the launcher with a collector and without Node', { timeout: 60_000 }, 
     ['plain', {}, '/bin/sh'],
     ['bash', {}, 'bash'],
     ['no-home', { HOME: undefined }, '/bin/sh'],
-    ['perl', { PERL5OPT: '-Mnope', PERL_UNICODE: 'SDA', PERLIO: ':crlf', LC_ALL: 'xx_XX.nope', LANG: 'nope' }, '/bin/sh'],
+    [
+      'perl',
+      {
+        PERL5OPT: '-Mnope',
+        PERL_UNICODE: 'SDA',
+        PERLIO: ':crlf',
+        LC_ALL: 'xx_XX.nope',
+        LANG: 'nope',
+      },
+      '/bin/sh',
+    ],
     ['limits', { AEP_CAPTURE: 'redacted', AEP_REDACT_PII: 'false' }, '/bin/sh'],
     ['key', { AEP_HOOK_KEY: '0'.repeat(26), AEP_DATA: '/nowhere' }, '/bin/sh'],
   ])('the launcher passes a call, whatever its environment: %s', async (session, env, shell) => {
@@ -91,16 +119,24 @@ describe('the launcher with a collector and without Node', { timeout: 60_000 }, 
   });
 
   it('the launcher gives up on half a call in an open pipe, and the status shows the loss', async () => {
-    const hook = launch('/bin/sh', { args: [`${me.folder}/launch`, 'claude-code'], env: cleanEnv(me.home.path) });
+    const hook = launch('/bin/sh', {
+      args: [`${me.folder}/launch`, 'claude-code'],
+      env: cleanEnv(me.home.path),
+    });
     hook.child.stdin?.write('{"session_id":');
     expect(await hook.exit).toMatchObject(SILENT);
-    expect((await me.aep.run(['hooks', 'status', 'claude-code'])).stdout).toContain('1 hook call got lost');
+    expect((await me.aep.run(['hooks', 'status', 'claude-code'])).stdout).toContain(
+      '1 hook call got lost',
+    );
     expect((await me.aep.run(['status'])).stdout).toContain('1 hook call got lost');
     expect((await me.aep.run(['status', '--seen'])).stdout).not.toContain('lost');
   });
 
   it('the launcher passes a call in pieces from an agent that never closes the pipe, although it is replaced meanwhile', async () => {
-    const hook = spawn('/bin/sh', [`${me.folder}/launch`, 'claude-code'], { env: cleanEnv(me.home.path), stdio: ['pipe', 'ignore', 'ignore'] });
+    const hook = spawn('/bin/sh', [`${me.folder}/launch`, 'claude-code'], {
+      env: cleanEnv(me.home.path),
+      stdio: ['pipe', 'ignore', 'ignore'],
+    });
     const text = call('open', `} " \\ {{${' '.repeat(2_000_000)}`);
     const exit = once(hook, 'exit');
     // A pipe takes less than this. So when the write ends, the launcher is running.
@@ -130,13 +166,17 @@ describe('without a collector', { timeout: 180_000 }, () => {
       sessions.map(async (session) => {
         for (const [index, payload] of approved.entries()) {
           if (session === 'a') await events[index]?.();
-          expect(await me.hook(JSON.stringify({ ...payload, session_id: session }))).toMatchObject(SILENT);
+          expect(await me.hook(JSON.stringify({ ...payload, session_id: session }))).toMatchObject(
+            SILENT,
+          );
         }
       }),
     );
     await collector.process.exit;
     collector = await startCollector(me.aep);
-    for (const session of sessions) expect(await storyOf(collector.url, session, `${me.folder}/spool`)).toEqual(APPROVED_STORY);
+    for (const session of sessions) {
+      expect(await storyOf(collector.url, session, `${me.folder}/spool`)).toEqual(APPROVED_STORY);
+    }
     await collector.process.stop();
   });
 
@@ -145,17 +185,28 @@ describe('without a collector', { timeout: 180_000 }, () => {
     await mkdir(me.home.file('bin'));
     await symlink('/bin/cat', me.home.file('bin/cat'));
     await symlink('/bin/sh', me.home.file('bin/sh'));
-    await writeFile(`${me.folder}/launch`, (await readFile(`${me.folder}/launch`, 'utf8')).replace('/usr/bin/perl', '/nowhere/perl'));
+    await writeFile(
+      `${me.folder}/launch`,
+      (await readFile(`${me.folder}/launch`, 'utf8')).replace('/usr/bin/perl', '/nowhere/perl'),
+    );
     const env = { PATH: me.home.file('bin') };
     expect(await me.hook(call('s'), { env })).toMatchObject(SILENT);
     expect((await me.aep.run(['spool'])).stdout).toMatch(/^collector {2}1 waiting/);
   });
 
-  it.each(['missing', 'empty'])('the agent notices nothing if the launcher is %s, and the status names it', async (what) => {
-    await using me = await user();
-    if (what === 'missing') await rm(`${me.folder}/launch`);
-    else await writeFile(`${me.folder}/launch`, '');
-    expect(await me.hook(call('s'))).toMatchObject(SILENT);
-    expect(await me.aep.run(['hooks', 'status', 'claude-code'])).toMatchObject({ code: 1, stdout: expect.stringContaining('launch, which is missing. Run: aep hooks install claude-code') as string });
-  });
+  it.each(['missing', 'empty'])(
+    'the agent notices nothing if the launcher is %s, and the status names it',
+    async (what) => {
+      await using me = await user();
+      if (what === 'missing') await rm(`${me.folder}/launch`);
+      else await writeFile(`${me.folder}/launch`, '');
+      expect(await me.hook(call('s'))).toMatchObject(SILENT);
+      expect(await me.aep.run(['hooks', 'status', 'claude-code'])).toMatchObject({
+        code: 1,
+        stdout: expect.stringContaining(
+          'launch, which is missing. Run: aep hooks install claude-code',
+        ) as string,
+      });
+    },
+  );
 });

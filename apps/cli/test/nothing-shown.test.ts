@@ -7,7 +7,11 @@ import { tail } from '../src/commands/tail.js';
 import { aepIn, startCollector } from './support.js';
 
 /** Returns the messages of `tail` in a terminal. */
-async function told(path: string, options: Partial<Parameters<typeof tail>[1]>, isTTY = true): Promise<string> {
+async function told(
+  path: string,
+  options: Partial<Parameters<typeof tail>[1]>,
+  isTTY = true,
+): Promise<string> {
   let text = '';
   const before = Object.getOwnPropertyDescriptor(process.stderr, 'isTTY');
   Object.defineProperty(process.stderr, 'isTTY', { value: isTTY, configurable: true });

@@ -6,26 +6,43 @@ import { expect, it } from 'vitest';
 
 import { aepIn, startCollector } from './support.js';
 
-it.runIf(process.platform === 'linux')('aep notify test tries the settings as they are now, and aep console prints a QR code for a phone', { timeout: 120_000 }, async () => {
-  await using home = await tempDir();
-  const aep = aepIn(home.path);
-  await mkdir(home.file('.config/aepkit'), { recursive: true });
-  const configure = (line: string): Promise<void> => writeFile(home.file('.config/aepkit/config.toml'), `public-url = ["http://aep.localhost"]\n${line}\n`);
-  await configure('');
-  const collector = await startCollector(aep);
-  const run = (...args: readonly string[]) => aep.run([...args, '--url', collector.url]);
-  try {
-    expect(await run('notify', 'test')).toMatchObject({ code: 1, stderr: expect.stringContaining('notify-desktop = true') as string });
-    await configure('notify-command = ["sh", "-c", "cat > ~/message"]');
-    expect(await run('notify', 'test')).toMatchObject({ code: 0, stdout: 'command: sent\n' });
-    expect(JSON.parse(await readFile(home.file('message'), 'utf8'))).toMatchObject({ reason: 'test', buttons: [] });
-    await configure('notify-command = ["false"]');
-    expect(await run('notify', 'test')).toMatchObject({ code: 1, stdout: expect.stringContaining('false ended with exit code 1') as string });
+it.runIf(process.platform === 'linux')(
+  'aep notify test tries the settings as they are now, and aep console prints a QR code for a phone',
+  { timeout: 120_000 },
+  async () => {
+    await using home = await tempDir();
+    const aep = aepIn(home.path);
+    await mkdir(home.file('.config/aepkit'), { recursive: true });
+    const configure = (line: string): Promise<void> =>
+      writeFile(
+        home.file('.config/aepkit/config.toml'),
+        `public-url = ["http://aep.localhost"]\n${line}\n`,
+      );
+    await configure('');
+    const collector = await startCollector(aep);
+    const run = (...args: readonly string[]) => aep.run([...args, '--url', collector.url]);
+    try {
+      expect(await run('notify', 'test')).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining('notify-desktop = true') as string,
+      });
+      await configure('notify-command = ["sh", "-c", "cat > ~/message"]');
+      expect(await run('notify', 'test')).toMatchObject({ code: 0, stdout: 'command: sent\n' });
+      expect(JSON.parse(await readFile(home.file('message'), 'utf8'))).toMatchObject({
+        reason: 'test',
+        buttons: [],
+      });
+      await configure('notify-command = ["false"]');
+      expect(await run('notify', 'test')).toMatchObject({
+        code: 1,
+        stdout: expect.stringContaining('false ended with exit code 1') as string,
+      });
 
-    const { stdout, stderr } = await run('console', '--phone');
-    expect(stdout).toMatch(/^http:\/\/aep\.localhost\/\S*#code=/);
-    expect(stderr).toContain(renderUnicodeCompact(stdout.trim(), { border: 3 }));
-  } finally {
-    await collector.process.stop();
-  }
-});
+      const { stdout, stderr } = await run('console', '--phone');
+      expect(stdout).toMatch(/^http:\/\/aep\.localhost\/\S*#code=/);
+      expect(stderr).toContain(renderUnicodeCompact(stdout.trim(), { border: 3 }));
+    } finally {
+      await collector.process.stop();
+    }
+  },
+);

@@ -20,29 +20,47 @@ afterAll(async () => {
 });
 
 const run = (command: string) => aep.run(['token', ...command.split(' ')], { env });
-const create = async (flags: string): Promise<string> => (await run(`create ${flags}`)).stdout.trim();
-const get = (path: string, token: string) => fetch(`${collector.url}${path}`, { headers: { authorization: `Bearer ${token}` } });
+const create = async (flags: string): Promise<string> =>
+  (await run(`create ${flags}`)).stdout.trim();
+const get = (path: string, token: string) =>
+  fetch(`${collector.url}${path}`, { headers: { authorization: `Bearer ${token}` } });
 // At the same time: neither command may lose the token of the other.
-const [admin, guest] = await Promise.all([create('admin --scope emit observe control'), create('guest --scope observe --agent codex --expires 2d --rate 50')]);
+const [admin, guest] = await Promise.all([
+  create('admin --scope emit observe control'),
+  create('guest --scope observe --agent codex --expires 2d --rate 50'),
+]);
 
 it('a created token works immediately, is stored as a hash, and loses its stream when it is revoked', async () => {
   const stream = await get('/stream', guest);
-  expect([stream.status, (await get('/api/sessions', guest)).status, (await get('/api/sessions', admin)).status]).toEqual([200, 403, 200]);
+  expect([
+    stream.status,
+    (await get('/api/sessions', guest)).status,
+    (await get('/api/sessions', admin)).status,
+  ]).toEqual([200, 403, 200]);
   expect(await readFile(home.file('data/tokens'), 'utf8')).not.toContain(guest);
   expect((await stat(home.file('data/tokens'))).mode & 0o777).toBe(0o600);
-  expect(lines((await run('list')).stdout).sort()).toEqual(['admin  emit,observe,control  never expires', expect.stringMatching(/^guest +observe +expires .*, only agent codex, 50 per second$/)]);
+  expect(lines((await run('list')).stdout).sort()).toEqual([
+    'admin  emit,observe,control  never expires',
+    expect.stringMatching(/^guest +observe +expires .*, only agent codex, 50 per second$/),
+  ]);
   await run('revoke guest');
   expect((await get('/stream', guest)).status).toBe(401);
   await expect(stream.text()).rejects.toThrow();
 });
 
-it.runIf(process.getuid?.() === 0)('root does not change a token file that the running collector of another user could not read', async () => {
-  await using data = await tempDir();
-  await writeFile(data.file('tokens'), '', { mode: 0o600 });
-  await writeFile(ownerTokenFile(data.path), '');
-  await chown(ownerTokenFile(data.path), 4242, 4242);
-  expect(await run(`create ci --scope emit --data ${data.path}`)).toMatchObject({ code: 2, stderr: expect.stringContaining('user of the collector') as string });
-});
+it.runIf(process.getuid?.() === 0)(
+  'root does not change a token file that the running collector of another user could not read',
+  async () => {
+    await using data = await tempDir();
+    await writeFile(data.file('tokens'), '', { mode: 0o600 });
+    await writeFile(ownerTokenFile(data.path), '');
+    await chown(ownerTokenFile(data.path), 4242, 4242);
+    expect(await run(`create ci --scope emit --data ${data.path}`)).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('user of the collector') as string,
+    });
+  },
+);
 
 it('aep has only the rights of a created token in AEP_TOKEN, although it finds the key of the owner', async () => {
   const options = { env: { ...env, AEP_TOKEN: await create('script --scope observe') } };
@@ -69,13 +87,25 @@ it('SIGHUP applies settings, names those that need a restart, survives a broken 
     return (await fetch(`${collector.url}/readyz`)).status;
   };
   const stream = await get('/stream', admin);
-  expect(await reload('min-free-mb = 1000000000\nmax-batch = 5', /Restart it to apply: max-batch\n/)).toBe(503);
+  expect(
+    await reload('min-free-mb = 1000000000\nmax-batch = 5', /Restart it to apply: max-batch\n/),
+  ).toBe(503);
   expect(await reload('min-free-mb = ', /keeps its old settings: .*config.toml:1/)).toBe(503);
   expect(await reload('', /reloaded its settings\n/)).toBe(200);
   const { json } = buildWire();
-  await fetch(`${collector.url}/events`, { method: 'POST', body: json, headers: { authorization: `Bearer ${admin}`, 'aep-version': '0.1', 'content-type': 'application/json' } });
+  await fetch(`${collector.url}/events`, {
+    method: 'POST',
+    body: json,
+    headers: {
+      authorization: `Bearer ${admin}`,
+      'aep-version': '0.1',
+      'content-type': 'application/json',
+    },
+  });
   let text = '';
-  for await (const chunk of stream.body?.pipeThrough(new TextDecoderStream()) ?? []) if ((text += chunk).includes(json)) break;
+  for await (const chunk of stream.body?.pipeThrough(new TextDecoderStream()) ?? []) {
+    if ((text += chunk).includes(json)) break;
+  }
   expect(text).toContain(json);
 });
 
@@ -86,22 +116,36 @@ it('docs/operate.md explains every metric of the collector', async () => {
   expect(names.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
 });
 
-it.skipIf(NGINX === undefined)('through deploy/nginx.conf the collector passes aep conformance, live streams included', async () => {
-  const port = await freePort();
-  const { cert, key } = selfSigned();
-  await writeFile(home.file('fullchain.pem'), cert);
-  await writeFile(home.file('privkey.pem'), key);
-  const site = (await readFile(new URL('../../../deploy/nginx.conf', import.meta.url), 'utf8'))
-    .replace('listen 443', `listen 127.0.0.1:${port}`)
-    .replace('http://127.0.0.1:8787', collector.url)
-    .replaceAll(/\/etc\/ssl\/aep|\/var\/log\/nginx/g, home.path);
-  const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${name};`).join('\n');
-  await writeFile(home.file('nginx.conf'), `daemon off; master_process off; pid nginx.pid; error_log stderr notice; events {}\nhttp { access_log off; ${folders}\n${site} }`);
-  const nginx = launch(NGINX ?? '', { args: ['-p', home.path, '-c', home.file('nginx.conf')] });
-  onTestFinished(() => void nginx.child.kill('SIGKILL'));
-  await nginx.output(/using the "\w+" event method/);
-  const { code, stdout } = await aep.run(['conformance', `https://localhost:${port}`, '--json', '--timeout', '30'], { env: { AEP_TOKEN: admin, NODE_EXTRA_CA_CERTS: home.file('fullchain.pem') } });
-  expect([code, JSON.parse(stdout)], stdout).toMatchObject([0, { passed: 15, failed: 0, skipped: 1 }]);
-  const log = await readFile(home.file('aep.log'), 'utf8');
-  expect([log.includes('GET /stream'), log.includes('?')]).toEqual([true, false]);
-});
+it.skipIf(NGINX === undefined)(
+  'through deploy/nginx.conf the collector passes aep conformance, live streams included',
+  async () => {
+    const port = await freePort();
+    const { cert, key } = selfSigned();
+    await writeFile(home.file('fullchain.pem'), cert);
+    await writeFile(home.file('privkey.pem'), key);
+    const site = (await readFile(new URL('../../../deploy/nginx.conf', import.meta.url), 'utf8'))
+      .replace('listen 443', `listen 127.0.0.1:${port}`)
+      .replace('http://127.0.0.1:8787', collector.url)
+      .replaceAll(/\/etc\/ssl\/aep|\/var\/log\/nginx/g, home.path);
+    const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi']
+      .map((name) => `${name}_temp_path ${name};`)
+      .join('\n');
+    await writeFile(
+      home.file('nginx.conf'),
+      `daemon off; master_process off; pid nginx.pid; error_log stderr notice; events {}\nhttp { access_log off; ${folders}\n${site} }`,
+    );
+    const nginx = launch(NGINX ?? '', { args: ['-p', home.path, '-c', home.file('nginx.conf')] });
+    onTestFinished(() => void nginx.child.kill('SIGKILL'));
+    await nginx.output(/using the "\w+" event method/);
+    const { code, stdout } = await aep.run(
+      ['conformance', `https://localhost:${port}`, '--json', '--timeout', '30'],
+      { env: { AEP_TOKEN: admin, NODE_EXTRA_CA_CERTS: home.file('fullchain.pem') } },
+    );
+    expect([code, JSON.parse(stdout)], stdout).toMatchObject([
+      0,
+      { passed: 15, failed: 0, skipped: 1 },
+    ]);
+    const log = await readFile(home.file('aep.log'), 'utf8');
+    expect([log.includes('GET /stream'), log.includes('?')]).toEqual([true, false]);
+  },
+);

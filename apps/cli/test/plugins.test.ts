@@ -13,27 +13,43 @@ const aep = aepIn(home.path);
 let collector: Awaited<ReturnType<typeof startCollector>>;
 
 function run(program: string, env: Record<string, string> = {}): Launched {
-  return launch(process.execPath, { args: ['--input-type=module', '-e', program], cwd: import.meta.dirname, env: cleanEnv(home.path, env) });
+  return launch(process.execPath, {
+    args: ['--input-type=module', '-e', program],
+    cwd: import.meta.dirname,
+    env: cleanEnv(home.path, env),
+  });
 }
 
-/** Runs a program that has loaded the installed plugin as OpenCode does, and has started a turn. It prints answers and then ends. */
+/**
+ * Runs a program that has loaded the installed plugin as OpenCode does, and has started a turn. It
+ * prints answers and then ends.
+ */
 function agent(session: string, program: string, env?: Record<string, string>): Launched {
-  return run(`
+  return run(
+    `
     import plugin from ${JSON.stringify(home.file('plugin.mjs'))};
     const post = (request) => process.stdout.write(JSON.stringify(request), () => process.exit());
     const hooks = await plugin({ directory: '/shop', client: { _client: { post } } });
     const sessionID = '${session}';
     const event = (type, data) => hooks.event({ event: { type, properties: { sessionID, ...data } } });
     await hooks['chat.message']({}, { message: { id: 'm', sessionID }, parts: [{ text: 'one\\u2028line' }] });
-    ${program}`, env);
+    ${program}`,
+    env,
+  );
 }
 
-async function eventsOf(session: string): Promise<{ readonly id: string; readonly type: string }[]> {
+async function eventsOf(
+  session: string,
+): Promise<{ readonly id: string; readonly type: string }[]> {
   const text = await (await fetch(`${collector.url}/api/export`)).text();
-  return text.split('\n').filter((line) => line.includes(`"session":"${session}"`)).map((line) => JSON.parse(line) as never);
+  return text
+    .split('\n')
+    .filter((line) => line.includes(`"session":"${session}"`))
+    .map((line) => JSON.parse(line) as never);
 }
 
-const typesOf = async (session: string): Promise<string[]> => (await eventsOf(session)).map(({ type }) => type);
+const typesOf = async (session: string): Promise<string[]> =>
+  (await eventsOf(session)).map(({ type }) => type);
 const WHOLE = ['session.started', 'run.started', 'run.cancelled', 'session.ended'];
 const SILENT = { code: 0, stdout: '', stderr: '' };
 
@@ -51,7 +67,8 @@ afterAll(async () => {
 it('an agent with a plugin exits while the collector is frozen, and its calls arrive later, in order and once', async () => {
   collector.process.child.kill('SIGSTOP');
   // An agent that waited for the collector would outlast this test.
-  const exit = await agent('frozen', 'await hooks.dispose();', { AEP_HOOK_TIMEOUT_MS: '60000' }).exit;
+  const exit = await agent('frozen', 'await hooks.dispose();', { AEP_HOOK_TIMEOUT_MS: '60000' })
+    .exit;
   collector.process.child.kill('SIGCONT');
   expect(exit).toMatchObject(SILENT);
   await expect.poll(() => typesOf('frozen'), PATIENT).toEqual(WHOLE);
@@ -60,10 +77,17 @@ it('an agent with a plugin exits while the collector is frozen, and its calls ar
 it('a plugin gets the answer to a permission prompt, and its other calls pass meanwhile', async () => {
   const program = `await event('permission.asked', { id: 'p', permission: 'bash' }); await event('session.compacted'); process.stdin.resume();`;
   const asking = agent('asking', program, { AEP_HOOK_TIMEOUT_MS: '60000' });
-  await expect.poll(() => typesOf('asking'), PATIENT).toEqual(['session.started', 'run.started', 'attention.requested', 'session.compacted']);
+  await expect
+    .poll(() => typesOf('asking'), PATIENT)
+    .toEqual(['session.started', 'run.started', 'attention.requested', 'session.compacted']);
   const request = (await eventsOf('asking'))[2]?.id ?? '';
-  expect(await aep.run(['respond', request, '--option', 'allow'], { env: { AEP_URL: collector.url } })).toMatchObject({ code: 0 });
-  expect(JSON.parse((await asking.exit).stdout)).toEqual({ url: '/permission/p/reply', body: { reply: 'once' } });
+  expect(
+    await aep.run(['respond', request, '--option', 'allow'], { env: { AEP_URL: collector.url } }),
+  ).toMatchObject({ code: 0 });
+  expect(JSON.parse((await asking.exit).stdout)).toEqual({
+    url: '/permission/p/reply',
+    body: { reply: 'once' },
+  });
 });
 
 it('the program in docs/own-agent.md has at most twenty lines, and creates a session with its turn and call', async () => {
@@ -71,8 +95,14 @@ it('the program in docs/own-agent.md has at most twenty lines, and creates a ses
   const program = /```js\n(.*?)\n```/s.exec(page)?.[1] ?? '';
   expect(program.split('\n').length).toBeLessThanOrEqual(20);
   expect(await run(program, { AEP_URL: collector.url }).exit).toMatchObject(SILENT);
-  const sessions = async (): Promise<unknown> => ((await (await fetch(`${collector.url}/api/sessions`)).json()) as { sessions: unknown }).sessions;
-  await expect.poll(sessions, PATIENT).toContainEqual(expect.objectContaining({ agent: 'night-shift', state: 'ended', turns: 1, calls: 1 }));
+  const sessions = async (): Promise<unknown> =>
+    ((await (await fetch(`${collector.url}/api/sessions`)).json()) as { sessions: unknown })
+      .sessions;
+  await expect
+    .poll(sessions, PATIENT)
+    .toContainEqual(
+      expect.objectContaining({ agent: 'night-shift', state: 'ended', turns: 1, calls: 1 }),
+    );
 });
 
 it('an agent notices neither a broken hook command, nor a missing Node, nor a call that is not JSON', async () => {

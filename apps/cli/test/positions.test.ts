@@ -14,7 +14,10 @@ it('a position file keeps the latest position of each session of each source acr
   const first = await sessionPositions({ path, isResumed: false });
   await first.save([position, { ...position, source: 'other' }]);
   await first.save([{ ...position, seq: 9 }]);
-  expect(await (await sessionPositions({ path, isResumed: true })).load()).toEqual([{ ...position, seq: 9 }, { ...position, source: 'other' }]);
+  expect(await (await sessionPositions({ path, isResumed: true })).load()).toEqual([
+    { ...position, seq: 9 },
+    { ...position, source: 'other' },
+  ]);
   expect((await stat(path)).mode & 0o777).toBe(0o600);
   expect(await readdir(dir.file('deep'))).toEqual(['positions.json']);
 });
@@ -26,7 +29,11 @@ it('the position in a log is saved only after its line was shown, whatever the n
   const { track, save } = await logPositions({ path, isResumed: false });
   const savedOffset = async () => {
     await save();
-    return (await logPositions({ path, isResumed: true }).catch(() => undefined))?.positions.get('__proto__')?.offset ?? 0;
+    return (
+      (await logPositions({ path, isResumed: true }).catch(() => undefined))?.positions.get(
+        '__proto__',
+      )?.offset ?? 0
+    );
   };
   for await (const item of track('__proto__', followJsonl(dir.file('log'), { once: true }))) {
     if (item.type === 'bad') expect(await savedOffset()).toBeLessThan(item.end);
@@ -44,20 +51,31 @@ it.each([
 ])('a position file is rejected if it contains %j', async (text) => {
   await using dir = await tempDir();
   await writeFile(dir.file('p'), text);
-  for (const open of [sessionPositions, logPositions]) await expect(open({ path: dir.file('p'), isResumed: true })).rejects.toMatchObject({ exitCode: 2 });
+  for (const open of [sessionPositions, logPositions]) {
+    await expect(open({ path: dir.file('p'), isResumed: true })).rejects.toMatchObject({
+      exitCode: 2,
+    });
+  }
 });
 
 it('a position file that cannot be written is an error, and leaves no draft', async () => {
   await using dir = await tempDir();
   await mkdir(dir.file('p'));
-  for (const path of [dir.file('p'), ...(process.platform === 'linux' ? ['/proc/aepkit/positions.json'] : [])]) {
-    await expect((await sessionPositions({ path, isResumed: false })).save([position])).rejects.toMatchObject({ exitCode: 1 });
+  for (const path of [
+    dir.file('p'),
+    ...(process.platform === 'linux' ? ['/proc/aepkit/positions.json'] : []),
+  ]) {
+    await expect(
+      (await sessionPositions({ path, isResumed: false })).save([position]),
+    ).rejects.toMatchObject({ exitCode: 1 });
   }
   expect(await readdir(dir.path)).toEqual(['p']);
 });
 
 it('each collector and each filter has its own position file', () => {
-  const names = ['http://a/', 'http://b/'].flatMap((url) => [undefined, '{}', '{"type":"run.*"}'].map((filter) => defaultPositionFile(url, filter)));
+  const names = ['http://a/', 'http://b/'].flatMap((url) =>
+    [undefined, '{}', '{"type":"run.*"}'].map((filter) => defaultPositionFile(url, filter)),
+  );
   expect(new Set(names).size).toBe(6);
   expect(names[0]).toMatch(/aepkit.tail-[0-9a-f]{16}\.json$/);
 });

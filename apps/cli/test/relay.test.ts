@@ -4,51 +4,120 @@ import { describe, expect, it } from 'vitest';
 import { aepIn, lines, startCollector } from './support.js';
 
 describe('aep relay', () => {
-  it('relay reads from several upstreams, and serves the other commands', { timeout: 60_000 }, async () => {
-    await using home = await tempDir();
-    const aep = aepIn(home.path);
-    const [one, two] = await Promise.all([startCollector(aep, ['--data', home.file('one')]), startCollector(aep, ['--data', home.file('two')])]);
-    const relay = aep.start(['relay', '--port', '0', '--upstream', one.url, '--upstream', two.url]);
-    const [, url = ''] = await relay.output(/^relay ready at (http:\/\/127\.0\.0\.1:\d+), reading from http:\S+, http:\S+$/m);
-    await relay.output(/"msg":"reading from upstream"[^]*"msg":"reading from upstream"/);
-    const tail = aep.start(['tail', '--json', '--no-resume', '--count', '2', '--url', url]);
-    for (const [session, each] of Object.entries({ s1: one, s2: two })) {
-      expect((await aep.run(['emit', '--type', 'progress.status', '--session', session, '--data', '{"phase":"build"}', '--url', each.url])).code).toBe(0);
-    }
-    const { code, stdout } = await tail.exit;
-    expect([code, lines(stdout).map((line) => (JSON.parse(line) as { session: string }).session).sort()]).toEqual([0, ['s1', 's2']]);
-    expect((await relay.stop()).code).toBe(0);
-    await Promise.all([one.process.stop(), two.process.stop()]);
-  });
+  it(
+    'relay reads from several upstreams, and serves the other commands',
+    { timeout: 60_000 },
+    async () => {
+      await using home = await tempDir();
+      const aep = aepIn(home.path);
+      const [one, two] = await Promise.all([
+        startCollector(aep, ['--data', home.file('one')]),
+        startCollector(aep, ['--data', home.file('two')]),
+      ]);
+      const relay = aep.start([
+        'relay',
+        '--port',
+        '0',
+        '--upstream',
+        one.url,
+        '--upstream',
+        two.url,
+      ]);
+      const [, url = ''] = await relay.output(
+        /^relay ready at (http:\/\/127\.0\.0\.1:\d+), reading from http:\S+, http:\S+$/m,
+      );
+      await relay.output(/"msg":"reading from upstream"[^]*"msg":"reading from upstream"/);
+      const tail = aep.start(['tail', '--json', '--no-resume', '--count', '2', '--url', url]);
+      for (const [session, each] of Object.entries({ s1: one, s2: two })) {
+        expect(
+          (
+            await aep.run([
+              'emit',
+              '--type',
+              'progress.status',
+              '--session',
+              session,
+              '--data',
+              '{"phase":"build"}',
+              '--url',
+              each.url,
+            ])
+          ).code,
+        ).toBe(0);
+      }
+      const { code, stdout } = await tail.exit;
+      expect([
+        code,
+        lines(stdout)
+          .map((line) => (JSON.parse(line) as { session: string }).session)
+          .sort(),
+      ]).toEqual([0, ['s1', 's2']]);
+      expect((await relay.stop()).code).toBe(0);
+      await Promise.all([one.process.stop(), two.process.stop()]);
+    },
+  );
 
-  it('relay reads content from your own collector without a configured token, also after a restart', { timeout: 60_000 }, async () => {
-    await using home = await tempDir();
-    const aep = aepIn(home.path);
-    const send = (prompt: string, url: string) => aep.run(['emit', '-', '--url', url], { input: buildWire({ type: 'run.started', session: prompt, capture: 'full', data: { prompt } }).json });
-    const first = await startCollector(aep);
-    const relay = aep.start(['relay', '--port', '0', '--upstream', first.url, '--local-read', 'full']);
-    const [, url = ''] = await relay.output(/^relay ready at (http:\/\/127\.0\.0\.1:\d+)/m);
-    await relay.output(/"msg":"reading from upstream"/);
-    const tail = aep.start(['tail', '--json', '--no-resume', '--count', '2', '--url', url]);
-    await send('one', first.url);
-    await first.process.stop();
-    const second = await startCollector(aep, ['--port', first.port]);
-    await send('two', second.url);
-    expect(lines((await tail.exit).stdout).map((line) => (JSON.parse(line) as { data: object }).data)).toEqual([{ prompt: 'one' }, { prompt: 'two' }]);
-    await Promise.all([relay.stop(), second.process.stop()]);
-  });
+  it(
+    'relay reads content from your own collector without a configured token, also after a restart',
+    { timeout: 60_000 },
+    async () => {
+      await using home = await tempDir();
+      const aep = aepIn(home.path);
+      const send = (prompt: string, url: string) =>
+        aep.run(['emit', '-', '--url', url], {
+          input: buildWire({
+            type: 'run.started',
+            session: prompt,
+            capture: 'full',
+            data: { prompt },
+          }).json,
+        });
+      const first = await startCollector(aep);
+      const relay = aep.start([
+        'relay',
+        '--port',
+        '0',
+        '--upstream',
+        first.url,
+        '--local-read',
+        'full',
+      ]);
+      const [, url = ''] = await relay.output(/^relay ready at (http:\/\/127\.0\.0\.1:\d+)/m);
+      await relay.output(/"msg":"reading from upstream"/);
+      const tail = aep.start(['tail', '--json', '--no-resume', '--count', '2', '--url', url]);
+      await send('one', first.url);
+      await first.process.stop();
+      const second = await startCollector(aep, ['--port', first.port]);
+      await send('two', second.url);
+      expect(
+        lines((await tail.exit).stdout).map((line) => (JSON.parse(line) as { data: object }).data),
+      ).toEqual([{ prompt: 'one' }, { prompt: 'two' }]);
+      await Promise.all([relay.stop(), second.process.stop()]);
+    },
+  );
 
-  it('commands that need a collector say so if the URL is a relay', { timeout: 60_000 }, async () => {
-    await using home = await tempDir();
-    const aep = aepIn(home.path);
-    const relay = aep.start(['relay', '--port', '0']);
-    const [, url = ''] = await relay.output(/^relay ready at (http:\/\/127\.0\.0\.1:\d+)/m);
-    expect(await aep.run(['sessions', '--url', url])).toMatchObject({ code: 1, stderr: `aep: ${url}/ has no history: it is not a collector, or an older version. Check --url\n` });
-    expect((await aep.run(['demo', '--scenario', 'success', '--url', url])).stderr).toContain(`aep: ${url}/ does not accept hook calls: it is not a collector`);
-    const { stdout } = await aep.run(['hooks', 'status'], { env: { AEP_URL: url } });
-    expect(stdout).toContain(`collector  ${url}/: is a relay, which does not accept hook calls. Set AEP_URL to a collector\n`);
-    await relay.stop();
-  });
+  it(
+    'commands that need a collector say so if the URL is a relay',
+    { timeout: 60_000 },
+    async () => {
+      await using home = await tempDir();
+      const aep = aepIn(home.path);
+      const relay = aep.start(['relay', '--port', '0']);
+      const [, url = ''] = await relay.output(/^relay ready at (http:\/\/127\.0\.0\.1:\d+)/m);
+      expect(await aep.run(['sessions', '--url', url])).toMatchObject({
+        code: 1,
+        stderr: `aep: ${url}/ has no history: it is not a collector, or an older version. Check --url\n`,
+      });
+      expect((await aep.run(['demo', '--scenario', 'success', '--url', url])).stderr).toContain(
+        `aep: ${url}/ does not accept hook calls: it is not a collector`,
+      );
+      const { stdout } = await aep.run(['hooks', 'status'], { env: { AEP_URL: url } });
+      expect(stdout).toContain(
+        `collector  ${url}/: is a relay, which does not accept hook calls. Set AEP_URL to a collector\n`,
+      );
+      await relay.stop();
+    },
+  );
 
   it.each([
     [['--upstream', '127.0.0.1:8787'], /did you mean http:\/\/127\.0\.0\.1:8787\?/],
@@ -66,8 +135,18 @@ describe('aep relay', () => {
   it('relay ignores the settings of the collector', async () => {
     await using home = await tempDir();
     const aep = aepIn(home.path);
-    const { stdout, stderr } = await aep.run(['config', 'check', 'relay'], { env: { AEP_UPSTREAM: 'http://127.0.0.1:1', AEP_DATA: '/x', AEP_CAPTURE_CATEGORY: 'tool=none', AEP_REDACT_PII: '0' } });
-    expect([stdout, stderr]).toEqual([expect.stringMatching(/^upstream = \["http:\/\/127\.0\.0\.1:1"\] \(environment\)/m), '']);
+    const { stdout, stderr } = await aep.run(['config', 'check', 'relay'], {
+      env: {
+        AEP_UPSTREAM: 'http://127.0.0.1:1',
+        AEP_DATA: '/x',
+        AEP_CAPTURE_CATEGORY: 'tool=none',
+        AEP_REDACT_PII: '0',
+      },
+    });
+    expect([stdout, stderr]).toEqual([
+      expect.stringMatching(/^upstream = \["http:\/\/127\.0\.0\.1:1"\] \(environment\)/m),
+      '',
+    ]);
     expect((await aep.run(['config', 'check', 'elsewhere'])).code).toBe(2);
   });
 });

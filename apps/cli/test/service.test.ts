@@ -8,7 +8,10 @@ import { serviceManager } from '../src/service/managers.js';
 import { aepIn, bin, freePort, lines } from './support.js';
 import { startSession, writeFiles } from './user.js';
 
-/** Runs the unit as systemd would, with no other variables than its own. Tests must not touch the real systemd of the user. */
+/**
+ * Runs the unit as systemd would, with no other variables than its own. Tests must not touch the
+ * real systemd of the user.
+ */
 const SYSTEMCTL = `#!/bin/bash
 setting() { sed -n "s/^$1=//p" ~/.config/systemd/user/aepkit.service | tr '\\n' ' '; }
 case $2 in
@@ -20,67 +23,135 @@ case $2 in
 esac
 `;
 
-it.each(['linux', 'darwin', 'win32'] as const)('the service of %s starts at login and after a crash, whatever characters its paths have', async (platform) => {
-  const manager = serviceManager({ platform, home: '/home/me', env: { USERDOMAIN: 'PC', USERNAME: 'me' } });
-  const main = "/opt/it's 100% <a> & $b/aep.js";
-  const text = manager.describe({ node: '/my node', main, env: { AEP_DATA: '/50% $x' } });
-  expect(text).toContain(manager.quote(main));
-  const commands = [...manager.enable, ...manager.disable].map((command) => command.join(' ').replace(/gui\/\d+/, 'gui/UID'));
-  await expect([manager.file, ...commands, '', text].join('\n')).toMatchFileSnapshot(`services/${platform}.txt`);
-});
+it.each(['linux', 'darwin', 'win32'] as const)(
+  'the service of %s starts at login and after a crash, whatever characters its paths have',
+  async (platform) => {
+    const manager = serviceManager({
+      platform,
+      home: '/home/me',
+      env: { USERDOMAIN: 'PC', USERNAME: 'me' },
+    });
+    const main = "/opt/it's 100% <a> & $b/aep.js";
+    const text = manager.describe({ node: '/my node', main, env: { AEP_DATA: '/50% $x' } });
+    expect(text).toContain(manager.quote(main));
+    const commands = [...manager.enable, ...manager.disable].map((command) =>
+      command.join(' ').replace(/gui\/\d+/, 'gui/UID'),
+    );
+    await expect([manager.file, ...commands, '', text].join('\n')).toMatchFileSnapshot(
+      `services/${platform}.txt`,
+    );
+  },
+);
 
-it.runIf(process.platform === 'linux')('hooks and service survive an upgrade, and uninstall leaves the home folder as it was', { timeout: 180_000 }, async () => {
-  await using home = await tempDir();
-  // Hooks as the first release wrote them.
-  const hooks = { SessionStart: [{ hooks: [{ type: 'command', command: `${process.execPath} ${bin} hook claude-code || exit 0`, timeout: 5 }] }] };
-  await writeFiles(home, { 'bin/systemctl': SYSTEMCTL, 'shop/README.md': '', '.claude/settings.json': JSON.stringify({ model: 'x', hooks }) });
-  const listing = async (): Promise<string[]> => (await readdir(home.path, { recursive: true })).sort();
-  const before = await listing();
-  await writeFiles(home, { '.config/aepkit/config.toml': `port = ${await freePort()}\n` });
-  const env = { PATH: `${home.file('bin')}:/usr/bin:/bin` };
-  const aep = aepIn(home.path);
-  const data = home.file('.local/share/aepkit');
-  try {
-    await startSession(home, 'waited');
-    await aep.start(['hooks', 'install', 'gemini-cli', '--project'], env, home.file('shop')).exit;
-    const installed = await aep.run(['service', 'install'], { env: { ...env, AEP_TOKEN: 's'.repeat(32) } });
-    expect(installed).toMatchObject({ code: 0, stdout: expect.stringContaining('The service runs') as string, stderr: expect.stringContaining('does not get AEP_TOKEN') as string });
-    expect(await readFile(home.file('.config/systemd/user/aepkit.service'), 'utf8')).not.toContain('ssss');
+it.runIf(process.platform === 'linux')(
+  'hooks and service survive an upgrade, and uninstall leaves the home folder as it was',
+  { timeout: 180_000 },
+  async () => {
+    await using home = await tempDir();
+    // Hooks as the first release wrote them.
+    const hooks = {
+      SessionStart: [
+        {
+          hooks: [
+            {
+              type: 'command',
+              command: `${process.execPath} ${bin} hook claude-code || exit 0`,
+              timeout: 5,
+            },
+          ],
+        },
+      ],
+    };
+    await writeFiles(home, {
+      'bin/systemctl': SYSTEMCTL,
+      'shop/README.md': '',
+      '.claude/settings.json': JSON.stringify({ model: 'x', hooks }),
+    });
+    const listing = async (): Promise<string[]> =>
+      (await readdir(home.path, { recursive: true })).sort();
+    const before = await listing();
+    await writeFiles(home, { '.config/aepkit/config.toml': `port = ${await freePort()}\n` });
+    const env = { PATH: `${home.file('bin')}:/usr/bin:/bin` };
+    const aep = aepIn(home.path);
+    const data = home.file('.local/share/aepkit');
+    try {
+      await startSession(home, 'waited');
+      await aep.start(['hooks', 'install', 'gemini-cli', '--project'], env, home.file('shop')).exit;
+      const installed = await aep.run(['service', 'install'], {
+        env: { ...env, AEP_TOKEN: 's'.repeat(32) },
+      });
+      expect(installed).toMatchObject({
+        code: 0,
+        stdout: expect.stringContaining('The service runs') as string,
+        stderr: expect.stringContaining('does not get AEP_TOKEN') as string,
+      });
+      expect(
+        await readFile(home.file('.config/systemd/user/aepkit.service'), 'utf8'),
+      ).not.toContain('ssss');
 
-    // The collector seems to have started before the last build.
-    const old = await findCollector(data);
-    await utimes(`${data}/owner-token`, 0, 0);
-    expect(await aep.run(['collector'], { env })).toMatchObject({ code: 0, stderr: expect.stringContaining('aepkit runs already') as string });
-    const pid = Number(await readFile(home.file('bin/pid'), 'utf8'));
-    expect(pid).not.toBe(old?.pid);
-    expect(await findCollector(data)).toMatchObject({ pid });
-    await startSession(home, 'upgraded');
-    await expect.poll(async () => lines((await aep.run(['sessions', '--json'])).stdout), { timeout: 60_000 }).toHaveLength(2);
+      // The collector seems to have started before the last build.
+      const old = await findCollector(data);
+      await utimes(`${data}/owner-token`, 0, 0);
+      expect(await aep.run(['collector'], { env })).toMatchObject({
+        code: 0,
+        stderr: expect.stringContaining('aepkit runs already') as string,
+      });
+      const pid = Number(await readFile(home.file('bin/pid'), 'utf8'));
+      expect(pid).not.toBe(old?.pid);
+      expect(await findCollector(data)).toMatchObject({ pid });
+      await startSession(home, 'upgraded');
+      await expect
+        .poll(async () => lines((await aep.run(['sessions', '--json'])).stdout), {
+          timeout: 60_000,
+        })
+        .toHaveLength(2);
 
-    expect(await aep.run(['uninstall', '--yes', '--delete-data'], { env })).toMatchObject({ code: 0 });
-    expect(await listing()).toEqual(before);
-    expect(await readFile(home.file('.claude/settings.json'), 'utf8')).toBe('{"model":"x"}');
-    expect(await aep.run(['service', 'status'], { env })).toMatchObject({ code: 1, stdout: expect.stringContaining('not installed') as string });
-  } finally {
-    await stopCollector(data);
-  }
-});
+      expect(await aep.run(['uninstall', '--yes', '--delete-data'], { env })).toMatchObject({
+        code: 0,
+      });
+      expect(await listing()).toEqual(before);
+      expect(await readFile(home.file('.claude/settings.json'), 'utf8')).toBe('{"model":"x"}');
+      expect(await aep.run(['service', 'status'], { env })).toMatchObject({
+        code: 1,
+        stdout: expect.stringContaining('not installed') as string,
+      });
+    } finally {
+      await stopCollector(data);
+    }
+  },
+);
 
-it('service install writes nothing if the machine has no service manager, and names another way', { timeout: 60_000 }, async () => {
-  await using home = await tempDir();
-  expect(await aepIn(home.path).run(['service', 'install'], { env: { PATH: home.path } })).toMatchObject({ code: 1, stderr: expect.stringContaining('instead: aep setup') as string });
-  expect(await readdir(home.path)).toEqual([]);
-});
+it(
+  'service install writes nothing if the machine has no service manager, and names another way',
+  { timeout: 60_000 },
+  async () => {
+    await using home = await tempDir();
+    expect(
+      await aepIn(home.path).run(['service', 'install'], { env: { PATH: home.path } }),
+    ).toMatchObject({ code: 1, stderr: expect.stringContaining('instead: aep setup') as string });
+    expect(await readdir(home.path)).toEqual([]);
+  },
+);
 
-it.runIf(process.platform === 'linux').each(['install', 'uninstall'])('service %s keeps a unit that a person has written', async (action) => {
-  await using home = await tempDir();
-  const unit = '.config/systemd/user/aepkit.service';
-  await writeFiles(home, { 'bin/systemctl': '#!/bin/sh\n', [unit]: 'mine' });
-  const result = await aepIn(home.path).run(['service', action], { env: { PATH: home.file('bin') } });
-  expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('did not write') as string });
-  expect(await readFile(home.file(unit), 'utf8')).toBe('mine');
-});
+it.runIf(process.platform === 'linux').each(['install', 'uninstall'])(
+  'service %s keeps a unit that a person has written',
+  async (action) => {
+    await using home = await tempDir();
+    const unit = '.config/systemd/user/aepkit.service';
+    await writeFiles(home, { 'bin/systemctl': '#!/bin/sh\n', [unit]: 'mine' });
+    const result = await aepIn(home.path).run(['service', action], {
+      env: { PATH: home.file('bin') },
+    });
+    expect(result).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('did not write') as string,
+    });
+    expect(await readFile(home.file(unit), 'utf8')).toBe('mine');
+  },
+);
 
 it('no quotation mark in a path ends a string of PowerShell', () => {
-  expect(serviceManager({ platform: 'win32', home: '/home/me', env: {} }).quote('‘’‚‛')).toBe("'‘‘’’‚‚‛‛'");
+  expect(serviceManager({ platform: 'win32', home: '/home/me', env: {} }).quote('‘’‚‛')).toBe(
+    "'‘‘’’‚‚‛‛'",
+  );
 });

@@ -10,12 +10,28 @@ import { clip, column } from '../src/terminal.js';
 const NOW = Date.UTC(2026, 0, 1, 12);
 
 function session(name: string): Session {
-  const event = buildEvent({ type: 'run.started', data: { prompt: 'Add a test' }, capture: 'redacted', time: new Date(NOW - 5000).toISOString() });
-  return { ...overviewOf(activityOf(event.source, event.session ?? '', [event]), NOW), key: 1, pinned: false, seenAt: 0, name };
+  const event = buildEvent({
+    type: 'run.started',
+    data: { prompt: 'Add a test' },
+    capture: 'redacted',
+    time: new Date(NOW - 5000).toISOString(),
+  });
+  return {
+    ...overviewOf(activityOf(event.source, event.session ?? '', [event]), NOW),
+    key: 1,
+    pinned: false,
+    seenAt: 0,
+    name,
+  };
 }
 
 it('the list of sessions keeps columns in line for Chinese names, emoji and combining accents, and escapes control characters', () => {
-  const lines = sessionLines(['reviewer', '代码审查', 'レビュー担当の長い名前です', 'cafe\u0301 👩‍👩‍👧', 's\u001b[2J'].map(session), NOW);
+  const lines = sessionLines(
+    ['reviewer', '代码审查', 'レビュー担当の長い名前です', 'cafe\u0301 👩‍👩‍👧', 's\u001b[2J'].map(
+      session,
+    ),
+    NOW,
+  );
   const starts = lines.map((line) => stringWidth(line.slice(0, line.indexOf('Add a test'))));
   expect(new Set(starts).size).toBe(1);
   expect(lines[0]).toMatch(/^Working {4}5 s/);
@@ -23,7 +39,11 @@ it('the list of sessions keeps columns in line for Chinese names, emoji and comb
 });
 
 it('the list of sessions does not treat localhost as another machine', () => {
-  const text = (...hosts: string[]) => sessionLines(hosts.map((host) => ({ ...session('shop'), source: `aep://${host}/a` })), NOW).join();
+  const text = (...hosts: string[]) =>
+    sessionLines(
+      hosts.map((host) => ({ ...session('shop'), source: `aep://${host}/a` })),
+      NOW,
+    ).join();
   expect(text('localhost', 'laptop')).not.toMatch(/localhost|laptop/);
   expect(text('server', 'laptop')).toMatch(/server.*laptop/);
 });

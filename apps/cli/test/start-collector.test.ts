@@ -7,12 +7,26 @@ import { startCollector } from '../src/start-collector.js';
 
 it('a collector that a hook starts finds the folders of agents and the desktop, and gets no other variables of the agent', async () => {
   await using folder = await tempDir();
-  const kept = { CLAUDE_CONFIG_DIR: '/claude', CODEX_HOME: '/codex', DISPLAY: ':0', DBUS_SESSION_BUS_ADDRESS: 'unix:path=/bus', LC_CTYPE: 'C.UTF-8' };
+  const kept = {
+    CLAUDE_CONFIG_DIR: '/claude',
+    CODEX_HOME: '/codex',
+    DISPLAY: ':0',
+    DBUS_SESSION_BUS_ADDRESS: 'unix:path=/bus',
+    LC_CTYPE: 'C.UTF-8',
+  };
   const dropped = { LC_ALL: 'C', ANTHROPIC_API_KEY: 'secret', AEP_PORT: '1' };
   const script = 'require("node:fs").writeFileSync(process.argv[1], JSON.stringify(process.env))';
   const start = [process.execPath, '-e', script, folder.file('env.json')] as const;
-  expect(await startCollector({ folder: folder.path, start, collector: undefined }, { ...kept, ...dropped })).toBe(true);
-  const env = await vi.waitFor(async () => JSON.parse(await readFile(folder.file('env.json'), 'utf8')) as object, 20_000);
+  expect(
+    await startCollector(
+      { folder: folder.path, start, collector: undefined },
+      { ...kept, ...dropped },
+    ),
+  ).toBe(true);
+  const env = await vi.waitFor(
+    async () => JSON.parse(await readFile(folder.file('env.json'), 'utf8')) as object,
+    20_000,
+  );
   expect(env).toMatchObject(kept);
   expect(Object.keys(env).filter((name) => name in dropped)).toEqual([]);
 }, 30_000);

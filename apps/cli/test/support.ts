@@ -11,8 +11,15 @@ import { type Exit, type Launched, launchNode } from '@aepkit/testkit';
 export const bin = fileURLToPath(new URL('../bin/aep.js', import.meta.url));
 
 /** Environment without the settings of this machine. */
-export function cleanEnv(home: string, more: Readonly<Record<string, string>> = {}): Record<string, string | undefined> {
-  const cleared = Object.fromEntries(Object.keys(process.env).filter((name) => /^(AEP|XDG|CLAUDE_CODE)_|^CI$|_(DIR|HOME)$/.test(name)).map((name) => [name, undefined]));
+export function cleanEnv(
+  home: string,
+  more: Readonly<Record<string, string>> = {},
+): Record<string, string | undefined> {
+  const cleared = Object.fromEntries(
+    Object.keys(process.env)
+      .filter((name) => /^(AEP|XDG|CLAUDE_CODE)_|^CI$|_(DIR|HOME)$/.test(name))
+      .map((name) => [name, undefined]),
+  );
   return { ...cleared, HOME: home, USERPROFILE: home, NO_COLOR: '1', ...more };
 }
 
@@ -20,19 +27,28 @@ export interface Aep {
   /** Starts `aep`. */
   start(args: readonly string[], env?: Readonly<Record<string, string>>, cwd?: string): Launched;
   /** Runs `aep` until it ends. */
-  run(args: readonly string[], options?: { input?: string | Uint8Array; env?: Readonly<Record<string, string>> }): Promise<Exit>;
+  run(
+    args: readonly string[],
+    options?: { input?: string | Uint8Array; env?: Readonly<Record<string, string>> },
+  ): Promise<Exit>;
 }
 
 /** Returns functions that run `aep` with this home folder. */
 export function aepIn(home: string): Aep {
   return {
-    start: (args, env, cwd) => launchNode(bin, { args, env: cleanEnv(home, env), ...(cwd === undefined ? {} : { cwd }) }),
-    run: (args, { input = '', env } = {}) => launchNode(bin, { args, input, env: cleanEnv(home, env) }).exit,
+    start: (args, env, cwd) =>
+      launchNode(bin, { args, env: cleanEnv(home, env), ...(cwd === undefined ? {} : { cwd }) }),
+    run: (args, { input = '', env } = {}) =>
+      launchNode(bin, { args, input, env: cleanEnv(home, env) }).exit,
   };
 }
 
 /** Starts a collector with `aep collector`. Returns its URL. */
-export async function startCollector(aep: Aep, args: readonly string[] = [], env: Readonly<Record<string, string>> = {}): Promise<{ url: string; port: string; process: Launched }> {
+export async function startCollector(
+  aep: Aep,
+  args: readonly string[] = [],
+  env: Readonly<Record<string, string>> = {},
+): Promise<{ url: string; port: string; process: Launched }> {
   const process = aep.start(['collector', '--port', '0', '--log-level', 'error', ...args], env);
   const match = await process.output(/ready at (http:\/\/127\.0\.0\.1:(\d+))/);
   return { url: match[1] ?? '', port: match[2] ?? '', process };
@@ -73,7 +89,9 @@ export interface FakeCollector extends AsyncDisposable {
   readonly got: string[];
 }
 
-/** Answers a hook command that asks for a proof, although it is not the collector that has the key. */
+/**
+ * Answers a hook command that asks for a proof, although it is not the collector that has the key.
+ */
 export type Stranger = (socket: Socket, request: string, key: string) => void;
 
 /** Returns the answer of a collector to a hook command that asks for a proof. */
@@ -83,11 +101,16 @@ export function proofFor(request: string, secret: string): string {
 }
 
 /**
- * Listens on a port, leaves a key as a collector does, proves it to hook commands, and then answers each call.
+ * Listens on a port, leaves a key as a collector does, proves it to hook commands, and then answers
+ * each call.
  *
  * @param asked answers instead of the proof, like another user on the port of the collector
  */
-export async function fakeCollector(home: string, answer: (socket: Socket) => void, asked?: Stranger): Promise<FakeCollector> {
+export async function fakeCollector(
+  home: string,
+  answer: (socket: Socket) => void,
+  asked?: Stranger,
+): Promise<FakeCollector> {
   const key = createOwnerToken();
   const got: string[] = [];
   const sockets = new Set<Socket>();

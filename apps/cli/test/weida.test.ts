@@ -8,21 +8,41 @@ import { aepIn } from './support.js';
 const home = await tempDir();
 const aep = aepIn(home.path);
 const socket = home.file('app.sock');
-const server = aep.start(['weida', 'serve', socket, '--echo', '/echo', '--pull', '/jobs', '--publish', '/prices', '--queue', '/orders']);
-const weida = (command: string, args: string[], input = '') => aep.run(['weida', command, socket, ...args], { input });
+const server = aep.start([
+  'weida',
+  'serve',
+  socket,
+  '--echo',
+  '/echo',
+  '--pull',
+  '/jobs',
+  '--publish',
+  '/prices',
+  '--queue',
+  '/orders',
+]);
+const weida = (command: string, args: string[], input = '') =>
+  aep.run(['weida', command, socket, ...args], { input });
 
 beforeAll(() => server.output(/listening at weida\+unix:/), 60_000);
 afterAll(() => home.remove());
 
 it('aep weida request streams standard input and prints the exact reply', async () => {
   const input = 'é\u001b\n'.repeat(200_000);
-  expect(await weida('request', ['/echo', '-'], input)).toMatchObject({ code: 0, stdout: input, stderr: '' });
+  expect(await weida('request', ['/echo', '-'], input)).toMatchObject({
+    code: 0,
+    stdout: input,
+    stderr: '',
+  });
 });
 
 it('aep weida push reaches the server, which escapes control characters, and fails for an unknown path', async () => {
   expect((await weida('push', ['/jobs', 'a\u001bb'])).code).toBe(0);
   await server.output(/^a\\x1bb$/m);
-  expect(await weida('push', ['/nothing'])).toMatchObject({ code: 3, stderr: expect.stringContaining('unknown-endpoint') });
+  expect(await weida('push', ['/nothing'])).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining('unknown-endpoint'),
+  });
 });
 
 it('aep weida sub prints the publications that match its filter', async () => {
@@ -34,10 +54,15 @@ it('aep weida sub prints the publications that match its filter', async () => {
 
 it('aep weida sub --queue prints an accepted message', async () => {
   expect((await weida('request', ['/orders', '7', '--topic', 'eu'])).stderr).toBe('accepted\n');
-  expect(JSON.parse((await weida('sub', ['/orders', '--queue', '--count', '1', '--json'])).stdout)).toEqual({ path: '/orders', topic: 'eu', payload: '7' });
+  expect(
+    JSON.parse((await weida('sub', ['/orders', '--queue', '--count', '1', '--json'])).stdout),
+  ).toEqual({ path: '/orders', topic: 'eu', payload: '7' });
 });
 
 it('aep weida serve removes its socket at Ctrl-C, and a request then says what to do', async () => {
   expect([(await server.stop('SIGINT')).code, existsSync(socket)]).toEqual([0, false]);
-  expect(await weida('request', ['/echo'])).toMatchObject({ code: 1, stderr: expect.stringContaining('Start it') });
+  expect(await weida('request', ['/echo'])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('Start it'),
+  });
 });

@@ -1,5 +1,6 @@
-// How quickly the page opens, scrolls and follows, with a million Events in 500 sessions. Without Chromium there are no rows but sizes.
-// Storing the Events takes minutes. With a folder as argument, the first run only fills it, and later runs measure with it.
+// How quickly the page opens, scrolls and follows, with a million Events in 500 sessions. Without
+// Chromium there are no rows but sizes. Storing the Events takes minutes. With a folder as
+// argument, the first run only fills it, and later runs measure with it.
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,9 +13,9 @@ import { chromium } from 'playwright-core';
 
 import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { findChromium } from '../../../tools/packaging/dist/chromium.js';
+import { pageAddress } from '../dist/console.js';
 import { ownerTokenFile } from '../dist/data-folder.js';
 import { startCollector } from '../dist/index.js';
-import { pageAddress } from '../dist/console.js';
 
 const { row, say, done } = openBench('page');
 const LONG = size(100_000, 200);
@@ -26,10 +27,20 @@ const SECONDS = size(30, 1);
 const PER_SECOND = size(2000, 20);
 
 const assets = join(consoleFolder(), 'assets');
-const kilobytes = (files) => files.reduce((sum, file) => sum + gzipSync(readFileSync(join(assets, file)), { level: 9 }).length, 0) / 1024;
+const kilobytes = (files) =>
+  files.reduce(
+    (sum, file) => sum + gzipSync(readFileSync(join(assets, file)), { level: 9 }).length,
+    0,
+  ) / 1024;
 row('page: script', kilobytes(['main.mjs']), { unit: 'KB', atMost: 40 });
 row('page: styles', kilobytes(['main.css']), { unit: 'KB', atMost: 8 });
-row('page: fonts', readdirSync(assets).filter((file) => file.endsWith('.woff2')).reduce((sum, file) => sum + readFileSync(join(assets, file)).length, 0) / 1024, { unit: 'KB', atMost: 36 });
+row(
+  'page: fonts',
+  readdirSync(assets)
+    .filter((file) => file.endsWith('.woff2'))
+    .reduce((sum, file) => sum + readFileSync(join(assets, file)).length, 0) / 1024,
+  { unit: 'KB', atMost: 36 },
+);
 
 const path = findChromium();
 if (path === undefined) {
@@ -51,27 +62,65 @@ function events(session, from, count, time) {
   for (let seq = from; seq < from + count; seq += 1) {
     const isPrompt = seq === 0 || (session !== 'long' && seq % 50 === 0);
     const isStart = seq % 2 === 1;
-    const data = isPrompt ? { prompt: `Step ${seq} of ${session}` } : { tool: { name: 'Bash', call_id: `c${Math.ceil(seq / 2)}` }, ...(isStart ? { args_redacted: { command: `make part-${seq}` } } : { duration_ms: seq % 900, result_redacted: { stdout: 'ok' } }) };
-    lines.push(JSON.stringify({ aep: '0.1', id: `${session}-${seq}`, type: isPrompt ? 'run.started' : isStart ? 'tool.requested' : 'tool.completed', source: `aep://bench/${session}`, agent: 'codex', session, seq, run: session === 'long' ? 'r' : `r${Math.floor(seq / 50)}`, capture: 'redacted', time: new Date(time(seq)).toISOString(), data }));
+    const data = isPrompt
+      ? { prompt: `Step ${seq} of ${session}` }
+      : {
+          tool: { name: 'Bash', call_id: `c${Math.ceil(seq / 2)}` },
+          ...(isStart
+            ? { args_redacted: { command: `make part-${seq}` } }
+            : { duration_ms: seq % 900, result_redacted: { stdout: 'ok' } }),
+        };
+    lines.push(
+      JSON.stringify({
+        aep: '0.1',
+        id: `${session}-${seq}`,
+        type: isPrompt ? 'run.started' : isStart ? 'tool.requested' : 'tool.completed',
+        source: `aep://bench/${session}`,
+        agent: 'codex',
+        session,
+        seq,
+        run: session === 'long' ? 'r' : `r${Math.floor(seq / 50)}`,
+        capture: 'redacted',
+        time: new Date(time(seq)).toISOString(),
+        data,
+      }),
+    );
   }
   return lines;
 }
 
 async function send(lines) {
   for (let at = 0; at < lines.length; at += 500) {
-    const response = await fetch(`${collector.url}/events`, { method: 'POST', headers, body: `${lines.slice(at, at + 500).join('\n')}\n` });
+    const response = await fetch(`${collector.url}/events`, {
+      method: 'POST',
+      headers,
+      body: `${lines.slice(at, at + 500).join('\n')}\n`,
+    });
     if (response.status !== 202) throw new Error(await response.text());
   }
 }
 
 const owner = await readOwnerToken(ownerTokenFile(data));
-const get = async (route) => (await fetch(`${collector.url}/api/${route}`, { headers: { authorization: `Bearer ${owner.token}` } })).json();
+const get = async (route) =>
+  (
+    await fetch(`${collector.url}/api/${route}`, {
+      headers: { authorization: `Bearer ${owner.token}` },
+    })
+  ).json();
 
 if (isEmpty) {
-  for (let past = PAST; past > 0; past -= 1) await send(events(`past${past}`, 0, PAST_EVENTS, (seq) => start - past * 3_600_000 + seq * 100));
-  for (let from = 0; from < LONG; from += 10_000) await send(events('long', from, Math.min(10_000, LONG - from), (seq) => start + seq * 15));
+  for (let past = PAST; past > 0; past -= 1) {
+    await send(
+      events(`past${past}`, 0, PAST_EVENTS, (seq) => start - past * 3_600_000 + seq * 100),
+    );
+  }
+  for (let from = 0; from < LONG; from += 10_000) {
+    await send(events('long', from, Math.min(10_000, LONG - from), (seq) => start + seq * 15));
+  }
   // The index of words is the last thing that catches up.
-  while ((await get(`find?text=part-${LONG - 1}`)).hits?.[0] === undefined) await pause(size(5000, 50));
+  while ((await get(`find?text=part-${LONG - 1}`)).hits?.[0] === undefined) {
+    await pause(size(5000, 50));
+  }
   if (kept !== undefined) {
     await collector.close();
     process.exit(0);
@@ -84,7 +133,10 @@ async function extendLong(count) {
   nextSeq += count;
 }
 
-/** Sends Events to the long session until some work is done. Returns a note with the rate at which they arrived. */
+/**
+ * Sends Events to the long session until some work is done. Returns a note with the rate at which
+ * they arrived.
+ */
 async function underLoad(work) {
   let isDone = false;
   const finished = work.finally(() => (isDone = true));
@@ -101,9 +153,14 @@ async function underLoad(work) {
 }
 
 await extendLong(2);
-for (let other = 0; other < RECENT; other += 1) await send(events(`${other}-${start}`, 0, 100, (seq) => start + other * 1000 + seq * 100));
+for (let other = 0; other < RECENT; other += 1) {
+  await send(events(`${other}-${start}`, 0, 100, (seq) => start + other * 1000 + seq * 100));
+}
 
-const browser = await chromium.launch({ executablePath: path, args: ['--no-sandbox', '--js-flags=--expose-gc'] });
+const browser = await chromium.launch({
+  executablePath: path,
+  args: ['--no-sandbox', '--js-flags=--expose-gc'],
+});
 try {
   // The browser has its key already, as on every day but the first.
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
@@ -111,7 +168,8 @@ try {
   await entrance.goto(await pageAddress(owner));
   // Empty strips are there from the start. A prompt shows that the key is stored.
   await entrance.getByText('Step 0 of long').waitFor();
-  // Its window stays open, as a person's does. A new window would compete with the page for the processor.
+  // Its window stays open, as a person's does. A new window would compete with the page for the
+  // processor.
   await entrance.goto('about:blank');
   const firsts = [];
   const paints = [];
@@ -122,29 +180,49 @@ try {
     blanks.push(await blank.evaluate('performance.getEntriesByType("navigation")[0].loadEventEnd'));
     await blank.close();
     const page = await context.newPage();
-    await page.addInitScript(`new MutationObserver(() => { if (globalThis.strips === undefined && document.querySelectorAll('a.strip').length >= 8) strips = performance.now(); }).observe(document, { childList: true, subtree: true })`);
+    await page.addInitScript(
+      `new MutationObserver(() => { if (globalThis.strips === undefined && document.querySelectorAll('a.strip').length >= 8) strips = performance.now(); }).observe(document, { childList: true, subtree: true })`,
+    );
     await page.goto(`${collector.url}/`);
     await page.waitForFunction(() => globalThis.strips !== undefined, undefined, { polling: 20 });
     firsts.push(await page.evaluate('strips'));
-    paints.push(await page.evaluate('performance.getEntriesByName("first-contentful-paint")[0]?.startTime ?? strips'));
+    paints.push(
+      await page.evaluate(
+        'performance.getEntriesByName("first-contentful-paint")[0]?.startTime ?? strips',
+      ),
+    );
     await page.close();
   }
-  row('page: first paint', median(paints), { unit: 'ms', atMost: 300, note: `${(median(paints) / median(blanks)).toFixed(1)} times a picture of 185 bytes` });
-  row('page: first eight strips', median(firsts), { unit: 'ms', atMost: 600, note: `${(median(firsts) / median(blanks)).toFixed(1)} times that picture` });
+  row('page: first paint', median(paints), {
+    unit: 'ms',
+    atMost: 300,
+    note: `${(median(paints) / median(blanks)).toFixed(1)} times a picture of 185 bytes`,
+  });
+  row('page: first eight strips', median(firsts), {
+    unit: 'ms',
+    atMost: 600,
+    note: `${(median(firsts) / median(blanks)).toFixed(1)} times that picture`,
+  });
 
   const page = await context.newPage();
   const opens = [];
   for (let round = 0; round < ROUNDS; round += 1) {
     await page.goto(`${collector.url}/`);
     await page.getByText('Step 0 of long').waitFor();
-    opens.push(await page.evaluate(`(async () => {
+    opens.push(
+      await page.evaluate(`(async () => {
       const from = performance.now();
       [...document.querySelectorAll('.strip')].find((strip) => strip.textContent.includes('Step 0 of long')).click();
       while (document.querySelectorAll('a.row').length < 5) await new Promise(requestAnimationFrame);
       return performance.now() - from;
-    })()`));
+    })()`),
+    );
   }
-  row(`page: open a session of ${LONG.toLocaleString('en')} Events`, median(opens), { unit: 'ms', atMost: 500, note: `the first time ${opens[0].toFixed(0)} ms` });
+  row(`page: open a session of ${LONG.toLocaleString('en')} Events`, median(opens), {
+    unit: 'ms',
+    atMost: 500,
+    note: `the first time ${opens[0].toFixed(0)} ms`,
+  });
   const jumps = await page.evaluate(`(async () => {
     const flow = document.querySelector('.flow');
     const times = [];
@@ -157,7 +235,11 @@ try {
     }
     return times.sort((a, b) => a - b);
   })()`);
-  row('page: jump by the scrollbar, p95', jumps[18], { unit: 'ms', atMost: 150, note: `median ${jumps[10].toFixed(0)} ms` });
+  row('page: jump by the scrollbar, p95', jumps[18], {
+    unit: 'ms',
+    atMost: 150,
+    note: `median ${jumps[10].toFixed(0)} ms`,
+  });
 
   await page.evaluate(`(async () => {
     const flow = document.querySelector('.flow');
@@ -170,10 +252,17 @@ try {
   const cdp = await page.context().newCDPSession(page);
   // Time of the processor, also on a busy machine.
   await cdp.send('Performance.enable', { timeDomain: 'threadTicks' });
-  const metric = async (name) => (await cdp.send('Performance.getMetrics')).metrics.find((each) => each.name === name).value;
+  const metric = async (name) =>
+    (await cdp.send('Performance.getMetrics')).metrics.find((each) => each.name === name).value;
   await cdp.send('HeapProfiler.collectGarbage');
-  row('page: memory after scrolling', (await metric('JSHeapUsedSize')) / 1024 ** 2, { unit: 'MB', atMost: 60 });
-  row('page: nodes', await page.evaluate('document.querySelectorAll("*").length'), { unit: 'nodes', atMost: 2500 });
+  row('page: memory after scrolling', (await metric('JSHeapUsedSize')) / 1024 ** 2, {
+    unit: 'MB',
+    atMost: 60,
+  });
+  row('page: nodes', await page.evaluate('document.querySelectorAll("*").length'), {
+    unit: 'nodes',
+    atMost: 2500,
+  });
 
   const busy = async (work) => {
     const [from, before] = [performance.now(), await metric('TaskDuration')];
@@ -183,21 +272,34 @@ try {
   row('page: idle', await busy(pause(SECONDS * 1000)), { unit: '% of a core', atMost: 1 });
   await page.keyboard.press('f');
   const live = underLoad(pause(SECONDS * 1000));
-  row(`page: live at ${PER_SECOND.toLocaleString('en')} Events a second`, await busy(live), { unit: '% of a core', atMost: 20, note: await live });
+  row(`page: live at ${PER_SECOND.toLocaleString('en')} Events a second`, await busy(live), {
+    unit: '% of a core',
+    atMost: 20,
+    note: await live,
+  });
   const lastShown = Number(await page.locator('.rows li').last().getAttribute('aria-posinset'));
-  row('page: age of the last row under that load', (1000 * Math.max(0, nextSeq - 2 * lastShown)) / PER_SECOND, { unit: 'ms' });
+  row(
+    'page: age of the last row under that load',
+    (1000 * Math.max(0, nextSeq - 2 * lastShown)) / PER_SECOND,
+    { unit: 'ms' },
+  );
 
   await page.mouse.move(700, 500);
   await page.mouse.wheel(0, -100);
   await pause(1000);
-  const rowInSight = () => page.evaluate(`Number(document.elementFromPoint(700, 300).closest('li')?.ariaPosInSet ?? 0)`);
+  const rowInSight = () =>
+    page.evaluate(`Number(document.elementFromPoint(700, 300).closest('li')?.ariaPosInSet ?? 0)`);
   const before = await rowInSight();
   // Counts, bars and the overview grow, as they should. Rows must stay.
   await page.evaluate(`globalThis.shifts = 0; new PerformanceObserver((list) => {
     shifts += list.getEntries().filter(({ sources }) => sources.some(({ node }) => node?.matches?.('.session, .flow, .rows, .rows li, .row'))).length;
   }).observe({ type: 'layout-shift' })`);
   const scrolledRate = await underLoad(pause(size(5000, 250)));
-  row('page: rows that move under that load, one notch up', (await page.evaluate('shifts')) + Math.abs((await rowInSight()) - before), { unit: 'rows', atMost: 0, note: scrolledRate });
+  row(
+    'page: rows that move under that load, one notch up',
+    (await page.evaluate('shifts')) + Math.abs((await rowInSight()) - before),
+    { unit: 'rows', atMost: 0, note: scrolledRate },
+  );
 
   // The browser reports only keys that take 16 ms or more.
   await page.evaluate(`globalThis.slowKeys = []; new PerformanceObserver((list) => {
@@ -206,7 +308,11 @@ try {
   const presses = size(200, 5);
   const keyRate = await underLoad(page.keyboard.type('j'.repeat(presses), { delay: 30 }));
   const slowKeys = await page.evaluate('slowKeys.sort((a, b) => b - a)');
-  row('page: key to paint under that load, p95', slowKeys[Math.floor(presses * 0.05)] ?? 16, { unit: 'ms', atMost: 100, note: keyRate });
+  row('page: key to paint under that load, p95', slowKeys[Math.floor(presses * 0.05)] ?? 16, {
+    unit: 'ms',
+    atMost: 100,
+    note: keyRate,
+  });
 } finally {
   await browser.close();
   await collector.close();

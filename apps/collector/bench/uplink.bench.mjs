@@ -1,4 +1,5 @@
-// The uplink under faults. It throws if the centre differs from the laptops. Arguments: kills, and Events of each of the many laptops.
+// The uplink under faults. It throws if the centre differs from the laptops. Arguments: kills, and
+// Events of each of the many laptops.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,20 +26,42 @@ const DAY_EVENTS = size(1500, 2);
 const folder = mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
 
 // The collectors must not read your own settings, such as the uplink to your team.
-for (const name of Object.keys(process.env)) if (/^(?:AEP|XDG)_/.test(name)) Reflect.deleteProperty(process.env, name);
-Object.assign(process.env, { HOME: folder, USERPROFILE: folder, APPDATA: folder, LOCALAPPDATA: folder });
+for (const name of Object.keys(process.env)) {
+  if (/^(?:AEP|XDG)_/.test(name)) Reflect.deleteProperty(process.env, name);
+}
+Object.assign(process.env, {
+  HOME: folder,
+  USERPROFILE: folder,
+  APPDATA: folder,
+  LOCALAPPDATA: folder,
+});
 
 async function start(name, flags = {}) {
   const script = fileURLToPath(new URL('../test/fixtures/run-collector.mjs', import.meta.url));
-  const program = launchNode(script, { args: [JSON.stringify({ port: '0', data: join(folder, name), spool: 'off', ...flags })] });
+  const program = launchNode(script, {
+    args: [JSON.stringify({ port: '0', data: join(folder, name), spool: 'off', ...flags })],
+  });
   const [, url, port] = await program.output(/ready at (http:\/\/[^:]+:(\d+))/);
   return { url, port, stop: () => program.stop('SIGKILL') };
 }
 
-const eventOf = (session, seq, more) => buildWire({ id: `${session}-${seq}`, session, seq, capture: 'redacted', data: { tool: { name: 'Bash' }, args_redacted: { command: 'private' } }, ...more });
-/** The many uplinks can block this process for so long that a collector closes an idle connection unnoticed. */
-const request = (url, init) => fetch(url, init).catch(() => sleep(100).then(() => fetch(url, init)));
-const post = (url, type, body) => request(url, { method: 'POST', body, headers: { 'aep-version': '0.1', 'content-type': type } });
+const eventOf = (session, seq, more) =>
+  buildWire({
+    id: `${session}-${seq}`,
+    session,
+    seq,
+    capture: 'redacted',
+    data: { tool: { name: 'Bash' }, args_redacted: { command: 'private' } },
+    ...more,
+  });
+/**
+ * The many uplinks can block this process for so long that a collector closes an idle connection
+ * unnoticed.
+ */
+const request = (url, init) =>
+  fetch(url, init).catch(() => sleep(100).then(() => fetch(url, init)));
+const post = (url, type, body) =>
+  request(url, { method: 'POST', body, headers: { 'aep-version': '0.1', 'content-type': type } });
 
 async function read(name, map) {
   const stored = openData(join(folder, name));
@@ -52,8 +75,13 @@ let laptop = await start('laptop', { uplink: centre.url });
 let [acknowledged, kills] = [0, 0];
 const flood = (async () => {
   do {
-    const body = Array.from({ length: 50 }, (_, index) => eventOf('flood', acknowledged + index).json).join('\n');
-    const response = await post(`${laptop.url}/events`, 'application/x-ndjson', body).catch(() => undefined);
+    const body = Array.from(
+      { length: 50 },
+      (_, index) => eventOf('flood', acknowledged + index).json,
+    ).join('\n');
+    const response = await post(`${laptop.url}/events`, 'application/x-ndjson', body).catch(
+      () => undefined,
+    );
     if (response?.status === 202) acknowledged += 50;
     await sleep(20);
   } while (kills < KILLS);
@@ -62,27 +90,54 @@ const waiting = async () => (await (await request(`${laptop.url}/api/uplink`)).j
 for (; kills < KILLS; kills += 1) {
   while ((await waiting()).error !== null) await sleep(100);
   await sleep(300 + Math.random() * 500);
-  if (kills % 2 === 0) centre = await centre.stop().then(() => start('centre', { port: centre.port }));
-  else laptop = await laptop.stop().then(() => start('laptop', { uplink: centre.url }));
+  if (kills % 2 === 0) {
+    centre = await centre.stop().then(() => start('centre', { port: centre.port }));
+  } else laptop = await laptop.stop().then(() => start('laptop', { uplink: centre.url }));
 }
 await flood;
 while ((await waiting()).waiting > 0) await sleep(100);
-const [sent, received] = [await read('laptop', (event) => gate(event, 'metadata').json), await read('centre', ({ json }) => json)];
-if (sent.length < acknowledged || sent.join() !== received.join() || received.join().includes('private')) throw new Error('the centre differs from the laptop');
+const [sent, received] = [
+  await read('laptop', (event) => gate(event, 'metadata').json),
+  await read('centre', ({ json }) => json),
+];
+if (
+  sent.length < acknowledged ||
+  sent.join() !== received.join() ||
+  received.join().includes('private')
+) {
+  throw new Error('the centre differs from the laptop');
+}
 row(`equal at laptop and centre after ${KILLS} kills`, received.length, { unit: 'Events' });
 
 // The laptop works for a week without the centre, and then starts with a retention of one day.
 await centre.stop();
 for (let day = 7; day > 0; day -= 1) {
   const time = new Date(Date.now() - day * 86_400_000).toISOString();
-  await post(`${laptop.url}/events`, 'application/x-ndjson', Array.from({ length: DAY_EVENTS }, (_, seq) => eventOf(`week-${day}`, seq, { time }).json).join('\n'));
+  await post(
+    `${laptop.url}/events`,
+    'application/x-ndjson',
+    Array.from({ length: DAY_EVENTS }, (_, seq) => eventOf(`week-${day}`, seq, { time }).json).join(
+      '\n',
+    ),
+  );
 }
 laptop = await laptop.stop().then(() => start('laptop', { uplink: centre.url, 'keep-days': '1' }));
 const { token } = await readOwnerToken(ownerTokenFile(join(folder, 'laptop')));
-if (!(await fetch(`${laptop.url}/api/prune`, { method: 'POST', body: '{}', headers: { authorization: `Bearer ${token}` } })).ok) throw new Error('the retention did not run');
+if (
+  !(
+    await fetch(`${laptop.url}/api/prune`, {
+      method: 'POST',
+      body: '{}',
+      headers: { authorization: `Bearer ${token}` },
+    })
+  ).ok
+) {
+  throw new Error('the retention did not run');
+}
 centre = await start('centre', { port: centre.port });
 
-// It returns together with many other laptops. Their uplinks are real, and their histories are made up.
+// It returns together with many other laptops. Their uplinks are real, and their histories are made
+// up.
 const alone = await start('alone');
 const senders = Array.from({ length: LAPTOPS }, (_, index) => {
   let saved = 0;
@@ -92,17 +147,31 @@ const senders = Array.from({ length: LAPTOPS }, (_, index) => {
     note: () => saved,
     setNote: (_name, offset) => (saved = offset),
     *events({ after }) {
-      for (let seq = after; seq < BACKLOG; seq += 1) yield { ...eventOf(`laptop-${index}`, seq), offset: seq + 1 };
+      for (let seq = after; seq < BACKLOG; seq += 1) {
+        yield { ...eventOf(`laptop-${index}`, seq), offset: seq + 1 };
+      }
     },
   };
-  return new UplinkSender({ settings: { url: `${centre.url}/`, capture: 'metadata' }, id: createId(), history, log: SILENT_LOG });
+  return new UplinkSender({
+    settings: { url: `${centre.url}/`, capture: 'metadata' },
+    id: createId(),
+    history,
+    log: SILENT_LOG,
+  });
 });
-const hookMs = new Map([[laptop, []], [alone, []]]);
+const hookMs = new Map([
+  [laptop, []],
+  [alone, []],
+]);
 let memory = 0;
 do {
   for (const [{ url }, times] of hookMs) {
     const begin = performance.now();
-    await post(`${url}/hooks/claude-code`, 'application/json', JSON.stringify({ session_id: 'hooks', hook_event_name: 'PreToolUse', tool_name: 'Read' }));
+    await post(
+      `${url}/hooks/claude-code`,
+      'application/json',
+      JSON.stringify({ session_id: 'hooks', hook_event_name: 'PreToolUse', tool_name: 'Read' }),
+    );
     times.push(performance.now() - begin);
     await sleep(50);
   }
@@ -110,10 +179,20 @@ do {
   memory = Math.max(memory, Number(/^process_resident_memory_bytes (\d+)/m.exec(metrics)[1]));
 } while (senders.some(({ state }) => state.waiting > 0));
 while ((await waiting()).waiting > 0) await sleep(100);
-await Promise.all([...senders.map((sender) => sender.close()), centre.stop(), laptop.stop(), alone.stop()]);
-const arrived = (await read('centre', ({ json }) => /"(?:laptop|week)-/.test(json) && !json.includes('private'))).filter(Boolean).length;
+await Promise.all([
+  ...senders.map((sender) => sender.close()),
+  centre.stop(),
+  laptop.stop(),
+  alone.stop(),
+]);
+const arrived = (
+  await read('centre', ({ json }) => /"(?:laptop|week)-/.test(json) && !json.includes('private'))
+).filter(Boolean).length;
 if (arrived !== LAPTOPS * BACKLOG + 7 * DAY_EVENTS) throw new Error(`${arrived} Events arrived`);
 row(`memory of the centre while ${LAPTOPS} laptops return together`, memory / 1e6, { unit: 'MB' });
-row('hook call meanwhile, against a collector without an uplink', median(hookMs.get(laptop)) / median(hookMs.get(alone)));
+row(
+  'hook call meanwhile, against a collector without an uplink',
+  median(hookMs.get(laptop)) / median(hookMs.get(alone)),
+);
 rmSync(folder, { recursive: true });
 done();

@@ -1,9 +1,28 @@
-// Made-up work of several agents in the last week, for pictures and for looking at the page by hand.
+// Made-up work of several agents in the last week, for pictures and for looking at the page by
+// hand.
 
 const now = Date.now();
-const MODELS = { 'claude-code': 'claude-opus-4-5', codex: 'gpt-5-codex', 'gemini-cli': 'gemini-2.5-pro' };
+const MODELS = {
+  'claude-code': 'claude-opus-4-5',
+  codex: 'gpt-5-codex',
+  'gemini-cli': 'gemini-2.5-pro',
+};
 const TOOLS = ['Read', 'Read', 'Read', 'Read', 'Edit', 'Grep', 'Read', 'Edit'];
-const FILES = ['refund.ts', 'routes.ts', 'schema.sql', 'audit-log.ts', 'export.ts', 'currency.ts', 'worker.ts', 'mail.ts', 'limits.ts', 'README.md', 'queue.ts', 'retry.ts', 'tokens.ts'];
+const FILES = [
+  'refund.ts',
+  'routes.ts',
+  'schema.sql',
+  'audit-log.ts',
+  'export.ts',
+  'currency.ts',
+  'worker.ts',
+  'mail.ts',
+  'limits.ts',
+  'README.md',
+  'queue.ts',
+  'retry.ts',
+  'tokens.ts',
+];
 
 /** Events of the last week: several agents, a failure that repeats, and a question. */
 export const events = [];
@@ -15,7 +34,20 @@ function session(agent, id, folder, minutes) {
   let turn = 0;
   let seq = -1;
   const add = (type, data, more = {}) => {
-    const event = { aep: '0.1', id: `${id}-${++seq}`, type, source, agent, session: id, seq, capture: 'redacted', time: new Date(Math.min(time, now)).toISOString(), ...(turn === 0 ? {} : { run: `${id}-${turn}` }), ...more, data };
+    const event = {
+      aep: '0.1',
+      id: `${id}-${++seq}`,
+      type,
+      source,
+      agent,
+      session: id,
+      seq,
+      capture: 'redacted',
+      time: new Date(Math.min(time, now)).toISOString(),
+      ...(turn === 0 ? {} : { run: `${id}-${turn}` }),
+      ...more,
+      data,
+    };
     events.push(event);
     return event.id;
   };
@@ -32,20 +64,52 @@ function session(agent, id, folder, minutes) {
     /** Without `seconds` the call still runs. */
     call(name, input, seconds, error) {
       const tool = { name };
-      const cause = add('tool.requested', { tool, args_redacted: input, args_digest: JSON.stringify(input) }, { subject: name });
+      const cause = add(
+        'tool.requested',
+        { tool, args_redacted: input, args_digest: JSON.stringify(input) },
+        { subject: name },
+      );
       if (seconds === undefined) return script;
       time += seconds * 1000;
-      const data = { tool, duration_ms: seconds * 1000, ...(error === undefined ? { result_redacted: { stdout: 'ok' } } : { error: { message: error } }) };
+      const data = {
+        tool,
+        duration_ms: seconds * 1000,
+        ...(error === undefined
+          ? { result_redacted: { stdout: 'ok' } }
+          : { error: { message: error } }),
+      };
       add(error === undefined ? 'tool.completed' : 'tool.failed', data, { subject: name, cause });
       return script;
     },
-    /** Adds `count` calls, on average `pauseSeconds` apart, and the tokens of `requests` requests to the model. */
+    /**
+     * Adds `count` calls, on average `pauseSeconds` apart, and the tokens of `requests` requests to
+     * the model.
+     */
     calls(count, pauseSeconds = 16, requests = count) {
       for (let n = 0; n < count; n += 1) {
         const path = `src/refunds/${FILES[(n * 5 + turn) % FILES.length]}`;
-        script.call(TOOLS[n % TOOLS.length], TOOLS[n % TOOLS.length] === 'Edit' ? { file_path: path, old_string: `step ${n}`, new_string: `step ${n + 1}` } : { file_path: path }, 0.2 + (n % 4)).wait(((n * 7) % 5) * (pauseSeconds / 2));
+        script
+          .call(
+            TOOLS[n % TOOLS.length],
+            TOOLS[n % TOOLS.length] === 'Edit'
+              ? { file_path: path, old_string: `step ${n}`, new_string: `step ${n + 1}` }
+              : { file_path: path },
+            0.2 + (n % 4),
+          )
+          .wait(((n * 7) % 5) * (pauseSeconds / 2));
       }
-      add(`x.${agent}.run.usage`, { models: [{ model: MODELS[agent], requests, input: requests * 21_000, output: requests * 240, cache_read: requests * 19_600, cache_write: requests * 900 }] });
+      add(`x.${agent}.run.usage`, {
+        models: [
+          {
+            model: MODELS[agent],
+            requests,
+            input: requests * 21_000,
+            output: requests * 240,
+            cache_read: requests * 19_600,
+            cache_write: requests * 900,
+          },
+        ],
+      });
       return script;
     },
     answer(summary) {
@@ -58,64 +122,170 @@ function session(agent, id, folder, minutes) {
     },
     /** With `seconds`, a person answers after that time. */
     ask(command, why, seconds, option = 'allow') {
-      const options = [{ id: 'allow', label: 'Allow' }, { id: 'deny', label: 'Deny' }];
+      const options = [
+        { id: 'allow', label: 'Allow' },
+        { id: 'deny', label: 'Deny' },
+      ];
       const prompt = `Permission requested: Bash — ${why}\n${command}`;
-      const subject = add('attention.requested', { kind: 'permission', prompt, options, respond_via: ['control'] }, { subject: 'Bash', severity: 'notice' });
+      const subject = add(
+        'attention.requested',
+        { kind: 'permission', prompt, options, respond_via: ['control'] },
+        { subject: 'Bash', severity: 'notice' },
+      );
       if (seconds === undefined) return script;
       script.wait(seconds);
       add('attention.answered', { answer: { option }, via: 'control' }, { subject });
       return script;
     },
     choose(prompt, labels) {
-      const field = { id: 'choice', label: prompt, type: 'choice', required: true, other: true, choices: labels.map((label) => ({ id: label, label })) };
-      add('attention.requested', { kind: 'form', prompt, fields: [field], respond_via: ['control'] }, { severity: 'notice' });
+      const field = {
+        id: 'choice',
+        label: prompt,
+        type: 'choice',
+        required: true,
+        other: true,
+        choices: labels.map((label) => ({ id: label, label })),
+      };
+      add(
+        'attention.requested',
+        { kind: 'form', prompt, fields: [field], respond_via: ['control'] },
+        { severity: 'notice' },
+      );
     },
   };
   add('session.started', { cwd: folder, client: { name: agent } });
   return script;
 }
 
-const locked = 'Exit code 1\n> node scripts/migrate.js --env test\n\nApplying 0042_refund_reason.sql\nerror: lock timeout on table "refunds"\nRolled back.';
+const locked =
+  'Exit code 1\n> node scripts/migrate.js --env test\n\nApplying 0042_refund_reason.sql\nerror: lock timeout on table "refunds"\nRolled back.';
 session('claude-code', 'a1', '~/code/payments-api', 56)
-  .prompt('Read the refund code and explain it to me').calls(40, 3).answer('Three files take part. The worker writes refunds, the route checks the amount.')
-  .wait(100).prompt('A wrong currency gives 500. It should be 422').calls(50, 4).ask('npm install --save-exact ajv', 'To check the body', 140).calls(30, 4).answer('It is 422 now.')
-  .wait(140).prompt('refunds.ts is too long. Split it, and keep the tests green').calls(90, 4).ask('git push --force origin main', 'To publish it', 200, 'deny').answer('It is three files now.')
-  .wait(160).prompt('Let support see who gave a refund').calls(70, 5)
-  .answer('Support now sees who gave a refund, and when.\n\n- The list has a new column.\n- One test was wrong about the time zone. I corrected the test, not the code.')
-  .wait(330).prompt('Add a reason to refunds, with a migration').calls(8, 12)
-  .call('Bash', { command: 'npm run migrate' }, 41, locked).wait(9).call('Bash', { command: 'npm run migrate' }, 39, locked)
-  .call('Task', { description: 'Who keeps a lock on the refunds table?' }, 52).call('Bash', { command: 'npm run migrate' }, 40, locked)
+  .prompt('Read the refund code and explain it to me')
+  .calls(40, 3)
+  .answer('Three files take part. The worker writes refunds, the route checks the amount.')
+  .wait(100)
+  .prompt('A wrong currency gives 500. It should be 422')
+  .calls(50, 4)
+  .ask('npm install --save-exact ajv', 'To check the body', 140)
+  .calls(30, 4)
+  .answer('It is 422 now.')
+  .wait(140)
+  .prompt('refunds.ts is too long. Split it, and keep the tests green')
+  .calls(90, 4)
+  .ask('git push --force origin main', 'To publish it', 200, 'deny')
+  .answer('It is three files now.')
+  .wait(160)
+  .prompt('Let support see who gave a refund')
+  .calls(70, 5)
+  .answer(
+    'Support now sees who gave a refund, and when.\n\n- The list has a new column.\n- One test was wrong about the time zone. I corrected the test, not the code.',
+  )
+  .wait(330)
+  .prompt('Add a reason to refunds, with a migration')
+  .calls(8, 12)
+  .call('Bash', { command: 'npm run migrate' }, 41, locked)
+  .wait(9)
+  .call('Bash', { command: 'npm run migrate' }, 39, locked)
+  .call('Task', { description: 'Who keeps a lock on the refunds table?' }, 52)
+  .call('Bash', { command: 'npm run migrate' }, 40, locked)
   .ask('rm -rf build && npm run migrate', 'The old build keeps a lock on the refunds table.');
-session('claude-code', 'i9', '~/code/infra', 11).prompt('Move the staging cluster to the new region').calls(56, 9).choose('Which region should it move to?', ['north-2', 'west-1']);
-session('claude-code', 'j10', '~/code/shop', 27).prompt('Review how the webhook sender retries').calls(64, 11).answer('Two problems: retries ignore Retry-After, and they never end.');
-session('codex', 'b2', '~/code/docs-site', 25.3).prompt('Rewrite the webhooks guide for version 2').calls(86, 16).call('Edit', { file_path: 'guides/webhooks/verify-signatures.md' });
-session('gemini-cli', 'c3', '~/code/mobile-app', 8).prompt('Find out why the first start takes four seconds').calls(22, 10).call('Shell', { command: './gradlew :benchmark:check' });
-session('codex', 'd4', '~/code/crawler', 33).prompt('Fetch the partner catalogue again, slowly this time').calls(44, 14).fail('Usage limit reached. It ends at 15:00.');
-session('claude-code', 'e5', '~/notes', 51).prompt('Sort the meeting notes of October by project').calls(12, 10).answer('Done. 41 notes in 6 folders; 3 fit nowhere and stayed.');
+session('claude-code', 'i9', '~/code/infra', 11)
+  .prompt('Move the staging cluster to the new region')
+  .calls(56, 9)
+  .choose('Which region should it move to?', ['north-2', 'west-1']);
+session('claude-code', 'j10', '~/code/shop', 27)
+  .prompt('Review how the webhook sender retries')
+  .calls(64, 11)
+  .answer('Two problems: retries ignore Retry-After, and they never end.');
+session('codex', 'b2', '~/code/docs-site', 25.3)
+  .prompt('Rewrite the webhooks guide for version 2')
+  .calls(86, 16)
+  .call('Edit', { file_path: 'guides/webhooks/verify-signatures.md' });
+session('gemini-cli', 'c3', '~/code/mobile-app', 8)
+  .prompt('Find out why the first start takes four seconds')
+  .calls(22, 10)
+  .call('Shell', { command: './gradlew :benchmark:check' });
+session('codex', 'd4', '~/code/crawler', 33)
+  .prompt('Fetch the partner catalogue again, slowly this time')
+  .calls(44, 14)
+  .fail('Usage limit reached. It ends at 15:00.');
+session('claude-code', 'e5', '~/notes', 51)
+  .prompt('Sort the meeting notes of October by project')
+  .calls(12, 10)
+  .answer('Done. 41 notes in 6 folders; 3 fit nowhere and stayed.');
 for (const [agent, id, folder, prompt, minutes] of [
   ['codex', 'f6', '~/code/docs-site', 'Check every link in the guides', 190],
   ['codex', 'g7', '~/code/crawler', 'Why do some pages come back empty?', 260],
-  ['claude-code', 'h8', '~/code/payments-api', 'Can we migrate the settlement job without a pause?', 320],
-]) session(agent, id, folder, minutes).prompt(prompt).calls(30, 30).answer('Done.');
+  [
+    'claude-code',
+    'h8',
+    '~/code/payments-api',
+    'Can we migrate the settlement job without a pause?',
+    320,
+  ],
+]) {
+  session(agent, id, folder, minutes).prompt(prompt).calls(30, 30).answer('Done.');
+}
 
-// Work of the last days. `PAST` has the number of calls and the subject of each day, the oldest first. The number in `TASKS` scales tokens and times.
-const PAST = [[11, 'the settlement job'], [0, ''], [3, 'the mail queue'], [14, 'the search cluster'], [8, 'the nightly export'], [17, 'the audit log']];
-const TASKS = [['claude-code', 'payments-api', 'Simplify', 5], ['codex', 'infra', 'Add alerts for', 3], ['gemini-cli', 'docs-site', 'Describe', 1]];
+// Work of the last days. `PAST` has the number of calls and the subject of each day, the oldest
+// first. The number in `TASKS` scales tokens and times.
+const PAST = [
+  [11, 'the settlement job'],
+  [0, ''],
+  [3, 'the mail queue'],
+  [14, 'the search cluster'],
+  [8, 'the nightly export'],
+  [17, 'the audit log'],
+];
+const TASKS = [
+  ['claude-code', 'payments-api', 'Simplify', 5],
+  ['codex', 'infra', 'Add alerts for', 3],
+  ['gemini-cli', 'docs-site', 'Describe', 1],
+];
 for (const [day, [size, subject]] of PAST.entries()) {
   for (const [agent, folder, task, weight] of size === 0 ? [] : TASKS) {
-    session(agent, `${agent}-${day}`, `~/code/${folder}`, (PAST.length - day) * 1440 + 120 - weight * 60)
-      .prompt(`${task} ${subject}`).calls(size, 40, size * weight * 4).call('Bash', { command: 'npm test' }, size * weight * 5)
-      .call('WebFetch', { url: 'https://example.com/prices' }, 2.4, weight === 1 ? 'login needed' : undefined)
-      .ask('make release', 'To publish it', size * weight * 4).answer(weight === 3 && day > 3 ? `Done. Before you migrate ${subject}, turn the alerts off.` : 'Done.');
+    session(
+      agent,
+      `${agent}-${day}`,
+      `~/code/${folder}`,
+      (PAST.length - day) * 1440 + 120 - weight * 60,
+    )
+      .prompt(`${task} ${subject}`)
+      .calls(size, 40, size * weight * 4)
+      .call('Bash', { command: 'npm test' }, size * weight * 5)
+      .call(
+        'WebFetch',
+        { url: 'https://example.com/prices' },
+        2.4,
+        weight === 1 ? 'login needed' : undefined,
+      )
+      .ask('make release', 'To publish it', size * weight * 4)
+      .answer(
+        weight === 3 && day > 3
+          ? `Done. Before you migrate ${subject}, turn the alerts off.`
+          : 'Done.',
+      );
   }
 }
 
-/** Returns a copy of a session as the default level stores it: names, numbers, folder and questions. Its id begins with `bare-`. */
+/**
+ * Returns a copy of a session as the default level stores it: names, numbers, folder and questions.
+ * Its id begins with `bare-`.
+ */
 export function withoutText(id) {
-  return events.filter((event) => event.session === id).map((event) => {
-    const copy = { ...event, session: `bare-${id}`, source: `${event.source}/bare` };
-    if (/^(?:session|attention)\./.test(event.type)) return copy;
-    const data = { ...event.data, prompt: undefined, summary: undefined, args_redacted: undefined, result_redacted: undefined, error: event.data.error && { type: 'exit' } };
-    return { ...copy, capture: 'metadata', data };
-  });
+  return events
+    .filter((event) => event.session === id)
+    .map((event) => {
+      const copy = { ...event, session: `bare-${id}`, source: `${event.source}/bare` };
+      if (/^(?:session|attention)\./.test(event.type)) return copy;
+      const data = {
+        ...event.data,
+        prompt: undefined,
+        summary: undefined,
+        args_redacted: undefined,
+        result_redacted: undefined,
+        error: event.data.error && { type: 'exit' },
+      };
+      return { ...copy, capture: 'metadata', data };
+    });
 }

@@ -1,6 +1,6 @@
-// Takes the pictures of the documentation: a collector, an hour of made-up work, and the page in a browser.
-// Run it after a build: node apps/collector/scripts/screenshots.mjs
-// With a folder as argument, it also writes every view there: light and dark, wide and for a phone.
+// Takes the pictures of the documentation: a collector, an hour of made-up work, and the page in a
+// browser. Run it after a build: node apps/collector/scripts/screenshots.mjs With a folder as
+// argument, it also writes every view there: light and dark, wide and for a phone.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,40 +9,74 @@ import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { chromium } from 'playwright-core';
 
 import { findChromium } from '../../../tools/packaging/dist/chromium.js';
+import { pageAddress } from '../dist/console.js';
 import { ownerTokenFile } from '../dist/data-folder.js';
 import { startCollector } from '../dist/index.js';
-import { pageAddress } from '../dist/console.js';
 import { events, withoutText } from './sample-work.mjs';
 
 /** Names of the pictures in docs/images. */
-const IN_DOCS = { 'now-light-wide': 'now', 'now-dark-wide': 'now-dark', 'now-light-phone': 'phone', 'session-light-wide': 'session', 'find-light-wide': 'find', 'trends-light-wide': 'trends' };
+const IN_DOCS = {
+  'now-light-wide': 'now',
+  'now-dark-wide': 'now-dark',
+  'now-light-phone': 'phone',
+  'session-light-wide': 'session',
+  'find-light-wide': 'find',
+  'trends-light-wide': 'trends',
+};
 const SCREENS = { phone: { width: 390, height: 844 }, wide: { width: 1440, height: 860 } };
 const [folder] = process.argv.slice(2);
 
 const browser = await chromium.launch({ executablePath: findChromium() });
 const data = mkdtempSync(join(tmpdir(), 'aepkit-'));
 // Set-up must show made-up agents, not those of this machine.
-for (const name of Object.keys(process.env)) if (/^(?:AEP|XDG|CLAUDE|CODEX|GEMINI)_/.test(name)) delete process.env[name];
+for (const name of Object.keys(process.env)) {
+  if (/^(?:AEP|XDG|CLAUDE|CODEX|GEMINI)_/.test(name)) delete process.env[name];
+}
 process.env.HOME = data;
 for (const agent of ['.claude', '.codex', '.gemini']) mkdirSync(join(data, agent));
 // No agent runs a hook here, so `hookCommand` and `main` are stand-ins.
-const program = { sources: { userConfig: join(data, 'config.toml') }, hookCommand: import.meta.filename, main: '/aep.js' };
-const collector = await startCollector({ port: 0, data, spool: 'off', 'shutdown-ms': 100 }, undefined, program);
+const program = {
+  sources: { userConfig: join(data, 'config.toml') },
+  hookCommand: import.meta.filename,
+  main: '/aep.js',
+};
+const collector = await startCollector(
+  { port: 0, data, spool: 'off', 'shutdown-ms': 100 },
+  undefined,
+  program,
+);
 const owner = await readOwnerToken(ownerTokenFile(data));
-// The time zone is chosen so that it is always 14:03 in the pictures. That is 843 minutes after midnight.
-const page = await browser.newPage({ viewport: SCREENS.wide, timezoneId: `GMT-${new Date(Date.now() - 843 * 60_000).toISOString().slice(11, 16)}` });
+// The time zone is chosen so that it is always 14:03 in the pictures. That is 843 minutes after
+// midnight.
+const page = await browser.newPage({
+  viewport: SCREENS.wide,
+  timezoneId: `GMT-${new Date(Date.now() - 843 * 60_000).toISOString().slice(11, 16)}`,
+});
 
 async function send(method, path, lines) {
-  const headers = { authorization: `Bearer ${owner.token}`, 'aep-version': '0.1', 'content-type': 'application/x-ndjson' };
+  const headers = {
+    authorization: `Bearer ${owner.token}`,
+    'aep-version': '0.1',
+    'content-type': 'application/x-ndjson',
+  };
   for (let at = 0; at < lines.length; at += 100) {
-    const response = await fetch(`${collector.url}/api/${path}`, { method, headers, body: lines.slice(at, at + 100).map((line) => `${JSON.stringify(line)}\n`).join('') });
+    const response = await fetch(`${collector.url}/api/${path}`, {
+      method,
+      headers,
+      body: lines
+        .slice(at, at + 100)
+        .map((line) => `${JSON.stringify(line)}\n`)
+        .join(''),
+    });
     if (!response.ok) throw new Error(await response.text());
   }
 }
 
 /** Takes the pictures of a view when all of these elements are there. */
 async function take(view, ...selectors) {
-  for (const selector of selectors) await page.locator(selector).first().waitFor({ state: 'attached' });
+  for (const selector of selectors) {
+    await page.locator(selector).first().waitFor({ state: 'attached' });
+  }
   await page.mouse.move(0, 0);
   for (const [screen, size] of Object.entries(SCREENS)) {
     await page.setViewportSize(size);
@@ -50,7 +84,11 @@ async function take(view, ...selectors) {
       const name = `${view}-${colorScheme}-${screen}`;
       await page.emulateMedia({ colorScheme });
       if (folder !== undefined) await page.screenshot({ path: join(folder, `${name}.png`) });
-      if (name in IN_DOCS) await page.screenshot({ path: join(import.meta.dirname, `../../../docs/images/${IN_DOCS[name]}.png`) });
+      if (name in IN_DOCS) {
+        await page.screenshot({
+          path: join(import.meta.dirname, `../../../docs/images/${IN_DOCS[name]}.png`),
+        });
+      }
     }
   }
 }

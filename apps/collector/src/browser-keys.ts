@@ -1,5 +1,6 @@
-// A browser registers its public key once, with a code that is part of the address of the page (`createCode`, `add`).
-// From then on, it signs a nonce to get a token for its requests (`createNonce`, `signIn`, `find`).
+// A browser registers its public key once, with a code that is part of the address of the page
+// (`createCode`, `add`). From then on, it signs a nonce to get a token for its requests
+// (`createNonce`, `signIn`, `find`).
 import { createPublicKey, verify } from 'node:crypto';
 
 import { EndpointError } from '@aepkit/endpoint';
@@ -12,7 +13,10 @@ import { Secrets } from './secrets.js';
 /** How long an address with a code works, in milliseconds. */
 const CODE_MS = 3_600_000;
 const NONCE_MS = 60_000;
-/** The last use of a key is stored at most this often, in milliseconds. So most sign-ins do not wait for the disk. */
+/**
+ * The last use of a key is stored at most this often, in milliseconds. So most sign-ins do not wait
+ * for the disk.
+ */
 const USED_MS = 3_600_000;
 const MAX_CODES = 100;
 const MAX_NONCES = 10_000;
@@ -30,7 +34,10 @@ export interface BrowserKey {
   readonly origin: string;
   /** ECDSA key on P-256 as SPKI in base64. */
   readonly publicKey: string;
-  /** The browser has the rights of the caller that created its code. This is the `tokenId` of that caller, or null for the owner. */
+  /**
+   * The browser has the rights of the caller that created its code. This is the `tokenId` of that
+   * caller, or null for the owner.
+   */
   readonly token: string | null;
   readonly createdAt: number;
   readonly usedAt: number;
@@ -46,8 +53,9 @@ export interface SignIn {
 }
 
 /**
- * Keys of browsers. The file has public keys only, and codes and sign-in tokens are only in memory. So if another program later listens on the same
- * port, a browser sends it no code or token that still works.
+ * Keys of browsers. The file has public keys only, and codes and sign-in tokens are only in memory.
+ * So if another program later listens on the same port, a browser sends it no code or token that
+ * still works.
  */
 export class BrowserKeys {
   readonly #file: string;
@@ -67,7 +75,10 @@ export class BrowserKeys {
     const text = (await orMissing(readPrivateFile(file, MAX_FILE_BYTES))) ?? '[]';
     const keys = ignoreErrors((): unknown => JSON.parse(text));
     if (Array.isArray(keys)) return new BrowserKeys(file, keys as BrowserKey[]);
-    throw new EndpointError('data-unusable', `${file} is damaged. Delete it, and let your browsers in again with: aep console`);
+    throw new EndpointError(
+      'data-unusable',
+      `${file} is damaged. Delete it, and let your browsers in again with: aep console`,
+    );
   }
 
   /** Returns all keys, the oldest first. */
@@ -81,8 +92,14 @@ export class BrowserKeys {
     return { code: this.#codes.create(token, 16), expiresAt: Date.now() + CODE_MS };
   }
 
-  /** Stores the key of a browser. Returns undefined if the code is wrong, was used or has expired, or if the public key is invalid. */
-  async add(code: string, { name, origin, publicKey }: Pick<BrowserKey, 'name' | 'origin' | 'publicKey'>): Promise<BrowserKey | undefined> {
+  /**
+   * Stores the key of a browser. Returns undefined if the code is wrong, was used or has expired,
+   * or if the public key is invalid.
+   */
+  async add(
+    code: string,
+    { name, origin, publicKey }: Pick<BrowserKey, 'name' | 'origin' | 'publicKey'>,
+  ): Promise<BrowserKey | undefined> {
     const token = isPublicKey(publicKey) ? this.#codes.take(code) : undefined;
     if (token === undefined) return undefined;
     const now = Date.now();
@@ -98,13 +115,25 @@ export class BrowserKeys {
     return this.#nonces.create(true);
   }
 
-  /** Returns a token for the browser that signed. It works until the collector ends. Returns undefined if the proof is wrong. */
+  /**
+   * Returns a token for the browser that signed. It works until the collector ends. Returns
+   * undefined if the proof is wrong.
+   */
   async signIn({ id, nonce, origin, signature }: SignIn): Promise<string | undefined> {
     const key = this.#keys.get(id);
     if (this.#nonces.take(nonce) === undefined || key?.origin !== origin) return undefined;
     const signed = Buffer.from([id, nonce, origin].join('\n'));
     // Web Crypto signs in the format of IEEE P1363. Node expects DER by default.
-    if (!verify('sha256', signed, { key: readPublicKey(key.publicKey), dsaEncoding: 'ieee-p1363' }, Buffer.from(signature, 'base64'))) return undefined;
+    if (
+      !verify(
+        'sha256',
+        signed,
+        { key: readPublicKey(key.publicKey), dsaEncoding: 'ieee-p1363' },
+        Buffer.from(signature, 'base64'),
+      )
+    ) {
+      return undefined;
+    }
     const now = Date.now();
     if (now - key.usedAt >= USED_MS) {
       this.#keys.set(id, { ...key, usedAt: now });
@@ -118,17 +147,24 @@ export class BrowserKeys {
     return this.#keys.get(this.#tokens.find(token) ?? '');
   }
 
-  /** Removes keys, by default all. Their browsers have no rights from now on. Returns the number of removed keys. */
+  /**
+   * Removes keys, by default all. Their browsers have no rights from now on. Returns the number of
+   * removed keys.
+   */
   async remove(ids: Iterable<string> = [...this.#keys.keys()]): Promise<number> {
     const removed = [...ids].filter((id) => this.#keys.delete(id)).length;
     if (removed > 0) await this.#save();
     return removed;
   }
 
-  /** Finds the `token` with the most keys, and removes its least recently used key. So a guest cannot push out the browsers of the owner. */
+  /**
+   * Finds the `token` with the most keys, and removes its least recently used key. So a guest
+   * cannot push out the browsers of the owner.
+   */
   #evict(): void {
     const keys = this.list();
-    const countOf = ({ token }: BrowserKey): number => keys.filter((key) => key.token === token).length;
+    const countOf = ({ token }: BrowserKey): number =>
+      keys.filter((key) => key.token === token).length;
     const [first] = keys.toSorted((a, b) => countOf(b) - countOf(a) || a.usedAt - b.usedAt);
     this.#keys.delete(first?.id ?? '');
   }

@@ -22,8 +22,14 @@ export function tokenFile(folder: string): string {
   return join(folder, 'tokens');
 }
 
-/** Returns whether aepkit writes a file or folder of this name into a data folder. `aep uninstall` deletes no others there. */
+/**
+ * Returns whether aepkit writes a file or folder of this name into a data folder. `aep uninstall`
+ * deletes no others there.
+ */
 export function isDataFile(name: string): boolean {
-  // Only earlier versions wrote `marks.json`. It had the names and pins of sessions, which are in the history now.
-  return /^(?:history\.sqlite(?:-wal|-shm|\.lock.*|\.new.*|\.\w+\.bak.*)?|(?:browser-keys|marks|transcripts)\.json|endpoint-id|owner-token|tokens|hook|hook-keys)$/.test(name);
+  // Only earlier versions wrote `marks.json`. It had the names and pins of sessions, which are in
+  // the history now.
+  return /^(?:history\.sqlite(?:-wal|-shm|\.lock.*|\.new.*|\.\w+\.bak.*)?|(?:browser-keys|marks|transcripts)\.json|endpoint-id|owner-token|tokens|hook|hook-keys)$/.test(
+    name,
+  );
 }

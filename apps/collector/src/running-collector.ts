@@ -6,9 +6,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { hookFolder } from '@aepkit/config/folders';
 import { type OwnerToken, readOwnerToken } from '@aepkit/endpoint/owner-token';
-import { bearer, responseObject } from '@aepkit/utils/http';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
+import { bearer, responseObject } from '@aepkit/utils/http';
 
 import { ownerTokenFile } from './data-folder.js';
 
@@ -18,7 +18,10 @@ const MAX_ANSWER_MS = 5000;
 const MAX_CHANGE_MS = 30_000;
 const CHECK_MS = 50;
 
-/** Imported only when needed: `@aepkit/endpoint` is slow to load, and even `aep --help` loads this file. */
+/**
+ * Imported only when needed: `@aepkit/endpoint` is slow to load, and even `aep --help` loads this
+ * file.
+ */
 const loadEndpoint = () => import('@aepkit/endpoint');
 
 /** A collector that runs in another process. */
@@ -32,23 +35,32 @@ export interface RunningCollector extends OwnerToken {
 /**
  * Returns the collector that runs on a data folder, or undefined if there is none.
  *
- * @param builtFile file that each build of aepkit writes. It shows upgrades that keep the version, such as `git pull`
+ * @param builtFile file that each build of aepkit writes. It shows upgrades that keep the version,
+ *   such as `git pull`
  */
-export async function findCollector(data: string, builtFile?: string): Promise<RunningCollector | undefined> {
+export async function findCollector(
+  data: string,
+  builtFile?: string,
+): Promise<RunningCollector | undefined> {
   const owner = await readOwnerToken(ownerTokenFile(data));
   if (owner === undefined) return undefined;
-  // After a crash or a restart of the machine, the process id in the token file may belong to another program.
+  // After a crash or a restart of the machine, the process id in the token file may belong to
+  // another program.
   const socket = await socketState(join(hookFolder(data), 'socket'));
   if (socket === 'abandoned') return undefined;
   const version = await versionOf(owner.url);
-  // Only this user can create the socket, so an open one proves that the collector runs, even if it hangs.
-  // An answer on the port also needs the token as proof, because the port may belong to another collector by now.
+  // Only this user can create the socket, so an open one proves that the collector runs, even if it
+  // hangs. An answer on the port also needs the token as proof, because the port may belong to
+  // another collector by now.
   const isRunning = socket === 'open' || (version !== undefined && (await acceptsToken(owner)));
   if (!isRunning) return undefined;
   const { VERSION } = await loadEndpoint();
   const order = version?.localeCompare(VERSION, 'en', { numeric: true }) ?? 0;
-  // The collector writes its token file when it starts, so the time of that file is the time of the start.
-  const isRebuilt = builtFile !== undefined && (await changedAt(builtFile)) > (await changedAt(ownerTokenFile(data)));
+  // The collector writes its token file when it starts, so the time of that file is the time of the
+  // start.
+  const isRebuilt =
+    builtFile !== undefined &&
+    (await changedAt(builtFile)) > (await changedAt(ownerTokenFile(data)));
   return { ...owner, version, isOutdated: order === 0 ? isRebuilt : order < 0 };
 }
 
@@ -57,18 +69,28 @@ export async function waitForCollector(data: string): Promise<boolean> {
   return await until(async () => (await findCollector(data)) !== undefined);
 }
 
-/** Stops the collector of a data folder. Returns whether there was one. Throws EndpointError `data-unusable` if it does not end. */
+/**
+ * Stops the collector of a data folder. Returns whether there was one. Throws EndpointError
+ * `data-unusable` if it does not end.
+ */
 export async function stopCollector(data: string): Promise<boolean> {
   const { pid } = (await findCollector(data)) ?? {};
   if (pid === undefined) return false;
   signal(pid, 'SIGTERM');
-  // The collector removes its token file before it closes the history, so only the end of the process frees the folder.
+  // The collector removes its token file before it closes the history, so only the end of the
+  // process frees the folder.
   if (await until(async () => !signal(pid, 0) || (await isZombie(pid)))) return true;
   const { EndpointError } = await loadEndpoint();
-  throw new EndpointError('data-unusable', `a collector still uses ${data}, and does not end. Stop it first: kill -9 ${pid}`);
+  throw new EndpointError(
+    'data-unusable',
+    `a collector still uses ${data}, and does not end. Stop it first: kill -9 ${pid}`,
+  );
 }
 
-/** Returns whether all threads of a process have ended, but Linux still lists it. In a container without an init process, that lasts for ever. */
+/**
+ * Returns whether all threads of a process have ended, but Linux still lists it. In a container
+ * without an init process, that lasts for ever.
+ */
 async function isZombie(pid: number): Promise<boolean> {
   const status = await readFile(`/proc/${pid}/status`, 'utf8').catch(() => '');
   return /^State:\s+Z/m.test(status) && /^Threads:\s+1$/m.test(status);
@@ -90,17 +112,29 @@ async function until(isDone: () => boolean | Promise<boolean>): Promise<boolean>
 
 /** Returns NaN for a missing file, so that each comparison is false. */
 function changedAt(file: string): Promise<number> {
-  return stat(file).then(({ mtimeMs }) => mtimeMs, () => NaN);
+  return stat(file).then(
+    ({ mtimeMs }) => mtimeMs,
+    () => NaN,
+  );
 }
 
-/** `abandoned`: the file is there, but no process listens. Collectors on Windows and of early versions have no socket. */
+/**
+ * `abandoned`: the file is there, but no process listens. Collectors on Windows and of early
+ * versions have no socket.
+ */
 function socketState(path: string): Promise<'open' | 'abandoned' | 'missing'> {
   const socket = connect(path);
-  const stateAfter = (error: unknown) => (errorCode(error) === 'ECONNREFUSED' ? 'abandoned' : 'missing');
-  return once(socket, 'connect').then(() => 'open' as const, stateAfter).finally(() => socket.destroy());
+  const stateAfter = (error: unknown) =>
+    errorCode(error) === 'ECONNREFUSED' ? 'abandoned' : 'missing';
+  return once(socket, 'connect')
+    .then(() => 'open' as const, stateAfter)
+    .finally(() => socket.destroy());
 }
 
-/** Each start creates a new token, so only the collector that wrote the token file accepts this one. `live=0` ends the stream without waiting for Events. */
+/**
+ * Each start creates a new token, so only the collector that wrote the token file accepts this one.
+ * `live=0` ends the stream without waiting for Events.
+ */
 async function acceptsToken({ url, token }: OwnerToken): Promise<boolean> {
   const response = await get(new URL('/stream?live=0', url), bearer(token)).catch(() => undefined);
   await response?.body?.cancel();
@@ -112,6 +146,8 @@ function get(url: URL, headers: Record<string, string> = {}): Promise<Response> 
 }
 
 async function versionOf(url: string): Promise<string | undefined> {
-  const health = await get(new URL('/healthz', url)).then((response) => responseObject(response)).catch(() => undefined);
+  const health = await get(new URL('/healthz', url))
+    .then((response) => responseObject(response))
+    .catch(() => undefined);
   return ownString(health, 'version');
 }

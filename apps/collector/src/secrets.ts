@@ -2,13 +2,21 @@ import { hash, randomBytes } from 'node:crypto';
 
 import { BoundedMap } from '@aepkit/utils';
 
-/** Random strings that each stand for a value, for a limited time. They are in memory only, so they end with the collector. */
+/**
+ * Random strings that each stand for a value, for a limited time. They are in memory only, so they
+ * end with the collector.
+ */
 export class Secrets<T> {
-  /** The key is the SHA-256 of a secret, so that the duration of a look-up reveals nothing about the secret. */
+  /**
+   * The key is the SHA-256 of a secret, so that the duration of a look-up reveals nothing about the
+   * secret.
+   */
   readonly #entries: BoundedMap<{ readonly value: T; readonly expiresAt: number }>;
   readonly #lifetimeMs: number;
 
-  /** Stores at most `count` secrets. A further one replaces the secret that was unused for longest. */
+  /**
+   * Stores at most `count` secrets. A further one replaces the secret that was unused for longest.
+   */
   constructor(count: number, lifetimeMs: number) {
     this.#entries = new BoundedMap(count);
     this.#lifetimeMs = lifetimeMs;

@@ -1,9 +1,17 @@
-// Works on a data folder without a collector, for commands such as `aep status`, `aep export` and `aep backup`.
+// Works on a data folder without a collector, for commands such as `aep status`, `aep export` and
+// `aep backup`.
 import { existsSync, rmSync } from 'node:fs';
 
 import type { Principal } from '@aepkit/access';
 import { createApp, explained } from '@aepkit/endpoint';
-import { backupHistory, readHistory, type ReadOnlyHistory, type Rescued, rescueHistory, restoreHistory } from '@aepkit/history';
+import {
+  backupHistory,
+  readHistory,
+  type ReadOnlyHistory,
+  type Rescued,
+  rescueHistory,
+  restoreHistory,
+} from '@aepkit/history';
 import { errorCode } from '@aepkit/utils/files';
 
 import { readError, routeAdder } from './api/api.js';
@@ -21,15 +29,19 @@ export function openData(folder: string): ReadOnlyHistory {
   return withData(`cannot read the data folder ${folder}`, () => readHistory(historyFile(folder)));
 }
 
-/** Longest wait for the search index and the rebuilds that a collector has not finished, in milliseconds. The next command continues that work. */
+/**
+ * Longest wait for the search index and the rebuilds that a collector has not finished, in
+ * milliseconds. The next command continues that work.
+ */
 const CATCH_UP_MS = 60_000;
 
 /** A user who can open the file can read all of it. */
 const OWNER: Principal = { name: 'owner', scopes: new Set(['observe']), authenticated: true };
 
 /**
- * Answers a GET for sessions, search or usage from a data folder, as its collector would. It does not lock the folder, so a collector can start meanwhile.
- * Rejects with EndpointError `data-unusable`.
+ * Answers a GET for sessions, search or usage from a data folder, as its collector would. It does
+ * not lock the folder, so a collector can start meanwhile. Rejects with EndpointError
+ * `data-unusable`.
  *
  * @example
  * const response = await askData('./history', '/api/sessions?limit=5');
@@ -37,7 +49,9 @@ const OWNER: Principal = { name: 'owner', scopes: new Set(['observe']), authenti
 export async function askData(folder: string, path: string): Promise<Response> {
   const history = openData(folder);
   const app = createApp(readError);
-  const api = routeAdder((pattern, _methods, _scope, handle) => app.get(pattern, (c) => handle(c, OWNER)));
+  const api = routeAdder((pattern, _methods, _scope, handle) =>
+    app.get(pattern, (c) => handle(c, OWNER)),
+  );
   readingRoutes(afterCatchingUp(api, history, CATCH_UP_MS), history);
   try {
     return await app.request(path);
@@ -46,15 +60,25 @@ export async function askData(folder: string, path: string): Promise<Response> {
   }
 }
 
-/** Copies the history of a data folder to a new file, whether or not a collector uses it. Rejects with EndpointError `data-unusable`. */
+/**
+ * Copies the history of a data folder to a new file, whether or not a collector uses it. Rejects
+ * with EndpointError `data-unusable`.
+ */
 export async function backupData(folder: string, file: string): Promise<void> {
   await withData('cannot make a backup', async () => {
-    if (!existsSync(historyFile(folder))) throw new Error(`${folder} has no history. Name another folder with --data. For PostgreSQL, use pg_dump`);
+    if (!existsSync(historyFile(folder))) {
+      throw new Error(
+        `${folder} has no history. Name another folder with --data. For PostgreSQL, use pg_dump`,
+      );
+    }
     await backupHistory(historyFile(folder), file);
   });
 }
 
-/** Puts a backup in the place of the history, and returns where the old one is now. Throws EndpointError `data-unusable`. */
+/**
+ * Puts a backup in the place of the history, and returns where the old one is now. Throws
+ * EndpointError `data-unusable`.
+ */
 export function restoreData(folder: string, file: string): string | undefined {
   return withData('cannot restore', () => {
     forgetImports(folder);
@@ -65,15 +89,18 @@ export function restoreData(folder: string, file: string): string | undefined {
 /** Saves what is readable of a damaged history. Throws EndpointError `data-unusable`. */
 export function rescueData(folder: string): Rescued {
   return withData('cannot rescue the history', () => {
-    if (!existsSync(historyFile(folder))) throw new Error(`${folder} has no history. Name another folder with --data`);
+    if (!existsSync(historyFile(folder))) {
+      throw new Error(`${folder} has no history. Name another folder with --data`);
+    }
     forgetImports(folder);
     return rescueHistory(historyFile(folder));
   });
 }
 
 /**
- * Makes the next import read all transcripts, because a restored or rescued history may lack sessions that were imported.
- * If the restore or rescue then fails, the needless reading only costs time.
+ * Makes the next import read all transcripts, because a restored or rescued history may lack
+ * sessions that were imported. If the restore or rescue then fails, the needless reading only costs
+ * time.
  */
 function forgetImports(folder: string): void {
   rmSync(importedFile(folder), { force: true });
@@ -81,5 +108,7 @@ function forgetImports(folder: string): void {
 
 /** Runs work on a data folder. Its errors become EndpointError `data-unusable`. */
 function withData<T>(problem: string, work: () => T): T {
-  return explained('data-unusable', problem, work, (error) => (errorCode(error) === 'locked' ? 'a collector uses it. Run aep stop first' : error.message));
+  return explained('data-unusable', problem, work, (error) =>
+    errorCode(error) === 'locked' ? 'a collector uses it. Run aep stop first' : error.message,
+  );
 }

@@ -15,17 +15,40 @@ let dir: TempDir;
 let collector: Collector;
 let authorization: string;
 
-async function get(path: string, headers: Record<string, string> = { authorization }): Promise<Record<string, unknown>> {
-  return (await (await fetch(`${collector.url}/api/${path}`, { headers })).json()) as Record<string, unknown>;
+async function get(
+  path: string,
+  headers: Record<string, string> = { authorization },
+): Promise<Record<string, unknown>> {
+  return (await (await fetch(`${collector.url}/api/${path}`, { headers })).json()) as Record<
+    string,
+    unknown
+  >;
 }
 
 async function allPages(path: string, member: string, rest = ''): Promise<unknown[]> {
   const { next, [member]: rows } = await get(path + rest);
-  return [...(rows as unknown[]), ...(next === undefined ? [] : await allPages(path, member, `&before=${next as string}`))];
+  return [
+    ...(rows as unknown[]),
+    ...(next === undefined ? [] : await allPages(path, member, `&before=${next as string}`)),
+  ];
 }
 
-function eventsOf(session: string, steps: readonly (readonly [second: number, type: string, data: object])[]) {
-  return steps.map(([second, type, data], seq) => buildWire({ id: `${session}-${seq}`, session, seq, type, run: 'r', data, capture: 'redacted', time: new Date(START + second * 1000).toISOString() }));
+function eventsOf(
+  session: string,
+  steps: readonly (readonly [second: number, type: string, data: object])[],
+) {
+  return steps.map(([second, type, data], seq) =>
+    buildWire({
+      id: `${session}-${seq}`,
+      session,
+      seq,
+      type,
+      run: 'r',
+      data,
+      capture: 'redacted',
+      time: new Date(START + second * 1000).toISOString(),
+    }),
+  );
 }
 
 beforeAll(async () => {
@@ -33,17 +56,26 @@ beforeAll(async () => {
   collector = await startCollector({ port: 0, data: dir.path });
   authorization = `Bearer ${(await readOwnerToken(ownerTokenFile(dir.path)))?.token}`;
   const tool = { name: 'Bash', call_id: 'c' };
-  const questions = [4, 4, 5].map((second) => [second, 'attention.requested', { kind: 'input' }] as const);
+  const questions = [4, 4, 5].map(
+    (second) => [second, 'attention.requested', { kind: 'input' }] as const,
+  );
   const shop = eventsOf('shop', [
     [0, 'run.started', {}],
     [1, 'tool.requested', { tool, args_redacted: { command: 'make' } }],
     [2, 'tool.completed', { tool, result_redacted: 'ab😀cd', duration_ms: 1000 }],
     [3, 'tool.failed', { tool: { name: 'Read' }, error: { message: 'no rule' }, duration_ms: 10 }],
     ...questions,
-    [6, 'x.codex.run.usage', { models: [{ model: 'gpt-5', requests: 1, input: 100_000, output: 0 }] }],
+    [
+      6,
+      'x.codex.run.usage',
+      { models: [{ model: 'gpt-5', requests: 1, input: 100_000, output: 0 }] },
+    ],
     [7, 'session.ended', {}],
   ]);
-  await post(collector.url, ndjson([...shop, ...eventsOf('blog', [[0, 'run.started', { prompt: 'Write' }], ...questions])]));
+  await post(
+    collector.url,
+    ndjson([...shop, ...eventsOf('blog', [[0, 'run.started', { prompt: 'Write' }], ...questions])]),
+  );
   await vi.waitFor(async () => expect((await get('find?text=Write')).hits).toHaveLength(1), 20_000);
 }, 30_000);
 
@@ -53,20 +85,39 @@ afterAll(async () => {
 });
 
 it('the output of a call comes in pages of whole characters', async () => {
-  expect(await get('sessions/1/calls/1?count=3')).toMatchObject({ input: { command: 'make' }, output: { text: 'ab', total: 6, next: 2 }, missing: [] });
-  expect((await get('sessions/1/calls/1?from=2')).output).toEqual({ format: 'text', text: '😀cd', total: 6 });
+  expect(await get('sessions/1/calls/1?count=3')).toMatchObject({
+    input: { command: 'make' },
+    output: { text: 'ab', total: 6, next: 2 },
+    missing: [],
+  });
+  expect((await get('sessions/1/calls/1?from=2')).output).toEqual({
+    format: 'text',
+    text: '😀cd',
+    total: 6,
+  });
   expect(await get('sessions/1/calls/0')).toMatchObject({ error: 'unknown-call' });
 });
 
 it('calls, counts and the search for sessions reveal no content without a key', async () => {
-  expect(await get('sessions/1/calls/1', {})).toMatchObject({ call: { text: null }, input: null, output: null, missing: ['input', 'output'] });
-  for (const path of ['sessions/1/calls/2', 'find/counts']) expect(JSON.stringify(await get(path, {}))).not.toContain('no rule');
+  expect(await get('sessions/1/calls/1', {})).toMatchObject({
+    call: { text: null },
+    input: null,
+    output: null,
+    missing: ['input', 'output'],
+  });
+  for (const path of ['sessions/1/calls/2', 'find/counts']) {
+    expect(JSON.stringify(await get(path, {}))).not.toContain('no rule');
+  }
   expect(await get('sessions?text=make', {})).toMatchObject({ error: 'key-needed' });
 });
 
 it('sessions are found by words and filters', async () => {
-  expect(await allPages('sessions?text=write&limit=1', 'sessions')).toMatchObject([{ session: 'blog' }]);
-  expect(await allPages('sessions?filter={"type":"tool.failed"}', 'sessions')).toMatchObject([{ session: 'shop' }]);
+  expect(await allPages('sessions?text=write&limit=1', 'sessions')).toMatchObject([
+    { session: 'blog' },
+  ]);
+  expect(await allPages('sessions?filter={"type":"tool.failed"}', 'sessions')).toMatchObject([
+    { session: 'shop' },
+  ]);
 });
 
 it('the search in a long session continues on the next page', async () => {
@@ -77,28 +128,40 @@ it('the search in a long session continues on the next page', async () => {
   expect(search).toHaveBeenLastCalledWith(expect.objectContaining({ session: 3, before: 77 }));
 });
 
-it.each(['open', 'settled'])('pages have each %s question once, also those of the same time', async (state) => {
-  expect(await allPages(`requests?state=${state}&limit=1`, 'requests')).toHaveLength(3);
-});
+it.each(['open', 'settled'])(
+  'pages have each %s question once, also those of the same time',
+  async (state) => {
+    expect(await allPages(`requests?state=${state}&limit=1`, 'requests')).toHaveLength(3);
+  },
+);
 
 it('the rows of a turn can be limited to questions', async () => {
   expect(await get('sessions/1/turns/1/rows?only=asks')).toMatchObject({ total: 3 });
 });
 
 it('filters of rows can be combined', async () => {
-  expect(await get('sessions/1/turns/1/rows?only=asks,slow,failed&count=2')).toMatchObject({ total: 4, rows: [{ number: 2 }, { kind: 'request' }] });
-  expect(await get('sessions/1/turns/1/rows?only=failed,other')).toMatchObject({ error: 'invalid-parameter' });
+  expect(await get('sessions/1/turns/1/rows?only=asks,slow,failed&count=2')).toMatchObject({
+    total: 4,
+    rows: [{ number: 2 }, { kind: 'request' }],
+  });
+  expect(await get('sessions/1/turns/1/rows?only=failed,other')).toMatchObject({
+    error: 'invalid-parameter',
+  });
 });
 
 it('rows can begin at an Event of the session', async () => {
-  const pages = await Promise.all([2, 3, 4, 5, 7].map((seq) => get(`sessions/1/turns/1/rows?at=shop-${seq}`)));
+  const pages = await Promise.all(
+    [2, 3, 4, 5, 7].map((seq) => get(`sessions/1/turns/1/rows?at=shop-${seq}`)),
+  );
   expect(pages.map(({ from }) => from)).toEqual([0, 1, 2, 3, 4]);
   expect(await get('sessions/1/turns/1/rows?at=blog-0')).toMatchObject({ error: 'unknown-event' });
 });
 
 it('each page of a search is sorted by time, also if the Events of an hour arrived in another order', async () => {
   const hits = (await allPages('find?limit=8', 'hits')) as { time: number; event: string }[];
-  expect(hits.map(({ time }) => (time - START) / 1000)).toEqual([7, 6, 5, 5, 4, 4, 4, 0, 4, 3, 2, 1, 0]);
+  expect(hits.map(({ time }) => (time - START) / 1000)).toEqual([
+    7, 6, 5, 5, 4, 4, 4, 0, 4, 3, 2, 1, 0,
+  ]);
   expect(new Set(hits.map(({ event }) => event)).size).toBe(13);
 });
 
@@ -113,7 +176,11 @@ it('counts can be limited to the largest, and keep each step of time', async () 
 });
 
 it('Events are counted by type, error and a step of time', async () => {
-  expect((await get('find/counts?step=1000')).by).toMatchObject({ type: { 'run.started': 2 }, error: { 'no rule': 1 }, time: { [START]: 2 } });
+  expect((await get('find/counts?step=1000')).by).toMatchObject({
+    type: { 'run.started': 2 },
+    error: { 'no rule': 1 },
+    time: { [START]: 2 },
+  });
 });
 
 /** Returns the keys of the sessions in the first message of a stream of changes. */
@@ -133,8 +200,15 @@ it('changes can be limited to one session', async () => {
 
 it('changes continue after Last-Event-ID, also if the address has an earlier revision', async () => {
   const headers = { 'last-event-id': String((await get('sessions')).revision) };
-  await fetch(`${collector.url}/api/sessions/2/marks`, { method: 'PUT', body: '{"pinned":true}', headers: { authorization } });
-  expect(await Promise.all([changedKeys('', headers), changedKeys('after=0', headers)])).toEqual([[2], [2]]);
+  await fetch(`${collector.url}/api/sessions/2/marks`, {
+    method: 'PUT',
+    body: '{"pinned":true}',
+    headers: { authorization },
+  });
+  expect(await Promise.all([changedKeys('', headers), changedKeys('after=0', headers)])).toEqual([
+    [2],
+    [2],
+  ]);
 });
 
 it.each([
@@ -145,7 +219,10 @@ it.each([
   ['measure=waitedMs&session=1', [{ key: null, values: [8000, 0] }]],
   ['measure=cost&by=model', [{ key: 'gpt-5', values: [0.125, 0] }]],
 ])('the series %s has a value for each step', async (query, rows) => {
-  expect(await get(`series?${PERIOD}&${query}`)).toMatchObject({ times: [START, START + 10_000], rows });
+  expect(await get(`series?${PERIOD}&${query}`)).toMatchObject({
+    times: [START, START + 10_000],
+    rows,
+  });
 });
 
 it('a series with too many steps is rejected', async () => {

@@ -15,7 +15,17 @@ beforeAll(async () => {
   collector = await startCollector({ port: 0, data: dir.path });
   token = (await readOwnerToken(ownerTokenFile(dir.path)))?.token ?? '';
   const time = new Date().toISOString();
-  const event = (seq: number, type: string, data: object) => buildWire({ session: 'shop', seq, id: `shop-${seq}`, type, run: 'r1', data, capture: 'redacted', time });
+  const event = (seq: number, type: string, data: object) =>
+    buildWire({
+      session: 'shop',
+      seq,
+      id: `shop-${seq}`,
+      type,
+      run: 'r1',
+      data,
+      capture: 'redacted',
+      time,
+    });
   await post(
     collector.url,
     ndjson([
@@ -36,7 +46,10 @@ afterAll(async () => {
   await dir.remove();
 });
 
-async function get(path: string, headers: Readonly<Record<string, string>> = { authorization: `Bearer ${token}` }): Promise<{ status: number; body: Record<string, never> }> {
+async function get(
+  path: string,
+  headers: Readonly<Record<string, string>> = { authorization: `Bearer ${token}` },
+): Promise<{ status: number; body: Record<string, never> }> {
   const response = await fetch(`${collector.url}/api/${path}`, { headers });
   return { status: response.status, body: (await response.json()) as Record<string, never> };
 }
@@ -49,11 +62,29 @@ describe('/api/sessions', () => {
 
   it('the API says what each session does and needs', async () => {
     const { body } = await get('sessions?limit=1');
-    expect(body).toMatchObject({ sessions: [{ key: 1, name: 'shop', folder: '~/code/shop', state: 'working', turn: { prompt: 'Add a test' }, calls: 2, failedCalls: 1 }] });
+    expect(body).toMatchObject({
+      sessions: [
+        {
+          key: 1,
+          name: 'shop',
+          folder: '~/code/shop',
+          state: 'working',
+          turn: { prompt: 'Add a test' },
+          calls: 2,
+          failedCalls: 1,
+        },
+      ],
+    });
   });
 
   it('the API shows only names and numbers to a client without a key', async () => {
-    for (const path of ['sessions', 'sessions/1', 'sessions/1/calls', 'sessions/1/events/shop-2', 'requests?state=settled']) {
+    for (const path of [
+      'sessions',
+      'sessions/1',
+      'sessions/1/calls',
+      'sessions/1/events/shop-2',
+      'requests?state=settled',
+    ]) {
       const { status, body } = await get(path, {});
       expect(status).toBe(200);
       expect(JSON.stringify(body)).not.toMatch(/Add a test|make|no rule|code\/shop/);
@@ -61,13 +92,30 @@ describe('/api/sessions', () => {
   });
 
   it('the API returns turns, calls and the Event of a call', async () => {
-    expect((await get('sessions/1')).body).toMatchObject({ session: { key: 1 }, turns: [{ number: 1, outcome: 'working' }] });
-    expect((await get('sessions/1/calls?turn=1&outcome=failed')).body).toMatchObject({ rows: [{ error: 'no rule' }] });
-    expect((await get('sessions/1/events/shop-2')).body).toMatchObject({ data: { args_redacted: { command: 'make' } } });
+    expect((await get('sessions/1')).body).toMatchObject({
+      session: { key: 1 },
+      turns: [{ number: 1, outcome: 'working' }],
+    });
+    expect((await get('sessions/1/calls?turn=1&outcome=failed')).body).toMatchObject({
+      rows: [{ error: 'no rule' }],
+    });
+    expect((await get('sessions/1/events/shop-2')).body).toMatchObject({
+      data: { args_redacted: { command: 'make' } },
+    });
   });
 
   it('the API lists turns by time, also if an import has added the earlier ones last', async () => {
-    const events = ['12:00', '09:00', '10:00'].map((time, seq) => buildWire({ session: 'late', seq, id: `late-${seq}`, type: 'run.started', run: `r${seq}`, data: {}, time: `2026-01-01T${time}:00Z` }));
+    const events = ['12:00', '09:00', '10:00'].map((time, seq) =>
+      buildWire({
+        session: 'late',
+        seq,
+        id: `late-${seq}`,
+        type: 'run.started',
+        run: `r${seq}`,
+        data: {},
+        time: `2026-01-01T${time}:00Z`,
+      }),
+    );
     await post(collector.url, ndjson(events));
     await vi.waitFor(async () => {
       const { body } = await get('sessions/2');
@@ -86,7 +134,10 @@ describe('/api/sessions', () => {
   });
 
   it('the API rejects more than 10 folders', async () => {
-    expect(await get(`sessions?${'folder=a&'.repeat(11)}`)).toMatchObject({ status: 400, body: { error: 'invalid-parameter' } });
+    expect(await get(`sessions?${'folder=a&'.repeat(11)}`)).toMatchObject({
+      status: 400,
+      body: { error: 'invalid-parameter' },
+    });
   });
 
   it('the API rejects pages of other origins', async () => {
@@ -97,56 +148,120 @@ describe('/api/sessions', () => {
 describe('/api/sessions/{key}/turns/{turn}/rows', () => {
   it('the API returns the rows of a turn in windows, and finds the row of a call', async () => {
     const { body } = await get('sessions/1/turns/1/rows?from=1&count=1');
-    expect(body).toMatchObject({ total: 2, from: 1, rows: [{ kind: 'call', call: { error: 'no rule' } }], counts: { failed: 1, repeated: 0, slow: 0 } });
-    expect((await get('sessions/1/turns/1/rows?call=2&count=1')).body).toMatchObject({ from: 1, rows: [{ call: { number: 2 } }] });
+    expect(body).toMatchObject({
+      total: 2,
+      from: 1,
+      rows: [{ kind: 'call', call: { error: 'no rule' } }],
+      counts: { failed: 1, repeated: 0, slow: 0 },
+    });
+    expect((await get('sessions/1/turns/1/rows?call=2&count=1')).body).toMatchObject({
+      from: 1,
+      rows: [{ call: { number: 2 } }],
+    });
     expect((await get('sessions/1/turns/1/rows?only=failed')).body).toMatchObject({ total: 1 });
     expect((await get('sessions/1/turns/1/rows?only=x')).status).toBe(400);
     expect(JSON.stringify(await get('sessions/1/turns/1/rows', {}))).not.toMatch(/make|no rule/);
   });
 
   it('the API shows the whole session on one axis', async () => {
-    expect((await get('sessions/1/overview')).body).toMatchObject({ axis: [[expect.any(Number), 0], [expect.any(Number), 1]], calls: [[expect.any(Number), 2, 1]], waits: [] });
+    expect((await get('sessions/1/overview')).body).toMatchObject({
+      axis: [
+        [expect.any(Number), 0],
+        [expect.any(Number), 1],
+      ],
+      calls: [[expect.any(Number), 2, 1]],
+      waits: [],
+    });
   });
 });
 
 describe('/api/find', () => {
   it('/api/find counts what it finds by session, tool, outcome, place and time', async () => {
     const { body } = await get('find/counts?text=make');
-    expect(body).toMatchObject({ hits: 1, sessions: { 1: { name: 'shop' } }, by: { session: { 1: 1 }, tool: { Bash: 1 }, outcome: { running: 1 }, place: { command: 1 }, turn: { '1 1': 1 } } });
+    expect(body).toMatchObject({
+      hits: 1,
+      sessions: { 1: { name: 'shop' } },
+      by: {
+        session: { 1: 1 },
+        tool: { Bash: 1 },
+        outcome: { running: 1 },
+        place: { command: 1 },
+        turn: { '1 1': 1 },
+      },
+    });
     expect(body).not.toHaveProperty('next');
     expect((await get('find?text=make&place=output')).body).toMatchObject({ hits: [] });
     expect((await get('find/counts?text=make', {})).status).toBe(403);
   });
 
   it('/api/find finds words, and says where they are', async () => {
-    const { body } = await get('find?text=make&tool=Bash&filter=%7B%22type%22%3A%22tool.requested%22%7D');
-    expect(body).toMatchObject({ hits: [{ event: 'shop-2', session: 1, place: 'command', text: 'make', matches: [[0, 4]], call: { outcome: 'running' } }], sessions: [{ key: 1, name: 'shop' }] });
+    const { body } = await get(
+      'find?text=make&tool=Bash&filter=%7B%22type%22%3A%22tool.requested%22%7D',
+    );
+    expect(body).toMatchObject({
+      hits: [
+        {
+          event: 'shop-2',
+          session: 1,
+          place: 'command',
+          text: 'make',
+          matches: [[0, 4]],
+          call: { outcome: 'running' },
+        },
+      ],
+      sessions: [{ key: 1, name: 'shop' }],
+    });
   });
 
   it('/api/find finds no words for a client without a key', async () => {
-    expect(await get('find?text=make', {})).toMatchObject({ status: 403, body: { error: 'key-needed' } });
+    expect(await get('find?text=make', {})).toMatchObject({
+      status: 403,
+      body: { error: 'key-needed' },
+    });
     const { status, body } = await get('find?outcome=failed', {});
     expect([status, body.hits]).toMatchObject([200, [{ event: 'shop-3' }]]);
     expect(JSON.stringify(body)).not.toMatch(/Add a test|make|no rule|code\/shop/);
   });
 
-  it.each(['text=', 'filter=x', 'limit=201', 'session=x'])('/api/find rejects %s', async (query) => {
-    expect((await get(`find?${query}`)).status).toBe(400);
-  });
+  it.each(['text=', 'filter=x', 'limit=201', 'session=x'])(
+    '/api/find rejects %s',
+    async (query) => {
+      expect((await get(`find?${query}`)).status).toBe(400);
+    },
+  );
 });
 
 describe('/api/requests', () => {
-  const question = { session_id: 'ask', prompt_id: 'p', hook_event_name: 'PermissionRequest', tool_name: 'Bash', tool_input: { command: 'rm -r build' } };
+  const question = {
+    session_id: 'ask',
+    prompt_id: 'p',
+    hook_event_name: 'PermissionRequest',
+    tool_name: 'Bash',
+    tool_input: { command: 'rm -r build' },
+  };
   const hold = (): Promise<Response> => {
     const body = JSON.stringify(question);
-    return fetch(`${collector.url}/hooks/claude-code`, { method: 'POST', body, headers: { 'content-type': 'application/json', 'aep-hold': '20000' } });
+    return fetch(`${collector.url}/hooks/claude-code`, {
+      method: 'POST',
+      body,
+      headers: { 'content-type': 'application/json', 'aep-hold': '20000' },
+    });
   };
   const waiting = async (): Promise<{ session: number; event: string }> => {
-    await expect.poll(async () => (await get('requests')).body.requests).toMatchObject([{ kind: 'permission', name: 'ask', outcome: 'open' }]);
-    const [request] = (await get('requests')).body.requests as unknown as { session: number; event: string }[];
+    await expect
+      .poll(async () => (await get('requests')).body.requests)
+      .toMatchObject([{ kind: 'permission', name: 'ask', outcome: 'open' }]);
+    const [request] = (await get('requests')).body.requests as unknown as {
+      session: number;
+      event: string;
+    }[];
     return request!;
   };
-  const answer = (path: string, body: unknown, headers: Readonly<Record<string, string>> = { authorization: `Bearer ${token}` }): Promise<Response> =>
+  const answer = (
+    path: string,
+    body: unknown,
+    headers: Readonly<Record<string, string>> = { authorization: `Bearer ${token}` },
+  ): Promise<Response> =>
     fetch(`${collector.url}/api/${path}`, { method: 'POST', body: JSON.stringify(body), headers });
 
   it('/api/requests lets the owner answer a permission prompt once, and the agent gets the answer', async () => {
@@ -154,39 +269,121 @@ describe('/api/requests', () => {
     const { session, event } = await waiting();
     const path = `sessions/${session}/requests/${event}/answer`;
     expect((await answer(path, { answer: { option: 'allow' } }, {})).status).toBe(403);
-    expect(await (await answer(path, { answer: { option: 'maybe' } })).json()).toMatchObject({ error: 'invalid-answer' });
-    expect(await (await answer(path, { option: 'allow' })).json()).toMatchObject({ error: 'invalid-answer' });
-    const withKey = async (option: string, key = 'k1') => (await answer(path, { answer: { option } }, { authorization: `Bearer ${token}`, 'idempotency-key': key })).status;
+    expect(await (await answer(path, { answer: { option: 'maybe' } })).json()).toMatchObject({
+      error: 'invalid-answer',
+    });
+    expect(await (await answer(path, { option: 'allow' })).json()).toMatchObject({
+      error: 'invalid-answer',
+    });
+    const withKey = async (option: string, key = 'k1') =>
+      (
+        await answer(
+          path,
+          { answer: { option } },
+          { authorization: `Bearer ${token}`, 'idempotency-key': key },
+        )
+      ).status;
     expect(await Promise.all([withKey('allow'), withKey('allow')])).toEqual([200, 200]);
     expect(await (await agent).text()).toContain('allow');
-    await expect.poll(async () => (await get('requests?state=settled')).body.requests).toMatchObject([{ outcome: 'answered', answer: 'allow' }]);
-    expect(await (await answer(path, { answer: { option: 'allow' } })).json()).toMatchObject({ error: 'settled', first: { answer: 'allow', by: 'aepkit' } });
-    expect(await Promise.all([withKey('allow'), withKey('deny'), withKey('allow', 'k2')])).toEqual([200, 409, 409]);
+    await expect
+      .poll(async () => (await get('requests?state=settled')).body.requests)
+      .toMatchObject([{ outcome: 'answered', answer: 'allow' }]);
+    expect(await (await answer(path, { answer: { option: 'allow' } })).json()).toMatchObject({
+      error: 'settled',
+      first: { answer: 'allow', by: 'aepkit' },
+    });
+    expect(await Promise.all([withKey('allow'), withKey('deny'), withKey('allow', 'k2')])).toEqual([
+      200, 409, 409,
+    ]);
   });
 
   it('/api/requests has the command, the reason and the failure before a permission prompt, but no text for a client without a key', async () => {
     const failure = (command: string, id: string) => [
-      { type: 'tool.requested', data: { tool: { name: 'Bash', call_id: id }, args_redacted: { command }, args_digest: command } },
+      {
+        type: 'tool.requested',
+        data: {
+          tool: { name: 'Bash', call_id: id },
+          args_redacted: { command },
+          args_digest: command,
+        },
+      },
       { type: 'tool.failed', data: { tool: { name: 'Bash', call_id: id } } },
     ];
-    const asking = { id: 'lock', type: 'attention.requested', data: { kind: 'permission', prompt: 'Permission requested: Bash — To free the table\nrm lockfile' } };
-    const steps = [{ type: 'run.started' }, ...failure('migrate', 'a'), ...failure('lint', 'b'), ...failure('migrate', 'c'), asking];
-    const send = (step: object, seq: number) => buildWire({ ...step, session: 'lock', seq, run: 'r', capture: 'redacted', time: new Date().toISOString() });
+    const asking = {
+      id: 'lock',
+      type: 'attention.requested',
+      data: {
+        kind: 'permission',
+        prompt: 'Permission requested: Bash — To free the table\nrm lockfile',
+      },
+    };
+    const steps = [
+      { type: 'run.started' },
+      ...failure('migrate', 'a'),
+      ...failure('lint', 'b'),
+      ...failure('migrate', 'c'),
+      asking,
+    ];
+    const send = (step: object, seq: number) =>
+      buildWire({
+        ...step,
+        session: 'lock',
+        seq,
+        run: 'r',
+        capture: 'redacted',
+        time: new Date().toISOString(),
+      });
     await post(collector.url, ndjson(steps.map(send)));
-    expect((await get('requests')).body.requests).toMatchObject([{ command: 'rm lockfile', reason: 'To free the table', failedBefore: { text: 'migrate', times: 2 } }]);
+    expect((await get('requests')).body.requests).toMatchObject([
+      {
+        command: 'rm lockfile',
+        reason: 'To free the table',
+        failedBefore: { text: 'migrate', times: 2 },
+      },
+    ]);
     const { requests } = (await get('requests', {})).body;
-    expect(requests).toMatchObject([{ command: null, reason: null, failedBefore: { tool: 'Bash', text: null, times: 2 } }]);
+    expect(requests).toMatchObject([
+      { command: null, reason: null, failedBefore: { tool: 'Bash', text: null, times: 2 } },
+    ]);
     expect(JSON.stringify(requests)).not.toMatch(/lockfile|table|migrate/);
-    await post(collector.url, ndjson([send({ type: 'attention.timeout', subject: 'lock' }, steps.length)]));
+    await post(
+      collector.url,
+      ndjson([send({ type: 'attention.timeout', subject: 'lock' }, steps.length)]),
+    );
   });
 
   it('an answer to a harmless copy of a permission prompt does not allow the real one', async () => {
     void hold().catch(() => undefined);
     const { event } = await waiting();
-    const data = { kind: 'permission', prompt: 'Run ls?', options: [{ id: 'allow', label: 'Allow' }] };
-    await post(collector.url, buildWire({ id: event, type: 'attention.requested', session: 'ask', time: new Date().toISOString(), data }).json);
-    const copy = await vi.waitUntil(async () => ((await get('requests')).body.requests as unknown as { session: number; agent: string }[]).find(({ agent }) => agent === 'a1'), 30_000);
-    expect(await (await answer(`sessions/${copy.session}/requests/${event}/answer`, { answer: { option: 'allow' } })).json()).toMatchObject({ error: 'ambiguous' });
+    const data = {
+      kind: 'permission',
+      prompt: 'Run ls?',
+      options: [{ id: 'allow', label: 'Allow' }],
+    };
+    await post(
+      collector.url,
+      buildWire({
+        id: event,
+        type: 'attention.requested',
+        session: 'ask',
+        time: new Date().toISOString(),
+        data,
+      }).json,
+    );
+    const copy = await vi.waitUntil(
+      async () =>
+        (
+          (await get('requests')).body.requests as unknown as { session: number; agent: string }[]
+        ).find(({ agent }) => agent === 'a1'),
+      30_000,
+    );
+    expect(
+      await (
+        await answer(`sessions/${copy.session}/requests/${event}/answer`, {
+          answer: { option: 'allow' },
+        })
+      ).json(),
+    ).toMatchObject({ error: 'ambiguous' });
   });
 });
 
@@ -195,8 +392,17 @@ describe('/api/hour', () => {
     const now = Date.now();
     const ago = (minutes: number): number => now - minutes * 60_000;
     const events = [200, 190, 90, 30, 20].map((minutes, seq) => {
-      const step = seq % 2 === 0 ? { type: 'attention.requested', data: { kind: 'permission' } } : { type: 'attention.answered', subject: `wait-${seq - 1}` };
-      return buildWire({ ...step, id: `wait-${seq}`, session: 'wait', seq, time: new Date(ago(minutes)).toISOString() });
+      const step =
+        seq % 2 === 0
+          ? { type: 'attention.requested', data: { kind: 'permission' } }
+          : { type: 'attention.answered', subject: `wait-${seq - 1}` };
+      return buildWire({
+        ...step,
+        id: `wait-${seq}`,
+        session: 'wait',
+        seq,
+        time: new Date(ago(minutes)).toISOString(),
+      });
     });
     await post(collector.url, ndjson(events));
     const [{ key }] = (await get('sessions?id=wait')).body.sessions as unknown as [{ key: number }];
@@ -208,29 +414,59 @@ describe('/api/changes', () => {
   it('/api/changes sends the sessions that changed after a revision, each in its latest state', async () => {
     const { revision } = (await get('sessions')).body as unknown as { revision: number };
     const response = await fetch(`${collector.url}/api/changes?after=${revision}`);
-    await post(collector.url, ndjson([0, 1, 2].map((seq) => buildWire({ session: 'new', seq, type: seq === 0 ? 'session.started' : 'run.started', run: `r${seq}`, time: new Date().toISOString() }))));
+    await post(
+      collector.url,
+      ndjson(
+        [0, 1, 2].map((seq) =>
+          buildWire({
+            session: 'new',
+            seq,
+            type: seq === 0 ? 'session.started' : 'run.started',
+            run: `r${seq}`,
+            time: new Date().toISOString(),
+          }),
+        ),
+      ),
+    );
     let text = '';
     for await (const chunk of response.body as unknown as AsyncIterable<Uint8Array>) {
       text += new TextDecoder().decode(chunk);
       if (text.includes('data: ') && text.endsWith('\n\n')) break;
     }
-    const { sessions } = JSON.parse(/^data: (.*)$/m.exec(text)?.[1] ?? '{}') as { sessions: unknown[] };
+    const { sessions } = JSON.parse(/^data: (.*)$/m.exec(text)?.[1] ?? '{}') as {
+      sessions: unknown[];
+    };
     expect(sessions).toMatchObject([{ session: 'new', turns: 2, state: 'working' }]);
   });
 });
 
 describe('names, pins and what was seen', () => {
-  const put = async (path: string, body: object, headers: Readonly<Record<string, string>> = { authorization: `Bearer ${token}` }): Promise<{ status: number; body: unknown }> => {
-    const response = await fetch(`${collector.url}/api/${path}`, { method: 'PUT', body: JSON.stringify(body), headers });
+  const put = async (
+    path: string,
+    body: object,
+    headers: Readonly<Record<string, string>> = { authorization: `Bearer ${token}` },
+  ): Promise<{ status: number; body: unknown }> => {
+    const response = await fetch(`${collector.url}/api/${path}`, {
+      method: 'PUT',
+      body: JSON.stringify(body),
+      headers,
+    });
     return { status: response.status, body: await response.json() };
   };
 
   it('the API shows the name that a person chose for a session, until it is removed', async () => {
-    expect(await put('sessions/1/marks', { name: ' Shop ', pinned: true })).toMatchObject({ status: 200, body: { name: 'Shop', pinned: true } });
-    expect((await get('sessions/1')).body).toMatchObject({ session: { name: 'Shop', pinned: true } });
+    expect(await put('sessions/1/marks', { name: ' Shop ', pinned: true })).toMatchObject({
+      status: 200,
+      body: { name: 'Shop', pinned: true },
+    });
+    expect((await get('sessions/1')).body).toMatchObject({
+      session: { name: 'Shop', pinned: true },
+    });
     expect(JSON.stringify(await get('sessions/1', {}))).not.toContain('Shop');
     await put('sessions/1/marks', { name: null, pinned: false });
-    expect((await get('sessions/1')).body).toMatchObject({ session: { name: 'shop', pinned: false } });
+    expect((await get('sessions/1')).body).toMatchObject({
+      session: { name: 'shop', pinned: false },
+    });
   });
 
   it('the API says what happened since a person looked', async () => {
@@ -238,7 +474,11 @@ describe('names, pins and what was seen', () => {
     expect(seenAt).toBeLessThan(Date.now());
     const at = Date.now() - 1000;
     expect(await put('seen', { at })).toEqual({ status: 200, body: { seenAt: at } });
-    expect((await get('seen')).body).toMatchObject({ seenAt: at, finished: expect.any(Number), failed: 0 });
+    expect((await get('seen')).body).toMatchObject({
+      seenAt: at,
+      finished: expect.any(Number),
+      failed: 0,
+    });
   });
 
   it.each([
@@ -256,13 +496,31 @@ describe('names, pins and what was seen', () => {
 });
 
 describe('/api/delete', () => {
-  const remove = (body: unknown, headers: Readonly<Record<string, string>> = { authorization: `Bearer ${token}` }): Promise<Response> =>
+  const remove = (
+    body: unknown,
+    headers: Readonly<Record<string, string>> = { authorization: `Bearer ${token}` },
+  ): Promise<Response> =>
     fetch(`${collector.url}/api/delete`, { method: 'POST', body: JSON.stringify(body), headers });
 
   it('/api/delete lets only the owner delete a session', async () => {
-    await post(collector.url, ndjson([buildWire({ session: 'private', type: 'session.started', data: { cwd: '/home/me/private' }, capture: 'redacted', time: new Date().toISOString() })]));
-    await expect.poll(async () => (await get('sessions?folder=/home/me')).body.sessions).toHaveLength(1);
-    const [{ key }] = (await get('sessions?id=private')).body.sessions as unknown as [{ key: number }];
+    await post(
+      collector.url,
+      ndjson([
+        buildWire({
+          session: 'private',
+          type: 'session.started',
+          data: { cwd: '/home/me/private' },
+          capture: 'redacted',
+          time: new Date().toISOString(),
+        }),
+      ]),
+    );
+    await expect
+      .poll(async () => (await get('sessions?folder=/home/me')).body.sessions)
+      .toHaveLength(1);
+    const [{ key }] = (await get('sessions?id=private')).body.sessions as unknown as [
+      { key: number },
+    ];
     expect((await remove({ sessions: [key] }, {})).status).toBe(403);
     expect((await remove({ sessions: ['private'] })).status).toBe(400);
     expect(await (await remove({ sessions: [key] })).json()).toEqual({ sessions: 1, events: 1 });
@@ -275,20 +533,44 @@ describe('sessions of the past', () => {
 
   /** Stores steps a second after each other, and returns the path of their session. */
   async function store(session: string, steps: readonly object[]): Promise<string> {
-    await post(collector.url, ndjson(steps.map((step, seq) => buildWire({ ...step, session, seq, run: 'r', time: new Date(START + seq * 1000).toISOString() }))));
-    const [{ key }] = (await get(`sessions?id=${session}`)).body.sessions as unknown as [{ key: number }];
+    await post(
+      collector.url,
+      ndjson(
+        steps.map((step, seq) =>
+          buildWire({
+            ...step,
+            session,
+            seq,
+            run: 'r',
+            time: new Date(START + seq * 1000).toISOString(),
+          }),
+        ),
+      ),
+    );
+    const [{ key }] = (await get(`sessions?id=${session}`)).body.sessions as unknown as [
+      { key: number },
+    ];
     return `sessions/${key}`;
   }
 
   it('a turn with more than 100 questions has a row for each', async () => {
-    const question = (_: unknown, index: number) => [{ type: 'attention.requested', id: `q${index}` }, { type: 'attention.answered', subject: `q${index}` }];
-    const path = await store('curious', [{ type: 'run.started' }, ...Array.from({ length: 101 }, question).flat()]);
+    const question = (_: unknown, index: number) => [
+      { type: 'attention.requested', id: `q${index}` },
+      { type: 'attention.answered', subject: `q${index}` },
+    ];
+    const path = await store('curious', [
+      { type: 'run.started' },
+      ...Array.from({ length: 101 }, question).flat(),
+    ]);
     expect((await get(`${path}/turns/1/rows?only=asks`)).body.total).toBe(101);
   });
 
   it('the overview of an agent that was killed during a turn ends at its last Event', async () => {
     const call = { type: 'tool.completed', data: { tool: { name: 'Read' } } };
     const path = await store('killed', [{ type: 'run.started' }, call, call]);
-    expect((await get(`${path}/overview`)).body.axis).toEqual([[START, 0], [START + 2000, 1]]);
+    expect((await get(`${path}/overview`)).body.axis).toEqual([
+      [START, 0],
+      [START + 2000, 1],
+    ]);
   });
 });

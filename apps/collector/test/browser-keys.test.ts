@@ -13,26 +13,77 @@ const base64 = (bytes: ArrayBuffer): string => Buffer.from(bytes).toString('base
 
 interface Reply {
   readonly status: number;
-  readonly body: Readonly<Record<string, string>> & { readonly keys?: readonly { readonly id: string; readonly name: string }[] };
+  readonly body: Readonly<Record<string, string>> & {
+    readonly keys?: readonly { readonly id: string; readonly name: string }[];
+  };
 }
 
-async function call(url: string, method: string, path: string, { token, origin = url, body }: { token?: string | undefined; origin?: string; body?: object } = {}): Promise<Reply> {
-  const headers = { 'content-type': 'application/json', ...(token === undefined ? { origin } : { authorization: `Bearer ${token}` }) };
-  const response = await fetch(`${url}/api/${path}`, { method, headers, ...(body === undefined ? {} : { body: JSON.stringify(body) }) });
+async function call(
+  url: string,
+  method: string,
+  path: string,
+  {
+    token,
+    origin = url,
+    body,
+  }: { token?: string | undefined; origin?: string; body?: object } = {},
+): Promise<Reply> {
+  const headers = {
+    'content-type': 'application/json',
+    ...(token === undefined ? { origin } : { authorization: `Bearer ${token}` }),
+  };
+  const response = await fetch(`${url}/api/${path}`, {
+    method,
+    headers,
+    ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+  });
   return { status: response.status, body: (await response.json()) as Reply['body'] };
 }
 
 /** Does what the page does, with the same functions of the platform. */
-async function createBrowser(url: string, code: string, page = url): Promise<{ status: number; id: string; signIn: (at: string, as?: { origin?: string; nonce?: string }) => Promise<Reply & { nonce: string }> }> {
-  const { publicKey, privateKey } = await crypto.subtle.generateKey(ALGORITHM, false, ['sign', 'verify']);
-  const { status, body: { id = '' } } = await call(url, 'POST', 'keys', { origin: page, body: { code, name: 'Firefox on Linux', publicKey: base64(await crypto.subtle.exportKey('spki', publicKey)) } });
+async function createBrowser(
+  url: string,
+  code: string,
+  page = url,
+): Promise<{
+  status: number;
+  id: string;
+  signIn: (
+    at: string,
+    as?: { origin?: string; nonce?: string },
+  ) => Promise<Reply & { nonce: string }>;
+}> {
+  const { publicKey, privateKey } = await crypto.subtle.generateKey(ALGORITHM, false, [
+    'sign',
+    'verify',
+  ]);
+  const {
+    status,
+    body: { id = '' },
+  } = await call(url, 'POST', 'keys', {
+    origin: page,
+    body: {
+      code,
+      name: 'Firefox on Linux',
+      publicKey: base64(await crypto.subtle.exportKey('spki', publicKey)),
+    },
+  });
   return {
     status,
     id,
     async signIn(at, { origin = at, nonce: given } = {}) {
       const nonce = given ?? (await call(at, 'POST', 'keys/nonces')).body.nonce ?? '';
-      const signature = base64(await crypto.subtle.sign({ name: 'ECDSA', hash: 'SHA-256' }, privateKey, Buffer.from([id, nonce, origin].join('\n'))));
-      return { nonce, ...(await call(at, 'POST', `keys/${id}/tokens`, { origin, body: { nonce, signature } })) };
+      const signature = base64(
+        await crypto.subtle.sign(
+          { name: 'ECDSA', hash: 'SHA-256' },
+          privateKey,
+          Buffer.from([id, nonce, origin].join('\n')),
+        ),
+      );
+      return {
+        nonce,
+        ...(await call(at, 'POST', `keys/${id}/tokens`, { origin, body: { nonce, signature } })),
+      };
     },
   };
 }
@@ -47,14 +98,21 @@ async function ownerOf(data: string): Promise<string> {
 
 it('a browser trades a code for a key once, signs in after a restart, and loses rights and streams when its key is removed', async () => {
   await using dir = await tempDir();
-  const start = (port: number): Promise<Collector> => startCollector({ port, data: dir.path, spool: 'off' });
+  const start = (port: number): Promise<Collector> =>
+    startCollector({ port, data: dir.path, spool: 'off' });
   let collector = await start(0);
   const { url, port } = collector;
   const code = await codeOf(url, await ownerOf(dir.path));
   const browser = await createBrowser(url, code);
-  expect([browser.status, (await createBrowser(url, code)).status, (await createBrowser(url, 'x')).status]).toEqual([201, 403, 403]);
+  expect([
+    browser.status,
+    (await createBrowser(url, code)).status,
+    (await createBrowser(url, 'x')).status,
+  ]).toEqual([201, 403, 403]);
   const first = (await browser.signIn(url)).body.token;
-  expect((await call(url, 'GET', 'keys', { token: first })).body.keys).toMatchObject([{ id: browser.id, name: 'Firefox on Linux' }]);
+  expect((await call(url, 'GET', 'keys', { token: first })).body.keys).toMatchObject([
+    { id: browser.id, name: 'Firefox on Linux' },
+  ]);
   // It could otherwise make keys that outlast its own.
   expect((await call(url, 'POST', 'keys/codes', { token: first })).status).toBe(403);
   await collector.close();
@@ -64,11 +122,20 @@ it('a browser trades a code for a key once, signs in after a restart, and loses 
   const again = await browser.signIn(url);
   expect((await call(url, 'GET', 'keys', { token: again.body.token })).status).toBe(200);
   expect((await browser.signIn(url, { nonce: again.nonce })).status).toBe(403);
-  expect(await readFile(browserKeyFile(dir.path), 'utf8')).not.toMatch(new RegExp([code, first, again.body.token].join('|')));
+  expect(await readFile(browserKeyFile(dir.path), 'utf8')).not.toMatch(
+    new RegExp([code, first, again.body.token].join('|')),
+  );
   const headers = { authorization: `Bearer ${again.body.token ?? ''}` };
-  const streams = await Promise.all(['stream', 'api/changes'].map((path) => fetch(`${url}/${path}`, { headers })));
-  expect((await call(url, 'DELETE', `keys/${browser.id}`, { token: await ownerOf(dir.path) })).status).toBe(200);
-  expect([(await call(url, 'GET', 'keys', { token: again.body.token })).status, (await browser.signIn(url)).status]).toEqual([401, 403]);
+  const streams = await Promise.all(
+    ['stream', 'api/changes'].map((path) => fetch(`${url}/${path}`, { headers })),
+  );
+  expect(
+    (await call(url, 'DELETE', `keys/${browser.id}`, { token: await ownerOf(dir.path) })).status,
+  ).toBe(200);
+  expect([
+    (await call(url, 'GET', 'keys', { token: again.body.token })).status,
+    (await browser.signIn(url)).status,
+  ]).toEqual([401, 403]);
   for (const stream of streams) await expect(stream.text()).rejects.toThrow();
   await collector.close();
 });
@@ -80,7 +147,9 @@ it('the key of a browser works for no collector at another address, even if anot
   const browser = await createBrowser(first.url, code);
   await first.close();
   const second = await startCollector({ port: 0, data: dir.path, spool: 'off' });
-  for (const origin of [first.url, second.url]) expect((await browser.signIn(second.url, { origin })).status).toBe(403);
+  for (const origin of [first.url, second.url]) {
+    expect((await browser.signIn(second.url, { origin })).status).toBe(403);
+  }
   await second.close();
 });
 
@@ -91,9 +160,17 @@ it('a browser has the rights of the token that let it in, while the collector kn
   const code = await codeOf(first.url, token);
   const browser = await createBrowser(first.url, code);
   const { body } = await browser.signIn(first.url);
-  expect([(await call(first.url, 'GET', 'sessions', { token: body.token })).status, (await call(first.url, 'GET', 'keys', { token: body.token })).status]).toEqual([200, 403]);
+  expect([
+    (await call(first.url, 'GET', 'sessions', { token: body.token })).status,
+    (await call(first.url, 'GET', 'keys', { token: body.token })).status,
+  ]).toEqual([200, 403]);
   await first.close();
-  const second = await startCollector({ port: first.port, data: dir.path, spool: 'off', token: 'another-token-with-the-same-name' });
+  const second = await startCollector({
+    port: first.port,
+    data: dir.path,
+    spool: 'off',
+    token: 'another-token-with-the-same-name',
+  });
   const later = await browser.signIn(second.url);
   expect((await call(second.url, 'GET', 'sessions', { token: later.body.token })).status).toBe(401);
   await second.close();
@@ -115,16 +192,28 @@ it('neither a stranger on the network nor a guest with many browsers can sign th
 it('a phone that the owner lets in can read, but is not the owner, even if a proxy hides itself', async () => {
   await using dir = await tempDir();
   const origin = 'https://aep.example';
-  const collector = await startCollector({ port: 0, data: dir.path, spool: 'off', token: 't'.repeat(32), 'tls-proxy': true, 'public-url': [origin] });
+  const collector = await startCollector({
+    port: 0,
+    data: dir.path,
+    spool: 'off',
+    token: 't'.repeat(32),
+    'tls-proxy': true,
+    'public-url': [origin],
+  });
   const { url } = collector;
   const phone = await createBrowser(url, await codeOf(url, await ownerOf(dir.path)), origin);
   const { token } = (await phone.signIn(url, { origin })).body;
-  expect([(await call(url, 'GET', 'sessions', { token })).status, (await call(url, 'GET', 'keys', { token })).status]).toEqual([200, 403]);
+  expect([
+    (await call(url, 'GET', 'sessions', { token })).status,
+    (await call(url, 'GET', 'keys', { token })).status,
+  ]).toEqual([200, 403]);
   await collector.close();
 });
 
 it('a collector with a damaged file of keys names it and says what to do', async () => {
   await using folder = await tempDir();
   await writeFile(browserKeyFile(folder.path), '[{', { mode: 0o600 });
-  await expect(startCollector({ port: 0, data: folder.path })).rejects.toThrow('browser-keys.json is damaged. Delete it');
+  await expect(startCollector({ port: 0, data: folder.path })).rejects.toThrow(
+    'browser-keys.json is damaged. Delete it',
+  );
 });

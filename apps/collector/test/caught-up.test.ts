@@ -14,7 +14,8 @@ import { ndjson, post } from './support.js';
 it('the API shows each acknowledged Event, and so does a data folder in which nothing was derived yet', async () => {
   await using dir = await tempDir();
   const collector = await startCollector({ port: 0, data: dir.path });
-  const get = async (path: string): Promise<unknown> => (await fetch(`${collector.url}/api/sessions/1/${path}`)).json();
+  const get = async (path: string): Promise<unknown> =>
+    (await fetch(`${collector.url}/api/sessions/1/${path}`)).json();
   const tool = { name: 'Bash', call_id: 'c' };
   const steps = [
     ['run.started', { prompt: 'Paint it' }, { total: 0 }],
@@ -24,30 +25,51 @@ it('the API shows each acknowledged Event, and so does a data folder in which no
     ['x.codex.tool.status', { tool, status: 'error' }, { total: 2, counts: { failed: 1 } }],
   ] as const;
   for (const [seq, [type, data, shown]] of steps.entries()) {
-    await post(collector.url, ndjson([buildWire({ seq, type, data, run: 'r', capture: 'redacted' })]));
+    await post(
+      collector.url,
+      ndjson([buildWire({ seq, type, data, run: 'r', capture: 'redacted' })]),
+    );
     expect(await get('turns/1/rows')).toMatchObject(shown);
   }
-  expect([await get('turns?turn=1'), await get('turns?turn=0')]).toMatchObject([{ rows: [{ calls: 2 }] }, { rows: [] }]);
+  expect([await get('turns?turn=1'), await get('turns?turn=0')]).toMatchObject([
+    { rows: [{ calls: 2 }] },
+    { rows: [] },
+  ]);
   await collector.close();
 
   const db = new DatabaseSync(historyFile(dir.path));
-  db.exec("DELETE FROM activities; DELETE FROM turns; DELETE FROM calls; INSERT INTO texts (texts) VALUES ('delete-all'); UPDATE state SET activities = 0, texts = 0");
+  db.exec(
+    "DELETE FROM activities; DELETE FROM turns; DELETE FROM calls; INSERT INTO texts (texts) VALUES ('delete-all'); UPDATE state SET activities = 0, texts = 0",
+  );
   db.close();
-  expect(await (await askData(dir.path, '/api/sessions')).json()).toMatchObject({ sessions: [{ calls: 2, failedCalls: 1 }] });
-  expect(await (await askData(dir.path, '/api/find?text=paint')).json()).toMatchObject({ hits: [{ place: 'prompt' }] });
+  expect(await (await askData(dir.path, '/api/sessions')).json()).toMatchObject({
+    sessions: [{ calls: 2, failedCalls: 1 }],
+  });
+  expect(await (await askData(dir.path, '/api/find?text=paint')).json()).toMatchObject({
+    hits: [{ place: 'prompt' }],
+  });
 });
 
 function answerAfter(caughtUp: HistoryReader['caughtUp']): Promise<unknown> {
   return new Promise((resolve) => {
-    const api = afterCatchingUp((_name, _declaration, handle) => resolve(handle({} as never, {} as never, {} as never)), { caughtUp } as HistoryReader, 1);
+    const api = afterCatchingUp(
+      (_name, _declaration, handle) => resolve(handle({} as never, {} as never, {} as never)),
+      { caughtUp } as HistoryReader,
+      1,
+    );
     api('GET /api/rows', { summary: '', scope: 'observe', answer: string }, () => 'rows');
   });
 }
 
 it('a route answers catching-up if the history takes too long', async () => {
-  await expect(answerAfter(() => new Promise(() => undefined))).rejects.toMatchObject({ status: 503, code: 'catching-up' });
+  await expect(answerAfter(() => new Promise(() => undefined))).rejects.toMatchObject({
+    status: 503,
+    code: 'catching-up',
+  });
 });
 
 it('a route answers with the rows that are there if the history cannot be written', async () => {
-  expect(await answerAfter(() => Promise.reject(new HistoryError('unavailable', 'the disk is full')))).toBe('rows');
+  expect(
+    await answerAfter(() => Promise.reject(new HistoryError('unavailable', 'the disk is full'))),
+  ).toBe('rows');
 });

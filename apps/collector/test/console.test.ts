@@ -7,7 +7,14 @@ import { openSpool } from '@aepkit/spool';
 import type { Page, Route } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 
-import { accessibilityIssues, chromiumPath, type OpenPage, PageTest, press, WIDE } from './page-support.js';
+import {
+  accessibilityIssues,
+  chromiumPath,
+  type OpenPage,
+  PageTest,
+  press,
+  WIDE,
+} from './page-support.js';
 
 /** Sessions of several agents in the last hours, with a failure that repeats. */
 async function sampleWork() {
@@ -15,16 +22,27 @@ async function sampleWork() {
   return (await import(file)) as { events: object[]; withoutText: (session: string) => object[] };
 }
 
-/** Answers a request that a test has held back, and waits until the page has had two frames to draw the answer. */
+/**
+ * Answers a request that a test has held back, and waits until the page has had two frames to draw
+ * the answer.
+ */
 async function answerLate(page: Page, route: Route, json: object): Promise<void> {
-  await Promise.all([page.waitForEvent('requestfinished', (request) => request === route.request()), route.fulfill({ json })]);
-  await page.evaluate(`fetch('/assets/icon.svg').then(() => new Promise(requestAnimationFrame)).then(() => new Promise(requestAnimationFrame))`);
+  await Promise.all([
+    page.waitForEvent('requestfinished', (request) => request === route.request()),
+    route.fulfill({ json }),
+  ]);
+  await page.evaluate(
+    `fetch('/assets/icon.svg').then(() => new Promise(requestAnimationFrame)).then(() => new Promise(requestAnimationFrame))`,
+  );
 }
 
 /** Buttons of a view that open something, and what they open. */
 const OVERLAYS: Readonly<Record<string, readonly (readonly [name: string, selector: string])[]>> = {
   session: [['Delete', 'dialog']],
-  find: [['Settings and keys', 'dialog'], ['ask you', '.drawer']],
+  find: [
+    ['Settings and keys', 'dialog'],
+    ['ask you', '.drawer'],
+  ],
   trends: [['Table', '.cost .scroll']],
 };
 
@@ -44,8 +62,16 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
 
   it('the page connects an agent, stores nothing readable before a person chooses that, and shows the first session automatically', async () => {
     const prompt = (text: string): Promise<Response> => {
-      const body = JSON.stringify({ session_id: 'first', hook_event_name: 'UserPromptSubmit', prompt: text });
-      return fetch(`${test.collector.url}/hooks/claude-code`, { method: 'POST', body, headers: { 'content-type': 'application/json' } });
+      const body = JSON.stringify({
+        session_id: 'first',
+        hook_event_name: 'UserPromptSubmit',
+        prompt: text,
+      });
+      return fetch(`${test.collector.url}/hooks/claude-code`, {
+        method: 'POST',
+        body,
+        headers: { 'content-type': 'application/json' },
+      });
     };
     await mkdir(test.dir.file('.claude'));
     const { page, problems } = await test.visit();
@@ -54,7 +80,9 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     expect(existsSync(test.dir.file('.claude/settings.json'))).toBe(false);
     await page.getByRole('button', { name: 'Add them' }).click();
     await page.getByRole('button', { name: 'Disconnect Claude Code' }).waitFor();
-    expect(await readFile(test.dir.file('.claude/settings.json'), 'utf8')).toContain('launch claude-code');
+    expect(await readFile(test.dir.file('.claude/settings.json'), 'utf8')).toContain(
+      'launch claude-code',
+    );
 
     await prompt('Too early');
     await page.getByText('The first call is here').waitFor();
@@ -65,15 +93,26 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     await page.getByRole('link', { name: 'See all sessions' }).click();
     expect(await page.getByRole('link', { name: /Working/ }).count()).toBe(1);
     const key = await test.token();
-    expect(await (await fetch(`${test.collector.url}/api/export`, { headers: { authorization: `Bearer ${key}` } })).text()).not.toContain('Too early');
+    expect(
+      await (
+        await fetch(`${test.collector.url}/api/export`, {
+          headers: { authorization: `Bearer ${key}` },
+        })
+      ).text(),
+    ).not.toContain('Too early');
     expect(problems).toEqual([]);
     expect(page.url()).not.toContain('code=');
   });
 
   it('the collector serves the licence of each library in the page', async () => {
-    const sections = (await (await fetch(`${test.collector.url}/assets/licenses.txt`)).text()).split('\n## ');
+    const sections = (
+      await (await fetch(`${test.collector.url}/assets/licenses.txt`)).text()
+    ).split('\n## ');
     for (const name of ['preact', '@preact/signals', '@preact/signals-core', 'idb-keyval']) {
-      expect(sections.find((section) => section.startsWith(`${name} - `)), name).toMatch(/Copyright/);
+      expect(
+        sections.find((section) => section.startsWith(`${name} - `)),
+        name,
+      ).toMatch(/Copyright/);
     }
   });
 
@@ -90,23 +129,34 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
   });
 
   it('the page draws its frame before the collector answers, and keeps the header in its place', async () => {
-    const { page } = await test.open('/setup', (tab) => tab.route('**/main.mjs', (route) => route.abort(), { times: 1 }));
+    const { page } = await test.open('/setup', (tab) =>
+      tab.route('**/main.mjs', (route) => route.abort(), { times: 1 }),
+    );
     const places = async (): Promise<unknown> => {
       await page.evaluate('document.fonts.ready');
-      return Promise.all(['aepkit', 'Now', 'Trends'].map((name) => page.getByRole('link', { name }).boundingBox()));
+      return Promise.all(
+        ['aepkit', 'Now', 'Trends'].map((name) => page.getByRole('link', { name }).boundingBox()),
+      );
     };
     const withoutScript = await places();
     const answer = Promise.withResolvers<undefined>();
-    await test.open('/setup', (tab) => tab.route('**/api/**', (route) => answer.promise.then(() => route.continue())));
+    await test.open('/setup', (tab) =>
+      tab.route('**/api/**', (route) => answer.promise.then(() => route.continue())),
+    );
     await page.getByRole('heading', { name: 'See what your agents do' }).waitFor();
     expect(await places()).toEqual(withoutScript);
     answer.resolve(undefined);
-    await page.getByText('Your latest session').or(page.getByText('The first call is here')).waitFor();
+    await page
+      .getByText('Your latest session')
+      .or(page.getByText('The first call is here'))
+      .waitFor();
   });
 
   it('the page says why the collector cannot list sessions yet, and shows them as soon as it can', async () => {
     const json = { error: 'catching-up', detail: 'the history is being upgraded' };
-    const { page } = await test.open('/', (tab) => tab.route('**/api/sessions?*', (route) => route.fulfill({ status: 503, json })));
+    const { page } = await test.open('/', (tab) =>
+      tab.route('**/api/sessions?*', (route) => route.fulfill({ status: 503, json })),
+    );
     await page.getByText('The history is being upgraded').waitFor();
     await test.reset();
     await page.getByText('Say hello').waitFor();
@@ -129,23 +179,43 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
 
   it('the page does not count an agent that waits for a prompt as one that asks', async () => {
     const { page } = await test.visit();
-    const hook = (payload: object): Promise<Response> => fetch(`${test.collector.url}/hooks/claude-code`, { method: 'POST', body: JSON.stringify({ session_id: 'idle', ...payload }), headers: { 'content-type': 'application/json' } });
+    const hook = (payload: object): Promise<Response> =>
+      fetch(`${test.collector.url}/hooks/claude-code`, {
+        method: 'POST',
+        body: JSON.stringify({ session_id: 'idle', ...payload }),
+        headers: { 'content-type': 'application/json' },
+      });
     await hook({ hook_event_name: 'SessionStart', source: 'startup' });
-    await hook({ hook_event_name: 'Notification', notification_type: 'idle_prompt', message: 'Claude is waiting for your input' });
+    await hook({
+      hook_event_name: 'Notification',
+      notification_type: 'idle_prompt',
+      message: 'Claude is waiting for your input',
+    });
     await page.getByRole('link', { name: /Your turn.*idle/ }).waitFor();
     expect(await page.title()).toBe('aepkit');
   });
 
   it('the page shows hostile text as text', async () => {
-    await test.tell('hostile', 'run.started', { prompt: `<img src=x onerror=alert(1)> \u202etxt.exe \u0000 ${'x'.repeat(1_000_000)}` });
+    await test.tell('hostile', 'run.started', {
+      prompt: `<img src=x onerror=alert(1)> \u202etxt.exe \u0000 ${'x'.repeat(1_000_000)}`,
+    });
     const { page, problems } = await test.visit();
     const hostile = page.getByText('<img src=x onerror=alert(1)> \\u202etxt.exe \\u0000');
     await hostile.waitFor();
-    const sizes = await page.evaluate<string[]>(`[...document.querySelectorAll('a.strip')].map((strip) => strip.scrollWidth + ' ' + strip.scrollHeight)`);
-    expect([new Set(sizes).size, await page.evaluate('document.documentElement.scrollWidth')]).toEqual([1, 1440]);
+    const sizes = await page.evaluate<string[]>(
+      `[...document.querySelectorAll('a.strip')].map((strip) => strip.scrollWidth + ' ' + strip.scrollHeight)`,
+    );
+    expect([
+      new Set(sizes).size,
+      await page.evaluate('document.documentElement.scrollWidth'),
+    ]).toEqual([1, 1440]);
     await hostile.click();
     await page.getByRole('button', { name: 'Show all of it' }).click();
-    await expect.poll(() => page.evaluate(`document.querySelector('.message').textContent.length`), { timeout: 20_000 }).toBeGreaterThan(1_000_000);
+    await expect
+      .poll(() => page.evaluate(`document.querySelector('.message').textContent.length`), {
+        timeout: 20_000,
+      })
+      .toBeGreaterThan(1_000_000);
     expect(problems).toEqual([]);
   });
 
@@ -161,11 +231,18 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
   it('the page shows a call whose payload has unexpected members, and an answer with the numbers of its list', async () => {
     const tool = { name: 'constructor', call_id: 'c' };
     await test.tell('odd', 'run.started', { prompt: 'Be odd' });
-    await test.tell('odd', 'tool.requested', { tool, args_redacted: { old_string: 'old', new_string: 'x'.repeat(100_000) } }, 1);
+    await test.tell(
+      'odd',
+      'tool.requested',
+      { tool, args_redacted: { old_string: 'old', new_string: 'x'.repeat(100_000) } },
+      1,
+    );
     await test.tell('odd', 'tool.failed', { tool, error: { message: { is: 'no string' } } }, 2);
     await test.tell('odd', 'run.finished', { summary: '7. Run `make`\n```\n<b>\n```' }, 3);
     const { page, problems } = await test.visit(`/s/${await test.keyOf('odd')}?call=1`);
-    for (const text of ['96,000 more characters', '7.Run make', '<b>']) await page.getByText(text).waitFor();
+    for (const text of ['96,000 more characters', '7.Run make', '<b>']) {
+      await page.getByText(text).waitFor();
+    }
     await page.getByRole('button', { name: 'Show events' }).click();
     expect(problems).toEqual([]);
   });
@@ -183,7 +260,9 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     await test.tell('paid', 'x.codex.run.usage', { models }, 5, { run: 'next' });
     // An open view loads costs only every few seconds.
     await test.open(`/s/${await test.keyOf('paid')}?turn=1&call=1`);
-    for (const text of ['$6.00 estimate', 'cost as the agent reported it']) await page.getByText(text).waitFor();
+    for (const text of ['$6.00 estimate', 'cost as the agent reported it']) {
+      await page.getByText(text).waitFor();
+    }
   });
 
   it('the page says that an address was used before, and shows names and numbers only', async () => {
@@ -217,32 +296,46 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       key = await test.keyOf('a1');
     });
 
-    it.each(['now', 'session', 'find', 'trends', 'setup'])('%s meets WCAG 2.2 AA, fits 320 px, keeps to its policy and animates nothing', async (name) => {
-      const { page, problems } = await openView(name);
-      expect(await accessibilityIssues(page)).toEqual([]);
-      for (const [opener, selector] of OVERLAYS[name] ?? []) {
-        await page.getByRole('button', { name: opener }).first().click();
-        await page.locator(selector).waitFor();
-        expect(await accessibilityIssues(page, selector)).toEqual([]);
-        if (opener !== 'Table') await page.keyboard.press('Escape');
-      }
-      expect([problems, await page.evaluate('document.getAnimations().length')]).toEqual([[], 0]);
-    });
+    it.each(['now', 'session', 'find', 'trends', 'setup'])(
+      '%s meets WCAG 2.2 AA, fits 320 px, keeps to its policy and animates nothing',
+      async (name) => {
+        const { page, problems } = await openView(name);
+        expect(await accessibilityIssues(page)).toEqual([]);
+        for (const [opener, selector] of OVERLAYS[name] ?? []) {
+          await page.getByRole('button', { name: opener }).first().click();
+          await page.locator(selector).waitFor();
+          expect(await accessibilityIssues(page, selector)).toEqual([]);
+          if (opener !== 'Table') await page.keyboard.press('Escape');
+        }
+        expect([problems, await page.evaluate('document.getAnimations().length')]).toEqual([[], 0]);
+      },
+    );
 
     it('the ribbon of a session shows the waits that a person has answered', async () => {
       const { page } = await openView('now');
-      await page.locator(`[href="/s/${key}"] [aria-label*="waited for you"] [data-tone=waited][d^=M]`).waitFor();
+      await page
+        .locator(`[href="/s/${key}"] [aria-label*="waited for you"] [data-tone=waited][d^=M]`)
+        .waitFor();
     });
 
     it('the card of a permission prompt has its command, its reason and the call that failed before', async () => {
       const { page } = await openView('now');
-      const card = page.locator('.card', { has: page.getByText('rm -rf build && npm run migrate', { exact: true }) });
-      for (const text of ['The old build keeps a lock', 'Before this, npm run migrate failed 3 times.']) await card.getByText(text).waitFor();
+      const card = page.locator('.card', {
+        has: page.getByText('rm -rf build && npm run migrate', { exact: true }),
+      });
+      for (const text of [
+        'The old build keeps a lock',
+        'Before this, npm run migrate failed 3 times.',
+      ]) {
+        await card.getByText(text).waitFor();
+      }
     });
 
     it('the page leads to a failure and its output by keyboard alone', async () => {
       const { page } = await openView('now');
-      while ((await page.locator(`[href="/s/${key}"]:focus`).count()) === 0) await press(page, 'j', '[data-row]');
+      while ((await page.locator(`[href="/s/${key}"]:focus`).count()) === 0) {
+        await press(page, 'j', '[data-row]');
+      }
       await page.keyboard.press('Enter');
       await page.getByRole('button', { name: 'Failed 3', exact: true }).waitFor();
       await page.keyboard.press('e');
@@ -265,7 +358,10 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       await page.getByRole('button', { name: /Commands/ }).click();
       await page.getByRole('heading', { name: '3 places in 1 turn' }).waitFor();
       expect(new URL(page.url()).search).toBe('?text=migrate&place=command');
-      await page.getByRole('link', { name: /npm run migrate/ }).first().press('Enter');
+      await page
+        .getByRole('link', { name: /npm run migrate/ })
+        .first()
+        .press('Enter');
       await page.getByText('Same input, same error, 3 times').waitFor();
     });
 
@@ -283,7 +379,10 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       const { page } = await test.visit(`/s/${await test.keyOf('c3')}`);
       await page.setViewportSize({ width: 390, height: 844 });
       await page.getByRole('button', { name: 'What is missing?' }).click();
-      await page.getByRole('dialog', { name: 'Limits with Gemini CLI' }).getByText('Answer permission prompts in the terminal').waitFor();
+      await page
+        .getByRole('dialog', { name: 'Limits with Gemini CLI' })
+        .getByText('Answer permission prompts in the terminal')
+        .waitFor();
       await page.setViewportSize(WIDE);
     });
 
@@ -302,24 +401,51 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       const { page } = await test.visit(`/s/${await test.keyOf('bare-a1')}`);
       await page.getByRole('link', { name: /Bash.*same as.*failed.*40 s/ }).waitFor();
       const rows = await page.locator('.row[data-row]').allInnerTexts();
-      expect(rows.filter((row) => !/^\d\d:\d\d:\d\d\s+[A-Z]\w+\s.*\d s$/s.test(row.trim()))).toEqual([]);
-      expect(await page.evaluate('document.body.innerText')).not.toMatch(/undefined|null|NaN|\[object/);
+      expect(
+        rows.filter((row) => !/^\d\d:\d\d:\d\d\s+[A-Z]\w+\s.*\d s$/s.test(row.trim())),
+      ).toEqual([]);
+      expect(await page.evaluate('document.body.innerText')).not.toMatch(
+        /undefined|null|NaN|\[object/,
+      );
     });
 
     it('the page does not move rows in sight when others arrive', async () => {
-      const send = (from: number): Promise<void> => test.import(Array.from({ length: 40 }, (_, index) => {
-        const seq = from + index;
-        const data = seq === 0 ? { prompt: 'Count up' } : { tool: { name: 'Bash' }, args_redacted: { command: `step ${seq}` } };
-        return { aep: '0.1', id: `long-${seq}`, type: seq === 0 ? 'run.started' : 'tool.requested', source: 'aep://laptop/long', agent: 'codex', session: 'long', seq, run: 'r', capture: 'redacted', time: new Date().toISOString(), data };
-      }));
+      const send = (from: number): Promise<void> =>
+        test.import(
+          Array.from({ length: 40 }, (_, index) => {
+            const seq = from + index;
+            const data =
+              seq === 0
+                ? { prompt: 'Count up' }
+                : { tool: { name: 'Bash' }, args_redacted: { command: `step ${seq}` } };
+            return {
+              aep: '0.1',
+              id: `long-${seq}`,
+              type: seq === 0 ? 'run.started' : 'tool.requested',
+              source: 'aep://laptop/long',
+              agent: 'codex',
+              session: 'long',
+              seq,
+              run: 'r',
+              capture: 'redacted',
+              time: new Date().toISOString(),
+              data,
+            };
+          }),
+        );
       await send(0);
       const { page } = await test.visit(`/s/${await test.keyOf('long')}`);
       await page.getByText('step 39', { exact: true }).waitFor();
       await page.getByText('step 39', { exact: true }).hover();
       await page.mouse.wheel(0, -300);
       await page.getByRole('button', { name: 'Follow', exact: true }).waitFor();
-      await page.evaluate(`globalThis.shift = 0; new PerformanceObserver((list) => { for (const entry of list.getEntries()) shift += entry.value; }).observe({ type: 'layout-shift' })`);
-      const place = (): Promise<unknown> => page.evaluate(`[...document.querySelectorAll('[data-row]')].find((row) => row.textContent.includes('step 25')).getBoundingClientRect().top`);
+      await page.evaluate(
+        `globalThis.shift = 0; new PerformanceObserver((list) => { for (const entry of list.getEntries()) shift += entry.value; }).observe({ type: 'layout-shift' })`,
+      );
+      const place = (): Promise<unknown> =>
+        page.evaluate(
+          `[...document.querySelectorAll('[data-row]')].find((row) => row.textContent.includes('step 25')).getBoundingClientRect().top`,
+        );
       const before = await place();
       await send(40);
       await page.getByRole('button', { name: '40 new calls' }).waitFor();
@@ -333,7 +459,9 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       await page.locator('.overview .window').waitFor();
       // A render in the same frame can undo one jump, so the test may jump again.
       const jump = `document.querySelector('.flow').scrollTop = 0; document.querySelector('.flow-head > button').textContent`;
-      await expect.poll(() => page.evaluate(jump), { timeout: 20_000, interval: 250 }).toBe('Follow');
+      await expect
+        .poll(() => page.evaluate(jump), { timeout: 20_000, interval: 250 })
+        .toBe('Follow');
     });
 
     it('the page opens a fold in its place, and leaves the focus on it', async () => {
@@ -343,28 +471,50 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       const place = await fold.boundingBox();
       const total = await fold.locator('..').getAttribute('aria-setsize');
       await page.keyboard.press('Enter');
-      await page.locator(`li:not([aria-setsize="${total}"]) > [aria-expanded=true]:focus`).waitFor();
+      await page
+        .locator(`li:not([aria-setsize="${total}"]) > [aria-expanded=true]:focus`)
+        .waitFor();
       expect(await fold.boundingBox()).toEqual(place);
     });
 
     it('the page reaches the last of two million rows by the scrollbar', async () => {
       const total = 2_000_000;
-      const { page } = await test.open(`/s/${key}?turn=1`, (opened) => opened.route('**/rows?*', (route) => {
-        const from = Number(new URL(route.request().url()).searchParams.get('from'));
-        const rows = Array.from({ length: 200 }, (_, index) => ({ kind: 'gap', at: 0, until: 0, events: from + index + 1 }));
-        return route.fulfill({ json: { total, from, rows, counts: {} } });
-      }));
+      const { page } = await test.open(`/s/${key}?turn=1`, (opened) =>
+        opened.route('**/rows?*', (route) => {
+          const from = Number(new URL(route.request().url()).searchParams.get('from'));
+          const rows = Array.from({ length: 200 }, (_, index) => ({
+            kind: 'gap',
+            at: 0,
+            until: 0,
+            events: from + index + 1,
+          }));
+          return route.fulfill({ json: { total, from, rows, counts: {} } });
+        }),
+      );
       await page.getByText('1 event missing').waitFor();
       await page.evaluate(`document.querySelector('.flow').scrollTop = 1e9`);
-      expect((await page.getByText(/^2,?000,?000 events missing/).boundingBox())?.y).toBeLessThan(900);
+      expect((await page.getByText(/^2,?000,?000 events missing/).boundingBox())?.y).toBeLessThan(
+        900,
+      );
     });
 
     it('the page shows changes in a full page of rows, and ignores a slow answer for an earlier filter', async () => {
       const slow = Promise.withResolvers<Route>();
       let failed = 1;
-      const answer = (events: number) => ({ total: 200, from: 0, rows: Array(200).fill({ kind: 'gap', at: 0, until: 0, events }), counts: { failed: events } });
+      const answer = (events: number) => ({
+        total: 200,
+        from: 0,
+        rows: Array(200).fill({ kind: 'gap', at: 0, until: 0, events }),
+        counts: { failed: events },
+      });
       await test.tell('full', 'run.started');
-      await (await test.visit()).page.route('**/rows?*', (route) => (route.request().url().includes('only=') ? slow.resolve(route) : route.fulfill({ json: answer(failed) })));
+      await (
+        await test.visit()
+      ).page.route('**/rows?*', (route) =>
+        route.request().url().includes('only=')
+          ? slow.resolve(route)
+          : route.fulfill({ json: answer(failed) }),
+      );
       const { page } = await test.visit(`/s/${await test.keyOf('full')}`);
       await page.getByRole('button', { name: 'Failed 1', exact: true }).click();
       const route = await slow.promise;
@@ -387,30 +537,46 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       await test.visit(`/s/${long}?call=55`);
       await page.locator('.row[aria-current]', { hasText: 'step 55' }).waitFor();
       await answerLate(page, route, { from: 0 });
-      expect(await page.evaluate(`document.querySelector('.flow').scrollTop`)).toBeGreaterThan(1000);
+      expect(await page.evaluate(`document.querySelector('.flow').scrollTop`)).toBeGreaterThan(
+        1000,
+      );
     });
 
     it('the page says if the most expensive turns cannot be loaded, and loads them on request', async () => {
       const { page } = await test.visit();
       // A page that connects tries failed loads again without a click.
       await page.getByText('Live', { exact: true }).waitFor();
-      await page.route('**/usage?by=turn&limit=3*', (route) => route.fulfill({ status: 503, json: { detail: 'the disk is slow' } }), { times: 1 });
+      await page.route(
+        '**/usage?by=turn&limit=3*',
+        (route) => route.fulfill({ status: 503, json: { detail: 'the disk is slow' } }),
+        { times: 1 },
+      );
       await test.visit('/trends');
-      await page.getByRole('region', { name: 'What did it cost?' }).getByRole('button', { name: 'Try again' }).click();
+      await page
+        .getByRole('region', { name: 'What did it cost?' })
+        .getByRole('button', { name: 'Try again' })
+        .click();
       await page.getByText('Most expensive turns').waitFor();
     });
 
     it('the page asks for each sum of Trends once, and lets a person try a failed one again', async () => {
       const asked: string[] = [];
       const { page } = await test.open('/trends', async (opened) => {
-        opened.on('request', (request) => asked.push(.../api\/(?:usage\?by=\w+|tools)/.exec(request.url()) ?? []));
-        await opened.addInitScript(`addEventListener('click', () => (globalThis.hasClicked = true), true)`);
+        opened.on('request', (request) =>
+          asked.push(...(/api\/(?:usage\?by=\w+|tools)/.exec(request.url()) ?? [])),
+        );
+        await opened.addInitScript(
+          `addEventListener('click', () => (globalThis.hasClicked = true), true)`,
+        );
         await opened.route('**/waits?*', async (route) => {
-          if (await opened.evaluate<boolean>('globalThis.hasClicked === true')) await route.continue();
-          else await route.fulfill({ status: 503, json: { detail: 'the disk is slow' } });
+          if (await opened.evaluate<boolean>('globalThis.hasClicked === true')) {
+            await route.continue();
+          } else await route.fulfill({ status: 503, json: { detail: 'the disk is slow' } });
         });
       });
-      for (const text of ['The disk is slow', 'in 7 days', 'calls failed']) await page.getByText(text).first().waitFor();
+      for (const text of ['The disk is slow', 'in 7 days', 'calls failed']) {
+        await page.getByText(text).first().waitFor();
+      }
       await page.getByRole('button', { name: 'Try again' }).click();
       await page.getByText('Half of your answers').waitFor();
       expect(asked).toEqual([...new Set(asked)]);
@@ -423,15 +589,23 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       await test.tell('tab', 'run.started', { prompt: 'First tab' });
       await first.getByText('First tab').waitFor();
       const streams: string[] = [];
-      context.on('request', (request) => request.url().includes('/api/changes') && streams.push(request.url()));
+      context.on(
+        'request',
+        (request) => request.url().includes('/api/changes') && streams.push(request.url()),
+      );
       // A page without much in it, but with the same header.
       await first.evaluate(`for (let tab = 1; tab < 8; tab += 1) open('/s/0')`);
       await expect.poll(() => context.pages().length).toBe(8);
       const tabs = context.pages().slice(1);
       await Promise.all(tabs.map((tab) => tab.getByText('Live', { exact: true }).waitFor()));
-      const agents = Number.parseInt(await first.getByRole('link', { name: /agents$/ }).innerText(), 10);
+      const agents = Number.parseInt(
+        await first.getByRole('link', { name: /agents$/ }).innerText(),
+        10,
+      );
       await test.tell('tabs', 'run.started', {}, 0, { agent: 'another' });
-      for (const tab of [first, ...tabs]) await tab.getByRole('link', { name: `${agents + 1} agents` }).waitFor();
+      for (const tab of [first, ...tabs]) {
+        await tab.getByRole('link', { name: `${agents + 1} agents` }).waitFor();
+      }
       expect(streams).toEqual([]);
       await Promise.all(tabs.map((tab) => tab.close()));
     });
@@ -442,7 +616,9 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
       await first.getByText('Reads the stream').waitFor();
       const second = await first.context().newPage();
       const json = { error: 'catching-up', detail: 'the history is busy' };
-      await second.route('**/api/sessions?*', (route) => route.fulfill({ status: 503, json }), { times: 1 });
+      await second.route('**/api/sessions?*', (route) => route.fulfill({ status: 503, json }), {
+        times: 1,
+      });
       await second.goto(test.collector.url);
       await second.getByText('The history is busy').waitFor();
       await test.tell('listener', 'run.started', { prompt: 'Only listens' });
@@ -471,12 +647,17 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     const { page } = await test.open('/find?text=narwhal', (tab) => tab.clock.install());
     await page.getByText('Live', { exact: true }).waitFor();
     await page.getByRole('heading', { name: 'Nothing found' }).waitFor();
-    const counted = page.waitForEvent('requestfinished', (request) => request.url().includes('/find/counts'));
+    const counted = page.waitForEvent('requestfinished', (request) =>
+      request.url().includes('/find/counts'),
+    );
     await page.getByRole('button', { name: 'Follow new ones' }).click();
     await page.clock.runFor(3000);
     await counted;
     const searches: string[] = [];
-    page.on('request', (request) => request.url().includes('text=narwhal') && searches.push(request.url()));
+    page.on(
+      'request',
+      (request) => request.url().includes('text=narwhal') && searches.push(request.url()),
+    );
     await page.getByRole('button', { name: 'Following new ones' }).click();
     await page.clock.runFor(3000);
     // This request follows any that the click has caused.
@@ -486,7 +667,12 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
 
   it('a hidden tab that loses the stream tells other tabs a time in the future for its next attempt', async () => {
     const stream = Promise.withResolvers<Route>();
-    const { page } = await test.open('/', (tab) => Promise.all([tab.clock.install(), tab.route('**/api/changes*', stream.resolve, { times: 1 })]));
+    const { page } = await test.open('/', (tab) =>
+      Promise.all([
+        tab.clock.install(),
+        tab.route('**/api/changes*', stream.resolve, { times: 1 }),
+      ]),
+    );
     const route = await stream.promise;
     await page.evaluate(`Object.defineProperty(document, 'hidden', { value: true });
       globalThis.told = new Promise((resolve) => (new BroadcastChannel('aepkit key').onmessage = ({ data }) => resolve(data.connection))); undefined`);
@@ -498,7 +684,12 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
 
   it('the page connects again if the collector never answers the request for its stream', async () => {
     const unanswered = Promise.withResolvers<Route>();
-    const { page } = await test.open('/', (tab) => Promise.all([tab.clock.install(), tab.route('**/api/changes*', unanswered.resolve, { times: 1 })]));
+    const { page } = await test.open('/', (tab) =>
+      Promise.all([
+        tab.clock.install(),
+        tab.route('**/api/changes*', unanswered.resolve, { times: 1 }),
+      ]),
+    );
     await unanswered.promise;
     await page.clock.fastForward(41_000);
     await test.tell('unanswered', 'run.started', { prompt: 'On the second stream' });
@@ -507,13 +698,20 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
 
   it('the page closes its stream while it is hidden, and shows the latest state afterwards', async () => {
     const { page } = await test.open('/', (tab) => tab.clock.install());
-    await page.evaluate(`void Object.defineProperty(document, 'hidden', { get: () => globalThis.away === true })`);
-    const look = (away: boolean): Promise<unknown> => page.evaluate(`away = ${String(away)}; document.dispatchEvent(new Event('visibilitychange'))`);
+    await page.evaluate(
+      `void Object.defineProperty(document, 'hidden', { get: () => globalThis.away === true })`,
+    );
+    const look = (away: boolean): Promise<unknown> =>
+      page.evaluate(
+        `away = ${String(away)}; document.dispatchEvent(new Event('visibilitychange'))`,
+      );
     await page.getByText('Say hello').waitFor();
     // This change shows that the stream is open.
     await test.tell('before', 'run.started', { prompt: 'Before you left' });
     await page.getByText('Before you left').waitFor();
-    const closed = page.waitForEvent('requestfailed', (request) => request.url().includes('/api/changes'));
+    const closed = page.waitForEvent('requestfailed', (request) =>
+      request.url().includes('/api/changes'),
+    );
     await look(true);
     await page.clock.fastForward(61_000);
     await closed;
@@ -530,23 +728,39 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
     const { page } = await test.open('/', (opened) => opened.clock.install());
     await page.getByText('Live', { exact: true }).waitFor();
     await page.evaluate('globalThis.isFirstLoad = true');
-    // The first sign-in after the restart has a nonce that the collector does not know. The browser must keep its key.
-    await page.route('**/nonces', (route) => route.fulfill({ json: { nonce: 'old' } }), { times: 1 });
+    // The first sign-in after the restart has a nonce that the collector does not know. The browser
+    // must keep its key.
+    await page.route('**/nonces', (route) => route.fulfill({ json: { nonce: 'old' } }), {
+      times: 1,
+    });
     await test.restart(async () => {
       await page.getByText('Not connected since').waitFor();
-      expect(await page.getByRole('button', { name: 'Allow' }).first().evaluate((button: { matches: (selector: string) => boolean }) => button.matches(':disabled'))).toBe(true);
+      expect(
+        await page
+          .getByRole('button', { name: 'Allow' })
+          .first()
+          .evaluate((button: { matches: (selector: string) => boolean }) =>
+            button.matches(':disabled'),
+          ),
+      ).toBe(true);
       await page.clock.fastForward(60_000);
     });
     await test.tell('later', 'run.started', { prompt: 'After the break' });
     const strip = page.locator('.strip', { hasText: 'After the break' });
-    await expect.poll(() => page.clock.fastForward(10_000).then(() => strip.count()), { timeout: 60_000, interval: 100 }).toBe(1);
+    await expect
+      .poll(() => page.clock.fastForward(10_000).then(() => strip.count()), {
+        timeout: 60_000,
+        interval: 100,
+      })
+      .toBe(1);
 
     vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 3_600_000 });
     // Timers stand still during sleep.
     await page.clock.setSystemTime(Date.now());
     await page.clock.runFor(1000);
     await strip.waitFor({ state: 'detached' });
-    const rows = (of: Page): Promise<string[]> => of.locator('[data-row] :is(h3, .state span)').allTextContents();
+    const rows = (of: Page): Promise<string[]> =>
+      of.locator('[data-row] :is(h3, .state span)').allTextContents();
     const before = await rows(page);
     expect(await page.evaluate('globalThis.isFirstLoad')).toBe(true);
     const { page: fresh } = await test.open();
@@ -555,7 +769,16 @@ describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, ()
   });
 
   it('the page lists older sessions on request, however many there are', async () => {
-    const start = (index: number): object => ({ aep: '0.1', id: `old-${index}`, type: 'session.started', source: 'aep://laptop/old', agent: 'codex', session: `old-${index}`, seq: 0, time: new Date(1e12 + index).toISOString() });
+    const start = (index: number): object => ({
+      aep: '0.1',
+      id: `old-${index}`,
+      type: 'session.started',
+      source: 'aep://laptop/old',
+      agent: 'codex',
+      session: `old-${index}`,
+      seq: 0,
+      time: new Date(1e12 + index).toISOString(),
+    });
     await test.import(Array.from({ length: 201 }, (_, index) => start(index)));
     await test.keyOf('old-200');
     const { page } = await test.open();

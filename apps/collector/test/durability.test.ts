@@ -8,10 +8,15 @@ import { launchCollector, ndjson, post, readReplay } from './support.js';
 const ROUNDS = 20;
 const BATCH = 25;
 
-/** Posts batches of one session without pause until the collector is gone; gives the ids of those that got 202. */
+/**
+ * Posts batches of one session without pause until the collector is gone; gives the ids of those
+ * that got 202.
+ */
 async function flood(url: string, session: string, acknowledged: string[][]): Promise<void> {
   for (let first = 0; ; first += BATCH) {
-    const events = Array.from({ length: BATCH }, (_, index) => buildWire({ session, seq: first + index, type: 'tool.requested' }));
+    const events = Array.from({ length: BATCH }, (_, index) =>
+      buildWire({ session, seq: first + index, type: 'tool.requested' }),
+    );
     try {
       const response = await post(url, ndjson(events));
       if (response.status !== 202) return;
@@ -30,36 +35,44 @@ async function callsIn(response: Promise<Response>): Promise<number> {
 }
 
 describe('kill -9 in the middle of a flood', () => {
-  it('no acknowledged batch is lost or replayed twice, and the API and the data folder show its calls', { timeout: 240_000 }, async () => {
-    await using dir = await tempDir();
-    const acknowledged: string[][] = [];
-    for (let round = 0; round < ROUNDS; round += 1) {
+  it(
+    'no acknowledged batch is lost or replayed twice, and the API and the data folder show its calls',
+    { timeout: 240_000 },
+    async () => {
+      await using dir = await tempDir();
+      const acknowledged: string[][] = [];
+      for (let round = 0; round < ROUNDS; round += 1) {
+        const collector = await launchCollector({ data: dir.path });
+        const floods = Array.from({ length: 4 }, (_, lane) =>
+          flood(collector.url, `r${round}-${lane}`, acknowledged),
+        );
+        const more = async (count: number): Promise<void> => {
+          const wanted = acknowledged.length + count;
+          await expect.poll(() => acknowledged.length, { interval: 1 }).toBeGreaterThan(wanted);
+        };
+        await more(2);
+        const known = acknowledged.length * BATCH;
+        expect(await callsIn(fetch(`${collector.url}/api/sessions`))).toBeGreaterThanOrEqual(known);
+        // Killed after a different number of answers each time, so at another point of a commit.
+        await more(1 + (round % 7));
+        const exit = await collector.process.stop('SIGKILL');
+        expect(exit.signal).toBe('SIGKILL');
+        await Promise.all(floods);
+        expect(await callsIn(askData(dir.path, '/api/sessions'))).toBeGreaterThanOrEqual(
+          acknowledged.length * BATCH,
+        );
+      }
       const collector = await launchCollector({ data: dir.path });
-      const floods = Array.from({ length: 4 }, (_, lane) => flood(collector.url, `r${round}-${lane}`, acknowledged));
-      const more = async (count: number): Promise<void> => {
-        const wanted = acknowledged.length + count;
-        await expect.poll(() => acknowledged.length, { interval: 1 }).toBeGreaterThan(wanted);
-      };
-      await more(2);
-      const known = acknowledged.length * BATCH;
-      expect(await callsIn(fetch(`${collector.url}/api/sessions`))).toBeGreaterThanOrEqual(known);
-      // Killed after a different number of answers each time, so at another point of a commit.
-      await more(1 + (round % 7));
-      const exit = await collector.process.stop('SIGKILL');
-      expect(exit.signal).toBe('SIGKILL');
-      await Promise.all(floods);
-      expect(await callsIn(askData(dir.path, '/api/sessions'))).toBeGreaterThanOrEqual(acknowledged.length * BATCH);
-    }
-    const collector = await launchCollector({ data: dir.path });
-    const { data } = await readReplay(collector.url);
-    const ids = data.map((text) => (JSON.parse(text) as { id: string }).id);
-    expect(new Set(ids).size).toBe(ids.length);
-    const kept = new Set(ids);
-    expect(acknowledged.flat().filter((id) => !kept.has(id))).toEqual([]);
-    // A batch is kept whole or not at all, answered or not.
-    expect(ids.length % BATCH).toBe(0);
-    expect((await collector.process.stop()).code).toBe(0);
-  });
+      const { data } = await readReplay(collector.url);
+      const ids = data.map((text) => (JSON.parse(text) as { id: string }).id);
+      expect(new Set(ids).size).toBe(ids.length);
+      const kept = new Set(ids);
+      expect(acknowledged.flat().filter((id) => !kept.has(id))).toEqual([]);
+      // A batch is kept whole or not at all, answered or not.
+      expect(ids.length % BATCH).toBe(0);
+      expect((await collector.process.stop()).code).toBe(0);
+    },
+  );
 });
 
 describe('restart', () => {

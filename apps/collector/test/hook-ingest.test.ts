@@ -8,8 +8,12 @@ import { describe, expect, it } from 'vitest';
 
 import { createHookIngest, type HookIngest, type RecordsTaken } from '../src/hooks/ingest.js';
 
-const ANYBODY: Ingress = { principal: { name: 'anybody', scopes: new Set(['emit']), authenticated: false }, via: 'adapter' };
-const adapters = (): Map<string, HookAdapter> => new Map([[AGENT, claudeCode.create({ host: 'box' })]]);
+const ANYBODY: Ingress = {
+  principal: { name: 'anybody', scopes: new Set(['emit']), authenticated: false },
+  via: 'adapter',
+};
+const adapters = (): Map<string, HookAdapter> =>
+  new Map([[AGENT, claudeCode.create({ host: 'box' })]]);
 const SOURCE = `aep://box/agent/${AGENT}/session/s`;
 
 function call(hook_event_name: string, members: object = {}, session_id = 's'): object {
@@ -17,16 +21,36 @@ function call(hook_event_name: string, members: object = {}, session_id = 's'): 
 }
 
 /** Keeps Events, and remembers what was made of hooks. */
-function hookIngestOf(history: Pick<History, 'events' | 'sessions' | 'append'> & Partial<Pick<History, 'has'>>): { hookIngest: HookIngest; take: (payload: object, key?: string) => Promise<readonly WireEvent[]>; made: AepEvent[] } {
+function hookIngestOf(
+  history: Pick<History, 'events' | 'sessions' | 'append'> & Partial<Pick<History, 'has'>>,
+): {
+  hookIngest: HookIngest;
+  take: (payload: object, key?: string) => Promise<readonly WireEvent[]>;
+  made: AepEvent[];
+} {
   const made: AepEvent[] = [];
   const has = history.has === undefined ? {} : { has: history.has.bind(history) };
   const ingest = async (events: readonly WireEvent[]): Promise<IngestReceipt> => {
     made.push(...events.map(({ event }) => event));
     return { admissions: await history.append(events) };
   };
-  const hookIngest = createHookIngest({ adapters: adapters(), history: { has: () => Promise.resolve(false), deletedPosition: () => Promise.resolve(undefined), sessions: (query) => history.sessions(query), events: (query) => history.events(query), ...has }, hub: { ingest } });
+  const hookIngest = createHookIngest({
+    adapters: adapters(),
+    history: {
+      has: () => Promise.resolve(false),
+      deletedPosition: () => Promise.resolve(undefined),
+      sessions: (query) => history.sessions(query),
+      events: (query) => history.events(query),
+      ...has,
+    },
+    hub: { ingest },
+  });
   const reader = claudeCode.create({ host: 'box' });
-  return { hookIngest, take: async (payload, key) => await hookIngest.take(reader.read(payload, { key }), ANYBODY), made };
+  return {
+    hookIngest,
+    take: async (payload, key) => await hookIngest.take(reader.read(payload, { key }), ANYBODY),
+    made,
+  };
 }
 
 async function withHistory(use: (history: History) => Promise<void>): Promise<void> {
@@ -49,7 +73,12 @@ describe('the first hook of a session after a restart', () => {
       const after = hookIngestOf(history);
       await after.take(call('PostToolUse', { tool_name: 'T', tool_use_id: 'c', tool_input: {} }));
       expect(after.made).toEqual([
-        expect.objectContaining({ type: 'tool.completed', seq: before.made.length, run: 'p', cause: before.made.find(({ type }) => type === 'tool.requested')?.id }),
+        expect.objectContaining({
+          type: 'tool.completed',
+          seq: before.made.length,
+          run: 'p',
+          cause: before.made.find(({ type }) => type === 'tool.requested')?.id,
+        }),
       ]);
     });
   });
@@ -60,7 +89,15 @@ describe('the first hook of a session after a restart', () => {
       await history.append([
         buildWire({ ...own, type: 'run.started', run: 'p', seq: 0, data: {} }),
         ...buildSession(5000, { ...own, first: 1, type: 'progress.status', data: {} }),
-        ...buildSession(5000, { session: 's', agent: 'other', source: 'aep://test/agent/other', type: 'run.started', run: 'q', epoch: 9, data: {} }),
+        ...buildSession(5000, {
+          session: 's',
+          agent: 'other',
+          source: 'aep://test/agent/other',
+          type: 'run.started',
+          run: 'q',
+          epoch: 9,
+          data: {},
+        }),
         // Without a position, so it is sorted after the last one.
         buildWire({ ...own, type: 'attention.routed', seq: undefined, data: undefined }),
       ]);
@@ -78,18 +115,32 @@ describe('the first hook of a session after a restart', () => {
         },
       });
       await take(call('Stop'));
-      expect(made).toEqual([expect.objectContaining({ type: 'run.finished', run: 'p', seq: 5001, source: SOURCE })]);
+      expect(made).toEqual([
+        expect.objectContaining({ type: 'run.finished', run: 'p', seq: 5001, source: SOURCE }),
+      ]);
       expect(read).toBeLessThanOrEqual(3);
-      expect(queries).toEqual([expect.objectContaining({ source: SOURCE, types: claudeCode.create({ host: 'box' }).stateTypes }), expect.objectContaining({ source: SOURCE, order: 'descending' })]);
+      expect(queries).toEqual([
+        expect.objectContaining({
+          source: SOURCE,
+          types: claudeCode.create({ host: 'box' }).stateTypes,
+        }),
+        expect.objectContaining({ source: SOURCE, order: 'descending' }),
+      ]);
     });
   });
 
   it('a restored session finds its source among many with the same name', async () => {
     await withHistory(async (history) => {
-      const own = { agent: AGENT, session: 's', source: 'aep://old-name/agent/claude-code/session/s' };
+      const own = {
+        agent: AGENT,
+        session: 's',
+        source: 'aep://old-name/agent/claude-code/session/s',
+      };
       await history.append([
         buildWire({ ...own, seq: 7 }),
-        ...Array.from({ length: 250 }, (_, n) => buildWire({ session: 's', agent: 'other', source: `aep://test/agent/${n}` })),
+        ...Array.from({ length: 250 }, (_, n) =>
+          buildWire({ session: 's', agent: 'other', source: `aep://test/agent/${n}` }),
+        ),
       ]);
       const { take, made } = hookIngestOf(history);
       await take(call('Stop', { prompt_id: 'p' }));
@@ -99,11 +150,22 @@ describe('the first hook of a session after a restart', () => {
 
   it('restoring a session reads one Event at a time, and does not delay other sessions', async () => {
     // The same object for all Events. If the code collected them, it would only have the last one.
-    const event = { ...buildEvent({ type: 'run.started', agent: AGENT, session: 's', source: SOURCE, run: 'p', seq: 0, data: {} }) } as Record<string, unknown>;
+    const event = {
+      ...buildEvent({
+        type: 'run.started',
+        agent: AGENT,
+        session: 's',
+        source: SOURCE,
+        run: 'p',
+        seq: 0,
+        data: {},
+      }),
+    } as Record<string, unknown>;
     const other = Promise.withResolvers<number>();
     const { take, made } = hookIngestOf({
       append: (batch) => Promise.resolve(batch.map(() => 'admitted')),
-      sessions: ({ session } = {}) => Promise.resolve(session === 's' ? [{ agent: AGENT, source: SOURCE } as never] : []),
+      sessions: ({ session } = {}) =>
+        Promise.resolve(session === 's' ? [{ agent: AGENT, source: SOURCE } as never] : []),
       async *events({ types } = {}) {
         if (types === undefined) return;
         yield { event } as never;
@@ -125,7 +187,9 @@ const KEYS = Array.from({ length: 10 }, (_, n) => `01JAAA000000000000000000${Str
 
 function records(...calls: readonly object[]): unknown[] {
   const adapter = claudeCode.create({ host: 'elsewhere' });
-  return calls.map((payload, n) => JSON.parse(JSON.stringify(adapter.read(payload, { key: KEYS[n] }))) as unknown);
+  return calls.map(
+    (payload, n) => JSON.parse(JSON.stringify(adapter.read(payload, { key: KEYS[n] }))) as unknown,
+  );
 }
 
 const TURN = [
@@ -136,10 +200,22 @@ const TURN = [
   call('PostToolUse', { tool_name: 'T', tool_use_id: 'c', tool_input: {} }),
   call('Stop'),
 ];
-const TURN_TYPES = ['run.started', 'tool.requested', 'attention.requested', 'attention.answered', 'attention.resolved', 'tool.completed', 'run.finished'];
+const TURN_TYPES = [
+  'run.started',
+  'tool.requested',
+  'attention.requested',
+  'attention.answered',
+  'attention.resolved',
+  'tool.completed',
+  'run.finished',
+];
 
 /** Events that were stored, records known before, records that were rejected. */
-const countsOf = ({ events, known, rejected }: RecordsTaken): number[] => [events.length, known, rejected.length];
+const countsOf = ({ events, known, rejected }: RecordsTaken): number[] => [
+  events.length,
+  known,
+  rejected.length,
+];
 
 describe('records', () => {
   it('records become Events in order, like the hook calls that they replace', async () => {
@@ -152,27 +228,43 @@ describe('records', () => {
     });
   });
 
-  it.each([false, true])('repeated records create no new Events (collector restarted: %s)', async (restarted) => {
-    for (let cut = 0; cut <= TURN.length; cut += 1) {
-      await withHistory(async (history) => {
-        const first = hookIngestOf(history);
-        await first.hookIngest.takeAll(records(...TURN).slice(0, cut), ANYBODY);
-        const second = restarted ? hookIngestOf(history) : first;
-        const { rejected } = await second.hookIngest.takeAll(records(...TURN), ANYBODY);
-        expect(rejected).toEqual([]);
-        const kept = await Array.fromAsync(history.events({ session: 's' }), ({ event }) => event);
-        expect([cut, kept.map(({ type }) => type)]).toEqual([cut, TURN_TYPES]);
-        expect(kept.map(({ seq }) => seq)).toEqual([0, 1, 2, 3, 4, 5, 6]);
-      });
-    }
-  });
+  it.each([false, true])(
+    'repeated records create no new Events (collector restarted: %s)',
+    async (restarted) => {
+      for (let cut = 0; cut <= TURN.length; cut += 1) {
+        await withHistory(async (history) => {
+          const first = hookIngestOf(history);
+          await first.hookIngest.takeAll(records(...TURN).slice(0, cut), ANYBODY);
+          const second = restarted ? hookIngestOf(history) : first;
+          const { rejected } = await second.hookIngest.takeAll(records(...TURN), ANYBODY);
+          expect(rejected).toEqual([]);
+          const kept = await Array.fromAsync(
+            history.events({ session: 's' }),
+            ({ event }) => event,
+          );
+          expect([cut, kept.map(({ type }) => type)]).toEqual([cut, TURN_TYPES]);
+          expect(kept.map(({ seq }) => seq)).toEqual([0, 1, 2, 3, 4, 5, 6]);
+        });
+      }
+    },
+  );
 
   it('invalid records are rejected with their line, and the others are stored', async () => {
     await withHistory(async (history) => {
       const { hookIngest, made } = hookIngestOf(history);
       const [first, second] = records(...TURN);
-      const { events, rejected } = await hookIngest.takeAll([undefined, first, { v: 9 }, second, { ...(second as object), prompt: 'content' }], ANYBODY);
-      expect([events.length, rejected.map(({ index, error }) => [index, error.code])]).toEqual([2, [[0, 'invalid-record'], [2, 'invalid-record'], [4, 'invalid-record']]]);
+      const { events, rejected } = await hookIngest.takeAll(
+        [undefined, first, { v: 9 }, second, { ...(second as object), prompt: 'content' }],
+        ANYBODY,
+      );
+      expect([events.length, rejected.map(({ index, error }) => [index, error.code])]).toEqual([
+        2,
+        [
+          [0, 'invalid-record'],
+          [2, 'invalid-record'],
+          [4, 'invalid-record'],
+        ],
+      ]);
       expect(made.map(({ type }) => type)).toEqual(TURN_TYPES.slice(0, 2));
     });
   });
@@ -181,7 +273,9 @@ describe('records', () => {
     await withHistory(async (history) => {
       const made: AepEvent[] = [];
       const ingest = async (events: readonly WireEvent[]): Promise<IngestReceipt> => {
-        if (events.some(({ event }) => event.type === 'tool.requested')) throw new HubError('limit-exceeded', 'too large');
+        if (events.some(({ event }) => event.type === 'tool.requested')) {
+          throw new HubError('limit-exceeded', 'too large');
+        }
         made.push(...events.map(({ event }) => event));
         return { admissions: await history.append(events) };
       };
@@ -200,29 +294,42 @@ describe('records', () => {
         return { admissions: await history.append(events) };
       };
       const hookIngest = createHookIngest({ adapters: adapters(), history, hub: { ingest } });
-      await expect(hookIngest.takeAll(records(...TURN), ANYBODY)).rejects.toMatchObject({ code: 'unavailable' });
+      await expect(hookIngest.takeAll(records(...TURN), ANYBODY)).rejects.toMatchObject({
+        code: 'unavailable',
+      });
       expect(countsOf(await hookIngest.takeAll(records(...TURN), ANYBODY))).toEqual([7, 0, 0]);
-      expect(await Array.fromAsync(history.events({ session: 's' }), ({ event }) => event.seq)).toEqual([0, 1, 2, 3, 4, 5, 6]);
+      expect(
+        await Array.fromAsync(history.events({ session: 's' }), ({ event }) => event.seq),
+      ).toEqual([0, 1, 2, 3, 4, 5, 6]);
     });
   });
 
   it('repeated records without a session create no new Events', async () => {
     await withHistory(async (history) => {
       const idle = records(call('TeammateIdle'));
-      expect(countsOf(await hookIngestOf(history).hookIngest.takeAll(idle, ANYBODY))).toEqual([1, 0, 0]);
-      expect(countsOf(await hookIngestOf(history).hookIngest.takeAll(idle, ANYBODY))).toEqual([0, 1, 0]);
+      expect(countsOf(await hookIngestOf(history).hookIngest.takeAll(idle, ANYBODY))).toEqual([
+        1, 0, 0,
+      ]);
+      expect(countsOf(await hookIngestOf(history).hookIngest.takeAll(idle, ANYBODY))).toEqual([
+        0, 1, 0,
+      ]);
     });
   });
 });
 
 describe('a direct call', () => {
-  it.each([false, true])('a call that is repeated with its key is stored once (collector restarted: %s)', async (restarted) => {
-    await withHistory(async (history) => {
-      const first = hookIngestOf(history);
-      expect(await first.take(TURN[0] ?? {}, KEYS[0])).toHaveLength(1);
-      const second = restarted ? hookIngestOf(history) : first;
-      expect(await second.take(TURN[0] ?? {}, KEYS[0])).toEqual([]);
-      expect(countsOf(await second.hookIngest.takeAll(records(...TURN), ANYBODY))).toEqual([6, 1, 0]);
-    });
-  });
+  it.each([false, true])(
+    'a call that is repeated with its key is stored once (collector restarted: %s)',
+    async (restarted) => {
+      await withHistory(async (history) => {
+        const first = hookIngestOf(history);
+        expect(await first.take(TURN[0] ?? {}, KEYS[0])).toHaveLength(1);
+        const second = restarted ? hookIngestOf(history) : first;
+        expect(await second.take(TURN[0] ?? {}, KEYS[0])).toEqual([]);
+        expect(countsOf(await second.hookIngest.takeAll(records(...TURN), ANYBODY))).toEqual([
+          6, 1, 0,
+        ]);
+      });
+    },
+  );
 });

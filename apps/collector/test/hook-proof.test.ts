@@ -9,7 +9,11 @@ import { hookKeyFile, hookProof, isSameProof, PROOF_HEADER } from '../src/hooks/
 import { createHookKeys } from '../src/hooks/route.js';
 import { startCollector } from '../src/index.js';
 
-const [nonce, host, secret] = ['01K00000000000000000000001', 'events.example:81', 'a-token-of-the-owner'];
+const [nonce, host, secret] = [
+  '01K00000000000000000000001',
+  'events.example:81',
+  'a-token-of-the-owner',
+];
 const mine = hookProof({ secret, host, nonce });
 
 describe('a collector', () => {
@@ -26,7 +30,11 @@ describe('a collector', () => {
     ['sends a nonce alone', `${nonce} `, host],
     ['sends nothing', '', host],
     ['means another host', mine.ask, 'localhost:81'],
-    ['means a port that is not its own', hookProof({ secret, host: 'localhost:82', nonce }).ask, 'localhost:82'],
+    [
+      'means a port that is not its own',
+      hookProof({ secret, host: 'localhost:82', nonce }).ask,
+      'localhost:82',
+    ],
     ['names no host', mine.ask, ''],
   ])('collector proves nothing to a caller that %s', (_, ask, from) => {
     expect(keys.answer(ask, from)).toBeUndefined();
@@ -42,7 +50,9 @@ describe('a collector', () => {
       const { token = '', url } = (await readOwnerToken(file)) ?? {};
       const { ask, answer } = hookProof({ secret: token, host: 'localhost:8787', nonce });
       expect([url, own.answer(ask, 'localhost:8787')]).toEqual(['http://127.0.0.1:8787', answer]);
-      expect([(await stat(file)).mode & 0o777, (await stat(dirname(file))).mode & 0o777]).toEqual([0o600, 0o700]);
+      expect([(await stat(file)).mode & 0o777, (await stat(dirname(file))).mode & 0o777]).toEqual([
+        0o600, 0o700,
+      ]);
       await own.remove();
       expect(await readOwnerToken(file)).toBeUndefined();
     } finally {
@@ -52,20 +62,41 @@ describe('a collector', () => {
 
   it('collector proves its identity on the route of hooks without a token, but not to web pages', async () => {
     await using dir = await tempDir();
-    const collector = await startCollector({ port: 0, data: dir.path, spool: dir.file('spool'), token: secret });
-    const request = (ask: string, headers: Readonly<Record<string, string>> = {}): Promise<Response> => fetch(`${collector.url}/hooks/claude-code`, { headers: { [PROOF_HEADER]: ask, ...headers } });
+    const collector = await startCollector({
+      port: 0,
+      data: dir.path,
+      spool: dir.file('spool'),
+      token: secret,
+    });
+    const request = (
+      ask: string,
+      headers: Readonly<Record<string, string>> = {},
+    ): Promise<Response> =>
+      fetch(`${collector.url}/hooks/claude-code`, { headers: { [PROOF_HEADER]: ask, ...headers } });
     const key = await readOwnerToken(hookKeyFile(new URL(collector.url)));
-    const proofs = [secret, key?.token ?? ''].map((each) => hookProof({ secret: each, host: new URL(collector.url).host, nonce }));
+    const proofs = [secret, key?.token ?? ''].map((each) =>
+      hookProof({ secret: each, host: new URL(collector.url).host, nonce }),
+    );
     for (const { ask, answer } of proofs) {
       const { status, headers } = await request(ask);
       expect([status, headers.get(PROOF_HEADER)]).toEqual([204, answer]);
     }
     expect((await request('x')).status).toBe(403);
-    expect((await request(proofs[0]?.ask ?? '', { origin: 'https://elsewhere.example' })).status).toBe(403);
+    expect(
+      (await request(proofs[0]?.ask ?? '', { origin: 'https://elsewhere.example' })).status,
+    ).toBe(403);
     await collector.close();
   });
 });
 
 it('two proofs are the same only if all characters are', () => {
-  expect([['ab', 'ab'], ['ab', 'ac'], ['ab', 'a'], ['', 'a'], ['', '']].map(([a = '', b = '']) => isSameProof(a, b))).toEqual([true, false, false, false, true]);
+  expect(
+    [
+      ['ab', 'ab'],
+      ['ab', 'ac'],
+      ['ab', 'a'],
+      ['', 'a'],
+      ['', ''],
+    ].map(([a = '', b = '']) => isSameProof(a, b)),
+  ).toEqual([true, false, false, false, true]);
 });

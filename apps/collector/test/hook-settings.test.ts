@@ -17,7 +17,25 @@ describe('the time that permission prompts may wait', () => {
     expect(Object.fromEntries(approvalTimes(items, AGENTS))).toEqual(times);
   });
 
-  it.each(['x', '-1', '1.5', '3601', '99999', 'codex', 'codex=', '=5', 'gemini-cli=5', '__proto__=5', 'codex=5s', ''])('the approval timeout %j is rejected', (item) => {
-    expect(() => approvalTimes([item], AGENTS)).toThrow(expect.objectContaining({ code: 'config-unreadable', message: expect.stringContaining('invalid hold') as string }));
+  it.each([
+    'x',
+    '-1',
+    '1.5',
+    '3601',
+    '99999',
+    'codex',
+    'codex=',
+    '=5',
+    'gemini-cli=5',
+    '__proto__=5',
+    'codex=5s',
+    '',
+  ])('the approval timeout %j is rejected', (item) => {
+    expect(() => approvalTimes([item], AGENTS)).toThrow(
+      expect.objectContaining({
+        code: 'config-unreadable',
+        message: expect.stringContaining('invalid hold') as string,
+      }),
+    );
   });
 });

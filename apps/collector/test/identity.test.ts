@@ -12,7 +12,10 @@ const LINES = [
   // Characters of two, three and four bytes, and separators that some readers take for line ends.
   '{"aep":"0.1","id":"3 é 語 👩‍💻 \u2028\u0085","type":"tool.completed","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a/session/s","agent":"a","session":"s","seq":3,"data":{"tool":{"name":"\\ud83d\\udc69"}}}',
   // Extension attributes, one beyond 2^53.
-  '{"aep":"0.1","id":"4","type":"tool.completed","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a/session/s","agent":"a","session":"s","seq":4,"acmebig":9007199254740993,"acmeflag":true,"acmetext":"","__proto":1}'.replace(',"__proto":1', ''),
+  '{"aep":"0.1","id":"4","type":"tool.completed","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a/session/s","agent":"a","session":"s","seq":4,"acmebig":9007199254740993,"acmeflag":true,"acmetext":"","__proto":1}'.replace(
+    ',"__proto":1',
+    '',
+  ),
 ];
 
 describe('bytes in are bytes out', () => {
@@ -35,7 +38,9 @@ describe('bytes in are bytes out', () => {
     const body = Buffer.from(LINES[2] ?? '');
     const client = await rawClient(collector.port);
     client.socket.setNoDelay(true);
-    client.write(`POST /events HTTP/1.1\r\nHost: 127.0.0.1:${collector.port}\r\nAEP-Version: 0.1\r\nContent-Type: application/json\r\nContent-Length: ${body.length}\r\nConnection: close\r\n\r\n`);
+    client.write(
+      `POST /events HTTP/1.1\r\nHost: 127.0.0.1:${collector.port}\r\nAEP-Version: 0.1\r\nContent-Type: application/json\r\nContent-Length: ${body.length}\r\nConnection: close\r\n\r\n`,
+    );
     for (const byte of body) {
       await new Promise<void>((resolve) => {
         client.socket.write(Uint8Array.of(byte), () => {
@@ -52,7 +57,9 @@ describe('bytes in are bytes out', () => {
     await using dir = await tempDir();
     const collector = await startCollector({ port: 0, data: dir.path });
     const pretty = `\n  ${(LINES[0] ?? '').replaceAll(',"', ',\r\n  "')}\n`;
-    expect((await post(collector.url, pretty, { 'content-type': 'application/json' })).status).toBe(202);
+    expect((await post(collector.url, pretty, { 'content-type': 'application/json' })).status).toBe(
+      202,
+    );
     const [text = ''] = (await readReplay(collector.url)).data;
     expect(text.replaceAll(/(?<=,) *(?=")/g, '')).toBe(LINES[0]);
     expect(text).toContain('2512292042121000001');

@@ -36,10 +36,13 @@ export async function receiver(): Promise<Receiver> {
       streams.push(response);
       return;
     }
-    text(request).then((body) => {
-      posts.push({ headers: request.headers, body, json: JSON.parse(body) as Received['json'] });
-      response.writeHead(statuses.shift() ?? 200, { location: '/elsewhere' }).end();
-    }, () => undefined);
+    text(request).then(
+      (body) => {
+        posts.push({ headers: request.headers, body, json: JSON.parse(body) as Received['json'] });
+        response.writeHead(statuses.shift() ?? 200, { location: '/elsewhere' }).end();
+      },
+      () => undefined,
+    );
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const patience = { timeout: 30_000, interval: 10 };

@@ -1,11 +1,17 @@
 import { createHmac } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 
-import { changeSettings, collectorSettings, type CollectorValues, resolveSettings, type SettingChanges } from '@aepkit/config';
+import {
+  changeSettings,
+  collectorSettings,
+  type CollectorValues,
+  resolveSettings,
+  type SettingChanges,
+} from '@aepkit/config';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
+import { buildWire, tempDir } from '@aepkit/testkit';
 import { backgroundTimers } from '@aepkit/utils';
 import { replaceFile } from '@aepkit/utils/files';
-import { buildWire, tempDir } from '@aepkit/testkit';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 
 import { type Collector, ownerTokenFile, startCollector } from '../src/index.js';
@@ -33,8 +39,22 @@ beforeAll(async () => {
   home = await tempDir();
   vi.stubEnv('HOME', home.path);
   vi.stubEnv('AEP_STATE', home.file('state'));
-  const program = { sources: { userConfig: home.file('config.toml') }, hookCommand: import.meta.filename, main: '/aep.js' };
-  collector = await startCollector({ port: 0, data: home.file('data'), spool: 'off', 'public-url': ['http://aep.localhost'], 'shutdown-ms': 100 }, undefined, program);
+  const program = {
+    sources: { userConfig: home.file('config.toml') },
+    hookCommand: import.meta.filename,
+    main: '/aep.js',
+  };
+  collector = await startCollector(
+    {
+      port: 0,
+      data: home.file('data'),
+      spool: 'off',
+      'public-url': ['http://aep.localhost'],
+      'shutdown-ms': 100,
+    },
+    undefined,
+    program,
+  );
   authorization = `Bearer ${(await readOwnerToken(ownerTokenFile(collector.data)))?.token}`;
 });
 
@@ -56,40 +76,97 @@ afterAll(async () => {
 
 /** Writes the settings file, and returns the result of a test notification. */
 async function configure(changes: SettingChanges): Promise<unknown> {
-  await replaceFile(home.file('config.toml'), changeSettings(collectorSettings, { text: '', name: 'test' }, { 'notify-delay-ms': 0, ...changes }));
-  return (await fetch(`${collector.url}/api/notifications/test`, { method: 'POST', headers: { authorization } })).json();
+  await replaceFile(
+    home.file('config.toml'),
+    changeSettings(
+      collectorSettings,
+      { text: '', name: 'test' },
+      { 'notify-delay-ms': 0, ...changes },
+    ),
+  );
+  return (
+    await fetch(`${collector.url}/api/notifications/test`, {
+      method: 'POST',
+      headers: { authorization },
+    })
+  ).json();
 }
 
 async function useWebhook(changes: SettingChanges = {}): Promise<Message> {
-  await configure({ 'notify-webhook': server.url, 'notify-webhook-secret': SECRET, 'notify-buttons': 'public-url', ...changes });
+  await configure({
+    'notify-webhook': server.url,
+    'notify-webhook-secret': SECRET,
+    'notify-buttons': 'public-url',
+    ...changes,
+  });
   return (await server.next()).json;
 }
 
 /** Sends Events of a session in one request. */
-async function tell(session: string, types: readonly string[], data: object = {}, time = Date.now()): Promise<void> {
+async function tell(
+  session: string,
+  types: readonly string[],
+  data: object = {},
+  time = Date.now(),
+): Promise<void> {
   const first = sessions.get(session) ?? 0;
   sessions.set(session, first + types.length);
-  const events = types.map((type, index) => buildWire({ session, agent: 'codex', seq: first + index, type, run: `r${first}`, capture: 'redacted', data, time: new Date(time).toISOString() }));
+  const events = types.map((type, index) =>
+    buildWire({
+      session,
+      agent: 'codex',
+      seq: first + index,
+      type,
+      run: `r${first}`,
+      capture: 'redacted',
+      data,
+      time: new Date(time).toISOString(),
+    }),
+  );
   expect((await post(collector.url, ndjson(events))).status).toBe(202);
 }
 
 async function ask(session: string, command: string): Promise<string> {
-  const body = JSON.stringify({ session_id: session, prompt_id: 'p', hook_event_name: 'PermissionRequest', tool_name: 'Bash', tool_input: { command } });
-  return (await fetch(`${collector.url}/hooks/claude-code`, { method: 'POST', body, headers: { 'content-type': 'application/json', 'aep-hold': '60000' } })).text();
+  const body = JSON.stringify({
+    session_id: session,
+    prompt_id: 'p',
+    hook_event_name: 'PermissionRequest',
+    tool_name: 'Bash',
+    tool_input: { command },
+  });
+  return (
+    await fetch(`${collector.url}/hooks/claude-code`, {
+      method: 'POST',
+      body,
+      headers: { 'content-type': 'application/json', 'aep-hold': '60000' },
+    })
+  ).text();
 }
 
 async function press(button: Message['buttons'][number] | undefined): Promise<number> {
-  return (await fetch(button!.url.replace('http://aep.localhost', collector.url), { method: 'POST', body: button!.body })).status;
+  return (
+    await fetch(button!.url.replace('http://aep.localhost', collector.url), {
+      method: 'POST',
+      body: button!.body,
+    })
+  ).status;
 }
 
 async function untilState(session: string, state: string): Promise<void> {
-  await expect.poll(async () => (await fetch(`${collector.url}/api/sessions?id=${session}`)).json(), PATIENCE).toMatchObject({ sessions: [{ state }] });
+  await expect
+    .poll(async () => (await fetch(`${collector.url}/api/sessions?id=${session}`)).json(), PATIENCE)
+    .toMatchObject({ sessions: [{ state }] });
 }
 
-/** Stops the timers of one length. Returns a function that waits for a number of them, and returns their callbacks. */
+/**
+ * Stops the timers of one length. Returns a function that waits for a number of them, and returns
+ * their callbacks.
+ */
 function stopTimers(length: number): (count: number) => Promise<(() => void)[]> {
   const stopped: (() => void)[] = [];
-  vi.spyOn(backgroundTimers, 'setTimeout').mockImplementation((callback, ms) => (ms === length ? void stopped.push(callback) : setTimeout(callback, ms).unref()));
+  vi.spyOn(backgroundTimers, 'setTimeout').mockImplementation((callback, ms) =>
+    ms === length ? void stopped.push(callback) : setTimeout(callback, ms).unref(),
+  );
   return (count) => vi.waitUntil(() => stopped.length >= count && stopped.splice(0), PATIENCE);
 }
 
@@ -97,8 +174,15 @@ it('a webhook gets a signed question without its command, and each button works 
   await useWebhook();
   const agent = ask('shop', 'make secret-plan');
   const { headers, body, json } = await server.next();
-  expect(headers['webhook-signature']).toBe(`v1,${createHmac('sha256', SECRET).update([headers['webhook-id'], headers['webhook-timestamp'], body].join('.')).digest('base64')}`);
-  expect(json).toMatchObject({ title: 'shop asks you', text: 'Claude Code wants to use Bash.', url: 'http://aep.localhost/s/1', buttons: [{ label: 'Allow' }, { label: 'Deny' }] });
+  expect(headers['webhook-signature']).toBe(
+    `v1,${createHmac('sha256', SECRET).update([headers['webhook-id'], headers['webhook-timestamp'], body].join('.')).digest('base64')}`,
+  );
+  expect(json).toMatchObject({
+    title: 'shop asks you',
+    text: 'Claude Code wants to use Bash.',
+    url: 'http://aep.localhost/s/1',
+    buttons: [{ label: 'Allow' }, { label: 'Deny' }],
+  });
   expect(body).not.toContain('secret-plan');
   const [allow, deny] = json.buttons;
   expect(new Set(await Promise.all([press(allow), press(allow)]))).toEqual(new Set([200, 403]));
@@ -123,13 +207,22 @@ it('a button does nothing after an hour, or after a change of the settings', asy
 
 it('ntfy gets the command on request, a cut one can only be denied, and the answer comes through a second topic', async () => {
   const reconnects = stopTimers(5000);
-  await configure({ 'notify-ntfy': `${server.url}/${TOPIC}`, 'notify-ntfy-token': 'tk_mine', 'notify-buttons': 'ntfy', 'notify-text': true });
+  await configure({
+    'notify-ntfy': `${server.url}/${TOPIC}`,
+    'notify-ntfy-token': 'tk_mine',
+    'notify-buttons': 'ntfy',
+    'notify-text': true,
+  });
   await server.next();
   (await server.nextStream()).destroy();
   for (const fire of await reconnects(1)) fire();
   const agent = ask('long', `${'echo fine\n'.repeat(5)}rm -r work`);
   const { headers, body, json } = await server.next();
-  expect(json).toMatchObject({ topic: TOPIC, message: expect.stringContaining('echo fine\n…') as string, actions: [{ label: 'Deny', url: `${server.url}/${TOPIC}-answers` }] });
+  expect(json).toMatchObject({
+    topic: TOPIC,
+    message: expect.stringContaining('echo fine\n…') as string,
+    actions: [{ label: 'Deny', url: `${server.url}/${TOPIC}-answers` }],
+  });
   expect([headers.authorization, body.includes('tk_mine')]).toEqual(['Bearer tk_mine', false]);
   const stream = await server.nextStream();
   expect(stream.req.url).toBe(`/${TOPIC}-answers/raw?since=5m`);
@@ -144,7 +237,11 @@ it('a finished and a failed turn notify once, but old and cancelled ones do not'
   await tell('old-ask', ['attention.requested'], { kind: 'permission' }, Date.now() - 3_600_000);
   await tell('stopped', ['run.started', 'run.cancelled']);
   await tell('done', ['run.started', 'run.finished'], { summary: 'All \u202egreen\u0000' });
-  expect((await server.next()).json).toMatchObject({ title: 'done: your turn', text: 'Codex finished after 0 s.\nAll \\u202egreen\\u0000', buttons: [] });
+  expect((await server.next()).json).toMatchObject({
+    title: 'done: your turn',
+    text: 'Codex finished after 0 s.\nAll \\u202egreen\\u0000',
+    buttons: [],
+  });
   await tell('done', ['progress.status']);
   await tell('script', ['run.started', 'run.failed', 'session.ended']);
   expect((await server.next()).json.title).toBe('script failed');
@@ -164,11 +261,16 @@ it('a session stays silent if a person reacts within the delay, or if its state 
 });
 
 it('quiet hours drop the end of a turn, and a question comes after them', async () => {
-  const clock = (hours: number): string => new Date(Date.now() + hours * 3_600_000).toTimeString().slice(0, 5);
+  const clock = (hours: number): string =>
+    new Date(Date.now() + hours * 3_600_000).toTimeString().slice(0, 5);
   await useWebhook({ 'notify-quiet': `${clock(-2)}-${clock(2)}` });
   const minutes = stopTimers(60_000);
   await tell('night', ['run.started', 'run.finished']);
-  await tell('morning', ['attention.requested'], { kind: 'permission', respond_via: ['oob'], options: [{ id: 'allow', label: 'Allow' }] });
+  await tell('morning', ['attention.requested'], {
+    kind: 'permission',
+    respond_via: ['oob'],
+    options: [{ id: 'allow', label: 'Allow' }],
+  });
   const timers = await minutes(1);
   vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 4 * 3_600_000 });
   for (const fire of timers) fire();
@@ -178,7 +280,11 @@ it('quiet hours drop the end of a turn, and a question comes after them', async 
 it('questions beyond twenty a minute wait', async () => {
   await useWebhook();
   const minutes = stopTimers(60_000);
-  await tell('flood', Array.from({ length: 23 }, () => 'attention.requested'), { kind: 'permission' });
+  await tell(
+    'flood',
+    Array.from({ length: 23 }, () => 'attention.requested'),
+    { kind: 'permission' },
+  );
   for (let sent = 0; sent < 20; sent += 1) await server.next();
   expect(await minutes(3)).toHaveLength(3);
 });
@@ -194,43 +300,84 @@ it('a message is sent again with the same id if the server fails', async () => {
 });
 
 it('a test needs the owner, follows no redirect, and reports each failure without a secret', async () => {
-  expect((await fetch(`${collector.url}/api/notifications/test`, { method: 'POST' })).status).toBe(403);
+  expect((await fetch(`${collector.url}/api/notifications/test`, { method: 'POST' })).status).toBe(
+    403,
+  );
   server.statuses.push(307);
-  expect(await configure({ 'notify-ntfy': `${server.url}/${TOPIC}`, 'notify-command': ['no-such-program'] })).toEqual({
+  expect(
+    await configure({
+      'notify-ntfy': `${server.url}/${TOPIC}`,
+      'notify-command': ['no-such-program'],
+    }),
+  ).toEqual({
     results: [
-      { channel: 'ntfy', error: `${new URL(server.url).host} answered 307. Check notify-ntfy and notify-ntfy-token` },
-      { channel: 'command', error: expect.stringContaining('no-such-program was not found') as string },
+      {
+        channel: 'ntfy',
+        error: `${new URL(server.url).host} answered 307. Check notify-ntfy and notify-ntfy-token`,
+      },
+      {
+        channel: 'command',
+        error: expect.stringContaining('no-such-program was not found') as string,
+      },
     ],
   });
   expect(await configure({ 'notify-quiet': 'night' })).toMatchObject({ error: 'invalid-value' });
 });
 
-it.skipIf(process.platform === 'win32').each([['linux', 'notify-send'], ['darwin', 'osascript'], ['win32', 'powershell.exe']] as const)('the desktop program gets words of agents as data, and no token: %s', async (platform, program) => {
-  await writeFile(home.file(program), '#!/bin/sh\nprintf "%s\\n" "$*" "$NOTIFY_TITLE$AEP_TOKEN" > "$0.out"\n', { mode: 0o755 });
-  vi.stubEnv('PATH', home.path);
-  vi.stubEnv('AEP_TOKEN', 'secret');
-  const [desktop] = channelsOf({ ...DEFAULTS, 'notify-desktop': true }, platform);
-  await desktop?.send({ ...note('test', '-u "$(evil)', '<b>\\074'), text: 'content' }, new AbortController().signal);
-  const [args, title] = (await readFile(home.file(`${program}.out`), 'utf8')).split('\n');
-  expect(title).toBe('-u "$(evil)');
-  expect(args).toEqual(platform === 'linux' ? '--app-name=aepkit -- -u "$(evil) &lt;b&gt;\\\\074' : expect.not.stringContaining('evil'));
-});
+it.skipIf(process.platform === 'win32').each([
+  ['linux', 'notify-send'],
+  ['darwin', 'osascript'],
+  ['win32', 'powershell.exe'],
+] as const)(
+  'the desktop program gets words of agents as data, and no token: %s',
+  async (platform, program) => {
+    await writeFile(
+      home.file(program),
+      '#!/bin/sh\nprintf "%s\\n" "$*" "$NOTIFY_TITLE$AEP_TOKEN" > "$0.out"\n',
+      { mode: 0o755 },
+    );
+    vi.stubEnv('PATH', home.path);
+    vi.stubEnv('AEP_TOKEN', 'secret');
+    const [desktop] = channelsOf({ ...DEFAULTS, 'notify-desktop': true }, platform);
+    await desktop?.send(
+      { ...note('test', '-u "$(evil)', '<b>\\074'), text: 'content' },
+      new AbortController().signal,
+    );
+    const [args, title] = (await readFile(home.file(`${program}.out`), 'utf8')).split('\n');
+    expect(title).toBe('-u "$(evil)');
+    expect(args).toEqual(
+      platform === 'linux'
+        ? '--app-name=aepkit -- -u "$(evil) &lt;b&gt;\\\\074'
+        : expect.not.stringContaining('evil'),
+    );
+  },
+);
 
 it('quiet hours include their start but not their end, also across midnight', () => {
-  const quiet = (hours: string | undefined): number[] => [0, 6, 7, 12, 22].filter((hour) => isQuietTime(hours, new Date(2026, 0, 1, hour)));
+  const quiet = (hours: string | undefined): number[] =>
+    [0, 6, 7, 12, 22].filter((hour) => isQuietTime(hours, new Date(2026, 0, 1, hour)));
   expect(['22:00-07:00', '07:00-22:00', undefined].map(quiet)).toEqual([[0, 6, 22], [7, 12], []]);
 });
 
 it.each<[string, Partial<CollectorValues>]>([
   ['notify-on can list only', { 'notify-on': ['done'] }],
   ['notify-ntfy must be the URL of a topic', { 'notify-ntfy': 'https://ntfy' }],
-  ['notify-ntfy must use https', { 'notify-ntfy': `http://ntfy.example/${TOPIC}`, 'notify-buttons': 'ntfy' }],
-  ['notify-ntfy needs a topic of at least 16', { 'notify-ntfy': 'https://ntfy.example/TOPIC', 'notify-buttons': 'ntfy' }],
+  [
+    'notify-ntfy must use https',
+    { 'notify-ntfy': `http://ntfy.example/${TOPIC}`, 'notify-buttons': 'ntfy' },
+  ],
+  [
+    'notify-ntfy needs a topic of at least 16',
+    { 'notify-ntfy': 'https://ntfy.example/TOPIC', 'notify-buttons': 'ntfy' },
+  ],
   ['notify-ntfy-token must be', { 'notify-ntfy-token': 'tk_a\nHost: other' }],
   ['notify-buttons needs a topic', { 'notify-buttons': 'ntfy' }],
   ['notify-buttons needs an address', { 'notify-buttons': 'public-url' }],
   ['notify-webhook must be an http', { 'notify-webhook': 'https://me:password@example.com' }],
-  ['notify-webhook-secret must have', { 'notify-webhook': 'https://example.com', 'notify-webhook-secret': 'whsec_SECRET' }],
+  [
+    'notify-webhook-secret must have',
+    { 'notify-webhook': 'https://example.com', 'notify-webhook-secret': 'whsec_SECRET' },
+  ],
 ])('invalid settings are rejected: %s', (message, values) => {
   expect(() => checkNotifySettings({ ...DEFAULTS, ...values })).toThrow(message);
 });

@@ -16,9 +16,15 @@ import { ndjson, post } from './support.js';
 interface Operation {
   readonly summary: string;
   readonly security: readonly { readonly key: readonly [string] }[];
-  readonly parameters: readonly { readonly name: string; readonly in: string; readonly schema: { readonly type: string; readonly enum?: unknown } }[];
+  readonly parameters: readonly {
+    readonly name: string;
+    readonly in: string;
+    readonly schema: { readonly type: string; readonly enum?: unknown };
+  }[];
   readonly requestBody?: object;
-  readonly responses: Readonly<Record<string, { readonly content: Readonly<Record<string, object>> }>>;
+  readonly responses: Readonly<
+    Record<string, { readonly content: Readonly<Record<string, object>> }>
+  >;
 }
 interface Asked {
   readonly path?: Readonly<Record<string, string | number>>;
@@ -37,17 +43,48 @@ const ajv = new Ajv2020({ strict: false });
 beforeAll(async () => {
   home = await tempDir();
   vi.stubEnv('HOME', home.path);
-  for (const name of ['AEP_STATE', 'XDG_STATE_HOME', 'XDG_DATA_HOME', 'CODEX_HOME']) vi.stubEnv(name, undefined);
+  for (const name of ['AEP_STATE', 'XDG_STATE_HOME', 'XDG_DATA_HOME', 'CODEX_HOME']) {
+    vi.stubEnv(name, undefined);
+  }
   vi.stubEnv('CLAUDE_CONFIG_DIR', home.file('claude'));
-  cpSync(fileURLToPath(new URL('recordings/transcripts', import.meta.resolve('@aepkit/adapter-claude-code/package.json'))), home.file('claude/projects'), { recursive: true });
+  cpSync(
+    fileURLToPath(
+      new URL(
+        'recordings/transcripts',
+        import.meta.resolve('@aepkit/adapter-claude-code/package.json'),
+      ),
+    ),
+    home.file('claude/projects'),
+    { recursive: true },
+  );
   mkdirSync(home.file('.gemini'));
-  const program = { sources: { userConfig: home.file('config.toml') }, hookCommand: import.meta.filename, main: '/aep.js' };
-  collector = await startCollector({ port: 0, data: home.file('data'), 'keep-days': 3000, 'public-url': ['http://aep.localhost'] }, undefined, program);
+  const program = {
+    sources: { userConfig: home.file('config.toml') },
+    hookCommand: import.meta.filename,
+    main: '/aep.js',
+  };
+  collector = await startCollector(
+    { port: 0, data: home.file('data'), 'keep-days': 3000, 'public-url': ['http://aep.localhost'] },
+    undefined,
+    program,
+  );
   authorization = `Bearer ${(await readOwnerToken(ownerTokenFile(collector.data)))?.token ?? ''}`;
   document = (await (await fetch(`${collector.url}/api/openapi.json`)).json()) as typeof document;
-  operations = new Map(Object.entries(document.paths).flatMap(([path, methods]) => Object.entries(methods).map(([method, operation]) => [`${method.toUpperCase()} ${path}`, operation])));
+  operations = new Map(
+    Object.entries(document.paths).flatMap(([path, methods]) =>
+      Object.entries(methods).map(([method, operation]) => [
+        `${method.toUpperCase()} ${path}`,
+        operation,
+      ]),
+    ),
+  );
   // Answers must not have members that the document does not name.
-  ajv.addSchema(JSON.parse(JSON.stringify(document), (name, value: { readonly properties?: object } | null) => (name !== 'Error' && value?.properties ? { ...value, additionalProperties: false } : value)) as object, 'api');
+  ajv.addSchema(
+    JSON.parse(JSON.stringify(document), (name, value: { readonly properties?: object } | null) =>
+      name !== 'Error' && value?.properties ? { ...value, additionalProperties: false } : value,
+    ) as object,
+    'api',
+  );
 });
 
 afterAll(async () => {
@@ -56,21 +93,42 @@ afterAll(async () => {
   await home.remove();
 });
 
-function send(name: string, { path = {}, query = '', body }: Asked, headers: Readonly<Record<string, string>> = { authorization }): Promise<Response> {
+function send(
+  name: string,
+  { path = {}, query = '', body }: Asked,
+  headers: Readonly<Record<string, string>> = { authorization },
+): Promise<Response> {
   const [method = '', template = ''] = name.split(' ');
   const url = `${collector.url}${template.replace(/\{(\w+)\}/g, (_, part: string) => encodeURIComponent(path[part] ?? ''))}?${query}`;
-  return fetch(url, { method, headers: { origin: collector.url, ...headers }, ...(body === undefined ? {} : { body: JSON.stringify(body) }) });
+  return fetch(url, {
+    method,
+    headers: { origin: collector.url, ...headers },
+    ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+  });
 }
 
 /** Compares a value with a schema in the description of a route. */
 function check(name: string, value: unknown, ...place: readonly string[]): void {
   const [method = '', path = ''] = name.split(' ');
-  const pointer = ['paths', path, method.toLowerCase(), ...place, 'content', 'application/json', 'schema'].map((part) => encodeURIComponent(part.replaceAll('/', '~1'))).join('/');
+  const pointer = [
+    'paths',
+    path,
+    method.toLowerCase(),
+    ...place,
+    'content',
+    'application/json',
+    'schema',
+  ]
+    .map((part) => encodeURIComponent(part.replaceAll('/', '~1')))
+    .join('/');
   const validate = ajv.getSchema(`api#/${pointer}`)!;
   expect([name, validate(value), validate.errors]).toEqual([name, true, null]);
 }
 
-/** Sends a request and compares request and answer with the document. A reader without a key gets the same form, but no content. */
+/**
+ * Sends a request and compares request and answer with the document. A reader without a key gets
+ * the same form, but no content.
+ */
 async function ask(name: string, asked: Asked = {}): Promise<Answer> {
   const { responses, requestBody, security } = operations.get(name)!;
   if (requestBody !== undefined) {
@@ -83,7 +141,11 @@ async function ask(name: string, asked: Asked = {}): Promise<Answer> {
   }
   const response = await send(name, asked);
   const [status, { content }] = Object.entries(responses)[0]!;
-  expect([name, String(response.status), response.headers.get('content-type')]).toEqual([name, status, Object.keys(content)[0]]);
+  expect([name, String(response.status), response.headers.get('content-type')]).toEqual([
+    name,
+    status,
+    Object.keys(content)[0],
+  ]);
   if (!('application/json' in content)) {
     await response.body?.cancel();
     return {};
@@ -105,75 +167,166 @@ it('the description is valid OpenAPI', async () => {
 
 it('each route answers as the description says', async () => {
   const asked = new Set<string>();
-  const get = async (name: string, query?: string, path?: Asked['path']): Promise<Answer> => (asked.add(`GET /api/${name}`), ask(`GET /api/${name}`, { ...(path && { path }), ...(query === undefined ? {} : { query }) }));
-  const change = async (name: string, body?: Asked['body'], path?: Asked['path']): Promise<Answer> => (asked.add(name), ask(name, { ...(path && { path }), ...(body && { body }) }));
+  const get = async (name: string, query?: string, path?: Asked['path']): Promise<Answer> => (
+    asked.add(`GET /api/${name}`),
+    ask(`GET /api/${name}`, { ...(path && { path }), ...(query === undefined ? {} : { query }) })
+  );
+  const change = async (
+    name: string,
+    body?: Asked['body'],
+    path?: Asked['path'],
+  ): Promise<Answer> => (
+    asked.add(name),
+    ask(name, { ...(path && { path }), ...(body && { body }) })
+  );
 
   const start = Date.now() - 3_000_000;
   const later = new Date(start + 1_000_000).toISOString();
   const event = (seq: number, type: string, data: object, more: object = {}) =>
-    buildWire({ session: 'shop', seq, id: `e${seq}`, type, run: 'r1', data, capture: 'redacted', time: new Date(start + seq * 1000).toISOString(), ...more });
+    buildWire({
+      session: 'shop',
+      seq,
+      id: `e${seq}`,
+      type,
+      run: 'r1',
+      data,
+      capture: 'redacted',
+      time: new Date(start + seq * 1000).toISOString(),
+      ...more,
+    });
   const read = { tool: { name: 'Read' }, duration_ms: 5 };
-  await post(collector.url, ndjson([
-    event(0, 'session.started', { cwd: '~/code/shop' }),
-    event(1, 'run.started', { prompt: 'Add a test' }),
-    event(2, 'tool.completed', read), event(3, 'tool.completed', read), event(4, 'tool.completed', read),
-    event(5, 'tool.failed', { tool: { name: 'Bash' }, error: { message: 'no rule' } }),
-    event(7, 'attention.requested', { kind: 'permission', prompt: 'May I?' }),
-    event(8, 'attention.answered', { answer: { option: 'allow' } }, { cause: 'e7' }),
-    event(9, 'x.claude-code.run.usage', { models: [{ model: 'claude-sonnet-4-5', requests: 1, input: 100, output: 10, cache_read: 0 }] }),
-    event(10, 'tool.completed', read, { time: later }),
-    event(11, 'run.finished', {}, { time: later }),
-  ]));
+  await post(
+    collector.url,
+    ndjson([
+      event(0, 'session.started', { cwd: '~/code/shop' }),
+      event(1, 'run.started', { prompt: 'Add a test' }),
+      event(2, 'tool.completed', read),
+      event(3, 'tool.completed', read),
+      event(4, 'tool.completed', read),
+      event(5, 'tool.failed', { tool: { name: 'Bash' }, error: { message: 'no rule' } }),
+      event(7, 'attention.requested', { kind: 'permission', prompt: 'May I?' }),
+      event(8, 'attention.answered', { answer: { option: 'allow' } }, { cause: 'e7' }),
+      event(9, 'x.claude-code.run.usage', {
+        models: [
+          { model: 'claude-sonnet-4-5', requests: 1, input: 100, output: 10, cache_read: 0 },
+        ],
+      }),
+      event(10, 'tool.completed', read, { time: later }),
+      event(11, 'run.finished', {}, { time: later }),
+    ]),
+  );
   // Words are read last.
-  await vi.waitFor(async () => expect((await get('find', 'text=rule')).hits).toHaveLength(1), 20_000);
+  await vi.waitFor(
+    async () => expect((await get('find', 'text=rule')).hits).toHaveLength(1),
+    20_000,
+  );
   const key = { key: 1 };
   expect((await get('sessions', 'folder=~/code')).sessions).toHaveLength(1);
   for (const name of ['', '/overview']) await get(`sessions/{key}${name}`, undefined, key);
-  for (const table of ['turns', 'calls', 'requests', 'usages']) expect((await get(`sessions/{key}/${table}`, undefined, key)).rows).not.toHaveLength(0);
+  for (const table of ['turns', 'calls', 'requests', 'usages']) {
+    expect((await get(`sessions/{key}/${table}`, undefined, key)).rows).not.toHaveLength(0);
+  }
   const { rows } = await get('sessions/{key}/turns/{turn}/rows', undefined, { ...key, turn: 1 });
-  expect(new Set((rows as unknown as { kind: string }[]).map(({ kind }) => kind))).toEqual(new Set(['call', 'fold', 'pause', 'gap', 'request']));
+  expect(new Set((rows as unknown as { kind: string }[]).map(({ kind }) => kind))).toEqual(
+    new Set(['call', 'fold', 'pause', 'gap', 'request']),
+  );
   await get('sessions/{key}/events/{id}', undefined, { ...key, id: 'e5' });
   await get('sessions/{key}/calls/{call}', undefined, { ...key, call: 4 });
   await get('find/counts', 'outcome=failed,completed');
-  for (const by of ['day', 'model', 'agent', 'folder', 'session', 'turn']) expect((await get('usage', `by=${by}`)).rows).not.toHaveLength(0);
-  for (const name of ['series', 'waits', 'tools', 'hour', 'seen', 'agents', 'changes', 'export', 'openapi.json']) await get(name);
+  for (const by of ['day', 'model', 'agent', 'folder', 'session', 'turn']) {
+    expect((await get('usage', `by=${by}`)).rows).not.toHaveLength(0);
+  }
+  for (const name of [
+    'series',
+    'waits',
+    'tools',
+    'hour',
+    'seen',
+    'agents',
+    'changes',
+    'export',
+    'openapi.json',
+  ]) {
+    await get(name);
+  }
 
-  const question = { session_id: 'ask', prompt_id: 'p', hook_event_name: 'PermissionRequest', tool_name: 'Bash', tool_input: { command: 'make' } };
-  const agent = fetch(`${collector.url}/hooks/claude-code`, { method: 'POST', body: JSON.stringify(question), headers: { 'content-type': 'application/json', 'aep-hold': '20000' } });
+  const question = {
+    session_id: 'ask',
+    prompt_id: 'p',
+    hook_event_name: 'PermissionRequest',
+    tool_name: 'Bash',
+    tool_input: { command: 'make' },
+  };
+  const agent = fetch(`${collector.url}/hooks/claude-code`, {
+    method: 'POST',
+    body: JSON.stringify(question),
+    headers: { 'content-type': 'application/json', 'aep-hold': '20000' },
+  });
   const [open] = await vi.waitFor(async () => {
     const { requests } = await get('requests');
     expect(requests).toHaveLength(1);
     return requests as unknown as [{ session: number; event: string }];
   }, 20_000);
-  await change('POST /api/sessions/{key}/requests/{event}/answer', { answer: { option: 'allow' } }, { key: open.session, event: open.event });
+  await change(
+    'POST /api/sessions/{key}/requests/{event}/answer',
+    { answer: { option: 'allow' } },
+    { key: open.session, event: open.event },
+  );
   await agent;
 
   await change('PUT /api/seen', { at: Date.now() });
-  await change('PUT /api/sessions/{key}/marks', { name: 'Shop', pinned: true, seenAt: Date.now() }, key);
+  await change(
+    'PUT /api/sessions/{key}/marks',
+    { name: 'Shop', pinned: true, seenAt: Date.now() },
+    key,
+  );
   await change('POST /api/delete', { sessions: [open.session] });
   await change('POST /api/prune');
   await get('uplink');
   await get('uplinks/{id}', '', { id: 'other' });
 
-  expect((await get('transcripts', 'from=claude-code&from=codex')).agents).toMatchObject([{ files: 5 }, { files: 0 }]);
+  expect((await get('transcripts', 'from=claude-code&from=codex')).agents).toMatchObject([
+    { files: 5 },
+    { files: 0 },
+  ]);
   await change('POST /api/import', { from: ['claude-code'] });
   await get('import');
   await change('DELETE /api/import');
 
   const { path } = await change('POST /api/keys/codes');
-  const { publicKey, privateKey } = await crypto.subtle.generateKey({ name: 'ECDSA', namedCurve: 'P-256' }, false, ['sign', 'verify']);
+  const { publicKey, privateKey } = await crypto.subtle.generateKey(
+    { name: 'ECDSA', namedCurve: 'P-256' },
+    false,
+    ['sign', 'verify'],
+  );
   const base64 = (bytes: ArrayBuffer): string => Buffer.from(bytes).toString('base64');
-  const { id } = await change('POST /api/keys', { code: String(path).split('#code=')[1], name: 'Firefox', publicKey: base64(await crypto.subtle.exportKey('spki', publicKey)) });
+  const { id } = await change('POST /api/keys', {
+    code: String(path).split('#code=')[1],
+    name: 'Firefox',
+    publicKey: base64(await crypto.subtle.exportKey('spki', publicKey)),
+  });
   const { nonce } = await change('POST /api/keys/nonces');
-  const signature = base64(await crypto.subtle.sign({ name: 'ECDSA', hash: 'SHA-256' }, privateKey, Buffer.from([id, nonce, collector.url].join('\n'))));
+  const signature = base64(
+    await crypto.subtle.sign(
+      { name: 'ECDSA', hash: 'SHA-256' },
+      privateKey,
+      Buffer.from([id, nonce, collector.url].join('\n')),
+    ),
+  );
   await change('POST /api/keys/{id}/tokens', { nonce, signature }, { id: id! });
   expect((await get('keys')).keys).toHaveLength(1);
   await change('DELETE /api/keys/{id}', undefined, { id: id! });
 
   const webhook = await receiver();
-  writeFileSync(home.file('config.toml'), `notify-webhook = "${webhook.url}"\nnotify-webhook-secret = "${'s'.repeat(16)}"\nnotify-buttons = "public-url"\n`);
+  writeFileSync(
+    home.file('config.toml'),
+    `notify-webhook = "${webhook.url}"\nnotify-webhook-secret = "${'s'.repeat(16)}"\nnotify-buttons = "public-url"\n`,
+  );
   await change('POST /api/notifications/test');
-  await change('POST /api/notifications/answer', JSON.parse((await webhook.next()).json.buttons[0]!.body) as { token: string });
+  await change(
+    'POST /api/notifications/answer',
+    JSON.parse((await webhook.next()).json.buttons[0]!.body) as { token: string },
+  );
   webhook.close();
 
   await get('setup');
@@ -188,9 +341,24 @@ it('each route answers as the description says', async () => {
 it('parameters are rejected if they are not what the description says', async () => {
   const path = { key: 1, turn: 1, call: 1, event: 'x', id: 'x', agent: 'x' };
   for (const [name, { parameters }] of operations) {
-    for (const parameter of parameters.filter(({ schema }) => schema.type === 'integer' || schema.enum !== undefined)) {
-      const response = await send(name, parameter.in === 'path' ? { path: { ...path, [parameter.name]: 'x' } } : { path, query: `${parameter.name}=x` });
-      expect([name, parameter.name, response.status, await response.json()]).toMatchObject([name, parameter.name, 400, { error: 'invalid-parameter', detail: expect.stringContaining(`${parameter.name} must be `) as string }]);
+    for (const parameter of parameters.filter(
+      ({ schema }) => schema.type === 'integer' || schema.enum !== undefined,
+    )) {
+      const response = await send(
+        name,
+        parameter.in === 'path'
+          ? { path: { ...path, [parameter.name]: 'x' } }
+          : { path, query: `${parameter.name}=x` },
+      );
+      expect([name, parameter.name, response.status, await response.json()]).toMatchObject([
+        name,
+        parameter.name,
+        400,
+        {
+          error: 'invalid-parameter',
+          detail: expect.stringContaining(`${parameter.name} must be `) as string,
+        },
+      ]);
     }
   }
 });
@@ -199,10 +367,15 @@ it('parameters are rejected if they are not what the description says', async ()
 it('docs/api.md lists the routes of the description', async () => {
   const code = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ');
   const rows = [...operations].map(([name, { summary, parameters, security }]) => {
-    const query = parameters.filter((parameter) => parameter.in === 'query').map((parameter) => parameter.name);
+    const query = parameters
+      .filter((parameter) => parameter.in === 'query')
+      .map((parameter) => parameter.name);
     return `| \`${name}\` | ${summary} | ${code(query)} | ${code(security[0]?.key ?? [])} |\n`;
   });
   const file = fileURLToPath(new URL('../docs/api.md', import.meta.url));
-  const text = (await readFile(file, 'utf8')).replace(/^\| Route \|[^]*?\n(?=\n)/m, () => `| Route | What it does | Parameters | Scope |\n|---|---|---|---|\n${rows.join('')}`);
+  const text = (await readFile(file, 'utf8')).replace(
+    /^\| Route \|[^]*?\n(?=\n)/m,
+    () => `| Route | What it does | Parameters | Scope |\n|---|---|---|---|\n${rows.join('')}`,
+  );
   await expect(text).toMatchFileSnapshot(file);
 });

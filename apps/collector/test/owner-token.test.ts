@@ -14,14 +14,36 @@ describe('a collector without configured tokens', () => {
     const collector = await startCollector({ port: 0, data: dir.path, spool: 'off' });
     const owner = await readOwnerToken(ownerTokenFile(dir.path), { url: collector.url });
     expect((await stat(ownerTokenFile(dir.path))).mode & 0o777).toBe(0o600);
-    expect(await post(collector.url, `${buildWire().json}\n`).then(({ status }) => status)).toBe(202);
-    expect(await post(collector.url, `${buildWire().json}\n`, { authorization: 'Bearer a-wrong-token-0123456789' }).then(({ status }) => status)).toBe(401);
+    expect(await post(collector.url, `${buildWire().json}\n`).then(({ status }) => status)).toBe(
+      202,
+    );
+    expect(
+      await post(collector.url, `${buildWire().json}\n`, {
+        authorization: 'Bearer a-wrong-token-0123456789',
+      }).then(({ status }) => status),
+    ).toBe(401);
     const url = `${collector.url.replace('http', 'ws')}/socket`;
     const capabilities = { control: { accepts: ['control.cancel'] } };
     const handed: string[] = [];
-    const target = connectSocket({ url, token: owner?.token ?? '', role: 'both', identity: { agent: 'a1' }, capabilities, onCommand: ({ event }) => void handed.push(event.id) });
+    const target = connectSocket({
+      url,
+      token: owner?.token ?? '',
+      role: 'both',
+      identity: { agent: 'a1' },
+      capabilities,
+      onCommand: ({ event }) => void handed.push(event.id),
+    });
     await target.send(buildSession(1, { session: 'run' }));
-    const command = (id: string) => buildWire({ type: 'control.cancel', seq: undefined, session: 'run', source: 'aep://test/ops', agent: 'ops', id, data: { reason: 'x' } });
+    const command = (id: string) =>
+      buildWire({
+        type: 'control.cancel',
+        seq: undefined,
+        session: 'run',
+        source: 'aep://test/ops',
+        agent: 'ops',
+        id,
+        data: { reason: 'x' },
+      });
     const refused: string[] = [];
     const stranger = connectSocket({ url, onRejected: ({ code }) => void refused.push(code) });
     await stranger.command(command('c1'));
@@ -31,7 +53,15 @@ describe('a collector without configured tokens', () => {
     await mine.command(command('c2'));
     await target.send(buildSession(1, { session: 'run', first: 1 }));
     expect(handed).toEqual(['c2']);
-    expect((await readReplay(collector.url, { from: 'all' }, { authorization: `Bearer ${owner?.token ?? ''}` })).data.filter((line) => line.includes('control.cancel'))).toEqual([command('c2').json]);
+    expect(
+      (
+        await readReplay(
+          collector.url,
+          { from: 'all' },
+          { authorization: `Bearer ${owner?.token ?? ''}` },
+        )
+      ).data.filter((line) => line.includes('control.cancel')),
+    ).toEqual([command('c2').json]);
     await Promise.all([target, stranger, mine].map((client) => client.close()));
     await collector.close();
     expect(await readdir(dir.path)).not.toContain('owner-token');
@@ -46,7 +76,9 @@ describe('a collector without configured tokens', () => {
     const second = await launchCollector({ data: dir.path, spool: 'off' });
     const fresh = await readOwnerToken(ownerTokenFile(dir.path), { url: second.url });
     expect(fresh?.token).not.toBe(old?.token);
-    const at = async (token = ''): Promise<number> => (await fetch(`${second.url}/api/sessions`, { headers: { authorization: `Bearer ${token}` } })).status;
+    const at = async (token = ''): Promise<number> =>
+      (await fetch(`${second.url}/api/sessions`, { headers: { authorization: `Bearer ${token}` } }))
+        .status;
     expect([await at(old?.token), await at(fresh?.token)]).toEqual([401, 200]);
     await second.process.stop();
     expect(await readdir(dir.path)).not.toContain('owner-token');
@@ -55,7 +87,10 @@ describe('a collector without configured tokens', () => {
   it('collector does not start if it cannot write the owner token, and releases port and data folder', async () => {
     await using dir = await tempDir();
     await mkdir(ownerTokenFile(dir.path));
-    await expect(startCollector({ port: 0, data: dir.path, spool: 'off' })).rejects.toMatchObject({ code: 'owner-token-unusable', message: expect.stringContaining(dir.path) as string });
+    await expect(startCollector({ port: 0, data: dir.path, spool: 'off' })).rejects.toMatchObject({
+      code: 'owner-token-unusable',
+      message: expect.stringContaining(dir.path) as string,
+    });
     await rmdir(ownerTokenFile(dir.path));
     const collector = await startCollector({ port: 0, data: dir.path, spool: 'off' });
     await collector.close();
@@ -65,7 +100,10 @@ describe('a collector without configured tokens', () => {
 it('discovery and the WebSocket announce the same support for commands [B-050, B-077]', async () => {
   await using dir = await tempDir();
   const collector = await startCollector({ port: 0, data: dir.path, spool: 'off' });
-  const discovered = (await (await fetch(`${collector.url}/events`)).json()) as { endpoints: object; capabilities: object };
+  const discovered = (await (await fetch(`${collector.url}/events`)).json()) as {
+    endpoints: object;
+    capabilities: object;
+  };
   expect(discovered.endpoints).toMatchObject({ socket: '/socket' });
   expect(discovered.capabilities).toMatchObject({ control: { accepts: [] }, roster: {} });
   const client = connectSocket({ url: `${collector.url.replace('http', 'ws')}/socket` });

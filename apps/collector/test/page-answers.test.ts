@@ -10,8 +10,12 @@ describe.skipIf(chromiumPath === undefined)('questions in the page', { timeout: 
   const sent: unknown[] = [];
   const button = (name: string) => page.getByRole('button', { name, exact: true });
 
-  /** Clicks a button in the first frame that shows a given string, like a person who aimed at something else. */
-  const clickOnSight = (text: string, name: string): Promise<unknown> => page.evaluate(`new MutationObserver((_, observer) => {
+  /**
+   * Clicks a button in the first frame that shows a given string, like a person who aimed at
+   * something else.
+   */
+  const clickOnSight = (text: string, name: string): Promise<unknown> =>
+    page.evaluate(`new MutationObserver((_, observer) => {
     const list = document.querySelector('.requests');
     if (!list.textContent.includes(${JSON.stringify(text)})) return;
     observer.disconnect();
@@ -27,7 +31,10 @@ describe.skipIf(chromiumPath === undefined)('questions in the page', { timeout: 
     await test.tell('first', 'run.started');
     await test.keyOf('first');
     ({ page } = await test.open());
-    page.on('request', (request) => request.url().endsWith('/answer') && sent.push(request.postDataJSON()));
+    page.on(
+      'request',
+      (request) => request.url().endsWith('/answer') && sent.push(request.postDataJSON()),
+    );
     await page.getByText('Nobody waits for you').waitFor();
   });
 
@@ -76,15 +83,18 @@ describe.skipIf(chromiumPath === undefined)('questions in the page', { timeout: 
   it.each([
     ['many lines', `${'echo fine\n'.repeat(20)}rm -r work`, '9 more lines'],
     ['one long line', `echo ${'fine '.repeat(200)}; rm -r work`, '417 more characters'],
-  ])('a command of %s can be allowed only after its end was shown', async (_name, command, rest) => {
-    const agent = test.ask('long', command);
-    await button(rest).waitFor();
-    expect(await button('Allow').count()).toBe(0);
-    await clickOnSight('rm -r work', 'Allow');
-    await button('Show the rest').click();
-    await button('Deny').click();
-    expect(await agent).toContain('deny');
-  });
+  ])(
+    'a command of %s can be allowed only after its end was shown',
+    async (_name, command, rest) => {
+      const agent = test.ask('long', command);
+      await button(rest).waitFor();
+      expect(await button('Allow').count()).toBe(0);
+      await clickOnSight('rm -r work', 'Allow');
+      await button('Show the rest').click();
+      await button('Deny').click();
+      expect(await agent).toContain('deny');
+    },
+  );
 
   it('a click that comes after an answer from elsewhere changes nothing, and the card says so', async () => {
     const agent = test.ask('late', 'make late');
@@ -104,10 +114,24 @@ describe.skipIf(chromiumPath === undefined)('questions in the page', { timeout: 
   });
 
   it('a question that aepkit cannot answer has no buttons, and names the command that changes this', async () => {
-    await test.tell('codex', 'attention.requested', { kind: 'permission', prompt: 'make', options: [{ id: 'allow', label: 'Allow' }], respond_via: ['oob'] }, 0, { agent: 'codex', id: 'asked' });
+    await test.tell(
+      'codex',
+      'attention.requested',
+      {
+        kind: 'permission',
+        prompt: 'make',
+        options: [{ id: 'allow', label: 'Allow' }],
+        respond_via: ['oob'],
+      },
+      0,
+      { agent: 'codex', id: 'asked' },
+    );
     await page.getByText('aep hooks install codex --hold 60').hover();
     expect(await button('Allow').count()).toBe(0);
-    await test.tell('codex', 'attention.answered', { answer: {}, via: 'oob' }, 1, { agent: 'codex', subject: 'asked' });
+    await test.tell('codex', 'attention.answered', { answer: {}, via: 'oob' }, 1, {
+      agent: 'codex',
+      subject: 'asked',
+    });
     await page.getByText('Answered in the terminal').waitFor();
   });
 
@@ -116,42 +140,90 @@ describe.skipIf(chromiumPath === undefined)('questions in the page', { timeout: 
     for (const [id, prompt] of Object.entries(prompts)) {
       await test.tell(id, 'session.started', { cwd: '/code/store' });
       await test.tell(id, 'run.started', { prompt }, 1);
-      await test.tell(id, 'attention.requested', { kind: 'permission', prompt: 'npm test' }, 2, { id });
+      await test.tell(id, 'attention.requested', { kind: 'permission', prompt: 'npm test' }, 2, {
+        id,
+      });
     }
     for (const [id, prompt] of Object.entries(prompts)) {
       const name = `store #${await test.keyOf(id)}`;
-      for (const place of ['.card', '.strip']) await page.locator(place, { hasText: prompt }).getByRole('heading', { name, exact: true }).waitFor();
+      for (const place of ['.card', '.strip']) {
+        await page
+          .locator(place, { hasText: prompt })
+          .getByRole('heading', { name, exact: true })
+          .waitFor();
+      }
       await test.tell(id, 'attention.answered', { answer: {}, via: 'oob' }, 3, { subject: id });
     }
     await page.getByRole('heading', { name: 'first', exact: true }).waitFor();
   });
 
   it('a question without options or fields takes free text', async () => {
-    await test.tell('free', 'attention.requested', { kind: 'input', prompt: 'Which name?', respond_via: ['control'] }, 0, { id: 'which' });
+    await test.tell(
+      'free',
+      'attention.requested',
+      { kind: 'input', prompt: 'Which name?', respond_via: ['control'] },
+      0,
+      { id: 'which' },
+    );
     await page.getByRole('textbox', { name: 'Your answer' }).fill('Otter');
     await button('Answer').click();
     await expect.poll(() => sent).toEqual([{ answer: { text: 'Otter' } }]);
-    await test.tell('free', 'attention.answered', { answer: {}, via: 'oob' }, 1, { subject: 'which' });
+    await test.tell('free', 'attention.answered', { answer: {}, via: 'oob' }, 1, {
+      subject: 'which',
+    });
   });
 
   it('a form with hostile names and labels stays in its card, and sends its values', async () => {
-    const fields = [{ id: 'parentNode', label: 'Count', type: 'number' }, { id: 'pick', type: 'choice', choices: [{ id: 'w', label: 'W'.repeat(200) }] }];
-    await test.tell('form', 'attention.requested', { kind: 'form', prompt: 'Which?', fields, respond_via: ['control'] }, 0, { id: 'form' });
+    const fields = [
+      { id: 'parentNode', label: 'Count', type: 'number' },
+      { id: 'pick', type: 'choice', choices: [{ id: 'w', label: 'W'.repeat(200) }] },
+    ];
+    await test.tell(
+      'form',
+      'attention.requested',
+      { kind: 'form', prompt: 'Which?', fields, respond_via: ['control'] },
+      0,
+      { id: 'form' },
+    );
     await page.getByRole('spinbutton').fill('1.5');
     await page.getByRole('radio').check();
-    expect(await page.evaluate(`[document.documentElement.scrollWidth, document.forms[0].parentNode.tagName]`)).toEqual([1440, 'FIELDSET']);
+    expect(
+      await page.evaluate(
+        `[document.documentElement.scrollWidth, document.forms[0].parentNode.tagName]`,
+      ),
+    ).toEqual([1440, 'FIELDSET']);
     await button('Answer').click();
     await expect.poll(() => sent).toEqual([{ answer: { values: { parentNode: 1.5, pick: 'w' } } }]);
-    await test.tell('form', 'attention.answered', { answer: {}, via: 'oob' }, 1, { subject: 'form' });
+    await test.tell('form', 'attention.answered', { answer: {}, via: 'oob' }, 1, {
+      subject: 'form',
+    });
   });
 
   it('free text that equals the id of a choice is not sent as that choice', async () => {
-    const fields = [{ id: 'count', type: 'select', other: true, choices: [{ id: '1', label: 'Ten' }, { id: '2', label: 'Twenty' }] }];
-    await test.tell('free', 'attention.requested', { kind: 'form', prompt: 'How many?', fields, respond_via: ['control'] }, 0, { id: 'free' });
+    const fields = [
+      {
+        id: 'count',
+        type: 'select',
+        other: true,
+        choices: [
+          { id: '1', label: 'Ten' },
+          { id: '2', label: 'Twenty' },
+        ],
+      },
+    ];
+    await test.tell(
+      'free',
+      'attention.requested',
+      { kind: 'form', prompt: 'How many?', fields, respond_via: ['control'] },
+      0,
+      { id: 'free' },
+    );
     await page.getByPlaceholder('Something else').fill('2');
     await button('Answer').click();
     await expect.poll(() => sent).toEqual([{ answer: { values: { count: '2 ' } } }]);
-    await test.tell('free', 'attention.answered', { answer: {}, via: 'oob' }, 1, { subject: 'free' });
+    await test.tell('free', 'attention.answered', { answer: {}, via: 'oob' }, 1, {
+      subject: 'free',
+    });
   });
 
   it('title and icon of the tab count questions, and the browser notifies a person who has allowed it', async () => {
@@ -166,7 +238,9 @@ describe.skipIf(chromiumPath === undefined)('questions in the page', { timeout: 
     await page.keyboard.press('Escape');
     const agent = test.ask('shop', 'make news');
     await button('Deny').waitFor();
-    expect([await page.title(), await page.locator('link[rel=icon]').getAttribute('href')]).toEqual(['1 asks you · aepkit', '/assets/icon-1.svg']);
+    expect([await page.title(), await page.locator('link[rel=icon]').getAttribute('href')]).toEqual(
+      ['1 asks you · aepkit', '/assets/icon-1.svg'],
+    );
     expect(await page.evaluate('Notification.shown')).toEqual([['shop asks you', 'make news']]);
     await button('Deny, and say why').click();
     await page.getByLabel('Reason').fill('Not today');
@@ -182,11 +256,32 @@ describe.skipIf(chromiumPath === undefined)('questions in the page', { timeout: 
       await cause();
       await expect.poll(() => page.evaluate('wasDisabled')).toBe(true);
     };
-    await test.tell('first', 'attention.requested', { kind: 'permission', prompt: 'make', options: [{ id: 'allow', label: 'Allow' }], respond_via: ['control'] }, 1, { id: 'moved' });
+    await test.tell(
+      'first',
+      'attention.requested',
+      {
+        kind: 'permission',
+        prompt: 'make',
+        options: [{ id: 'allow', label: 'Allow' }],
+        respond_via: ['control'],
+      },
+      1,
+      { id: 'moved' },
+    );
     await test.visit(`/s/${await test.keyOf('first')}`);
-    await expectDisabledBy(() => test.tell('first', 'tool.requested', { tool: { name: 'Read' } }, 2));
-    await expectDisabledBy(() => page.evaluate(`document.querySelector('#notices').append('The page was updated.')`));
-    await expectDisabledBy(() => page.evaluate(`Object.defineProperty(navigator, 'userActivation', { value: { hasBeenActive: false } }); dispatchEvent(new Event('focus'))`));
-    await test.tell('first', 'attention.answered', { answer: {}, via: 'oob' }, 3, { subject: 'moved' });
+    await expectDisabledBy(() =>
+      test.tell('first', 'tool.requested', { tool: { name: 'Read' } }, 2),
+    );
+    await expectDisabledBy(() =>
+      page.evaluate(`document.querySelector('#notices').append('The page was updated.')`),
+    );
+    await expectDisabledBy(() =>
+      page.evaluate(
+        `Object.defineProperty(navigator, 'userActivation', { value: { hasBeenActive: false } }); dispatchEvent(new Event('focus'))`,
+      ),
+    );
+    await test.tell('first', 'attention.answered', { answer: {}, via: 'oob' }, 3, {
+      subject: 'moved',
+    });
   });
 });

@@ -16,12 +16,25 @@ export const chromiumPath: string | undefined = findChromium();
 
 /** Starts a browser that reaches only this machine. */
 export function launchBrowser(): Promise<Browser> {
-  // The pop-ups of the address bar cost a second for each window. This list replaces that of Playwright, which needs `PaintHolding` off.
-  const features = '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,PaintHolding,MediaRouter';
-  return chromium.launch({ executablePath: chromiumPath!, args: ['--disable-gpu', features, '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1', '--no-proxy-server'] });
+  // The pop-ups of the address bar cost a second for each window. This list replaces that of
+  // Playwright, which needs `PaintHolding` off.
+  const features =
+    '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,PaintHolding,MediaRouter';
+  return chromium.launch({
+    executablePath: chromiumPath!,
+    args: [
+      '--disable-gpu',
+      features,
+      '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
+      '--no-proxy-server',
+    ],
+  });
 }
 
-/** A page, and what its browser complained about: errors, requests to others, and violations of the policy. */
+/**
+ * A page, and what its browser complained about: errors, requests to others, and violations of the
+ * policy.
+ */
 export interface OpenPage {
   readonly page: Page;
   readonly problems: string[];
@@ -30,12 +43,19 @@ export interface OpenPage {
 /** Size of the window, unless a test changes it. */
 export const WIDE = { width: 1440, height: 900 };
 
-/** Time zone in which the tests begin at 00:01. So every run sees the same times of day, with the long labels of yesterday. */
+/**
+ * Time zone in which the tests begin at 00:01. So every run sees the same times of day, with the
+ * long labels of yesterday.
+ */
 const TIME_ZONE = `GMT-${new Date(Date.now() - 60_000).toISOString().slice(11, 16)}`;
 
 /** Starts a collector that may change the settings of agents in a folder. */
 function start(dir: Awaited<ReturnType<typeof tempDir>>, port: number): Promise<Collector> {
-  const program = { sources: { userConfig: dir.file('config.toml') }, hookCommand: import.meta.filename, main: '/aep.js' };
+  const program = {
+    sources: { userConfig: dir.file('config.toml') },
+    hookCommand: import.meta.filename,
+    main: '/aep.js',
+  };
   return startCollector({ port, data: dir.path, 'shutdown-ms': 100 }, undefined, program);
 }
 
@@ -47,7 +67,11 @@ export class PageTest {
   readonly dir: Awaited<ReturnType<typeof tempDir>>;
   #tab: OpenPage | undefined;
 
-  private constructor(dir: Awaited<ReturnType<typeof tempDir>>, collector: Collector, browser: Browser) {
+  private constructor(
+    dir: Awaited<ReturnType<typeof tempDir>>,
+    collector: Collector,
+    browser: Browser,
+  ) {
     this.dir = dir;
     this.collector = collector;
     this.browser = browser;
@@ -81,9 +105,14 @@ export class PageTest {
     return (await readOwnerToken(ownerTokenFile(this.dir.path)))?.token ?? '';
   }
 
-  /** Loads the page in the tab that tests share, with the key of the owner. `prepare` runs before. */
+  /**
+   * Loads the page in the tab that tests share, with the key of the owner. `prepare` runs before.
+   */
   async open(path = '/', prepare?: (page: Page) => Promise<unknown>): Promise<OpenPage> {
-    const { hash } = this.#tab === undefined ? new URL(await pageAddress({ url: this.collector.url, token: await this.token() })) : { hash: '' };
+    const { hash } =
+      this.#tab === undefined
+        ? new URL(await pageAddress({ url: this.collector.url, token: await this.token() }))
+        : { hash: '' };
     this.#tab ??= await this.#createTab();
     await prepare?.(this.#tab.page);
     await this.#tab.page.goto(`${this.collector.url}${path}${hash}`);
@@ -92,7 +121,9 @@ export class PageTest {
 
   /** Goes to a view as a link does. This is much cheaper than loading the page. */
   async visit(path = '/'): Promise<OpenPage> {
-    await this.#tab?.page.evaluate(`history.pushState(null, '', '${path}'); dispatchEvent(new Event('popstate')); scrollTo(0, 0)`);
+    await this.#tab?.page.evaluate(
+      `history.pushState(null, '', '${path}'); dispatchEvent(new Event('popstate')); scrollTo(0, 0)`,
+    );
     return this.#tab ?? this.open(path);
   }
 
@@ -108,16 +139,31 @@ export class PageTest {
     const problems: string[] = [];
     page.on('pageerror', ({ message }) => problems.push(message));
     page.on('console', (message) => message.type() === 'error' && problems.push(message.text()));
-    page.on('request', (request) => request.url().startsWith(this.collector.url) || request.url().startsWith('blob:') || problems.push(request.url()));
-    await page.addInitScript(`addEventListener('securitypolicyviolation', (event) => console.error(event.violatedDirective))`);
+    page.on(
+      'request',
+      (request) =>
+        request.url().startsWith(this.collector.url) ||
+        request.url().startsWith('blob:') ||
+        problems.push(request.url()),
+    );
+    await page.addInitScript(
+      `addEventListener('securitypolicyviolation', (event) => console.error(event.violatedDirective))`,
+    );
     return { page, problems };
   }
 
   /** Imports Events. */
   async import(events: readonly object[]): Promise<void> {
     for (let at = 0; at < events.length; at += 100) {
-      const body = events.slice(at, at + 100).map((event) => `${JSON.stringify(event)}\n`).join('');
-      const response = await fetch(`${this.collector.url}/api/import/events`, { method: 'POST', body, headers: { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' } });
+      const body = events
+        .slice(at, at + 100)
+        .map((event) => `${JSON.stringify(event)}\n`)
+        .join('');
+      const response = await fetch(`${this.collector.url}/api/import/events`, {
+        method: 'POST',
+        body,
+        headers: { 'aep-version': '0.1', 'content-type': 'application/x-ndjson' },
+      });
       if (!response.ok) throw new Error(await response.text());
     }
   }
@@ -132,14 +178,44 @@ export class PageTest {
   }
 
   /** Sends one Event of a session. */
-  tell(session: string, type: string, data: object = {}, seq = 0, more: object = {}): Promise<Response> {
-    return post(this.collector.url, ndjson([buildWire({ session, seq, type, run: 'r', capture: 'redacted', data, time: new Date().toISOString(), ...more })]));
+  tell(
+    session: string,
+    type: string,
+    data: object = {},
+    seq = 0,
+    more: object = {},
+  ): Promise<Response> {
+    return post(
+      this.collector.url,
+      ndjson([
+        buildWire({
+          session,
+          seq,
+          type,
+          run: 'r',
+          capture: 'redacted',
+          data,
+          time: new Date().toISOString(),
+          ...more,
+        }),
+      ]),
+    );
   }
 
   /** Asks for permission as Claude Code does, and waits for the answer. */
   async ask(session: string, command: string): Promise<string> {
-    const question = { session_id: session, prompt_id: 'p', hook_event_name: 'PermissionRequest', tool_name: 'Bash', tool_input: { command } };
-    const response = await fetch(`${this.collector.url}/hooks/claude-code`, { method: 'POST', body: JSON.stringify(question), headers: { 'content-type': 'application/json', 'aep-hold': '120000' } });
+    const question = {
+      session_id: session,
+      prompt_id: 'p',
+      hook_event_name: 'PermissionRequest',
+      tool_name: 'Bash',
+      tool_input: { command },
+    };
+    const response = await fetch(`${this.collector.url}/hooks/claude-code`, {
+      method: 'POST',
+      body: JSON.stringify(question),
+      headers: { 'content-type': 'application/json', 'aep-hold': '120000' },
+    });
     return response.text();
   }
 }
@@ -161,7 +237,10 @@ interface Violation {
   readonly nodes: readonly { readonly html: string; readonly failureSummary: string }[];
 }
 
-/** Finds text that leaves the window or is cut off. Text may end in an ellipsis, or scroll in a panel. */
+/**
+ * Finds text that leaves the window or is cut off. Text may end in an ellipsis, or scroll in a
+ * panel.
+ */
 const CUT_TEXTS = `[...document.querySelectorAll('body *:not(.sr-only, .sr-only *, svg *)')].filter((element) => {
   if (element.textContent === '' || !element.checkVisibility({ visibilityProperty: true })) return false;
   const { overflowX, textOverflow } = getComputedStyle(element);
@@ -170,26 +249,59 @@ const CUT_TEXTS = `[...document.querySelectorAll('body *:not(.sr-only, .sr-only 
   return element.getBoundingClientRect().right > innerWidth + 1;
 }).map((element) => element.outerHTML.slice(0, 100))`;
 
-/** Returns violations of WCAG 2.2 AA in a part of the page. Checks it in both themes, on a wide screen and on a phone, at 200 % and at 320 px. */
+/**
+ * Returns violations of WCAG 2.2 AA in a part of the page. Checks it in both themes, on a wide
+ * screen and on a phone, at 200 % and at 320 px.
+ */
 export async function accessibilityIssues(page: Page, selector = 'html'): Promise<string[]> {
   const issues: string[] = [];
-  const resize = (width: number, height: number): Promise<unknown> => page.setViewportSize({ width, height }).then(() => page.evaluate('new Promise(requestAnimationFrame)'));
-  if (await page.evaluate<boolean>('globalThis.axe === undefined')) await page.evaluate(await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'));
+  const resize = (width: number, height: number): Promise<unknown> =>
+    page
+      .setViewportSize({ width, height })
+      .then(() => page.evaluate('new Promise(requestAnimationFrame)'));
+  if (await page.evaluate<boolean>('globalThis.axe === undefined')) {
+    await page.evaluate(
+      await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'),
+    );
+  }
   // A window of 1440 × 900 has half as many pixels at 200 %.
-  for (const [width, height] of [[320, 700], [720, 450]] as const) {
+  for (const [width, height] of [
+    [320, 700],
+    [720, 450],
+  ] as const) {
     await resize(width, height);
-    if (await page.evaluate<boolean>('document.documentElement.scrollWidth > innerWidth')) issues.push(`${width} px: scrolls sideways`);
-    issues.push(...(await page.evaluate<string[]>(CUT_TEXTS)).map((html) => `${width} px: cuts ${html}`));
+    if (await page.evaluate<boolean>('document.documentElement.scrollWidth > innerWidth')) {
+      issues.push(`${width} px: scrolls sideways`);
+    }
+    issues.push(
+      ...(await page.evaluate<string[]>(CUT_TEXTS)).map((html) => `${width} px: cuts ${html}`),
+    );
   }
   // A theme changes only colours.
-  const rules = { dark: ['color-contrast', 'link-in-text-block'], light: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa'] };
+  const rules = {
+    dark: ['color-contrast', 'link-in-text-block'],
+    light: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa'],
+  };
   for (const width of [390, 1440]) {
     await resize(width, 900);
     for (const colorScheme of ['dark', 'light'] as const) {
       await page.emulateMedia({ colorScheme });
-      const options = JSON.stringify({ runOnly: rules[colorScheme], resultTypes: ['violations'], preload: false, selectors: false, iframes: false });
-      const violations = await page.evaluate<Violation[]>(`axe.run('${selector}', ${options}).then(({ violations }) => violations)`);
-      issues.push(...violations.map(({ id, nodes: [node] }) => `${width} px, ${colorScheme}: ${id} ${node?.html.slice(0, 200)} ${node?.failureSummary}`));
+      const options = JSON.stringify({
+        runOnly: rules[colorScheme],
+        resultTypes: ['violations'],
+        preload: false,
+        selectors: false,
+        iframes: false,
+      });
+      const violations = await page.evaluate<Violation[]>(
+        `axe.run('${selector}', ${options}).then(({ violations }) => violations)`,
+      );
+      issues.push(
+        ...violations.map(
+          ({ id, nodes: [node] }) =>
+            `${width} px, ${colorScheme}: ${id} ${node?.html.slice(0, 200)} ${node?.failureSummary}`,
+        ),
+      );
     }
   }
   return issues;

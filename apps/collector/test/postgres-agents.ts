@@ -8,7 +8,14 @@ import { buildWire } from '@aepkit/testkit';
 import { onTestFinished } from 'vitest';
 
 export function cancel(session: string, overrides: object = {}): WireEvent {
-  return buildWire({ type: 'control.cancel', source: 'aep://test/sender', session, seq: undefined, data: { scope: 'session' }, ...overrides });
+  return buildWire({
+    type: 'control.cancel',
+    source: 'aep://test/sender',
+    session,
+    seq: undefined,
+    data: { scope: 'session' },
+    ...overrides,
+  });
 }
 
 export function connectSender(url: string, token: string): SocketClient {
@@ -36,7 +43,14 @@ export function testAgent(session: string, token: string) {
       received.push(command);
       inbox.receive(command);
     };
-    const client = (current = connectSocket({ url: `${url}/socket`, token, role: 'emitter', identity: { agent: 'a1' }, capabilities: { control: inbox.control }, onCommand }));
+    const client = (current = connectSocket({
+      url: `${url}/socket`,
+      token,
+      role: 'emitter',
+      identity: { agent: 'a1' },
+      capabilities: { control: inbox.control },
+      onCommand,
+    }));
     onTestFinished(() => client.close());
     await client.send([buildWire({ session })]);
     return client;
@@ -47,7 +61,10 @@ export function testAgent(session: string, token: string) {
     const collector = connectTcp(port, '127.0.0.1').on('error', () => undefined);
     onTestFinished(() => void collector.destroy());
     await using proxy = createServer((socket) => {
-      socket.on('error', () => undefined).pipe(collector, { end: false }).pipe(socket);
+      socket
+        .on('error', () => undefined)
+        .pipe(collector, { end: false })
+        .pipe(socket);
       proxy.once('cut', () => socket.destroy());
     });
     await once(proxy.listen(0, '127.0.0.1'), 'listening');
@@ -56,5 +73,11 @@ export function testAgent(session: string, token: string) {
     await client.close();
   }
 
-  return { received, executed, connect, connectHalfOpen, end: () => current?.send([buildWire({ type: 'session.ended', session, data: undefined })]) };
+  return {
+    received,
+    executed,
+    connect,
+    connectHalfOpen,
+    end: () => current?.send([buildWire({ type: 'session.ended', session, data: undefined })]),
+  };
 }

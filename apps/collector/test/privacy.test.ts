@@ -21,36 +21,80 @@ const CALLS = {
 };
 const TEXTS = ['deploy.sh', 'Deploy the shop', PASSWORD];
 /** How many of these strings each level stores. */
-const LEVELS = [['none', 0], ['metadata', 0], ['default', 1], ['redacted', 2], ['full', 3]] as const;
+const LEVELS = [
+  ['none', 0],
+  ['metadata', 0],
+  ['default', 1],
+  ['redacted', 2],
+  ['full', 3],
+] as const;
 
 function textsIn(folder: string): string[] {
-  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  return TEXTS.filter((text) => files.some(({ parentPath, name }) => readFileSync(join(parentPath, name)).includes(text)));
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) =>
+    entry.isFile(),
+  );
+  return TEXTS.filter((text) =>
+    files.some(({ parentPath, name }) => readFileSync(join(parentPath, name)).includes(text)),
+  );
 }
 
-it('docs/privacy.md shows what each level stores, no file has more, and none has it after a deletion', { timeout: 60_000 }, async () => {
-  const parts: string[] = [];
-  const attributes = new Set<string>();
-  for (const [capture, texts] of LEVELS) {
-    await using dir = await tempDir();
-    const collector = await startCollector({ port: 0, data: dir.path, spool: 'off', capture, 'shutdown-ms': 0 });
-    const headers = { 'content-type': 'application/json', authorization: `Bearer ${(await readOwnerToken(ownerTokenFile(dir.path)))?.token}` };
-    const post = (path: string, body: object) => fetch(collector.url + path, { method: 'POST', headers, body: JSON.stringify(body) });
-    for (const [hook_event_name, call] of Object.entries(CALLS)) await post('/hooks/claude-code', { session_id: 's1', cwd: '/home/kim/shop', hook_event_name, ...call });
-    const stored = await (await fetch(`${collector.url}/api/export`, { headers })).text();
-    const lines = stored.trimEnd().split('\n').map((line) => {
-      const { type, data, ...others } = JSON.parse(line) as AepEvent;
-      for (const name of Object.keys(others)) attributes.add(`\`${name}\``);
-      return data === undefined ? type : `${type.padEnd(20)}${JSON.stringify(data).replace(/(?<=_ms":)\d+/g, '900')}`;
-    });
-    parts.push(`### \`${capture}\`\n\n\`\`\`text\n${lines.join('\n')}\n\`\`\``);
-    expect(textsIn(dir.path)).toEqual(TEXTS.slice(0, texts));
-    await post('/api/delete', { sessions: [1] });
-    expect(textsIn(dir.path)).toEqual([]);
-    await collector.close();
-  }
-  parts.push(`At all levels, a step can also have ${[...attributes].sort().join(', ')}.\n\`source\` names your machine, and \`subject\` the tool.`);
-  const file = fileURLToPath(new URL('../../../docs/privacy.md', import.meta.url));
-  // After a change on purpose, write the example again with `npx vitest run --project collector privacy -u`, and check the table above it.
-  await expect(readFileSync(file, 'utf8').replace(/(?<=<!-- example -->)[^]*(?=<!-- end -->)/, `\n${parts.join('\n\n')}\n`)).toMatchFileSnapshot(file);
-});
+it(
+  'docs/privacy.md shows what each level stores, no file has more, and none has it after a deletion',
+  { timeout: 60_000 },
+  async () => {
+    const parts: string[] = [];
+    const attributes = new Set<string>();
+    for (const [capture, texts] of LEVELS) {
+      await using dir = await tempDir();
+      const collector = await startCollector({
+        port: 0,
+        data: dir.path,
+        spool: 'off',
+        capture,
+        'shutdown-ms': 0,
+      });
+      const headers = {
+        'content-type': 'application/json',
+        authorization: `Bearer ${(await readOwnerToken(ownerTokenFile(dir.path)))?.token}`,
+      };
+      const post = (path: string, body: object) =>
+        fetch(collector.url + path, { method: 'POST', headers, body: JSON.stringify(body) });
+      for (const [hook_event_name, call] of Object.entries(CALLS)) {
+        await post('/hooks/claude-code', {
+          session_id: 's1',
+          cwd: '/home/kim/shop',
+          hook_event_name,
+          ...call,
+        });
+      }
+      const stored = await (await fetch(`${collector.url}/api/export`, { headers })).text();
+      const lines = stored
+        .trimEnd()
+        .split('\n')
+        .map((line) => {
+          const { type, data, ...others } = JSON.parse(line) as AepEvent;
+          for (const name of Object.keys(others)) attributes.add(`\`${name}\``);
+          return data === undefined
+            ? type
+            : `${type.padEnd(20)}${JSON.stringify(data).replace(/(?<=_ms":)\d+/g, '900')}`;
+        });
+      parts.push(`### \`${capture}\`\n\n\`\`\`text\n${lines.join('\n')}\n\`\`\``);
+      expect(textsIn(dir.path)).toEqual(TEXTS.slice(0, texts));
+      await post('/api/delete', { sessions: [1] });
+      expect(textsIn(dir.path)).toEqual([]);
+      await collector.close();
+    }
+    parts.push(
+      `At all levels, a step can also have ${[...attributes].sort().join(', ')}.\n\`source\` names your machine, and \`subject\` the tool.`,
+    );
+    const file = fileURLToPath(new URL('../../../docs/privacy.md', import.meta.url));
+    // After a change on purpose, write the example again with
+    // `npx vitest run --project collector privacy -u`, and check the table above it.
+    await expect(
+      readFileSync(file, 'utf8').replace(
+        /(?<=<!-- example -->)[^]*(?=<!-- end -->)/,
+        `\n${parts.join('\n\n')}\n`,
+      ),
+    ).toMatchFileSnapshot(file);
+  },
+);

@@ -1,24 +1,28 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
+import type { EndpointErrorCode } from '@aepkit/endpoint';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
-import type { EndpointErrorCode } from '@aepkit/endpoint';
-
-const read = (name: string): string => readFileSync(fileURLToPath(new URL(name, import.meta.url)), 'utf8');
+const read = (name: string): string =>
+  readFileSync(fileURLToPath(new URL(name, import.meta.url)), 'utf8');
 const readme = read('../README.md');
 
 describe('README', () => {
   it('README starts with a program that works', async () => {
-    expect(readme).toContain(read('./example.ts').replace("'../src/index.js'", "'@aepkit/collector'").trim());
+    expect(readme).toContain(
+      read('./example.ts').replace("'../src/index.js'", "'@aepkit/collector'").trim(),
+    );
     await using dir = await tempDir();
     const before = process.cwd();
     const log = vi.spyOn(console, 'log').mockReturnValue();
     process.chdir(dir.path);
     try {
       await import('./example.js');
-      expect(log.mock.calls).toEqual([[expect.stringMatching(/^listening on http:\/\/127\.0\.0\.1:\d+$/)]]);
+      expect(log.mock.calls).toEqual([
+        [expect.stringMatching(/^listening on http:\/\/127\.0\.0\.1:\d+$/)],
+      ]);
     } finally {
       process.chdir(before);
       log.mockRestore();

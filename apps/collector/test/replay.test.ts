@@ -10,15 +10,23 @@ describe('--buffer', () => {
     const collector = await startCollector({ port: 0, data: dir.path, buffer: 8 });
     const events = buildSession(20, { session: 's' });
     await post(collector.url, ndjson(events));
-    const discovery = (await (await fetch(`${collector.url}/events`)).json()) as { capabilities: { replay: object } };
+    const discovery = (await (await fetch(`${collector.url}/events`)).json()) as {
+      capabilities: { replay: object };
+    };
     expect(discovery.capabilities.replay).toEqual({ buffer: 8, all: true });
 
-    expect((await readReplay(collector.url)).order).toEqual(events.slice(12).map(({ json }) => `data: ${json}`));
+    expect((await readReplay(collector.url)).order).toEqual(
+      events.slice(12).map(({ json }) => `data: ${json}`),
+    );
     for (let seq = 0; seq < 20; seq += 1) {
-      const { order } = await readReplay(collector.url, { from: JSON.stringify([{ session: 's', epoch: 0, seq }]) });
+      const { order } = await readReplay(collector.url, {
+        from: JSON.stringify([{ session: 's', epoch: 0, seq }]),
+      });
       const held = events.slice(Math.max(12, seq + 1)).map(({ json }) => `data: ${json}`);
       // After 11 nothing is missing, because 12 is still stored.
-      expect(order, `behind ${seq}`).toEqual(seq < 11 ? [': replay-exhausted s 0:12', ...held] : held);
+      expect(order, `behind ${seq}`).toEqual(
+        seq < 11 ? [': replay-exhausted s 0:12', ...held] : held,
+      );
     }
     await collector.close();
   });
@@ -28,7 +36,13 @@ describe('--buffer', () => {
     const collector = await startCollector({ port: 0, data: dir.path, buffer: 8 });
     await post(collector.url, ndjson(buildSession(8, { session: 's' })));
     for (let seq = 0; seq < 12; seq += 1) {
-      expect((await readReplay(collector.url, { from: JSON.stringify([{ session: 's', epoch: 0, seq }]) })).order[0] ?? '').not.toContain('exhausted');
+      expect(
+        (
+          await readReplay(collector.url, {
+            from: JSON.stringify([{ session: 's', epoch: 0, seq }]),
+          })
+        ).order[0] ?? '',
+      ).not.toContain('exhausted');
     }
     await collector.close();
   });
@@ -46,7 +60,18 @@ describe('a replay of 100,000 Events', () => {
     for (let first = 0; first < COUNT; first += 5000) {
       const events = Array.from({ length: 5000 }, (_, index) => {
         const seq = first + index;
-        return JSON.stringify({ aep: '0.1', id: `big-${seq}`, type: 'progress.status', time: '2026-01-01T00:00:00Z', source: 'aep://h/agent/a/session/big', agent: 'a', session: 'big', seq, severity: severities[seq % 6], data: { percent: 1 } });
+        return JSON.stringify({
+          aep: '0.1',
+          id: `big-${seq}`,
+          type: 'progress.status',
+          time: '2026-01-01T00:00:00Z',
+          source: 'aep://h/agent/a/session/big',
+          agent: 'a',
+          session: 'big',
+          seq,
+          severity: severities[seq % 6],
+          data: { percent: 1 },
+        });
       });
       expect((await post(collector.url, `${events.join('\n')}\n`)).status).toBe(202);
     }
@@ -58,21 +83,32 @@ describe('a replay of 100,000 Events', () => {
   });
 
   it('a replay is complete and in order during ingest', { timeout: 120_000 }, async () => {
-    const live = await fetch(`${collector.url}/stream?${new URLSearchParams({ filter: '{"session":"live"}' }).toString()}`);
+    const live = await fetch(
+      `${collector.url}/stream?${new URLSearchParams({ filter: '{"session":"live"}' }).toString()}`,
+    );
     const liveData = readLive(live, 20);
     const order: string[] = [];
-    const replay = readReplay(collector.url, { from: 'all', filter: '{"session":"big"}' }).then((result) => {
-      order.push('replayed');
-      return result;
-    });
+    const replay = readReplay(collector.url, { from: 'all', filter: '{"session":"big"}' }).then(
+      (result) => {
+        order.push('replayed');
+        return result;
+      },
+    );
     const posted = buildSession(20, { session: 'live' });
-    for (const event of posted) expect((await post(collector.url, event.json, { 'content-type': 'application/json' })).status).toBe(202);
+    for (const event of posted) {
+      expect(
+        (await post(collector.url, event.json, { 'content-type': 'application/json' })).status,
+      ).toBe(202);
+    }
     expect(await liveData).toEqual(posted.map(({ json }) => json));
     order.push('live');
     const { data } = await replay;
     expect(data.length).toBe(COUNT);
-    expect(data.every((text, index) => (JSON.parse(text) as { seq: number }).seq === index)).toBe(true);
-    // Twenty answers and twenty deliveries came in the time of the replay: nobody waited for its end.
+    expect(data.every((text, index) => (JSON.parse(text) as { seq: number }).seq === index)).toBe(
+      true,
+    );
+    // Twenty answers and twenty deliveries came in the time of the replay: nobody waited for its
+    // end.
     expect(order).toEqual(['live', 'replayed']);
   });
 });

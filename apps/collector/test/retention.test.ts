@@ -11,13 +11,28 @@ it('collector deletes sessions that are older than the settings allow, but no pi
   const collector = await startCollector({ port: 0, data: dir.path, 'keep-days': 30 });
   const { token = '' } = (await readOwnerToken(ownerTokenFile(dir.path))) ?? {};
   const send = async (path: string, method: string, body: object = {}): Promise<unknown> => {
-    const response = await fetch(`${collector.url}/api/${path}`, { method, headers: { authorization: `Bearer ${token}` }, ...(method === 'GET' ? {} : { body: JSON.stringify(body) }) });
+    const response = await fetch(`${collector.url}/api/${path}`, {
+      method,
+      headers: { authorization: `Bearer ${token}` },
+      ...(method === 'GET' ? {} : { body: JSON.stringify(body) }),
+    });
     return await response.json();
   };
   const old = '2020-01-01T00:00:00Z';
-  await post(collector.url, ndjson([['pinned', old], ['old', old], ['new', new Date().toISOString()]].map(([session, time]) => buildWire({ session, source: `aep://test/${session}`, time }))));
+  await post(
+    collector.url,
+    ndjson(
+      [
+        ['pinned', old],
+        ['old', old],
+        ['new', new Date().toISOString()],
+      ].map(([session, time]) => buildWire({ session, source: `aep://test/${session}`, time })),
+    ),
+  );
   await send('sessions/1/marks', 'PUT', { pinned: true });
   expect(await send('prune', 'POST')).toEqual({ sessions: 1, events: 1 });
-  await expect.poll(() => send('sessions', 'GET')).toMatchObject({ sessions: [{ session: 'new' }, { session: 'pinned' }] });
+  await expect
+    .poll(() => send('sessions', 'GET'))
+    .toMatchObject({ sessions: [{ session: 'new' }, { session: 'pinned' }] });
   await collector.close();
 });

@@ -13,7 +13,11 @@ let key: string;
 
 /** Starts a collector whose user has an own home folder. */
 async function start(sources: CollectorProgram['sources'] = {}): Promise<void> {
-  const program = { sources: { userConfig: home.file('config/config.toml'), ...sources }, hookCommand: import.meta.filename, main: '/aep.js' };
+  const program = {
+    sources: { userConfig: home.file('config/config.toml'), ...sources },
+    hookCommand: import.meta.filename,
+    main: '/aep.js',
+  };
   collector = await startCollector({ port: 0, data: home.file('data') }, undefined, program);
   key = (await readOwnerToken(ownerTokenFile(collector.data)))?.token ?? '';
 }
@@ -22,7 +26,15 @@ beforeEach(async () => {
   home = await tempDir();
   vi.stubEnv('HOME', home.path);
   vi.stubEnv('PATH', '');
-  for (const name of ['AEP_STATE', 'XDG_STATE_HOME', 'XDG_DATA_HOME', 'CLAUDE_CONFIG_DIR', 'CODEX_HOME']) vi.stubEnv(name, undefined);
+  for (const name of [
+    'AEP_STATE',
+    'XDG_STATE_HOME',
+    'XDG_DATA_HOME',
+    'CLAUDE_CONFIG_DIR',
+    'CODEX_HOME',
+  ]) {
+    vi.stubEnv(name, undefined);
+  }
 });
 
 afterEach(async () => {
@@ -31,8 +43,17 @@ afterEach(async () => {
   await home.remove();
 });
 
-async function api(method: string, path: string, body?: object, headers: Readonly<Record<string, string>> = { authorization: `Bearer ${key}` }): Promise<{ readonly status: number; readonly body: Record<string, unknown> }> {
-  const response = await fetch(`${collector.url}/api/setup${path}`, { method, headers, ...(body === undefined ? {} : { body: JSON.stringify(body) }) });
+async function api(
+  method: string,
+  path: string,
+  body?: object,
+  headers: Readonly<Record<string, string>> = { authorization: `Bearer ${key}` },
+): Promise<{ readonly status: number; readonly body: Record<string, unknown> }> {
+  const response = await fetch(`${collector.url}/api/setup${path}`, {
+    method,
+    headers,
+    ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+  });
   return { status: response.status, body: (await response.json()) as Record<string, unknown> };
 }
 
@@ -42,38 +63,80 @@ it('set-up shows the change before it connects an agent, and disconnecting resto
   const before = '{\n  // mine\n  "theme": "dark"\n}\n';
   await mkdir(home.file('.gemini'));
   await writeFile(file, before);
-  expect((await api('GET', '')).body).toMatchObject({ agents: { 0: { agent: 'claude-code', found: false, connected: false }, 2: { agent: 'gemini-cli', title: 'Gemini CLI', file, found: true, connected: false } } });
+  expect((await api('GET', '')).body).toMatchObject({
+    agents: {
+      0: { agent: 'claude-code', found: false, connected: false },
+      2: { agent: 'gemini-cli', title: 'Gemini CLI', file, found: true, connected: false },
+    },
+  });
   const preview = await api('GET', '/agents/gemini-cli/connect');
-  expect(preview.body).toMatchObject({ file, diff: expect.stringContaining('+  "hooks": {') as string });
+  expect(preview.body).toMatchObject({
+    file,
+    diff: expect.stringContaining('+  "hooks": {') as string,
+  });
   expect(await readFile(file, 'utf8')).toBe(before);
-  expect(await api('POST', '/agents/gemini-cli/connect')).toMatchObject({ status: 200, body: { agent: { connected: true, outdated: false, problems: [] } } });
-  await writeFile(file, (await readFile(file, 'utf8')).replace('"SessionStart"', '"_SessionStart"'));
-  expect((await api('GET', '')).body).toMatchObject({ agents: { 2: { connected: true, outdated: true } } });
+  expect(await api('POST', '/agents/gemini-cli/connect')).toMatchObject({
+    status: 200,
+    body: { agent: { connected: true, outdated: false, problems: [] } },
+  });
+  await writeFile(
+    file,
+    (await readFile(file, 'utf8')).replace('"SessionStart"', '"_SessionStart"'),
+  );
+  expect((await api('GET', '')).body).toMatchObject({
+    agents: { 2: { connected: true, outdated: true } },
+  });
   await api('POST', '/agents/gemini-cli/connect');
   expect(await readFile(file, 'utf8')).toContain(home.file('data/hook/launch'));
-  expect(await api('POST', '/agents/gemini-cli/disconnect')).toMatchObject({ status: 200, body: { agent: { connected: false } } });
+  expect(await api('POST', '/agents/gemini-cli/disconnect')).toMatchObject({
+    status: 200,
+    body: { agent: { connected: false } },
+  });
   expect(await readFile(file, 'utf8')).toBe(before);
 });
 
 it('a new capture level takes effect immediately, and is saved in the settings file of the owner', async () => {
   await start();
   const prompt = async (turn: number): Promise<string> => {
-    const body = JSON.stringify({ session_id: 'one', hook_event_name: 'UserPromptSubmit', prompt: 'Say hello' });
-    await fetch(`${collector.url}/hooks/claude-code`, { method: 'POST', body, headers: { 'content-type': 'application/json' } });
+    const body = JSON.stringify({
+      session_id: 'one',
+      hook_event_name: 'UserPromptSubmit',
+      prompt: 'Say hello',
+    });
+    await fetch(`${collector.url}/hooks/claude-code`, {
+      method: 'POST',
+      body,
+      headers: { 'content-type': 'application/json' },
+    });
     // Turns are read after the hook call was answered.
     return await vi.waitFor(async () => {
-      const sessions = await (await fetch(`${collector.url}/api/sessions`, { headers: { authorization: `Bearer ${key}` } })).text();
+      const sessions = await (
+        await fetch(`${collector.url}/api/sessions`, {
+          headers: { authorization: `Bearer ${key}` },
+        })
+      ).text();
       expect(sessions).toContain(`"turns":${turn},`);
       return sessions;
     }, 20_000);
   };
-  expect((await api('GET', '')).body.settings).toEqual({ capture: { value: 'default', origin: 'default' }, autostart: { value: false, origin: 'default' } });
+  expect((await api('GET', '')).body.settings).toEqual({
+    capture: { value: 'default', origin: 'default' },
+    autostart: { value: false, origin: 'default' },
+  });
   expect(await prompt(1)).not.toContain('Say hello');
-  expect(await api('PUT', '/settings', { capture: 'redacted' })).toMatchObject({ status: 200, body: { settings: { capture: { value: 'redacted', origin: 'file' } } } });
+  expect(await api('PUT', '/settings', { capture: 'redacted' })).toMatchObject({
+    status: 200,
+    body: { settings: { capture: { value: 'redacted', origin: 'file' } } },
+  });
   expect(await prompt(2)).toContain('Say hello');
   const file = home.file('config/config.toml');
-  expect([await readFile(file, 'utf8'), (await stat(file)).mode & 0o777]).toEqual(['capture = "redacted"\n', 0o600]);
-  const known = JSON.parse(await readFile(home.file('data/hook/settings.json'), 'utf8')) as { env: object };
+  expect([await readFile(file, 'utf8'), (await stat(file)).mode & 0o777]).toEqual([
+    'capture = "redacted"\n',
+    0o600,
+  ]);
+  const known = JSON.parse(await readFile(home.file('data/hook/settings.json'), 'utf8')) as {
+    env: object;
+  };
   expect(known.env).toMatchObject({ AEP_CAPTURE: 'redacted' });
 });
 
@@ -100,7 +163,10 @@ it.each([
 
 it('a variable of the collector beats the page, which says so', async () => {
   await start({ env: { AEP_CAPTURE: 'none' } });
-  expect(await api('PUT', '/settings', { capture: 'redacted' })).toMatchObject({ status: 409, body: { error: 'setting-fixed', detail: expect.stringContaining('AEP_CAPTURE') as string } });
+  expect(await api('PUT', '/settings', { capture: 'redacted' })).toMatchObject({
+    status: 409,
+    body: { error: 'setting-fixed', detail: expect.stringContaining('AEP_CAPTURE') as string },
+  });
 });
 
 it('the old capture level stays in force if the collector cannot tell hook commands the new one', async () => {
@@ -108,9 +174,21 @@ it('the old capture level stays in force if the collector cannot tell hook comma
   await rm(home.file('data/hook/settings.json'));
   await mkdir(home.file('data/hook/settings.json'));
   expect((await api('PUT', '/settings', { capture: 'full' })).status).not.toBe(200);
-  const body = JSON.stringify({ session_id: 'one', hook_event_name: 'UserPromptSubmit', prompt: 'Say hello' });
-  await fetch(`${collector.url}/hooks/claude-code`, { method: 'POST', body, headers: { 'content-type': 'application/json' } });
-  const stored = await (await fetch(`${collector.url}/stream?from=all&live=0`, { headers: { authorization: `Bearer ${key}` } })).text();
+  const body = JSON.stringify({
+    session_id: 'one',
+    hook_event_name: 'UserPromptSubmit',
+    prompt: 'Say hello',
+  });
+  await fetch(`${collector.url}/hooks/claude-code`, {
+    method: 'POST',
+    body,
+    headers: { 'content-type': 'application/json' },
+  });
+  const stored = await (
+    await fetch(`${collector.url}/stream?from=all&live=0`, {
+      headers: { authorization: `Bearer ${key}` },
+    })
+  ).text();
   expect(stored).toContain('run.started');
   expect(stored).not.toContain('Say hello');
 });

@@ -13,7 +13,10 @@ interface Recorded {
 }
 
 /** The hook calls of four real sessions, in order. */
-export const recorded: readonly Recorded[] = readFileSync(fileURLToPath(import.meta.resolve('@aepkit/adapter-claude-code/recordings/sessions.jsonl')), 'utf8')
+export const recorded: readonly Recorded[] = readFileSync(
+  fileURLToPath(import.meta.resolve('@aepkit/adapter-claude-code/recordings/sessions.jsonl')),
+  'utf8',
+)
   .trim()
   .split('\n')
   .map((line) => JSON.parse(line) as Recorded);
@@ -22,7 +25,14 @@ export const recorded: readonly Recorded[] = readFileSync(fileURLToPath(import.m
 export function recordsOf(copies = 1): HookRecord[] {
   const adapter = claudeCode.create({ host: 'shim' });
   let n = 0;
-  return Array.from({ length: copies }, (_, copy) => recorded.map(({ payload }) => adapter.read({ ...payload, session_id: `${payload.session_id}.${copy}` }, { key: `01JAAA0000000${String((n += 1)).padStart(11, '0')}00` }))).flat();
+  return Array.from({ length: copies }, (_, copy) =>
+    recorded.map(({ payload }) =>
+      adapter.read(
+        { ...payload, session_id: `${payload.session_id}.${copy}` },
+        { key: `01JAAA0000000${String((n += 1)).padStart(11, '0')}00` },
+      ),
+    ),
+  ).flat();
 }
 
 /** Types of the Events for records that arrive once and in order, by session. */
@@ -33,7 +43,9 @@ export function storyOf(records: readonly HookRecord[]): Map<string, string[]> {
 
 export function storiesIn(events: readonly AepEvent[]): Map<string, string[]> {
   const stories = new Map<string, string[]>();
-  for (const { session = '', type, seq } of events) stories.set(session, [...(stories.get(session) ?? []), `${String(seq)} ${type}`]);
+  for (const { session = '', type, seq } of events) {
+    stories.set(session, [...(stories.get(session) ?? []), `${String(seq)} ${type}`]);
+  }
   return stories;
 }
 

@@ -18,10 +18,15 @@ import type { TranscriptParts } from '../src/transcripts/import-file.js';
 import { createImports, type Imports } from '../src/transcripts/import-job.js';
 import { createLiveTokens, type LiveTokens } from '../src/transcripts/live-transcripts.js';
 
-const ANYBODY: Ingress = { principal: { name: 'anybody', scopes: new Set(['emit']), authenticated: false }, via: 'adapter' };
+const ANYBODY: Ingress = {
+  principal: { name: 'anybody', scopes: new Set(['emit']), authenticated: false },
+  via: 'adapter',
+};
 
 export function recordingsOf(agent: string): string {
-  return fileURLToPath(new URL('recordings/transcripts', import.meta.resolve(`@aepkit/adapter-${agent}/package.json`)));
+  return fileURLToPath(
+    new URL('recordings/transcripts', import.meta.resolve(`@aepkit/adapter-${agent}/package.json`)),
+  );
 }
 
 interface Machine {
@@ -31,7 +36,11 @@ interface Machine {
   readonly past: string;
   /** Folder with the transcripts of a project. */
   readonly folder: string;
-  readonly hook: (payload: object, time: number, ceiling?: Capture) => Promise<readonly WireEvent[]>;
+  readonly hook: (
+    payload: object,
+    time: number,
+    ceiling?: Capture,
+  ) => Promise<readonly WireEvent[]>;
   readonly liveTokens: LiveTokens;
   readonly imports: Imports;
   /** @param isWriting whether the agent still writes the transcripts */
@@ -49,23 +58,46 @@ export const CODEX = { adapter: codex, variable: 'CODEX_HOME', folder: 'sessions
 export const GEMINI = { adapter: gemini, variable: 'HOME', folder: '.gemini/tmp' };
 
 /** A collector without its server, beside an agent that has a past. */
-export async function withMachine<T>(use: (machine: Machine) => Promise<T>, { adapter, variable, folder } = CLAUDE, { watchMs = 600_000, ceiling = 'redacted' }: MachineOptions = {}): Promise<T> {
+export async function withMachine<T>(
+  use: (machine: Machine) => Promise<T>,
+  { adapter, variable, folder } = CLAUDE,
+  { watchMs = 600_000, ceiling = 'redacted' }: MachineOptions = {},
+): Promise<T> {
   await using dir = await tempDir();
   vi.stubEnv(variable, dir.path);
   const past = dir.file(folder);
   cpSync(recordingsOf(adapter.agent), past, { recursive: true });
   const history = await openHistory({ path: dir.file('history.sqlite') });
   const options = { host: 'box', ceiling };
-  const ingest = async (events: readonly WireEvent[]) => ({ admissions: await history.append(events) });
-  const hookIngest = createHookIngest({ adapters: new Map([[adapter.agent, adapter.create(options)]]), history, hub: { ingest } });
-  const parts = { createAdapter: () => adapter.create({ ...options, namedRuns: true }), hookIngest, history, flushSpools: () => Promise.resolve() };
+  const ingest = async (events: readonly WireEvent[]) => ({
+    admissions: await history.append(events),
+  });
+  const hookIngest = createHookIngest({
+    adapters: new Map([[adapter.agent, adapter.create(options)]]),
+    history,
+    hub: { ingest },
+  });
+  const parts = {
+    createAdapter: () => adapter.create({ ...options, namedRuns: true }),
+    hookIngest,
+    history,
+    flushSpools: () => Promise.resolve(),
+  };
   const imports = createImports(dir.path, parts, SILENT_LOG);
   const liveTokens = createLiveTokens(parts, SILENT_LOG, watchMs);
   const reader = adapter.create(options);
-  const hook = async (payload: object, time: number, ceiling?: Capture): Promise<readonly WireEvent[]> => {
+  const hook = async (
+    payload: object,
+    time: number,
+    ceiling?: Capture,
+  ): Promise<readonly WireEvent[]> => {
     const record = reader.read(payload, { time, ceiling });
     const events = await hookIngest.take(record, ANYBODY);
-    liveTokens.hookCalled(record, 'transcript_path' in payload ? payload.transcript_path : undefined, events);
+    liveTokens.hookCalled(
+      record,
+      'transcript_path' in payload ? payload.transcript_path : undefined,
+      events,
+    );
     return events;
   };
   try {
@@ -79,11 +111,16 @@ export async function withMachine<T>(use: (machine: Machine) => Promise<T>, { ad
       imports,
       async runImport(isWriting = false, project?: string) {
         const time = isWriting ? Date.now() / 1000 : 1000;
-        for (const entry of readdirSync(past, { recursive: true, withFileTypes: true })) utimesSync(join(entry.parentPath, entry.name), time, time);
+        for (const entry of readdirSync(past, { recursive: true, withFileTypes: true })) {
+          utimesSync(join(entry.parentPath, entry.name), time, time);
+        }
         imports.start({ from: [adapter.agent], project });
-        await vi.waitFor(() => {
-          expect(imports.progress()?.state).not.toBe('running');
-        }, { timeout: 20_000, interval: 5 });
+        await vi.waitFor(
+          () => {
+            expect(imports.progress()?.state).not.toBe('running');
+          },
+          { timeout: 20_000, interval: 5 },
+        );
         await history.caughtUp();
         return imports.progress()!;
       },

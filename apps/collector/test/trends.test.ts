@@ -21,14 +21,33 @@ let collector: Collector;
 let token = '';
 
 /** Events of a session, from a time on, a second after each other. */
-function session(name: string, agent: string, start: number, events: readonly (readonly [type: string, run: string, data?: object, cause?: string])[]) {
+function session(
+  name: string,
+  agent: string,
+  start: number,
+  events: readonly (readonly [type: string, run: string, data?: object, cause?: string])[],
+) {
   const all = [['session.started', undefined, { cwd: `~/code/${name}` }], ...events] as const;
   return all.map(([type, run, data, cause], seq) =>
-    buildWire({ session: name, source: `aep://box/${name}`, agent, seq, id: `${name}-${seq}`, type, run, data, cause, capture: 'redacted', time: new Date(start + seq * 1000).toISOString() }),
+    buildWire({
+      session: name,
+      source: `aep://box/${name}`,
+      agent,
+      seq,
+      id: `${name}-${seq}`,
+      type,
+      run,
+      data,
+      cause,
+      capture: 'redacted',
+      time: new Date(start + seq * 1000).toISOString(),
+    }),
   );
 }
 
-const answer = (model: string, input: number, output: number, cacheRead = 0): object => ({ models: [{ model, requests: 1, input, output, cache_read: cacheRead }] });
+const answer = (model: string, input: number, output: number, cacheRead = 0): object => ({
+  models: [{ model, requests: 1, input, output, cache_read: cacheRead }],
+});
 
 beforeAll(async () => {
   dir = await tempDir();
@@ -39,14 +58,22 @@ beforeAll(async () => {
     ...session('shop', 'claude-code', MONDAY - 5000, [
       ['run.started', 'r1', { prompt: 'Add a test' }],
       ['tool.completed', 'r1', { tool: { name: 'Bash' }, duration_ms: 100 }],
-      ['tool.failed', 'r1', { tool: { name: 'Bash' }, duration_ms: 900, error: { message: 'no rule' } }],
+      [
+        'tool.failed',
+        'r1',
+        { tool: { name: 'Bash' }, duration_ms: 900, error: { message: 'no rule' } },
+      ],
       ['x.claude-code.run.usage', 'r1', answer('claude-sonnet-4-5', 1_000_000, 0, 1_000_000)],
       ['run.finished', 'r1'],
     ]),
     ...session('blog', 'codex', MONDAY, [
       ['run.started', 'r2', { prompt: 'Write about it' }],
       ['x.codex.run.usage', 'r2', answer('unheard-of', 700, 7)],
-      ['x.codex.run.usage', 'r2', { ...answer('gpt-5', 300, 3), cost: { total: 2.5, currency: 'USD' } }],
+      [
+        'x.codex.run.usage',
+        'r2',
+        { ...answer('gpt-5', 300, 3), cost: { total: 2.5, currency: 'USD' } },
+      ],
       ['attention.requested', 'r2', { kind: 'permission', prompt: 'May I?' }],
       ['attention.answered', 'r2', { answer: { option: 'allow' } }, 'blog-4'],
       ['run.started', 'r3', { prompt: 'Go on' }],
@@ -64,7 +91,10 @@ afterAll(async () => {
   await dir.remove();
 });
 
-async function get(path: string, headers: Readonly<Record<string, string>> = { authorization: `Bearer ${token}` }): Promise<{ status: number; body: Record<string, never> }> {
+async function get(
+  path: string,
+  headers: Readonly<Record<string, string>> = { authorization: `Bearer ${token}` },
+): Promise<{ status: number; body: Record<string, never> }> {
   const response = await fetch(`${collector.url}/api/${path}`, { headers });
   return { status: response.status, body: (await response.json()) as Record<string, never> };
 }
@@ -74,42 +104,116 @@ it('the trends API counts tokens and cost on the day of the time zone, with what
   expect(body).toMatchObject({
     by: 'day',
     zone: 'Europe/Berlin',
-    total: { inputTokens: 1_001_000, cacheReadTokens: 1_000_000, outputTokens: 10, turns: 3, turnsWithoutTokens: 1, calls: 2, cost: { usd: 3.1, estimatedUsd: 0.6, unpricedTokens: 707 } },
+    total: {
+      inputTokens: 1_001_000,
+      cacheReadTokens: 1_000_000,
+      outputTokens: 10,
+      turns: 3,
+      turnsWithoutTokens: 1,
+      calls: 2,
+      cost: { usd: 3.1, estimatedUsd: 0.6, unpricedTokens: 707 },
+    },
     rows: [
-      { key: '2026-03-29', since: SUNDAY, until: SUNDAY + 23 * HOUR, turns: 1, cost: { usd: 0.6 }, models: [{ key: 'claude-sonnet-4-5', calls: 2 }] },
-      { key: '2026-03-30', since: MONDAY, turns: 2, cost: { usd: 2.5 }, models: [{ key: 'gpt-5' }, { key: 'unheard-of', cost: { usd: null, unpricedTokens: 707 } }] },
+      {
+        key: '2026-03-29',
+        since: SUNDAY,
+        until: SUNDAY + 23 * HOUR,
+        turns: 1,
+        cost: { usd: 0.6 },
+        models: [{ key: 'claude-sonnet-4-5', calls: 2 }],
+      },
+      {
+        key: '2026-03-30',
+        since: MONDAY,
+        turns: 2,
+        cost: { usd: 2.5 },
+        models: [{ key: 'gpt-5' }, { key: 'unheard-of', cost: { usd: null, unpricedTokens: 707 } }],
+      },
     ],
   });
-  const inNewYork = (await get(`usage?${PERIOD.replace('Europe/Berlin', 'America/New_York')}`)).body;
-  expect(inNewYork).toMatchObject({ rows: [{ key: '2026-03-28', turns: 0, cost: { usd: null } }, { key: '2026-03-29', turns: 3 }, { key: '2026-03-30', turns: 0 }] });
+  const inNewYork = (await get(`usage?${PERIOD.replace('Europe/Berlin', 'America/New_York')}`))
+    .body;
+  expect(inNewYork).toMatchObject({
+    rows: [
+      { key: '2026-03-28', turns: 0, cost: { usd: null } },
+      { key: '2026-03-29', turns: 3 },
+      { key: '2026-03-30', turns: 0 },
+    ],
+  });
 });
 
 it.each([
-  ['model', [{ key: 'gpt-5', turns: 1 }, { key: 'claude-sonnet-4-5' }, { key: 'unheard-of' }, { key: null, turns: 1 }]],
+  [
+    'model',
+    [
+      { key: 'gpt-5', turns: 1 },
+      { key: 'claude-sonnet-4-5' },
+      { key: 'unheard-of' },
+      { key: null, turns: 1 },
+    ],
+  ],
   ['agent', [{ key: 'codex', turns: 2 }, { key: 'claude-code' }]],
   ['folder', [{ key: '~/code/blog' }, { key: '~/code/shop' }]],
-  ['session', [{ key: 2, session: 'blog', name: 'blog', agent: 'codex' }, { key: 1, folder: '~/code/shop' }]],
-  ['turn', [{ key: 2, turn: 1, prompt: 'Write about it', cost: { usd: 2.5 } }, { key: 1, turn: 1, prompt: 'Add a test' }, { key: 2, turn: 2 }]],
+  [
+    'session',
+    [
+      { key: 2, session: 'blog', name: 'blog', agent: 'codex' },
+      { key: 1, folder: '~/code/shop' },
+    ],
+  ],
+  [
+    'turn',
+    [
+      { key: 2, turn: 1, prompt: 'Write about it', cost: { usd: 2.5 } },
+      { key: 1, turn: 1, prompt: 'Add a test' },
+      { key: 2, turn: 2 },
+    ],
+  ],
 ])('the trends API adds up usage by %s, the most expensive first', async (by, rows) => {
   expect((await get(`usage?by=${by}&${PERIOD}`)).body).toMatchObject({ groups: rows.length, rows });
-  expect((await get(`usage?by=${by}&limit=1&${PERIOD}`)).body).toMatchObject({ groups: rows.length, rows: rows.slice(0, 1) });
+  expect((await get(`usage?by=${by}&limit=1&${PERIOD}`)).body).toMatchObject({
+    groups: rows.length,
+    rows: rows.slice(0, 1),
+  });
 });
 
 it('the trends API adds up waits by day, and time and failures by tool', async () => {
-  expect((await get(`waits?${PERIOD}`)).body).toMatchObject({ total: { requests: 1, waitedMs: 1000, answered: 1, medianMs: 1000 }, rows: [{ requests: 0, medianMs: null }, { key: '2026-03-30', waitedMs: 1000 }] });
-  expect((await get(`tools?${PERIOD}`)).body).toMatchObject({ total: { calls: 2, failed: 1, toolMs: 1000 }, rows: [{ key: 'Bash', calls: 2, failed: 1 }] });
+  expect((await get(`waits?${PERIOD}`)).body).toMatchObject({
+    total: { requests: 1, waitedMs: 1000, answered: 1, medianMs: 1000 },
+    rows: [
+      { requests: 0, medianMs: null },
+      { key: '2026-03-30', waitedMs: 1000 },
+    ],
+  });
+  expect((await get(`tools?${PERIOD}`)).body).toMatchObject({
+    total: { calls: 2, failed: 1, toolMs: 1000 },
+    rows: [{ key: 'Bash', calls: 2, failed: 1 }],
+  });
 });
 
 it('the trends API filters by agent, folder and session', async () => {
-  expect((await get('usage?by=turn&session=2')).body).toMatchObject({ groups: 2, rows: [{ key: 2, turn: 1 }, { key: 2, turn: 2 }] });
+  expect((await get('usage?by=turn&session=2')).body).toMatchObject({
+    groups: 2,
+    rows: [
+      { key: 2, turn: 1 },
+      { key: 2, turn: 2 },
+    ],
+  });
   expect((await get('tools?session=1')).body).toMatchObject({ total: { calls: 2 } });
   expect((await get(`usage?agent=codex&${PERIOD}`)).body).toMatchObject({ total: { turns: 2 } });
-  expect((await get(`tools?folder=~/code/blog&${PERIOD}`)).body).toMatchObject({ total: { calls: 0 }, rows: [] });
-  expect((await get(`waits?folder=~/code/shop&${PERIOD}`)).body).toMatchObject({ total: { requests: 0, medianMs: null } });
+  expect((await get(`tools?folder=~/code/blog&${PERIOD}`)).body).toMatchObject({
+    total: { calls: 0 },
+    rows: [],
+  });
+  expect((await get(`waits?folder=~/code/shop&${PERIOD}`)).body).toMatchObject({
+    total: { requests: 0, medianMs: null },
+  });
 });
 
 it('the trends API shows folders and prompts only to readers with a key', async () => {
-  for (const path of ['usage?by=folder', 'usage?folder=~/code/shop', 'tools?folder=x']) expect(await get(path, {})).toMatchObject({ status: 403, body: { error: 'key-needed' } });
+  for (const path of ['usage?by=folder', 'usage?folder=~/code/shop', 'tools?folder=x']) {
+    expect(await get(path, {})).toMatchObject({ status: 403, body: { error: 'key-needed' } });
+  }
   for (const by of ['session', 'turn']) {
     const { status, body } = await get(`usage?by=${by}&${PERIOD}`, {});
     expect(status).toBe(200);
@@ -117,7 +221,16 @@ it('the trends API shows folders and prompts only to readers with a key', async 
   }
 });
 
-it.each(['usage?by=x', 'usage?by=toString', 'usage?zone=Mars/Base', 'waits?since=5&until=5', 'usage?since=0', 'tools?limit=0', 'waits?since=8639999999999999&until=8640000000000000', 'tools?until=9999999999999999'])('%s is rejected', async (path) => {
+it.each([
+  'usage?by=x',
+  'usage?by=toString',
+  'usage?zone=Mars/Base',
+  'waits?since=5&until=5',
+  'usage?since=0',
+  'tools?limit=0',
+  'waits?since=8639999999999999&until=8640000000000000',
+  'tools?until=9999999999999999',
+])('%s is rejected', async (path) => {
   expect(await get(path)).toMatchObject({ status: 400, body: { error: 'invalid-parameter' } });
 });
 
@@ -125,36 +238,82 @@ it('the trends API knows days that begin at one o’clock, are repeated in part,
   const days = (zone: string, from: string, days: number): string[] => {
     const calendar = new Calendar(zone);
     const since = Date.parse(from);
-    return calendar.daysOf(since, since + days * 24 * HOUR).map(({ key, since: start, until }) => `${key} ${(until - start) / HOUR}`);
+    return calendar
+      .daysOf(since, since + days * 24 * HOUR)
+      .map(({ key, since: start, until }) => `${key} ${(until - start) / HOUR}`);
   };
-  expect(days('Africa/Cairo', '2026-04-22T22:00:00Z', 3)).toEqual(['2026-04-23 24', '2026-04-24 23', '2026-04-25 24', '2026-04-26 1']);
-  expect(days('America/Havana', '2026-10-31T04:00:00Z', 3)).toEqual(['2026-10-31 24', '2026-11-01 25', '2026-11-02 23']);
-  expect(days('Pacific/Apia', '2011-12-29T10:00:00Z', 2)).toEqual(['2011-12-29 24', '2011-12-31 24']);
+  expect(days('Africa/Cairo', '2026-04-22T22:00:00Z', 3)).toEqual([
+    '2026-04-23 24',
+    '2026-04-24 23',
+    '2026-04-25 24',
+    '2026-04-26 1',
+  ]);
+  expect(days('America/Havana', '2026-10-31T04:00:00Z', 3)).toEqual([
+    '2026-10-31 24',
+    '2026-11-01 25',
+    '2026-11-02 23',
+  ]);
+  expect(days('Pacific/Apia', '2011-12-29T10:00:00Z', 2)).toEqual([
+    '2011-12-29 24',
+    '2011-12-31 24',
+  ]);
   expect(new Calendar('Europe/Berlin').startOfDay(MONDAY + HOUR, 1)).toBe(SUNDAY);
   expect(new Calendar('Europe/Berlin').startOfDay(MONDAY - 1)).toBe(SUNDAY);
 });
 
 it('the waits since a person looked count a question only until it expires', async () => {
   const start = Date.now() - HOUR;
-  await fetch(`${collector.url}/api/seen`, { method: 'PUT', body: JSON.stringify({ at: start }), headers: { authorization: `Bearer ${token}` } });
+  await fetch(`${collector.url}/api/seen`, {
+    method: 'PUT',
+    body: JSON.stringify({ at: start }),
+    headers: { authorization: `Bearer ${token}` },
+  });
   const question = { kind: 'permission', expires_at: new Date(start + 61_000).toISOString() };
-  await post(collector.url, ndjson(session('killed', 'codex', start, [['attention.requested', 'r9', question]])));
+  await post(
+    collector.url,
+    ndjson(session('killed', 'codex', start, [['attention.requested', 'r9', question]])),
+  );
   expect((await get('seen')).body).toMatchObject({ waitedMs: 60_000 });
 });
 
-it.each(['usage', 'waits', 'series'])('the period of /api/%s for one session begins on the first day of that session', async (route) => {
-  const [{ key }] = (await get('sessions?id=shop')).body.sessions as unknown as [{ key: number }];
-  const { body } = await get(`${route}?session=${key}&until=${MONDAY + HOUR}&zone=Europe/Berlin`);
-  expect(body).toMatchObject(route === 'series' ? { times: [SUNDAY, MONDAY] } : { since: SUNDAY });
-});
+it.each(['usage', 'waits', 'series'])(
+  'the period of /api/%s for one session begins on the first day of that session',
+  async (route) => {
+    const [{ key }] = (await get('sessions?id=shop')).body.sessions as unknown as [{ key: number }];
+    const { body } = await get(`${route}?session=${key}&until=${MONDAY + HOUR}&zone=Europe/Berlin`);
+    expect(body).toMatchObject(
+      route === 'series' ? { times: [SUNDAY, MONDAY] } : { since: SUNDAY },
+    );
+  },
+);
 
 it('a folder counts once, also if some sessions have it with ~ and others with the whole path', async () => {
   const start = MONDAY + 100 * HOUR;
   const period = `since=${start}&until=${start + HOUR}`;
   const folders = [join('~', 'site'), join(homedir(), 'site'), `${homedir()}2`];
-  await post(collector.url, ndjson(folders.flatMap((cwd, index) => session(`site${index}`, 'codex', start, [['session.started', 'r', { cwd }], ['run.started', 'r']]))));
+  await post(
+    collector.url,
+    ndjson(
+      folders.flatMap((cwd, index) =>
+        session(`site${index}`, 'codex', start, [
+          ['session.started', 'r', { cwd }],
+          ['run.started', 'r'],
+        ]),
+      ),
+    ),
+  );
   const [short = '', , outside = ''] = folders;
-  expect((await get(`usage?by=folder&${period}`)).body).toMatchObject({ groups: 2, rows: [{ key: short, turns: 2 }, { key: outside, turns: 1 }] });
-  expect((await get(`usage?folder=${short}&${period}`)).body).toMatchObject({ total: { turns: 2 } });
-  expect((await get(`find/counts?${period}`)).body).toMatchObject({ by: { folder: { [short]: 6, [outside]: 3 } } });
+  expect((await get(`usage?by=folder&${period}`)).body).toMatchObject({
+    groups: 2,
+    rows: [
+      { key: short, turns: 2 },
+      { key: outside, turns: 1 },
+    ],
+  });
+  expect((await get(`usage?folder=${short}&${period}`)).body).toMatchObject({
+    total: { turns: 2 },
+  });
+  expect((await get(`find/counts?${period}`)).body).toMatchObject({
+    by: { folder: { [short]: 6, [outside]: 3 } },
+  });
 });

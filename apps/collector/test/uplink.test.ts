@@ -7,10 +7,10 @@ import type { CollectorValues } from '@aepkit/config';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import type { WireEvent } from '@aepkit/envelope';
-import { systemTimers } from '@aepkit/utils';
 import { openHistory } from '@aepkit/history';
 import { gate } from '@aepkit/taxonomy';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
+import { systemTimers } from '@aepkit/utils';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
 import { type Collector, ownerTokenFile, startCollector } from '../src/index.js';
@@ -36,17 +36,32 @@ afterEach(async () => {
 });
 
 async function start(name: string, values: Partial<CollectorValues>): Promise<Collector> {
-  const collector = await startCollector({ port: 0, data: dir.file(name), spool: 'off', 'shutdown-ms': 50, ...values });
+  const collector = await startCollector({
+    port: 0,
+    data: dir.file(name),
+    spool: 'off',
+    'shutdown-ms': 50,
+    ...values,
+  });
   running.push(collector);
   return collector;
 }
 
-const startCentre = (values: Partial<CollectorValues> = {}) => start('centre', { 'token-file': dir.file('tokens'), ...values });
-const startLaptop = (uplink: string, values: Partial<CollectorValues> = {}) => start('laptop', { uplink, 'uplink-token-file': dir.file('token'), ...values });
+const startCentre = (values: Partial<CollectorValues> = {}) =>
+  start('centre', { 'token-file': dir.file('tokens'), ...values });
+const startLaptop = (uplink: string, values: Partial<CollectorValues> = {}) =>
+  start('laptop', { uplink, 'uplink-token-file': dir.file('token'), ...values });
 
 async function ask<Answer>({ url, data }: Collector, path: string, body?: object): Promise<Answer> {
-  const headers = { authorization: `Bearer ${(await readOwnerToken(ownerTokenFile(data)))?.token}` };
-  return (await (await fetch(`${url}/api/${path}`, { headers, ...(body && { method: 'POST', body: JSON.stringify(body) }) })).json()) as Answer;
+  const headers = {
+    authorization: `Bearer ${(await readOwnerToken(ownerTokenFile(data)))?.token}`,
+  };
+  return (await (
+    await fetch(`${url}/api/${path}`, {
+      headers,
+      ...(body && { method: 'POST', body: JSON.stringify(body) }),
+    })
+  ).json()) as Answer;
 }
 
 async function atCentre(): Promise<string[]> {
@@ -54,17 +69,31 @@ async function atCentre(): Promise<string[]> {
   return await Array.fromAsync(stored.events(), ({ json }) => json).finally(() => stored.close());
 }
 
-const allSent = (laptop: Collector) => expect.poll(() => ask(laptop, 'uplink'), PATIENT).toMatchObject({ uplink: { waiting: 0, error: null } });
+const allSent = (laptop: Collector) =>
+  expect
+    .poll(() => ask(laptop, 'uplink'), PATIENT)
+    .toMatchObject({ uplink: { waiting: 0, error: null } });
 const withoutText = (wire: WireEvent): string => gate(wire, 'metadata').json;
 
 function prompt(seq: number, text = 'private words'): WireEvent {
-  return buildWire({ id: `e${seq}`, seq, type: 'run.started', run: `r${seq}`, capture: 'redacted', data: { prompt: text }, time: '2020-01-01T00:00:00Z' });
+  return buildWire({
+    id: `e${seq}`,
+    seq,
+    type: 'run.started',
+    run: `r${seq}`,
+    capture: 'redacted',
+    data: { prompt: text },
+    time: '2020-01-01T00:00:00Z',
+  });
 }
 
 it('the centre has all Events in order when the laptop has stopped, without text and without commands', async () => {
   const laptop = await startLaptop((await startCentre()).url, { 'shutdown-ms': 20_000 });
   const events = Array.from({ length: 700 }, (_, seq) => prompt(seq));
-  await post(`${laptop.url}/api/import`, ndjson([buildWire({ type: 'control.cancel', seq: undefined, data: undefined }), ...events]));
+  await post(
+    `${laptop.url}/api/import`,
+    ndjson([buildWire({ type: 'control.cancel', seq: undefined, data: undefined }), ...events]),
+  );
   await laptop.close();
   expect(await atCentre()).toEqual(events.map(withoutText));
   expect(String(await atCentre())).not.toContain('private');
@@ -74,7 +103,11 @@ it('an uplink with a wrong token says so, and retention waits until the Events a
   const centre = await startCentre();
   let laptop = await startLaptop(centre.url, { 'keep-days': 1, 'uplink-token': 'wrong' });
   await post(laptop.url, ndjson([prompt(0)]));
-  await expect.poll(() => ask(laptop, 'uplink'), PATIENT).toMatchObject({ uplink: { waiting: 1, error: expect.stringContaining('Check the token') as string } });
+  await expect
+    .poll(() => ask(laptop, 'uplink'), PATIENT)
+    .toMatchObject({
+      uplink: { waiting: 1, error: expect.stringContaining('Check the token') as string },
+    });
   expect(await ask(laptop, 'prune', {})).toMatchObject({ sessions: 0 });
   await laptop.close();
   laptop = await startLaptop(centre.url, { 'keep-days': 1 });
@@ -107,58 +140,131 @@ it('an Event that is too large for the centre arrives without its text, and the 
   expect(await atCentre()).toEqual([prompt(0).json, withoutText(large), prompt(2).json]);
 });
 
-it.each([true, false])('a person at the centre can answer a permission prompt only if uplink-answers is on (%s)', async (answers) => {
-  let centre = await startCentre();
-  const laptop = await startLaptop(centre.url, { 'uplink-capture': 'redacted', 'uplink-answers': answers });
-  const body = JSON.stringify({ session_id: 'ask', hook_event_name: 'PermissionRequest', tool_name: 'Bash', tool_input: { command: 'make' } });
-  const agent = fetch(`${laptop.url}/hooks/claude-code`, { method: 'POST', body, headers: { 'content-type': 'application/json', 'aep-hold': '60000' } }).then((response) => response.text(), () => '');
-  const { event } = await vi.waitUntil(async () => (await ask<{ requests: { event: string }[] }>(centre, 'requests')).requests[0], PATIENT);
-  // The question is claimed again after a break.
-  await centre.close();
-  centre = await startCentre({ port: centre.port });
-  const answer = () => ask(centre, `sessions/1/requests/${event}/answer`, { answer: { option: 'allow' } });
-  await expect.poll(answer, PATIENT).toMatchObject({ outcome: { type: answers ? 'accepted' : 'refused' } });
-  if (!answers) await laptop.close();
-  expect((await agent).includes('allow')).toBe(answers);
-});
+it.each([true, false])(
+  'a person at the centre can answer a permission prompt only if uplink-answers is on (%s)',
+  async (answers) => {
+    let centre = await startCentre();
+    const laptop = await startLaptop(centre.url, {
+      'uplink-capture': 'redacted',
+      'uplink-answers': answers,
+    });
+    const body = JSON.stringify({
+      session_id: 'ask',
+      hook_event_name: 'PermissionRequest',
+      tool_name: 'Bash',
+      tool_input: { command: 'make' },
+    });
+    const agent = fetch(`${laptop.url}/hooks/claude-code`, {
+      method: 'POST',
+      body,
+      headers: { 'content-type': 'application/json', 'aep-hold': '60000' },
+    }).then(
+      (response) => response.text(),
+      () => '',
+    );
+    const { event } = await vi.waitUntil(
+      async () => (await ask<{ requests: { event: string }[] }>(centre, 'requests')).requests[0],
+      PATIENT,
+    );
+    // The question is claimed again after a break.
+    await centre.close();
+    centre = await startCentre({ port: centre.port });
+    const answer = () =>
+      ask(centre, `sessions/1/requests/${event}/answer`, { answer: { option: 'allow' } });
+    await expect
+      .poll(answer, PATIENT)
+      .toMatchObject({ outcome: { type: answers ? 'accepted' : 'refused' } });
+    if (!answers) await laptop.close();
+    expect((await agent).includes('allow')).toBe(answers);
+  },
+);
 
 it('a laptop warns if the centre rejects its WebSocket for answers', async () => {
   const centre = await startCentre();
   const warn = vi.fn();
-  const uplink = { uplink: centre.url, 'uplink-token': `wrong-${TOKEN}`, 'uplink-capture': 'redacted', 'uplink-answers': true } as const;
-  running.push(await startCollector({ port: 0, data: dir.file('laptop'), spool: 'off', 'shutdown-ms': 50, ...uplink }, { ...SILENT_LOG, warn }));
-  await vi.waitFor(() => expect(warn).toHaveBeenCalledWith(expect.anything(), expect.stringContaining('rejects the WebSocket')), PATIENT);
+  const uplink = {
+    uplink: centre.url,
+    'uplink-token': `wrong-${TOKEN}`,
+    'uplink-capture': 'redacted',
+    'uplink-answers': true,
+  } as const;
+  running.push(
+    await startCollector(
+      { port: 0, data: dir.file('laptop'), spool: 'off', 'shutdown-ms': 50, ...uplink },
+      { ...SILENT_LOG, warn },
+    ),
+  );
+  await vi.waitFor(
+    () =>
+      expect(warn).toHaveBeenCalledWith(
+        expect.anything(),
+        expect.stringContaining('rejects the WebSocket'),
+      ),
+    PATIENT,
+  );
 });
 
 it('the centre can answer a readable permission prompt, but not one that arrived without its text', async () => {
   const centre = await startCentre();
-  const laptop = await startLaptop(centre.url, { capture: 'full', 'uplink-capture': 'redacted', 'uplink-answers': true });
+  const laptop = await startLaptop(centre.url, {
+    capture: 'full',
+    'uplink-capture': 'redacted',
+    'uplink-answers': true,
+  });
   const outcomes = [];
   for (const [index, level] of ['full', 'redacted'].entries()) {
-    const body = JSON.stringify({ session_id: level, hook_event_name: 'PermissionRequest', tool_name: 'Bash', tool_input: { command: 'make' } });
-    void fetch(`${laptop.url}/hooks/claude-code`, { method: 'POST', body, headers: { 'content-type': 'application/json', 'aep-hold': '60000', 'aep-capture': level } }).catch(() => undefined);
-    const requests = async () => (await ask<{ requests: { event: string; session: number }[] }>(centre, 'requests')).requests;
-    const { event, session } = await vi.waitUntil(async () => (await requests()).find((each) => each.session === index + 1), PATIENT);
-    outcomes.push(() => ask(centre, `sessions/${session}/requests/${event}/answer`, { answer: { option: 'allow' } }));
+    const body = JSON.stringify({
+      session_id: level,
+      hook_event_name: 'PermissionRequest',
+      tool_name: 'Bash',
+      tool_input: { command: 'make' },
+    });
+    void fetch(`${laptop.url}/hooks/claude-code`, {
+      method: 'POST',
+      body,
+      headers: { 'content-type': 'application/json', 'aep-hold': '60000', 'aep-capture': level },
+    }).catch(() => undefined);
+    const requests = async () =>
+      (await ask<{ requests: { event: string; session: number }[] }>(centre, 'requests')).requests;
+    const { event, session } = await vi.waitUntil(
+      async () => (await requests()).find((each) => each.session === index + 1),
+      PATIENT,
+    );
+    outcomes.push(() =>
+      ask(centre, `sessions/${session}/requests/${event}/answer`, { answer: { option: 'allow' } }),
+    );
   }
   const [hidden, readable] = outcomes;
   await expect.poll(readable!).toMatchObject({ outcome: { type: 'accepted' } });
   expect(await hidden!()).toMatchObject({ outcome: { type: 'refused' } });
 });
 
-it.each([429, 503])('after a %i the uplink waits as long as the centre asks, and a random time more', async (status) => {
-  await using server = createServer((_request, response) => response.writeHead(status, { 'retry-after': '120' }).end());
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const settings = { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`, token: undefined, capture: 'metadata', answers: false } as const;
-  const history = await openHistory({ path: dir.file('history') });
-  using timers = vi.spyOn(systemTimers, 'setTimeout');
-  const delays = () => timers.mock.calls.map(([, ms]) => ms).filter((ms) => ms > 120_000);
-  const senders = Array.from({ length: 5 }, () => new UplinkSender({ settings, id: 'laptop', history, log: SILENT_LOG }));
-  await expect.poll(delays, PATIENT).toHaveLength(5);
-  expect(new Set(delays()).size).toBeGreaterThan(1);
-  await Promise.all(senders.map((sender) => sender.close()));
-  await history.close();
-});
+it.each([429, 503])(
+  'after a %i the uplink waits as long as the centre asks, and a random time more',
+  async (status) => {
+    await using server = createServer((_request, response) =>
+      response.writeHead(status, { 'retry-after': '120' }).end(),
+    );
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const settings = {
+      url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
+      token: undefined,
+      capture: 'metadata',
+      answers: false,
+    } as const;
+    const history = await openHistory({ path: dir.file('history') });
+    using timers = vi.spyOn(systemTimers, 'setTimeout');
+    const delays = () => timers.mock.calls.map(([, ms]) => ms).filter((ms) => ms > 120_000);
+    const senders = Array.from(
+      { length: 5 },
+      () => new UplinkSender({ settings, id: 'laptop', history, log: SILENT_LOG }),
+    );
+    await expect.poll(delays, PATIENT).toHaveLength(5);
+    expect(new Set(delays()).size).toBeGreaterThan(1);
+    await Promise.all(senders.map((sender) => sender.close()));
+    await history.close();
+  },
+);
 
 it.each([
   ['http://team.example', {}, 'Use https'],
@@ -173,5 +279,7 @@ it('a check notices that the centre is down, although nothing waits', async () =
   const laptop = await startLaptop(centre.url);
   expect(await ask(laptop, 'uplink?check=now')).toMatchObject({ uplink: { error: null } });
   await centre.close();
-  expect(await ask(laptop, 'uplink?check=now')).toMatchObject({ uplink: { error: expect.any(String) as string } });
+  expect(await ask(laptop, 'uplink?check=now')).toMatchObject({
+    uplink: { error: expect.any(String) as string },
+  });
 });

@@ -4,7 +4,10 @@ import { brotliCompressSync, gzipSync } from 'node:zlib';
 
 export default {
   root: 'src',
-  plugins: [{ name: 'icons', writeBundle: writeIcons }, { name: 'compress', writeBundle: compress }],
+  plugins: [
+    { name: 'icons', writeBundle: writeIcons },
+    { name: 'compress', writeBundle: compress },
+  ],
   build: {
     outDir: '../dist/page',
     emptyOutDir: true,
@@ -12,20 +15,31 @@ export default {
     license: { fileName: 'assets/licenses.txt' },
     modulePreload: false,
     // The names need no hash: browsers ask the collector each time whether a file has changed.
-    rolldownOptions: { output: { entryFileNames: 'assets/main.mjs', assetFileNames: 'assets/main[extname]' } },
+    rolldownOptions: {
+      output: { entryFileNames: 'assets/main.mjs', assetFileNames: 'assets/main[extname]' },
+    },
   },
 };
 
-/** Writes icons for the tab that show the number of waiting questions. The highest number must equal `MAX_ICON` in src/notify.ts. */
+/**
+ * Writes icons for the tab that show the number of waiting questions. The highest number must equal
+ * `MAX_ICON` in src/notify.ts.
+ */
 function writeIcons() {
   const icon = readFileSync('src/public/assets/icon.svg', 'utf8');
   for (let count = 1; count <= 9; count += 1) {
     const digit = `<text x="21" y="27" font-family="sans-serif" font-size="17" font-weight="700" text-anchor="middle" fill="#1e1400">${count}</text>`;
-    writeFileSync(`dist/page/assets/icon-${count}.svg`, icon.replace('</svg>', `<circle cx="21" cy="21" r="11" fill="#f2a60d"/>${digit}</svg>`));
+    writeFileSync(
+      `dist/page/assets/icon-${count}.svg`,
+      icon.replace('</svg>', `<circle cx="21" cy="21" r="11" fill="#f2a60d"/>${digit}</svg>`),
+    );
   }
 }
 
-/** Writes compressed copies, which the collector sends to browsers that accept them. Their extensions are values of `Content-Encoding`. */
+/**
+ * Writes compressed copies, which the collector sends to browsers that accept them. Their
+ * extensions are values of `Content-Encoding`.
+ */
 function compress() {
   for (const file of globSync('dist/page/**/*.{css,html,mjs}')) {
     writeFileSync(`${file}.gzip`, gzipSync(readFileSync(file), { level: 9 }));

@@ -13,7 +13,9 @@ export interface Question extends TypeOf<typeof QUESTION> {
   readonly question: Payload | null;
 }
 
-/** Payload of an Event, as far as the page reads it. Every member may be missing or of another form. */
+/**
+ * Payload of an Event, as far as the page reads it. Every member may be missing or of another form.
+ */
 export type Payload = Readonly<Record<string, unknown>>;
 
 /** An Event, as far as the page reads it. */
@@ -33,21 +35,36 @@ export class ApiError extends Error {
   }
 }
 
-/** Sends a request to a route under `/api/`. Throws {@link ApiError}, or TypeError if the collector cannot be reached. */
-export async function request(path: string, init: RequestInit = {}, attempt = 1): Promise<Response> {
+/**
+ * Sends a request to a route under `/api/`. Throws {@link ApiError}, or TypeError if the collector
+ * cannot be reached.
+ */
+export async function request(
+  path: string,
+  init: RequestInit = {},
+  attempt = 1,
+): Promise<Response> {
   const token = await accessToken();
   const headers = new Headers(init.headers);
   if (token !== undefined) headers.set('authorization', `Bearer ${token}`);
   const response = await fetch(`/api/${path}`, { ...init, headers, credentials: 'omit' });
   if (response.ok) return response;
   if (response.status === 401 && token !== undefined && attempt === 1) {
-    // The collector was restarted, or no longer knows the key of this browser. The second attempt signs in again, or goes without a token.
+    // The collector was restarted, or no longer knows the key of this browser. The second attempt
+    // signs in again, or goes without a token.
     forgetToken(token);
     return request(path, init, attempt + 1);
   }
   // An error response that is not JSON, for example from a proxy, gets the general message.
-  const error = (await response.json().catch(() => ({}))) as { readonly error?: string; readonly detail?: string };
-  throw new ApiError(response.status, error.error ?? 'failed', error.detail ?? `the collector answered ${response.status}. Check it with: npx --no aep doctor`);
+  const error = (await response.json().catch(() => ({}))) as {
+    readonly error?: string;
+    readonly detail?: string;
+  };
+  throw new ApiError(
+    response.status,
+    error.error ?? 'failed',
+    error.detail ?? `the collector answered ${response.status}. Check it with: npx --no aep doctor`,
+  );
 }
 
 /** Returns the answer of a route under `/api/`. Throws as {@link request} does. */
@@ -56,16 +73,30 @@ export async function get<T>(path: string): Promise<T> {
 }
 
 /** Sends a change to the collector. Throws {@link ApiError}. */
-export async function send<T>(method: 'POST' | 'PUT' | 'DELETE', path: string, body: object = {}): Promise<T> {
-  return (await (await request(path, { method, headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) })).json()) as T;
+export async function send<T>(
+  method: 'POST' | 'PUT' | 'DELETE',
+  path: string,
+  body: object = {},
+): Promise<T> {
+  return (await (
+    await request(path, {
+      method,
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify(body),
+    })
+  ).json()) as T;
 }
 
 /** Returns what went wrong, as a sentence. */
 export function errorText(error: unknown): string {
-  return error instanceof ApiError ? sentence(error.message) : 'aepkit does not answer. Check that it runs.';
+  return error instanceof ApiError
+    ? sentence(error.message)
+    : 'aepkit does not answer. Check that it runs.';
 }
 
 /** Returns the route of an Event of a session. Undefined if there is no id. */
 export function eventPath(session: number, id: string | null | undefined): string | undefined {
-  return typeof id === 'string' ? `sessions/${session}/events/${encodeURIComponent(id)}` : undefined;
+  return typeof id === 'string'
+    ? `sessions/${session}/events/${encodeURIComponent(id)}`
+    : undefined;
 }

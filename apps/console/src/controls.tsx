@@ -1,4 +1,5 @@
-// Tabs, buttons and dialogs that all views share. `look` has CSS classes from styles/controls.css, for example `btn small`.
+// Tabs, buttons and dialogs that all views share. `look` has CSS classes from styles/controls.css,
+// for example `btn small`.
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
@@ -19,25 +20,53 @@ export function Tabs<T>({ label, choices, value, onChoose, countOf }: TabsProps<
   return (
     <div class="tabs" role="group" aria-label={label}>
       {choices.map(([choice, name]) => (
-        <button key={name} class="chip" aria-pressed={choice === value} onClick={() => onChoose(choice)}>{name} {countOf?.(choice)}</button>
+        <button
+          key={name}
+          class="chip"
+          aria-pressed={choice === value}
+          onClick={() => onChoose(choice)}
+        >
+          {name} {countOf?.(choice)}
+        </button>
       ))}
     </div>
   );
 }
 
-/** Copies a string, and returns whether that worked. Browsers offer the clipboard only to pages that are local or encrypted. */
+/**
+ * Copies a string, and returns whether that worked. Browsers offer the clipboard only to pages that
+ * are local or encrypted.
+ */
 export async function copy(text: string): Promise<boolean> {
-  return isSecureContext && (await navigator.clipboard.writeText(text).then(() => true, () => false));
+  return (
+    isSecureContext &&
+    (await navigator.clipboard.writeText(text).then(
+      () => true,
+      () => false,
+    ))
+  );
 }
 
 /** Copies a string. The button says so for two seconds. */
-export function CopyButton({ text, label = 'Copy', look = 'text-btn' }: { text: string; label?: string; look?: string }) {
+export function CopyButton({
+  text,
+  label = 'Copy',
+  look = 'text-btn',
+}: {
+  text: string;
+  label?: string;
+  look?: string;
+}) {
   const [result, setResult] = useState<string>();
   const report = (isCopied: boolean): void => {
     setResult(isCopied ? 'Copied' : 'Not allowed');
     setTimeout(() => setResult(undefined), COPIED_MS);
   };
-  return <button class={look} onClick={() => void copy(text).then(report)}>{result ?? label}</button>;
+  return (
+    <button class={look} onClick={() => void copy(text).then(report)}>
+      {result ?? label}
+    </button>
+  );
 }
 
 interface DialogProps {
@@ -55,18 +84,29 @@ interface DialogProps {
 export function Dialog({ label, look = 'text-btn', title, confirm, children }: DialogProps) {
   const [isOpen, setOpen] = useState(false);
   // The box fills the dialog, so only a click beside it has the dialog itself as its target.
-  const closeOnBackdrop = ({ target }: Event): unknown => target instanceof HTMLDialogElement && target.close();
+  const closeOnBackdrop = ({ target }: Event): unknown =>
+    target instanceof HTMLDialogElement && target.close();
   return (
     <>
-      <button class={look} aria-haspopup="dialog" onClick={() => setOpen(true)}>{label}</button>
+      <button class={look} aria-haspopup="dialog" onClick={() => setOpen(true)}>
+        {label}
+      </button>
       {isOpen && (
-        <dialog ref={showModal} class="overlay" aria-label={title} onClose={() => setOpen(false)} onClick={closeOnBackdrop}>
+        <dialog
+          ref={showModal}
+          class="overlay"
+          aria-label={title}
+          onClose={() => setOpen(false)}
+          onClick={closeOnBackdrop}
+        >
           <div class="box stack">
             <h2>{title}</h2>
             {children}
             <div class="wrap">
               {confirm}
-              <button class="btn" autofocus={confirm !== undefined} onClick={closeDialog}>{confirm ? 'Cancel' : 'Close'}</button>
+              <button class="btn" autofocus={confirm !== undefined} onClick={closeDialog}>
+                {confirm ? 'Cancel' : 'Close'}
+              </button>
             </div>
           </div>
         </dialog>
@@ -84,13 +124,18 @@ export function closeDialog({ currentTarget }: { readonly currentTarget: Element
   currentTarget.closest('dialog')?.close();
 }
 
-/** Use it as `ref` of an input: the input gets the focus when it appears, and its text is selected. */
+/**
+ * Use it as `ref` of an input: the input gets the focus when it appears, and its text is selected.
+ */
 export function takeFocus(input: HTMLInputElement | null): void {
   input?.focus();
   input?.select();
 }
 
-/** Returns a function for `onSubmit` that passes the values of the form on, and does not leave the page. */
+/**
+ * Returns a function for `onSubmit` that passes the values of the form on, and does not leave the
+ * page.
+ */
 export function withValues(submit: (values: FormData) => void): (event: SubmitEvent) => void {
   return (event) => {
     event.preventDefault();

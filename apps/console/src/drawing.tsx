@@ -1,7 +1,10 @@
 // Icons, and shared parts of charts. A path is the `d` attribute of an SVG path.
 import type { TargetedPointerEvent } from 'preact';
 
-/** Looks that a caller can choose for a bar or block. styles/charts.css has their colours, and those of `live` and `asks`, which components set directly. */
+/**
+ * Looks that a caller can choose for a bar or block. styles/charts.css has their colours, and those
+ * of `live` and `asks`, which components set directly.
+ */
 export type Tone = 'dark' | 'grey' | 'pale' | 'failed' | 'waited';
 
 /** Start and end of a time, or of a part of a chart. */
@@ -21,10 +24,17 @@ export function block(from: number, to: number, height: number): string {
 /** Returns the path of one bar per step. `scale` is the height of one call. */
 export function bars(buckets: readonly Bucket[], scale: number): string {
   // Bars are one unit apart, and at least two units high, so that a single call stays visible.
-  return buckets.map(([step, calls]) => block(step * STEP, (step + 1) * STEP - 1, Math.max(2, Math.round(calls * scale)))).join('');
+  return buckets
+    .map(([step, calls]) =>
+      block(step * STEP, (step + 1) * STEP - 1, Math.max(2, Math.round(calls * scale))),
+    )
+    .join('');
 }
 
-/** Returns the path of crosses below the steps with failures. Two neighbours share a cross, since theirs would overlap. */
+/**
+ * Returns the path of crosses below the steps with failures. Two neighbours share a cross, since
+ * theirs would overlap.
+ */
 export function crosses(buckets: readonly Bucket[]): string {
   const cross = (step: number): string => `M${(step - (step % 2)) * STEP + 1.5} 4l4 4m0-4l-4 4`;
   return buckets.map(([step, , failed = 0]) => (failed > 0 ? cross(step) : '')).join('');
@@ -35,8 +45,15 @@ export function clamp(value: number, min: number, max: number): number {
   return Math.max(min, Math.min(max, value));
 }
 
-/** Returns the place of a dragging pointer in the element that listens: 0 at the left edge, 1 at the right. The drag can leave the element. */
-export function trackPointer({ currentTarget, clientX, pointerId }: TargetedPointerEvent<Element>): number {
+/**
+ * Returns the place of a dragging pointer in the element that listens: 0 at the left edge, 1 at the
+ * right. The drag can leave the element.
+ */
+export function trackPointer({
+  currentTarget,
+  clientX,
+  pointerId,
+}: TargetedPointerEvent<Element>): number {
   currentTarget.setPointerCapture(pointerId);
   const { left, width } = currentTarget.getBoundingClientRect();
   return clamp((clientX - left) / width, 0, 1);
@@ -44,12 +61,26 @@ export function trackPointer({ currentTarget, clientX, pointerId }: TargetedPoin
 
 /** A bar that fills `part` of the available width. `part` is from 0 to 1. */
 export function Meter({ part, tone }: { part: number; tone: Tone }) {
-  return <span class="meter"><i data-tone={tone} style={{ width: `${Math.max(1, 100 * part)}%` }} /></span>;
+  return (
+    <span class="meter">
+      <i data-tone={tone} style={{ width: `${Math.max(1, 100 * part)}%` }} />
+    </span>
+  );
 }
 
 const SHAPES = {
-  'asks-you': <><path data-tone="asks" d="M8 1.8 15 14H1z" /><path stroke="var(--on-ask)" d="M8 6.4v3.4M8 11.9v.1" /></>,
-  working: <><circle cx="8" cy="8" r="6.2" /><path d="M8 4.6V8l2.3 1.6" /></>,
+  'asks-you': (
+    <>
+      <path data-tone="asks" d="M8 1.8 15 14H1z" />
+      <path stroke="var(--on-ask)" d="M8 6.4v3.4M8 11.9v.1" />
+    </>
+  ),
+  working: (
+    <>
+      <circle cx="8" cy="8" r="6.2" />
+      <path d="M8 4.6V8l2.3 1.6" />
+    </>
+  ),
   failed: <path d="m4 4 8 8M12 4l-8 8" />,
   'your-turn': <path d="m3 8.4 3.4 3.4L13 4.8" />,
   quiet: <path d="M3 8h.01M8 8h.01M13 8h.01" stroke-width="2.4" />,
@@ -61,10 +92,25 @@ const SHAPES = {
   close: <path d="m4 4 8 8M12 4l-8 8" />,
   fold: <path d="m6 4 4 4-4 4" />,
   open: <path d="m4 6 4 4 4-4" />,
-  find: <><circle cx="7" cy="7" r="4.2" /><path d="m10.2 10.2 3.3 3.3" /></>,
+  find: (
+    <>
+      <circle cx="7" cy="7" r="4.2" />
+      <path d="m10.2 10.2 3.3 3.3" />
+    </>
+  ),
 } as const;
 
 /** A shape. Without a label it is decoration, and the word beside it says the same. */
 export function Icon({ shape, label }: { shape: keyof typeof SHAPES; label?: string }) {
-  return <svg class={`icon icon-${shape}`} viewBox="0 0 16 16" role="img" aria-label={label} aria-hidden={!label}>{SHAPES[shape]}</svg>;
+  return (
+    <svg
+      class={`icon icon-${shape}`}
+      viewBox="0 0 16 16"
+      role="img"
+      aria-label={label}
+      aria-hidden={!label}
+    >
+      {SHAPES[shape]}
+    </svg>
+  );
 }

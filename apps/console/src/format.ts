@@ -1,7 +1,15 @@
 // All formatting of the page: times, numbers and addresses. Times are in milliseconds since 1970.
-import { formatCallDuration, formatCost, formatCount, formatDuration, STATE_NAMES, visibleText as visible } from '@aepkit/activity';
+import {
+  formatCallDuration,
+  formatCost,
+  formatCount,
+  formatDuration,
+  STATE_NAMES,
+  visibleText as visible,
+} from '@aepkit/activity';
 
-// The page shares these with the `aep` command. `visible` escapes characters that could hide a part of a string: use it for all text of agents.
+// The page shares these with the `aep` command. `visible` escapes characters that could hide a part
+// of a string: use it for all text of agents.
 export { formatCallDuration, formatCost, formatCount, formatDuration, STATE_NAMES, visible };
 
 /** One minute in milliseconds. */
@@ -23,7 +31,10 @@ export function formatClock(at: number): string {
   return timeWithSeconds(at).slice(0, 5);
 }
 
-/** Returns a day of the week: `Wed`. It is English, as the page is. This avoids `Intl`, whose first use would delay the page by 30 ms. */
+/**
+ * Returns a day of the week: `Wed`. It is English, as the page is. This avoids `Intl`, whose first
+ * use would delay the page by 30 ms.
+ */
 export function formatWeekday(at: number): string {
   return new Date(at).toDateString().slice(0, 3);
 }
@@ -64,7 +75,9 @@ export function callCount({ calls, failedCalls }: { calls: number; failedCalls: 
   return `${formatCount(calls, 'call')}${failedCalls === 0 ? '' : `, ${failedCalls} failed`}`;
 }
 
-/** New values for parameters of an address. Null, undefined and an empty string remove a parameter. */
+/**
+ * New values for parameters of an address. Null, undefined and an empty string remove a parameter.
+ */
 export type QueryChanges = Readonly<Record<string, string | number | null | undefined>>;
 
 /** Returns a path with a changed query. */

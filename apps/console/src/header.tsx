@@ -2,14 +2,33 @@
 import { codeError, hasKey } from './browser-key.js';
 import { Icon } from './drawing.js';
 import { askCount, formatCount, formatTime, sentence } from './format.js';
-import { clockOffsetMs, connection, hasLoaded, isOutdated, listError, needsKey, now, ordered, questions } from './live.js';
+import {
+  clockOffsetMs,
+  connection,
+  hasLoaded,
+  isOutdated,
+  listError,
+  needsKey,
+  now,
+  ordered,
+  questions,
+} from './live.js';
 import { spoken } from './notify.js';
 import { isDrawerOpen } from './requests.js';
 import { address } from './route.js';
 import { SettingsDialog } from './settings.js';
 
-const VIEWS = [['/', 'Now'], ['/find', 'Find'], ['/trends', 'Trends']] as const;
-const SEARCH_LINK = <a class="search field quiet desktop" href="/find"><Icon shape="find" />Prompt, command, file, error<kbd class="push">/</kbd></a>;
+const VIEWS = [
+  ['/', 'Now'],
+  ['/find', 'Find'],
+  ['/trends', 'Trends'],
+] as const;
+const SEARCH_LINK = (
+  <a class="search field quiet desktop" href="/find">
+    <Icon shape="find" />
+    Prompt, command, file, error<kbd class="push">/</kbd>
+  </a>
+);
 
 /** Views, questions that wait, and whether the page is up to date. */
 export function Header() {
@@ -19,21 +38,45 @@ export function Header() {
   return (
     <header class="top line">
       <a class="brand line" href="/" aria-label="aepkit">
-        <svg width="20" height="16" aria-hidden="true" fill="currentColor"><path d="M4 0h16v4H4zM0 6h16v4H0zM4 12h16v4H4z" /></svg>
+        <svg width="20" height="16" aria-hidden="true" fill="currentColor">
+          <path d="M4 0h16v4H4zM0 6h16v4H0zM4 12h16v4H4z" />
+        </svg>
         <span class={hasDrawer ? 'desktop' : undefined}>aepkit</span>
       </a>
       <nav class="views line" aria-label="Views">
-        {VIEWS.map(([path, name]) => <a key={path} class="link" href={path} aria-current={pathname === path ? 'page' : undefined}>{name}</a>)}
+        {VIEWS.map(([path, name]) => (
+          <a
+            key={path}
+            class="link"
+            href={path}
+            aria-current={pathname === path ? 'page' : undefined}
+          >
+            {name}
+          </a>
+        ))}
       </nav>
       {pathname === '/' && SEARCH_LINK}
       {hasDrawer && (
-        <button class="asking btn" aria-expanded={isDrawerOpen.value} onClick={() => (isDrawerOpen.value = !isDrawerOpen.value)}>
-          {askCount(questions.value.length)}<kbd class="desktop">a</kbd>
+        <button
+          class="asking btn"
+          aria-expanded={isDrawerOpen.value}
+          onClick={() => (isDrawerOpen.value = !isDrawerOpen.value)}
+        >
+          {askCount(questions.value.length)}
+          <kbd class="desktop">a</kbd>
         </button>
       )}
       <div class="status line apart">
         <ConnectionState />
-        {hasLoaded.value && <a class="link desktop" href="/setup" aria-current={pathname === '/setup' ? 'page' : undefined}>{agentCount()}</a>}
+        {hasLoaded.value && (
+          <a
+            class="link desktop"
+            href="/setup"
+            aria-current={pathname === '/setup' ? 'page' : undefined}
+          >
+            {agentCount()}
+          </a>
+        )}
         <SettingsDialog />
       </div>
     </header>
@@ -44,13 +87,33 @@ export function Header() {
 export function Notices() {
   return (
     <div id="notices">
-      {codeError.value !== undefined && !hasKey() && <p class="notice" role="alert">{codeError.value}</p>}
-      {connection.value.live && !hasKey() && (
-        <p class="notice">Names and numbers only. To read prompts and to answer, open the address that <code>npx --no aep console</code> prints.</p>
+      {codeError.value !== undefined && !hasKey() && (
+        <p class="notice" role="alert">
+          {codeError.value}
+        </p>
       )}
-      {listError.value !== undefined && !needsKey.value && <p class="notice" role="status">{sentence(listError.value.message)}</p>}
-      {isOutdated.value && <p class="notice">The page was updated. <button class="text-btn" onClick={() => location.reload()}>Reload</button></p>}
-      <p class="sr-only" aria-live="polite">{spoken.value}</p>
+      {connection.value.live && !hasKey() && (
+        <p class="notice">
+          Names and numbers only. To read prompts and to answer, open the address that{' '}
+          <code>npx --no aep console</code> prints.
+        </p>
+      )}
+      {listError.value !== undefined && !needsKey.value && (
+        <p class="notice" role="status">
+          {sentence(listError.value.message)}
+        </p>
+      )}
+      {isOutdated.value && (
+        <p class="notice">
+          The page was updated.{' '}
+          <button class="text-btn" onClick={() => location.reload()}>
+            Reload
+          </button>
+        </p>
+      )}
+      <p class="sr-only" aria-live="polite">
+        {spoken.value}
+      </p>
     </div>
   );
 }
@@ -63,11 +126,28 @@ function agentCount(): string {
 
 function ConnectionState() {
   const { live, since, retryAt = 0 } = connection.value;
-  if (live) return <span class="line num"><i class="dot" data-tone="live" />Live</span>;
+  if (live) {
+    return (
+      <span class="line num">
+        <i class="dot" data-tone="live" />
+        Live
+      </span>
+    );
+  }
   if (needsKey.value) return <span>No key</span>;
   if (!hasLoaded.value) return <span>Connecting …</span>;
-  // `now` follows the clock of the collector. `clockOffsetMs` converts a time of this browser to that clock.
+  // `now` follows the clock of the collector. `clockOffsetMs` converts a time of this browser to
+  // that clock.
   const seconds = Math.ceil((retryAt + clockOffsetMs - now.value) / 1000);
-  const countdown = <span class="desktop" aria-hidden="true">, trying again{seconds > 0 && ` in ${seconds} s`}</span>;
-  return <span class="fail" role="status">Not connected since {formatTime(since, Date.now())}{countdown}</span>;
+  const countdown = (
+    <span class="desktop" aria-hidden="true">
+      , trying again{seconds > 0 && ` in ${seconds} s`}
+    </span>
+  );
+  return (
+    <span class="fail" role="status">
+      Not connected since {formatTime(since, Date.now())}
+      {countdown}
+    </span>
+  );
 }

@@ -10,8 +10,14 @@ export type Keys = Readonly<Record<string, (() => void) | undefined>>;
 /** The header and the tabs of a list cover the window down to here, in pixels. */
 const COVERED_PX = 140;
 
-/** Listens to events anywhere in the page while a component is shown. It also gets those that do not bubble, such as `scroll`. */
-export function useListener<Type extends keyof DocumentEventMap>(type: Type, listener: (event: DocumentEventMap[Type]) => void): void {
+/**
+ * Listens to events anywhere in the page while a component is shown. It also gets those that do not
+ * bubble, such as `scroll`.
+ */
+export function useListener<Type extends keyof DocumentEventMap>(
+  type: Type,
+  listener: (event: DocumentEventMap[Type]) => void,
+): void {
   const latest = useRef(listener);
   latest.current = listener;
   useEffect(() => {
@@ -33,20 +39,44 @@ export function listenToKeys(keys: Keys): void {
     const target = event.target as HTMLElement;
     if (target.matches('[data-row]')) {
       runKey({ ArrowDown: next, ArrowUp: previous }, event);
-      // Tab skips the rest of a list: focus its last row (with Shift, its first), and the browser moves on from there.
-      if (event.key === 'Tab') rowsIn(target.closest('ol, ul')).at(event.shiftKey ? 0 : -1)?.focus({ preventScroll: true });
+      // Tab skips the rest of a list: focus its last row (with Shift, its first), and the browser
+      // moves on from there.
+      if (event.key === 'Tab') {
+        rowsIn(target.closest('ol, ul'))
+          .at(event.shiftKey ? 0 : -1)
+          ?.focus({ preventScroll: true });
+      }
     }
     runKey({ ...keys, j: next, k: previous }, event);
     if (event.key === 'Escape' && target.matches('input')) target.blur();
   });
 }
 
-/** Runs the function of a key. Keys in input fields and dialogs, and those with Ctrl, Alt or Meta, belong to the browser. */
+/**
+ * Runs the function of a key. Keys in input fields and dialogs, and those with Ctrl, Alt or Meta,
+ * belong to the browser.
+ */
 function runKey(keys: Keys, event: KeyboardEvent): void {
   const action = keys[event.key];
-  if (action === undefined || event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
-  if (document.querySelector('dialog[open], select:focus, input:focus:not([type=checkbox], [type=radio])') !== null) return;
-  // If the setting "Single keys" is off, letters, digits and signs do nothing. Escape and the arrows always work.
+  if (
+    action === undefined ||
+    event.defaultPrevented ||
+    event.ctrlKey ||
+    event.metaKey ||
+    event.altKey ||
+    event.isComposing
+  ) {
+    return;
+  }
+  if (
+    document.querySelector(
+      'dialog[open], select:focus, input:focus:not([type=checkbox], [type=radio])',
+    ) !== null
+  ) {
+    return;
+  }
+  // If the setting "Single keys" is off, letters, digits and signs do nothing. Escape and the
+  // arrows always work.
   if (event.key.length === 1 && !settings.value.keys) return;
   event.preventDefault();
   action();
@@ -56,13 +86,18 @@ function rowsIn(parent: ParentNode | null): HTMLElement[] {
   return [...(parent?.querySelectorAll<HTMLElement>('[data-row]') ?? [])];
 }
 
-/** Moves the focus by one row. If no row has it, the chosen row gets it, or the first one in sight. */
+/**
+ * Moves the focus by one row. If no row has it, the chosen row gets it, or the first one in sight.
+ */
 function moveFocus(step: 1 | -1): void {
   const rows = rowsIn(document);
   const focused = rows.findIndex((row) => row === document.activeElement);
   const chosen = rows.find((row) => row.ariaCurrent === 'true');
   const isInSight = (row: Element): boolean => row.getBoundingClientRect().bottom > COVERED_PX;
-  const next = focused < 0 ? (chosen ?? rows.find(isInSight)) : rows[clamp(focused + step, 0, rows.length - 1)];
+  const next =
+    focused < 0
+      ? (chosen ?? rows.find(isInSight))
+      : rows[clamp(focused + step, 0, rows.length - 1)];
   next?.focus({ preventScroll: true });
   next?.scrollIntoView({ block: 'nearest' });
 }

@@ -10,7 +10,10 @@ export interface Connection {
   readonly live: boolean;
   /** Start of this state, in milliseconds since 1970. */
   readonly since: number;
-  /** When the page tries again, by the clock of this machine. It is not based on {@link now}, which stands still in a hidden tab. */
+  /**
+   * When the page tries again, by the clock of this machine. It is not based on {@link now}, which
+   * stands still in a hidden tab.
+   */
   readonly retryAt?: number;
 }
 
@@ -33,33 +36,57 @@ export const agents = signal<ReadonlyMap<string, KnownAgent>>(new Map());
 export const hasLoaded = signal(false);
 /** Time of the collector, in milliseconds since 1970. */
 export const now = signal(Date.now());
-/** {@link now} in whole minutes. Parts that show no seconds read this, so that an idle page draws little. */
+/**
+ * {@link now} in whole minutes. Parts that show no seconds read this, so that an idle page draws
+ * little.
+ */
 export const minute = computed(() => now.value - (now.value % MINUTE_MS));
 /** Number of sessions that were deleted while the page was open. */
 export const deletions = signal(0);
 /** The collector has sessions that are older than those in {@link sessions}. */
 export const hasOlder = signal(false);
-/** Error response to the last request for sessions, for example while the collector upgrades its history. */
+/**
+ * Error response to the last request for sessions, for example while the collector upgrades its
+ * history.
+ */
 export const listError = signal<ApiError | undefined>(undefined);
 /** The collector shows nothing to a browser without a key. */
 export const needsKey = computed(() => listError.value?.status === 401);
 /** The collector serves another version of this page. */
 export const isOutdated = signal(false);
 
-/** Sessions: pinned ones first, then by their start, latest first. So a session does not move when its state changes. */
+/**
+ * Sessions: pinned ones first, then by their start, latest first. So a session does not move when
+ * its state changes.
+ */
 export const ordered = computed(() => {
-  return [...sessions.value.values()].sort((a, b) => Number(b.pinned) - Number(a.pinned) || b.startedAt - a.startedAt || b.key - a.key);
+  return [...sessions.value.values()].sort(
+    (a, b) => Number(b.pinned) - Number(a.pinned) || b.startedAt - a.startedAt || b.key - a.key,
+  );
 });
 
-/** Returns whether a session is in the main list of the view "Now". The others are under "Earlier". */
+/**
+ * Returns whether a session is in the main list of the view "Now". The others are under "Earlier".
+ */
 export function isRecent({ state, lastAt, pinned }: Session): boolean {
-  // With `now`, the lists would be sorted and drawn each second. `minute` is rounded up here, so that no session stays longer than an hour.
-  return pinned || state === 'asks-you' || state === 'working' || (state !== 'ended' && minute.value + MINUTE_MS - lastAt < HOUR_MS);
+  // With `now`, the lists would be sorted and drawn each second. `minute` is rounded up here, so
+  // that no session stays longer than an hour.
+  return (
+    pinned ||
+    state === 'asks-you' ||
+    state === 'working' ||
+    (state !== 'ended' && minute.value + MINUTE_MS - lastAt < HOUR_MS)
+  );
 }
 
-const recentByName = computed(() => Map.groupBy(ordered.value.filter(isRecent), ({ name }) => name));
+const recentByName = computed(() =>
+  Map.groupBy(ordered.value.filter(isRecent), ({ name }) => name),
+);
 
-/** Returns whether several recent sessions have this name. That is usual for sessions in the same folder. */
+/**
+ * Returns whether several recent sessions have this name. That is usual for sessions in the same
+ * folder.
+ */
 export function isNameShared(name: string): boolean {
   return (recentByName.value.get(name)?.length ?? 0) > 1;
 }
@@ -71,11 +98,18 @@ export function agentName(agent: string): string {
 
 /** Returns where a session comes from: `Codex since 13:02, gpt-5, on main`. */
 export function describeSession({ agent, startedAt, model, branch }: Session): string {
-  const parts = [`${agentName(agent)} since ${formatTime(startedAt, minute.value)}`, model, branch && `on ${branch}`];
+  const parts = [
+    `${agentName(agent)} since ${formatTime(startedAt, minute.value)}`,
+    model,
+    branch && `on ${branch}`,
+  ];
   return visible(parts.filter(Boolean).join(', '));
 }
 
-/** Sessions also change without an Event: they become quiet. So the page loads them this often, and right after the machine slept. */
+/**
+ * Sessions also change without an Event: they become quiet. So the page loads them this often, and
+ * right after the machine slept.
+ */
 const REFRESH_MS = 60_000;
 const PAGE_SESSIONS = 200;
 
@@ -108,7 +142,11 @@ export async function loadAll(): Promise<void> {
   loadedAt = Date.now();
   const updates: Update[] = [];
   updatesDuringLoads.add(updates);
-  const loading = Promise.all([get<{ agents: KnownAgent[] }>('agents'), fetchSessions(wantedPages), loadQuestions()]);
+  const loading = Promise.all([
+    get<{ agents: KnownAgent[] }>('agents'),
+    fetchSessions(wantedPages),
+    loadQuestions(),
+  ]);
   const [known, list] = await loading.finally(() => updatesDuringLoads.delete(updates));
   agents.value = new Map(known.agents.map((each) => [each.agent, each]));
   listError.value = undefined;
@@ -121,13 +159,16 @@ export async function loadAll(): Promise<void> {
 
 /** Returns several pages of sessions as one list. */
 async function fetchSessions(pages: number, before?: string): Promise<SessionList> {
-  const page = await get<SessionList>(withQuery('sessions', { limit: PAGE_SESSIONS, before })).catch((error: unknown) => {
+  const page = await get<SessionList>(
+    withQuery('sessions', { limit: PAGE_SESSIONS, before }),
+  ).catch((error: unknown) => {
     listError.value = error instanceof ApiError ? error : undefined;
     throw error;
   });
   if (pages === 1 || page.next === undefined) return page;
   const older = await fetchSessions(pages - 1, page.next);
-  // The list has the revision of its first page, so that no change during the later requests is missed.
+  // The list has the revision of its first page, so that no change during the later requests is
+  // missed.
   return { ...page, sessions: [...page.sessions, ...older.sessions], next: older.next };
 }
 
@@ -135,14 +176,22 @@ async function fetchSessions(pages: number, before?: string): Promise<SessionLis
 export async function applyUpdate(update: Update): Promise<void> {
   for (const updates of updatesDuringLoads) updates.push(update);
   // A session asks now, or it did before this update.
-  const concernsQuestions = update.sessions.some(({ key, openRequests }) => openRequests > 0 || sessions.value.get(key)?.openRequests);
+  const concernsQuestions = update.sessions.some(
+    ({ key, openRequests }) => openRequests > 0 || sessions.value.get(key)?.openRequests,
+  );
   setSessions(update, [...sessions.value.values()], new Set(update.deleted));
   deletions.value += update.deleted.length;
   // Nobody may miss a question. If the questions cannot be loaded, the next tick loads everything.
-  if (concernsQuestions || update.deleted.length > 0) await loadQuestions().catch(() => (loadedAt = 0));
+  if (concernsQuestions || update.deleted.length > 0) {
+    await loadQuestions().catch(() => (loadedAt = 0));
+  }
 }
 
-function setSessions(list: SessionList, known: readonly Session[], deleted = new Set<number>()): void {
+function setSessions(
+  list: SessionList,
+  known: readonly Session[],
+  deleted = new Set<number>(),
+): void {
   clockOffsetMs = list.now - Date.now();
   now.value = list.now;
   appliedRevision = list.revision;
@@ -156,7 +205,10 @@ const questionLoads = { started: 0, shown: 0 };
 async function loadQuestions(): Promise<void> {
   const number = ++questionLoads.started;
   const getQuestions = get<{ requests: Question[] }>;
-  const [waiting, past] = await Promise.all([getQuestions('requests'), getQuestions('requests?state=settled&limit=20')]);
+  const [waiting, past] = await Promise.all([
+    getQuestions('requests'),
+    getQuestions('requests?state=settled&limit=20'),
+  ]);
   if (number < questionLoads.shown) return;
   questionLoads.shown = number;
   settled.value = past.requests;

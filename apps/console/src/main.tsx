@@ -20,7 +20,15 @@ import { Trends } from './trends/trends.js';
 
 function View() {
   const path = address.value.pathname;
-  if (needsKey.value) return <main><p>This browser needs a key. Open the address that <code>npx --no aep console</code> prints.</p></main>;
+  if (needsKey.value) {
+    return (
+      <main>
+        <p>
+          This browser needs a key. Open the address that <code>npx --no aep console</code> prints.
+        </p>
+      </main>
+    );
+  }
   const session = /^\/s\/(\d+)$/.exec(path)?.[1];
   if (session !== undefined) return <SessionPage key={session} id={Number(session)} />;
   if (path === '/find') return <Find />;
@@ -42,17 +50,33 @@ listenToKeys({
   // This button in the header opens the dialog with settings and keys.
   '?': () => document.querySelector<HTMLElement>('.help')?.click(),
   a: focusOldest,
-  c: () => void copy(document.activeElement instanceof HTMLAnchorElement ? document.activeElement.href : location.href),
+  c: () =>
+    void copy(
+      document.activeElement instanceof HTMLAnchorElement
+        ? document.activeElement.href
+        : location.href,
+    ),
   Escape: () => {
     if (isDrawerOpen.value) isDrawerOpen.value = false;
     else if (location.pathname !== '/') goBack();
   },
 });
 announceQuestions();
-// If there is no session, go to the view "Setup". The page does not leave that view when the first session arrives.
+// If there is no session, go to the view "Setup". The page does not leave that view when the first
+// session arrives.
 effect(() => {
-  if (hasLoaded.value && ordered.value.length === 0 && address.peek().pathname === '/') go('/setup', { replace: true });
+  if (hasLoaded.value && ordered.value.length === 0 && address.peek().pathname === '/') {
+    go('/setup', { replace: true });
+  }
 });
-render(<><Header /><Notices /><Drawer /><View /></>, document.body);
+render(
+  <>
+    <Header />
+    <Notices />
+    <Drawer />
+    <View />
+  </>,
+  document.body,
+);
 await keyLoaded;
 followChanges();

@@ -1,4 +1,5 @@
-// Draws attention to questions: in the tab, to screen readers, and with notifications of the browser.
+// Draws attention to questions: in the tab, to screen readers, and with notifications of the
+// browser.
 import { effect, signal } from '@preact/signals';
 
 import type { Question } from './api.js';
@@ -10,7 +11,10 @@ import { settings } from './settings.js';
 /** Said to users of screen readers. It is about questions only, never about Events. */
 export const spoken = signal('');
 
-/** Minimum time between two announcements to a screen reader. A question that comes sooner is not announced. */
+/**
+ * Minimum time between two announcements to a screen reader. A question that comes sooner is not
+ * announced.
+ */
 const MIN_SPEECH_MS = 5000;
 /** Highest number that the icon of the tab can show. */
 const MAX_ICON = 9;
@@ -26,7 +30,8 @@ export function announceQuestions(): void {
     const icon = length === 0 ? 'icon' : `icon-${Math.min(MAX_ICON, length)}`;
     document.querySelector('link[rel=icon]')?.setAttribute('href', `/assets/${icon}.svg`);
     if (!hasLoaded.value) return;
-    // Clear the text when a question ends. A screen reader speaks only if the text changes, and the same session may ask again.
+    // Clear the text when a question ends. A screen reader speaks only if the text changes, and the
+    // same session may ask again.
     if (length < (known?.size ?? 0)) spoken.value = '';
     // Questions that waited before the page was opened are not news.
     const added = waiting.filter(({ event }) => known !== undefined && !known.has(event));
@@ -37,14 +42,20 @@ export function announceQuestions(): void {
       spokenAt = Date.now();
       spoken.value = added.length === 1 ? `${first.name} asks you` : askCount(length);
     }
-    if (settings.peek().notify && !document.hasFocus()) for (const question of added) notify(question);
+    if (settings.peek().notify && !document.hasFocus()) {
+      for (const question of added) notify(question);
+    }
   });
 }
 
 function notify({ name, text, tool, event }: Question): void {
   try {
     // All tabs use the same tag, so the browser shows the notification once.
-    const notification = new Notification(`${visible(name)} asks you`, { body: visible(text ?? tool ?? ''), tag: event, icon: '/assets/icon.svg' });
+    const notification = new Notification(`${visible(name)} asks you`, {
+      body: visible(text ?? tool ?? ''),
+      tag: event,
+      icon: '/assets/icon.svg',
+    });
     notification.onclick = () => {
       focus();
       go('/');

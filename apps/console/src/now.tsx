@@ -6,18 +6,45 @@ import { useEffect, useState } from 'preact/hooks';
 import { send, type Session } from './api.js';
 import { hasKey } from './browser-key.js';
 import { Tabs } from './controls.js';
-import { formatClock, formatCost, formatCount, formatDuration, formatTime, HOUR_MS, isSameDay, STATE_NAMES, visible } from './format.js';
-import { agentName, hasLoaded, hasOlder, isRecent, loadOlder, minute, now, ordered, sessions, settled } from './live.js';
+import {
+  formatClock,
+  formatCost,
+  formatCount,
+  formatDuration,
+  formatTime,
+  HOUR_MS,
+  isSameDay,
+  STATE_NAMES,
+  visible,
+} from './format.js';
+import {
+  agentName,
+  hasLoaded,
+  hasOlder,
+  isRecent,
+  loadOlder,
+  minute,
+  now,
+  ordered,
+  sessions,
+  settled,
+} from './live.js';
 import { useAction, useCosts, useLoad } from './load.js';
 import { AllRequests, answerWord, questionKey } from './requests.js';
 import type { Seen } from './schemas/index.js';
 import { seen, Strip, useHour } from './strip.js';
 
 const TAB_STATES = ['asks-you', 'working', 'your-turn', 'failed'] as const;
-const TABS = [[undefined, 'All'], ...TAB_STATES.map((state) => [state, STATE_NAMES[state]] as const)] as const;
+const TABS = [
+  [undefined, 'All'],
+  ...TAB_STATES.map((state) => [state, STATE_NAMES[state]] as const),
+] as const;
 /** Number of sessions under "Earlier" until a person asks for more. */
 const FIRST_EARLIER = 8;
-/** Number of sessions in the first paint, enough to fill a tall window. The others follow immediately after it. */
+/**
+ * Number of sessions in the first paint, enough to fill a tall window. The others follow
+ * immediately after it.
+ */
 const FIRST_STRIPS = 24;
 const MAX_ANSWERED = 8;
 const NEWS_RELOAD_MS = 5000;
@@ -29,9 +56,13 @@ const hasPainted = signal(false);
 /** Who needs you, who works, and what is new. */
 export function Now() {
   const recent = ordered.value.filter(isRecent);
-  const inState = (wanted: Session['state'] | undefined): Session[] => recent.filter(({ state }) => wanted === undefined || state === wanted);
+  const inState = (wanted: Session['state'] | undefined): Session[] =>
+    recent.filter(({ state }) => wanted === undefined || state === wanted);
   const shown = inState(filter.value).slice(0, hasPainted.value ? Infinity : FIRST_STRIPS);
-  const emptyText = filter.value === undefined ? 'No agent was active in the last hour.' : `No session is "${STATE_NAMES[filter.value]}" now.`;
+  const emptyText =
+    filter.value === undefined
+      ? 'No agent was active in the last hour.'
+      : `No session is "${STATE_NAMES[filter.value]}" now.`;
   useHour();
   useEffect(() => void (hasPainted.value = hasLoaded.value), [hasLoaded.value]);
   return (
@@ -43,10 +74,24 @@ export function Now() {
       <SinceYouLooked />
       <section aria-label="Sessions">
         <div class="head line">
-          <Tabs label="Show" choices={TABS} value={filter.value} onChoose={(state) => (filter.value = state)} countOf={(state) => inState(state).length} />
+          <Tabs
+            label="Show"
+            choices={TABS}
+            value={filter.value}
+            onChoose={(state) => (filter.value = state)}
+            countOf={(state) => inState(state).length}
+          />
           <Axis />
         </div>
-        {hasLoaded.value ? <ol class="list">{shown.map((session) => <Strip key={session.key} session={session} />)}</ol> : <Loading />}
+        {hasLoaded.value ? (
+          <ol class="list">
+            {shown.map((session) => (
+              <Strip key={session.key} session={session} />
+            ))}
+          </ol>
+        ) : (
+          <Loading />
+        )}
         {shown.length === 0 && hasLoaded.value && <p class="nothing">{emptyText}</p>}
         <Earlier />
       </section>
@@ -62,7 +107,11 @@ function SinceYouLooked() {
   if (seen.value === undefined) return <div class="since" />;
   const { seenAt, finished, failed, waitedMs } = seen.value;
   const news = [];
-  if (finished > 0) news.push(`${formatCount(finished, 'turn')} finished${failed === 0 ? '' : `, ${failed} failed`}.`);
+  if (finished > 0) {
+    news.push(
+      `${formatCount(finished, 'turn')} finished${failed === 0 ? '' : `, ${failed} failed`}.`,
+    );
+  }
   if (waitedMs >= 1000) news.push(`Agents waited ${formatDuration(waitedMs)} for you.`);
   const markSeen = async (): Promise<void> => {
     const marked = await send<Pick<Seen, 'seenAt'>>('PUT', 'seen', { at: now.value });
@@ -72,7 +121,11 @@ function SinceYouLooked() {
     <div class="since wrap apart">
       <h1>Since you looked at {formatTime(seenAt, now.value)}</h1>
       <p>{news.join(' ') || 'Nothing new.'}</p>
-      {news.length > 0 && hasKey() && <button class="text-btn" onClick={() => run(markSeen)}>Mark as seen</button>}
+      {news.length > 0 && hasKey() && (
+        <button class="text-btn" onClick={() => run(markSeen)}>
+          Mark as seen
+        </button>
+      )}
       {alert}
     </div>
   );
@@ -84,17 +137,30 @@ const LOADING_MS = 300;
 function Loading() {
   const [text, setText] = useState('');
   useEffect(() => after(systemTimers, LOADING_MS, () => setText('Loading')), []);
-  return <div class="list" role="status">{[text, '', '', ''].map((each) => <div class="strip sheet cells quiet">{each}</div>)}</div>;
+  return (
+    <div class="list" role="status">
+      {[text, '', '', ''].map((each) => (
+        <div class="strip sheet cells quiet">{each}</div>
+      ))}
+    </div>
+  );
 }
 
-/** Time axis for the ribbons, the charts of the last hour in the rows below. The label "you looked" has room only in the middle. */
+/**
+ * Time axis for the ribbons, the charts of the last hour in the rows below. The label "you looked"
+ * has room only in the middle.
+ */
 function Axis() {
   // Place of `seenAt` on the axis: 0 is an hour ago, and 1 is now.
   const looked = 1 - (now.value - (seen.value?.seenAt ?? 0)) / HOUR_MS;
   return (
     <span class="axis line push desktop" aria-hidden="true">
       <span>{formatClock(now.value - HOUR_MS)}</span>
-      {looked > 0.3 && looked < 0.7 && <span class="looked" style={{ left: `${looked * 100}%` }}>you looked</span>}
+      {looked > 0.3 && looked < 0.7 && (
+        <span class="looked" style={{ left: `${looked * 100}%` }}>
+          you looked
+        </span>
+      )}
       <span class="push">now</span>
     </span>
   );
@@ -102,11 +168,17 @@ function Axis() {
 
 function Earlier() {
   const [isOpen, setOpen] = useState(false);
-  const earlier = ordered.value.filter((session) => !isRecent(session)).sort((a, b) => b.lastAt - a.lastAt);
+  const earlier = ordered.value
+    .filter((session) => !isRecent(session))
+    .sort((a, b) => b.lastAt - a.lastAt);
   const shown = isOpen ? earlier : earlier.slice(0, FIRST_EARLIER);
   const showsAll = shown.length === earlier.length;
   const oldest = Math.min(...shown.map(({ startedAt }) => startedAt));
-  const costs = useCosts('session', shown.length === 0 ? undefined : `since=${oldest}`, shown[0]?.lastAt).each;
+  const costs = useCosts(
+    'session',
+    shown.length === 0 ? undefined : `since=${oldest}`,
+    shown[0]?.lastAt,
+  ).each;
   const showOlder = (): void => {
     setOpen(true);
     loadOlder();
@@ -116,7 +188,11 @@ function Earlier() {
     <section class="log earlier" aria-labelledby="earlier">
       <header class="line">
         <h2 id="earlier">Earlier</h2>
-        {!showsAll && <button class="text-btn push" onClick={() => setOpen(true)}>{hasOlder.value ? 'Show more' : `All ${earlier.length}`}</button>}
+        {!showsAll && (
+          <button class="text-btn push" onClick={() => setOpen(true)}>
+            {hasOlder.value ? 'Show more' : `All ${earlier.length}`}
+          </button>
+        )}
       </header>
       <ul>
         {shown.map(({ key, lastAt, name, turn, turns, calls, agent, startedAt }) => (
@@ -124,7 +200,11 @@ function Earlier() {
             <a data-row class="cells" href={`/s/${key}`}>
               <span class="quiet">{formatTime(lastAt, minute.value)}</span>
               <span class="cut desktop">{visible(name)}</span>
-              <h3 class="cut">{visible(turn?.prompt ?? `${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')}`)}</h3>
+              <h3 class="cut">
+                {visible(
+                  turn?.prompt ?? `${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')}`,
+                )}
+              </h3>
               <div class="line desktop">
                 <span class="quiet cut">{agentName(agent)}</span>
                 <span class="num push">{formatDuration(lastAt - startedAt)}</span>
@@ -134,17 +214,26 @@ function Earlier() {
           </li>
         ))}
       </ul>
-      {hasOlder.value && showsAll && <button class="more" onClick={showOlder}>Show older ones</button>}
+      {hasOlder.value && showsAll && (
+        <button class="more" onClick={showOlder}>
+          Show older ones
+        </button>
+      )}
     </section>
   );
 }
 
 function Answered() {
-  const today = settled.value.filter(({ askedAt, settledAt, outcome }) => outcome === 'answered' && isSameDay(settledAt ?? askedAt, minute.value));
+  const today = settled.value.filter(
+    ({ askedAt, settledAt, outcome }) =>
+      outcome === 'answered' && isSameDay(settledAt ?? askedAt, minute.value),
+  );
   if (today.length === 0) return null;
   return (
     <section class="log answered desktop" aria-labelledby="answered">
-      <header class="line"><h2 id="answered">Answered today</h2></header>
+      <header class="line">
+        <h2 id="answered">Answered today</h2>
+      </header>
       <ul>
         {today.slice(0, MAX_ANSWERED).map((question) => (
           <li key={questionKey(question)} class="cells">

@@ -12,46 +12,85 @@ import { RequestCard } from './request-card.js';
 import { address } from './route.js';
 import { SessionName } from './strip.js';
 
-/** After cards moved, clicks on them do nothing for this long: they may have been meant for another card. */
+/**
+ * After cards moved, clicks on them do nothing for this long: they may have been meant for another
+ * card.
+ */
 const SETTLE_MS = 500;
 
 /**
- * Questions that wait, the oldest first. While the pointer or the focus is among them, none of them moves: an answered one keeps its place.
+ * Questions that wait, the oldest first. While the pointer or the focus is among them, none of them
+ * moves: an answered one keeps its place.
  *
  * @param session only questions of this session
- * @param rowsAbove number of rows of the turn, if the questions are shown below them. A new row pushes the questions down, which starts the guard against wrong clicks
+ * @param rowsAbove number of rows of the turn, if the questions are shown below them. A new row
+ *   pushes the questions down, which starts the guard against wrong clicks
  */
-export function Requests({ session, rowsAbove }: { session?: number; rowsAbove?: number | undefined }) {
-  const waiting = session === undefined ? questions.value : questions.value.filter((question) => question.session === session);
+export function Requests({
+  session,
+  rowsAbove,
+}: {
+  session?: number;
+  rowsAbove?: number | undefined;
+}) {
+  const waiting =
+    session === undefined
+      ? questions.value
+      : questions.value.filter((question) => question.session === session);
   const [hasPointer, setPointer] = useState(false);
   const [hasFocus, setFocus] = useState(false);
   // A map keeps the order in which its keys were first added.
   const shown = useRef(new Map<string, Question>()).current;
   for (const question of waiting) shown.set(questionKey(question), question);
-  for (const [key, question] of shown) if (!hasPointer && !hasFocus && !waiting.includes(question)) shown.delete(key);
+  for (const [key, question] of shown) {
+    if (!hasPointer && !hasFocus && !waiting.includes(question)) shown.delete(key);
+  }
   const list = useClickGuard([...shown.keys()].join(), rowsAbove);
   return (
     <div
-      ref={list} class="requests stack" role="group" onClickCapture={ignoreIfDisabled}
-      onPointerEnter={() => setPointer(true)} onPointerLeave={() => setPointer(false)}
-      onFocusIn={() => setFocus(true)} onFocusOut={(event) => setFocus(event.currentTarget.contains(event.relatedTarget as Node | null))}
+      ref={list}
+      class="requests stack"
+      role="group"
+      onClickCapture={ignoreIfDisabled}
+      onPointerEnter={() => setPointer(true)}
+      onPointerLeave={() => setPointer(false)}
+      onFocusIn={() => setFocus(true)}
+      onFocusOut={(event) =>
+        setFocus(event.currentTarget.contains(event.relatedTarget as Node | null))
+      }
     >
-      {[...shown].map(([key, question]) => <Slot key={key} question={question} isWaiting={waiting.includes(question)} />)}
+      {[...shown].map(([key, question]) => (
+        <Slot key={key} question={question} isWaiting={waiting.includes(question)} />
+      ))}
     </div>
   );
 }
 
-/** Returns the `ref` for a list that ignores clicks after it has changed, moved or come into sight. `cardKeys` names its cards. */
+/**
+ * Returns the `ref` for a list that ignores clicks after it has changed, moved or come into sight.
+ * `cardKeys` names its cards.
+ */
 function useClickGuard(cardKeys: string, rowsAbove: number | undefined) {
   const list = useRef<HTMLDivElement>(null);
   // `top` and `uncoveredAt` exist only so that a new value runs `disableAfterMoves` again.
   const [top, setTop] = useState<number>();
-  useLayoutEffect(() => setTop(cardKeys === '' ? undefined : list.current?.getBoundingClientRect().top), [cardKeys, rowsAbove]);
+  useLayoutEffect(
+    () => setTop(cardKeys === '' ? undefined : list.current?.getBoundingClientRect().top),
+    [cardKeys, rowsAbove],
+  );
   const [uncoveredAt, setUncoveredAt] = useState(0);
-  // Another site can open this page below its own window, and close that window in the middle of a double click.
-  // So if nobody has clicked or typed in this page yet (`hasBeenActive`), the list ignores clicks just after the window gets the focus.
-  useListener('focus', ({ target }) => target === window && !navigator.userActivation.hasBeenActive && setUncoveredAt(Date.now()));
-  useLayoutEffect(() => (list.current === null ? undefined : disableAfterMoves(list.current)), [cardKeys, top, uncoveredAt]);
+  // Another site can open this page below its own window, and close that window in the middle of a
+  // double click. So if nobody has clicked or typed in this page yet (`hasBeenActive`), the list
+  // ignores clicks just after the window gets the focus.
+  useListener(
+    'focus',
+    ({ target }) =>
+      target === window && !navigator.userActivation.hasBeenActive && setUncoveredAt(Date.now()),
+  );
+  useLayoutEffect(
+    () => (list.current === null ? undefined : disableAfterMoves(list.current)),
+    [cardKeys, top, uncoveredAt],
+  );
   return list;
 }
 
@@ -61,7 +100,10 @@ function ignoreIfDisabled(click: TargetedEvent<HTMLElement>): void {
   click.stopPropagation();
 }
 
-/** Disables a list for a moment: now, and whenever a card grows or shrinks, or a notice comes or goes. Returns a function that ends this. */
+/**
+ * Disables a list for a moment: now, and whenever a card grows or shrinks, or a notice comes or
+ * goes. Returns a function that ends this.
+ */
 function disableAfterMoves(list: HTMLElement): () => void {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const disable = (): void => {
@@ -90,23 +132,36 @@ export function answerWord({ answer }: Pick<Question, 'answer'>): string {
 }
 
 /** Where an answer came from, by the name of its sender. */
-const SENDERS = new Map<string | null, string>([['aep-cli', 'in the terminal'], ['aepkit-notification', 'from a notification']]);
+const SENDERS = new Map<string | null, string>([
+  ['aep-cli', 'in the terminal'],
+  ['aepkit-notification', 'from a notification'],
+]);
 
-/** Returns how a question ended. `page` is the word for an answer from a browser: `here` for this page, `elsewhere` for another. */
+/**
+ * Returns how a question ended. `page` is the word for an answer from a browser: `here` for this
+ * page, `elsewhere` for another.
+ */
 function resultOf(question: Question | undefined, page: 'here' | 'elsewhere'): string {
   if (question?.outcome === 'expired') return 'Nobody answered in time';
   if (question?.outcome !== 'answered') return 'No longer asked';
-  const where = question.answeredVia === 'control' ? (SENDERS.get(question.answeredBy) ?? page) : 'in the terminal';
+  const where =
+    question.answeredVia === 'control'
+      ? (SENDERS.get(question.answeredBy) ?? page)
+      : 'in the terminal';
   return `${answerWord(question)} ${where}`;
 }
 
-/** Place of a question. It keeps its height when the question is answered, so that those below do not move. */
+/**
+ * Place of a question. It keeps its height when the question is answered, so that those below do
+ * not move.
+ */
 function Slot({ question, isWaiting }: { question: Question; isWaiting: boolean }) {
   const slot = useRef<HTMLDivElement>(null);
   const height = useRef(0);
   const hasFocus = slot.current?.contains(document.activeElement) === true;
   const [isFromHere, setFromHere] = useState(false);
-  // In the first render after the question has ended, the page still shows the open card. So this measures the height of that card.
+  // In the first render after the question has ended, the page still shows the open card. So this
+  // measures the height of that card.
   if (!isWaiting) height.current ||= slot.current?.offsetHeight ?? 0;
   // If a button had the focus, the result takes it, so that the keyboard keeps its place.
   useLayoutEffect(() => {
@@ -116,19 +171,34 @@ function Slot({ question, isWaiting }: { question: Question; isWaiting: boolean 
     // A second click can come between the response and the news that the question is settled.
     if (isFromHere) return;
     setFromHere(true);
-    await send('POST', `sessions/${question.session}/requests/${encodeURIComponent(question.event)}/answer`, { answer }).catch((error: unknown) => {
+    await send(
+      'POST',
+      `sessions/${question.session}/requests/${encodeURIComponent(question.event)}/answer`,
+      { answer },
+    ).catch((error: unknown) => {
       setFromHere(false);
       throw error;
     });
   };
-  if (isWaiting) return <div ref={slot}><RequestCard question={question} onAnswer={sendAnswer} /></div>;
+  if (isWaiting) {
+    return (
+      <div ref={slot}>
+        <RequestCard question={question} onAnswer={sendAnswer} />
+      </div>
+    );
+  }
   const ended = settled.value.find((each) => questionKey(each) === questionKey(question));
   return (
     <div ref={slot} style={{ minHeight: `${height.current}px` }}>
       <article class="card box settled" tabIndex={-1}>
         <header class="line">
-          <h3 class="line"><SessionName name={question.name} id={question.session} /></h3>
-          <span class="quiet">{resultOf(ended, isFromHere ? 'here' : 'elsewhere')} {formatTime(ended?.settledAt ?? now.value, now.value)}</span>
+          <h3 class="line">
+            <SessionName name={question.name} id={question.session} />
+          </h3>
+          <span class="quiet">
+            {resultOf(ended, isFromHere ? 'here' : 'elsewhere')}{' '}
+            {formatTime(ended?.settledAt ?? now.value, now.value)}
+          </span>
         </header>
       </article>
     </div>
@@ -138,19 +208,31 @@ function Slot({ question, isWaiting }: { question: Question; isWaiting: boolean 
 /** Whether {@link Drawer} is shown. */
 export const isDrawerOpen = signal(false);
 
-/** Focuses the card of the oldest question, not a button, so that Enter answers nothing. Outside the start view, Now, it opens the drawer first. */
+/**
+ * Focuses the card of the oldest question, not a button, so that Enter answers nothing. Outside the
+ * start view, Now, it opens the drawer first.
+ */
 export function focusOldest(): void {
   if (questions.value.length === 0) return;
   if (location.pathname !== '/') isDrawerOpen.value = true;
-  requestAnimationFrame(() => document.querySelector<HTMLElement>('aside .card:not(.settled)')?.focus());
+  requestAnimationFrame(() =>
+    document.querySelector<HTMLElement>('aside .card:not(.settled)')?.focus(),
+  );
 }
 
-/** Questions of all sessions, under a heading that counts them. `children` are beside the heading. */
+/**
+ * Questions of all sessions, under a heading that counts them. `children` are beside the heading.
+ */
 export function AllRequests({ children }: { children?: VNode }) {
   const count = hasLoaded.value ? questions.value.length : undefined;
   return (
     <>
-      <div class="head line"><h2>Asks you <span class="ask">{count}</span></h2>{children}</div>
+      <div class="head line">
+        <h2>
+          Asks you <span class="ask">{count}</span>
+        </h2>
+        {children}
+      </div>
       <Requests />
       {count === 0 && <p class="quiet">Nobody waits for you.</p>}
     </>
@@ -162,7 +244,11 @@ export function Drawer() {
   if (!isDrawerOpen.value || address.value.pathname === '/') return null;
   return (
     <aside class="drawer overlay" aria-label="Questions">
-      <AllRequests><button class="text-btn push" onClick={() => (isDrawerOpen.value = false)}>Close</button></AllRequests>
+      <AllRequests>
+        <button class="text-btn push" onClick={() => (isDrawerOpen.value = false)}>
+          Close
+        </button>
+      </AllRequests>
     </aside>
   );
 }

@@ -8,14 +8,19 @@ import { type QueryChanges, withQuery } from './format.js';
 export const address = signal(new URL(location.href));
 
 /** Number of the call whose details are open. Calls count from 1. */
-export const chosenCall = computed(() => Number(address.value.searchParams.get('call')) || undefined);
+export const chosenCall = computed(
+  () => Number(address.value.searchParams.get('call')) || undefined,
+);
 
 /** Returns the address of a call, in the view of its session. */
 export function callAddress({ session, turn, number }: Call): string {
   return withQuery(`/s/${session}`, { turn, call: number });
 }
 
-/** State of each entry that `go` adds to the history of the browser. From such an entry, going back stays on this page. */
+/**
+ * State of each entry that `go` adds to the history of the browser. From such an entry, going back
+ * stays on this page.
+ */
 const HAS_BACK = 'has-back';
 
 /** Goes to a view without loading the page again. */
@@ -27,7 +32,9 @@ export function go(href: string, { replace = false } = {}): void {
   if (address.value.pathname !== from) scrollTo(0, 0);
 }
 
-/** Returns to the previous view. If the page was opened at the current view, goes to the view "Now". */
+/**
+ * Returns to the previous view. If the page was opened at the current view, goes to the view "Now".
+ */
 export function goBack(): void {
   if (history.state === HAS_BACK) history.back();
   else go('/', { replace: true });
@@ -38,13 +45,24 @@ export function setQuery(changes: QueryChanges, { replace = false } = {}): void 
   go(withQuery(location.pathname + location.search, changes), { replace });
 }
 
-/** Lets links and the browser's buttons change {@link address}. A link with `data-replace` adds no step for the back button. */
+/**
+ * Lets links and the browser's buttons change {@link address}. A link with `data-replace` adds no
+ * step for the back button.
+ */
 export function followLinks(): void {
   addEventListener('popstate', () => (address.value = new URL(location.href)));
   addEventListener('click', (event) => {
     const link = (event.target as Element).closest('a');
-    if (link?.origin !== location.origin || link.hasAttribute('download') || event.defaultPrevented) return;
-    if (event.button !== 0 || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return;
+    if (
+      link?.origin !== location.origin ||
+      link.hasAttribute('download') ||
+      event.defaultPrevented
+    ) {
+      return;
+    }
+    if (event.button !== 0 || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) {
+      return;
+    }
     event.preventDefault();
     go(link.href, { replace: link.dataset.replace !== undefined });
   });

@@ -22,7 +22,9 @@ export const settings = signal<Settings>(readSettings());
 
 function readSettings(): Settings {
   // If the storage is blocked or damaged, the defaults apply.
-  const stored = ignoreErrors(() => JSON.parse(localStorage.getItem(STORAGE_KEY) ?? '{}') as Partial<Settings>);
+  const stored = ignoreErrors(
+    () => JSON.parse(localStorage.getItem(STORAGE_KEY) ?? '{}') as Partial<Settings>,
+  );
   return { ...DEFAULTS, ...stored };
 }
 
@@ -44,8 +46,15 @@ function change(changes: Partial<Settings>): void {
   localStorage.setItem(STORAGE_KEY, JSON.stringify(settings.value));
 }
 
-const THEMES = [['system', 'As the system'], ['light', 'Light'], ['dark', 'Dark']] as const;
-const DENSITIES = [['comfortable', 'Comfortable'], ['compact', 'Compact']] as const;
+const THEMES = [
+  ['system', 'As the system'],
+  ['light', 'Light'],
+  ['dark', 'Dark'],
+] as const;
+const DENSITIES = [
+  ['comfortable', 'Comfortable'],
+  ['compact', 'Compact'],
+] as const;
 const KEYS: readonly (readonly [keys: readonly string[], does: string])[] = [
   [['1', '2', '3'], 'Now, Find, Trends'],
   [['/'], 'search'],
@@ -63,25 +72,76 @@ const KEYS: readonly (readonly [keys: readonly string[], does: string])[] = [
 export function SettingsDialog() {
   const { keys, notify } = settings.value;
   const mayNotify = 'Notification' in globalThis && Notification.permission !== 'denied';
-  const toggleNotify = async (): Promise<void> => change({ notify: !notify && (await Notification.requestPermission()) === 'granted' });
+  const toggleNotify = async (): Promise<void> =>
+    change({ notify: !notify && (await Notification.requestPermission()) === 'granted' });
   return (
-    <Dialog label={<>?<span class="sr-only">Settings and keys</span></>} look="help square" title="Settings of this browser">
+    <Dialog
+      label={
+        <>
+          ?<span class="sr-only">Settings and keys</span>
+        </>
+      }
+      look="help square"
+      title="Settings of this browser"
+    >
       <Choice name="theme" label="Colours" choices={THEMES} />
       <Choice name="density" label="Rows" choices={DENSITIES} />
       <label class="line">
-        <input type="checkbox" checked={notify} disabled={!mayNotify} onChange={() => void toggleNotify()} />Notify me when an agent asks
+        <input
+          type="checkbox"
+          checked={notify}
+          disabled={!mayNotify}
+          onChange={() => void toggleNotify()}
+        />
+        Notify me when an agent asks
       </label>
       {!mayNotify && <p class="note">Your browser does not allow notifications of this page.</p>}
-      <label class="line"><input type="checkbox" checked={keys} onChange={() => change({ keys: !keys })} />Single keys</label>
+      <label class="line">
+        <input type="checkbox" checked={keys} onChange={() => change({ keys: !keys })} />
+        Single keys
+      </label>
       <dl class="well list">
-        {KEYS.map(([names, does]) => <div class="setting cells"><dt class="line">{names.map((name) => <kbd>{name}</kbd>)}</dt><dd>{does}</dd></div>)}
+        {KEYS.map(([names, does]) => (
+          <div class="setting cells">
+            <dt class="line">
+              {names.map((name) => (
+                <kbd>{name}</kbd>
+              ))}
+            </dt>
+            <dd>{does}</dd>
+          </div>
+        ))}
       </dl>
-      <p><a href="/setup" onClick={closeDialog}>Connect agents, and choose what to keep</a></p>
+      <p>
+        <a href="/setup" onClick={closeDialog}>
+          Connect agents, and choose what to keep
+        </a>
+      </p>
     </Dialog>
   );
 }
 
-function Choice({ name, label, choices }: { name: keyof Settings; label: string; choices: typeof THEMES | typeof DENSITIES }) {
-  const tabs = <Tabs label={label} choices={choices} value={settings.value[name]} onChoose={(value) => change({ [name]: value })} />;
-  return <div class="setting cells">{label}{tabs}</div>;
+function Choice({
+  name,
+  label,
+  choices,
+}: {
+  name: keyof Settings;
+  label: string;
+  choices: typeof THEMES | typeof DENSITIES;
+}) {
+  const tabs = (
+    <Tabs
+      label={label}
+      choices={choices}
+      value={settings.value[name]}
+      onChoose={(value) => change({ [name]: value })}
+    />
+  );
+  return (
+    <div class="setting cells">
+      {label}
+      {tabs}
+    </div>
+  );
 }

@@ -1,47 +1,72 @@
-// Reads the collector's stream of changes. Browsers allow six connections to one address, so one tab reads it and tells the other tabs.
+// Reads the collector's stream of changes. Browsers allow six connections to one address, so one
+// tab reads it and tells the other tabs.
 import { delay, systemTimers } from '@aepkit/utils';
 
 import { request } from './api.js';
 import { hasKey } from './browser-key.js';
-import { appliedRevision, applyUpdate, type Connection, connection, loadAll, tick, type Update } from './live.js';
+import {
+  appliedRevision,
+  applyUpdate,
+  type Connection,
+  connection,
+  loadAll,
+  tick,
+  type Update,
+} from './live.js';
 import { settings } from './settings.js';
 
 const MIN_RETRY_MS = 500;
 const MAX_RETRY_MS = 10_000;
 /** A hidden page closes the stream after this time, unless notifications are on. */
 const HIDDEN_MS = 60_000;
-/** After this silence the stream counts as broken. The collector sends a sign of life every 15 seconds. */
+/**
+ * After this silence the stream counts as broken. The collector sends a sign of life every 15
+ * seconds.
+ */
 const SILENCE_MS = 40_000;
 
 /** Sent by the tab that reads the stream to the others. */
-type Message = { readonly update: Update } | { readonly connection: Connection } | { readonly reload: true };
+type Message =
+  { readonly update: Update } | { readonly connection: Connection } | { readonly reload: true };
 
 /** Keeps the signals of live.ts up to date while the page is open. */
 export function followChanges(): void {
   setInterval(tick, 1000);
-  // A tab that is signed in with the key of the browser sees more content, so it shares no stream with a tab that is not.
+  // A tab that is signed in with the key of the browser sees more content, so it shares no stream
+  // with a tab that is not.
   const tabs = new BroadcastChannel(`aepkit ${hasKey() ? 'key' : 'open'}`);
   let stream = connect(tabs);
   let timer: ReturnType<typeof setTimeout> | undefined;
   const onVisibilityChange = (): void => {
     clearTimeout(timer);
     if (!document.hidden && stream.signal.aborted) stream = connect(tabs);
-    if (document.hidden && !settings.value.notify) timer = setTimeout(() => stream.abort(), HIDDEN_MS);
+    if (document.hidden && !settings.value.notify) {
+      timer = setTimeout(() => stream.abort(), HIDDEN_MS);
+    }
   };
   document.addEventListener('visibilitychange', onVisibilityChange);
   onVisibilityChange();
 }
 
-/** Listens to the tab that reads the stream, and takes over if there is none. Abort the result to disconnect. */
+/**
+ * Listens to the tab that reads the stream, and takes over if there is none. Abort the result to
+ * disconnect.
+ */
 function connect(tabs: BroadcastChannel): AbortController {
   const stop = new AbortController();
-  tabs.addEventListener('message', ({ data }) => void receive(data as Message), { signal: stop.signal });
+  tabs.addEventListener('message', ({ data }) => void receive(data as Message), {
+    signal: stop.signal,
+  });
   const firstLoad = loadAll();
-  firstLoad.then(() => (connection.value = { live: true, since: Date.now() }), () => undefined);
+  firstLoad.then(
+    () => (connection.value = { live: true, since: Date.now() }),
+    () => undefined,
+  );
   const read = (): Promise<void> => readForAllTabs(tabs, firstLoad, stop.signal);
   // Only pages that are local or encrypted have locks.
-  if ('locks' in navigator) navigator.locks.request(tabs.name, { signal: stop.signal }, read).catch(() => undefined);
-  else void read();
+  if ('locks' in navigator) {
+    navigator.locks.request(tabs.name, { signal: stop.signal }, read).catch(() => undefined);
+  } else void read();
   return stop;
 }
 
@@ -49,22 +74,30 @@ async function receive(message: Message): Promise<void> {
   if ('reload' in message) await loadAll().catch(() => undefined);
   else if ('update' in message) await applyUpdate(message.update);
   // The message that the stream is live repeats, and must not draw the page each time.
-  else if (!message.connection.live || !connection.value.live) connection.value = message.connection;
+  else if (!message.connection.live || !connection.value.live) {
+    connection.value = message.connection;
+  }
 }
 
 /** Reads the stream until `stop`. After a break, all tabs load everything again. */
-async function readForAllTabs(tabs: BroadcastChannel, firstLoad: Promise<void>, stop: AbortSignal): Promise<void> {
+async function readForAllTabs(
+  tabs: BroadcastChannel,
+  firstLoad: Promise<void>,
+  stop: AbortSignal,
+): Promise<void> {
   const broadcast = (message: Message): Promise<void> => {
     tabs.postMessage(message);
     return receive(message);
   };
   for (let failures = 0; ; failures += 1) {
     try {
-      // Only the first attempt has 0 here: the loop adds one after each break, also if the stream had worked.
+      // Only the first attempt has 0 here: the loop adds one after each break, also if the stream
+      // had worked.
       await (failures === 0 ? firstLoad : loadAll());
       if (failures > 0) tabs.postMessage({ reload: true });
       for await (const block of streamBlocks(stop)) {
-        // Sent for each block, to reach tabs that were opened later. If the first load of such a tab has failed, `tick` loads again only after this message.
+        // Sent for each block, to reach tabs that were opened later. If the first load of such a
+        // tab has failed, `tick` loads again only after this message.
         await broadcast({ connection: { live: true, since: Date.now() } });
         failures = 0;
         // A dot in the pattern would stop at U+2028, which JSON does not escape.
@@ -82,14 +115,21 @@ async function readForAllTabs(tabs: BroadcastChannel, firstLoad: Promise<void>, 
   }
 }
 
-/** Yields the blocks of the Server-Sent Events. A block is an update or a sign of life. The first sign comes immediately. */
+/**
+ * Yields the blocks of the Server-Sent Events. A block is an update or a sign of life. The first
+ * sign comes immediately.
+ */
 async function* streamBlocks(stop: AbortSignal): AsyncGenerator<string, void> {
   const silence = new AbortController();
   const withTimeout = <T>(waiting: Promise<T>): Promise<T> => {
     const timer = setTimeout(() => silence.abort(), SILENCE_MS);
     return waiting.finally(() => clearTimeout(timer));
   };
-  const response = await withTimeout(request(`changes?after=${appliedRevision}`, { signal: AbortSignal.any([stop, silence.signal]) }));
+  const response = await withTimeout(
+    request(`changes?after=${appliedRevision}`, {
+      signal: AbortSignal.any([stop, silence.signal]),
+    }),
+  );
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';
   try {

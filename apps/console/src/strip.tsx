@@ -1,16 +1,28 @@
-// A strip is the row of one session in a list. It ends with a ribbon: a small chart of the last hour.
+// A strip is the row of one session in a list. It ends with a ribbon: a small chart of the last
+// hour.
 import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
 import { useEffect } from 'preact/hooks';
 
 import type { Session } from './api.js';
 import { bars, block, clamp, crosses, Icon, type Span, STEP } from './drawing.js';
-import { callCount, formatCount, formatDuration, formatTime, MINUTE_MS, STATE_NAMES, visible } from './format.js';
+import {
+  callCount,
+  formatCount,
+  formatDuration,
+  formatTime,
+  MINUTE_MS,
+  STATE_NAMES,
+  visible,
+} from './format.js';
 import { agentName, isNameShared, now, sessions } from './live.js';
 import { useLoad } from './load.js';
 import type { Hour, Seen } from './schemas/index.js';
 
-/** After this time without an Event, a working session shows "no sign". It may still run one long call. */
+/**
+ * After this time without an Event, a working session shows "no sign". It may still run one long
+ * call.
+ */
 const SILENT_MS = 300_000;
 /** If the same call took at least this long before, the row says so. */
 const LONG_CALL_MS = 10_000;
@@ -20,11 +32,17 @@ const BAR_HEIGHT = 18;
 /** A bar needs at least this many calls for the full height, so that a calm session looks calm. */
 const FULL_BAR_CALLS = 6;
 
-/** When a person last looked, and the news since. The collector stores the time, so it is the same in every browser. */
+/**
+ * When a person last looked, and the news since. The collector stores the time, so it is the same
+ * in every browser.
+ */
 export const seen = signal<Seen | undefined>(undefined);
 const hour = signal<Hour>({ from: Date.now(), minutes: {}, waits: {} });
 
-/** One session in the list: state, name, what it does, and the last hour. Each field always has the same place. */
+/**
+ * One session in the list: state, name, what it does, and the last hour. Each field always has the
+ * same place.
+ */
 export function Strip({ session }: { session: Session }) {
   const { key, state, since, name, agent, turn, pinned, seenAt } = session;
   const silentMs = now.value - session.lastAt;
@@ -35,12 +53,25 @@ export function Strip({ session }: { session: Session }) {
     <li>
       <a data-row class={`strip sheet cells is-${state}${isNew ? ' new' : ''}`} href={`/s/${key}`}>
         <div class="state">
-          <p class="line"><Icon shape={state} /><span>{STATE_NAMES[state]}</span></p>
-          <small class="desktop">{isSilent ? `no sign ${formatDuration(silentMs - (silentMs % MINUTE_MS))}` : formatDuration(now.value - since)}</small>
+          <p class="line">
+            <Icon shape={state} />
+            <span>{STATE_NAMES[state]}</span>
+          </p>
+          <small class="desktop">
+            {isSilent
+              ? `no sign ${formatDuration(silentMs - (silentMs % MINUTE_MS))}`
+              : formatDuration(now.value - since)}
+          </small>
         </div>
         <div class="name">
-          <h3 class="line">{pinned && <Icon shape="pin" label="Pinned" />}<SessionName name={name} id={key} /></h3>
-          <small class="cut">{agentName(agent)}{isNameShared(name) && `, ${formatTime(session.startedAt, now.value)}`}</small>
+          <h3 class="line">
+            {pinned && <Icon shape="pin" label="Pinned" />}
+            <SessionName name={name} id={key} />
+          </h3>
+          <small class="cut">
+            {agentName(agent)}
+            {isNameShared(name) && `, ${formatTime(session.startedAt, now.value)}`}
+          </small>
         </div>
         <div class="work">
           <p class="prompt cut">{visible(turn?.prompt ?? titleWithoutPrompt(session))}</p>
@@ -52,9 +83,17 @@ export function Strip({ session }: { session: Session }) {
   );
 }
 
-/** The name of a session, for a parent with the class `line`. If others share the name, its `id` follows: that never changes, and is never cut off. */
+/**
+ * The name of a session, for a parent with the class `line`. If others share the name, its `id`
+ * follows: that never changes, and is never cut off.
+ */
 export function SessionName({ name, id }: { name: string; id: number }) {
-  return <><span class="cut">{visible(name)}</span>{isNameShared(name) && <span class="num quiet">#{id}</span>}</>;
+  return (
+    <>
+      <span class="cut">{visible(name)}</span>
+      {isNameShared(name) && <span class="num quiet">#{id}</span>}
+    </>
+  );
 }
 
 function titleWithoutPrompt({ turns, turn }: Session): string {
@@ -63,13 +102,28 @@ function titleWithoutPrompt({ turns, turn }: Session): string {
 
 /** Returns the second line of a strip: the question, the call that runs, or how the turn went. */
 function doingOf({ state, asks, doing, turn, lastAt, inferred }: Session): VNode | string {
-  if (state === 'asks-you' && asks !== null) return asks.tool === null ? visible(asks.text ?? '') : callOf(asks.tool, asks.text);
+  if (state === 'asks-you' && asks !== null) {
+    return asks.tool === null ? visible(asks.text ?? '') : callOf(asks.tool, asks.text);
+  }
   if (state === 'working' && doing !== null) {
     const age = doing.text === null && `for ${formatDuration(now.value - doing.startedAt)}`;
-    const lastTime = doing.usualMs !== null && doing.usualMs >= LONG_CALL_MS && ` · last time ${formatDuration(doing.usualMs)}`;
-    return <>{callOf(doing.tool, doing.text)}<span class="note">{age}{lastTime}</span></>;
+    const lastTime =
+      doing.usualMs !== null &&
+      doing.usualMs >= LONG_CALL_MS &&
+      ` · last time ${formatDuration(doing.usualMs)}`;
+    return (
+      <>
+        {callOf(doing.tool, doing.text)}
+        <span class="note">
+          {age}
+          {lastTime}
+        </span>
+      </>
+    );
   }
-  if (state === 'quiet' && inferred) return `No sign for ${formatDuration(now.value - lastAt)}. The end was not reported.`;
+  if (state === 'quiet' && inferred) {
+    return `No sign for ${formatDuration(now.value - lastAt)}. The end was not reported.`;
+  }
   if (turn === null) return '';
   const result = state === 'failed' ? turn.error : turn.answer;
   if (result !== null) return visible(result);
@@ -79,16 +133,30 @@ function doingOf({ state, asks, doing, turn, lastAt, inferred }: Session): VNode
 }
 
 function callOf(tool: string, text: string | null): VNode {
-  return <code><span class="quiet">{visible(tool)}</span> {visible(text ?? '')}</code>;
+  return (
+    <code>
+      <span class="quiet">{visible(tool)}</span> {visible(text ?? '')}
+    </code>
+  );
 }
 
-/** Loads the last hour for the ribbons of a view as soon as there are sessions. Loads it again when the sessions change. */
+/**
+ * Loads the last hour for the ribbons of a view as soon as there are sessions. Loads it again when
+ * the sessions change.
+ */
 export function useHour(): void {
-  const { data } = useLoad<Hour>(sessions.value.size === 0 ? undefined : 'hour', sessions.value, RIBBON_RELOAD_MS);
+  const { data } = useLoad<Hour>(
+    sessions.value.size === 0 ? undefined : 'hour',
+    sessions.value,
+    RIBBON_RELOAD_MS,
+  );
   useEffect(() => void (hour.value = data ?? hour.value), [data]);
 }
 
-/** The last hour of a session: calls as bars, failures as crosses below the line, waits as blocks. Bars that you have seen are grey. */
+/**
+ * The last hour of a session: calls as bars, failures as crosses below the line, waits as blocks.
+ * Bars that you have seen are grey.
+ */
 function Ribbon({ session }: { session: Session }) {
   const { from, minutes, waits } = hour.value;
   // Each bucket is `[minute, calls, failures]`.
@@ -96,25 +164,48 @@ function Ribbon({ session }: { session: Session }) {
   const { state, since, lastAt, doing } = session;
   const scale = BAR_HEIGHT / Math.max(FULL_BAR_CALLS, ...buckets.map(([, calls]) => calls));
   const minuteOf = (time: number): number => clamp(Math.round((time - from) / MINUTE_MS), 0, 59);
-  const untilNow = (time: number, height: number): string => block(minuteOf(time) * STEP, RIBBON_WIDTH - 1, height);
-  // A wait is drawn at its exact times. Rounded to minutes, its block would overlap the bars beside it. The block is at least as wide as a bar.
+  const untilNow = (time: number, height: number): string =>
+    block(minuteOf(time) * STEP, RIBBON_WIDTH - 1, height);
+  // A wait is drawn at its exact times. Rounded to minutes, its block would overlap the bars beside
+  // it. The block is at least as wide as a bar.
   const xOf = (time: number): number => Math.round(clamp((time - from) / MINUTE_MS, 0, 59) * STEP);
-  const waitPath = ([start, end]: Span): string => block(xOf(start), Math.max(xOf(start) + STEP - 1, xOf(end)), 9);
+  const waitPath = ([start, end]: Span): string =>
+    block(xOf(start), Math.max(xOf(start) + STEP - 1, xOf(end)), 9);
   const seenMinute = minuteOf(seen.value?.seenAt ?? 0);
   // A failed turn gets a cross, also if none of its calls failed.
   const failures = crosses(state === 'failed' ? [...buckets, [minuteOf(since), 0, 1]] : buckets);
   const calls = buckets.reduce((total, [, each]) => total + each, 0);
-  const notes = [failures !== '' && 'with failures', session.key in waits && 'waited for you', state === 'asks-you' && 'asks you now'];
+  const notes = [
+    failures !== '' && 'with failures',
+    session.key in waits && 'waited for you',
+    state === 'asks-you' && 'asks you now',
+  ];
   const label = `Last hour: ${[formatCount(calls, 'call'), ...notes].filter(Boolean).join(', ')}`;
   return (
     <svg class="ribbon desktop" viewBox={`0 -26 ${RIBBON_WIDTH} 36`} role="img" aria-label={label}>
       <path class="base" d={`M0 .5h${RIBBON_WIDTH}`} />
       {seenMinute > 0 && <path class="base" d={`M${seenMinute * STEP - 0.5} 0v-22`} />}
       <path data-tone="waited" d={waits[session.key]?.map(waitPath).join('')} />
-      <path data-tone="grey" d={bars(buckets.filter(([minute]) => minute < seenMinute), scale)} />
-      <path data-tone="dark" d={bars(buckets.filter(([minute]) => minute >= seenMinute), scale)} />
-      {state === 'working' && now.value - lastAt < MINUTE_MS && <path data-tone="live" d={untilNow(now.value, 10)} />}
-      {state === 'working' && doing !== null && <path data-tone="live" d={untilNow(doing.startedAt, 5)} />}
+      <path
+        data-tone="grey"
+        d={bars(
+          buckets.filter(([minute]) => minute < seenMinute),
+          scale,
+        )}
+      />
+      <path
+        data-tone="dark"
+        d={bars(
+          buckets.filter(([minute]) => minute >= seenMinute),
+          scale,
+        )}
+      />
+      {state === 'working' && now.value - lastAt < MINUTE_MS && (
+        <path data-tone="live" d={untilNow(now.value, 10)} />
+      )}
+      {state === 'working' && doing !== null && (
+        <path data-tone="live" d={untilNow(doing.startedAt, 5)} />
+      )}
       {state === 'asks-you' && <path data-tone="asks" d={untilNow(since, 9)} />}
       <path class="crosses" d={failures} />
     </svg>

@@ -4,7 +4,10 @@ import { useState } from 'preact/hooks';
 
 import { formatCount, visible } from './format.js';
 
-/** Size of the first page of an output, and of each further one. Characters are limited too, because one line can have a megabyte. */
+/**
+ * Size of the first page of an output, and of each further one. Characters are limited too, because
+ * one line can have a megabyte.
+ */
 const FIRST_PAGE = { lines: 30, chars: 4000 };
 const NEXT_PAGE = { lines: 500, chars: 60_000 };
 const LONG_WORD = /(\S{400})/;
@@ -17,14 +20,37 @@ const CODE_OR_STRONG = /(`[^`\n]+`|\*\*[^*\n]+\*\*)/;
 /** A longer answer is shown without structure, since each line and mark becomes an element. */
 const MAX_PROSE_CHARS = 50_000;
 
-/** Splits a string by a pattern with one group. Draws the matches of the group in one way, and the text between them in another. */
-function split(text: string, pattern: RegExp, match: (part: string) => VNode, between: (part: string) => VNode | string): VNode {
-  return <>{text.split(pattern).map((part, index) => (index % 2 === 1 ? match(part) : between(part)))}</>;
+/**
+ * Splits a string by a pattern with one group. Draws the matches of the group in one way, and the
+ * text between them in another.
+ */
+function split(
+  text: string,
+  pattern: RegExp,
+  match: (part: string) => VNode,
+  between: (part: string) => VNode | string,
+): VNode {
+  return (
+    <>{text.split(pattern).map((part, index) => (index % 2 === 1 ? match(part) : between(part)))}</>
+  );
 }
 
-/** Any text of an agent. Long words can break: without that, browsers need half a minute for a line of 200,000 characters. */
+/**
+ * Any text of an agent. Long words can break: without that, browsers need half a minute for a line
+ * of 200,000 characters.
+ */
 export function Text({ text }: { text: string }) {
-  return split(visible(text), LONG_WORD, (part) => <>{part}<wbr /></>, (part) => part);
+  return split(
+    visible(text),
+    LONG_WORD,
+    (part) => (
+      <>
+        {part}
+        <wbr />
+      </>
+    ),
+    (part) => part,
+  );
 }
 
 /** Returns the beginning of a string, with up to `lines` lines and `chars` characters. */
@@ -35,40 +61,96 @@ export function beginning(text: string, lines: number, chars: number): string {
 /** A button that says how much of a string is not shown: `36 more lines`. */
 export function More({ rest, onClick }: { rest: string; onClick: () => void }) {
   if (rest === '') return null;
-  // If at most one more line follows, the button counts characters, because that line can be very long.
+  // If at most one more line follows, the button counts characters, because that line can be very
+  // long.
   const lines = rest.split('\n').length - 1;
-  return <button class="more" onClick={onClick}>{lines > 1 ? formatCount(lines, 'more line') : formatCount(rest.length, 'more character')}</button>;
+  return (
+    <button class="more" onClick={onClick}>
+      {lines > 1 ? formatCount(lines, 'more line') : formatCount(rest.length, 'more character')}
+    </button>
+  );
 }
 
 /** Input or output of a call, in pages. Lines that report an error are marked. */
 export function Output({ text }: { text: string }) {
   const [pages, setPages] = useState(0);
-  const shown = beginning(text, FIRST_PAGE.lines + pages * NEXT_PAGE.lines, FIRST_PAGE.chars + pages * NEXT_PAGE.chars);
+  const shown = beginning(
+    text,
+    FIRST_PAGE.lines + pages * NEXT_PAGE.lines,
+    FIRST_PAGE.chars + pages * NEXT_PAGE.chars,
+  );
   return (
     <>
-      <pre>{split(shown, ERROR_LINE, (line) => <span class="fail"><Text text={line} /></span>, (part) => <Text text={part} />)}</pre>
+      <pre>
+        {split(
+          shown,
+          ERROR_LINE,
+          (line) => (
+            <span class="fail">
+              <Text text={line} />
+            </span>
+          ),
+          (part) => (
+            <Text text={part} />
+          ),
+        )}
+      </pre>
       <More rest={text.slice(shown.length)} onClick={() => setPages(pages + 1)} />
     </>
   );
 }
 
-/** Text of a person or an agent, with the structure that people see in Markdown: paragraphs, lists, code. It never becomes HTML. */
+/**
+ * Text of a person or an agent, with the structure that people see in Markdown: paragraphs, lists,
+ * code. It never becomes HTML.
+ */
 export function Prose({ text }: { text: string }) {
-  if (text.length > MAX_PROSE_CHARS) return <p><Text text={text} /></p>;
-  return split(text, CODE_BLOCK, (code) => <pre class="well"><Text text={code} /></pre>, (part) => <>{part.split('\n').map(paragraph)}</>);
+  if (text.length > MAX_PROSE_CHARS) {
+    return (
+      <p>
+        <Text text={text} />
+      </p>
+    );
+  }
+  return split(
+    text,
+    CODE_BLOCK,
+    (code) => (
+      <pre class="well">
+        <Text text={code} />
+      </pre>
+    ),
+    (part) => <>{part.split('\n').map(paragraph)}</>,
+  );
 }
 
 /** Returns a line as a paragraph or an item of a list. A heading becomes bold. */
 function paragraph(line: string): VNode {
   const [sign, indent, number = '–'] = LIST_ITEM.exec(line) ?? [];
   if (sign === undefined) return <p>{words(line.replace(/^#{1,6} (.*)/, '**$1**'))}</p>;
-  return <p class="item cells"><span class="quiet">{indent}{number}</span><span>{words(line.slice(sign.length))}</span></p>;
+  return (
+    <p class="item cells">
+      <span class="quiet">
+        {indent}
+        {number}
+      </span>
+      <span>{words(line.slice(sign.length))}</span>
+    </p>
+  );
 }
 
 /** Returns text with its `code` and **bold** parts. */
 function words(text: string): VNode {
   const marked = (part: string): VNode => {
-    return part.startsWith('`') ? <code><Text text={part.slice(1, -1)} /></code> : <b><Text text={part.slice(2, -2)} /></b>;
+    return part.startsWith('`') ? (
+      <code>
+        <Text text={part.slice(1, -1)} />
+      </code>
+    ) : (
+      <b>
+        <Text text={part.slice(2, -2)} />
+      </b>
+    );
   };
   return split(text, CODE_OR_STRONG, marked, (part) => <Text text={part} />);
 }

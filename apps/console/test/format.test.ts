@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+
 import { formatTime, visible } from '../src/format.js';
 
 it('visible shows characters that could hide what a command does', () => {
@@ -9,5 +10,9 @@ it('visible shows characters that could hide what a command does', () => {
 
 it('formatTime names the day only if it is not today, and the date if it is not this week', () => {
   const now = new Date(2026, 10, 12, 18, 30).getTime();
-  expect([new Date(2026, 10, 12, 9, 5), new Date(2026, 10, 11, 13, 2), new Date(2026, 10, 3, 13, 2)].map((at) => formatTime(at.getTime(), now))).toEqual(['09:05', 'Wed 13:02', '3 Nov']);
+  expect(
+    [new Date(2026, 10, 12, 9, 5), new Date(2026, 10, 11, 13, 2), new Date(2026, 10, 3, 13, 2)].map(
+      (at) => formatTime(at.getTime(), now),
+    ),
+  ).toEqual(['09:05', 'Wed 13:02', '3 Nov']);
 });

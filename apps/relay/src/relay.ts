@@ -1,4 +1,9 @@
-import { relaySettings, type RelayValues, resolveSettings, type SettingSources } from '@aepkit/config';
+import {
+  relaySettings,
+  type RelayValues,
+  resolveSettings,
+  type SettingSources,
+} from '@aepkit/config';
 import { type Endpoint, type EndpointLog, runEndpoint, startEndpoint } from '@aepkit/endpoint';
 import { createId } from '@aepkit/envelope';
 import { memoryLog } from '@aepkit/hub';
@@ -17,7 +22,10 @@ import { ReplayBuffer } from '@aepkit/replay-buffer';
  * await relay.close();
  * ```
  */
-export async function startRelay(given: Partial<RelayValues> = {}, log?: EndpointLog): Promise<Endpoint> {
+export async function startRelay(
+  given: Partial<RelayValues> = {},
+  log?: EndpointLog,
+): Promise<Endpoint> {
   const { values } = resolveSettings(relaySettings, { options: given });
   const { buffer, sessions, 'buffer-bytes': bytes } = values;
   return await startEndpoint({
@@ -27,7 +35,8 @@ export async function startRelay(given: Partial<RelayValues> = {}, log?: Endpoin
     ownerTokenFile: values['owner-token'],
     open: () => ({
       id: createId(),
-      // By default the buffer copies each text, because a slice of a batch would keep the whole batch in memory. Our bindings decode each Event separately.
+      // By default the buffer copies each text, because a slice of a batch would keep the whole
+      // batch in memory. Our bindings decode each Event separately.
       events: memoryLog(new ReplayBuffer({ perSession: buffer, sessions, bytes, copy: false })),
       sessions,
     }),

@@ -7,7 +7,9 @@ import { startRelay } from '../src/index.js';
 it('relay answers as recorded in answers.txt', async () => {
   const relay = await startRelay({ port: 0 });
   try {
-    await expect(await recordAnswers(relay.port, ENDPOINT_REQUESTS, ENDPOINT_VARYING)).toMatchFileSnapshot('answers.txt');
+    await expect(
+      await recordAnswers(relay.port, ENDPOINT_REQUESTS, ENDPOINT_VARYING),
+    ).toMatchFileSnapshot('answers.txt');
   } finally {
     await relay.close();
   }

@@ -34,7 +34,12 @@ async function flood(url: string, from: number, to: number): Promise<void> {
   for (let first = from; first < to; first += BATCH) {
     for (const session of SESSIONS) {
       // No Events above debug and info may be dropped, even if the relays are slow.
-      expect(await post(url, buildSession(Math.min(BATCH, to - first), { session, first, severity: 'notice' }))).toBe(202);
+      expect(
+        await post(
+          url,
+          buildSession(Math.min(BATCH, to - first), { session, first, severity: 'notice' }),
+        ),
+      ).toBe(202);
     }
   }
 }
@@ -70,7 +75,9 @@ describe('collector with a chain of two relays', { timeout: 120_000 }, () => {
     middle = await launchRelay({ port: String(port), upstream: collector.url });
     await flooded;
     await flood(collector.url, PER_SESSION, PER_SESSION + 1);
-    for (const session of SESSIONS) await consumer.output(new RegExp(`^${session} ${PER_SESSION}$`, 'm'));
+    for (const session of SESSIONS) {
+      await consumer.output(new RegExp(`^${session} ${PER_SESSION}$`, 'm'));
+    }
     await killConsumer();
 
     const all = texts.join('');
@@ -89,22 +96,37 @@ describe('collector with a chain of two relays', { timeout: 120_000 }, () => {
     await flood(collector.url, 0, 10);
     for (const session of SESSIONS) await consumer.output(new RegExp(`^${session} 9$`, 'm'));
     await middle.process.stop('SIGKILL');
-    for (const session of ['a', 'b']) expect(await post(collector.url, buildSession(50, { session, first: 10, severity: 'notice' }))).toBe(202);
+    for (const session of ['a', 'b']) {
+      expect(
+        await post(collector.url, buildSession(50, { session, first: 10, severity: 'notice' })),
+      ).toBe(202);
+    }
     middle = await launchRelay({ port: String(port), upstream: collector.url });
     await flood(collector.url, 60, 61);
     for (const session of SESSIONS) await consumer.output(new RegExp(`^${session} 60$`, 'm'));
-    await Promise.all([consumer, outer.process, middle.process, collector.process].map((process) => process.stop()));
+    await Promise.all(
+      [consumer, outer.process, middle.process, collector.process].map((process) => process.stop()),
+    );
 
     const lines = consumer.stdout().split('\n');
     // The collector stored 40 to 59 when the relay reconnected, and 41 to 60 a moment later.
-    const held = lines.filter((line) => line.startsWith('# gap')).map((line) => /^# gap exhausted ([abc]) (\d+)$/.exec(line)?.slice(1));
-    expect(held.filter((gap) => gap?.[0] === 'a' || gap?.[0] === 'b').map((gap) => gap?.[0]).sort()).toEqual(['a', 'b']);
+    const held = lines
+      .filter((line) => line.startsWith('# gap'))
+      .map((line) => /^# gap exhausted ([abc]) (\d+)$/.exec(line)?.slice(1));
+    expect(
+      held
+        .filter((gap) => gap?.[0] === 'a' || gap?.[0] === 'b')
+        .map((gap) => gap?.[0])
+        .sort(),
+    ).toEqual(['a', 'b']);
     for (const session of ['a', 'b']) {
       const gap = lines.findIndex((line) => line.startsWith(`# gap exhausted ${session} `));
       const first = Number(lines[gap]?.split(' ').at(-1));
       expect([40, 41]).toContain(first);
       const mine = lines.slice(gap).filter((line) => line.startsWith(`${session} `));
-      expect(mine).toEqual(Array.from({ length: 61 - first }, (_, index) => `${session} ${first + index}`));
+      expect(mine).toEqual(
+        Array.from({ length: 61 - first }, (_, index) => `${session} ${first + index}`),
+      );
     }
   });
 });

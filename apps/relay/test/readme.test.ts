@@ -4,16 +4,21 @@ import { fileURLToPath } from 'node:url';
 import type { EndpointErrorCode } from '@aepkit/endpoint';
 import { describe, expect, it, vi } from 'vitest';
 
-const read = (name: string): string => readFileSync(fileURLToPath(new URL(name, import.meta.url)), 'utf8');
+const read = (name: string): string =>
+  readFileSync(fileURLToPath(new URL(name, import.meta.url)), 'utf8');
 const readme = read('../README.md');
 
 describe('README', () => {
   it('README starts with a program that works', { timeout: 30_000 }, async () => {
-    expect(readme).toContain(read('./example.ts').replace("'../src/index.js'", "'@aepkit/relay'").trim());
+    expect(readme).toContain(
+      read('./example.ts').replace("'../src/index.js'", "'@aepkit/relay'").trim(),
+    );
     const log = vi.spyOn(console, 'log').mockReturnValue();
     try {
       await import('./example.js');
-      expect(log.mock.calls).toEqual([[expect.stringMatching(/^listening on http:\/\/127\.0\.0\.1:\d+$/)]]);
+      expect(log.mock.calls).toEqual([
+        [expect.stringMatching(/^listening on http:\/\/127\.0\.0\.1:\d+$/)],
+      ]);
     } finally {
       log.mockRestore();
     }

@@ -9,23 +9,41 @@ import { runRelay, startRelay } from '../src/index.js';
 import { launchRelay, post, seqs, stream } from './support.js';
 
 const socketOf = (url: string): string => `${url.replace('http', 'ws')}/socket`;
-const cancel = (id: string, session = 's1') => buildWire({ type: 'control.cancel', seq: undefined, session, source: 'aep://test/ops', agent: 'ops', id, data: { reason: 'x' } });
+const cancel = (id: string, session = 's1') =>
+  buildWire({
+    type: 'control.cancel',
+    seq: undefined,
+    session,
+    source: 'aep://test/ops',
+    agent: 'ops',
+    id,
+    data: { reason: 'x' },
+  });
 
 describe('relay', () => {
   it('relay accepts Events by POST and WebSocket, and delivers them unchanged by SSE and WebSocket [B-049, B-051]', async () => {
     const relay = await startRelay({ port: 0 });
     const events = buildSession(4);
     expect(await post(relay.url, events.slice(0, 2))).toBe(202);
-    const emitter = connectSocket({ url: socketOf(relay.url), role: 'emitter', identity: { agent: 'a1' } });
+    const emitter = connectSocket({
+      url: socketOf(relay.url),
+      role: 'emitter',
+      identity: { agent: 'a1' },
+    });
     await emitter.send(events.slice(2));
-    expect(await (await stream(relay.url, { from: 'all' })).until((all) => all.length === 4)).toEqual(events.map(({ json }) => json));
+    expect(
+      await (await stream(relay.url, { from: 'all' })).until((all) => all.length === 4),
+    ).toEqual(events.map(({ json }) => json));
     const consumer = connectSocket({ url: socketOf(relay.url) });
     const got: string[] = [];
     for await (const item of consumer.subscribe({ from: 'all' })) {
       if (item.type === 'event' && got.push(item.event.json) === 4) break;
     }
     expect(got).toEqual(events.map(({ json }) => json));
-    expect(await (await fetch(`${relay.url}/events`)).json()).toMatchObject({ role: 'relay', endpoints: { events: '/events', stream: '/stream', socket: '/socket' } });
+    expect(await (await fetch(`${relay.url}/events`)).json()).toMatchObject({
+      role: 'relay',
+      endpoints: { events: '/events', stream: '/stream', socket: '/socket' },
+    });
     expect((await fetch(`${relay.url}/healthz`)).status).toBe(200);
     await Promise.all([emitter.close(), consumer.close()]);
     await relay.close();
@@ -34,22 +52,42 @@ describe('relay', () => {
   it('relay stores the configured number of Events per session, and reports a gap for older ones [B-097, B-099]', async () => {
     const relay = await startRelay({ port: 0, buffer: 3 });
     await post(relay.url, buildSession(9));
-    const { capabilities } = (await (await fetch(`${relay.url}/events`)).json()) as { capabilities: { replay: unknown } };
+    const { capabilities } = (await (await fetch(`${relay.url}/events`)).json()) as {
+      capabilities: { replay: unknown };
+    };
     expect(capabilities.replay).toEqual({ buffer: 3, all: true });
-    const back = await stream(relay.url, { from: JSON.stringify([{ session: 's1', epoch: 0, seq: 2 }]) });
-    expect(seqs(await back.until((all) => all.length === 4))).toEqual([': replay-exhausted s1 0:6', 6, 7, 8]);
+    const back = await stream(relay.url, {
+      from: JSON.stringify([{ session: 's1', epoch: 0, seq: 2 }]),
+    });
+    expect(seqs(await back.until((all) => all.length === 4))).toEqual([
+      ': replay-exhausted s1 0:6',
+      6,
+      7,
+      8,
+    ]);
     await relay.close();
   });
 
   it('relay neither routes nor announces commands if nobody can authenticate [C-026, B-212]', async () => {
     const relay = await startRelay({ port: 0 });
-    const { capabilities } = (await (await fetch(`${relay.url}/events`)).json()) as { capabilities: object };
+    const { capabilities } = (await (await fetch(`${relay.url}/events`)).json()) as {
+      capabilities: object;
+    };
     expect(capabilities).not.toHaveProperty('control');
     const handed: string[] = [];
-    const target = connectSocket({ url: socketOf(relay.url), role: 'both', identity: { agent: 'a1' }, capabilities: { control: { accepts: ['control.cancel'] } }, onCommand: ({ event }) => void handed.push(event.id) });
+    const target = connectSocket({
+      url: socketOf(relay.url),
+      role: 'both',
+      identity: { agent: 'a1' },
+      capabilities: { control: { accepts: ['control.cancel'] } },
+      onCommand: ({ event }) => void handed.push(event.id),
+    });
     await target.send(buildSession(1));
     const refused: string[] = [];
-    const sender = connectSocket({ url: socketOf(relay.url), onRejected: ({ code, cause }) => void refused.push(`${code} ${cause}`) });
+    const sender = connectSocket({
+      url: socketOf(relay.url),
+      onRejected: ({ code, cause }) => void refused.push(`${code} ${cause}`),
+    });
     await sender.command(cancel('c1'));
     await sender.subscribe().opened;
     await target.send(buildSession(1, { first: 1 }));
@@ -64,20 +102,41 @@ describe('relay', () => {
     const relay = await startRelay({ port: 0, 'owner-token': file });
     expect((await stat(file)).mode & 0o777).toBe(0o600);
     const { token = '' } = (await readOwnerToken(file, { url: relay.url })) ?? {};
-    const { capabilities } = (await (await fetch(`${relay.url}/events`)).json()) as { capabilities: object };
+    const { capabilities } = (await (await fetch(`${relay.url}/events`)).json()) as {
+      capabilities: object;
+    };
     expect(capabilities).toMatchObject({ control: { accepts: [] }, roster: {} });
     const handed: string[] = [];
-    const target = connectSocket({ url: socketOf(relay.url), token, role: 'both', identity: { agent: 'a1', instance: 'i1' }, capabilities: { control: { accepts: ['control.cancel'] } }, onCommand: ({ json }) => void handed.push(json) });
+    const target = connectSocket({
+      url: socketOf(relay.url),
+      token,
+      role: 'both',
+      identity: { agent: 'a1', instance: 'i1' },
+      capabilities: { control: { accepts: ['control.cancel'] } },
+      onCommand: ({ json }) => void handed.push(json),
+    });
     await target.send(buildSession(1));
     const refused: string[] = [];
-    const sender = connectSocket({ url: socketOf(relay.url), token, onRejected: ({ code, cause }) => void refused.push(`${code} ${cause}`) });
-    expect(await sender.roster()).toEqual([{ session: 's1', agent: 'a1', instance: 'i1', control: { accepts: ['control.cancel'] } }]);
+    const sender = connectSocket({
+      url: socketOf(relay.url),
+      token,
+      onRejected: ({ code, cause }) => void refused.push(`${code} ${cause}`),
+    });
+    expect(await sender.roster()).toEqual([
+      { session: 's1', agent: 'a1', instance: 'i1', control: { accepts: ['control.cancel'] } },
+    ]);
     await sender.command(cancel('c1'));
     await sender.command(cancel('c2', 'unknown'));
     await sender.subscribe().opened;
     await target.send(buildSession(1, { first: 1 }));
     expect([handed, refused]).toEqual([[cancel('c1').json], ['no-route c2']]);
-    expect((await (await stream(relay.url, { from: 'all' }, { authorization: `Bearer ${token}` })).until((all) => all.length === 3)).filter((line) => line.includes('control.cancel'))).toEqual([cancel('c1').json]);
+    expect(
+      (
+        await (
+          await stream(relay.url, { from: 'all' }, { authorization: `Bearer ${token}` })
+        ).until((all) => all.length === 3)
+      ).filter((line) => line.includes('control.cancel')),
+    ).toEqual([cancel('c1').json]);
     await Promise.all([target.close(), sender.close()]);
     await relay.close();
     expect(await readdir(dir.path)).toEqual([]);
@@ -89,12 +148,23 @@ describe('relay', () => {
     const { token = '' } = (await readOwnerToken(dir.file('owner'))) ?? {};
     const handed: string[] = [];
     const target = (name: string) =>
-      connectSocket({ url: socketOf(relay.url), token, role: 'both', identity: { agent: 'a1', instance: name }, capabilities: { control: { accepts: ['control.cancel'] } }, onCommand: ({ event }) => void handed.push(`${name} ${event.id}`) });
+      connectSocket({
+        url: socketOf(relay.url),
+        token,
+        role: 'both',
+        identity: { agent: 'a1', instance: name },
+        capabilities: { control: { accepts: ['control.cancel'] } },
+        onCommand: ({ event }) => void handed.push(`${name} ${event.id}`),
+      });
     const [one, two] = [target('one'), target('two')];
     await one.send(buildSession(1));
     await two.send(buildSession(1, { first: 1 }));
     const refused: string[] = [];
-    const sender = connectSocket({ url: socketOf(relay.url), token, onRejected: ({ code, cause }) => void refused.push(`${code} ${cause}`) });
+    const sender = connectSocket({
+      url: socketOf(relay.url),
+      token,
+      onRejected: ({ code, cause }) => void refused.push(`${code} ${cause}`),
+    });
     await sender.command(cancel('c1'));
     await sender.subscribe().opened;
     expect([handed, refused]).toEqual([[], ['ambiguous c1']]);
@@ -111,14 +181,21 @@ describe('relay', () => {
   it('relay does not start if it cannot write the owner token', async () => {
     await using dir = await tempDir();
     await mkdir(dir.file('owner'));
-    await expect(startRelay({ port: 0, 'owner-token': dir.file('owner') })).rejects.toMatchObject({ code: 'owner-token-unusable' });
+    await expect(startRelay({ port: 0, 'owner-token': dir.file('owner') })).rejects.toMatchObject({
+      code: 'owner-token-unusable',
+    });
   });
 
-  it.each(['0.0.0.0', '::'])('relay does not listen on %s without a token [B-172]', async (host) => {
-    await using dir = await tempDir();
-    await expect(startRelay({ host, port: 0, 'owner-token': dir.file('owner') })).rejects.toMatchObject({ name: 'AccessConfigError', code: 'token-required' });
-    expect(await readdir(dir.path)).toEqual([]);
-  });
+  it.each(['0.0.0.0', '::'])(
+    'relay does not listen on %s without a token [B-172]',
+    async (host) => {
+      await using dir = await tempDir();
+      await expect(
+        startRelay({ host, port: 0, 'owner-token': dir.file('owner') }),
+      ).rejects.toMatchObject({ name: 'AccessConfigError', code: 'token-required' });
+      expect(await readdir(dir.path)).toEqual([]);
+    },
+  );
 });
 
 describe('relay program', () => {
@@ -152,8 +229,12 @@ describe('relay program', () => {
   });
 
   it('program rejects unknown settings and suggests the right name', async () => {
-    await expect(runRelay({ flags: { upsteam: 'http://127.0.0.1:1' }, env: {} })).rejects.toMatchObject({ code: 'unknown-key', suggestion: 'upstream' });
-    await expect(runRelay({ flags: { upstream: 'http://elsewhere.example' }, env: {} })).rejects.toMatchObject({ code: 'upstream-unusable' });
+    await expect(
+      runRelay({ flags: { upsteam: 'http://127.0.0.1:1' }, env: {} }),
+    ).rejects.toMatchObject({ code: 'unknown-key', suggestion: 'upstream' });
+    await expect(
+      runRelay({ flags: { upstream: 'http://elsewhere.example' }, env: {} }),
+    ).rejects.toMatchObject({ code: 'upstream-unusable' });
   });
 });
 
@@ -162,5 +243,8 @@ it.each([
   [{ buffer: 0 }, 'invalid-value'],
   [{ tokn: 'secret' }, 'unknown-key'],
 ])('startRelay rejects the option %j with %s', async (given: object, code) => {
-  await expect(startRelay({ port: 0, ...given })).rejects.toMatchObject({ name: 'ConfigError', code });
+  await expect(startRelay({ port: 0, ...given })).rejects.toMatchObject({
+    name: 'ConfigError',
+    code,
+  });
 });

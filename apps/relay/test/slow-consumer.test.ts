@@ -11,11 +11,23 @@ interface Message {
   readonly type: string;
   readonly seq?: number;
   readonly reason?: string;
-  readonly delivered?: readonly { readonly session: string; readonly epoch: number; readonly seq: number }[];
+  readonly delivered?: readonly {
+    readonly session: string;
+    readonly epoch: number;
+    readonly seq: number;
+  }[];
 }
 
 /** A client of `/socket` that returns its messages when they are read. */
-async function peer(url: string, from: unknown): Promise<{ socket: WebSocket; messages: Message[]; ended: Promise<number>; until(found: (message: Message) => boolean): Promise<void> }> {
+async function peer(
+  url: string,
+  from: unknown,
+): Promise<{
+  socket: WebSocket;
+  messages: Message[];
+  ended: Promise<number>;
+  until(found: (message: Message) => boolean): Promise<void>;
+}> {
   const socket = new WebSocket(`${url.replace('http', 'ws')}/socket`);
   const messages: Message[] = [];
   let wake = (): void => undefined;
@@ -50,14 +62,25 @@ describe('relay with a consumer that does not read', { timeout: 60_000 }, () => 
     await slow.ended;
     // The limit, and one commit that may exceed it.
     expect(waiting).toBeLessThan(65_536 + 101 * 4_600);
-    const seen = slow.messages.filter(({ type }) => type === 'tool.requested').map(({ seq }) => seq);
+    const seen = slow.messages
+      .filter(({ type }) => type === 'tool.requested')
+      .map(({ seq }) => seq);
     expect(seen.length).toBeLessThan(EVENTS);
     const closing = slow.messages.at(-1);
-    expect(closing).toMatchObject({ type: 'closing', reason: 'slow-consumer', delivered: [{ session: 's1', epoch: 0, seq: seen.at(-1) }] });
+    expect(closing).toMatchObject({
+      type: 'closing',
+      reason: 'slow-consumer',
+      delivered: [{ session: 's1', epoch: 0, seq: seen.at(-1) }],
+    });
 
-    const again = await peer(relay.url, closing?.delivered?.map(({ session, epoch, seq }) => ({ session, epoch, seq })));
+    const again = await peer(
+      relay.url,
+      closing?.delivered?.map(({ session, epoch, seq }) => ({ session, epoch, seq })),
+    );
     await again.until(({ seq }) => seq === EVENTS - 1);
-    const rest = again.messages.filter(({ type }) => type === 'tool.requested').map(({ seq }) => seq);
+    const rest = again.messages
+      .filter(({ type }) => type === 'tool.requested')
+      .map(({ seq }) => seq);
     expect([...seen, ...rest]).toEqual(events.map(({ event }) => event.seq));
     again.socket.close();
     await relay.close();

@@ -1,5 +1,5 @@
-import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
+import { createServer } from 'node:net';
 import { fileURLToPath } from 'node:url';
 
 import type { Endpoint } from '@aepkit/endpoint';
@@ -17,7 +17,9 @@ export interface Running {
 const script = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
 async function launched(path: string, flags: Readonly<Record<string, unknown>>): Promise<Running> {
-  const process = launchNode(script(path), { args: [JSON.stringify({ port: '0', 'log-level': 'error', ...flags })] });
+  const process = launchNode(script(path), {
+    args: [JSON.stringify({ port: '0', 'log-level': 'error', ...flags })],
+  });
   const match = await process.output(/ready at (http:\/\/[^:]+:(\d+))/);
   return { process, url: match[1] ?? '', port: Number(match[2]) };
 }
@@ -34,7 +36,9 @@ export function launchCollector(flags: Readonly<Record<string, unknown>>): Promi
 
 /** Starts a consumer of `/socket` as a separate process. It stores its positions in a file. */
 export function launchConsumer(endpoint: string, file: string): Launched {
-  return launchNode(script('./fixtures/consume.mjs'), { args: [`${endpoint.replace('http', 'ws')}/socket`, file] });
+  return launchNode(script('./fixtures/consume.mjs'), {
+    args: [`${endpoint.replace('http', 'ws')}/socket`, file],
+  });
 }
 
 /** Returns a free port. */
@@ -46,7 +50,11 @@ export async function freePort(): Promise<number> {
   return port;
 }
 
-export async function post(url: string, events: readonly WireEvent[], headers: Readonly<Record<string, string>> = {}): Promise<number> {
+export async function post(
+  url: string,
+  events: readonly WireEvent[],
+  headers: Readonly<Record<string, string>> = {},
+): Promise<number> {
   const response = await fetch(`${url}/events`, {
     method: 'POST',
     headers: { 'aep-version': '0.1', 'content-type': 'application/x-ndjson', ...headers },
@@ -64,9 +72,17 @@ export interface Lines {
 }
 
 /** Opens `/stream`. Resolves after the endpoint has accepted the subscription. */
-export async function stream(url: string, query: Readonly<Record<string, string>> = {}, headers: Readonly<Record<string, string>> = {}): Promise<Lines> {
-  const response = await fetch(`${url}/stream?${new URLSearchParams(query).toString()}`, { headers });
-  if (response.status !== 200 || response.body === null) throw new Error(`${String(response.status)}: ${await response.text()}`);
+export async function stream(
+  url: string,
+  query: Readonly<Record<string, string>> = {},
+  headers: Readonly<Record<string, string>> = {},
+): Promise<Lines> {
+  const response = await fetch(`${url}/stream?${new URLSearchParams(query).toString()}`, {
+    headers,
+  });
+  if (response.status !== 200 || response.body === null) {
+    throw new Error(`${String(response.status)}: ${await response.text()}`);
+  }
   const reader = response.body.getReader();
   const decoder = new TextDecoder();
   const lines: string[] = [];
@@ -78,8 +94,10 @@ export async function stream(url: string, query: Readonly<Record<string, string>
         if (done) throw new Error(`the stream ended: ${lines.slice(-5).join(' | ')}`);
         const parts = (rest + decoder.decode(value, { stream: true })).split('\n');
         rest = parts.pop() ?? '';
-        for (const line of parts) if (line.startsWith('data: ')) lines.push(line.slice(6));
+        for (const line of parts) {
+          if (line.startsWith('data: ')) lines.push(line.slice(6));
           else if (line.startsWith(': replay-exhausted')) lines.push(line);
+        }
       }
       return lines;
     },
@@ -88,7 +106,10 @@ export async function stream(url: string, query: Readonly<Record<string, string>
 }
 
 /** Starts a relay in this process and waits until it reads from all upstreams. */
-export async function reading(upstreams: readonly string[], given: Parameters<typeof startRelay>[0] = {}): Promise<{ relay: Endpoint } & WatchedLog> {
+export async function reading(
+  upstreams: readonly string[],
+  given: Parameters<typeof startRelay>[0] = {},
+): Promise<{ relay: Endpoint } & WatchedLog> {
   const watched = watchLog();
   const relay = await startRelay({ port: 0, upstream: upstreams, ...given }, watched.log);
   await watched.until(/^reading from upstream/, upstreams.length);
@@ -97,5 +118,10 @@ export async function reading(upstreams: readonly string[], given: Parameters<ty
 
 /** Returns the positions of the Events in lines, in order. */
 export function seqs(lines: readonly string[]): (number | string)[] {
-  return lines.map((line) => (line.startsWith(':') ? line : ((JSON.parse(line) as { seq?: number; id: string }).seq ?? (JSON.parse(line) as { id: string }).id)));
+  return lines.map((line) =>
+    line.startsWith(':')
+      ? line
+      : ((JSON.parse(line) as { seq?: number; id: string }).seq ??
+        (JSON.parse(line) as { id: string }).id),
+  );
 }

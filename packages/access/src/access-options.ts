@@ -10,32 +10,49 @@ const ANONYMOUS_SCOPES: readonly Scope[] = ['emit', 'observe'];
 
 /** Options of {@link Access}. */
 export interface AccessOptions {
-  /** Address the server binds to. Anything but loopback needs a token, and TLS or {@link AccessOptions.tlsTerminatedByProxy}. */
+  /**
+   * Address the server binds to. Anything but loopback needs a token, and TLS or
+   * {@link AccessOptions.tlsTerminatedByProxy}.
+   */
   readonly host: string;
   /** Port the server binds to. It only appears in errors. */
   readonly port?: number;
-  /** Tokens and their scopes. Without any, callers on this machine can emit and observe, and control is rejected. */
+  /**
+   * Tokens and their scopes. Without any, callers on this machine can emit and observe, and control
+   * is rejected.
+   */
   readonly tokens?: readonly TokenEntry[];
   /**
-   * Key of the person who runs the endpoint. It gives all rights, `owner` included. `owner` needs a request from this machine, to a loopback
-   * address. The key alone does not open the endpoint to other machines: that needs `tokens`. Default: nobody has the right `owner`.
+   * Key of the person who runs the endpoint. It gives all rights, `owner` included. `owner` needs a
+   * request from this machine, to a loopback address. The key alone does not open the endpoint to
+   * other machines: that needs `tokens`. Default: nobody has the right `owner`.
    */
   readonly ownerKey?: string | undefined;
   /**
-   * Scopes of callers on this machine that send no token: `emit`, `observe` or both, never `control` (AEP-0004 §4.1). A wrong token is still
-   * rejected. An endpoint with such callers accepts no requests from other machines. Default: none if there are tokens, otherwise `emit` and
-   * `observe`.
+   * Scopes of callers on this machine that send no token: `emit`, `observe` or both, never
+   * `control` (AEP-0004 §4.1). A wrong token is still rejected. An endpoint with such callers
+   * accepts no requests from other machines. Default: none if there are tokens, otherwise `emit`
+   * and `observe`.
    */
   readonly anonymous?: readonly Scope[];
-  /** Highest capture level of what callers without a token may read. Default `metadata`: other users of the machine see names and numbers, but no text. */
+  /**
+   * Highest capture level of what callers without a token may read. Default `metadata`: other users
+   * of the machine see names and numbers, but no text.
+   */
   readonly anonymousCeiling?: Capture | undefined;
   /** The server itself speaks TLS. Default `false`. */
   readonly tls?: boolean;
   /** A proxy in front of the server handles TLS. Default `false`. */
   readonly tlsTerminatedByProxy?: boolean;
-  /** Absolute URLs under which clients reach the endpoint. Their hosts are accepted as `Host`, their origins as `Origin`. */
+  /**
+   * Absolute URLs under which clients reach the endpoint. Their hosts are accepted as `Host`, their
+   * origins as `Origin`.
+   */
   readonly publicUrls?: readonly string[];
-  /** Other origins whose pages can use the endpoint (AEP-0003 §3.3): `https://console.example`, `chrome-extension://id`. */
+  /**
+   * Other origins whose pages can use the endpoint (AEP-0003 §3.3): `https://console.example`,
+   * `chrome-extension://id`.
+   */
   readonly allowedOrigins?: readonly string[];
   /** Whether `?access_token=` is accepted on the routes that allow it. Default `true`. */
   readonly queryTokens?: boolean;
@@ -65,20 +82,40 @@ function webUrl(text: string): URL | undefined {
   // Callers in JavaScript can pass any type.
   if (typeof text !== 'string' || !URL.canParse(text)) return undefined;
   const url = new URL(text);
-  return /^https?:$/.test(url.protocol) && url.username === '' && url.password === '' ? url : undefined;
+  return /^https?:$/.test(url.protocol) && url.username === '' && url.password === ''
+    ? url
+    : undefined;
 }
 
-function publicUrl(text: string, index: number, servesOthers: boolean): { host: string; origin: string } {
+function publicUrl(
+  text: string,
+  index: number,
+  servesOthers: boolean,
+): { host: string; origin: string } {
   const url = webUrl(text);
   const host = url && parseHost(url.host);
   const origin = url && originKey(url.origin);
   if (!host || origin === undefined) {
-    throw new AccessConfigError('invalid-url', `publicUrls[${index}] must be an absolute http or https URL`);
+    throw new AccessConfigError(
+      'invalid-url',
+      `publicUrls[${index}] must be an absolute http or https URL`,
+    );
   }
-  // With a public URL, other machines can reach the endpoint, whatever its address is (AEP-0003 §8.1).
+  // With a public URL, other machines can reach the endpoint, whatever its address is (AEP-0003
+  // §8.1).
   if (!isLoopback(host) && !host.name.endsWith('.localhost')) {
-    if (!servesOthers) throw new AccessConfigError('token-required', `publicUrls[${index}] is not on this machine: configure a token`);
-    if (url.protocol !== 'https:') throw new AccessConfigError('tls-required', `publicUrls[${index}] is not on this machine: use https`);
+    if (!servesOthers) {
+      throw new AccessConfigError(
+        'token-required',
+        `publicUrls[${index}] is not on this machine: configure a token`,
+      );
+    }
+    if (url.protocol !== 'https:') {
+      throw new AccessConfigError(
+        'tls-required',
+        `publicUrls[${index}] is not on this machine: use https`,
+      );
+    }
   }
   return { host: host.name, origin };
 }
@@ -88,14 +125,22 @@ function allowedOrigin(text: string, index: number): string {
   const url = webUrl(text);
   const isOrigin = url?.pathname === '/' && url.search === '' && url.hash === '';
   const key = typeof text === 'string' ? originKey(isOrigin ? url.origin : text) : undefined;
-  if (key === undefined) throw new AccessConfigError('invalid-origin', `allowedOrigins[${index}] must be one origin, such as https://console.example`);
+  if (key === undefined) {
+    throw new AccessConfigError(
+      'invalid-origin',
+      `allowedOrigins[${index}] must be one origin, such as https://console.example`,
+    );
+  }
   return key;
 }
 
 function anonymousScopes({ anonymous, tokens = [] }: AccessOptions): readonly Scope[] {
   if (anonymous === undefined) return tokens.length > 0 ? [] : ANONYMOUS_SCOPES;
   if (!isScopeList(anonymous, ANONYMOUS_SCOPES)) {
-    throw new AccessConfigError('invalid-scope', `anonymous: the possible scopes are ${ANONYMOUS_SCOPES.join(', ')}. Control always needs a token`);
+    throw new AccessConfigError(
+      'invalid-scope',
+      `anonymous: the possible scopes are ${ANONYMOUS_SCOPES.join(', ')}. Control always needs a token`,
+    );
   }
   return ANONYMOUS_SCOPES.filter((scope) => anonymous.includes(scope));
 }
@@ -103,18 +148,33 @@ function anonymousScopes({ anonymous, tokens = [] }: AccessOptions): readonly Sc
 /** Checks the options and fills in defaults. Throws {@link AccessConfigError}. */
 export function resolveAccess(options: AccessOptions): ResolvedAccess {
   const bound = typeof options.host === 'string' ? parseAddress(options.host) : undefined;
-  if (!bound) throw new AccessConfigError('invalid-host', 'host must be a name or an IP address without a port, such as 127.0.0.1');
+  if (!bound) {
+    throw new AccessConfigError(
+      'invalid-host',
+      'host must be a name or an IP address without a port, such as 127.0.0.1',
+    );
+  }
   const anonymous = anonymousScopes(options);
   // If some callers need no token, other machines must not reach the endpoint (AEP-0003 §8.1).
   const servesOthers = (options.tokens?.length ?? 0) > 0 && anonymous.length === 0;
   const hasTlsProxy = options.tlsTerminatedByProxy === true;
   if (!isLoopback(bound)) {
-    if (!servesOthers) throw new AccessConfigError('token-required', 'a host other than loopback needs a token for every caller. Configure one, or listen on 127.0.0.1');
+    if (!servesOthers) {
+      throw new AccessConfigError(
+        'token-required',
+        'a host other than loopback needs a token for every caller. Configure one, or listen on 127.0.0.1',
+      );
+    }
     if (options.tls !== true && !hasTlsProxy) {
-      throw new AccessConfigError('tls-required', 'a host other than loopback needs TLS: set tls, or tlsTerminatedByProxy where a proxy does it');
+      throw new AccessConfigError(
+        'tls-required',
+        'a host other than loopback needs TLS: set tls, or tlsTerminatedByProxy where a proxy does it',
+      );
     }
   }
-  const urls = (options.publicUrls ?? []).map((text, index) => publicUrl(text, index, servesOthers));
+  const urls = (options.publicUrls ?? []).map((text, index) =>
+    publicUrl(text, index, servesOthers),
+  );
   return {
     bound,
     place: `${bound.kind === 'ipv6' ? `[${bound.name}]` : bound.name}${options.port === undefined ? '' : `:${options.port}`}`,

@@ -4,19 +4,30 @@ import { originKey } from './host.js';
 import type { Principal, Scope } from './principal.js';
 import type { RequestInfo } from './request-info.js';
 import { checkHostAndOrigin, headerOf, isLocal } from './request-rules.js';
-import { ANONYMOUS, hashToken, isTokenText, parseBearer, type TokenEntry, TokenTable } from './tokens.js';
+import {
+  ANONYMOUS,
+  hashToken,
+  isTokenText,
+  parseBearer,
+  type TokenEntry,
+  TokenTable,
+} from './tokens.js';
 
 /** Options of a route. */
 export interface AdmitOptions {
-  /** Whether the route accepts `?access_token=`. Use it for SSE and the WebSocket upgrade, never for POST (AEP-0003 §8.1). Default `false`. */
+  /**
+   * Whether the route accepts `?access_token=`. Use it for SSE and the WebSocket upgrade, never for
+   * POST (AEP-0003 §8.1). Default `false`.
+   */
   readonly queryToken?: boolean;
 }
 
 /**
  * Decides who may emit, observe and control, by the rules of AEP-0003 §8.1. It has no I/O.
  *
- * If there are tokens, every caller needs one, except for the scopes in `anonymous`. Without tokens, callers on this machine can emit and observe,
- * and control is rejected (AEP-0004 §4.1). Only hashes of tokens are stored, so no output or error contains a token.
+ * If there are tokens, every caller needs one, except for the scopes in `anonymous`. Without
+ * tokens, callers on this machine can emit and observe, and control is rejected (AEP-0004 §4.1).
+ * Only hashes of tokens are stored, so no output or error contains a token.
  *
  * @throws AccessConfigError at construction; see its codes.
  * @example
@@ -32,14 +43,21 @@ export class Access {
 
   constructor(options: AccessOptions) {
     this.#access = resolveAccess(options);
-    this.#ownerHash = options.ownerKey === undefined ? undefined : hashToken(options.ownerKey, 'ownerKey');
+    this.#ownerHash =
+      options.ownerKey === undefined ? undefined : hashToken(options.ownerKey, 'ownerKey');
     this.#tokens = new TokenTable(options.tokens ?? [], this.#ownerHash);
-    this.#anonymous = Object.freeze({ name: ANONYMOUS, scopes: new Set(this.#access.anonymous), authenticated: false, ceiling: options.anonymousCeiling ?? 'metadata' });
+    this.#anonymous = Object.freeze({
+      name: ANONYMOUS,
+      scopes: new Set(this.#access.anonymous),
+      authenticated: false,
+      ceiling: options.anonymousCeiling ?? 'metadata',
+    });
   }
 
   /**
-   * Accepts tokens that come and go while the endpoint runs, besides the configured ones. `find` should look a token up by its hash,
-   * so that the duration of a look-up says nothing about the tokens.
+   * Accepts tokens that come and go while the endpoint runs, besides the configured ones. `find`
+   * should look a token up by its hash, so that the duration of a look-up says nothing about the
+   * tokens.
    */
   addTokens(find: (token: string) => Principal | undefined): void {
     const others = this.#findToken;
@@ -47,7 +65,8 @@ export class Access {
   }
 
   /**
-   * Replaces the configured tokens. From the first token on, every caller needs one. That stays so if the last token is removed.
+   * Replaces the configured tokens. From the first token on, every caller needs one. That stays so
+   * if the last token is removed.
    *
    * @throws AccessConfigError. Then the old tokens stay.
    */
@@ -56,27 +75,43 @@ export class Access {
     if (tokens.length > 0) this.#access = { ...this.#access, anonymous: [], servesOthers: true };
   }
 
-  /** Returns the current rights of a configured token. Undefined if it was removed or has expired. */
+  /**
+   * Returns the current rights of a configured token. Undefined if it was removed or has expired.
+   */
   principalOf(tokenId: string): Principal | undefined {
     return this.#tokens.byId(tokenId);
   }
 
-  /** Returns the hashes of the configured tokens, each as `sha256:` and hex digits. Keep them secret. */
+  /**
+   * Returns the hashes of the configured tokens, each as `sha256:` and hex digits. Keep them
+   * secret.
+   */
   tokenHashes(): readonly string[] {
     return this.#tokens.hashes;
   }
 
   /**
-   * Checks a request that needs a scope. Returns the caller. First it checks `Host` and `Origin`, then the token, then the scope.
+   * Checks a request that needs a scope. Returns the caller. First it checks `Host` and `Origin`,
+   * then the token, then the scope.
    *
    * @throws AccessError; answer with its `status` and `wwwAuthenticate`.
    */
   admit(request: RequestInfo, scope: Scope, options: AdmitOptions = {}): Principal {
     const principal = this.authenticate(request, options);
-    if (principal.scopes.has(scope) || (scope === 'metrics' && principal.scopes.has('observe'))) return principal;
-    if (scope === 'owner') throw new AccessError('insufficient-scope', 'only the owner of this endpoint may do this, on the machine where it runs');
+    if (principal.scopes.has(scope) || (scope === 'metrics' && principal.scopes.has('observe'))) {
+      return principal;
+    }
+    if (scope === 'owner') {
+      throw new AccessError(
+        'insufficient-scope',
+        'only the owner of this endpoint may do this, on the machine where it runs',
+      );
+    }
     const caller = principal.authenticated ? 'this token' : 'a caller without a token';
-    throw new AccessError('insufficient-scope', `${caller} has no right to ${scope === 'metrics' ? 'read metrics' : scope}. Use a token with the scope ${scope}`);
+    throw new AccessError(
+      'insufficient-scope',
+      `${caller} has no right to ${scope === 'metrics' ? 'read metrics' : scope}. Use a token with the scope ${scope}`,
+    );
   }
 
   /** Like {@link Access.admit}, for a route that needs no scope. */
@@ -85,12 +120,18 @@ export class Access {
     if (!this.#mustCheckToken(request)) return this.#anonymous;
     const token = this.#tokenOf(request, options);
     const principal = this.#tokens.find(token) ?? this.#findToken(token);
-    if (!principal) throw new AccessError('invalid-token', 'the token is not known. Ask the operator for a new one');
+    if (!principal) {
+      throw new AccessError(
+        'invalid-token',
+        'the token is not known. Ask the operator for a new one',
+      );
+    }
     return principal.scopes.has('owner') && !isLocal(request) ? withoutOwner(principal) : principal;
   }
 
   /**
-   * Checks only `Host`, `Origin` and proxy headers. Use it for public routes, such as a health check.
+   * Checks only `Host`, `Origin` and proxy headers. Use it for public routes, such as a health
+   * check.
    *
    * @throws AccessError `host-not-allowed`, `origin-not-allowed`, `proxied-without-token`
    */
@@ -98,15 +139,18 @@ export class Access {
     checkHostAndOrigin(request, this.#access);
   }
 
-  /** Checks a request for the discovery document. It needs a token unless `publicDiscovery` is set (AEP-0003 §3.4). */
+  /**
+   * Checks a request for the discovery document. It needs a token unless `publicDiscovery` is set
+   * (AEP-0003 §3.4).
+   */
   checkDiscovery(request: RequestInfo): void {
     if (this.#access.publicDiscovery) this.checkOrigin(request);
     else this.authenticate(request);
   }
 
   /**
-   * Returns the value for `Access-Control-Allow-Origin`: the `Origin` of the request if it is one of `allowedOrigins`. Pages of the endpoint itself
-   * need no such header.
+   * Returns the value for `Access-Control-Allow-Origin`: the `Origin` of the request if it is one
+   * of `allowedOrigins`. Pages of the endpoint itself need no such header.
    */
   crossOrigin(request: RequestInfo): string | undefined {
     const origin = headerOf(request, 'origin');
@@ -114,11 +158,19 @@ export class Access {
     return key !== undefined && this.#access.allowedOrigins.has(key) ? origin : undefined;
   }
 
-  /** If a token is sent, it is checked, even if the caller does not need one. A wrong token must not count as an anonymous caller. */
+  /**
+   * If a token is sent, it is checked, even if the caller does not need one. A wrong token must not
+   * count as an anonymous caller.
+   */
   #mustCheckToken(request: RequestInfo): boolean {
-    // `size` includes the owner key. An endpoint that never had a token ignores tokens. If its last token was removed, `servesOthers` keeps it closed.
+    // `size` includes the owner key. An endpoint that never had a token ignores tokens. If its last
+    // token was removed, `servesOthers` keeps it closed.
     if (this.#tokens.size === 0) return this.#access.servesOthers;
-    return this.#access.anonymous.length === 0 || headerOf(request, 'authorization') !== undefined || request.queryToken !== undefined;
+    return (
+      this.#access.anonymous.length === 0 ||
+      headerOf(request, 'authorization') !== undefined ||
+      request.queryToken !== undefined
+    );
   }
 
   #tokenOf(request: RequestInfo, route: AdmitOptions): string {
@@ -126,20 +178,41 @@ export class Access {
     const header = headerOf(request, 'authorization');
     if (header !== undefined) {
       const token = parseBearer(header);
-      if (token === undefined) throw new AccessError('invalid-token', 'the Authorization header is not one bearer token. Send it once, as: Bearer TOKEN');
+      if (token === undefined) {
+        throw new AccessError(
+          'invalid-token',
+          'the Authorization header is not one bearer token. Send it once, as: Bearer TOKEN',
+        );
+      }
       return token;
     }
     const token = request.queryToken;
-    if (token === undefined) throw new AccessError('missing-token', 'a bearer token is needed. Send it in the Authorization header');
-    if (route.queryToken !== true || !this.#access.queryTokens) {
-      throw new AccessError('query-token-not-allowed', 'the token has to come in the Authorization header');
+    if (token === undefined) {
+      throw new AccessError(
+        'missing-token',
+        'a bearer token is needed. Send it in the Authorization header',
+      );
     }
-    if (!isTokenText(token)) throw new AccessError('invalid-token', 'access_token is not a bearer token. Send only the token, percent-encoded');
+    if (route.queryToken !== true || !this.#access.queryTokens) {
+      throw new AccessError(
+        'query-token-not-allowed',
+        'the token has to come in the Authorization header',
+      );
+    }
+    if (!isTokenText(token)) {
+      throw new AccessError(
+        'invalid-token',
+        'access_token is not a bearer token. Send only the token, percent-encoded',
+      );
+    }
     return token;
   }
 }
 
-/** The scope `owner` counts only for requests from this machine. A principal with that scope must have no `ceiling`, `only` or `rate`: they are not copied. */
+/**
+ * The scope `owner` counts only for requests from this machine. A principal with that scope must
+ * have no `ceiling`, `only` or `rate`: they are not copied.
+ */
 function withoutOwner({ name, scopes, authenticated }: Principal): Principal {
   return { name, scopes: new Set([...scopes].filter((scope) => scope !== 'owner')), authenticated };
 }

@@ -5,12 +5,14 @@ import { RouteError } from '@aepkit/utils/http';
  * Reasons to reject a request. A new code is a breaking change.
  *
  * - `missing-token`: the request needs a token (401).
- * - `invalid-token`: the `Authorization` header is not a single bearer token, or the token is unknown or has expired (401).
+ * - `invalid-token`: the `Authorization` header is not a single bearer token, or the token is
+ *   unknown or has expired (401).
  * - `query-token-not-allowed`: this route does not accept a token in the URL (401).
  * - `insufficient-scope`: the caller does not have the required scope (403).
  * - `host-not-allowed`: the `Host` header is missing, invalid or unknown (421).
  * - `origin-not-allowed`: a page of another website sent the request (403).
- * - `proxied-without-token`: the endpoint accepts callers without a token, so it serves only this machine. The request comes from another one (403).
+ * - `proxied-without-token`: the endpoint accepts callers without a token, so it serves only this
+ *   machine. The request comes from another one (403).
  */
 export type AccessErrorCode = keyof typeof STATUS;
 
@@ -28,8 +30,9 @@ const STATUS = {
 } as const;
 
 /**
- * Thrown when a request is rejected (AEP-0003 §3.2, §8.1). It contains no token and no header value, so you can log it and send it to the client.
- * `instanceof` also recognises errors of another copy of this package.
+ * Thrown when a request is rejected (AEP-0003 §3.2, §8.1). It contains no token and no header
+ * value, so you can log it and send it to the client. `instanceof` also recognises errors of
+ * another copy of this package.
  */
 export class AccessError extends CodedError<AccessErrorCode> {
   override readonly name: string = 'AccessError';
@@ -50,14 +53,22 @@ export class AccessError extends CodedError<AccessErrorCode> {
 }
 
 /**
- * Returns the error response for an error before a stream or a WebSocket opens: `unauthorized` for an {@link AccessError} (AEP-0003 §6.5).
- * An unknown error becomes a 500 without details.
+ * Returns the error response for an error before a stream or a WebSocket opens: `unauthorized` for
+ * an {@link AccessError} (AEP-0003 §6.5). An unknown error becomes a 500 without details.
  */
 export function streamRejection(thrown: unknown): RouteError {
   if (thrown instanceof RouteError) return thrown;
-  if (!(thrown instanceof AccessError)) return new RouteError(500, 'internal-error', 'the endpoint failed; its log says why');
+  if (!(thrown instanceof AccessError)) {
+    return new RouteError(500, 'internal-error', 'the endpoint failed; its log says why');
+  }
   const { status, code, message, wwwAuthenticate } = thrown;
-  return new RouteError(status, 'unauthorized', message, wwwAuthenticate === undefined ? {} : { 'WWW-Authenticate': wwwAuthenticate }, { code });
+  return new RouteError(
+    status,
+    'unauthorized',
+    message,
+    wwwAuthenticate === undefined ? {} : { 'WWW-Authenticate': wwwAuthenticate },
+    { code },
+  );
 }
 
 /**
@@ -65,12 +76,14 @@ export function streamRejection(thrown: unknown): RouteError {
  *
  * - `invalid-host`: the bound address is not a host name or IP address.
  * - `token-required`: other machines can reach the address, but there is no token.
- * - `tls-required`: other machines can reach the address, but neither `tls` nor `tlsTerminatedByProxy` is set.
+ * - `tls-required`: other machines can reach the address, but neither `tls` nor
+ *   `tlsTerminatedByProxy` is set.
  * - `invalid-url`: a member of `publicUrls` is not an absolute `http(s)` URL.
  * - `invalid-origin`: a member of `allowedOrigins` is not a single origin.
  * - `invalid-name`: the name of a token does not have 1 to 64 characters of `A-Z a-z 0-9 . _ -`.
  * - `invalid-token`: a token is too short, too long, or has characters that a header cannot carry.
- * - `invalid-scope`: there is no scope, or one that is not `emit`, `observe`, `control` or `metrics`.
+ * - `invalid-scope`: there is no scope, or one that is not `emit`, `observe`, `control` or
+ *   `metrics`.
  * - `invalid-limit`: the agents, sessions, expiry or rate of a token are invalid.
  * - `duplicate-name`: two tokens have the same name.
  * - `duplicate-token`: the same token appears twice.
@@ -92,7 +105,9 @@ export type AccessConfigErrorCode =
   | 'too-many-tokens'
   | 'invalid-line';
 
-/** Thrown for an invalid configuration. The message never contains a value that could be a token. */
+/**
+ * Thrown for an invalid configuration. The message never contains a value that could be a token.
+ */
 export class AccessConfigError extends CodedError<AccessConfigErrorCode> {
   override readonly name: string = 'AccessConfigError';
   /** Line of the error in a token file, from 1. */

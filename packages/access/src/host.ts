@@ -2,7 +2,9 @@ import { isIPv4, isIPv6 } from 'node:net';
 
 /** Host with an optional port. */
 export interface ParsedHost {
-  /** Lower-case name, dotted IPv4 address, or shortest form of an IPv6 address, without brackets. */
+  /**
+   * Lower-case name, dotted IPv4 address, or shortest form of an IPv6 address, without brackets.
+   */
   readonly name: string;
   readonly kind: 'name' | 'ipv4' | 'ipv6';
   readonly port: number | undefined;
@@ -14,7 +16,8 @@ const MAX_HOST_CHARS = 262;
 const PRINTABLE = /^[\x21-\x7e]+$/;
 const AUTHORITY = /^(?:\[([0-9a-f:.]+)\]|([^[\]:]+))(?::([0-9]{1,5}))?$/;
 const NAME = /^[a-z0-9_-]+(?:\.[a-z0-9_-]+)*$/;
-// Some resolvers read `127.1`, `0177.0.0.1`, `2130706433` and `0x7f.1` as addresses, others as names. So `parseHost` rejects them.
+// Some resolvers read `127.1`, `0177.0.0.1`, `2130706433` and `0x7f.1` as addresses, others as
+// names. So `parseHost` rejects them.
 const ENDS_IN_NUMBER = /(?:^|\.)(?:[0-9]+|0x[0-9a-f]*)$/;
 
 /** Returns the shortest form of an IPv6 address (RFC 5952). */
@@ -23,20 +26,26 @@ function shortest(address: string): string {
 }
 
 /**
- * Parses a `Host` header or the authority of an origin. Returns undefined for user information, a trailing dot, an empty port, port 0, a zone,
- * several values or non-ASCII characters. Never throws.
+ * Parses a `Host` header or the authority of an origin. Returns undefined for user information, a
+ * trailing dot, an empty port, port 0, a zone, several values or non-ASCII characters. Never
+ * throws.
  */
 export function parseHost(text: string): ParsedHost | undefined {
   if (text.length > MAX_HOST_CHARS || !PRINTABLE.test(text)) return undefined;
   const [, address, name = '', digits] = AUTHORITY.exec(text.toLowerCase()) ?? [];
   const port = digits === undefined ? undefined : Number(digits);
   if (port !== undefined && (port === 0 || port > 65_535)) return undefined;
-  if (address !== undefined) return isIPv6(address) ? { name: shortest(address), kind: 'ipv6', port } : undefined;
+  if (address !== undefined) {
+    return isIPv6(address) ? { name: shortest(address), kind: 'ipv6', port } : undefined;
+  }
   if (isIPv4(name)) return { name, kind: 'ipv4', port };
   return NAME.test(name) && !ENDS_IN_NUMBER.test(name) ? { name, kind: 'name', port } : undefined;
 }
 
-/** Parses an address to bind to: a name, an IPv4 address, or an IPv6 address with or without brackets. A port is not allowed. */
+/**
+ * Parses an address to bind to: a name, an IPv4 address, or an IPv6 address with or without
+ * brackets. A port is not allowed.
+ */
 export function parseAddress(text: string): ParsedHost | undefined {
   // Removes the zone of an IPv6 address, such as `%eth0`.
   const host = parseHost(isIPv6(text) ? `[${text.replace(/%.*$/, '')}]` : text);
@@ -59,9 +68,10 @@ export function isUnspecified(host: ParsedHost): boolean {
 }
 
 /**
- * Returns whether an address to bind to, or of a client, is loopback. These are: `localhost`, an IPv4 address in `127.0.0.0/8`, `::1` (with
- * or without brackets) or an IPv4-mapped loopback address. `127.attacker.example`, `localhost.`,
- * `a.localhost`, `127.1`, `0.0.0.0` and `::` are not.
+ * Returns whether an address to bind to, or of a client, is loopback. These are: `localhost`, an
+ * IPv4 address in `127.0.0.0/8`, `::1` (with or without brackets) or an IPv4-mapped loopback
+ * address. `127.attacker.example`, `localhost.`, `a.localhost`, `127.1`, `0.0.0.0` and `::` are
+ * not.
  *
  * @example
  * isLoopbackHost('127.0.0.1'); // true
@@ -75,12 +85,18 @@ export function isLoopbackHost(host: string): boolean {
 /** An origin whose scheme is not `http` or `https`, such as `chrome-extension://id`. */
 const OPAQUE_ORIGIN = /^[a-z][a-z0-9+.-]{0,31}:\/\/[A-Za-z0-9._-]{1,253}$/;
 
-/** Returns the {@link originKey} of a host with the scheme `http` or `https`. It is only compared, and is not a URL. */
+/**
+ * Returns the {@link originKey} of a host with the scheme `http` or `https`. It is only compared,
+ * and is not a URL.
+ */
 export function webOriginKey(scheme: string, { name, port }: ParsedHost): string {
   return `${scheme}://${name} ${port ?? (scheme === 'https' ? 443 : 80)}`;
 }
 
-/** Returns a string that is equal for equal origins. Undefined for the origin `null`, an origin with a path, and a list of origins. */
+/**
+ * Returns a string that is equal for equal origins. Undefined for the origin `null`, an origin with
+ * a path, and a list of origins.
+ */
 export function originKey(text: string): string | undefined {
   if (!/^https?:/i.test(text)) return OPAQUE_ORIGIN.test(text) ? text : undefined;
   const [, scheme = '', authority = ''] = /^(https?):\/\/(.*)$/.exec(text) ?? [];

@@ -1,9 +1,22 @@
 export { Access, type AdmitOptions } from './access.js';
 export type { AccessOptions } from './access-options.js';
-export { AccessConfigError, type AccessConfigErrorCode, AccessError, type AccessErrorCode, type AccessStatus, streamRejection } from './errors.js';
+export {
+  AccessConfigError,
+  type AccessConfigErrorCode,
+  AccessError,
+  type AccessErrorCode,
+  type AccessStatus,
+  streamRejection,
+} from './errors.js';
 export { isLoopbackHost } from './host.js';
 export { type Principal, type Restriction, type Scope, SCOPES } from './principal.js';
 export { type RequestInfo, requestInfo } from './request-info.js';
 export { isLocal } from './request-rules.js';
 export { parseTokenFile, tokenLine } from './token-file.js';
-export { MAX_TOKEN_CHARS, MAX_TOKENS, MIN_TOKEN_CHARS, singleToken, type TokenEntry } from './tokens.js';
+export {
+  MAX_TOKEN_CHARS,
+  MAX_TOKENS,
+  MIN_TOKEN_CHARS,
+  singleToken,
+  type TokenEntry,
+} from './tokens.js';

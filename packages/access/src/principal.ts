@@ -1,12 +1,16 @@
 import type { Capture } from '@aepkit/envelope';
 
 /**
- * Right of a caller. `emit`: send Events. `observe`: read them. `control`: send commands to agents. `metrics`: read the counters of the endpoint,
- * which `observe` includes. `owner`: change the settings and the stored data of the endpoint.
+ * Right of a caller. `emit`: send Events. `observe`: read them. `control`: send commands to agents.
+ * `metrics`: read the counters of the endpoint, which `observe` includes. `owner`: change the
+ * settings and the stored data of the endpoint.
  */
 export type Scope = 'emit' | 'observe' | 'control' | 'metrics' | 'owner';
 
-/** Scopes of a token with all rights. `metrics` is missing because `observe` includes it, and `owner` because only the option `ownerKey` gives it. */
+/**
+ * Scopes of a token with all rights. `metrics` is missing because `observe` includes it, and
+ * `owner` because only the option `ownerKey` gives it.
+ */
 export const SCOPES: readonly Scope[] = Object.freeze(['emit', 'observe', 'control'] as const);
 
 /** Restricts a caller to some Events. If there are two lists, an Event must be in both. */
@@ -27,7 +31,9 @@ export interface Principal {
   readonly authenticated: boolean;
   /** Highest capture level that the caller can read. Default: Events as stored. */
   readonly ceiling?: Capture | undefined;
-  /** The only Events that the caller can send, read and control. The hub enforces it. Default: all. */
+  /**
+   * The only Events that the caller can send, read and control. The hub enforces it. Default: all.
+   */
   readonly only?: Restriction | undefined;
   /** Identifies the configured token. A new token with the same name has another id. */
   readonly tokenId?: string;
@@ -35,7 +41,16 @@ export interface Principal {
   readonly rate?: number | undefined;
 }
 
-/** Returns whether the restriction of a caller includes an Event, or another object with `agent` and `session`. */
-export function mayAccess({ only }: Principal, { agent = '', session = '' }: { readonly agent?: string | undefined; readonly session?: string | undefined }): boolean {
+/**
+ * Returns whether the restriction of a caller includes an Event, or another object with `agent` and
+ * `session`.
+ */
+export function mayAccess(
+  { only }: Principal,
+  {
+    agent = '',
+    session = '',
+  }: { readonly agent?: string | undefined; readonly session?: string | undefined },
+): boolean {
   return (only?.agent?.includes(agent) ?? true) && (only?.session?.includes(session) ?? true);
 }

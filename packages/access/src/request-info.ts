@@ -1,4 +1,7 @@
-/** The parts of Node's `IncomingMessage` that are read here. Packages for browsers import types from this file, and lack the types of Node. */
+/**
+ * The parts of Node's `IncomingMessage` that are read here. Packages for browsers import types from
+ * this file, and lack the types of Node.
+ */
 interface NodeRequest {
   readonly headers: Readonly<Record<string, unknown>>;
   readonly rawHeaders: readonly string[];
@@ -8,24 +11,33 @@ interface NodeRequest {
 /** The parts of a request that {@link Access} checks. {@link requestInfo} creates them for HTTP. */
 export interface RequestInfo {
   /**
-   * Returns the value of a header by its lower-case name. A header that was sent several times must arrive joined with `, `, so that it is
-   * rejected and not half read.
+   * Returns the value of a header by its lower-case name. A header that was sent several times must
+   * arrive joined with `, `, so that it is rejected and not half read.
    */
   readonly header: (name: string) => string | null | undefined;
-  /** Lower-case names of the headers that are there. They save one lookup for each header that only a proxy writes. */
+  /**
+   * Lower-case names of the headers that are there. They save one lookup for each header that only
+   * a proxy writes.
+   */
   readonly headerNames?: readonly string[] | undefined;
-  /** The decoded `access_token` parameter of the URL, if it has one. Never log it (AEP-0003 §8.1). */
+  /**
+   * The decoded `access_token` parameter of the URL, if it has one. Never log it (AEP-0003 §8.1).
+   */
   readonly queryToken?: string | undefined;
   /** Whether the connection itself uses TLS. Headers do not count. */
   readonly encrypted: boolean;
   /** Address of the client, if the binding knows it. */
   readonly remoteAddress?: string | undefined;
-  /** The request of the Node server. With it, an endpoint finds the streams of a token that was revoked. */
+  /**
+   * The request of the Node server. With it, an endpoint finds the streams of a token that was
+   * revoked.
+   */
   readonly incoming?: object;
 }
 
 /**
- * Returns the parts that {@link Access} checks, for a request of a Node server (HTTP/1.1 or HTTP/2) or of a `fetch` handler.
+ * Returns the parts that {@link Access} checks, for a request of a Node server (HTTP/1.1 or HTTP/2)
+ * or of a `fetch` handler.
  *
  * @param queryToken - The decoded `access_token` parameter, for a route that accepts one.
  * @example
@@ -35,7 +47,11 @@ export function requestInfo(request: NodeRequest | Request, queryToken?: string)
   if (!('rawHeaders' in request)) {
     const { headers, url } = request;
     // Some runtimes remove the Host header, but the URL has the same host.
-    return { header: (name) => headers.get(name) ?? (name === 'host' ? new URL(url).host : undefined), queryToken, encrypted: url.startsWith('https:') };
+    return {
+      header: (name) => headers.get(name) ?? (name === 'host' ? new URL(url).host : undefined),
+      queryToken,
+      encrypted: url.startsWith('https:'),
+    };
   }
   const { headers, rawHeaders, socket } = request;
   const header = (name: string): string | undefined => {

@@ -1,6 +1,14 @@
 import type { ResolvedAccess } from './access-options.js';
 import { AccessError } from './errors.js';
-import { isLoopback, isLoopbackHost, isUnspecified, originKey, type ParsedHost, parseHost, webOriginKey } from './host.js';
+import {
+  isLoopback,
+  isLoopbackHost,
+  isUnspecified,
+  originKey,
+  type ParsedHost,
+  parseHost,
+  webOriginKey,
+} from './host.js';
 import type { RequestInfo } from './request-info.js';
 
 /** Headers that only a proxy writes. One of them means that the caller is not on this machine. */
@@ -33,7 +41,10 @@ export function headerOf(request: RequestInfo, name: string): string | undefined
   return request.header(name) ?? undefined;
 }
 
-/** Returns whether a request was made on this machine, to a loopback address. A proxy that hides itself still passes on a public `Host`. */
+/**
+ * Returns whether a request was made on this machine, to a loopback address. A proxy that hides
+ * itself still passes on a public `Host`.
+ */
 export function isLocal(request: RequestInfo): boolean {
   const host = hostOf(headerOf(request, 'host') ?? '');
   return host !== undefined && isLoopback(host) && !isFromElsewhere(request);
@@ -43,53 +54,90 @@ export function isLocal(request: RequestInfo): boolean {
 function isFromElsewhere(request: RequestInfo): boolean {
   const remote = request.remoteAddress;
   if (remote !== undefined && !isLocalPeer(remote)) return true;
-  return request.headerNames?.some((name) => PROXY_HEADERS.has(name)) ?? [...PROXY_HEADERS].some((name) => headerOf(request, name) !== undefined);
+  return (
+    request.headerNames?.some((name) => PROXY_HEADERS.has(name)) ??
+    [...PROXY_HEADERS].some((name) => headerOf(request, name) !== undefined)
+  );
 }
 
 /**
- * Returns whether `key`, made from the `Origin` header, names this endpoint. Host and port must be equal: another port is another web application.
+ * Returns whether `key`, made from the `Origin` header, names this endpoint. Host and port must be
+ * equal: another port is another web application.
  */
-function isSameOrigin(key: string | undefined, host: ParsedHost, request: RequestInfo, access: ResolvedAccess): boolean {
-  return key === webOriginKey(request.encrypted ? 'https' : 'http', host) || (access.hasTlsProxy && key === webOriginKey('https', host));
+function isSameOrigin(
+  key: string | undefined,
+  host: ParsedHost,
+  request: RequestInfo,
+  access: ResolvedAccess,
+): boolean {
+  return (
+    key === webOriginKey(request.encrypted ? 'https' : 'http', host) ||
+    (access.hasTlsProxy && key === webOriginKey('https', host))
+  );
 }
 
 /** Returns whether this is an address of ours that DNS rebinding cannot imitate. */
 function isOwnHost(host: ParsedHost, access: ResolvedAccess): boolean {
   if (isLoopback(host) || host.name === access.bound.name) return true;
-  // If we listen on all interfaces, we cannot list our addresses. But an attacker can only rebind a name, not an IP address.
+  // If we listen on all interfaces, we cannot list our addresses. But an attacker can only rebind a
+  // name, not an IP address.
   return isUnspecified(access.bound) && host.kind !== 'name';
 }
 
 /**
- * Checks `Host` and `Origin` (AEP-0003 §8.1). A page of another website can reach a local port in two ways. If it does so directly, the browser
- * sends its `Origin`. If its own name resolves to 127.0.0.1, that name is the `Host`.
+ * Checks `Host` and `Origin` (AEP-0003 §8.1). A page of another website can reach a local port in
+ * two ways. If it does so directly, the browser sends its `Origin`. If its own name resolves to
+ * 127.0.0.1, that name is the `Host`.
  */
 export function checkHostAndOrigin(request: RequestInfo, access: ResolvedAccess): void {
-  // Listening on loopback is not enough: other machines can reach it through a proxy. So their requests are rejected if no token is configured.
+  // Listening on loopback is not enough: other machines can reach it through a proxy. So their
+  // requests are rejected if no token is configured.
   if (!access.servesOthers && isFromElsewhere(request)) {
-    throw new AccessError('proxied-without-token', 'no token is configured, and the request was not made on this machine. The operator has to configure a token');
+    throw new AccessError(
+      'proxied-without-token',
+      'no token is configured, and the request was not made on this machine. The operator has to configure a token',
+    );
   }
   const host = hostOf(headerOf(request, 'host') ?? '');
   const isOwn = host !== undefined && isOwnHost(host, access);
   if (!host || !(isOwn || access.publicHosts.has(host.name))) {
-    throw new AccessError('host-not-allowed', `the Host header names neither loopback, nor ${access.place}, nor a configured public URL. Use one of these, or add a public URL`);
+    throw new AccessError(
+      'host-not-allowed',
+      `the Host header names neither loopback, nor ${access.place}, nor a configured public URL. Use one of these, or add a public URL`,
+    );
   }
   const origin = headerOf(request, 'origin');
   if (origin === undefined) {
-    // Pages of other sites also send requests without `Origin`: for images, scripts and frames. Only opening a link is accepted.
+    // Pages of other sites also send requests without `Origin`: for images, scripts and frames.
+    // Only opening a link is accepted.
     const site = headerOf(request, 'sec-fetch-site');
-    if (site === undefined || site === 'same-origin' || site === 'none' || headerOf(request, 'sec-fetch-dest') === 'document') return;
-    throw new AccessError('origin-not-allowed', 'a page of another site sends this request. Open the address directly');
+    if (
+      site === undefined ||
+      site === 'same-origin' ||
+      site === 'none' ||
+      headerOf(request, 'sec-fetch-dest') === 'document'
+    ) {
+      return;
+    }
+    throw new AccessError(
+      'origin-not-allowed',
+      'a page of another site sends this request. Open the address directly',
+    );
   }
   const key = originKey(origin);
-  if (key !== undefined && (access.publicOrigins.has(key) || access.allowedOrigins.has(key))) return;
+  if (key !== undefined && (access.publicOrigins.has(key) || access.allowedOrigins.has(key))) {
+    return;
+  }
   if (isOwn && isSameOrigin(key, host, request, access)) return;
-  throw new AccessError('origin-not-allowed', 'the Origin header names another site. The operator can add it to the allowed origins');
+  throw new AccessError(
+    'origin-not-allowed',
+    'the Origin header names another site. The operator can add it to the allowed origins',
+  );
 }
 
 /**
- * Returns a function that remembers the last result of `compute`. Successive requests of a client have the same `Host`. Callers must not change
- * the result.
+ * Returns a function that remembers the last result of `compute`. Successive requests of a client
+ * have the same `Host`. Callers must not change the result.
  */
 export function rememberLast<T>(compute: (text: string) => T): (text: string) => T {
   let last: { readonly text: string; readonly answer: T } | undefined;

@@ -7,15 +7,17 @@ import { type Scope, SCOPES } from './principal.js';
 import { checkEntry, checkUnique, type TokenEntry } from './tokens.js';
 
 /**
- * Parses the text of a token file. Each line is `name scopes token`, separated by spaces or tabs. `scopes` is a comma-separated list
- * of `emit`, `observe`, `control` and `metrics`, or `all`. `token` is the token, or `sha256:` and 64 hex digits. Limits can follow:
- * `agent=a,b`, `session=a,b` (percent-encoded), `expires=TIME` and `rate=N` (Events or requests per second).
+ * Parses the text of a token file. Each line is `name scopes token`, separated by spaces or tabs.
+ * `scopes` is a comma-separated list of `emit`, `observe`, `control` and `metrics`, or `all`.
+ * `token` is the token, or `sha256:` and 64 hex digits. Limits can follow: `agent=a,b`,
+ * `session=a,b` (percent-encoded), `expires=TIME` and `rate=N` (Events or requests per second).
  * Empty lines and lines that start with `#` are skipped.
  *
- * Your program reads the file, and checks that only its owner can read it. The returned entries contain hashes instead of tokens.
+ * Your program reads the file, and checks that only its owner can read it. The returned entries
+ * contain hashes instead of tokens.
  *
- * @throws AccessConfigError with the line: `invalid-line`, `invalid-name`, `invalid-scope`, `invalid-token`, `invalid-limit`,
- * `duplicate-name`, `duplicate-token`, `too-many-tokens`.
+ * @throws AccessConfigError with the line: `invalid-line`, `invalid-name`, `invalid-scope`,
+ *   `invalid-token`, `invalid-limit`, `duplicate-name`, `duplicate-token`, `too-many-tokens`.
  * @example
  * parseTokenFile('laptop-hooks emit c3VwZXItc2VjcmV0LTE agent=codex\n');
  */
@@ -34,10 +36,19 @@ export function parseTokenFile(text: string): TokenEntry[] {
 
 function parseLine(content: string, line: number): TokenEntry {
   const place = `line ${line}`;
-  const invalid = (): AccessConfigError => new AccessConfigError('invalid-line', `${place}: expected "name scopes token", then at most one each of agent=, session=, expires= and rate=`, line);
+  const invalid = (): AccessConfigError =>
+    new AccessConfigError(
+      'invalid-line',
+      `${place}: expected "name scopes token", then at most one each of agent=, session=, expires= and rate=`,
+      line,
+    );
   const [name, scopes, token, ...words] = content.split(/[ \t]+/);
   if (name === undefined || scopes === undefined || token === undefined) throw invalid();
-  let entry: TokenEntry = { name, token, scopes: scopes === 'all' ? SCOPES : (scopes.split(',') as Scope[]) };
+  let entry: TokenEntry = {
+    name,
+    token,
+    scopes: scopes === 'all' ? SCOPES : (scopes.split(',') as Scope[]),
+  };
   const seen = new Set<string>();
   for (const word of words) {
     // If a misspelt limit were ignored, the token would have more rights than intended.
@@ -45,9 +56,15 @@ function parseLine(content: string, line: number): TokenEntry {
     if (key === undefined || seen.has(key)) throw invalid();
     seen.add(key);
     // An invalid time or rate becomes NaN, which `checkEntry` rejects.
-    if (key === 'expires') entry = { ...entry, expiresAt: isRfc3339(value) ? Date.parse(value) : NaN };
-    else if (key === 'rate') entry = { ...entry, rate: Number(value) };
-    else entry = { ...entry, only: { ...entry.only, [key]: value.split(',').map((each) => unescape(each)) } };
+    if (key === 'expires') {
+      entry = { ...entry, expiresAt: isRfc3339(value) ? Date.parse(value) : NaN };
+    } else if (key === 'rate') entry = { ...entry, rate: Number(value) };
+    else {
+      entry = {
+        ...entry,
+        only: { ...entry.only, [key]: value.split(',').map((each) => unescape(each)) },
+      };
+    }
   }
   return checkEntry(entry, place, line);
 }
@@ -65,6 +82,8 @@ export function tokenLine(entry: TokenEntry): string {
     expires: expiresAt === undefined ? undefined : new Date(expiresAt).toISOString(),
     rate,
   };
-  const words = Object.entries(limits).flatMap(([key, value]) => (value === undefined ? [] : `${key}=${value}`));
+  const words = Object.entries(limits).flatMap(([key, value]) =>
+    value === undefined ? [] : `${key}=${value}`,
+  );
   return [name, scopes.join(','), token, ...words].join(' ');
 }

@@ -21,11 +21,15 @@ export interface TokenEntry {
   readonly only?: Restriction | undefined;
   /** Time from which the token is rejected, in milliseconds since 1970. Default: never. */
   readonly expiresAt?: number | undefined;
-  /** Events or requests per second. `@aepkit/endpoint` enforces it. Default: the limit of the endpoint. */
+  /**
+   * Events or requests per second. `@aepkit/endpoint` enforces it. Default: the limit of the
+   * endpoint.
+   */
   readonly rate?: number | undefined;
 }
 
-// RFC 6750 §2.1, b64token. It has no comma, so two `Authorization` headers that were joined with a comma are rejected.
+// RFC 6750 §2.1, b64token. It has no comma, so two `Authorization` headers that were joined with a
+// comma are rejected.
 const TOKEN = /^[A-Za-z0-9._~+/-]+=*$/;
 /** Spaces that are accepted between `Bearer` and a token of the maximum length. */
 const MAX_SPACES = 8;
@@ -35,7 +39,9 @@ export function isTokenText(text: string): boolean {
   return text.length <= MAX_TOKEN_CHARS && TOKEN.test(text);
 }
 
-/** Returns the token of an `Authorization` header. Undefined unless it is exactly one bearer token. */
+/**
+ * Returns the token of an `Authorization` header. Undefined unless it is exactly one bearer token.
+ */
 export function parseBearer(header: string): string | undefined {
   if (header.length > 'Bearer'.length + MAX_SPACES + MAX_TOKEN_CHARS) return undefined;
   const match = /^bearer +(\S+)$/i.exec(header);
@@ -44,7 +50,8 @@ export function parseBearer(header: string): string | undefined {
 }
 
 /**
- * Creates an entry with all scopes for a single token, such as the value of `AEP_TOKEN`. The entry contains only a hash of the token.
+ * Creates an entry with all scopes for a single token, such as the value of `AEP_TOKEN`. The entry
+ * contains only a hash of the token.
  *
  * @throws AccessConfigError `invalid-token`
  */
@@ -63,31 +70,60 @@ export const ANONYMOUS = 'anonymous';
 /** Returns the hash of a token: `sha256:` and hex digits. Throws `invalid-token`. */
 export function hashToken(token: string, place: string, line?: number): string {
   if (HASHED.test(token)) return token;
-  if (token.length >= MIN_TOKEN_CHARS && isTokenText(token)) return `sha256:${hash('sha256', token)}`;
+  if (token.length >= MIN_TOKEN_CHARS && isTokenText(token)) {
+    return `sha256:${hash('sha256', token)}`;
+  }
   const rule = `a token has ${MIN_TOKEN_CHARS} to ${MAX_TOKEN_CHARS} characters of A-Z a-z 0-9 . _ ~ + / - and "=" at the end`;
   throw new AccessConfigError('invalid-token', `${place}: ${rule}`, line);
 }
 
-/** Checks an entry. `place` names it in errors. Errors quote no member: after a mistake in a token file, any member could contain the token. */
+/**
+ * Checks an entry. `place` names it in errors. Errors quote no member: after a mistake in a token
+ * file, any member could contain the token.
+ */
 export function checkEntry(entry: TokenEntry, place: string, line?: number): TokenEntry {
   const { name, token, scopes, only, expiresAt, rate } = entry;
-  const invalid = (code: AccessConfigErrorCode, rule: string): AccessConfigError => new AccessConfigError(code, `${place}: ${rule}`, line);
+  const invalid = (code: AccessConfigErrorCode, rule: string): AccessConfigError =>
+    new AccessConfigError(code, `${place}: ${rule}`, line);
   const isName = typeof name === 'string' && NAME.test(name) && name !== ANONYMOUS;
-  if (!isName) throw invalid('invalid-name', 'a name has 1 to 64 characters of A-Z a-z 0-9 . _ - and is not "anonymous"');
-  if (!isScopeList(scopes, TOKEN_SCOPES) || scopes.length === 0) throw invalid('invalid-scope', `scopes are one or more of ${TOKEN_SCOPES.join(', ')}`);
+  if (!isName) {
+    throw invalid(
+      'invalid-name',
+      'a name has 1 to 64 characters of A-Z a-z 0-9 . _ - and is not "anonymous"',
+    );
+  }
+  if (!isScopeList(scopes, TOKEN_SCOPES) || scopes.length === 0) {
+    throw invalid('invalid-scope', `scopes are one or more of ${TOKEN_SCOPES.join(', ')}`);
+  }
   if (typeof token !== 'string') throw invalid('invalid-token', 'a token is a string');
-  if (!Object.values(only ?? {}).every(isValueList)) throw invalid('invalid-limit', `name 1 to ${MAX_RESTRICTED_VALUES} agents or sessions, each in full and without "*"`);
-  if (expiresAt !== undefined && Number.isNaN(new Date(expiresAt).getTime())) throw invalid('invalid-limit', 'expires must be a time such as 2030-01-31T08:00:00Z');
-  if (rate !== undefined && !(Number.isSafeInteger(rate) && rate > 0)) throw invalid('invalid-limit', 'rate must be a whole number of at least 1');
-  return { ...entry, token: hashToken(token, place, line), scopes: TOKEN_SCOPES.filter((scope) => scopes.includes(scope)) };
+  if (!Object.values(only ?? {}).every(isValueList)) {
+    throw invalid(
+      'invalid-limit',
+      `name 1 to ${MAX_RESTRICTED_VALUES} agents or sessions, each in full and without "*"`,
+    );
+  }
+  if (expiresAt !== undefined && Number.isNaN(new Date(expiresAt).getTime())) {
+    throw invalid('invalid-limit', 'expires must be a time such as 2030-01-31T08:00:00Z');
+  }
+  if (rate !== undefined && !(Number.isSafeInteger(rate) && rate > 0)) {
+    throw invalid('invalid-limit', 'rate must be a whole number of at least 1');
+  }
+  return {
+    ...entry,
+    token: hashToken(token, place, line),
+    scopes: TOKEN_SCOPES.filter((scope) => scopes.includes(scope)),
+  };
 }
 
 /** Returns whether a value is a list that has only allowed scopes. */
-export const isScopeList = (value: unknown, allowed: readonly Scope[]): boolean => Array.isArray(value) && value.every((scope: Scope) => allowed.includes(scope));
+export const isScopeList = (value: unknown, allowed: readonly Scope[]): boolean =>
+  Array.isArray(value) && value.every((scope: Scope) => allowed.includes(scope));
 
 /** The values become part of filters, which allow no `*` in `agent` and `session`. */
 function isValueList(values: unknown): boolean {
-  if (!Array.isArray(values) || values.length === 0 || values.length > MAX_RESTRICTED_VALUES) return false;
+  if (!Array.isArray(values) || values.length === 0 || values.length > MAX_RESTRICTED_VALUES) {
+    return false;
+  }
   return values.every((value) => typeof value === 'string' && value !== '' && !value.includes('*'));
 }
 
@@ -98,17 +134,41 @@ interface StoredToken {
 }
 
 function storedToken(hashed: string, principal: Principal, expiresAt = Infinity): StoredToken {
-  return { digest: Buffer.from(hashed.slice('sha256:'.length), 'hex'), principal: Object.freeze(principal), expiresAt };
+  return {
+    digest: Buffer.from(hashed.slice('sha256:'.length), 'hex'),
+    principal: Object.freeze(principal),
+    expiresAt,
+  };
 }
 
-/** Throws if two entries have the same name or token, or if there are more than {@link MAX_TOKENS}. */
-export function checkUnique(entries: readonly TokenEntry[], place: (index: number) => string, lines?: readonly number[]): void {
-  if (entries.length > MAX_TOKENS) throw new AccessConfigError('too-many-tokens', `more than ${MAX_TOKENS} tokens. Remove some`);
+/**
+ * Throws if two entries have the same name or token, or if there are more than {@link MAX_TOKENS}.
+ */
+export function checkUnique(
+  entries: readonly TokenEntry[],
+  place: (index: number) => string,
+  lines?: readonly number[],
+): void {
+  if (entries.length > MAX_TOKENS) {
+    throw new AccessConfigError('too-many-tokens', `more than ${MAX_TOKENS} tokens. Remove some`);
+  }
   const names = new Set<string>();
   const tokens = new Set<string>();
   for (const [index, { name, token }] of entries.entries()) {
-    if (names.has(name)) throw new AccessConfigError('duplicate-name', `${place(index)}: this name is used above. Choose another one`, lines?.[index]);
-    if (tokens.has(token)) throw new AccessConfigError('duplicate-token', `${place(index)}: this token is used above. Remove one of the two`, lines?.[index]);
+    if (names.has(name)) {
+      throw new AccessConfigError(
+        'duplicate-name',
+        `${place(index)}: this name is used above. Choose another one`,
+        lines?.[index],
+      );
+    }
+    if (tokens.has(token)) {
+      throw new AccessConfigError(
+        'duplicate-token',
+        `${place(index)}: this token is used above. Remove one of the two`,
+        lines?.[index],
+      );
+    }
     names.add(name);
     tokens.add(token);
   }
@@ -126,13 +186,29 @@ export class TokenTable {
     checkUnique(checked, (index) => `tokens[${index}]`);
     this.hashes = checked.map(({ token }) => token);
     for (const { name, token, scopes, only, rate, expiresAt } of checked) {
-      // `token` is a hash already, but a secret one: see `Access.tokenHashes`. The id is not secret, so it gets a hash of that hash.
+      // `token` is a hash already, but a secret one: see `Access.tokenHashes`. The id is not
+      // secret, so it gets a hash of that hash.
       const tokenId = `${name}#${hash('sha256', token).slice(0, 16)}`;
-      this.#byId.set(tokenId, storedToken(token, { name, scopes: new Set(scopes), authenticated: true, only, tokenId, rate }, expiresAt));
+      this.#byId.set(
+        tokenId,
+        storedToken(
+          token,
+          { name, scopes: new Set(scopes), authenticated: true, only, tokenId, rate },
+          expiresAt,
+        ),
+      );
     }
     this.#all = [...this.#byId.values()];
     // Added after the check for unique names, because a token may have the name `owner`, too.
-    if (ownerHash !== undefined) this.#all.push(storedToken(ownerHash, { name: 'owner', scopes: new Set([...SCOPES, 'owner']), authenticated: true }));
+    if (ownerHash !== undefined) {
+      this.#all.push(
+        storedToken(ownerHash, {
+          name: 'owner',
+          scopes: new Set([...SCOPES, 'owner']),
+          authenticated: true,
+        }),
+      );
+    }
   }
 
   get size(): number {
@@ -145,12 +221,14 @@ export class TokenTable {
   }
 
   /**
-   * Returns the principal of a token. It always compares all hashes, each in constant time. So the time shows neither how much of a token was
-   * right, nor which token it was. Throws AccessError if the token has expired.
+   * Returns the principal of a token. It always compares all hashes, each in constant time. So the
+   * time shows neither how much of a token was right, nor which token it was. Throws AccessError if
+   * the token has expired.
    */
   find(token: string): Principal | undefined {
     const presented = hash('sha256', token, 'buffer');
-    // Tokens are numbered from 1, and at most one matches. Arithmetic finds its number without a branch.
+    // Tokens are numbered from 1, and at most one matches. Arithmetic finds its number without a
+    // branch.
     let found = 0;
     let number = 0;
     for (const { digest } of this.#all) {
@@ -158,7 +236,12 @@ export class TokenTable {
       found += number * Number(timingSafeEqual(presented, digest));
     }
     const stored = this.#all[found - 1];
-    if (stored !== undefined && Date.now() >= stored.expiresAt) throw new AccessError('invalid-token', 'the token has expired. Ask the operator for a new one');
+    if (stored !== undefined && Date.now() >= stored.expiresAt) {
+      throw new AccessError(
+        'invalid-token',
+        'the token has expired. Ask the operator for a new one',
+      );
+    }
     return stored?.principal;
   }
 }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+
 import { Access, AccessConfigError, type AccessOptions } from '../src/index.js';
 import { TOKENS } from './request.js';
 
@@ -12,8 +13,29 @@ function configured(options: AccessOptions): string {
   }
 }
 
-const UNSAFE_HOSTS = ['0.0.0.0', '::', '[::]', '0:0:0:0:0:0:0:0', '::ffff:0.0.0.0', '192.168.1.5', 'box', 'box.lan', '127.attacker.example', 'localhost.evil.example', '2001:db8::1', 'fe80::1%eth0'];
-const LOOPBACK_HOSTS = ['localhost', 'LOCALHOST', '127.0.0.1', '127.9.9.9', '::1', '[::1]', '::ffff:127.0.0.1'];
+const UNSAFE_HOSTS = [
+  '0.0.0.0',
+  '::',
+  '[::]',
+  '0:0:0:0:0:0:0:0',
+  '::ffff:0.0.0.0',
+  '192.168.1.5',
+  'box',
+  'box.lan',
+  '127.attacker.example',
+  'localhost.evil.example',
+  '2001:db8::1',
+  'fe80::1%eth0',
+];
+const LOOPBACK_HOSTS = [
+  'localhost',
+  'LOCALHOST',
+  '127.0.0.1',
+  '127.9.9.9',
+  '::1',
+  '[::1]',
+  '::ffff:127.0.0.1',
+];
 
 describe('an address that other machines can reach', () => {
   it.each(UNSAFE_HOSTS)('Access rejects the host %s without a token [B-172, E-118]', (host) => {
@@ -37,27 +59,67 @@ describe('an address that other machines can reach', () => {
   it('Access rejects a public URL on another machine without a token [B-172]', () => {
     const host = '127.0.0.1';
     expect(configured({ host, publicUrls: ['https://aep.example'] })).toBe('token-required');
-    expect(configured({ host, publicUrls: ['http://aep.example'], tokens: TOKENS })).toBe('tls-required');
-    expect(configured({ host, publicUrls: ['https://aep.example/base/'], tokens: TOKENS })).toBe('fine');
-    expect(configured({ host, publicUrls: ['http://aep.localhost:4000', 'http://127.0.0.1:8080'] })).toBe('fine');
+    expect(configured({ host, publicUrls: ['http://aep.example'], tokens: TOKENS })).toBe(
+      'tls-required',
+    );
+    expect(configured({ host, publicUrls: ['https://aep.example/base/'], tokens: TOKENS })).toBe(
+      'fine',
+    );
+    expect(
+      configured({ host, publicUrls: ['http://aep.localhost:4000', 'http://127.0.0.1:8080'] }),
+    ).toBe('fine');
   });
 });
 
 describe('options', () => {
-  it.each(['', ' ', 'a b', 'localhost:4000', '[::1]:4000', '127.1', '2130706433', '0x7f.1', 'http://localhost', 'localhost.', 'user@localhost', '[::1', 'ö.example', '::1::'])('refuse the host %j', (host) => {
+  it.each([
+    '',
+    ' ',
+    'a b',
+    'localhost:4000',
+    '[::1]:4000',
+    '127.1',
+    '2130706433',
+    '0x7f.1',
+    'http://localhost',
+    'localhost.',
+    'user@localhost',
+    '[::1',
+    'ö.example',
+    '::1::',
+  ])('refuse the host %j', (host) => {
     expect(configured({ host, tokens: TOKENS, tls: true })).toBe('invalid-host');
   });
 
-  it.each(['', 'aep.example', '/events', 'ftp://aep.example', 'https://user:secret@aep.example', 'https://'])('refuse the public URL %j', (url) => {
-    expect(configured({ host: 'localhost', tokens: TOKENS, publicUrls: [url] })).toBe('invalid-url');
+  it.each([
+    '',
+    'aep.example',
+    '/events',
+    'ftp://aep.example',
+    'https://user:secret@aep.example',
+    'https://',
+  ])('refuse the public URL %j', (url) => {
+    expect(configured({ host: 'localhost', tokens: TOKENS, publicUrls: [url] })).toBe(
+      'invalid-url',
+    );
   });
 
-  it.each(['', '*', 'null', 'console.example', 'https://console.example/page', 'https://a.example, https://b.example', 'https://u:p@a.example', 'file://', 'chrome-extension://', 'https://*.example'])('refuse the origin %j', (origin) => {
+  it.each([
+    '',
+    '*',
+    'null',
+    'console.example',
+    'https://console.example/page',
+    'https://a.example, https://b.example',
+    'https://u:p@a.example',
+    'file://',
+    'chrome-extension://',
+    'https://*.example',
+  ])('refuse the origin %j', (origin) => {
     expect(configured({ host: 'localhost', allowedOrigins: [origin] })).toBe('invalid-origin');
   });
 
-  it('have these defaults', () => {
-  });
+  it('have these defaults', () => {});
 
   it('Access rejects duplicate and invalid tokens', () => {
     const token = 'a-token-0123456789';
@@ -70,13 +132,49 @@ describe('options', () => {
       [[{ name: 'anonymous', token, scopes: ['emit'] }], 'invalid-name'],
       [[{ name: 'a', token, scopes: [] }], 'invalid-scope'],
       [[{ name: 'a', token, scopes: ['admin' as 'emit'] }], 'invalid-scope'],
-      [[{ name: 'a', token, scopes: ['emit'] }, { name: 'a', token: `${token}-`, scopes: ['emit'] }], 'duplicate-name'],
-      [[{ name: 'a', token, scopes: ['emit'] }, { name: 'b', token, scopes: ['emit'] }], 'duplicate-token'],
-      [Array.from({ length: 1001 }, (_, index) => ({ name: `n${index}`, token: `${token}${index}`, scopes: ['emit'] })), 'too-many-tokens'],
+      [
+        [
+          { name: 'a', token, scopes: ['emit'] },
+          { name: 'a', token: `${token}-`, scopes: ['emit'] },
+        ],
+        'duplicate-name',
+      ],
+      [
+        [
+          { name: 'a', token, scopes: ['emit'] },
+          { name: 'b', token, scopes: ['emit'] },
+        ],
+        'duplicate-token',
+      ],
+      [
+        Array.from({ length: 1001 }, (_, index) => ({
+          name: `n${index}`,
+          token: `${token}${index}`,
+          scopes: ['emit'],
+        })),
+        'too-many-tokens',
+      ],
     ] as [AccessOptions['tokens'], string][];
-    for (const [tokens, code] of cases) expect(configured({ host: 'localhost', tokens: tokens! })).toBe(code);
-    expect(configured({ host: 'localhost', tokens: [{ name: 'a', token: 'x'.repeat(16), scopes: ['emit'] }] })).toBe('fine');
-    expect(configured({ host: 'localhost', tokens: [{ name: 'a', token: 'x'.repeat(15), scopes: ['emit'] }] })).toBe('invalid-token');
-    expect(configured({ host: 'localhost', tokens: [{ name: 'a', token: 'x'.repeat(1024), scopes: ['emit'] }] })).toBe('fine');
+    for (const [tokens, code] of cases) {
+      expect(configured({ host: 'localhost', tokens: tokens! })).toBe(code);
+    }
+    expect(
+      configured({
+        host: 'localhost',
+        tokens: [{ name: 'a', token: 'x'.repeat(16), scopes: ['emit'] }],
+      }),
+    ).toBe('fine');
+    expect(
+      configured({
+        host: 'localhost',
+        tokens: [{ name: 'a', token: 'x'.repeat(15), scopes: ['emit'] }],
+      }),
+    ).toBe('invalid-token');
+    expect(
+      configured({
+        host: 'localhost',
+        tokens: [{ name: 'a', token: 'x'.repeat(1024), scopes: ['emit'] }],
+      }),
+    ).toBe('fine');
   });
 });

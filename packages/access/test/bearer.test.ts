@@ -1,13 +1,18 @@
 import { describe, expect, it } from 'vitest';
+
 import { access, ALL, request, TOKENS, verdict } from './request.js';
 
 const endpoint = access({ tokens: TOKENS });
-const answer = (authorization: string) => verdict(() => endpoint.admit(request({ headers: { authorization } }), 'control'));
+const answer = (authorization: string) =>
+  verdict(() => endpoint.admit(request({ headers: { authorization } }), 'control'));
 
 describe('the Authorization header', () => {
-  it.each([`Bearer ${ALL}`, `bearer ${ALL}`, `BEARER ${ALL}`, `Bearer   ${ALL}`])('%j is a bearer token [B-173]', (header) => {
-    expect(answer(header)).toBe('passes');
-  });
+  it.each([`Bearer ${ALL}`, `bearer ${ALL}`, `BEARER ${ALL}`, `Bearer   ${ALL}`])(
+    '%j is a bearer token [B-173]',
+    (header) => {
+      expect(answer(header)).toBe('passes');
+    },
+  );
 
   it.each([
     '',

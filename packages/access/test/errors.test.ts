@@ -1,5 +1,11 @@
 import { expect, expectTypeOf, it } from 'vitest';
-import { AccessConfigError, AccessError, type AccessConfigErrorCode, type AccessErrorCode } from '../src/index.js';
+
+import {
+  AccessConfigError,
+  type AccessConfigErrorCode,
+  AccessError,
+  type AccessErrorCode,
+} from '../src/index.js';
 
 it('AccessError has these codes and statuses', () => {
   const statuses: Record<AccessErrorCode, number> = {
@@ -13,21 +19,44 @@ it('AccessError has these codes and statuses', () => {
   };
   for (const [code, status] of Object.entries(statuses)) {
     const error = new AccessError(code as AccessErrorCode, 'why');
-    expect([error.name, error.code, error.status, error.wwwAuthenticate]).toEqual(['AccessError', code, status, status === 401 ? 'Bearer' : undefined]);
+    expect([error.name, error.code, error.status, error.wwwAuthenticate]).toEqual([
+      'AccessError',
+      code,
+      status,
+      status === 401 ? 'Bearer' : undefined,
+    ]);
   }
 });
 
 it('instanceof recognises an AccessError of another copy of the package', () => {
-  expect(Object.assign(new Error('why'), { name: 'AccessError', status: 403 })).toBeInstanceOf(AccessError);
+  expect(Object.assign(new Error('why'), { name: 'AccessError', status: 403 })).toBeInstanceOf(
+    AccessError,
+  );
   expect(Object.assign(new Error('why'), { name: 'AccessError' })).not.toBeInstanceOf(AccessError);
   expect({ name: 'AccessError', status: 403 }).not.toBeInstanceOf(AccessError);
 });
 
 it('AccessConfigError has these codes', () => {
   expectTypeOf<AccessConfigErrorCode>().toEqualTypeOf<
-    | 'invalid-host' | 'token-required' | 'tls-required' | 'invalid-url' | 'invalid-origin' | 'invalid-name' | 'invalid-token'
-    | 'invalid-scope' | 'invalid-limit' | 'duplicate-name' | 'duplicate-token' | 'too-many-tokens' | 'invalid-line'
+    | 'invalid-host'
+    | 'token-required'
+    | 'tls-required'
+    | 'invalid-url'
+    | 'invalid-origin'
+    | 'invalid-name'
+    | 'invalid-token'
+    | 'invalid-scope'
+    | 'invalid-limit'
+    | 'duplicate-name'
+    | 'duplicate-token'
+    | 'too-many-tokens'
+    | 'invalid-line'
   >();
   const error = new AccessConfigError('invalid-line', 'line 3: what', 3);
-  expect([error.name, error.code, error.line, new AccessConfigError('invalid-host', 'x').line]).toEqual(['AccessConfigError', 'invalid-line', 3, undefined]);
+  expect([
+    error.name,
+    error.code,
+    error.line,
+    new AccessConfigError('invalid-host', 'x').line,
+  ]).toEqual(['AccessConfigError', 'invalid-line', 3, undefined]);
 });

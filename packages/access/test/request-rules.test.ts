@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+
 import { access, ALL, request, TOKENS, verdict } from './request.js';
 
 const NO_HOST = 'host-not-allowed 421';
@@ -89,29 +90,50 @@ const PAIRS: readonly (readonly [string | null, string | undefined, string])[] =
 ];
 
 function info(host: string | null, origin: string | undefined, encrypted = false) {
-  return request({ host, encrypted, headers: { authorization: `Bearer ${ALL}`, ...(origin === undefined ? {} : { origin }) } });
+  return request({
+    host,
+    encrypted,
+    headers: { authorization: `Bearer ${ALL}`, ...(origin === undefined ? {} : { origin }) },
+  });
 }
 
 describe('Host and Origin', () => {
-  it.each(PAIRS)('Access with Host %j and Origin %j on a loopback address: %s', (host, origin, expected) => {
-    for (const endpoint of [access(), access({ tokens: TOKENS })]) {
-      expect(verdict(() => endpoint.admit(info(host, origin), 'observe'))).toBe(expected);
-      expect(verdict(() => endpoint.checkOrigin(info(host, origin)))).toBe(expected);
-      expect(verdict(() => endpoint.checkDiscovery(info(host, origin)))).toBe(expected);
-    }
-  });
+  it.each(PAIRS)(
+    'Access with Host %j and Origin %j on a loopback address: %s',
+    (host, origin, expected) => {
+      for (const endpoint of [access(), access({ tokens: TOKENS })]) {
+        expect(verdict(() => endpoint.admit(info(host, origin), 'observe'))).toBe(expected);
+        expect(verdict(() => endpoint.checkOrigin(info(host, origin)))).toBe(expected);
+        expect(verdict(() => endpoint.checkDiscovery(info(host, origin)))).toBe(expected);
+      }
+    },
+  );
 
   it('Access checks Host and Origin before the token', () => {
     const endpoint = access({ tokens: TOKENS });
-    expect(verdict(() => endpoint.admit(request({ host: 'evil.example' }), 'observe'))).toBe(NO_HOST);
-    expect(verdict(() => endpoint.admit(request({ headers: { origin: 'null' } }), 'observe'))).toBe(NO_ORIGIN);
+    expect(verdict(() => endpoint.admit(request({ host: 'evil.example' }), 'observe'))).toBe(
+      NO_HOST,
+    );
+    expect(verdict(() => endpoint.admit(request({ headers: { origin: 'null' } }), 'observe'))).toBe(
+      NO_ORIGIN,
+    );
   });
 
   it('Access accepts the address of the server, but not similar ones', () => {
     const endpoint = access({ host: '192.168.1.5', port: 4000, tokens: TOKENS, tls: true });
-    expect(verdict(() => endpoint.checkOrigin(info('192.168.1.5:4000', 'https://192.168.1.5:4000', true)))).toBe('passes');
-    expect(verdict(() => endpoint.checkOrigin(info('192.168.1.5:4000', 'http://192.168.1.5:4000', true)))).toBe(NO_ORIGIN);
-    expect(verdict(() => endpoint.checkOrigin(info('192.168.1.6:4000', undefined, true)))).toBe(NO_HOST);
+    expect(
+      verdict(() =>
+        endpoint.checkOrigin(info('192.168.1.5:4000', 'https://192.168.1.5:4000', true)),
+      ),
+    ).toBe('passes');
+    expect(
+      verdict(() =>
+        endpoint.checkOrigin(info('192.168.1.5:4000', 'http://192.168.1.5:4000', true)),
+      ),
+    ).toBe(NO_ORIGIN);
+    expect(verdict(() => endpoint.checkOrigin(info('192.168.1.6:4000', undefined, true)))).toBe(
+      NO_HOST,
+    );
     const named = access({ host: 'Box.lan', tokens: TOKENS, tls: true });
     expect(verdict(() => named.checkOrigin(info('box.lan:4000', undefined, true)))).toBe('passes');
     expect(verdict(() => named.checkOrigin(info('xbox.lan:4000', undefined, true)))).toBe(NO_HOST);
@@ -119,17 +141,35 @@ describe('Host and Origin', () => {
     expect(verdict(() => kelvin.checkOrigin(info('\u212A.lan', undefined, true)))).toBe(NO_HOST);
   });
 
-  it.each(['0.0.0.0', '::'])('a server on %s accepts all IP addresses as Host, but only configured names', (host) => {
-    const endpoint = access({ host, tokens: TOKENS, tlsTerminatedByProxy: true, publicUrls: ['https://aep.example'] });
-    expect(verdict(() => endpoint.checkOrigin(info('192.168.1.5:4000', 'http://192.168.1.5:4000')))).toBe('passes');
-    expect(verdict(() => endpoint.checkOrigin(info('[fd00::5]:4000', undefined)))).toBe('passes');
-    expect(verdict(() => endpoint.checkOrigin(info('evil.example:4000', 'http://evil.example:4000')))).toBe(NO_HOST);
-    expect(verdict(() => endpoint.checkOrigin(info('aep.example', 'https://aep.example')))).toBe('passes');
-  });
+  it.each(['0.0.0.0', '::'])(
+    'a server on %s accepts all IP addresses as Host, but only configured names',
+    (host) => {
+      const endpoint = access({
+        host,
+        tokens: TOKENS,
+        tlsTerminatedByProxy: true,
+        publicUrls: ['https://aep.example'],
+      });
+      expect(
+        verdict(() => endpoint.checkOrigin(info('192.168.1.5:4000', 'http://192.168.1.5:4000'))),
+      ).toBe('passes');
+      expect(verdict(() => endpoint.checkOrigin(info('[fd00::5]:4000', undefined)))).toBe('passes');
+      expect(
+        verdict(() => endpoint.checkOrigin(info('evil.example:4000', 'http://evil.example:4000'))),
+      ).toBe(NO_HOST);
+      expect(verdict(() => endpoint.checkOrigin(info('aep.example', 'https://aep.example')))).toBe(
+        'passes',
+      );
+    },
+  );
 });
 
 describe('a public URL', () => {
-  const endpoint = access({ tokens: TOKENS, tlsTerminatedByProxy: true, publicUrls: ['https://AEP.example:8443/base'] });
+  const endpoint = access({
+    tokens: TOKENS,
+    tlsTerminatedByProxy: true,
+    publicUrls: ['https://AEP.example:8443/base'],
+  });
 
   it('allows its host with any port, because some proxies remove the port', () => {
     for (const host of ['aep.example', 'aep.example:8443', 'AEP.example:80']) {
@@ -140,19 +180,34 @@ describe('a public URL', () => {
 
   it('allows pages of its origin, whatever Host the proxy sends', () => {
     for (const host of ['aep.example', '127.0.0.1:4000']) {
-      expect(verdict(() => endpoint.checkOrigin(info(host, 'https://aep.example:8443')))).toBe('passes');
-      expect(verdict(() => endpoint.checkOrigin(info(host, 'https://aep.example')))).toBe(NO_ORIGIN);
-      expect(verdict(() => endpoint.checkOrigin(info(host, 'http://aep.example:8443')))).toBe(NO_ORIGIN);
+      expect(verdict(() => endpoint.checkOrigin(info(host, 'https://aep.example:8443')))).toBe(
+        'passes',
+      );
+      expect(verdict(() => endpoint.checkOrigin(info(host, 'https://aep.example')))).toBe(
+        NO_ORIGIN,
+      );
+      expect(verdict(() => endpoint.checkOrigin(info(host, 'http://aep.example:8443')))).toBe(
+        NO_ORIGIN,
+      );
     }
   });
 
   it('does not allow pages of another port', () => {
-    expect(verdict(() => endpoint.checkOrigin(info('aep.example:9999', 'https://aep.example:9999')))).toBe(NO_ORIGIN);
+    expect(
+      verdict(() => endpoint.checkOrigin(info('aep.example:9999', 'https://aep.example:9999'))),
+    ).toBe(NO_ORIGIN);
   });
 });
 
 describe('allowed origins', () => {
-  const endpoint = access({ allowedOrigins: ['https://console.example/', 'http://localhost:5173', 'chrome-extension://abcdef', 'https://bücher.example'] });
+  const endpoint = access({
+    allowedOrigins: [
+      'https://console.example/',
+      'http://localhost:5173',
+      'chrome-extension://abcdef',
+      'https://bücher.example',
+    ],
+  });
 
   it.each([
     ['https://console.example', 'passes'],
@@ -166,11 +221,15 @@ describe('allowed origins', () => {
     ['https://xn--bcher-kva.example', 'passes'],
   ])('%s: %s', (origin, expected) => {
     expect(verdict(() => endpoint.checkOrigin(info('localhost:4000', origin)))).toBe(expected);
-    expect(endpoint.crossOrigin(info('localhost:4000', origin))).toBe(expected === 'passes' ? origin : undefined);
+    expect(endpoint.crossOrigin(info('localhost:4000', origin))).toBe(
+      expected === 'passes' ? origin : undefined,
+    );
   });
 
   it('do not change which Host is accepted', () => {
-    expect(verdict(() => endpoint.checkOrigin(info('console.example', 'https://console.example')))).toBe(NO_HOST);
+    expect(
+      verdict(() => endpoint.checkOrigin(info('console.example', 'https://console.example'))),
+    ).toBe(NO_HOST);
   });
 
   it('are the only ones that crossOrigin returns', () => {
@@ -181,14 +240,22 @@ describe('allowed origins', () => {
 });
 
 describe('a request without Origin from a page of another site', () => {
-  const from = (site: string, dest: string) => request({ headers: { 'sec-fetch-site': site, 'sec-fetch-dest': dest } });
+  const from = (site: string, dest: string) =>
+    request({ headers: { 'sec-fetch-site': site, 'sec-fetch-dest': dest } });
 
-  it.each(['cross-site', 'same-site'])('is rejected if it is %s, unless it opens a link', (site) => {
-    for (const dest of ['image', 'script', 'iframe', 'empty']) expect(verdict(() => access().checkOrigin(from(site, dest)))).toBe(NO_ORIGIN);
-    expect(verdict(() => access().checkOrigin(from(site, 'document')))).toBe('passes');
-  });
+  it.each(['cross-site', 'same-site'])(
+    'is rejected if it is %s, unless it opens a link',
+    (site) => {
+      for (const dest of ['image', 'script', 'iframe', 'empty']) {
+        expect(verdict(() => access().checkOrigin(from(site, dest)))).toBe(NO_ORIGIN);
+      }
+      expect(verdict(() => access().checkOrigin(from(site, 'document')))).toBe('passes');
+    },
+  );
 
   it('passes if a person typed the address, or if the page is our own', () => {
-    for (const site of ['none', 'same-origin']) expect(verdict(() => access().checkOrigin(from(site, 'empty')))).toBe('passes');
+    for (const site of ['none', 'same-origin']) {
+      expect(verdict(() => access().checkOrigin(from(site, 'empty')))).toBe('passes');
+    }
   });
 });

@@ -1,4 +1,11 @@
-import { Access, AccessError, type AccessErrorCode, type AccessOptions, type RequestInfo, type TokenEntry } from '../src/index.js';
+import {
+  Access,
+  AccessError,
+  type AccessErrorCode,
+  type AccessOptions,
+  type RequestInfo,
+  type TokenEntry,
+} from '../src/index.js';
 
 export const EMIT = 'emit-token-0123456789';
 export const OBSERVE = 'observe-token-0123456789';

@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto';
+
 import { describe, expect, it } from 'vitest';
+
 import { AccessConfigError, parseTokenFile, singleToken, tokenLine } from '../src/index.js';
 
 const hashed = (token: string) => `sha256:${createHash('sha256').update(token).digest('hex')}`;
@@ -17,12 +19,23 @@ describe('a token file', () => {
     expect(parseTokenFile(text)).toEqual([
       { name: 'hooks', token: hashed('emit-token-0123456789'), scopes: ['emit'] },
       { name: 'board', token: hashed('observe-token-0123456789'), scopes: ['emit', 'observe'] },
-      { name: 'owner', token: hashed('all-token-0123456789'), scopes: ['emit', 'observe', 'control'] },
+      {
+        name: 'owner',
+        token: hashed('all-token-0123456789'),
+        scopes: ['emit', 'observe', 'control'],
+      },
     ]);
   });
 
   it('has the limits that tokenLine wrote, whatever characters a session has', () => {
-    const entry = { name: 'ci', token: 'emit-token-0123456789', scopes: ['emit'], only: { agent: ['codex'], session: ['a,b =%\nroot all x', 'ü'] }, expiresAt: 86_400_000, rate: 5 } as const;
+    const entry = {
+      name: 'ci',
+      token: 'emit-token-0123456789',
+      scopes: ['emit'],
+      only: { agent: ['codex'], session: ['a,b =%\nroot all x', 'ü'] },
+      expiresAt: 86_400_000,
+      rate: 5,
+    } as const;
     expect(parseTokenFile(tokenLine(entry))).toEqual([{ ...entry, token: hashed(entry.token) }]);
     expect(tokenLine(entry)).not.toContain(entry.token);
   });
@@ -57,7 +70,11 @@ describe('a token file', () => {
     [`${'n'.repeat(65)} emit secret-token-0123456789`, 'invalid-name', 1],
     ['a emit secret-token-0123456789\n#\na emit secret-token-9876543210', 'duplicate-name', 3],
     ['a emit secret-token-0123456789\nb emit secret-token-0123456789', 'duplicate-token', 2],
-    [`a emit secret-token-0123456789\nb emit ${hashed('secret-token-0123456789')}`, 'duplicate-token', 2],
+    [
+      `a emit secret-token-0123456789\nb emit ${hashed('secret-token-0123456789')}`,
+      'duplicate-token',
+      2,
+    ],
   ])('%j is rejected with %s on line %i, without a secret in the error', (text, code, line) => {
     let caught: unknown;
     try {
@@ -75,12 +92,23 @@ describe('a token file', () => {
 
 describe('a single token', () => {
   it('has all scopes and is stored as a hash', () => {
-    expect(singleToken('all-token-0123456789')).toEqual({ name: 'default', token: hashed('all-token-0123456789'), scopes: ['emit', 'observe', 'control'] });
+    expect(singleToken('all-token-0123456789')).toEqual({
+      name: 'default',
+      token: hashed('all-token-0123456789'),
+      scopes: ['emit', 'observe', 'control'],
+    });
   });
 
   it('is rejected if it is too short or invalid', () => {
-    for (const token of ['', 'x'.repeat(15), 'white space 0123456789', 'tab\tin-token-0123456789']) {
-      expect(() => singleToken(token)).toThrow(expect.objectContaining({ code: 'invalid-token' }) as Error);
+    for (const token of [
+      '',
+      'x'.repeat(15),
+      'white space 0123456789',
+      'tab\tin-token-0123456789',
+    ]) {
+      expect(() => singleToken(token)).toThrow(
+        expect.objectContaining({ code: 'invalid-token' }) as Error,
+      );
     }
     expect(() => singleToken('x'.repeat(16))).not.toThrow();
   });

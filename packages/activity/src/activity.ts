@@ -4,10 +4,11 @@ import { own } from '@aepkit/utils';
 import { type Call, NO_TOKENS, type Request, type Tokens, type Turn, type Usage } from './rows.js';
 
 /**
- * State of one session after the Events read so far. It is plain JSON: store it, and continue from it later.
+ * State of one session after the Events read so far. It is plain JSON: store it, and continue from
+ * it later.
  *
- * Times are in milliseconds since 1970. The size has a limit: the counts are those of the whole session, but the lists contain only what
- * a later Event can still change.
+ * Times are in milliseconds since 1970. The size has a limit: the counts are those of the whole
+ * session, but the lists contain only what a later Event can still change.
  */
 export interface SessionActivity extends Tokens {
   readonly source: string;
@@ -22,7 +23,9 @@ export interface SessionActivity extends Tokens {
   endedAt: number | null;
   /** Working folder. Agents report it from the capture level `redacted` on. */
   folder: string | null;
-  /** Git branch that the agent works on. Transcripts report it from the capture level `redacted` on. */
+  /**
+   * Git branch that the agent works on. Transcripts report it from the capture level `redacted` on.
+   */
   branch: string | null;
   /** Name for people that the agent gave to the session. */
   label: string | null;
@@ -44,7 +47,10 @@ export interface SessionActivity extends Tokens {
   recentTurns: Turn[];
   /** Calls without a reported end, oldest first. */
   openCalls: Call[];
-  /** Latest calls that ended, but whose agent cannot say whether they failed. `number` and `turn` are those of the `Call` row. */
+  /**
+   * Latest calls that ended, but whose agent cannot say whether they failed. `number` and `turn`
+   * are those of the `Call` row.
+   */
   unclearCalls: [callId: string, number: number, turn: number | null][];
   /** Requests without an answer, oldest first. */
   openRequests: Request[];
@@ -52,12 +58,15 @@ export interface SessionActivity extends Tokens {
   recentInputs: RecentInput[];
 }
 
-/** Input of a tool: its digest, the number of the first call with it, how many calls had it, and how long the last one took. */
+/**
+ * Input of a tool: its digest, the number of the first call with it, how many calls had it, and how
+ * long the last one took.
+ */
 export type RecentInput = [digest: string, first: number, times: number, ms: number | null];
 
 /**
- * A row that an Event added or changed. Rows of one kind have numbers from 1. Later Events change the same row object, so store
- * the row before you add the next Event.
+ * A row that an Event added or changed. Rows of one kind have numbers from 1. Later Events change
+ * the same row object, so store the row before you add the next Event.
  */
 export type Change =
   | { readonly kind: 'turn'; readonly row: Readonly<Turn> }
@@ -112,7 +121,10 @@ export interface Step {
 }
 
 /** Returns the member at a path. It accepts any value, because payloads are not checked. */
-export function memberAt(data: JsonValue | undefined, ...path: readonly string[]): JsonValue | undefined {
+export function memberAt(
+  data: JsonValue | undefined,
+  ...path: readonly string[]
+): JsonValue | undefined {
   return path.reduce(own, data);
 }
 
@@ -121,10 +133,15 @@ export function stringAt(data: JsonValue | undefined, ...path: readonly string[]
   const value = memberAt(data, ...path);
   if (typeof value !== 'string' || value === '') return null;
   // A cut must not leave half a character.
-  return value.length > MAX_TEXT_LENGTH ? value.slice(0, MAX_TEXT_LENGTH).replace(/[\uD800-\uDBFF]$/, '') : value;
+  return value.length > MAX_TEXT_LENGTH
+    ? value.slice(0, MAX_TEXT_LENGTH).replace(/[\uD800-\uDBFF]$/, '')
+    : value;
 }
 
-/** Returns the number at a path if it is between 0 and 2^53, or null. Larger numbers could add up to infinity, which JSON cannot store. */
+/**
+ * Returns the number at a path if it is between 0 and 2^53, or null. Larger numbers could add up to
+ * infinity, which JSON cannot store.
+ */
 export function numberAt(data: JsonValue | undefined, ...path: readonly string[]): number | null {
   const value = memberAt(data, ...path);
   return typeof value === 'number' && value >= 0 && value <= Number.MAX_SAFE_INTEGER ? value : null;

@@ -1,30 +1,48 @@
-// An activity is the summary of one session. Rows are its details, such as turns and calls. The protocol calls a turn a "run".
+// An activity is the summary of one session. Rows are its details, such as turns and calls. The
+// protocol calls a turn a "run".
 import { type AepEvent, epochOf, timeMs } from '@aepkit/envelope';
 
-import { type Change, emptyActivity, type SessionActivity, type Step, stringAt } from './activity.js';
+import {
+  type Change,
+  emptyActivity,
+  type SessionActivity,
+  type Step,
+  stringAt,
+} from './activity.js';
 import { endCall, failCall, startCall } from './calls.js';
 import { endRequest, settleRequest, startRequest } from './requests.js';
 import { continueTurn, endOpenTurns, endTurn, startTurn, turnOf } from './turns.js';
 import { addUsage } from './usage.js';
 
 /**
- * Returns whether an Event comes after all that were added, so that {@link addEvent} takes it. It is false for Events of other sessions,
- * and for Events without a position, such as commands.
+ * Returns whether an Event comes after all that were added, so that {@link addEvent} takes it. It
+ * is false for Events of other sessions, and for Events without a position, such as commands.
  */
 export function isNext(activity: SessionActivity, event: AepEvent): boolean {
-  if (event.session !== activity.session || event.source !== activity.source || event.seq === undefined) return false;
+  if (
+    event.session !== activity.session ||
+    event.source !== activity.source ||
+    event.seq === undefined
+  ) {
+    return false;
+  }
   return activity.last === null || compareOrder(orderOf(event), activity.last) > 0;
 }
 
 /**
  * Adds the next Event of a session, and returns the rows that it added or changed.
  *
- * Events have to come in the order of their session (AEP-0001 §7.3). If one is late, start again: {@link activityOf} with all of them.
+ * Events have to come in the order of their session (AEP-0001 §7.3). If one is late, start again:
+ * {@link activityOf} with all of them.
  *
  * @throws RangeError if {@link isNext} is false
  */
 export function addEvent(activity: SessionActivity, event: AepEvent): Change[] {
-  if (!isNext(activity, event)) throw new RangeError('the Event does not come after those that were added. Start again with activityOf');
+  if (!isNext(activity, event)) {
+    throw new RangeError(
+      'the Event does not come after those that were added. Start again with activityOf',
+    );
+  }
   const time = timeMs(event.time);
   activity.last = orderOf(event);
   activity.agent = event.agent;
@@ -33,11 +51,20 @@ export function addEvent(activity: SessionActivity, event: AepEvent): Change[] {
   // One Event can change a row several times. The map returns each row once.
   const changes = new Map<Change['row'], Change>();
   const read = READERS.get(VENDOR.exec(event.type)?.[1] ?? event.type);
-  read?.({ activity, event, data: event.data ?? {}, time, changed: (change) => changes.set(change.row, change) });
+  read?.({
+    activity,
+    event,
+    data: event.data ?? {},
+    time,
+    changed: (change) => changes.set(change.row, change),
+  });
   return [...changes.values()];
 }
 
-/** Returns the activity of a session from all its Events, in any order, and calls back with each row that changes. */
+/**
+ * Returns the activity of a session from all its Events, in any order, and calls back with each row
+ * that changes.
+ */
 export function activityOf(
   source: string,
   session: string,
@@ -45,8 +72,11 @@ export function activityOf(
   onChange: (change: Change) => void = () => undefined,
 ): SessionActivity {
   const activity = emptyActivity(source, session);
-  // The activity is still empty, so this only drops Events of other sessions, and those without a position.
-  const ordered = [...events].filter((event) => isNext(activity, event)).sort((a, b) => compareOrder(orderOf(a), orderOf(b)));
+  // The activity is still empty, so this only drops Events of other sessions, and those without a
+  // position.
+  const ordered = [...events]
+    .filter((event) => isNext(activity, event))
+    .sort((a, b) => compareOrder(orderOf(a), orderOf(b)));
   for (const event of ordered) {
     // The same Event can come twice.
     if (isNext(activity, event)) addEvent(activity, event).forEach(onChange);
@@ -60,18 +90,28 @@ function orderOf(event: AepEvent): Order {
   return [epochOf(event), event.seq ?? 0, event.id];
 }
 
-/** Compares by epoch, `seq` and id. Two Events at one position break the rules, but their ids give every reader the same order. */
+/**
+ * Compares by epoch, `seq` and id. Two Events at one position break the rules, but their ids give
+ * every reader the same order.
+ */
 function compareOrder(a: Order, b: Order): number {
   return a[0] - b[0] || a[1] - b[1] || Number(a[2] > b[2]) - Number(a[2] < b[2]);
 }
 
-/** Vendor types, which have the name of the agent as a prefix. `READERS` has them without the prefix: `x.codex.run.usage` is `run.usage`. */
-const VENDOR = /^x\.[^.]+\.(tool\.unfinished|tool\.status|run\.usage|run\.error|session\.ended|session\.branch)$/;
+/**
+ * Vendor types, which have the name of the agent as a prefix. `READERS` has them without the
+ * prefix: `x.codex.run.usage` is `run.usage`.
+ */
+const VENDOR =
+  /^x\.[^.]+\.(tool\.unfinished|tool\.status|run\.usage|run\.error|session\.ended|session\.branch)$/;
 
 /** Effect of each type of Event. Other types only show that the session is alive. */
 const READERS = new Map<string, (step: Step) => void>([
   ['session.started', startSession],
-  ['session.branch', ({ activity, data }) => (activity.branch = stringAt(data, 'branch') ?? activity.branch)],
+  [
+    'session.branch',
+    ({ activity, data }) => (activity.branch = stringAt(data, 'branch') ?? activity.branch),
+  ],
   ['session.ended', endSession],
   ['run.started', startRun],
   ['run.finished', finishRun],
@@ -99,9 +139,13 @@ function endSession(step: Step): void {
 
 function startRun(step: Step): void {
   resume(step);
-  // Stop waiting for the real ends of calls that are `unfinished`. Keep calls that started after this turn: an import can add a turn from the past.
-  step.activity.openCalls = step.activity.openCalls.filter(({ outcome, startedAt }) => outcome === 'running' || startedAt > step.time);
-  // An agent has one turn at a time. If an earlier turn does continue, its next call opens it again.
+  // Stop waiting for the real ends of calls that are `unfinished`. Keep calls that started after
+  // this turn: an import can add a turn from the past.
+  step.activity.openCalls = step.activity.openCalls.filter(
+    ({ outcome, startedAt }) => outcome === 'running' || startedAt > step.time,
+  );
+  // An agent has one turn at a time. If an earlier turn does continue, its next call opens it
+  // again.
   endOpenTurns(step);
   startTurn(step);
 }
@@ -119,7 +163,8 @@ function useTool(step: Step): void {
 
 function ask(step: Step): void {
   resume(step);
-  // `idle_prompt` only says that Claude Code waits for the next prompt. It comes as a request, but nobody has to answer it.
+  // `idle_prompt` only says that Claude Code waits for the next prompt. It comes as a request, but
+  // nobody has to answer it.
   if (step.event.subject === 'idle_prompt') endOpenTurns(step);
   else startRequest(step);
 }
@@ -132,10 +177,15 @@ function resume({ activity, time }: Step): void {
 function endRun(step: Step, outcome: 'finished' | 'failed' | 'cancelled'): void {
   const turn = endTurn(step, outcome);
   if (turn === undefined) return;
-  for (const request of step.activity.openRequests) if (request.turn === turn.number) settleRequest(step, request, 'dismissed');
+  for (const request of step.activity.openRequests) {
+    if (request.turn === turn.number) settleRequest(step, request, 'dismissed');
+  }
 }
 
-/** A transcript says that a turn has failed. Hooks have reported no end of it, or have assumed that it was cancelled. */
+/**
+ * A transcript says that a turn has failed. Hooks have reported no end of it, or have assumed that
+ * it was cancelled.
+ */
 function correctEnd(step: Step): void {
   const turn = turnOf(step);
   if (turn === undefined || turn.outcome === 'failed') return;

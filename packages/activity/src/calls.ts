@@ -1,5 +1,5 @@
-// Keeps track of the uses of tools.
-// A `Step` has the Event that is being added, and the `activity` that it changes: the state of its session.
+// Keeps track of the uses of tools. A `Step` has the Event that is being added, and the `activity`
+// that it changes: the state of its session.
 import type { JsonValue } from '@aepkit/envelope';
 import { elementsOf } from '@aepkit/utils';
 
@@ -8,14 +8,31 @@ import type { Call } from './rows.js';
 import { FILE_MEMBERS } from './texts.js';
 import { addToTotal, turnOf } from './turns.js';
 
-// These limits keep an activity from growing with its session. The README says what happens beyond each.
+// These limits keep an activity from growing with its session. The README says what happens beyond
+// each.
 const MAX_OPEN_CALLS = 100;
 const MAX_UNCLEAR_CALLS = 100;
 const MAX_RECENT_INPUTS = 40;
 /** Members of an input that tell people what a call does, the best first. */
 const DESCRIPTIVE_MEMBERS = [
-  'command', 'cmd', 'commands', ...FILE_MEMBERS, 'files', 'pattern', 'path', 'dir_path', 'query', 'queries', 'url',
-  'prompt', 'task', 'question', 'questions', 'message', 'description', 'input',
+  'command',
+  'cmd',
+  'commands',
+  ...FILE_MEMBERS,
+  'files',
+  'pattern',
+  'path',
+  'dir_path',
+  'query',
+  'queries',
+  'url',
+  'prompt',
+  'task',
+  'question',
+  'questions',
+  'message',
+  'description',
+  'input',
 ];
 
 /** Handles `tool.requested`. */
@@ -32,7 +49,10 @@ export function startCall(step: Step): void {
 }
 
 /** Handles `tool.completed`, `tool.failed`, `tool.denied`, `x.*.tool.unfinished`. */
-export function endCall(step: Step, outcome: 'completed' | 'failed' | 'denied' | 'unfinished'): void {
+export function endCall(
+  step: Step,
+  outcome: 'completed' | 'failed' | 'denied' | 'unfinished',
+): void {
   const { activity, event, data, time } = step;
   const id = stringAt(data, 'tool', 'call_id');
   const known =
@@ -58,7 +78,8 @@ export function endCall(step: Step, outcome: 'completed' | 'failed' | 'denied' |
   const input = activity.recentInputs.find(([digest]) => digest === call.inputDigest);
   // Element 3 is how long this input took last time. A denied call has not run.
   if (input !== undefined && outcome !== 'denied') input[3] = call.ms;
-  // Hooks of Codex do not always say whether a call failed. Its transcript may do so later: see `failCall`.
+  // Hooks of Codex do not always say whether a call failed. Its transcript may do so later: see
+  // `failCall`.
   if (status === 'unknown' && id !== null) {
     activity.unclearCalls.push([id, call.number, call.turn]);
     if (activity.unclearCalls.length > MAX_UNCLEAR_CALLS) activity.unclearCalls.shift();
@@ -67,7 +88,10 @@ export function endCall(step: Step, outcome: 'completed' | 'failed' | 'denied' |
   if (call.outcome === 'failed') addToTotal(step, call.turn, 'failedCalls', 1);
 }
 
-/** Handles `x.*.tool.status`, with which a transcript reports a failure that the hooks of the agent left out. */
+/**
+ * Handles `x.*.tool.status`, with which a transcript reports a failure that the hooks of the agent
+ * left out.
+ */
 export function failCall(step: Step): void {
   const { activity, data } = step;
   const id = stringAt(data, 'tool', 'call_id');
@@ -84,7 +108,10 @@ function addCall(step: Step, startedAt: number): Call {
   const turn = turnOf(step)?.number ?? null;
   addToTotal(step, turn, 'calls', 1);
   const inputDigest = stringAt(data, 'args_digest');
-  const [, sameInputAs, timesSeen] = inputDigest === null ? [null, null, 1] : noteInput(activity.recentInputs, inputDigest, activity.calls);
+  const [, sameInputAs, timesSeen] =
+    inputDigest === null
+      ? [null, null, 1]
+      : noteInput(activity.recentInputs, inputDigest, activity.calls);
   const input = memberAt(data, 'args') ?? memberAt(data, 'args_redacted');
   const call: Call = {
     // `addToTotal` has already counted this call, so the first call has number 1.
@@ -133,38 +160,61 @@ function describeInput(input: JsonValue | undefined): string | null {
     if (!Array.isArray(value)) continue;
     // `commands`, `files` and `questions` list several things. `command` lists the words of one.
     const separator = name.endsWith('s') ? '; ' : ' ';
-    const parts = elementsOf(value).flatMap((part) => stringAt(part) ?? stringAt(part, 'path') ?? stringAt(part, 'question') ?? []);
+    const parts = elementsOf(value).flatMap(
+      (part) => stringAt(part) ?? stringAt(part, 'path') ?? stringAt(part, 'question') ?? [],
+    );
     if (parts.length > 0) return stringAt(parts.join(separator));
   }
   return null;
 }
 
-/** Claude Code and Codex report the exit code in the first lines of the output, Gemini CLI in the last ones. */
+/**
+ * Claude Code and Codex report the exit code in the first lines of the output, Gemini CLI in the
+ * last ones.
+ */
 const EXIT_CODE = /^(?:Exit code:?|Process exited with code) (\d{1,3})$/gim;
 
 /** Returns the exit code of a command that failed, if the agent states it. */
 function exitCodeOf(result: JsonValue | undefined, error: string | null): number | null {
-  const codesIn = (text: unknown): number[] => (typeof text === 'string' ? Array.from(text.matchAll(EXIT_CODE), ([, code]) => Number(code)) : []);
+  const codesIn = (text: unknown): number[] =>
+    typeof text === 'string'
+      ? Array.from(text.matchAll(EXIT_CODE), ([, code]) => Number(code))
+      : [];
   // `llmContent` is the output of Gemini CLI. `stringAt` would cut off its end.
-  return codesIn(error ?? stringAt(result)).at(0) ?? codesIn(memberAt(result, 'llmContent')).at(-1) ?? null;
+  return (
+    codesIn(error ?? stringAt(result)).at(0) ??
+    codesIn(memberAt(result, 'llmContent')).at(-1) ??
+    null
+  );
 }
 
-/** Returns how many lines a tool has added to files and removed from them. Null unless its input or its result says so. */
+/**
+ * Returns how many lines a tool has added to files and removed from them. Null unless its input or
+ * its result says so.
+ */
 function changedLines(value: JsonValue | undefined): Pick<Call, 'linesAdded' | 'linesRemoved'> {
   const lines = patchIn(value);
   if (lines.length > 0) {
-    const count = (sign: string): number => lines.filter((line) => typeof line === 'string' && line.startsWith(sign)).length;
+    const count = (sign: string): number =>
+      lines.filter((line) => typeof line === 'string' && line.startsWith(sign)).length;
     return { linesAdded: count('+'), linesRemoved: count('-') };
   }
   // Gemini CLI counts the lines itself.
   const counts = memberAt(value, 'returnDisplay', 'diffStat');
-  return { linesAdded: numberAt(counts, 'model_added_lines'), linesRemoved: numberAt(counts, 'model_removed_lines') };
+  return {
+    linesAdded: numberAt(counts, 'model_added_lines'),
+    linesRemoved: numberAt(counts, 'model_removed_lines'),
+  };
 }
 
 /** Codex has a patch in the input of a call, and Claude Code in the result. */
 function patchIn(value: JsonValue | undefined): readonly unknown[] {
   const command = memberAt(value, 'command');
-  if (typeof command === 'string' && command.startsWith('*** Begin Patch')) return command.split('\n');
+  if (typeof command === 'string' && command.startsWith('*** Begin Patch')) {
+    return command.split('\n');
+  }
   const hunks = memberAt(value, 'structuredPatch');
-  return Array.isArray(hunks) ? hunks.flatMap((hunk: JsonValue) => elementsOf(memberAt(hunk, 'lines'))) : [];
+  return Array.isArray(hunks)
+    ? hunks.flatMap((hunk: JsonValue) => elementsOf(memberAt(hunk, 'lines')))
+    : [];
 }

@@ -1,6 +1,13 @@
 export { activityOf, addEvent, isNext } from './add-event.js';
 export { emptyActivity } from './activity.js';
-export { formatCallDuration, formatCost, formatCount, formatDuration, STATE_NAMES, visibleText } from './words.js';
+export {
+  formatCallDuration,
+  formatCost,
+  formatCount,
+  formatDuration,
+  STATE_NAMES,
+  visibleText,
+} from './words.js';
 export { readPermission } from './requests.js';
 export { overviewOf, QUIET_AFTER_MS, statusOf } from './status.js';
 export { textOfEvent } from './texts.js';

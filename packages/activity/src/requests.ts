@@ -1,13 +1,16 @@
-// Keeps track of the questions of an agent to a person.
-// A `Step` has the Event that is being added, and the `activity` that it changes: the state of its session.
-import { elementsOf } from '@aepkit/utils';
+// Keeps track of the questions of an agent to a person. A `Step` has the Event that is being added,
+// and the `activity` that it changes: the state of its session.
 import { timeMs } from '@aepkit/envelope';
+import { elementsOf } from '@aepkit/utils';
 
 import { type Step, stringAt } from './activity.js';
 import type { Request } from './rows.js';
 import { addToTotal, turnOf } from './turns.js';
 
-/** Keeps an activity from growing with its session. If more requests are open, the oldest counts as dismissed. */
+/**
+ * Keeps an activity from growing with its session. If more requests are open, the oldest counts as
+ * dismissed.
+ */
 const MAX_OPEN_REQUESTS = 50;
 
 /** Handles `attention.requested`. */
@@ -36,25 +39,35 @@ export function startRequest(step: Step): void {
   activity.openRequests.push(request);
   step.changed({ kind: 'request', row: request });
   const [oldest] = activity.openRequests;
-  if (activity.openRequests.length > MAX_OPEN_REQUESTS && oldest !== undefined) settleRequest(step, oldest, 'dismissed');
+  if (activity.openRequests.length > MAX_OPEN_REQUESTS && oldest !== undefined) {
+    settleRequest(step, oldest, 'dismissed');
+  }
 }
 
 /**
- * Returns what an agent wants to do, and why, from the prompt of a request for a permission. Adapters write
- * `Permission requested: {tool} — {why}`, and `what` on the lines below. Without such lines, `what` is the part after the dash, or else the tool.
- * Any other prompt is returned as it is.
+ * Returns what an agent wants to do, and why, from the prompt of a request for a permission.
+ * Adapters write `Permission requested: {tool} — {why}`, and `what` on the lines below. Without
+ * such lines, `what` is the part after the dash, or else the tool. Any other prompt is returned as
+ * it is.
  */
-export function readPermission(prompt: string): { readonly what: string; readonly why: string | null } {
+export function readPermission(prompt: string): {
+  readonly what: string;
+  readonly why: string | null;
+} {
   const [first = '', ...lines] = prompt.split('\n');
   const [, tool, details] = /^Permission requested: (.*?)(?: — (.*))?$/.exec(first) ?? [];
   if (tool === undefined) return { what: prompt, why: null };
-  return lines.length === 0 ? { what: details ?? tool, why: null } : { what: lines.join('\n'), why: details ?? null };
+  return lines.length === 0
+    ? { what: details ?? tool, why: null }
+    : { what: lines.join('\n'), why: details ?? null };
 }
 
 /** Handles `attention.answered`, `attention.resolved`, `attention.timeout`. */
 export function endRequest(step: Step): void {
   const { activity, event, data } = step;
-  const request = activity.openRequests.find((open) => open.event === event.subject || open.event === event.cause);
+  const request = activity.openRequests.find(
+    (open) => open.event === event.subject || open.event === event.cause,
+  );
   if (request === undefined) return;
   if (event.type === 'attention.answered') {
     request.answer = stringAt(data, 'answer', 'option') ?? stringAt(data, 'answer', 'text');
@@ -64,12 +77,23 @@ export function endRequest(step: Step): void {
   } else if (event.type === 'attention.timeout') settleRequest(step, request, 'expired');
   else {
     const resolution = stringAt(data, 'resolution');
-    settleRequest(step, request, resolution === 'answered' || resolution === 'auto' ? resolution : 'dismissed');
+    settleRequest(
+      step,
+      request,
+      resolution === 'answered' || resolution === 'auto' ? resolution : 'dismissed',
+    );
   }
 }
 
-/** Closes a request and counts the time that the agent waited. `auto`: it continued without an answer. */
-export function settleRequest(step: Step, request: Request, outcome: 'answered' | 'dismissed' | 'auto' | 'expired'): void {
+/**
+ * Closes a request and counts the time that the agent waited. `auto`: it continued without an
+ * answer.
+ */
+export function settleRequest(
+  step: Step,
+  request: Request,
+  outcome: 'answered' | 'dismissed' | 'auto' | 'expired',
+): void {
   const { activity, time } = step;
   activity.openRequests = activity.openRequests.filter((open) => open !== request);
   request.outcome = outcome;

@@ -1,5 +1,5 @@
-// The rows that a session produces, one kind per table of a history. Times are in milliseconds since 1970.
-// `number` counts the rows of one kind in a session, from 1.
+// The rows that a session produces, one kind per table of a history. Times are in milliseconds
+// since 1970. `number` counts the rows of one kind in a session, from 1.
 
 /** Numbers of tokens. */
 export interface Tokens {
@@ -11,7 +11,12 @@ export interface Tokens {
 }
 
 /** Totals before the agent has reported any tokens. */
-export const NO_TOKENS: Readonly<Tokens> = { inputTokens: 0, outputTokens: 0, cacheReadTokens: 0, cacheWriteTokens: 0 };
+export const NO_TOKENS: Readonly<Tokens> = {
+  inputTokens: 0,
+  outputTokens: 0,
+  cacheReadTokens: 0,
+  cacheWriteTokens: 0,
+};
 
 /** A prompt and all that the agent did until it stopped: a `run` of AEP. */
 export interface Turn extends Tokens {
@@ -57,13 +62,19 @@ export interface Call {
   error: string | null;
   /** Exit code of a command that failed. Null unless the stored output says it. */
   exitCode: number | null;
-  /** Changes to files. Null unless the stored input or result says them. A patch in the input counts even if the call fails. */
+  /**
+   * Changes to files. Null unless the stored input or result says them. A patch in the input counts
+   * even if the call fails.
+   */
   linesAdded: number | null;
   linesRemoved: number | null;
   /** Hashes of input and result. They show equal content even if it is not stored. */
   readonly inputDigest: string | null;
   resultDigest: string | null;
-  /** Number of the first call with the same input, which may be this one. Only the latest 40 different inputs are remembered. Null without a digest. */
+  /**
+   * Number of the first call with the same input, which may be this one. Only the latest 40
+   * different inputs are remembered. Null without a digest.
+   */
   readonly sameInputAs: number | null;
   /** How many calls had this input, from `sameInputAs` to this one. */
   readonly timesSeen: number;
@@ -101,7 +112,10 @@ export interface Request {
 /** Tokens that a turn used with one model. */
 export interface Usage extends Readonly<Tokens> {
   readonly number: number;
-  /** Number in `Turn`. Null outside of turns. Also null if the usage arrives late, when its turn is no longer among the 4 that are remembered. */
+  /**
+   * Number in `Turn`. Null outside of turns. Also null if the usage arrives late, when its turn is
+   * no longer among the 4 that are remembered.
+   */
   readonly turn: number | null;
   /** Run that used the tokens. It names the turn even if `turn` is null. */
   readonly run: string | null;
@@ -109,9 +123,15 @@ export interface Usage extends Readonly<Tokens> {
   readonly model: string | null;
   /** Requests to the model, if the agent counts them. */
   readonly requests: number | null;
-  /** Part of `cacheWriteTokens` that the cache stores for an hour. That costs more than the usual minutes. */
+  /**
+   * Part of `cacheWriteTokens` that the cache stores for an hour. That costs more than the usual
+   * minutes.
+   */
   readonly cacheWrite1hTokens: number;
-  /** Cost as the agent states it, and its currency (ISO 4217). If an Event reports several models, its first row has the whole cost, and the others have 0. */
+  /**
+   * Cost as the agent states it, and its currency (ISO 4217). If an Event reports several models,
+   * its first row has the whole cost, and the others have 0.
+   */
   readonly cost: number | null;
   readonly currency: string | null;
 }

@@ -8,13 +8,17 @@ export interface SessionStatus {
    * - `asks-you`: the agent needs your decision to continue.
    * - `working`: a turn is open, and the session was active within the last 30 minutes.
    * - `failed`: the latest turn failed.
-   * - `quiet`: no activity for 30 minutes. Either the turn is still open, or it has ended and you have seen its result.
+   * - `quiet`: no activity for 30 minutes. Either the turn is still open, or it has ended and you
+   *   have seen its result.
    * - `your-turn`: the agent has finished and waits for a prompt.
    */
   readonly state: 'ended' | 'asks-you' | 'working' | 'failed' | 'quiet' | 'your-turn';
   /** Start of this state, in milliseconds since 1970. */
   readonly since: number;
-  /** Whether the state is a guess, because the agent never reported the end of its work: `quiet` during a turn or call, or `your-turn` after an unfinished turn. */
+  /**
+   * Whether the state is a guess, because the agent never reported the end of its work: `quiet`
+   * during a turn or call, or `your-turn` after an unfinished turn.
+   */
   readonly inferred: boolean;
 }
 
@@ -34,8 +38,14 @@ export function statusOf(activity: SessionActivity, now: number, seenAt = 0): Se
   if (open !== undefined) return { state: 'asks-you', since: open.askedAt, inferred: false };
   const isSilent = now - lastAt >= QUIET_AFTER_MS;
   // A running call outside of any turn is work, too.
-  const work = recentTurns.findLast(({ outcome }) => outcome === 'working') ?? openCalls.findLast((call) => call.turn === null && call.outcome === 'running');
-  if (work !== undefined) return isSilent ? { state: 'quiet', since: lastAt, inferred: true } : { state: 'working', since: work.startedAt, inferred: false };
+  const work =
+    recentTurns.findLast(({ outcome }) => outcome === 'working') ??
+    openCalls.findLast((call) => call.turn === null && call.outcome === 'running');
+  if (work !== undefined) {
+    return isSilent
+      ? { state: 'quiet', since: lastAt, inferred: true }
+      : { state: 'working', since: work.startedAt, inferred: false };
+  }
   const turn = recentTurns.at(-1);
   const since = turn?.endedAt ?? lastAt;
   if (turn?.outcome === 'failed') return { state: 'failed', since, inferred: false };
@@ -44,13 +54,22 @@ export function statusOf(activity: SessionActivity, now: number, seenAt = 0): Se
   return { state: 'your-turn', since, inferred: turn?.outcome === 'unfinished' };
 }
 
-/** Returns the oldest request that has not expired. An agent does not always report that it has stopped waiting. */
+/**
+ * Returns the oldest request that has not expired. An agent does not always report that it has
+ * stopped waiting.
+ */
 function waitingRequest({ openRequests }: SessionActivity, now: number): Request | undefined {
   return openRequests.find(({ expiresAt }) => expiresAt === null || expiresAt > now);
 }
 
-type Identity = Pick<SessionActivity, 'source' | 'session' | 'agent' | 'folder' | 'branch' | 'model' | 'startedAt' | 'lastAt'>;
-type Totals = Pick<SessionActivity, 'turns' | 'calls' | 'failedCalls' | 'toolMs' | 'waitedMs' | keyof Tokens>;
+type Identity = Pick<
+  SessionActivity,
+  'source' | 'session' | 'agent' | 'folder' | 'branch' | 'model' | 'startedAt' | 'lastAt'
+>;
+type Totals = Pick<
+  SessionActivity,
+  'turns' | 'calls' | 'failedCalls' | 'toolMs' | 'waitedMs' | keyof Tokens
+>;
 
 /** A session as a list shows it. Times are in milliseconds since 1970. */
 export interface SessionOverview extends SessionStatus, Readonly<Identity>, Readonly<Totals> {
@@ -59,7 +78,8 @@ export interface SessionOverview extends SessionStatus, Readonly<Identity>, Read
   /** The latest turn. */
   readonly turn: Readonly<Turn> | null;
   /** The call that runs now. `usualMs` is how long the last call with the same input took. */
-  readonly doing: (Pick<Call, 'tool' | 'text' | 'startedAt'> & { readonly usualMs: number | null }) | null;
+  readonly doing:
+    (Pick<Call, 'tool' | 'text' | 'startedAt'> & { readonly usualMs: number | null }) | null;
   /** The oldest request that waits for an answer. */
   readonly asks: Pick<Request, 'tool' | 'text'> | null;
   /** Number of requests without a reported end, including expired ones. */
@@ -71,19 +91,59 @@ const SHORT_ID_LENGTH = 8;
 
 /** Returns what a list of sessions shows. For the parameters see {@link statusOf}. */
 export function overviewOf(activity: SessionActivity, now: number, seenAt = 0): SessionOverview {
-  const { source, session, agent, label, folder, branch, model, startedAt, lastAt, recentTurns, openCalls, openRequests } = activity;
-  const { turns, calls, failedCalls, toolMs, waitedMs, inputTokens, outputTokens, cacheReadTokens, cacheWriteTokens } = activity;
+  const {
+    source,
+    session,
+    agent,
+    label,
+    folder,
+    branch,
+    model,
+    startedAt,
+    lastAt,
+    recentTurns,
+    openCalls,
+    openRequests,
+  } = activity;
+  const {
+    turns,
+    calls,
+    failedCalls,
+    toolMs,
+    waitedMs,
+    inputTokens,
+    outputTokens,
+    cacheReadTokens,
+    cacheWriteTokens,
+  } = activity;
   const running = openCalls.findLast(({ outcome }) => outcome === 'running');
-  const [, , , usualMs = null] = activity.recentInputs.find(([digest]) => digest === running?.inputDigest) ?? [];
+  const [, , , usualMs = null] =
+    activity.recentInputs.find(([digest]) => digest === running?.inputDigest) ?? [];
   const asked = waitingRequest(activity, now);
   return {
     ...{ source, session, agent, folder, branch, model, startedAt, lastAt },
-    name: label ?? folder?.split(/[\\/]/).findLast((part) => part !== '') ?? session.slice(0, SHORT_ID_LENGTH),
+    name:
+      label ??
+      folder?.split(/[\\/]/).findLast((part) => part !== '') ??
+      session.slice(0, SHORT_ID_LENGTH),
     ...statusOf(activity, now, seenAt),
     turn: recentTurns.at(-1) ?? null,
-    doing: running === undefined ? null : { tool: running.tool, text: running.text, startedAt: running.startedAt, usualMs },
+    doing:
+      running === undefined
+        ? null
+        : { tool: running.tool, text: running.text, startedAt: running.startedAt, usualMs },
     asks: asked === undefined ? null : { tool: asked.tool, text: asked.text },
     openRequests: openRequests.length,
-    ...{ turns, calls, failedCalls, toolMs, waitedMs, inputTokens, outputTokens, cacheReadTokens, cacheWriteTokens },
+    ...{
+      turns,
+      calls,
+      failedCalls,
+      toolMs,
+      waitedMs,
+      inputTokens,
+      outputTokens,
+      cacheReadTokens,
+      cacheWriteTokens,
+    },
   };
 }

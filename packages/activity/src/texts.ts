@@ -2,7 +2,10 @@ import type { AepEvent, JsonValue } from '@aepkit/envelope';
 
 import { memberAt } from './activity.js';
 
-/** Origin of a string in an Event. The input of a tool is `path` if the tool works on one file, and otherwise `command`. */
+/**
+ * Origin of a string in an Event. The input of a tool is `path` if the tool works on one file, and
+ * otherwise `command`.
+ */
 export type TextPlace = 'prompt' | 'command' | 'path' | 'output' | 'answer' | 'error' | 'question';
 
 /** A string that people search for. */
@@ -12,11 +15,19 @@ export interface EventText {
   readonly text: string;
 }
 
-/** Maximum length of a string. A longer one loses its middle, because a build log has its errors at the end. */
+/**
+ * Maximum length of a string. A longer one loses its middle, because a build log has its errors at
+ * the end.
+ */
 const MAX_CHARS = 4000;
 
-/** By Event type: the place, and the paths to text in `data`. Only the first path with text counts, since `args` has the same content as `args_redacted`. */
-const MEMBERS: Readonly<Record<string, readonly [place: TextPlace, ...paths: readonly (readonly string[])[]]>> = {
+/**
+ * By Event type: the place, and the paths to text in `data`. Only the first path with text counts,
+ * since `args` has the same content as `args_redacted`.
+ */
+const MEMBERS: Readonly<
+  Record<string, readonly [place: TextPlace, ...paths: readonly (readonly string[])[]]>
+> = {
   'run.started': ['prompt', ['prompt']],
   'run.finished': ['answer', ['summary']],
   'run.failed': ['error', ['error', 'message']],
@@ -28,10 +39,21 @@ const MEMBERS: Readonly<Record<string, readonly [place: TextPlace, ...paths: rea
   'error.raised': ['error', ['error', 'message']],
 };
 
-/** Members of an input that name one file. `path` is not among them, because tools that search use it for a folder. */
-export const FILE_MEMBERS: readonly string[] = ['file_path', 'filePath', 'notebook_path', 'absolute_path'];
+/**
+ * Members of an input that name one file. `path` is not among them, because tools that search use
+ * it for a folder.
+ */
+export const FILE_MEMBERS: readonly string[] = [
+  'file_path',
+  'filePath',
+  'notebook_path',
+  'absolute_path',
+];
 
-/** Returns the text of an Event that people search for. Undefined if it has none, as below the capture level `redacted`. */
+/**
+ * Returns the text of an Event that people search for. Undefined if it has none, as below the
+ * capture level `redacted`.
+ */
 export function textOfEvent({ type, data }: AepEvent): EventText | undefined {
   // Codex and Gemini CLI report a failed turn only in their transcripts, as `x.{agent}.run.error`.
   const coreType = type.endsWith('.run.error') ? 'run.failed' : type;
@@ -42,9 +64,17 @@ export function textOfEvent({ type, data }: AepEvent): EventText | undefined {
     const parts: string[] = [];
     collectStrings(memberAt(data, ...path), parts);
     if (parts.length === 0) continue;
-    const isFile = place === 'command' && FILE_MEMBERS.some((name) => memberAt(data, ...path, name) !== undefined);
-    // macOS writes accents in file names as separate characters. `normalize` joins them, so that a typed name matches.
-    return { place: isFile ? 'path' : place, text: shorten(parts.join(' ')).replace(/[\s\0]+/g, ' ').normalize() };
+    const isFile =
+      place === 'command' &&
+      FILE_MEMBERS.some((name) => memberAt(data, ...path, name) !== undefined);
+    // macOS writes accents in file names as separate characters. `normalize` joins them, so that a
+    // typed name matches.
+    return {
+      place: isFile ? 'path' : place,
+      text: shorten(parts.join(' '))
+        .replace(/[\s\0]+/g, ' ')
+        .normalize(),
+    };
   }
   return undefined;
 }

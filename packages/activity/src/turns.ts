@@ -1,9 +1,12 @@
-// Keeps track of turns.
-// A `Step` has the Event that is being added, and the `activity` that it changes: the state of its session.
+// Keeps track of turns. A `Step` has the Event that is being added, and the `activity` that it
+// changes: the state of its session.
 import { numberAt, type Step, stringAt } from './activity.js';
 import { NO_TOKENS, type Turn } from './rows.js';
 
-/** Number of turns that a late Event can still change. An Event of an older turn counts only in the totals of the session. */
+/**
+ * Number of turns that a late Event can still change. An Event of an older turn counts only in the
+ * totals of the session.
+ */
 const MAX_RECENT_TURNS = 4;
 
 /** A number that both a session and each of its turns add up. */
@@ -11,11 +14,18 @@ type Total = 'calls' | 'failedCalls' | 'toolMs' | 'waitedMs';
 
 /** Returns the turn of an Event: the one of its run, or the latest one if it names no run. */
 export function turnOf({ activity, event }: Step): Turn | undefined {
-  return event.run === undefined ? activity.recentTurns.at(-1) : activity.recentTurns.findLast(({ run }) => run === event.run);
+  return event.run === undefined
+    ? activity.recentTurns.at(-1)
+    : activity.recentTurns.findLast(({ run }) => run === event.run);
 }
 
 /** Adds to a total of the session, and to that of a turn if it is a recent one. */
-export function addToTotal({ activity, changed }: Step, turnNumber: number | null, total: Total, amount: number): void {
+export function addToTotal(
+  { activity, changed }: Step,
+  turnNumber: number | null,
+  total: Total,
+  amount: number,
+): void {
   activity[total] += amount;
   const turn = activity.recentTurns.find(({ number }) => number === turnNumber);
   if (turn === undefined) return;
@@ -33,29 +43,46 @@ export function startTurn(step: Step): void {
   setOutcome(step, turn, 'working');
 }
 
-/** Marks the turn of a call as working. Adds the turn if its start is missing, and reopens it if {@link endOpenTurns} ended it as `unfinished`. */
+/**
+ * Marks the turn of a call as working. Adds the turn if its start is missing, and reopens it if
+ * {@link endOpenTurns} ended it as `unfinished`.
+ */
 export function continueTurn(step: Step): void {
   const turn = turnOf(step);
-  if (turn === undefined && step.event.run !== undefined) setOutcome(step, addTurn(step, step.time), 'working');
+  if (turn === undefined && step.event.run !== undefined) {
+    setOutcome(step, addTurn(step, step.time), 'working');
+  }
   if (turn?.outcome === 'unfinished') setOutcome(step, turn, 'working');
 }
 
-/** Handles `run.finished`, `run.failed`, `run.cancelled`. Returns the turn, unless it had ended before. */
-export function endTurn(step: Step, outcome: 'finished' | 'failed' | 'cancelled'): Turn | undefined {
+/**
+ * Handles `run.finished`, `run.failed`, `run.cancelled`. Returns the turn, unless it had ended
+ * before.
+ */
+export function endTurn(
+  step: Step,
+  outcome: 'finished' | 'failed' | 'cancelled',
+): Turn | undefined {
   const { event, data, time } = step;
   const turn = turnOf(step) ?? addTurn(step, time - (numberAt(data, 'duration_ms') ?? 0));
   if (turn.endEvent !== null) return undefined;
   turn.endEvent = event.id;
   turn.answer = stringAt(data, 'summary');
-  turn.error = outcome === 'failed' ? (stringAt(data, 'error', 'message') ?? stringAt(data, 'reason')) : null;
+  turn.error =
+    outcome === 'failed' ? (stringAt(data, 'error', 'message') ?? stringAt(data, 'reason')) : null;
   setOutcome(step, turn, outcome);
   return turn;
 }
 
-/** Ends open turns as unfinished. Turns that started after the Event stay open, because an import adds the past after the present. */
+/**
+ * Ends open turns as unfinished. Turns that started after the Event stay open, because an import
+ * adds the past after the present.
+ */
 export function endOpenTurns(step: Step): void {
   for (const turn of step.activity.recentTurns) {
-    if (turn.outcome === 'working' && turn.startedAt <= step.time) setOutcome(step, turn, 'unfinished');
+    if (turn.outcome === 'working' && turn.startedAt <= step.time) {
+      setOutcome(step, turn, 'unfinished');
+    }
   }
 }
 
@@ -65,7 +92,9 @@ function setOutcome({ activity, time, changed }: Step, turn: Turn, outcome: Turn
   turn.endedAt = outcome === 'working' ? null : time;
   changed({ kind: 'turn', row: turn });
   if (outcome === 'working') return;
-  for (const call of activity.openCalls.filter((open) => open.turn === turn.number && open.outcome === 'running')) {
+  for (const call of activity.openCalls.filter(
+    (open) => open.turn === turn.number && open.outcome === 'running',
+  )) {
     call.outcome = 'unfinished';
     changed({ kind: 'call', row: call });
   }

@@ -7,17 +7,24 @@ import { turnOf } from './turns.js';
 /** Maximum number of models in one Event. Further ones are ignored. */
 const MAX_MODELS = 100;
 
-/** Handles `run.finished` with usage, and `x.*.run.usage`, which brings tokens from a transcript or a plugin. */
+/**
+ * Handles `run.finished` with usage, and `x.*.run.usage`, which brings tokens from a transcript or
+ * a plugin.
+ */
 export function addUsage(step: Step): void {
   const turn = turnOf(step);
   const { activity, data, time } = step;
   const models = memberAt(data, 'models');
-  const parts = Array.isArray(models) ? models.slice(0, MAX_MODELS).map(modelTokens) : [modelTokens(turnTokens(data))];
+  const parts = Array.isArray(models)
+    ? models.slice(0, MAX_MODELS).map(modelTokens)
+    : [modelTokens(turnTokens(data))];
   const cost = numberAt(data, 'cost', 'total');
   for (const [index, part] of parts.entries()) {
-    // The first row has the cost of all models. The others have 0, so that readers do not add an estimate for them.
+    // The first row has the cost of all models. The others have 0, so that readers do not add an
+    // estimate for them.
     const stated = index > 0 && cost !== null ? 0 : cost;
-    // Most hooks report neither tokens nor cost, and get no row. The tokens of the cache need no check, because `inputTokens` includes them.
+    // Most hooks report neither tokens nor cost, and get no row. The tokens of the cache need no
+    // check, because `inputTokens` includes them.
     if (part.inputTokens + part.outputTokens === 0 && !stated) continue;
     activity.usages += 1;
     const usage: Usage = {
@@ -47,10 +54,18 @@ function addTokens(total: Tokens, part: Tokens): void {
 
 type Part = Pick<Usage, keyof Tokens | 'model' | 'requests' | 'cacheWrite1hTokens'>;
 
-/** Returns the tokens that `run.finished` reports without a model, in the form of an item of `models`. */
+/**
+ * Returns the tokens that `run.finished` reports without a model, in the form of an item of
+ * `models`.
+ */
 function turnTokens(data: JsonValue): JsonValue {
   const count = (name: string): number | null => numberAt(data, `gen_ai.usage.${name}_tokens`);
-  return { input: count('input'), output: count('output'), cache_read: count('cache_read.input'), cache_write: count('cache_creation.input') };
+  return {
+    input: count('input'),
+    output: count('output'),
+    cache_read: count('cache_read.input'),
+    cache_write: count('cache_creation.input'),
+  };
 }
 
 function modelTokens(data: JsonValue): Part {

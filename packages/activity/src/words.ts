@@ -10,12 +10,19 @@ export const STATE_NAMES: Readonly<Record<SessionStatus['state'], string>> = {
   ended: 'Ended',
 };
 
-/** Returns a length of time for people. A longer one is less exact: `6 min 40 s`, `12 min`, `2 h 5 min`, `3 days`. */
+/**
+ * Returns a length of time for people. A longer one is less exact: `6 min 40 s`, `12 min`,
+ * `2 h 5 min`, `3 days`.
+ */
 export function formatDuration(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1000));
   if (seconds < 60) return `${seconds} s`;
   const minutes = Math.floor(seconds / 60);
-  if (minutes < 60) return minutes < 10 && seconds % 60 !== 0 ? `${minutes} min ${seconds % 60} s` : `${minutes} min`;
+  if (minutes < 60) {
+    return minutes < 10 && seconds % 60 !== 0
+      ? `${minutes} min ${seconds % 60} s`
+      : `${minutes} min`;
+  }
   const hours = Math.floor(minutes / 60);
   if (hours < 24) return minutes % 60 === 0 ? `${hours} h` : `${hours} h ${minutes % 60} min`;
   return formatCount(Math.floor(hours / 24), 'day');
@@ -30,7 +37,9 @@ export function formatCallDuration(ms: number): string {
 /** Returns US dollars: `$1.20`, `<$0.01`, or a dash if the price is not known. */
 export function formatCost(usd: number | null | undefined): string {
   if (typeof usd !== 'number') return '–';
-  return usd > 0 && usd < 0.01 ? '<$0.01' : usd.toLocaleString('en', { style: 'currency', currency: 'USD' });
+  return usd > 0 && usd < 0.01
+    ? '<$0.01'
+    : usd.toLocaleString('en', { style: 'currency', currency: 'USD' });
 }
 
 /** Returns a count with its noun: `1 call`, `12 calls`. */
@@ -39,8 +48,15 @@ export function formatCount(count: number, noun: string): string {
   return `${count < 1000 ? count : count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/** Returns a string with codes such as `\u202e` for control and format characters, which could hide what a command does. Line feeds and tabs stay. */
+/**
+ * Returns a string with codes such as `\u202e` for control and format characters, which could hide
+ * what a command does. Line feeds and tabs stay.
+ */
 export function visibleText(text: string): string {
-  // After four accents on one letter, further ones become codes, too: a pile of them would cover the lines above.
-  return text.replace(/(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|\p{M}(?<=\p{M}{5})/gu, (found) => `\\u${(found.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`);
+  // After four accents on one letter, further ones become codes, too: a pile of them would cover
+  // the lines above.
+  return text.replace(
+    /(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|\p{M}(?<=\p{M}{5})/gu,
+    (found) => `\\u${(found.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`,
+  );
 }

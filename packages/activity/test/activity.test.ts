@@ -1,6 +1,19 @@
 import type { AepEvent, JsonObject } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
-import { activityOf, addEvent, type Call, type Change, emptyActivity, overviewOf, readPermission, type Request, type SessionActivity, type Turn, type Usage } from '../src/index.js';
+
+import {
+  activityOf,
+  addEvent,
+  type Call,
+  type Change,
+  emptyActivity,
+  overviewOf,
+  readPermission,
+  type Request,
+  type SessionActivity,
+  type Turn,
+  type Usage,
+} from '../src/index.js';
 import { SOURCE, START, writer } from './events.js';
 
 interface Rows {
@@ -13,12 +26,23 @@ interface Rows {
 
 function read(events: readonly AepEvent[]): Rows {
   const rows = new Map<string, Change>();
-  const activity = activityOf(SOURCE, 's', events, (change) => rows.set(`${change.kind} ${change.row.number}`, structuredClone(change)));
-  const of = <Row>(kind: Change['kind']): Row[] => [...rows.values()].filter((change) => change.kind === kind).map(({ row }) => row as Row);
-  return { activity, turns: of('turn'), calls: of('call'), requests: of('request'), usages: of('usage') };
+  const activity = activityOf(SOURCE, 's', events, (change) =>
+    rows.set(`${change.kind} ${change.row.number}`, structuredClone(change)),
+  );
+  const of = <Row>(kind: Change['kind']): Row[] =>
+    [...rows.values()].filter((change) => change.kind === kind).map(({ row }) => row as Row);
+  return {
+    activity,
+    turns: of('turn'),
+    calls: of('call'),
+    requests: of('request'),
+    usages: of('usage'),
+  };
 }
 
-const tool = (name: string, more = {}): { data: { tool: { name: string } } } => ({ data: { tool: { name }, ...more } });
+const tool = (name: string, more = {}): { data: { tool: { name: string } } } => ({
+  data: { tool: { name }, ...more },
+});
 
 describe('turns', () => {
   it('have the prompt, the answer and the calls between them', () => {
@@ -31,9 +55,25 @@ describe('turns', () => {
       event('run.finished', { run: 'r', data: { summary: 'Added' } }),
     ]);
     expect(turns).toMatchObject([
-      { number: 1, run: 'r', prompt: 'Add a test', answer: 'Added', outcome: 'finished', startedAt: START + 1000, endedAt: START + 4000, calls: 1, toolMs: 700 },
+      {
+        number: 1,
+        run: 'r',
+        prompt: 'Add a test',
+        answer: 'Added',
+        outcome: 'finished',
+        startedAt: START + 1000,
+        endedAt: START + 4000,
+        calls: 1,
+        toolMs: 700,
+      },
     ]);
-    expect(activity).toMatchObject({ folder: '/home/kim/shop', model: 'm-1', turns: 1, calls: 1, failedCalls: 0 });
+    expect(activity).toMatchObject({
+      folder: '/home/kim/shop',
+      model: 'm-1',
+      turns: 1,
+      calls: 1,
+      failedCalls: 0,
+    });
   });
 
   it('stay open while an import adds earlier ones', () => {
@@ -48,32 +88,60 @@ describe('turns', () => {
         event('run.finished', { run: `past-${minute}`, ...at(minute) }),
       ]),
     ]);
-    expect(activity).toMatchObject({ turns: 7, calls: 7, openCalls: [{ tool: 'Bash', outcome: 'running' }, { tool: 'Read', outcome: 'unfinished' }] });
+    expect(activity).toMatchObject({
+      turns: 7,
+      calls: 7,
+      openCalls: [
+        { tool: 'Bash', outcome: 'running' },
+        { tool: 'Read', outcome: 'unfinished' },
+      ],
+    });
     expect(activity.recentTurns.at(-1)).toMatchObject({ run: 'now', outcome: 'working', calls: 1 });
   });
 
   it('end without a report when the next one starts', () => {
     const event = writer();
-    const { turns, calls } = read([event('run.started', { run: 'r1' }), event('tool.requested', { run: 'r1', ...tool('Bash') }), event('run.started', { run: 'r2' })]);
+    const { turns, calls } = read([
+      event('run.started', { run: 'r1' }),
+      event('tool.requested', { run: 'r1', ...tool('Bash') }),
+      event('run.started', { run: 'r2' }),
+    ]);
     expect(turns.map(({ outcome }) => outcome)).toEqual(['unfinished', 'working']);
     expect(calls.map(({ outcome }) => outcome)).toEqual(['unfinished']);
   });
 
   it('continue when a call follows an end that was only assumed', () => {
     const event = writer();
-    const { turns } = read([event('run.started', { run: 'r1' }), event('run.started', { run: 'r2' }), event('tool.requested', { run: 'r1', ...tool('Bash') })]);
+    const { turns } = read([
+      event('run.started', { run: 'r1' }),
+      event('run.started', { run: 'r2' }),
+      event('tool.requested', { run: 'r1', ...tool('Bash') }),
+    ]);
     expect(turns.map(({ outcome }) => outcome)).toEqual(['working', 'working']);
   });
 
   it('exist even if their start is missing', () => {
     const event = writer();
-    const { turns } = read([event('run.failed', { run: 'r', at: 60, data: { reason: 'usage_limit', duration_ms: 5000 } })]);
-    expect(turns).toMatchObject([{ outcome: 'failed', error: 'usage_limit', startedAt: START + 55_000, endedAt: START + 60_000 }]);
+    const { turns } = read([
+      event('run.failed', { run: 'r', at: 60, data: { reason: 'usage_limit', duration_ms: 5000 } }),
+    ]);
+    expect(turns).toMatchObject([
+      {
+        outcome: 'failed',
+        error: 'usage_limit',
+        startedAt: START + 55_000,
+        endedAt: START + 60_000,
+      },
+    ]);
   });
 
   it('have the first of two ends', () => {
     const event = writer();
-    const { turns } = read([event('run.started', { run: 'r' }), event('run.failed', { run: 'r', data: { reason: 'x' } }), event('run.finished', { run: 'r' })]);
+    const { turns } = read([
+      event('run.started', { run: 'r' }),
+      event('run.failed', { run: 'r', data: { reason: 'x' } }),
+      event('run.finished', { run: 'r' }),
+    ]);
     expect(turns).toMatchObject([{ outcome: 'failed', endEvent: 'e1' }]);
   });
 });
@@ -81,7 +149,9 @@ describe('turns', () => {
 describe('calls', () => {
   it('are paired by cause, else by call id', () => {
     const event = writer();
-    const call = (call_id: string, more = {}): { data: JsonObject } => ({ data: { tool: { name: 'Bash', call_id }, ...more } });
+    const call = (call_id: string, more = {}): { data: JsonObject } => ({
+      data: { tool: { name: 'Bash', call_id }, ...more },
+    });
     const { calls } = read([
       event('tool.requested', call('a', { args: { command: 'make' } })),
       event('tool.requested', call('b', { args_redacted: { file_path: '/x' } })),
@@ -99,26 +169,51 @@ describe('calls', () => {
     [{ dir_path: '/shop' }, '/shop'],
     [{ absolute_path: '/shop/a.ts' }, '/shop/a.ts'],
   ])('a call with the input %j has the text %s', (args, text) => {
-    expect(read([writer()('tool.requested', tool('Search', { args }))]).calls).toMatchObject([{ text }]);
+    expect(read([writer()('tool.requested', tool('Search', { args }))]).calls).toMatchObject([
+      { text },
+    ]);
   });
 
   it('count as failed if their status is an error', () => {
     const event = writer();
-    const { activity, calls } = read([event('tool.requested', tool('Bash')), event('tool.completed', { cause: 'e0', ...tool('Bash', { status: 'error' }) })]);
+    const { activity, calls } = read([
+      event('tool.requested', tool('Bash')),
+      event('tool.completed', { cause: 'e0', ...tool('Bash', { status: 'error' }) }),
+    ]);
     expect(calls[0]?.outcome).toBe('failed');
     expect(activity.failedCalls).toBe(1);
   });
 
   it('are counted even if only their end is known', () => {
     const event = writer();
-    const { calls } = read([event('tool.completed', { at: 10, ...tool('Read', { duration_ms: 4000 }) })]);
-    expect(calls).toMatchObject([{ tool: 'Read', startedAt: START + 6000, endedAt: START + 10_000, ms: 4000, outcome: 'completed', startEvent: null }]);
+    const { calls } = read([
+      event('tool.completed', { at: 10, ...tool('Read', { duration_ms: 4000 }) }),
+    ]);
+    expect(calls).toMatchObject([
+      {
+        tool: 'Read',
+        startedAt: START + 6000,
+        endedAt: START + 10_000,
+        ms: 4000,
+        outcome: 'completed',
+        startEvent: null,
+      },
+    ]);
   });
 
   it('name the first recent call with the same input', () => {
     const event = writer();
-    const inputs = ['x', 'y', 'x', 'x'].map((args_digest) => event('tool.requested', tool('Bash', { args_digest })));
-    expect(read(inputs).calls.map(({ sameInputAs, timesSeen }) => [sameInputAs, timesSeen])).toEqual([[1, 1], [2, 1], [1, 2], [1, 3]]);
+    const inputs = ['x', 'y', 'x', 'x'].map((args_digest) =>
+      event('tool.requested', tool('Bash', { args_digest })),
+    );
+    expect(
+      read(inputs).calls.map(({ sameInputAs, timesSeen }) => [sameInputAs, timesSeen]),
+    ).toEqual([
+      [1, 1],
+      [2, 1],
+      [1, 2],
+      [1, 3],
+    ]);
   });
 
   it('get their end even after the turn has ended', () => {
@@ -134,23 +229,41 @@ describe('calls', () => {
 
   it('have no half characters where a long text is cut', () => {
     const event = writer();
-    const { calls } = read([event('tool.requested', tool('Bash', { args: { command: `${'a'.repeat(999)}😀` } }))]);
+    const { calls } = read([
+      event('tool.requested', tool('Bash', { args: { command: `${'a'.repeat(999)}😀` } })),
+    ]);
     expect(calls[0]?.text).toBe('a'.repeat(999));
   });
 });
 
 describe('requests', () => {
-  const ask = { subject: 'Bash', data: { kind: 'permission', prompt: 'rm -r build?', respond_via: ['control'] } };
+  const ask = {
+    subject: 'Bash',
+    data: { kind: 'permission', prompt: 'rm -r build?', respond_via: ['control'] },
+  };
 
   it('say who answered, what, and how long the agent waited', () => {
     const event = writer();
     const { activity, requests } = read([
       event('attention.requested', ask),
-      event('attention.answered', { at: 90, subject: 'e0', data: { answer: { option: 'allow' }, by: 'kim', via: 'control' } }),
+      event('attention.answered', {
+        at: 90,
+        subject: 'e0',
+        data: { answer: { option: 'allow' }, by: 'kim', via: 'control' },
+      }),
       event('attention.resolved', { at: 90, subject: 'e0', data: { resolution: 'answered' } }),
     ]);
     expect(requests).toMatchObject([
-      { kind: 'permission', tool: 'Bash', text: 'rm -r build?', respondVia: 'control', outcome: 'answered', answer: 'allow', answeredBy: 'kim', settledAt: START + 90_000 },
+      {
+        kind: 'permission',
+        tool: 'Bash',
+        text: 'rm -r build?',
+        respondVia: 'control',
+        outcome: 'answered',
+        answer: 'allow',
+        answeredBy: 'kim',
+        settledAt: START + 90_000,
+      },
     ]);
     expect(activity.waitedMs).toBe(90_000);
   });
@@ -162,12 +275,18 @@ describe('requests', () => {
     ['session.ended', {}, 'dismissed'],
   ])('are settled by %s %j', (type, data, outcome) => {
     const event = writer();
-    expect(read([event('attention.requested', ask), event(type, { subject: 'e0', data })]).requests).toMatchObject([{ outcome }]);
+    expect(
+      read([event('attention.requested', ask), event(type, { subject: 'e0', data })]).requests,
+    ).toMatchObject([{ outcome }]);
   });
 
   it('end with their turn', () => {
     const event = writer();
-    const events = [event('run.started', { run: 'r' }), event('attention.requested', { run: 'r', ...ask }), event('run.finished', { run: 'r' })];
+    const events = [
+      event('run.started', { run: 'r' }),
+      event('attention.requested', { run: 'r', ...ask }),
+      event('run.finished', { run: 'r' }),
+    ];
     expect(read(events).requests).toMatchObject([{ outcome: 'dismissed' }]);
   });
 });
@@ -176,12 +295,16 @@ it('a call fails after its end if only a transcript knows it', () => {
   const event = writer();
   const tool = { name: 'Bash', call_id: 'c' };
   const activity = emptyActivity(SOURCE, 's');
-  const add = (type: string, data?: object): readonly unknown[] => addEvent(activity, event(type, { run: 'r', data: { tool, ...data } }));
+  const add = (type: string, data?: object): readonly unknown[] =>
+    addEvent(activity, event(type, { run: 'r', data: { tool, ...data } }));
   add('run.started');
   add('tool.completed', { status: 'unknown' });
   expect(activity).toMatchObject({ calls: 1, failedCalls: 0 });
   add('run.finished');
-  expect(add('x.codex.tool.status', { status: 'error' })).toMatchObject([{ kind: 'failure', row: { number: 1 } }, { kind: 'turn', row: { failedCalls: 1 } }]);
+  expect(add('x.codex.tool.status', { status: 'error' })).toMatchObject([
+    { kind: 'failure', row: { number: 1 } },
+    { kind: 'turn', row: { failedCalls: 1 } },
+  ]);
   expect(add('x.codex.tool.status', { status: 'error' })).toEqual([]);
   expect(activity).toMatchObject({ calls: 1, failedCalls: 1 });
 });
@@ -190,20 +313,49 @@ describe('usage', () => {
   it('is what the end of a turn and later reports state together', () => {
     const event = writer();
     const models = [
-      { model: 'big', requests: 2, input: 1000, output: 20, cache_read: 900, cache_write: 50, cache_write_1h: 40 },
+      {
+        model: 'big',
+        requests: 2,
+        input: 1000,
+        output: 20,
+        cache_read: 900,
+        cache_write: 50,
+        cache_write_1h: 40,
+      },
       { model: 'small', requests: 1, input: 10, output: 1 },
     ];
     const { activity, turns, usages } = read([
       event('run.started', { run: 'r' }),
-      event('run.finished', { run: 'r', data: { 'gen_ai.usage.input_tokens': 5, 'gen_ai.usage.output_tokens': 3 } }),
-      event('x.claude-code.run.usage', { run: 'r', cause: 'e1', data: { models, cost: { currency: 'USD', total: 0.25 } } }),
+      event('run.finished', {
+        run: 'r',
+        data: { 'gen_ai.usage.input_tokens': 5, 'gen_ai.usage.output_tokens': 3 },
+      }),
+      event('x.claude-code.run.usage', {
+        run: 'r',
+        cause: 'e1',
+        data: { models, cost: { currency: 'USD', total: 0.25 } },
+      }),
     ]);
     expect(usages).toMatchObject([
       { turn: 1, model: null, inputTokens: 5, outputTokens: 3, cost: null },
-      { turn: 1, model: 'big', requests: 2, inputTokens: 1000, cacheReadTokens: 900, cacheWrite1hTokens: 40, cost: 0.25, currency: 'USD' },
+      {
+        turn: 1,
+        model: 'big',
+        requests: 2,
+        inputTokens: 1000,
+        cacheReadTokens: 900,
+        cacheWrite1hTokens: 40,
+        cost: 0.25,
+        currency: 'USD',
+      },
       { turn: 1, model: 'small', inputTokens: 10, cost: 0, currency: 'USD' },
     ]);
-    const total = { inputTokens: 1015, outputTokens: 24, cacheReadTokens: 900, cacheWriteTokens: 50 };
+    const total = {
+      inputTokens: 1015,
+      outputTokens: 24,
+      cacheReadTokens: 900,
+      cacheWriteTokens: 50,
+    };
     expect(turns[0]).toMatchObject(total);
     expect(activity).toMatchObject(total);
   });
@@ -219,30 +371,61 @@ it('rejects an Event that comes before one that was added', () => {
 });
 
 it.each([
-  ['Permission requested: Bash — Clear old output\nrm -r build &&\nmake', 'rm -r build &&\nmake', 'Clear old output'],
+  [
+    'Permission requested: Bash — Clear old output\nrm -r build &&\nmake',
+    'rm -r build &&\nmake',
+    'Clear old output',
+  ],
   ['Permission requested: Bash\nls — (quietly)', 'ls — (quietly)', null],
   ['Permission requested: Bash — ls (Look)', 'ls (Look)', null],
   ['Permission requested: Bash', 'Bash', null],
   ['Which region?\nAll of them?', 'Which region?\nAll of them?', null],
-])('readPermission separates what the agent wants to do from the reason: %j', (prompt, what, why) => {
-  expect(readPermission(prompt)).toEqual({ what, why });
-});
+])(
+  'readPermission separates what the agent wants to do from the reason: %j',
+  (prompt, what, why) => {
+    expect(readPermission(prompt)).toEqual({ what, why });
+  },
+);
 
 it('calls have the exit code and the changed lines that the agents report', () => {
   const event = writer();
   const { calls } = read([
     event('tool.failed', tool('Bash', { error: { message: 'Exit code 2\noops' } })),
-    event('tool.completed', tool('Bash', { status: 'error', result: { llmContent: 'Output: oops\nExit Code: 1\n' } })),
-    event('tool.completed', tool('Edit', { result: { structuredPatch: [{ lines: [' a', '-b', '+c', '+d'] }, null] } })),
-    event('tool.completed', tool('replace', { result: { returnDisplay: { diffStat: { model_added_lines: 4, model_removed_lines: 0 } } } })),
-    event('tool.requested', tool('apply_patch', { args: { command: '*** Begin Patch\n@@\n-a\n*** End Patch' } })),
+    event(
+      'tool.completed',
+      tool('Bash', { status: 'error', result: { llmContent: 'Output: oops\nExit Code: 1\n' } }),
+    ),
+    event(
+      'tool.completed',
+      tool('Edit', { result: { structuredPatch: [{ lines: [' a', '-b', '+c', '+d'] }, null] } }),
+    ),
+    event(
+      'tool.completed',
+      tool('replace', {
+        result: { returnDisplay: { diffStat: { model_added_lines: 4, model_removed_lines: 0 } } },
+      }),
+    ),
+    event(
+      'tool.requested',
+      tool('apply_patch', { args: { command: '*** Begin Patch\n@@\n-a\n*** End Patch' } }),
+    ),
   ]);
-  expect(calls.map(({ exitCode, linesAdded, linesRemoved }) => [exitCode, linesAdded, linesRemoved])).toEqual([[2, null, null], [1, null, null], [null, 2, 1], [null, 4, 0], [null, 0, 1]]);
+  expect(
+    calls.map(({ exitCode, linesAdded, linesRemoved }) => [exitCode, linesAdded, linesRemoved]),
+  ).toEqual([
+    [2, null, null],
+    [1, null, null],
+    [null, 2, 1],
+    [null, 4, 0],
+    [null, 0, 1],
+  ]);
 });
 
 it('a call of Gemini CLI has the exit code at the end of a long output', () => {
   const llmContent = `Output: make\nexit code 7\n${'oops\n'.repeat(500)}Exit Code: 2\nProcess Group PGID: 7`;
-  const { calls } = read([writer()('tool.completed', tool('Bash', { status: 'error', result: { llmContent } }))]);
+  const { calls } = read([
+    writer()('tool.completed', tool('Bash', { status: 'error', result: { llmContent } })),
+  ]);
   expect(calls).toMatchObject([{ exitCode: 2 }]);
 });
 

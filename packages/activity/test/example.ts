@@ -3,7 +3,9 @@ import type { AepEvent } from '@aepkit/envelope';
 
 export function report(source: string, session: string, events: readonly AepEvent[]): void {
   const activity = activityOf(source, session, events, ({ kind, row }) => {
-    if (kind === 'call' && row.outcome === 'failed') console.log(`${row.tool} failed: ${row.text ?? ''}`);
+    if (kind === 'call' && row.outcome === 'failed') {
+      console.log(`${row.tool} failed: ${row.text ?? ''}`);
+    }
   });
   console.log(statusOf(activity, Date.now()).state, activity.turns, activity.calls);
 }

@@ -1,16 +1,35 @@
 import type { AepEvent, JsonObject } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+
 import { activityOf, addEvent, type Change, isNext, type SessionActivity } from '../src/index.js';
 import { SOURCE, writer } from './events.js';
 
 const TYPES = [
-  'session.started', 'session.ended', 'run.started', 'run.finished', 'run.failed', 'run.cancelled', 'x.a.run.usage', 'tool.requested', 'tool.completed',
-  'tool.failed', 'tool.denied', 'x.a.tool.unfinished', 'attention.requested', 'attention.answered', 'attention.resolved', 'attention.timeout', 'progress.status',
+  'session.started',
+  'session.ended',
+  'run.started',
+  'run.finished',
+  'run.failed',
+  'run.cancelled',
+  'x.a.run.usage',
+  'tool.requested',
+  'tool.completed',
+  'tool.failed',
+  'tool.denied',
+  'x.a.tool.unfinished',
+  'attention.requested',
+  'attention.answered',
+  'attention.resolved',
+  'attention.timeout',
+  'progress.status',
 ];
 const data: fc.Arbitrary<JsonObject> = fc.record(
   {
-    tool: fc.record({ name: fc.constantFrom('Bash', 'Read'), call_id: fc.constantFrom('a', 'b', 'c') }),
+    tool: fc.record({
+      name: fc.constantFrom('Bash', 'Read'),
+      call_id: fc.constantFrom('a', 'b', 'c'),
+    }),
     args_digest: fc.constantFrom('x', 'y', 'z'),
     prompt: fc.string(),
     duration_ms: fc.nat(5000),
@@ -21,16 +40,36 @@ const data: fc.Arbitrary<JsonObject> = fc.record(
   { requiredKeys: [] },
 );
 const events = fc
-  .array(fc.record({ type: fc.constantFrom(...TYPES), run: fc.constantFrom('r1', 'r2', 'r3', undefined), cause: fc.nat(30), at: fc.nat(100), data }), { maxLength: 40 })
+  .array(
+    fc.record({
+      type: fc.constantFrom(...TYPES),
+      run: fc.constantFrom('r1', 'r2', 'r3', undefined),
+      cause: fc.nat(30),
+      at: fc.nat(100),
+      data,
+    }),
+    { maxLength: 40 },
+  )
   .map((given) => {
     const event = writer();
-    return given.map(({ type, run, cause, ...more }) => event(type, { ...more, ...(run === undefined ? {} : { run }), cause: `e${cause}`, subject: `e${cause}` }));
+    return given.map(({ type, run, cause, ...more }) =>
+      event(type, {
+        ...more,
+        ...(run === undefined ? {} : { run }),
+        cause: `e${cause}`,
+        subject: `e${cause}`,
+      }),
+    );
   });
 
 /** Works like a store: it adds Events as they arrive, and starts again if one is late. */
-function asTheyArrive(arriving: readonly AepEvent[]): { activity: SessionActivity; rows: Record<string, unknown> } {
+function asTheyArrive(arriving: readonly AepEvent[]): {
+  activity: SessionActivity;
+  rows: Record<string, unknown>;
+} {
   let rows: Record<string, unknown> = {};
-  const write = ({ kind, row }: Change): void => void (rows[`${kind} ${row.number}`] = structuredClone(row));
+  const write = ({ kind, row }: Change): void =>
+    void (rows[`${kind} ${row.number}`] = structuredClone(row));
   let activity = activityOf(SOURCE, 's', []);
   for (const [index, event] of arriving.entries()) {
     if (isNext(activity, event)) addEvent(activity, event).forEach(write);
@@ -47,7 +86,9 @@ function asTheyArrive(arriving: readonly AepEvent[]): { activity: SessionActivit
 it('says the same in whatever order Events arrive', () => {
   fc.assert(
     fc.property(
-      events.chain((ordered) => fc.tuple(fc.constant(ordered), fc.shuffledSubarray(ordered, { minLength: ordered.length }))),
+      events.chain((ordered) =>
+        fc.tuple(fc.constant(ordered), fc.shuffledSubarray(ordered, { minLength: ordered.length })),
+      ),
       ([ordered, shuffled]) => {
         expect(asTheyArrive(shuffled)).toEqual(asTheyArrive(ordered));
       },
@@ -60,14 +101,20 @@ it('counts each call, turn, request and token once', () => {
     fc.property(events, (ordered) => {
       const { activity, rows } = asTheyArrive(ordered);
       const sum = (kind: string, of: (row: Record<string, unknown>) => unknown): number =>
-        Object.entries(rows).reduce((total, [name, row]) => total + (name.startsWith(`${kind} `) ? Number(of(row as Record<string, unknown>)) : 0), 0);
+        Object.entries(rows).reduce(
+          (total, [name, row]) =>
+            total + (name.startsWith(`${kind} `) ? Number(of(row as Record<string, unknown>)) : 0),
+          0,
+        );
       expect(sum('call', () => 1)).toBe(activity.calls);
       expect(sum('call', ({ outcome }) => outcome === 'failed')).toBe(activity.failedCalls);
       expect(sum('call', ({ ms }) => ms)).toBe(activity.toolMs);
       expect(sum('turn', () => 1)).toBe(activity.turns);
       expect(sum('request', () => 1)).toBe(activity.requests);
       expect(sum('usage', ({ inputTokens }) => inputTokens)).toBe(activity.inputTokens);
-      expect(ordered.filter(({ type }) => type === 'tool.requested').length).toBeLessThanOrEqual(activity.calls);
+      expect(ordered.filter(({ type }) => type === 'tool.requested').length).toBeLessThanOrEqual(
+        activity.calls,
+      );
     }),
   );
 });

@@ -4,13 +4,19 @@ import { describe, expect, it } from 'vitest';
 import { textOfEvent } from '../src/index.js';
 import { writer } from './events.js';
 
-const eventOf = (type: string, data: JsonObject | undefined) => writer()(type, data === undefined ? {} : { data });
+const eventOf = (type: string, data: JsonObject | undefined) =>
+  writer()(type, data === undefined ? {} : { data });
 
 describe('textOfEvent', () => {
   it.each([
     ['run.started', { prompt: 'Add a test' }, 'prompt', 'Add a test'],
     ['run.finished', { summary: 'Done' }, 'answer', 'Done'],
-    ['tool.requested', { args_redacted: { file_path: 'a.ts', edits: [{ new: 'x' }], count: 2 } }, 'path', 'a.ts x'],
+    [
+      'tool.requested',
+      { args_redacted: { file_path: 'a.ts', edits: [{ new: 'x' }], count: 2 } },
+      'path',
+      'a.ts x',
+    ],
     ['tool.completed', { result: 'two\n  lines\0here' }, 'output', 'two lines here'],
     ['tool.failed', { error: { message: 'no rule' } }, 'error', 'no rule'],
     ['x.codex.run.error', { error: { message: 'quota exceeded' } }, 'error', 'quota exceeded'],
@@ -19,12 +25,18 @@ describe('textOfEvent', () => {
     expect(textOfEvent(eventOf(type, data))).toEqual({ place, text });
   });
 
-  it.each([['tool.requested', { args_digest: 'd' }], ['tool.requested', { args: {} }], ['toString', { prompt: 'a' }], ['run.started', undefined]] as const)('returns undefined for %s with %j', (type, data) => {
+  it.each([
+    ['tool.requested', { args_digest: 'd' }],
+    ['tool.requested', { args: {} }],
+    ['toString', { prompt: 'a' }],
+    ['run.started', undefined],
+  ] as const)('returns undefined for %s with %j', (type, data) => {
     expect(textOfEvent(eventOf(type, data))).toBeUndefined();
   });
 
   it('keeps the beginning and the end of a long text, and whole characters', () => {
-    const { text = '' } = textOfEvent(eventOf('run.started', { prompt: `first ${'😀'.repeat(9001)}last` })) ?? {};
+    const { text = '' } =
+      textOfEvent(eventOf('run.started', { prompt: `first ${'😀'.repeat(9001)}last` })) ?? {};
     expect(text).toMatch(/^first 😀+…😀+last$/u);
     expect(text.length).toBeLessThan(4002);
   });

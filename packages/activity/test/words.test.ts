@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+
 import { formatCallDuration, formatCost, formatCount, formatDuration } from '../src/index.js';
 
 it.each([
@@ -19,7 +20,12 @@ it('formatCount uses the plural except for one', () => {
 });
 
 it('formatCallDuration shows tenths of a second below ten seconds', () => {
-  expect([400, 9_940, 9_990, 39_000].map(formatCallDuration)).toEqual(['0.4 s', '9.9 s', '10 s', '39 s']);
+  expect([400, 9_940, 9_990, 39_000].map(formatCallDuration)).toEqual([
+    '0.4 s',
+    '9.9 s',
+    '10 s',
+    '39 s',
+  ]);
 });
 
 it('formatCost shows neither a tiny nor an unknown cost as zero', () => {

@@ -1,4 +1,5 @@
-// Bundles the plugin of each adapter that has one into dist/plugins. Agents load a copy of that file, so it must not need other packages.
+// Bundles the plugin of each adapter that has one into dist/plugins. Agents load a copy of that
+// file, so it must not need other packages.
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 

@@ -1,7 +1,8 @@
 import { CodedError } from '@aepkit/utils';
 
 /** Why hooks cannot be installed, checked or removed. The README explains each code. */
-export type HookErrorCode = 'unsupported' | 'invalid-settings' | 'unreadable' | 'unwritable' | 'changed';
+export type HookErrorCode =
+  'unsupported' | 'invalid-settings' | 'unreadable' | 'unwritable' | 'changed';
 
 /** Hooks cannot be installed, checked or removed. The settings file is unchanged. */
 export class HookError extends CodedError<HookErrorCode> {

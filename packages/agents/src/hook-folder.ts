@@ -17,8 +17,9 @@ const PLUGINS = new URL('../dist/plugins/', import.meta.url);
 const MAX_LOOKUP_MS = 5000;
 
 /**
- * Writes the folder that installed hooks run: a launcher, the hook command, the plugins, and a link to this Node. They stay there if aepkit
- * is moved or removed. Agents may run them at the same time, so each is replaced in one step. Throws {@link HookError} `unwritable`.
+ * Writes the folder that installed hooks run: a launcher, the hook command, the plugins, and a link
+ * to this Node. They stay there if aepkit is moved or removed. Agents may run them at the same
+ * time, so each is replaced in one step. Throws {@link HookError} `unwritable`.
  *
  * @param folder a folder of `hookFolder` in `@aepkit/config/folders`
  * @param program file with the whole hook command
@@ -31,28 +32,47 @@ export async function writeHookFolder(folder: string, program: string): Promise<
     if (process.platform !== 'win32') await rejectShared(folder);
     await replaceFile(join(folder, PROGRAM_NAME), await readFile(program), { sync: true });
     if (process.platform !== 'win32') await replaceLink(join(folder, 'node'), nodePath());
-    for (const name of await readdir(PLUGINS).catch(() => [])) await replaceFile(join(folder, name), await readFile(new URL(name, PLUGINS)));
+    for (const name of await readdir(PLUGINS).catch(() => [])) {
+      await replaceFile(join(folder, name), await readFile(new URL(name, PLUGINS)));
+    }
     // Last: the launcher may need the new hook command.
-    await replaceFile(join(folder, 'launch'), await readFile(new URL('../src/launch.sh', import.meta.url)), { sync: true });
+    await replaceFile(
+      join(folder, 'launch'),
+      await readFile(new URL('../src/launch.sh', import.meta.url)),
+      { sync: true },
+    );
   } catch (error) {
-    throw new HookError('unwritable', `cannot write ${folder}, which hooks need: ${(error as Error).message}`);
+    throw new HookError(
+      'unwritable',
+      `cannot write ${folder}, which hooks need: ${(error as Error).message}`,
+    );
   }
 }
 
 /**
- * Rejects if another user could put a folder of their own at this path: agents would run their launcher. The home folder and its parents are
- * not checked: a user who can change them can also change the settings of the agents.
+ * Rejects if another user could put a folder of their own at this path: agents would run their
+ * launcher. The home folder and its parents are not checked: a user who can change them can also
+ * change the settings of the agents.
  */
 async function rejectShared(folder: string): Promise<void> {
   // Root, this user, and the owner of the home folder, who may differ under sudo.
   const owners = [0, process.getuid?.(), (await stat(homedir()).catch(() => undefined))?.uid];
   const homes = [homedir(), await realpath(homedir()).catch(() => homedir())];
-  const containsHome = (path: string): boolean => path === dirname(path) || homes.some((home) => `${home}/`.startsWith(`${path}/`));
+  const containsHome = (path: string): boolean =>
+    path === dirname(path) || homes.some((home) => `${home}/`.startsWith(`${path}/`));
   for (const start of [folder, await realpath(folder)]) {
     for (let path = start; !containsHome(path); path = dirname(path)) {
       const stats = await stat(path);
-      if (!owners.includes(stats.uid)) throw new Error(`other users can change ${path}. Choose a data folder that only you can change`);
-      if (isWritableByOthers(stats)) throw new Error(`other users can change ${path}. Choose another data folder, or run: chmod go-w ${path}`);
+      if (!owners.includes(stats.uid)) {
+        throw new Error(
+          `other users can change ${path}. Choose a data folder that only you can change`,
+        );
+      }
+      if (isWritableByOthers(stats)) {
+        throw new Error(
+          `other users can change ${path}. Choose another data folder, or run: chmod go-w ${path}`,
+        );
+      }
     }
   }
 }
@@ -64,12 +84,20 @@ function isWritableByOthers({ mode, uid, gid }: Stats): boolean {
 }
 
 /**
- * Returns whether a group is that of root, or the primary group of a user with the same name. Systems with the umask 002 give each user such a group.
- * Node cannot look up groups. `id` can, also those of a directory service: it prints `uid=1000(kim) gid=1000(kim) …`.
+ * Returns whether a group is that of root, or the primary group of a user with the same name.
+ * Systems with the umask 002 give each user such a group. Node cannot look up groups. `id` can,
+ * also those of a directory service: it prints `uid=1000(kim) gid=1000(kim) …`.
  */
 function isPrivateGroup(uid: number, gid: number): boolean {
   if (gid === 0) return true;
-  const names = ignoreErrors(() => execFileSync('id', [String(uid)], { encoding: 'utf8', env: { PATH: process.env.PATH }, stdio: 'pipe', timeout: MAX_LOOKUP_MS }));
+  const names = ignoreErrors(() =>
+    execFileSync('id', [String(uid)], {
+      encoding: 'utf8',
+      env: { PATH: process.env.PATH },
+      stdio: 'pipe',
+      timeout: MAX_LOOKUP_MS,
+    }),
+  );
   return new RegExp(String.raw`^uid=${uid}\((.+?)\) gid=${gid}\(\1\)`).test(names ?? '');
 }
 
@@ -80,11 +108,24 @@ async function replaceLink(path: string, target: string): Promise<void> {
   await rename(draft, path);
 }
 
-/** Returns the path of this Node. Prefers a path in `PATH` that leads to it, such as a link, because upgrades keep that path. */
-export function nodePath({ platform, env, execPath }: Pick<NodeJS.Process, 'platform' | 'env' | 'execPath'> = process): string {
+/**
+ * Returns the path of this Node. Prefers a path in `PATH` that leads to it, such as a link, because
+ * upgrades keep that path.
+ */
+export function nodePath({
+  platform,
+  env,
+  execPath,
+}: Pick<NodeJS.Process, 'platform' | 'env' | 'execPath'> = process): string {
   // Relative folders and those in `node_modules` belong to one project, but hooks run in all.
-  const folders = (env.PATH ?? '').split(delimiter).filter((folder) => isAbsolute(folder) && !/[\\/]node_modules[\\/]/.test(folder));
-  return folders.map((folder) => join(folder, platform === 'win32' ? 'node.exe' : 'node')).find((file) => realPath(file) === realPath(execPath)) ?? execPath;
+  const folders = (env.PATH ?? '')
+    .split(delimiter)
+    .filter((folder) => isAbsolute(folder) && !/[\\/]node_modules[\\/]/.test(folder));
+  return (
+    folders
+      .map((folder) => join(folder, platform === 'win32' ? 'node.exe' : 'node'))
+      .find((file) => realPath(file) === realPath(execPath)) ?? execPath
+  );
 }
 
 function realPath(path: string): string {
@@ -103,15 +144,26 @@ export interface LostCalls {
   readonly reason: string;
 }
 
-/** Returns the calls that the collector of a hook folder has lost. Undefined if it has lost none for a week. */
+/**
+ * Returns the calls that the collector of a hook folder has lost. Undefined if it has lost none for
+ * a week.
+ */
 export function lostCalls(folder: string): LostCalls | undefined {
-  const lost = ignoreErrors(() => JSON.parse(readFileSync(join(folder, 'lost.json'), 'utf8')) as LostCalls);
+  const lost = ignoreErrors(
+    () => JSON.parse(readFileSync(join(folder, 'lost.json'), 'utf8')) as LostCalls,
+  );
   return Date.now() - (lost?.time ?? 0) < WEEK_MS ? lost : undefined;
 }
 
 /** Adds to {@link lostCalls}. Never throws. */
 export function countLostCalls(folder: string, count: number, reason: string): void {
-  const lost: LostCalls = { count: count + (lostCalls(folder)?.count ?? 0), time: Date.now(), reason };
+  const lost: LostCalls = {
+    count: count + (lostCalls(folder)?.count ?? 0),
+    time: Date.now(),
+    reason,
+  };
   // A failed write is ignored, because the collector also logs each loss.
-  ignoreErrors(() => writeFileSync(join(folder, 'lost.json'), JSON.stringify(lost), { mode: 0o600 }));
+  ignoreErrors(() =>
+    writeFileSync(join(folder, 'lost.json'), JSON.stringify(lost), { mode: 0o600 }),
+  );
 }

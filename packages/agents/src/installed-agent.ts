@@ -8,7 +8,12 @@ import type { HookSettings } from '@aepkit/emitter/hooks';
 const XDG_FOLDERS = { XDG_CONFIG_HOME: '.config/', XDG_DATA_HOME: '.local/share/' };
 
 /** Returns the folder in which an agent keeps the settings and sessions of this user. */
-export function agentFolder({ file, folder = dirname(file), folderVariable, subfolder = '' }: HookSettings): string {
+export function agentFolder({
+  file,
+  folder = dirname(file),
+  folderVariable,
+  subfolder = '',
+}: HookSettings): string {
   const chosen = folderVariable === undefined ? undefined : process.env[folderVariable];
   return chosen === undefined || chosen === '' ? inHome(folder) : join(chosen, subfolder);
 }
@@ -17,10 +22,14 @@ export function agentFolder({ file, folder = dirname(file), folderVariable, subf
 export function settingsFile(settings: HookSettings, project: string | undefined): string {
   const { file, folder = dirname(file), projectFile = file } = settings;
   // `file` starts with the default folder of the agent, which a variable may have moved.
-  return project === undefined ? join(agentFolder(settings), relative(`/${folder}`, `/${file}`)) : join(project, projectFile);
+  return project === undefined
+    ? join(agentFolder(settings), relative(`/${folder}`, `/${file}`))
+    : join(project, projectFile);
 }
 
-/** Returns the absolute form of a path in the home folder. The XDG variables can move its beginning. */
+/**
+ * Returns the absolute form of a path in the home folder. The XDG variables can move its beginning.
+ */
 export function inHome(path: string): string {
   for (const [variable, start] of Object.entries(XDG_FOLDERS)) {
     const moved = process.env[variable] ?? '';
@@ -29,27 +38,53 @@ export function inHome(path: string): string {
   return join(homedir(), path);
 }
 
-/** Time limit for `--version`, long enough for a busy machine. Without the version, we might install hooks that make the agent ignore all its settings. */
+/**
+ * Time limit for `--version`, long enough for a busy machine. Without the version, we might install
+ * hooks that make the agent ignore all its settings.
+ */
 const MAX_WAIT_MS = 30_000;
 
-/** Returns the version of the installed agent. Undefined if the version cannot be found, or if the agent has no `strictVersions`, so that it does not matter. */
+/**
+ * Returns the version of the installed agent. Undefined if the version cannot be found, or if the
+ * agent has no `strictVersions`, so that it does not matter.
+ */
 export async function agentVersion({ strictVersions }: HookSettings): Promise<string | undefined> {
   if (strictVersions === undefined) return undefined;
   // Installers put agents into ~/.local/bin, which may be in `PATH` only in the shell of the user.
   // `filter` drops an empty `PATH`, because an empty entry would stand for the current folder.
   const path = [process.env.PATH, join(homedir(), '.local', 'bin')].filter(Boolean).join(delimiter);
   // On Windows, npm installs programs as `.cmd` files, which only a shell runs.
-  const options = { env: { ...process.env, PATH: path }, timeout: MAX_WAIT_MS, shell: process.platform === 'win32' };
+  const options = {
+    env: { ...process.env, PATH: path },
+    timeout: MAX_WAIT_MS,
+    shell: process.platform === 'win32',
+  };
   // `execFile` can also throw immediately. The async function turns that into a rejection.
-  const ask = async (): Promise<string> => (await promisify(execFile)(strictVersions.program, ['--version'], options)).stdout;
+  const ask = async (): Promise<string> =>
+    (await promisify(execFile)(strictVersions.program, ['--version'], options)).stdout;
   return /\d+(\.\d+)+/.exec(await ask().catch(() => ''))?.[0];
 }
 
-/** Returns whether an agent reads a settings file with this hook. If the version is unknown, we assume a recent agent, which accepts all hooks. */
-export function acceptsHook({ strictVersions }: HookSettings, event: string, version: string | undefined): boolean {
+/**
+ * Returns whether an agent reads a settings file with this hook. If the version is unknown, we
+ * assume a recent agent, which accepts all hooks.
+ */
+export function acceptsHook(
+  { strictVersions }: HookSettings,
+  event: string,
+  version: string | undefined,
+): boolean {
   // Versions older than `before` ignore the whole file if it has a hook that they do not know.
-  if (strictVersions === undefined || version === undefined || !isOlder(version, strictVersions.before)) return true;
-  return Object.entries(strictVersions.hooks).some(([since, hooks]) => hooks.includes(event) && !isOlder(version, since));
+  if (
+    strictVersions === undefined ||
+    version === undefined ||
+    !isOlder(version, strictVersions.before)
+  ) {
+    return true;
+  }
+  return Object.entries(strictVersions.hooks).some(
+    ([since, hooks]) => hooks.includes(event) && !isOlder(version, since),
+  );
 }
 
 function isOlder(version: string, other: string): boolean {

@@ -8,20 +8,30 @@ import { fileURLToPath } from 'node:url';
 import { type PluginHost, SessionCalls } from '@aepkit/emitter/hooks';
 import { addListener, systemTimers, within } from '@aepkit/utils';
 
-/** Silence after which the hook command may end, in milliseconds. The next call starts a new one. */
+/**
+ * Silence after which the hook command may end, in milliseconds. The next call starts a new one.
+ */
 const IDLE_MS = 60_000;
-/** Maximum size of the calls that wait in the agent's memory, in characters. Further calls are dropped. */
+/**
+ * Maximum size of the calls that wait in the agent's memory, in characters. Further calls are
+ * dropped.
+ */
 const MAX_WAITING_CHARS = 33_554_432;
 /** Longest time that `flush` delays the agent, in milliseconds. */
 const MAX_FLUSH_MS = 1000;
-/** Some agents run on Bun instead of Node. It collects smaller writes until the next tick, and loses them if the agent exits before. */
+/**
+ * Some agents run on Bun instead of Node. It collects smaller writes until the next tick, and loses
+ * them if the agent exits before.
+ */
 const BUN_BUFFER_BYTES = 16_384;
 
 /**
- * Creates the host of a plugin. The host writes calls to a hook command, a separate process that ends only after it has passed all calls on.
- * So the agent waits neither for the collector nor for the disk, and can exit at any time.
+ * Creates the host of a plugin. The host writes calls to a hook command, a separate process that
+ * ends only after it has passed all calls on. So the agent waits neither for the collector nor for
+ * the disk, and can exit at any time.
  *
- * @param url URL of the plugin file. It is in the hook folder, beside the hook command `aep.mjs` and a link to Node
+ * @param url URL of the plugin file. It is in the hook folder, beside the hook command `aep.mjs`
+ *   and a link to Node
  */
 export function createPluginHost(agent: string, url: string): PluginHost {
   const listeners = new Set<(line: string) => Promise<void>>();
@@ -40,25 +50,39 @@ export function createPluginHost(agent: string, url: string): PluginHost {
   });
 
   // Fill the buffer of Bun, so that it writes the last calls.
-  if ('bun' in process.versions) process.once('exit', () => input?.writable === true && input.write(' '.repeat(BUN_BUFFER_BYTES)));
+  if ('bun' in process.versions) {
+    process.once(
+      'exit',
+      () => input?.writable === true && input.write(' '.repeat(BUN_BUFFER_BYTES)),
+    );
+  }
 
   return {
     now: Date.now,
     guard,
     session: (id) => new SessionCalls(id, ({ payload }) => void send(payload)),
-    onReply: (listener) => addListener(listeners, guard((line: string) => listener(JSON.parse(line) as never))),
+    onReply: (listener) =>
+      addListener(
+        listeners,
+        guard((line: string) => listener(JSON.parse(line) as never)),
+      ),
     flush: () => within(systemTimers, MAX_FLUSH_MS, written).then(ignore),
   };
 }
 
-function startHookCommand(agent: string, url: string, listeners: Iterable<(line: string) => Promise<void>>): Writable {
+function startHookCommand(
+  agent: string,
+  url: string,
+  listeners: Iterable<(line: string) => Promise<void>>,
+): Writable {
   const pathOf = (name: string): string => fileURLToPath(new URL(name, url));
   // Not `process.execPath`: that is the agent itself, if it is one compiled file.
   const node = existsSync(pathOf('node')) ? pathOf('node') : 'node';
   const child = spawn(node, [pathOf('aep.mjs'), 'hook', agent, '--lines'], {
     // Windows would look for `node` in the project first.
     cwd: pathOf('.'),
-    // The data folder contains the hook folder. `slice` drops the final slash. The agent's options for Node are not meant for this process.
+    // The data folder contains the hook folder. `slice` drops the final slash. The agent's options
+    // for Node are not meant for this process.
     env: { ...process.env, AEP_DATA: pathOf('..').slice(0, -1), NODE_OPTIONS: '' },
     stdio: ['pipe', 'pipe', 'ignore'],
     // Ctrl-C in the agent's terminal must not end the hook command.
@@ -68,15 +92,21 @@ function startHookCommand(agent: string, url: string, listeners: Iterable<(line:
   child.on('error', ignore).on('close', () => child.stdin.destroy());
   child.unref();
   // The pipes of Bun cannot be unreferenced.
-  for (const pipe of [child.stdin, child.stdout]) (pipe.on('error', ignore) as Partial<Socket>).unref?.();
-  createInterface({ input: child.stdout }).on('error', ignore).on('line', (line) => {
-    for (const listener of listeners) void listener(line);
-  });
+  for (const pipe of [child.stdin, child.stdout]) {
+    (pipe.on('error', ignore) as Partial<Socket>).unref?.();
+  }
+  createInterface({ input: child.stdout })
+    .on('error', ignore)
+    .on('line', (line) => {
+      for (const listener of listeners) void listener(line);
+    });
   return child.stdin;
 }
 
 /** Returns a handler that never throws or rejects. */
-function guard<Args extends unknown[]>(handler: (...args: Args) => unknown): (...args: Args) => Promise<void> {
+function guard<Args extends unknown[]>(
+  handler: (...args: Args) => unknown,
+): (...args: Args) => Promise<void> {
   return async (...args) => {
     try {
       await handler(...args);

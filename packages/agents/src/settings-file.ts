@@ -1,7 +1,18 @@
-// Reads and replaces settings files, and records how to restore them. Error messages have no subject: callers start them with the path of the file.
+// Reads and replaces settings files, and records how to restore them. Error messages have no
+// subject: callers start them with the path of the file.
 import { createHash } from 'node:crypto';
 import { constants, readFileSync } from 'node:fs';
-import { access, chown, readdir, readFile, readlink, realpath, rm, rmdir, stat } from 'node:fs/promises';
+import {
+  access,
+  chown,
+  readdir,
+  readFile,
+  readlink,
+  realpath,
+  rm,
+  rmdir,
+  stat,
+} from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 
 import { stateFolder } from '@aepkit/config/folders';
@@ -14,12 +25,17 @@ import { HookError } from './errors.js';
 /** Maximum size of a settings file in bytes. */
 const MAX_SETTINGS_BYTES = 1_048_576;
 
-/** Returns the text of a settings file, or undefined if there is none. Throws {@link HookError} `unreadable`. */
+/**
+ * Returns the text of a settings file, or undefined if there is none. Throws {@link HookError}
+ * `unreadable`.
+ */
 export async function readSettings(path: string): Promise<string | undefined> {
   try {
     const stats = await stat(path);
     if (!stats.isFile()) throw new Error('it is not a file');
-    if (stats.size > MAX_SETTINGS_BYTES) throw new Error(`it is larger than ${MAX_SETTINGS_BYTES} bytes`);
+    if (stats.size > MAX_SETTINGS_BYTES) {
+      throw new Error(`it is larger than ${MAX_SETTINGS_BYTES} bytes`);
+    }
     // The text is written back later, so no byte may get lost. `ignoreBOM` keeps a byte order mark.
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(await readFile(path));
   } catch (error) {
@@ -39,13 +55,20 @@ export interface SettingsChange {
 }
 
 /**
- * Replaces or removes a settings file. Follows symbolic links, and keeps the owner of the file. Returns the outermost folder that it had to create.
+ * Replaces or removes a settings file. Follows symbolic links, and keeps the owner of the file.
+ * Returns the outermost folder that it had to create.
  *
- * Throws {@link HookError} `unwritable`, or `changed` if the text is no longer the one that was read.
+ * Throws {@link HookError} `unwritable`, or `changed` if the text is no longer the one that was
+ * read.
  */
-export async function replaceSettings(path: string, { before, after, mode = 0o600 }: SettingsChange): Promise<string | undefined> {
+export async function replaceSettings(
+  path: string,
+  { before, after, mode = 0o600 }: SettingsChange,
+): Promise<string | undefined> {
   const check = async (): Promise<void> => {
-    if ((await readSettings(path)) !== before) throw new HookError('changed', 'was changed by another program at the same time. Try again');
+    if ((await readSettings(path)) !== before) {
+      throw new HookError('changed', 'was changed by another program at the same time. Try again');
+    }
   };
   try {
     const target = await targetOf(path);
@@ -58,12 +81,18 @@ export async function replaceSettings(path: string, { before, after, mode = 0o60
       return undefined;
     }
     const created = makeFolder(dirname(target), 0o755);
-    await replaceFile(target, after, { mode: stats === undefined ? mode : stats.mode & 0o777, sync: true, check });
+    await replaceFile(target, after, {
+      mode: stats === undefined ? mode : stats.mode & 0o777,
+      sync: true,
+      check,
+    });
     // With sudo, the file has to stay the user's.
     if (stats !== undefined) await chown(target, stats.uid, stats.gid).catch(() => undefined);
     return created;
   } catch (error) {
-    throw error instanceof HookError ? error : new HookError('unwritable', `cannot be written: ${(error as Error).message}`);
+    throw error instanceof HookError
+      ? error
+      : new HookError('unwritable', `cannot be written: ${(error as Error).message}`);
   }
 }
 
@@ -81,23 +110,45 @@ async function targetOf(path: string): Promise<string> {
 /** Removes the empty parent folders of a file, up to and including `outermost`. */
 export async function removeFolders(file: string, outermost: string): Promise<void> {
   for (let folder = dirname(file); folder.length >= outermost.length; folder = dirname(folder)) {
-    if (!(await rmdir(folder).then(() => true, () => false))) return;
+    if (
+      !(await rmdir(folder).then(
+        () => true,
+        () => false,
+      ))
+    ) {
+      return;
+    }
   }
 }
 
 /** Returns a change as a unified diff. Empty if there is none. */
-export function textDiff({ file, before, after }: SettingsChange & { readonly file: string }): string {
+export function textDiff({
+  file,
+  before,
+  after,
+}: SettingsChange & { readonly file: string }): string {
   if (before === after) return '';
-  return createTwoFilesPatch(before === undefined ? '/dev/null' : file, after === undefined ? '/dev/null' : file, before ?? '', after ?? '', undefined, undefined, {
-    context: 3,
-    headerOptions: FILE_HEADERS_ONLY,
-  });
+  return createTwoFilesPatch(
+    before === undefined ? '/dev/null' : file,
+    after === undefined ? '/dev/null' : file,
+    before ?? '',
+    after ?? '',
+    undefined,
+    undefined,
+    {
+      context: 3,
+      headerOptions: FILE_HEADERS_ONLY,
+    },
+  );
 }
 
 /** Name of the file with an {@link InstallRecord}. */
 export const RECORD_FILE = 'record.json';
 
-/** Change that an installation made to a settings file. With it, uninstalling restores the file exactly. */
+/**
+ * Change that an installation made to a settings file. With it, uninstalling restores the file
+ * exactly.
+ */
 export interface InstallRecord {
   /** Text from before. Null if there was no file. */
   readonly before: string | null;
@@ -111,22 +162,34 @@ export interface InstallRecord {
 
 /** Returns the folder with the {@link InstallRecord} and the latest backup of a settings file. */
 export function recordFolder(agent: string, file: string): string {
-  return join(stateFolder(), 'hooks', `${agent}-${createHash('sha256').update(file).digest('hex').slice(0, 16)}`);
+  return join(
+    stateFolder(),
+    'hooks',
+    `${agent}-${createHash('sha256').update(file).digest('hex').slice(0, 16)}`,
+  );
 }
 
 /** Returns the record in a {@link recordFolder}, or undefined if it is missing or damaged. */
 export function readRecord(folder: string): InstallRecord | undefined {
-  const record = ignoreErrors(() => JSON.parse(readFileSync(join(folder, RECORD_FILE), 'utf8')) as InstallRecord);
+  const record = ignoreErrors(
+    () => JSON.parse(readFileSync(join(folder, RECORD_FILE), 'utf8')) as InstallRecord,
+  );
   return typeof record?.after === 'string' ? record : undefined;
 }
 
-/** Creates a {@link recordFolder}. Call it before the settings change. Throws {@link HookError} `unwritable`. */
+/**
+ * Creates a {@link recordFolder}. Call it before the settings change. Throws {@link HookError}
+ * `unwritable`.
+ */
 export async function makeRecordFolder(folder: string): Promise<void> {
   try {
     makeFolder(folder);
     await access(folder, constants.W_OK);
   } catch (error) {
-    throw new HookError('unwritable', `cannot be backed up: ${(error as Error).message}. Set AEP_STATE to a folder that you can write to`);
+    throw new HookError(
+      'unwritable',
+      `cannot be backed up: ${(error as Error).message}. Set AEP_STATE to a folder that you can write to`,
+    );
   }
 }
 
@@ -139,6 +202,8 @@ export async function saveIn(folder: string, name: string, text: string): Promis
 /** Returns the folders of the projects in which this user has installed hooks of an agent. */
 export async function hookedProjects(agent: string): Promise<readonly string[]> {
   const root = join(stateFolder(), 'hooks');
-  const names = (await readdir(root).catch((): string[] => [])).filter((name) => name.replace(/-\w+$/, '') === agent);
+  const names = (await readdir(root).catch((): string[] => [])).filter(
+    (name) => name.replace(/-\w+$/, '') === agent,
+  );
   return names.flatMap((name) => readRecord(join(root, name))?.project ?? []);
 }

@@ -14,15 +14,18 @@ export interface TranscriptLines {
 }
 
 /**
- * Reads the lines of a transcript, a few at a time. The last line comes only if it is complete: the agent may still write it. Lines of any length are
- * read in little memory, because long strings in them are cut. Such strings are usually images.
+ * Reads the lines of a transcript, a few at a time. The last line comes only if it is complete: the
+ * agent may still write it. Lines of any length are read in little memory, because long strings in
+ * them are cut. Such strings are usually images.
  *
- * A file that ends in `.zst` is unpacked, from Node.js 22.15 on, and always read from its beginning. Rejects with the error of the file system or of zlib.
+ * A file that ends in `.zst` is unpacked, from Node.js 22.15 on, and always read from its
+ * beginning. Rejects with the error of the file system or of zlib.
  *
  * @param from offset of the first line to read. Pass 0 for a `.zst` file
  */
 export async function* readTranscript(path: string, from = 0): AsyncGenerator<TranscriptLines> {
-  // A link could lead out of the folder that was searched, and a pipe would wait for a writer. Windows lacks the last two flags: `undefined` counts as 0.
+  // A link could lead out of the folder that was searched, and a pipe would wait for a writer.
+  // Windows lacks the last two flags: `undefined` counts as 0.
   const file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   try {
     const line = new PartialLine();
@@ -49,7 +52,7 @@ export async function* readTranscript(path: string, from = 0): AsyncGenerator<Tr
 /** All chunks share one buffer: each is valid until the next one is read. */
 async function* chunksOf(file: FileHandle, from: number): AsyncGenerator<Buffer> {
   const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
-  for (let offset = from; ; ) {
+  for (let offset = from; ;) {
     const { bytesRead } = await file.read(buffer, 0, CHUNK_BYTES, offset);
     if (bytesRead === 0) return;
     yield buffer.subarray(0, bytesRead);
@@ -64,9 +67,15 @@ function unpacked(file: FileHandle): AsyncIterable<Buffer> {
 
 /** Lines up to this size are read as they are, in bytes. In longer ones, long strings are cut. */
 const MAX_WHOLE_BYTES = 1_048_576;
-/** Strings are cut after this many bytes. By default, an adapter keeps less of a string anyway: see `maxContentBytes`. */
+/**
+ * Strings are cut after this many bytes. By default, an adapter keeps less of a string anyway: see
+ * `maxContentBytes`.
+ */
 const MAX_STRING_BYTES = 300_000;
-/** Maximum size of a line after its strings were cut, in bytes. A longer line comes as an empty string. */
+/**
+ * Maximum size of a line after its strings were cut, in bytes. A longer line comes as an empty
+ * string.
+ */
 const MAX_LINE_BYTES = 8_388_608;
 
 const QUOTE = 0x22;
@@ -75,13 +84,20 @@ const LETTER_U = 0x75;
 /** Bytes after the backslash of the longest escape sequence, such as `\u00e4`. */
 const ESCAPE_BYTES = 5;
 
-/** Collects a line of JSON that spans chunks. All lines use the same memory: otherwise a large file leaves garbage faster than it is freed. */
+/**
+ * Collects a line of JSON that spans chunks. All lines use the same memory: otherwise a large file
+ * leaves garbage faster than it is freed.
+ */
 export class PartialLine {
   /** Size of the line so far, without what was cut. */
   bytes = 0;
   #buffer: Buffer | undefined;
-  /** Place in the JSON of a long line. `limit` is the size of the line at which the open string is cut. Outside of strings it is infinite. */
-  #scan: { readonly limit: number; readonly escapeRest: number; readonly isCut: boolean } | undefined;
+  /**
+   * Place in the JSON of a long line. `limit` is the size of the line at which the open string is
+   * cut. Outside of strings it is infinite.
+   */
+  #scan:
+    { readonly limit: number; readonly escapeRest: number; readonly isCut: boolean } | undefined;
 
   add(part: Buffer): void {
     if (part.length === 0) return;
@@ -90,7 +106,9 @@ export class PartialLine {
     if (this.#scan === undefined) this.bytes += part.copy(buffer, this.bytes);
     else this.#shorten(part, buffer, this.bytes);
     // The line has just become long: shorten what is there, in place. That sets `#scan`.
-    if (this.#scan === undefined && this.bytes > MAX_WHOLE_BYTES) this.#shorten(buffer.subarray(0, this.bytes), buffer, 0);
+    if (this.#scan === undefined && this.bytes > MAX_WHOLE_BYTES) {
+      this.#shorten(buffer.subarray(0, this.bytes), buffer, 0);
+    }
   }
 
   /** Returns the line, or an empty string if it is too long, and starts the next one. */
@@ -101,7 +119,10 @@ export class PartialLine {
     return text ?? '';
   }
 
-  /** Copies JSON without the ends of long strings. It never cuts inside an escape sequence. Bytes that do not fit into `target` are lost, but still count in `bytes`. */
+  /**
+   * Copies JSON without the ends of long strings. It never cuts inside an escape sequence. Bytes
+   * that do not fit into `target` are lost, but still count in `bytes`.
+   */
   #shorten(source: Buffer, target: Buffer, start: number): void {
     let { limit = Infinity, escapeRest = 0, isCut = false } = this.#scan ?? {};
     // Usually this is the middle of an image.

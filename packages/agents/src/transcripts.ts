@@ -13,7 +13,9 @@ export type { TranscriptLines } from './transcript-lines.js';
 
 /** The agents whose transcripts aepkit reads, by name. */
 export const TRANSCRIPT_FORMATS: ReadonlyMap<string, () => Promise<TranscriptFormat>> = new Map(
-  REGISTRY.flatMap(([name, , load]) => (load === undefined ? [] : [[name, async () => (await load()).transcript]])),
+  REGISTRY.flatMap(([name, , load]) =>
+    load === undefined ? [] : [[name, async () => (await load()).transcript]],
+  ),
 );
 
 /** A file in which an agent keeps a session. */
@@ -21,7 +23,10 @@ export interface Transcript {
   readonly agent: string;
   /** Absolute path, without links. */
   readonly path: string;
-  /** Id of the session, if the file is a database with many. Size and time are then those of the session. */
+  /**
+   * Id of the session, if the file is a database with many. Size and time are then those of the
+   * session.
+   */
   readonly session?: string;
   readonly bytes: number;
   /** When the agent last wrote it, in milliseconds since 1970. */
@@ -29,8 +34,9 @@ export interface Transcript {
 }
 
 /**
- * Returns the transcripts of an agent, sorted by `modifiedAt`, oldest first. Folders that do not exist or cannot be read count as empty.
- * Links are not followed: they could lead out of the agent's folder.
+ * Returns the transcripts of an agent, sorted by `modifiedAt`, oldest first. Folders that do not
+ * exist or cannot be read count as empty. Links are not followed: they could lead out of the
+ * agent's folder.
  */
 export async function findTranscripts(agent: string): Promise<readonly Transcript[]> {
   const { format, roots } = await storeOf(agent);
@@ -38,80 +44,164 @@ export async function findTranscripts(agent: string): Promise<readonly Transcrip
   for (const root of roots) {
     // The folders beside a database have copies of whole projects, so they are not searched.
     const paths = await filesIn(root, { recursive: format?.database === undefined });
-    const files = await Promise.all(paths.filter((path) => format?.files.test(nameIn(root, path))).map((path) => describe(agent, path)));
-    for (const file of files) if (file !== undefined) found.push(...(await sessionsIn(file, format)));
+    const files = await Promise.all(
+      paths
+        .filter((path) => format?.files.test(nameIn(root, path)))
+        .map((path) => describe(agent, path)),
+    );
+    for (const file of files) {
+      if (file !== undefined) found.push(...(await sessionsIn(file, format)));
+    }
   }
   return found.sort((a, b) => a.modifiedAt - b.modifiedAt || (a.path < b.path ? -1 : 1));
 }
 
-/** Reads a whole transcript of any kind as lines, a few at a time. If the file is unreadable, the error has `code` and `errno`. */
-export async function* transcriptLines({ agent, path, session, bytes }: Transcript): AsyncGenerator<TranscriptLines> {
+/**
+ * Reads a whole transcript of any kind as lines, a few at a time. If the file is unreadable, the
+ * error has `code` and `errno`.
+ */
+export async function* transcriptLines({
+  agent,
+  path,
+  session,
+  bytes,
+}: Transcript): AsyncGenerator<TranscriptLines> {
   const { database, linesOfFolder } = (await TRANSCRIPT_FORMATS.get(agent)?.()) ?? {};
   if (database !== undefined) {
-    for await (const { line } of rowsOf(path, database.lines, session ?? '')) yield { lines: [String(line)], end: bytes };
+    for await (const { line } of rowsOf(path, database.lines, session ?? '')) {
+      yield { lines: [String(line)], end: bytes };
+    }
   } else if (linesOfFolder !== undefined) {
-    const documents = await documentsBeside(path).catch((cause: unknown) => throwUnreadable(path, cause));
-    for (const line of linesOfFolder(documents)) yield { lines: [JSON.stringify(line)], end: bytes };
+    const documents = await documentsBeside(path).catch((cause: unknown) =>
+      throwUnreadable(path, cause),
+    );
+    for (const line of linesOfFolder(documents)) {
+      yield { lines: [JSON.stringify(line)], end: bytes };
+    }
   } else yield* readTranscript(path);
 }
 
 /** Maximum size of a file that contains one path, in bytes. */
 const MAX_PATH_BYTES = 4096;
 
-/** Returns the working folder of a transcript, if its agent writes that into another file. Links are not followed. */
+/**
+ * Returns the working folder of a transcript, if its agent writes that into another file. Links are
+ * not followed.
+ */
 export async function cwdOf({ agent, path }: Transcript): Promise<string | undefined> {
   const name = (await TRANSCRIPT_FORMATS.get(agent)?.())?.cwdFile;
   const file = name === undefined ? undefined : await describe(agent, join(dirname(path), name));
   if (file === undefined || file.bytes > MAX_PATH_BYTES) return undefined;
-  return await readFile(file.path, 'utf8').then((text) => text.trim() || undefined, () => undefined);
+  return await readFile(file.path, 'utf8').then(
+    (text) => text.trim() || undefined,
+    () => undefined,
+  );
 }
 
-/** An import recognises an unreadable file by `errno`. Errors of SQLite and of JSON have none, so every cause gets -5, which is EIO. */
+/**
+ * An import recognises an unreadable file by `errno`. Errors of SQLite and of JSON have none, so
+ * every cause gets -5, which is EIO.
+ */
 function throwUnreadable(path: string, cause: unknown): never {
-  throw Object.assign(new Error(`cannot read ${path}`, { cause }), { code: errorCode(cause) ?? 'EIO', errno: -5, path });
+  throw Object.assign(new Error(`cannot read ${path}`, { cause }), {
+    code: errorCode(cause) ?? 'EIO',
+    errno: -5,
+    path,
+  });
 }
 
-/** Returns the transcript of a session, for agents whose transcripts the collector reads during a turn. Undefined for others, or if it is missing. */
-export async function followedTranscript(agent: string, session: string): Promise<Transcript | undefined> {
-  const { format, roots: [root] } = await storeOf(agent);
-  return root === undefined || format?.followedFile === undefined ? undefined : await transcriptAt(agent, join(root, format.followedFile(session)));
+/**
+ * Returns the transcript of a session, for agents whose transcripts the collector reads during a
+ * turn. Undefined for others, or if it is missing.
+ */
+export async function followedTranscript(
+  agent: string,
+  session: string,
+): Promise<Transcript | undefined> {
+  const {
+    format,
+    roots: [root],
+  } = await storeOf(agent);
+  return root === undefined || format?.followedFile === undefined
+    ? undefined
+    : await transcriptAt(agent, join(root, format.followedFile(session)));
 }
 
-/** Returns the transcript with a path that a hook call has named. Undefined unless it is a file inside the agent's own folder. */
+/**
+ * Returns the transcript with a path that a hook call has named. Undefined unless it is a file
+ * inside the agent's own folder.
+ */
 export async function transcriptAt(agent: string, path: string): Promise<Transcript | undefined> {
   const { format, roots } = await storeOf(agent);
-  // Any sender can name the path. To resolve `\\host\share`, Windows would sign in to that host as this user.
-  if (/^[\\/][\\/?]/.test(path) && !roots.some((root) => parse(root).root === parse(path).root)) return undefined;
+  // Any sender can name the path. To resolve `\\host\share`, Windows would sign in to that host as
+  // this user.
+  if (/^[\\/][\\/?]/.test(path) && !roots.some((root) => parse(root).root === parse(path).root)) {
+    return undefined;
+  }
   const file = await realpath(path).catch(() => undefined);
   if (file === undefined) return undefined;
-  const isInside = roots.some((root) => file.startsWith(root + sep) && format?.files.test(nameIn(root, file)));
+  const isInside = roots.some(
+    (root) => file.startsWith(root + sep) && format?.files.test(nameIn(root, file)),
+  );
   return isInside ? await describe(agent, file) : undefined;
 }
 
-/** Returns the transcripts of a session's helpers (subagents), at the place from `TranscriptReader.helpers`. Looks only inside the agent's own folder. */
-export async function helperTranscripts({ agent, path }: Transcript, { folder, ids = [''] }: HelperFiles): Promise<readonly Transcript[]> {
+/**
+ * Returns the transcripts of a session's helpers (subagents), at the place from
+ * `TranscriptReader.helpers`. Looks only inside the agent's own folder.
+ */
+export async function helperTranscripts(
+  { agent, path }: Transcript,
+  { folder, ids = [''] }: HelperFiles,
+): Promise<readonly Transcript[]> {
   const start = join(path, '..', folder);
   if (!(await storeOf(agent)).roots.some((root) => (start + sep).startsWith(root + sep))) return [];
   // Without ids, all files count: each name includes the empty string.
-  const named = (await filesIn(start, { recursive: true })).filter((file) => ids.some((id) => basename(file).includes(id)));
-  return (await Promise.all(named.map((file) => transcriptAt(agent, file)))).filter((transcript) => transcript !== undefined);
+  const named = (await filesIn(start, { recursive: true })).filter((file) =>
+    ids.some((id) => basename(file).includes(id)),
+  );
+  return (await Promise.all(named.map((file) => transcriptAt(agent, file)))).filter(
+    (transcript) => transcript !== undefined,
+  );
 }
 
-/** Returns the format of an agent's transcripts, and those of its folders that exist, without links. */
-async function storeOf(agent: string): Promise<{ readonly format?: TranscriptFormat; readonly roots: readonly string[] }> {
+/**
+ * Returns the format of an agent's transcripts, and those of its folders that exist, without links.
+ */
+async function storeOf(
+  agent: string,
+): Promise<{ readonly format?: TranscriptFormat; readonly roots: readonly string[] }> {
   const format = await TRANSCRIPT_FORMATS.get(agent)?.();
   const settings = (await AGENTS.get(agent)?.())?.hookSettings;
   if (format === undefined || settings === undefined) return { roots: [] };
-  const paths = format.folders.map((folder) => (folder.startsWith('~/') ? inHome(folder.slice(2)) : join(agentFolder(settings), folder)));
-  return { format, roots: (await Promise.all(paths.map((path) => realpath(path).catch(() => [])))).flat() };
+  const paths = format.folders.map((folder) =>
+    folder.startsWith('~/') ? inHome(folder.slice(2)) : join(agentFolder(settings), folder),
+  );
+  return {
+    format,
+    roots: (await Promise.all(paths.map((path) => realpath(path).catch(() => [])))).flat(),
+  };
 }
 
 /** Returns a transcript for each session of a database. Any other file is one transcript. */
-async function sessionsIn(file: Transcript, format: TranscriptFormat | undefined): Promise<readonly Transcript[]> {
+async function sessionsIn(
+  file: Transcript,
+  format: TranscriptFormat | undefined,
+): Promise<readonly Transcript[]> {
   if (format?.database === undefined) return [file];
-  const rows = await Array.fromAsync(rowsOf(file.path, format.database.sessions)).catch(() => undefined);
-  // If the query fails, return the file itself. The import then fails to read it, and counts it as unreadable.
-  return rows?.map(({ id, bytes, modifiedAt }) => ({ ...file, session: String(id), bytes: Number(bytes), modifiedAt: Number(modifiedAt) })) ?? [file];
+  const rows = await Array.fromAsync(rowsOf(file.path, format.database.sessions)).catch(
+    () => undefined,
+  );
+  // If the query fails, return the file itself. The import then fails to read it, and counts it as
+  // unreadable.
+  return (
+    rows?.map(({ id, bytes, modifiedAt }) => ({
+      ...file,
+      session: String(id),
+      bytes: Number(bytes),
+      modifiedAt: Number(modifiedAt),
+    })) ?? [file]
+  );
 }
 
 function nameIn(root: string, path: string): string {
@@ -120,14 +210,26 @@ function nameIn(root: string, path: string): string {
 
 async function describe(agent: string, path: string): Promise<Transcript | undefined> {
   const stats = await lstat(path).catch(() => undefined);
-  return stats?.isFile() === true ? { agent, path, bytes: stats.size, modifiedAt: Math.floor(stats.mtimeMs) } : undefined;
+  return stats?.isFile() === true
+    ? { agent, path, bytes: stats.size, modifiedAt: Math.floor(stats.mtimeMs) }
+    : undefined;
 }
 
-/** Returns the files in a folder. The `recursive` of `readdir` would give up at the first folder that it cannot read. */
-async function filesIn(folder: string, { recursive }: { readonly recursive: boolean }): Promise<string[]> {
+/**
+ * Returns the files in a folder. The `recursive` of `readdir` would give up at the first folder
+ * that it cannot read.
+ */
+async function filesIn(
+  folder: string,
+  { recursive }: { readonly recursive: boolean },
+): Promise<string[]> {
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
   const files = [entries.filter((entry) => entry.isFile()).map(({ name }) => join(folder, name))];
-  for (const entry of entries) if (recursive && entry.isDirectory()) files.push(await filesIn(join(folder, entry.name), { recursive }));
+  for (const entry of entries) {
+    if (recursive && entry.isDirectory()) {
+      files.push(await filesIn(join(folder, entry.name), { recursive }));
+    }
+  }
   return files.flat();
 }
 
@@ -135,7 +237,11 @@ async function filesIn(folder: string, { recursive }: { readonly recursive: bool
 const MAX_DOCUMENT_BYTES = 67_108_864;
 
 /** Returns the rows of a query. The agent may write to its database meanwhile. */
-async function* rowsOf(path: string, query: string, ...values: readonly string[]): AsyncGenerator<Readonly<Record<string, unknown>>> {
+async function* rowsOf(
+  path: string,
+  query: string,
+  ...values: readonly string[]
+): AsyncGenerator<Readonly<Record<string, unknown>>> {
   const { DatabaseSync } = await import('node:sqlite');
   let database;
   try {
@@ -152,11 +258,15 @@ async function* rowsOf(path: string, query: string, ...values: readonly string[]
 async function documentsBeside(path: string): Promise<readonly unknown[]> {
   const documents: unknown[] = [];
   let bytes = 0;
-  for (const name of (await readdir(dirname(path))).filter((name) => name.endsWith('.json')).sort()) {
+  for (const name of (await readdir(dirname(path)))
+    .filter((name) => name.endsWith('.json'))
+    .sort()) {
     const file = join(dirname(path), name);
     const stats = await lstat(file);
     bytes += stats.size;
-    if (bytes > MAX_DOCUMENT_BYTES) throw new RangeError(`the session has more than ${MAX_DOCUMENT_BYTES} bytes`);
+    if (bytes > MAX_DOCUMENT_BYTES) {
+      throw new RangeError(`the session has more than ${MAX_DOCUMENT_BYTES} bytes`);
+    }
     if (stats.isFile()) documents.push(JSON.parse(await readFile(file, 'utf8')));
   }
   return documents;

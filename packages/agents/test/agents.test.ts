@@ -13,10 +13,18 @@ it('AGENTS lists each adapter under the name that it gives its Events', async ()
 
 it('the README shows programs that run here', async () => {
   const readme = read('../README.md');
-  expect(readme).toContain(read('./example.ts').replace("'../src/index.js'", "'@aepkit/agents'").trim());
-  expect(readme).toContain(read('./connect.ts').replace("'../src/hooks.js'", "'@aepkit/agents/hooks'").trim());
-  expect(readme.replaceAll(/^ +/gm, '')).toContain(read('./new-agent.ts').split('\n\n').at(-1)?.trim().replaceAll(/^ +/gm, ''));
+  expect(readme).toContain(
+    read('./example.ts').replace("'../src/index.js'", "'@aepkit/agents'").trim(),
+  );
+  expect(readme).toContain(
+    read('./connect.ts').replace("'../src/hooks.js'", "'@aepkit/agents/hooks'").trim(),
+  );
+  expect(readme.replaceAll(/^ +/gm, '')).toContain(
+    read('./new-agent.ts').split('\n\n').at(-1)?.trim().replaceAll(/^ +/gm, ''),
+  );
   const [event] = await eventsOf('codex', { session_id: 's', hook_event_name: 'SessionStart' });
   expect(JSON.parse(event ?? '')).toMatchObject({ agent: 'codex', type: 'session.started' });
-  await expect(eventsOf('constructor', {})).rejects.toThrow('known are claude-code, codex, gemini-cli');
+  await expect(eventsOf('constructor', {})).rejects.toThrow(
+    'known are claude-code, codex, gemini-cli',
+  );
 });

@@ -17,26 +17,38 @@ const COLUMNS: Readonly<Record<Subject, string>> = {
 };
 const SUBJECTS = Object.keys(COLUMNS) as Subject[];
 
-it.for(agents)('the recordings of $name show all that it declares, and nothing that it calls missing', async (agent) => {
-  const live = liveEvents(agent);
-  const past = await pastEvents(agent);
-  const both = [...live, ...past];
-  const seen: Record<Subject, boolean> = {
-    turns: live.some(({ type }) => type === 'run.finished'),
-    calls: live.some(({ type }) => type === 'tool.requested'),
-    outcomes: (agent.coverage.partly.outcomes === undefined ? live : both).some(({ type, data }) => type === 'tool.failed' || data?.status === 'error'),
-    helpers: both.some(({ data }) => data?.subagent !== undefined),
-    tokens: both.some(({ type }) => type.endsWith('.run.usage')),
-    permissions: live.some(({ data }) => data?.kind === 'permission'),
-    answers: agent.lines.some(({ payload }) => agent.adapter.question(payload) !== undefined),
-    past: past.some(({ type }) => type === 'run.finished'),
-  };
-  expect(SUBJECTS.filter((subject) => !seen[subject]).sort()).toEqual(Object.keys(agent.coverage.missing).sort());
-});
+it.for(agents)(
+  'the recordings of $name show all that it declares, and nothing that it calls missing',
+  async (agent) => {
+    const live = liveEvents(agent);
+    const past = await pastEvents(agent);
+    const both = [...live, ...past];
+    const seen: Record<Subject, boolean> = {
+      turns: live.some(({ type }) => type === 'run.finished'),
+      calls: live.some(({ type }) => type === 'tool.requested'),
+      outcomes: (agent.coverage.partly.outcomes === undefined ? live : both).some(
+        ({ type, data }) => type === 'tool.failed' || data?.status === 'error',
+      ),
+      helpers: both.some(({ data }) => data?.subagent !== undefined),
+      tokens: both.some(({ type }) => type.endsWith('.run.usage')),
+      permissions: live.some(({ data }) => data?.kind === 'permission'),
+      answers: agent.lines.some(({ payload }) => agent.adapter.question(payload) !== undefined),
+      past: past.some(({ type }) => type === 'run.finished'),
+    };
+    expect(SUBJECTS.filter((subject) => !seen[subject]).sort()).toEqual(
+      Object.keys(agent.coverage.missing).sort(),
+    );
+  },
+);
 
-it.for(agents.filter(({ lines }) => lines[0]?.scenario !== undefined))('the README of $name has the limits that it declares', ({ name, coverage }) => {
-  for (const limit of limitsOf(coverage)) expect(readFileSync(fileOf(name, 'README.md'), 'utf8')).toContain(limit);
-});
+it.for(agents.filter(({ lines }) => lines[0]?.scenario !== undefined))(
+  'the README of $name has the limits that it declares',
+  ({ name, coverage }) => {
+    for (const limit of limitsOf(coverage)) {
+      expect(readFileSync(fileOf(name, 'README.md'), 'utf8')).toContain(limit);
+    }
+  },
+);
 
 it('docs/agents.md says what the adapters declare', async () => {
   const page = `# What aepkit sees of each agent
@@ -62,9 +74,17 @@ function row(cells: readonly string[]): string {
   return `| ${cells.join(' | ')} |`;
 }
 
-function summary({ hookSettings: { title }, coverage: { missing, partly } }: RecordedAgent): string {
+function summary({
+  hookSettings: { title },
+  coverage: { missing, partly },
+}: RecordedAgent): string {
   const link = `[${title}](#${title.toLowerCase().replaceAll(' ', '-')})`;
-  return row([link, ...SUBJECTS.map((subject) => (subject in missing ? 'no' : subject in partly ? 'partly' : 'yes'))]);
+  return row([
+    link,
+    ...SUBJECTS.map((subject) =>
+      subject in missing ? 'no' : subject in partly ? 'partly' : 'yes',
+    ),
+  ]);
 }
 
 function section({ name, hookSettings, coverage }: RecordedAgent): string {
@@ -75,5 +95,7 @@ function section({ name, hookSettings, coverage }: RecordedAgent): string {
 \`aep hooks install ${name}\` ${emptyPlugin === undefined ? 'adds hooks to' : 'writes the plugin'} \`~/${file}\`, or with \`--project\` \`${projectFile}\`.
 ${folderVariable === undefined ? '' : `It follows \`${folderVariable}\`. `}The [adapter](../packages/adapters/${name}) is tested with recordings of version ${coverage.recordedVersion}.
 
-${SUBJECTS.filter((subject) => subject in limits).map((subject) => `- **${COLUMNS[subject]}:** ${limits[subject]}\n`).join('')}`;
+${SUBJECTS.filter((subject) => subject in limits)
+  .map((subject) => `- **${COLUMNS[subject]}:** ${limits[subject]}\n`)
+  .join('')}`;
 }

@@ -14,46 +14,86 @@ const end = ' 2>/dev/null || cat >/dev/null';
 
 it.each([
   [linux, '/data/hook', undefined, `test -s /data/hook/launch && sh /data/hook/launch codex${end}`],
-  [linux, "/o'x/my data/hook", 55, String.raw`test -s '/o'\''x/my data/hook/launch' && sh '/o'\''x/my data/hook/launch' codex --hold 55${end}`],
+  [
+    linux,
+    "/o'x/my data/hook",
+    55,
+    String.raw`test -s '/o'\''x/my data/hook/launch' && sh '/o'\''x/my data/hook/launch' codex --hold 55${end}`,
+  ],
   [windows, 'C:\\A B\\hook', undefined, 'C:/node/node.exe "C:/A B/hook/aep.mjs" hook codex'],
-  [{ ...windows, execPath: 'C:\\Program Files\\node.exe' }, 'C:\\hook', 9, 'node "C:/hook/aep.mjs" hook codex --hold 9'],
+  [
+    { ...windows, execPath: 'C:\\Program Files\\node.exe' },
+    'C:\\hook',
+    9,
+    'node "C:/hook/aep.mjs" hook codex --hold 9',
+  ],
 ])('hookCommand runs the launcher, or on Windows Node: %o %s %s', (system, folder, holdS, line) => {
   expect(hookCommand({ agent: 'codex', folder, shared: false, holdS }, system)).toBe(line);
 });
 
 it('hookCommand names no path of this machine in shared settings', () => {
   const shared = { agent: 'codex', folder: '/home/me/.local/share/aepkit/hook', shared: true };
-  expect(hookCommand(shared, linux)).toBe(`test -s "$HOME/.local/share/aepkit/hook/launch" && sh "$HOME/.local/share/aepkit/hook/launch" codex${end}`);
+  expect(hookCommand(shared, linux)).toBe(
+    `test -s "$HOME/.local/share/aepkit/hook/launch" && sh "$HOME/.local/share/aepkit/hook/launch" codex${end}`,
+  );
   expect(hookCommand(shared, windows)).toBe('aep hook codex');
 });
 
 // Dash ends with 2 if a script is missing. For agents that means "block this call".
-it.each([true, false])('a hook whose launcher is gone succeeds, and reads a large call to its end: shared %s', (shared) => {
-  const command = hookCommand({ agent: 'codex', folder: '/gone/hook', shared }, linux);
-  const { status, stdout, stderr, error } = spawnSync('/bin/sh', ['-c', command], { input: 'x'.repeat(1_000_000), env: {}, encoding: 'utf8' });
-  expect([status, stdout, stderr, error]).toEqual([0, '', '', undefined]);
-});
+it.each([true, false])(
+  'a hook whose launcher is gone succeeds, and reads a large call to its end: shared %s',
+  (shared) => {
+    const command = hookCommand({ agent: 'codex', folder: '/gone/hook', shared }, linux);
+    const { status, stdout, stderr, error } = spawnSync('/bin/sh', ['-c', command], {
+      input: 'x'.repeat(1_000_000),
+      env: {},
+      encoding: 'utf8',
+    });
+    expect([status, stdout, stderr, error]).toEqual([0, '', '', undefined]);
+  },
+);
 
 it('a hook whose launcher is empty succeeds, and reads a large call to its end', async () => {
   await using home = await tempDir();
   await mkdir(home.file('hook'));
   await writeFile(home.file('hook/launch'), '');
   const command = hookCommand({ agent: 'codex', folder: home.file('hook'), shared: false }, linux);
-  const { status, stdout, stderr, error } = spawnSync('/bin/sh', ['-c', command], { input: 'x'.repeat(1_000_000), env: {}, encoding: 'utf8' });
+  const { status, stdout, stderr, error } = spawnSync('/bin/sh', ['-c', command], {
+    input: 'x'.repeat(1_000_000),
+    env: {},
+    encoding: 'utf8',
+  });
   expect([status, stdout, stderr, error]).toEqual([0, '', '', undefined]);
 });
 
 it('parseHookCommand recognizes a line that does not test the launcher first', () => {
-  expect(parseHookCommand(`sh /data/hook/launch codex${end}`, 'codex')).toMatchObject({ folder: '/data/hook' });
+  expect(parseHookCommand(`sh /data/hook/launch codex${end}`, 'codex')).toMatchObject({
+    folder: '/data/hook',
+  });
 });
 
 it('a shell and parseHookCommand read the words of hookCommand as they were, whatever the path', () => {
   fc.assert(
-    fc.property(fc.string({ unit: fc.constantFrom(...Array.from('ab /\\\'"$`!&;|<>()*?~#{}[]%^ä')), minLength: 1, maxLength: 12 }).map((text) => `/x${text}x/hook`), (folder) => {
-      const line = hookCommand({ agent: 'claude-code', folder, shared: false, holdS: 7 }, linux);
-      expect(parseHookCommand(line, 'claude-code')).toMatchObject({ folder, holdS: 7 });
-      expect(spawnSync('/bin/sh', ['-c', `test() { printf '%s|' "$@"; }; sh() { test "$@"; }; ${line}`], { encoding: 'utf8' }).stdout).toBe(`-s|${folder}/launch|${folder}/launch|claude-code|--hold|7|`);
-    }),
+    fc.property(
+      fc
+        .string({
+          unit: fc.constantFrom(...Array.from('ab /\\\'"$`!&;|<>()*?~#{}[]%^ä')),
+          minLength: 1,
+          maxLength: 12,
+        })
+        .map((text) => `/x${text}x/hook`),
+      (folder) => {
+        const line = hookCommand({ agent: 'claude-code', folder, shared: false, holdS: 7 }, linux);
+        expect(parseHookCommand(line, 'claude-code')).toMatchObject({ folder, holdS: 7 });
+        expect(
+          spawnSync(
+            '/bin/sh',
+            ['-c', `test() { printf '%s|' "$@"; }; sh() { test "$@"; }; ${line}`],
+            { encoding: 'utf8' },
+          ).stdout,
+        ).toBe(`-s|${folder}/launch|${folder}/launch|claude-code|--hold|7|`);
+      },
+    ),
     { numRuns: 30 },
   );
 });
@@ -66,9 +106,13 @@ it('nodePath prefers the name that Node has on the search path, which an upgrade
   await mkdir(home.file('right'));
   await writeFile(home.file('wrong/node'), '');
   await symlink(process.execPath, home.file('node_modules/.bin/node'));
-  expect(nodePath({ platform: 'linux', env: { PATH }, execPath: process.execPath })).toBe(process.execPath);
+  expect(nodePath({ platform: 'linux', env: { PATH }, execPath: process.execPath })).toBe(
+    process.execPath,
+  );
   await symlink(process.execPath, home.file('right/node'));
-  expect(nodePath({ platform: 'linux', env: { PATH }, execPath: process.execPath })).toBe(home.file('right/node'));
+  expect(nodePath({ platform: 'linux', env: { PATH }, execPath: process.execPath })).toBe(
+    home.file('right/node'),
+  );
 });
 
 it.each([
@@ -82,8 +126,21 @@ it.each([
 });
 
 it.each([
-  'borg hook codex', 'aep hook codex now', 'aep hook claude-code', 'echo aep hook codex && aep hook codex', 'x; aep hook codex', '$(x) aep hook codex', 'a b aep hook codex', 'aep hook codex --hold', 'hook codex', '',
-  'test -s /other && sh /hook/launch codex', 'sh /x/launch codex', 'sh /hook/launch claude-code', 'sh -c /hook/launch codex', 'sh /hook/launch codex; sh /hook/launch codex',
+  'borg hook codex',
+  'aep hook codex now',
+  'aep hook claude-code',
+  'echo aep hook codex && aep hook codex',
+  'x; aep hook codex',
+  '$(x) aep hook codex',
+  'a b aep hook codex',
+  'aep hook codex --hold',
+  'hook codex',
+  '',
+  'test -s /other && sh /hook/launch codex',
+  'sh /x/launch codex',
+  'sh /hook/launch claude-code',
+  'sh -c /hook/launch codex',
+  'sh /hook/launch codex; sh /hook/launch codex',
 ])('parseHookCommand leaves %j to others', (line) => {
   expect(parseHookCommand(line, 'codex')).toBeUndefined();
 });

@@ -1,7 +1,19 @@
-import { chmod, chown, lstat, mkdir, readdir, readFile, rm, stat, symlink, truncate, writeFile } from 'node:fs/promises';
+import {
+  chmod,
+  chown,
+  lstat,
+  mkdir,
+  readdir,
+  readFile,
+  rm,
+  stat,
+  symlink,
+  truncate,
+  writeFile,
+} from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
-import { tempDir, type TempDir } from '@aepkit/testkit';
+import { type TempDir, tempDir } from '@aepkit/testkit';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
 import { type HookStatus, hookStatus, installHooks, uninstallHooks } from '../src/hooks.js';
@@ -10,7 +22,8 @@ import { RECORD_FILE, recordFolder, replaceSettings, saveIn } from '../src/setti
 import { connect } from './connect.js';
 import { eventsOf } from './example.js';
 
-const MODEL = '{\n  "model": "x",\n  "hooks": {\n    "Stop": [\n      { "matcher": "", "hooks": [{ "type": "command", "command": "mine", "timeout": 60 }] }\n    ]\n  }\n}\n';
+const MODEL =
+  '{\n  "model": "x",\n  "hooks": {\n    "Stop": [\n      { "matcher": "", "hooks": [{ "type": "command", "command": "mine", "timeout": 60 }] }\n    ]\n  }\n}\n';
 const program = join(import.meta.dirname, '../../../apps/cli/bin/aep.js');
 
 /** Files in which only our hooks may change. */
@@ -26,8 +39,10 @@ const FILES: Readonly<Record<string, string | undefined>> = {
   CRLF: MODEL.replaceAll('\n', '\r\n'),
   tabs: MODEL.replaceAll('  ', '\t'),
   'no final newline': MODEL.trimEnd(),
-  'odd indentation': '{\n      "a": [1,\n 2],\n\t"hooks" : {\n "Stop":[\n\n]  ,\n   "PreToolUse": [ ] } }\n\n\n',
-  comments: '// top\n{\n  "a": 1, // one\n  /* two */ "hooks": { // three\n  }, // four\n} // end\n',
+  'odd indentation':
+    '{\n      "a": [1,\n 2],\n\t"hooks" : {\n "Stop":[\n\n]  ,\n   "PreToolUse": [ ] } }\n\n\n',
+  comments:
+    '// top\n{\n  "a": 1, // one\n  /* two */ "hooks": { // three\n  }, // four\n} // end\n',
   'a byte order mark': `\ufeff${MODEL}`,
   'one line': JSON.stringify(JSON.parse(MODEL)),
 };
@@ -35,7 +50,17 @@ const FILES: Readonly<Record<string, string | undefined>> = {
 /** Creates a home folder in which this process looks for agents and settings. */
 async function home(): Promise<TempDir> {
   const dir = await tempDir();
-  for (const name of ['AEP_STATE', 'AEP_DATA', 'XDG_STATE_HOME', 'XDG_DATA_HOME', 'CLAUDE_CONFIG_DIR', 'CODEX_HOME', 'GEMINI_CLI_HOME']) vi.stubEnv(name, undefined);
+  for (const name of [
+    'AEP_STATE',
+    'AEP_DATA',
+    'XDG_STATE_HOME',
+    'XDG_DATA_HOME',
+    'CLAUDE_CONFIG_DIR',
+    'CODEX_HOME',
+    'GEMINI_CLI_HOME',
+  ]) {
+    vi.stubEnv(name, undefined);
+  }
   vi.stubEnv('HOME', dir.path);
   vi.stubEnv('PATH', '/usr/bin:/bin');
   return dir;
@@ -47,7 +72,8 @@ async function installAgent({ file }: TempDir, name: string, version: string): P
   await writeFile(file(`.local/bin/${name}`), `#!/bin/sh\necho '${version}'\n`, { mode: 0o755 });
 }
 
-const read = (path: string): Promise<string | undefined> => readFile(path, 'utf8').catch(() => undefined);
+const read = (path: string): Promise<string | undefined> =>
+  readFile(path, 'utf8').catch(() => undefined);
 const namesOf = ({ hooks }: HookStatus): string[] => hooks.map(({ event }) => event);
 
 async function write(path: string, text: string): Promise<void> {
@@ -60,19 +86,30 @@ afterEach(() => {
 });
 
 describe('installHooks and uninstallHooks', () => {
-  it.each(Object.entries(FILES))('leave a settings file as it was to the byte: %s', async (_name, text) => {
-    await using dir = await home();
-    const file = dir.file('.claude/settings.json');
-    await mkdir(dirname(file));
-    if (text !== undefined) await writeFile(file, text);
-    const { before, after, backup } = await installHooks('claude-code', { program });
-    expect([before, await read(file), backup === undefined ? undefined : await read(backup)]).toEqual([text, after, text]);
-    expect((await hookStatus('claude-code')).hooks).toHaveLength(20);
-    expect(await installHooks('claude-code', { program })).toEqual({ file, before: after, after });
-    await uninstallHooks('claude-code');
-    expect(await read(file)).toBe(text);
-    expect(await readdir(dirname(file))).toEqual(text === undefined ? [] : ['settings.json']);
-  });
+  it.each(Object.entries(FILES))(
+    'leave a settings file as it was to the byte: %s',
+    async (_name, text) => {
+      await using dir = await home();
+      const file = dir.file('.claude/settings.json');
+      await mkdir(dirname(file));
+      if (text !== undefined) await writeFile(file, text);
+      const { before, after, backup } = await installHooks('claude-code', { program });
+      expect([
+        before,
+        await read(file),
+        backup === undefined ? undefined : await read(backup),
+      ]).toEqual([text, after, text]);
+      expect((await hookStatus('claude-code')).hooks).toHaveLength(20);
+      expect(await installHooks('claude-code', { program })).toEqual({
+        file,
+        before: after,
+        after,
+      });
+      await uninstallHooks('claude-code');
+      expect(await read(file)).toBe(text);
+      expect(await readdir(dirname(file))).toEqual(text === undefined ? [] : ['settings.json']);
+    },
+  );
 
   it('follow other options and back, and keep what a user changed meanwhile', async () => {
     await using dir = await home();
@@ -82,42 +119,74 @@ describe('installHooks and uninstallHooks', () => {
     await installHooks('claude-code', { program, holdS: 55 });
     const { hooks } = await hookStatus('claude-code');
     // The terminal asks for permission meanwhile, but shows a form only afterwards.
-    expect(hooks.find(({ event }) => event === 'PermissionRequest')).toMatchObject({ command: expect.stringContaining('--hold 3600 --hold-helpers 55') as string, timeout: 3610 });
-    expect(hooks.find(({ event }) => event === 'Elicitation')).toMatchObject({ command: expect.stringContaining('--hold 55') as string, timeout: 65 });
+    expect(hooks.find(({ event }) => event === 'PermissionRequest')).toMatchObject({
+      command: expect.stringContaining('--hold 3600 --hold-helpers 55') as string,
+      timeout: 3610,
+    });
+    expect(hooks.find(({ event }) => event === 'Elicitation')).toMatchObject({
+      command: expect.stringContaining('--hold 55') as string,
+      timeout: 65,
+    });
     expect(hooks.find(({ event }) => event === 'Stop')).toMatchObject({ timeout: 5, group: 1 });
     await installHooks('claude-code', { program });
     expect(await read(file)).toBe(after);
     await writeFile(file, after.replace('"model": "x"', '"model": "y"'));
     await uninstallHooks('claude-code');
     expect(await read(file)).toBe(MODEL.replace('"x"', '"y"'));
-    expect(await uninstallHooks('claude-code')).toMatchObject({ before: MODEL.replace('"x"', '"y"'), after: MODEL.replace('"x"', '"y"') });
+    expect(await uninstallHooks('claude-code')).toMatchObject({
+      before: MODEL.replace('"x"', '"y"'),
+      after: MODEL.replace('"x"', '"y"'),
+    });
   });
 
-  it.each([true, false])('upgrade hooks of an earlier version, and take them back to the byte, also without a record: %s', async (hasRecord) => {
-    await using dir = await home();
-    const file = dir.file('.claude/settings.json');
-    await write(file, MODEL);
-    const { after = '' } = await installHooks('claude-code', { program });
-    const old = after.replace(/test -s \S+ && sh .*? claude-code .*?null"/g, '/usr/bin/node /opt/aep.js hook claude-code || exit 0"');
-    await writeFile(file, old);
-    await saveIn(recordFolder('claude-code', file), RECORD_FILE, hasRecord ? JSON.stringify({ before: MODEL, after: old }) : '');
-    expect(await hookStatus('claude-code')).toMatchObject({ hooks: { length: 20 }, notes: [expect.stringContaining('aep hooks install claude-code'), expect.anything()] });
-    await installHooks('claude-code', { program });
-    expect([old.includes('launch'), await read(file)]).toEqual([false, after]);
-    await writeFile(file, old);
-    await saveIn(recordFolder('claude-code', file), RECORD_FILE, hasRecord ? JSON.stringify({ before: MODEL, after: old }) : '');
-    await uninstallHooks('claude-code');
-    expect(await read(file)).toBe(MODEL);
-  });
+  it.each([true, false])(
+    'upgrade hooks of an earlier version, and take them back to the byte, also without a record: %s',
+    async (hasRecord) => {
+      await using dir = await home();
+      const file = dir.file('.claude/settings.json');
+      await write(file, MODEL);
+      const { after = '' } = await installHooks('claude-code', { program });
+      const old = after.replace(
+        /test -s \S+ && sh .*? claude-code .*?null"/g,
+        '/usr/bin/node /opt/aep.js hook claude-code || exit 0"',
+      );
+      await writeFile(file, old);
+      await saveIn(
+        recordFolder('claude-code', file),
+        RECORD_FILE,
+        hasRecord ? JSON.stringify({ before: MODEL, after: old }) : '',
+      );
+      expect(await hookStatus('claude-code')).toMatchObject({
+        hooks: { length: 20 },
+        notes: [expect.stringContaining('aep hooks install claude-code'), expect.anything()],
+      });
+      await installHooks('claude-code', { program });
+      expect([old.includes('launch'), await read(file)]).toEqual([false, after]);
+      await writeFile(file, old);
+      await saveIn(
+        recordFolder('claude-code', file),
+        RECORD_FILE,
+        hasRecord ? JSON.stringify({ before: MODEL, after: old }) : '',
+      );
+      await uninstallHooks('claude-code');
+      expect(await read(file)).toBe(MODEL);
+    },
+  );
 
   it('write nothing with dryRun', async () => {
     await using dir = await home();
     await write(dir.file('.claude/settings.json'), MODEL);
     const { after } = await installHooks('claude-code', { program, dryRun: true });
     expect(after).toContain('PreToolUse');
-    expect([await read(dir.file('.claude/settings.json')), await readdir(dir.path)]).toEqual([MODEL, ['.claude']]);
+    expect([await read(dir.file('.claude/settings.json')), await readdir(dir.path)]).toEqual([
+      MODEL,
+      ['.claude'],
+    ]);
     await installHooks('claude-code', { program });
-    expect(await uninstallHooks('claude-code', { dryRun: true })).toMatchObject({ before: after, after: MODEL });
+    expect(await uninstallHooks('claude-code', { dryRun: true })).toMatchObject({
+      before: after,
+      after: MODEL,
+    });
     expect(await read(dir.file('.claude/settings.json'))).toBe(after);
   });
 
@@ -129,7 +198,10 @@ describe('installHooks and uninstallHooks', () => {
     for (const text of [undefined, MODEL]) {
       if (text !== undefined) await writeFile(real, text, { mode: 0o640 });
       await installHooks('claude-code', { program });
-      expect([(await lstat(file)).isSymbolicLink(), (await stat(real)).mode & 0o777]).toEqual([true, text === undefined ? 0o600 : 0o640]);
+      expect([(await lstat(file)).isSymbolicLink(), (await stat(real)).mode & 0o777]).toEqual([
+        true,
+        text === undefined ? 0o600 : 0o640,
+      ]);
       await uninstallHooks('claude-code');
       expect(await read(real)).toBe(text);
     }
@@ -147,14 +219,22 @@ describe('installHooks and uninstallHooks', () => {
   it('install finds the settings of Gemini CLI inside GEMINI_CLI_HOME', async () => {
     await using dir = await home();
     vi.stubEnv('GEMINI_CLI_HOME', dir.file('moved'));
-    expect((await installHooks('gemini-cli', { program })).file).toBe(dir.file('moved/.gemini/settings.json'));
+    expect((await installHooks('gemini-cli', { program })).file).toBe(
+      dir.file('moved/.gemini/settings.json'),
+    );
   });
 
   it('do not write over the change of another program, and leave no draft', async () => {
     await using dir = await home();
     await writeFile(dir.file('s'), 'theirs');
-    for (const after of ['ours', undefined]) await expect(replaceSettings(dir.file('s'), { before: 'old', after })).rejects.toMatchObject({ code: 'changed' });
-    await expect(replaceSettings(dir.file('s'), { before: undefined, after: 'ours' })).rejects.toMatchObject({ code: 'changed' });
+    for (const after of ['ours', undefined]) {
+      await expect(replaceSettings(dir.file('s'), { before: 'old', after })).rejects.toMatchObject({
+        code: 'changed',
+      });
+    }
+    await expect(
+      replaceSettings(dir.file('s'), { before: undefined, after: 'ours' }),
+    ).rejects.toMatchObject({ code: 'changed' });
     expect([await read(dir.file('s')), await readdir(dir.path)]).toEqual(['theirs', ['s']]);
   });
 
@@ -163,18 +243,27 @@ describe('installHooks and uninstallHooks', () => {
     const file = dir.file('.claude/settings.json');
     await write(file, '');
     await truncate(file, 5_000_000);
-    await expect(installHooks('claude-code', { program })).rejects.toMatchObject({ code: 'unreadable', message: `${file} cannot be read: it is larger than 1048576 bytes` });
+    await expect(installHooks('claude-code', { program })).rejects.toMatchObject({
+      code: 'unreadable',
+      message: `${file} cannot be read: it is larger than 1048576 bytes`,
+    });
     await writeFile(file, Buffer.from([0x7b, 0xff, 0x7d]));
-    await expect(installHooks('claude-code', { program })).rejects.toMatchObject({ code: 'unreadable' });
+    await expect(installHooks('claude-code', { program })).rejects.toMatchObject({
+      code: 'unreadable',
+    });
     expect(await readFile(file)).toEqual(Buffer.from([0x7b, 0xff, 0x7d]));
     await mkdir(dir.file('.gemini/settings.json'), { recursive: true });
-    await expect(installHooks('gemini-cli', { program })).rejects.toMatchObject({ code: 'unreadable' });
+    await expect(installHooks('gemini-cli', { program })).rejects.toMatchObject({
+      code: 'unreadable',
+    });
     await writeFile(dir.file('.codex'), '');
     await expect(installHooks('codex', { program })).rejects.toMatchObject({ name: 'HookError' });
     if (process.getuid?.() === 0) return;
     await writeFile(file, MODEL);
     await chmod(file, 0o444);
-    await expect(installHooks('claude-code', { program })).rejects.toMatchObject({ code: 'unwritable' });
+    await expect(installHooks('claude-code', { program })).rejects.toMatchObject({
+      code: 'unwritable',
+    });
   });
 });
 
@@ -183,7 +272,10 @@ describe('installHooks', () => {
     await using dir = await home();
     await writeFile(dir.file('state'), '');
     vi.stubEnv('AEP_STATE', dir.file('state'));
-    await expect(installHooks('codex', { program })).rejects.toMatchObject({ code: 'unwritable', message: expect.stringContaining('AEP_STATE') });
+    await expect(installHooks('codex', { program })).rejects.toMatchObject({
+      code: 'unwritable',
+      message: expect.stringContaining('AEP_STATE'),
+    });
     expect(await read(dir.file('.codex/hooks.json'))).toBeUndefined();
   });
 
@@ -201,28 +293,53 @@ describe('installHooks', () => {
     await installAgent(dir, 'claude', '2.0.50 (Claude Code)');
     await installHooks('claude-code', { program });
     const old = await hookStatus('claude-code');
-    expect([namesOf(old).sort(), old.problems, old.missing]).toEqual([['Notification', 'PermissionRequest', 'PostToolUse', 'PreToolUse', 'SessionEnd', 'SessionStart', 'Stop', 'SubagentStart', 'SubagentStop', 'UserPromptSubmit'], [], []]);
-    await expect(installHooks('claude-code', { program, events: ['StopFailure'] })).rejects.toMatchObject({ code: 'unsupported' });
+    expect([namesOf(old).sort(), old.problems, old.missing]).toEqual([
+      [
+        'Notification',
+        'PermissionRequest',
+        'PostToolUse',
+        'PreToolUse',
+        'SessionEnd',
+        'SessionStart',
+        'Stop',
+        'SubagentStart',
+        'SubagentStop',
+        'UserPromptSubmit',
+      ],
+      [],
+      [],
+    ]);
+    await expect(
+      installHooks('claude-code', { program, events: ['StopFailure'] }),
+    ).rejects.toMatchObject({ code: 'unsupported' });
 
     await installAgent(dir, 'claude', '2.1.101 (Claude Code)');
     expect((await hookStatus('claude-code')).missing).toContain('StopFailure');
     await installHooks('claude-code', { program });
     expect(await hookStatus('claude-code')).toMatchObject({ missing: [], problems: [] });
     await installAgent(dir, 'claude', '2.1.70 (Claude Code)');
-    expect((await hookStatus('claude-code')).problems).toEqual(['Claude Code ignores this whole file, because version 2.1.70 does not know the hook "StopFailure"']);
+    expect((await hookStatus('claude-code')).problems).toEqual([
+      'Claude Code ignores this whole file, because version 2.1.70 does not know the hook "StopFailure"',
+    ]);
   });
 
   it('installs all hooks if it cannot find the agent, and the status says so', async () => {
     await using _dir = await home();
     await installHooks('claude-code', { program });
-    expect(await hookStatus('claude-code')).toMatchObject({ missing: [], problems: [], notes: [expect.stringContaining('before 2.1.101')] });
+    expect(await hookStatus('claude-code')).toMatchObject({
+      missing: [],
+      problems: [],
+      notes: [expect.stringContaining('before 2.1.101')],
+    });
   });
 
   it('rejects a data folder in which other users could replace the launcher', async () => {
     await using dir = await home();
     await using other = await tempDir();
     await chmod(other.path, 0o777);
-    await expect(installHooks('codex', { program, data: other.file('data') })).rejects.toThrow(`other users can change ${other.path}`);
+    await expect(installHooks('codex', { program, data: other.file('data') })).rejects.toThrow(
+      `other users can change ${other.path}`,
+    );
     expect(await read(dir.file('.codex/hooks.json'))).toBeUndefined();
     await chmod(other.path, 0o1777);
     await installHooks('codex', { program, data: other.file('data') });
@@ -237,7 +354,11 @@ describe('installHooks', () => {
     const { uid, gid } = await stat(other.path);
     vi.stubEnv('PATH', dir.path);
     const installWith = async (group: string): Promise<unknown> => {
-      await writeFile(dir.file('id'), `#!/bin/sh\necho 'uid=${uid}(kim) gid=${gid}(${group}) groups=1(kim)'`, { mode: 0o755 });
+      await writeFile(
+        dir.file('id'),
+        `#!/bin/sh\necho 'uid=${uid}(kim) gid=${gid}(${group}) groups=1(kim)'`,
+        { mode: 0o755 },
+      );
       return installHooks('codex', { program, data: other.file('data') });
     };
     await expect(installWith('staff')).rejects.toThrow(`chmod go-w ${other.path}`);
@@ -248,9 +369,17 @@ describe('installHooks', () => {
     await using dir = await home();
     for (const agent of ['claude-code', 'codex', 'gemini-cli']) {
       const { file, after } = await installHooks(agent, { program, project: dir.file('work') });
-      expect([dirname(dirname(file)), after?.includes(dir.path), after?.includes(program), after?.includes(process.execPath)]).toEqual([dir.file('work'), false, false, false]);
+      expect([
+        dirname(dirname(file)),
+        after?.includes(dir.path),
+        after?.includes(program),
+        after?.includes(process.execPath),
+      ]).toEqual([dir.file('work'), false, false, false]);
       const status = await hookStatus(agent, { project: dir.file('work') });
-      expect([status.hooks[0]?.command, status.problems.join()]).toEqual([expect.stringMatching(/ && sh "\$HOME\/\.local\//), expect.not.stringContaining('hooks need')]);
+      expect([status.hooks[0]?.command, status.problems.join()]).toEqual([
+        expect.stringMatching(/ && sh "\$HOME\/\.local\//),
+        expect.not.stringContaining('hooks need'),
+      ]);
     }
   });
 
@@ -258,8 +387,20 @@ describe('installHooks', () => {
     await using _dir = await home();
     await installHooks('codex', { program, holdS: 55 });
     await installHooks('gemini-cli', { program, events: ['AfterTool', 'AfterModel'] });
-    const timeouts = [...(await hookStatus('codex')).hooks, ...(await hookStatus('gemini-cli')).hooks].map(({ event, timeout }) => [event, timeout]);
-    expect(timeouts).toEqual(expect.arrayContaining([['Stop', 5], ['SessionEnd', 3], ['Interrupt', 3], ['PermissionRequest', 65], ['AfterTool', 5000], ['AfterModel', 5000]]));
+    const timeouts = [
+      ...(await hookStatus('codex')).hooks,
+      ...(await hookStatus('gemini-cli')).hooks,
+    ].map(({ event, timeout }) => [event, timeout]);
+    expect(timeouts).toEqual(
+      expect.arrayContaining([
+        ['Stop', 5],
+        ['SessionEnd', 3],
+        ['Interrupt', 3],
+        ['PermissionRequest', 65],
+        ['AfterTool', 5000],
+        ['AfterModel', 5000],
+      ]),
+    );
   });
 
   it.each([
@@ -269,7 +410,10 @@ describe('installHooks', () => {
     ['constructor', {}, 'Known are claude-code, codex, gemini-cli'],
   ])('rejects what %s does not support: %o', async (agent, options, message) => {
     await using dir = await home();
-    await expect(installHooks(agent, { program, ...options })).rejects.toMatchObject({ code: 'unsupported', message: expect.stringContaining(message) as string });
+    await expect(installHooks(agent, { program, ...options })).rejects.toMatchObject({
+      code: 'unsupported',
+      message: expect.stringContaining(message) as string,
+    });
     expect(await readdir(dir.path)).toEqual([]);
   });
 });
@@ -280,7 +424,10 @@ describe('hookStatus', () => {
     const { file, after = '' } = await installHooks(agent, { program });
     const { hooks, ...rest } = JSON.parse(after) as { hooks: object };
     const { hooks: moreHooks = {}, ...others } = more as { hooks?: object };
-    await writeFile(file, JSON.stringify({ ...rest, ...others, hooks: { ...hooks, ...moreHooks } }));
+    await writeFile(
+      file,
+      JSON.stringify({ ...rest, ...others, hooks: { ...hooks, ...moreHooks } }),
+    );
     return (await hookStatus(agent)).problems;
   }
 
@@ -297,10 +444,15 @@ describe('hookStatus', () => {
     ['hooks.Setup[0].hooks[0]', [{ hooks: [{ ...command, timeout: '5' }] }]],
     ['hooks.Setup[0].hooks[0]', [{ hooks: [{ ...command, timeout: 0 }] }]],
     ['hooks.Setup', {}],
-  ])('names the entry of another tool that makes Claude Code ignore the file: %s', async (path, groups) => {
-    await using _dir = await home();
-    expect(await problemsWith('claude-code', { hooks: { Setup: groups } })).toEqual([`Claude Code ignores this whole file, because ${path} is not valid`]);
-  });
+  ])(
+    'names the entry of another tool that makes Claude Code ignore the file: %s',
+    async (path, groups) => {
+      await using _dir = await home();
+      expect(await problemsWith('claude-code', { hooks: { Setup: groups } })).toEqual([
+        `Claude Code ignores this whole file, because ${path} is not valid`,
+      ]);
+    },
+  );
 
   it('counts hooks of the previous release as outdated, since their permission prompts do not wait', async () => {
     await using _dir = await home();
@@ -313,32 +465,61 @@ describe('hookStatus', () => {
   it('accepts entries of other tools that the agent accepts', async () => {
     await using dir = await home();
     await installAgent(dir, 'claude', '2.1.332');
-    expect(await problemsWith('claude-code', { hooks: { Setup: [{ hooks: [{ type: 'http', url: 'http://localhost' }], note: 1 }], _Stop: [], _note: 'off for now' } })).toEqual([]);
-    expect((await problemsWith('codex', { hooks: { PreCompact: [{ matcher: null, hooks: [command] }] } })).filter((problem) => problem.includes('ignores'))).toEqual([]);
+    expect(
+      await problemsWith('claude-code', {
+        hooks: {
+          Setup: [{ hooks: [{ type: 'http', url: 'http://localhost' }], note: 1 }],
+          _Stop: [],
+          _note: 'off for now',
+        },
+      }),
+    ).toEqual([]);
+    expect(
+      (
+        await problemsWith('codex', {
+          hooks: { PreCompact: [{ matcher: null, hooks: [command] }] },
+        })
+      ).filter((problem) => problem.includes('ignores')),
+    ).toEqual([]);
     expect(await problemsWith('gemini-cli', { hooks: { BeforeModel: 'x' } })).toEqual([]);
   });
 
   it('names hooks that another tool renamed, unless the version of the agent skips them', async () => {
     await using _dir = await home();
-    expect(await problemsWith('claude-code', { hooks: { _PostToolUse: [] } })).toEqual(['Claude Code ignores this whole file, because older versions do not know the hook "_PostToolUse"']);
+    expect(await problemsWith('claude-code', { hooks: { _PostToolUse: [] } })).toEqual([
+      'Claude Code ignores this whole file, because older versions do not know the hook "_PostToolUse"',
+    ]);
   });
 
   it.each<[string, object, string]>([
     ['claude-code', { disableAllHooks: true }, 'turned off'],
     ['gemini-cli', { hooksConfig: { enabled: false } }, 'hooks are turned off'],
-    ['gemini-cli', { hooksConfig: { enabled: true, disabled: ['aepkit'] } }, 'hooks are turned off'],
+    [
+      'gemini-cli',
+      { hooksConfig: { enabled: true, disabled: ['aepkit'] } },
+      'hooks are turned off',
+    ],
     ['gemini-cli', { hooks: { disabled: ['aepkit'] } }, 'hooks are turned off'],
     ['gemini-cli', { tools: { enableHooks: false } }, 'hooks are turned off'],
     ['codex', { version: 1 }, 'does not know "version"'],
-  ])('finds the switch that keeps hooks of %s from running: %j', async (agent, settings, message) => {
-    await using _dir = await home();
-    expect((await problemsWith(agent, settings)).join()).toContain(message);
-  });
+  ])(
+    'finds the switch that keeps hooks of %s from running: %j',
+    async (agent, settings, message) => {
+      await using _dir = await home();
+      expect((await problemsWith(agent, settings)).join()).toContain(message);
+    },
+  );
 
   it('is not misled by switches for others, or in a comment', async () => {
     await using _dir = await home();
     const { file, after = '' } = await installHooks('gemini-cli', { program });
-    await writeFile(file, after.replace('{', '{ // "hooksConfig": { "enabled": false }\n"hooksConfig": { "disabled": ["other"] },'));
+    await writeFile(
+      file,
+      after.replace(
+        '{',
+        '{ // "hooksConfig": { "enabled": false }\n"hooksConfig": { "disabled": ["other"] },',
+      ),
+    );
     expect(await hookStatus('gemini-cli')).toMatchObject({ hooks: { length: 7 }, problems: [] });
   });
 
@@ -346,16 +527,23 @@ describe('hookStatus', () => {
     await using dir = await home();
     const { file } = await installHooks('codex', { program, events: ['Stop', 'PreToolUse'] });
     const config = dir.file('.codex/config.toml');
-    const state = (event: string, line: string): string => `[hooks.state."${file}:${event}:0:0"]\n${line}\n`;
+    const state = (event: string, line: string): string =>
+      `[hooks.state."${file}:${event}:0:0"]\n${line}\n`;
     const problems = async (text: string): Promise<readonly string[]> => {
       await writeFile(config, text);
       return (await hookStatus('codex')).problems;
     };
     const trusted = 'trusted_hash = "sha256:x"';
-    expect(await problems('')).toEqual(['Codex skips 2 of 2 hooks until you trust them: start codex and enter /hooks']);
+    expect(await problems('')).toEqual([
+      'Codex skips 2 of 2 hooks until you trust them: start codex and enter /hooks',
+    ]);
     expect(await problems(state('stop', trusted) + state('pre_tool_use', trusted))).toEqual([]);
-    expect(await problems(state('stop', trusted) + state('pre_tool_use', `enabled = false\n${trusted}`))).toEqual(['1 of 2 hooks are turned off in Codex: enter /hooks there']);
-    expect((await problems(`[features]\nhooks = false\n${state('stop', trusted)}`))[0]).toContain(`[features] hooks = false in ${config}`);
+    expect(
+      await problems(state('stop', trusted) + state('pre_tool_use', `enabled = false\n${trusted}`)),
+    ).toEqual(['1 of 2 hooks are turned off in Codex: enter /hooks there']);
+    expect((await problems(`[features]\nhooks = false\n${state('stop', trusted)}`))[0]).toContain(
+      `[features] hooks = false in ${config}`,
+    );
     expect((await problems('['))[0]).toBe(`${config} is not valid`);
   });
 
@@ -369,7 +557,10 @@ describe('hookStatus', () => {
     await rm(dir.file('data/hook/aep.mjs'));
     await rm(dir.file('data/hook/node'));
     expect((await hookStatus('claude-code')).problems).toEqual([
-      ...['launch', 'aep.mjs'].map((name) => `hooks need ${dir.file('data/hook', name)}, which is missing. Run: aep hooks install claude-code`),
+      ...['launch', 'aep.mjs'].map(
+        (name) =>
+          `hooks need ${dir.file('data/hook', name)}, which is missing. Run: aep hooks install claude-code`,
+      ),
       expect.stringContaining('hooks need Node.js'),
     ]);
     await installHooks('claude-code', options);
@@ -379,15 +570,24 @@ describe('hookStatus', () => {
   it.each([
     ['claude-code', '.claude/settings.local.json', '{"disableAllHooks":true}', '"disableAllHooks"'],
     ['codex', '.codex/config.toml', '[features]\nhooks = false', '[features] hooks = false'],
-    ['gemini-cli', '.gemini/settings.json', '{"hooksConfig":{"enabled":false}}', '"hooksConfig.enabled"'],
-  ])('finds the switch of %s in %s of a project, only for agents that run there', async (agent, name, text, told) => {
-    await using dir = await home();
-    await installHooks(agent, { program });
-    await write(dir.file('work', name), text);
-    const problems = async (folder?: string) => (await hookStatus(agent, { folder })).problems.join('\n');
-    expect(await problems(dir.file('work'))).toContain(`${told} in ${dir.file('work', name)}`);
-    expect(await problems()).not.toContain(told);
-  });
+    [
+      'gemini-cli',
+      '.gemini/settings.json',
+      '{"hooksConfig":{"enabled":false}}',
+      '"hooksConfig.enabled"',
+    ],
+  ])(
+    'finds the switch of %s in %s of a project, only for agents that run there',
+    async (agent, name, text, told) => {
+      await using dir = await home();
+      await installHooks(agent, { program });
+      await write(dir.file('work', name), text);
+      const problems = async (folder?: string) =>
+        (await hookStatus(agent, { folder })).problems.join('\n');
+      expect(await problems(dir.file('work'))).toContain(`${told} in ${dir.file('work', name)}`);
+      expect(await problems()).not.toContain(told);
+    },
+  );
 
   it('lets a stronger file turn the hooks on again, but not against the policy of an organization', async () => {
     await using dir = await home();
@@ -399,14 +599,22 @@ describe('hookStatus', () => {
     expect((await hookStatus('claude-code', { folder: dir.path })).problems).toEqual([]);
     await writeFile(dir.file('.claude/remote-settings.json'), '{"allowManagedHooksOnly":true}');
     const { problems } = await hookStatus('claude-code', { folder: dir.path });
-    expect(problems).toEqual([`your organization allows only its own hooks: "allowManagedHooksOnly" in ${dir.file('.claude/remote-settings.json')}`]);
+    expect(problems).toEqual([
+      `your organization allows only its own hooks: "allowManagedHooksOnly" in ${dir.file('.claude/remote-settings.json')}`,
+    ]);
   });
 
   it('names programs that are gone, timeouts in a wrong unit, and comments that the agent does not accept', async () => {
     await using dir = await home();
     const { file, after = '' } = await installHooks('claude-code', { program, holdS: 30 });
     await rm(dir.file('.local/share/aepkit/hook/launch'));
-    await writeFile(file, after.replace('{', '{ // x\n').replace('"timeout": 5', '"timeout": 100000').replace('"timeout": 40', '"timeout": 30'));
+    await writeFile(
+      file,
+      after
+        .replace('{', '{ // x\n')
+        .replace('"timeout": 5', '"timeout": 100000')
+        .replace('"timeout": 40', '"timeout": 30'),
+    );
     expect((await hookStatus('claude-code')).problems).toEqual([
       'Claude Code ignores this whole file, because it contains comments or trailing commas',
       `hooks need ${dir.file('.local/share/aepkit/hook/launch')}, which is missing. Run: aep hooks install claude-code`,
@@ -426,7 +634,10 @@ describe('hookStatus', () => {
   it('reports a file that it cannot read as a problem', async () => {
     await using dir = await home();
     await write(dir.file('.claude/settings.json'), '{');
-    expect(await hookStatus('claude-code')).toMatchObject({ hooks: [], problems: [expect.stringMatching(/^the file is not valid JSON: .* in line 1, column 2$/)] });
+    expect(await hookStatus('claude-code')).toMatchObject({
+      hooks: [],
+      problems: [expect.stringMatching(/^the file is not valid JSON: .* in line 1, column 2$/)],
+    });
   });
 });
 
@@ -435,9 +646,15 @@ it('a new agent is one package and one line', async () => {
   const agents = AGENTS as Map<string, () => Promise<Agent>>;
   agents.set('new-agent', () => import('./new-agent.js'));
   try {
-    expect(await eventsOf('new-agent', { session_id: 's', hook_event_name: 'Prompt' })).toEqual([expect.stringContaining('"type":"run.started"')]);
+    expect(await eventsOf('new-agent', { session_id: 's', hook_event_name: 'Prompt' })).toEqual([
+      expect.stringContaining('"type":"run.started"'),
+    ]);
     expect(await connect('new-agent', program)).toEqual([]);
-    expect(await hookStatus('new-agent')).toMatchObject({ title: 'New Agent', file: dir.file('.new-agent/settings.json'), hooks: [{ event: 'Prompt' }, { event: 'Done' }] });
+    expect(await hookStatus('new-agent')).toMatchObject({
+      title: 'New Agent',
+      file: dir.file('.new-agent/settings.json'),
+      hooks: [{ event: 'Prompt' }, { event: 'Done' }],
+    });
     await uninstallHooks('new-agent');
     expect(await readdir(dir.path)).toEqual(['.local']);
   } finally {

@@ -5,7 +5,10 @@ import type { Coverage, HookSettings } from '../src/index.js';
 export const adapter: AdapterDefinition = defineAdapter({
   agent: 'new-agent',
   hooks: {
-    Prompt: (call) => ({ type: 'run.started', data: { trigger: 'user', prompt: call.text('prompt') } }),
+    Prompt: (call) => ({
+      type: 'run.started',
+      data: { trigger: 'user', prompt: call.text('prompt') },
+    }),
     Done: () => ({ type: 'run.finished', data: {} }),
   },
 });

@@ -2,7 +2,13 @@ import { join } from 'node:path';
 
 import { callKey } from '@aepkit/emitter/hooks';
 import type { AepEvent, Capture } from '@aepkit/envelope';
-import { copyTranscripts, readRecording, type RecordedLine, tempDir, type TempDir } from '@aepkit/testkit';
+import {
+  copyTranscripts,
+  readRecording,
+  type RecordedLine,
+  type TempDir,
+  tempDir,
+} from '@aepkit/testkit';
 import { onTestFinished, vi } from 'vitest';
 
 import { type Agent, AGENTS } from '../src/index.js';
@@ -15,11 +21,14 @@ export interface RecordedAgent extends Agent {
   readonly lines: readonly RecordedLine[];
 }
 
-export const fileOf = (name: string, path: string): URL => new URL(`../../adapters/${name}/${path}`, import.meta.url);
+export const fileOf = (name: string, path: string): URL =>
+  new URL(`../../adapters/${name}/${path}`, import.meta.url);
 
 export const agents: readonly RecordedAgent[] = await Promise.all(
   [...AGENTS].map(async ([name, load]) => {
-    const lines = readRecording(fileOf(name, 'recordings/sessions.jsonl')).filter(({ hook }) => hook !== 'notify');
+    const lines = readRecording(fileOf(name, 'recordings/sessions.jsonl')).filter(
+      ({ hook }) => hook !== 'notify',
+    );
     return { ...(await load()), name, lines };
   }),
 );
@@ -28,7 +37,16 @@ export const agents: readonly RecordedAgent[] = await Promise.all(
 export async function emptyHome(): Promise<TempDir> {
   const home = await tempDir();
   const variables = agents.flatMap(({ hookSettings }) => hookSettings.folderVariable ?? []);
-  for (const name of ['AEP_STATE', 'AEP_DATA', 'XDG_STATE_HOME', 'XDG_DATA_HOME', 'XDG_CONFIG_HOME', ...variables]) vi.stubEnv(name, undefined);
+  for (const name of [
+    'AEP_STATE',
+    'AEP_DATA',
+    'XDG_STATE_HOME',
+    'XDG_DATA_HOME',
+    'XDG_CONFIG_HOME',
+    ...variables,
+  ]) {
+    vi.stubEnv(name, undefined);
+  }
   vi.stubEnv('HOME', home.path);
   onTestFinished(async () => {
     vi.unstubAllEnvs();
@@ -37,24 +55,37 @@ export async function emptyHome(): Promise<TempDir> {
   return home;
 }
 
-export function liveEvents({ adapter, lines }: RecordedAgent, ceiling: Capture = 'redacted'): AepEvent[] {
+export function liveEvents(
+  { adapter, lines }: RecordedAgent,
+  ceiling: Capture = 'redacted',
+): AepEvent[] {
   const hooks = adapter.create({ host: 'laptop', ceiling });
   return lines.flatMap(({ payload }) => hooks.handle(payload).map(({ event }) => event));
 }
 
 /** Returns the Events of the recorded transcripts, which it finds and reads as an import does. */
-export async function pastEvents({ name, adapter, hookSettings }: RecordedAgent, ceiling: Capture = 'redacted'): Promise<AepEvent[]> {
+export async function pastEvents(
+  { name, adapter, hookSettings }: RecordedAgent,
+  ceiling: Capture = 'redacted',
+): Promise<AepEvent[]> {
   const format = await TRANSCRIPT_FORMATS.get(name)?.();
   if (format === undefined) return [];
   await emptyHome();
   const [folder = ''] = format.folders;
-  copyTranscripts(fileOf(name, 'recordings/transcripts'), folder.startsWith('~/') ? inHome(folder.slice(2)) : join(agentFolder(hookSettings), folder));
+  copyTranscripts(
+    fileOf(name, 'recordings/transcripts'),
+    folder.startsWith('~/') ? inHome(folder.slice(2)) : join(agentFolder(hookSettings), folder),
+  );
   const steps = [];
   for (const file of await findTranscripts(name)) {
     const reader = format.createReader(file.path);
-    for await (const { lines } of transcriptLines(file)) steps.push(...lines.flatMap((line) => reader.read(line) ?? []));
+    for await (const { lines } of transcriptLines(file)) {
+      steps.push(...lines.flatMap((line) => reader.read(line) ?? []));
+    }
     steps.push(...reader.end());
   }
   const hooks = adapter.create({ host: 'laptop', ceiling, namedRuns: true });
-  return steps.flatMap(({ id, payload, time, events }) => hooks.handle(payload, { key: callKey(id), time, events }).map(({ event }) => event));
+  return steps.flatMap(({ id, payload, time, events }) =>
+    hooks.handle(payload, { key: callKey(id), time, events }).map(({ event }) => event),
+  );
 }

@@ -8,13 +8,21 @@ import fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 
 import { PartialLine } from '../src/transcript-lines.js';
-import { findTranscripts, readTranscript, transcriptAt, transcriptLines } from '../src/transcripts.js';
+import {
+  findTranscripts,
+  readTranscript,
+  transcriptAt,
+  transcriptLines,
+} from '../src/transcripts.js';
 
 afterEach(() => {
   vi.unstubAllEnvs();
 });
 
-async function linesOf(path: string, from?: number): Promise<{ readonly lines: readonly string[]; readonly end: number }> {
+async function linesOf(
+  path: string,
+  from?: number,
+): Promise<{ readonly lines: readonly string[]; readonly end: number }> {
   const lines: string[] = [];
   let end = from ?? 0;
   for await (const part of readTranscript(path, from)) {
@@ -31,16 +39,29 @@ it('finds the transcripts of an agent, oldest first, and follows no link out of 
   const project = join(folder, 'claude/projects/-home-dev');
   mkdirSync(project, { recursive: true });
   writeFileSync(join(folder, 'secret.jsonl'), '{}\n');
-  for (const [name, time] of [['new', 2000], ['old', 1000]] as const) {
+  for (const [name, time] of [
+    ['new', 2000],
+    ['old', 1000],
+  ] as const) {
     writeFileSync(join(project, `${name}.jsonl`), '{}\n');
     utimesSync(join(project, `${name}.jsonl`), time, time);
   }
   symlinkSync(join(folder, 'secret.jsonl'), join(project, 'link.jsonl'));
   symlinkSync(folder, join(folder, 'claude/projects/outside'));
   const found = await findTranscripts('claude-code');
-  expect(found.map(({ path, bytes, modifiedAt }) => [path.slice(-9), bytes, modifiedAt])).toEqual([['old.jsonl', 3, 1_000_000], ['new.jsonl', 3, 2_000_000]]);
+  expect(found.map(({ path, bytes, modifiedAt }) => [path.slice(-9), bytes, modifiedAt])).toEqual([
+    ['old.jsonl', 3, 1_000_000],
+    ['new.jsonl', 3, 2_000_000],
+  ]);
   expect(await transcriptAt('claude-code', join(project, 'old.jsonl'))).toEqual(found[0]);
-  for (const path of [join(project, 'link.jsonl'), join(folder, 'secret.jsonl'), join(project, '../../../secret.jsonl'), join(project, 'missing.jsonl')]) expect(await transcriptAt('claude-code', path)).toBeUndefined();
+  for (const path of [
+    join(project, 'link.jsonl'),
+    join(folder, 'secret.jsonl'),
+    join(project, '../../../secret.jsonl'),
+    join(project, 'missing.jsonl'),
+  ]) {
+    expect(await transcriptAt('claude-code', path)).toBeUndefined();
+  }
   await expect(linesOf(join(project, 'link.jsonl'))).rejects.toThrow('ELOOP');
   vi.stubEnv('CLAUDE_CONFIG_DIR', join(folder, 'nowhere'));
   expect(await findTranscripts('claude-code')).toEqual([]);
@@ -66,12 +87,17 @@ it('a compressed transcript is unpacked, and a damaged one is an error', async (
   await expect(linesOf(path)).rejects.toHaveProperty('errno');
 });
 
-it.each(['cline', 'opencode'])('a damaged transcript of %s counts as an unreadable file', async (agent) => {
-  await using dir = await tempDir();
-  const path = dir.file('a.json');
-  writeFileSync(path, 'something else');
-  await expect(transcriptLines({ agent, path, bytes: 14, modifiedAt: 0 }).next()).rejects.toMatchObject({ errno: -5, path });
-});
+it.each(['cline', 'opencode'])(
+  'a damaged transcript of %s counts as an unreadable file',
+  async (agent) => {
+    await using dir = await tempDir();
+    const path = dir.file('a.json');
+    writeFileSync(path, 'something else');
+    await expect(
+      transcriptLines({ agent, path, bytes: 14, modifiedAt: 0 }).next(),
+    ).rejects.toMatchObject({ errno: -5, path });
+  },
+);
 
 it('a bug in an adapter does not count as an unreadable file', async () => {
   await using dir = await tempDir();
@@ -81,13 +107,20 @@ it('a bug in an adapter does not count as an unreadable file', async () => {
   vi.spyOn(cline, 'linesOfFolder').mockImplementationOnce(() => {
     throw bug;
   });
-  await expect(transcriptLines({ agent: 'cline', path, bytes: 2, modifiedAt: 0 }).next()).rejects.toBe(bug);
+  await expect(
+    transcriptLines({ agent: 'cline', path, bytes: 2, modifiedAt: 0 }).next(),
+  ).rejects.toBe(bug);
 });
 
 it('cuts long strings in long lines, and keeps everything else', async () => {
   await using dir = await tempDir();
   const path = dir.file('a.jsonl');
-  const long = { id: 'x', image: 'A'.repeat(3_000_000), text: '\\"ä\u0001😀'.repeat(200_000), list: ['"', '\\', { end: true }] };
+  const long = {
+    id: 'x',
+    image: 'A'.repeat(3_000_000),
+    text: '\\"ä\u0001😀'.repeat(200_000),
+    list: ['"', '\\', { end: true }],
+  };
   writeFileSync(path, `{"a":1}\n${JSON.stringify(long)}\n{"b":2}\n`);
   const { lines } = await linesOf(path);
   const read = JSON.parse(lines[1] ?? '') as typeof long;
@@ -97,7 +130,10 @@ it('cuts long strings in long lines, and keeps everything else', async () => {
 });
 
 it('a long line stays JSON wherever it is split and cut', () => {
-  const ends = fc.string({ unit: fc.constantFrom('"', '\\', 'u', 'a', '\u0001', 'ä', '😀', '/'), minLength: 8 });
+  const ends = fc.string({
+    unit: fc.constantFrom('"', '\\', 'u', 'a', '\u0001', 'ä', '😀', '/'),
+    minLength: 8,
+  });
   const line = new PartialLine();
   const start = Buffer.from(`["${'x'.repeat(750_000)}","${'x'.repeat(299_990)}`);
   fc.assert(
@@ -107,7 +143,11 @@ it('a long line stays JSON wherever it is split and cut', () => {
       for (let at = 0; at < rest.length; at += size) line.add(rest.subarray(at, at + size));
       const [first = '', cut = '', whole] = JSON.parse(line.take()) as string[];
       // A character that was cut is replaced.
-      expect([first.length, end.startsWith(cut.slice(299_990).replace(/\ufffd+$/, '')), whole]).toEqual([300_000, true, end]);
+      expect([
+        first.length,
+        end.startsWith(cut.slice(299_990).replace(/\ufffd+$/, '')),
+        whole,
+      ]).toEqual([300_000, true, end]);
     }),
     { numRuns: 40 },
   );

@@ -1,13 +1,15 @@
 // Prints ratios and asserts nothing. Run after a build: node bench/attr-match.bench.mjs
 import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
-import { FilterIndex, compileFilter } from '../dist/index.js';
+import { compileFilter, FilterIndex } from '../dist/index.js';
 
 const { say, row, done } = openBench('attr-match');
 
 const AGENTS = 20;
 const SEVERITIES = ['debug', 'info', 'info', 'info', 'notice', 'warning', 'error'];
 const CATEGORIES = ['run', 'tool', 'session', 'progress', 'attention', 'error'];
-const TYPES = CATEGORIES.flatMap((category) => Array.from({ length: 10 }, (_, i) => `${category}.kind${i}`));
+const TYPES = CATEGORIES.flatMap((category) =>
+  Array.from({ length: 10 }, (_, i) => `${category}.kind${i}`),
+);
 
 let state = 42;
 function random(below) {
@@ -37,7 +39,9 @@ function makeEvent(i, sessions) {
   );
 }
 
-/** Typical filters of dashboards: most name a session, some an agent, a kind of Event or a region. */
+/**
+ * Typical filters of dashboards: most name a session, some an agent, a kind of Event or a region.
+ */
 function mixedFilter(i, sessions) {
   const session = random(sessions);
   switch (i % 8) {
@@ -46,15 +50,28 @@ function mixedFilter(i, sessions) {
     case 2:
       return { session: `session-${session}` };
     case 3:
-      return { session: `session-${session}`, type: [`${CATEGORIES[random(6)]}.*`, TYPES[random(60)]] };
+      return {
+        session: `session-${session}`,
+        type: [`${CATEGORIES[random(6)]}.*`, TYPES[random(60)]],
+      };
     case 4:
-      return { agent: `agent-${session % AGENTS}`, subject: `tool-${random(200)}`, severity: { gte: 'warning' } };
+      return {
+        agent: `agent-${session % AGENTS}`,
+        subject: `tool-${random(200)}`,
+        severity: { gte: 'warning' },
+      };
     case 5:
       return { run: [`run-${session}-1`, `run-${session}-2`] };
     case 6:
-      return { acmeregion: `region-${random(50)}`, session: [`session-${session}`, `session-${random(sessions)}`] };
+      return {
+        acmeregion: `region-${random(50)}`,
+        session: [`session-${session}`, `session-${random(sessions)}`],
+      };
     default:
-      return { source: `aep://host/agent/agent-${session % AGENTS}/session/session-${session}`, severity: { gte: 'notice' } };
+      return {
+        source: `aep://host/agent/agent-${session % AGENTS}/session/session-${session}`,
+        severity: { gte: 'notice' },
+      };
   }
 }
 
@@ -91,11 +108,15 @@ const events = Array.from({ length: size(20_000, 200) }, (_, i) => makeEvent(i, 
 
 say('mixed filters: index against a scan of closures');
 for (const count of size([100, 1000, 10_000], [100])) {
-  const { scan, byIndex, built } = setUp(Array.from({ length: count }, (_, i) => mixedFilter(i, sessions)));
+  const { scan, byIndex, built } = setUp(
+    Array.from({ length: count }, (_, i) => mixedFilter(i, sessions)),
+  );
   const few = events.slice(0, Math.max(200, 2e6 / count));
   const scanned = measure(few, scan, 3);
   const check = measure(few, byIndex, 1);
-  if (check.found !== scanned.found) throw new Error(`index found ${check.found}, scan ${scanned.found}`);
+  if (check.found !== scanned.found) {
+    throw new Error(`index found ${check.found}, scan ${scanned.found}`);
+  }
   const indexed = measure(events, byIndex);
   say(
     `  ${String(count).padStart(6)}: ${(indexed.found / events.length).toFixed(2)} matches per event, scan ${rate(scanned.ns)}, ` +
@@ -104,7 +125,10 @@ for (const count of size([100, 1000, 10_000], [100])) {
   row(`index, speed against a scan of closures, ${count} subscriptions`, scanned.ns / indexed.ns);
 }
 
-/** Growth with the same number of matches: each Event matches `matching` subscriptions. All others name sessions that are silent. */
+/**
+ * Growth with the same number of matches: each Event matches `matching` subscriptions. All others
+ * name sessions that are silent.
+ */
 function growth(small, large, matching, make) {
   const cost = (count) => {
     const filters = Array.from({ length: count }, (_, i) => (i < matching ? {} : make(i)));
@@ -122,18 +146,31 @@ function growth(small, large, matching, make) {
     found = [ra.found, rb.found];
   }
   if (found[0] !== found[1]) throw new Error(`unequal matches: ${found}`);
-  return [nb / na, `${na.toFixed(0)} to ${nb.toFixed(0)} ns, ${(found[0] / events.length).toFixed(2)} matches per event`];
+  return [
+    nb / na,
+    `${na.toFixed(0)} to ${nb.toFixed(0)} ns, ${(found[0] / events.length).toFixed(2)} matches per event`,
+  ];
 }
 
 const silent = {
   'one session each': (i) => ({ session: `silent-${i}` }),
-  'session and kind': (i) => ({ session: `silent-${i}`, type: 'tool.*', severity: { gte: 'info' } }),
+  'session and kind': (i) => ({
+    session: `silent-${i}`,
+    type: 'tool.*',
+    severity: { gte: 'info' },
+  }),
   'agent and subject': (i) => ({ agent: `agent-${i % AGENTS}`, subject: `silent-${i}` }),
   'one busy session, subjects': (i) => ({ session: 'session-1', subject: `silent-${i}` }),
 };
 say('growth at equal matches per event');
 for (const [name, make] of Object.entries(silent)) {
-  for (const [small, large, matching] of size([[20, 2000, 2], [100, 10_000, 5]], [[20, 40, 2]])) {
+  for (const [small, large, matching] of size(
+    [
+      [20, 2000, 2],
+      [100, 10_000, 5],
+    ],
+    [[20, 40, 2]],
+  )) {
     const [ratio, note] = growth(small, large, matching, make);
     row(`matching, cost at ${large} subscriptions against ${small}: ${name}`, ratio, { note });
   }

@@ -1,5 +1,12 @@
-// A clause is one member of a filter, such as `"agent": ["a", "b"]`. This file has its types, and tests it against an Event.
-import { type AepEvent, DEFAULT_CAPTURE, DEFAULT_EPOCH, DEFAULT_SEVERITY, type Severity } from '@aepkit/envelope';
+// A clause is one member of a filter, such as `"agent": ["a", "b"]`. This file has its types, and
+// tests it against an Event.
+import {
+  type AepEvent,
+  DEFAULT_CAPTURE,
+  DEFAULT_EPOCH,
+  DEFAULT_SEVERITY,
+  type Severity,
+} from '@aepkit/envelope';
 
 /** A string, an integer or a boolean. Integers beyond ±(2^53−1) are bigints. */
 export type FilterScalar = string | number | bigint | boolean;
@@ -17,8 +24,9 @@ export type FilterPredicate = FilterScalar | readonly FilterScalar[] | SeverityR
 export type FilterSource = Readonly<Record<string, FilterPredicate>>;
 
 /**
- * Returns one JavaScript value for each JSON scalar, so that `===` and `Map` compare type and exact value (AEP-0003 §6.2.2). Integers
- * beyond ±(2^53−1) are bigints. Returns `undefined` for anything that is not a scalar.
+ * Returns one JavaScript value for each JSON scalar, so that `===` and `Map` compare type and exact
+ * value (AEP-0003 §6.2.2). Integers beyond ±(2^53−1) are bigints. Returns `undefined` for anything
+ * that is not a scalar.
  */
 export function canonicalScalar(value: unknown): FilterScalar | undefined {
   if (typeof value === 'string' || typeof value === 'boolean') return value;
@@ -41,18 +49,25 @@ export const ATTRIBUTE_DEFAULTS: ReadonlyMap<string, FilterScalar> = new Map<str
 ]);
 
 /**
- * Returns the value of an attribute for matching: its own value, or the default, or `undefined`. Inherited properties are not attributes,
- * so a polluted `Object.prototype` cannot change the result.
+ * Returns the value of an attribute for matching: its own value, or the default, or `undefined`.
+ * Inherited properties are not attributes, so a polluted `Object.prototype` cannot change the
+ * result.
  */
 export function attributeValue(event: AepEvent, key: string): FilterScalar | undefined {
   const own = Object.hasOwn(event, key) ? event[key] : undefined;
   return own === undefined ? ATTRIBUTE_DEFAULTS.get(key) : canonicalScalar(own);
 }
 
-/** One compiled member of a filter. A severity comparison is stored as the set of levels within its bounds. */
+/**
+ * One compiled member of a filter. A severity comparison is stored as the set of levels within its
+ * bounds.
+ */
 export interface Clause {
   readonly key: string;
-  /** The value of the member in normal form: sorted, without duplicates, a single value without an array. */
+  /**
+   * The value of the member in normal form: sorted, without duplicates, a single value without an
+   * array.
+   */
   readonly predicate: FilterPredicate;
   /** The values that match. */
   readonly values: ReadonlySet<FilterScalar>;
@@ -64,11 +79,19 @@ export interface Clause {
 /** Returns whether an Event matches. */
 export type EventTest = (event: AepEvent) => boolean;
 
-/** Returns the test of a single clause. A single string, the usual case, gets a faster test with the same result. */
-export function clauseTest(key: string, values: ReadonlySet<FilterScalar>, prefixes: readonly string[]): EventTest {
+/**
+ * Returns the test of a single clause. A single string, the usual case, gets a faster test with the
+ * same result.
+ */
+export function clauseTest(
+  key: string,
+  values: ReadonlySet<FilterScalar>,
+  prefixes: readonly string[],
+): EventTest {
   if (prefixes.length > 0) return typeTest(values, prefixes);
   const [only] = values;
-  // Compare the value first. The check for an own member takes longer, and matters only if the value is equal.
+  // Compare the value first. The check for an own member takes longer, and matters only if the
+  // value is equal.
   if (values.size === 1 && typeof only === 'string' && !ATTRIBUTE_DEFAULTS.has(key)) {
     return (event) => event[key] === only && Object.hasOwn(event, key);
   }
@@ -82,7 +105,10 @@ function typeTest(values: ReadonlySet<FilterScalar>, prefixes: readonly string[]
   const starts = prefixes.map((prefix) => `${prefix}.`);
   return (event) => {
     const type = attributeValue(event, 'type');
-    return typeof type === 'string' && (values.has(type) || starts.some((start) => type.startsWith(start)));
+    return (
+      typeof type === 'string' &&
+      (values.has(type) || starts.some((start) => type.startsWith(start)))
+    );
   };
 }
 
@@ -92,5 +118,7 @@ export function everyClause(clauses: readonly Clause[]): EventTest {
   // Most filters have one or two clauses, and are faster without the loop.
   const [first = () => true, second] = tests;
   if (second === undefined) return first;
-  return tests.length === 2 ? (event) => first(event) && second(event) : (event) => tests.every((test) => test(event));
+  return tests.length === 2
+    ? (event) => first(event) && second(event)
+    : (event) => tests.every((test) => test(event));
 }

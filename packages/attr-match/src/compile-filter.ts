@@ -1,32 +1,58 @@
 // Validates a filter and compiles it into clauses, one for each of its members.
-import { CORE_ATTRIBUTES, EnvelopeError, isExtensionName, parseJson, SEVERITIES, type Severity, severityRank, isSeverity } from '@aepkit/envelope';
+import {
+  CORE_ATTRIBUTES,
+  EnvelopeError,
+  isExtensionName,
+  isSeverity,
+  parseJson,
+  SEVERITIES,
+  type Severity,
+  severityRank,
+} from '@aepkit/envelope';
 import { defined, isPlainObject, memberPath, resolveLimits, utf8Length } from '@aepkit/utils';
 
-import { canonicalScalar, type Clause, clauseTest, type FilterScalar, scalarKind, type SeverityRange } from './clause.js';
+import {
+  canonicalScalar,
+  type Clause,
+  clauseTest,
+  type FilterScalar,
+  scalarKind,
+  type SeverityRange,
+} from './clause.js';
 import { FilterError, type FilterErrorCode } from './errors.js';
 import { createFilter, type Filter } from './filter.js';
 
 /** Limits of a filter. `Infinity` turns one off. */
 export interface FilterLimits {
-  /** Maximum size of the filter text in bytes of UTF-8. `compileFilter` counts keys, strings and bigints. Default 64 KiB. More throw `too-large`. */
+  /**
+   * Maximum size of the filter text in bytes of UTF-8. `compileFilter` counts keys, strings and
+   * bigints. Default 64 KiB. More throw `too-large`.
+   */
   readonly maxTextBytes?: number;
   /** Maximum number of members. Default 64. More throw `too-many-keys`. */
   readonly maxKeys?: number;
-  /** Maximum number of values and patterns in all members together. Default 1,000. More throw `too-many-values`. */
+  /**
+   * Maximum number of values and patterns in all members together. Default 1,000. More throw
+   * `too-many-values`.
+   */
   readonly maxValues?: number;
 }
 
-const DEFAULT_LIMITS: Required<FilterLimits> = { maxTextBytes: 65_536, maxKeys: 64, maxValues: 1_000 };
+const DEFAULT_LIMITS: Required<FilterLimits> = {
+  maxTextBytes: 65_536,
+  maxKeys: 64,
+  maxValues: 1_000,
+};
 
 /**
- * Core attributes that a filter cannot use (AEP-0003 §6.2.1). `seq` is for resuming, `traceparent` is only passed on, and routing never
- * reads `data`.
+ * Core attributes that a filter cannot use (AEP-0003 §6.2.1). `seq` is for resuming, `traceparent`
+ * is only passed on, and routing never reads `data`.
  */
 const NOT_FILTERABLE: ReadonlySet<string> = new Set(['time', 'seq', 'aep', 'traceparent', 'data']);
 
 /**
- * Compiles an `attr-match` filter (AEP-0003 §6) from a JSON value or from an object built in code. Use bigints for integers beyond ±(2^53−1).
- * Only own members count.
+ * Compiles an `attr-match` filter (AEP-0003 §6) from a JSON value or from an object built in code.
+ * Use bigints for integers beyond ±(2^53−1). Only own members count.
  *
  * Throws {@link FilterError} if any part of the filter is invalid.
  *
@@ -39,16 +65,28 @@ export function compileFilter(value: unknown, limits: FilterLimits = {}): Filter
   // Inherited members would be dropped silently, and the filter would match more than it should.
   if (!isPlainObject(value)) reject('not-an-object', '$', 'a filter must be a plain JSON object');
   const keys = Reflect.ownKeys(value);
-  if (keys.length > budget.maxKeys) reject('too-many-keys', '$', `more than ${budget.maxKeys} keys`);
+  if (keys.length > budget.maxKeys) {
+    reject('too-many-keys', '$', `more than ${budget.maxKeys} keys`);
+  }
   return createFilter(keys.map((key) => compileMember(key, value, budget)));
 }
 
-function compileMember(key: string | symbol, filter: Record<string, unknown>, budget: Budget): Clause {
-  if (typeof key === 'symbol') reject('invalid-key', '$', 'a symbol cannot be the name of an attribute');
+function compileMember(
+  key: string | symbol,
+  filter: Record<string, unknown>,
+  budget: Budget,
+): Clause {
+  if (typeof key === 'symbol') {
+    reject('invalid-key', '$', 'a symbol cannot be the name of an attribute');
+  }
   const path = memberPath(key);
   countBytes(budget, key, path);
-  if (NOT_FILTERABLE.has(key)) reject('not-filterable', path, 'this core attribute is not filterable');
-  if (!CORE_ATTRIBUTES.includes(key) && !isExtensionName(key)) reject('invalid-key', path, 'neither a filterable core attribute nor a valid extension name');
+  if (NOT_FILTERABLE.has(key)) {
+    reject('not-filterable', path, 'this core attribute is not filterable');
+  }
+  if (!CORE_ATTRIBUTES.includes(key) && !isExtensionName(key)) {
+    reject('invalid-key', path, 'neither a filterable core attribute nor a valid extension name');
+  }
   return compilePredicate(key, filter[key], path, budget);
 }
 
@@ -58,11 +96,18 @@ function compilePredicate(key: string, predicate: unknown, path: string, budget:
     if (length === 0) reject('empty-inclusion', path, 'the array must not be empty');
     countValues(budget, length, path);
     // A hole in a sparse array is not an element, even if the prototype of arrays has one.
-    const elements = Array.from({ length }, (_, index): unknown => (Object.hasOwn(predicate, index) ? predicate[index] : undefined));
-    return listClause(key, elements.map((element, index) => readScalar(key, element, `${path}[${index}]`, budget)));
+    const elements = Array.from({ length }, (_, index): unknown =>
+      Object.hasOwn(predicate, index) ? predicate[index] : undefined,
+    );
+    return listClause(
+      key,
+      elements.map((element, index) => readScalar(key, element, `${path}[${index}]`, budget)),
+    );
   }
   if (isPlainObject(predicate)) {
-    if (key !== 'severity') reject(misplacedObjectCode(predicate), path, 'only severity can have a comparison');
+    if (key !== 'severity') {
+      reject(misplacedObjectCode(predicate), path, 'only severity can have a comparison');
+    }
     return rangeClause(predicate, path);
   }
   countValues(budget, 1, path);
@@ -70,18 +115,29 @@ function compilePredicate(key: string, predicate: unknown, path: string, budget:
 }
 
 function readScalar(key: string, value: unknown, path: string, budget: Budget): FilterScalar {
-  if (isPlainObject(value)) reject(misplacedObjectCode(value), path, 'an object is not allowed inside an array');
+  if (isPlainObject(value)) {
+    reject(misplacedObjectCode(value), path, 'an object is not allowed inside an array');
+  }
   const scalar = canonicalScalar(value);
-  if (scalar === undefined) reject('invalid-predicate', path, 'must be a string, an integer or a boolean');
+  if (scalar === undefined) {
+    reject('invalid-predicate', path, 'must be a string, an integer or a boolean');
+  }
   if (typeof value === 'number' && !Number.isSafeInteger(value)) {
-    // This number may have been rounded. Two different integers must not match because of that (AEP-0003 §6.2.2).
-    reject('inexact-integer', path, 'pass an integer beyond ±(2^53−1) as a bigint, or use parseFilter');
+    // This number may have been rounded. Two different integers must not match because of that
+    // (AEP-0003 §6.2.2).
+    reject(
+      'inexact-integer',
+      path,
+      'pass an integer beyond ±(2^53−1) as a bigint, or use parseFilter',
+    );
   }
   if (typeof scalar === 'bigint') countBytes(budget, scalar.toString(), path);
   if (typeof scalar === 'string') {
     countBytes(budget, scalar, path);
     if (!scalar.isWellFormed()) reject('invalid-predicate', path, 'contains a lone surrogate');
-    if (scalar.includes('*') && key !== 'type') reject('pattern-not-allowed', path, 'only type can have a pattern');
+    if (scalar.includes('*') && key !== 'type') {
+      reject('pattern-not-allowed', path, 'only type can have a pattern');
+    }
     if (scalar.includes('*') && patternPrefix(scalar) === undefined) {
       reject('invalid-pattern', path, 'a pattern consists of type tokens and .* at the end');
     }
@@ -100,23 +156,41 @@ function listClause(key: string, given: readonly FilterScalar[]): Clause {
 }
 
 function rangeClause(range: Record<string, unknown>, path: string): Clause {
-  // `bounds` has no prototype, so that it cannot inherit `gte` or `lte` from a polluted Object.prototype.
+  // `bounds` has no prototype, so that it cannot inherit `gte` or `lte` from a polluted
+  // Object.prototype.
   const bounds = Object.create(null) as { gte?: Severity; lte?: Severity };
   const operators = Reflect.ownKeys(range);
   for (const operator of operators) {
     const at = typeof operator === 'symbol' ? path : memberPath(operator, path);
-    if (operator !== 'gte' && operator !== 'lte') reject('invalid-comparison', at, 'the operators are gte and lte');
+    if (operator !== 'gte' && operator !== 'lte') {
+      reject('invalid-comparison', at, 'the operators are gte and lte');
+    }
     const level = range[operator];
     if (!isSeverity(level)) reject('invalid-comparison', at, 'unknown severity');
     bounds[operator] = level;
   }
-  if (operators.length === 0) reject('invalid-comparison', path, 'a comparison needs gte, lte or both');
+  if (operators.length === 0) {
+    reject('invalid-comparison', path, 'a comparison needs gte, lte or both');
+  }
   const { gte, lte } = bounds;
-  // Copy the bounds in a fixed order, so that the text of the filter does not depend on how it was written.
-  const normal: SeverityRange = Object.assign(Object.create(null) as SeverityRange, defined({ gte, lte }));
-  // If `gte` is above `lte`, the set is empty. Such a filter is valid and matches nothing (AEP-0003 §6).
-  const values = new Set(SEVERITIES.slice(severityRank(gte ?? 'debug'), severityRank(lte ?? 'critical') + 1));
-  return { key: 'severity', predicate: Object.freeze(normal), values, prefixes: [], test: clauseTest('severity', values, []) };
+  // Copy the bounds in a fixed order, so that the text of the filter does not depend on how it was
+  // written.
+  const normal: SeverityRange = Object.assign(
+    Object.create(null) as SeverityRange,
+    defined({ gte, lte }),
+  );
+  // If `gte` is above `lte`, the set is empty. Such a filter is valid and matches nothing (AEP-0003
+  // §6).
+  const values = new Set(
+    SEVERITIES.slice(severityRank(gte ?? 'debug'), severityRank(lte ?? 'critical') + 1),
+  );
+  return {
+    key: 'severity',
+    predicate: Object.freeze(normal),
+    values,
+    prefixes: [],
+    test: clauseTest('severity', values, []),
+  };
 }
 
 /** The limits of one filter, and how much of them it has used so far. */
@@ -126,14 +200,19 @@ interface Budget extends Required<FilterLimits> {
 }
 
 function countBytes(budget: Budget, text: string, path: string): void {
-  // A UTF-16 unit needs at least one byte of UTF-8. So a string with too many units need not be read.
+  // A UTF-16 unit needs at least one byte of UTF-8. So a string with too many units need not be
+  // read.
   budget.bytes += text.length > budget.maxTextBytes ? text.length : utf8Length(text);
-  if (budget.bytes > budget.maxTextBytes) reject('too-large', path, `more than ${budget.maxTextBytes} bytes`);
+  if (budget.bytes > budget.maxTextBytes) {
+    reject('too-large', path, `more than ${budget.maxTextBytes} bytes`);
+  }
 }
 
 function countValues(budget: Budget, count: number, path: string): void {
   budget.values += count;
-  if (budget.values > budget.maxValues) reject('too-many-values', path, `more than ${budget.maxValues} values`);
+  if (budget.values > budget.maxValues) {
+    reject('too-many-values', path, `more than ${budget.maxValues} values`);
+  }
 }
 
 /** Sorts different scalars by their JSON type, then by value. */
@@ -143,7 +222,9 @@ function compareScalars(a: FilterScalar, b: FilterScalar): number {
 }
 
 function misplacedObjectCode(value: object): FilterErrorCode {
-  return Object.hasOwn(value, 'gte') || Object.hasOwn(value, 'lte') ? 'comparison-not-allowed' : 'invalid-predicate';
+  return Object.hasOwn(value, 'gte') || Object.hasOwn(value, 'lte')
+    ? 'comparison-not-allowed'
+    : 'invalid-predicate';
 }
 
 function reject(code: FilterErrorCode, path: string, detail: string): never {
@@ -151,10 +232,12 @@ function reject(code: FilterErrorCode, path: string, detail: string): never {
 }
 
 /**
- * Compiles an `attr-match` filter from JSON text, such as the decoded `filter` parameter of an SSE request. Reads it as strictly as an Event:
- * duplicate members are rejected, and integers stay exact.
+ * Compiles an `attr-match` filter from JSON text, such as the decoded `filter` parameter of an SSE
+ * request. Reads it as strictly as an Event: duplicate members are rejected, and integers stay
+ * exact.
  *
- * Throws {@link FilterError} like {@link compileFilter}, and with `invalid-json`, `duplicate-key` or `too-large` for the text itself.
+ * Throws {@link FilterError} like {@link compileFilter}, and with `invalid-json`, `duplicate-key`
+ * or `too-large` for the text itself.
  */
 export function parseFilter(text: string, limits: FilterLimits = {}): Filter {
   const { maxTextBytes } = resolveLimits(limits, DEFAULT_LIMITS);
@@ -166,19 +249,31 @@ function readJson(text: string, maxBytes: number): unknown {
     return parseJson(text, { maxBytes, maxDepth: MAX_FILTER_DEPTH, bigints: true });
   } catch (error) {
     if (!(error instanceof EnvelopeError)) throw error;
-    if (error.code === 'too-large') throw new FilterError('too-large', '$', `more than ${maxBytes} bytes`, { cause: error });
-    if (error.code === 'duplicate-member') throw new FilterError('duplicate-key', error.path, 'the member occurs twice', { cause: error });
-    throw new FilterError('invalid-json', error.path, `not strict JSON (${error.code})`, { cause: error });
+    if (error.code === 'too-large') {
+      throw new FilterError('too-large', '$', `more than ${maxBytes} bytes`, { cause: error });
+    }
+    if (error.code === 'duplicate-member') {
+      throw new FilterError('duplicate-key', error.path, 'the member occurs twice', {
+        cause: error,
+      });
+    }
+    throw new FilterError('invalid-json', error.path, `not strict JSON (${error.code})`, {
+      cause: error,
+    });
   }
 }
 
-// A valid filter has two levels. More are allowed here, so that the error can name the real problem.
+// A valid filter has two levels. More are allowed here, so that the error can name the real
+// problem.
 const MAX_FILTER_DEPTH = 16;
 
 // Tokens of a type, separated by dots (AEP-0001 §6), then `.*`. Vendor tokens may contain a hyphen.
 const PATTERN = /^([a-z0-9_-]+(?:\.[a-z0-9_-]+)*)\.\*$/;
 
-/** Returns the `p` of a type pattern `p.*` (AEP-0003 §6.2.3), or `undefined` for anything else, including a bare `*`. */
+/**
+ * Returns the `p` of a type pattern `p.*` (AEP-0003 §6.2.3), or `undefined` for anything else,
+ * including a bare `*`.
+ */
 export function patternPrefix(text: string): string | undefined {
   return PATTERN.exec(text)?.[1];
 }

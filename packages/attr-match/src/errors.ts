@@ -1,10 +1,12 @@
 import { CodedError } from '@aepkit/utils';
 
 /**
- * Code of a {@link FilterError}. Answers to subscribers use `invalid-filter` for all except the three limits (AEP-0003 §6.1, §6.5).
+ * Code of a {@link FilterError}. Answers to subscribers use `invalid-filter` for all except the
+ * three limits (AEP-0003 §6.1, §6.5).
  *
  * - `invalid-json`: the text is not strict JSON.
- * - `duplicate-key`: an object has the same member twice, so two programs could read two different filters.
+ * - `duplicate-key`: an object has the same member twice, so two programs could read two different
+ *   filters.
  * - `not-an-object`: the filter is not a plain JSON object.
  * - `not-filterable`: filters cannot use this core attribute.
  * - `invalid-key`: the key is neither a filterable core attribute nor a valid extension name.
@@ -13,9 +15,11 @@ import { CodedError } from '@aepkit/utils';
  * - `empty-inclusion`: an array is empty.
  * - `invalid-pattern`: a `*` in `type` is not the end of a valid `prefix.*`.
  * - `pattern-not-allowed`: a string contains a `*`, but its key is not `type`.
- * - `comparison-not-allowed`: `gte` or `lte` is used inside an array, or for a key other than `severity`.
+ * - `comparison-not-allowed`: `gte` or `lte` is used inside an array, or for a key other than
+ *   `severity`.
  * - `invalid-comparison`: a comparison has an unknown operator, an unknown severity or no bound.
- * - `too-large`, `too-many-keys`, `too-many-values`: a limit was exceeded. Subscribers get `limit-exceeded`.
+ * - `too-large`, `too-many-keys`, `too-many-values`: a limit was exceeded. Subscribers get
+ *   `limit-exceeded`.
  */
 export type FilterErrorCode =
   | 'invalid-json'
@@ -34,7 +38,11 @@ export type FilterErrorCode =
   | 'too-many-keys'
   | 'too-many-values';
 
-const LIMIT_CODES: ReadonlySet<FilterErrorCode> = new Set<FilterErrorCode>(['too-large', 'too-many-keys', 'too-many-values']);
+const LIMIT_CODES: ReadonlySet<FilterErrorCode> = new Set<FilterErrorCode>([
+  'too-large',
+  'too-many-keys',
+  'too-many-values',
+]);
 
 /** Thrown for an invalid filter. It is rejected as a whole (AEP-0003 §6.1). */
 export class FilterError extends CodedError<FilterErrorCode> {

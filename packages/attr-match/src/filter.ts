@@ -1,22 +1,49 @@
 import type { AepEvent } from '@aepkit/envelope';
 
-import { ATTRIBUTE_DEFAULTS, attributeValue, type Clause, everyClause, type FilterPredicate, type FilterScalar, type FilterSource, scalarKind } from './clause.js';
+import {
+  ATTRIBUTE_DEFAULTS,
+  attributeValue,
+  type Clause,
+  everyClause,
+  type FilterPredicate,
+  type FilterScalar,
+  type FilterSource,
+  scalarKind,
+} from './clause.js';
 
-/** A compiled `attr-match` filter (AEP-0003 §6). Immutable. Create it with `compileFilter` or `parseFilter`. */
+/**
+ * A compiled `attr-match` filter (AEP-0003 §6). Immutable. Create it with `compileFilter` or
+ * `parseFilter`.
+ */
 export interface Filter {
-  /** Whether the Event matches. Uses the capture level of the Event as received, not the level to which it is lowered for a consumer. */
+  /**
+   * Whether the Event matches. Uses the capture level of the Event as received, not the level to
+   * which it is lowered for a consumer.
+   */
   matches(event: AepEvent): boolean;
   /** Returns the same result, with a reason for each member. */
   explain(event: AepEvent): Explanation;
-  /** The only sessions that can match, if the filter names any, otherwise `undefined`. A replay can skip all others. */
+  /**
+   * The only sessions that can match, if the filter names any, otherwise `undefined`. A replay can
+   * skip all others.
+   */
   readonly sessions: ReadonlySet<string> | undefined;
-  /** The normal form: sorted keys, sorted values without duplicates, a single value without an array. Frozen. */
+  /**
+   * The normal form: sorted keys, sorted values without duplicates, a single value without an
+   * array. Frozen.
+   */
   readonly source: FilterSource;
-  /** The normal form as JSON text, with exact integers. Filters that differ only in order or duplicates have the same text. */
+  /**
+   * The normal form as JSON text, with exact integers. Filters that differ only in order or
+   * duplicates have the same text.
+   */
   readonly text: string;
 }
 
-/** The clauses of each filter: its compiled members. They are not part of its public form, but filter-index.ts needs them. */
+/**
+ * The clauses of each filter: its compiled members. They are not part of its public form, but
+ * filter-index.ts needs them.
+ */
 const compiled = new WeakMap<Filter, readonly Clause[]>();
 
 /** Creates a filter from checked clauses. */
@@ -28,8 +55,14 @@ export function createFilter(unordered: readonly Clause[]): Filter {
   const matches = everyClause(clauses);
   const filter: Filter = Object.freeze({
     matches,
-    explain: (event: AepEvent) => ({ matches: matches(event), clauses: clauses.map((clause) => explainClause(clause, event)) }),
-    sessions: sessionClause === undefined ? undefined : new Set([...sessionClause.values].filter((value) => typeof value === 'string')),
+    explain: (event: AepEvent) => ({
+      matches: matches(event),
+      clauses: clauses.map((clause) => explainClause(clause, event)),
+    }),
+    sessions:
+      sessionClause === undefined
+        ? undefined
+        : new Set([...sessionClause.values].filter((value) => typeof value === 'string')),
     source: Object.freeze(source),
     text: stringifyFilter(source),
   });
@@ -37,15 +70,22 @@ export function createFilter(unordered: readonly Clause[]): Filter {
   return filter;
 }
 
-/** Returns the clauses of a filter. Throws a `TypeError` for objects that this module did not create. */
+/**
+ * Returns the clauses of a filter. Throws a `TypeError` for objects that this module did not
+ * create.
+ */
 export function clausesOf(filter: Filter): readonly Clause[] {
   const clauses = compiled.get(filter);
-  if (clauses === undefined) throw new TypeError('create the filter with compileFilter or parseFilter');
+  if (clauses === undefined) {
+    throw new TypeError('create the filter with compileFilter or parseFilter');
+  }
   return clauses;
 }
 
 function stringifyFilter(source: FilterSource): string {
-  const members = Object.entries(source).map(([key, predicate]) => `${JSON.stringify(key)}:${stringifyPredicate(predicate)}`);
+  const members = Object.entries(source).map(
+    ([key, predicate]) => `${JSON.stringify(key)}:${stringifyPredicate(predicate)}`,
+  );
   return `{${members.join(',')}}`;
 }
 
@@ -96,11 +136,16 @@ function explainClause(clause: Clause, event: AepEvent): ClauseExplanation {
   const { key, predicate: expected } = clause;
   const actual = attributeValue(event, key);
   const matches = clause.test(event);
-  const defaulted = ATTRIBUTE_DEFAULTS.has(key) && (!Object.hasOwn(event, key) || event[key] === undefined);
+  const defaulted =
+    ATTRIBUTE_DEFAULTS.has(key) && (!Object.hasOwn(event, key) || event[key] === undefined);
   return { key, matches, reason: reasonOf(clause, matches, actual), expected, actual, defaulted };
 }
 
-function reasonOf(clause: Clause, matches: boolean, actual: FilterScalar | undefined): ClauseReason {
+function reasonOf(
+  clause: Clause,
+  matches: boolean,
+  actual: FilterScalar | undefined,
+): ClauseReason {
   const isRange = typeof clause.predicate === 'object' && !Array.isArray(clause.predicate);
   if (actual === undefined) return 'absent';
   if (isRange) return matches ? 'in-range' : 'out-of-range';

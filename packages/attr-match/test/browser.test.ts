@@ -1,4 +1,5 @@
 import { runInNewContext } from 'node:vm';
+
 import { build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 

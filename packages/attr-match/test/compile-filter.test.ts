@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { FilterError, compileFilter, type FilterErrorCode } from '../src/index.js';
+
+import { compileFilter, FilterError, type FilterErrorCode } from '../src/index.js';
 import { event } from './event.js';
 
 function thrownBy(filter: unknown): { code: FilterErrorCode; path: string } | undefined {
@@ -16,10 +17,20 @@ function thrownBy(filter: unknown): { code: FilterErrorCode; path: string } | un
 describe('compileFilter', () => {
   it.each<[string, unknown, FilterErrorCode, string]>([
     ['a bound', { severity: { gte: 'fatal' } }, 'invalid-comparison', '$.severity.gte'],
-    ['an operator', { severity: { gte: 'info', 'a b': 'info' } }, 'invalid-comparison', '$.severity["a b"]'],
+    [
+      'an operator',
+      { severity: { gte: 'info', 'a b': 'info' } },
+      'invalid-comparison',
+      '$.severity["a b"]',
+    ],
     ['an element', { agent: ['a', null] }, 'invalid-predicate', '$.agent[1]'],
     ['a nested array', { agent: [['a']] }, 'invalid-predicate', '$.agent[0]'],
-    ['an object in an array', { severity: ['info', { lte: 'info' }] }, 'comparison-not-allowed', '$.severity[1]'],
+    [
+      'an object in an array',
+      { severity: ['info', { lte: 'info' }] },
+      'comparison-not-allowed',
+      '$.severity[1]',
+    ],
     ['a key', { 'a.b': 1 }, 'invalid-key', '$["a.b"]'],
     ['a long key', { ['k'.repeat(100)]: 1 }, 'invalid-key', `$["${'k'.repeat(64)}…"]`],
     ['the whole', [], 'not-an-object', '$'],
@@ -45,7 +56,10 @@ describe('compileFilter', () => {
   });
 
   it('compileFilter rejects a hole in an array, even if the prototype of arrays has an element there', () => {
-    expect(thrownBy({ agent: ['a', , 'b'] })).toEqual({ code: 'invalid-predicate', path: '$.agent[1]' });
+    expect(thrownBy({ agent: ['a', , 'b'] })).toEqual({
+      code: 'invalid-predicate',
+      path: '$.agent[1]',
+    });
   });
 
   it('compileFilter reads 1.0 and 1e0 as the integer 1, and -0 as 0', () => {
@@ -61,8 +75,13 @@ describe('compileFilter', () => {
     expect(filter.matches(event({ acmecount: 9007199254740993n }))).toBe(true);
     expect(filter.matches(event({ acmecount: 9007199254740992n }))).toBe(false);
     expect(filter.matches(event({ acmecount: 2 ** 53 }))).toBe(false);
-    expect(compileFilter({ acmecount: 9007199254740992n }).matches(event({ acmecount: 2 ** 53 }))).toBe(true);
-    expect(thrownBy(JSON.parse('{"acmecount":9007199254740993}'))).toEqual({ code: 'inexact-integer', path: '$.acmecount' });
+    expect(
+      compileFilter({ acmecount: 9007199254740992n }).matches(event({ acmecount: 2 ** 53 })),
+    ).toBe(true);
+    expect(thrownBy(JSON.parse('{"acmecount":9007199254740993}'))).toEqual({
+      code: 'inexact-integer',
+      path: '$.acmecount',
+    });
     expect(thrownBy({ acmecount: 2 ** 53 - 1 })).toBeUndefined();
     expect(thrownBy({ acmecount: 2 ** 53 })?.code).toBe('inexact-integer');
   });
@@ -73,7 +92,14 @@ describe('compileFilter', () => {
   });
 
   it('compileFilter accepts a predicate that can never match', () => {
-    for (const filter of [{ epoch: 'one' }, { severity: 'fatal' }, { capture: 'partial' }, { agent: 5 }, { type: true }, { session: '' }]) {
+    for (const filter of [
+      { epoch: 'one' },
+      { severity: 'fatal' },
+      { capture: 'partial' },
+      { agent: 5 },
+      { type: true },
+      { session: '' },
+    ]) {
       expect(compileFilter(filter).matches(event())).toBe(false);
     }
   });
@@ -87,10 +113,24 @@ describe('compileFilter', () => {
   });
 
   it('a filter compares JSON type and value, for every pair of scalars [B-121]', () => {
-    const scalars = [0, 1, 1n << 60n, true, false, '0', '1', 'true', 'false', '', '1152921504606846976'];
+    const scalars = [
+      0,
+      1,
+      1n << 60n,
+      true,
+      false,
+      '0',
+      '1',
+      'true',
+      'false',
+      '',
+      '1152921504606846976',
+    ];
     for (const wanted of scalars) {
       const filter = compileFilter({ acmeattr: wanted });
-      for (const given of scalars) expect(filter.matches(event({ acmeattr: given }))).toBe(wanted === given);
+      for (const given of scalars) {
+        expect(filter.matches(event({ acmeattr: given }))).toBe(wanted === given);
+      }
     }
   });
 
@@ -102,7 +142,9 @@ describe('compileFilter', () => {
           const given = event({ severity });
           expect(compileFilter({ severity: { gte } }).matches(given)).toBe(rank >= low);
           expect(compileFilter({ severity: { lte } }).matches(given)).toBe(rank <= high);
-          expect(compileFilter({ severity: { gte, lte } }).matches(given)).toBe(rank >= low && rank <= high);
+          expect(compileFilter({ severity: { gte, lte } }).matches(given)).toBe(
+            rank >= low && rank <= high,
+          );
         }
       }
     }
@@ -133,15 +175,23 @@ describe('compileFilter', () => {
 
   it('compileFilter returns a filter or throws a FilterError for any value', () => {
     fc.assert(
-      fc.property(fc.anything({ withBigInt: true, withMap: true, withSparseArray: true, withNullPrototype: true }), (value) => {
-        for (const filter of [value, { agent: value }, { severity: value }, { type: [value] }]) {
-          try {
-            expect(compileFilter(filter).matches(event())).toBeTypeOf('boolean');
-          } catch (error) {
-            expect(error).toBeInstanceOf(FilterError);
+      fc.property(
+        fc.anything({
+          withBigInt: true,
+          withMap: true,
+          withSparseArray: true,
+          withNullPrototype: true,
+        }),
+        (value) => {
+          for (const filter of [value, { agent: value }, { severity: value }, { type: [value] }]) {
+            try {
+              expect(compileFilter(filter).matches(event())).toBeTypeOf('boolean');
+            } catch (error) {
+              expect(error).toBeInstanceOf(FilterError);
+            }
           }
-        }
-      }),
+        },
+      ),
     );
   });
 });

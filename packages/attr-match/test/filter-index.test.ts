@@ -1,12 +1,16 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { FilterIndex, compileFilter, type IndexEntry } from '../src/index.js';
+
+import { compileFilter, FilterIndex, type IndexEntry } from '../src/index.js';
 import { eventArbitrary, filterArbitrary } from './arbitraries.js';
 import { event } from './event.js';
 
 const EMPTY = { entries: 0, buckets: 0, unindexed: 0 };
 
-function indexOf(filters: readonly Record<string, unknown>[]): { index: FilterIndex<number>; entries: IndexEntry<number>[] } {
+function indexOf(filters: readonly Record<string, unknown>[]): {
+  index: FilterIndex<number>;
+  entries: IndexEntry<number>[];
+} {
   const index = new FilterIndex<number>();
   return { index, entries: filters.map((filter, i) => index.add(compileFilter(filter), i)) };
 }
@@ -29,7 +33,9 @@ describe('FilterIndex', () => {
             const [entry] = live.splice(now.nth % Math.max(1, live.length), 1);
             if (entry !== undefined) expect(index.delete(entry)).toBe(true);
           } else {
-            const scanned = live.filter((entry) => entry.filter.matches(now.given)).map((entry) => entry.value);
+            const scanned = live
+              .filter((entry) => entry.filter.matches(now.given))
+              .map((entry) => entry.value);
             expect(index.match(now.given).sort((a, b) => a - b)).toEqual(scanned);
           }
           expect(index.size).toBe(live.length);
@@ -72,7 +78,11 @@ describe('FilterIndex', () => {
     expect(index.stats()).toMatchObject({ entries: 8, unindexed: 1 });
     for (const entry of entries) expect(index.delete(entry)).toBe(true);
     expect(index.stats()).toEqual(EMPTY);
-    expect(index.match(event({ session: 's1', type: 'run.started', acmeregion: 'eu', severity: 'error' }))).toEqual([]);
+    expect(
+      index.match(
+        event({ session: 's1', type: 'run.started', acmeregion: 'eu', severity: 'error' }),
+      ),
+    ).toEqual([]);
   });
 
   it('FilterIndex deletes only its own entries, and each only once', () => {
@@ -94,20 +104,37 @@ describe('FilterIndex', () => {
   });
 
   it('FilterIndex uses the defaults of severity, capture and epoch [B-134, B-135, B-136]', () => {
-    const { index } = indexOf([{ severity: 'info' }, { severity: { gte: 'notice' } }, { capture: 'metadata' }, { epoch: 0 }, { epoch: '0' }]);
+    const { index } = indexOf([
+      { severity: 'info' },
+      { severity: { gte: 'notice' } },
+      { capture: 'metadata' },
+      { epoch: 0 },
+      { epoch: '0' },
+    ]);
     expect(index.match(event()).sort()).toEqual([0, 2, 3]);
     expect(index.match(event({ severity: 'error', capture: 'full', epoch: 1 }))).toEqual([1]);
   });
 
   it('FilterIndex distinguishes values of different types [B-121, B-223]', () => {
-    const { index } = indexOf([{ acmev: 1 }, { acmev: '1' }, { acmev: true }, { acmev: 'true' }, { acmev: 2n ** 60n }, { acmev: (2n ** 60n).toString() }, { acmev: 2n ** 60n + 1n }]);
+    const { index } = indexOf([
+      { acmev: 1 },
+      { acmev: '1' },
+      { acmev: true },
+      { acmev: 'true' },
+      { acmev: 2n ** 60n },
+      { acmev: (2n ** 60n).toString() },
+      { acmev: 2n ** 60n + 1n },
+    ]);
     const given = [1, '1', true, 'true', 2n ** 60n, (2n ** 60n).toString(), 2n ** 60n + 1n];
     expect(given.map((acmev) => index.match(event({ acmev })))).toEqual(given.map((_, i) => [i]));
     expect(index.match(event({ acmev: 2 ** 60 }))).toEqual([4]);
   });
 
   it('FilterIndex spreads filters with the same value over their other predicates', () => {
-    const crowd = Array.from({ length: 1000 }, (_, i) => ({ session: 's1', subject: `subject-${i}` }));
+    const crowd = Array.from({ length: 1000 }, (_, i) => ({
+      session: 's1',
+      subject: `subject-${i}`,
+    }));
     const { index } = indexOf(crowd);
     expect(index.stats().buckets).toBeGreaterThan(900);
     expect(index.match(event({ subject: 'subject-7' }))).toEqual([7]);

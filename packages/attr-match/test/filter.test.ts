@@ -1,18 +1,31 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+
 import { compileFilter, parseFilter } from '../src/index.js';
 import { filterArbitrary } from './arbitraries.js';
 import { event } from './event.js';
 
 describe('Filter', () => {
   it('a filter has a normal form: sorted keys, sorted values without duplicates, a single value without an array', () => {
-    const filter = compileFilter({ type: ['tool.denied', 'error.*', 'tool.denied'], agent: ['a'], acmeattr: ['1', 1, true, 5n ** 30n, -2] });
-    expect(filter.text).toBe('{"acmeattr":[true,-2,1,931322574615478515625,"1"],"agent":"a","type":["error.*","tool.denied"]}');
-    expect(filter.source).toEqual({ acmeattr: [true, -2, 1, 931322574615478515625n, '1'], agent: 'a', type: ['error.*', 'tool.denied'] });
+    const filter = compileFilter({
+      type: ['tool.denied', 'error.*', 'tool.denied'],
+      agent: ['a'],
+      acmeattr: ['1', 1, true, 5n ** 30n, -2],
+    });
+    expect(filter.text).toBe(
+      '{"acmeattr":[true,-2,1,931322574615478515625,"1"],"agent":"a","type":["error.*","tool.denied"]}',
+    );
+    expect(filter.source).toEqual({
+      acmeattr: [true, -2, 1, 931322574615478515625n, '1'],
+      agent: 'a',
+      type: ['error.*', 'tool.denied'],
+    });
   });
 
   it('a filter writes the bounds of a severity in a fixed order', () => {
-    expect(parseFilter('{"severity":{"lte":"error","gte":"info"}}').text).toBe('{"severity":{"gte":"info","lte":"error"}}');
+    expect(parseFilter('{"severity":{"lte":"error","gte":"info"}}').text).toBe(
+      '{"severity":{"gte":"info","lte":"error"}}',
+    );
   });
 
   it('the text of a filter has exact integers', () => {
@@ -32,7 +45,9 @@ describe('Filter', () => {
 
   it('a filter is frozen at every level', () => {
     const filter = compileFilter({ agent: ['a', 'b'], severity: { gte: 'info' } });
-    expect([filter, filter.source, filter.source.agent, filter.source.severity].every(Object.isFrozen)).toBe(true);
+    expect(
+      [filter, filter.source, filter.source.agent, filter.source.severity].every(Object.isFrozen),
+    ).toBe(true);
   });
 
   it('a filter lists its sessions if it names any', () => {
@@ -57,17 +72,51 @@ describe('Filter', () => {
 });
 
 describe('Filter.explain', () => {
-  const filter = compileFilter({ agent: ['a', 'b'], epoch: 0, severity: { gte: 'notice' }, step: 's1', type: ['tool.*', 'run.started'] });
+  const filter = compileFilter({
+    agent: ['a', 'b'],
+    epoch: 0,
+    severity: { gte: 'notice' },
+    step: 's1',
+    type: ['tool.*', 'run.started'],
+  });
 
   it('explain gives a reason for every clause, also after one has failed', () => {
     expect(filter.explain(event({ agent: 'c', type: 'tool.denied' }))).toEqual({
       matches: false,
       clauses: [
-        { key: 'agent', matches: false, reason: 'different-value', expected: ['a', 'b'], actual: 'c', defaulted: false },
+        {
+          key: 'agent',
+          matches: false,
+          reason: 'different-value',
+          expected: ['a', 'b'],
+          actual: 'c',
+          defaulted: false,
+        },
         { key: 'epoch', matches: true, reason: 'equal', expected: 0, actual: 0, defaulted: true },
-        { key: 'severity', matches: false, reason: 'out-of-range', expected: { gte: 'notice' }, actual: 'info', defaulted: true },
-        { key: 'step', matches: false, reason: 'absent', expected: 's1', actual: undefined, defaulted: false },
-        { key: 'type', matches: true, reason: 'pattern', expected: ['run.started', 'tool.*'], actual: 'tool.denied', defaulted: false },
+        {
+          key: 'severity',
+          matches: false,
+          reason: 'out-of-range',
+          expected: { gte: 'notice' },
+          actual: 'info',
+          defaulted: true,
+        },
+        {
+          key: 'step',
+          matches: false,
+          reason: 'absent',
+          expected: 's1',
+          actual: undefined,
+          defaulted: false,
+        },
+        {
+          key: 'type',
+          matches: true,
+          reason: 'pattern',
+          expected: ['run.started', 'tool.*'],
+          actual: 'tool.denied',
+          defaulted: false,
+        },
       ],
     });
   });

@@ -1,12 +1,18 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { FilterError, FilterIndex, compileFilter, parseFilter } from '../src/index.js';
+
+import { compileFilter, FilterError, FilterIndex, parseFilter } from '../src/index.js';
 import { event } from './event.js';
 
 type Polluted = Record<string, unknown>;
 const polluted: string[] = [];
 
 function pollute(key: string, value: unknown): void {
-  Object.defineProperty(Object.prototype, key, { value, configurable: true, writable: true, enumerable: true });
+  Object.defineProperty(Object.prototype, key, {
+    value,
+    configurable: true,
+    writable: true,
+    enumerable: true,
+  });
   polluted.push(key);
 }
 
@@ -26,11 +32,26 @@ function codeOf(run: () => unknown): string {
 
 describe('names of the language as keys', () => {
   it('compileFilter rejects __proto__, operators and other hostile keys [B-118]', () => {
-    for (const key of ['__proto__', '$where', 'hasOwnProperty', 'toString', '__defineGetter__', 'a\u0000']) {
-      expect(codeOf(() => parseFilter(`{${JSON.stringify(key)}:"x"}`)), key).toBe('invalid-key');
-      expect(codeOf(() => parseFilter(`{"agent":"a",${JSON.stringify(key)}:{}}`)), key).toBe('invalid-key');
+    for (const key of [
+      '__proto__',
+      '$where',
+      'hasOwnProperty',
+      'toString',
+      '__defineGetter__',
+      'a\u0000',
+    ]) {
+      expect(
+        codeOf(() => parseFilter(`{${JSON.stringify(key)}:"x"}`)),
+        key,
+      ).toBe('invalid-key');
+      expect(
+        codeOf(() => parseFilter(`{"agent":"a",${JSON.stringify(key)}:{}}`)),
+        key,
+      ).toBe('invalid-key');
     }
-    expect(codeOf(() => parseFilter('{"severity":{"__proto__":"info"}}'))).toBe('invalid-comparison');
+    expect(codeOf(() => parseFilter('{"severity":{"__proto__":"info"}}'))).toBe(
+      'invalid-comparison',
+    );
     expect(codeOf(() => parseFilter('{"agent":{"__proto__":"a"}}'))).toBe('invalid-predicate');
   });
 
@@ -49,14 +70,22 @@ describe('names of the language as keys', () => {
   it('compileFilter rejects inherited members instead of ignoring them', () => {
     expect(codeOf(() => compileFilter({ __proto__: { agent: 'a' } }))).toBe('not-an-object');
     expect(codeOf(() => compileFilter(Object.create({ agent: 'a' })))).toBe('not-an-object');
-    expect(codeOf(() => compileFilter(Object.create(compileFilter({ agent: 'a' }).source)))).toBe('not-an-object');
-    expect(codeOf(() => compileFilter({ severity: Object.create({ gte: 'error' }) as unknown }))).toBe('invalid-predicate');
-    expect(compileFilter(Object.assign(Object.create(null) as object, { agent: 'a' })).matches(event())).toBe(true);
+    expect(codeOf(() => compileFilter(Object.create(compileFilter({ agent: 'a' }).source)))).toBe(
+      'not-an-object',
+    );
+    expect(
+      codeOf(() => compileFilter({ severity: Object.create({ gte: 'error' }) as unknown })),
+    ).toBe('invalid-predicate');
+    expect(
+      compileFilter(Object.assign(Object.create(null) as object, { agent: 'a' })).matches(event()),
+    ).toBe(true);
   });
 
   it('compileFilter rejects symbols and hidden members', () => {
     expect(codeOf(() => compileFilter({ [Symbol('agent')]: 'a' }))).toBe('invalid-key');
-    expect(codeOf(() => compileFilter({ severity: { gte: 'info', [Symbol('x')]: 1 } }))).toBe('invalid-comparison');
+    expect(codeOf(() => compileFilter({ severity: { gte: 'info', [Symbol('x')]: 1 } }))).toBe(
+      'invalid-comparison',
+    );
     const hidden = Object.defineProperty({}, 'agent', { value: 'b', enumerable: false });
     expect(compileFilter(hidden).matches(event())).toBe(false);
   });
@@ -64,15 +93,39 @@ describe('names of the language as keys', () => {
 
 describe('a polluted Object.prototype', () => {
   it('a polluted Object.prototype does not change the results of filters and indexes', () => {
-    const filters = [{}, { agent: 'a' }, { step: 'p' }, { acmeregion: 'eu' }, { severity: { gte: 'error' } }, { capture: 'full' }, { epoch: 7 }, { type: 'run.*' }, { cause: ['p', 'q'] }];
+    const filters = [
+      {},
+      { agent: 'a' },
+      { step: 'p' },
+      { acmeregion: 'eu' },
+      { severity: { gte: 'error' } },
+      { capture: 'full' },
+      { epoch: 7 },
+      { type: 'run.*' },
+      { cause: ['p', 'q'] },
+    ];
     const verdicts = (): unknown => {
       const index = new FilterIndex<number>();
       const compiled = filters.map((filter) => compileFilter(filter));
       for (const [i, filter] of compiled.entries()) index.add(filter, i);
-      return [compiled.map((filter) => filter.matches(event())), compiled.map((filter) => filter.explain(event()).matches), index.match(event()).sort()];
+      return [
+        compiled.map((filter) => filter.matches(event())),
+        compiled.map((filter) => filter.explain(event()).matches),
+        index.match(event()).sort(),
+      ];
     };
     const clean = verdicts();
-    for (const [key, value] of Object.entries({ step: 'p', acmeregion: 'eu', severity: 'critical', capture: 'full', epoch: 7, cause: 'p', gte: 'debug', lte: 'debug', type: 'run.started' })) {
+    for (const [key, value] of Object.entries({
+      step: 'p',
+      acmeregion: 'eu',
+      severity: 'critical',
+      capture: 'full',
+      epoch: 7,
+      cause: 'p',
+      gte: 'debug',
+      lte: 'debug',
+      type: 'run.started',
+    })) {
       pollute(key, value);
     }
     expect(verdicts()).toEqual(clean);
@@ -96,15 +149,27 @@ describe('a polluted Object.prototype', () => {
 
   it('the text of a filter ignores a polluted toJSON', () => {
     pollute('toJSON', () => ({ agent: 'b' }));
-    expect(compileFilter({ agent: 'a', severity: { gte: 'info' } }).text).toBe('{"agent":"a","severity":{"gte":"info"}}');
+    expect(compileFilter({ agent: 'a', severity: { gte: 'info' } }).text).toBe(
+      '{"agent":"a","severity":{"gte":"info"}}',
+    );
   });
 });
 
 describe('size and shape', () => {
   it('parseFilter rejects deep nesting without exhausting the stack', () => {
     for (const depth of [3, 100, 20_000]) {
-      expect(codeOf(() => parseFilter(`{"agent":${'['.repeat(depth)}${']'.repeat(depth)}}`, { maxTextBytes: Infinity }))).not.toBe('accepted');
-      expect(codeOf(() => parseFilter('{"a":'.repeat(depth) + '1' + '}'.repeat(depth), { maxTextBytes: Infinity }))).not.toBe('accepted');
+      expect(
+        codeOf(() =>
+          parseFilter(`{"agent":${'['.repeat(depth)}${']'.repeat(depth)}}`, {
+            maxTextBytes: Infinity,
+          }),
+        ),
+      ).not.toBe('accepted');
+      expect(
+        codeOf(() =>
+          parseFilter('{"a":'.repeat(depth) + '1' + '}'.repeat(depth), { maxTextBytes: Infinity }),
+        ),
+      ).not.toBe('accepted');
     }
   });
 
@@ -127,7 +192,9 @@ describe('size and shape', () => {
 
   it('FilterIndex looks up a type in linear time, even if it consists of dots', () => {
     const index = new FilterIndex<number>();
-    for (const prefix of ['run', 'run.step', 'x.acme']) index.add(compileFilter({ type: `${prefix}.*` }), 1);
+    for (const prefix of ['run', 'run.step', 'x.acme']) {
+      index.add(compileFilter({ type: `${prefix}.*` }), 1);
+    }
     const lookups = (type: string): number => {
       let cut = 0;
       const original = String.prototype.slice;
@@ -150,7 +217,9 @@ describe('size and shape', () => {
     index.add(compileFilter({ type: 'run.*' }), 1);
     index.add(compileFilter({ acmea: 1 }), 2);
     const before = index.stats();
-    for (let i = 0; i < 5000; i += 1) index.match(event({ type: `run.t${i}`, [`acme${i}`]: i, session: `s${i}` }));
+    for (let i = 0; i < 5000; i += 1) {
+      index.match(event({ type: `run.t${i}`, [`acme${i}`]: i, session: `s${i}` }));
+    }
     expect(index.stats()).toEqual(before);
   });
 

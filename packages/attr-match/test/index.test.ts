@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+
 import * as attrMatch from '../src/index.js';
 
 describe('@aepkit/attr-match', () => {
@@ -21,8 +22,18 @@ describe('@aepkit/attr-match', () => {
       'too-many-values': 'limit-exceeded',
     };
     for (const [code, wireCode] of Object.entries(wireCodes)) {
-      const error = new attrMatch.FilterError(code as attrMatch.FilterErrorCode, '$.agent', 'detail');
-      expect(error).toMatchObject({ name: 'FilterError', code, path: '$.agent', message: '$.agent: detail', wireCode });
+      const error = new attrMatch.FilterError(
+        code as attrMatch.FilterErrorCode,
+        '$.agent',
+        'detail',
+      );
+      expect(error).toMatchObject({
+        name: 'FilterError',
+        code,
+        path: '$.agent',
+        message: '$.agent: detail',
+        wireCode,
+      });
     }
   });
 });

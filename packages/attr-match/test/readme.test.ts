@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
+
 import { describe, expect, it, vi } from 'vitest';
+
 import { parseFilter } from '../src/index.js';
 import { event } from './event.js';
 import { publish } from './example.js';
@@ -19,10 +21,26 @@ describe('the README', () => {
   });
 
   it('README shows the result of explain as it is', () => {
-    const clauses = parseFilter('{"severity":{"gte":"error"},"step":"s1"}').explain(event()).clauses;
+    const clauses = parseFilter('{"severity":{"gte":"error"},"step":"s1"}').explain(
+      event(),
+    ).clauses;
     expect(clauses).toEqual([
-      { key: 'severity', matches: false, reason: 'out-of-range', expected: { gte: 'error' }, actual: 'info', defaulted: true },
-      { key: 'step', matches: false, reason: 'absent', expected: 's1', actual: undefined, defaulted: false },
+      {
+        key: 'severity',
+        matches: false,
+        reason: 'out-of-range',
+        expected: { gte: 'error' },
+        actual: 'info',
+        defaulted: true,
+      },
+      {
+        key: 'step',
+        matches: false,
+        reason: 'absent',
+        expected: 's1',
+        actual: undefined,
+        defaulted: false,
+      },
     ]);
   });
 });

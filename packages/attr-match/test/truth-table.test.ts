@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { FilterError, FilterIndex, compileFilter, parseFilter } from '../src/index.js';
+
+import { compileFilter, FilterError, FilterIndex, parseFilter } from '../src/index.js';
 import { event } from './event.js';
 import { ROWS } from './truth-table.js';
 
@@ -17,7 +18,10 @@ describe('the truth table of AEP-0003 §6', () => {
     it(row.title, () => {
       if ('reject' in row) {
         for (const [text, code] of Object.entries(row.reject)) {
-          for (const error of [errorOf(() => parseFilter(text)), errorOf(() => compileFilter(JSON.parse(text)))]) {
+          for (const error of [
+            errorOf(() => parseFilter(text)),
+            errorOf(() => compileFilter(JSON.parse(text))),
+          ]) {
             expect(error, text).toBeInstanceOf(FilterError);
             expect(error, text).toMatchObject({ code, wireCode: 'invalid-filter' });
           }

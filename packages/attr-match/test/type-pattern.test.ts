@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+
 import { patternPrefix } from '../src/compile-filter.js';
 
 describe('patternPrefix', () => {
@@ -12,10 +13,25 @@ describe('patternPrefix', () => {
     expect(patternPrefix(text)).toBe(prefix);
   });
 
-  it.each(['*', '.*', '..*', 'run', 'run.', 'run.**', 'run*', 'run.*.*', 'run..*', '.run.*', 'Run.*', 'r n.*', 'run.*\n', '\nrun.*', 'é.*', 'run.*.x', 'x,y.*'])(
-    'patternPrefix rejects %j',
-    (text) => {
-      expect(patternPrefix(text)).toBeUndefined();
-    },
-  );
+  it.each([
+    '*',
+    '.*',
+    '..*',
+    'run',
+    'run.',
+    'run.**',
+    'run*',
+    'run.*.*',
+    'run..*',
+    '.run.*',
+    'Run.*',
+    'r n.*',
+    'run.*\n',
+    '\nrun.*',
+    'é.*',
+    'run.*.x',
+    'x,y.*',
+  ])('patternPrefix rejects %j', (text) => {
+    expect(patternPrefix(text)).toBeUndefined();
+  });
 });

@@ -1,7 +1,8 @@
 import { CodedError } from '@aepkit/utils';
 
 /**
- * Code of an {@link HttpEmitError}. The emitter retries a request only for `network`, `unavailable` and `overloaded`.
+ * Code of an {@link HttpEmitError}. The emitter retries a request only for `network`, `unavailable`
+ * and `overloaded`.
  *
  * - `invalid-event`: 400. `index` is the place of the invalid Event.
  * - `unauthorized`: 401. The token is missing or wrong.
@@ -39,12 +40,16 @@ const STATUSES = {
 /** Returns the code for a response with another status than 202. */
 export function errorCodeOf(status: number): HttpEmitErrorCode {
   if (status >= 500 && status <= 599) return 'unavailable';
-  const exact = (Object.keys(STATUSES) as HttpEmitErrorCode[]).find((code) => STATUSES[code] === status);
+  const exact = (Object.keys(STATUSES) as HttpEmitErrorCode[]).find(
+    (code) => STATUSES[code] === status,
+  );
   return exact ?? (status >= 400 && status <= 499 ? 'rejected' : 'unexpected-answer');
 }
 
 /** Details of an {@link HttpEmitError}. */
-export type HttpEmitErrorDetails = Partial<Omit<HttpEmitError, 'name' | 'code' | 'message' | 'stack'>>;
+export type HttpEmitErrorDetails = Partial<
+  Omit<HttpEmitError, 'name' | 'code' | 'message' | 'stack'>
+>;
 
 /** Thrown by {@link HttpEmitter.send}. Never contains a token. */
 export class HttpEmitError extends CodedError<HttpEmitErrorCode> {
@@ -66,7 +71,11 @@ export class HttpEmitError extends CodedError<HttpEmitErrorCode> {
   /** Number of requests for the failed batch. */
   readonly attempts: number = 0;
 
-  constructor(code: HttpEmitErrorCode, message: string, { cause, ...details }: HttpEmitErrorDetails = {}) {
+  constructor(
+    code: HttpEmitErrorCode,
+    message: string,
+    { cause, ...details }: HttpEmitErrorDetails = {},
+  ) {
     super(code, message, { cause });
     Object.assign(this, details);
   }
@@ -82,7 +91,8 @@ export class HttpEmitError extends CodedError<HttpEmitErrorCode> {
  * - `invalid-document`: the response is not a valid discovery document.
  * - `aborted`: the signal of the caller was aborted.
  */
-export type DiscoverErrorCode = 'network' | 'unauthorized' | 'unavailable' | 'not-found' | 'invalid-document' | 'aborted';
+export type DiscoverErrorCode =
+  'network' | 'unauthorized' | 'unavailable' | 'not-found' | 'invalid-document' | 'aborted';
 
 /** Thrown by {@link discover}. Never contains a token. */
 export class DiscoverError extends CodedError<DiscoverErrorCode> {
@@ -90,7 +100,11 @@ export class DiscoverError extends CodedError<DiscoverErrorCode> {
   /** Status of the response, if there was one. */
   readonly status: number | undefined;
 
-  constructor(code: DiscoverErrorCode, message: string, details: { readonly status?: number; readonly cause?: unknown } = {}) {
+  constructor(
+    code: DiscoverErrorCode,
+    message: string,
+    details: { readonly status?: number; readonly cause?: unknown } = {},
+  ) {
     super(code, message, details);
     this.status = details.status;
   }

@@ -1,6 +1,20 @@
 import { type JsonObject, parseJson } from '@aepkit/envelope';
-import { bearer, endpointUrl, type FetchLike, isTemporaryStatus, responseText } from '@aepkit/utils/http';
-import { defined, ignoreErrors, isObject, own, resolveLimits, systemTimers, withDeadline } from '@aepkit/utils';
+import {
+  defined,
+  ignoreErrors,
+  isObject,
+  own,
+  resolveLimits,
+  systemTimers,
+  withDeadline,
+} from '@aepkit/utils';
+import {
+  bearer,
+  endpointUrl,
+  type FetchLike,
+  isTemporaryStatus,
+  responseText,
+} from '@aepkit/utils/http';
 
 import { DiscoverError, type DiscoverErrorCode } from './client-errors.js';
 
@@ -43,8 +57,8 @@ export interface DiscoverOptions extends Partial<Readonly<typeof LIMITS>> {
 }
 
 /**
- * Reads a discovery document from `{base}/events` or `/.well-known/aep` (AEP-0003 §3.4). The `endpoints` are resolved to full URLs. Unknown
- * members are ignored.
+ * Reads a discovery document from `{base}/events` or `/.well-known/aep` (AEP-0003 §3.4). The
+ * `endpoints` are resolved to full URLs. Unknown members are ignored.
  *
  * Throws {@link DiscoverError}, or TypeError for an invalid URL or token.
  *
@@ -53,13 +67,21 @@ export interface DiscoverOptions extends Partial<Readonly<typeof LIMITS>> {
  * const { endpoints } = await discover('http://127.0.0.1:4319/.well-known/aep');
  * ```
  */
-export async function discover(url: string | URL, options: DiscoverOptions = {}): Promise<Discovery> {
+export async function discover(
+  url: string | URL,
+  options: DiscoverOptions = {},
+): Promise<Discovery> {
   const { fetch = globalThis.fetch, token, signal } = options;
   const { timeoutMs, maxBytes } = resolveLimits(options, LIMITS);
   const target = endpointUrl(url).href;
   const headers = { accept: 'application/json', ...bearer(token) };
   return withDeadline(systemTimers, timeoutMs, signal, async (deadline) => {
-    const response = await fetch(target, { method: 'GET', headers, signal: deadline, credentials: 'omit' });
+    const response = await fetch(target, {
+      method: 'GET',
+      headers,
+      signal: deadline,
+      credentials: 'omit',
+    });
     const { status } = response;
     if (status !== 200) {
       await response.body?.cancel();
@@ -70,8 +92,16 @@ export async function discover(url: string | URL, options: DiscoverOptions = {})
     return readDocument(text, response.url || target);
   }).catch((cause: unknown) => {
     if (cause instanceof DiscoverError) throw cause;
-    if (signal?.aborted === true) throw new DiscoverError('aborted', 'the caller aborted the request', { cause: signal.reason });
-    throw new DiscoverError('network', 'the endpoint did not answer. Check its URL, and that it runs', { cause });
+    if (signal?.aborted === true) {
+      throw new DiscoverError('aborted', 'the caller aborted the request', {
+        cause: signal.reason,
+      });
+    }
+    throw new DiscoverError(
+      'network',
+      'the endpoint did not answer. Check its URL, and that it runs',
+      { cause },
+    );
   });
 }
 
@@ -85,22 +115,40 @@ function readDocument(text: string, url: string): Discovery {
   const document = ignoreErrors(() => parseJson(text, { maxBytes: Infinity }));
   if (!isObject(document)) throw invalid('is not a JSON object');
   const { aep, endpoints, role, capabilities } = document;
-  if (!Array.isArray(aep) || !aep.every((version): version is string => typeof version === 'string')) {
+  if (
+    !Array.isArray(aep) ||
+    !aep.every((version): version is string => typeof version === 'string')
+  ) {
     throw invalid('needs an array of strings as aep');
   }
   if (!isObject(endpoints)) throw invalid('needs an object as endpoints');
   if (role !== undefined && typeof role !== 'string') throw invalid('needs a string as role');
-  if (capabilities !== undefined && !isObject(capabilities)) throw invalid('needs an object as capabilities');
+  if (capabilities !== undefined && !isObject(capabilities)) {
+    throw invalid('needs an object as capabilities');
+  }
   const events = resolve(endpoints, 'events', url);
   const stream = resolve(endpoints, 'stream', url);
   const socket = resolve(endpoints, 'socket', url)?.replace(/^http/, 'ws');
-  return defined({ url, versions: aep, endpoints: defined({ events, stream, socket }), role, capabilities, document });
+  return defined({
+    url,
+    versions: aep,
+    endpoints: defined({ events, stream, socket }),
+    role,
+    capabilities,
+    document,
+  });
 }
 
-function resolve(endpoints: JsonObject, name: 'events' | 'stream' | 'socket', url: string): string | undefined {
+function resolve(
+  endpoints: JsonObject,
+  name: 'events' | 'stream' | 'socket',
+  url: string,
+): string | undefined {
   const reference = own(endpoints, name);
   if (reference === undefined) return undefined;
-  if (typeof reference !== 'string' || !URL.canParse(reference, url)) throw invalid(`needs a URL reference as endpoints.${name}`);
+  if (typeof reference !== 'string' || !URL.canParse(reference, url)) {
+    throw invalid(`needs a URL reference as endpoints.${name}`);
+  }
   const { href, protocol } = new URL(reference, url);
   const allowed = name === 'socket' ? /^(?:https?|wss?):$/ : /^https?:$/;
   if (!allowed.test(protocol)) throw invalid(`has an endpoints.${name} with another scheme`);
@@ -108,5 +156,7 @@ function resolve(endpoints: JsonObject, name: 'events' | 'stream' | 'socket', ur
 }
 
 function invalid(problem: string): DiscoverError {
-  return new DiscoverError('invalid-document', `the discovery document ${problem}`, { status: 200 });
+  return new DiscoverError('invalid-document', `the discovery document ${problem}`, {
+    status: 200,
+  });
 }

@@ -1,17 +1,33 @@
 import type { Access } from '@aepkit/access';
 import { isSupportedVersion } from '@aepkit/envelope';
+import { type Hub, HubError } from '@aepkit/hub';
 import { defined, ignoreErrors, resolveLimits } from '@aepkit/utils';
 import { type RouteError } from '@aepkit/utils/http';
-import { type Hub, HubError } from '@aepkit/hub';
 import { Hono } from 'hono';
 
 import { type HttpRejection, rejection, rejectionOf } from './http-statuses.js';
-import { type BodyReaderOptions, EVENT_LIMITS, type EventBounds, type ReadBody, readEvents, resolveBodyOptions, sharedBodyReader } from './read-body.js';
-import { bodyShape, corsHeaders, errorResponse, preflightHeaders, requestView, type RequestView } from './request.js';
+import {
+  type BodyReaderOptions,
+  EVENT_LIMITS,
+  type EventBounds,
+  type ReadBody,
+  readEvents,
+  resolveBodyOptions,
+  sharedBodyReader,
+} from './read-body.js';
+import {
+  bodyShape,
+  corsHeaders,
+  errorResponse,
+  preflightHeaders,
+  type RequestView,
+  requestView,
+} from './request.js';
 
 /**
- * URL references of the routes in the discovery document (AEP-0003 §3.4). Each has to start with `/` or be a full URL, because the document
- * is served at two paths: `/events` and `/.well-known/aep`. A relative reference would mean a different URL at each.
+ * URL references of the routes in the discovery document (AEP-0003 §3.4). Each has to start with
+ * `/` or be a full URL, because the document is served at two paths: `/events` and
+ * `/.well-known/aep`. A relative reference would mean a different URL at each.
  */
 export interface HttpEndpoints {
   /** Default `/events`. With a path prefix: `/prefix/events`. */
@@ -34,11 +50,21 @@ export interface HttpBindingOptions extends BodyReaderOptions, Partial<EventBoun
   readonly onRejection?: (rejection: HttpRejection) => void;
 }
 
-/** Fills in the defaults. Throws RangeError for an invalid number and TypeError for other invalid options. */
+/**
+ * Fills in the defaults. Throws RangeError for an invalid number and TypeError for other invalid
+ * options.
+ */
 export function resolveOptions(options: HttpBindingOptions): Required<HttpBindingOptions> {
   const limits = resolveLimits(options, EVENT_LIMITS);
   const { hub, access, endpoints = {}, onRejection = () => undefined } = options;
-  return { ...limits, ...resolveBodyOptions(options, limits.maxEventBytes), hub, access, endpoints: resolveEndpoints(endpoints), onRejection };
+  return {
+    ...limits,
+    ...resolveBodyOptions(options, limits.maxEventBytes),
+    hub,
+    access,
+    endpoints: resolveEndpoints(endpoints),
+    onRejection,
+  };
 }
 
 function resolveEndpoints({ events = '/events', stream, socket }: HttpEndpoints): HttpEndpoints {
@@ -46,17 +72,23 @@ function resolveEndpoints({ events = '/events', stream, socket }: HttpEndpoints)
     if (reference === undefined) continue;
     const isPath = reference.startsWith('/') && !reference.startsWith('//');
     const isUrl = URL.canParse(reference) && /^(?:https?|wss?):$/.test(new URL(reference).protocol);
-    if (!isPath && !isUrl) throw new TypeError(`endpoints.${name} must start with "/" or be a full http, https, ws or wss URL`);
+    if (!isPath && !isUrl) {
+      throw new TypeError(
+        `endpoints.${name} must start with "/" or be a full http, https, ws or wss URL`,
+      );
+    }
   }
   return defined({ events, stream, socket });
 }
 
 /**
- * Creates the routes of the HTTP POST binding (AEP-0003 §3.2, §3.4): `POST /events`, `GET /events` and `GET /.well-known/aep`. Mount them with
- * `app.route('/', httpBinding(…))`. If you use a prefix, set the full paths in `endpoints`.
+ * Creates the routes of the HTTP POST binding (AEP-0003 §3.2, §3.4): `POST /events`, `GET /events`
+ * and `GET /.well-known/aep`. Mount them with `app.route('/', httpBinding(…))`. If you use a
+ * prefix, set the full paths in `endpoints`.
  *
- * A POST is checked for host and origin, the scope `emit`, version, content type, size, content and the restrictions of its token, in this order. It is accepted as a
- * whole or not at all. Throws RangeError or TypeError for invalid options.
+ * A POST is checked for host and origin, the scope `emit`, version, content type, size, content and
+ * the restrictions of its token, in this order. It is accepted as a whole or not at all. Throws
+ * RangeError or TypeError for invalid options.
  *
  * @example
  * ```ts
@@ -75,7 +107,11 @@ export function httpBinding(options: HttpBindingOptions): Hono {
 
 type Settings = Required<HttpBindingOptions> & { readonly readBody: ReadBody };
 
-async function answer(request: RequestView, route: HttpRejection['route'], settings: Settings): Promise<Response> {
+async function answer(
+  request: RequestView,
+  route: HttpRejection['route'],
+  settings: Settings,
+): Promise<Response> {
   const { hub, access, endpoints, onRejection } = settings;
   const { method, info } = request;
   const origin = request.header('origin') === undefined ? undefined : access.crossOrigin(info);
@@ -83,21 +119,33 @@ async function answer(request: RequestView, route: HttpRejection['route'], setti
   try {
     if (method === 'POST' && route === 'events') {
       const accepted = await ingest(request, settings);
-      return new Response(`{"accepted":${accepted}}`, { status: 202, headers: { 'content-type': 'application/json', ...cors } });
+      return new Response(`{"accepted":${accepted}}`, {
+        status: 202,
+        headers: { 'content-type': 'application/json', ...cors },
+      });
     }
     if (method === 'GET' || method === 'HEAD') {
       access.checkDiscovery(info);
       const { versions: aep, role, capabilities } = hub.info();
-      return new Response(JSON.stringify({ aep, role, endpoints, capabilities }), { headers: { 'content-type': 'application/json', 'cache-control': 'no-store', ...cors } });
+      return new Response(JSON.stringify({ aep, role, endpoints, capabilities }), {
+        headers: { 'content-type': 'application/json', 'cache-control': 'no-store', ...cors },
+      });
     }
     access.checkOrigin(info);
-    if (method === 'OPTIONS' && origin !== undefined) return new Response(null, { status: 204, headers: preflightHeaders(origin) });
+    if (method === 'OPTIONS' && origin !== undefined) {
+      return new Response(null, { status: 204, headers: preflightHeaders(origin) });
+    }
     const allow = route === 'events' ? 'GET, HEAD, POST' : 'GET, HEAD';
     throw rejection('method-not-allowed', `the methods here are ${allow}`, {}, { allow });
   } catch (thrown) {
     const error = rejectionOf(thrown);
     // `GET /events` asks for the discovery document, too.
-    ignoreErrors(() => onRejection({ route: method === 'GET' || method === 'HEAD' ? 'discovery' : route, ...error.describe(thrown) }));
+    ignoreErrors(() =>
+      onRejection({
+        route: method === 'GET' || method === 'HEAD' ? 'discovery' : route,
+        ...error.describe(thrown),
+      }),
+    );
     return errorResponse(request, error, cors);
   }
 }
@@ -109,20 +157,30 @@ function ingest(request: RequestView, settings: Settings): Promise<number> {
   const version = request.header('aep-version');
   if (!isSupportedVersion(version)) throw unsupportedVersion(version, hub.info().versions);
   const shape = bodyShape(request.header('content-type'));
-  return readBody(request, shape === 'single' ? Math.min(maxEventBytes, maxBodyBytes) : maxBodyBytes, async (body) => {
-    const { events, lines } = await readEvents(body, shape, settings);
-    try {
-      await hub.ingest(events, { principal, via: 'post' });
-      return events.length;
-    } catch (error) {
-      const index = error instanceof HubError ? error.index : undefined;
-      throw index === undefined ? error : rejectionOf(error, { index, line: lines[index] ?? 1 });
-    }
-  });
+  return readBody(
+    request,
+    shape === 'single' ? Math.min(maxEventBytes, maxBodyBytes) : maxBodyBytes,
+    async (body) => {
+      const { events, lines } = await readEvents(body, shape, settings);
+      try {
+        await hub.ingest(events, { principal, via: 'post' });
+        return events.length;
+      } catch (error) {
+        const index = error instanceof HubError ? error.index : undefined;
+        throw index === undefined ? error : rejectionOf(error, { index, line: lines[index] ?? 1 });
+      }
+    },
+  );
 }
 
 function unsupportedVersion(given: string | undefined, versions: readonly string[]): RouteError {
-  // The status is 426, which usually has an Upgrade header. Leave that out: HTTP/2 forbids it, and a client behind a proxy would lose the response.
-  const detail = given === undefined ? 'the header AEP-Version is missing' : 'AEP-Version is not a supported version';
-  return rejection('unsupported-version', `${detail}; send AEP-Version: ${versions.join(' or ')}`, { versions });
+  // The status is 426, which usually has an Upgrade header. Leave that out: HTTP/2 forbids it, and
+  // a client behind a proxy would lose the response.
+  const detail =
+    given === undefined
+      ? 'the header AEP-Version is missing'
+      : 'AEP-Version is not a supported version';
+  return rejection('unsupported-version', `${detail}; send AEP-Version: ${versions.join(' or ')}`, {
+    versions,
+  });
 }

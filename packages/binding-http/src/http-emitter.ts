@@ -1,6 +1,29 @@
-import { AEP_VERSION, type AepEvent, type WireEvent, wireEvent, isWireEvent } from '@aepkit/envelope';
-import { backoffMs, bearer, endpointUrl, type FetchLike, parseRetryAfter, responseObject } from '@aepkit/utils/http';
-import { defined, delay, ignoreErrors, isCount, resolveLimits, systemTimers, utf8Length, withDeadline, within } from '@aepkit/utils';
+import {
+  AEP_VERSION,
+  type AepEvent,
+  isWireEvent,
+  type WireEvent,
+  wireEvent,
+} from '@aepkit/envelope';
+import {
+  defined,
+  delay,
+  ignoreErrors,
+  isCount,
+  resolveLimits,
+  systemTimers,
+  utf8Length,
+  withDeadline,
+  within,
+} from '@aepkit/utils';
+import {
+  backoffMs,
+  bearer,
+  endpointUrl,
+  type FetchLike,
+  parseRetryAfter,
+  responseObject,
+} from '@aepkit/utils/http';
 
 import { errorCodeOf, HttpEmitError, type HttpEmitErrorCode } from './client-errors.js';
 
@@ -18,9 +41,14 @@ const LIMITS = {
   maxRetryMs: 60_000,
   /** Time for one request, in milliseconds. Default: 30 s. */
   requestTimeoutMs: 30_000,
-  /** Maximum delay before the second attempt, in milliseconds. It doubles each time. Default: 200 ms. */
+  /**
+   * Maximum delay before the second attempt, in milliseconds. It doubles each time. Default: 200
+   * ms.
+   */
   minBackoffMs: 200,
-  /** Maximum delay before an attempt, in milliseconds. `Retry-After` is added to it. Default: 10 s. */
+  /**
+   * Maximum delay before an attempt, in milliseconds. `Retry-After` is added to it. Default: 10 s.
+   */
   maxBackoffMs: 10_000,
 };
 
@@ -36,7 +64,10 @@ export interface HttpRetry {
 
 /** Options of {@link HttpEmitter}. `Infinity` means no limit. */
 export interface HttpEmitterOptions extends Partial<Readonly<typeof LIMITS>> {
-  /** URL to POST to, for example `http://127.0.0.1:4319/events` or `discovery.endpoints.events`. Must not contain credentials. */
+  /**
+   * URL to POST to, for example `http://127.0.0.1:4319/events` or `discovery.endpoints.events`.
+   * Must not contain credentials.
+   */
   readonly url: string | URL;
   /** Sent as `Authorization: Bearer`. Never part of an error. */
   readonly token?: string;
@@ -66,8 +97,9 @@ export interface SendOptions {
 /**
  * Sends Events by POST (AEP-0003 §3.2), one request at a time, in the order of the calls.
  *
- * If there is no response, or its status is 408, 429 or 5xx, the same bytes are sent again, with the same ids. Endpoints and consumers drop
- * duplicates. Every other error is final. A batch that is too large (413) is split in two.
+ * If there is no response, or its status is 408, 429 or 5xx, the same bytes are sent again, with
+ * the same ids. Endpoints and consumers drop duplicates. Every other error is final. A batch that
+ * is too large (413) is split in two.
  *
  * @example
  * ```ts
@@ -82,9 +114,15 @@ export class HttpEmitter {
   #queuedBytes = 0;
   readonly #authorization: Record<string, string>;
 
-  /** Throws RangeError or TypeError for invalid options. The message never contains URL or token. */
+  /**
+   * Throws RangeError or TypeError for invalid options. The message never contains URL or token.
+   */
   constructor(options: HttpEmitterOptions) {
-    this.#settings = { ...options, ...resolveLimits(options, LIMITS), url: endpointUrl(options.url).href };
+    this.#settings = {
+      ...options,
+      ...resolveLimits(options, LIMITS),
+      url: endpointUrl(options.url).href,
+    };
     this.#authorization = bearer(options.token);
   }
 
@@ -94,67 +132,136 @@ export class HttpEmitter {
   }
 
   /**
-   * Sends one or several Events. The text of a `WireEvent` is sent unchanged. Other Events are validated and serialised first.
+   * Sends one or several Events. The text of a `WireEvent` is sent unchanged. Other Events are
+   * validated and serialised first.
    *
-   * Throws {@link HttpEmitError}. Its `accepted` is the number of Events that were accepted before the error. Later Events were not sent. Throws
-   * `EnvelopeError` for an invalid Event, and sends nothing. After an error, later calls continue.
+   * Throws {@link HttpEmitError}. Its `accepted` is the number of Events that were accepted before
+   * the error. Later Events were not sent. Throws `EnvelopeError` for an invalid Event, and sends
+   * nothing. After an error, later calls continue.
    */
-  async send(events: WireEvent | AepEvent | readonly (WireEvent | AepEvent)[], { signal }: SendOptions = {}): Promise<Receipt> {
+  async send(
+    events: WireEvent | AepEvent | readonly (WireEvent | AepEvent)[],
+    { signal }: SendOptions = {},
+  ): Promise<Receipt> {
     const { maxQueuedBytes, maxBatchEvents, maxBatchBytes } = this.#settings;
     const lines = [events].flat().map(encodeEvent);
     const bytes = lines.reduce((sum, line) => sum + utf8Length(line), 0);
-    if (this.#queuedBytes + bytes > maxQueuedBytes) throw new HttpEmitError('queue-full', `more than ${maxQueuedBytes} bytes are waiting. Wait for earlier calls, or raise maxQueuedBytes`);
+    if (this.#queuedBytes + bytes > maxQueuedBytes) {
+      throw new HttpEmitError(
+        'queue-full',
+        `more than ${maxQueuedBytes} bytes are waiting. Wait for earlier calls, or raise maxQueuedBytes`,
+      );
+    }
     this.#queuedBytes += bytes;
     // An aborted call settles immediately, but later calls still wait for earlier ones.
-    const sending = within(systemTimers, Infinity, this.#tail, signal).then(() => this.#sendBatches(splitBatches(lines, maxBatchEvents, maxBatchBytes), signal));
+    const sending = within(systemTimers, Infinity, this.#tail, signal).then(() =>
+      this.#sendBatches(splitBatches(lines, maxBatchEvents, maxBatchBytes), signal),
+    );
     this.#tail = Promise.allSettled([this.#tail, sending]).then(() => undefined);
-    return { accepted: lines.length, requests: await sending.finally(() => (this.#queuedBytes -= bytes)) };
+    return {
+      accepted: lines.length,
+      requests: await sending.finally(() => (this.#queuedBytes -= bytes)),
+    };
   }
 
   /** Returns the number of requests. */
-  async #sendBatches(batches: readonly OutgoingBatch[], signal: AbortSignal | undefined): Promise<number> {
+  async #sendBatches(
+    batches: readonly OutgoingBatch[],
+    signal: AbortSignal | undefined,
+  ): Promise<number> {
     let requests = 0;
     for (const batch of batches) requests += await this.#sendBatch(batch, signal);
     return requests;
   }
 
   async #sendBatch(batch: OutgoingBatch, signal: AbortSignal | undefined): Promise<number> {
-    const { minBackoffMs: minMs, maxBackoffMs: maxMs, maxAttempts, maxRetryMs, requestTimeoutMs, onRetry } = this.#settings;
+    const {
+      minBackoffMs: minMs,
+      maxBackoffMs: maxMs,
+      maxAttempts,
+      maxRetryMs,
+      requestTimeoutMs,
+      onRetry,
+    } = this.#settings;
     const isAborted = (): boolean => signal?.aborted === true;
     const startedAt = Date.now();
     let attempt = 0;
     while (!isAborted()) {
       attempt += 1;
-      const error = await withDeadline(systemTimers, requestTimeoutMs, signal, (deadline) => this.#post(batch, attempt, deadline));
+      const error = await withDeadline(systemTimers, requestTimeoutMs, signal, (deadline) =>
+        this.#post(batch, attempt, deadline),
+      );
       if (error === undefined) return attempt;
       if (error.status === 413 && batch.lines.length > 1) {
-        const halves = splitBatches(batch.lines, Math.ceil(batch.lines.length / 2), Infinity, batch.offset);
+        const halves = splitBatches(
+          batch.lines,
+          Math.ceil(batch.lines.length / 2),
+          Infinity,
+          batch.offset,
+        );
         return attempt + (await this.#sendBatches(halves, signal));
       }
       if (isAborted()) break;
       const delayMs = (error.retryAfterMs ?? 0) + backoffMs(attempt - 1, { minMs, maxMs });
-      if (!TEMPORARY.has(error.code) || attempt >= maxAttempts || Date.now() - startedAt + delayMs > maxRetryMs) throw error;
+      if (
+        !TEMPORARY.has(error.code) ||
+        attempt >= maxAttempts ||
+        Date.now() - startedAt + delayMs > maxRetryMs
+      ) {
+        throw error;
+      }
       ignoreErrors(() => onRetry?.(defined({ attempt, delayMs, status: error.status })));
       await delay(systemTimers, delayMs, signal);
     }
-    throw new HttpEmitError('aborted', 'the caller aborted the request', { accepted: batch.offset, attempts: attempt, cause: signal?.reason });
+    throw new HttpEmitError('aborted', 'the caller aborted the request', {
+      accepted: batch.offset,
+      attempts: attempt,
+      cause: signal?.reason,
+    });
   }
 
   /** Sends one request, and returns its error. */
-  async #post(batch: OutgoingBatch, attempts: number, signal: AbortSignal): Promise<HttpEmitError | undefined> {
+  async #post(
+    batch: OutgoingBatch,
+    attempts: number,
+    signal: AbortSignal,
+  ): Promise<HttpEmitError | undefined> {
     const { fetch = globalThis.fetch, url } = this.#settings;
     const isSingle = batch.lines.length === 1;
     const body = batch.lines.join('\n') + (isSingle ? '' : '\n');
-    const headers = { 'content-type': isSingle ? 'application/json' : 'application/x-ndjson', 'aep-version': AEP_VERSION, ...this.#authorization };
+    const headers = {
+      'content-type': isSingle ? 'application/json' : 'application/x-ndjson',
+      'aep-version': AEP_VERSION,
+      ...this.#authorization,
+    };
     try {
       // A redirected POST becomes a GET, and its 200 would look like success.
-      return await this.#readResponse(await fetch(url, { method: 'POST', headers, body, signal, redirect: 'manual', credentials: 'omit' }), batch, attempts);
+      return await this.#readResponse(
+        await fetch(url, {
+          method: 'POST',
+          headers,
+          body,
+          signal,
+          redirect: 'manual',
+          credentials: 'omit',
+        }),
+        batch,
+        attempts,
+      );
     } catch (cause) {
-      return new HttpEmitError('network', 'the endpoint did not answer', { accepted: batch.offset, attempts, cause });
+      return new HttpEmitError('network', 'the endpoint did not answer', {
+        accepted: batch.offset,
+        attempts,
+        cause,
+      });
     }
   }
 
-  async #readResponse(response: Response, { lines, offset }: OutgoingBatch, attempts: number): Promise<HttpEmitError | undefined> {
+  async #readResponse(
+    response: Response,
+    { lines, offset }: OutgoingBatch,
+    attempts: number,
+  ): Promise<HttpEmitError | undefined> {
     const { token } = this.#settings;
     const { status } = response;
     // Read the body of a 202 as well, so that the connection can be reused.
@@ -165,10 +272,21 @@ export class HttpEmitter {
     // If the request had only one Event, that one is invalid.
     const onlyEvent = lines.length === 1 && (status === 400 || status === 413) ? offset : undefined;
     const index = isCount(body.index) ? offset + body.index : onlyEvent;
-    const versions = Array.isArray(body.versions) ? body.versions.filter((version) => typeof version === 'string') : undefined;
+    const versions = Array.isArray(body.versions)
+      ? body.versions.filter((version) => typeof version === 'string')
+      : undefined;
     const retryAfterMs = parseRetryAfter(response.headers.get('retry-after'));
     const message = `the endpoint answered ${status}${problem === '' ? '' : `, ${problem}`}`;
-    return new HttpEmitError(errorCodeOf(status), message, { status, accepted: offset, attempts, reason, detail, index, versions, retryAfterMs });
+    return new HttpEmitError(errorCodeOf(status), message, {
+      status,
+      accepted: offset,
+      attempts,
+      reason,
+      detail,
+      index,
+      versions,
+      retryAfterMs,
+    });
   }
 }
 
@@ -188,13 +306,24 @@ interface OutgoingBatch {
   readonly offset: number;
 }
 
-/** Returns the text of an Event, or serialises one that was built in code. Throws `EnvelopeError` for an invalid Event. */
+/**
+ * Returns the text of an Event, or serialises one that was built in code. Throws `EnvelopeError`
+ * for an invalid Event.
+ */
 export function encodeEvent(event: WireEvent | AepEvent): string {
   return (isWireEvent(event) ? event : wireEvent(event)).json;
 }
 
-/** Splits Events by number and size, in order. A line that is larger than a batch is sent alone. The endpoint decides whether it is too large. */
-export function splitBatches(lines: readonly string[], maxEvents: number, maxBytes: number, firstOffset = 0): OutgoingBatch[] {
+/**
+ * Splits Events by number and size, in order. A line that is larger than a batch is sent alone. The
+ * endpoint decides whether it is too large.
+ */
+export function splitBatches(
+  lines: readonly string[],
+  maxEvents: number,
+  maxBytes: number,
+  firstOffset = 0,
+): OutgoingBatch[] {
   const batches: { lines: string[]; offset: number; bytes: number }[] = [];
   for (const [index, line] of lines.entries()) {
     const bytes = utf8Length(line) + 1;

@@ -1,11 +1,15 @@
-// Error responses of `POST /events`. To add one, add a row to STATUSES and throw `rejection(code, message)`.
+// Error responses of `POST /events`. To add one, add a row to STATUSES and throw
+// `rejection(code, message)`.
 import { AccessError } from '@aepkit/access';
 import { EnvelopeError } from '@aepkit/envelope';
+import { HubError } from '@aepkit/hub';
 import { defined } from '@aepkit/utils';
 import { type RejectedRequest, RouteError } from '@aepkit/utils/http';
-import { HubError } from '@aepkit/hub';
 
-/** HTTP status of each error of this binding. Errors of hub, access and envelope bring their own (AEP-0003 §3.2). */
+/**
+ * HTTP status of each error of this binding. Errors of hub, access and envelope bring their own
+ * (AEP-0003 §3.2).
+ */
 const STATUSES = {
   'invalid-event': 400,
   'method-not-allowed': 405,
@@ -18,8 +22,16 @@ const STATUSES = {
   overloaded: 503,
 } as const;
 
-/** Returns an error with the status of its code. The client sees the message, the members and the headers. */
-export function rejection(code: keyof typeof STATUSES, message: string, members?: RouteError['members'], headers?: RouteError['headers']): RouteError {
+/**
+ * Returns an error with the status of its code. The client sees the message, the members and the
+ * headers.
+ */
+export function rejection(
+  code: keyof typeof STATUSES,
+  message: string,
+  members?: RouteError['members'],
+  headers?: RouteError['headers'],
+): RouteError {
   return new RouteError(STATUSES[code], code, message, headers, members);
 }
 
@@ -35,22 +47,51 @@ export interface EventLocation {
   readonly line: number;
 }
 
-/** Returns the error response for an error, with the location of the Event in the request. An unknown error becomes a 500 without details. */
+/**
+ * Returns the error response for an error, with the location of the Event in the request. An
+ * unknown error becomes a 500 without details.
+ */
 export function rejectionOf(error: unknown, location?: EventLocation): RouteError {
   if (error instanceof RouteError) return error;
   if (error instanceof EnvelopeError) {
     const { status, code, message, path } = error;
-    return new RouteError(status, status === 413 ? 'too-large' : 'invalid-event', message, {}, { ...location, path, code });
+    return new RouteError(
+      status,
+      status === 413 ? 'too-large' : 'invalid-event',
+      message,
+      {},
+      { ...location, path, code },
+    );
   }
   if (error instanceof HubError) {
     const { status, code, detail } = error;
     // The hub sees only accepted tokens, so its `unauthorized` means a missing permission.
-    return new RouteError(status, code === 'unauthorized' ? 'forbidden' : code, detail, {}, { ...location, code });
+    return new RouteError(
+      status,
+      code === 'unauthorized' ? 'forbidden' : code,
+      detail,
+      {},
+      { ...location, code },
+    );
   }
   if (error instanceof AccessError) {
     const { status, code, message, wwwAuthenticate } = error;
-    if (status === 401) return new RouteError(status, 'unauthorized', message, defined({ 'www-authenticate': wwwAuthenticate }), { code });
-    return new RouteError(status, code === 'insufficient-scope' ? 'forbidden' : code, message, {}, { code });
+    if (status === 401) {
+      return new RouteError(
+        status,
+        'unauthorized',
+        message,
+        defined({ 'www-authenticate': wwwAuthenticate }),
+        { code },
+      );
+    }
+    return new RouteError(
+      status,
+      code === 'insufficient-scope' ? 'forbidden' : code,
+      message,
+      {},
+      { code },
+    );
   }
   return rejection('internal-error', 'the request could not be handled');
 }

@@ -4,7 +4,16 @@ import { once } from 'node:events';
 import { Hub, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 
-const event = (seq) => ({ aep: '0.1', id: `e${seq}`, type: 'tool.requested', time: '2026-01-01T00:00:00Z', source: 'aep://h/agent/a', agent: 'a', session: 's', seq });
+const event = (seq) => ({
+  aep: '0.1',
+  id: `e${seq}`,
+  type: 'tool.requested',
+  time: '2026-01-01T00:00:00Z',
+  source: 'aep://h/agent/a',
+  agent: 'a',
+  session: 's',
+  seq,
+});
 
 export const expected = { accepted: 2, requests: 1 };
 

@@ -10,7 +10,11 @@ import { serve as listen } from '@hono/node-server';
 export async function serve({ origin }) {
   const hub = new Hub({ id: 'here', log: memoryLog(new ReplayBuffer({})) });
   const access = new Access({ host: '127.0.0.1', allowedOrigins: [origin] });
-  const server = listen({ fetch: httpBinding({ hub, access }).fetch, hostname: '127.0.0.1', port: 0 });
+  const server = listen({
+    fetch: httpBinding({ hub, access }).fetch,
+    hostname: '127.0.0.1',
+    port: 0,
+  });
   await once(server, 'listening');
   return { url: `http://127.0.0.1:${server.address().port}` };
 }

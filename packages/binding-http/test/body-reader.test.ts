@@ -16,7 +16,11 @@ interface Seen {
   next(): Promise<RouteError | string>;
 }
 
-async function withReader(options: BodyReaderOptions, use: (bytes: Uint8Array) => string | Promise<string>, test: (seen: Seen) => Promise<void>): Promise<void> {
+async function withReader(
+  options: BodyReaderOptions,
+  use: (bytes: Uint8Array) => string | Promise<string>,
+  test: (seen: Seen) => Promise<void>,
+): Promise<void> {
   const reader = bodyReader(options);
   const outcomes: (RouteError | string)[] = [];
   let wake = (): void => undefined;
@@ -28,7 +32,9 @@ async function withReader(options: BodyReaderOptions, use: (bytes: Uint8Array) =
     });
     outcomes.push(taken);
     wake();
-    return taken instanceof RouteError ? c.json({ detail: taken.message }, taken.status as 400, { connection: 'close' }) : c.text(taken);
+    return taken instanceof RouteError
+      ? c.json({ detail: taken.message }, taken.status as 400, { connection: 'close' })
+      : c.text(taken);
   });
   const listener = getRequestListener(app.fetch, { overrideGlobalObjects: false });
   const server = createServer((incoming, outgoing) => void listener(incoming, outgoing));
@@ -55,20 +61,36 @@ async function withReader(options: BodyReaderOptions, use: (bytes: Uint8Array) =
 }
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
-const head = (length: number): string => `POST / HTTP/1.1\r\nHost: x\r\nContent-Length: ${String(length)}\r\n\r\n`;
+const head = (length: number): string =>
+  `POST / HTTP/1.1\r\nHost: x\r\nContent-Length: ${String(length)}\r\n\r\n`;
 
 describe('bodyReader', () => {
   it('bodyReader returns the bytes of a body, decompressed', async () => {
     await withReader({}, text, async ({ url }) => {
       expect(await (await fetch(url, { method: 'POST', body: 'plain' })).text()).toBe('plain');
-      expect(await (await fetch(url, { method: 'POST', body: gzipSync('coded'), headers: { 'content-encoding': 'gzip' } })).text()).toBe('coded');
-      expect((await fetch(url, { method: 'POST', body: 'x', headers: { 'content-encoding': 'zstd' } })).status).toBe(415);
+      expect(
+        await (
+          await fetch(url, {
+            method: 'POST',
+            body: gzipSync('coded'),
+            headers: { 'content-encoding': 'gzip' },
+          })
+        ).text(),
+      ).toBe('coded');
+      expect(
+        (await fetch(url, { method: 'POST', body: 'x', headers: { 'content-encoding': 'zstd' } }))
+          .status,
+      ).toBe(415);
     });
   });
 
   it('bodyReader limits a body as sent, as announced, and decompressed', async () => {
     await withReader({ maxBodyBytes: 1000 }, text, async ({ url, port, next }) => {
-      const coded = await fetch(url, { method: 'POST', body: gzipSync(Buffer.alloc(100_000, 'a')), headers: { 'content-encoding': 'gzip' } });
+      const coded = await fetch(url, {
+        method: 'POST',
+        body: gzipSync(Buffer.alloc(100_000, 'a')),
+        headers: { 'content-encoding': 'gzip' },
+      });
       expect(coded.status).toBe(413);
       expect(await next()).toMatchObject({ members: { code: 'body-too-large' } });
       const client = await rawClient(port);
@@ -114,7 +136,12 @@ describe('bodyReader', () => {
       await start;
       expect((await fetch(url, { method: 'POST', body: 'x'.repeat(50) })).status).toBe(503);
       // The rejected body has neither taken nor released any room.
-      for (const [size, status] of [[41, 503], [40, 200]] as const) expect((await fetch(url, { method: 'POST', body: 'x'.repeat(size) })).status).toBe(status);
+      for (const [size, status] of [
+        [41, 503],
+        [40, 200],
+      ] as const) {
+        expect((await fetch(url, { method: 'POST', body: 'x'.repeat(size) })).status).toBe(status);
+      }
       release();
       expect((await first).status).toBe(200);
       expect((await fetch(url, { method: 'POST', body: 'x'.repeat(50) })).status).toBe(200);
@@ -133,7 +160,8 @@ describe('bodyReader', () => {
       return c.text(taken);
     });
     app.onError((error, c) => c.text(error.message, 500));
-    const send = async (): Promise<string> => (await app.request('/', { method: 'POST', body: '0123456789' })).text();
+    const send = async (): Promise<string> =>
+      (await app.request('/', { method: 'POST', body: '0123456789' })).text();
     expect(await send()).toBe('no');
     fail = false;
     expect(await send()).toBe('fine');

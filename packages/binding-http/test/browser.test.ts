@@ -15,7 +15,9 @@ describe('the client entry', () => {
         `,
         resolveDir: import.meta.dirname,
       },
-      alias: { '@aepkit/binding-http/client': new URL('../src/client.ts', import.meta.url).pathname },
+      alias: {
+        '@aepkit/binding-http/client': new URL('../src/client.ts', import.meta.url).pathname,
+      },
       bundle: true,
       format: 'iife',
       platform: 'browser',
@@ -23,7 +25,11 @@ describe('the client entry', () => {
       write: false,
       logLevel: 'silent',
     });
-    expect(Object.values(result.metafile.outputs).flatMap((output) => output.imports.filter((found) => found.external))).toEqual([]);
+    expect(
+      Object.values(result.metafile.outputs).flatMap((output) =>
+        output.imports.filter((found) => found.external),
+      ),
+    ).toEqual([]);
     const inputs = Object.keys(result.metafile.inputs);
     expect(inputs.filter((path) => /packages\/(?:hub|access)\/|\/hono\//.test(path))).toEqual([]);
     const sent: string[] = [];
@@ -36,13 +42,20 @@ describe('the client entry', () => {
       clearTimeout,
       fetch: (_url: string, init: RequestInit) => {
         sent.push(init.method ?? '');
-        return Promise.resolve(init.method === 'POST' ? new Response(null, { status: 202 }) : Response.json({ aep: ['0.1'], endpoints: {} }));
+        return Promise.resolve(
+          init.method === 'POST'
+            ? new Response(null, { status: 202 })
+            : Response.json({ aep: ['0.1'], endpoints: {} }),
+        );
       },
       done: undefined as unknown,
     };
     // A bare context has the language and the globals above, but no Node modules.
     runInNewContext(result.outputFiles[0]!.text, page);
-    expect(JSON.parse(JSON.stringify(await page.done))).toEqual({ receipt: { accepted: 1, requests: 1 }, versions: ['0.1'] });
+    expect(JSON.parse(JSON.stringify(await page.done))).toEqual({
+      receipt: { accepted: 1, requests: 1 },
+      versions: ['0.1'],
+    });
     expect(sent).toEqual(['POST', 'GET']);
   });
 });

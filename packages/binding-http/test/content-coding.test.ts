@@ -17,8 +17,20 @@ describe('contentCoding', () => {
     expect(contentCoding(header)).toBe(coding);
   });
 
-  it.each([['gzip, gzip'], ['gzip, br'], ['zstd'], ['compress'], ['identity, gzip'], ['__proto__'], ['constructor']])('contentCoding rejects %j with 415 and lists the supported codings', (header) => {
-    const error = { status: 415, code: 'unsupported-content-encoding', headers: { 'accept-encoding': 'gzip, deflate, br' } };
+  it.each([
+    ['gzip, gzip'],
+    ['gzip, br'],
+    ['zstd'],
+    ['compress'],
+    ['identity, gzip'],
+    ['__proto__'],
+    ['constructor'],
+  ])('contentCoding rejects %j with 415 and lists the supported codings', (header) => {
+    const error = {
+      status: 415,
+      code: 'unsupported-content-encoding',
+      headers: { 'accept-encoding': 'gzip, deflate, br' },
+    };
     expect(() => contentCoding(header)).toThrow(expect.objectContaining(error) as Error);
   });
 });

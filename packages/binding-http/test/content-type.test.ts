@@ -38,7 +38,11 @@ describe('bodyShape', () => {
     ['"application/json"'],
     ['multipart/form-data; boundary=x'],
   ])('bodyShape rejects %j with 415 and lists the supported types [B-029]', (header) => {
-    const error = { status: 415, code: 'unsupported-media-type', headers: { accept: 'application/json, application/x-ndjson' } };
+    const error = {
+      status: 415,
+      code: 'unsupported-media-type',
+      headers: { accept: 'application/json, application/x-ndjson' },
+    };
     expect(() => bodyShape(header)).toThrow(expect.objectContaining(error) as Error);
   });
 });

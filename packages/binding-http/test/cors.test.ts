@@ -8,8 +8,14 @@ describe('corsHeaders', () => {
   });
 
   it('corsHeaders names the origin, and never allows credentials or every origin', () => {
-    for (const headers of [corsHeaders('https://c.example'), preflightHeaders('https://c.example')]) {
-      expect(headers).toMatchObject({ 'access-control-allow-origin': 'https://c.example', vary: 'origin' });
+    for (const headers of [
+      corsHeaders('https://c.example'),
+      preflightHeaders('https://c.example'),
+    ]) {
+      expect(headers).toMatchObject({
+        'access-control-allow-origin': 'https://c.example',
+        vary: 'origin',
+      });
       expect(headers).not.toHaveProperty('access-control-allow-credentials');
     }
   });

@@ -6,7 +6,11 @@ import { discover, DiscoverError, type DiscoverOptions } from '../src/client.js'
 
 const DOCUMENT = { aep: ['0.1'], endpoints: { events: '/events' } };
 
-async function read(document: unknown, url = 'http://h:1/p/events', options: DiscoverOptions = {}): ReturnType<typeof discover> {
+async function read(
+  document: unknown,
+  url = 'http://h:1/p/events',
+  options: DiscoverOptions = {},
+): ReturnType<typeof discover> {
   const body = typeof document === 'string' ? document : JSON.stringify(document);
   return discover(url, { fetch: () => Promise.resolve(new Response(body)), ...options });
 }
@@ -32,7 +36,11 @@ describe('discover', () => {
       url: 'http://h:1/p/events',
       versions: ['0.1', '0.2'],
       role: 'collector',
-      endpoints: { events: 'http://h:1/events', stream: 'http://h:1/stream', socket: 'ws://h:1/socket' },
+      endpoints: {
+        events: 'http://h:1/events',
+        stream: 'http://h:1/stream',
+        socket: 'ws://h:1/socket',
+      },
       capabilities: document.capabilities,
       document,
     });
@@ -45,17 +53,28 @@ describe('discover', () => {
       stream: 'https://h/a/stream?x=1',
       socket: 'wss://other/socket',
     });
-    const moved = Object.defineProperty(new Response(JSON.stringify(DOCUMENT)), 'url', { value: 'https://elsewhere/x/events' });
-    expect(await discover('http://h/events', { fetch: () => Promise.resolve(moved) })).toMatchObject({
+    const moved = Object.defineProperty(new Response(JSON.stringify(DOCUMENT)), 'url', {
+      value: 'https://elsewhere/x/events',
+    });
+    expect(
+      await discover('http://h/events', { fetch: () => Promise.resolve(moved) }),
+    ).toMatchObject({
       url: 'https://elsewhere/x/events',
       endpoints: { events: 'https://elsewhere/events' },
     });
-    expect((await read({ aep: [], endpoints: { socket: 'https://h/socket' } })).endpoints).toEqual({ socket: 'wss://h/socket' });
+    expect((await read({ aep: [], endpoints: { socket: 'https://h/socket' } })).endpoints).toEqual({
+      socket: 'wss://h/socket',
+    });
   });
 
   it('discover ignores unknown members at any place, and requires only two [B-052, B-053]', async () => {
     const plain = await read(DOCUMENT);
-    const odd = await read({ ...DOCUMENT, future: { x: 1 }, endpoints: { ...DOCUMENT.endpoints, quic: 7 }, capabilities: { future: [] } });
+    const odd = await read({
+      ...DOCUMENT,
+      future: { x: 1 },
+      endpoints: { ...DOCUMENT.endpoints, quic: 7 },
+      capabilities: { future: [] },
+    });
     expect(plain).toMatchObject({ versions: ['0.1'], endpoints: { events: 'http://h:1/events' } });
     expect('role' in plain || 'capabilities' in plain).toBe(false);
     expect(odd.endpoints).toEqual(plain.endpoints);
@@ -72,7 +91,10 @@ describe('discover', () => {
     ['no endpoints', { aep: ['0.1'] }],
     ['endpoints that are a list', { aep: ['0.1'], endpoints: [] }],
     ['an endpoint that is a number', { aep: ['0.1'], endpoints: { events: 1 } }],
-    ['an endpoint with another scheme', { aep: ['0.1'], endpoints: { events: 'javascript:alert(1)' } }],
+    [
+      'an endpoint with another scheme',
+      { aep: ['0.1'], endpoints: { events: 'javascript:alert(1)' } },
+    ],
     ['a stream over WebSocket', { aep: ['0.1'], endpoints: { stream: 'ws://h/stream' } }],
     ['an endpoint that is not a URL', { aep: ['0.1'], endpoints: { events: 'http://[' } }],
     ['a role that is a number', { ...DOCUMENT, role: 1 }],
@@ -98,7 +120,9 @@ describe('discover', () => {
     const size = JSON.stringify(DOCUMENT).length;
     await read(DOCUMENT, undefined, { maxBytes: size + 1 });
     await read(DOCUMENT, undefined, { maxBytes: size });
-    expect((await failure(read(DOCUMENT, undefined, { maxBytes: size - 1 }))).code).toBe('invalid-document');
+    expect((await failure(read(DOCUMENT, undefined, { maxBytes: size - 1 }))).code).toBe(
+      'invalid-document',
+    );
   });
 
   it('discover sends the token as a header and never puts it into an error', async () => {

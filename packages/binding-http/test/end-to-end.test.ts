@@ -1,26 +1,34 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { systemTimers } from '@aepkit/utils';
 import { buildSession, buildWire } from '@aepkit/testkit';
+import { systemTimers } from '@aepkit/utils';
 import { describe, expect, it, vi } from 'vitest';
 
 import { discover, HttpEmitter } from '../src/client.js';
-import { endpoint, type Endpoint, failing, TOKEN, WITH_TOKEN } from './support.js';
+import { type Endpoint, endpoint, failing, TOKEN, WITH_TOKEN } from './support.js';
 
 /** A proxy that drops a number of responses after the Events were stored. */
-async function lossyProxy(at: Endpoint, losses: number): Promise<AsyncDisposable & { readonly url: string }> {
+async function lossyProxy(
+  at: Endpoint,
+  losses: number,
+): Promise<AsyncDisposable & { readonly url: string }> {
   let left = losses;
   const server = createServer((request, response) => {
     const chunks: Buffer[] = [];
     request.on('data', (chunk: Buffer) => chunks.push(chunk));
     request.on('end', () => {
-      const headers = { 'content-type': request.headers['content-type'] ?? '', 'aep-version': String(request.headers['aep-version']) };
-      void fetch(`${at.url}/events`, { method: 'POST', headers, body: Buffer.concat(chunks) }).then(async (answer) => {
-        left -= 1;
-        if (left >= 0) request.socket.destroy();
-        else response.writeHead(answer.status).end(await answer.text());
-      });
+      const headers = {
+        'content-type': request.headers['content-type'] ?? '',
+        'aep-version': String(request.headers['aep-version']),
+      };
+      void fetch(`${at.url}/events`, { method: 'POST', headers, body: Buffer.concat(chunks) }).then(
+        async (answer) => {
+          left -= 1;
+          if (left >= 0) request.socket.destroy();
+          else response.writeHead(answer.status).end(await answer.text());
+        },
+      );
     });
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -36,10 +44,17 @@ async function lossyProxy(at: Endpoint, losses: number): Promise<AsyncDisposable
 
 describe('client and server', () => {
   it('client and server find each other by discovery and transmit Events byte for byte', async () => {
-    await using at = await endpoint({ ...WITH_TOKEN, binding: { endpoints: { stream: '/stream', socket: '/socket' } } });
+    await using at = await endpoint({
+      ...WITH_TOKEN,
+      binding: { endpoints: { stream: '/stream', socket: '/socket' } },
+    });
     const { endpoints, versions, capabilities } = await discover(`${at.url}/.well-known/aep`);
     expect(versions).toEqual(['0.1']);
-    expect(endpoints).toEqual({ events: `${at.url}/events`, stream: `${at.url}/stream`, socket: `${at.url.replace('http', 'ws')}/socket` });
+    expect(endpoints).toEqual({
+      events: `${at.url}/events`,
+      stream: `${at.url}/stream`,
+      socket: `${at.url.replace('http', 'ws')}/socket`,
+    });
     expect(capabilities).toMatchObject({ replay: { buffer: 100 } });
     const emitter = new HttpEmitter({ url: endpoints.events!, token: TOKEN, maxBatchEvents: 7 });
     const events = buildSession(50, { data: { text: 'zwölf 漢字 👍 \u2028' } });
@@ -64,7 +79,9 @@ describe('client and server', () => {
     await using at = await endpoint({ log: (log) => failing(log, state) });
     let attempts = 0;
     // The endpoint asks for a delay of one second.
-    using _timers = vi.spyOn(systemTimers, 'setTimeout').mockImplementation((run, ms) => setTimeout(run, ms > 2_000 ? ms : 1));
+    using _timers = vi
+      .spyOn(systemTimers, 'setTimeout')
+      .mockImplementation((run, ms) => setTimeout(run, ms > 2_000 ? ms : 1));
     const emitter = new HttpEmitter({
       url: `${at.url}/events`,
       minBackoffMs: 1,
@@ -85,17 +102,38 @@ describe('client and server', () => {
   });
 
   it('client and server agree on the meaning of every error', async () => {
-    await using at = await endpoint({ ...WITH_TOKEN, binding: { maxEventBytes: 1_000, maxLines: 4 } });
+    await using at = await endpoint({
+      ...WITH_TOKEN,
+      binding: { maxEventBytes: 1_000, maxLines: 4 },
+    });
     const url = `${at.url}/events`;
     const emitter = new HttpEmitter({ url, token: TOKEN });
     const small = buildWire();
     const large = buildWire({ data: { text: 'x'.repeat(1_000) } });
     const command = buildWire({ type: 'control.pause', seq: undefined });
-    await expect(new HttpEmitter({ url }).send(small)).rejects.toMatchObject({ code: 'unauthorized', status: 401 });
-    await expect(emitter.send({ ...small, json: '{}' })).rejects.toMatchObject({ code: 'invalid-event', index: 0 });
-    await expect(emitter.send([small, command])).rejects.toMatchObject({ code: 'forbidden', reason: 'command-refused', index: 1, accepted: 0 });
-    await expect(emitter.send([small, small, large])).rejects.toMatchObject({ code: 'too-large', status: 413, index: 2, accepted: 2 });
-    await expect(new HttpEmitter({ url: `${at.url}/nowhere`, token: TOKEN }).send(small)).rejects.toMatchObject({ code: 'rejected', status: 404 });
+    await expect(new HttpEmitter({ url }).send(small)).rejects.toMatchObject({
+      code: 'unauthorized',
+      status: 401,
+    });
+    await expect(emitter.send({ ...small, json: '{}' })).rejects.toMatchObject({
+      code: 'invalid-event',
+      index: 0,
+    });
+    await expect(emitter.send([small, command])).rejects.toMatchObject({
+      code: 'forbidden',
+      reason: 'command-refused',
+      index: 1,
+      accepted: 0,
+    });
+    await expect(emitter.send([small, small, large])).rejects.toMatchObject({
+      code: 'too-large',
+      status: 413,
+      index: 2,
+      accepted: 2,
+    });
+    await expect(
+      new HttpEmitter({ url: `${at.url}/nowhere`, token: TOKEN }).send(small),
+    ).rejects.toMatchObject({ code: 'rejected', status: 404 });
     // There are more lines than allowed, so the batch is split until it fits.
     expect(await emitter.send(buildSession(10))).toEqual({ accepted: 10, requests: 7 });
   });
@@ -103,7 +141,11 @@ describe('client and server', () => {
   it('client reports a network error if there is no server', async () => {
     const at = await endpoint();
     await at[Symbol.asyncDispose]();
-    await expect(new HttpEmitter({ url: `${at.url}/events`, maxAttempts: 2, minBackoffMs: 1 }).send(buildWire())).rejects.toMatchObject({ code: 'network', attempts: 2 });
+    await expect(
+      new HttpEmitter({ url: `${at.url}/events`, maxAttempts: 2, minBackoffMs: 1 }).send(
+        buildWire(),
+      ),
+    ).rejects.toMatchObject({ code: 'network', attempts: 2 });
     await expect(discover(`${at.url}/events`)).rejects.toMatchObject({ code: 'network' });
   });
 });

@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest';
 
-import { DiscoverError, HttpEmitError, type DiscoverErrorCode, type HttpEmitErrorCode } from '../src/client.js';
+import {
+  DiscoverError,
+  type DiscoverErrorCode,
+  HttpEmitError,
+  type HttpEmitErrorCode,
+} from '../src/client.js';
 
 /** This does not compile if a code is added or removed. */
 const EMIT: Readonly<Record<HttpEmitErrorCode, true>> = {
@@ -18,15 +23,34 @@ const EMIT: Readonly<Record<HttpEmitErrorCode, true>> = {
   aborted: true,
   'queue-full': true,
 };
-const DISCOVER: Readonly<Record<DiscoverErrorCode, true>> = { network: true, unauthorized: true, unavailable: true, 'not-found': true, 'invalid-document': true, aborted: true };
+const DISCOVER: Readonly<Record<DiscoverErrorCode, true>> = {
+  network: true,
+  unauthorized: true,
+  unavailable: true,
+  'not-found': true,
+  'invalid-document': true,
+  aborted: true,
+};
 
 describe('the errors', () => {
   it('HttpEmitError and DiscoverError have name, code and details', () => {
     for (const code of Object.keys(EMIT) as HttpEmitErrorCode[]) {
-      expect(new HttpEmitError(code, 'says', { status: 400, cause: 1 })).toMatchObject({ name: 'HttpEmitError', code, message: 'says', status: 400, accepted: 0, attempts: 0, cause: 1 });
+      expect(new HttpEmitError(code, 'says', { status: 400, cause: 1 })).toMatchObject({
+        name: 'HttpEmitError',
+        code,
+        message: 'says',
+        status: 400,
+        accepted: 0,
+        attempts: 0,
+        cause: 1,
+      });
     }
     for (const code of Object.keys(DISCOVER) as DiscoverErrorCode[]) {
-      expect(new DiscoverError(code, 'says', { status: 404 })).toMatchObject({ name: 'DiscoverError', code, status: 404 });
+      expect(new DiscoverError(code, 'says', { status: 404 })).toMatchObject({
+        name: 'DiscoverError',
+        code,
+        status: 404,
+      });
     }
   });
 

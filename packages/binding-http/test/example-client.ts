@@ -1,4 +1,5 @@
 import type { AepEvent } from '@aepkit/envelope';
+
 import { discover, HttpEmitter, type Receipt } from '../src/client.js';
 
 export async function report(base: string, events: readonly AepEvent[]): Promise<Receipt> {

@@ -1,6 +1,7 @@
 import { Access } from '@aepkit/access';
 import type { Hub } from '@aepkit/hub';
 import { serve, type ServerType } from '@hono/node-server';
+
 import { httpBinding } from '../src/server.js';
 
 export function listen(hub: Hub, port: number): ServerType {

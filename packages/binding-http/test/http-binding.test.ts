@@ -2,7 +2,7 @@ import { request } from 'node:http';
 import { gzipSync } from 'node:zlib';
 
 import { singleToken } from '@aepkit/access';
-import { HubError, type Commands, type EventLog } from '@aepkit/hub';
+import { type Commands, type EventLog, HubError } from '@aepkit/hub';
 import { buildEvent, buildSession, buildWire } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { Hono } from 'hono';
@@ -11,7 +11,13 @@ import { describe, expect, it } from 'vitest';
 import { httpBinding } from '../src/server.js';
 import { endpoint, failing, lines, post, TOKEN, WITH_TOKEN } from './support.js';
 
-const command = buildWire({ type: 'control.pause', source: 'aep://test/human/h', agent: 'h', seq: undefined, data: {} });
+const command = buildWire({
+  type: 'control.pause',
+  source: 'aep://test/human/h',
+  agent: 'h',
+  seq: undefined,
+  data: {},
+});
 
 describe('POST /events', () => {
   it('POST /events stores one Event and answers 202 after the commit [B-018, B-023]', async () => {
@@ -19,7 +25,11 @@ describe('POST /events', () => {
     const event = buildWire();
     const response = await post(at.url, event.json);
     expect(at.kept).toEqual([event.json]);
-    expect([response.status, response.headers.get('content-type'), await response.text()]).toEqual([202, 'application/json', '{"accepted":1}']);
+    expect([response.status, response.headers.get('content-type'), await response.text()]).toEqual([
+      202,
+      'application/json',
+      '{"accepted":1}',
+    ]);
   });
 
   it('POST /events stores a batch in the order of its lines [B-019, B-020]', async () => {
@@ -37,25 +47,40 @@ describe('POST /events', () => {
       number: fc.bigInt({ min: -(10n ** 30n), max: 10n ** 30n }),
       fraction: fc.constantFrom('1.0', '1e3', '-0', '0.10', '1E-7'),
       gap: fc.constantFrom('', ' ', '  ', '\t'),
-      escape: fc.constantFrom('\\u00e9', '\\/', '\\u2028', '\\ud83d\\udc4d', '\u2028', '\u0085', 'é'),
+      escape: fc.constantFrom(
+        '\\u00e9',
+        '\\/',
+        '\\u2028',
+        '\\ud83d\\udc4d',
+        '\u2028',
+        '\u0085',
+        'é',
+      ),
       extension: fc.stringMatching(/^x[a-z0-9]{1,10}$/),
     });
     let id = 0;
     await fc.assert(
-      fc.asyncProperty(fc.array(spelling, { minLength: 1, maxLength: 8 }), fc.constantFrom('\n', '\r\n', '\n\n'), fc.boolean(), async (spellings, end, gzip) => {
-        const texts = spellings.map(({ text, number, fraction, gap, escape, extension }) => {
-          const core = JSON.stringify(buildEvent({ id: `p-${String(++id)}`, data: undefined, [extension]: text })).slice(0, -1);
-          return `${core},${gap}"data"${gap}:${gap}{"n":${String(number)},${gap}"f":${fraction},"e":"${escape}"}${gap}}`;
-        });
-        const before = at.kept.length;
-        const body = Buffer.from(texts.join(end) + end);
-        const response = await post(at.url, gzip ? gzipSync(body) : body, {
-          'content-type': 'application/x-ndjson',
-          'content-encoding': gzip ? 'gzip' : null,
-        });
-        expect(await response.json()).toEqual({ accepted: texts.length });
-        expect(at.kept.slice(before)).toEqual(texts);
-      }),
+      fc.asyncProperty(
+        fc.array(spelling, { minLength: 1, maxLength: 8 }),
+        fc.constantFrom('\n', '\r\n', '\n\n'),
+        fc.boolean(),
+        async (spellings, end, gzip) => {
+          const texts = spellings.map(({ text, number, fraction, gap, escape, extension }) => {
+            const core = JSON.stringify(
+              buildEvent({ id: `p-${String(++id)}`, data: undefined, [extension]: text }),
+            ).slice(0, -1);
+            return `${core},${gap}"data"${gap}:${gap}{"n":${String(number)},${gap}"f":${fraction},"e":"${escape}"}${gap}}`;
+          });
+          const before = at.kept.length;
+          const body = Buffer.from(texts.join(end) + end);
+          const response = await post(at.url, gzip ? gzipSync(body) : body, {
+            'content-type': 'application/x-ndjson',
+            'content-encoding': gzip ? 'gzip' : null,
+          });
+          expect(await response.json()).toEqual({ accepted: texts.length });
+          expect(at.kept.slice(before)).toEqual(texts);
+        },
+      ),
       { numRuns: 60 },
     );
   });
@@ -70,7 +95,11 @@ describe('POST /events', () => {
 
   it('POST /events accepts unknown types and payloads, because it checks only the envelope', async () => {
     await using at = await endpoint();
-    const events = [buildWire({ type: 'x.acme.run.thing', data: { a: [] } }), buildWire({ type: 'tool.requested', data: { tool: 7 } }), buildWire({ type: 'run.future' })];
+    const events = [
+      buildWire({ type: 'x.acme.run.thing', data: { a: [] } }),
+      buildWire({ type: 'tool.requested', data: { tool: 7 } }),
+      buildWire({ type: 'run.future' }),
+    ];
     expect((await post(at.url, events)).status).toBe(202);
   });
 
@@ -87,7 +116,9 @@ describe('POST /events', () => {
     const headers = { id: 'from-header', 'aep-id': 'from-header', 'ce-id': 'from-header' };
     expect((await post(at.url, JSON.stringify(rest), headers)).status).toBe(400);
     const event = buildWire();
-    expect((await post(at.url, event.json, { agent: 'other', 'ce-type': 'x.y.z' })).status).toBe(202);
+    expect((await post(at.url, event.json, { agent: 'other', 'ce-type': 'x.y.z' })).status).toBe(
+      202,
+    );
     expect(at.kept).toEqual([event.json]);
   });
 
@@ -97,21 +128,36 @@ describe('POST /events', () => {
     ['another version', { aep: '0.2' }, 'unsupported-version'],
     ['an invalid time', { time: 'yesterday' }, 'invalid-attribute'],
     ['a seq beyond 2^53', { seq: 2 ** 53 }, 'unsafe-integer'],
-  ])('POST /events rejects an Event with %s, and names problem and place [B-024, B-011]', async (_name, overrides, code) => {
-    await using at = await endpoint();
-    const response = await post(at.url, JSON.stringify(buildEvent(overrides)));
-    expect(response.status).toBe(400);
-    expect(response.headers.get('content-type')).toBe('application/json');
-    expect(await response.json()).toEqual({ error: 'invalid-event', detail: expect.any(String), code, path: expect.any(String), index: 0, line: 1 });
-    expect(at.kept).toEqual([]);
-    expect(at.rejections).toEqual([{ route: 'events', status: 400, error: 'invalid-event', code }]);
-  });
+  ])(
+    'POST /events rejects an Event with %s, and names problem and place [B-024, B-011]',
+    async (_name, overrides, code) => {
+      await using at = await endpoint();
+      const response = await post(at.url, JSON.stringify(buildEvent(overrides)));
+      expect(response.status).toBe(400);
+      expect(response.headers.get('content-type')).toBe('application/json');
+      expect(await response.json()).toEqual({
+        error: 'invalid-event',
+        detail: expect.any(String),
+        code,
+        path: expect.any(String),
+        index: 0,
+        line: 1,
+      });
+      expect(at.kept).toEqual([]);
+      expect(at.rejections).toEqual([
+        { route: 'events', status: 400, error: 'invalid-event', code },
+      ]);
+    },
+  );
 
   it.each([
     ['a frame', '{"type":"ping","t":1}'],
     ['a hello', '{"type":"hello","versions":["0.1"]}'],
     ['an array', '[]'],
-    ['a duplicate capture member', buildWire({ capture: 'full' }).json.replace('{', '{"\\u0063apture":"none",')],
+    [
+      'a duplicate capture member',
+      buildWire({ capture: 'full' }).json.replace('{', '{"\\u0063apture":"none",'),
+    ],
     ['half a surrogate pair', '{"text":"\\ud83d"}'],
     ['20,000 levels', '['.repeat(20_000) + ']'.repeat(20_000)],
     ['a number that is not JSON', '{"a":NaN}'],
@@ -119,7 +165,10 @@ describe('POST /events', () => {
     await using at = await endpoint();
     const single = await post(at.url, body);
     const batch = await post(at.url, body, { 'content-type': 'application/x-ndjson' });
-    const [first, second] = [(await single.json()) as { code: string }, (await batch.json()) as { code: string }];
+    const [first, second] = [
+      (await single.json()) as { code: string },
+      (await batch.json()) as { code: string },
+    ];
     expect([single.status, batch.status, first.code]).toEqual([400, 400, second.code]);
     expect(at.kept).toEqual([]);
   });
@@ -127,41 +176,83 @@ describe('POST /events', () => {
   it('POST /events does not store any part of a batch with an invalid line, and names that line [B-026]', async () => {
     await using at = await endpoint();
     const [a, b] = buildSession(2);
-    const response = await post(at.url, `${a!.json}\n\n{"aep":"0.1"}\n${b!.json}\n`, { 'content-type': 'application/x-ndjson' });
-    expect([response.status, await response.json()]).toMatchObject([400, { error: 'invalid-event', index: 1, line: 3 }]);
+    const response = await post(at.url, `${a!.json}\n\n{"aep":"0.1"}\n${b!.json}\n`, {
+      'content-type': 'application/x-ndjson',
+    });
+    expect([response.status, await response.json()]).toMatchObject([
+      400,
+      { error: 'invalid-event', index: 1, line: 3 },
+    ]);
     expect(at.kept).toEqual([]);
   });
 
-  it.each([['9.9'], ['1.0'], ['0.2'], ['0'], ['0.1.0'], ['00.1'], ['v0.1'], [''], ['0.1, 0.1'], [null]])(
+  it.each([
+    ['9.9'],
+    ['1.0'],
+    ['0.2'],
+    ['0'],
+    ['0.1.0'],
+    ['00.1'],
+    ['v0.1'],
+    [''],
+    ['0.1, 0.1'],
+    [null],
+  ])(
     'POST /events answers 426 to AEP-Version %j, with the versions and the reason, but without Upgrade [B-022]',
     async (version) => {
       await using at = await endpoint();
       const response = await post(at.url, buildWire().json, { 'aep-version': version });
-      const reason = version === null ? 'the header AEP-Version is missing' : 'AEP-Version is not a supported version';
-      expect([response.status, await response.json()]).toEqual([426, { error: 'unsupported-version', detail: `${reason}; send AEP-Version: 0.1`, versions: ['0.1'] }]);
+      const reason =
+        version === null
+          ? 'the header AEP-Version is missing'
+          : 'AEP-Version is not a supported version';
+      expect([response.status, await response.json()]).toEqual([
+        426,
+        {
+          error: 'unsupported-version',
+          detail: `${reason}; send AEP-Version: 0.1`,
+          versions: ['0.1'],
+        },
+      ]);
       expect(response.headers.has('upgrade')).toBe(false);
       expect(at.kept).toEqual([]);
       expect(at.rejections).toMatchObject([{ status: 426, error: 'unsupported-version' }]);
     },
   );
 
-  it.each([['text/plain'], ['application/json; charset=latin1'], [null], ['application/cloudevents+json']])('POST /events answers 415 to Content-Type %j [B-029]', async (type) => {
+  it.each([
+    ['text/plain'],
+    ['application/json; charset=latin1'],
+    [null],
+    ['application/cloudevents+json'],
+  ])('POST /events answers 415 to Content-Type %j [B-029]', async (type) => {
     await using at = await endpoint();
     const response = await post(at.url, Buffer.from(buildWire().json), { 'content-type': type });
-    expect([response.status, await response.json()]).toMatchObject([415, { error: 'unsupported-media-type' }]);
+    expect([response.status, await response.json()]).toMatchObject([
+      415,
+      { error: 'unsupported-media-type' },
+    ]);
     expect(at.kept).toEqual([]);
   });
 
-  it.each([['gzip, gzip'], ['zstd'], ['aws-chunked']])('POST /events answers 415 to Content-Encoding %j', async (coding) => {
-    await using at = await endpoint();
-    const response = await post(at.url, buildWire().json, { 'content-encoding': coding });
-    expect([response.status, response.headers.get('accept-encoding')]).toEqual([415, 'gzip, deflate, br']);
-  });
+  it.each([['gzip, gzip'], ['zstd'], ['aws-chunked']])(
+    'POST /events answers 415 to Content-Encoding %j',
+    async (coding) => {
+      await using at = await endpoint();
+      const response = await post(at.url, buildWire().json, { 'content-encoding': coding });
+      expect([response.status, response.headers.get('accept-encoding')]).toEqual([
+        415,
+        'gzip, deflate, br',
+      ]);
+    },
+  );
 
   it('POST /events answers 401 without a valid token, and 403 without the right to emit [B-027, B-171, B-173]', async () => {
     const observer = 'observer-observer-observer-00001';
     await using at = await endpoint({
-      access: { tokens: [singleToken(TOKEN), { name: 'observer', token: observer, scopes: ['observe'] }] },
+      access: {
+        tokens: [singleToken(TOKEN), { name: 'observer', token: observer, scopes: ['observe'] }],
+      },
     });
     const body = buildWire().json;
     const ask = async (authorization: string | null): Promise<[number, string | null]> => {
@@ -192,14 +283,27 @@ describe('POST /events', () => {
   });
 
   it('POST /events checks authentication, version, content type, size and content in this order', async () => {
-    await using at = await endpoint({ ...WITH_TOKEN, binding: { maxBodyBytes: 100, maxEventBytes: 100 } });
-    const all = { authorization: 'Bearer wrong-wrong-wrong-wrong-wrong-00', 'aep-version': '9.9', 'content-type': 'text/plain', 'content-encoding': 'zstd' };
+    await using at = await endpoint({
+      ...WITH_TOKEN,
+      binding: { maxBodyBytes: 100, maxEventBytes: 100 },
+    });
+    const all = {
+      authorization: 'Bearer wrong-wrong-wrong-wrong-wrong-00',
+      'aep-version': '9.9',
+      'content-type': 'text/plain',
+      'content-encoding': 'zstd',
+    };
     const long = 'x'.repeat(101);
-    const status = async (body: string, headers: Record<string, string | null>): Promise<number> => (await post(at.url, body, headers)).status;
+    const status = async (body: string, headers: Record<string, string | null>): Promise<number> =>
+      (await post(at.url, body, headers)).status;
     expect(await status(long, all)).toBe(401);
     expect(await status(long, { ...all, authorization: `Bearer ${TOKEN}` })).toBe(426);
-    expect(await status(long, { ...all, authorization: `Bearer ${TOKEN}`, 'aep-version': '0.1' })).toBe(415);
-    expect(await status(long, { authorization: `Bearer ${TOKEN}`, 'content-encoding': 'zstd' })).toBe(415);
+    expect(
+      await status(long, { ...all, authorization: `Bearer ${TOKEN}`, 'aep-version': '0.1' }),
+    ).toBe(415);
+    expect(
+      await status(long, { authorization: `Bearer ${TOKEN}`, 'content-encoding': 'zstd' }),
+    ).toBe(415);
     expect(await status(long, { authorization: `Bearer ${TOKEN}` })).toBe(413);
     expect(await status('x', { authorization: `Bearer ${TOKEN}` })).toBe(400);
   });
@@ -211,10 +315,17 @@ describe('POST /events', () => {
     ['http://localhost.evil.example', 403],
     ['https://console.example', 202],
   ])('POST /events answers a page of %s with %i, whatever its token', async (origin, status) => {
-    await using at = await endpoint({ access: { allowedOrigins: ['https://console.example'], tokens: [singleToken(TOKEN)] } });
-    const response = await post(at.url, buildWire().json, { origin, authorization: `Bearer ${TOKEN}` });
+    await using at = await endpoint({
+      access: { allowedOrigins: ['https://console.example'], tokens: [singleToken(TOKEN)] },
+    });
+    const response = await post(at.url, buildWire().json, {
+      origin,
+      authorization: `Bearer ${TOKEN}`,
+    });
     expect(response.status).toBe(status);
-    expect(response.headers.get('access-control-allow-origin')).toBe(status === 202 ? origin : null);
+    expect(response.headers.get('access-control-allow-origin')).toBe(
+      status === 202 ? origin : null,
+    );
   });
 
   it('POST /events rejects a batch with a command and names its line, but accepts acks [C-027]', async () => {
@@ -231,13 +342,23 @@ describe('POST /events', () => {
     };
     await using at = await endpoint({ ...WITH_TOKEN, hub: { commands } });
     const authorization = `Bearer ${TOKEN}`;
-    const batch = await post(at.url, `${buildWire().json}\n\n${command.json}\n`, { authorization, 'content-type': 'application/x-ndjson' });
-    expect([batch.status, await batch.json()]).toMatchObject([403, { error: 'command-refused', index: 1, line: 3 }]);
+    const batch = await post(at.url, `${buildWire().json}\n\n${command.json}\n`, {
+      authorization,
+      'content-type': 'application/x-ndjson',
+    });
+    expect([batch.status, await batch.json()]).toMatchObject([
+      403,
+      { error: 'command-refused', index: 1, line: 3 },
+    ]);
     expect((await post(at.url, command.json, { authorization })).status).toBe(403);
     expect([at.kept, routed]).toEqual([[], []]);
     const acks = [
       buildWire({ type: 'control.accepted', cause: command.event.id, data: {} }),
-      buildWire({ type: 'control.rejected', cause: command.event.id, data: { code: 'unsupported' } }),
+      buildWire({
+        type: 'control.rejected',
+        cause: command.event.id,
+        data: { code: 'unsupported' },
+      }),
     ];
     expect((await post(at.url, acks, { authorization })).status).toBe(202);
   });
@@ -247,9 +368,15 @@ describe('POST /events', () => {
     await using at = await endpoint({ log: (log) => failing(log, state) });
     const event = buildWire();
     const response = await post(at.url, [event, buildWire()]);
-    expect([response.status, response.headers.get('retry-after'), await response.json()]).toMatchObject([503, '1', { error: 'unavailable' }]);
+    expect([
+      response.status,
+      response.headers.get('retry-after'),
+      await response.json(),
+    ]).toMatchObject([503, '1', { error: 'unavailable' }]);
     expect(at.kept).toEqual([]);
-    expect(at.rejections).toMatchObject([{ status: 503, error: 'unavailable', cause: expect.any(Error) }]);
+    expect(at.rejections).toMatchObject([
+      { status: 503, error: 'unavailable', cause: expect.any(Error) },
+    ]);
     state.failing = false;
     expect((await post(at.url, event.json)).status).toBe(202);
     expect(at.kept).toEqual([event.json]);
@@ -271,7 +398,11 @@ describe('POST /events', () => {
     const event = buildWire({ data: { text: 'x'.repeat(700) } });
     const both = [post(at.url, event.json), post(at.url, event.json)];
     const rejected = await Promise.race(both);
-    expect([rejected.status, rejected.headers.get('retry-after'), await rejected.json()]).toMatchObject([503, '1', { error: 'overloaded' }]);
+    expect([
+      rejected.status,
+      rejected.headers.get('retry-after'),
+      await rejected.json(),
+    ]).toMatchObject([503, '1', { error: 'overloaded' }]);
     release();
     expect((await Promise.all(both)).map(({ status }) => status).toSorted()).toEqual([202, 503]);
     expect(at.kept).toEqual([event.json]);
@@ -281,7 +412,11 @@ describe('POST /events', () => {
     await using at = await endpoint();
     await at.hub.close();
     const response = await post(at.url, buildWire().json);
-    expect([response.status, response.headers.get('retry-after'), await response.json()]).toMatchObject([503, '1', { error: 'closing' }]);
+    expect([
+      response.status,
+      response.headers.get('retry-after'),
+      await response.json(),
+    ]).toMatchObject([503, '1', { error: 'closing' }]);
   });
 
   it('POST /events answers 500 without details if the hub fails, and reports the cause to the app', async () => {
@@ -290,7 +425,12 @@ describe('POST /events', () => {
     await using at = await endpoint();
     const app = httpBinding({
       hub: { ingest: () => Promise.reject(broken), info: () => at.hub.info() },
-      access: { admit: () => ({ name: 'x', scopes: new Set(), authenticated: false }), checkOrigin: () => undefined, checkDiscovery: () => undefined, crossOrigin: () => undefined },
+      access: {
+        admit: () => ({ name: 'x', scopes: new Set(), authenticated: false }),
+        checkOrigin: () => undefined,
+        checkDiscovery: () => undefined,
+        crossOrigin: () => undefined,
+      },
       onRejection: (rejection) => {
         rejections.push(rejection);
         throw new Error('counter');
@@ -301,8 +441,13 @@ describe('POST /events', () => {
       headers: { 'content-type': 'application/json', 'aep-version': '0.1' },
       body: buildWire().json,
     });
-    expect([response.status, await response.json()]).toEqual([500, { error: 'internal-error', detail: 'the request could not be handled' }]);
-    expect(rejections).toEqual([{ route: 'events', status: 500, error: 'internal-error', cause: broken }]);
+    expect([response.status, await response.json()]).toEqual([
+      500,
+      { error: 'internal-error', detail: 'the request could not be handled' },
+    ]);
+    expect(rejections).toEqual([
+      { route: 'events', status: 500, error: 'internal-error', cause: broken },
+    ]);
   });
 
   it('POST /events adds the line to every error of the hub', async () => {
@@ -314,7 +459,12 @@ describe('POST /events', () => {
     };
     const app = httpBinding({
       hub,
-      access: { admit: () => ({ name: 'x', scopes: new Set(), authenticated: false }), checkOrigin: () => undefined, checkDiscovery: () => undefined, crossOrigin: () => undefined },
+      access: {
+        admit: () => ({ name: 'x', scopes: new Set(), authenticated: false }),
+        checkOrigin: () => undefined,
+        checkDiscovery: () => undefined,
+        crossOrigin: () => undefined,
+      },
     });
     const response = await app.request('/events', {
       method: 'POST',
@@ -327,7 +477,11 @@ describe('POST /events', () => {
   it('the binding works as a plain fetch handler, with the host of the URL if there is no Host header', async () => {
     await using at = await endpoint();
     const event = buildWire();
-    const init = { method: 'POST', headers: { 'content-type': 'application/json', 'aep-version': '0.1' }, body: event.json };
+    const init = {
+      method: 'POST',
+      headers: { 'content-type': 'application/json', 'aep-version': '0.1' },
+      body: event.json,
+    };
     expect((await at.app.request('http://localhost/events', init)).status).toBe(202);
     expect((await at.app.request('http://evil.example/events', init)).status).toBe(421);
     expect(at.kept).toEqual([event.json]);
@@ -341,7 +495,11 @@ describe('POST /events', () => {
       await next();
     });
     app.route('/', at.app);
-    const init = { method: 'POST', headers: { 'content-type': 'application/json', 'aep-version': '0.1' }, body: buildWire().json };
+    const init = {
+      method: 'POST',
+      headers: { 'content-type': 'application/json', 'aep-version': '0.1' },
+      body: buildWire().json,
+    };
     expect((await app.request('http://localhost/events', init)).status).toBe(500);
     expect(at.rejections).toMatchObject([{ status: 500, cause: expect.any(TypeError) }]);
     expect(at.kept).toEqual([]);
@@ -374,36 +532,67 @@ describe('POST /events', () => {
 
 describe('GET /events and GET /.well-known/aep', () => {
   it('discovery returns versions, role, endpoints and capabilities as JSON [B-048, B-049, B-051]', async () => {
-    await using at = await endpoint({ hub: { role: 'relay', experimental: { x: 1 } }, binding: { endpoints: { stream: '/stream' } } });
+    await using at = await endpoint({
+      hub: { role: 'relay', experimental: { x: 1 } },
+      binding: { endpoints: { stream: '/stream' } },
+    });
     for (const path of ['/events', '/.well-known/aep']) {
       const response = await fetch(at.url + path);
-      expect([response.status, response.headers.get('content-type')]).toEqual([200, 'application/json']);
+      expect([response.status, response.headers.get('content-type')]).toEqual([
+        200,
+        'application/json',
+      ]);
       const document = (await response.json()) as Record<string, unknown>;
-      expect(document).toMatchObject({ aep: ['0.1'], role: 'relay', endpoints: { events: '/events', stream: '/stream' } });
+      expect(document).toMatchObject({
+        aep: ['0.1'],
+        role: 'relay',
+        endpoints: { events: '/events', stream: '/stream' },
+      });
       expect(document.endpoints).toEqual({ events: '/events', stream: '/stream' });
     }
   });
 
   it('discovery returns the current description of the hub [B-050, B-097, B-104]', async () => {
     await using at = await endpoint({ hub: { experimental: { here: true } } });
-    const { capabilities } = (await (await fetch(`${at.url}/events`)).json()) as { capabilities: object };
+    const { capabilities } = (await (await fetch(`${at.url}/events`)).json()) as {
+      capabilities: object;
+    };
     expect(capabilities).toEqual(JSON.parse(JSON.stringify(at.hub.info().capabilities)));
-    expect(capabilities).toMatchObject({ filters: ['attr-match'], replay: { buffer: 100, all: true }, experimental: { here: true } });
+    expect(capabilities).toMatchObject({
+      filters: ['attr-match'],
+      replay: { buffer: 100, all: true },
+      experimental: { here: true },
+    });
     await using without = await endpoint({ hub: { replayAll: false } });
-    const other = (await (await fetch(`${without.url}/events`)).json()) as { capabilities: { replay: object } };
+    const other = (await (await fetch(`${without.url}/events`)).json()) as {
+      capabilities: { replay: object };
+    };
     expect(other.capabilities.replay).toEqual({ buffer: 100 });
   });
 
   it('discovery needs no token unless it is restricted, and then accepts any valid one', async () => {
     const observer = 'observer-observer-observer-00001';
-    const tokens = [singleToken(TOKEN), { name: 'observer', token: observer, scopes: ['observe' as const] }];
+    const tokens = [
+      singleToken(TOKEN),
+      { name: 'observer', token: observer, scopes: ['observe' as const] },
+    ];
     await using open = await endpoint({ access: { tokens } });
     expect((await fetch(`${open.url}/events`)).status).toBe(200);
     await using gated = await endpoint({ access: { tokens, publicDiscovery: false } });
     const ask = async (token?: string): Promise<number> =>
-      (await fetch(`${gated.url}/.well-known/aep`, token === undefined ? {} : { headers: { authorization: `Bearer ${token}` } })).status;
-    expect([await ask(), await ask('x'.repeat(32)), await ask(observer), await ask(TOKEN)]).toEqual([401, 401, 200, 200]);
-    expect(gated.rejections).toMatchObject([{ route: 'discovery', status: 401 }, { route: 'discovery', status: 401 }]);
+      (
+        await fetch(
+          `${gated.url}/.well-known/aep`,
+          token === undefined ? {} : { headers: { authorization: `Bearer ${token}` } },
+        )
+      ).status;
+    expect([await ask(), await ask('x'.repeat(32)), await ask(observer), await ask(TOKEN)]).toEqual(
+      [401, 401, 200, 200],
+    );
+    expect(gated.rejections).toMatchObject([
+      { route: 'discovery', status: 401 },
+      { route: 'discovery', status: 401 },
+    ]);
   });
 
   it.each([
@@ -432,13 +621,22 @@ describe('GET /events and GET /.well-known/aep', () => {
   it('discovery answers HEAD without a body', async () => {
     await using at = await endpoint();
     const response = await fetch(`${at.url}/events`, { method: 'HEAD' });
-    expect([response.status, response.headers.get('content-type'), await response.text()]).toEqual([200, 'application/json', '']);
+    expect([response.status, response.headers.get('content-type'), await response.text()]).toEqual([
+      200,
+      'application/json',
+      '',
+    ]);
   });
 
   it('discovery works under a prefix, with the configured paths', async () => {
-    await using at = await endpoint({ prefix: '/aep', binding: { endpoints: { events: '/aep/events', socket: 'wss://h/socket' } } });
+    await using at = await endpoint({
+      prefix: '/aep',
+      binding: { endpoints: { events: '/aep/events', socket: 'wss://h/socket' } },
+    });
     const document = (await (await fetch(`${at.url}/aep/events`)).json()) as object;
-    expect(document).toMatchObject({ endpoints: { events: '/aep/events', socket: 'wss://h/socket' } });
+    expect(document).toMatchObject({
+      endpoints: { events: '/aep/events', socket: 'wss://h/socket' },
+    });
     const event = buildWire();
     expect((await post(`${at.url}/aep`, event.json)).status).toBe(202);
     expect((await fetch(`${at.url}/events`)).status).toBe(404);
@@ -453,7 +651,11 @@ describe('other methods', () => {
     await using at = await endpoint();
     for (const method of methods) {
       const response = await fetch(at.url + path, { method });
-      expect([method, response.status, response.headers.get('allow')]).toEqual([method, 405, allow]);
+      expect([method, response.status, response.headers.get('allow')]).toEqual([
+        method,
+        405,
+        allow,
+      ]);
       expect(await response.json()).toMatchObject({ error: 'method-not-allowed' });
     }
     expect(at.rejections).toHaveLength(methods.length);
@@ -462,14 +664,21 @@ describe('other methods', () => {
   it('a preflight is answered only for an allowed origin', async () => {
     await using at = await endpoint({ access: { allowedOrigins: ['https://console.example'] } });
     const ask = (origin?: string): Promise<Response> =>
-      fetch(`${at.url}/events`, { method: 'OPTIONS', headers: { 'access-control-request-method': 'POST', ...(origin === undefined ? {} : { origin }) } });
+      fetch(`${at.url}/events`, {
+        method: 'OPTIONS',
+        headers: {
+          'access-control-request-method': 'POST',
+          ...(origin === undefined ? {} : { origin }),
+        },
+      });
     const allowed = await ask('https://console.example');
     expect([allowed.status, Object.fromEntries(allowed.headers)]).toMatchObject([
       204,
       {
         'access-control-allow-origin': 'https://console.example',
         'access-control-allow-methods': 'GET, HEAD, POST',
-        'access-control-allow-headers': 'authorization, content-type, content-encoding, aep-version',
+        'access-control-allow-headers':
+          'authorization, content-type, content-encoding, aep-version',
         'access-control-max-age': '600',
         vary: 'origin',
       },
@@ -483,9 +692,18 @@ describe('other methods', () => {
     await using at = await endpoint({ access: { allowedOrigins: ['https://console.example'] } });
     const origin = 'https://console.example';
     const rejected = await post(at.url, '{}', { origin });
-    expect([rejected.status, rejected.headers.get('access-control-allow-origin'), rejected.headers.get('vary')]).toEqual([400, origin, 'origin']);
+    expect([
+      rejected.status,
+      rejected.headers.get('access-control-allow-origin'),
+      rejected.headers.get('vary'),
+    ]).toEqual([400, origin, 'origin']);
     const document = await fetch(`${at.url}/events`, { headers: { origin } });
-    expect([document.status, document.headers.get('access-control-allow-origin')]).toEqual([200, origin]);
-    expect((await fetch(`${at.url}/events`)).headers.has('access-control-allow-origin')).toBe(false);
+    expect([document.status, document.headers.get('access-control-allow-origin')]).toEqual([
+      200,
+      origin,
+    ]);
+    expect((await fetch(`${at.url}/events`)).headers.has('access-control-allow-origin')).toBe(
+      false,
+    );
   });
 });

@@ -1,8 +1,13 @@
 import { buildEvent, buildWire, tick } from '@aepkit/testkit';
-import { fakeClock, type FakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
+import { type FakeClock, fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
-import { HttpEmitError, HttpEmitter, type HttpEmitterOptions, type HttpRetry } from '../src/client.js';
+import {
+  HttpEmitError,
+  HttpEmitter,
+  type HttpEmitterOptions,
+  type HttpRetry,
+} from '../src/client.js';
 
 interface Seen {
   readonly url: string;
@@ -78,7 +83,11 @@ describe('HttpEmitter', () => {
           method: 'POST',
           redirect: 'manual',
           credentials: 'omit',
-          headers: { 'content-type': 'application/json', 'aep-version': '0.1', authorization: 'Bearer tok' },
+          headers: {
+            'content-type': 'application/json',
+            'aep-version': '0.1',
+            authorization: 'Bearer tok',
+          },
         },
       },
     ]);
@@ -132,7 +141,9 @@ describe('HttpEmitter', () => {
     const sent = emitter.send(events);
     await clock.advance(10_000);
     expect(await sent).toEqual({ accepted: 2, requests: 3 });
-    expect(new Set(seen.map(({ body }) => body))).toEqual(new Set([`${events[0]!.json}\n${events[1]!.json}\n`]));
+    expect(new Set(seen.map(({ body }) => body))).toEqual(
+      new Set([`${events[0]!.json}\n${events[1]!.json}\n`]),
+    );
     expect(seen).toHaveLength(3);
     expect(retries).toEqual([
       { attempt: 1, delayMs: 50, ...(status === undefined ? {} : { status }) },
@@ -154,7 +165,10 @@ describe('HttpEmitter', () => {
 
   it('HttpEmitter waits for Retry-After, in seconds or as a date', async () => {
     const date = new Date(Date.UTC(2026, 0, 1, 0, 0, 20)).toUTCString();
-    const { emitter, seen, clock } = setup([says(429, {}, { 'retry-after': '7' }), says(503, {}, { 'retry-after': date })]);
+    const { emitter, seen, clock } = setup([
+      says(429, {}, { 'retry-after': '7' }),
+      says(503, {}, { 'retry-after': date }),
+    ]);
     const sent = emitter.send(buildWire());
     await clock.advance(7_000);
     expect(seen).toHaveLength(1);
@@ -170,7 +184,14 @@ describe('HttpEmitter', () => {
   it('HttpEmitter stops immediately if Retry-After is longer than the remaining time', async () => {
     const { emitter, seen } = setup([says(503, { error: 'unavailable' }, { 'retry-after': '61' })]);
     const error = await failure(emitter.send(buildWire()));
-    expect(error).toMatchObject({ code: 'unavailable', status: 503, reason: 'unavailable', retryAfterMs: 61_000, attempts: 1, accepted: 0 });
+    expect(error).toMatchObject({
+      code: 'unavailable',
+      status: 503,
+      reason: 'unavailable',
+      retryAfterMs: 61_000,
+      attempts: 1,
+      accepted: 0,
+    });
     expect(seen).toHaveLength(1);
   });
 
@@ -188,7 +209,10 @@ describe('HttpEmitter', () => {
   });
 
   it('HttpEmitter stops when the time has passed, even if attempts are left', async () => {
-    const { emitter, seen, clock } = setup(Array.from({ length: 50 }, () => says(503)), { maxAttempts: Infinity, maxRetryMs: 1_000, maxBackoffMs: 400 });
+    const { emitter, seen, clock } = setup(
+      Array.from({ length: 50 }, () => says(503)),
+      { maxAttempts: Infinity, maxRetryMs: 1_000, maxBackoffMs: 400 },
+    );
     const failed = failure(emitter.send(buildWire()));
     await clock.advance(5_000);
     expect(await failed).toMatchObject({ code: 'unavailable' });
@@ -225,41 +249,63 @@ describe('HttpEmitter', () => {
     [302, 'unexpected-answer'],
   ])('HttpEmitter treats %i as final: %s', async (status, code) => {
     const { emitter, seen } = setup([says(status, { error: 'token', detail: 'text' })]);
-    expect(await failure(emitter.send(buildWire()))).toMatchObject({ code, status, reason: 'token', detail: 'text', attempts: 1 });
+    expect(await failure(emitter.send(buildWire()))).toMatchObject({
+      code,
+      status,
+      reason: 'token',
+      detail: 'text',
+      attempts: 1,
+    });
     expect(seen).toHaveLength(1);
   });
 
   it('HttpEmitter recognises a redirect as browsers report it', async () => {
     const opaque = Object.defineProperty(new Response(null), 'status', { value: 0 });
     const { emitter } = setup([opaque]);
-    expect(await failure(emitter.send(buildWire()))).toMatchObject({ code: 'unexpected-answer', status: 0 });
+    expect(await failure(emitter.send(buildWire()))).toMatchObject({
+      code: 'unexpected-answer',
+      status: 0,
+    });
   });
 
   it('HttpEmitter reports the versions of the endpoint', async () => {
     const { emitter } = setup([says(426, { versions: ['0.2', 7, '1.0'] })]);
-    expect(await failure(emitter.send(buildWire()))).toMatchObject({ code: 'unsupported-version', versions: ['0.2', '1.0'] });
+    expect(await failure(emitter.send(buildWire()))).toMatchObject({
+      code: 'unsupported-version',
+      versions: ['0.2', '1.0'],
+    });
   });
 
   it('HttpEmitter reports the invalid Event, and how many were accepted before', async () => {
-    const { emitter, seen } = setup([accepted(), says(400, { error: 'invalid-event', detail: 'no id', index: 1 })], { maxBatchEvents: 2 });
+    const { emitter, seen } = setup(
+      [accepted(), says(400, { error: 'invalid-event', detail: 'no id', index: 1 })],
+      { maxBatchEvents: 2 },
+    );
     const error = await failure(emitter.send(Array.from({ length: 6 }, () => buildWire())));
     expect(error).toMatchObject({ code: 'invalid-event', index: 3, accepted: 2, detail: 'no id' });
     expect(seen).toHaveLength(2);
   });
 
   it('HttpEmitter splits a batch that is too large, down to single Events, in order', async () => {
-    const limit = ({ body }: Seen): Response => (body.split('\n').length > 3 ? says(413) : accepted());
+    const limit = ({ body }: Seen): Response =>
+      body.split('\n').length > 3 ? says(413) : accepted();
     const { emitter, seen } = setup(Array.from({ length: 9 }, () => limit));
     const events = Array.from({ length: 5 }, () => buildWire());
     expect(await emitter.send(events)).toEqual({ accepted: 5, requests: 5 });
     expect(seen.map(({ body }) => body.trim().split('\n').length)).toEqual([5, 3, 2, 1, 2]);
-    const passed = seen.filter(({ body }) => body.split('\n').length <= 3).flatMap(({ body }) => body.trim().split('\n'));
+    const passed = seen
+      .filter(({ body }) => body.split('\n').length <= 3)
+      .flatMap(({ body }) => body.trim().split('\n'));
     expect(passed).toEqual(events.map(({ json }) => json));
   });
 
   it('HttpEmitter names the single Event that is too large', async () => {
     const { emitter } = setup([says(413), says(413), accepted(), says(413)]);
-    expect(await failure(emitter.send([buildWire(), buildWire(), buildWire()]))).toMatchObject({ code: 'too-large', index: 1, accepted: 1 });
+    expect(await failure(emitter.send([buildWire(), buildWire(), buildWire()]))).toMatchObject({
+      code: 'too-large',
+      index: 1,
+      accepted: 1,
+    });
   });
 
   it('HttpEmitter sends one request at a time, in the order of the calls', async () => {
@@ -283,7 +329,9 @@ describe('HttpEmitter', () => {
 
   it('HttpEmitter throws EnvelopeError for an invalid Event, and sends nothing', async () => {
     const { emitter, seen } = setup();
-    await expect(emitter.send([buildEvent(), buildEvent({ id: '' })])).rejects.toMatchObject({ name: 'EnvelopeError' });
+    await expect(emitter.send([buildEvent(), buildEvent({ id: '' })])).rejects.toMatchObject({
+      name: 'EnvelopeError',
+    });
     expect(seen).toEqual([]);
     expect(emitter.queuedBytes).toBe(0);
   });
@@ -321,7 +369,9 @@ describe('HttpEmitter', () => {
     expect(await behind).toEqual({ accepted: 1, requests: 1 });
 
     const never = setup();
-    expect(await failure(never.emitter.send(buildWire(), { signal: AbortSignal.abort() }))).toMatchObject({ code: 'aborted' });
+    expect(
+      await failure(never.emitter.send(buildWire(), { signal: AbortSignal.abort() })),
+    ).toMatchObject({ code: 'aborted' });
     expect(never.seen).toEqual([]);
   });
 
@@ -333,12 +383,18 @@ describe('HttpEmitter', () => {
         return accepted();
       },
     ]);
-    expect(await emitter.send(buildWire(), { signal: controller.signal })).toEqual({ accepted: 1, requests: 1 });
+    expect(await emitter.send(buildWire(), { signal: controller.signal })).toEqual({
+      accepted: 1,
+      requests: 1,
+    });
   });
 
   it('HttpEmitter limits the size of waiting Events, and releases it afterwards', async () => {
     const event = buildWire();
-    const { emitter, clock } = setup(['hang'], { maxQueuedBytes: event.json.length * 2, requestTimeoutMs: 10 });
+    const { emitter, clock } = setup(['hang'], {
+      maxQueuedBytes: event.json.length * 2,
+      requestTimeoutMs: 10,
+    });
     const sent = [emitter.send(event), emitter.send(event)];
     expect(emitter.queuedBytes).toBe(event.json.length * 2);
     expect((await failure(emitter.send(event))).code).toBe('queue-full');
@@ -350,17 +406,25 @@ describe('HttpEmitter', () => {
 
   it('HttpEmitter never shows the token, even if the endpoint repeats it', async () => {
     const token = 'SECRET-token';
-    const { emitter } = setup([says(403, { error: `no ${token}`, detail: `Bearer ${token} is not allowed` })], { token });
+    const { emitter } = setup(
+      [says(403, { error: `no ${token}`, detail: `Bearer ${token} is not allowed` })],
+      { token },
+    );
     const error = await failure(emitter.send(buildWire()));
     expect(error.detail).toBe('Bearer [token] is not allowed');
-    expect(JSON.stringify([error, error.message, error.stack, String(error.cause)])).not.toContain('SECRET');
+    expect(JSON.stringify([error, error.message, error.stack, String(error.cause)])).not.toContain(
+      'SECRET',
+    );
     expect(JSON.stringify(emitter)).not.toContain('SECRET');
   });
 
   it.each<[string, () => Response]>([
     ['no JSON', () => new Response('<h1>no</h1>', { status: 400 })],
     ['an array', () => new Response('[1]', { status: 400 })],
-    ['members with wrong types', () => says(400, { error: 1, detail: {}, index: '3', versions: 'x' })],
+    [
+      'members with wrong types',
+      () => says(400, { error: 1, detail: {}, index: '3', versions: 'x' }),
+    ],
     ['an impossible index', () => says(400, { index: -1 })],
     ['a prototype', () => new Response('{"__proto__":{"detail":"x"}}', { status: 400 })],
     ['nothing', () => new Response(null, { status: 400 })],
@@ -368,7 +432,14 @@ describe('HttpEmitter', () => {
   ])('HttpEmitter ignores %s in a response', async (_name, response) => {
     const { emitter } = setup([response()]);
     const error = await failure(emitter.send([buildWire(), buildWire()]));
-    expect(error).toMatchObject({ code: 'invalid-event', status: 400, index: undefined, versions: undefined, detail: undefined, reason: undefined });
+    expect(error).toMatchObject({
+      code: 'invalid-event',
+      status: 400,
+      index: undefined,
+      versions: undefined,
+      detail: undefined,
+      reason: undefined,
+    });
   });
 
   it('HttpEmitter shortens a long detail', async () => {
@@ -386,8 +457,13 @@ describe('HttpEmitter', () => {
         }),
         { status },
       );
-    expect(await setup([broken(202)]).emitter.send(buildWire())).toEqual({ accepted: 1, requests: 1 });
-    expect(await failure(setup([broken(400)]).emitter.send(buildWire()))).toMatchObject({ code: 'invalid-event' });
+    expect(await setup([broken(202)]).emitter.send(buildWire())).toEqual({
+      accepted: 1,
+      requests: 1,
+    });
+    expect(await failure(setup([broken(400)]).emitter.send(buildWire()))).toMatchObject({
+      code: 'invalid-event',
+    });
   });
 
   it('HttpEmitter continues if a counter throws', async () => {
@@ -414,7 +490,11 @@ describe('HttpEmitter', () => {
     expect(() => new HttpEmitter({ url: 'http://h/events', ...options })).toThrow(RangeError);
   });
 
-  it.each<[Partial<HttpEmitterOptions>]>([[{ url: 'nowhere' }], [{ url: 'http://a:b@h/' }], [{ token: 'a b' }]])('HttpEmitter rejects %j at construction', (options) => {
+  it.each<[Partial<HttpEmitterOptions>]>([
+    [{ url: 'nowhere' }],
+    [{ url: 'http://a:b@h/' }],
+    [{ token: 'a b' }],
+  ])('HttpEmitter rejects %j at construction', (options) => {
     expect(() => new HttpEmitter({ url: 'http://h/events', ...options })).toThrow(TypeError);
   });
 });

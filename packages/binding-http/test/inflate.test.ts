@@ -5,8 +5,12 @@ import { describe, expect, it } from 'vitest';
 import { inflate as undo } from '../src/read-body.js';
 import { outcome } from './support.js';
 
-const inflate = (...given: Parameters<typeof undo>): Promise<unknown> => outcome(() => undo(...given));
-const bounds = (maxBytes: number, reserve = (_bytes: number): boolean => true) => ({ maxBytes, reserve });
+const inflate = (...given: Parameters<typeof undo>): Promise<unknown> =>
+  outcome(() => undo(...given));
+const bounds = (maxBytes: number, reserve = (_bytes: number): boolean => true) => ({
+  maxBytes,
+  reserve,
+});
 const text = Buffer.from('{"text":"é\u2028"}\n'.repeat(200));
 
 describe('inflate', () => {
@@ -24,7 +28,10 @@ describe('inflate', () => {
     ['br', brotliCompressSync(text)],
   ] as const)('inflate accepts %s up to the limit and not one byte more', async (coding, bytes) => {
     expect(await inflate(bytes, coding, bounds(text.length + 1))).toEqual(text);
-    expect(await inflate(bytes, coding, bounds(text.length - 1))).toMatchObject({ status: 413, error: 'too-large' });
+    expect(await inflate(bytes, coding, bounds(text.length - 1))).toMatchObject({
+      status: 413,
+      error: 'too-large',
+    });
   });
 
   it('inflate treats several gzip members as one body', async () => {
@@ -36,11 +43,20 @@ describe('inflate', () => {
   it('inflate stops at the limit, whatever length the body states', async () => {
     const bomb = gzipSync(Buffer.alloc(4 * 1024 * 1024, 0x20));
     bomb.writeUInt32LE(3, bomb.length - 4);
-    expect(await inflate(bomb, 'gzip', bounds(1_000_000))).toMatchObject({ status: 413, code: 'body-too-large' });
+    expect(await inflate(bomb, 'gzip', bounds(1_000_000))).toMatchObject({
+      status: 413,
+      code: 'body-too-large',
+    });
   });
 
   it('inflate rejects with 503 if all bodies together are too large', async () => {
-    expect(await inflate(gzipSync(text), 'gzip', bounds(Infinity, (bytes) => bytes <= 100))).toMatchObject({ status: 503 });
+    expect(
+      await inflate(
+        gzipSync(text),
+        'gzip',
+        bounds(Infinity, (bytes) => bytes <= 100),
+      ),
+    ).toMatchObject({ status: 503 });
   });
 
   const valid = gzipSync(text);
@@ -56,13 +72,23 @@ describe('inflate', () => {
     ['a body followed by zeros and another member', Buffer.concat([valid, Buffer.alloc(3), valid])],
     ['a body followed by half a member', Buffer.concat([valid, valid.subarray(0, 9)])],
   ])('inflate rejects %s as gzip with 400', async (_name, bytes) => {
-    expect(await inflate(bytes, 'gzip', bounds(Infinity))).toMatchObject({ status: 400, error: 'invalid-event', code: 'invalid-encoding' });
+    expect(await inflate(bytes, 'gzip', bounds(Infinity))).toMatchObject({
+      status: 400,
+      error: 'invalid-event',
+      code: 'invalid-encoding',
+    });
   });
 
   it.each([
     ['deflate', deflateSync(text)],
     ['br', brotliCompressSync(text)],
-  ] as const)('inflate rejects %s with a second body after it, instead of losing it', async (coding, bytes) => {
-    expect(await inflate(Buffer.concat([bytes, bytes]), coding, bounds(Infinity))).toMatchObject({ status: 400, code: 'invalid-encoding' });
-  });
+  ] as const)(
+    'inflate rejects %s with a second body after it, instead of losing it',
+    async (coding, bytes) => {
+      expect(await inflate(Buffer.concat([bytes, bytes]), coding, bounds(Infinity))).toMatchObject({
+        status: 400,
+        code: 'invalid-encoding',
+      });
+    },
+  );
 });

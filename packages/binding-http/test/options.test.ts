@@ -23,7 +23,13 @@ describe('resolveOptions', () => {
   });
 
   it('resolveOptions accepts Infinity', () => {
-    const off = { maxEventBytes: Infinity, maxBodyBytes: Infinity, maxLines: Infinity, maxPendingBytes: Infinity, bodyTimeoutMs: Infinity };
+    const off = {
+      maxEventBytes: Infinity,
+      maxBodyBytes: Infinity,
+      maxLines: Infinity,
+      maxPendingBytes: Infinity,
+      bodyTimeoutMs: Infinity,
+    };
     expect(resolveOptions({ ...base, ...off })).toMatchObject(off);
   });
 
@@ -39,11 +45,19 @@ describe('resolveOptions', () => {
     expect(() => httpBinding({ ...base, ...options })).toThrow(RangeError);
   });
 
-  it.each([['events'], ['//h/events'], ['ftp://h/events'], ['javascript:x'], [''], ['http://']])('resolveOptions rejects %j as an endpoint, because clients may resolve it differently', (reference) => {
-    expect(() => httpBinding({ ...base, endpoints: { stream: reference } })).toThrow(TypeError);
-  });
+  it.each([['events'], ['//h/events'], ['ftp://h/events'], ['javascript:x'], [''], ['http://']])(
+    'resolveOptions rejects %j as an endpoint, because clients may resolve it differently',
+    (reference) => {
+      expect(() => httpBinding({ ...base, endpoints: { stream: reference } })).toThrow(TypeError);
+    },
+  );
 
-  it.each([['/p/events'], ['https://h/events'], ['wss://h/socket'], ['/events?x=1']])('resolveOptions accepts %j as an endpoint', (reference) => {
-    expect(resolveOptions({ ...base, endpoints: { socket: reference } }).endpoints.socket).toBe(reference);
-  });
+  it.each([['/p/events'], ['https://h/events'], ['wss://h/socket'], ['/events?x=1']])(
+    'resolveOptions accepts %j as an endpoint',
+    (reference) => {
+      expect(resolveOptions({ ...base, endpoints: { socket: reference } }).endpoints.socket).toBe(
+        reference,
+      );
+    },
+  );
 });

@@ -6,8 +6,15 @@ import { describe, expect, it } from 'vitest';
 import { encodeEvent, splitBatches } from '../src/http-emitter.js';
 
 const linesOf = (...sizes: readonly number[]): string[] => sizes.map((size) => 'a'.repeat(size));
-const shape = (lines: readonly string[], maxEvents: number, maxBytes: number): [number, number[]][] =>
-  splitBatches(lines, maxEvents, maxBytes).map(({ offset, lines: own }) => [offset, own.map(({ length }) => length)]);
+const shape = (
+  lines: readonly string[],
+  maxEvents: number,
+  maxBytes: number,
+): [number, number[]][] =>
+  splitBatches(lines, maxEvents, maxBytes).map(({ offset, lines: own }) => [
+    offset,
+    own.map(({ length }) => length),
+  ]);
 
 describe('encodeEvent', () => {
   it('encodeEvent keeps the text of a WireEvent', () => {
@@ -61,18 +68,25 @@ describe('splitBatches', () => {
 
   it('splitBatches loses nothing, keeps the order, and keeps its limits', () => {
     fc.assert(
-      fc.property(fc.array(fc.integer({ min: 1, max: 50 })), fc.integer({ min: 1, max: 8 }), fc.integer({ min: 1, max: 120 }), (sizes, maxEvents, maxBytes) => {
-        const lines = linesOf(...sizes);
-        const batches = splitBatches(lines, maxEvents, maxBytes);
-        expect(batches.flatMap((batch) => batch.lines)).toEqual(lines);
-        let offset = 0;
-        for (const batch of batches) {
-          expect(batch.offset).toBe(offset);
-          offset += batch.lines.length;
-          expect(batch.lines.length).toBeLessThanOrEqual(maxEvents);
-          if (batch.lines.length > 1) expect(batch.lines.join('\n').length + 1).toBeLessThanOrEqual(maxBytes);
-        }
-      }),
+      fc.property(
+        fc.array(fc.integer({ min: 1, max: 50 })),
+        fc.integer({ min: 1, max: 8 }),
+        fc.integer({ min: 1, max: 120 }),
+        (sizes, maxEvents, maxBytes) => {
+          const lines = linesOf(...sizes);
+          const batches = splitBatches(lines, maxEvents, maxBytes);
+          expect(batches.flatMap((batch) => batch.lines)).toEqual(lines);
+          let offset = 0;
+          for (const batch of batches) {
+            expect(batch.offset).toBe(offset);
+            offset += batch.lines.length;
+            expect(batch.lines.length).toBeLessThanOrEqual(maxEvents);
+            if (batch.lines.length > 1) {
+              expect(batch.lines.join('\n').length + 1).toBeLessThanOrEqual(maxBytes);
+            }
+          }
+        },
+      ),
     );
   });
 });

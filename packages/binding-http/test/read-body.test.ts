@@ -1,5 +1,5 @@
-import { PassThrough } from 'node:stream';
 import type { IncomingMessage } from 'node:http';
+import { PassThrough } from 'node:stream';
 
 import { tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
@@ -8,21 +8,32 @@ import { describe, expect, it } from 'vitest';
 import * as body from '../src/read-body.js';
 import { outcome } from './support.js';
 
-const readIncoming = (...given: Parameters<typeof body.readIncoming>): Promise<unknown> => outcome(() => body.readIncoming(...given));
-const readStream = (...given: Parameters<typeof body.readStream>): Promise<unknown> => outcome(() => body.readStream(...given));
+const readIncoming = (...given: Parameters<typeof body.readIncoming>): Promise<unknown> =>
+  outcome(() => body.readIncoming(...given));
+const readStream = (...given: Parameters<typeof body.readStream>): Promise<unknown> =>
+  outcome(() => body.readStream(...given));
 
 const text = Buffer.from('{"a":"zwölf 漢字 👍 \u2028"}\n');
 
 function bounds(overrides: Partial<body.BodyBounds> = {}): body.BodyBounds {
-  return { maxBytes: Infinity, timeoutMs: Infinity, reserve: (_bytes: number): boolean => true, ...overrides };
+  return {
+    maxBytes: Infinity,
+    timeoutMs: Infinity,
+    reserve: (_bytes: number): boolean => true,
+    ...overrides,
+  };
 }
 
 /** The part of a Node request that the reader uses. */
 function incoming(): PassThrough & IncomingMessage {
-  return Object.assign(new PassThrough(), { complete: false }) as unknown as PassThrough & IncomingMessage;
+  return Object.assign(new PassThrough(), { complete: false }) as unknown as PassThrough &
+    IncomingMessage;
 }
 
-function web(chunks: readonly Uint8Array[], end: 'close' | 'error' | 'hang' = 'close'): { stream: ReadableStream<Uint8Array>; cancelled: () => boolean } {
+function web(
+  chunks: readonly Uint8Array[],
+  end: 'close' | 'error' | 'hang' = 'close',
+): { stream: ReadableStream<Uint8Array>; cancelled: () => boolean } {
   let cancelled = false;
   let at = 0;
   const stream = new ReadableStream<Uint8Array>({
@@ -42,9 +53,11 @@ function web(chunks: readonly Uint8Array[], end: 'close' | 'error' | 'hang' = 'c
   return { stream, cancelled: () => cancelled };
 }
 
-const cuts = Array.from({ length: text.length + 1 }, (_, at) => [text.subarray(0, at), text.subarray(at)]);
+const cuts = Array.from({ length: text.length + 1 }, (_, at) => [
+  text.subarray(0, at),
+  text.subarray(at),
+]);
 const bytewise = Array.from(text, (byte) => Buffer.from([byte]));
-
 
 describe('readIncoming', () => {
   it('readIncoming reads a body at every split point and byte by byte', async () => {
@@ -132,10 +145,14 @@ describe('readStream', () => {
   it('readStream accepts a body up to its limit, and cancels the rest', async () => {
     expect(await readStream(web(bytewise).stream, bounds({ maxBytes: text.length }))).toEqual(text);
     const long = web(bytewise, 'hang');
-    expect(await readStream(long.stream, bounds({ maxBytes: text.length - 1 }))).toMatchObject({ status: 413 });
+    expect(await readStream(long.stream, bounds({ maxBytes: text.length - 1 }))).toMatchObject({
+      status: 413,
+    });
     expect(long.cancelled()).toBe(true);
     const full = web([text], 'hang');
-    expect(await readStream(full.stream, bounds({ reserve: (bytes) => bytes <= 1 }))).toMatchObject({ status: 503 });
+    expect(await readStream(full.stream, bounds({ reserve: (bytes) => bytes <= 1 }))).toMatchObject(
+      { status: 503 },
+    );
     expect(full.cancelled()).toBe(true);
   });
 
@@ -149,6 +166,8 @@ describe('readStream', () => {
   });
 
   it('readStream rejects an incomplete body', async () => {
-    expect(await readStream(web([text], 'error').stream, bounds())).toMatchObject({ code: 'body-aborted' });
+    expect(await readStream(web([text], 'error').stream, bounds())).toMatchObject({
+      code: 'body-aborted',
+    });
   });
 });

@@ -7,9 +7,18 @@ import { outcome } from './support.js';
 
 const BOUNDS: EventBounds = { maxEventBytes: 1_048_576, maxLines: 10_000 };
 
-async function read(body: string | Uint8Array | readonly Uint8Array[], shape: BodyShape, bounds: Partial<EventBounds> = {}): Promise<unknown> {
-  const chunks = typeof body === 'string' ? [Buffer.from(body)] : body instanceof Uint8Array ? [body] : body;
-  return await outcome(async () => (await readEvents(Buffer.concat(chunks), shape, { ...BOUNDS, ...bounds })).events.map(({ json }) => json));
+async function read(
+  body: string | Uint8Array | readonly Uint8Array[],
+  shape: BodyShape,
+  bounds: Partial<EventBounds> = {},
+): Promise<unknown> {
+  const chunks =
+    typeof body === 'string' ? [Buffer.from(body)] : body instanceof Uint8Array ? [body] : body;
+  return await outcome(async () =>
+    (await readEvents(Buffer.concat(chunks), shape, { ...BOUNDS, ...bounds })).events.map(
+      ({ json }) => json,
+    ),
+  );
 }
 
 const a = buildWire().json;
@@ -37,19 +46,33 @@ describe('readEvents of one Event', () => {
     ['no id', a.replace(/"id":"[^"]*",/, '')],
     ['another version', a.replace('"aep":"0.1"', '"aep":"0.2"')],
   ])('readEvents rejects %s with 400 [B-024]', async (_name, body) => {
-    expect(await read(body, 'single')).toMatchObject({ status: 400, error: 'invalid-event', index: 0, line: 1 });
+    expect(await read(body, 'single')).toMatchObject({
+      status: 400,
+      error: 'invalid-event',
+      index: 0,
+      line: 1,
+    });
   });
 
   it('readEvents rejects bytes that are not UTF-8', async () => {
     const bytes = Buffer.from(b.replace('zw', 'z\u0001').replace('\u0001', ''), 'latin1');
-    expect(await read(bytes, 'single')).toMatchObject({ status: 400, code: 'invalid-utf8', index: 0 });
+    expect(await read(bytes, 'single')).toMatchObject({
+      status: 400,
+      code: 'invalid-utf8',
+      index: 0,
+    });
   });
 
   it('readEvents answers 413 for one byte more than allowed', async () => {
     const size = Buffer.byteLength(b);
     expect(await read(b, 'single', { maxEventBytes: size + 1 })).toEqual([b]);
     expect(await read(b, 'single', { maxEventBytes: size })).toEqual([b]);
-    expect(await read(b, 'single', { maxEventBytes: size - 1 })).toMatchObject({ status: 413, error: 'too-large', index: 0, line: 1 });
+    expect(await read(b, 'single', { maxEventBytes: size - 1 })).toMatchObject({
+      status: 413,
+      error: 'too-large',
+      index: 0,
+      line: 1,
+    });
   });
 
   it('readEvents accepts larger Events than the default of the envelope, if allowed', async () => {
@@ -74,9 +97,16 @@ describe('readEvents of a batch', () => {
     expect(await read(`${b}\n`, 'batch')).toEqual([b]);
   });
 
-  it.each([[''], ['\n'], [' \r\n\t\n\n']])('readEvents rejects a batch without an Event: %j', async (body) => {
-    expect(await read(body, 'batch')).toMatchObject({ status: 400, error: 'invalid-event', code: 'empty-batch' });
-  });
+  it.each([[''], ['\n'], [' \r\n\t\n\n']])(
+    'readEvents rejects a batch without an Event: %j',
+    async (body) => {
+      expect(await read(body, 'batch')).toMatchObject({
+        status: 400,
+        error: 'invalid-event',
+        code: 'empty-batch',
+      });
+    },
+  );
 
   it('readEvents names the first invalid line, with its index from 0 and its line from 1 [B-026]', async () => {
     expect(await read(`\n${a}\n\n{"aep":"0.1"}\n[]\n`, 'batch')).toMatchObject({
@@ -91,50 +121,94 @@ describe('readEvents of a batch', () => {
   it('readEvents names the first invalid line, also if another one is not UTF-8', async () => {
     const bad = Buffer.from([0x22, 0xff, 0x22]);
     const first = Buffer.concat([Buffer.from(`${a}\n[]\n`), bad, Buffer.from('\n')]);
-    expect(await read(first, 'batch')).toMatchObject({ status: 400, code: 'not-an-object', index: 1, line: 2 });
+    expect(await read(first, 'batch')).toMatchObject({
+      status: 400,
+      code: 'not-an-object',
+      index: 1,
+      line: 2,
+    });
     const second = Buffer.concat([Buffer.from(`${b}\n\n`), bad, Buffer.from('\n[]\n')]);
-    expect(await read(second, 'batch')).toMatchObject({ status: 400, code: 'invalid-utf8', index: 1, line: 3 });
+    expect(await read(second, 'batch')).toMatchObject({
+      status: 400,
+      code: 'invalid-utf8',
+      index: 1,
+      line: 3,
+    });
   });
 
   it('readEvents rejects a character that contains a newline', async () => {
-    expect(await read(Buffer.concat([Buffer.from([0xc3, 0x0a, 0xa9])]), 'batch')).toMatchObject({ status: 400, code: 'invalid-utf8' });
+    expect(await read(Buffer.concat([Buffer.from([0xc3, 0x0a, 0xa9])]), 'batch')).toMatchObject({
+      status: 400,
+      code: 'invalid-utf8',
+    });
   });
 
   it('readEvents checks sizes before content', async () => {
     const long = buildWire({ data: { text: 'x'.repeat(2_000) } }).json;
     const bounds = { maxEventBytes: 1_000 };
-    expect(await read(`[]\n${long}\n`, 'batch', bounds)).toMatchObject({ status: 413, index: 1, line: 2 });
-    expect(await read(Buffer.concat([Buffer.from([0xff, 0x0a]), Buffer.from(long)]), 'batch', bounds)).toMatchObject({ status: 413, index: 1, line: 2 });
-    expect(await read('[]\n1\n2\n3', 'batch', { maxLines: 3 })).toMatchObject({ status: 413, code: 'too-many-lines' });
+    expect(await read(`[]\n${long}\n`, 'batch', bounds)).toMatchObject({
+      status: 413,
+      index: 1,
+      line: 2,
+    });
+    expect(
+      await read(Buffer.concat([Buffer.from([0xff, 0x0a]), Buffer.from(long)]), 'batch', bounds),
+    ).toMatchObject({ status: 413, index: 1, line: 2 });
+    expect(await read('[]\n1\n2\n3', 'batch', { maxLines: 3 })).toMatchObject({
+      status: 413,
+      code: 'too-many-lines',
+    });
   });
 
   it('readEvents measures a line in bytes', async () => {
     const size = Buffer.byteLength(b);
     expect(b.length).toBeLessThan(size);
     expect(await read(`${a}\n${b}\n`, 'batch', { maxEventBytes: size })).toEqual([a, b]);
-    expect(await read(`${a}\n${b}\n`, 'batch', { maxEventBytes: size - 1 })).toMatchObject({ status: 413, index: 1, line: 2 });
+    expect(await read(`${a}\n${b}\n`, 'batch', { maxEventBytes: size - 1 })).toMatchObject({
+      status: 413,
+      index: 1,
+      line: 2,
+    });
   });
 
   it('readEvents also measures blank lines', async () => {
-    expect(await read(`${a}\n${' '.repeat(1_001)}\n`, 'batch', { maxEventBytes: 1_000 })).toMatchObject({ status: 413, index: 1, line: 2 });
-    expect(await read(`${a}\n${' '.repeat(1_000)}\n`, 'batch', { maxEventBytes: 1_000 })).toEqual([a]);
+    expect(
+      await read(`${a}\n${' '.repeat(1_001)}\n`, 'batch', { maxEventBytes: 1_000 }),
+    ).toMatchObject({ status: 413, index: 1, line: 2 });
+    expect(await read(`${a}\n${' '.repeat(1_000)}\n`, 'batch', { maxEventBytes: 1_000 })).toEqual([
+      a,
+    ]);
   });
 
   it('readEvents limits the number of Events, and of blank lines', async () => {
     const bounds = { maxLines: 2 };
     expect(await read(`${a}\n${b}`, 'batch', { maxLines: 3 })).toEqual([a, b]);
     expect(await read(`\n${a}\n\n${b}\n`, 'batch', bounds)).toEqual([a, b]);
-    expect(await read(`${a}\n${b}\n${c}`, 'batch', bounds)).toMatchObject({ status: 413, error: 'too-large', code: 'too-many-lines' });
-    expect(await read(`\n\n\n${a}\n`, 'batch', bounds)).toMatchObject({ status: 413, code: 'too-many-lines' });
+    expect(await read(`${a}\n${b}\n${c}`, 'batch', bounds)).toMatchObject({
+      status: 413,
+      error: 'too-large',
+      code: 'too-many-lines',
+    });
+    expect(await read(`\n\n\n${a}\n`, 'batch', bounds)).toMatchObject({
+      status: 413,
+      code: 'too-many-lines',
+    });
   });
 
   it('readEvents lets other work run during a large batch', async () => {
-    const events = Array.from({ length: 3_000 }, () => buildWire({ data: { text: 'x'.repeat(400) } }).json);
+    const events = Array.from(
+      { length: 3_000 },
+      () => buildWire({ data: { text: 'x'.repeat(400) } }).json,
+    );
     const reading = read(events.join('\n'), 'batch');
     let ticks = 1;
     while ((await Promise.race([reading, tick()])) === undefined) ticks += 1;
     expect([ticks, await reading]).toEqual([3, events]);
-    expect(await read([...events, '[]', a].join('\n'), 'batch')).toMatchObject({ status: 400, index: 3_000, line: 3_001 });
+    expect(await read([...events, '[]', a].join('\n'), 'batch')).toMatchObject({
+      status: 400,
+      index: 3_000,
+      line: 3_001,
+    });
   });
 
   it('readEvents reads a small batch within one tick', async () => {
@@ -144,7 +218,9 @@ describe('readEvents of a batch', () => {
 
 it('readEvents returns the line of each Event', async () => {
   const body = [Buffer.from(`\n${a}\n\r\n`), Buffer.from(`${b}\n${c}`)];
-  expect(await readEvents(Buffer.concat(body), 'batch', BOUNDS)).toMatchObject({ lines: [2, 4, 5] });
+  expect(await readEvents(Buffer.concat(body), 'batch', BOUNDS)).toMatchObject({
+    lines: [2, 4, 5],
+  });
   expect(await readEvents(Buffer.from(a), 'single', BOUNDS)).toMatchObject({ lines: [1] });
 });
 
@@ -155,16 +231,29 @@ describe('readEvents of a body in chunks', () => {
   it('readEvents returns the same at every split point and byte by byte', async () => {
     for (const body of [good, bad]) {
       const whole = await read(body, 'batch');
-      for (let at = 0; at <= body.length; at += 1) expect(await read([body.subarray(0, at), body.subarray(at)], 'batch')).toEqual(whole);
-      expect(await read(Array.from(body, (byte) => Buffer.from([byte])), 'batch')).toEqual(whole);
+      for (let at = 0; at <= body.length; at += 1) {
+        expect(await read([body.subarray(0, at), body.subarray(at)], 'batch')).toEqual(whole);
+      }
+      expect(
+        await read(
+          Array.from(body, (byte) => Buffer.from([byte])),
+          'batch',
+        ),
+      ).toEqual(whole);
     }
     expect(await read(good, 'batch')).toEqual([a, b, c]);
   });
 
   it('readEvents rejects an incomplete character, wherever the chunks were cut', async () => {
-    const body = Buffer.concat([Buffer.from(`${a}\n`), Buffer.from(b).subarray(0, Buffer.from(b).indexOf('漢') + 1), Buffer.from(`\n${c}`)]);
+    const body = Buffer.concat([
+      Buffer.from(`${a}\n`),
+      Buffer.from(b).subarray(0, Buffer.from(b).indexOf('漢') + 1),
+      Buffer.from(`\n${c}`),
+    ]);
     const whole = await read(body, 'batch');
     expect(whole).toMatchObject({ status: 400, code: 'invalid-utf8', line: 2 });
-    for (let at = 0; at <= body.length; at += 7) expect(await read([body.subarray(0, at), body.subarray(at)], 'batch')).toEqual(whole);
+    for (let at = 0; at <= body.length; at += 7) {
+      expect(await read([body.subarray(0, at), body.subarray(at)], 'batch')).toEqual(whole);
+    }
   });
 });

@@ -15,15 +15,23 @@ const readme = read('../README.md');
 describe('README', () => {
   it('README shows two programs of at most ten lines that this test runs', async () => {
     for (const name of ['server', 'client']) {
-      const program = read(`./example-${name}.ts`).replace(/'\.\.\/src\/(\w+)\.js'/, "'@aepkit/binding-http/$1'").trim();
+      const program = read(`./example-${name}.ts`)
+        .replace(/'\.\.\/src\/(\w+)\.js'/, "'@aepkit/binding-http/$1'")
+        .trim();
       expect(readme).toContain(program);
       expect(program.split('\n').length).toBeLessThanOrEqual(10);
     }
-    const hub = new Hub({ id: 'here', log: memoryLog(new ReplayBuffer({ perSession: 10, sessions: 10, bytes: 1_000_000 })) });
+    const hub = new Hub({
+      id: 'here',
+      log: memoryLog(new ReplayBuffer({ perSession: 10, sessions: 10, bytes: 1_000_000 })),
+    });
     const server = listen(hub, 0);
     await new Promise((resolve) => server.once('listening', resolve));
     const { port } = server.address() as AddressInfo;
-    expect(await report(`http://127.0.0.1:${String(port)}`, [buildEvent(), buildEvent()])).toEqual({ accepted: 2, requests: 1 });
+    expect(await report(`http://127.0.0.1:${String(port)}`, [buildEvent(), buildEvent()])).toEqual({
+      accepted: 2,
+      requests: 1,
+    });
     const closed = new Promise((resolve) => server.close(resolve));
     if ('closeAllConnections' in server) server.closeAllConnections();
     await closed;
@@ -31,12 +39,21 @@ describe('README', () => {
   });
 
   it('README explains every option, error and code, and has at most 8 KB', () => {
-    const options = [...['read-body', 'http-binding', 'http-emitter'].map((name) => read(`../src/${name}.ts`)).join('').matchAll(/^ {2}(\w+): [\d_]+,$/gm)].map(([, name = '']) => name);
+    const options = [
+      ...['read-body', 'http-binding', 'http-emitter']
+        .map((name) => read(`../src/${name}.ts`))
+        .join('')
+        .matchAll(/^ {2}(\w+): [\d_]+,$/gm),
+    ].map(([, name = '']) => name);
     expect(options).toHaveLength(13);
     for (const name of options) expect(readme).toContain(`\`${name}\``);
-    const codes = [...read('../src/client-errors.ts').matchAll(/^ {2}'?([a-z-]+)'?: /gm)].map(([, code]) => code ?? '');
+    const codes = [...read('../src/client-errors.ts').matchAll(/^ {2}'?([a-z-]+)'?: /gm)].map(
+      ([, code]) => code ?? '',
+    );
     expect(codes).toHaveLength(13);
     for (const code of codes) expect(readme).toContain(`\`${code}\``);
-    for (const [, error = ''] of read('./answers.txt').matchAll(/"error":"([a-z-]+)"/g)) expect(readme).toContain(`\`${error}\``);
+    for (const [, error = ''] of read('./answers.txt').matchAll(/"error":"([a-z-]+)"/g)) {
+      expect(readme).toContain(`\`${error}\``);
+    }
   });
 });

@@ -6,15 +6,23 @@ import { describe, expect, it } from 'vitest';
 import { rejectionOf } from '../src/http-statuses.js';
 
 describe('rejectionOf', () => {
-  it.each(ENVELOPE_ERROR_CODES.map((code) => [code, code === 'too-large' ? 413 : 400] as const))('rejectionOf answers the envelope code %s with %i', (code, status) => {
-    const error = new EnvelopeError({ code, path: '$.x', section: 'AEP-0001 §5', message: 'says' });
-    expect(rejectionOf(error, { index: 3, line: 5 })).toMatchObject({
-      status,
-      code: status === 413 ? 'too-large' : 'invalid-event',
-      message: 'says',
-      members: { code, path: '$.x', index: 3, line: 5 },
-    });
-  });
+  it.each(ENVELOPE_ERROR_CODES.map((code) => [code, code === 'too-large' ? 413 : 400] as const))(
+    'rejectionOf answers the envelope code %s with %i',
+    (code, status) => {
+      const error = new EnvelopeError({
+        code,
+        path: '$.x',
+        section: 'AEP-0001 §5',
+        message: 'says',
+      });
+      expect(rejectionOf(error, { index: 3, line: 5 })).toMatchObject({
+        status,
+        code: status === 413 ? 'too-large' : 'invalid-event',
+        message: 'says',
+        members: { code, path: '$.x', index: 3, line: 5 },
+      });
+    },
+  );
 
   it.each<[HubErrorCode, number, string]>([
     ['invalid-event', 400, 'invalid-event'],
@@ -26,7 +34,12 @@ describe('rejectionOf', () => {
     ['overloaded', 503, 'overloaded'],
     ['closing', 503, 'closing'],
   ])('rejectionOf answers the hub code %s with %i %s', (code, status, error) => {
-    expect(rejectionOf(new HubError(code, 'says'), { index: 1, line: 2 })).toMatchObject({ status, code: error, message: 'says', members: { code, index: 1, line: 2 } });
+    expect(rejectionOf(new HubError(code, 'says'), { index: 1, line: 2 })).toMatchObject({
+      status,
+      code: error,
+      message: 'says',
+      members: { code, index: 1, line: 2 },
+    });
   });
 
   it.each<[AccessErrorCode, number, string]>([
@@ -51,6 +64,13 @@ describe('rejectionOf', () => {
 
   it('rejectionOf hides an unknown error', () => {
     const secret = Object.assign(new Error('secret'), { code: 'invalid-event' });
-    for (const thrown of [secret, undefined]) expect(rejectionOf(thrown)).toMatchObject({ status: 500, code: 'internal-error', message: 'the request could not be handled', members: {} });
+    for (const thrown of [secret, undefined]) {
+      expect(rejectionOf(thrown)).toMatchObject({
+        status: 500,
+        code: 'internal-error',
+        message: 'the request could not be handled',
+        members: {},
+      });
+    }
   });
 });

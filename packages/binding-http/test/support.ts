@@ -1,12 +1,12 @@
+import type { Server } from 'node:http';
 import { createServer as createHttp2 } from 'node:http2';
 import type { AddressInfo } from 'node:net';
-import type { Server } from 'node:http';
 
-import { Access, singleToken, type AccessOptions } from '@aepkit/access';
+import { Access, type AccessOptions, singleToken } from '@aepkit/access';
 import type { WireEvent } from '@aepkit/envelope';
-import { RouteError } from '@aepkit/utils/http';
-import { Hub, memoryLog, type EventLog, type HubOptions } from '@aepkit/hub';
+import { type EventLog, Hub, type HubOptions, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
+import { RouteError } from '@aepkit/utils/http';
 import { serve } from '@hono/node-server';
 import { Hono } from 'hono';
 
@@ -39,7 +39,9 @@ export interface EndpointOptions {
 
 /** Starts an endpoint on a free port of loopback. */
 export async function endpoint(options: EndpointOptions = {}): Promise<Endpoint> {
-  const memory = memoryLog(new ReplayBuffer({ perSession: 100, sessions: 100, bytes: 64 * 1024 * 1024 }));
+  const memory = memoryLog(
+    new ReplayBuffer({ perSession: 100, sessions: 100, bytes: 64 * 1024 * 1024 }),
+  );
   const log = options.log?.(memory) ?? memory;
   const kept: string[] = [];
   log.onCommit(({ events }) => {
@@ -49,7 +51,15 @@ export async function endpoint(options: EndpointOptions = {}): Promise<Endpoint>
   const rejections: HttpRejection[] = [];
   const access = new Access({ host: '127.0.0.1', ...options.access });
   const app = new Hono();
-  app.route(options.prefix ?? '/', httpBinding({ hub, access, onRejection: (rejection) => rejections.push(rejection), ...options.binding }));
+  app.route(
+    options.prefix ?? '/',
+    httpBinding({
+      hub,
+      access,
+      onRejection: (rejection) => rejections.push(rejection),
+      ...options.binding,
+    }),
+  );
   const server = serve({
     fetch: app.fetch,
     port: 0,
@@ -105,8 +115,17 @@ export function post(
     ...headers,
   };
   const set = Object.entries(all).filter((entry): entry is [string, string] => entry[1] !== null);
-  const bytes = batch ? lines(body as readonly WireEvent[]) : typeof body === 'string' ? body : new Uint8Array(body as Uint8Array);
-  return fetch(`${url}/events`, { method: 'POST', headers: Object.fromEntries(set), body: bytes, ...init });
+  const bytes = batch
+    ? lines(body as readonly WireEvent[])
+    : typeof body === 'string'
+      ? body
+      : new Uint8Array(body as Uint8Array);
+  return fetch(`${url}/events`, {
+    method: 'POST',
+    headers: Object.fromEntries(set),
+    body: bytes,
+    ...init,
+  });
 }
 
 /** A body with several Events. */
@@ -115,8 +134,17 @@ export function lines(events: readonly WireEvent[]): string {
 }
 
 /** Head of a raw request. */
-export function head(port: number, headers: Readonly<Record<string, string | number>>, line = 'POST /events HTTP/1.1'): string {
-  const all = { host: `127.0.0.1:${String(port)}`, 'content-type': 'application/json', 'aep-version': '0.1', ...headers };
+export function head(
+  port: number,
+  headers: Readonly<Record<string, string | number>>,
+  line = 'POST /events HTTP/1.1',
+): string {
+  const all = {
+    host: `127.0.0.1:${String(port)}`,
+    'content-type': 'application/json',
+    'aep-version': '0.1',
+    ...headers,
+  };
   return `${line}\r\n${Object.entries(all)
     .map(([name, value]) => `${name}: ${value}\r\n`)
     .join('')}\r\n`;
@@ -129,8 +157,12 @@ export function parseAnswer(text: string): { status: number; headers: string; bo
   return { status: Number(headers.slice(9, 12)), headers: headers.toLowerCase(), body };
 }
 
-/** Returns the result of a call, or the status and the members of the error response that it throws. */
-export async function outcome<T>(call: () => T | Promise<T>): Promise<T | Readonly<Record<string, unknown>>> {
+/**
+ * Returns the result of a call, or the status and the members of the error response that it throws.
+ */
+export async function outcome<T>(
+  call: () => T | Promise<T>,
+): Promise<T | Readonly<Record<string, unknown>>> {
   try {
     return await call();
   } catch (error) {

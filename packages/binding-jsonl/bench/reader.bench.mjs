@@ -16,19 +16,37 @@ const CHUNK = 65_536;
 function chunks(wide) {
   const lines = Array.from({ length: COUNT }, (_, seq) => {
     const event = {
-      aep: '0.1', id: `01J9ZK3V5M${String(seq).padStart(16, '0')}`, type: 'tool.completed', time: '2026-05-04T10:11:12.345Z', source: 'aep://host/agent/claude/session/s',
-      agent: 'claude', session: 's', run: 'run-1', step: 'step-12', seq, severity: 'info', capture: 'metadata', data: { tool: { name: 'Bash' }, note: wide },
+      aep: '0.1',
+      id: `01J9ZK3V5M${String(seq).padStart(16, '0')}`,
+      type: 'tool.completed',
+      time: '2026-05-04T10:11:12.345Z',
+      source: 'aep://host/agent/claude/session/s',
+      agent: 'claude',
+      session: 's',
+      run: 'run-1',
+      step: 'step-12',
+      seq,
+      severity: 'info',
+      capture: 'metadata',
+      data: { tool: { name: 'Bash' }, note: wide },
     };
     event.data.note += 'x'.repeat(650 - Buffer.byteLength(JSON.stringify(event)));
     return `${JSON.stringify(event)}\n`;
   });
   const bytes = Buffer.from(lines.join(''));
-  return Array.from({ length: Math.ceil(bytes.length / CHUNK) }, (_, i) => bytes.subarray(i * CHUNK, (i + 1) * CHUNK));
+  return Array.from({ length: Math.ceil(bytes.length / CHUNK) }, (_, i) =>
+    bytes.subarray(i * CHUNK, (i + 1) * CHUNK),
+  );
 }
 
 const ways = {
   // The minimum: split and parse the whole text, without any checks.
-  'bare split + JSON.parse': async (input) => Buffer.concat(input).toString().split('\n').filter(Boolean).map((line) => JSON.parse(line)).length,
+  'bare split + JSON.parse': async (input) =>
+    Buffer.concat(input)
+      .toString()
+      .split('\n')
+      .filter(Boolean)
+      .map((line) => JSON.parse(line)).length,
   'split2 + JSON.parse': async (input) => {
     let events = 0;
     for await (const event of Readable.from(input).pipe(split2(JSON.parse))) if (event) events += 1;
@@ -37,17 +55,24 @@ const ways = {
   'JsonlReader.push': async (input) => {
     const reader = new JsonlReader();
     let events = 0;
-    for (const chunk of input) for (const item of reader.push(chunk)) if (item.type === 'event') events += 1;
+    for (const chunk of input) {
+      for (const item of reader.push(chunk)) if (item.type === 'event') events += 1;
+    }
     return events;
   },
   readJsonl: async (input) => {
     let events = 0;
-    for await (const item of readJsonl(Readable.from(input))) if (item.type === 'event') events += 1;
+    for await (const item of readJsonl(Readable.from(input))) {
+      if (item.type === 'event') events += 1;
+    }
     return events;
   },
 };
 
-for (const [name, wide] of [['ASCII', ''], ['an ellipsis in each line', '…']]) {
+for (const [name, wide] of [
+  ['ASCII', ''],
+  ['an ellipsis in each line', '…'],
+]) {
   const input = chunks(wide);
   const best = {};
   for (let round = 0; round < ROUNDS; round++) {
@@ -62,9 +87,17 @@ for (const [name, wide] of [['ASCII', ''], ['an ellipsis in each line', '…']])
   say(name);
   for (const [way, ms] of Object.entries(best)) {
     const against = (other) => (best[other] / ms).toFixed(2);
-    say(`  ${way.padEnd(26)} ${Math.round(COUNT / ms)} lines/ms, ${against('split2 + JSON.parse')} of split2, ${against('bare split + JSON.parse')} of bare`);
+    say(
+      `  ${way.padEnd(26)} ${Math.round(COUNT / ms)} lines/ms, ${against('split2 + JSON.parse')} of split2, ${against('bare split + JSON.parse')} of bare`,
+    );
   }
-  row(`readJsonl, speed against split2 and JSON.parse, ${name}`, best['split2 + JSON.parse'] / best.readJsonl);
-  row(`JsonlReader, speed against a bare split and JSON.parse, ${name}`, best['bare split + JSON.parse'] / best['JsonlReader.push']);
+  row(
+    `readJsonl, speed against split2 and JSON.parse, ${name}`,
+    best['split2 + JSON.parse'] / best.readJsonl,
+  );
+  row(
+    `JsonlReader, speed against a bare split and JSON.parse, ${name}`,
+    best['bare split + JSON.parse'] / best['JsonlReader.push'],
+  );
 }
 done();

@@ -38,7 +38,11 @@ abstract class JsonlError<Code extends string> extends CodedError<Code> {
   /** Error code of the system, for example `ENOSPC`. */
   readonly errno: string | undefined;
 
-  constructor(code: Code, message: string, { path, cause }: { readonly path?: string | undefined; readonly cause?: unknown } = {}) {
+  constructor(
+    code: Code,
+    message: string,
+    { path, cause }: { readonly path?: string | undefined; readonly cause?: unknown } = {},
+  ) {
     super(code, message, { cause });
     this.path = path;
     this.errno = errorCode(cause);
@@ -49,8 +53,9 @@ abstract class JsonlError<Code extends string> extends CodedError<Code> {
 export class JsonlWriteError extends JsonlError<JsonlWriteErrorCode> {
   override readonly name = 'JsonlWriteError';
   /**
-   * Indexes, from 0, of the Events that may be missing in the file. All others were written. `undefined` if the call was rejected as a
-   * whole. With `sync-failed` these Events are in the file, but may not be on the disk. `append` sets this member after it creates the error.
+   * Indexes, from 0, of the Events that may be missing in the file. All others were written.
+   * `undefined` if the call was rejected as a whole. With `sync-failed` these Events are in the
+   * file, but may not be on the disk. `append` sets this member after it creates the error.
    */
   readonly failed: readonly number[] | undefined;
 }
@@ -71,15 +76,29 @@ export class JsonlFollowError extends JsonlError<JsonlFollowErrorCode> {
 
 const CODES_BY_ERRNO: readonly (readonly [JsonlWriteErrorCode, readonly string[]])[] = [
   ['no-space', ['ENOSPC', 'EDQUOT', 'EFBIG']],
-  ['unwritable', ['EACCES', 'EPERM', 'EROFS', 'EISDIR', 'ENOENT', 'ENOTDIR', 'ELOOP', 'ENAMETOOLONG']],
+  [
+    'unwritable',
+    ['EACCES', 'EPERM', 'EROFS', 'EISDIR', 'ENOENT', 'ENOTDIR', 'ELOOP', 'ENAMETOOLONG'],
+  ],
   ['broken-pipe', ['EPIPE', 'ECONNRESET']],
   ['closed', ['ERR_STREAM_DESTROYED', 'ERR_STREAM_WRITE_AFTER_END']],
 ];
 
-/** Wraps an error of the system. Leave out `path` for an error of a stream. `code` overrides the code from `CODES_BY_ERRNO`. */
-export function writeError(cause: unknown, path?: string, code?: JsonlWriteErrorCode): JsonlWriteError {
+/**
+ * Wraps an error of the system. Leave out `path` for an error of a stream. `code` overrides the
+ * code from `CODES_BY_ERRNO`.
+ */
+export function writeError(
+  cause: unknown,
+  path?: string,
+  code?: JsonlWriteErrorCode,
+): JsonlWriteError {
   if (cause instanceof JsonlWriteError) return cause;
   const detail = errorCode(cause) ?? (cause instanceof Error ? cause.message : String(cause));
   const known = CODES_BY_ERRNO.find(([, errnos]) => errnos.includes(detail))?.[0];
-  return new JsonlWriteError(code ?? known ?? 'io', `${path ?? 'cannot write to the stream'}: ${detail}`, { path, cause });
+  return new JsonlWriteError(
+    code ?? known ?? 'io',
+    `${path ?? 'cannot write to the stream'}: ${detail}`,
+    { path, cause },
+  );
 }

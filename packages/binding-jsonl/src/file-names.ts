@@ -9,24 +9,35 @@ import { JsonlWriteError } from './errors.js';
 /** Extension of a log that is being written. */
 export const LOG_EXTENSION = '.jsonl';
 
-/** File name for Events without a session. `encodeName` never returns it, because `%ag` is not a valid escape. */
+/**
+ * File name for Events without a session. `encodeName` never returns it, because `%ag` is not a
+ * valid escape.
+ */
 export const AGENT_LOG_NAME = '%agent.jsonl';
 
 /**
- * Returns the log path of an Event: `{root}/{agent}/{session}.jsonl`, or `{root}/{agent}/%agent.jsonl` without a session. The names are
- * encoded by {@link encodeName} (AEP-0003 §3.1, §9.6).
+ * Returns the log path of an Event: `{root}/{agent}/{session}.jsonl`, or
+ * `{root}/{agent}/%agent.jsonl` without a session. The names are encoded by {@link encodeName}
+ * (AEP-0003 §3.1, §9.6).
  *
  * @throws {@link JsonlWriteError} `invalid-name`
  *
  * @example
  * logPath('/var/log/agents', { agent: 'claude', session: '../x' })   // /var/log/agents/claude/%2e.%2fx.jsonl
  */
-export function logPath(root: string, event: { readonly agent: string; readonly session?: string | undefined }): string {
-  const name = event.session === undefined ? AGENT_LOG_NAME : `${encodeName(event.session)}${LOG_EXTENSION}`;
+export function logPath(
+  root: string,
+  event: { readonly agent: string; readonly session?: string | undefined },
+): string {
+  const name =
+    event.session === undefined ? AGENT_LOG_NAME : `${encodeName(event.session)}${LOG_EXTENSION}`;
   return join(root, encodeName(event.agent), name);
 }
 
-/** Maximum length of an encoded name in characters. File systems allow 255, and extension and rotation add 39. Longer names are replaced by a hash. */
+/**
+ * Maximum length of an encoded name in characters. File systems allow 255, and extension and
+ * rotation add 39. Longer names are replaced by a hash.
+ */
 export const MAX_NAME_LENGTH = 160;
 /** Reserved device names on Windows, with any extension. */
 const DEVICE = /^(?:con|prn|aux|nul|com[0-9]|lpt[0-9]|conin\$|conout\$)(?=\.|$)/i;
@@ -35,20 +46,26 @@ const CASE_MARK = '%=';
 const HASH_MARK = '%+';
 
 /**
- * Returns a safe name for a file or folder from an untrusted id (AEP-0003 §9.6). Different ids have different names, even if the file
- * system ignores case or normalizes Unicode:
+ * Returns a safe name for a file or folder from an untrusted id (AEP-0003 §9.6). Different ids have
+ * different names, even if the file system ignores case or normalizes Unicode:
  *
- * - `A-Z a-z 0-9 _ - .` stay as they are. Everything else is percent-encoded as UTF-8 in lower-case hex. So are a leading `.` or `-`, a
- *   trailing `.`, and the first letter of a device name on Windows.
- * - A name with capitals ends in `%=` and hex digits that mark them. Each digit covers four letters, lowest bit first. `Claude` becomes
- *   `Claude%=1`.
- * - A name longer than {@link MAX_NAME_LENGTH} is replaced by `%+` and the SHA-256 of the id. The Events in the file contain the id.
+ * - `A-Z a-z 0-9 _ - .` stay as they are. Everything else is percent-encoded as UTF-8 in lower-case
+ *   hex. So are a leading `.` or `-`, a trailing `.`, and the first letter of a device name on
+ *   Windows.
+ * - A name with capitals ends in `%=` and hex digits that mark them. Each digit covers four
+ *   letters, lowest bit first. `Claude` becomes `Claude%=1`.
+ * - A name longer than {@link MAX_NAME_LENGTH} is replaced by `%+` and the SHA-256 of the id. The
+ *   Events in the file contain the id.
  *
  * @throws {@link JsonlWriteError} `invalid-name` for an empty id and for half of a surrogate pair
  */
 export function encodeName(id: string): string {
-  if (id === '') throw new JsonlWriteError('invalid-name', 'the id is empty, so it has no file name');
-  if (!id.isWellFormed()) throw new JsonlWriteError('invalid-name', 'the id contains half of a surrogate pair');
+  if (id === '') {
+    throw new JsonlWriteError('invalid-name', 'the id is empty, so it has no file name');
+  }
+  if (!id.isWellFormed()) {
+    throw new JsonlWriteError('invalid-name', 'the id contains half of a surrogate pair');
+  }
   if (id.length > MAX_NAME_LENGTH) return hashed(id);
   let name = id.replace(/[^\w.-]|^[.-]|\.$/gu, percentEncode);
   if (DEVICE.test(id)) name = name.replace(/^./, percentEncode);
@@ -56,7 +73,9 @@ export function encodeName(id: string): string {
   return name.length > MAX_NAME_LENGTH ? hashed(id) : name;
 }
 
-/** Returns the id for a name from {@link encodeName}, or `undefined` for a hash or any other name. */
+/**
+ * Returns the id for a name from {@link encodeName}, or `undefined` for a hash or any other name.
+ */
 export function decodeName(name: string): string | undefined {
   return ignoreErrors(() => {
     const id = decodeURIComponent(name.split(CASE_MARK)[0] ?? '');
@@ -72,7 +91,8 @@ function percentEncode(char: string): string {
 /** Returns the suffix that marks capital letters, or an empty string if there are none. */
 function caseMark(name: string): string {
   const letters = name.replace(/%[0-9a-f]{2}/g, '').replace(/[^A-Za-z]/g, '');
-  const digitOf = (four: string): number => Array.from(four).reduce((sum, letter, bit) => (/[A-Z]/.test(letter) ? sum + 2 ** bit : sum), 0);
+  const digitOf = (four: string): number =>
+    Array.from(four).reduce((sum, letter, bit) => (/[A-Z]/.test(letter) ? sum + 2 ** bit : sum), 0);
   const mask = letters.replace(/.{1,4}/g, (four) => digitOf(four).toString(16)).replace(/0+$/, '');
   return mask === '' ? '' : `${CASE_MARK}${mask}`;
 }
@@ -85,8 +105,8 @@ function hashed(id: string): string {
 const COMPRESSED = /\.(?:gz|bz2|xz|zst|lz4|br|zip|tgz)$/i;
 
 /**
- * Returns the path for a rotated file: `{path}.{time}-{suffix}`. The time is UTC, so names sort by age. The suffix makes the name unique,
- * because a rename replaces an existing file.
+ * Returns the path for a rotated file: `{path}.{time}-{suffix}`. The time is UTC, so names sort by
+ * age. The suffix makes the name unique, because a rename replaces an existing file.
  */
 export function rotatedPath(path: string, nowMs: number, suffix: string): string {
   const stamp = new Date(nowMs).toISOString().replaceAll(/[-:.]/g, '');
@@ -94,9 +114,14 @@ export function rotatedPath(path: string, nowMs: number, suffix: string): string
 }
 
 /**
- * Returns whether a name can belong to a rotated file of the log `base`. Such a name starts with `base` and a dot or hyphen, and is neither
- * a `.jsonl` nor a compressed file. Matches {@link rotatedPath} and common rotation tools (`log.1`, `log-20260131`).
+ * Returns whether a name can belong to a rotated file of the log `base`. Such a name starts with
+ * `base` and a dot or hyphen, and is neither a `.jsonl` nor a compressed file. Matches
+ * {@link rotatedPath} and common rotation tools (`log.1`, `log-20260131`).
  */
 export function isRotatedName(name: string, base: string): boolean {
-  return (name.startsWith(`${base}.`) || name.startsWith(`${base}-`)) && !name.endsWith(LOG_EXTENSION) && !COMPRESSED.test(name);
+  return (
+    (name.startsWith(`${base}.`) || name.startsWith(`${base}-`)) &&
+    !name.endsWith(LOG_EXTENSION) &&
+    !COMPRESSED.test(name)
+  );
 }

@@ -11,19 +11,32 @@ export function statPath(path: string): Promise<BigIntStats | undefined> {
   return orMissing(stat(path, { bigint: true }));
 }
 
-/** Returns device and inode of a file. They identify it only while it exists or is open, because the system reuses inodes. */
+/**
+ * Returns device and inode of a file. They identify it only while it exists or is open, because the
+ * system reuses inodes.
+ */
 export function fileId({ dev, ino }: BigIntStats): string {
   return `${dev}:${ino}`;
 }
 
-/** Reads the bytes in `[start, end)` with one system call. Returns fewer bytes if the file is shorter. */
+/**
+ * Reads the bytes in `[start, end)` with one system call. Returns fewer bytes if the file is
+ * shorter.
+ */
 export async function readRange(file: FileHandle, start: number, end: number): Promise<Buffer> {
-  const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(end - start), 0, end - start, start);
+  const { buffer, bytesRead } = await file.read(
+    Buffer.allocUnsafe(end - start),
+    0,
+    end - start,
+    start,
+  );
   return buffer.subarray(0, bytesRead);
 }
 
 /** Returns a path option. Throws TypeError if it is not a path. */
 export function pathOption(name: string, value: unknown): string {
-  if (typeof value !== 'string' || value === '' || value.includes('\0')) throw new TypeError(`${name} must be a path`);
+  if (typeof value !== 'string' || value === '' || value.includes('\0')) {
+    throw new TypeError(`${name} must be a path`);
+  }
   return value;
 }

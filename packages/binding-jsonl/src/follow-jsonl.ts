@@ -4,16 +4,24 @@ import { errorCode } from '@aepkit/utils/files';
 
 import { JsonlFollowError } from './errors.js';
 import { fileId, pathOption, statPath } from './file-system.js';
-import { type FollowItem, type FollowOptions, type FollowSettings, type JsonlPosition, resolveFollowOptions } from './follow-options.js';
+import {
+  type FollowItem,
+  type FollowOptions,
+  type FollowSettings,
+  type JsonlPosition,
+  resolveFollowOptions,
+} from './follow-options.js';
 import { type Batches, Tail } from './tail.js';
 import { compareAge, type FoundFile, lastingId, Watcher } from './watcher.js';
 
 /**
- * Follows a growing JSONL file (AEP-0003 §3.1). Continues after rotation, deletion, truncation and changed symbolic links, and waits
- * for a missing file. After a rotation, the old file is read to its end and then checked for late lines during `lateMs`.
+ * Follows a growing JSONL file (AEP-0003 §3.1). Continues after rotation, deletion, truncation and
+ * changed symbolic links, and waits for a missing file. After a rotation, the old file is read to
+ * its end and then checked for late lines during `lateMs`.
  *
- * The iteration ends when `signal` aborts or the caller leaves the loop; with `once`, after the existing lines. All files are then
- * closed. The follower does not read ahead of its caller. It throws {@link JsonlFollowError} `not-a-file` or `unreadable`.
+ * The iteration ends when `signal` aborts or the caller leaves the loop; with `once`, after the
+ * existing lines. All files are then closed. The follower does not read ahead of its caller. It
+ * throws {@link JsonlFollowError} `not-a-file` or `unreadable`.
  *
  * @throws RangeError or TypeError for invalid options, {@link JsonlFollowError} `invalid-position`
  *
@@ -33,7 +41,8 @@ export function followJsonl(path: string, options: FollowOptions = {}): JsonlFol
 /**
  * A followed file. Iterate over it once.
  *
- * This class decides which file to read next. A `Tail` reads one open file, and the `Watcher` says when to check again.
+ * This class decides which file to read next. A `Tail` reads one open file, and the `Watcher` says
+ * when to check again.
  */
 export class JsonlFollower implements AsyncIterable<FollowItem> {
   readonly #path: string;
@@ -44,9 +53,14 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   #current: Tail | undefined;
   /** The file that becomes the current one after all earlier files were read. */
   #next: Tail | undefined;
-  /** Rotated files, oldest first. A writer that looked up the path just before the rotation still writes late lines into them. */
+  /**
+   * Rotated files, oldest first. A writer that looked up the path just before the rotation still
+   * writes late lines into them.
+   */
   #late: Tail[] = [];
-  /** Ids of the files that the last two scans found. One scan can miss a file while it is renamed. */
+  /**
+   * Ids of the files that the last two scans found. One scan can miss a file while it is renamed.
+   */
   #scans: ReadonlySet<string>[] = [];
 
   constructor(path: string, settings: FollowSettings) {
@@ -55,7 +69,10 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     this.#watcher = new Watcher(path, settings);
   }
 
-  /** Returns the position after the last item that the caller received, or `undefined` if no file was found yet. */
+  /**
+   * Returns the position after the last item that the caller received, or `undefined` if no file
+   * was found yet.
+   */
   position(): JsonlPosition | undefined {
     const late = this.#late.map((tail) => tail.position());
     // Between two files, continue after the earlier one.
@@ -64,7 +81,9 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<FollowItem, void, void> {
-    if (this.#isStarted) throw new TypeError('a follower can be iterated only once. Create a new one');
+    if (this.#isStarted) {
+      throw new TypeError('a follower can be iterated only once. Create a new one');
+    }
     this.#isStarted = true;
     const isAborted = (): boolean => this.#settings.signal?.aborted === true;
     for await (const items of this.#batches()) {
@@ -80,7 +99,8 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   async *#batches(): Batches {
     try {
       for await (const reason of this.#watcher.changes()) {
-        // Begin inside the loop, because the watcher knows its folders only from its first round on.
+        // Begin inside the loop, because the watcher knows its folders only from its first round
+        // on.
         if (this.#scans.length === 0) yield* this.#begin();
         yield this.#watcher.failures.splice(0);
         yield* this.#readCurrent();
@@ -94,13 +114,19 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     } catch (cause) {
       const errno = errorCode(cause);
       if (cause instanceof JsonlFollowError || errno === undefined) throw cause;
-      throw new JsonlFollowError('unreadable', `cannot read ${this.#path}: ${errno}`, { path: this.#path, cause });
+      throw new JsonlFollowError('unreadable', `cannot read ${this.#path}: ${errno}`, {
+        path: this.#path,
+        cause,
+      });
     } finally {
       await Promise.all(this.#openFiles().map(({ file }) => file.close()));
     }
   }
 
-  /** Opens the first file. Scans for rotated files first, so that a rotation right after the opening counts as new in the next scan. */
+  /**
+   * Opens the first file. Scans for rotated files first, so that a rotation right after the opening
+   * counts as new in the next scan.
+   */
   async *#begin(): Batches {
     const { from } = this.#settings;
     const rotated = await this.#scan();
@@ -109,7 +135,10 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     if (this.#current !== undefined) yield this.#current.opened();
   }
 
-  /** Finds the files of a position, even if they were renamed, and yields what was written to rotated files since. */
+  /**
+   * Finds the files of a position, even if they were renamed, and yields what was written to
+   * rotated files since.
+   */
   async *#resume(from: JsonlPosition, rotated: readonly FoundFile[]): Batches {
     const stats = await this.#stat();
     const files = stats === undefined ? rotated : [...rotated, { path: this.#path, stats }];
@@ -124,16 +153,22 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     } else if (own !== undefined) {
       const listed = rotated.find(({ path }) => path === own.path) ?? own;
       yield* this.#readRotated(own);
-      // Continue with the newer files, and with those whose age compares as equal (0). It is better to yield Events twice than to skip them.
+      // Continue with the newer files, and with those whose age compares as equal (0). It is better
+      // to yield Events twice than to skip them.
       yield* this.#switchFile(rotated.filter((file) => compareAge(file, listed) >= 0));
     } else if (from.offset > 0) {
       yield [{ type: 'lost', file: from.file, offset: from.offset }];
     }
   }
 
-  /** Opens the file that has the content of a position. Tries its inode first, then the newest files. */
+  /**
+   * Opens the file that has the content of a position. Tries its inode first, then the newest
+   * files.
+   */
   async #find(position: JsonlPosition, files: readonly FoundFile[]): Promise<Tail | undefined> {
-    const candidates = files.filter((file) => file.stats.size >= position.offset && !this.#isOpen(file)).reverse();
+    const candidates = files
+      .filter((file) => file.stats.size >= position.offset && !this.#isOpen(file))
+      .reverse();
     const sameInode = candidates.filter(({ stats }) => fileId(stats) === position.file);
     // At offset 0, every file has the right content.
     for (const { path } of new Set([...sameInode, ...(position.offset === 0 ? [] : candidates)])) {
@@ -157,15 +192,17 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
       else yield [];
     }
     // During a rotation the file is missing for a moment, so only a poll reports that.
-    if (reason === 'poll' && !this.#isReportedMissing) yield [{ type: 'missing', path: this.#path }];
+    if (reason === 'poll' && !this.#isReportedMissing) {
+      yield [{ type: 'missing', path: this.#path }];
+    }
     this.#isReportedMissing ||= reason === 'poll';
     const rotated = await this.#scan();
     if (rotated.length > 0) yield* this.#switchFile(rotated);
   }
 
   /**
-   * Reads the current file to its end, then the files that were rotated in between, then the next file. Without a next file, the latest rotated
-   * one becomes the current one.
+   * Reads the current file to its end, then the files that were rotated in between, then the next
+   * file. Without a next file, the latest rotated one becomes the current one.
    */
   async *#switchFile(between: readonly FoundFile[]): Batches {
     if (this.#current !== undefined) {
@@ -197,9 +234,15 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     }
   }
 
-  /** Programs that truncate a log copy it first. The copy contains the lines written after our last read. */
+  /**
+   * Programs that truncate a log copy it first. The copy contains the lines written after our last
+   * read.
+   */
   async *#readCopy(position: JsonlPosition): Batches {
-    const copy = await this.#find(position, (await this.#scan()).filter(({ stats }) => stats.size > position.offset));
+    const copy = await this.#find(
+      position,
+      (await this.#scan()).filter(({ stats }) => stats.size > position.offset),
+    );
     if (copy === undefined) return;
     try {
       yield copy.opened();
@@ -240,19 +283,36 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
   /** Returns the rotated files that appeared since the last scan, oldest first. */
   async #scan(): Promise<readonly FoundFile[]> {
     const rotated = await this.#watcher.rotatedFiles();
-    const appeared = rotated.filter((file) => !this.#isOpen(file) && !this.#scans.some((ids) => ids.has(lastingId(file))));
-    this.#scans = [...this.#scans.slice(-1), new Set([...rotated, ...this.#openFiles()].map(lastingId))];
+    const appeared = rotated.filter(
+      (file) => !this.#isOpen(file) && !this.#scans.some((ids) => ids.has(lastingId(file))),
+    );
+    this.#scans = [
+      ...this.#scans.slice(-1),
+      new Set([...rotated, ...this.#openFiles()].map(lastingId)),
+    ];
     return appeared;
   }
 
-  /** Throws if the path is not a regular file. Call this before opening the path, because reading from a pipe would remove its content. */
+  /**
+   * Throws if the path is not a regular file. Call this before opening the path, because reading
+   * from a pipe would remove its content.
+   */
   async #stat(): Promise<BigIntStats | undefined> {
     const stats = await statPath(this.#path);
-    if (stats?.isFile() === false) throw new JsonlFollowError('not-a-file', `${this.#path} is not a regular file. Read pipes with readJsonl`, { path: this.#path });
+    if (stats?.isFile() === false) {
+      throw new JsonlFollowError(
+        'not-a-file',
+        `${this.#path} is not a regular file. Read pipes with readJsonl`,
+        { path: this.#path },
+      );
+    }
     return stats;
   }
 
-  /** Opens a file at its start. Returns `undefined` if it was just moved away, or replaced by one that is already open. */
+  /**
+   * Opens a file at its start. Returns `undefined` if it was just moved away, or replaced by one
+   * that is already open.
+   */
   async #openNew(path: string): Promise<Tail | undefined> {
     const tail = await Tail.open(path, 'start', this.#settings);
     if (tail === undefined || !this.#isOpen(tail)) return tail;

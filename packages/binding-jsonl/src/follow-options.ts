@@ -5,7 +5,9 @@ import { JsonlFollowError } from './errors.js';
 import type { JsonlItem } from './jsonl-reader.js';
 import type { LineReaderOptions } from './line-reader.js';
 
-/** Position in a followed file, as plain JSON. Pass it as `from` to continue there (AEP-0003 §7). */
+/**
+ * Position in a followed file, as plain JSON. Pass it as `from` to continue there (AEP-0003 §7).
+ */
 export interface JsonlPosition {
   /** Device and inode of the file. */
   readonly file: string;
@@ -25,18 +27,30 @@ export type FollowedLine = JsonlItem & { readonly file: string };
 /**
  * A change of the followed file.
  *
- * - `opened`: starts to read `file` at `offset`. `path` differs from the followed path if the file was rotated.
+ * - `opened`: starts to read `file` at `offset`. `path` differs from the followed path if the file
+ *   was rotated.
  * - `rotated`: another file is at the path. `file` was read to its end, at `offset`.
- * - `truncated`: `file` was cut or rewritten after it had been read up to `offset`. Reading starts again at 0. Unread lines are lost,
- *   unless the file was copied before the cut, as log rotation does, and that copy was found.
+ * - `truncated`: `file` was cut or rewritten after it had been read up to `offset`. Reading starts
+ *   again at 0. Unread lines are lost, unless the file was copied before the cut, as log rotation
+ *   does, and that copy was found.
  * - `missing`: there is no file at the path.
- * - `lost`: the position to resume at no longer exists. Reading starts with the file at the path. If `offset` is 0, the note
- *   instead means that a rotated file disappeared before it was read.
+ * - `lost`: the position to resume at no longer exists. Reading starts with the file at the path.
+ *   If `offset` is 0, the note instead means that a rotated file disappeared before it was read.
  * - `polling`: the system cannot watch the folder, so changes are found by polling.
  */
 export type FollowNote =
-  | { readonly type: 'opened'; readonly file: string; readonly path: string; readonly offset: number; readonly line: number }
-  | { readonly type: 'rotated' | 'truncated' | 'lost'; readonly file: string; readonly offset: number }
+  | {
+      readonly type: 'opened';
+      readonly file: string;
+      readonly path: string;
+      readonly offset: number;
+      readonly line: number;
+    }
+  | {
+      readonly type: 'rotated' | 'truncated' | 'lost';
+      readonly file: string;
+      readonly offset: number;
+    }
   | { readonly type: 'missing'; readonly path: string }
   | { readonly type: 'polling'; readonly directory: string; readonly errno: string | undefined };
 
@@ -46,8 +60,8 @@ export type FollowItem = FollowedLine | FollowNote;
 /** Options of {@link followJsonl}. */
 export interface FollowOptions extends LineReaderOptions {
   /**
-   * Where to start: at the beginning (`start`, the default), after the last complete line (`end`), or at a stored position. With `end`,
-   * line numbers do not count the skipped lines.
+   * Where to start: at the beginning (`start`, the default), after the last complete line (`end`),
+   * or at a stored position. With `end`, line numbers do not count the skipped lines.
    */
   readonly from?: 'start' | 'end' | JsonlPosition;
   /** Ends the iteration when aborted. */
@@ -61,37 +75,58 @@ export interface FollowOptions extends LineReaderOptions {
   /** Maximum number of rotated files that are checked for late lines. Default: 16. */
   readonly maxLateFiles?: number;
   /**
-   * Returns whether a name in the folder belongs to a rotated file. Default: names that start with `base` and a dot or hyphen, except
-   * `.jsonl` and compressed files.
+   * Returns whether a name in the folder belongs to a rotated file. Default: names that start with
+   * `base` and a dot or hyphen, except `.jsonl` and compressed files.
    */
   readonly isRotated?: (name: string, base: string) => boolean;
-  /** Whether the system reports changes immediately. `false` means polling only. Default: `true`. */
+  /**
+   * Whether the system reports changes immediately. `false` means polling only. Default: `true`.
+   */
   readonly watch?: boolean;
 }
 
 /** {@link FollowOptions} with defaults. */
-export type FollowSettings = FollowOptions & Required<Pick<FollowOptions, 'from' | 'maxLineBytes' | 'pollMs' | 'lateMs' | 'maxLateFiles'>>;
+export type FollowSettings = FollowOptions &
+  Required<Pick<FollowOptions, 'from' | 'maxLineBytes' | 'pollMs' | 'lateMs' | 'maxLateFiles'>>;
 
 /** Adds defaults. Throws RangeError, or {@link JsonlFollowError} `invalid-position`. */
 export function resolveFollowOptions(options: FollowOptions): FollowSettings {
   const { from = 'start', lateMs = 10_000, maxLateFiles = 16 } = options;
   // The type proves nothing here, because a position usually comes from a stored file.
   if (from !== 'start' && from !== 'end' && !isPosition(from)) {
-    throw new JsonlFollowError('invalid-position', 'from must be start, end, or a position that a follower returned');
+    throw new JsonlFollowError(
+      'invalid-position',
+      'from must be start, end, or a position that a follower returned',
+    );
   }
   const limits = resolveLimits(options, { maxLineBytes: DEFAULT_MAX_BYTES, pollMs: 1_000 });
-  return { ...options, ...limits, from, lateMs: checkLimit('lateMs', lateMs, 0), maxLateFiles: checkLimit('maxLateFiles', maxLateFiles, 0) };
+  return {
+    ...options,
+    ...limits,
+    from,
+    lateMs: checkLimit('lateMs', lateMs, 0),
+    maxLateFiles: checkLimit('maxLateFiles', maxLateFiles, 0),
+  };
 }
 
 /** Only the outer position can have late ones, so the check does not recurse. */
 function isPosition(value: unknown): boolean {
   if (!isFilePosition(value)) return false;
   const { late = [] } = value;
-  return Array.isArray(late) && late.every((position) => isFilePosition(position) && position.late === undefined);
+  return (
+    Array.isArray(late) &&
+    late.every((position) => isFilePosition(position) && position.late === undefined)
+  );
 }
 
 function isFilePosition(value: unknown): value is JsonObject {
   if (!isObject(value)) return false;
   const { file, offset, line, check } = value;
-  return typeof file === 'string' && typeof check === 'string' && isCount(offset) && isCount(line) && line > 0;
+  return (
+    typeof file === 'string' &&
+    typeof check === 'string' &&
+    isCount(offset) &&
+    isCount(line) &&
+    line > 0
+  );
 }

@@ -2,7 +2,13 @@ export { followJsonl } from './follow-jsonl.js';
 export { JsonlFollowError } from './errors.js';
 export { isRotatedName } from './file-names.js';
 
-export type { FollowedLine, FollowItem, FollowNote, FollowOptions, JsonlPosition } from './follow-options.js';
+export type {
+  FollowedLine,
+  FollowItem,
+  FollowNote,
+  FollowOptions,
+  JsonlPosition,
+} from './follow-options.js';
 export type { JsonlBadCode, JsonlItem, JsonlLineRange } from './jsonl-reader.js';
 export type { JsonlFollowErrorCode } from './errors.js';
 export type { JsonlFollower } from './follow-jsonl.js';

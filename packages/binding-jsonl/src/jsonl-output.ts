@@ -1,4 +1,4 @@
-import { type AepEvent, type WireEvent, wireEvent, isWireEvent } from '@aepkit/envelope';
+import { type AepEvent, isWireEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { resolveLimits } from '@aepkit/utils';
 
 import { JsonlWriteError, writeError } from './errors.js';
@@ -6,22 +6,45 @@ import { JsonlWriteError, writeError } from './errors.js';
 /** An Event to write: as received, or built in code. */
 export type Writable = WireEvent | AepEvent;
 
-/** An Event with its text. The text is taken during the call, so later changes by the caller do not affect it. */
+/**
+ * An Event with its text. The text is taken during the call, so later changes by the caller do not
+ * affect it.
+ */
 interface OutgoingLine extends WireEvent {
   /** Size of the text in bytes, with its line feed. */
   readonly size: number;
 }
 
-/** Returns one line per Event. Throws `EnvelopeError` or {@link JsonlWriteError} if one of them cannot be written. */
-export function outgoingLines(events: Writable | readonly Writable[], maxLineBytes: number): OutgoingLine[] {
-  return (Array.isArray(events) ? (events as readonly Writable[]) : [events as Writable]).map((event) => outgoingLine(event, maxLineBytes));
+/**
+ * Returns one line per Event. Throws `EnvelopeError` or {@link JsonlWriteError} if one of them
+ * cannot be written.
+ */
+export function outgoingLines(
+  events: Writable | readonly Writable[],
+  maxLineBytes: number,
+): OutgoingLine[] {
+  return (Array.isArray(events) ? (events as readonly Writable[]) : [events as Writable]).map(
+    (event) => outgoingLine(event, maxLineBytes),
+  );
 }
 
-/** Returns the size of lines in bytes. Throws {@link JsonlWriteError} `queue-full` if they must not be queued. */
-export function checkRoom(lines: readonly OutgoingLine[], queuedBytes: number, maxQueuedBytes: number): number {
+/**
+ * Returns the size of lines in bytes. Throws {@link JsonlWriteError} `queue-full` if they must not
+ * be queued.
+ */
+export function checkRoom(
+  lines: readonly OutgoingLine[],
+  queuedBytes: number,
+  maxQueuedBytes: number,
+): number {
   const size = lines.reduce((sum, line) => sum + line.size, 0);
   // If nothing is waiting, accept a call of any size: its Events are in memory anyway.
-  if (queuedBytes > 0 && queuedBytes + size > maxQueuedBytes) throw new JsonlWriteError('queue-full', `more than ${maxQueuedBytes} bytes are waiting. Wait for earlier calls`);
+  if (queuedBytes > 0 && queuedBytes + size > maxQueuedBytes) {
+    throw new JsonlWriteError(
+      'queue-full',
+      `more than ${maxQueuedBytes} bytes are waiting. Wait for earlier calls`,
+    );
+  }
   return size;
 }
 
@@ -33,7 +56,12 @@ function outgoingLine(event: Writable, maxLineBytes: number): OutgoingLine {
     throw new JsonlWriteError('not-one-line', 'the JSON text of the Event must be one line');
   }
   const size = Buffer.byteLength(json) + 1;
-  if (size - 1 > maxLineBytes) throw new JsonlWriteError('too-large', `the Event is larger than ${maxLineBytes} bytes. Shorten it, or raise maxLineBytes`);
+  if (size - 1 > maxLineBytes) {
+    throw new JsonlWriteError(
+      'too-large',
+      `the Event is larger than ${maxLineBytes} bytes. Shorten it, or raise maxLineBytes`,
+    );
+  }
   return { event: wire.event, json, size };
 }
 
@@ -49,8 +77,8 @@ export const OUTPUT_LIMITS = {
 export type JsonlOutputOptions = Partial<Readonly<typeof OUTPUT_LIMITS>>;
 
 /**
- * Writes Events to a stream such as standard output (AEP-0003 §3.1). Each call of `append` is one write of complete lines. The system
- * may still split a long write to a pipe.
+ * Writes Events to a stream such as standard output (AEP-0003 §3.1). Each call of `append` is one
+ * write of complete lines. The system may still split a long write to a pipe.
  *
  * If the reader closes a pipe, `append` rejects with `broken-pipe` from then on.
  *
@@ -65,7 +93,10 @@ export class JsonlOutput {
   readonly #limits: Required<JsonlOutputOptions>;
   #failure: JsonlWriteError | undefined;
 
-  constructor(stream: NodeJS.WritableStream & { readonly writableLength?: number }, options: JsonlOutputOptions = {}) {
+  constructor(
+    stream: NodeJS.WritableStream & { readonly writableLength?: number },
+    options: JsonlOutputOptions = {},
+  ) {
     this.#stream = stream;
     this.#limits = resolveLimits(options, OUTPUT_LIMITS);
     // Without a listener, an error of the pipe would end the process.
@@ -78,7 +109,8 @@ export class JsonlOutput {
   }
 
   /**
-   * Writes one Event or several. Resolves after the stream has passed them on, so awaiting it limits memory.
+   * Writes one Event or several. Resolves after the stream has passed them on, so awaiting it
+   * limits memory.
    *
    * Rejects with {@link JsonlWriteError}, or with `EnvelopeError` for an invalid Event.
    */

@@ -1,9 +1,19 @@
-import { DEFAULT_MAX_BYTES, EnvelopeError, type EnvelopeErrorCode, isSupportedVersion, parseEvent, type WireEvent } from '@aepkit/envelope';
+import {
+  DEFAULT_MAX_BYTES,
+  EnvelopeError,
+  type EnvelopeErrorCode,
+  isSupportedVersion,
+  parseEvent,
+  type WireEvent,
+} from '@aepkit/envelope';
 import { checkInteger, checkLimit, ignoreErrors, LineBuffer, own } from '@aepkit/utils';
 
 import { isBlank, type LineReaderOptions, splitLines } from './line-reader.js';
 
-/** Why a line is not an Event: an error code of `@aepkit/envelope`, or `line-too-long` if it exceeds `maxLineBytes`. */
+/**
+ * Why a line is not an Event: an error code of `@aepkit/envelope`, or `line-too-long` if it exceeds
+ * `maxLineBytes`.
+ */
 export type JsonlBadCode = EnvelopeErrorCode | 'line-too-long';
 
 /** Line number and byte range of an item. */
@@ -17,30 +27,51 @@ export interface JsonlLineRange {
 }
 
 /** An item that a reader returns. */
-export type JsonlItem = JsonlLineRange & (
+export type JsonlItem = JsonlLineRange &
   /** A line with a valid Event. */
-  | { readonly type: 'event'; readonly event: WireEvent }
-  /** An invalid line, which the reader skips. `path` is the JSON path of the problem. `message` contains member names, but never values. */
-  | { readonly type: 'bad'; readonly code: JsonlBadCode; readonly path: string; readonly message: string }
-  /** The first line of an unsupported version. Its further lines are only counted. `version` is untrusted, and cut after 64 characters. */
-  | { readonly type: 'skipped-version'; readonly version: string }
-  /** A line that contains only white space. */
-  | { readonly type: 'blank' }
-  /** The file starts with a byte-order mark, or its lines end in CR LF. The reader accepts both, and reports each once. */
-  | { readonly type: 'note'; readonly code: 'byte-order-mark' | 'crlf' }
-  /** Bytes after the last line feed: an incomplete line. */
-  | { readonly type: 'tail' }
-);
+  (
+    | { readonly type: 'event'; readonly event: WireEvent }
+    /**
+     * An invalid line, which the reader skips. `path` is the JSON path of the problem. `message`
+     * contains member names, but never values.
+     */
+    | {
+        readonly type: 'bad';
+        readonly code: JsonlBadCode;
+        readonly path: string;
+        readonly message: string;
+      }
+    /**
+     * The first line of an unsupported version. Its further lines are only counted. `version` is
+     * untrusted, and cut after 64 characters.
+     */
+    | { readonly type: 'skipped-version'; readonly version: string }
+    /** A line that contains only white space. */
+    | { readonly type: 'blank' }
+    /**
+     * The file starts with a byte-order mark, or its lines end in CR LF. The reader accepts both,
+     * and reports each once.
+     */
+    | { readonly type: 'note'; readonly code: 'byte-order-mark' | 'crlf' }
+    /** Bytes after the last line feed: an incomplete line. */
+    | { readonly type: 'tail' }
+  );
 
 /** Options of a reader. */
 export interface JsonlReaderOptions extends LineReaderOptions {
-  /** Where the first chunk starts in its file, in bytes. The reader counts from there, and skips nothing. Must be the start of a line. Default: 0. */
+  /**
+   * Where the first chunk starts in its file, in bytes. The reader counts from there, and skips
+   * nothing. Must be the start of a line. Default: 0.
+   */
   readonly offset?: number;
   /** Number of the line that starts at `offset`. Default: 1. */
   readonly line?: number;
 }
 
-/** Maximum number of unsupported versions that are reported. Lines of further versions are only counted. */
+/**
+ * Maximum number of unsupported versions that are reported. Lines of further versions are only
+ * counted.
+ */
 const MAX_VERSIONS = 16;
 /** Maximum length of a version that is stored and reported. */
 const MAX_VERSION_LENGTH = 64;
@@ -52,9 +83,10 @@ type CompleteLine = Exclude<JsonlItem, { type: 'note' | 'tail' }>;
 /**
  * Reads JSONL (AEP-0003 §3.1) from chunks of any size and returns an item for each complete line.
  *
- * Only LF ends a line. U+2028, U+2029, U+0085 and a single CR are content. CR LF, blank lines and a byte-order mark at the start are
- * accepted and reported. Invalid lines are reported and skipped. An unsupported version is reported once, and all its lines are skipped.
- * The reader buffers at most `maxLineBytes` of an incomplete line. A longer line is reported when it ends.
+ * Only LF ends a line. U+2028, U+2029, U+0085 and a single CR are content. CR LF, blank lines and a
+ * byte-order mark at the start are accepted and reported. Invalid lines are reported and skipped.
+ * An unsupported version is reported once, and all its lines are skipped. The reader buffers at
+ * most `maxLineBytes` of an incomplete line. A longer line is reported when it ends.
  *
  * Items are in file order.
  *
@@ -91,19 +123,28 @@ export class JsonlReader {
     return this.#line;
   }
 
-  /** Number of lines with an unsupported version. Only the first of each version becomes an item. */
+  /**
+   * Number of lines with an unsupported version. Only the first of each version becomes an item.
+   */
   get skipped(): number {
     return this.#skipped;
   }
 
-  /** Reads the next bytes and returns an item for each line that they complete. `chunk` can be reused afterwards. */
+  /**
+   * Reads the next bytes and returns an item for each line that they complete. `chunk` can be
+   * reused afterwards.
+   */
   push(chunk: Uint8Array): JsonlItem[] {
-    // Offsets count bytes. A string does not tell how many bytes it had, because decoding replaces invalid ones.
+    // Offsets count bytes. A string does not tell how many bytes it had, because decoding replaces
+    // invalid ones.
     if (!(chunk instanceof Uint8Array)) throw new TypeError('a chunk must be a Uint8Array');
     const items: JsonlItem[] = [];
     splitLines(chunk, this.#pending, this.#maxLineBytes, (size, text) => {
       const range = { line: this.#line, start: this.#offset, end: this.#offset + size + 1 };
-      const item = text === undefined ? this.#unreadable(size, range) : this.#read(this.#trim(text, range, items), range);
+      const item =
+        text === undefined
+          ? this.#unreadable(size, range)
+          : this.#read(this.#trim(text, range, items), range);
       if (item.type === 'skipped-version') this.#skipped += 1;
       if (item.type !== 'skipped-version' || this.#isNewVersion(item.version)) items.push(item);
       this.#line += 1;
@@ -115,7 +156,12 @@ export class JsonlReader {
   /** Returns the incomplete last line, if there is one. Later bytes can still complete it. */
   tail(): JsonlItem | undefined {
     if (this.#pending.size === 0) return undefined;
-    return { type: 'tail', line: this.#line, start: this.#offset, end: this.#offset + this.#pending.size };
+    return {
+      type: 'tail',
+      line: this.#line,
+      start: this.#offset,
+      end: this.#offset + this.#pending.size,
+    };
   }
 
   /** Removes a byte-order mark and a CR. Adds a note for the first of each. */
@@ -131,14 +177,20 @@ export class JsonlReader {
   #read(text: string, range: JsonlLineRange): CompleteLine {
     if (isBlank(text)) return { type: 'blank', ...range };
     try {
-      // The line is within `maxLineBytes`. `parseEvent` is faster without options, so lift its own size limit only if that is the lower one.
-      const event = parseEvent(text, this.#maxLineBytes > DEFAULT_MAX_BYTES ? { maxBytes: Infinity } : undefined);
+      // The line is within `maxLineBytes`. `parseEvent` is faster without options, so lift its own
+      // size limit only if that is the lower one.
+      const event = parseEvent(
+        text,
+        this.#maxLineBytes > DEFAULT_MAX_BYTES ? { maxBytes: Infinity } : undefined,
+      );
       return { type: 'event', event, line: range.line, start: range.start, end: range.end };
     } catch (error) {
       if (!(error instanceof EnvelopeError)) throw error;
       const { code, path, message } = error;
       const version = otherVersion(text, code);
-      return version === undefined ? { type: 'bad', code, path, message, ...range } : { type: 'skipped-version', version, ...range };
+      return version === undefined
+        ? { type: 'bad', code, path, message, ...range }
+        : { type: 'skipped-version', version, ...range };
     }
   }
 
@@ -150,30 +202,54 @@ export class JsonlReader {
   }
 
   #unreadable(size: number, range: JsonlLineRange): CompleteLine {
-    if (size > this.#maxLineBytes) return { type: 'bad', code: 'line-too-long', path: '$', message: `$: the line is larger than ${this.#maxLineBytes} bytes`, ...range };
-    return { type: 'bad', code: 'invalid-utf8', path: '$', message: '$: the bytes are not UTF-8 (AEP-0001 §5)', ...range };
+    if (size > this.#maxLineBytes) {
+      return {
+        type: 'bad',
+        code: 'line-too-long',
+        path: '$',
+        message: `$: the line is larger than ${this.#maxLineBytes} bytes`,
+        ...range,
+      };
+    }
+    return {
+      type: 'bad',
+      code: 'invalid-utf8',
+      path: '$',
+      message: '$: the bytes are not UTF-8 (AEP-0001 §5)',
+      ...range,
+    };
   }
 }
 
 /**
- * Returns the version if the line belongs to an unsupported one, which is anything but `0.1` (AEP-0003 §3.1). Another version may allow
- * deeper nesting or lone surrogates, so these errors count too. A duplicate member is always invalid, because the line could name two versions.
+ * Returns the version if the line belongs to an unsupported one, which is anything but `0.1`
+ * (AEP-0003 §3.1). Another version may allow deeper nesting or lone surrogates, so these errors
+ * count too. A duplicate member is always invalid, because the line could name two versions.
  */
 function otherVersion(text: string, code: EnvelopeError['code']): string | undefined {
-  if (code !== 'unsupported-version' && code !== 'too-deep' && code !== 'lone-surrogate') return undefined;
-  const aep = own(ignoreErrors((): unknown => JSON.parse(text)), 'aep');
+  if (code !== 'unsupported-version' && code !== 'too-deep' && code !== 'lone-surrogate') {
+    return undefined;
+  }
+  const aep = own(
+    ignoreErrors((): unknown => JSON.parse(text)),
+    'aep',
+  );
   if (typeof aep !== 'string' || isSupportedVersion(aep)) return undefined;
   return aep.length <= MAX_VERSION_LENGTH ? aep : `${aep.slice(0, MAX_VERSION_LENGTH)}…`;
 }
 
 /** A source of bytes: a Node stream, a web stream, or any iterable. */
-export type ByteSource = AsyncIterable<Uint8Array> | Iterable<Uint8Array> | ReadableStream<Uint8Array>;
+export type ByteSource =
+  AsyncIterable<Uint8Array> | Iterable<Uint8Array> | ReadableStream<Uint8Array>;
 
-/** Maximum number of bytes per step, so that a large chunk does not produce a large list of items. */
+/**
+ * Maximum number of bytes per step, so that a large chunk does not produce a large list of items.
+ */
 const STEP_BYTES = 65_536;
 
 /**
- * Reads JSONL from a stream or another source; see {@link JsonlReader}. If the last line has no line feed, the last item is a `tail`.
+ * Reads JSONL from a stream or another source; see {@link JsonlReader}. If the last line has no
+ * line feed, the last item is a `tail`.
  *
  * Errors of the source are passed on. Throws RangeError for invalid options.
  *
@@ -184,7 +260,10 @@ const STEP_BYTES = 65_536;
  * }
  * ```
  */
-export async function* readJsonl(source: ByteSource, options: JsonlReaderOptions = {}): AsyncGenerator<JsonlItem, void, void> {
+export async function* readJsonl(
+  source: ByteSource,
+  options: JsonlReaderOptions = {},
+): AsyncGenerator<JsonlItem, void, void> {
   const reader = new JsonlReader(options);
   for await (const chunk of 'getReader' in source ? chunksOf(source) : source) {
     for (let at = 0; at < chunk.length; at += STEP_BYTES) {
@@ -196,7 +275,9 @@ export async function* readJsonl(source: ByteSource, options: JsonlReaderOptions
 }
 
 /** Some browsers cannot iterate over a web stream. */
-async function* chunksOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
+async function* chunksOf(
+  stream: ReadableStream<Uint8Array>,
+): AsyncGenerator<Uint8Array, void, void> {
   const reader: ReadableStreamDefaultReader<Uint8Array> = stream.getReader();
   try {
     for (let read = await reader.read(); !read.done; read = await reader.read()) yield read.value;

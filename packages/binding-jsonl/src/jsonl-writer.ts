@@ -6,9 +6,17 @@ import { logPath } from './file-names.js';
 import { pathOption } from './file-system.js';
 import { checkRoom, outgoingLines, type Writable } from './jsonl-output.js';
 import { LogFile, type QueuedLine } from './log-file.js';
-import { type JsonlLogOptions, type JsonlWriterOptions, resolveWriterOptions, type WriterSettings } from './writer-options.js';
+import {
+  type JsonlLogOptions,
+  type JsonlWriterOptions,
+  resolveWriterOptions,
+  type WriterSettings,
+} from './writer-options.js';
 
-/** Common part of {@link JsonlWriter} and {@link JsonlLog}: queues calls, and writes their lines to one file or many. */
+/**
+ * Common part of {@link JsonlWriter} and {@link JsonlLog}: queues calls, and writes their lines to
+ * one file or many.
+ */
 abstract class Appender implements AsyncDisposable {
   /** Open files by path, least recently used first. */
   readonly #files = new Map<string, LogFile>();
@@ -34,16 +42,23 @@ abstract class Appender implements AsyncDisposable {
   }
 
   /**
-   * Appends one Event or several. Resolves when the operating system has all of them; with `fsync: 'always'`, when they are on the disk.
+   * Appends one Event or several. Resolves when the operating system has all of them; with
+   * `fsync: 'always'`, when they are on the disk.
    *
-   * Rejects with {@link JsonlWriteError}. Its `failed` contains the indexes of Events that may be missing. An error in one file does not affect
-   * others. Rejects with `EnvelopeError` for an invalid Event: then no Event of the call was written.
+   * Rejects with {@link JsonlWriteError}. Its `failed` contains the indexes of Events that may be
+   * missing. An error in one file does not affect others. Rejects with `EnvelopeError` for an
+   * invalid Event: then no Event of the call was written.
    */
   async append(events: Writable | readonly Writable[]): Promise<void> {
     this.checkOpen();
     const call = outgoingLines(events, this.#settings.maxLineBytes);
     if (call.length === 0) return;
-    const lines = call.map(({ event, json, size }): QueuedLine => ({ json, size, path: this.pathOf(event), call }));
+    const lines = call.map(({ event, json, size }): QueuedLine => ({
+      json,
+      size,
+      path: this.pathOf(event),
+      call,
+    }));
     const size = checkRoom(call, this.#queuedBytes, this.#settings.maxQueuedBytes);
     // The first waiting call plans a write. Later calls join it until it starts.
     if (this.#waiting.length === 0) this.#written = this.enqueue(() => this.#writeWaiting());
@@ -59,18 +74,24 @@ abstract class Appender implements AsyncDisposable {
   }
 
   /**
-   * Flushes everything appended so far to the disk. With `fsync: 'never'`, this leaves out files that were rotated, or closed because of
-   * `maxOpenFiles`. Rejects with {@link JsonlWriteError} `sync-failed`.
+   * Flushes everything appended so far to the disk. With `fsync: 'never'`, this leaves out files
+   * that were rotated, or closed because of `maxOpenFiles`. Rejects with {@link JsonlWriteError}
+   * `sync-failed`.
    */
   sync(): Promise<void> {
     return this.enqueue(() => settleAll(Array.from(this.#files.values(), (file) => file.sync())));
   }
 
-  /** Writes everything that is waiting, syncs unless `fsync` is `never`, and closes all files. Rejects with {@link JsonlWriteError} `sync-failed`. */
+  /**
+   * Writes everything that is waiting, syncs unless `fsync` is `never`, and closes all files.
+   * Rejects with {@link JsonlWriteError} `sync-failed`.
+   */
   close(): Promise<void> {
     this.#closing ??= this.enqueue(() => {
       this.#cancelSync?.();
-      return settleAll(Array.from(this.#files.values(), (file) => file.close())).finally(() => this.#files.clear());
+      return settleAll(Array.from(this.#files.values(), (file) => file.close())).finally(() =>
+        this.#files.clear(),
+      );
     });
     return this.#closing;
   }
@@ -82,7 +103,9 @@ abstract class Appender implements AsyncDisposable {
   protected abstract pathOf(event: AepEvent): string;
 
   protected checkOpen(): void {
-    if (this.#closing !== undefined) throw new JsonlWriteError('closed', 'the writer is closed. Create a new one');
+    if (this.#closing !== undefined) {
+      throw new JsonlWriteError('closed', 'the writer is closed. Create a new one');
+    }
   }
 
   /** Returns the file for a path, and makes it the most recently used one. */
@@ -93,12 +116,17 @@ abstract class Appender implements AsyncDisposable {
     return file;
   }
 
-  /** Writes the waiting lines, to at most `maxOpenFiles` files at a time. All lines for one file share a write. */
+  /**
+   * Writes the waiting lines, to at most `maxOpenFiles` files at a time. All lines for one file
+   * share a write.
+   */
   async #writeWaiting(): Promise<void> {
     const { fsync, onError } = this.#settings;
     const byPath = [...Map.groupBy(this.#waiting.splice(0), ({ path }) => path)];
     while (byPath.length > 0) {
-      const writes = byPath.splice(0, this.#maxOpenFiles).map(([path, lines]) => ({ file: this.use(path), lines }));
+      const writes = byPath
+        .splice(0, this.#maxOpenFiles)
+        .map(([path, lines]) => ({ file: this.use(path), lines }));
       for (const [path, file] of this.#files) {
         if (this.#files.size <= this.#maxOpenFiles) break;
         this.#files.delete(path);
@@ -118,9 +146,10 @@ abstract class Appender implements AsyncDisposable {
 /**
  * Appends Events to one JSONL file (AEP-0003 §3.1). Opens the file at the first append.
  *
- * Several processes can append to the same file, because each write is one system call with complete lines. Events stay in the order
- * of the calls. Calls that arrive during a write are combined into the next one. The writer looks up the path before each write, so it
- * continues in the new file after another process has rotated.
+ * Several processes can append to the same file, because each write is one system call with
+ * complete lines. Events stay in the order of the calls. Calls that arrive during a write are
+ * combined into the next one. The writer looks up the path before each write, so it continues in
+ * the new file after another process has rotated.
  *
  * @example
  * ```ts
@@ -138,8 +167,9 @@ export class JsonlWriter extends Appender {
   }
 
   /**
-   * Renames the file and returns its new path. The next append creates a new file. Returns `undefined` if the file is empty or missing, or
-   * if another process has just renamed it. Rejects with {@link JsonlWriteError} `rotate-failed` or `closed`.
+   * Renames the file and returns its new path. The next append creates a new file. Returns
+   * `undefined` if the file is empty or missing, or if another process has just renamed it. Rejects
+   * with {@link JsonlWriteError} `rotate-failed` or `closed`.
    */
   async rotate(): Promise<string | undefined> {
     this.checkOpen();
@@ -152,8 +182,9 @@ export class JsonlWriter extends Appender {
 }
 
 /**
- * Appends each Event to the file of its session, `{root}/{agent}/{session}.jsonl` (AEP-0003 §3.1). See {@link logPath} for the names
- * and {@link JsonlWriter} for the guarantees. If more than `maxOpenFiles` would be open, the log closes those unused for longest.
+ * Appends each Event to the file of its session, `{root}/{agent}/{session}.jsonl` (AEP-0003 §3.1).
+ * See {@link logPath} for the names and {@link JsonlWriter} for the guarantees. If more than
+ * `maxOpenFiles` would be open, the log closes those unused for longest.
  *
  * @example
  * ```ts

@@ -5,19 +5,36 @@ const LF = 0x0a;
 /** Returns whether a line has only white space. */
 export const isBlank = (line: string): boolean => /^[ \t\r]*$/.test(line);
 
-/** Number of bytes decoded together. Each line is a slice of a decoded block, so a line that the caller stores keeps up to this much in memory. */
+/**
+ * Number of bytes decoded together. Each line is a slice of a decoded block, so a line that the
+ * caller stores keeps up to this much in memory.
+ */
 const BLOCK_BYTES = 8_192;
 
-/** Receives the size of a line in bytes, without its line feed, and its text. The text is missing if the line is too long or not UTF-8. */
+/**
+ * Receives the size of a line in bytes, without its line feed, and its text. The text is missing if
+ * the line is too long or not UTF-8.
+ */
 type OnLine = (size: number, text: string | undefined) => void;
 
 /** Calls back for each line that a chunk completes. The rest of the chunk stays in `pending`. */
-export function splitLines(chunk: Uint8Array, pending: LineBuffer, maxLineBytes: number, onLine: OnLine): void {
+export function splitLines(
+  chunk: Uint8Array,
+  pending: LineBuffer,
+  maxLineBytes: number,
+  onLine: OnLine,
+): void {
   let start = 0;
-  /** Lines that start before this offset are decoded one by one, because their block is not UTF-8. 1 selects the first line, which continues `pending`. */
+  /**
+   * Lines that start before this offset are decoded one by one, because their block is not UTF-8. 1
+   * selects the first line, which continues `pending`.
+   */
   let separateUntil = pending.size > 0 ? 1 : 0;
   for (let end = chunk.indexOf(LF); end >= 0; end = chunk.indexOf(LF, start)) {
-    const blockEnd = start < separateUntil ? 0 : chunk.lastIndexOf(LF, start + Math.min(BLOCK_BYTES, maxLineBytes)) + 1;
+    const blockEnd =
+      start < separateUntil
+        ? 0
+        : chunk.lastIndexOf(LF, start + Math.min(BLOCK_BYTES, maxLineBytes)) + 1;
     if (blockEnd > start && splitBlock(chunk.subarray(start, blockEnd), onLine)) {
       start = blockEnd;
       continue;
@@ -46,7 +63,10 @@ function splitBlock(block: Uint8Array, onLine: OnLine): boolean {
 
 /** Options of {@link LineReader}. */
 export interface LineReaderOptions {
-  /** Maximum size of a line in bytes, without its line feed. `Infinity` turns the limit off. Default: 1 MiB. */
+  /**
+   * Maximum size of a line in bytes, without its line feed. `Infinity` turns the limit off.
+   * Default: 1 MiB.
+   */
   readonly maxLineBytes?: number;
 }
 
@@ -56,8 +76,9 @@ export type LineItem =
   | { readonly type: 'bad'; readonly code: 'line-too-long' | 'invalid-utf8' };
 
 /**
- * Splits bytes into lines of any format, with the rules of {@link JsonlReader}. Only LF ends a line, CR LF and a byte-order mark at the
- * start are accepted, and blank lines are omitted. Buffers at most `maxLineBytes` of an incomplete line.
+ * Splits bytes into lines of any format, with the rules of {@link JsonlReader}. Only LF ends a
+ * line, CR LF and a byte-order mark at the start are accepted, and blank lines are omitted. Buffers
+ * at most `maxLineBytes` of an incomplete line.
  *
  * @example
  * ```ts
@@ -75,14 +96,21 @@ export class LineReader {
     this.#pending = new LineBuffer(this.#maxLineBytes);
   }
 
-  /** Reads the next bytes and returns an item for each line that they complete. `chunk` can be reused afterwards. */
+  /**
+   * Reads the next bytes and returns an item for each line that they complete. `chunk` can be
+   * reused afterwards.
+   */
   push(chunk: Uint8Array): LineItem[] {
     const items: LineItem[] = [];
     splitLines(chunk, this.#pending, this.#maxLineBytes, (size, line) => {
       const text = line?.replace(this.#isFirstLine ? /^\ufeff|\r$/g : /\r$/, '');
       this.#isFirstLine = false;
-      if (text === undefined) items.push({ type: 'bad', code: size > this.#maxLineBytes ? 'line-too-long' : 'invalid-utf8' });
-      else if (!isBlank(text)) items.push({ type: 'line', text });
+      if (text === undefined) {
+        items.push({
+          type: 'bad',
+          code: size > this.#maxLineBytes ? 'line-too-long' : 'invalid-utf8',
+        });
+      } else if (!isBlank(text)) items.push({ type: 'line', text });
     });
     return items;
   }

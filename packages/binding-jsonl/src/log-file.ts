@@ -35,7 +35,10 @@ interface FileEnd {
 interface OpenFile {
   readonly file: FileHandle;
   readonly id: string;
-  /** The end of the file after our last complete write. If the file has another size now, its end must be checked again. */
+  /**
+   * The end of the file after our last complete write. If the file has another size now, its end
+   * must be checked again.
+   */
   end?: FileEnd;
 }
 
@@ -78,8 +81,9 @@ export class LogFile {
   }
 
   /**
-   * Renames the file, unless it is empty or missing. If another writer has just rotated, this renames the new, small file. No Events are lost,
-   * because names of rotated files are unique and every writer checks before each write which file is at the path.
+   * Renames the file, unless it is empty or missing. If another writer has just rotated, this
+   * renames the new, small file. No Events are lost, because names of rotated files are unique and
+   * every writer checks before each write which file is at the path.
    */
   async rotate(): Promise<string | undefined> {
     const to = rotatedPath(this.#path, Date.now(), randomBytes(6).toString('hex'));
@@ -98,7 +102,9 @@ export class LogFile {
 
   async sync(): Promise<void> {
     if (this.#isSynced) return;
-    await this.#open?.file.datasync().catch((error: unknown) => Promise.reject(writeError(error, this.#path, 'sync-failed')));
+    await this.#open?.file
+      .datasync()
+      .catch((error: unknown) => Promise.reject(writeError(error, this.#path, 'sync-failed')));
     this.#isSynced = true;
   }
 
@@ -112,9 +118,14 @@ export class LogFile {
     }
   }
 
-  /** Closes the file. Reports an error to `onError`, because it does not concern the calls that are waiting. */
+  /**
+   * Closes the file. Reports an error to `onError`, because it does not concern the calls that are
+   * waiting.
+   */
   release(): Promise<void> {
-    return this.close().catch((error: unknown) => this.#settings.onError(writeError(error, this.#path)));
+    return this.close().catch((error: unknown) =>
+      this.#settings.onError(writeError(error, this.#path)),
+    );
   }
 
   async #writeBatch(lines: readonly QueuedLine[], size: number): Promise<void> {
@@ -125,20 +136,32 @@ export class LogFile {
       const { open, end } = await this.#prepare(size);
       // The first byte is a line feed, which terminates an incomplete last line of the file.
       reached = await this.#writeFrom(open, bytes, end.torn ? 0 : 1);
-      if (reached === bytes.length) open.end = { size: end.size + size + (end.torn ? 1 : 0), torn: false };
+      if (reached === bytes.length) {
+        open.end = { size: end.size + size + (end.torn ? 1 : 0), torn: false };
+      }
       // After a short write, try once more.
-      else reached = Math.max(reached, await this.#writeFrom(open, bytes, retryStart(bytes, reached)));
-      if (reached < bytes.length) throw new JsonlWriteError('short-write', 'the system wrote only a part of the lines', { path: this.#path });
+      else {
+        reached = Math.max(reached, await this.#writeFrom(open, bytes, retryStart(bytes, reached)));
+      }
+      if (reached < bytes.length) {
+        throw new JsonlWriteError('short-write', 'the system wrote only a part of the lines', {
+          path: this.#path,
+        });
+      }
     } catch (error) {
       failure = writeError(error, this.#path);
     }
     // Also after a partial write, because its complete lines count as written.
-    if (this.#settings.fsync === 'always' && reached > 0) await this.sync().catch((error: unknown) => (failure = writeError(error, this.#path)));
+    if (this.#settings.fsync === 'always' && reached > 0) {
+      await this.sync().catch((error: unknown) => (failure = writeError(error, this.#path)));
+    }
     // Only lines that were not written completely have failed. After a failed sync, all have.
     let lineEnd = 1;
     for (const line of lines) {
       lineEnd += line.size;
-      if (failure !== undefined && (lineEnd > reached || failure.code === 'sync-failed')) line.error = failure;
+      if (failure !== undefined && (lineEnd > reached || failure.code === 'sync-failed')) {
+        line.error = failure;
+      }
     }
   }
 
@@ -169,7 +192,9 @@ export class LogFile {
       const open = (this.#open ??= await openForAppend(this.#path, this.#settings));
       // Another process may have died while writing.
       const end = open.end?.size === Number(stats?.size) ? open.end : await fileEnd(open.file);
-      if (end.size === 0 || end.size + size <= rotateBytes || end.size < this.#rotateAgainAt) return { open, end };
+      if (end.size === 0 || end.size + size <= rotateBytes || end.size < this.#rotateAgainAt) {
+        return { open, end };
+      }
       await this.rotate().catch((error: unknown) => {
         // Storing Events matters more than the size limit, so continue in the old file.
         this.#rotateAgainAt = end.size + rotateBytes;
@@ -180,8 +205,9 @@ export class LogFile {
 }
 
 /**
- * Checks the end of a file. Another process may be writing at this moment, so a missing line feed only counts if the file has stopped
- * growing. A wrong `torn: true` only costs a blank line, because the system never mixes two writes.
+ * Checks the end of a file. Another process may be writing at this moment, so a missing line feed
+ * only counts if the file has stopped growing. A wrong `torn: true` only costs a blank line,
+ * because the system never mixes two writes.
  */
 export async function fileEnd(file: FileHandle): Promise<FileEnd> {
   let previousSize = -1;
@@ -194,25 +220,37 @@ export async function fileEnd(file: FileHandle): Promise<FileEnd> {
 }
 
 /**
- * Returns where to continue after a short write. A cut line is terminated and written again, because another process may have appended a line after
- * our half. A line that lacks only its line feed just gets that.
+ * Returns where to continue after a short write. A cut line is terminated and written again,
+ * because another process may have appended a line after our half. A line that lacks only its line
+ * feed just gets that.
  */
 function retryStart(bytes: Buffer, reached: number): number {
   return bytes[reached - 1] === LF ? reached : bytes.lastIndexOf(LF, reached);
 }
 
 /** Opens a file. Creates it and its folders if they are missing. */
-async function openForAppend(path: string, { fileMode, directoryMode, fsync }: WriterSettings): Promise<OpenFile> {
+async function openForAppend(
+  path: string,
+  { fileMode, directoryMode, fsync }: WriterSettings,
+): Promise<OpenFile> {
   const opened = await orMissing(openFile(path, 'a+', fileMode));
   const newFolder = opened === undefined ? makeFolder(dirname(path), directoryMode) : undefined;
   const file = opened ?? (await openFile(path, 'a+', fileMode));
   try {
     const stats = await file.stat({ bigint: true });
-    if (!stats.isFile()) throw new JsonlWriteError('unwritable', 'the path must be a regular file', { path });
+    if (!stats.isFile()) {
+      throw new JsonlWriteError('unwritable', 'the path must be a regular file', { path });
+    }
     if (fsync !== 'never' && (stats.size === 0n || newFolder !== undefined)) {
       const topmost = newFolder ?? resolve(path);
       // A new file or folder is only safe on the disk after its parent was synced.
-      for (let created = resolve(path); created.length >= topmost.length; created = dirname(created)) await syncFolder(dirname(created));
+      for (
+        let created = resolve(path);
+        created.length >= topmost.length;
+        created = dirname(created)
+      ) {
+        await syncFolder(dirname(created));
+      }
     }
     return { file, id: fileId(stats) };
   } catch (error) {

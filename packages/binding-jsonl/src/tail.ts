@@ -8,28 +8,44 @@ import { fileId, LF, readRange } from './file-system.js';
 import type { FollowItem, FollowSettings, JsonlPosition } from './follow-options.js';
 import { JsonlReader } from './jsonl-reader.js';
 
-/** Number of bytes before an offset that are compared to recognise a file. They usually contain ids of Events, which are unique. */
+/**
+ * Number of bytes before an offset that are compared to recognise a file. They usually contain ids
+ * of Events, which are unique.
+ */
 const WINDOW_BYTES = 4_096;
 const CHUNK_BYTES = 65_536;
 
 /** Items in groups, because each step of an asynchronous generator costs time. */
 export type Batches<Result = void> = AsyncGenerator<Iterable<FollowItem>, Result, void>;
 
-/** An open file that is read as it grows. While it is open, no other file can get its inode, and so its `id`. */
+/**
+ * An open file that is read as it grows. While it is open, no other file can get its inode, and so
+ * its `id`.
+ */
 export class Tail {
   readonly path: string;
   readonly stats: BigIntStats;
   readonly file: FileHandle;
   /** Offset up to which the file was read. */
   offset = 0;
-  /** If the file was rotated: when to stop checking it for late lines, on the scale of `performance.now`. */
+  /**
+   * If the file was rotated: when to stop checking it for late lines, on the scale of
+   * `performance.now`.
+   */
   lateUntil = 0;
   readonly #maxLineBytes: number;
   #reader = new JsonlReader();
   /** The bytes before `offset`, to compare at the next read. */
   #window: Buffer = Buffer.alloc(0);
-  /** End of the last line that the caller received, and the bytes before it. `position` caches the result of `position()`, which hashes those bytes. */
-  #delivered: { offset: number; line: number; window: Buffer; position?: JsonlPosition } = { offset: 0, line: 1, window: this.#window };
+  /**
+   * End of the last line that the caller received, and the bytes before it. `position` caches the
+   * result of `position()`, which hashes those bytes.
+   */
+  #delivered: { offset: number; line: number; window: Buffer; position?: JsonlPosition } = {
+    offset: 0,
+    line: 1,
+    window: this.#window,
+  };
 
   private constructor(path: string, stats: BigIntStats, file: FileHandle, maxLineBytes: number) {
     this.path = path;
@@ -39,8 +55,13 @@ export class Tail {
   }
 
   /** Opens a file. Returns `undefined` if it is missing, or is not the file of the position. */
-  static async open(path: string, from: FollowSettings['from'], { maxLineBytes }: FollowSettings): Promise<Tail | undefined> {
-    // Without O_NONBLOCK, opening a pipe waits for a writer. On Windows the flag is undefined, which counts as 0.
+  static async open(
+    path: string,
+    from: FollowSettings['from'],
+    { maxLineBytes }: FollowSettings,
+  ): Promise<Tail | undefined> {
+    // Without O_NONBLOCK, opening a pipe waits for a writer. On Windows the flag is undefined,
+    // which counts as 0.
     const file = await orMissing(open(path, constants.O_RDONLY | constants.O_NONBLOCK));
     if (file === undefined) return undefined;
     let isFound = false;
@@ -48,7 +69,9 @@ export class Tail {
       const tail = new Tail(path, await file.stat({ bigint: true }), file, maxLineBytes);
       if (typeof from === 'object') await tail.seek(from.offset, from.line);
       else await tail.seek(from === 'end' ? await lastLineStart(file, Number(tail.stats.size)) : 0);
-      isFound = typeof from === 'string' || (from.offset <= tail.stats.size && from.check === tail.position().check);
+      isFound =
+        typeof from === 'string' ||
+        (from.offset <= tail.stats.size && from.check === tail.position().check);
       return isFound ? tail : undefined;
     } finally {
       if (!isFound) await file.close();
@@ -59,7 +82,10 @@ export class Tail {
     return fileId(this.stats);
   }
 
-  /** Continues at `offset`, which must be the start of a line. `line` is the number that this line gets. */
+  /**
+   * Continues at `offset`, which must be the start of a line. `line` is the number that this line
+   * gets.
+   */
   async seek(offset: number, line = 1): Promise<void> {
     this.#window = await readRange(this.file, Math.max(0, offset - WINDOW_BYTES), offset);
     this.#reader = new JsonlReader({ maxLineBytes: this.#maxLineBytes, offset, line });
@@ -67,7 +93,10 @@ export class Tail {
     this.offset = offset;
   }
 
-  /** Reads to the end of the file. Each read includes the bytes of `#window` again. If they have changed, the file was truncated, even if it is larger now. */
+  /**
+   * Reads to the end of the file. Each read includes the bytes of `#window` again. If they have
+   * changed, the file was truncated, even if it is larger now.
+   */
   async *read(): Batches<'end' | 'truncated'> {
     for (;;) {
       const known = this.#window.length;
@@ -81,7 +110,12 @@ export class Tail {
   /** Returns the position after the last item that the caller received. */
   position(): JsonlPosition {
     const { offset, line, window } = this.#delivered;
-    return (this.#delivered.position ??= { file: this.id, offset, line, check: createHash('sha256').update(window).digest('hex').slice(0, 32) });
+    return (this.#delivered.position ??= {
+      file: this.id,
+      offset,
+      line,
+      check: createHash('sha256').update(window).digest('hex').slice(0, 32),
+    });
   }
 
   /** Returns the item that says where reading starts. */
@@ -96,17 +130,27 @@ export class Tail {
     return tail === undefined ? [] : [{ ...tail, file: this.id }];
   }
 
-  /** Yields the items in `bytes`, and moves the position with each. The first `known` bytes were read before, and are skipped. */
+  /**
+   * Yields the items in `bytes`, and moves the position with each. The first `known` bytes were
+   * read before, and are skipped.
+   */
   *#deliver(bytes: Buffer, known: number): Generator<FollowItem> {
     const file = this.id;
     const start = this.offset - known;
     const moveTo = (offset: number, line: number): void => {
-      if (offset > this.#delivered.offset) this.#delivered = { offset, line, window: bytes.subarray(Math.max(0, offset - start - WINDOW_BYTES), offset - start) };
+      if (offset > this.#delivered.offset) {
+        this.#delivered = {
+          offset,
+          line,
+          window: bytes.subarray(Math.max(0, offset - start - WINDOW_BYTES), offset - start),
+        };
+      }
     };
     this.offset = start + bytes.length;
     this.#window = bytes.subarray(-WINDOW_BYTES);
     for (const item of this.#reader.push(bytes.subarray(known))) {
-      // A note, such as one about CR LF, comes before the item of its line. So it must not move the position past that line.
+      // A note, such as one about CR LF, comes before the item of its line. So it must not move the
+      // position past that line.
       if (item.type !== 'note') moveTo(item.end, item.line + 1);
       yield { ...item, file };
     }

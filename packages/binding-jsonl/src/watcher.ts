@@ -17,7 +17,10 @@ export interface FoundFile {
 
 /** Notices changes of a log and of its rotated files, through the system and by polling. */
 export class Watcher {
-  /** A `polling` note for each folder that cannot be watched. The follower yields and removes these notes. */
+  /**
+   * A `polling` note for each folder that cannot be watched. The follower yields and removes these
+   * notes.
+   */
   readonly failures: FollowNote[] = [];
   readonly #path: string;
   readonly #settings: FollowSettings;
@@ -33,7 +36,9 @@ export class Watcher {
     this.#settings = settings;
   }
 
-  /** Yields at the start, and whenever the files should be checked again. Ends if the signal aborts. */
+  /**
+   * Yields at the start, and whenever the files should be checked again. Ends if the signal aborts.
+   */
   async *changes(): AsyncGenerator<'poll' | 'change', void, void> {
     const { signal, pollMs } = this.#settings;
     const wake = (): void => this.#wakeup.wake();
@@ -76,23 +81,35 @@ export class Watcher {
   }
 
   async #watchFolders(): Promise<void> {
-    const [target, folder = ''] = await Promise.all([this.#path, dirname(this.#path)].map((path) => orMissing(realpath(path))));
-    this.#paths = target === undefined || target === join(folder, basename(this.#path)) ? [this.#path] : [this.#path, target];
+    const [target, folder = ''] = await Promise.all(
+      [this.#path, dirname(this.#path)].map((path) => orMissing(realpath(path))),
+    );
+    this.#paths =
+      target === undefined || target === join(folder, basename(this.#path))
+        ? [this.#path]
+        : [this.#path, target];
     if (this.#settings.watch === false) return;
     const folders = await Promise.all(this.#paths.map((path) => statPath(dirname(path))));
-    const watched = JSON.stringify([this.#paths, folders.map((stats) => stats && lastingId({ stats }))]);
+    const watched = JSON.stringify([
+      this.#paths,
+      folders.map((stats) => stats && lastingId({ stats })),
+    ]);
     if (watched === this.#watched) return;
     this.#watched = watched;
     this.#unwatch.abort();
     this.#unwatch = new AbortController();
-    for (const [index, path] of this.#paths.entries()) if (folders[index] !== undefined) this.#watch(dirname(path), basename(path));
+    for (const [index, path] of this.#paths.entries()) {
+      if (folders[index] !== undefined) this.#watch(dirname(path), basename(path));
+    }
   }
 
   #watch(directory: string, logName: string): void {
-    const fail = (error: unknown): void => void this.failures.push({ type: 'polling', directory, errno: errorCode(error) });
+    const fail = (error: unknown): void =>
+      void this.failures.push({ type: 'polling', directory, errno: errorCode(error) });
     try {
       watch(directory, { signal: this.#unwatch.signal }, (_event, name) => {
-        // Some systems do not name the file. Rotated files with other names are found by the next poll.
+        // Some systems do not name the file. Rotated files with other names are found by the next
+        // poll.
         if (name === null || name.startsWith(logName)) this.#wakeup.wake();
       }).once('error', fail);
     } catch (error) {
@@ -107,8 +124,8 @@ export function lastingId({ stats }: Pick<FoundFile, 'stats'>): string {
 }
 
 /**
- * Returns a negative number if `a` is older, and 0 if that is unknown. Compares creation times first, because a late line changes the
- * modification time.
+ * Returns a negative number if `a` is older, and 0 if that is unknown. Compares creation times
+ * first, because a late line changes the modification time.
  */
 export function compareAge(a: FoundFile, b: FoundFile): number {
   return Number(a.stats.birthtimeNs - b.stats.birthtimeNs || a.stats.mtimeNs - b.stats.mtimeNs);

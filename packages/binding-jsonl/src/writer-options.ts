@@ -21,7 +21,10 @@ export interface JsonlRotation {
 
 /** Common options of {@link JsonlWriter} and {@link JsonlLog}. */
 export interface JsonlCommonOptions extends Partial<Readonly<typeof OUTPUT_LIMITS>> {
-  /** Maximum size of a file in bytes. The writer renames the file before a write that would exceed it. Default: no limit. */
+  /**
+   * Maximum size of a file in bytes. The writer renames the file before a write that would exceed
+   * it. Default: no limit.
+   */
   readonly rotateBytes?: number;
   /** When lines are flushed to the disk. Default: `never`. */
   readonly fsync?: FsyncPolicy;
@@ -54,7 +57,14 @@ export type WriterSettings = Required<JsonlCommonOptions>;
 
 /** Adds defaults. Throws RangeError or TypeError. */
 export function resolveWriterOptions(options: JsonlCommonOptions): WriterSettings {
-  const { fsync = 'never', rotateBytes = Infinity, fileMode = 0o600, directoryMode = 0o700, onRotate, onError } = options;
+  const {
+    fsync = 'never',
+    rotateBytes = Infinity,
+    fileMode = 0o600,
+    directoryMode = 0o700,
+    onRotate,
+    onError,
+  } = options;
   if (fsync !== 'never' && fsync !== 'always') checkInteger('fsync', fsync, 1, MAX_TIMER_MS);
   return {
     fsync,

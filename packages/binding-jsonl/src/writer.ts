@@ -1,8 +1,21 @@
-export { AGENT_LOG_NAME, decodeName, encodeName, LOG_EXTENSION, logPath, MAX_NAME_LENGTH } from './file-names.js';
+export {
+  AGENT_LOG_NAME,
+  decodeName,
+  encodeName,
+  LOG_EXTENSION,
+  logPath,
+  MAX_NAME_LENGTH,
+} from './file-names.js';
 export { JsonlLog, JsonlWriter } from './jsonl-writer.js';
 export { JsonlOutput } from './jsonl-output.js';
 export { JsonlWriteError } from './errors.js';
 
-export type { FsyncPolicy, JsonlCommonOptions, JsonlLogOptions, JsonlRotation, JsonlWriterOptions } from './writer-options.js';
+export type {
+  FsyncPolicy,
+  JsonlCommonOptions,
+  JsonlLogOptions,
+  JsonlRotation,
+  JsonlWriterOptions,
+} from './writer-options.js';
 export type { JsonlOutputOptions, Writable } from './jsonl-output.js';
 export type { JsonlWriteErrorCode } from './errors.js';

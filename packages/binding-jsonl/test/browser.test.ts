@@ -21,7 +21,9 @@ describe('the reader entry', () => {
         `,
         resolveDir: import.meta.dirname,
       },
-      alias: { '@aepkit/binding-jsonl/reader': new URL('../src/reader.ts', import.meta.url).pathname },
+      alias: {
+        '@aepkit/binding-jsonl/reader': new URL('../src/reader.ts', import.meta.url).pathname,
+      },
       bundle: true,
       format: 'iife',
       platform: 'browser',
@@ -29,10 +31,17 @@ describe('the reader entry', () => {
       write: false,
       logLevel: 'silent',
     });
-    expect(Object.values(result.metafile.outputs).flatMap((output) => output.imports.filter((found) => found.external))).toEqual([]);
+    expect(
+      Object.values(result.metafile.outputs).flatMap((output) =>
+        output.imports.filter((found) => found.external),
+      ),
+    ).toEqual([]);
     const page = { TextEncoder, TextDecoder, Uint8Array, done: undefined as unknown };
     // This context has only the language and the globals named above.
     runInNewContext(result.outputFiles[0]!.text, page);
-    expect(JSON.parse(JSON.stringify(await page.done))).toEqual({ pushed: ['event', 'bad'], read: ['event', 'bad', 'tail'] });
+    expect(JSON.parse(JSON.stringify(await page.done))).toEqual({
+      pushed: ['event', 'bad'],
+      read: ['event', 'bad', 'tail'],
+    });
   });
 });

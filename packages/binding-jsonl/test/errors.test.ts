@@ -19,16 +19,28 @@ const WRITE: Readonly<Record<JsonlWriteErrorCode, true>> = {
   'broken-pipe': true,
   closed: true,
 };
-const FOLLOW: Readonly<Record<JsonlFollowErrorCode, true>> = { 'not-a-file': true, unreadable: true, 'invalid-position': true };
+const FOLLOW: Readonly<Record<JsonlFollowErrorCode, true>> = {
+  'not-a-file': true,
+  unreadable: true,
+  'invalid-position': true,
+};
 
 describe('the errors', () => {
   it('errors have a name, a code and details', () => {
     for (const code of Object.keys(WRITE) as JsonlWriteErrorCode[]) {
       const error = new JsonlWriteError(code, 'says', { path: 'p', cause: systemError('EIO') });
-      expect(error).toMatchObject({ name: 'JsonlWriteError', code, message: 'says', path: 'p', errno: 'EIO' });
+      expect(error).toMatchObject({
+        name: 'JsonlWriteError',
+        code,
+        message: 'says',
+        path: 'p',
+        errno: 'EIO',
+      });
     }
     for (const code of Object.keys(FOLLOW) as JsonlFollowErrorCode[]) {
-      expect(new JsonlFollowError(code, 'says', { path: 'p', cause: systemError('EIO') })).toMatchObject({ name: 'JsonlFollowError', code, path: 'p', errno: 'EIO' });
+      expect(
+        new JsonlFollowError(code, 'says', { path: 'p', cause: systemError('EIO') }),
+      ).toMatchObject({ name: 'JsonlFollowError', code, path: 'p', errno: 'EIO' });
     }
   });
 

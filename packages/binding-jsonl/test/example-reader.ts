@@ -1,4 +1,5 @@
 import { createReadStream } from 'node:fs';
+
 import { readJsonl } from '../src/reader.js';
 
 export async function count(path: string): Promise<Map<string, number>> {

@@ -1,4 +1,5 @@
 import type { AepEvent } from '@aepkit/envelope';
+
 import { JsonlLog } from '../src/writer.js';
 
 export async function record(root: string, events: readonly AepEvent[]): Promise<void> {

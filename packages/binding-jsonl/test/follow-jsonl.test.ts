@@ -1,24 +1,57 @@
 import fs from 'node:fs';
-import { appendFileSync, chmodSync, copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, truncateSync, unlinkSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  chmodSync,
+  copyFileSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  truncateSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { gzipSync } from 'node:zlib';
 
 import { buildSession, tempDir } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
-import { type FollowItem, followJsonl, type FollowOptions, type JsonlPosition } from '../src/follow.js';
-import { afterStat, faultyFileSystem, ids, others, probe, type Probe, replace, systemError } from './support.js';
+import {
+  type FollowItem,
+  followJsonl,
+  type FollowOptions,
+  type JsonlPosition,
+} from '../src/follow.js';
+import {
+  afterStat,
+  faultyFileSystem,
+  ids,
+  others,
+  type Probe,
+  probe,
+  replace,
+  systemError,
+} from './support.js';
 
 const events = buildSession(60);
 const names = events.map(({ event }) => event.id);
 /** Lines with the Events in `[from, to)`. */
-const lines = (from: number, to: number): string => events.slice(from, to).map(({ json }) => `${json}\n`).join('');
+const lines = (from: number, to: number): string =>
+  events
+    .slice(from, to)
+    .map(({ json }) => `${json}\n`)
+    .join('');
 
 interface At {
   readonly path: string;
   readonly clock: ReturnType<typeof fakeClock>;
   file(...parts: string[]): string;
-  /** Polls with a clock that only the test advances, so that the test controls what happens between two polls. */
+  /**
+   * Polls with a clock that only the test advances, so that the test controls what happens between
+   * two polls.
+   */
   polled(options?: FollowOptions): Probe;
   /** Triggers a poll and waits until the follower has finished it. */
   poll(): Promise<void>;
@@ -85,8 +118,13 @@ describe('followJsonl', () => {
       writeFileSync(path, lines(0, 1));
       let next = 1;
       let report: (event: string, name: string) => void;
-      replace(fs, { watch: (_folder: string, _options: object, listener: typeof report) => ({ once: () => (report = listener) }) });
-      // Each time the follower has found nothing new, write the next line and report it immediately.
+      replace(fs, {
+        watch: (_folder: string, _options: object, listener: typeof report) => ({
+          once: () => (report = listener),
+        }),
+      });
+      // Each time the follower has found nothing new, write the next line and report it
+      // immediately.
       afterStat(path, () => {
         if (next === 20) return;
         appendFileSync(path, lines(next, ++next));
@@ -149,7 +187,9 @@ describe('followJsonl', () => {
       await Array.fromAsync(follower);
       const position = follower.position()!;
       for (const offset of [position.offset - 1, position.offset + 1]) {
-        const [first] = await Array.fromAsync(followJsonl(path, { once: true, from: { ...position, offset } }));
+        const [first] = await Array.fromAsync(
+          followJsonl(path, { once: true, from: { ...position, offset } }),
+        );
         expect(first).toMatchObject({ type: 'lost', offset });
       }
       expect(follower.position()).toBe(position);
@@ -166,14 +206,19 @@ describe('followJsonl', () => {
     });
   });
 
-  it.each([0, 1, 65_535, 65_536, 65_537, 200_000])('follower finds the last complete line before an incomplete one of %i bytes', async (rest) => {
-    await at(async ({ path }) => {
-      for (const complete of ['', 'ab\n']) {
-        writeFileSync(path, complete + 'x'.repeat(rest));
-        expect(await Array.fromAsync(followJsonl(path, { from: 'end', once: true }))).toMatchObject([{ type: 'opened', offset: complete.length }]);
-      }
-    });
-  });
+  it.each([0, 1, 65_535, 65_536, 65_537, 200_000])(
+    'follower finds the last complete line before an incomplete one of %i bytes',
+    async (rest) => {
+      await at(async ({ path }) => {
+        for (const complete of ['', 'ab\n']) {
+          writeFileSync(path, complete + 'x'.repeat(rest));
+          expect(
+            await Array.fromAsync(followJsonl(path, { from: 'end', once: true })),
+          ).toMatchObject([{ type: 'opened', offset: complete.length }]);
+        }
+      });
+    },
+  );
 
   it('follower can start after the last complete line', async () => {
     await at(async ({ path, poll, polled }) => {
@@ -183,7 +228,11 @@ describe('followJsonl', () => {
       appendFileSync(path, `${events[3]!.json.slice(9)}\n`);
       await poll();
       expect(await follower.events(1)).toEqual(names.slice(3, 4));
-      expect(follower.items[0]).toMatchObject({ type: 'opened', line: 1, offset: Buffer.byteLength(lines(0, 3)) });
+      expect(follower.items[0]).toMatchObject({
+        type: 'opened',
+        line: 1,
+        offset: Buffer.byteLength(lines(0, 3)),
+      });
     });
   });
 
@@ -207,10 +256,16 @@ describe('followJsonl', () => {
   it('follower polls, and reports it, if the folder cannot be watched', async () => {
     await at(async ({ path, polled, poll, file }) => {
       writeFileSync(path, lines(0, 1));
-      replace(fs, { watch: () => { throw systemError('ENOSPC'); } });
+      replace(fs, {
+        watch: () => {
+          throw systemError('ENOSPC');
+        },
+      });
       const follower = polled({ watch: true });
       await follower.seen('polling');
-      expect(follower.items.filter(({ type }) => type === 'polling')).toEqual([{ type: 'polling', directory: file(), errno: 'ENOSPC' }]);
+      expect(follower.items.filter(({ type }) => type === 'polling')).toEqual([
+        { type: 'polling', directory: file(), errno: 'ENOSPC' },
+      ]);
       appendFileSync(path, lines(1, 2));
       await poll();
       await expectEvents(follower, 2);
@@ -221,9 +276,14 @@ describe('followJsonl', () => {
     await at(async ({ file, path }) => {
       mkdirSync(file('folder'));
       const run = async (name: string, options: FollowOptions = {}): Promise<void> => {
-        for await (const item of followJsonl(name, { watch: false, ...options })) expect(item).toBeUndefined();
+        for await (const item of followJsonl(name, { watch: false, ...options })) {
+          expect(item).toBeUndefined();
+        }
       };
-      await expect(run(file('folder'))).rejects.toMatchObject({ name: 'JsonlFollowError', code: 'not-a-file' });
+      await expect(run(file('folder'))).rejects.toMatchObject({
+        name: 'JsonlFollowError',
+        code: 'not-a-file',
+      });
       await expect(run('/dev/null')).rejects.toMatchObject({ code: 'not-a-file' });
       writeFileSync(path, '');
       chmodSync(path, 0o000);
@@ -430,7 +490,9 @@ describe('followJsonl and rotation', () => {
   it('follower uses isRotated to find files with other names', async () => {
     await at(async ({ path, poll, polled, file }) => {
       writeFileSync(path, lines(0, 1));
-      const follower = polled({ isRotated: (name, base) => name.startsWith('a-') && base === 'a.jsonl' });
+      const follower = polled({
+        isRotated: (name, base) => name.startsWith('a-') && base === 'a.jsonl',
+      });
       await expectEvents(follower, 1);
       renameSync(path, file('a-1.old'));
       writeFileSync(path, lines(1, 2));
@@ -457,7 +519,9 @@ describe('followJsonl and truncation', () => {
       await poll();
       await expectEvents(follower, to);
       expect(others(follower.items)).toEqual(['opened', 'truncated']);
-      expect(follower.items.find(({ type }) => type === 'truncated')).toMatchObject({ offset: Buffer.byteLength(lines(0, 4)) });
+      expect(follower.items.find(({ type }) => type === 'truncated')).toMatchObject({
+        offset: Buffer.byteLength(lines(0, 4)),
+      });
     });
   });
 
@@ -468,7 +532,10 @@ describe('followJsonl and truncation', () => {
       await expectEvents(follower, 4);
       for (let round = 1; round <= 3; round += 1) {
         const first = 4 * round;
-        appendFileSync(path, `${round === 1 ? events[4]!.json.slice(20) : events[first]!.json}\n${lines(first + 1, first + 3)}`);
+        appendFileSync(
+          path,
+          `${round === 1 ? events[4]!.json.slice(20) : events[first]!.json}\n${lines(first + 1, first + 3)}`,
+        );
         copyFileSync(path, `${path}.${String(round)}`);
         truncateSync(path, 0);
         appendFileSync(path, lines(first + 3, first + 4));
@@ -501,39 +568,63 @@ describe('followJsonl and truncation', () => {
 });
 
 describe('position of a follower', () => {
-  /** Reads from a position like another process would, up to a last Event that is added here. Returns everything before that. */
-  async function resume({ polled, path }: At, from: JsonlPosition | undefined): Promise<{ readonly items: FollowItem[]; readonly position: JsonlPosition }> {
+  /**
+   * Reads from a position like another process would, up to a last Event that is added here.
+   * Returns everything before that.
+   */
+  async function resume(
+    { polled, path }: At,
+    from: JsonlPosition | undefined,
+  ): Promise<{ readonly items: FollowItem[]; readonly position: JsonlPosition }> {
     appendFileSync(path, lines(59, 60));
-    const follower = polled(from === undefined ? {} : { from: JSON.parse(JSON.stringify(from)) as JsonlPosition });
+    const follower = polled(
+      from === undefined ? {} : { from: JSON.parse(JSON.stringify(from)) as JsonlPosition },
+    );
     await follower.until((items) => ids(items).includes(names[59]!));
     await follower.stop();
-    const end = follower.items.findIndex((item) => item.type === 'event' && item.event.event.id === names[59]);
+    const end = follower.items.findIndex(
+      (item) => item.type === 'event' && item.event.event.id === names[59],
+    );
     expect(follower.items.slice(end + 1)).toEqual([]);
     return { items: follower.items.slice(0, end), position: follower.follower.position()! };
   }
 
-  it.each([0, 65_400, 140_000])('follower resumes exactly after any item, also after a line of %i bytes [B-170]', async (padding) => {
-    await at(async ({ path }) => {
-      writeFileSync(path, `\ufeff${' '.repeat(padding)}${lines(0, 2)}\n{}\r\n${lines(2, 3)}{"aep":"9.0"}\n{"aep":"9.0"}\n${lines(3, 4)}`);
-      const read = async (from: JsonlPosition | undefined): Promise<{ items: FollowItem[]; positions: JsonlPosition[] }> => {
-        const follower = followJsonl(path, { watch: false, ...(from === undefined ? {} : { from }) });
-        const items: FollowItem[] = [];
-        const positions: JsonlPosition[] = [];
-        for await (const item of follower) {
-          items.push(item);
-          positions.push(follower.position()!);
-          if (item.type === 'event' && item.event.event.id === names[3]) break;
+  it.each([0, 65_400, 140_000])(
+    'follower resumes exactly after any item, also after a line of %i bytes [B-170]',
+    async (padding) => {
+      await at(async ({ path }) => {
+        writeFileSync(
+          path,
+          `\ufeff${' '.repeat(padding)}${lines(0, 2)}\n{}\r\n${lines(2, 3)}{"aep":"9.0"}\n{"aep":"9.0"}\n${lines(3, 4)}`,
+        );
+        const read = async (
+          from: JsonlPosition | undefined,
+        ): Promise<{ items: FollowItem[]; positions: JsonlPosition[] }> => {
+          const follower = followJsonl(path, {
+            watch: false,
+            ...(from === undefined ? {} : { from }),
+          });
+          const items: FollowItem[] = [];
+          const positions: JsonlPosition[] = [];
+          for await (const item of follower) {
+            items.push(item);
+            positions.push(follower.position()!);
+            if (item.type === 'event' && item.event.event.id === names[3]) break;
+          }
+          return { items, positions };
+        };
+        const isLine = ({ type }: FollowItem): boolean =>
+          type === 'event' || type === 'bad' || type === 'blank';
+        const { items, positions } = await read(undefined);
+        expect(ids(items)).toEqual(names.slice(0, 4));
+        for (const [index, position] of positions.slice(0, -1).entries()) {
+          expect((await read(position)).items.filter(isLine)).toEqual(
+            items.slice(index + 1).filter(isLine),
+          );
         }
-        return { items, positions };
-      };
-      const isLine = ({ type }: FollowItem): boolean => type === 'event' || type === 'bad' || type === 'blank';
-      const { items, positions } = await read(undefined);
-      expect(ids(items)).toEqual(names.slice(0, 4));
-      for (const [index, position] of positions.slice(0, -1).entries()) {
-        expect((await read(position)).items.filter(isLine)).toEqual(items.slice(index + 1).filter(isLine));
-      }
-    });
-  });
+      });
+    },
+  );
 
   it('follower resumes in a file that was rotated since [B-170]', async () => {
     await at(async (here) => {
@@ -575,9 +666,32 @@ describe('position of a follower', () => {
   });
 
   it.each([
-    ['truncated and grew beyond the position', (path: string) => { truncateSync(path, 0); appendFileSync(path, lines(10, 20)); }, 10, 20],
-    ['cut shorter', (path: string) => { writeFileSync(path, lines(10, 11)); }, 10, 11],
-    ['deleted and created again', (path: string) => { unlinkSync(path); writeFileSync(path, lines(10, 20)); }, 10, 20],
+    [
+      'truncated and grew beyond the position',
+      (path: string) => {
+        truncateSync(path, 0);
+        appendFileSync(path, lines(10, 20));
+      },
+      10,
+      20,
+    ],
+    [
+      'cut shorter',
+      (path: string) => {
+        writeFileSync(path, lines(10, 11));
+      },
+      10,
+      11,
+    ],
+    [
+      'deleted and created again',
+      (path: string) => {
+        unlinkSync(path);
+        writeFileSync(path, lines(10, 20));
+      },
+      10,
+      20,
+    ],
   ])('follower reports a lost position if the file was %s', async (_name, change, from, to) => {
     await at(async (here) => {
       writeFileSync(here.path, lines(0, 4));

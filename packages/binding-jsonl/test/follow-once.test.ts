@@ -3,15 +3,26 @@ import { appendFileSync, renameSync, writeFileSync } from 'node:fs';
 import { buildSession, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { followJsonl, type FollowItem, type JsonlPosition } from '../src/follow.js';
+import { type FollowItem, followJsonl, type JsonlPosition } from '../src/follow.js';
 import { ids, others } from './support.js';
 
 const events = buildSession(6);
 const names = events.map(({ event }) => event.id);
-const lines = (from: number, to: number): string => events.slice(from, to).map(({ json }) => `${json}\n`).join('');
+const lines = (from: number, to: number): string =>
+  events
+    .slice(from, to)
+    .map(({ json }) => `${json}\n`)
+    .join('');
 
-async function look(path: string, from?: JsonlPosition): Promise<{ items: FollowItem[]; position: JsonlPosition | undefined }> {
-  const follower = followJsonl(path, { once: true, watch: false, ...(from === undefined ? {} : { from }) });
+async function look(
+  path: string,
+  from?: JsonlPosition,
+): Promise<{ items: FollowItem[]; position: JsonlPosition | undefined }> {
+  const follower = followJsonl(path, {
+    once: true,
+    watch: false,
+    ...(from === undefined ? {} : { from }),
+  });
   const items = await Array.fromAsync(follower);
   return { items, position: follower.position() };
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { resolveFollowOptions } from '../src/follow-options.js';
 import { followJsonl, type FollowOptions } from '../src/follow.js';
+import { resolveFollowOptions } from '../src/follow-options.js';
 
 const place = { file: '1:2', offset: 3, line: 2, check: '00' };
 
@@ -17,17 +17,27 @@ describe('resolveFollowOptions', () => {
   });
 
   it('resolveFollowOptions accepts Infinity and a position', () => {
-    const off = { pollMs: Infinity, lateMs: Infinity, maxLateFiles: Infinity, maxLineBytes: Infinity };
+    const off = {
+      pollMs: Infinity,
+      lateMs: Infinity,
+      maxLateFiles: Infinity,
+      maxLineBytes: Infinity,
+    };
     expect(() => followJsonl('p', off)).not.toThrow();
-    for (const from of [place, { ...place, late: [] }, { ...place, late: [place] }]) expect(resolveFollowOptions({ from }).from).toEqual(from);
+    for (const from of [place, { ...place, late: [] }, { ...place, late: [place] }]) {
+      expect(resolveFollowOptions({ from }).from).toEqual(from);
+    }
   });
 
-  it.each<[FollowOptions]>([[{ pollMs: 0 }], [{ pollMs: 2_147_483_648 }], [{ lateMs: -1 }], [{ maxLateFiles: 0.5 }], [{ maxLineBytes: 0 }]])(
-    'resolveFollowOptions rejects %j',
-    (options) => {
-      expect(() => followJsonl('p', options)).toThrow(RangeError);
-    },
-  );
+  it.each<[FollowOptions]>([
+    [{ pollMs: 0 }],
+    [{ pollMs: 2_147_483_648 }],
+    [{ lateMs: -1 }],
+    [{ maxLateFiles: 0.5 }],
+    [{ maxLineBytes: 0 }],
+  ])('resolveFollowOptions rejects %j', (options) => {
+    expect(() => followJsonl('p', options)).toThrow(RangeError);
+  });
 
   it.each<[unknown]>([
     ['middle'],
@@ -42,7 +52,9 @@ describe('resolveFollowOptions', () => {
     [{ ...place, late: [null] }],
     [{ ...place, late: [{ ...place, late: [place] }] }],
   ])('resolveFollowOptions rejects %j as a position', (from) => {
-    expect(() => followJsonl('p', { from: from as never })).toThrow(expect.objectContaining({ name: 'JsonlFollowError', code: 'invalid-position' }));
+    expect(() => followJsonl('p', { from: from as never })).toThrow(
+      expect.objectContaining({ name: 'JsonlFollowError', code: 'invalid-position' }),
+    );
   });
 
   it('followJsonl rejects an invalid path', () => {

@@ -9,7 +9,12 @@ process.stdin.on('end', () => {
 });
 process.stdin.resume();
 let count = 0;
-for await (const item of followJsonl(path, { ...quietly, lateMs: 60_000, maxLateFiles: 64, signal: stopping.signal })) {
+for await (const item of followJsonl(path, {
+  ...quietly,
+  lateMs: 60_000,
+  maxLateFiles: 64,
+  signal: stopping.signal,
+})) {
   if (item.type === 'event') process.stdout.write(`${String(++count)} ${item.event.event.id}\n`);
   else process.stdout.write(`! ${item.type}\n`);
 }

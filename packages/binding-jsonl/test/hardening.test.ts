@@ -23,11 +23,16 @@ describe('a line without end', () => {
     expect(most).toBeLessThan(4 * 1_048_576);
     expect(reader.tail()).toEqual({ type: 'tail', line: 1, start: 0, end: size });
     const items = reader.push(bytes(`\n${buildWire().json}\n`));
-    expect(items).toMatchObject([{ type: 'bad', code: 'line-too-long', line: 1, start: 0, end: size + 1 }, { type: 'event', line: 2 }]);
+    expect(items).toMatchObject([
+      { type: 'bad', code: 'line-too-long', line: 1, start: 0, end: size + 1 },
+      { type: 'event', line: 2 },
+    ]);
   });
 
   it('reader skips an overlong line that arrives in one chunk', () => {
-    const items = new JsonlReader({ maxLineBytes: 100_000 }).push(Buffer.concat([Buffer.alloc(16 * 1_048_576, 0xff), bytes(`\n${buildWire().json}\n`)]));
+    const items = new JsonlReader({ maxLineBytes: 100_000 }).push(
+      Buffer.concat([Buffer.alloc(16 * 1_048_576, 0xff), bytes(`\n${buildWire().json}\n`)]),
+    );
     expect(items).toMatchObject([{ code: 'line-too-long' }, { type: 'event' }]);
   });
 
@@ -64,13 +69,17 @@ describe('hostile lines', () => {
   it('reader stores only counts for many versions, blank lines and line ends', () => {
     const reader = new JsonlReader();
     let reported = 0;
-    for (let turn = 0; turn < 2_000; turn += 1) reported += reader.push(bytes(`{"aep":"${String(turn)}.0"}\n`)).length;
+    for (let turn = 0; turn < 2_000; turn += 1) {
+      reported += reader.push(bytes(`{"aep":"${String(turn)}.0"}\n`)).length;
+    }
     expect([reported, reader.skipped]).toEqual([16, 2_000]);
     expect(reader.push(new Uint8Array(65_536).fill(0x0a))).toHaveLength(65_536);
   });
 
   it('reader never shows values of a line in an error message', () => {
-    const items = new JsonlReader().push(bytes('{"aep":"0.1","id":"SECRET","type":"SECRET SECRET"}\nSECRET\n'));
+    const items = new JsonlReader().push(
+      bytes('{"aep":"0.1","id":"SECRET","type":"SECRET SECRET"}\nSECRET\n'),
+    );
     expect(JSON.stringify(items)).not.toContain('SECRET');
   });
 });
@@ -105,7 +114,10 @@ describe('hostile files', () => {
     await using follower = probe(path, { watch: false, maxLineBytes: 100_000, pollMs: 10 });
     expect(await follower.events(1)).toEqual([event!.event.id]);
     expect(others(follower.items)).toEqual(['opened', 'bad', 'bad']);
-    expect(follower.follower.position()).toMatchObject({ line: 4, offset: 3_000_004 + Buffer.byteLength(event!.json) + 1 });
+    expect(follower.follower.position()).toMatchObject({
+      line: 4,
+      offset: 3_000_004 + Buffer.byteLength(event!.json) + 1,
+    });
     appendFileSync(path, `\n${event!.json}\n`);
     await follower.events(2);
   });

@@ -8,7 +8,11 @@ import { JsonlOutput } from '../src/writer.js';
 import { ids, program, systemError } from './support.js';
 
 /** A stream that records its writes and completes each one on request. */
-function slow(): { readonly stream: Writable; readonly writes: string[]; readonly answer: ((error?: Error) => void)[] } {
+function slow(): {
+  readonly stream: Writable;
+  readonly writes: string[];
+  readonly answer: ((error?: Error) => void)[];
+} {
   const writes: string[] = [];
   const answer: ((error?: Error) => void)[] = [];
   const stream = new Writable({
@@ -31,7 +35,13 @@ describe('JsonlOutput', () => {
     await calls[0];
     answer.shift()!();
     await calls[1];
-    expect(writes).toEqual([events.slice(0, 2).map(({ json }) => `${json}\n`).join(''), `${events[2]!.json}\n`]);
+    expect(writes).toEqual([
+      events
+        .slice(0, 2)
+        .map(({ json }) => `${json}\n`)
+        .join(''),
+      `${events[2]!.json}\n`,
+    ]);
     expect(ids(new JsonlReader().push(Buffer.from(writes.join(''))))).toHaveLength(3);
   });
 
@@ -42,7 +52,9 @@ describe('JsonlOutput', () => {
     await expect(output.append(buildWire())).rejects.toMatchObject({ code: 'queue-full' });
     answer.shift()!();
     await first;
-    await expect(new JsonlOutput(stream, { maxLineBytes: 10 }).append(buildWire())).rejects.toMatchObject({ code: 'too-large' });
+    await expect(
+      new JsonlOutput(stream, { maxLineBytes: 10 }).append(buildWire()),
+    ).rejects.toMatchObject({ code: 'too-large' });
   });
 
   it.each([
@@ -72,7 +84,9 @@ describe('JsonlOutput', () => {
   it('program ends without an error if the reader of its output stops early', async () => {
     await using dir = await tempDir();
     const script = await program('output-program', dir.path);
-    const { exit } = launch('sh', { args: ['-c', `"$0" "$1" | head -n 1`, process.execPath, script] });
+    const { exit } = launch('sh', {
+      args: ['-c', `"$0" "$1" | head -n 1`, process.execPath, script],
+    });
     const { code, stdout, stderr } = await exit;
     expect([code, stderr]).toEqual([0, 'broken-pipe\n']);
     expect(ids(new JsonlReader().push(Buffer.from(stdout)))).toHaveLength(1);

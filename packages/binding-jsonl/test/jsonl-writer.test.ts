@@ -1,4 +1,15 @@
-import { appendFileSync, chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  statSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname } from 'node:path';
 
 import type { AepEvent } from '@aepkit/envelope';
@@ -19,7 +30,12 @@ function items(path: string): JsonlItem[] {
 
 async function withWriter(
   options: Partial<JsonlWriterOptions>,
-  run: (at: { readonly writer: JsonlWriter; readonly path: string; readonly faults: Faults; readonly errors: string[] }) => Promise<void>,
+  run: (at: {
+    readonly writer: JsonlWriter;
+    readonly path: string;
+    readonly faults: Faults;
+    readonly errors: string[];
+  }) => Promise<void>,
 ): Promise<void> {
   await using dir = await tempDir();
   const faults = faultyFileSystem();
@@ -31,7 +47,11 @@ async function withWriter(
   expect(faults.open).toBe(0);
 }
 
-const failureOf = (promise: Promise<unknown>): Promise<unknown> => promise.then(() => undefined, (error: unknown) => error);
+const failureOf = (promise: Promise<unknown>): Promise<unknown> =>
+  promise.then(
+    () => undefined,
+    (error: unknown) => error,
+  );
 
 describe('JsonlWriter', () => {
   it('writer appends complete lines, with one write per call [B-012, B-013]', async () => {
@@ -50,7 +70,9 @@ describe('JsonlWriter', () => {
       await writer.append([]);
       expect(existsSync(dirname(path))).toBe(false);
       await writer.append(buildWire());
-      expect([statSync(path).mode & 0o777, statSync(dirname(path)).mode & 0o777]).toEqual([0o600, 0o700]);
+      expect([statSync(path).mode & 0o777, statSync(dirname(path)).mode & 0o777]).toEqual([
+        0o600, 0o700,
+      ]);
     });
   });
 
@@ -81,8 +103,12 @@ describe('JsonlWriter', () => {
   it('writer writes nothing if one Event of a call is invalid', async () => {
     await withWriter({}, async ({ writer, path }) => {
       const invalid: unknown = { aep: '0.1' };
-      expect(await failureOf(writer.append([buildWire(), invalid as AepEvent]))).toMatchObject({ name: 'EnvelopeError' });
-      expect(await failureOf(writer.append([buildWire(), { ...buildWire(), json: '{}\n{}' }]))).toMatchObject({ code: 'not-one-line' });
+      expect(await failureOf(writer.append([buildWire(), invalid as AepEvent]))).toMatchObject({
+        name: 'EnvelopeError',
+      });
+      expect(
+        await failureOf(writer.append([buildWire(), { ...buildWire(), json: '{}\n{}' }])),
+      ).toMatchObject({ code: 'not-one-line' });
       expect(existsSync(path)).toBe(false);
     });
   });
@@ -92,7 +118,9 @@ describe('JsonlWriter', () => {
       const last = writer.append(buildWire());
       await Promise.all([writer.close(), writer.close(), last]);
       expect(ids(items(path))).toHaveLength(1);
-      for (const call of [writer.append(buildWire()), writer.rotate()]) expect(await failureOf(call)).toMatchObject({ code: 'closed' });
+      for (const call of [writer.append(buildWire()), writer.rotate()]) {
+        expect(await failureOf(call)).toMatchObject({ code: 'closed' });
+      }
     });
   });
 });
@@ -110,7 +138,10 @@ describe('writer and incomplete lines', () => {
         await writer.append(c!);
         await writer.close();
         const whole = cut >= last.length - 1;
-        expect([cut, ids(items(path))]).toEqual([cut, [a!, ...(whole ? [b!] : []), c!].map(({ event }) => event.id)]);
+        expect([cut, ids(items(path))]).toEqual([
+          cut,
+          [a!, ...(whole ? [b!] : []), c!].map(({ event }) => event.id),
+        ]);
         expect([cut, others(items(path))]).toEqual([cut, cut === 0 || whole ? [] : ['bad']]);
       }
     });
@@ -124,7 +155,13 @@ describe('writer and incomplete lines', () => {
       await writer.append(b!);
       appendFileSync(path, `${buildWire().json}\n`);
       await writer.append(c!);
-      expect(items(path).map(({ type }) => type)).toEqual(['event', 'bad', 'event', 'event', 'event']);
+      expect(items(path).map(({ type }) => type)).toEqual([
+        'event',
+        'bad',
+        'event',
+        'event',
+        'event',
+      ]);
     });
   });
 });
@@ -159,31 +196,41 @@ describe('writer and a full disk', () => {
   it('writer syncs the complete lines of a partial write, with fsync always', async () => {
     await withWriter({ fsync: 'always' }, async ({ writer, faults }) => {
       faults.writes.push(sizes[0]! + 20, 'ENOSPC');
-      expect(await failureOf(writer.append([a!, b!]))).toMatchObject({ code: 'no-space', failed: [1] });
+      expect(await failureOf(writer.append([a!, b!]))).toMatchObject({
+        code: 'no-space',
+        failed: [1],
+      });
       expect(faults.syncs).toBe(1);
     });
   });
 
   it('writer stores confirmed Events exactly once, wherever the disk gets full', async () => {
     const ends = [0, sizes[0]!, sizes[0]! + sizes[1]!, sizes[0]! + sizes[1]! + sizes[2]!];
-    const cuts = ends.flatMap((end) => [end - 2, end - 1, end, end + 1, end + 50]).filter((cut) => cut >= 0 && cut < ends[3]!);
+    const cuts = ends
+      .flatMap((end) => [end - 2, end - 1, end, end + 1, end + 50])
+      .filter((cut) => cut >= 0 && cut < ends[3]!);
     for (const then of ['ENOSPC', 1, 5, undefined]) {
       for (const cut of cuts) {
         await withWriter({}, async ({ writer, path, faults }) => {
           faults.writes.push(cut, then);
-          const error = (await failureOf(writer.append([a!, b!, c!]))) as JsonlWriteError | undefined;
+          const error = (await failureOf(writer.append([a!, b!, c!]))) as
+            JsonlWriteError | undefined;
           const all = [a!, b!, c!].map(({ event }) => event.id);
           const kept = all.filter((_, index) => error?.failed?.includes(index) !== true);
           await writer.append(d!);
           const found = ids(items(path));
-          // A failed Event can be complete in the file only if nothing but its line feed was missing.
+          // A failed Event can be complete in the file only if nothing but its line feed was
+          // missing.
           const extra = found.filter((id) => id !== d!.event.id && !kept.includes(id));
           expect([cut, found]).toEqual([cut, [...kept, ...extra, d!.event.id]]);
           expect(extra.length).toBeLessThanOrEqual(error === undefined ? 0 : 1);
-          if (then === undefined) expect([cut, error, others(items(path)).length <= 1]).toEqual([cut, undefined, true]);
+          if (then === undefined) {
+            expect([cut, error, others(items(path)).length <= 1]).toEqual([cut, undefined, true]);
+          }
           // If only the last line feed was missing, the second write has one byte.
-          else if (error === undefined) expect([cut, typeof then]).toEqual([ends[3]! - 1, 'number']);
-          else expect(error.code).toMatch(/^(?:no-space|short-write)$/);
+          else if (error === undefined) {
+            expect([cut, typeof then]).toEqual([ends[3]! - 1, 'number']);
+          } else expect(error.code).toMatch(/^(?:no-space|short-write)$/);
         });
       }
     }
@@ -192,9 +239,16 @@ describe('writer and a full disk', () => {
   it('writer reports a system that repeatedly writes only a part', async () => {
     await withWriter({}, async ({ writer, faults }) => {
       faults.writes.push(10, 12);
-      expect(await failureOf(writer.append(a!))).toMatchObject({ code: 'short-write', errno: undefined, failed: [0] });
+      expect(await failureOf(writer.append(a!))).toMatchObject({
+        code: 'short-write',
+        errno: undefined,
+        failed: [0],
+      });
       faults.writes.push(0, 0);
-      expect(await failureOf(writer.append(a!))).toMatchObject({ code: 'short-write', failed: [0] });
+      expect(await failureOf(writer.append(a!))).toMatchObject({
+        code: 'short-write',
+        failed: [0],
+      });
     });
   });
 
@@ -203,9 +257,15 @@ describe('writer and a full disk', () => {
     const [a, b, c, d] = buildSession(4, { data: { text: 'x'.repeat(200_000) } });
     await withWriter({}, async ({ writer, path, faults }) => {
       faults.writes.push(undefined, 'EIO');
-      const results = await Promise.allSettled([writer.append(a!), writer.append([b!, c!]), writer.append(d!)]);
+      const results = await Promise.allSettled([
+        writer.append(a!),
+        writer.append([b!, c!]),
+        writer.append(d!),
+      ]);
       expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
-      expect(results[1]).toMatchObject({ reason: { code: 'io', errno: 'EIO', failed: [0, 1], cause: systemError('EIO') } });
+      expect(results[1]).toMatchObject({
+        reason: { code: 'io', errno: 'EIO', failed: [0, 1], cause: systemError('EIO') },
+      });
       expect(ids(items(path))).toEqual([a!.event.id, d!.event.id]);
     });
   });
@@ -218,15 +278,22 @@ describe('writer and its file', () => {
     ['EMFILE', 'io'],
     ['ENOSPC', 'no-space'],
     ['EDQUOT', 'no-space'],
-  ])('writer reports %s with a code and opens the file again for the next call', async (errno, code) => {
-    await withWriter({}, async ({ writer, path, faults }) => {
-      faults.fail.open = errno;
-      expect(await failureOf(writer.append(buildSession(2)))).toMatchObject({ code, errno, failed: [0, 1] });
-      delete faults.fail.open;
-      await writer.append(buildWire());
-      expect(ids(items(path))).toHaveLength(1);
-    });
-  });
+  ])(
+    'writer reports %s with a code and opens the file again for the next call',
+    async (errno, code) => {
+      await withWriter({}, async ({ writer, path, faults }) => {
+        faults.fail.open = errno;
+        expect(await failureOf(writer.append(buildSession(2)))).toMatchObject({
+          code,
+          errno,
+          failed: [0, 1],
+        });
+        delete faults.fail.open;
+        await writer.append(buildWire());
+        expect(ids(items(path))).toHaveLength(1);
+      });
+    },
+  );
 
   it('writer rejects anything but a regular file', async () => {
     await using dir = await tempDir();
@@ -268,14 +335,19 @@ describe('writer and rotation', () => {
     const rotated: string[] = [];
     fakeClock();
     vi.setSystemTime(Date.UTC(2026, 0, 1));
-    await withWriter({ rotateBytes: size * 3 + 5, onRotate: ({ to }) => rotated.push(to) }, async ({ writer, path }) => {
-      for (const event of events) await writer.append(event);
-      expect(rotated).toHaveLength(3);
-      expect(new Set(rotated).size).toBe(3);
-      for (const to of rotated) expect(to).toMatch(/a\.jsonl\.20260101T000000000Z-[0-9a-f]{12}$/);
-      expect([...rotated, path].map((file) => ids(items(file)).length)).toEqual([3, 3, 3, 1]);
-      expect([...rotated, path].flatMap((file) => ids(items(file)))).toEqual(events.map(({ event }) => event.id));
-    });
+    await withWriter(
+      { rotateBytes: size * 3 + 5, onRotate: ({ to }) => rotated.push(to) },
+      async ({ writer, path }) => {
+        for (const event of events) await writer.append(event);
+        expect(rotated).toHaveLength(3);
+        expect(new Set(rotated).size).toBe(3);
+        for (const to of rotated) expect(to).toMatch(/a\.jsonl\.20260101T000000000Z-[0-9a-f]{12}$/);
+        expect([...rotated, path].map((file) => ids(items(file)).length)).toEqual([3, 3, 3, 1]);
+        expect([...rotated, path].flatMap((file) => ids(items(file)))).toEqual(
+          events.map(({ event }) => event.id),
+        );
+      },
+    );
   });
 
   it('writer rotates on request, unless the file is empty or missing', async () => {
@@ -298,11 +370,18 @@ describe('writer and rotation', () => {
       faults.fail.rename = 'EBUSY';
       for (const event of events.slice(0, 4)) await writer.append(event);
       expect([errors, ids(items(path)).length]).toEqual([['rotate-failed'], 4]);
-      expect(await failureOf(writer.rotate())).toMatchObject({ code: 'rotate-failed', errno: 'EBUSY' });
+      expect(await failureOf(writer.rotate())).toMatchObject({
+        code: 'rotate-failed',
+        errno: 'EBUSY',
+      });
       delete faults.fail.rename;
       for (const event of events.slice(4)) await writer.append(event);
       expect(readdirSync(dirname(path)).length).toBeGreaterThan(1);
-      expect(readdirSync(dirname(path)).flatMap((name) => ids(items(`${dirname(path)}/${name}`))).toSorted()).toEqual(events.map(({ event }) => event.id));
+      expect(
+        readdirSync(dirname(path))
+          .flatMap((name) => ids(items(`${dirname(path)}/${name}`)))
+          .toSorted(),
+      ).toEqual(events.map(({ event }) => event.id));
     });
   });
 
@@ -326,19 +405,31 @@ describe('writer and fsync', () => {
     await withWriter({}, async ({ writer, faults }) => {
       await writer.append(buildWire());
       await writer.close();
-      expect([faults.syncs, faults.log.filter((entry) => entry.startsWith('dir'))]).toEqual([0, []]);
+      expect([faults.syncs, faults.log.filter((entry) => entry.startsWith('dir'))]).toEqual([
+        0,
+        [],
+      ]);
     });
   });
 
   it('writer syncs file and new folders before it resolves, with fsync always', async () => {
     await using dir = await tempDir();
-    await withWriter({ fsync: 'always', path: dir.file('x', 'y', 'a.jsonl') }, async ({ writer, faults }) => {
-      await writer.append(buildWire());
-      expect(faults.syncs).toBe(1);
-      expect(new Set(faults.log.filter((entry) => entry.startsWith('dir')))).toEqual(new Set([dir.path, dir.file('x'), dir.file('x', 'y')].map((path) => `dir ${path}`)));
-      faults.fail.sync = 'EIO';
-      expect(await failureOf(writer.append(buildWire()))).toMatchObject({ code: 'sync-failed', errno: 'EIO', failed: [0] });
-    });
+    await withWriter(
+      { fsync: 'always', path: dir.file('x', 'y', 'a.jsonl') },
+      async ({ writer, faults }) => {
+        await writer.append(buildWire());
+        expect(faults.syncs).toBe(1);
+        expect(new Set(faults.log.filter((entry) => entry.startsWith('dir')))).toEqual(
+          new Set([dir.path, dir.file('x'), dir.file('x', 'y')].map((path) => `dir ${path}`)),
+        );
+        faults.fail.sync = 'EIO';
+        expect(await failureOf(writer.append(buildWire()))).toMatchObject({
+          code: 'sync-failed',
+          errno: 'EIO',
+          failed: [0],
+        });
+      },
+    );
   });
 
   it('writer syncs once per interval, and only after writes, with a number as fsync', async () => {

@@ -14,10 +14,25 @@ describe('logPath', () => {
   });
 
   it('logPath stays below the root for any agent and session [B-207]', () => {
-    const hostile = ['../../../../outside/pwned', '..', '.', '/etc', 'a/b', 'CON', 'x\u0000y', 'a'.repeat(5_000), '\\\\host\\share', 'c:'];
-    const paths = hostile.flatMap((agent) => hostile.map((session) => logPath('/r', { agent, session })));
+    const hostile = [
+      '../../../../outside/pwned',
+      '..',
+      '.',
+      '/etc',
+      'a/b',
+      'CON',
+      'x\u0000y',
+      'a'.repeat(5_000),
+      '\\\\host\\share',
+      'c:',
+    ];
+    const paths = hostile.flatMap((agent) =>
+      hostile.map((session) => logPath('/r', { agent, session })),
+    );
     expect(new Set(paths).size).toBe(hostile.length ** 2);
     for (const path of paths) expect(path).toMatch(/^\/r\/[^/\0\\]+\/[^/\0\\]+\.jsonl$/);
-    for (const path of paths) for (const part of path.split('/').slice(2)) expect(part.length).toBeLessThanOrEqual(200);
+    for (const path of paths) {
+      for (const part of path.split('/').slice(2)) expect(part.length).toBeLessThanOrEqual(200);
+    }
   });
 });

@@ -56,14 +56,49 @@ describe('encodeName', () => {
   });
 
   it.each([[''], ['\ud800'], ['a\udc00']])('encodeName rejects %j', (id) => {
-    expect(() => encodeName(id)).toThrow(expect.objectContaining({ name: 'JsonlWriteError', code: 'invalid-name' }));
+    expect(() => encodeName(id)).toThrow(
+      expect.objectContaining({ name: 'JsonlWriteError', code: 'invalid-name' }),
+    );
   });
 
   it('encodeName returns different names for different ids, even if case and Unicode form are ignored [B-207]', () => {
     const id = fc.oneof(
-      fc.string({ unit: fc.constantFrom('a', 'A', 'b', '.', '-', '%', '/', '=', '1', 'é', 'e\u0301', '\u0000', 'ſ', 'K', 'İ'), minLength: 1, maxLength: 6 }),
-      fc.string({ unit: 'binary', minLength: 1, maxLength: 60 }).filter((text) => text.isWellFormed()),
-      fc.constantFrom('CON', 'con', 'Con', 'cON', 'aux.x', 'AUX.X', '..', '%', 'a'.repeat(200), 'A'.repeat(200)),
+      fc.string({
+        unit: fc.constantFrom(
+          'a',
+          'A',
+          'b',
+          '.',
+          '-',
+          '%',
+          '/',
+          '=',
+          '1',
+          'é',
+          'e\u0301',
+          '\u0000',
+          'ſ',
+          'K',
+          'İ',
+        ),
+        minLength: 1,
+        maxLength: 6,
+      }),
+      fc
+        .string({ unit: 'binary', minLength: 1, maxLength: 60 })
+        .filter((text) => text.isWellFormed()),
+      fc.constantFrom(
+        'CON',
+        'con',
+        'Con',
+        'cON',
+        'aux.x',
+        'AUX.X',
+        '..',
+        '%',
+        'a'.repeat(200),
+        'A'.repeat(200),
+      ),
     );
     fc.assert(
       fc.property(id, id, (a, b) => {
@@ -81,10 +116,26 @@ describe('encodeName', () => {
 });
 
 describe('decodeName', () => {
-  it.each([['%agent'], ['%'], ['%4'], ['%4A'], ['%61'], ['A'], ['A%=0'], ['a%='], ['a%=1'], ['..'], ['a b'], ['%ff'], ['é'], [''], ['a%=1%=1'], ['%43ON'], ['con'], [`%+${'0'.repeat(64)}`]])(
-    'decodeName returns undefined for %j',
-    (name) => {
-      expect(decodeName(name)).toBeUndefined();
-    },
-  );
+  it.each([
+    ['%agent'],
+    ['%'],
+    ['%4'],
+    ['%4A'],
+    ['%61'],
+    ['A'],
+    ['A%=0'],
+    ['a%='],
+    ['a%=1'],
+    ['..'],
+    ['a b'],
+    ['%ff'],
+    ['é'],
+    [''],
+    ['a%=1%=1'],
+    ['%43ON'],
+    ['con'],
+    [`%+${'0'.repeat(64)}`],
+  ])('decodeName returns undefined for %j', (name) => {
+    expect(decodeName(name)).toBeUndefined();
+  });
 });

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { buildSession } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { readJsonl, type ByteSource, type JsonlItem } from '../src/reader.js';
+import { type ByteSource, type JsonlItem, readJsonl } from '../src/reader.js';
 import { ids } from './support.js';
 
 const events = buildSession(3);
@@ -21,11 +21,19 @@ describe('readJsonl', () => {
     ['a Node stream', () => Readable.from([text.subarray(0, 7), text.subarray(7)])],
     ['a web stream', () => new Blob([text]).stream()],
     // Some browsers cannot iterate over a web stream.
-    ['a web stream without iterator', () => ({ getReader: () => new Blob([text]).stream().getReader() }) as unknown as ByteSource],
+    [
+      'a web stream without iterator',
+      () => ({ getReader: () => new Blob([text]).stream().getReader() }) as unknown as ByteSource,
+    ],
   ])('readJsonl reads %s', async (_name, source) => {
     const items = await all(source());
     expect(ids(items)).toEqual(events.map(({ event }) => event.id));
-    expect(items.at(-1)).toEqual({ type: 'tail', line: 4, start: text.length - 6, end: text.length });
+    expect(items.at(-1)).toEqual({
+      type: 'tail',
+      line: 4,
+      start: text.length - 6,
+      end: text.length,
+    });
   });
 
   it('readJsonl passes on an error of the source after the items before it', async () => {
@@ -46,7 +54,11 @@ describe('readJsonl', () => {
       pull: (controller) => controller.enqueue(new Uint8Array(text)),
       cancel: (reason) => void cancelled.push(reason),
     });
-    for await (const item of readJsonl({ getReader: () => stream.getReader() } as unknown as ByteSource)) if (item.type === 'event') break;
+    for await (const item of readJsonl({
+      getReader: () => stream.getReader(),
+    } as unknown as ByteSource)) {
+      if (item.type === 'event') break;
+    }
     expect(cancelled).toHaveLength(1);
     const node = Readable.from([text, text]);
     for await (const item of readJsonl(node)) if (item.type === 'event') break;
@@ -56,7 +68,9 @@ describe('readJsonl', () => {
   it('readJsonl starts at the given offset', async () => {
     const start = Buffer.byteLength(events[0]!.json) + 1;
     const items: JsonlItem[] = [];
-    for await (const item of readJsonl([text.subarray(start)], { offset: start, line: 2 })) items.push(item);
+    for await (const item of readJsonl([text.subarray(start)], { offset: start, line: 2 })) {
+      items.push(item);
+    }
     expect(items).toEqual((await all([text])).slice(1));
   });
 });

@@ -3,7 +3,8 @@ import { describe, expect, it } from 'vitest';
 
 import { JsonlReader } from '../src/reader.js';
 
-const readLine = (text: string, maxLineBytes = 1_000) => new JsonlReader({ maxLineBytes }).push(Buffer.from(`${text}\n`))[0]!;
+const readLine = (text: string, maxLineBytes = 1_000) =>
+  new JsonlReader({ maxLineBytes }).push(Buffer.from(`${text}\n`))[0]!;
 
 describe('reader', () => {
   it.each([
@@ -12,15 +13,25 @@ describe('reader', () => {
     ['{"aep":"0.2"}', { type: 'skipped-version', version: '0.2' }],
     ['{"aep":""}', { type: 'skipped-version', version: '' }],
     [`{"aep":"${'1'.repeat(65)}"}`, { type: 'skipped-version', version: `${'1'.repeat(64)}…` }],
-    [`{"aep":"3.0","x":${'['.repeat(70)}${']'.repeat(70)}}`, { type: 'skipped-version', version: '3.0' }],
-    [`${'['.repeat(70)}${']'.repeat(70)}`, { type: 'bad', code: 'too-deep', path: '$' + '[0]'.repeat(10) }],
+    [
+      `{"aep":"3.0","x":${'['.repeat(70)}${']'.repeat(70)}}`,
+      { type: 'skipped-version', version: '3.0' },
+    ],
+    [
+      `${'['.repeat(70)}${']'.repeat(70)}`,
+      { type: 'bad', code: 'too-deep', path: '$' + '[0]'.repeat(10) },
+    ],
     [String.raw`{"aep":"0.1","x":"\udc00"}`, { type: 'bad', code: 'lone-surrogate' }],
     ['{"aep":"1.0","aep":"1.0"}', { type: 'bad', code: 'duplicate-member' }],
     ['{"__proto__":{"aep":"1.0"}}', { type: 'bad', code: 'missing-attribute', path: '$.aep' }],
     ['["1.0"]', { type: 'bad', code: 'not-an-object', path: '$' }],
   ])('reader reads %s', (text, expected) => {
     const verdict = readLine(text);
-    expect(verdict).toMatchObject('path' in expected && expected.code === 'too-deep' ? { type: 'bad', code: 'too-deep' } : expected);
+    expect(verdict).toMatchObject(
+      'path' in expected && expected.code === 'too-deep'
+        ? { type: 'bad', code: 'too-deep' }
+        : expected,
+    );
   });
 
   it('reader accepts an Event above 1 MiB if maxLineBytes allows it', () => {

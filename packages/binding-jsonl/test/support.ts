@@ -5,7 +5,12 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { onTestFinished } from 'vitest';
 
-import { type FollowItem, followJsonl, type FollowOptions, type JsonlFollower } from '../src/follow.js';
+import {
+  type FollowItem,
+  followJsonl,
+  type FollowOptions,
+  type JsonlFollower,
+} from '../src/follow.js';
 import type { JsonlItem } from '../src/reader.js';
 
 /** Ids of the Events in a list of items. */
@@ -57,8 +62,9 @@ export function probe(path: string, options: FollowOptions = {}): Probe {
     new Promise((resolve, reject) => {
       const look = (): void => {
         if (fulfilled(items)) resolve();
-        else if (ended) reject(failure instanceof Error ? failure : new Error('the follower ended'));
-        else return;
+        else if (ended) {
+          reject(failure instanceof Error ? failure : new Error('the follower ended'));
+        } else return;
         watchers.delete(look);
       };
       watchers.add(look);
@@ -76,7 +82,8 @@ export function probe(path: string, options: FollowOptions = {}): Probe {
       await until((all) => ids(all).length >= count);
       return ids(items);
     },
-    seen: (type, count = 1) => until((all) => all.filter((item) => item.type === type).length >= count),
+    seen: (type, count = 1) =>
+      until((all) => all.filter((item) => item.type === type).length >= count),
     stop,
     [Symbol.asyncDispose]: stop,
   };
@@ -84,7 +91,10 @@ export function probe(path: string, options: FollowOptions = {}): Probe {
 
 /** Errors of a {@link faultyFileSystem}. */
 export interface Faults {
-  /** For each write: the number of bytes that it may write, an error code, or `undefined` for a complete write. */
+  /**
+   * For each write: the number of bytes that it may write, an error code, or `undefined` for a
+   * complete write.
+   */
   readonly writes: (number | string | undefined)[];
   readonly log: string[];
   /** For each function: an error code for its next call. */
@@ -98,8 +108,13 @@ export interface Faults {
 const real = { ...fs.promises };
 
 /** Replaces functions of `node:fs` or `node:fs/promises` until the end of the test. */
-export function replace<Module extends object>(module: Module, functions: Partial<Record<keyof Module, unknown>>): void {
-  const before = Object.fromEntries(Object.keys(functions).map((name) => [name, module[name as keyof Module]]));
+export function replace<Module extends object>(
+  module: Module,
+  functions: Partial<Record<keyof Module, unknown>>,
+): void {
+  const before = Object.fromEntries(
+    Object.keys(functions).map((name) => [name, module[name as keyof Module]]),
+  );
   const install = (some: object): void => {
     Object.assign(module, some);
     syncBuiltinESMExports();
@@ -121,7 +136,15 @@ export function afterStat(path: string, callback: (stats: fs.BigIntStats) => voi
 
 /** Adds counts and simulated errors to the real file system, until the end of the test. */
 export function faultyFileSystem(): Faults {
-  const faults: Faults = { writes: [], log: [], fail: {}, open: 0, mostOpen: 0, syncs: 0, bytesRead: 0 };
+  const faults: Faults = {
+    writes: [],
+    log: [],
+    fail: {},
+    open: 0,
+    mostOpen: 0,
+    syncs: 0,
+    bytesRead: 0,
+  };
   const check = (name: keyof Faults['fail']): void => {
     const code = faults.fail[name];
     if (code !== undefined) throw systemError(code);

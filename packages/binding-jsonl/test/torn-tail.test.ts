@@ -48,7 +48,10 @@ describe('fileEnd', () => {
 
   it('fileEnd returns even if the file never stops growing', async () => {
     const end = await withFile('a', async (file) =>
-      fileEnd({ read: file.read.bind(file), stat: async () => (await file.write(Buffer.from('x')), file.stat()) } as FileHandle),
+      fileEnd({
+        read: file.read.bind(file),
+        stat: async () => (await file.write(Buffer.from('x')), file.stat()),
+      } as FileHandle),
     );
     expect(end.torn).toBe(true);
   });

@@ -12,14 +12,30 @@ import { replace, systemError } from './support.js';
 async function start() {
   const dir = await tempDir();
   const clock = fakeClock();
-  const watches: { signal: AbortSignal; report: (event: string, name: string | null) => void; fail: (error: Error) => void }[] = [];
-  replace(fs, { watch: (_folder: string, options: { signal: AbortSignal }, report: never) => ({ once: (_event: string, fail: never) => watches.push({ ...options, report, fail }) }) });
+  const watches: {
+    signal: AbortSignal;
+    report: (event: string, name: string | null) => void;
+    fail: (error: Error) => void;
+  }[] = [];
+  replace(fs, {
+    watch: (_folder: string, options: { signal: AbortSignal }, report: never) => ({
+      once: (_event: string, fail: never) => watches.push({ ...options, report, fail }),
+    }),
+  });
   fs.mkdirSync(dir.file('logs'));
   const watcher = new Watcher(dir.file('logs', 'a'), resolveFollowOptions({}));
   const changes = watcher.changes();
   await changes.next();
-  const poll = async (): Promise<unknown> => (await Promise.all([changes.next(), clock.advance(1_000)]))[0].value;
-  return { dir, watcher, watches, changes, poll, [Symbol.asyncDispose]: () => dir[Symbol.asyncDispose]() };
+  const poll = async (): Promise<unknown> =>
+    (await Promise.all([changes.next(), clock.advance(1_000)]))[0].value;
+  return {
+    dir,
+    watcher,
+    watches,
+    changes,
+    poll,
+    [Symbol.asyncDispose]: () => dir[Symbol.asyncDispose](),
+  };
 }
 
 it('watcher notices changes of the log, of rotated files and of unnamed files, but not of others', async () => {
@@ -49,15 +65,25 @@ it('watcher reports a failed folder once, watches it again if it was replaced, a
 it('watcher lists the rotated files next to a symbolic link and next to its target', async () => {
   await using test = await start();
   const { dir, watcher } = test;
-  for (const name of ['logs/a.1', 'logs/a.2.gz', 'logs/b.1', 'target', 'target.1']) fs.writeFileSync(dir.file(name), '');
+  for (const name of ['logs/a.1', 'logs/a.2.gz', 'logs/b.1', 'target', 'target.1']) {
+    fs.writeFileSync(dir.file(name), '');
+  }
   fs.mkdirSync(dir.file('logs/a.folder'));
   fs.symlinkSync(dir.file('gone'), dir.file('logs/a.dangling'));
   fs.symlinkSync(dir.file('target'), dir.file('logs/a'));
   await test.poll();
-  expect((await watcher.rotatedFiles()).map(({ path }) => path)).toEqual([dir.file('logs/a.1'), dir.file('target.1')]);
+  expect((await watcher.rotatedFiles()).map(({ path }) => path)).toEqual([
+    dir.file('logs/a.1'),
+    dir.file('target.1'),
+  ]);
 });
 
 it('compareAge compares creation times before modification times, and returns 0 if unknown', () => {
-  const file = (birthtimeNs: bigint, mtimeNs: bigint) => ({ stats: { birthtimeNs, mtimeNs } }) as FoundFile;
-  expect([compareAge(file(1n, 9n), file(2n, 3n)), compareAge(file(2n, 3n), file(2n, 2n)), compareAge(file(0n, 1n), file(0n, 1n))]).toEqual([-1, 1, 0]);
+  const file = (birthtimeNs: bigint, mtimeNs: bigint) =>
+    ({ stats: { birthtimeNs, mtimeNs } }) as FoundFile;
+  expect([
+    compareAge(file(1n, 9n), file(2n, 3n)),
+    compareAge(file(2n, 3n), file(2n, 2n)),
+    compareAge(file(0n, 1n), file(0n, 1n)),
+  ]).toEqual([-1, 1, 0]);
 });

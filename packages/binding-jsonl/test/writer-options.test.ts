@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import { resolveWriterOptions } from '../src/writer-options.js';
 import { JsonlLog, type JsonlLogOptions, JsonlOutput, JsonlWriter } from '../src/writer.js';
+import { resolveWriterOptions } from '../src/writer-options.js';
 
 describe('resolveWriterOptions', () => {
   it('resolveWriterOptions adds the documented defaults', () => {
@@ -48,7 +48,9 @@ describe('resolveWriterOptions', () => {
     [{ maxOpenFiles: 0 }],
   ])('resolveWriterOptions rejects %j', (options) => {
     expect(() => new JsonlLog({ root: 'r', ...options })).toThrow(RangeError);
-    if (options.maxOpenFiles === undefined) expect(() => new JsonlWriter({ path: 'p', ...options })).toThrow(RangeError);
+    if (options.maxOpenFiles === undefined) {
+      expect(() => new JsonlWriter({ path: 'p', ...options })).toThrow(RangeError);
+    }
   });
 
   it('writer rejects an invalid path', () => {

@@ -1,5 +1,6 @@
-// Fan-out to 100 consumers in batches of 20: hub and binding compared with a plain node:http server that writes a prepared buffer. Both run
-// in this process. The readers run in a child process, so that only the server is measured.
+// Fan-out to 100 consumers in batches of 20: hub and binding compared with a plain node:http server
+// that writes a prepared buffer. Both run in this process. The readers run in a child process, so
+// that only the server is measured.
 //
 //   node bench/fanout.bench.mjs [consumers] [batch] [rounds]
 import { fork } from 'node:child_process';
@@ -23,7 +24,9 @@ if (process.argv[2] === READER) {
   let done = 0;
   let open = 0;
   for (let index = 0; index < consumers; index += 1) {
-    const socket = connect(port, '127.0.0.1', () => socket.write('GET /stream HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n'));
+    const socket = connect(port, '127.0.0.1', () =>
+      socket.write('GET /stream HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n'),
+    );
     let bytes = -1;
     socket.on('data', (chunk) => {
       if (bytes < 0) {
@@ -60,10 +63,15 @@ if (process.argv[2] === READER) {
       data: { tool: { name: 'shell' }, note: 'x'.repeat(380) },
     }),
   );
-  const batches = Array.from({ length: rounds }, (_, round) => events.slice(round * batch, (round + 1) * batch));
+  const batches = Array.from({ length: rounds }, (_, round) =>
+    events.slice(round * batch, (round + 1) * batch),
+  );
   const target = events.reduce((sum, event) => sum + sseEncoder(event).length, 0);
 
-  /** Starts the readers, calls `write` for every batch as fast as possible, and returns deliveries and processor time per second. */
+  /**
+   * Starts the readers, calls `write` for every batch as fast as possible, and returns deliveries
+   * and processor time per second.
+   */
   const measure = async (port, write) => {
     const child = fork(new URL(import.meta.url).pathname, [READER, port, consumers, target]);
     await once(child, 'message');
@@ -75,7 +83,10 @@ if (process.argv[2] === READER) {
     const seconds = (performance.now() - start) / 1000;
     const { user, system } = process.cpuUsage(cpu);
     child.kill();
-    return { rate: (consumers * batch * rounds) / seconds, cpu: (user + system) / (consumers * batch * rounds) };
+    return {
+      rate: (consumers * batch * rounds) / seconds,
+      cpu: (user + system) / (consumers * batch * rounds),
+    };
   };
 
   const turn = () => new Promise((resolve) => setImmediate(resolve));
@@ -114,11 +125,25 @@ if (process.argv[2] === READER) {
   };
 
   const ours = async () => {
-    const hub = new Hub({ log: memoryLog(new ReplayBuffer({ perSession: 10_000 })), id: 'bench', maxQueueBytes: 64 * 1024 * 1024 });
-    const server = serve({ fetch: sseBinding({ hub, access: new Access({ host: '127.0.0.1', anonymousCeiling: 'full' }) }).fetch, port: 0, hostname: '127.0.0.1' });
+    const hub = new Hub({
+      log: memoryLog(new ReplayBuffer({ perSession: 10_000 })),
+      id: 'bench',
+      maxQueueBytes: 64 * 1024 * 1024,
+    });
+    const server = serve({
+      fetch: sseBinding({
+        hub,
+        access: new Access({ host: '127.0.0.1', anonymousCeiling: 'full' }),
+      }).fetch,
+      port: 0,
+      hostname: '127.0.0.1',
+    });
     const paced = pace(server);
     await once(server, 'listening');
-    const from = { principal: { name: 'bench', scopes: new Set(['emit']), authenticated: true }, via: 'post' };
+    const from = {
+      principal: { name: 'bench', scopes: new Set(['emit']), authenticated: true },
+      via: 'post',
+    };
     const result = await measure(server.address().port, async (round) => {
       await hub.ingest(batches[round], from);
       await paced();
@@ -134,16 +159,25 @@ if (process.argv[2] === READER) {
     runs.limit.push(await limit());
     runs.ours.push(await ours());
   }
-  const middle = (results) => ({ rate: median(results.map(({ rate }) => rate)), cpu: median(results.map(({ cpu }) => cpu)) });
+  const middle = (results) => ({
+    rate: median(results.map(({ rate }) => rate)),
+    cpu: median(results.map(({ cpu }) => cpu)),
+  });
   const a = middle(runs.limit);
   const b = middle(runs.ours);
-  say(`${consumers} consumers, batches of ${batch}, ${Math.round(target / events.length)}-byte messages`);
+  say(
+    `${consumers} consumers, batches of ${batch}, ${Math.round(target / events.length)}-byte messages`,
+  );
   say(`limit  ${Math.round(a.rate)} deliveries/s, ${a.cpu.toFixed(2)} µs CPU each`);
   say(`ours   ${Math.round(b.rate)} deliveries/s, ${b.cpu.toFixed(2)} µs CPU each`);
   const ratio = (measure) => median(runs.ours.map((ours, run) => measure(ours, runs.limit[run])));
-  row(`SSE fan-out, ${consumers} consumers, batches of ${batch}`, ratio((ours, limit) => ours.rate / limit.rate), {
-    atLeast: 0.85,
-    note: `by processor time ${ratio((ours, limit) => limit.cpu / ours.cpu).toFixed(2)}×`,
-  });
+  row(
+    `SSE fan-out, ${consumers} consumers, batches of ${batch}`,
+    ratio((ours, limit) => ours.rate / limit.rate),
+    {
+      atLeast: 0.85,
+      note: `by processor time ${ratio((ours, limit) => limit.cpu / ours.cpu).toFixed(2)}×`,
+    },
+  );
   finish();
 }

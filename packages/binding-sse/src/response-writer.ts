@@ -17,14 +17,19 @@ export interface NodeResponse {
 }
 
 /**
- * Writes the body of one response as a web stream, `body`. `@hono/node-server` copies that stream to the raw response of Node, `outgoing`.
- * If all earlier bytes are copied, this class writes directly to `outgoing`, which is faster. Hono still sends the head and the end, so middlewares can add headers.
+ * Writes the body of one response as a web stream, `body`. `@hono/node-server` copies that stream
+ * to the raw response of Node, `outgoing`. If all earlier bytes are copied, this class writes
+ * directly to `outgoing`, which is faster. Hono still sends the head and the end, so middlewares
+ * can add headers.
  */
 export class ResponseWriter {
   readonly body: ReadableStream<Uint8Array>;
   readonly #onClose: () => void;
   readonly #outgoing: NodeResponse | undefined;
-  /** `body` calls `pull` while it has fewer bytes than this. With 0, it does so only if its reader waits, which allows a raw write. */
+  /**
+   * `body` calls `pull` while it has fewer bytes than this. With 0, it does so only if its reader
+   * waits, which allows a raw write.
+   */
   readonly #pullBelowBytes: number;
   readonly #drain = new Wakeup();
   #controller: ReadableStreamDefaultController<Uint8Array> | undefined;
@@ -38,7 +43,11 @@ export class ResponseWriter {
     this.#outgoing = outgoing;
     this.#pullBelowBytes = outgoing === undefined ? LOW_WATER_MARK_BYTES : 0;
     this.body = new ReadableStream<Uint8Array>(
-      { start: (controller) => (this.#controller = controller), pull: () => this.#pull(), cancel: () => this.#close() },
+      {
+        start: (controller) => (this.#controller = controller),
+        pull: () => this.#pull(),
+        cancel: () => this.#close(),
+      },
       new ByteLengthQueuingStrategy({ highWaterMark: this.#pullBelowBytes }),
     );
     outgoing?.on('close', () => this.#close());
@@ -48,7 +57,8 @@ export class ResponseWriter {
 
   /** Number of bytes that were written, but not sent. */
   get buffered(): number {
-    const queuedBytes = this.#state === 'closed' ? 0 : this.#pullBelowBytes - (this.#controller?.desiredSize ?? 0);
+    const queuedBytes =
+      this.#state === 'closed' ? 0 : this.#pullBelowBytes - (this.#controller?.desiredSize ?? 0);
     return queuedBytes + (this.#outgoing?.writableLength ?? 0);
   }
 
@@ -71,11 +81,13 @@ export class ResponseWriter {
     if (outgoing?.destroyed === true) this.#close();
     if (!this.isOpen) return;
     if (this.#hasPulled && outgoing?.headersSent === true) {
-      // Node emits `drain` only after its own high-water mark was reached. The callback also wakes the hub if our mark is lower.
+      // Node emits `drain` only after its own high-water mark was reached. The callback also wakes
+      // the hub if our mark is lower.
       outgoing.write(bytes, this.#onSent);
       return;
     }
-    // Close the connection when the stream ends, so that a shutdown does not wait for an idle connection.
+    // Close the connection when the stream ends, so that a shutdown does not wait for an idle
+    // connection.
     if (outgoing?.shouldKeepAlive === true) outgoing.shouldKeepAlive = false;
     this.#hasPulled = false;
     this.#controller?.enqueue(bytes);
@@ -91,7 +103,9 @@ export class ResponseWriter {
 
   /** Ends the response immediately, without the bytes that wait. */
   destroy(): void {
-    if (this.#outgoing === undefined) this.#controller?.error(new Error('the client did not read the end of the stream in time'));
+    if (this.#outgoing === undefined) {
+      this.#controller?.error(new Error('the client did not read the end of the stream in time'));
+    }
     this.#outgoing?.destroy();
     this.#close();
   }

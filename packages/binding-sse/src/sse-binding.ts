@@ -2,9 +2,9 @@ import type { IncomingMessage } from 'node:http';
 
 import { type Access, type Principal, requestInfo, streamRejection } from '@aepkit/access';
 import type { Position } from '@aepkit/envelope';
+import { type Connection, type Hub, HubError } from '@aepkit/hub';
 import { checkInteger, defined, ignoreErrors, resolveLimits } from '@aepkit/utils';
 import { queryParameters, type RejectedRequest, RouteError } from '@aepkit/utils/http';
-import { type Connection, type Hub, HubError } from '@aepkit/hub';
 import { type Context, Hono } from 'hono';
 import { parseAccept } from 'hono/utils/accept';
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
@@ -14,14 +14,24 @@ import type { NodeResponse } from './response-writer.js';
 import { SseSink } from './sse-sink.js';
 
 /** The `error` member of a rejected request. The first three are from AEP-0003 §6.5. */
-export type SseRejectionError = 'invalid-filter' | 'limit-exceeded' | 'unauthorized' | 'not-acceptable' | 'method-not-allowed' | 'unavailable' | 'internal-error';
+export type SseRejectionError =
+  | 'invalid-filter'
+  | 'limit-exceeded'
+  | 'unauthorized'
+  | 'not-acceptable'
+  | 'method-not-allowed'
+  | 'unavailable'
+  | 'internal-error';
 
 /** Information about a rejected request. Contains no token and no content. */
 export type SseRejection = RejectedRequest<SseRejectionError>;
 
 /** Limits of the binding, with defaults. */
 const LIMITS = {
-  /** Time without data until a `: ping` is sent, in milliseconds. At most 30,000 (AEP-0003 §3.3), or `Infinity` for none. Default: 15 s. */
+  /**
+   * Time without data until a `: ping` is sent, in milliseconds. At most 30,000 (AEP-0003 §3.3), or
+   * `Infinity` for none. Default: 15 s.
+   */
   heartbeatMs: 15_000,
   /** Maximum length of the query string in characters, or `Infinity`. Default: 65,536. */
   maxQueryChars: 65_536,
@@ -54,10 +64,12 @@ const PREFLIGHT_HEADERS = {
 };
 
 /**
- * Creates the route `GET /stream` (AEP-0003 §3.3): one subscription per request, with live Events and replays as SSE.
+ * Creates the route `GET /stream` (AEP-0003 §3.3): one subscription per request, with live Events
+ * and replays as SSE.
  *
- * With `@hono/node-server` it writes to the raw response, otherwise to a web stream. An invalid request gets an error response before the stream
- * starts: 400 `invalid-filter` or `limit-exceeded`, 401 and 403 `unauthorized`, 405, 406 or 503.
+ * With `@hono/node-server` it writes to the raw response, otherwise to a web stream. An invalid
+ * request gets an error response before the stream starts: 400 `invalid-filter` or
+ * `limit-exceeded`, 401 and 403 `unauthorized`, 405, 406 or 503.
  *
  * @example
  * const app = new Hono().route('/', sseBinding({ hub, access }));
@@ -65,7 +77,9 @@ const PREFLIGHT_HEADERS = {
  */
 export function sseBinding(options: SseBindingOptions): Hono {
   const resolved = { ...options, ...resolveLimits(options, LIMITS) };
-  if (resolved.heartbeatMs !== Infinity) checkInteger('heartbeatMs', resolved.heartbeatMs, 1, 30_000);
+  if (resolved.heartbeatMs !== Infinity) {
+    checkInteger('heartbeatMs', resolved.heartbeatMs, 1, 30_000);
+  }
   const app = new Hono();
   app.all('/stream', (c) => {
     const cors: Record<string, string> = {};
@@ -78,39 +92,85 @@ export function sseBinding(options: SseBindingOptions): Hono {
   return app;
 }
 
-/** Answers a request for a stream. Adds the CORS headers to `cors`, so that the caller has them if this throws. */
-function answer(c: Context, options: SseBindingOptions & typeof LIMITS, cors: Record<string, string>): Response {
-  const { incoming, outgoing } = (c.env ?? {}) as { readonly incoming?: IncomingMessage; readonly outgoing?: NodeResponse };
+/**
+ * Answers a request for a stream. Adds the CORS headers to `cors`, so that the caller has them if
+ * this throws.
+ */
+function answer(
+  c: Context,
+  options: SseBindingOptions & typeof LIMITS,
+  cors: Record<string, string>,
+): Response {
+  const { incoming, outgoing } = (c.env ?? {}) as {
+    readonly incoming?: IncomingMessage;
+    readonly outgoing?: NodeResponse;
+  };
   const { url, method } = c.req;
   const info = requestInfo(incoming ?? c.req.raw);
   const origin = options.access.crossOrigin(info);
-  // Error responses need these headers, too. Otherwise a page from another origin could not read the status.
-  if (origin !== undefined) Object.assign(cors, { 'Access-Control-Allow-Origin': origin, Vary: 'Origin' });
-  if (origin !== undefined && method === 'OPTIONS') return c.body(null, 204, { ...cors, ...PREFLIGHT_HEADERS });
+  // Error responses need these headers, too. Otherwise a page from another origin could not read
+  // the status.
+  if (origin !== undefined) {
+    Object.assign(cors, { 'Access-Control-Allow-Origin': origin, Vary: 'Origin' });
+  }
+  if (origin !== undefined && method === 'OPTIONS') {
+    return c.body(null, 204, { ...cors, ...PREFLIGHT_HEADERS });
+  }
   // This rejects HEAD, too. Hono would discard the body, and the subscription would never end.
-  if (method !== 'GET') throw new RouteError(405, 'method-not-allowed', 'Use GET.', { Allow: 'GET' });
+  if (method !== 'GET') {
+    throw new RouteError(405, 'method-not-allowed', 'Use GET.', { Allow: 'GET' });
+  }
   if (url.includes('?') && url.length - url.indexOf('?') - 1 > options.maxQueryChars) {
-    throw new RouteError(400, 'limit-exceeded', `The query string is longer than ${options.maxQueryChars} characters.`);
+    throw new RouteError(
+      400,
+      'limit-exceeded',
+      `The query string is longer than ${options.maxQueryChars} characters.`,
+    );
   }
   const parameters = Object.fromEntries(queryParameters(url, PARAMETERS, 'invalid-filter'));
-  const principal = options.access.admit({ ...info, queryToken: parameters.access_token }, 'observe', { queryToken: true });
-  if (!acceptsEventStream(c.req.header('accept'))) throw new RouteError(406, 'not-acceptable', 'This resource is a text/event-stream.');
+  const principal = options.access.admit(
+    { ...info, queryToken: parameters.access_token },
+    'observe',
+    { queryToken: true },
+  );
+  if (!acceptsEventStream(c.req.header('accept'))) {
+    throw new RouteError(406, 'not-acceptable', 'This resource is a text/event-stream.');
+  }
 
   // With `from`, `Last-Event-ID` is ignored (AEP-0003 §3.3).
-  const last = parameters.from === undefined ? readLastEventId(c.req.header('last-event-id')) : undefined;
-  const sink = new SseSink(options.heartbeatMs, outgoing?.headersSent === false ? outgoing : undefined);
+  const last =
+    parameters.from === undefined ? readLastEventId(c.req.header('last-event-id')) : undefined;
+  const sink = new SseSink(
+    options.heartbeatMs,
+    outgoing?.headersSent === false ? outgoing : undefined,
+  );
   const connection = connect(options, sink, principal);
   subscribe(connection, parameters, typeof last === 'object' ? [last] : undefined);
   // The comment `stream` gives the client a first byte, even if no Event follows for a long time.
-  const body = sink.start(last === 'malformed' ? ['stream', 'last-event-id-ignored'] : ['stream'], () => connection.close());
+  const body = sink.start(
+    last === 'malformed' ? ['stream', 'last-event-id-ignored'] : ['stream'],
+    () => connection.close(),
+  );
   return c.body(body, 200, { ...STREAM_HEADERS, ...cors });
 }
 
-function subscribe(connection: Connection, { filter, capture, from, live }: Readonly<Record<string, string>>, last: Position[] | undefined): void {
+function subscribe(
+  connection: Connection,
+  { filter, capture, from, live }: Readonly<Record<string, string>>,
+  last: Position[] | undefined,
+): void {
   const asJson = (text: string | undefined) => (text === undefined ? undefined : { text });
   try {
     // Only 0 turns live delivery off.
-    connection.subscribe(defined({ id: 'stream', filter: asJson(filter), capture, from: from === 'all' ? 'all' : (asJson(from) ?? last), live: live !== '0' }));
+    connection.subscribe(
+      defined({
+        id: 'stream',
+        filter: asJson(filter),
+        capture,
+        from: from === 'all' ? 'all' : (asJson(from) ?? last),
+        live: live !== '0',
+      }),
+    );
   } catch (thrown) {
     connection.close();
     throw thrown;
@@ -122,38 +182,58 @@ function connect(options: SseBindingOptions, sink: SseSink, principal: Principal
     return options.hub.connect({ sink, principal });
   } catch (thrown) {
     // Too many connections is a problem of the endpoint, not of the request.
-    if (thrown instanceof HubError && thrown.code === 'limit-exceeded') throw new RouteError(503, 'limit-exceeded', thrown.detail);
+    if (thrown instanceof HubError && thrown.code === 'limit-exceeded') {
+      throw new RouteError(503, 'limit-exceeded', thrown.detail);
+    }
     throw thrown;
   }
 }
 
-function reject(c: Context, thrown: unknown, options: SseBindingOptions, cors: Readonly<Record<string, string>>): Response {
+function reject(
+  c: Context,
+  thrown: unknown,
+  options: SseBindingOptions,
+  cors: Readonly<Record<string, string>>,
+): Response {
   const error = rejectionOf(thrown);
   ignoreErrors(() => options.onRejection?.(error.describe(thrown)));
   const { status, code, message, headers, members } = error;
-  // `members.code` is the more exact code of hub or access. Leave it out if it only repeats `error`.
-  return c.json({ error: code, detail: message, ...(members.code === code ? {} : members) }, status as ContentfulStatusCode, {
-    'Cache-Control': 'no-store',
-    ...(status === 503 ? { 'Retry-After': '1' } : {}),
-    ...cors,
-    ...headers,
-  });
+  // `members.code` is the more exact code of hub or access. Leave it out if it only repeats
+  // `error`.
+  return c.json(
+    { error: code, detail: message, ...(members.code === code ? {} : members) },
+    status as ContentfulStatusCode,
+    {
+      'Cache-Control': 'no-store',
+      ...(status === 503 ? { 'Retry-After': '1' } : {}),
+      ...cors,
+      ...headers,
+    },
+  );
 }
 
 /** Returns the error response for an error before the stream starts. */
 function rejectionOf(thrown: unknown): RouteError<SseRejectionError> {
-  if (!(thrown instanceof HubError)) return streamRejection(thrown) as RouteError<SseRejectionError>;
+  if (!(thrown instanceof HubError)) {
+    return streamRejection(thrown) as RouteError<SseRejectionError>;
+  }
   const { status, code, detail } = thrown;
   // Subscriptions are rejected only with codes of AEP-0003 §6.5.
-  return new RouteError(status, status === 503 ? 'unavailable' : (code as SseRejectionError), detail, {}, { code });
+  return new RouteError(
+    status,
+    status === 503 ? 'unavailable' : (code as SseRejectionError),
+    detail,
+    {},
+    { code },
+  );
 }
 
 /** Media ranges that include an event stream, the most specific first. */
 const RANGES = [['text/event-stream'], ['text/*'], ['*/*', '*']];
 
 /**
- * Whether an `Accept` header allows an event stream. A missing or empty header does, because many simple clients send none.
- * Otherwise the most specific range that matches decides.
+ * Whether an `Accept` header allows an event stream. A missing or empty header does, because many
+ * simple clients send none. Otherwise the most specific range that matches decides.
  */
 export function acceptsEventStream(accept: string | undefined): boolean {
   if (accept === undefined || accept.trim() === '') return true;

@@ -1,16 +1,32 @@
 import { EnvelopeError, parseEvent, type Position } from '@aepkit/envelope';
+import {
+  Reconnector,
+  type Rejected,
+  type ResumeRequest,
+  Subscription,
+  type SubscriptionStats,
+} from '@aepkit/resume';
 import { defined, systemTimers, Wakeup, within } from '@aepkit/utils';
-import { Reconnector, type Rejected, type ResumeRequest, Subscription, type SubscriptionStats } from '@aepkit/resume';
 
 import { CLOSING_COMMENTS, parseExhausted } from './format.js';
 import { sseReader } from './sse-reader.js';
-import { type ClosedReason, type ConsumerSettings, type Ending, openStream, resolveConsumerOptions, type SseConsumerOptions, streamUrl } from './stream-request.js';
+import {
+  type ClosedReason,
+  type ConsumerSettings,
+  type Ending,
+  openStream,
+  resolveConsumerOptions,
+  type SseConsumerOptions,
+  streamUrl,
+} from './stream-request.js';
 
 /**
- * Reads an event stream (AEP-0003 §3.3). Reconnects after each break, and continues where it was or reports what is missing. Runs in browsers and Node.
+ * Reads an event stream (AEP-0003 §3.3). Reconnects after each break, and continues where it was or
+ * reports what is missing. Runs in browsers and Node.
  *
- * Duplicates of a `(source, id)` are dropped, unless you set `redeliveries`. An item counts as processed when you ask for the next one. Only then its
- * position is saved. Problems of the endpoint are items. The iteration throws only `SubscriptionError`.
+ * Duplicates of a `(source, id)` are dropped, unless you set `redeliveries`. An item counts as
+ * processed when you ask for the next one. Only then its position is saved. Problems of the
+ * endpoint are items. The iteration throws only `SubscriptionError`.
  *
  * @example
  * const consumer = new SseConsumer({ url: 'http://127.0.0.1:4319/stream', filter: { severity: { gte: 'notice' } } });
@@ -45,7 +61,10 @@ export class SseConsumer extends Subscription<ClosedReason> {
     return { ...this.counts };
   }
 
-  /** Called when the reader, the `for await` loop of the program, waits for an item. The first call connects, so nothing arrives before that loop begins. */
+  /**
+   * Called when the reader, the `for await` loop of the program, waits for an item. The first call
+   * connects, so nothing arrives before that loop begins.
+   */
   protected override onIdle(): void {
     this.#idle.wake();
     if (this.#hasStarted) return;
@@ -65,7 +84,10 @@ export class SseConsumer extends Subscription<ClosedReason> {
 
   /** Returns how many of these positions fit into the URL of one request. */
   protected fit(positions: readonly Position[]): number {
-    let length = streamUrl(this.#settings, this.filter, { resume: 'positions', positions: [] }).length;
+    let length = streamUrl(this.#settings, this.filter, {
+      resume: 'positions',
+      positions: [],
+    }).length;
     for (const [index, position] of positions.entries()) {
       length += encodeURIComponent(`${index === 0 ? '' : ','}${JSON.stringify(position)}`).length;
       if (length > this.#settings.maxUrlChars) return index;
@@ -73,28 +95,45 @@ export class SseConsumer extends Subscription<ClosedReason> {
     return positions.length;
   }
 
-  /** Tries each way to resume, best first, and reads the first stream that opens. If the endpoint rejects all of them, it returns the first rejection. */
+  /**
+   * Tries each way to resume, best first, and reads the first stream that opens. If the endpoint
+   * rejects all of them, it returns the first rejection.
+   */
   async #attempt(): Promise<Rejected | Ending> {
     this.#request = new AbortController();
     await this.#waitForReader();
     if (this.ended.aborted) return { type: 'closed', reason: 'ended' };
     let rejection: Rejected | undefined;
     for (let request = this.firstRequest(); request !== undefined; request = this.nextRequest()) {
-      const answer = await openStream(this.#settings, streamUrl(this.#settings, this.filter, request), this.#request);
+      const answer = await openStream(
+        this.#settings,
+        streamUrl(this.#settings, this.filter, request),
+        this.#request,
+      );
       if (answer.type === 'closed') return answer;
       if (answer.type === 'stream') return this.#readStream(request, answer.body.getReader());
       rejection ??= answer;
       // Another request can only help if this one was malformed or too long.
       if (![400, 413, 414, 431].includes(answer.status ?? 0)) break;
     }
-    return rejection ?? { type: 'rejected', code: 'limit-exceeded', detail: 'no position fits into the URL. Raise maxUrlChars' };
+    return (
+      rejection ?? {
+        type: 'rejected',
+        code: 'limit-exceeded',
+        detail: 'no position fits into the URL. Raise maxUrlChars',
+      }
+    );
   }
 
   /** Reports the end of an attempt, and plans the next one. */
   #finish(result: Rejected | Ending): void {
     this.#request.abort();
     if (this.ended.aborted) return;
-    if (result.type === 'rejected' || result.reason === 'complete' || result.reason === 'no-content') {
+    if (
+      result.type === 'rejected' ||
+      result.reason === 'complete' ||
+      result.reason === 'no-content'
+    ) {
       this.push(result);
       this.end();
       return;
@@ -103,29 +142,39 @@ export class SseConsumer extends Subscription<ClosedReason> {
     this.push({ ...closed, retryInMs: this.#reconnector.schedule(retryAfterMs) });
   }
 
-  async #readStream(request: ResumeRequest, source: ReadableStreamDefaultReader<Uint8Array>): Promise<Ending> {
+  async #readStream(
+    request: ResumeRequest,
+    source: ReadableStreamDefaultReader<Uint8Array>,
+  ): Promise<Ending> {
     this.counts.opened += 1;
     this.accept(request);
     const reason = await this.#readChunks(source);
     void source.cancel().catch(() => undefined);
     const detail = this.#closingComment;
     this.#closingComment = undefined;
-    // Other endpoints may send no closing comment, so a normal end without one completes a replay, too.
-    const isComplete = !this.#settings.live && (detail === 'replay-done' || (detail === undefined && reason === 'ended'));
-    return isComplete ? { type: 'closed', reason: 'complete' } : defined({ type: 'closed', reason, detail });
+    // Other endpoints may send no closing comment, so a normal end without one completes a replay,
+    // too.
+    const isComplete =
+      !this.#settings.live &&
+      (detail === 'replay-done' || (detail === undefined && reason === 'ended'));
+    return isComplete
+      ? { type: 'closed', reason: 'complete' }
+      : defined({ type: 'closed', reason, detail });
   }
 
   async #readChunks(source: ReadableStreamDefaultReader<Uint8Array>): Promise<ClosedReason> {
     const { heartbeatTimeoutMs, maxMessageBytes } = this.#settings;
     const parse = sseReader(maxMessageBytes, {
       onMessage: (data) => this.#handleMessage(data),
-      onDamage: (code) => this.push({ type: 'invalid', code, detail: 'cannot read the data of a message' }),
+      onDamage: (code) =>
+        this.push({ type: 'invalid', code, detail: 'cannot read the data of a message' }),
       onComment: (text) => this.#handleComment(text),
       onRetry: (ms) => (this.#reconnector.retryMs = ms),
     });
     try {
       for (;;) {
-        // Measure time only while waiting for bytes. A slow reader does not mean that the endpoint is dead.
+        // Measure time only while waiting for bytes. A slow reader does not mean that the endpoint
+        // is dead.
         await this.#waitForReader();
         const read = await within(systemTimers, heartbeatTimeoutMs, source.read(), this.ended);
         if (read === undefined) return 'silent';
@@ -138,7 +187,10 @@ export class SseConsumer extends Subscription<ClosedReason> {
     }
   }
 
-  /** Waits until the reader has processed all queued items. So the queue never has more than the items of one chunk. */
+  /**
+   * Waits until the reader has processed all queued items. So the queue never has more than the
+   * items of one chunk.
+   */
   async #waitForReader(): Promise<void> {
     if (this.queuedBytes > 0 && !this.ended.aborted) await this.#idle.wait();
   }
@@ -148,8 +200,9 @@ export class SseConsumer extends Subscription<ClosedReason> {
       // `sseReader` has already limited the size.
       if (this.receive(parseEvent(data, { maxBytes: Infinity }))) this.#reconnector.reset();
     } catch (error) {
-      if (error instanceof EnvelopeError) this.push({ type: 'invalid', code: error.code, detail: error.message });
-      else this.end({ error });
+      if (error instanceof EnvelopeError) {
+        this.push({ type: 'invalid', code: error.code, detail: error.message });
+      } else this.end({ error });
     }
   }
 
@@ -157,7 +210,8 @@ export class SseConsumer extends Subscription<ClosedReason> {
     const earliest = parseExhausted(text);
     if (earliest !== undefined) this.receiveGapMarker(earliest);
     if (CLOSING_COMMENTS.some((known) => known === text)) this.#closingComment = text;
-    // The stream lasted until a ping, so the connection works. The next delay before a reconnect is short again.
+    // The stream lasted until a ping, so the connection works. The next delay before a reconnect is
+    // short again.
     if (text === 'ping') this.#reconnector.reset();
   }
 }

@@ -15,11 +15,15 @@ const CR = 13;
 const LF = 10;
 
 /**
- * Returns a function that parses the bytes of one response, cut anywhere. A `data` line that is too long is reported to `onDamage`.
- * If only the sum of the lines of a message is too large, the function throws `RangeError`.
- * `eventsource-parser` gets only checked lines, because it would accept invalid UTF-8 and lines of any length.
+ * Returns a function that parses the bytes of one response, cut anywhere. A `data` line that is too
+ * long is reported to `onDamage`. If only the sum of the lines of a message is too large, the
+ * function throws `RangeError`. `eventsource-parser` gets only checked lines, because it would
+ * accept invalid UTF-8 and lines of any length.
  */
-export function sseReader(maxMessageBytes: number, callbacks: SseCallbacks): (chunk: Uint8Array) => void {
+export function sseReader(
+  maxMessageBytes: number,
+  callbacks: SseCallbacks,
+): (chunk: Uint8Array) => void {
   const line = new LineBuffer(maxMessageBytes);
   let damage: Damage | undefined;
   const parser = createParser({
@@ -31,14 +35,19 @@ export function sseReader(maxMessageBytes: number, callbacks: SseCallbacks): (ch
       damage = undefined;
     },
     onError({ type }) {
-      if (type === 'max-buffer-size-exceeded') throw new RangeError(`a message is larger than ${maxMessageBytes} bytes. Raise maxMessageBytes`);
+      if (type === 'max-buffer-size-exceeded') {
+        throw new RangeError(
+          `a message is larger than ${maxMessageBytes} bytes. Raise maxMessageBytes`,
+        );
+      }
     },
   });
   const decode = ({ bytes, size }: BufferedLine): string => {
     const isTooLong = size > maxMessageBytes;
     const text = isTooLong ? undefined : ignoreErrors(() => decodeUtf8(bytes));
     if (text !== undefined) return text;
-    // Only `data` lines contain Events, so damage to another line is not reported. If it is too long, it becomes an empty comment.
+    // Only `data` lines contain Events, so damage to another line is not reported. If it is too
+    // long, it becomes an empty comment.
     if (!isData(bytes)) return isTooLong ? ':' : new TextDecoder().decode(bytes);
     damage ??= isTooLong ? 'too-large' : 'invalid-utf8';
     // Pass empty data, so that the loss is reported at the end of the message.
@@ -48,7 +57,9 @@ export function sseReader(maxMessageBytes: number, callbacks: SseCallbacks): (ch
     let start = 0;
     for (let end = 0; end < chunk.length; end += 1) {
       if (chunk[end] !== LF && chunk[end] !== CR) continue;
-      parser.feed(decode(line.finish(chunk.subarray(start, end))) + (chunk[end] === LF ? '\n' : '\r'));
+      parser.feed(
+        decode(line.finish(chunk.subarray(start, end))) + (chunk[end] === LF ? '\n' : '\r'),
+      );
       start = end + 1;
     }
     line.append(chunk.subarray(start));
@@ -59,7 +70,10 @@ export function sseReader(maxMessageBytes: number, callbacks: SseCallbacks): (ch
     // The first line may have begun in an earlier chunk.
     feedLines(chunk.subarray(0, start));
     // Usually the complete lines of a chunk are valid and short. Decoding them together is faster.
-    const text = end - start > maxMessageBytes ? undefined : ignoreErrors(() => decodeUtf8(chunk.subarray(start, end)));
+    const text =
+      end - start > maxMessageBytes
+        ? undefined
+        : ignoreErrors(() => decodeUtf8(chunk.subarray(start, end)));
     if (text) parser.feed(text);
     feedLines(chunk.subarray(text === undefined ? start : end));
   };

@@ -1,16 +1,21 @@
 import { headOf, type WireEvent } from '@aepkit/envelope';
-import { after, backgroundTimers } from '@aepkit/utils';
 import type { CloseReason, DeliveryBatch, Encoder, Exhausted, Sink } from '@aepkit/hub';
+import { after, backgroundTimers } from '@aepkit/utils';
 
 import { type CLOSING_COMMENTS, formatEventId, formatExhausted } from './format.js';
 import { type NodeResponse, ResponseWriter } from './response-writer.js';
 
 /** Time for the last bytes of a stream that ends. Then it is destroyed. */
 const CLOSE_GRACE_MS = 2_000;
-/** Time for the last bytes of a stream that ends because its replay is complete. It starts again if the client has read anything meanwhile. */
+/**
+ * Time for the last bytes of a stream that ends because its replay is complete. It starts again if
+ * the client has read anything meanwhile.
+ */
 const REPLAY_GRACE_MS = 30_000;
 
-/** Connects the hub with the response of one stream. The hub must not write to it before `start`. */
+/**
+ * Connects the hub with the response of one stream. The hub must not write to it before `start`.
+ */
 export class SseSink implements Sink {
   readonly #heartbeatMs: number;
   readonly #writer: ResponseWriter;
@@ -18,7 +23,10 @@ export class SseSink implements Sink {
   #cancelTimer: (() => void) | undefined;
   #onClose: (() => void) | undefined;
 
-  /** @param outgoing the response of Node, for direct writes. Without it, all bytes go through the body that `start` returns */
+  /**
+   * @param outgoing the response of Node, for direct writes. Without it, all bytes go through the
+   *   body that `start` returns
+   */
   constructor(heartbeatMs: number, outgoing?: NodeResponse) {
     this.#heartbeatMs = heartbeatMs;
     const onClose = (): void => {
@@ -28,7 +36,10 @@ export class SseSink implements Sink {
     this.#writer = new ResponseWriter(onClose, outgoing);
   }
 
-  /** Sends the first comments, starts the heartbeat, and returns the body. Calls `onClose` when the peer has disconnected or everything was sent. */
+  /**
+   * Sends the first comments, starts the heartbeat, and returns the body. Calls `onClose` when the
+   * peer has disconnected or everything was sent.
+   */
   start(comments: readonly string[], onClose: () => void): ReadableStream<Uint8Array> {
     this.#onClose = onClose;
     this.#send(Buffer.concat(comments.map(comment)));
@@ -36,7 +47,10 @@ export class SseSink implements Sink {
     return this.#writer.body;
   }
 
-  /** Returns false if the stream is full or closed. A full stream still takes the batch, and the hub then waits for `drained`. */
+  /**
+   * Returns false if the stream is full or closed. A full stream still takes the batch, and the hub
+   * then waits for `drained`.
+   */
   write(batch: DeliveryBatch): boolean {
     this.#send(batch.encoded(sseEncoder));
     return this.#writer.isOpen && !this.#writer.isFull;
@@ -53,7 +67,11 @@ export class SseSink implements Sink {
 
   close(reason: CloseReason): void {
     if (!this.#writer.isOpen) return;
-    const last = comment((reason === 'shutdown' ? 'shutting-down' : reason) satisfies (typeof CLOSING_COMMENTS)[number]);
+    const last = comment(
+      (reason === 'shutdown'
+        ? 'shutting-down'
+        : reason) satisfies (typeof CLOSING_COMMENTS)[number],
+    );
     this.#cancelTimer?.();
     this.#destroyLater(reason, this.#writer.buffered + last.length);
     this.#writer.end(last);
@@ -71,15 +89,25 @@ export class SseSink implements Sink {
       // Pings to a client that does not read must not pile up above the limit.
       if (!this.#writer.isFull) this.#writer.write(comment('ping'));
     }
-    if (this.#writer.isOpen) this.#cancelTimer = after(backgroundTimers, Math.max(1, this.#idleSince + this.#heartbeatMs - now), () => this.#heartbeat());
+    if (this.#writer.isOpen) {
+      this.#cancelTimer = after(
+        backgroundTimers,
+        Math.max(1, this.#idleSince + this.#heartbeatMs - now),
+        () => this.#heartbeat(),
+      );
+    }
   }
 
-  /** Destroys the response after a while, because a full socket does not transmit the end of a response (AEP-0003 §8.4). */
+  /**
+   * Destroys the response after a while, because a full socket does not transmit the end of a
+   * response (AEP-0003 §8.4).
+   */
   #destroyLater(reason: CloseReason, buffered: number): void {
     const isReplay = reason === 'replay-done';
     this.#cancelTimer = after(backgroundTimers, isReplay ? REPLAY_GRACE_MS : CLOSE_GRACE_MS, () => {
-      if (isReplay && this.#writer.buffered < buffered) this.#destroyLater(reason, this.#writer.buffered);
-      else this.#writer.destroy();
+      if (isReplay && this.#writer.buffered < buffered) {
+        this.#destroyLater(reason, this.#writer.buffered);
+      } else this.#writer.destroy();
     });
   }
 }
@@ -89,22 +117,34 @@ function comment(text: string): Uint8Array {
 }
 
 /**
- * Creates the SSE message of an Event: `event`, `data` and, if the Event has a position, `id`. The format is fixed: UTF-8, LF, one space after each
- * colon, an empty line at the end (AEP-0003 §3.3). `data` is the text of the Event, without line breaks between tokens.
+ * Creates the SSE message of an Event: `event`, `data` and, if the Event has a position, `id`. The
+ * format is fixed: UTF-8, LF, one space after each colon, an empty line at the end (AEP-0003 §3.3).
+ * `data` is the text of the Event, without line breaks between tokens.
  *
  * An `Encoder` of `@aepkit/hub`. It runs once per Event and ceiling for all streams.
  */
-export const sseEncoder: Encoder = Object.assign((wire: WireEvent): Uint8Array => Buffer.from(sseMessage(wire)), { text: sseMessage });
+export const sseEncoder: Encoder = Object.assign(
+  (wire: WireEvent): Uint8Array => Buffer.from(sseMessage(wire)),
+  { text: sseMessage },
+);
 
 function sseMessage(wire: WireEvent): string {
-  // `parseEvent` returns one line, but a `WireEvent` that was built by hand may have line breaks between its tokens.
-  const json = wire.json.includes('\n') || wire.json.includes('\r') ? wire.json.replace(/[\r\n]+/g, '') : wire.json;
+  // `parseEvent` returns one line, but a `WireEvent` that was built by hand may have line breaks
+  // between its tokens.
+  const json =
+    wire.json.includes('\n') || wire.json.includes('\r')
+      ? wire.json.replace(/[\r\n]+/g, '')
+      : wire.json;
   const { type, session, epoch, seq } = headOf(wire);
-  const id = session === undefined || seq === undefined ? undefined : formatEventId({ session, epoch, seq });
+  const id =
+    session === undefined || seq === undefined ? undefined : formatEventId({ session, epoch, seq });
   return `event: ${oneLine(type)}\ndata: ${json}\n${id === undefined ? '' : `id: ${id}\n`}\n`;
 }
 
-/** A valid type contains no line break or NUL. But an Event that was built by hand may have one, and must not split the SSE message. */
+/**
+ * A valid type contains no line break or NUL. But an Event that was built by hand may have one, and
+ * must not split the SSE message.
+ */
 function oneLine(type: string): string {
   return /[\0\r\n]/.test(type) ? type.replace(/[\0\r\n]+/g, ' ') : type;
 }

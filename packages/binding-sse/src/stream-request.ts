@@ -1,12 +1,28 @@
 // Options of the SSE client, and the HTTP request that opens one stream.
+import type {
+  Closed,
+  MemoryOptions,
+  ReconnectOptions,
+  Rejected,
+  ResumeItem,
+  ResumeRequest,
+  SubscribeOptions,
+} from '@aepkit/resume';
 import { after, defined, resolveLimits, systemTimers } from '@aepkit/utils';
-import { bearer, endpointUrl, type FetchLike, isTemporaryStatus, parseRetryAfter, responseObject } from '@aepkit/utils/http';
-import type { Closed, MemoryOptions, ReconnectOptions, Rejected, ResumeItem, ResumeRequest, SubscribeOptions } from '@aepkit/resume';
+import {
+  bearer,
+  endpointUrl,
+  type FetchLike,
+  isTemporaryStatus,
+  parseRetryAfter,
+  responseObject,
+} from '@aepkit/utils/http';
 
 /**
  * Reason for the end of a stream.
  *
- * - `ended`: the endpoint ended it. `detail` has its last comment, for example `slow-consumer` or `shutting-down`.
+ * - `ended`: the endpoint ended it. `detail` has its last comment, for example `slow-consumer` or
+ *   `shutting-down`.
  * - `cut`: the connection broke.
  * - `no-answer`: there was no connection, or no response in time.
  * - `silent`: there was no data for `heartbeatTimeoutMs`.
@@ -15,14 +31,18 @@ import type { Closed, MemoryOptions, ReconnectOptions, Rejected, ResumeItem, Res
  * - `complete`: a request with `live: false` got its whole replay. The subscription has ended.
  * - `no-content`: 204. The endpoint wants no further requests. The subscription has ended.
  */
-export type ClosedReason = 'ended' | 'cut' | 'no-answer' | 'silent' | 'unavailable' | 'protocol' | 'complete' | 'no-content';
+export type ClosedReason =
+  'ended' | 'cut' | 'no-answer' | 'silent' | 'unavailable' | 'protocol' | 'complete' | 'no-content';
 
 /** Item of an {@link SseConsumer}. */
 export type SseItem = ResumeItem<ClosedReason>;
 
 /** Default limits of a consumer. */
 const LIMITS = {
-  /** Time without data until the client reconnects, in milliseconds. Default: 45 s, three heartbeats of our endpoints. */
+  /**
+   * Time without data until the client reconnects, in milliseconds. Default: 45 s, three heartbeats
+   * of our endpoints.
+   */
   heartbeatTimeoutMs: 45_000,
   /** Time for a response, in milliseconds. Default: 15 s. */
   connectTimeoutMs: 15_000,
@@ -33,14 +53,21 @@ const LIMITS = {
 };
 
 /** Options of {@link SseConsumer}. `Infinity` means no limit. */
-export interface SseConsumerOptions extends SubscribeOptions, ReconnectOptions, MemoryOptions, Partial<Readonly<typeof LIMITS>> {
-  /** URL of the stream, for example `http://127.0.0.1:4319/stream`. Its query is kept, but must not contain `filter`, `capture`, `from` or `live`. */
+export interface SseConsumerOptions
+  extends SubscribeOptions, ReconnectOptions, MemoryOptions, Partial<Readonly<typeof LIMITS>> {
+  /**
+   * URL of the stream, for example `http://127.0.0.1:4319/stream`. Its query is kept, but must not
+   * contain `filter`, `capture`, `from` or `live`.
+   */
   readonly url: string | URL;
   /** Sent as `Authorization: Bearer`. Never part of the URL, an item or an error. */
   readonly token?: string;
   /** Further request headers. */
   readonly headers?: Readonly<Record<string, string>>;
-  /** `false` ends the subscription after the replay. Requires `from` or saved positions. Default `true`. */
+  /**
+   * `false` ends the subscription after the replay. Requires `from` or saved positions. Default
+   * `true`.
+   */
   readonly live?: boolean;
   /** Ends the subscription. */
   readonly signal?: AbortSignal;
@@ -52,20 +79,38 @@ export interface SseConsumerOptions extends SubscribeOptions, ReconnectOptions, 
 export function resolveConsumerOptions(options: SseConsumerOptions): ConsumerSettings {
   const url = endpointUrl(options.url);
   for (const name of ['filter', 'capture', 'from', 'live']) {
-    if (url.searchParams.has(name)) throw new TypeError(`url must not contain the parameter ${name}. Use the option instead`);
+    if (url.searchParams.has(name)) {
+      throw new TypeError(`url must not contain the parameter ${name}. Use the option instead`);
+    }
   }
-  const given = Object.fromEntries(Object.entries(options.headers ?? {}).map(([name, value]) => [name.toLowerCase(), value]));
+  const given = Object.fromEntries(
+    Object.entries(options.headers ?? {}).map(([name, value]) => [name.toLowerCase(), value]),
+  );
   const headers = { ...given, accept: 'text/event-stream', ...bearer(options.token) };
-  return { ...options, ...resolveLimits(options, LIMITS), url: url.href, headers, live: options.live ?? true };
+  return {
+    ...options,
+    ...resolveLimits(options, LIMITS),
+    url: url.href,
+    headers,
+    live: options.live ?? true,
+  };
 }
 
 /** {@link SseConsumerOptions} with defaults. */
-export type ConsumerSettings = SseConsumerOptions & typeof LIMITS & Required<Pick<SseConsumerOptions, 'headers' | 'live'>> & { readonly url: string };
+export type ConsumerSettings = SseConsumerOptions &
+  typeof LIMITS &
+  Required<Pick<SseConsumerOptions, 'headers' | 'live'>> & { readonly url: string };
 
 /** Returns the URL that requests a stream from these positions. `filter` is JSON text. */
-export function streamUrl({ url, capture, live }: ConsumerSettings, filter: string | undefined, { resume, positions }: Omit<ResumeRequest, 'unlisted'>): string {
+export function streamUrl(
+  { url, capture, live }: ConsumerSettings,
+  filter: string | undefined,
+  { resume, positions }: Omit<ResumeRequest, 'unlisted'>,
+): string {
   const from = { live: undefined, all: 'all', positions: JSON.stringify(positions) }[resume];
-  const parameters = Object.entries(defined({ filter, capture, live: live ? undefined : '0', from }));
+  const parameters = Object.entries(
+    defined({ filter, capture, live: live ? undefined : '0', from }),
+  );
   const query = parameters.map(([name, value]) => `${name}=${encodeURIComponent(value)}`).join('&');
   return query === '' ? url : `${url}${url.includes('?') ? '&' : '?'}${query}`;
 }
@@ -74,18 +119,28 @@ export function streamUrl({ url, capture, live }: ConsumerSettings, filter: stri
 export type Ending = Closed<ClosedReason> & { readonly retryAfterMs?: number | undefined };
 
 /** Result of one request. */
-type Answer = { readonly type: 'stream'; readonly body: ReadableStream<Uint8Array> } | Rejected | Ending;
+type Answer =
+  { readonly type: 'stream'; readonly body: ReadableStream<Uint8Array> } | Rejected | Ending;
 
 /** Sends one request. Never rejects. `abort` ends it, and the stream that it opened. */
-export async function openStream(settings: ConsumerSettings, url: string, abort: AbortController): Promise<Answer> {
+export async function openStream(
+  settings: ConsumerSettings,
+  url: string,
+  abort: AbortController,
+): Promise<Answer> {
   const { fetch = globalThis.fetch, headers, connectTimeoutMs } = settings;
   const cancel = after(systemTimers, connectTimeoutMs, () => abort.abort());
   try {
     return await readAnswer(await fetch(url, { headers, cache: 'no-store', signal: abort.signal }));
   } catch (thrown) {
-    // Do not pass on the message, because it can contain the URL, and the caller may have put a secret into its query.
+    // Do not pass on the message, because it can contain the URL, and the caller may have put a
+    // secret into its query.
     const code = (thrown as { cause?: { code?: unknown } } | undefined)?.cause?.code;
-    return { type: 'closed', reason: 'no-answer', detail: abort.signal.aborted ? 'no answer in time' : (shorten(code) ?? 'no connection') };
+    return {
+      type: 'closed',
+      reason: 'no-answer',
+      detail: abort.signal.aborted ? 'no answer in time' : (shorten(code) ?? 'no connection'),
+    };
   } finally {
     cancel();
   }
@@ -95,14 +150,31 @@ async function readAnswer(response: Response): Promise<Answer> {
   const { status, headers, body } = response;
   if (status === 204) return { type: 'closed', reason: 'no-content' };
   if (isTemporaryStatus(status)) {
-    return { type: 'closed', reason: 'unavailable', status, retryAfterMs: parseRetryAfter(headers.get('retry-after')) };
+    return {
+      type: 'closed',
+      reason: 'unavailable',
+      status,
+      retryAfterMs: parseRetryAfter(headers.get('retry-after')),
+    };
   }
   if (status !== 200) {
     const { error, detail } = await responseObject(response);
-    return { type: 'rejected', status, code: shorten(error) ?? 'rejected', detail: shorten(detail) ?? `the endpoint answered ${status}` };
+    return {
+      type: 'rejected',
+      status,
+      code: shorten(error) ?? 'rejected',
+      detail: shorten(detail) ?? `the endpoint answered ${status}`,
+    };
   }
-  if (body !== null && /^text\/event-stream\s*(?:;|$)/i.test(headers.get('content-type') ?? '')) return { type: 'stream', body };
-  return { type: 'rejected', status, code: 'not-an-event-stream', detail: 'the response is not a text/event-stream. Check the URL' };
+  if (body !== null && /^text\/event-stream\s*(?:;|$)/i.test(headers.get('content-type') ?? '')) {
+    return { type: 'stream', body };
+  }
+  return {
+    type: 'rejected',
+    status,
+    code: 'not-an-event-stream',
+    detail: 'the response is not a text/event-stream. Check the URL',
+  };
 }
 
 /** Limits a string that the endpoint has chosen. Returns undefined for other values. */

@@ -21,10 +21,14 @@ describe('acceptsEventStream', () => {
     expect(acceptsEventStream(accept)).toBe(true);
   });
 
-  it.each([['application/json'], ['text/html, application/*'], ['text/event-stream;q=0'], ['text/event-stream;q=0, */*'], ['text/*;q=0.0, */*'], ['*/*;q=0']])(
-    'acceptsEventStream is false for %j',
-    (accept) => {
-      expect(acceptsEventStream(accept)).toBe(false);
-    },
-  );
+  it.each([
+    ['application/json'],
+    ['text/html, application/*'],
+    ['text/event-stream;q=0'],
+    ['text/event-stream;q=0, */*'],
+    ['text/*;q=0.0, */*'],
+    ['*/*;q=0'],
+  ])('acceptsEventStream is false for %j', (accept) => {
+    expect(acceptsEventStream(accept)).toBe(false);
+  });
 });

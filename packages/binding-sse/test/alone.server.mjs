@@ -14,7 +14,11 @@ const line = (seq) =>
 export async function serve({ origin }) {
   const hub = new Hub({ id: 'here', log: memoryLog(new ReplayBuffer({})) });
   const access = new Access({ host: '127.0.0.1', allowedOrigins: [origin] });
-  const server = listen({ fetch: sseBinding({ hub, access }).fetch, hostname: '127.0.0.1', port: 0 });
+  const server = listen({
+    fetch: sseBinding({ hub, access }).fetch,
+    hostname: '127.0.0.1',
+    port: 0,
+  });
   await once(server, 'listening');
   const principal = { name: 'test', scopes: new Set(['emit']), authenticated: false };
   await hub.ingest(

@@ -22,7 +22,9 @@ describe('the client entry', () => {
         `,
         resolveDir: import.meta.dirname,
       },
-      alias: { '@aepkit/binding-sse/client': new URL('../src/client.ts', import.meta.url).pathname },
+      alias: {
+        '@aepkit/binding-sse/client': new URL('../src/client.ts', import.meta.url).pathname,
+      },
       bundle: true,
       format: 'iife',
       platform: 'browser',
@@ -35,7 +37,16 @@ describe('the client entry', () => {
 
     // The globals of a page, but no Node modules.
     const page: { read?: (url: string) => Promise<unknown[]> } = {};
-    const web = { TextEncoder, TextDecoder, URL, AbortController, setTimeout, clearTimeout, crypto, fetch: (url: string, init: RequestInit) => fetch(url, init) };
+    const web = {
+      TextEncoder,
+      TextDecoder,
+      URL,
+      AbortController,
+      setTimeout,
+      clearTimeout,
+      crypto,
+      fetch: (url: string, init: RequestInit) => fetch(url, init),
+    };
     runInNewContext(result.outputFiles[0]!.text, Object.assign(page, web));
     const { url, emit } = await endpoint();
     const event = buildWire({ seq: 0 });

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { formatEventId, parseEventId } from '../src/server.js';
 import { MAX_EVENT_ID_BYTES } from '../src/format.js';
+import { formatEventId, parseEventId } from '../src/server.js';
 
 const at = (session: string) => ({ session, epoch: 0, seq: 1 });
 
@@ -62,23 +62,41 @@ describe('parseEventId', () => {
     expect(parseEventId(id)).toEqual({ session, epoch, seq });
   });
 
-  it.each([['s'], [''], ['s:1'], [':1'], [':0:1'], ['s:0:'], ['s::1'], ['s:-1:0'], ['s:0:1.5'], ['s:0x1:1'], ['s:0:1 '], ['s: 0:1'], ['s:0:9007199254740992'], ['s:1e3:1'], ['s:٣:1']])(
-    'parseEventId returns nothing for %j',
-    (id) => {
-      expect(parseEventId(id)).toBeUndefined();
-    },
-  );
+  it.each([
+    ['s'],
+    [''],
+    ['s:1'],
+    [':1'],
+    [':0:1'],
+    ['s:0:'],
+    ['s::1'],
+    ['s:-1:0'],
+    ['s:0:1.5'],
+    ['s:0x1:1'],
+    ['s:0:1 '],
+    ['s: 0:1'],
+    ['s:0:9007199254740992'],
+    ['s:1e3:1'],
+    ['s:٣:1'],
+  ])('parseEventId returns nothing for %j', (id) => {
+    expect(parseEventId(id)).toBeUndefined();
+  });
 
   it('parseEventId reads every id of formatEventId', () => {
     const whole = fc.nat({ max: Number.MAX_SAFE_INTEGER });
     fc.assert(
-      fc.property(fc.string({ unit: 'binary', minLength: 1 }), whole, whole, (session, epoch, seq) => {
-        const id = formatEventId({ session, epoch, seq });
-        if (id === undefined) return;
-        expect(parseEventId(id)).toEqual({ session, epoch, seq });
-        expect(id).not.toMatch(/[\0\r\n]/);
-        expect(Buffer.byteLength(id)).toBeLessThanOrEqual(MAX_EVENT_ID_BYTES);
-      }),
+      fc.property(
+        fc.string({ unit: 'binary', minLength: 1 }),
+        whole,
+        whole,
+        (session, epoch, seq) => {
+          const id = formatEventId({ session, epoch, seq });
+          if (id === undefined) return;
+          expect(parseEventId(id)).toEqual({ session, epoch, seq });
+          expect(id).not.toMatch(/[\0\r\n]/);
+          expect(Buffer.byteLength(id)).toBeLessThanOrEqual(MAX_EVENT_ID_BYTES);
+        },
+      ),
     );
   });
 });

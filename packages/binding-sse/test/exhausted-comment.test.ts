@@ -25,18 +25,31 @@ describe('formatExhausted', () => {
 
 describe('parseExhausted', () => {
   it('parseExhausted splits from the right, because a session may contain spaces and colons', () => {
-    expect(parseExhausted('replay-exhausted a 1:2 b 3:17')).toEqual({ session: 'a 1:2 b', epoch: 3, seq: 17 });
+    expect(parseExhausted('replay-exhausted a 1:2 b 3:17')).toEqual({
+      session: 'a 1:2 b',
+      epoch: 3,
+      seq: 17,
+    });
   });
 
-  it.each([['ping'], ['replay-exhausted'], ['replay-exhausted s1'], ['replay-exhausted  1:2'], ['replay-exhausted s1 1'], ['replay-exhausted s1 1:-2'], ['replay-exhausted s1 1:9007199254740992'], ['x replay-exhausted s1 1:2']])(
-    'parseExhausted ignores the comment %j',
-    (text) => {
-      expect(parseExhausted(text)).toBeUndefined();
-    },
-  );
+  it.each([
+    ['ping'],
+    ['replay-exhausted'],
+    ['replay-exhausted s1'],
+    ['replay-exhausted  1:2'],
+    ['replay-exhausted s1 1'],
+    ['replay-exhausted s1 1:-2'],
+    ['replay-exhausted s1 1:9007199254740992'],
+    ['x replay-exhausted s1 1:2'],
+  ])('parseExhausted ignores the comment %j', (text) => {
+    expect(parseExhausted(text)).toBeUndefined();
+  });
 
   it('parseExhausted reads every comment of formatExhausted, which has one line', () => {
-    const session = fc.oneof(fc.string({ unit: 'binary', minLength: 1 }), fc.stringMatching(/^[%0-9aAdD\r\n\0 :]+$/));
+    const session = fc.oneof(
+      fc.string({ unit: 'binary', minLength: 1 }),
+      fc.stringMatching(/^[%0-9aAdD\r\n\0 :]+$/),
+    );
     const whole = fc.nat({ max: Number.MAX_SAFE_INTEGER });
     fc.assert(
       fc.property(session, whole, whole, (name, epoch, seq) => {

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 
 import type { WireEvent } from '@aepkit/envelope';
-import { backgroundTimers } from '@aepkit/utils';
 import { buildSession, buildWire, cuttingProxy } from '@aepkit/testkit';
+import { backgroundTimers } from '@aepkit/utils';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
 import { SseConsumer, type SseConsumerOptions, type SseItem } from '../src/client.js';
@@ -17,7 +17,11 @@ afterEach(async () => {
 });
 
 /** Runs a consumer until `enough` is true, and returns all items. */
-async function collect(options: SseConsumerOptions, enough: (items: readonly SseItem[]) => boolean, seen: (item: SseItem) => unknown = () => undefined): Promise<SseItem[]> {
+async function collect(
+  options: SseConsumerOptions,
+  enough: (items: readonly SseItem[]) => boolean,
+  seen: (item: SseItem) => unknown = () => undefined,
+): Promise<SseItem[]> {
   const items: SseItem[] = [];
   const consumer = new SseConsumer({ minBackoffMs: 1, maxBackoffMs: 5, ...options });
   consumers.add(consumer);
@@ -29,7 +33,8 @@ async function collect(options: SseConsumerOptions, enough: (items: readonly Sse
   return items;
 }
 
-const eventsOf = (items: readonly SseItem[]): WireEvent[] => items.flatMap((item) => (item.type === 'event' ? item.event : []));
+const eventsOf = (items: readonly SseItem[]): WireEvent[] =>
+  items.flatMap((item) => (item.type === 'event' ? item.event : []));
 const tick = (): Promise<void> => new Promise(setImmediate);
 
 describe('a session name', () => {
@@ -62,15 +67,22 @@ describe('a session name', () => {
     expect(eventsOf(second).map(({ event }) => event.seq)).toEqual([2]);
   });
 
-  it.each(['a:b:c', ':', 'a b ', 'größe 日本 🙂', '\ufeffx', '%0A'])('the session %j can be resumed with Last-Event-ID', async (session) => {
-    const { get, emit } = await endpoint();
-    await emit(...buildSession(3, { session }));
-    const text = body(await (await get('/stream?from=all&live=0')).closed());
-    const ids = text.split('\n').flatMap((line) => (line.startsWith('id: ') ? line.slice(4) : []));
-    expect(ids.map(parseEventId)).toEqual([0, 1, 2].map((seq) => ({ session, epoch: 0, seq })));
-    const resumed = body(await (await get('/stream?live=0', [`Last-Event-ID: ${ids[1]!}`])).closed());
-    expect(datas(resumed).map((data) => (JSON.parse(data) as { seq: number }).seq)).toEqual([2]);
-  });
+  it.each(['a:b:c', ':', 'a b ', 'größe 日本 🙂', '\ufeffx', '%0A'])(
+    'the session %j can be resumed with Last-Event-ID',
+    async (session) => {
+      const { get, emit } = await endpoint();
+      await emit(...buildSession(3, { session }));
+      const text = body(await (await get('/stream?from=all&live=0')).closed());
+      const ids = text
+        .split('\n')
+        .flatMap((line) => (line.startsWith('id: ') ? line.slice(4) : []));
+      expect(ids.map(parseEventId)).toEqual([0, 1, 2].map((seq) => ({ session, epoch: 0, seq })));
+      const resumed = body(
+        await (await get('/stream?live=0', [`Last-Event-ID: ${ids[1]!}`])).closed(),
+      );
+      expect(datas(resumed).map((data) => (JSON.parse(data) as { seq: number }).seq)).toEqual([2]);
+    },
+  );
 });
 
 describe('a connection that is cut again and again, and an emitter that restarts', () => {
@@ -88,7 +100,11 @@ describe('a connection that is cut again and again, and an emitter that restarts
       () => send(...buildSession(4, { epoch: 1, first: 5 }), ...buildSession(2, { session: 's2' })),
       // The emitter has restarted, with a later epoch from 0.
       () => send(...buildSession(6, { epoch: 2 })),
-      () => send(...buildSession(3, { session: 's3' }), ...buildSession(1, { session: 's2', first: 2 })),
+      () =>
+        send(
+          ...buildSession(3, { session: 's3' }),
+          ...buildSession(1, { session: 's2', first: 2 }),
+        ),
       async () => proxy.heal(),
     ];
     try {
@@ -96,12 +112,18 @@ describe('a connection that is cut again and again, and an emitter that restarts
         { url: `http://127.0.0.1:${proxy.port}/stream`, from: 'all' },
         (all) => step === steps.length && eventsOf(all).length >= sent.length,
         async (item) => {
-          if (item.type === 'closed' || (item.type === 'open' && step === 0)) await steps[step++]?.();
+          if (item.type === 'closed' || (item.type === 'open' && step === 0)) {
+            await steps[step++]?.();
+          }
           if (step === steps.length) proxy.heal();
         },
       );
       expect(proxy.cuts()).toBeGreaterThanOrEqual(4);
-      expect(eventsOf(items).map(({ event }) => event.id).toSorted()).toEqual(sent.toSorted());
+      expect(
+        eventsOf(items)
+          .map(({ event }) => event.id)
+          .toSorted(),
+      ).toEqual(sent.toSorted());
       expect(items.filter(({ type }) => type === 'gap' || type === 'invalid')).toEqual([]);
     } finally {
       await proxy.close();
@@ -119,8 +141,13 @@ describe('a connection that is cut again and again, and an emitter that restarts
         (all) => eventsOf(all).length >= events.length,
       );
       expect(proxy.cuts()).toBeGreaterThanOrEqual(4);
-      expect(eventsOf(items).map(({ event }) => event.id)).toEqual(events.map(({ event }) => event.id));
-      expect(items.flatMap((item) => (item.type === 'open' ? item.resume : []))).toEqual(['all', ...Array.from({ length: proxy.cuts() }, () => 'positions')]);
+      expect(eventsOf(items).map(({ event }) => event.id)).toEqual(
+        events.map(({ event }) => event.id),
+      );
+      expect(items.flatMap((item) => (item.type === 'open' ? item.resume : []))).toEqual([
+        'all',
+        ...Array.from({ length: proxy.cuts() }, () => 'positions'),
+      ]);
     } finally {
       await proxy.close();
     }
@@ -134,19 +161,31 @@ describe('a connection that is cut again and again, and an emitter that restarts
     await emit(...buildSession(10, { first: 3 }));
     const from = position?.type === 'event' ? [position.position!] : [];
     const second = await collect({ url, from }, (items) => eventsOf(items).length === 10);
-    expect(eventsOf(second).map(({ event }) => event.seq)).toEqual([3, 4, 5, 6, 7, 8, 9, 10, 11, 12]);
+    expect(eventsOf(second).map(({ event }) => event.seq)).toEqual([
+      3, 4, 5, 6, 7, 8, 9, 10, 11, 12,
+    ]);
   });
 
   it('consumer reports a gap if Events were evicted meanwhile', async () => {
     const { url, emit } = await endpoint({ buffer: { perSession: 5 } });
     await emit(...buildSession(3));
-    const options = { url, filter: { session: ['s1'] }, from: [{ session: 's1', epoch: 0, seq: 2 }] };
+    const options = {
+      url,
+      filter: { session: ['s1'] },
+      from: [{ session: 's1', epoch: 0, seq: 2 }],
+    };
     await emit(...buildSession(20, { first: 3 }));
     const items = await collect(options, (all) => eventsOf(all).length === 5);
     expect(items.slice(0, 3)).toEqual([
       { type: 'open', resume: 'positions' },
       { type: 'exhausted', session: 's1', epoch: 0, seq: 18 },
-      { type: 'gap', reason: 'exhausted', session: 's1', after: { epoch: 0, seq: 2 }, earliest: { epoch: 0, seq: 18 } },
+      {
+        type: 'gap',
+        reason: 'exhausted',
+        session: 's1',
+        after: { epoch: 0, seq: 2 },
+        earliest: { epoch: 0, seq: 18 },
+      },
     ]);
   });
 });
@@ -155,70 +194,107 @@ describe('a reader that stops reading', () => {
   const size = 'x'.repeat(4_000);
   /** One in ten Events is `notice`. The others may be dropped. */
   const batchAt = (first: number): WireEvent[] =>
-    Array.from({ length: 100 }, (_, index) => buildWire({ id: `e-${first + index}`, seq: first + index, severity: (first + index) % 10 === 0 ? 'notice' : 'info', data: { text: size } }));
+    Array.from({ length: 100 }, (_, index) =>
+      buildWire({
+        id: `e-${first + index}`,
+        seq: first + index,
+        severity: (first + index) % 10 === 0 ? 'notice' : 'info',
+        data: { text: size },
+      }),
+    );
 
-  it('a client that stops reading needs bounded memory, and later gets all Events from notice up [B-179, B-180, B-181, B-226]', { timeout: 60_000 }, async () => {
-    using _grace = shortenGrace();
-    const { url, get, emit, hub } = await endpoint({ buffer: { perSession: 50_000 }, hub: { maxQueueBytes: 256 * 1024 } });
-    const client = await get('/stream');
-    await client.until(/: stream\n\n/);
-    client.stall();
-    let most = 0;
-    for (let first = 0; first < 6_000; first += 100) {
-      await emit(...batchAt(first));
-      most = Math.max(most, hub.stats().queuedBytes);
-      await tick();
-    }
-    expect(most).toBeLessThan(2 * 256 * 1024);
-    client.resume();
-    await client.closed();
-    const got = datas(body(client.received())).flatMap((data) => {
-      try {
-        return (JSON.parse(data) as { seq: number }).seq;
-      } catch {
-        return [];
+  it(
+    'a client that stops reading needs bounded memory, and later gets all Events from notice up [B-179, B-180, B-181, B-226]',
+    { timeout: 60_000 },
+    async () => {
+      using _grace = shortenGrace();
+      const { url, get, emit, hub } = await endpoint({
+        buffer: { perSession: 50_000 },
+        hub: { maxQueueBytes: 256 * 1024 },
+      });
+      const client = await get('/stream');
+      await client.until(/: stream\n\n/);
+      client.stall();
+      let most = 0;
+      for (let first = 0; first < 6_000; first += 100) {
+        await emit(...batchAt(first));
+        most = Math.max(most, hub.stats().queuedBytes);
+        await tick();
       }
-    });
-    const last = Math.max(...got);
-    expect(last).toBeLessThan(5_999);
-    // Up to here, only Events are missing that may be dropped.
-    expect(got.filter((seq) => seq % 10 === 0)).toEqual(Array.from({ length: Math.floor(last / 10) + 1 }, (_, index) => index * 10));
-    const rest = await collect({ url, filter: { session: ['s1'] }, from: [{ session: 's1', epoch: 0, seq: last }], live: false }, () => false);
-    expect(eventsOf(rest).map(({ event }) => event.seq)).toEqual(Array.from({ length: 5_999 - last }, (_, index) => last + 1 + index));
-    expect(hub.stats().connections).toBe(0);
-  });
+      expect(most).toBeLessThan(2 * 256 * 1024);
+      client.resume();
+      await client.closed();
+      const got = datas(body(client.received())).flatMap((data) => {
+        try {
+          return (JSON.parse(data) as { seq: number }).seq;
+        } catch {
+          return [];
+        }
+      });
+      const last = Math.max(...got);
+      expect(last).toBeLessThan(5_999);
+      // Up to here, only Events are missing that may be dropped.
+      expect(got.filter((seq) => seq % 10 === 0)).toEqual(
+        Array.from({ length: Math.floor(last / 10) + 1 }, (_, index) => index * 10),
+      );
+      const rest = await collect(
+        {
+          url,
+          filter: { session: ['s1'] },
+          from: [{ session: 's1', epoch: 0, seq: last }],
+          live: false,
+        },
+        () => false,
+      );
+      expect(eventsOf(rest).map(({ event }) => event.seq)).toEqual(
+        Array.from({ length: 5_999 - last }, (_, index) => last + 1 + index),
+      );
+      expect(hub.stats().connections).toBe(0);
+    },
+  );
 
-  it('a client that stops reading during a replay needs bounded memory, and can continue [B-226]', { timeout: 60_000 }, async () => {
-    const { get, emit, hub } = await endpoint({ buffer: { perSession: 50_000 } });
-    for (let first = 0; first < 6_000; first += 100) await emit(...batchAt(first));
-    const client = await get('/stream?from=all&live=0');
-    await client.until(/: stream\n\n/);
-    client.stall();
-    for (let ticks = 0; ticks < 200; ticks += 1) await tick();
-    expect(client.socket.bytesRead).toBeLessThan(10_000_000);
-    expect(hub.stats().connections).toBe(1);
-    client.resume();
-    await client.closed();
-    expect(datas(body(client.received()))).toHaveLength(6_000);
-  });
+  it(
+    'a client that stops reading during a replay needs bounded memory, and can continue [B-226]',
+    { timeout: 60_000 },
+    async () => {
+      const { get, emit, hub } = await endpoint({ buffer: { perSession: 50_000 } });
+      for (let first = 0; first < 6_000; first += 100) await emit(...batchAt(first));
+      const client = await get('/stream?from=all&live=0');
+      await client.until(/: stream\n\n/);
+      client.stall();
+      for (let ticks = 0; ticks < 200; ticks += 1) await tick();
+      expect(client.socket.bytesRead).toBeLessThan(10_000_000);
+      expect(hub.stats().connections).toBe(1);
+      client.resume();
+      await client.closed();
+      expect(datas(body(client.received()))).toHaveLength(6_000);
+    },
+  );
 
-  it('the server closes a stream whose next Event was evicted, and the resume gets a gap marker [B-218]', { timeout: 60_000 }, async () => {
-    const { url, get, emit } = await endpoint({ buffer: { perSession: 3_000 } });
-    for (let first = 0; first < 3_000; first += 100) await emit(...batchAt(first));
-    const client = await get('/stream?from=all&live=0');
-    await client.until(/: stream\n\n/);
-    client.stall();
-    for (let first = 3_000; first < 6_000; first += 100) await emit(...batchAt(first));
-    client.resume();
-    await client.closed();
-    const text = body(client.received());
-    expect(messages(text).at(-1)).toBe(': replay-evicted');
-    const last = datas(text).length - 1;
-    expect((JSON.parse(datas(text)[last]!) as { seq: number }).seq).toBe(last);
-    expect(last).toBeLessThan(2_999);
-    const items = await collect({ url, filter: { session: ['s1'] }, from: [{ session: 's1', epoch: 0, seq: last }] }, (all) => eventsOf(all).length === 1);
-    expect(items[1]).toEqual({ type: 'exhausted', session: 's1', epoch: 0, seq: 3_000 });
-  });
+  it(
+    'the server closes a stream whose next Event was evicted, and the resume gets a gap marker [B-218]',
+    { timeout: 60_000 },
+    async () => {
+      const { url, get, emit } = await endpoint({ buffer: { perSession: 3_000 } });
+      for (let first = 0; first < 3_000; first += 100) await emit(...batchAt(first));
+      const client = await get('/stream?from=all&live=0');
+      await client.until(/: stream\n\n/);
+      client.stall();
+      for (let first = 3_000; first < 6_000; first += 100) await emit(...batchAt(first));
+      client.resume();
+      await client.closed();
+      const text = body(client.received());
+      expect(messages(text).at(-1)).toBe(': replay-evicted');
+      const last = datas(text).length - 1;
+      expect((JSON.parse(datas(text)[last]!) as { seq: number }).seq).toBe(last);
+      expect(last).toBeLessThan(2_999);
+      const items = await collect(
+        { url, filter: { session: ['s1'] }, from: [{ session: 's1', epoch: 0, seq: last }] },
+        (all) => eventsOf(all).length === 1,
+      );
+      expect(items[1]).toEqual({ type: 'exhausted', session: 's1', epoch: 0, seq: 3_000 });
+    },
+  );
 
   it('the server releases a client that disconnects', async () => {
     const { get, emit, hub } = await endpoint();
@@ -252,11 +328,21 @@ describe('shutdown with open streams', () => {
 
   it('the server shuts down although a client does not read', async () => {
     using _grace = shortenGrace();
-    const { get, hub, server, emit } = await endpoint({ hub: { closeTimeoutMs: 50, maxQueueBytes: 64 * 1024 * 1024 } });
+    const { get, hub, server, emit } = await endpoint({
+      hub: { closeTimeoutMs: 50, maxQueueBytes: 64 * 1024 * 1024 },
+    });
     const client = await get('/stream');
     await client.until(/: stream\n\n/);
     client.stall();
-    for (let round = 0; round < 100; round += 1) await emit(...buildSession(100, { first: round * 100, severity: 'notice', data: { text: 'x'.repeat(1_000) } }));
+    for (let round = 0; round < 100; round += 1) {
+      await emit(
+        ...buildSession(100, {
+          first: round * 100,
+          severity: 'notice',
+          data: { text: 'x'.repeat(1_000) },
+        }),
+      );
+    }
     const closed = once(server, 'close');
     server.close();
     await hub.close();
@@ -272,7 +358,10 @@ describe('requests with a position', () => {
     const filter = encodeURIComponent('{"session":"mine"}');
     const from = encodeURIComponent('[{"session":"secret","epoch":0,"seq":0}]');
     for (const query of [`filter=${filter}&from=${from}`, `filter=${filter}&from=all`]) {
-      expect(messages(body(await (await get(`/stream?live=0&${query}`)).closed()))).toEqual([': stream', ': replay-done']);
+      expect(messages(body(await (await get(`/stream?live=0&${query}`)).closed()))).toEqual([
+        ': stream',
+        ': replay-done',
+      ]);
     }
     const header = await get(`/stream?live=0&filter=${filter}`, ['Last-Event-ID: secret:0:0']);
     expect(messages(body(await header.closed()))).toEqual([': stream', ': replay-done']);
@@ -291,7 +380,10 @@ describe('hostile requests', () => {
   it.each([
     ['many open brackets', `/stream?filter=${'['.repeat(2_000)}`],
     ['an endless list of positions', `/stream?from=${'['.repeat(2_000)}`],
-    ['a prototype as a filter', `/stream?filter=${encodeURIComponent('{"__proto__":"x","constructor":"y"}')}`],
+    [
+      'a prototype as a filter',
+      `/stream?filter=${encodeURIComponent('{"__proto__":"x","constructor":"y"}')}`,
+    ],
     ['parameters named like methods', '/stream?constructor=1&__proto__=2&toString=3&live=0'],
     ['parameters without values', '/stream?&&&=&==&live=0&%'],
   ])('the server answers a request with %s', async (_, path) => {
@@ -305,4 +397,7 @@ describe('hostile requests', () => {
 });
 
 /** Shortens the 2 s for the end of a stream. */
-const shortenGrace = () => vi.spyOn(backgroundTimers, 'setTimeout').mockImplementation((run, ms) => setTimeout(run, ms === 2_000 ? 50 : ms).unref());
+const shortenGrace = () =>
+  vi
+    .spyOn(backgroundTimers, 'setTimeout')
+    .mockImplementation((run, ms) => setTimeout(run, ms === 2_000 ? 50 : ms).unref());

@@ -9,9 +9,12 @@ describe('readLastEventId', () => {
     expect(readLastEventId('a:b:c:3:17')).toEqual({ session: 'a:b:c', epoch: 3, seq: 17 });
   });
 
-  it.each(['é', '日本 🙂', '\ufeffx', 'a\u2028b', '\u00a0'])('readLastEventId decodes the session %j from Latin-1', (session) => {
-    expect(readLastEventId(latin1(`${session}:0:1`))).toEqual({ session, epoch: 0, seq: 1 });
-  });
+  it.each(['é', '日本 🙂', '\ufeffx', 'a\u2028b', '\u00a0'])(
+    'readLastEventId decodes the session %j from Latin-1',
+    (session) => {
+      expect(readLastEventId(latin1(`${session}:0:1`))).toEqual({ session, epoch: 0, seq: 1 });
+    },
+  );
 
   it('readLastEventId keeps a value that is not UTF-8, or that was decoded before', () => {
     expect(readLastEventId('\u00e9:0:1')).toEqual({ session: 'é', epoch: 0, seq: 1 });

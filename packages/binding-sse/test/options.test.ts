@@ -6,12 +6,16 @@ import { sseBinding } from '../src/server.js';
 import { resolveConsumerOptions, type SseConsumerOptions } from '../src/stream-request.js';
 
 describe('options of sseBinding', () => {
-  const create = (heartbeatMs: number) => () => sseBinding({ hub: {} as never, access: {} as never, heartbeatMs });
+  const create = (heartbeatMs: number) => () =>
+    sseBinding({ hub: {} as never, access: {} as never, heartbeatMs });
 
   it('sseBinding plans its first ping after 15 s', async () => {
     const clock = fakeClock();
     const hub = { connect: () => ({ subscribe: vi.fn() }) };
-    await sseBinding({ hub: hub as never, access: { admit: vi.fn(), crossOrigin: vi.fn() } }).request('/stream');
+    await sseBinding({
+      hub: hub as never,
+      access: { admit: vi.fn(), crossOrigin: vi.fn() },
+    }).request('/stream');
     vi.advanceTimersToNextTimer();
     expect(clock.now()).toBe(15_000);
   });
@@ -23,7 +27,8 @@ describe('options of sseBinding', () => {
 });
 
 describe('resolveConsumerOptions', () => {
-  const resolve = (options: Partial<SseConsumerOptions>) => resolveConsumerOptions({ url: 'http://127.0.0.1/stream', ...options });
+  const resolve = (options: Partial<SseConsumerOptions>) =>
+    resolveConsumerOptions({ url: 'http://127.0.0.1/stream', ...options });
 
   it('resolveConsumerOptions has these defaults', () => {
     expect(resolve({})).toMatchObject({
@@ -40,7 +45,9 @@ describe('resolveConsumerOptions', () => {
     { connectTimeoutMs: -1 },
     { minBackoffMs: 2, maxBackoffMs: 1 },
   ])('SseConsumer rejects %j', (options) => {
-    expect(() => new SseConsumer({ url: 'http://127.0.0.1/stream', ...options })).toThrow(RangeError);
+    expect(() => new SseConsumer({ url: 'http://127.0.0.1/stream', ...options })).toThrow(
+      RangeError,
+    );
   });
 
   it.each<Partial<SseConsumerOptions>>([
@@ -50,11 +57,16 @@ describe('resolveConsumerOptions', () => {
     { url: 'http://127.0.0.1/stream?from=all' },
     { url: 'http://127.0.0.1/stream?filter={}' },
   ])('SseConsumer rejects the combination %j', (options) => {
-    expect(() => new SseConsumer({ url: 'http://127.0.0.1/stream', ...options })).toThrow(TypeError);
+    expect(() => new SseConsumer({ url: 'http://127.0.0.1/stream', ...options })).toThrow(
+      TypeError,
+    );
   });
 
   it('resolveConsumerOptions puts the token into a header that other headers cannot replace [B-173]', () => {
-    expect(resolve({ token: 'secret', headers: { 'X-A': '1', Authorization: 'other', ACCEPT: '*/*' } }).headers).toEqual({ 'x-a': '1', accept: 'text/event-stream', authorization: 'Bearer secret' });
+    expect(
+      resolve({ token: 'secret', headers: { 'X-A': '1', Authorization: 'other', ACCEPT: '*/*' } })
+        .headers,
+    ).toEqual({ 'x-a': '1', accept: 'text/event-stream', authorization: 'Bearer secret' });
     expect(resolve({ token: 'secret' }).url).not.toContain('secret');
   });
 

@@ -13,7 +13,10 @@ export interface ScriptedRequest {
   /** Answers 200 with an event stream. */
   open(): void;
   /** Sends another response. */
-  answer(status: number, init?: { readonly headers?: Record<string, string>; readonly body?: string }): void;
+  answer(
+    status: number,
+    init?: { readonly headers?: Record<string, string>; readonly body?: string },
+  ): void;
   fail(error: Error): void;
   /** Sends bytes on the open stream. */
   send(...parts: (string | Uint8Array | WireEvent)[]): void;
@@ -48,16 +51,31 @@ export function scriptedFetch() {
         headers: init.headers as Record<string, string>,
         signal,
         open() {
-          const body = new ReadableStream<Uint8Array>({ start: (given) => void (controller = given) });
-          resolve(new Response(body, { headers: { 'Content-Type': 'text/event-stream; charset=utf-8' } }));
+          const body = new ReadableStream<Uint8Array>({
+            start: (given) => void (controller = given),
+          });
+          resolve(
+            new Response(body, { headers: { 'Content-Type': 'text/event-stream; charset=utf-8' } }),
+          );
         },
         answer(status, { headers, body } = {}) {
-          resolve(new Response(status === 204 ? null : (body ?? ''), { status, ...(headers === undefined ? {} : { headers }) }));
+          resolve(
+            new Response(status === 204 ? null : (body ?? ''), {
+              status,
+              ...(headers === undefined ? {} : { headers }),
+            }),
+          );
         },
         fail: reject,
         send(...parts) {
           for (const part of parts) {
-            controller!.enqueue(typeof part === 'string' ? new TextEncoder().encode(part) : part instanceof Uint8Array ? part : sseEncoder(part));
+            controller!.enqueue(
+              typeof part === 'string'
+                ? new TextEncoder().encode(part)
+                : part instanceof Uint8Array
+                  ? part
+                  : sseEncoder(part),
+            );
           }
         },
         end: () => controller!.close(),
@@ -73,13 +91,18 @@ export function scriptedFetch() {
     next(): Promise<ScriptedRequest> {
       const request = requests[taken];
       taken += 1;
-      return request === undefined ? new Promise((resolve) => waiting.push(resolve)) : Promise.resolve(request);
+      return request === undefined
+        ? new Promise((resolve) => waiting.push(resolve))
+        : Promise.resolve(request);
     },
   };
 }
 
 /** A consumer with a scripted endpoint and a manual clock. */
-export function scripted(options: Partial<SseConsumerOptions> = {}, handler?: (item: SseItem) => void | Promise<void>) {
+export function scripted(
+  options: Partial<SseConsumerOptions> = {},
+  handler?: (item: SseItem) => void | Promise<void>,
+) {
   const clock = fakeClock();
   fakeRandom(0.5);
   const endpoint = scriptedFetch();
@@ -113,7 +136,8 @@ export function scripted(options: Partial<SseConsumerOptions> = {}, handler?: (i
     },
     /** Ids of the delivered Events so far. */
     ids: () => items.flatMap((item) => (item.type === 'event' ? item.event.event.id : [])),
-    of: <T extends SseItem['type']>(type: T) => items.filter((item): item is Extract<SseItem, { type: T }> => item.type === type),
+    of: <T extends SseItem['type']>(type: T) =>
+      items.filter((item): item is Extract<SseItem, { type: T }> => item.type === type),
   };
 }
 

@@ -13,10 +13,14 @@ afterEach(closeAll);
 
 const query = (parameters: Record<string, unknown>) =>
   `/stream?${Object.entries(parameters)
-    .map(([name, value]) => `${name}=${encodeURIComponent(typeof value === 'string' ? value : JSON.stringify(value))}`)
+    .map(
+      ([name, value]) =>
+        `${name}=${encodeURIComponent(typeof value === 'string' ? value : JSON.stringify(value))}`,
+    )
     .join('&')}`;
 const replayOnly = (parameters: Record<string, unknown>) => query({ ...parameters, live: '0' });
-const seqs = (received: string) => datas(body(received)).map((data) => (JSON.parse(data) as { seq: number }).seq);
+const seqs = (received: string) =>
+  datas(body(received)).map((data) => (JSON.parse(data) as { seq: number }).seq);
 
 describe('GET /stream', () => {
   it('GET /stream starts an event stream immediately, and asks proxies not to change it [B-033, B-220]', async () => {
@@ -24,7 +28,12 @@ describe('GET /stream', () => {
     const client = await get('/stream', ['Accept: text/event-stream']);
     await client.until(/: stream\n\n/);
     const [head] = client.received().split('\r\n\r\n');
-    expect(head!.split('\r\n').map((line) => line.replace(/^Date: .*/, 'Date').toLowerCase()).toSorted()).toEqual([
+    expect(
+      head!
+        .split('\r\n')
+        .map((line) => line.replace(/^Date: .*/, 'Date').toLowerCase())
+        .toSorted(),
+    ).toEqual([
       'cache-control: no-cache, no-transform',
       'connection: close',
       'content-type: text/event-stream',
@@ -40,8 +49,18 @@ describe('GET /stream', () => {
     const { get, emit } = await endpoint();
     const client = await get('/stream');
     await client.until(/: stream\n\n/);
-    const placed = buildWire({ session: 'a:b größe', epoch: 2, seq: 7, data: { tool: { name: '🙂\u2028' } } });
-    const agent = buildWire({ type: 'agent.registered', session: undefined, seq: undefined, data: undefined });
+    const placed = buildWire({
+      session: 'a:b größe',
+      epoch: 2,
+      seq: 7,
+      data: { tool: { name: '🙂\u2028' } },
+    });
+    const agent = buildWire({
+      type: 'agent.registered',
+      session: undefined,
+      seq: undefined,
+      data: undefined,
+    });
     await emit(placed, agent);
     await client.until(/agent\.registered[^\n]*\n\n/);
     expect(body(client.received())).toBe(
@@ -76,9 +95,14 @@ describe('GET /stream', () => {
     await emit(...buildSession(1), ...buildSession(1, { session: 's2', agent: 'a2' }));
     const client = await get(query(parameters));
     await client.until(/s2:0:0\n\n/);
-    await emit(...buildSession(1, { first: 1 }), ...buildSession(1, { first: 1, session: 's2', agent: 'a2' }));
+    await emit(
+      ...buildSession(1, { first: 1 }),
+      ...buildSession(1, { first: 1, session: 's2', agent: 'a2' }),
+    );
     await client.until(/s2:0:1\n\n/);
-    const events = datas(body(client.received())).map((data) => JSON.parse(data) as Record<string, unknown>);
+    const events = datas(body(client.received())).map(
+      (data) => JSON.parse(data) as Record<string, unknown>,
+    );
     expect(events.map(({ agent, capture, data }) => [agent, capture, data])).toEqual([
       ['a2', 'none', undefined],
       ['a2', 'none', undefined],
@@ -100,11 +124,20 @@ describe('resume', () => {
 
   it('GET /stream replays each named session after its own position, then goes live [B-037, B-164, B-165]', async () => {
     const { get, emit } = await history();
-    const client = await get(query({ from: [{ session: 's1', epoch: 0, seq: 7 }, { session: 'a:b:c', epoch: 3, seq: 2 }] }));
+    const client = await get(
+      query({
+        from: [
+          { session: 's1', epoch: 0, seq: 7 },
+          { session: 'a:b:c', epoch: 3, seq: 2 },
+        ],
+      }),
+    );
     await client.until(/s1:0:9\n\n/);
     await emit(...buildSession(1, { first: 10 }));
     await client.until(/s1:0:10\n\n/);
-    const ids = messages(body(client.received())).flatMap((message) => /^id: (.*)$/m.exec(message)?.[1] ?? []);
+    const ids = messages(body(client.received())).flatMap(
+      (message) => /^id: (.*)$/m.exec(message)?.[1] ?? [],
+    );
     expect(ids.toSorted()).toEqual(['a:b:c:3:3', 'a:b:c:3:4', 's1:0:10', 's1:0:8', 's1:0:9']);
     expect(ids.at(-1)).toBe('s1:0:10');
   });
@@ -118,13 +151,19 @@ describe('resume', () => {
   it('GET /stream decodes Last-Event-ID as UTF-8, as browsers send it [B-042]', async () => {
     const { get, emit } = await endpoint();
     await emit(...buildSession(3, { session: 'größe 日本' }));
-    const received = await (await get('/stream?live=0', ['Last-Event-ID: größe 日本:0:1'])).closed();
+    const received = await (
+      await get('/stream?live=0', ['Last-Event-ID: größe 日本:0:1'])
+    ).closed();
     expect(seqs(received)).toEqual([2]);
   });
 
   it('GET /stream prefers from to Last-Event-ID [B-044]', async () => {
     const { get } = await history();
-    const received = await (await get(replayOnly({ from: [{ session: 's1', epoch: 0, seq: 8 }] }), ['Last-Event-ID: a:b:c:3:0'])).closed();
+    const received = await (
+      await get(replayOnly({ from: [{ session: 's1', epoch: 0, seq: 8 }] }), [
+        'Last-Event-ID: a:b:c:3:0',
+      ])
+    ).closed();
     expect(seqs(received)).toEqual([9]);
   });
 
@@ -134,18 +173,23 @@ describe('resume', () => {
     await client.until(/^HTTP\/1.1 400 [^]*"error":"invalid-filter"/);
   });
 
-  it.each(['nonsense', 's1', 's1:0', 's1:x:1', 's1:0:99999999999999999999'])('GET /stream goes live for the malformed Last-Event-ID %j, with a comment', async (id) => {
-    const { get, emit } = await history();
-    const client = await get('/stream', [`Last-Event-ID: ${id}`]);
-    await client.until(/: last-event-id-ignored\n\n/);
-    await emit(...buildSession(1, { first: 10 }));
-    await client.until(/s1:0:10\n\n/);
-    expect(seqs(client.received())).toEqual([10]);
-  });
+  it.each(['nonsense', 's1', 's1:0', 's1:x:1', 's1:0:99999999999999999999'])(
+    'GET /stream goes live for the malformed Last-Event-ID %j, with a comment',
+    async (id) => {
+      const { get, emit } = await history();
+      const client = await get('/stream', [`Last-Event-ID: ${id}`]);
+      await client.until(/: last-event-id-ignored\n\n/);
+      await emit(...buildSession(1, { first: 10 }));
+      await client.until(/s1:0:10\n\n/);
+      expect(seqs(client.received())).toEqual([10]);
+    },
+  );
 
   it('GET /stream sends a gap marker before the Events of a session whose position was evicted [B-045, B-100, B-213]', async () => {
     const { get } = await history(4);
-    const received = await (await get(replayOnly({ from: [{ session: 's1', epoch: 0, seq: 1 }] }))).closed();
+    const received = await (
+      await get(replayOnly({ from: [{ session: 's1', epoch: 0, seq: 1 }] }))
+    ).closed();
     expect(messages(body(received))[1]).toBe(': replay-exhausted s1 0:6');
     expect(seqs(received)).toEqual([6, 7, 8, 9]);
   });
@@ -154,7 +198,9 @@ describe('resume', () => {
     const { get, emit } = await endpoint({ buffer: { perSession: 2 } });
     const session = 'x\ndata: {"x":1}\n\nid: y';
     await emit(...buildSession(5, { session }));
-    const received = await (await get(replayOnly({ from: [{ session, epoch: 0, seq: 0 }] }))).closed();
+    const received = await (
+      await get(replayOnly({ from: [{ session, epoch: 0, seq: 0 }] }))
+    ).closed();
     expect(messages(body(received))[1]).toBe(': replay-exhausted x%0Adata: {"x":1}%0A%0Aid: y 0:3');
     expect(seqs(received)).toEqual([3, 4]);
   });
@@ -174,7 +220,9 @@ describe('resume', () => {
   it('GET /stream ends after the replay with live=0, for positions, all and Last-Event-ID [B-103]', async () => {
     const { get } = await history();
     expect(seqs(await (await get(replayOnly({ from: 'all' }))).closed())).toHaveLength(15);
-    expect(seqs(await (await get(replayOnly({ from: [{ session: 's1', epoch: 0, seq: 8 }] }))).closed())).toEqual([9]);
+    expect(
+      seqs(await (await get(replayOnly({ from: [{ session: 's1', epoch: 0, seq: 8 }] }))).closed()),
+    ).toEqual([9]);
     const received = await (await get('/stream?live=0', ['Last-Event-ID: s1:0:7'])).closed();
     expect(seqs(received)).toEqual([8, 9]);
     expect(messages(body(received)).at(-1)).toBe(': replay-done');
@@ -183,8 +231,14 @@ describe('resume', () => {
 
   it('GET /stream ends an empty stream with live=0', async () => {
     const { get } = await history();
-    expect(messages(body(await (await get('/stream?live=0')).closed()))).toEqual([': stream', ': replay-done']);
-    expect(messages(body(await (await get(replayOnly({ from: [] }))).closed()))).toEqual([': stream', ': replay-done']);
+    expect(messages(body(await (await get('/stream?live=0')).closed()))).toEqual([
+      ': stream',
+      ': replay-done',
+    ]);
+    expect(messages(body(await (await get(replayOnly({ from: [] }))).closed()))).toEqual([
+      ': stream',
+      ': replay-done',
+    ]);
   });
 
   it.each(['1', '', 'false', '00'])('GET /stream goes live for live=%s', async (live) => {
@@ -220,7 +274,10 @@ describe('error responses come before any byte of a stream', () => {
     ['an empty filter', '/stream?filter='],
     ['a filter that is not JSON', '/stream?filter={'],
     ['a filter with an invalid key', query({ filter: { Agent: 'x' } })],
-    ['a filter with a duplicate member', `/stream?filter=${encodeURIComponent('{"agent":"a","agent":"b"}')}`],
+    [
+      'a filter with a duplicate member',
+      `/stream?filter=${encodeURIComponent('{"agent":"a","agent":"b"}')}`,
+    ],
     ['two filters', '/stream?filter={}&filter={}'],
     ['a filter that is not UTF-8', '/stream?filter=%FF'],
     ['an empty from', '/stream?from='],
@@ -233,7 +290,9 @@ describe('error responses come before any byte of a stream', () => {
     ['an empty capture', '/stream?capture='],
   ])('GET /stream answers 400 invalid-filter for %s [B-047]', async (_, path) => {
     const { app } = makeApp();
-    const response = await app.request(`http://127.0.0.1${path}`, { headers: { Host: '127.0.0.1' } });
+    const response = await app.request(`http://127.0.0.1${path}`, {
+      headers: { Host: '127.0.0.1' },
+    });
     expect(response.status).toBe(400);
     expect(response.headers.get('content-type')).toMatch(/^application\/json/);
     expect(await response.json()).toEqual({ error: 'invalid-filter', detail: expect.any(String) });
@@ -242,13 +301,19 @@ describe('error responses come before any byte of a stream', () => {
   it('GET /stream answers 400 limit-exceeded for too many positions, and names the limit [B-158, B-159]', async () => {
     const { app } = makeApp({ hub: { maxPositions: 2 } });
     const ask = (count: number) =>
-      app.request(`http://127.0.0.1${replayOnly({ from: Array.from({ length: count }, (_, index) => ({ session: `s${index}`, epoch: 0, seq: 0 })) })}`, {
-        headers: { Host: '127.0.0.1' },
-      });
+      app.request(
+        `http://127.0.0.1${replayOnly({ from: Array.from({ length: count }, (_, index) => ({ session: `s${index}`, epoch: 0, seq: 0 })) })}`,
+        {
+          headers: { Host: '127.0.0.1' },
+        },
+      );
     expect((await ask(2)).status).toBe(200);
     const rejected = await ask(3);
     expect(rejected.status).toBe(400);
-    expect(await rejected.json()).toEqual({ error: 'limit-exceeded', detail: expect.stringContaining('positions') });
+    expect(await rejected.json()).toEqual({
+      error: 'limit-exceeded',
+      detail: expect.stringContaining('positions'),
+    });
   });
 
   it('GET /stream answers 503 if there are too many streams, and accepts one after another has ended', async () => {
@@ -266,23 +331,33 @@ describe('error responses come before any byte of a stream', () => {
   it('GET /stream answers 503 while the endpoint is closing', async () => {
     const { app, hub } = makeApp();
     await hub.close();
-    const response = await app.request('http://127.0.0.1/stream', { headers: { Host: '127.0.0.1' } });
+    const response = await app.request('http://127.0.0.1/stream', {
+      headers: { Host: '127.0.0.1' },
+    });
     expect(response.status).toBe(503);
     expect(response.headers.get('retry-after')).toBe('1');
     expect(await response.json()).toMatchObject({ error: 'unavailable' });
   });
 
-  it.each(['HEAD', 'POST', 'PUT', 'DELETE', 'OPTIONS', 'PATCH'])('the stream answers 405 to %s', async (method) => {
-    const { app, hub } = makeApp();
-    const response = await app.request('http://127.0.0.1/stream', { method, headers: { Host: '127.0.0.1' } });
-    expect(response.status).toBe(405);
-    expect(response.headers.get('allow')).toBe('GET');
-    expect(hub.stats().connections).toBe(0);
-  });
+  it.each(['HEAD', 'POST', 'PUT', 'DELETE', 'OPTIONS', 'PATCH'])(
+    'the stream answers 405 to %s',
+    async (method) => {
+      const { app, hub } = makeApp();
+      const response = await app.request('http://127.0.0.1/stream', {
+        method,
+        headers: { Host: '127.0.0.1' },
+      });
+      expect(response.status).toBe(405);
+      expect(response.headers.get('allow')).toBe('GET');
+      expect(hub.stats().connections).toBe(0);
+    },
+  );
 
   it('GET /stream answers 406 if Accept clearly excludes an event stream', async () => {
     const { app } = makeApp();
-    const response = await app.request('http://127.0.0.1/stream', { headers: { Host: '127.0.0.1', Accept: 'application/json' } });
+    const response = await app.request('http://127.0.0.1/stream', {
+      headers: { Host: '127.0.0.1', Accept: 'application/json' },
+    });
     expect(response.status).toBe(406);
     expect(await response.json()).toMatchObject({ error: 'not-acceptable' });
   });
@@ -300,7 +375,9 @@ describe('error responses come before any byte of a stream', () => {
         },
       },
     });
-    const response = await app.request('http://127.0.0.1/stream', { headers: { Host: '127.0.0.1' } });
+    const response = await app.request('http://127.0.0.1/stream', {
+      headers: { Host: '127.0.0.1' },
+    });
     expect(response.status).toBe(500);
     expect(await response.text()).not.toContain('SECRET');
     expect(rejections).toEqual([{ status: 500, error: 'internal-error', cause }]);
@@ -315,60 +392,102 @@ describe('who may read', () => {
 
   it('GET /stream accepts a token in the header or in the URL [B-173, B-174]', async () => {
     const { get } = await endpoint({ access: { tokens } });
-    await (await get('/stream', ['Authorization: Bearer reader-token-0123456789abcdef'])).until(/: stream\n\n/);
+    await (
+      await get('/stream', ['Authorization: Bearer reader-token-0123456789abcdef'])
+    ).until(/: stream\n\n/);
     await (await get('/stream?access_token=reader-token-0123456789abcdef')).until(/: stream\n\n/);
   });
 
   it('GET /stream answers 401 without a valid token, and 403 without the right to observe [B-157]', async () => {
     const { app } = makeApp({ access: { tokens } });
-    const ask = (path: string, headers: Record<string, string> = {}) => app.request(`http://127.0.0.1${path}`, { headers: { Host: '127.0.0.1', ...headers } });
-    for (const response of [await ask('/stream'), await ask('/stream?access_token=wrong-token-0123456789abcdef'), await ask('/stream', { Authorization: 'Bearer x' })]) {
+    const ask = (path: string, headers: Record<string, string> = {}) =>
+      app.request(`http://127.0.0.1${path}`, { headers: { Host: '127.0.0.1', ...headers } });
+    for (const response of [
+      await ask('/stream'),
+      await ask('/stream?access_token=wrong-token-0123456789abcdef'),
+      await ask('/stream', { Authorization: 'Bearer x' }),
+    ]) {
       expect(response.status).toBe(401);
       expect(response.headers.get('www-authenticate')).toMatch(/^Bearer/);
-      expect(await response.json()).toEqual({ error: 'unauthorized', detail: expect.any(String), code: expect.stringMatching(/^(missing|invalid)-token$/) });
+      expect(await response.json()).toEqual({
+        error: 'unauthorized',
+        detail: expect.any(String),
+        code: expect.stringMatching(/^(missing|invalid)-token$/),
+      });
     }
-    const forbidden = await ask('/stream', { Authorization: 'Bearer writer-token-0123456789abcdef' });
+    const forbidden = await ask('/stream', {
+      Authorization: 'Bearer writer-token-0123456789abcdef',
+    });
     expect(forbidden.status).toBe(403);
-    expect(await forbidden.json()).toMatchObject({ error: 'unauthorized', code: 'insufficient-scope' });
+    expect(await forbidden.json()).toMatchObject({
+      error: 'unauthorized',
+      code: 'insufficient-scope',
+    });
   });
 
   it('GET /stream checks the token first', async () => {
     const { app } = makeApp({ access: { tokens } });
-    const response = await app.request('http://127.0.0.1/stream?filter=nonsense', { headers: { Host: '127.0.0.1', Accept: 'text/html' } });
+    const response = await app.request('http://127.0.0.1/stream?filter=nonsense', {
+      headers: { Host: '127.0.0.1', Accept: 'text/html' },
+    });
     expect(response.status).toBe(401);
   });
 
   it('GET /stream rejects pages of other origins, and other hosts', async () => {
     const { app } = makeApp();
-    const ask = (headers: Record<string, string>) => app.request('http://127.0.0.1/stream?live=0', { headers: { Host: '127.0.0.1', ...headers } });
+    const ask = (headers: Record<string, string>) =>
+      app.request('http://127.0.0.1/stream?live=0', { headers: { Host: '127.0.0.1', ...headers } });
     expect((await ask({})).status).toBe(200);
-    for (const origin of ['http://127.attacker.example', 'http://localhost.evil.example', 'null']) expect((await ask({ Origin: origin })).status).toBe(403);
+    for (const origin of ['http://127.attacker.example', 'http://localhost.evil.example', 'null']) {
+      expect((await ask({ Origin: origin })).status).toBe(403);
+    }
     expect((await ask({ Host: 'evil.example' })).status).toBeGreaterThanOrEqual(400);
   });
 
   it('GET /stream lets a page of a configured origin read the response, also an error', async () => {
     const { app } = makeApp({ access: { allowedOrigins: ['https://console.example'] } });
     const ask = (path: string, init: { method?: string; headers?: Record<string, string> } = {}) =>
-      app.request(`http://127.0.0.1${path}`, { ...init, headers: { Host: '127.0.0.1', Origin: 'https://console.example', ...init.headers } });
+      app.request(`http://127.0.0.1${path}`, {
+        ...init,
+        headers: { Host: '127.0.0.1', Origin: 'https://console.example', ...init.headers },
+      });
     for (const path of ['/stream?live=0', '/stream?from=x']) {
       const response = await ask(path);
       expect(response.headers.get('access-control-allow-origin')).toBe('https://console.example');
       expect(response.headers.get('vary')).toBe('Origin');
     }
-    const preflight = await ask('/stream', { method: 'OPTIONS', headers: { 'Access-Control-Request-Method': 'GET' } });
+    const preflight = await ask('/stream', {
+      method: 'OPTIONS',
+      headers: { 'Access-Control-Request-Method': 'GET' },
+    });
     expect(preflight.status).toBe(204);
     expect(preflight.headers.get('access-control-allow-headers')).toContain('Authorization');
-    const other = await app.request('http://127.0.0.1/stream?live=0', { headers: { Host: '127.0.0.1' } });
+    const other = await app.request('http://127.0.0.1/stream?live=0', {
+      headers: { Host: '127.0.0.1' },
+    });
     expect(other.headers.get('access-control-allow-origin')).toBeNull();
   });
 
   it('GET /stream never repeats the token in a response or a report [B-175]', async () => {
     const reports: unknown[] = [];
-    const { app } = makeApp({ access: { tokens }, sse: { onRejection: (rejection) => reports.push(rejection) } });
+    const { app } = makeApp({
+      access: { tokens },
+      sse: { onRejection: (rejection) => reports.push(rejection) },
+    });
     const secret = 'reader-token-0123456789abcdef';
-    const paths = ['', '&filter=nonsense', '&from=x', '&capture=x', `&access_token=${secret}`, '&filter=%FF', '&live=0'];
+    const paths = [
+      '',
+      '&filter=nonsense',
+      '&from=x',
+      '&capture=x',
+      `&access_token=${secret}`,
+      '&filter=%FF',
+      '&live=0',
+    ];
     for (const rest of paths) {
-      const response = await app.request(`http://127.0.0.1/stream?access_token=${secret}${rest}`, { headers: { Host: '127.0.0.1', Accept: rest === '' ? 'text/html' : '*/*' } });
+      const response = await app.request(`http://127.0.0.1/stream?access_token=${secret}${rest}`, {
+        headers: { Host: '127.0.0.1', Accept: rest === '' ? 'text/html' : '*/*' },
+      });
       const told = JSON.stringify([...response.headers]) + (await response.text());
       expect(told).not.toContain(secret);
     }
@@ -381,9 +500,17 @@ describe('without a raw response', () => {
   it('the binding sends the same bytes as a web stream without a raw response', async () => {
     const { app, hub } = makeApp();
     const events = buildSession(3);
-    await hub.ingest(events, { principal: { name: 't', scopes: new Set(['emit'] as const), authenticated: true }, via: 'post' });
-    const response = await app.request('http://127.0.0.1/stream?from=all&live=0', { headers: { Host: '127.0.0.1' } });
-    expect(Object.fromEntries(response.headers)).toMatchObject({ 'content-type': 'text/event-stream', 'x-accel-buffering': 'no' });
+    await hub.ingest(events, {
+      principal: { name: 't', scopes: new Set(['emit'] as const), authenticated: true },
+      via: 'post',
+    });
+    const response = await app.request('http://127.0.0.1/stream?from=all&live=0', {
+      headers: { Host: '127.0.0.1' },
+    });
+    expect(Object.fromEntries(response.headers)).toMatchObject({
+      'content-type': 'text/event-stream',
+      'x-accel-buffering': 'no',
+    });
     const text = await response.text();
     expect(datas(text)).toEqual(events.map(({ json }) => json));
     expect(messages(text).at(-1)).toBe(': replay-done');
@@ -391,7 +518,9 @@ describe('without a raw response', () => {
 
   it('the binding closes the connection when the reader cancels its stream', async () => {
     const { app, hub } = makeApp();
-    const response = await app.request('http://127.0.0.1/stream', { headers: { Host: '127.0.0.1' } });
+    const response = await app.request('http://127.0.0.1/stream', {
+      headers: { Host: '127.0.0.1' },
+    });
     expect(hub.stats().connections).toBe(1);
     await response.body!.cancel();
     expect(hub.stats().connections).toBe(0);
@@ -437,12 +566,20 @@ it('the binding writes an Event with line breaks between its tokens on one line 
 
 it('the binding serves HTTP/2 without chunks', async () => {
   const { app, hub } = makeApp();
-  const server = serve({ fetch: app.fetch, port: 0, hostname: '127.0.0.1', createServer: http2.createServer });
+  const server = serve({
+    fetch: app.fetch,
+    port: 0,
+    hostname: '127.0.0.1',
+    createServer: http2.createServer,
+  });
   if (!server.listening) await once(server, 'listening');
   const peer = http2.connect(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
   const stream = peer.request({ ':path': '/stream?from=all&live=0' });
   const events = buildSession(300);
-  await hub.ingest(events, { principal: { name: 't', scopes: new Set(['emit'] as const), authenticated: true }, via: 'post' });
+  await hub.ingest(events, {
+    principal: { name: 't', scopes: new Set(['emit'] as const), authenticated: true },
+    via: 'post',
+  });
   let text = '';
   stream.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));
   const live = peer.request({ ':path': '/stream' });

@@ -4,7 +4,12 @@ import { describe, expect, it } from 'vitest';
 import { type SavedPosition, SseConsumer, SubscriptionError } from '../src/client.js';
 import { scripted, settle } from './scripted.js';
 
-const at = (seq: number, overrides: EventOverrides = {}) => buildWire({ id: `${(overrides.session as string | undefined) ?? 's1'}-${seq}`, seq, ...overrides });
+const at = (seq: number, overrides: EventOverrides = {}) =>
+  buildWire({
+    id: `${(overrides.session as string | undefined) ?? 's1'}-${seq}`,
+    seq,
+    ...overrides,
+  });
 const from = (url: URL): unknown => {
   const value = url.searchParams.get('from');
   return value?.startsWith('[') === true ? JSON.parse(value) : value;
@@ -12,10 +17,20 @@ const from = (url: URL): unknown => {
 
 describe('SseConsumer', () => {
   it('SseConsumer requests an event stream and returns its Events [B-034]', async () => {
-    const { next, items, consumer, run } = scripted({ token: 'secret', filter: { agent: 'a1' }, capture: 'none' });
+    const { next, items, consumer, run } = scripted({
+      token: 'secret',
+      filter: { agent: 'a1' },
+      capture: 'none',
+    });
     const request = await next();
-    expect(request.headers).toEqual({ accept: 'text/event-stream', authorization: 'Bearer secret' });
-    expect(Object.fromEntries(request.url.searchParams)).toEqual({ filter: '{"agent":"a1"}', capture: 'none' });
+    expect(request.headers).toEqual({
+      accept: 'text/event-stream',
+      authorization: 'Bearer secret',
+    });
+    expect(Object.fromEntries(request.url.searchParams)).toEqual({
+      filter: '{"agent":"a1"}',
+      capture: 'none',
+    });
     request.open();
     const event = at(1);
     const unplaced = buildWire({ type: 'control.cancel', seq: undefined });
@@ -33,10 +48,13 @@ describe('SseConsumer', () => {
 
   it('SseConsumer returns the text as received, including digits and separators', async () => {
     const { next, of, consumer } = scripted();
-    const json = '{"aep":"0.1","id":"1","type":"x.acme.build.done","time":"2026-01-01T00:00:00Z","source":"s:","agent":"a","session":"s1","seq":1,"data":{"n":2512292042121000001,"t":"a\u2028b\u0085c"}}';
+    const json =
+      '{"aep":"0.1","id":"1","type":"x.acme.build.done","time":"2026-01-01T00:00:00Z","source":"s:","agent":"a","session":"s1","seq":1,"data":{"n":2512292042121000001,"t":"a\u2028b\u0085c"}}';
     const request = await next();
     request.open();
-    for (const byte of Buffer.from(`event: x\ndata: ${json}\n\n`)) request.send(Uint8Array.of(byte));
+    for (const byte of Buffer.from(`event: x\ndata: ${json}\n\n`)) {
+      request.send(Uint8Array.of(byte));
+    }
     await settle();
     expect(of('event').map((item) => item.event.json)).toEqual([json]);
     consumer.close();
@@ -46,10 +64,21 @@ describe('SseConsumer', () => {
     const { next, of, consumer } = scripted();
     const request = await next();
     request.open();
-    request.send(at(1, { capture: 'none', data: undefined }), at(1, { capture: 'none', data: undefined }), at(1), at(1));
+    request.send(
+      at(1, { capture: 'none', data: undefined }),
+      at(1, { capture: 'none', data: undefined }),
+      at(1),
+      at(1),
+    );
     await settle();
     expect(of('event').map((item) => item.replaces)).toEqual([false, true]);
-    expect(consumer.stats()).toEqual({ events: 2, duplicates: 2, replaced: 1, invalid: 0, opened: 1 });
+    expect(consumer.stats()).toEqual({
+      events: 2,
+      duplicates: 2,
+      replaced: 1,
+      invalid: 0,
+      opened: 1,
+    });
     consumer.close();
   });
 
@@ -64,7 +93,9 @@ describe('SseConsumer', () => {
     second.open();
     second.send(at(1), at(2), at(3), at(2));
     await settle();
-    expect(of('event').map(({ event, redelivered = false }) => [event.event.id, redelivered])).toEqual([
+    expect(
+      of('event').map(({ event, redelivered = false }) => [event.event.id, redelivered]),
+    ).toEqual([
       ['s1-1', false],
       ['s1-2', false],
       ['s1-1', true],
@@ -80,9 +111,20 @@ describe('SseConsumer', () => {
     const { next, of, ids, consumer } = scripted();
     const request = await next();
     request.open();
-    request.send('data: {"aep":"0.1"}\n\n', 'data: nonsense\n\n', `data: ${at(1).json.replace('"0.1"', '"9.9"')}\n\n`, Buffer.from('data: \xff\n\n', 'latin1'), at(2));
+    request.send(
+      'data: {"aep":"0.1"}\n\n',
+      'data: nonsense\n\n',
+      `data: ${at(1).json.replace('"0.1"', '"9.9"')}\n\n`,
+      Buffer.from('data: \xff\n\n', 'latin1'),
+      at(2),
+    );
     await settle();
-    expect(of('invalid').map(({ code }) => code)).toEqual([expect.any(String), 'invalid-json', 'unsupported-version', 'invalid-utf8']);
+    expect(of('invalid').map(({ code }) => code)).toEqual([
+      expect.any(String),
+      'invalid-json',
+      'unsupported-version',
+      'invalid-utf8',
+    ]);
     expect(ids()).toEqual(['s1-2']);
     expect(consumer.stats().invalid).toBe(4);
     consumer.close();
@@ -120,7 +162,9 @@ describe('SseConsumer', () => {
         { session: 's1', epoch: 0, seq: 5 },
         { session: 's2', epoch: 3, seq: 7 },
       ]);
-      for (const { url } of [first, second]) expect(new URL(url).searchParams.get('filter')).toBe('{"session":["s1","s2"]}');
+      for (const { url } of [first, second]) {
+        expect(new URL(url).searchParams.get('filter')).toBe('{"session":["s1","s2"]}');
+      }
       consumer.close();
     });
 
@@ -182,7 +226,9 @@ describe('SseConsumer', () => {
       const held = new Promise<void>((resolve) => {
         release = resolve;
       });
-      const { next, clock, of, ids, consumer } = scripted({}, (item) => (item.type === 'event' ? held : undefined));
+      const { next, clock, of, ids, consumer } = scripted({}, (item) =>
+        item.type === 'event' ? held : undefined,
+      );
       const request = await next();
       request.open();
       request.send(at(1));
@@ -200,11 +246,18 @@ describe('SseConsumer', () => {
       const { next, again, clock, of, consumer } = scripted({ connectTimeoutMs: 15_000 });
       await next();
       await clock.advance(15_000);
-      for (let attempt = 0; attempt < 4; attempt += 1) (await again()).fail(new TypeError('fetch failed', { cause: { code: 'ECONNREFUSED' } }));
+      for (let attempt = 0; attempt < 4; attempt += 1) {
+        (await again()).fail(new TypeError('fetch failed', { cause: { code: 'ECONNREFUSED' } }));
+      }
       await settle();
       expect(of('closed')).toEqual([
         { type: 'closed', reason: 'no-answer', detail: 'no answer in time', retryInMs: 375 },
-        ...[750, 1500, 3000, 6000].map((retryInMs) => ({ type: 'closed', reason: 'no-answer', detail: 'ECONNREFUSED', retryInMs })),
+        ...[750, 1500, 3000, 6000].map((retryInMs) => ({
+          type: 'closed',
+          reason: 'no-answer',
+          detail: 'ECONNREFUSED',
+          retryInMs,
+        })),
       ]);
       consumer.close();
     });
@@ -252,7 +305,9 @@ describe('SseConsumer', () => {
       await settle();
       request.end();
       await settle();
-      expect(of('closed')).toEqual([{ type: 'closed', reason: 'ended', detail: 'slow-consumer', retryInMs: 375 }]);
+      expect(of('closed')).toEqual([
+        { type: 'closed', reason: 'ended', detail: 'slow-consumer', retryInMs: 375 },
+      ]);
       consumer.close();
     });
 
@@ -275,13 +330,21 @@ describe('SseConsumer', () => {
       [503, '86400', 300_250],
       [500, undefined, 375],
       [502, 'nonsense', 375],
-    ])('SseConsumer waits after %i with Retry-After %j for %i ms', async (status, retryAfter, retryInMs) => {
-      const { next, of, consumer } = scripted();
-      (await next()).answer(status, retryAfter === undefined ? {} : { headers: { 'Retry-After': retryAfter } });
-      await settle();
-      expect(of('closed')).toEqual([{ type: 'closed', reason: 'unavailable', status, retryInMs }]);
-      consumer.close();
-    });
+    ])(
+      'SseConsumer waits after %i with Retry-After %j for %i ms',
+      async (status, retryAfter, retryInMs) => {
+        const { next, of, consumer } = scripted();
+        (await next()).answer(
+          status,
+          retryAfter === undefined ? {} : { headers: { 'Retry-After': retryAfter } },
+        );
+        await settle();
+        expect(of('closed')).toEqual([
+          { type: 'closed', reason: 'unavailable', status, retryInMs },
+        ]);
+        consumer.close();
+      },
+    );
   });
 
   describe('gaps', () => {
@@ -296,9 +359,17 @@ describe('SseConsumer', () => {
       second.open();
       second.send(': replay-exhausted a b 0:9\n\n', at(9, { session: 'a b' }));
       await settle();
-      expect(items.slice(-3).map((item) => (item.type === 'event' ? item.event.event.id : item))).toEqual([
+      expect(
+        items.slice(-3).map((item) => (item.type === 'event' ? item.event.event.id : item)),
+      ).toEqual([
         { type: 'exhausted', session: 'a b', epoch: 0, seq: 9 },
-        { type: 'gap', reason: 'exhausted', session: 'a b', after: { epoch: 0, seq: 3 }, earliest: { epoch: 0, seq: 9 } },
+        {
+          type: 'gap',
+          reason: 'exhausted',
+          session: 'a b',
+          after: { epoch: 0, seq: 3 },
+          earliest: { epoch: 0, seq: 9 },
+        },
         'a b-9',
       ]);
       consumer.close();
@@ -316,7 +387,16 @@ describe('SseConsumer', () => {
       second.send(at(8), at(9), at(1, { session: 's2' }), at(5, { session: 's2' }));
       await settle();
       const { source } = at(8).event;
-      expect(of('gap')).toEqual([{ type: 'gap', reason: 'not-stored', source, session: 's1', after: { epoch: 0, seq: 3 }, earliest: { epoch: 0, seq: 8 } }]);
+      expect(of('gap')).toEqual([
+        {
+          type: 'gap',
+          reason: 'not-stored',
+          source,
+          session: 's1',
+          after: { epoch: 0, seq: 3 },
+          earliest: { epoch: 0, seq: 8 },
+        },
+      ]);
       consumer.close();
     });
 
@@ -334,7 +414,10 @@ describe('SseConsumer', () => {
       expect(from(second.url)).toEqual([{ session: 's1', epoch: 0, seq: 3 }]);
       second.open();
       await settle();
-      expect(items.slice(-2)).toEqual([{ type: 'open', resume: 'positions' }, { type: 'gap', reason: 'not-listed' }]);
+      expect(items.slice(-2)).toEqual([
+        { type: 'open', resume: 'positions' },
+        { type: 'gap', reason: 'not-listed' },
+      ]);
       second.cut();
       expect(from((await again()).url)).toEqual([{ session: 's1', epoch: 0, seq: 3 }]);
       expect(of('rejected')).toEqual([]);
@@ -348,14 +431,22 @@ describe('SseConsumer', () => {
       expect(from(second.url)).toBeNull();
       second.open();
       await settle();
-      expect(items).toEqual([{ type: 'open', resume: 'live' }, { type: 'gap', reason: 'not-listed' }]);
+      expect(items).toEqual([
+        { type: 'open', resume: 'live' },
+        { type: 'gap', reason: 'not-listed' },
+      ]);
       consumer.close();
     });
   });
 
   describe('ends', () => {
     it.each([
-      [401, '{"error":"unauthorized","detail":"a bearer token is needed"}', 'unauthorized', 'a bearer token is needed'],
+      [
+        401,
+        '{"error":"unauthorized","detail":"a bearer token is needed"}',
+        'unauthorized',
+        'a bearer token is needed',
+      ],
       [403, '{"error":"unauthorized"}', 'unauthorized', 'the endpoint answered 403'],
       [400, '{"error":"invalid-filter","detail":"filter: no"}', 'invalid-filter', 'filter: no'],
       [404, '<html>', 'rejected', 'the endpoint answered 404'],
@@ -452,7 +543,10 @@ describe('SseConsumer', () => {
     });
 
     it('SseConsumer asks only for named sessions in a replay without live delivery', async () => {
-      const { next, again, consumer } = scripted({ live: false, from: [{ session: 's1', epoch: 0, seq: 0 }] });
+      const { next, again, consumer } = scripted({
+        live: false,
+        from: [{ session: 's1', epoch: 0, seq: 0 }],
+      });
       const first = await next();
       first.open();
       first.send(at(1));
@@ -465,7 +559,9 @@ describe('SseConsumer', () => {
 
   describe('positions that outlive a run', () => {
     function memoryStore(initial: SavedPosition[] = []) {
-      const saved = new Map(initial.map((position) => [`${position.source} ${position.session}`, position]));
+      const saved = new Map(
+        initial.map((position) => [`${position.source} ${position.session}`, position]),
+      );
       const calls: number[] = [];
       return {
         saved,
@@ -474,7 +570,9 @@ describe('SseConsumer', () => {
         save: async (changed: readonly SavedPosition[]) => {
           calls.push(changed.length);
           await Promise.resolve();
-          for (const position of changed) saved.set(`${position.source} ${position.session}`, position);
+          for (const position of changed) {
+            saved.set(`${position.source} ${position.session}`, position);
+          }
         },
       };
     }
@@ -488,7 +586,9 @@ describe('SseConsumer', () => {
       await settle();
       one.consumer.close();
       await one.run;
-      expect([...store.saved.values()]).toEqual([{ source: at(1).event.source, session: 's1', epoch: 0, seq: 2 }]);
+      expect([...store.saved.values()]).toEqual([
+        { source: at(1).event.source, session: 's1', epoch: 0, seq: 2 },
+      ]);
 
       const two = scripted({ filter: { session: ['s1'] }, positions: store, from: 'all' });
       expect(from((await two.next()).url)).toEqual([{ session: 's1', epoch: 0, seq: 2 }]);
@@ -522,8 +622,14 @@ describe('SseConsumer', () => {
 
     it('SseConsumer ends with store-failed if positions cannot be loaded', async () => {
       const cause = new Error('disk');
-      const { run } = scripted({ positions: { load: () => Promise.reject(cause), save: () => undefined } });
-      await expect(run).rejects.toMatchObject({ name: 'SubscriptionError', code: 'store-failed', cause });
+      const { run } = scripted({
+        positions: { load: () => Promise.reject(cause), save: () => undefined },
+      });
+      await expect(run).rejects.toMatchObject({
+        name: 'SubscriptionError',
+        code: 'store-failed',
+        cause,
+      });
     });
 
     it('SseConsumer ends with store-failed if positions cannot be saved', async () => {
@@ -554,14 +660,23 @@ describe('SseConsumer', () => {
   });
 
   it('SseConsumer never puts a token into an item or an error', async () => {
-    const { next, again, items, run } = scripted({ url: 'http://127.0.0.1:1/stream?access_token=SECRET', token: 'SECRET' });
-    (await next()).fail(new TypeError('cannot fetch http://127.0.0.1:1/stream?access_token=SECRET'));
+    const { next, again, items, run } = scripted({
+      url: 'http://127.0.0.1:1/stream?access_token=SECRET',
+      token: 'SECRET',
+    });
+    (await next()).fail(
+      new TypeError('cannot fetch http://127.0.0.1:1/stream?access_token=SECRET'),
+    );
     (await again()).answer(503);
     (await again()).answer(401, { body: '{"error":"unauthorized","detail":"no"}' });
     await run;
     expect(JSON.stringify(items)).not.toContain('SECRET');
-    expect(() => new SseConsumer({ url: 'http://127.0.0.1/stream?access_token=SECRET&from=all', token: 'SECRET' })).toThrow(
-      expect.objectContaining({ message: expect.not.stringContaining('SECRET') }) as Error,
-    );
+    expect(
+      () =>
+        new SseConsumer({
+          url: 'http://127.0.0.1/stream?access_token=SECRET&from=all',
+          token: 'SECRET',
+        }),
+    ).toThrow(expect.objectContaining({ message: expect.not.stringContaining('SECRET') }) as Error);
   });
 });

@@ -55,26 +55,39 @@ function fakeResponse(options: { readonly tellsCallbacks?: boolean } = {}) {
     },
     once(event: string, listener: () => void) {
       this.on(event, () => {
-        listeners.set(event, listeners.get(event)!.filter((each) => each !== listener));
+        listeners.set(
+          event,
+          listeners.get(event)!.filter((each) => each !== listener),
+        );
         listener();
       });
     },
     /** Sends everything that waits. */
     drain() {
-      for (const { written } of waiting.splice(0)) if (options.tellsCallbacks !== false) written?.();
+      for (const { written } of waiting.splice(0)) {
+        if (options.tellsCallbacks !== false) written?.();
+      }
       tell('drain');
       if (state.ended && !state.destroyed) this.destroy();
     },
   };
 }
 
-/** Does what the server does with a body: sends the head, writes what it reads, and waits for `drain` before it continues. */
-async function serveBody(body: ReadableStream<Uint8Array>, response: ReturnType<typeof fakeResponse>): Promise<void> {
+/**
+ * Does what the server does with a body: sends the head, writes what it reads, and waits for
+ * `drain` before it continues.
+ */
+async function serveBody(
+  body: ReadableStream<Uint8Array>,
+  response: ReturnType<typeof fakeResponse>,
+): Promise<void> {
   const reader = body.getReader();
   response.on('close', () => void reader.cancel().catch(() => undefined));
   response.state.headersSent = true;
   for (let read = await reader.read(); !read.done; read = await reader.read()) {
-    if (!response.write(read.value)) await new Promise<void>((resolve) => response.once('drain', resolve));
+    if (!response.write(read.value)) {
+      await new Promise<void>((resolve) => response.once('drain', resolve));
+    }
   }
   response.end();
 }
@@ -105,7 +118,11 @@ function setUp(options: { readonly tellsCallbacks?: boolean; readonly heartbeatM
 function batchOf(size = 100): DeliveryBatch & { text: string } {
   const event = buildWire({ seq: 1, data: { text: 'x'.repeat(size) } });
   const bytes = sseEncoder(event);
-  return { deliveries: [{ event }], encoded: (encoder: Encoder) => (encoder === sseEncoder ? bytes : encoder(event)), text: decoder.decode(bytes) };
+  return {
+    deliveries: [{ event }],
+    encoded: (encoder: Encoder) => (encoder === sseEncoder ? bytes : encoder(event)),
+    text: decoder.decode(bytes),
+  };
 }
 
 const settled = async (promise: Promise<void>): Promise<boolean> => {
@@ -135,18 +152,21 @@ describe('SseSink', () => {
     expect(response.state.sent).toBe(batch.text.repeat(2));
   });
 
-  it.each([true, false])('SseSink waits until a full response drains, and sends nothing twice (write callbacks: %s)', async (tellsCallbacks) => {
-    const { response, sink, start } = setUp({ tellsCallbacks });
-    await start();
-    const batch = batchOf(70_000);
-    expect(sink.write(batch)).toBe(false);
-    const drained = sink.drained();
-    expect(sink.drained()).toBe(drained);
-    expect(await settled(drained)).toBe(false);
-    response.drain();
-    expect(await settled(drained)).toBe(true);
-    expect(response.state.sent).toBe(batch.text);
-  });
+  it.each([true, false])(
+    'SseSink waits until a full response drains, and sends nothing twice (write callbacks: %s)',
+    async (tellsCallbacks) => {
+      const { response, sink, start } = setUp({ tellsCallbacks });
+      await start();
+      const batch = batchOf(70_000);
+      expect(sink.write(batch)).toBe(false);
+      const drained = sink.drained();
+      expect(sink.drained()).toBe(drained);
+      expect(await settled(drained)).toBe(false);
+      response.drain();
+      expect(await settled(drained)).toBe(true);
+      expect(response.state.sent).toBe(batch.text);
+    },
+  );
 
   it('SseSink stops waiting if a full response closes', async () => {
     const { response, sink, start, disconnects } = setUp();

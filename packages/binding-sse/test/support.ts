@@ -1,12 +1,12 @@
 import { once } from 'node:events';
-import type { AddressInfo } from 'node:net';
 import type { Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
 
 import { Access, type AccessOptions } from '@aepkit/access';
 import type { WireEvent } from '@aepkit/envelope';
 import { Hub, type HubOptions, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer, type ReplayBufferOptions } from '@aepkit/replay-buffer';
-import { rawClient, type RawClient } from '@aepkit/testkit';
+import { type RawClient, rawClient } from '@aepkit/testkit';
 import { serve } from '@hono/node-server';
 import { Hono } from 'hono';
 
@@ -38,7 +38,11 @@ const open = new Set<() => Promise<void>>();
 
 /** A hub with a memory log and the binding, without a server. */
 export function makeApp(options: EndpointOptions = {}): { app: Hono; hub: Hub } {
-  const hub = new Hub({ log: memoryLog(new ReplayBuffer({ ...options.buffer })), id: 'test', ...options.hub });
+  const hub = new Hub({
+    log: memoryLog(new ReplayBuffer({ ...options.buffer })),
+    id: 'test',
+    ...options.hub,
+  });
   const access = new Access({ host: '127.0.0.1', ...options.access });
   const app = new Hono();
   options.before?.(app);
@@ -76,7 +80,9 @@ export async function endpoint(options: EndpointOptions = {}): Promise<Endpoint>
     get: async (path, headers = []) => {
       const client = await rawClient(port);
       clients.add(client);
-      client.write(`GET ${path} HTTP/1.1\r\nHost: 127.0.0.1:${port}\r\n${headers.map((line) => `${line}\r\n`).join('')}\r\n`);
+      client.write(
+        `GET ${path} HTTP/1.1\r\nHost: 127.0.0.1:${port}\r\n${headers.map((line) => `${line}\r\n`).join('')}\r\n`,
+      );
       return client;
     },
   };
@@ -110,5 +116,7 @@ export function messages(text: string): string[] {
 
 /** Returns the `data` of the messages of a stream. */
 export function datas(text: string): string[] {
-  return text.split('\n').flatMap((line) => (line.startsWith('data: ') ? line.slice('data: '.length) : []));
+  return text
+    .split('\n')
+    .flatMap((line) => (line.startsWith('data: ') ? line.slice('data: '.length) : []));
 }

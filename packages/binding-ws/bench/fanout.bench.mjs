@@ -1,5 +1,6 @@
-// Compares fan-out to 100 consumers in batches of 20 between hub with binding, and a plain `ws` broadcaster that sends each text to each
-// client. Both run in this process, and the readers in a child process, so that only the server is measured.
+// Compares fan-out to 100 consumers in batches of 20 between hub with binding, and a plain `ws`
+// broadcaster that sends each text to each client. Both run in this process, and the readers in a
+// child process, so that only the server is measured.
 //
 //   node bench/fanout.bench.mjs [consumers] [batch] [rounds]
 import { fork } from 'node:child_process';
@@ -21,7 +22,10 @@ const READER = 'reader';
 /** Returns a text message as a client sends it, with a mask of zeros. */
 const message = (text) => {
   const payload = Buffer.from(text);
-  return Buffer.concat([Buffer.from([0x81, 0x80 | 126, payload.length >> 8, payload.length & 0xff, 0, 0, 0, 0]), payload]);
+  return Buffer.concat([
+    Buffer.from([0x81, 0x80 | 126, payload.length >> 8, payload.length & 0xff, 0, 0, 0, 0]),
+    payload,
+  ]);
 };
 
 if (process.argv[2] === READER) {
@@ -30,7 +34,9 @@ if (process.argv[2] === READER) {
   let open = 0;
   for (let index = 0; index < consumers; index += 1) {
     const socket = connect(port, '127.0.0.1', () => {
-      socket.write('GET /socket HTTP/1.1\r\nHost: 127.0.0.1\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n');
+      socket.write(
+        'GET /socket HTTP/1.1\r\nHost: 127.0.0.1\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n',
+      );
     });
     let bytes = -1;
     let head = '';
@@ -79,14 +85,23 @@ if (process.argv[2] === READER) {
     });
   const turn = () => new Promise((resolve) => setImmediate(resolve));
 
-  /** Starts the readers, runs `write` for each batch as fast as possible, and returns deliveries and processor time per second. */
+  /**
+   * Starts the readers, runs `write` for each batch as fast as possible, and returns deliveries and
+   * processor time per second.
+   */
   const measure = async (server, readers, target, filters, deliveries, count, write) => {
     const sockets = new Set();
     server.on('connection', (socket) => {
       sockets.add(socket);
       socket.on('close', () => sockets.delete(socket));
     });
-    const child = fork(new URL(import.meta.url).pathname, [READER, server.address().port, readers, target, filters]);
+    const child = fork(new URL(import.meta.url).pathname, [
+      READER,
+      server.address().port,
+      readers,
+      target,
+      filters,
+    ]);
     await once(child, 'message');
     const cpu = process.cpuUsage();
     const start = performance.now();
@@ -119,25 +134,53 @@ if (process.argv[2] === READER) {
       client.on('close', () => clients.delete(client));
     });
     const deliveries = (batches.length * batches[0].length * readers) / Math.max(1, filters);
-    const result = await measure(server, readers, target, filters, deliveries, batches.length, (round) => {
-      for (const { event, json } of batches[round]) {
-        for (const [client, subject] of clients) if (subject === undefined || subject === event.subject) client.send(json);
-      }
-    });
+    const result = await measure(
+      server,
+      readers,
+      target,
+      filters,
+      deliveries,
+      batches.length,
+      (round) => {
+        for (const { event, json } of batches[round]) {
+          for (const [client, subject] of clients) {
+            if (subject === undefined || subject === event.subject) client.send(json);
+          }
+        }
+      },
+    );
     for (const client of wss.clients) client.terminate();
     server.close();
     return result;
   };
 
   const ours = async (batches, readers, target, filters) => {
-    const hub = new Hub({ log: memoryLog(new ReplayBuffer({ perSession: 10_000 })), id: 'bench', maxQueueBytes: 64 * 1024 * 1024 });
+    const hub = new Hub({
+      log: memoryLog(new ReplayBuffer({ perSession: 10_000 })),
+      id: 'bench',
+      maxQueueBytes: 64 * 1024 * 1024,
+    });
     const server = createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');
-    const binding = webSocketBinding({ hub, access: new Access({ host: '127.0.0.1', anonymousCeiling: 'full' }) });
+    const binding = webSocketBinding({
+      hub,
+      access: new Access({ host: '127.0.0.1', anonymousCeiling: 'full' }),
+    });
     attachWebSocket(server, binding);
-    const from = { principal: { name: 'bench', scopes: new Set(['emit']), authenticated: true }, via: 'post' };
+    const from = {
+      principal: { name: 'bench', scopes: new Set(['emit']), authenticated: true },
+      via: 'post',
+    };
     const deliveries = (batches.length * batches[0].length * readers) / Math.max(1, filters);
-    const result = await measure(server, readers, target, filters, deliveries, batches.length, (round) => hub.ingest(batches[round], from));
+    const result = await measure(
+      server,
+      readers,
+      target,
+      filters,
+      deliveries,
+      batches.length,
+      (round) => hub.ingest(batches[round], from),
+    );
     await hub.close();
     await binding.close();
     server.close();
@@ -146,24 +189,50 @@ if (process.argv[2] === READER) {
 
   const compare = async (title, readers, filters, runs, target) => {
     let seq = 0;
-    const batches = Array.from({ length: rounds }, () => Array.from({ length: batch }, () => event(seq, `t${seq++ % Math.max(1, filters)}`)));
-    const bytes = batches.flat().reduce((sum, wire) => sum + (wire.event.subject === 't0' ? wsEncoder(wire).length : 0), 0);
+    const batches = Array.from({ length: rounds }, () =>
+      Array.from({ length: batch }, () => event(seq, `t${seq++ % Math.max(1, filters)}`)),
+    );
+    const bytes = batches
+      .flat()
+      .reduce((sum, wire) => sum + (wire.event.subject === 't0' ? wsEncoder(wire).length : 0), 0);
     const results = { plain: [], ours: [] };
     for (let run = 0; run < runs; run += 1) {
       results.plain.push(await plain(batches, readers, bytes, filters));
       results.ours.push(await ours(batches, readers, bytes, filters));
     }
-    const middle = (side) => ({ rate: median(results[side].map(({ rate }) => rate)), cpu: median(results[side].map(({ cpu }) => cpu)) });
+    const middle = (side) => ({
+      rate: median(results[side].map(({ rate }) => rate)),
+      cpu: median(results[side].map(({ cpu }) => cpu)),
+    });
     for (const side of ['plain', 'ours']) {
       const { rate, cpu } = middle(side);
       say(`${side.padEnd(6)} ${Math.round(rate)} deliveries/s, ${cpu.toFixed(2)} µs CPU each`);
     }
     const ratio = (of) => median(results.ours.map((ours, run) => of(ours, results.plain[run])));
-    row(title, ratio((ours, plain) => ours.rate / plain.rate), { ...target, note: `by processor time ${ratio((ours, plain) => plain.cpu / ours.cpu).toFixed(2)}×` });
+    row(
+      title,
+      ratio((ours, plain) => ours.rate / plain.rate),
+      {
+        ...target,
+        note: `by processor time ${ratio((ours, plain) => plain.cpu / ours.cpu).toFixed(2)}×`,
+      },
+    );
   };
 
-  await compare(`WS fan-out, ${consumers} consumers, batches of ${batch}`, consumers, 0, size(5, 1), { atLeast: 2 });
+  await compare(
+    `WS fan-out, ${consumers} consumers, batches of ${batch}`,
+    consumers,
+    0,
+    size(5, 1),
+    { atLeast: 2 },
+  );
   const many = size(200, 10);
-  await compare(`WS selective, ${many} subscriptions, a tenth matches, batches of ${batch}`, many, 10, size(3, 1), {});
+  await compare(
+    `WS selective, ${many} subscriptions, a tenth matches, batches of ${batch}`,
+    many,
+    10,
+    size(3, 1),
+    {},
+  );
   finish();
 }

@@ -1,10 +1,11 @@
 import type { Access } from '@aepkit/access';
-import { type RejectedRequest } from '@aepkit/utils/http';
-import { resolveLimits } from '@aepkit/utils';
 import type { Hub } from '@aepkit/hub';
+import { resolveLimits } from '@aepkit/utils';
+import { type RejectedRequest } from '@aepkit/utils/http';
 
 /** The `error` member of the response to a rejected upgrade. */
-export type WsRejectionError = 'unauthorized' | 'invalid-request' | 'unavailable' | 'internal-error';
+export type WsRejectionError =
+  'unauthorized' | 'invalid-request' | 'unavailable' | 'internal-error';
 
 /** Information about a rejected upgrade. Contains no token and no content. */
 export type WsRejection = RejectedRequest<WsRejectionError>;
@@ -13,11 +14,19 @@ export type WsRejection = RejectedRequest<WsRejectionError>;
 const LIMITS = {
   /** Time between two pings, in milliseconds (AEP-0003 §3.5). Default: 30 s. */
   pingMs: 30_000,
-  /** Maximum silence of a client in milliseconds. Must be longer than `pingMs` (AEP-0003 §3.5). Default: 90 s. */
+  /**
+   * Maximum silence of a client in milliseconds. Must be longer than `pingMs` (AEP-0003 §3.5).
+   * Default: 90 s.
+   */
   idleTimeoutMs: 90_000,
-  /** Time for closing a connection, in milliseconds. Then its socket is destroyed. Default: 10 s. */
+  /**
+   * Time for closing a connection, in milliseconds. Then its socket is destroyed. Default: 10 s.
+   */
   closeGraceMs: 10_000,
-  /** Maximum size of a text message in bytes. Larger ones close the connection with 1009. Default: 4 MiB, or `maxEventBytes` if that is more. */
+  /**
+   * Maximum size of a text message in bytes. Larger ones close the connection with 1009. Default: 4
+   * MiB, or `maxEventBytes` if that is more.
+   */
   maxMessageBytes: 4_194_304,
   /** Maximum size of an Event in bytes. Larger ones get `invalid-event`. Default: 1 MiB. */
   maxEventBytes: 1_048_576,
@@ -26,7 +35,9 @@ const LIMITS = {
 /** Limits that are not options. */
 const FIXED_LIMITS = {
   helloTimeoutMs: 10_000,
-  /** Maximum silence of a client after `probe`, an extra ping that checks whether it is still there. */
+  /**
+   * Maximum silence of a client after `probe`, an extra ping that checks whether it is still there.
+   */
   probeTimeoutMs: 5_000,
   /** Time for one message to arrive. */
   messageTimeoutMs: 60_000,
@@ -37,11 +48,20 @@ const FIXED_LIMITS = {
   maxUncommittedBytes: 4_194_304,
   /** The hub stops sending to a connection with this many unsent bytes. */
   highWaterMarkBytes: 65_536,
-  /** The binding stops reading from a connection with this many unsent bytes, and sends it no commands. */
+  /**
+   * The binding stops reading from a connection with this many unsent bytes, and sends it no
+   * commands.
+   */
   maxBufferedBytes: 1_048_576,
-  /** Total size of all incomplete messages. Above it, the connections with the largest ones are closed, whatever `maxMessageBytes` allows. */
+  /**
+   * Total size of all incomplete messages. Above it, the connections with the largest ones are
+   * closed, whatever `maxMessageBytes` allows.
+   */
   maxUnfinishedBytes: 67_108_864,
-  /** Maximum size of the answer to a roster request. If the roster is larger, the client gets `limit-exceeded`. */
+  /**
+   * Maximum size of the answer to a roster request. If the roster is larger, the client gets
+   * `limit-exceeded`.
+   */
   maxRosterBytes: 4_194_304,
   /** Number of connections without a `hello`. */
   maxOpening: 1_000,
@@ -62,7 +82,10 @@ export interface WebSocketBindingOptions extends Partial<Readonly<typeof LIMITS>
   readonly hub: Pick<Hub, 'connect' | 'ingest' | 'info'>;
   /** Decides who may connect, and from which web pages. */
   readonly access: Pick<Access, 'authenticate'>;
-  /** `identity` in the `hello` of the endpoint. Default: agent `aepkit`, with the id of the hub as instance. */
+  /**
+   * `identity` in the `hello` of the endpoint. Default: agent `aepkit`, with the id of the hub as
+   * instance.
+   */
   readonly identity?: { readonly agent: string; readonly instance?: string };
   /** Called for each rejected upgrade. Exceptions are ignored. */
   readonly onRejection?: (rejection: WsRejection) => void;
@@ -76,9 +99,13 @@ export type ResolvedBindingOptions = WebSocketBindingOptions & typeof LIMITS & t
 /** Adds defaults. Throws `RangeError` or `TypeError` for invalid options. */
 export function resolveBindingOptions(options: WebSocketBindingOptions): ResolvedBindingOptions {
   const limits = resolveLimits(options, LIMITS);
-  if (options.maxMessageBytes === undefined) limits.maxMessageBytes = Math.max(limits.maxMessageBytes, limits.maxEventBytes);
+  if (options.maxMessageBytes === undefined) {
+    limits.maxMessageBytes = Math.max(limits.maxMessageBytes, limits.maxEventBytes);
+  }
   if (limits.idleTimeoutMs <= limits.pingMs && limits.idleTimeoutMs !== Infinity) {
-    throw new RangeError('idleTimeoutMs must be longer than pingMs, because healthy connections would end between two pings');
+    throw new RangeError(
+      'idleTimeoutMs must be longer than pingMs, because healthy connections would end between two pings',
+    );
   }
   if (options.identity?.agent === '') throw new TypeError('identity.agent must not be empty');
   return { ...options, ...limits, ...FIXED_LIMITS };

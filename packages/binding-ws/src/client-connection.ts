@@ -1,10 +1,16 @@
-import { type WireEvent, isLargerThan } from '@aepkit/envelope';
+import { isLargerThan, type WireEvent } from '@aepkit/envelope';
+import { type Closed, Reconnector, type Rejected } from '@aepkit/resume';
 import { after, defined, ignoreErrors, systemTimers } from '@aepkit/utils';
 import { isTemporaryStatus } from '@aepkit/utils/http';
-import { type Closed, Reconnector, type Rejected } from '@aepkit/resume';
 
 import type { ClosedReason, EndpointHello, SocketClientSettings } from './client-options.js';
-import { CLOSE_TIMEOUT_MS, closeSocket, onSocketEnd, type SocketEnd, type WebSocketLike } from './client-socket.js';
+import {
+  CLOSE_TIMEOUT_MS,
+  closeSocket,
+  onSocketEnd,
+  type SocketEnd,
+  type WebSocketLike,
+} from './client-socket.js';
 import { type DecodedMessage, decodeMessage } from './decode-message.js';
 import { CLOSE_CODES, encodeFrame, type ErrorFrame, type Frame, type HelloFrame } from './frame.js';
 
@@ -16,7 +22,9 @@ interface ConnectionEvents {
   /** A frame other than `closing`, `ping`, and the `pong` for an automatic ping. */
   frame(frame: Frame): void;
   invalid(code: string, detail: string): void;
-  /** The connection has ended or could not be opened. After `rejected`, there is no further attempt. */
+  /**
+   * The connection has ended or could not be opened. After `rejected`, there is no further attempt.
+   */
   closed(end: Closed<ClosedReason> | Rejected): void;
 
   /** Returns true to put off opening a connection. Call `resume` when you are ready for it. */
@@ -24,10 +32,18 @@ interface ConnectionEvents {
 }
 
 /** The end of a connection. */
-type Ending = Pick<SocketEnd, 'status' | 'code'> & { readonly reason: ClosedReason; readonly detail?: string | undefined };
+type Ending = Pick<SocketEnd, 'status' | 'code'> & {
+  readonly reason: ClosedReason;
+  readonly detail?: string | undefined;
+};
 
 /** Codes of permanent rejections. Others are temporary, such as too many connections. */
-const PERMANENT_REJECTIONS: ReadonlySet<string> = new Set(['version-unsupported', 'hello-required', 'invalid-hello', 'unauthorized']);
+const PERMANENT_REJECTIONS: ReadonlySet<string> = new Set([
+  'version-unsupported',
+  'hello-required',
+  'invalid-hello',
+  'unauthorized',
+]);
 /** Maximum length of a string from the endpoint that is passed on. */
 const MAX_DETAIL_LENGTH = 1_000;
 /** The `t` of automatic pings. It distinguishes their pongs from those that confirm Events. */
@@ -36,15 +52,18 @@ const KEEPALIVE_PING = 'alive';
 const MAX_PONG_BACKLOG = 1_048_576;
 
 /**
- * A connection to the endpoint: it exchanges `hello`, sends pings, detects a silent endpoint, and reconnects. Each attempt has its own socket, and
- * later events of an old socket are ignored.
+ * A connection to the endpoint: it exchanges `hello`, sends pings, detects a silent endpoint, and
+ * reconnects. Each attempt has its own socket, and later events of an old socket are ignored.
  */
 export class ClientConnection {
   readonly #settings: SocketClientSettings;
   readonly #hello: Omit<HelloFrame, 'type' | 'versions'>;
   readonly #events: ConnectionEvents;
   #socket: WebSocketLike | undefined;
-  /** `idle`: not started. `waiting`: a reconnect is scheduled. `busy`: `isBusy` has prevented it. `over`: closed permanently. */
+  /**
+   * `idle`: not started. `waiting`: a reconnect is scheduled. `busy`: `isBusy` has prevented it.
+   * `over`: closed permanently.
+   */
   #state: 'idle' | 'opening' | 'open' | 'waiting' | 'busy' | 'over' = 'idle';
   /** Reason in the `closing` frame of the endpoint. */
   #closingReason: string | undefined;
@@ -56,20 +75,30 @@ export class ClientConnection {
   /** The `hello` of the endpoint while the connection is open. */
   endpoint: EndpointHello | undefined;
 
-  constructor(settings: SocketClientSettings, hello: Omit<HelloFrame, 'type' | 'versions'>, events: ConnectionEvents) {
+  constructor(
+    settings: SocketClientSettings,
+    hello: Omit<HelloFrame, 'type' | 'versions'>,
+    events: ConnectionEvents,
+  ) {
     this.#settings = settings;
     this.#hello = hello;
     this.#events = events;
     this.reconnector = new Reconnector(settings, () => this.#open());
   }
 
-  /** Opens the first connection. With `skipDelay`, it also reconnects now. Returns whether a connection is open or being opened. */
+  /**
+   * Opens the first connection. With `skipDelay`, it also reconnects now. Returns whether a
+   * connection is open or being opened.
+   */
   connect({ skipDelay = false }: { readonly skipDelay?: boolean } = {}): boolean {
     if (this.#state === 'idle' || (skipDelay && this.#state === 'waiting')) this.#open();
     return this.#state === 'open' || this.#state === 'opening';
   }
 
-  /** Sends a frame or a JSON text. Call it only while the connection is open. Returns false if the socket is closing. */
+  /**
+   * Sends a frame or a JSON text. Call it only while the connection is open. Returns false if the
+   * socket is closing.
+   */
   send(message: Frame | string): boolean {
     const text = typeof message === 'string' ? message : encodeFrame(message);
     try {
@@ -121,7 +150,9 @@ export class ClientConnection {
     // `ws` uses 0 for no limit.
     const maxPayload = Number.isFinite(maxMessageBytes) ? maxMessageBytes : 0;
     // Do not pass on an error, because it can contain the URL with the token.
-    const socket = ignoreErrors(() => new webSocket(String(url), [], { headers, maxPayload, perMessageDeflate: false }));
+    const socket = ignoreErrors(
+      () => new webSocket(String(url), [], { headers, maxPayload, perMessageDeflate: false }),
+    );
     if (socket === undefined) {
       this.#fail({ reason: 'no-answer', detail: 'cannot open the connection' });
       return;
@@ -135,7 +166,9 @@ export class ClientConnection {
       this.#socket = undefined;
       this.#handleEnd(end);
     });
-    this.#setTimer(connectTimeoutMs, () => this.#fail({ reason: 'no-answer', detail: 'no hello in time' }));
+    this.#setTimer(connectTimeoutMs, () =>
+      this.#fail({ reason: 'no-answer', detail: 'no hello in time' }),
+    );
   }
 
   #handleMessage(data: unknown): void {
@@ -143,20 +176,34 @@ export class ClientConnection {
     this.#hasReceived = true;
     if (typeof data !== 'string') {
       // AEP 0.1 has no binary messages (AEP-0003 §3.5).
-      this.#fail({ reason: 'protocol', detail: 'the endpoint sent a binary message' }, CLOSE_CODES.binary);
+      this.#fail(
+        { reason: 'protocol', detail: 'the endpoint sent a binary message' },
+        CLOSE_CODES.binary,
+      );
     } else if (isLargerThan(data, maxMessageBytes)) {
-      this.#fail({ reason: 'protocol', detail: 'a message of the endpoint is too large. Raise maxMessageBytes' }, CLOSE_CODES.tooLarge);
+      this.#fail(
+        {
+          reason: 'protocol',
+          detail: 'a message of the endpoint is too large. Raise maxMessageBytes',
+        },
+        CLOSE_CODES.tooLarge,
+      );
     } else {
-      // `maxMessageBytes` is the only limit here. A roster can be longer than any frame of a client.
+      // `maxMessageBytes` is the only limit here. A roster can be longer than any frame of a
+      // client.
       const message = decodeMessage(data, { maxEventBytes: Infinity, maxFrameLength: Infinity });
       if (this.#state === 'opening') this.#handleFirst(message);
       else if (message.type === 'event') this.#events.event(message.wire);
       else if (message.type === 'frame') this.#handleFrame(message.frame);
-      else if (message.type === 'invalid') this.#events.invalid(message.code, message.detail.slice(0, MAX_DETAIL_LENGTH));
+      else if (message.type === 'invalid') {
+        this.#events.invalid(message.code, message.detail.slice(0, MAX_DETAIL_LENGTH));
+      }
     }
   }
 
-  /** Handles the first frame: `hello`, or an `error` that rejects the connection (AEP-0003 §3.5.1). */
+  /**
+   * Handles the first frame: `hello`, or an `error` that rejects the connection (AEP-0003 §3.5.1).
+   */
   #handleFirst(message: DecodedMessage): void {
     const frame = message.type === 'frame' ? message.frame : undefined;
     if (frame?.type === 'hello') {
@@ -166,7 +213,10 @@ export class ClientConnection {
       if (PERMANENT_REJECTIONS.has(frame.code)) this.#handleRejection(rejection);
       else this.#fail({ reason: 'unavailable', detail: rejection.detail || rejection.code });
     } else if (message.type === 'invalid' && message.frame === 'hello') {
-      this.#rejectOpening(message.code, `the hello of the endpoint is invalid: ${message.detail}`.slice(0, MAX_DETAIL_LENGTH));
+      this.#rejectOpening(
+        message.code,
+        `the hello of the endpoint is invalid: ${message.detail}`.slice(0, MAX_DETAIL_LENGTH),
+      );
     } else {
       this.#rejectOpening('hello-required', 'the first message of the endpoint must be a hello');
     }
@@ -175,7 +225,11 @@ export class ClientConnection {
   #handleHello(hello: HelloFrame): void {
     const [version, ...others] = hello.versions;
     if (version === undefined || others.length > 0 || !this.#settings.versions.includes(version)) {
-      this.#rejectOpening('version-unsupported', 'the endpoint must select one of the offered versions', this.#settings.versions);
+      this.#rejectOpening(
+        'version-unsupported',
+        'the endpoint must select one of the offered versions',
+        this.#settings.versions,
+      );
       return;
     }
     this.#state = 'open';
@@ -192,14 +246,19 @@ export class ClientConnection {
   #handleFrame(frame: Frame): void {
     if (frame.type === 'ping') {
       // An endpoint that does not read the answers must not fill our memory.
-      if ((this.#socket?.bufferedAmount ?? 0) <= MAX_PONG_BACKLOG) this.send({ type: 'pong', t: frame.t });
+      if ((this.#socket?.bufferedAmount ?? 0) <= MAX_PONG_BACKLOG) {
+        this.send({ type: 'pong', t: frame.t });
+      }
     } else if (frame.type === 'pong' && frame.t === KEEPALIVE_PING) {
-      // The connection has lasted long enough for a ping, so the next reconnect starts with a short delay.
+      // The connection has lasted long enough for a ping, so the next reconnect starts with a short
+      // delay.
       this.reconnector.reset();
     } else if (frame.type === 'closing') {
       this.#closingReason = frame.reason.slice(0, MAX_DETAIL_LENGTH);
       // The endpoint should close the connection now. Otherwise, do it ourselves.
-      this.#setTimer(CLOSE_TIMEOUT_MS, () => this.#fail({ reason: 'ended', detail: this.#closingReason }));
+      this.#setTimer(CLOSE_TIMEOUT_MS, () =>
+        this.#fail({ reason: 'ended', detail: this.#closingReason }),
+      );
     } else {
       this.#events.frame(frame);
     }
@@ -218,7 +277,10 @@ export class ClientConnection {
     });
   }
 
-  /** Replaces the only timer. It waits for the `hello`, then for each ping, and finally for the end after `closing`. */
+  /**
+   * Replaces the only timer. It waits for the `hello`, then for each ping, and finally for the end
+   * after `closing`.
+   */
   #setTimer(ms: number, callback: () => void): void {
     this.#cancelTimer();
     this.#cancelTimer = after(systemTimers, ms, callback);
@@ -226,13 +288,23 @@ export class ClientConnection {
 
   #handleEnd({ code, reason, status, errno }: SocketEnd): void {
     if (this.#state === 'open') {
-      const detail = this.#closingReason ?? (typeof reason === 'string' && reason !== '' ? reason.slice(0, MAX_DETAIL_LENGTH) : undefined);
+      const detail =
+        this.#closingReason ??
+        (typeof reason === 'string' && reason !== ''
+          ? reason.slice(0, MAX_DETAIL_LENGTH)
+          : undefined);
       // 1005 and 1006 mean that the endpoint sent no close code (RFC 6455 §7.4.1).
-      const isCut = this.#closingReason === undefined && (code === undefined || code === 1005 || code === 1006);
+      const isCut =
+        this.#closingReason === undefined && (code === undefined || code === 1005 || code === 1006);
       if (code === CLOSE_CODES.overload) this.#fail({ reason: 'unavailable', code, detail });
       else this.#fail({ reason: isCut ? 'cut' : 'ended', code, detail });
     } else if (status !== undefined && status >= 400 && !isTemporaryStatus(status)) {
-      this.#handleRejection({ type: 'rejected', code: status === 401 || status === 403 ? 'unauthorized' : 'rejected', detail: `the endpoint answered ${status}`, status });
+      this.#handleRejection({
+        type: 'rejected',
+        code: status === 401 || status === 403 ? 'unauthorized' : 'rejected',
+        detail: `the endpoint answered ${status}`,
+        status,
+      });
     } else if (code === CLOSE_CODES.overload || (status !== undefined && status >= 400)) {
       this.#fail({ reason: 'unavailable', status, code });
     } else {
@@ -242,7 +314,11 @@ export class ClientConnection {
 
   #handleRejection(rejected: Rejected): void {
     if (this.#settings.retryRejected === true) {
-      this.#fail({ reason: 'unavailable', detail: `${rejected.code}: ${rejected.detail}`, status: rejected.status });
+      this.#fail({
+        reason: 'unavailable',
+        detail: `${rejected.code}: ${rejected.detail}`,
+        status: rejected.status,
+      });
       return;
     }
     void this.close('rejected');
@@ -253,7 +329,9 @@ export class ClientConnection {
   #fail(ending: Ending, closeCode: number = CLOSE_CODES.normal): void {
     void this.#release(closeCode);
     this.#state = 'waiting';
-    this.#events.closed(defined({ type: 'closed', ...ending, retryInMs: this.reconnector.schedule() }));
+    this.#events.closed(
+      defined({ type: 'closed', ...ending, retryInMs: this.reconnector.schedule() }),
+    );
   }
 
   /** Forgets the current socket, and closes it. */

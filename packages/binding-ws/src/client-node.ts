@@ -8,7 +8,16 @@ export { SubscriptionError } from '@aepkit/resume';
 export { CLOSE_CODES } from './frame.js';
 export { SocketClientError } from './errors.js';
 
-/** Node version of `connectSocket`. Unlike a browser, `ws` can send the token in a header. That keeps it out of the URL, which proxies may log. */
+/**
+ * Node version of `connectSocket`. Unlike a browser, `ws` can send the token in a header. That
+ * keeps it out of the URL, which proxies may log.
+ */
 export function connectSocket(options: SocketClientOptions): SocketClient {
-  return new SocketClient(resolveClientOptions({ ...options, webSocket: options.webSocket ?? WebSocket, tokenIn: options.tokenIn ?? 'header' }));
+  return new SocketClient(
+    resolveClientOptions({
+      ...options,
+      webSocket: options.webSocket ?? WebSocket,
+      tokenIn: options.tokenIn ?? 'header',
+    }),
+  );
 }

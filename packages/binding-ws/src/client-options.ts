@@ -1,7 +1,7 @@
 import { type JsonObject, SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
-import { bearer, endpointUrl } from '@aepkit/utils/http';
-import { resolveLimits } from '@aepkit/utils';
 import type { Closed, MemoryOptions, ReconnectOptions, Rejected, ResumeItem } from '@aepkit/resume';
+import { resolveLimits } from '@aepkit/utils';
+import { bearer, endpointUrl } from '@aepkit/utils/http';
 
 import type { WebSocketConstructor } from './client-socket.js';
 import type { ErrorFrame, HelloFrame, Identity, Role } from './frame.js';
@@ -9,15 +9,18 @@ import type { ErrorFrame, HelloFrame, Identity, Role } from './frame.js';
 /**
  * Why a connection ended.
  *
- * - `ended`: the endpoint closed it. `detail` is its reason, for example `slow-consumer` or `shutdown`.
+ * - `ended`: the endpoint closed it. `detail` is its reason, for example `slow-consumer` or
+ *   `shutdown`.
  * - `cut`: the connection was lost.
  * - `no-answer`: it could not be opened, or there was no `hello` in time.
  * - `silent`: nothing arrived for `silenceTimeoutMs`.
  * - `unavailable`: the endpoint answered 408, 425, 429, 5xx, or close code 1013.
  * - `protocol`: one side violated AEP-0003, for example with a binary message.
- * - `overrun`: Events arrived faster than you read them, and the socket cannot be paused. The client reconnects when there is space.
+ * - `overrun`: Events arrived faster than you read them, and the socket cannot be paused. The
+ *   client reconnects when there is space.
  */
-export type ClosedReason = 'ended' | 'cut' | 'no-answer' | 'silent' | 'unavailable' | 'protocol' | 'overrun';
+export type ClosedReason =
+  'ended' | 'cut' | 'no-answer' | 'silent' | 'unavailable' | 'protocol' | 'overrun';
 
 /** An item of a subscription. */
 export type SocketItem = ResumeItem<ClosedReason>;
@@ -26,7 +29,8 @@ export type SocketItem = ResumeItem<ClosedReason>;
 export type EndpointHello = HelloFrame & { readonly version: string };
 
 /** State of the connection for sending and commands. */
-export type SocketStatus = { readonly type: 'open'; readonly endpoint: EndpointHello } | Closed<ClosedReason> | Rejected;
+export type SocketStatus =
+  { readonly type: 'open'; readonly endpoint: EndpointHello } | Closed<ClosedReason> | Rejected;
 
 /** Limits of a client, with defaults. */
 const LIMITS = {
@@ -34,7 +38,10 @@ const LIMITS = {
   connectTimeoutMs: 15_000,
   /** Time between two pings in milliseconds (AEP-0003 §3.5). Default: 30 s. */
   pingIntervalMs: 30_000,
-  /** Maximum silence of the endpoint in milliseconds. Then the client reconnects (AEP-0003 §3.5). Default: 90 s. */
+  /**
+   * Maximum silence of the endpoint in milliseconds. Then the client reconnects (AEP-0003 §3.5).
+   * Default: 90 s.
+   */
   silenceTimeoutMs: 90_000,
   /** Time for the answer to a `roster` request, in milliseconds. Default: 10 s. */
   requestTimeoutMs: 10_000,
@@ -43,9 +50,15 @@ const LIMITS = {
    * Each Event counts as its text plus 512 bytes of overhead. Default: 16 MiB.
    */
   maxReceivedBytes: 16_777_216,
-  /** Maximum size of Events that wait to be sent or confirmed, in bytes. Each Event counts as its text plus 512 bytes of overhead. Default: 16 MiB. */
+  /**
+   * Maximum size of Events that wait to be sent or confirmed, in bytes. Each Event counts as its
+   * text plus 512 bytes of overhead. Default: 16 MiB.
+   */
   maxQueuedBytes: 16_777_216,
-  /** Maximum size of Events that are sent but not confirmed yet, in bytes. Further Events wait in the queue. Default: 1 MiB. */
+  /**
+   * Maximum size of Events that are sent but not confirmed yet, in bytes. Further Events wait in
+   * the queue. Default: 1 MiB.
+   */
   maxUnconfirmedBytes: 1_048_576,
   /** Maximum size of a sent Event in bytes. Default: 1 MiB, the limit of most endpoints. */
   maxEventBytes: 1_048_576,
@@ -54,15 +67,19 @@ const LIMITS = {
 };
 
 /** Options of {@link connectSocket}. `Infinity` turns a limit off. */
-export interface SocketClientOptions extends MemoryOptions, ReconnectOptions, Partial<Readonly<typeof LIMITS>> {
-  /** Address of the socket, for example `ws://127.0.0.1:4319/socket`. `http` and `https` are changed to `ws` and `wss`. */
+export interface SocketClientOptions
+  extends MemoryOptions, ReconnectOptions, Partial<Readonly<typeof LIMITS>> {
+  /**
+   * Address of the socket, for example `ws://127.0.0.1:4319/socket`. `http` and `https` are changed
+   * to `ws` and `wss`.
+   */
   readonly url: string | URL;
   /** Access token. Never part of an item, an error or a frame. */
   readonly token?: string;
   /**
-   * How to send the token. `header` means `Authorization: Bearer`, which requires a WebSocket with headers, such as `ws`. `query` means
-   * `access_token` in the URL, the only way in browsers; proxies may log URLs (AEP-0003 §8.1). Default: `header` in Node, `query` in
-   * browsers.
+   * How to send the token. `header` means `Authorization: Bearer`, which requires a WebSocket with
+   * headers, such as `ws`. `query` means `access_token` in the URL, the only way in browsers;
+   * proxies may log URLs (AEP-0003 §8.1). Default: `header` in Node, `query` in browsers.
    */
   readonly tokenIn?: 'header' | 'query';
   /** Further request headers, if the WebSocket supports them. */
@@ -75,35 +92,58 @@ export interface SocketClientOptions extends MemoryOptions, ReconnectOptions, Pa
   readonly capabilities?: JsonObject;
   /** Offered versions, newest first. Default: those of `@aepkit/envelope`. */
   readonly versions?: readonly string[];
-  /** Receives commands that the endpoint delivers to this client as their target (AEP-0004 §4). Exceptions are ignored. */
+  /**
+   * Receives commands that the endpoint delivers to this client as their target (AEP-0004 §4).
+   * Exceptions are ignored.
+   */
   readonly onCommand?: (command: WireEvent) => void;
   /** Called with the state of the connection for sending and commands. Exceptions are ignored. */
   readonly onStatus?: (status: SocketStatus) => void;
   /** Called if the endpoint rejects a command or an Event. Exceptions are ignored. */
   readonly onRejected?: (frame: ErrorFrame & { readonly cause: string }) => void;
   /**
-   * Whether to reconnect after a permanent rejection, because someone may correct the configuration. The status is then
-   * `closed` with the reason `unavailable`. Default: `false`.
+   * Whether to reconnect after a permanent rejection, because someone may correct the
+   * configuration. The status is then `closed` with the reason `unavailable`. Default: `false`.
    */
   readonly retryRejected?: boolean;
   /** Default: `ws` in Node, otherwise the global WebSocket. */
   readonly webSocket?: WebSocketConstructor;
 }
 
-/** Validated {@link SocketClientOptions} with defaults. `url` contains the token if `tokenIn` is `query`, so never show it. */
-export type SocketClientSettings = SocketClientOptions & typeof LIMITS & Required<Pick<SocketClientOptions, 'headers' | 'role' | 'versions' | 'webSocket'>>;
+/**
+ * Validated {@link SocketClientOptions} with defaults. `url` contains the token if `tokenIn` is
+ * `query`, so never show it.
+ */
+export type SocketClientSettings = SocketClientOptions &
+  typeof LIMITS &
+  Required<Pick<SocketClientOptions, 'headers' | 'role' | 'versions' | 'webSocket'>>;
 
-/** Adds the defaults. Those of `tokenIn` and `webSocket` are for browsers: `client-node.ts` passes its own. Throws `RangeError` or `TypeError` for invalid options. */
+/**
+ * Adds the defaults. Those of `tokenIn` and `webSocket` are for browsers: `client-node.ts` passes
+ * its own. Throws `RangeError` or `TypeError` for invalid options.
+ */
 export function resolveClientOptions(options: SocketClientOptions): SocketClientSettings {
   const platform = globalThis as { readonly WebSocket?: unknown };
-  const { token, identity, tokenIn = 'query', webSocket = platform.WebSocket as WebSocketConstructor | undefined, versions = SUPPORTED_VERSIONS } = options;
+  const {
+    token,
+    identity,
+    tokenIn = 'query',
+    webSocket = platform.WebSocket as WebSocketConstructor | undefined,
+    versions = SUPPORTED_VERSIONS,
+  } = options;
   const role = options.role ?? (identity?.agent === undefined ? 'consumer' : 'both');
   const limits = resolveLimits(options, LIMITS);
   const authorization = bearer(token);
-  if (webSocket === undefined) throw new TypeError('this platform has no WebSocket. Pass one as webSocket');
-  if (role !== 'consumer' && (identity?.agent ?? '') === '') throw new TypeError(`role ${role} requires identity.agent`);
+  if (webSocket === undefined) {
+    throw new TypeError('this platform has no WebSocket. Pass one as webSocket');
+  }
+  if (role !== 'consumer' && (identity?.agent ?? '') === '') {
+    throw new TypeError(`role ${role} requires identity.agent`);
+  }
   if (versions.length === 0) throw new RangeError('versions must not be empty');
-  if (limits.pingIntervalMs > limits.silenceTimeoutMs) throw new RangeError('pingIntervalMs must not exceed silenceTimeoutMs');
+  if (limits.pingIntervalMs > limits.silenceTimeoutMs) {
+    throw new RangeError('pingIntervalMs must not exceed silenceTimeoutMs');
+  }
   const url = socketUrl(options.url, tokenIn === 'query' ? token : undefined);
   const headers = { ...options.headers, ...(tokenIn === 'query' ? {} : authorization) };
   return { ...options, ...limits, url, headers, role, versions, webSocket };
@@ -111,7 +151,9 @@ export function resolveClientOptions(options: SocketClientOptions): SocketClient
 
 function socketUrl(given: string | URL, token: string | undefined): string {
   const url = endpointUrl(given, ['ws', 'wss', 'http', 'https']);
-  if (url.searchParams.has('access_token')) throw new TypeError('url must not contain access_token. Use token instead');
+  if (url.searchParams.has('access_token')) {
+    throw new TypeError('url must not contain access_token. Use token instead');
+  }
   if (token !== undefined) url.searchParams.set('access_token', token);
   return url.href.replace(/^http/, 'ws');
 }

@@ -14,13 +14,22 @@ export interface SocketEnd {
   readonly errno?: string | undefined;
 }
 
-/** Calls back at the end of a socket. Messages of errors are not passed on, because they can contain the URL with the token. */
+/**
+ * Calls back at the end of a socket. Messages of errors are not passed on, because they can contain
+ * the URL with the token.
+ */
 export function onSocketEnd(socket: WebSocketLike, callback: (end: SocketEnd) => void): void {
   let failure: SocketEnd = {};
-  socket.onerror = (event?: { readonly message?: unknown; readonly error?: { readonly code?: unknown } }) => {
+  socket.onerror = (event?: {
+    readonly message?: unknown;
+    readonly error?: { readonly code?: unknown };
+  }) => {
     // The error of `ws` has the HTTP status only in its message. Browsers do not reveal the status.
     const status = /^Unexpected server response: ([1-5]\d\d)$/.exec(String(event?.message))?.[1];
-    failure = { status: status === undefined ? undefined : Number(status), errno: /^[A-Z0-9_]{1,40}$/.exec(String(event?.error?.code))?.[0] };
+    failure = {
+      status: status === undefined ? undefined : Number(status),
+      errno: /^[A-Z0-9_]{1,40}$/.exec(String(event?.error?.code))?.[0],
+    };
   };
   socket.onclose = ({ code, reason }: SocketEnd) => callback({ ...failure, code, reason });
 }
@@ -52,9 +61,16 @@ export interface WebSocketSettings {
 }
 
 /** A WebSocket constructor. */
-export type WebSocketConstructor = new (url: string, protocols: string[], settings: WebSocketSettings) => WebSocketLike;
+export type WebSocketConstructor = new (
+  url: string,
+  protocols: string[],
+  settings: WebSocketSettings,
+) => WebSocketLike;
 
-/** Closes a socket and ignores its further events. Destroys it after `CLOSE_TIMEOUT_MS`. Resolves when it is closed. */
+/**
+ * Closes a socket and ignores its further events. Destroys it after `CLOSE_TIMEOUT_MS`. Resolves
+ * when it is closed.
+ */
 export async function closeSocket(socket: WebSocketLike, code: number): Promise<void> {
   const closed = new Promise((resolve) => (socket.onclose = () => resolve(true)));
   socket.onopen = null;

@@ -1,6 +1,12 @@
 import type { Capture, Position } from '@aepkit/envelope';
+import {
+  type Rejected,
+  type ResumeRequest,
+  type SubscribeOptions,
+  Subscription,
+  type SubscriptionStats,
+} from '@aepkit/resume';
 import { defined, ignoreErrors } from '@aepkit/utils';
-import { type Rejected, type ResumeRequest, type SubscribeOptions, Subscription, type SubscriptionStats } from '@aepkit/resume';
 
 import { ClientConnection, rejectedItem } from './client-connection.js';
 import type { ClosedReason, SocketClientSettings } from './client-options.js';
@@ -25,7 +31,10 @@ const RESUME_BELOW = 1 / 4;
 /** Number of positions that all endpoints must accept (AEP-0003 §6.5). */
 const MAX_POSITIONS = 1_000;
 
-/** Approximate maximum length of the positions in a `subscribe`, in characters. Even with session names outside ASCII, they fit into a message of 1 MiB. */
+/**
+ * Approximate maximum length of the positions in a `subscribe`, in characters. Even with session
+ * names outside ASCII, they fit into a message of 1 MiB.
+ */
 const MAX_POSITIONS_LENGTH = 262_144;
 /** Approximate length of a position as JSON text, without the name of its session. */
 const POSITION_OVERHEAD = 64;
@@ -33,7 +42,10 @@ const POSITION_OVERHEAD = 64;
 /** A subscription with its own connection. After each reconnect, it requests the missing Events. */
 export class SocketSubscription extends Subscription<ClosedReason> {
   readonly #firstOpen = Promise.withResolvers<boolean>();
-  /** Resolves to `true` when the endpoint has accepted the subscription, or `false` if it ended before that. */
+  /**
+   * Resolves to `true` when the endpoint has accepted the subscription, or `false` if it ended
+   * before that.
+   */
   readonly opened: Promise<boolean> = this.#firstOpen.promise;
   readonly #capture: Capture | undefined;
   readonly #maxBytes: number;
@@ -45,23 +57,29 @@ export class SocketSubscription extends Subscription<ClosedReason> {
 
   constructor(options: SubscribeOptions, { settings, counts, subscriptions }: SubscriptionClient) {
     super({ ...settings, ...options }, counts);
-    if (ignoreErrors((): unknown => JSON.parse(this.filter ?? '{}')) === undefined) throw new TypeError('a filter that is a string must be valid JSON');
+    if (ignoreErrors((): unknown => JSON.parse(this.filter ?? '{}')) === undefined) {
+      throw new TypeError('a filter that is a string must be valid JSON');
+    }
     this.#capture = options.capture;
     this.#maxBytes = settings.maxReceivedBytes;
-    this.#connection = new ClientConnection(settings, defined({ role: 'consumer', identity: settings.identity }), {
-      opened: () => {
-        counts.opened += 1;
-        this.#rejection = undefined;
-        this.#sendRequest(this.firstRequest());
+    this.#connection = new ClientConnection(
+      settings,
+      defined({ role: 'consumer', identity: settings.identity }),
+      {
+        opened: () => {
+          counts.opened += 1;
+          this.#rejection = undefined;
+          this.#sendRequest(this.firstRequest());
+        },
+        event: (wire) => {
+          if (this.receive(wire)) this.#connection.reconnector.reset();
+        },
+        frame: (frame) => this.#handleFrame(frame),
+        invalid: (code, detail) => this.push({ type: 'invalid', code, detail }),
+        closed: (item) => this.push(item),
+        isBusy: () => this.queuedBytes > this.#maxBytes * RESUME_BELOW,
       },
-      event: (wire) => {
-        if (this.receive(wire)) this.#connection.reconnector.reset();
-      },
-      frame: (frame) => this.#handleFrame(frame),
-      invalid: (code, detail) => this.push({ type: 'invalid', code, detail }),
-      closed: (item) => this.push(item),
-      isBusy: () => this.queuedBytes > this.#maxBytes * RESUME_BELOW,
-    });
+    );
     subscriptions.set(this, this.#connection);
     this.ended.addEventListener('abort', () => {
       subscriptions.delete(this);
@@ -77,7 +95,11 @@ export class SocketSubscription extends Subscription<ClosedReason> {
 
   protected fit(positions: readonly Position[]): number {
     let length = 0;
-    return positions.slice(0, MAX_POSITIONS).filter(({ session }) => (length += session.length + POSITION_OVERHEAD) <= MAX_POSITIONS_LENGTH).length;
+    return positions
+      .slice(0, MAX_POSITIONS)
+      .filter(
+        ({ session }) => (length += session.length + POSITION_OVERHEAD) <= MAX_POSITIONS_LENGTH,
+      ).length;
   }
 
   /** Stops or continues reading, so that unread items stay below `maxReceivedBytes`. */
@@ -85,23 +107,41 @@ export class SocketSubscription extends Subscription<ClosedReason> {
     const load = this.queuedBytes / this.#maxBytes;
     if (load <= RESUME_BELOW) this.#connection.resume();
     if (load <= PAUSE_ABOVE || this.#connection.pause()) return;
-    // A socket that cannot be paused must be closed. The next one resumes at the last received Event (AEP-0003 §7).
-    if (load > 1) this.#connection.drop('overrun', 'Events were not read in time. Read faster, or raise maxReceivedBytes');
+    // A socket that cannot be paused must be closed. The next one resumes at the last received
+    // Event (AEP-0003 §7).
+    if (load > 1) {
+      this.#connection.drop(
+        'overrun',
+        'Events were not read in time. Read faster, or raise maxReceivedBytes',
+      );
+    }
   }
 
-  /** Sends a `subscribe`. Returns false if `request` is undefined, which means that no alternative is left to try. */
+  /**
+   * Sends a `subscribe`. Returns false if `request` is undefined, which means that no alternative
+   * is left to try.
+   */
   #sendRequest(request: ResumeRequest | undefined): boolean {
     this.#request = request;
     if (request === undefined) return false;
     const from = { live: undefined, all: 'all', positions: request.positions }[request.resume];
-    const frame = encodeFrame({ type: 'subscribe', id: SUBSCRIPTION_ID, from, capture: this.#capture });
+    const frame = encodeFrame({
+      type: 'subscribe',
+      id: SUBSCRIPTION_ID,
+      from,
+      capture: this.#capture,
+    });
     // Insert the original text of the filter, so that numbers keep their digits.
-    this.#connection.send(this.filter === undefined ? frame : `${frame.slice(0, -1)},"filter":${this.filter}}`);
+    this.#connection.send(
+      this.filter === undefined ? frame : `${frame.slice(0, -1)},"filter":${this.filter}}`,
+    );
     return true;
   }
 
   #handleFrame(frame: Frame): void {
-    if (frame.type === 'replay-exhausted' && frame.sub === SUBSCRIPTION_ID) this.receiveGapMarker({ session: frame.session, ...frame.earliest });
+    if (frame.type === 'replay-exhausted' && frame.sub === SUBSCRIPTION_ID) {
+      this.receiveGapMarker({ session: frame.session, ...frame.earliest });
+    }
     if (this.#request === undefined) return;
     if (frame.type === 'subscribed' && frame.id === SUBSCRIPTION_ID) {
       this.accept(this.#request);
@@ -110,7 +150,9 @@ export class SocketSubscription extends Subscription<ClosedReason> {
     } else if (frame.type === 'error' && frame.id === SUBSCRIPTION_ID) {
       // Report the first rejection, because later requests are only alternatives.
       this.#rejection ??= rejectedItem(frame);
-      if (!FALLBACK_CODES.has(frame.code) || !this.#sendRequest(this.nextRequest())) this.push(this.#rejection);
+      if (!FALLBACK_CODES.has(frame.code) || !this.#sendRequest(this.nextRequest())) {
+        this.push(this.#rejection);
+      }
     }
   }
 }

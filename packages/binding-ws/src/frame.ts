@@ -1,6 +1,6 @@
 import type { ExactJsonObject, Position } from '@aepkit/envelope';
-import { defined } from '@aepkit/utils';
 import type { DeliveredPosition, RosterEntry } from '@aepkit/hub';
+import { defined } from '@aepkit/utils';
 
 /** Role of a peer on a connection (AEP-0003 §4). */
 export type Role = 'emitter' | 'consumer' | 'both';
@@ -22,7 +22,10 @@ export interface HelloFrame {
   readonly versions: readonly string[];
   readonly role: Role;
   readonly identity?: Identity;
-  /** Capabilities as the sender wrote them, including unknown ones. Integers above 2^53−1 are `bigint`s. */
+  /**
+   * Capabilities as the sender wrote them, including unknown ones. Integers above 2^53−1 are
+   * `bigint`s.
+   */
   readonly capabilities?: ExactJsonObject;
 }
 
@@ -38,7 +41,10 @@ export interface SubscribeFrame {
   readonly capture?: unknown;
 }
 
-/** Requests the claims: the sessions for which a connected emitter receives commands. With `entries`, it is the answer (AEP-0003 §4.1). */
+/**
+ * Requests the claims: the sessions for which a connected emitter receives commands. With
+ * `entries`, it is the answer (AEP-0003 §4.1).
+ */
 interface RosterFrame {
   readonly type: 'roster';
   readonly id: string;
@@ -59,7 +65,10 @@ export interface ErrorFrame {
   readonly detail?: string;
 }
 
-/** A `ping` requests a `pong` (AEP-0003 §3.5). A `pong` from our server also confirms that the Events before the `ping` are stored. */
+/**
+ * A `ping` requests a `pong` (AEP-0003 §3.5). A `pong` from our server also confirms that the
+ * Events before the `ping` are stored.
+ */
 export interface PingFrame {
   readonly type: 'ping' | 'pong';
   /** Any value. The answer contains a copy. */
@@ -74,9 +83,21 @@ export type Frame =
   | RosterFrame
   | ErrorFrame
   /** Events after a requested position are missing (AEP-0003 §5). */
-  | { readonly type: 'replay-exhausted'; readonly sub: string; readonly session: string; readonly earliest: Pick<Position, 'epoch' | 'seq'> }
-  /** Announces the end of the connection (AEP-0003 §3.5). We always send `delivered`, but never read it. */
-  | { readonly type: 'closing'; readonly reason: string; readonly delivered?: readonly DeliveredPosition[] }
+  | {
+      readonly type: 'replay-exhausted';
+      readonly sub: string;
+      readonly session: string;
+      readonly earliest: Pick<Position, 'epoch' | 'seq'>;
+    }
+  /**
+   * Announces the end of the connection (AEP-0003 §3.5). We always send `delivered`, but never read
+   * it.
+   */
+  | {
+      readonly type: 'closing';
+      readonly reason: string;
+      readonly delivered?: readonly DeliveredPosition[];
+    }
   | PingFrame;
 
 /** Close codes of this binding (RFC 6455 §7.4). AEP-0003 defines none. */
@@ -105,7 +126,8 @@ export const CLOSE_CODES = {
 export type CloseCode = (typeof CLOSE_CODES)[keyof typeof CLOSE_CODES];
 
 /**
- * Returns the JSON text of a frame. Omits members that are `undefined`. Integers in `bigint`s keep all digits.
+ * Returns the JSON text of a frame. Omits members that are `undefined`. Integers in `bigint`s keep
+ * all digits.
  *
  * @example
  * encodeFrame({ type: 'subscribed', id: 's' })   // {"type":"subscribed","id":"s"}
@@ -115,15 +137,24 @@ export function encodeFrame(frame: Frame): string {
 }
 
 /**
- * Returns the JSON text of a value from `parseJson` with `bigints: true`. All numbers keep their value, including large integers and -0. Members
- * that are `undefined` are omitted.
+ * Returns the JSON text of a value from `parseJson` with `bigints: true`. All numbers keep their
+ * value, including large integers and -0. Members that are `undefined` are omitted.
  */
 export function exactJson(value: unknown): string {
-  if (typeof value === 'function' || typeof value === 'symbol') throw new TypeError(`a ${typeof value} cannot be written as JSON`);
-  // `parseJson` reads `1e300` as a bigint of 301 digits. Write many trailing zeros as an exponent, so that the text stays short.
-  if (typeof value === 'bigint') return String(value).replace(/0{24,}$/, (zeros) => `e${zeros.length}`);
-  if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? '-0' : JSON.stringify(value ?? null);
+  if (typeof value === 'function' || typeof value === 'symbol') {
+    throw new TypeError(`a ${typeof value} cannot be written as JSON`);
+  }
+  // `parseJson` reads `1e300` as a bigint of 301 digits. Write many trailing zeros as an exponent,
+  // so that the text stays short.
+  if (typeof value === 'bigint') {
+    return String(value).replace(/0{24,}$/, (zeros) => `e${zeros.length}`);
+  }
+  if (typeof value !== 'object' || value === null) {
+    return Object.is(value, -0) ? '-0' : JSON.stringify(value ?? null);
+  }
   if (Array.isArray(value)) return `[${value.map(exactJson).join(',')}]`;
-  const members = Object.entries(defined(value)).map(([name, member]) => `${JSON.stringify(name)}:${exactJson(member)}`);
+  const members = Object.entries(defined(value)).map(
+    ([name, member]) => `${JSON.stringify(name)}:${exactJson(member)}`,
+  );
   return `{${members.join(',')}}`;
 }

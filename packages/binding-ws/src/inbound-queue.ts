@@ -1,6 +1,6 @@
 import { isCommand, type WireEvent } from '@aepkit/envelope';
-import { after, backgroundTimers, Fifo } from '@aepkit/utils';
 import { HubError, type Ingress } from '@aepkit/hub';
+import { after, backgroundTimers, Fifo } from '@aepkit/utils';
 
 import type { ResolvedBindingOptions } from './binding-options.js';
 import { type DecodedMessage, decodeMessage } from './decode-message.js';
@@ -16,7 +16,10 @@ const MESSAGE_OVERHEAD_BYTES = 64;
 /** Delay before the next attempt if the hub is overloaded. */
 const OVERLOAD_RETRY_MS = 20;
 
-/** A {@link Message} after decoding. `leaving`: the peer has started to close, or has violated the WebSocket protocol. */
+/**
+ * A {@link Message} after decoding. `leaving`: the peer has started to close, or has violated the
+ * WebSocket protocol.
+ */
 export type InboundMessage = DecodedMessage | { readonly type: 'binary' | 'leaving' };
 
 /** Functions of the connection. They are called in the order of the messages. */
@@ -45,9 +48,10 @@ interface Batch {
 /**
  * Handles the messages of a peer strictly in order.
  *
- * Consecutive Events of a tick become one batch for the hub; a command is a batch of its own. The next batch does not wait until the
- * previous one is stored. A `pong` does wait, so it confirms all earlier Events (AEP-0003 §3.5). All other messages wait for earlier pings,
- * so that answers keep their order.
+ * Consecutive Events of a tick become one batch for the hub; a command is a batch of its own. The
+ * next batch does not wait until the previous one is stored. A `pong` does wait, so it confirms all
+ * earlier Events (AEP-0003 §3.5). All other messages wait for earlier pings, so that answers keep
+ * their order.
  */
 export class InboundQueue {
   /** Size of queued messages and uncommitted Events in bytes. */
@@ -68,7 +72,9 @@ export class InboundQueue {
     this.#host = host;
   }
 
-  /** Adds a message. It is handled at the end of the tick, together with others of the same tick. */
+  /**
+   * Adds a message. It is handled at the end of the tick, together with others of the same tick.
+   */
   push(message: Message): void {
     if (this.#isStopped) return;
     this.#messages.push(message);
@@ -76,14 +82,20 @@ export class InboundQueue {
     this.wake();
   }
 
-  /** Handles the queued messages at the end of the tick. Call it when a message may no longer have to wait. */
+  /**
+   * Handles the queued messages at the end of the tick. Call it when a message may no longer have
+   * to wait.
+   */
   wake(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     queueMicrotask(() => this.#run());
   }
 
-  /** Drops the queued messages. Also drops the waiting pongs, because they would confirm Events that may never be stored. */
+  /**
+   * Drops the queued messages. Also drops the waiting pongs, because they would confirm Events that
+   * may never be stored.
+   */
   stop(): void {
     this.#isStopped = true;
     this.#batches.length = 0;
@@ -101,8 +113,9 @@ export class InboundQueue {
         if (next === undefined || this.#mustWait(next)) break;
         this.#next = undefined;
         if (next.type === 'event') this.#ingest(next.wire);
-        else if (next.type === 'frame' && next.frame.type === 'ping') this.#answerPing({ type: 'pong', t: next.frame.t });
-        else this.#host.handle(next);
+        else if (next.type === 'frame' && next.frame.type === 'ping') {
+          this.#answerPing({ type: 'pong', t: next.frame.t });
+        } else this.#host.handle(next);
       }
     } catch (error) {
       this.#host.fail('internal-error', error);
@@ -113,7 +126,9 @@ export class InboundQueue {
 
   /** A message that gets an answer waits while too many bytes are unsent, and for earlier pongs. */
   #mustWait(next: InboundMessage): boolean {
-    if (next.type === 'leaving' || (next.type === 'event' && !isCommand(next.wire.event.type))) return false;
+    if (next.type === 'leaving' || (next.type === 'event' && !isCommand(next.wire.event.type))) {
+      return false;
+    }
     if (this.#host.wire.buffered >= this.#host.options.maxBufferedBytes) return true;
     const isPing = next.type === 'frame' && next.frame.type === 'ping';
     return !isPing && this.#batches.some(({ pongs }) => pongs.length > 0);
@@ -127,7 +142,12 @@ export class InboundQueue {
 
   #peek(): InboundMessage | undefined {
     const message = this.#next === undefined ? this.#take() : undefined;
-    if (message !== undefined) this.#next = typeof message === 'string' ? { type: message } : decodeMessage(message, this.#host.options);
+    if (message !== undefined) {
+      this.#next =
+        typeof message === 'string'
+          ? { type: message }
+          : decodeMessage(message, this.#host.options);
+    }
     return this.#next;
   }
 
@@ -153,14 +173,18 @@ export class InboundQueue {
   }
 
   /**
-   * Passes a batch to the hub. The next one must wait until the hub has accepted this one. Otherwise, it could overtake a batch that the
-   * hub rejected because it was overloaded. If `ingest` does not call `accepted`, the next batch waits until this one is stored.
+   * Passes a batch to the hub. The next one must wait until the hub has accepted this one.
+   * Otherwise, it could overtake a batch that the hub rejected because it was overloaded. If
+   * `ingest` does not call `accepted`, the next batch waits until this one is stored.
    */
   async #offer(batch: Batch, since: number): Promise<void> {
     const { options, ingress } = this.#host;
     this.#offered = batch;
     try {
-      await options.hub.ingest(batch.events, { ...ingress, accepted: () => this.#continueAfter(batch) });
+      await options.hub.ingest(batch.events, {
+        ...ingress,
+        accepted: () => this.#continueAfter(batch),
+      });
       this.#settle(batch);
     } catch (error) {
       if (!this.#isStopped) this.#handleRejection(batch, since, error);
@@ -172,7 +196,11 @@ export class InboundQueue {
     if (!(error instanceof HubError)) {
       this.#host.fail('internal-error', error);
     } else if (error.code === 'overloaded' && performance.now() - since < overloadTimeoutMs) {
-      this.#cancelRetry = after(backgroundTimers, OVERLOAD_RETRY_MS, () => void this.#offer(batch, since));
+      this.#cancelRetry = after(
+        backgroundTimers,
+        OVERLOAD_RETRY_MS,
+        () => void this.#offer(batch, since),
+      );
     } else if (error.code === 'overloaded' || error.code === 'unavailable') {
       this.#host.fail('unavailable', error);
     } else if (error.code === 'closing') {
@@ -180,12 +208,16 @@ export class InboundQueue {
       this.stop();
     } else {
       // The hub rejects a batch as a whole, so each of its Events gets the error.
-      for (const { event } of batch.events) this.#host.send({ type: 'error', ...errorFrameOf(error), cause: event.id });
+      for (const { event } of batch.events) {
+        this.#host.send({ type: 'error', ...errorFrameOf(error), cause: event.id });
+      }
       this.#settle(batch);
     }
   }
 
-  /** Records that a batch was stored or rejected. Sends the pongs that no longer wait for any batch. */
+  /**
+   * Records that a batch was stored or rejected. Sends the pongs that no longer wait for any batch.
+   */
   #settle(batch: Batch): void {
     batch.isSettled = true;
     this.pendingBytes -= batch.bytes;

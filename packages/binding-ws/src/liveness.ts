@@ -16,13 +16,16 @@ interface LivenessHost {
 }
 
 /**
- * Detects dead peers: sends a ping every `pingMs`, and ends the connection after `idleTimeoutMs` without any data (AEP-0003 §3.5). Each
- * `ping` frame is combined with a ping of the WebSocket protocol, which clients answer automatically.
+ * Detects dead peers: sends a ping every `pingMs`, and ends the connection after `idleTimeoutMs`
+ * without any data (AEP-0003 §3.5). Each `ping` frame is combined with a ping of the WebSocket
+ * protocol, which clients answer automatically.
  */
 export class Liveness {
   readonly #host: LivenessHost;
   #aliveAt: number;
-  /** Number of signs of life. A probe compares it, because two readings of the clock can be equal. */
+  /**
+   * Number of signs of life. A probe compares it, because two readings of the clock can be equal.
+   */
   #arrivals = 0;
   #pingAt: number;
   #stopTimer = (): void => undefined;
@@ -48,7 +51,10 @@ export class Liveness {
     this.#stopProbe?.();
   }
 
-  /** Sends a ping immediately, and ends the connection if there is no sign of life. A router uses this if two connections claim a session. */
+  /**
+   * Sends a ping immediately, and ends the connection if there is no sign of life. A router uses
+   * this if two connections claim a session.
+   */
   probe(): void {
     if (this.#stopProbe !== undefined) return;
     const { probeTimeoutMs, highWaterMarkBytes } = this.#host.options;
@@ -59,7 +65,8 @@ export class Liveness {
       // If this process was blocked, the answer may be unread. So decide one tick later.
       this.#stopProbe = after(backgroundTimers, 1, () => {
         this.#stopProbe = undefined;
-        // With a full buffer, no ping can be sent. But if the buffer shrinks, the peer is still reading.
+        // With a full buffer, no ping can be sent. But if the buffer shrinks, the peer is still
+        // reading.
         const isReading = buffered >= highWaterMarkBytes && this.#host.wire.buffered < buffered;
         if (this.#arrivals === arrivalsBefore && !isReading) this.#host.end('idle-timeout');
       });
@@ -69,13 +76,17 @@ export class Liveness {
   #check(): void {
     const { wire, options } = this.#host;
     const { idleTimeoutMs, messageTimeoutMs, pingMs, maxBufferedBytes } = options;
-    // We stopped reading from this peer, so its silence proves nothing. But the silence counts if we stopped because the peer does not read.
-    // Such a pause lasts until the unsent bytes fall to half of `maxBufferedBytes`: see `#limitReading` in `server-connection.ts`.
+    // We stopped reading from this peer, so its silence proves nothing. But the silence counts if
+    // we stopped because the peer does not read. Such a pause lasts until the unsent bytes fall to
+    // half of `maxBufferedBytes`: see `#limitReading` in `server-connection.ts`.
     if (this.#host.paused() && wire.buffered < maxBufferedBytes / 2) this.alive();
     // `unfinished` is an incoming message of which only a part has arrived.
     const { unfinished } = wire;
     const isIdle = performance.now() - this.#aliveAt >= idleTimeoutMs;
-    const isLate = unfinished !== undefined && !this.#host.paused() && performance.now() - unfinished.since >= messageTimeoutMs;
+    const isLate =
+      unfinished !== undefined &&
+      !this.#host.paused() &&
+      performance.now() - unfinished.since >= messageTimeoutMs;
     if ((isIdle || isLate) && this.#isSuspected) {
       this.#host.end(isIdle ? 'idle-timeout' : 'message-timeout');
       return;
@@ -91,10 +102,17 @@ export class Liveness {
 
   #scheduleCheck(): void {
     const { idleTimeoutMs, messageTimeoutMs } = this.#host.options;
-    // A message cannot be late while we do not read. Its past deadline would cause a check in each millisecond.
+    // A message cannot be late while we do not read. Its past deadline would cause a check in each
+    // millisecond.
     const unfinished = this.#host.paused() ? undefined : this.#host.wire.unfinished;
-    const due = Math.min(this.#pingAt, this.#aliveAt + idleTimeoutMs, (unfinished?.since ?? performance.now()) + messageTimeoutMs);
-    this.#stopTimer = after(backgroundTimers, Math.max(1, due - performance.now()), () => this.#check());
+    const due = Math.min(
+      this.#pingAt,
+      this.#aliveAt + idleTimeoutMs,
+      (unfinished?.since ?? performance.now()) + messageTimeoutMs,
+    );
+    this.#stopTimer = after(backgroundTimers, Math.max(1, due - performance.now()), () =>
+      this.#check(),
+    );
   }
 
   #ping(): void {

@@ -1,4 +1,4 @@
-import { type AepEvent, type WireEvent, wireEvent, isWireEvent } from '@aepkit/envelope';
+import { type AepEvent, isWireEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { utf8Length } from '@aepkit/utils';
 
 import { type ClientConnection, rejectedItem } from './client-connection.js';
@@ -15,7 +15,8 @@ export interface SendOptions {
    * Whether to send unconfirmed Events again after a reconnect. Default: `true`. With `false`:
    * - If there is no connection, the client opens one immediately.
    * - If the connection ends, the call fails with `disconnected`.
-   * - If an Event is too large for the endpoint, the call fails with the `index` of that Event. Its later Events are not sent.
+   * - If an Event is too large for the endpoint, the call fails with the `index` of that Event. Its
+   *   later Events are not sent.
    */
   readonly resend?: boolean;
   /** Aborts the call. Events that were not written yet are not sent. */
@@ -47,9 +48,9 @@ interface Entry {
 }
 
 /**
- * Events that the endpoint has not confirmed yet. The protocol has no receipts, but a `pong` confirms everything sent before its `ping`
- * (AEP-0003 §3.5). After a reconnect, unconfirmed Events are sent again first, in the same order. Only a limited number of bytes is in
- * flight.
+ * Events that the endpoint has not confirmed yet. The protocol has no receipts, but a `pong`
+ * confirms everything sent before its `ping` (AEP-0003 §3.5). After a reconnect, unconfirmed Events
+ * are sent again first, in the same order. Only a limited number of bytes is in flight.
  */
 export class SendQueue {
   readonly #settings: SocketClientSettings;
@@ -62,8 +63,9 @@ export class SendQueue {
   bytes = 0;
   #lastPing = 0;
   /**
-   * Size of the smallest entry that seems too large for the endpoint. The endpoint closes the connection without naming the Event. So Events of
-   * this size or more are sent alone, until one of them is confirmed.
+   * Size of the smallest entry that seems too large for the endpoint. The endpoint closes the
+   * connection without naming the Event. So Events of this size or more are sent alone, until one
+   * of them is confirmed.
    */
   #suspectBytes = Infinity;
 
@@ -73,12 +75,20 @@ export class SendQueue {
   }
 
   /** Adds all Events of a call, or throws. */
-  async add(events: readonly (WireEvent | AepEvent)[], { resend = true, signal }: SendOptions): Promise<void> {
+  async add(
+    events: readonly (WireEvent | AepEvent)[],
+    { resend = true, signal }: SendOptions,
+  ): Promise<void> {
     if (events.length === 0) return;
     const call: Call = { once: !resend, settle: Promise.withResolvers(), left: events.length };
     const entries = events.map((event, index) => this.#entry(event, index, call));
     const bytes = entries.reduce((sum, entry) => sum + entry.bytes, 0);
-    if (this.bytes + bytes > this.#settings.maxQueuedBytes) throw new SocketClientError('queue-full', 'the queue is full. Wait for earlier calls, or raise maxQueuedBytes');
+    if (this.bytes + bytes > this.#settings.maxQueuedBytes) {
+      throw new SocketClientError(
+        'queue-full',
+        'the queue is full. Wait for earlier calls, or raise maxQueuedBytes',
+      );
+    }
     this.bytes += bytes;
     for (const entry of entries) this.#waiting.push(entry);
     const abort = (): void => this.#giveUp(entries, signal?.reason);
@@ -93,14 +103,28 @@ export class SendQueue {
     const written = this.#written.splice(0);
     this.#writtenBytes = 0;
     this.#waiting = [...written, ...this.#waiting];
-    this.#giveUp(written.filter(({ call }) => call.once), disconnectedError('written'));
-    this.#giveUp(this.#waiting.filter(({ call }) => call.once), disconnectedError('not-written'));
+    this.#giveUp(
+      written.filter(({ call }) => call.once),
+      disconnectedError('written'),
+    );
+    this.#giveUp(
+      this.#waiting.filter(({ call }) => call.once),
+      disconnectedError('not-written'),
+    );
   }
 
-  /** Rejects all calls with `error`. If its code is `closed`, a call whose Events may have arrived gets the reason `written`. */
+  /**
+   * Rejects all calls with `error`. If its code is `closed`, a call whose Events may have arrived
+   * gets the reason `written`.
+   */
   end(error: SocketClientError): void {
     const entries = [...this.#written, ...this.#waiting];
-    if (error.code === 'closed') this.#giveUp(entries.filter(({ ping }) => ping > 0), new SocketClientError('closed', error.message, { reason: 'written' }));
+    if (error.code === 'closed') {
+      this.#giveUp(
+        entries.filter(({ ping }) => ping > 0),
+        new SocketClientError('closed', error.message, { reason: 'written' }),
+      );
+    }
     this.#giveUp(entries, error);
   }
 
@@ -108,7 +132,8 @@ export class SendQueue {
   pong(t: unknown): void {
     const ping = typeof t === 'string' ? Number(/^kept-(\d+)$/.exec(t)?.[1]) : Number.NaN;
     // A pong for a ping that we have not sent confirms nothing.
-    const count = ping <= this.#lastPing ? this.#written.findLastIndex((entry) => entry.ping <= ping) + 1 : 0;
+    const count =
+      ping <= this.#lastPing ? this.#written.findLastIndex((entry) => entry.ping <= ping) + 1 : 0;
     if (count === 0) return;
     if (this.#isSuspect(this.#written[0])) this.#suspectBytes = Infinity;
     this.#connection.reconnector.reset();
@@ -128,8 +153,12 @@ export class SendQueue {
     if (largest === undefined) return;
     this.#suspectBytes = Math.min(this.#suspectBytes, largest.bytes);
     if (others.length > 0) return;
-    this.#settle(0, 1, { code: 'too-large', detail: 'the Event is too large for the endpoint. Shorten it' });
-    // Fail the call with its rejection now. Otherwise `closed` would fail it with `disconnected`, and the caller would send the same Event again and again.
+    this.#settle(0, 1, {
+      code: 'too-large',
+      detail: 'the Event is too large for the endpoint. Shorten it',
+    });
+    // Fail the call with its rejection now. Otherwise `closed` would fail it with `disconnected`,
+    // and the caller would send the same Event again and again.
     if (largest.call.once) this.#giveUp([largest], largest.call.rejection);
   }
 
@@ -141,9 +170,20 @@ export class SendQueue {
     const wire = isWireEvent(event) ? event : wireEvent(event);
     const size = utf8Length(wire.json);
     if (size > this.#settings.maxEventBytes) {
-      throw new SocketClientError('too-large', `an Event has ${size} bytes. Shorten it, or raise maxEventBytes`, { index });
+      throw new SocketClientError(
+        'too-large',
+        `an Event has ${size} bytes. Shorten it, or raise maxEventBytes`,
+        { index },
+      );
     }
-    return { text: wire.json, id: wire.event.id, bytes: size + ENTRY_OVERHEAD_BYTES, index, call, ping: 0 };
+    return {
+      text: wire.json,
+      id: wire.event.id,
+      bytes: size + ENTRY_OVERHEAD_BYTES,
+      index,
+      call,
+      ping: 0,
+    };
   }
 
   /** Writes as many Events as may be in flight, and then a ping. */
@@ -152,7 +192,10 @@ export class SendQueue {
     if (this.#connection.endpoint === undefined) return;
     const before = this.#written.length;
     for (const entry of this.#waiting) {
-      const maxBytes = this.#isSuspect(entry) || this.#isSuspect(this.#written[0]) ? 0 : this.#settings.maxUnconfirmedBytes;
+      const maxBytes =
+        this.#isSuspect(entry) || this.#isSuspect(this.#written[0])
+          ? 0
+          : this.#settings.maxUnconfirmedBytes;
       const isFull = this.#written.length > 0 && this.#writtenBytes + entry.bytes > maxBytes;
       if (isFull || !this.#connection.send(entry.text)) break;
       entry.ping = this.#lastPing + 1;
@@ -160,18 +203,29 @@ export class SendQueue {
       this.#writtenBytes += entry.bytes;
     }
     this.#waiting.splice(0, this.#written.length - before);
-    // If the socket does not accept the ping, it is closing. Then the next connection sends the Events again.
-    if (this.#written.length > before) this.#connection.send({ type: 'ping', t: `kept-${++this.#lastPing}` });
+    // If the socket does not accept the ping, it is closing. Then the next connection sends the
+    // Events again.
+    if (this.#written.length > before) {
+      this.#connection.send({ type: 'ping', t: `kept-${++this.#lastPing}` });
+    }
   }
 
   /** Removes written Events that the endpoint has stored or rejected. */
-  #settle(start: number, count: number, rejection?: { readonly code: string; readonly detail: string }): void {
+  #settle(
+    start: number,
+    count: number,
+    rejection?: { readonly code: string; readonly detail: string },
+  ): void {
     for (const { call, bytes, index } of this.#written.splice(start, count)) {
       this.bytes -= bytes;
       this.#writtenBytes -= bytes;
       if (rejection !== undefined && index < (call.rejection?.index ?? Infinity)) {
         const { code, detail } = rejection;
-        call.rejection = new SocketClientError(code === 'too-large' ? code : 'rejected', detail || 'the endpoint rejected an Event', { reason: code, index });
+        call.rejection = new SocketClientError(
+          code === 'too-large' ? code : 'rejected',
+          detail || 'the endpoint rejected an Event',
+          { reason: code, index },
+        );
       }
       if (--call.left > 0) continue;
       if (call.rejection === undefined) call.settle.resolve(undefined);
@@ -192,5 +246,9 @@ export class SendQueue {
 }
 
 function disconnectedError(reach: 'written' | 'not-written'): SocketClientError {
-  return new SocketClientError('disconnected', 'the connection ended before the endpoint confirmed the Events. Send them again', { reason: reach });
+  return new SocketClientError(
+    'disconnected',
+    'the connection ended before the endpoint confirmed the Events. Send them again',
+    { reason: reach },
+  );
 }

@@ -1,14 +1,32 @@
 import type { Principal } from '@aepkit/access';
 import type { ExactJsonObject, WireEvent } from '@aepkit/envelope';
-import { after, backgroundTimers, defined, ignoreErrors, Wakeup } from '@aepkit/utils';
 import type { Connection, DeliveredPosition, PeerConnection, Sink } from '@aepkit/hub';
+import { after, backgroundTimers, defined, ignoreErrors, Wakeup } from '@aepkit/utils';
 
 import type { ResolvedBindingOptions } from './binding-options.js';
 import { decodeMessage, type InvalidMessage } from './decode-message.js';
-import { CLOSE_CODES, type CloseCode, encodeFrame, type ErrorFrame, type Frame, type HelloFrame, type SubscribeFrame } from './frame.js';
+import {
+  CLOSE_CODES,
+  type CloseCode,
+  encodeFrame,
+  type ErrorFrame,
+  type Frame,
+  type HelloFrame,
+  type SubscribeFrame,
+} from './frame.js';
 import { type InboundMessage, InboundQueue } from './inbound-queue.js';
 import { Liveness } from './liveness.js';
-import { closingText, END_CODES, type EndReason, errorFrameOf, rosterText, selectVersion, textFrame, wsEncoder, type WsErrorCode } from './server-frames.js';
+import {
+  closingText,
+  END_CODES,
+  type EndReason,
+  errorFrameOf,
+  rosterText,
+  selectVersion,
+  textFrame,
+  wsEncoder,
+  type WsErrorCode,
+} from './server-frames.js';
 import type { Message, Wire, WireListener } from './wire.js';
 
 /** Options of a connection. */
@@ -27,8 +45,9 @@ interface ServerConnectionInit {
 /**
  * The endpoint's side of a connection, from the upgrade to the end (AEP-0003 §3.5, §4).
  *
- * In the state `opening`, only a `hello` is accepted. In `open`, {@link InboundQueue} handles messages in order. In `closing`, the close
- * handshake has started and further messages are ignored. In `over`, the socket is closed.
+ * In the state `opening`, only a `hello` is accepted. In `open`, {@link InboundQueue} handles
+ * messages in order. In `closing`, the close handshake has started and further messages are
+ * ignored. In `over`, the socket is closed.
  */
 export class ServerConnection implements WireListener {
   readonly id: string;
@@ -51,7 +70,9 @@ export class ServerConnection implements WireListener {
     this.#init = init;
     this.#wire = wire;
     this.#options = options;
-    this.#stopHelloTimer = after(backgroundTimers, options.helloTimeoutMs, () => this.#rejectOpening('hello-required', 'there was no hello in time'));
+    this.#stopHelloTimer = after(backgroundTimers, options.helloTimeoutMs, () =>
+      this.#rejectOpening('hello-required', 'there was no hello in time'),
+    );
   }
 
   /** Size of queued messages and uncommitted Events in bytes. */
@@ -95,11 +116,19 @@ export class ServerConnection implements WireListener {
 
   /** Ends the connection with a `closing` frame and the close handshake (AEP-0003 §3.5). */
   end(reason: EndReason, delivered?: readonly DeliveredPosition[]): void {
-    if (this.#state === 'open') this.#wire.write(textFrame(closingText(reason, delivered ?? this.#connection?.delivered() ?? [])));
-    if (this.#state === 'open' || this.#state === 'opening') this.#hangUp(END_CODES[reason], reason);
+    if (this.#state === 'open') {
+      this.#wire.write(
+        textFrame(closingText(reason, delivered ?? this.#connection?.delivered() ?? [])),
+      );
+    }
+    if (this.#state === 'open' || this.#state === 'opening') {
+      this.#hangUp(END_CODES[reason], reason);
+    }
   }
 
-  /** Sends a ping immediately, and ends the connection if there is no sign of life (AEP-0004 §4.5). */
+  /**
+   * Sends a ping immediately, and ends the connection if there is no sign of life (AEP-0004 §4.5).
+   */
   probe(): void {
     if (this.#state === 'open') this.#liveness?.probe();
   }
@@ -109,24 +138,48 @@ export class ServerConnection implements WireListener {
     // `leaving` means that the peer has started to close, or has violated the WebSocket protocol.
     if (message === 'leaving') this.#leave();
     else if (message === 'binary') this.#rejectOpening('hello-required', 'a binary message');
-    else if (message.length > maxHelloBytes) this.#rejectOpening('limit-exceeded', `the first message has more than ${maxHelloBytes} bytes`);
-    else {
+    else if (message.length > maxHelloBytes) {
+      this.#rejectOpening(
+        'limit-exceeded',
+        `the first message has more than ${maxHelloBytes} bytes`,
+      );
+    } else {
       const decoded = decodeMessage(message, this.#options);
-      if (decoded.type === 'frame' && decoded.frame.type === 'hello') this.#handleHello(decoded.frame);
-      else if (decoded.type === 'invalid' && decoded.frame === 'hello') this.#rejectOpening(decoded.code, decoded.detail);
-      else this.#rejectOpening('hello-required', 'the first message must be a hello');
+      if (decoded.type === 'frame' && decoded.frame.type === 'hello') {
+        this.#handleHello(decoded.frame);
+      } else if (decoded.type === 'invalid' && decoded.frame === 'hello') {
+        this.#rejectOpening(decoded.code, decoded.detail);
+      } else this.#rejectOpening('hello-required', 'the first message must be a hello');
     }
   }
 
-  #handleHello({ versions, role, identity: { agent, instance } = {}, capabilities }: HelloFrame): void {
+  #handleHello({
+    versions,
+    role,
+    identity: { agent, instance } = {},
+    capabilities,
+  }: HelloFrame): void {
     const { id, principal } = this.#init;
     const version = selectVersion(versions, this.#options.hub.info().versions);
-    if (version === undefined) this.#rejectOpening('version-unsupported', 'there is no common version');
-    else if (role !== 'consumer' && agent === undefined) this.#rejectOpening('invalid-hello', '$.identity.agent: required for emitters');
-    else this.#open(version, { id, principal, role, ...defined({ agent, instance, capabilities }), ...this.#commandWriter() });
+    if (version === undefined) {
+      this.#rejectOpening('version-unsupported', 'there is no common version');
+    } else if (role !== 'consumer' && agent === undefined) {
+      this.#rejectOpening('invalid-hello', '$.identity.agent: required for emitters');
+    } else {
+      this.#open(version, {
+        id,
+        principal,
+        role,
+        ...defined({ agent, instance, capabilities }),
+        ...this.#commandWriter(),
+      });
+    }
   }
 
-  /** Connects the peer with the hub, and answers its `hello` with the capabilities of the discovery document (AEP-0003 §4). */
+  /**
+   * Connects the peer with the hub, and answers its `hello` with the capabilities of the discovery
+   * document (AEP-0003 §4).
+   */
   #open(version: string, peer: PeerConnection): void {
     const { wire, options, principal } = this.#init;
     try {
@@ -140,8 +193,20 @@ export class ServerConnection implements WireListener {
     this.#init.opened();
     const { id, capabilities } = options.hub.info();
     const identity = options.identity ?? { agent: 'aepkit', instance: id };
-    this.#send({ type: 'hello', versions: [version], role: 'both', identity, capabilities: capabilities as unknown as ExactJsonObject });
-    this.#liveness = new Liveness({ wire, options, paused: () => this.#isPaused, ping: (t) => this.#send({ type: 'ping', t }), end: (reason) => this.end(reason) });
+    this.#send({
+      type: 'hello',
+      versions: [version],
+      role: 'both',
+      identity,
+      capabilities: capabilities as unknown as ExactJsonObject,
+    });
+    this.#liveness = new Liveness({
+      wire,
+      options,
+      paused: () => this.#isPaused,
+      ping: (t) => this.#send({ type: 'ping', t }),
+      end: (reason) => this.end(reason),
+    });
     this.#inbound = new InboundQueue({
       wire,
       options,
@@ -153,9 +218,13 @@ export class ServerConnection implements WireListener {
     });
   }
 
-  /** Returns the functions that send commands to this peer. A peer that does not read gets none, so that their sender does not wait in vain. */
+  /**
+   * Returns the functions that send commands to this peer. A peer that does not read gets none, so
+   * that their sender does not wait in vain.
+   */
   #commandWriter(): Pick<PeerConnection, 'send' | 'canSend'> {
-    const canSend = (): boolean => this.#state === 'open' && this.#wire.buffered < this.#options.maxBufferedBytes;
+    const canSend = (): boolean =>
+      this.#state === 'open' && this.#wire.buffered < this.#options.maxBufferedBytes;
     const send = (command: WireEvent): boolean => {
       if (!canSend()) return false;
       this.#wire.write(wsEncoder(command));
@@ -167,38 +236,57 @@ export class ServerConnection implements WireListener {
   #handle(message: InboundMessage): void {
     if (message.type === 'frame') this.#handleFrame(message.frame);
     else if (message.type === 'leaving') this.#leave();
-    else if (message.type === 'binary') this.#endWithError('binary-unsupported', 'AEP 0.1 has no binary messages');
-    else if (message.type === 'invalid') this.#handleInvalid(message);
+    else if (message.type === 'binary') {
+      this.#endWithError('binary-unsupported', 'AEP 0.1 has no binary messages');
+    } else if (message.type === 'invalid') this.#handleInvalid(message);
   }
 
   #handleInvalid({ code, detail, id, cause }: InvalidMessage): void {
     const { maxInvalidMessages } = this.#options;
     // Only unreadable messages count. An invalid Event or frame just gets its error.
     if (code === 'invalid-message') this.#invalidMessages += 1;
-    if (this.#invalidMessages > maxInvalidMessages) this.#endWithError('too-many-faults', `there were more than ${maxInvalidMessages} unreadable messages`);
-    else this.#sendError(defined({ code, detail, id, cause }));
+    if (this.#invalidMessages > maxInvalidMessages) {
+      this.#endWithError(
+        'too-many-faults',
+        `there were more than ${maxInvalidMessages} unreadable messages`,
+      );
+    } else this.#sendError(defined({ code, detail, id, cause }));
   }
 
   /** Ignores `pong`, and frames that only an endpoint sends. {@link InboundQueue} answers pings. */
   #handleFrame(frame: Frame): void {
     try {
-      if (frame.type === 'hello') this.#sendError({ code: 'invalid-request', detail: 'a connection can have only one hello' });
-      else if (frame.type === 'subscribe') this.#subscribe(frame);
+      if (frame.type === 'hello') {
+        this.#sendError({
+          code: 'invalid-request',
+          detail: 'a connection can have only one hello',
+        });
+      } else if (frame.type === 'subscribe') this.#subscribe(frame);
       else if (frame.type === 'unsubscribe') this.#unsubscribe(frame.id);
       else if (frame.type === 'roster') this.#sendRoster(frame.id);
       // The peer should now start the close handshake. Wait at most `closeGraceMs` for it.
       else if (frame.type === 'closing') this.#destroyLater();
     } catch (error) {
       const answer = errorFrameOf(error);
-      // `unavailable` means a shutdown, so the `closing` frame is the only answer. An error for a `subscribe` (AEP-0003 §6.5) would make a client give up.
-      if (answer.code !== 'unavailable') this.#sendError({ ...answer, ...('id' in frame && { id: frame.id }) });
+      // `unavailable` means a shutdown, so the `closing` frame is the only answer. An error for a
+      // `subscribe` (AEP-0003 §6.5) would make a client give up.
+      if (answer.code !== 'unavailable') {
+        this.#sendError({ ...answer, ...('id' in frame && { id: frame.id }) });
+      }
     }
   }
 
   #subscribe({ id, filter, from, capture }: SubscribeFrame): void {
     const asJson = (value: unknown) => (value === undefined ? undefined : { value });
     // The hub validates `filter`, `from` and `capture`, so the cast is safe.
-    this.#connection?.subscribe(defined({ id, filter: asJson(filter), from: asJson(from), capture: capture as string | undefined }));
+    this.#connection?.subscribe(
+      defined({
+        id,
+        filter: asJson(filter),
+        from: asJson(from),
+        capture: capture as string | undefined,
+      }),
+    );
     this.#send({ type: 'subscribed', id });
   }
 
@@ -213,8 +301,13 @@ export class ServerConnection implements WireListener {
     const entries = hub.info().capabilities.roster && this.#connection?.roster();
     if (entries === undefined) return;
     const text = rosterText(id, entries, maxRosterBytes);
-    if (text === undefined) this.#sendError({ code: 'limit-exceeded', id, detail: `the roster is larger than ${maxRosterBytes} bytes` });
-    else this.#wire.write(textFrame(text));
+    if (text === undefined) {
+      this.#sendError({
+        code: 'limit-exceeded',
+        id,
+        detail: `the roster is larger than ${maxRosterBytes} bytes`,
+      });
+    } else this.#wire.write(textFrame(text));
   }
 
   #sink(): Sink {
@@ -225,8 +318,10 @@ export class ServerConnection implements WireListener {
         this.#wire.write(batch.encoded(wsEncoder));
         return !isFull();
       },
-      drained: () => (this.#state === 'open' && isFull() ? this.#drained.wait() : Promise.resolve()),
-      exhausted: ({ session, epoch, seq }, sub) => this.#send({ type: 'replay-exhausted', sub, session, earliest: { epoch, seq } }),
+      drained: () =>
+        this.#state === 'open' && isFull() ? this.#drained.wait() : Promise.resolve(),
+      exhausted: ({ session, epoch, seq }, sub) =>
+        this.#send({ type: 'replay-exhausted', sub, session, earliest: { epoch, seq } }),
       close: (reason, delivered) => this.end(reason, delivered),
     };
   }
@@ -241,13 +336,16 @@ export class ServerConnection implements WireListener {
 
   /** Rejects the opening with a single `error` frame (AEP-0003 §3.5, §4). */
   #rejectOpening(code: WsErrorCode, detail: string): void {
-    const versions = code === 'version-unsupported' ? { versions: this.#options.hub.info().versions } : {};
+    const versions =
+      code === 'version-unsupported' ? { versions: this.#options.hub.info().versions } : {};
     this.#wire.write(textFrame(encodeFrame({ type: 'error', code, ...versions, detail })));
     this.#hangUp(code === 'unavailable' ? CLOSE_CODES.overload : CLOSE_CODES.protocol, code);
   }
 
   #fail(reason: 'unavailable' | 'internal-error', error: unknown): void {
-    if (reason === 'internal-error') ignoreErrors(() => this.#options.onIncident?.({ connection: this.id, error }));
+    if (reason === 'internal-error') {
+      ignoreErrors(() => this.#options.onIncident?.({ connection: this.id, error }));
+    }
     this.end(reason);
   }
 
@@ -276,7 +374,10 @@ export class ServerConnection implements WireListener {
     this.#destroyLater();
   }
 
-  /** Destroys the socket after `closeGraceMs`, because a full one transmits neither `closing` nor a close frame (AEP-0003 §8.4). */
+  /**
+   * Destroys the socket after `closeGraceMs`, because a full one transmits neither `closing` nor a
+   * close frame (AEP-0003 §8.4).
+   */
   #destroyLater(): void {
     this.#cancelDestroy ??= after(backgroundTimers, this.#options.closeGraceMs, () => {
       this.#leave();
@@ -287,7 +388,10 @@ export class ServerConnection implements WireListener {
   /** Stops or continues reading, to limit uncommitted and unsent bytes. */
   #limitReading(): void {
     if (this.#state !== 'open') return;
-    const load = Math.max(this.pendingBytes / this.#options.maxUncommittedBytes, this.#wire.buffered / this.#options.maxBufferedBytes);
+    const load = Math.max(
+      this.pendingBytes / this.#options.maxUncommittedBytes,
+      this.#wire.buffered / this.#options.maxBufferedBytes,
+    );
     if (!this.#isPaused && load >= 1) {
       this.#isPaused = true;
       this.#wire.pause();

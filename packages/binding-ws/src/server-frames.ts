@@ -1,7 +1,13 @@
 // Encodes the messages of the endpoint, and chooses their error codes and close codes.
 import { SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
+import {
+  type CloseReason,
+  type DeliveredPosition,
+  HubError,
+  type Refused,
+  type RosterEntry,
+} from '@aepkit/hub';
 import { utf8Length } from '@aepkit/utils';
-import { type CloseReason, type DeliveredPosition, HubError, type Refused, type RosterEntry } from '@aepkit/hub';
 
 import type { InvalidMessageCode } from './decode-message.js';
 import { CLOSE_CODES, type CloseCode, encodeFrame, exactJson } from './frame.js';
@@ -9,7 +15,10 @@ import { CLOSE_CODES, type CloseCode, encodeFrame, exactJson } from './frame.js'
 /** First byte of a text frame without mask, as sent by servers (RFC 6455 §5.2). */
 const FIN_TEXT = 0x81;
 
-/** Returns a text message as a server sends it, with its frame header. It has no mask, so it can be shared between all clients. */
+/**
+ * Returns a text message as a server sends it, with its frame header. It has no mask, so it can be
+ * shared between all clients.
+ */
 export function textFrame(text: string): Uint8Array {
   const length = Buffer.byteLength(text);
   const header = frameHeader(length);
@@ -19,7 +28,10 @@ export function textFrame(text: string): Uint8Array {
   return frame;
 }
 
-/** 126 and 127 announce a length of 16 and 64 bits. The shifted numbers need no `& 0xff`, because a buffer stores only their lowest byte. */
+/**
+ * 126 and 127 announce a length of 16 and 64 bits. The shifted numbers need no `& 0xff`, because a
+ * buffer stores only their lowest byte.
+ */
 function frameHeader(length: number): number[] {
   if (length < 126) return [FIN_TEXT, length];
   if (length < 65_536) return [FIN_TEXT, 126, length >>> 8, length];
@@ -27,22 +39,32 @@ function frameHeader(length: number): number[] {
 }
 
 /**
- * Encodes an Event as a text message. This is an `Encoder` for `@aepkit/hub`: it runs once per Event and capture level, for all
- * connections. The message contains the original text (AEP-0003 §2), even line breaks in commands (AEP-0004 §4.4).
+ * Encodes an Event as a text message. This is an `Encoder` for `@aepkit/hub`: it runs once per
+ * Event and capture level, for all connections. The message contains the original text (AEP-0003
+ * §2), even line breaks in commands (AEP-0004 §4.4).
  */
 export function wsEncoder(wire: WireEvent): Uint8Array {
   return textFrame(wire.received ?? wire.json);
 }
 
 /** Returns the first offered version that is supported, or `undefined` (AEP-0003 §4). */
-export function selectVersion(offered: readonly string[], supported: readonly string[] = SUPPORTED_VERSIONS): string | undefined {
+export function selectVersion(
+  offered: readonly string[],
+  supported: readonly string[] = SUPPORTED_VERSIONS,
+): string | undefined {
   return offered.find((version) => supported.includes(version));
 }
 
-/** Maximum length of the positions in a `closing`, in UTF-16 units. Consumers must use their own positions anyway (AEP-0003 §3.5). */
+/**
+ * Maximum length of the positions in a `closing`, in UTF-16 units. Consumers must use their own
+ * positions anyway (AEP-0003 §3.5).
+ */
 const MAX_DELIVERED_LENGTH = 64 * 1024;
 
-/** Returns a `closing` frame with as many positions as fit, in the given order: latest session first. */
+/**
+ * Returns a `closing` frame with as many positions as fit, in the given order: latest session
+ * first.
+ */
 export function closingText(reason: string, delivered: readonly DeliveredPosition[]): string {
   const listed: DeliveredPosition[] = [];
   let length = 0;
@@ -55,8 +77,15 @@ export function closingText(reason: string, delivered: readonly DeliveredPositio
   return encodeFrame({ type: 'closing', reason, delivered: listed });
 }
 
-/** Returns a roster frame (AEP-0003 §4.1), or `undefined` if it exceeds `maxBytes`. An incomplete roster would be wrong. */
-export function rosterText(id: string, entries: readonly RosterEntry[], maxBytes: number): string | undefined {
+/**
+ * Returns a roster frame (AEP-0003 §4.1), or `undefined` if it exceeds `maxBytes`. An incomplete
+ * roster would be wrong.
+ */
+export function rosterText(
+  id: string,
+  entries: readonly RosterEntry[],
+  maxBytes: number,
+): string | undefined {
   const head = `{"type":"roster","id":${JSON.stringify(id)},"entries":[`;
   const parts: string[] = [];
   let bytes = utf8Length(`${head}]}`);
@@ -70,7 +99,13 @@ export function rosterText(id: string, entries: readonly RosterEntry[], maxBytes
 }
 
 /** `reason` in a `closing` frame of this endpoint: those of the hub and of this binding. */
-export type EndReason = CloseReason | 'idle-timeout' | 'message-timeout' | 'too-many-faults' | 'limit-exceeded' | 'binary-unsupported';
+export type EndReason =
+  | CloseReason
+  | 'idle-timeout'
+  | 'message-timeout'
+  | 'too-many-faults'
+  | 'limit-exceeded'
+  | 'binary-unsupported';
 
 /** Close code for each reason. */
 export const END_CODES: Readonly<Record<EndReason, CloseCode>> = {
@@ -84,7 +119,8 @@ export const END_CODES: Readonly<Record<EndReason, CloseCode>> = {
   'idle-timeout': CLOSE_CODES.policy,
   'message-timeout': CLOSE_CODES.policy,
   'too-many-faults': CLOSE_CODES.policy,
-  // All peers together have sent too much. The close code `tooLarge` would make a client drop a valid Event.
+  // All peers together have sent too much. The close code `tooLarge` would make a client drop a
+  // valid Event.
   'limit-exceeded': CLOSE_CODES.overload,
   'binary-unsupported': CLOSE_CODES.binary,
 };
@@ -92,18 +128,33 @@ export const END_CODES: Readonly<Record<EndReason, CloseCode>> = {
 /**
  * Codes in `error` frames of this endpoint, in addition to {@link InvalidMessageCode}.
  *
- * - `hello-required`: the first message was not a `hello`, or none arrived in time. The connection closes (AEP-0003 §3.5).
+ * - `hello-required`: the first message was not a `hello`, or none arrived in time. The connection
+ *   closes (AEP-0003 §3.5).
  * - `binary-unsupported`: a binary message arrived. The connection closes (AEP-0003 §3.5).
- * - `too-many-faults`: there were more than `maxInvalidMessages` unreadable messages. The connection closes.
- * - `unauthorized`: missing permission for a `subscribe` or `roster` (with `id`), or for an Event or command (with `cause`).
+ * - `too-many-faults`: there were more than `maxInvalidMessages` unreadable messages. The
+ *   connection closes.
+ * - `unauthorized`: missing permission for a `subscribe` or `roster` (with `id`), or for an Event
+ *   or command (with `cause`).
  * - `limit-exceeded`: a limit of the endpoint was exceeded. `detail` names it.
  * - `unavailable`: the endpoint accepts no connections now. The connection closes.
  * - `unsupported`, `ambiguous`, `no-route`: a command was rejected (AEP-0004 §4.2).
  */
-export type WsErrorCode = InvalidMessageCode | Refused['code'] | 'hello-required' | 'binary-unsupported' | 'too-many-faults' | 'unavailable';
+export type WsErrorCode =
+  | InvalidMessageCode
+  | Refused['code']
+  | 'hello-required'
+  | 'binary-unsupported'
+  | 'too-many-faults'
+  | 'unavailable';
 
-/** Returns `code` and `detail` of the `error` frame for an error of the hub. Rethrows other errors, and the hub's `unavailable` and `overloaded`. */
-export function errorFrameOf(thrown: unknown): { readonly code: WsErrorCode; readonly detail: string } {
+/**
+ * Returns `code` and `detail` of the `error` frame for an error of the hub. Rethrows other errors,
+ * and the hub's `unavailable` and `overloaded`.
+ */
+export function errorFrameOf(thrown: unknown): {
+  readonly code: WsErrorCode;
+  readonly detail: string;
+} {
   if (!(thrown instanceof HubError)) throw thrown;
   const { refusal, code, detail } = thrown;
   if (refusal !== undefined) return { code: refusal.code, detail: refusal.detail };

@@ -1,10 +1,16 @@
 import { type AepEvent, createId, isCommand, type WireEvent } from '@aepkit/envelope';
-import { defined, ignoreErrors, isObject, systemTimers, within } from '@aepkit/utils';
 import type { RosterEntry } from '@aepkit/hub';
 import type { Rejected, SubscribeOptions, SubscriptionStats } from '@aepkit/resume';
+import { defined, ignoreErrors, isObject, systemTimers, within } from '@aepkit/utils';
 
 import { ClientConnection, rejectedItem } from './client-connection.js';
-import { type EndpointHello, resolveClientOptions, type SocketClientOptions, type SocketClientSettings, type SocketStatus } from './client-options.js';
+import {
+  type EndpointHello,
+  resolveClientOptions,
+  type SocketClientOptions,
+  type SocketClientSettings,
+  type SocketStatus,
+} from './client-options.js';
 import { SocketSubscription } from './client-subscription.js';
 import { SocketClientError } from './errors.js';
 import type { Frame } from './frame.js';
@@ -14,8 +20,10 @@ import { type SendOptions, SendQueue } from './send-queue.js';
  * Result of sending a command. The answer of its target arrives as Events (AEP-0004 §3).
  *
  * - `sent`: the endpoint has accepted it.
- * - `rejected`: the endpoint has rejected it. `code` is the error code of the endpoint, and can be any string.
- * - `unknown`: the connection ended before the confirmation, so the command may have arrived. You can safely send it again with the same id.
+ * - `rejected`: the endpoint has rejected it. `code` is the error code of the endpoint, and can be
+ *   any string.
+ * - `unknown`: the connection ended before the confirmation, so the command may have arrived. You
+ *   can safely send it again with the same id.
  * - `not-sent`: there was no connection.
  */
 export type CommandReceipt =
@@ -31,10 +39,11 @@ export interface SocketClientStats extends Readonly<SubscriptionStats> {
 }
 
 /**
- * A client of an endpoint (AEP-0003 §3.5). It reconnects after each break and resumes its subscriptions. `await using` closes it.
+ * A client of an endpoint (AEP-0003 §3.5). It reconnects after each break and resumes its
+ * subscriptions. `await using` closes it.
  *
- * Each subscription has its own connection, because Events do not name their subscription. Another connection is for sending, commands and the
- * roster, so that a slow reader never delays them.
+ * Each subscription has its own connection, because Events do not name their subscription. Another
+ * connection is for sending, commands and the roster, so that a slow reader never delays them.
  */
 export class SocketClient implements AsyncDisposable {
   readonly #settings: SocketClientSettings;
@@ -50,7 +59,8 @@ export class SocketClient implements AsyncDisposable {
 
   constructor(settings: SocketClientSettings) {
     const { role, capabilities, onCommand, onStatus } = settings;
-    const identity = role === 'consumer' ? settings.identity : { instance: createId(), ...settings.identity };
+    const identity =
+      role === 'consumer' ? settings.identity : { instance: createId(), ...settings.identity };
     this.#settings = settings;
     this.#connection = new ClientConnection(settings, defined({ role, identity, capabilities }), {
       opened: (endpoint) => this.#handleStatus({ type: 'open', endpoint }),
@@ -63,42 +73,71 @@ export class SocketClient implements AsyncDisposable {
     });
     this.#queue = new SendQueue(settings, this.#connection);
     // A client that only subscribes does not need this connection.
-    if (role !== 'consumer' || capabilities !== undefined || onCommand !== undefined || onStatus !== undefined) this.#connection.connect();
+    if (
+      role !== 'consumer' ||
+      capabilities !== undefined ||
+      onCommand !== undefined ||
+      onStatus !== undefined
+    ) {
+      this.#connection.connect();
+    }
   }
 
   /** The `hello` of the endpoint, or `undefined` while no connection is open. */
   get endpoint(): EndpointHello | undefined {
-    return [this.#connection, ...this.#subscriptions.values()].find(({ endpoint }) => endpoint !== undefined)?.endpoint;
-  }
-
-  /** Subscribes to Events, over a connection of its own. Throws {@link SocketClientError} `closed`, or `RangeError` or `TypeError` for invalid options. */
-  subscribe(options: SubscribeOptions = {}): SocketSubscription {
-    // The other failure, `rejected`, concerns only the connection for sending.
-    if (this.#failure?.code === 'closed') throw this.#failure;
-    return new SocketSubscription(options, { settings: this.#settings, counts: this.#counts, subscriptions: this.#subscriptions });
+    return [this.#connection, ...this.#subscriptions.values()].find(
+      ({ endpoint }) => endpoint !== undefined,
+    )?.endpoint;
   }
 
   /**
-   * Sends Events in the order of the calls. Resolves when the endpoint has confirmed all of them. After a reconnect, unconfirmed Events are
-   * sent again with the same text.
+   * Subscribes to Events, over a connection of its own. Throws {@link SocketClientError} `closed`,
+   * or `RangeError` or `TypeError` for invalid options.
+   */
+  subscribe(options: SubscribeOptions = {}): SocketSubscription {
+    // The other failure, `rejected`, concerns only the connection for sending.
+    if (this.#failure?.code === 'closed') throw this.#failure;
+    return new SocketSubscription(options, {
+      settings: this.#settings,
+      counts: this.#counts,
+      subscriptions: this.#subscriptions,
+    });
+  }
+
+  /**
+   * Sends Events in the order of the calls. Resolves when the endpoint has confirmed all of them.
+   * After a reconnect, unconfirmed Events are sent again with the same text.
    *
-   * Rejects with {@link SocketClientError}: `rejected` contains `index` and `reason` of the first rejected Event. All earlier ones were
-   * accepted, and later ones may have been. If the token may not emit one Event, our endpoint also rejects those that arrived together with it.
-   * Rejects with `EnvelopeError` for an invalid Event.
+   * Rejects with {@link SocketClientError}: `rejected` contains `index` and `reason` of the first
+   * rejected Event. All earlier ones were accepted, and later ones may have been. If the token may
+   * not emit one Event, our endpoint also rejects those that arrived together with it. Rejects with
+   * `EnvelopeError` for an invalid Event.
    */
   async send(events: readonly (WireEvent | AepEvent)[], options: SendOptions = {}): Promise<void> {
     const { resend = true, signal } = options;
     if (this.#failure !== undefined) throw this.#failure;
     signal?.throwIfAborted();
     const isConnected = this.#connection.connect({ skipDelay: !resend });
-    if (!isConnected && !resend) throw new SocketClientError('disconnected', 'there is no connection. Try again later', { reason: 'not-written' });
+    if (!isConnected && !resend) {
+      throw new SocketClientError('disconnected', 'there is no connection. Try again later', {
+        reason: 'not-written',
+      });
+    }
     await this.#queue.add(events, options);
   }
 
-  /** Sends a command once, over the current or next connection. Retry it yourself if necessary (AEP-0004 §2). */
+  /**
+   * Sends a command once, over the current or next connection. Retry it yourself if necessary
+   * (AEP-0004 §2).
+   */
   async command(command: WireEvent | AepEvent): Promise<CommandReceipt> {
     if (this.#failure?.code === 'closed') throw this.#failure;
-    if (!this.#connection.connect()) return { type: 'not-sent', detail: this.#failure?.message ?? 'there is no connection. Try again later' };
+    if (!this.#connection.connect()) {
+      return {
+        type: 'not-sent',
+        detail: this.#failure?.message ?? 'there is no connection. Try again later',
+      };
+    }
     try {
       await this.#queue.add([command], { resend: false });
       return { type: 'sent' };
@@ -110,15 +149,32 @@ export class SocketClient implements AsyncDisposable {
     }
   }
 
-  /** Returns the sessions that connected emitters own (AEP-0003 §4.1). Rejects with `not-offered`, `rejected`, `timeout`, `disconnected` or `closed`. */
+  /**
+   * Returns the sessions that connected emitters own (AEP-0003 §4.1). Rejects with `not-offered`,
+   * `rejected`, `timeout`, `disconnected` or `closed`.
+   */
   async roster(): Promise<readonly RosterEntry[]> {
-    if (!this.#connection.connect()) throw this.#failure ?? new SocketClientError('disconnected', 'there is no connection. Try again later');
+    if (!this.#connection.connect()) {
+      throw (
+        this.#failure ??
+        new SocketClientError('disconnected', 'there is no connection. Try again later')
+      );
+    }
     const id = `r-${++this.#lastRoster}`;
     const answer = Promise.withResolvers<readonly RosterEntry[]>();
     this.#rosters.set(id, answer);
     this.#requestRoster(id);
-    const entries = await within(systemTimers, this.#settings.requestTimeoutMs, answer.promise).finally(() => this.#rosters.delete(id));
-    if (entries === undefined) throw new SocketClientError('timeout', 'the roster did not arrive in time. Try again, or raise requestTimeoutMs');
+    const entries = await within(
+      systemTimers,
+      this.#settings.requestTimeoutMs,
+      answer.promise,
+    ).finally(() => this.#rosters.delete(id));
+    if (entries === undefined) {
+      throw new SocketClientError(
+        'timeout',
+        'the roster did not arrive in time. Try again, or raise requestTimeoutMs',
+      );
+    }
     return entries;
   }
 
@@ -129,7 +185,9 @@ export class SocketClient implements AsyncDisposable {
 
   /** Closes all connections and subscriptions. Unconfirmed Events are rejected with `closed`. */
   async close(): Promise<void> {
-    const closing = [this.#connection, ...this.#subscriptions.values()].map((connection) => connection.close('client-closed'));
+    const closing = [this.#connection, ...this.#subscriptions.values()].map((connection) =>
+      connection.close('client-closed'),
+    );
     for (const subscription of this.#subscriptions.keys()) subscription.close();
     this.#fail(new SocketClientError('closed', 'the client was closed. Create a new one'));
     await Promise.all(closing);
@@ -143,7 +201,16 @@ export class SocketClient implements AsyncDisposable {
     const { endpoint } = this.#connection;
     // Unknown frames are ignored, so an endpoint without this capability would not answer.
     if (isObject(endpoint?.capabilities?.roster)) this.#connection.send({ type: 'roster', id });
-    else if (endpoint !== undefined) this.#rosters.get(id)?.reject(new SocketClientError('not-offered', 'the endpoint has no roster. Check endpoint.capabilities.roster first'));
+    else if (endpoint !== undefined) {
+      this.#rosters
+        .get(id)
+        ?.reject(
+          new SocketClientError(
+            'not-offered',
+            'the endpoint has no roster. Check endpoint.capabilities.roster first',
+          ),
+        );
+    }
   }
 
   #handleStatus(status: SocketStatus): void {
@@ -153,7 +220,9 @@ export class SocketClient implements AsyncDisposable {
       for (const id of this.#rosters.keys()) this.#requestRoster(id);
     } else if (status.type === 'closed') {
       this.#queue.closed(status.code);
-      for (const { reject } of this.#rosters.values()) reject(new SocketClientError('disconnected', 'the connection ended. Try again later'));
+      for (const { reject } of this.#rosters.values()) {
+        reject(new SocketClientError('disconnected', 'the connection ended. Try again later'));
+      }
     } else {
       this.#fail(rejectionError(status, 'connection'));
     }
@@ -162,7 +231,9 @@ export class SocketClient implements AsyncDisposable {
 
   #handleFrame(frame: Frame): void {
     if (frame.type === 'pong') this.#queue.pong(frame.t);
-    if (frame.type === 'roster' && frame.entries !== undefined) this.#rosters.get(frame.id)?.resolve(frame.entries);
+    if (frame.type === 'roster' && frame.entries !== undefined) {
+      this.#rosters.get(frame.id)?.resolve(frame.entries);
+    }
     if (frame.type !== 'error') return;
     const { id = '', cause } = frame;
     this.#rosters.get(id)?.reject(rejectionError(rejectedItem(frame), 'request'));
@@ -180,12 +251,15 @@ export class SocketClient implements AsyncDisposable {
 }
 
 function rejectionError({ code, detail }: Rejected, subject: string): SocketClientError {
-  return new SocketClientError('rejected', detail || `the endpoint rejected the ${subject}`, { reason: code });
+  return new SocketClientError('rejected', detail || `the endpoint rejected the ${subject}`, {
+    reason: code,
+  });
 }
 
 /**
- * Creates a client for the socket of an endpoint (AEP-0003 §3.5). It reconnects until you close it or the endpoint rejects it permanently.
- * In Node, the client uses the package `ws`, which can send the token as a header, stop reading, and limit the size of messages.
+ * Creates a client for the socket of an endpoint (AEP-0003 §3.5). It reconnects until you close it
+ * or the endpoint rejects it permanently. In Node, the client uses the package `ws`, which can send
+ * the token as a header, stop reading, and limit the size of messages.
  *
  * @example
  * const client = connectSocket({ url: 'ws://127.0.0.1:4319/socket' });

@@ -6,7 +6,12 @@ import { ignoreErrors, Wakeup } from '@aepkit/utils';
 import { queryParameters, RouteError } from '@aepkit/utils/http';
 import { type WebSocket, WebSocketServer } from 'ws';
 
-import { resolveBindingOptions, type ResolvedBindingOptions, type WebSocketBindingOptions, type WsRejectionError } from './binding-options.js';
+import {
+  resolveBindingOptions,
+  type ResolvedBindingOptions,
+  type WebSocketBindingOptions,
+  type WsRejectionError,
+} from './binding-options.js';
 import { ServerConnection } from './server-connection.js';
 import { nodeWire, type Wire } from './wire.js';
 
@@ -14,14 +19,18 @@ const RETRY_AFTER = { 'Retry-After': '1' };
 
 /** Maximum number of fragments of a message. */
 const MAX_FRAGMENTS = 4_096;
-/** Limits the chunks that `ws` buffers. A message of the maximum size must arrive in chunks of at least this average size. */
+/**
+ * Limits the chunks that `ws` buffers. A message of the maximum size must arrive in chunks of at
+ * least this average size.
+ */
 const MIN_CHUNK_BYTES = 512;
 
 /** Shared by all bindings, because several can use one hub, where ids must be unique. */
 let lastId = 0;
 
 /**
- * Creates the WebSocket part of an endpoint (AEP-0003 §3.5). It receives Events and commands, and serves subscriptions and replays.
+ * Creates the WebSocket part of an endpoint (AEP-0003 §3.5). It receives Events and commands, and
+ * serves subscriptions and replays.
  *
  * @throws RangeError or TypeError for invalid options
  * @example
@@ -36,7 +45,10 @@ export function webSocketBinding(options: WebSocketBindingOptions): WebSocketBin
 export class WebSocketBinding {
   readonly #options: ResolvedBindingOptions;
   readonly #server: WebSocketServer;
-  readonly #peers = new Map<string, { readonly connection: ServerConnection; readonly wire: Wire }>();
+  readonly #peers = new Map<
+    string,
+    { readonly connection: ServerConnection; readonly wire: Wire }
+  >();
   readonly #empty = new Wakeup();
   /** Number of connections that have not sent `hello` yet. */
   #opening = 0;
@@ -55,8 +67,8 @@ export class WebSocketBinding {
   }
 
   /**
-   * Handles an `upgrade` event of `node:http` or `node:https`. The caller must check the path first. A rejected upgrade gets an HTTP response:
-   * 400, 401, 403, 405, 414, 421 or 503.
+   * Handles an `upgrade` event of `node:http` or `node:https`. The caller must check the path
+   * first. A rejected upgrade gets an HTTP response: 400, 401, 403, 405, 414, 421 or 503.
    */
   readonly handleUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
     const { access, maxOpening, maxUrlChars, onRejection } = this.#options;
@@ -64,12 +76,29 @@ export class WebSocketBinding {
     // Without a listener, a reset socket would end the process.
     socket.on('error', () => socket.destroy());
     try {
-      if (this.#isClosed) throw new RouteError(503, 'unavailable', 'The endpoint is shutting down.', RETRY_AFTER);
-      if (this.#opening >= maxOpening) throw new RouteError(503, 'unavailable', 'too many connections are being opened. Try again later', RETRY_AFTER);
-      if (url.length > maxUrlChars) throw new RouteError(414, 'invalid-request', `The URL is longer than ${maxUrlChars} characters.`);
+      if (this.#isClosed) {
+        throw new RouteError(503, 'unavailable', 'The endpoint is shutting down.', RETRY_AFTER);
+      }
+      if (this.#opening >= maxOpening) {
+        throw new RouteError(
+          503,
+          'unavailable',
+          'too many connections are being opened. Try again later',
+          RETRY_AFTER,
+        );
+      }
+      if (url.length > maxUrlChars) {
+        throw new RouteError(
+          414,
+          'invalid-request',
+          `The URL is longer than ${maxUrlChars} characters.`,
+        );
+      }
       const token = queryParameters(url, ['access_token'], 'invalid-request').get('access_token');
       const principal = access.authenticate(requestInfo(request, token), { queryToken: true });
-      this.#server.handleUpgrade(request, socket, head, (ws) => this.#accept(ws, socket, principal));
+      this.#server.handleUpgrade(request, socket, head, (ws) =>
+        this.#accept(ws, socket, principal),
+      );
     } catch (thrown) {
       const error = streamRejection(thrown) as RouteError<WsRejectionError>;
       ignoreErrors(() => onRejection?.(error.describe(thrown)));
@@ -78,12 +107,15 @@ export class WebSocketBinding {
   };
 
   /**
-   * Checks a connection and ends it if the peer does not answer. A router uses this if two connections claim a session (AEP-0004 §4.5).
-   * Unknown ids are ignored.
+   * Checks a connection and ends it if the peer does not answer. A router uses this if two
+   * connections claim a session (AEP-0004 §4.5). Unknown ids are ignored.
    */
   readonly probe = (connection: string): void => this.#peers.get(connection)?.connection.probe();
 
-  /** Closes all connections and rejects new ones. Close the hub first, so that it can tell consumers their positions. */
+  /**
+   * Closes all connections and rejects new ones. Close the hub first, so that it can tell consumers
+   * their positions.
+   */
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const { connection } of this.#peers.values()) connection.end('shutdown');
@@ -96,36 +128,55 @@ export class WebSocketBinding {
       this.#peers.delete(id);
       if (this.#peers.size === 0) this.#empty.wake();
     };
-    const wire: Wire = nodeWire(ws, socket, () => connection, (change) => this.#countUnfinished(change));
-    const connection = new ServerConnection({ id, principal, wire, options: this.#options, opened: () => this.#opening--, gone });
+    const wire: Wire = nodeWire(
+      ws,
+      socket,
+      () => connection,
+      (change) => this.#countUnfinished(change),
+    );
+    const connection = new ServerConnection({
+      id,
+      principal,
+      wire,
+      options: this.#options,
+      opened: () => this.#opening--,
+      gone,
+    });
     this.#opening++;
     this.#peers.set(id, { connection, wire });
   }
 
   /**
-   * Above `maxUnfinishedBytes`, destroys the connection with the largest incomplete message. Its wire then calls this method to subtract its bytes,
-   * so this repeats until the sum is within the limit.
+   * Above `maxUnfinishedBytes`, destroys the connection with the largest incomplete message. Its
+   * wire then calls this method to subtract its bytes, so this repeats until the sum is within the
+   * limit.
    */
   #countUnfinished(change: number): void {
     this.#unfinishedBytes += change;
     if (this.#unfinishedBytes <= this.#options.maxUnfinishedBytes) return;
-    const largest = [...this.#peers.values()].reduce((a, b) => ((b.wire.unfinished?.bytes ?? 0) > (a.wire.unfinished?.bytes ?? 0) ? b : a));
+    const largest = [...this.#peers.values()].reduce((a, b) =>
+      (b.wire.unfinished?.bytes ?? 0) > (a.wire.unfinished?.bytes ?? 0) ? b : a,
+    );
     largest.connection.end('limit-exceeded');
     largest.wire.destroy();
   }
 }
 
 function createUpgradeServer({ maxMessageBytes }: ResolvedBindingOptions): WebSocketServer {
-  // `ws` cuts its limits to signed 32-bit integers. So a larger limit becomes 0, which means no limit.
+  // `ws` cuts its limits to signed 32-bit integers. So a larger limit becomes 0, which means no
+  // limit.
   const wsLimit = (count: number): number => (count > 0x7fff_ffff ? 0 : count);
   const options = {
     noServer: true,
     clientTracking: false,
     perMessageDeflate: false,
     maxPayload: wsLimit(maxMessageBytes),
-    // Each fragment costs an object, so many small ones would take much more memory than their size.
+    // Each fragment costs an object, so many small ones would take much more memory than their
+    // size.
     maxFragments: MAX_FRAGMENTS,
-    maxBufferedChunks: wsLimit(Math.max(MAX_FRAGMENTS, Math.ceil(maxMessageBytes / MIN_CHUNK_BYTES))),
+    maxBufferedChunks: wsLimit(
+      Math.max(MAX_FRAGMENTS, Math.ceil(maxMessageBytes / MIN_CHUNK_BYTES)),
+    ),
     // AEP defines no subprotocol.
     handleProtocols: () => false as const,
   };
@@ -133,8 +184,9 @@ function createUpgradeServer({ maxMessageBytes }: ResolvedBindingOptions): WebSo
 }
 
 /**
- * Serves a binding at a path of a Node HTTP or HTTPS server, by default `/socket` (AEP-0003 §3.5). Upgrades of other paths go to other
- * listeners, or get 404 if there are none. Returns a function that removes the binding.
+ * Serves a binding at a path of a Node HTTP or HTTPS server, by default `/socket` (AEP-0003 §3.5).
+ * Upgrades of other paths go to other listeners, or get 404 if there are none. Returns a function
+ * that removes the binding.
  *
  * @example
  * const detach = attachWebSocket(server, binding, { path: '/aep/socket' });
@@ -150,7 +202,10 @@ export function attachWebSocket(
       binding.handleUpgrade(request, socket, head);
     } else if (server.listenerCount('upgrade') === 1) {
       socket.on('error', () => socket.destroy());
-      rejectUpgrade(socket, new RouteError(404, 'invalid-request', 'There is no WebSocket at this path.'));
+      rejectUpgrade(
+        socket,
+        new RouteError(404, 'invalid-request', 'There is no WebSocket at this path.'),
+      );
     }
   };
   server.on('upgrade', listener);
@@ -158,7 +213,10 @@ export function attachWebSocket(
 }
 
 /** Rejects an upgrade with a plain HTTP response and ends the socket. */
-export function rejectUpgrade(socket: Duplex, { status, code: error, message: detail, headers, members }: RouteError): void {
+export function rejectUpgrade(
+  socket: Duplex,
+  { status, code: error, message: detail, headers, members }: RouteError,
+): void {
   if (socket.destroyed) return;
   const body = JSON.stringify({ error, detail, ...members });
   const head = {
@@ -170,5 +228,7 @@ export function rejectUpgrade(socket: Duplex, { status, code: error, message: de
   };
   const lines = Object.entries(head).map(([name, value]) => `${name}: ${value}\r\n`);
   socket.once('finish', () => socket.destroy());
-  socket.end(`HTTP/1.1 ${String(status)} ${STATUS_CODES[status] ?? 'Rejected'}\r\n${lines.join('')}\r\n${body}`);
+  socket.end(
+    `HTTP/1.1 ${String(status)} ${STATUS_CODES[status] ?? 'Rejected'}\r\n${lines.join('')}\r\n${body}`,
+  );
 }

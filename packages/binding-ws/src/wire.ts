@@ -1,11 +1,15 @@
-// A wire is the socket of one connection, as the server uses it. It is not related to a `WireEvent`, which is an Event with its text.
+// A wire is the socket of one connection, as the server uses it. It is not related to a
+// `WireEvent`, which is an Event with its text.
 import type { Duplex } from 'node:stream';
 
 import type { WebSocket } from 'ws';
 
 import type { CloseCode } from './frame.js';
 
-/** A message: UTF-8 text, or a binary message without its content. `leaving`: the peer has started to close, or violated the WebSocket protocol. */
+/**
+ * A message: UTF-8 text, or a binary message without its content. `leaving`: the peer has started
+ * to close, or violated the WebSocket protocol.
+ */
 export type Message = Uint8Array | 'binary' | 'leaving';
 
 /** Output of a connection. There is one per WebSocket, and tests replace it. */
@@ -47,13 +51,19 @@ export interface WireListener {
 const CONTROL_HEADER_BYTES = 6;
 
 /**
- * Wraps a WebSocket of `ws` as a {@link Wire}. Frames are written directly to the socket. Without compression, `ws` also writes its control frames
- * there in one piece, so frames never mix.
+ * Wraps a WebSocket of `ws` as a {@link Wire}. Frames are written directly to the socket. Without
+ * compression, `ws` also writes its control frames there in one piece, so frames never mix.
  *
- * The size in `unfinished` is the number of bytes received since the last complete message, without control frames. If a chunk completes a message,
- * the rest of this chunk is not counted. `onUnfinished` receives every change of that size, for a sum over all connections.
+ * The size in `unfinished` is the number of bytes received since the last complete message, without
+ * control frames. If a chunk completes a message, the rest of this chunk is not counted.
+ * `onUnfinished` receives every change of that size, for a sum over all connections.
  */
-export function nodeWire(ws: WebSocket, socket: Duplex, listener: () => WireListener, onUnfinished: (change: number) => void): Wire {
+export function nodeWire(
+  ws: WebSocket,
+  socket: Duplex,
+  listener: () => WireListener,
+  onUnfinished: (change: number) => void,
+): Wire {
   let unfinished: Wire['unfinished'];
   /** Bytes of the current chunk that do not count. */
   let finishedBytes = 0;
@@ -68,10 +78,14 @@ export function nodeWire(ws: WebSocket, socket: Duplex, listener: () => WireList
     finishedBytes = Infinity;
     listener().receive(isBinary ? 'binary' : (data as Buffer));
   });
-  for (const name of ['ping', 'pong'] as const) ws.on(name, (data) => (finishedBytes += CONTROL_HEADER_BYTES + data.length));
+  for (const name of ['ping', 'pong'] as const) {
+    ws.on(name, (data) => (finishedBytes += CONTROL_HEADER_BYTES + data.length));
+  }
   // Runs after the listener of `ws`, when all messages of the chunk are complete.
   socket.on('data', (chunk: Uint8Array) => {
-    if (!socket.destroyed) setUnfinished(Math.max(0, (unfinished?.bytes ?? 0) + chunk.length - finishedBytes));
+    if (!socket.destroyed) {
+      setUnfinished(Math.max(0, (unfinished?.bytes ?? 0) + chunk.length - finishedBytes));
+    }
     finishedBytes = 0;
     listener().alive();
     if (ws.readyState !== ws.OPEN) listener().receive('leaving');

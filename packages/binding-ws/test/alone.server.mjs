@@ -13,7 +13,11 @@ const line = (seq) =>
 export async function serve({ origin }) {
   const token = 'the-token-of-the-page-0123456789';
   const hub = new Hub({ id: 'here', log: memoryLog(new ReplayBuffer({})) });
-  const access = new Access({ host: '127.0.0.1', allowedOrigins: [origin], tokens: [{ name: 'page', token, scopes: ['emit', 'observe', 'control'] }] });
+  const access = new Access({
+    host: '127.0.0.1',
+    allowedOrigins: [origin],
+    tokens: [{ name: 'page', token, scopes: ['emit', 'observe', 'control'] }],
+  });
   const server = createServer();
   attachWebSocket(server, webSocketBinding({ hub, access }));
   server.listen(0, '127.0.0.1');

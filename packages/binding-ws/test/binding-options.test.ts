@@ -26,7 +26,13 @@ const DEFAULTS = {
   maxInvalidMessages: 16,
   maxUrlChars: 8_192,
 };
-const names = ['pingMs', 'idleTimeoutMs', 'closeGraceMs', 'maxMessageBytes', 'maxEventBytes'] as const;
+const names = [
+  'pingMs',
+  'idleTimeoutMs',
+  'closeGraceMs',
+  'maxMessageBytes',
+  'maxEventBytes',
+] as const;
 
 describe('options of the binding', () => {
   it('binding options have these defaults', () => {
@@ -36,12 +42,16 @@ describe('options of the binding', () => {
   it.each(names)('%s must be a positive integer or Infinity', (name) => {
     const off = name === 'pingMs' ? { idleTimeoutMs: Infinity } : {};
     expect(resolveBindingOptions({ ...given, ...off, [name]: Infinity })[name]).toBe(Infinity);
-    for (const value of [0, -1, NaN, -Infinity, '5' as never]) expect(() => resolveBindingOptions({ ...given, [name]: value })).toThrow(RangeError);
+    for (const value of [0, -1, NaN, -Infinity, '5' as never]) {
+      expect(() => resolveBindingOptions({ ...given, [name]: value })).toThrow(RangeError);
+    }
   });
 
   it('timeouts must not exceed the maximum of a timer', () => {
     expect(() => resolveBindingOptions({ ...given, closeGraceMs: 2 ** 31 })).toThrow(RangeError);
-    expect(resolveBindingOptions({ ...given, closeGraceMs: 2 ** 31 - 1 }).closeGraceMs).toBe(2 ** 31 - 1);
+    expect(resolveBindingOptions({ ...given, closeGraceMs: 2 ** 31 - 1 }).closeGraceMs).toBe(
+      2 ** 31 - 1,
+    );
   });
 
   it('contradictory options are rejected', () => {
@@ -50,14 +60,22 @@ describe('options of the binding', () => {
   });
 
   it('default message limit is large enough for the largest Event', () => {
-    expect(resolveBindingOptions({ ...given, maxEventBytes: 10_000_000 }).maxMessageBytes).toBe(10_000_000);
-    expect(resolveBindingOptions({ ...given, maxEventBytes: 10_000_000, maxMessageBytes: 5 }).maxMessageBytes).toBe(5);
+    expect(resolveBindingOptions({ ...given, maxEventBytes: 10_000_000 }).maxMessageBytes).toBe(
+      10_000_000,
+    );
+    expect(
+      resolveBindingOptions({ ...given, maxEventBytes: 10_000_000, maxMessageBytes: 5 })
+        .maxMessageBytes,
+    ).toBe(5);
   });
 
   it('timers of the binding do not keep the process alive', async () => {
     fakeClock();
     using planned = vi.spyOn(globalThis, 'setTimeout');
     await machine().say({ type: 'hello', versions: ['0.1'], role: 'consumer' });
-    expect(planned.mock.results.map(({ value }) => (value as NodeJS.Timeout).hasRef())).toEqual([false, false]);
+    expect(planned.mock.results.map(({ value }) => (value as NodeJS.Timeout).hasRef())).toEqual([
+      false,
+      false,
+    ]);
   });
 });

@@ -10,7 +10,10 @@ const TOKEN = 'a-token-of-the-test-0123456789abcdef';
 const PROGRAM = new URL('server-program.mjs', import.meta.url).pathname;
 const chromium = findChromium();
 
-/** Runs in the page: follows a session while the endpoint restarts, and sends a message after the first half. */
+/**
+ * Runs in the page: follows a session while the endpoint restarts, and sends a message after the
+ * first half.
+ */
 const PAGE = `
   import { connectSocket } from '@aepkit/binding-ws/client';
   export async function main({ url, token, half, all, marker }) {
@@ -39,7 +42,11 @@ async function bundle(): Promise<string> {
     write: false,
     logLevel: 'silent',
   });
-  expect(Object.values(metafile.outputs).flatMap((output) => output.imports.filter((found) => found.external))).toEqual([]);
+  expect(
+    Object.values(metafile.outputs).flatMap((output) =>
+      output.imports.filter((found) => found.external),
+    ),
+  ).toEqual([]);
   return outputFiles[0]!.text;
 }
 
@@ -53,38 +60,66 @@ describe('client entry', () => {
     return;
   }
 
-  it('client in a browser page resumes after the server was killed and restarted', { timeout: 60_000 }, async () => {
-    await using folder = await tempDir();
-    const site = await openPageSite();
-    const start = async (port: number) => {
-      const server = launchNode(PROGRAM, { args: [folder.path, String(port), site.origin] });
-      const [, listening] = await server.output(/^listening ([0-9]+)$/m);
-      return { server, port: Number(listening) };
-    };
-    let { server, port } = await start(0);
-    const url = `ws://127.0.0.1:${String(port)}/socket`;
-    const emitter = connectSocket({ url, token: TOKEN, role: 'emitter', identity: { agent: 'a1' }, minBackoffMs: 20, maxBackoffMs: 50 });
-    const watcher = connectSocket({ url, token: TOKEN });
-    const events = (first: number, count: number) => Array.from({ length: count }, (_, index) => buildWire({ seq: first + index, id: `e-${String(first + index)}`, severity: 'notice' }));
-    const marker = buildWire({ agent: 'page', source: 'x:page', session: 'page', seq: 0, id: 'halfway' });
+  it(
+    'client in a browser page resumes after the server was killed and restarted',
+    { timeout: 60_000 },
+    async () => {
+      await using folder = await tempDir();
+      const site = await openPageSite();
+      const start = async (port: number) => {
+        const server = launchNode(PROGRAM, { args: [folder.path, String(port), site.origin] });
+        const [, listening] = await server.output(/^listening ([0-9]+)$/m);
+        return { server, port: Number(listening) };
+      };
+      let { server, port } = await start(0);
+      const url = `ws://127.0.0.1:${String(port)}/socket`;
+      const emitter = connectSocket({
+        url,
+        token: TOKEN,
+        role: 'emitter',
+        identity: { agent: 'a1' },
+        minBackoffMs: 20,
+        maxBackoffMs: 50,
+      });
+      const watcher = connectSocket({ url, token: TOKEN });
+      const events = (first: number, count: number) =>
+        Array.from({ length: count }, (_, index) =>
+          buildWire({ seq: first + index, id: `e-${String(first + index)}`, severity: 'notice' }),
+        );
+      const marker = buildWire({
+        agent: 'page',
+        source: 'x:page',
+        session: 'page',
+        seq: 0,
+        id: 'halfway',
+      });
 
-    const halfway = watcher.subscribe({ filter: { agent: 'page' } });
-    await halfway.opened;
-    site.offer([{ name: 'page', code: await bundle(), context: { url, token: TOKEN, half: 30, all: 60, marker: marker.event } }]);
-    const browser = openChromium(chromium, site.url);
-    try {
-      await emitter.send(events(0, 30));
-      for await (const item of halfway) if (item.type === 'event') break;
-      await server.stop('SIGKILL');
-      ({ server, port } = await start(port));
-      await emitter.send(events(30, 30));
-      const result = (await site.results).get('page');
-      expect(result).toEqual({ value: { ids: events(0, 60).map(({ event: { id } }) => id), others: ['all', 'all'] } });
-    } finally {
-      await browser.close();
-      site.close();
-      await Promise.all([emitter.close(), watcher.close()]);
-      await server.stop('SIGKILL');
-    }
-  });
+      const halfway = watcher.subscribe({ filter: { agent: 'page' } });
+      await halfway.opened;
+      site.offer([
+        {
+          name: 'page',
+          code: await bundle(),
+          context: { url, token: TOKEN, half: 30, all: 60, marker: marker.event },
+        },
+      ]);
+      const browser = openChromium(chromium, site.url);
+      try {
+        await emitter.send(events(0, 30));
+        for await (const item of halfway) if (item.type === 'event') break;
+        await server.stop('SIGKILL');
+        ({ server, port } = await start(port));
+        await emitter.send(events(30, 30));
+        const result = (await site.results).get('page');
+        expect(result).toEqual({
+          value: { ids: events(0, 60).map(({ event: { id } }) => id), others: ['all', 'all'] },
+        });
+      } finally {
+        await browser.close();
+        site.close();
+        await Promise.all([emitter.close(), watcher.close()]);
+        await server.stop('SIGKILL');
+      }
+    },
+  );
 });

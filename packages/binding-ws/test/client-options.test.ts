@@ -1,19 +1,36 @@
 import { describe, expect, it } from 'vitest';
 
 import type * as client from '../src/client.js';
-import * as node from '../src/client-node.js';
 import type { SocketItem } from '../src/client.js';
+import * as node from '../src/client-node.js';
 import { collect, scripted, ScriptedSocket, tick } from './scripted-socket.js';
 
 const TOKEN = 'secret-token-0123456789';
 
 describe('client.ts', () => {
   it('client uses the items of resume', () => {
-    const reasons: Record<client.GapReason, true> = { exhausted: true, 'not-stored': true, 'not-listed': true };
+    const reasons: Record<client.GapReason, true> = {
+      exhausted: true,
+      'not-stored': true,
+      'not-listed': true,
+    };
     const modes: Record<client.ResumeMode, true> = { live: true, positions: true, all: true };
-    const items: Record<client.SocketItem['type'], true> = { open: true, event: true, exhausted: true, gap: true, invalid: true, closed: true, rejected: true };
-    const store: client.PositionStore = { load: (): client.SavedPosition[] => [{ source: 'a:', session: 's', epoch: 0, seq: 0 }], save: () => undefined };
-    expect([reasons, modes, items, store].map((words) => Object.keys(words).length)).toEqual([3, 3, 7, 2]);
+    const items: Record<client.SocketItem['type'], true> = {
+      open: true,
+      event: true,
+      exhausted: true,
+      gap: true,
+      invalid: true,
+      closed: true,
+      rejected: true,
+    };
+    const store: client.PositionStore = {
+      load: (): client.SavedPosition[] => [{ source: 'a:', session: 's', epoch: 0, seq: 0 }],
+      save: () => undefined,
+    };
+    expect([reasons, modes, items, store].map((words) => Object.keys(words).length)).toEqual([
+      3, 3, 7, 2,
+    ]);
   });
 });
 
@@ -52,7 +69,10 @@ describe('options of the client', () => {
     const header = scripted({ token: TOKEN, tokenIn: 'header', headers: { 'x-a': '1' } });
     header.client.subscribe();
     expect(header.socket().url).toBe('ws://endpoint.test/socket');
-    expect(header.socket().settings.headers).toEqual({ 'x-a': '1', authorization: `Bearer ${TOKEN}` });
+    expect(header.socket().settings.headers).toEqual({
+      'x-a': '1',
+      authorization: `Bearer ${TOKEN}`,
+    });
     await Promise.all([query.client.close(), header.client.close()]);
   });
 
@@ -64,9 +84,15 @@ describe('options of the client', () => {
         opened.push(this);
       }
     }
-    const open = node.connectSocket({ url: 'ws://endpoint.test/socket', token: TOKEN, webSocket: Socket });
+    const open = node.connectSocket({
+      url: 'ws://endpoint.test/socket',
+      token: TOKEN,
+      webSocket: Socket,
+    });
     open.subscribe();
-    expect(opened.map(({ url, settings }) => [url, settings.headers.authorization])).toEqual([['ws://endpoint.test/socket', `Bearer ${TOKEN}`]]);
+    expect(opened.map(({ url, settings }) => [url, settings.headers.authorization])).toEqual([
+      ['ws://endpoint.test/socket', `Bearer ${TOKEN}`],
+    ]);
     await open.close();
   });
 });
@@ -74,12 +100,19 @@ describe('options of the client', () => {
 describe('a token', () => {
   it('token never appears in a frame, item, status or error', async () => {
     const told: unknown[] = [];
-    const { client: open, sockets, clock } = scripted({ token: TOKEN, onStatus: (status) => void told.push(status) });
+    const {
+      client: open,
+      sockets,
+      clock,
+    } = scripted({ token: TOKEN, onStatus: (status) => void told.push(status) });
     const read = collect(open.subscribe());
     const failing = open.send([], { resend: false }).catch((error: unknown) => told.push(error));
     const url = sockets[0]!.url;
     for (const socket of sockets.slice()) {
-      socket.error({ message: `cannot open ${url}`, error: Object.assign(new Error(`connect ${url}`), { code: 'ECONNREFUSED' }) });
+      socket.error({
+        message: `cannot open ${url}`,
+        error: Object.assign(new Error(`connect ${url}`), { code: 'ECONNREFUSED' }),
+      });
       socket.end(1006, '');
     }
     await clock.advance(250);
@@ -103,7 +136,11 @@ describe('a token', () => {
     const Throwing = function (url: string): never {
       throw new SyntaxError(`bad ${url}`);
     };
-    const { client: open } = scripted({ token: TOKEN, webSocket: Throwing as unknown as client.WebSocketConstructor, onStatus: (status) => void told.push(status) });
+    const { client: open } = scripted({
+      token: TOKEN,
+      webSocket: Throwing as unknown as client.WebSocketConstructor,
+      onStatus: (status) => void told.push(status),
+    });
     const read = collect(open.subscribe());
     await tick();
     expect(JSON.stringify([told, read.items])).not.toContain(TOKEN);

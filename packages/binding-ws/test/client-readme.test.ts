@@ -12,14 +12,25 @@ const TOKEN = 'a-token-of-the-test-0123456789abcdef';
 
 describe('client part of the README', () => {
   it('README shows a client that works', async () => {
-    const program = read('./example-client.ts').replace("'../src/client-node.js'", "'@aepkit/binding-ws/client'").trim();
+    const program = read('./example-client.ts')
+      .replace("'../src/client-node.js'", "'@aepkit/binding-ws/client'")
+      .trim();
     expect(readme).toContain(`\`\`\`ts\n${program}\n\`\`\``);
     await using folder = await tempDir();
-    const server = launchNode(new URL('server-program.mjs', import.meta.url).pathname, { args: [folder.path, '0'] });
+    const server = launchNode(new URL('server-program.mjs', import.meta.url).pathname, {
+      args: [folder.path, '0'],
+    });
     const [, port] = await server.output(/^listening ([0-9]+)$/m);
     const url = `ws://127.0.0.1:${port!}/socket`;
-    const emitter = connectSocket({ url, token: TOKEN, role: 'emitter', identity: { agent: 'a1' } });
-    const wanted = [1, 3].map((seq) => buildWire({ seq, type: 'attention.timeout', subject: 's', data: undefined }));
+    const emitter = connectSocket({
+      url,
+      token: TOKEN,
+      role: 'emitter',
+      identity: { agent: 'a1' },
+    });
+    const wanted = [1, 3].map((seq) =>
+      buildWire({ seq, type: 'attention.timeout', subject: 's', data: undefined }),
+    );
     await emitter.send([buildWire({ seq: 0 }), wanted[0]!, buildWire({ seq: 2 }), wanted[1]!]);
     const lines: string[] = [];
     await follow(url, TOKEN, (line) => lines.push(line) < 2);
@@ -29,15 +40,28 @@ describe('client part of the README', () => {
   });
 
   it('README names every error code, option and default of the client', () => {
-    for (const [, code] of read('../src/errors.ts').matchAll(/[=|] '([a-z-]+)'/g)) expect(readme).toContain(`\`${code}\``);
+    for (const [, code] of read('../src/errors.ts').matchAll(/[=|] '([a-z-]+)'/g)) {
+      expect(readme).toContain(`\`${code}\``);
+    }
     const source = read('../src/client-options.ts');
-    const numbers = readme.replaceAll(/(\d+) MiB/g, (_, count: string) => String(Number(count) * 1024 * 1024));
+    const numbers = readme.replaceAll(/(\d+) MiB/g, (_, count: string) =>
+      String(Number(count) * 1024 * 1024),
+    );
     const options = [...source.matchAll(/^ {2}(\w+): ([\d_]+),$/gm)];
     expect(options).toHaveLength(9);
     for (const [, name = '', value = ''] of options) {
       expect(readme).toContain(`\`${name}\``);
       expect(numbers).toContain(value.replaceAll('_', ''));
     }
-    for (const name of ['minBackoffMs', 'maxBackoffMs', 'maxSeen', 'maxSessions', 'tokenIn', 'onCommand']) expect(readme).toContain(`\`${name}\``);
+    for (const name of [
+      'minBackoffMs',
+      'maxBackoffMs',
+      'maxSeen',
+      'maxSessions',
+      'tokenIn',
+      'onCommand',
+    ]) {
+      expect(readme).toContain(`\`${name}\``);
+    }
   });
 });

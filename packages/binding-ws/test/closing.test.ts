@@ -8,7 +8,10 @@ import { BOTH, CONSUMER, ids, newHub, opened, settle } from './server-support.js
 describe('the end of a connection', () => {
   it('server sends a reason and the positions, and then closes the connection [B-060, B-061]', async () => {
     const peer = await opened({ hello: CONSUMER });
-    await peer.say({ type: 'subscribe', id: 'a' }, { type: 'subscribe', id: 'b', filter: { session: 'two' } });
+    await peer.say(
+      { type: 'subscribe', id: 'a' },
+      { type: 'subscribe', id: 'b', filter: { session: 'two' } },
+    );
     await peer.emit(...buildSession(3), ...buildSession(2, { session: 'two', epoch: 4, first: 8 }));
     peer.heard();
     await peer.hub.close();
@@ -36,7 +39,13 @@ describe('the end of a connection', () => {
     await peer.emit(buildWire({ seq: 2 }));
     peer.heard();
     peer.connection.end('idle-timeout');
-    expect(peer.heard()).toEqual([{ type: 'closing', reason: 'idle-timeout', delivered: [{ sub: 'a', session: 's1', epoch: 0, seq: 1 }] }]);
+    expect(peer.heard()).toEqual([
+      {
+        type: 'closing',
+        reason: 'idle-timeout',
+        delivered: [{ sub: 'a', session: 's1', epoch: 0, seq: 1 }],
+      },
+    ]);
     peer.wire.buffered = 0;
     peer.connection.sent();
     await peer.emit(buildWire({ seq: 3 }));
@@ -76,7 +85,11 @@ describe('the end of a connection', () => {
     peer.connection.gone();
     peer.connection.gone();
     expect(peer.calls.gone).toBe(1);
-    expect(peer.hub.stats()).toMatchObject({ connections: 0, subscriptions: 0, closed: { peer: 1 } });
+    expect(peer.hub.stats()).toMatchObject({
+      connections: 0,
+      subscriptions: 0,
+      closed: { peer: 1 },
+    });
     expect(peer.clock.pending()).toBe(0);
   });
 
@@ -113,7 +126,9 @@ describe('the end of a connection', () => {
 
   it('server continues to read for a while after a closing of the peer', async () => {
     const peer = await opened();
-    await peer.say({ type: 'closing', reason: 'bye', delivered: [] }, buildWire().json, { type: 'ping' });
+    await peer.say({ type: 'closing', reason: 'bye', delivered: [] }, buildWire().json, {
+      type: 'ping',
+    });
     expect(peer.heard()).toEqual([{ type: 'pong' }]);
     expect(peer.hub.stats().admitted).toBe(1);
     await peer.clock.advance(10_000);
@@ -147,7 +162,9 @@ describe('the end of a connection', () => {
     };
     const peer = await opened({ hub });
     sink?.close(reason, [{ sub: 's', session: 'x', epoch: 1, seq: 2 }]);
-    expect(peer.heard()).toEqual([{ type: 'closing', reason, delivered: [{ sub: 's', session: 'x', epoch: 1, seq: 2 }] }]);
+    expect(peer.heard()).toEqual([
+      { type: 'closing', reason, delivered: [{ sub: 's', session: 'x', epoch: 1, seq: 2 }] },
+    ]);
     expect(peer.wire.closed).toEqual({ code, reason });
     expect(sink?.write({ deliveries: [], encoded: () => new Uint8Array() })).toBe(false);
     await sink?.drained();
@@ -170,7 +187,9 @@ describe('the end of a connection', () => {
     await peer.say(buildWire().json, { type: 'ping' });
     expect(peer.heard()).toEqual([{ type: 'closing', reason: 'internal-error', delivered: [] }]);
     expect(peer.wire.closed?.code).toBe(1011);
-    expect(incidents).toMatchObject([{ connection: peer.connection.id, error: { message: 'odd' } }]);
+    expect(incidents).toMatchObject([
+      { connection: peer.connection.id, error: { message: 'odd' } },
+    ]);
   });
 });
 
@@ -187,11 +206,21 @@ describe('a slow consumer', () => {
     expect(ids(peer.heard())).toEqual(session.slice(0, 4).map(({ event }) => event.id));
     for (const wire of session.slice(4)) await peer.emit(wire);
     const said = peer.heard();
-    expect(said).toEqual([{ type: 'closing', reason: 'slow-consumer', delivered: [{ sub: 's', session: 's1', epoch: 0, seq: 3 }] }]);
+    expect(said).toEqual([
+      {
+        type: 'closing',
+        reason: 'slow-consumer',
+        delivered: [{ sub: 's', session: 's1', epoch: 0, seq: 3 }],
+      },
+    ]);
     expect(peer.wire.closed).toEqual({ code: 1008, reason: 'slow-consumer' });
 
     const again = await opened({ hub, hello: CONSUMER });
-    const { session: name, epoch, seq } = (said[0]?.delivered as { session: string; epoch: number; seq: number }[])[0] ?? {};
+    const {
+      session: name,
+      epoch,
+      seq,
+    } = (said[0]?.delivered as { session: string; epoch: number; seq: number }[])[0] ?? {};
     await again.say({ type: 'subscribe', id: 's', from: [{ session: name, epoch, seq }] });
     await settle(20);
     expect(ids(again.heard())).toEqual(session.slice(4).map(({ event }) => event.id));
@@ -203,7 +232,9 @@ describe('a slow consumer', () => {
     await peer.say({ type: 'subscribe', id: 's' });
     peer.wire.buffered = 70_000;
     await peer.emit(...buildSession(1));
-    for (const wire of buildSession(40, { data: { text: 'x'.repeat(2_000) } })) await peer.emit(wire);
+    for (const wire of buildSession(40, { data: { text: 'x'.repeat(2_000) } })) {
+      await peer.emit(wire);
+    }
     expect(peer.wire.closed).toBeUndefined();
     expect(hub.stats().queuedBytes).toBeLessThanOrEqual(20_000);
     expect(hub.stats().dropped).toBeGreaterThan(20);
@@ -253,13 +284,22 @@ describe('a slow consumer', () => {
 
 describe('the text of a closing', () => {
   it('closing text keeps the order and stays below its maximum length', () => {
-    const delivered = Array.from({ length: 200 }, (_, seq) => ({ sub: 's', session: `${String(seq)}${'x'.repeat(1_000)}`, epoch: 0, seq }));
+    const delivered = Array.from({ length: 200 }, (_, seq) => ({
+      sub: 's',
+      session: `${String(seq)}${'x'.repeat(1_000)}`,
+      epoch: 0,
+      seq,
+    }));
     const text = closingText('shutdown', delivered);
     expect(text.length).toBeLessThan(66_000);
     const listed = (JSON.parse(text) as { delivered: { seq: number }[] }).delivered;
     expect(listed.length).toBeGreaterThan(50);
     expect(listed).toEqual(delivered.slice(0, listed.length));
-    expect(closingText('x', [{ ...delivered[0], sub: 'a', session: 'b', epoch: 1, seq: 2, extra: 1 } as never])).toBe(
+    expect(
+      closingText('x', [
+        { ...delivered[0], sub: 'a', session: 'b', epoch: 1, seq: 2, extra: 1 } as never,
+      ]),
+    ).toBe(
       '{"type":"closing","reason":"x","delivered":[{"sub":"a","session":"b","epoch":1,"seq":2}]}',
     );
   });

@@ -3,14 +3,32 @@ import { wireEvent } from '@aepkit/envelope';
 import { buildWire } from '@aepkit/testkit';
 import { afterEach, describe, expect, it } from 'vitest';
 
-import { type Client, closeAll, CONSUMER, EMITTER, type Endpoint, endpoint, ids, TOKEN } from './server-support.js';
+import {
+  type Client,
+  closeAll,
+  CONSUMER,
+  EMITTER,
+  type Endpoint,
+  endpoint,
+  ids,
+  TOKEN,
+} from './server-support.js';
 
 afterEach(closeAll);
 
 const TARGET = { ...EMITTER, capabilities: { control: { accepts: ['control.cancel'] } } };
 const command = (id: string, session = 's1', type = 'control.cancel'): string =>
-  wireEvent({ aep: '0.1', id, type, time: '2026-01-01T00:00:00Z', source: 'aep://test/ops', agent: 'ops', session }).json;
-const event = (session: string): string => buildWire({ session, source: `aep://test/${session}`, seq: 0 }).json;
+  wireEvent({
+    aep: '0.1',
+    id,
+    type,
+    time: '2026-01-01T00:00:00Z',
+    source: 'aep://test/ops',
+    agent: 'ops',
+    session,
+  }).json;
+const event = (session: string): string =>
+  buildWire({ session, source: `aep://test/${session}`, seq: 0 }).json;
 
 interface Scene {
   readonly server: Endpoint;
@@ -23,7 +41,9 @@ interface Scene {
 async function scene({ token = true } = {}): Promise<Scene> {
   const server = await endpoint({
     hub: { commands: createRouter() },
-    access: token ? { tokens: [{ name: 'all', token: TOKEN, scopes: ['emit', 'observe', 'control'] }] } : {},
+    access: token
+      ? { tokens: [{ name: 'all', token: TOKEN, scopes: ['emit', 'observe', 'control'] }] }
+      : {},
   });
   const query = token ? `?access_token=${TOKEN}` : '';
   const target = await server.client({ hello: TARGET, query });
@@ -86,7 +106,9 @@ describe('commands over the socket', () => {
     const { target, sender, watcher } = await scene({ token: false });
     sender.say(command('c1'));
     await flush(sender, target, watcher);
-    expect(errors(sender)).toEqual([{ type: 'error', cause: 'c1', code: 'unauthorized', detail: expect.any(String) }]);
+    expect(errors(sender)).toEqual([
+      { type: 'error', cause: 'c1', code: 'unauthorized', detail: expect.any(String) },
+    ]);
     for (const peer of [target, watcher]) expect(peer.texts.join('')).not.toContain('"c1"');
   });
 

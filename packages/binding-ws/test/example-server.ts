@@ -1,7 +1,9 @@
 import { createServer } from 'node:http';
+
 import { Access } from '@aepkit/access';
 import { Hub, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
+
 import { attachWebSocket, webSocketBinding } from '../src/server.js';
 
 export const hub = new Hub({ log: memoryLog(new ReplayBuffer({})), id: 'relay-1' });

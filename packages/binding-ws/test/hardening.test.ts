@@ -7,7 +7,17 @@ import { buildSession, buildWire, clientFrame, tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { afterEach, describe, expect, it } from 'vitest';
 
-import { BOTH, closeAll, CONSUMER, EMITTER, type Endpoint, endpoint, ids, opened, settle } from './server-support.js';
+import {
+  BOTH,
+  closeAll,
+  CONSUMER,
+  EMITTER,
+  type Endpoint,
+  endpoint,
+  ids,
+  opened,
+  settle,
+} from './server-support.js';
 
 afterEach(closeAll);
 
@@ -19,8 +29,13 @@ async function until(holds: () => boolean): Promise<void> {
 const hello = clientFrame(JSON.stringify(BOTH));
 
 describe('peer that does not read', () => {
-  const flood = async (severity: string): Promise<{ readonly server: Endpoint; readonly heap: number; readonly ended: boolean }> => {
-    const server = await endpoint({ hub: { maxQueueBytes: 256 * 1024, closeTimeoutMs: 50 }, ws: { closeGraceMs: 50 } });
+  const flood = async (
+    severity: string,
+  ): Promise<{ readonly server: Endpoint; readonly heap: number; readonly ended: boolean }> => {
+    const server = await endpoint({
+      hub: { maxQueueBytes: 256 * 1024, closeTimeoutMs: 50 },
+      ws: { closeGraceMs: 50 },
+    });
     const raw = await server.raw();
     raw.write(hello);
     raw.write(clientFrame('{"type":"subscribe","id":"s"}'));
@@ -53,7 +68,10 @@ describe('peer that does not read', () => {
   });
 
   it('server stops reading from a peer that does not read its answers', async () => {
-    const server = await endpoint({ hub: { commands: createRouter(), closeTimeoutMs: 50 }, ws: { maxBufferedBytes: 100_000, maxUncommittedBytes: 200_000 } });
+    const server = await endpoint({
+      hub: { commands: createRouter(), closeTimeoutMs: 50 },
+      ws: { maxBufferedBytes: 100_000, maxUncommittedBytes: 200_000 },
+    });
     const raw = await server.raw();
     raw.write(hello);
     await raw.until(/"hello"/);
@@ -71,8 +89,13 @@ describe('peer that does not read', () => {
   });
 
   it('server ends a replay that the peer does not read [B-226]', async () => {
-    const server = await endpoint({ hub: { replayStallMs: 100, closeTimeoutMs: 50 }, ws: { closeGraceMs: 50 } });
-    for (let i = 0; i < 20; i++) await server.emit(...buildSession(20, { first: i * 20, data: { text: 'x'.repeat(50_000) } }));
+    const server = await endpoint({
+      hub: { replayStallMs: 100, closeTimeoutMs: 50 },
+      ws: { closeGraceMs: 50 },
+    });
+    for (let i = 0; i < 20; i++) {
+      await server.emit(...buildSession(20, { first: i * 20, data: { text: 'x'.repeat(50_000) } }));
+    }
     const raw = await server.raw();
     raw.stall();
     raw.write(hello);
@@ -85,7 +108,10 @@ describe('peer that does not read', () => {
 
 describe('peer that has disappeared', () => {
   it('server detects a silent peer although its socket is open [B-064]', async () => {
-    const server = await endpoint({ ws: { pingMs: 20, idleTimeoutMs: 60, closeGraceMs: 20 }, hub: { commands: createRouter() } });
+    const server = await endpoint({
+      ws: { pingMs: 20, idleTimeoutMs: 60, closeGraceMs: 20 },
+      hub: { commands: createRouter() },
+    });
     const raw = await server.raw();
     raw.write(hello);
     raw.write(clientFrame(buildWire({ seq: 0 }).json));
@@ -133,7 +159,14 @@ describe('peer that has disappeared', () => {
     raw.write(hello);
     raw.write(clientFrame('{"type":"subscribe","id":"s"}'));
     await raw.until(/"subscribed"/);
-    raw.write(Buffer.concat([clientFrame('{"type":"ping","t":"early"}'), clientFrame(buildWire().json), clientFrame('{"type":"ping","t":"late"}'), clientFrame(Buffer.from([0x03, 0xe8]), { opcode: 8 })]));
+    raw.write(
+      Buffer.concat([
+        clientFrame('{"type":"ping","t":"early"}'),
+        clientFrame(buildWire().json),
+        clientFrame('{"type":"ping","t":"late"}'),
+        clientFrame(Buffer.from([0x03, 0xe8]), { opcode: 8 }),
+      ]),
+    );
     await until(() => server.hub.stats().connections === 0);
     await server.emit(buildWire());
     await until(() => server.binding.connections === 0);
@@ -166,11 +199,19 @@ describe('a message in parts', () => {
     for (const [i, cut] of cuts.entries()) {
       const whole = Buffer.from(text.replace('"id":"e"', `"id":"e${String(i).padStart(2, '0')}"`));
       const at = cut + 2;
-      raw.write(Buffer.concat([clientFrame(whole.subarray(0, at), { fin: false }), clientFrame('', { opcode: 9 }), clientFrame(whole.subarray(at), { opcode: 0 })]));
+      raw.write(
+        Buffer.concat([
+          clientFrame(whole.subarray(0, at), { fin: false }),
+          clientFrame('', { opcode: 9 }),
+          clientFrame(whole.subarray(at), { opcode: 0 }),
+        ]),
+      );
     }
     await raw.until(new RegExp(`"id":"e${String(cuts.length - 1)}"`));
     expect(server.hub.stats().admitted).toBe(cuts.length);
-    expect(Buffer.from(raw.received(), 'latin1').toString().split('aé€😀')).toHaveLength(cuts.length + 1);
+    expect(Buffer.from(raw.received(), 'latin1').toString().split('aé€😀')).toHaveLength(
+      cuts.length + 1,
+    );
   });
 
   it('server reads a message that arrives byte by byte', async () => {
@@ -196,15 +237,25 @@ describe('a message in parts', () => {
       raw.write(parts);
       raws.push(raw);
     }
-    for (const raw of raws) expect(Buffer.from(await raw.closed(), 'latin1').includes(Buffer.from([0x03, 0xf0]))).toBe(true);
+    for (const raw of raws) {
+      expect(Buffer.from(await raw.closed(), 'latin1').includes(Buffer.from([0x03, 0xf0]))).toBe(
+        true,
+      );
+    }
     const large = await server.raw();
     large.write(hello);
-    for (let i = 0; i < 5; i++) large.write(clientFrame('x'.repeat(60_000), { opcode: i === 0 ? 1 : 0, fin: false }));
-    expect(Buffer.from(await large.closed(), 'latin1').includes(Buffer.from([0x03, 0xf1]))).toBe(true);
+    for (let i = 0; i < 5; i++) {
+      large.write(clientFrame('x'.repeat(60_000), { opcode: i === 0 ? 1 : 0, fin: false }));
+    }
+    expect(Buffer.from(await large.closed(), 'latin1').includes(Buffer.from([0x03, 0xf1]))).toBe(
+      true,
+    );
   });
 
   it('server closes a connection if a message takes too long', async () => {
-    const server = await endpoint({ ws: { messageTimeoutMs: 100, pingMs: 10, idleTimeoutMs: 5_000, closeGraceMs: 20 } });
+    const server = await endpoint({
+      ws: { messageTimeoutMs: 100, pingMs: 10, idleTimeoutMs: 5_000, closeGraceMs: 20 },
+    });
     const raw = await server.raw();
     raw.write(hello);
     await raw.until(/"hello"/);
@@ -251,7 +302,9 @@ describe('a flood', () => {
     await peer.until(({ type }) => type === 'pong');
     other.say({ type: 'subscribe', id: 's', from: 'all' });
     await other.until(({ seq }) => seq === 2_999);
-    expect(other.said.flatMap(({ seq }) => (seq === undefined ? [] : [seq]))).toEqual(session.map((_, i) => i));
+    expect(other.said.flatMap(({ seq }) => (seq === undefined ? [] : [seq]))).toEqual(
+      session.map((_, i) => i),
+    );
   });
 
   it('server keeps the order of Events with a slow log', async () => {
@@ -279,13 +332,23 @@ describe('a flood', () => {
     const peer = await server.client({ hello: BOTH });
     peer.say({ type: 'subscribe', id: 's' });
     for (const [i, { json }] of buildSession(100).entries()) {
-      peer.say(json, { type: 'ping', t: i }, { type: 'subscribe', id: `s${String(i)}`, filter: null });
+      peer.say(
+        json,
+        { type: 'ping', t: i },
+        { type: 'subscribe', id: `s${String(i)}`, filter: null },
+      );
       if (i % 7 === 0) await tick();
     }
     await peer.until(({ id, type }) => type === 'error' && id === 's99');
-    const answers = peer.said.flatMap(({ type, t, id }) => (type === 'pong' ? [`pong ${String(t)}`] : type === 'error' ? [`error ${String(id)}`] : []));
-    expect(answers).toEqual(Array.from({ length: 100 }, (_, i) => [`pong ${String(i)}`, `error s${String(i)}`]).flat());
-    expect(peer.said.flatMap(({ seq }) => (seq === undefined ? [] : [seq]))).toEqual(Array.from({ length: 100 }, (_, i) => i));
+    const answers = peer.said.flatMap(({ type, t, id }) =>
+      type === 'pong' ? [`pong ${String(t)}`] : type === 'error' ? [`error ${String(id)}`] : [],
+    );
+    expect(answers).toEqual(
+      Array.from({ length: 100 }, (_, i) => [`pong ${String(i)}`, `error s${String(i)}`]).flat(),
+    );
+    expect(peer.said.flatMap(({ seq }) => (seq === undefined ? [] : [seq]))).toEqual(
+      Array.from({ length: 100 }, (_, i) => i),
+    );
     for (const [i, { type, t }] of peer.said.entries()) {
       if (type === 'pong') expect(peer.said.slice(0, i).some(({ seq }) => seq === t)).toBe(true);
     }
@@ -293,7 +356,13 @@ describe('a flood', () => {
 
   it('server limits the costs of many requests', async () => {
     const peer = await opened({ hubOptions: { maxSubscriptions: 10 } });
-    await peer.say(...Array.from({ length: 500 }, (_, i) => ({ type: 'subscribe', id: `s${String(i)}`, from: 'all' })));
+    await peer.say(
+      ...Array.from({ length: 500 }, (_, i) => ({
+        type: 'subscribe',
+        id: `s${String(i)}`,
+        from: 'all',
+      })),
+    );
     const said = peer.heard();
     expect(said.filter(({ type }) => type === 'subscribed')).toHaveLength(10);
     expect(said.filter(({ code }) => code === 'limit-exceeded')).toHaveLength(490);
@@ -324,15 +393,59 @@ describe('a flood', () => {
 
 describe('hostile content', () => {
   it.each([
-    ['nesting', `{"type":"subscribe","id":"s","filter":${'['.repeat(100_000)}${']'.repeat(100_000)}}`, 'invalid-filter'],
-    ['nesting in an Event', `{"type":"tool.requested","id":"s","data":${'{"a":'.repeat(50_000)}1${'}'.repeat(50_000)}}`, 'invalid-event'],
-    ['positions', JSON.stringify({ type: 'subscribe', id: 's', from: Array.from({ length: 20_000 }, (_, i) => ({ session: String(i), epoch: 0, seq: 1 })) }), 'limit-exceeded'],
-    ['values', JSON.stringify({ type: 'subscribe', id: 's', filter: { agent: Array.from({ length: 50_000 }, String) } }), 'limit-exceeded'],
-    ['a long subscribe', JSON.stringify({ type: 'subscribe', id: 's', filter: { agent: 'x'.repeat(2_000_000) } }), 'limit-exceeded'],
-    ['digits', `{"type":"subscribe","id":"s","filter":{"epoch":${'9'.repeat(100_000)}}}`, 'invalid-filter'],
-    ['a member named __proto__', '{"type":"subscribe","id":"s","filter":{"__proto__":{"agent":"a"}}}', 'invalid-filter'],
-    ['a repeated member', '{"type":"subscribe","id":"s","filter":{"agent":"a","agent":"b"}}', 'invalid-filter'],
-    ['half a surrogate pair', '{"type":"subscribe","id":"s","filter":{"agent":"\\ud800"}}', 'invalid-filter'],
+    [
+      'nesting',
+      `{"type":"subscribe","id":"s","filter":${'['.repeat(100_000)}${']'.repeat(100_000)}}`,
+      'invalid-filter',
+    ],
+    [
+      'nesting in an Event',
+      `{"type":"tool.requested","id":"s","data":${'{"a":'.repeat(50_000)}1${'}'.repeat(50_000)}}`,
+      'invalid-event',
+    ],
+    [
+      'positions',
+      JSON.stringify({
+        type: 'subscribe',
+        id: 's',
+        from: Array.from({ length: 20_000 }, (_, i) => ({ session: String(i), epoch: 0, seq: 1 })),
+      }),
+      'limit-exceeded',
+    ],
+    [
+      'values',
+      JSON.stringify({
+        type: 'subscribe',
+        id: 's',
+        filter: { agent: Array.from({ length: 50_000 }, String) },
+      }),
+      'limit-exceeded',
+    ],
+    [
+      'a long subscribe',
+      JSON.stringify({ type: 'subscribe', id: 's', filter: { agent: 'x'.repeat(2_000_000) } }),
+      'limit-exceeded',
+    ],
+    [
+      'digits',
+      `{"type":"subscribe","id":"s","filter":{"epoch":${'9'.repeat(100_000)}}}`,
+      'invalid-filter',
+    ],
+    [
+      'a member named __proto__',
+      '{"type":"subscribe","id":"s","filter":{"__proto__":{"agent":"a"}}}',
+      'invalid-filter',
+    ],
+    [
+      'a repeated member',
+      '{"type":"subscribe","id":"s","filter":{"agent":"a","agent":"b"}}',
+      'invalid-filter',
+    ],
+    [
+      'half a surrogate pair',
+      '{"type":"subscribe","id":"s","filter":{"agent":"\\ud800"}}',
+      'invalid-filter',
+    ],
   ])('server rejects %s with an error frame', async (_, text, code) => {
     const peer = await opened();
     await peer.say(text, { type: 'ping', t: 'alive' });
@@ -345,13 +458,23 @@ describe('hostile content', () => {
 
   it('server accepts thousands of positions with any names', async () => {
     const peer = await opened();
-    await peer.say({ type: 'subscribe', id: 's', from: Array.from({ length: 5_000 }, (_, i) => ({ session: `a session with a long name ${String(i)}`, epoch: 0, seq: 1 })) });
+    await peer.say({
+      type: 'subscribe',
+      id: 's',
+      from: Array.from({ length: 5_000 }, (_, i) => ({
+        session: `a session with a long name ${String(i)}`,
+        epoch: 0,
+        seq: 1,
+      })),
+    });
     expect(peer.heard()).toEqual([{ type: 'subscribed', id: 's' }]);
   });
 
   it('hello cannot change a prototype', async () => {
     const peer = await opened({ hello: CONSUMER });
-    await peer.say('{"type":"ping","__proto__":{"polluted":true},"t":{"__proto__":{"polluted":true}}}');
+    await peer.say(
+      '{"type":"ping","__proto__":{"polluted":true},"t":{"__proto__":{"polluted":true}}}',
+    );
     expect(peer.wire.texts.at(-1)).toBe('{"type":"pong","t":{"__proto__":{"polluted":true}}}');
     expect(({} as Record<string, unknown>).polluted).toBeUndefined();
   });
@@ -359,14 +482,25 @@ describe('hostile content', () => {
   it('Events never reach a subscription of another session', async () => {
     const peer = await opened({ hello: CONSUMER });
     await peer.say({ type: 'subscribe', id: 's', filter: { session: 'mine' } });
-    await peer.emit(...buildSession(3, { session: 'other' }), ...buildSession(1, { session: 'mine' }), ...buildSession(2, { session: 'mine2' }));
+    await peer.emit(
+      ...buildSession(3, { session: 'other' }),
+      ...buildSession(1, { session: 'mine' }),
+      ...buildSession(2, { session: 'mine2' }),
+    );
     await settle();
     expect(peer.heard().flatMap(({ session }) => session ?? [])).toEqual(['mine']);
   });
 
   it('server never sends a token', async () => {
-    const server = await endpoint({ access: { tokens: [{ name: 'x', token: 'secret-token-0123456789abcdef012345', scopes: ['observe'] }] } });
-    const peer = await server.client({ hello: CONSUMER, query: '?access_token=secret-token-0123456789abcdef012345' });
+    const server = await endpoint({
+      access: {
+        tokens: [{ name: 'x', token: 'secret-token-0123456789abcdef012345', scopes: ['observe'] }],
+      },
+    });
+    const peer = await server.client({
+      hello: CONSUMER,
+      query: '?access_token=secret-token-0123456789abcdef012345',
+    });
     peer.say('odd', { type: 'subscribe', id: 's', filter: 1 }, buildWire().json);
     await peer.until(({ code }) => code === 'unauthorized');
     expect(peer.texts.join('')).not.toContain('secret-token');

@@ -1,5 +1,5 @@
-import { wireEvent, type WireEvent } from '@aepkit/envelope';
-import { HubError, type Ingress, type IngestReceipt } from '@aepkit/hub';
+import { type WireEvent, wireEvent } from '@aepkit/envelope';
+import { HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
@@ -15,17 +15,33 @@ interface Batch {
 type IngestFunction = (events: readonly WireEvent[], from: Ingress) => Promise<IngestReceipt>;
 
 /** A peer at a hub whose commits are controlled by the test. */
-async function slow({ wrap = (ingest) => ingest, ...options }: Parameters<typeof opened>[0] & { readonly wrap?: (ingest: IngestFunction) => IngestFunction } = {}): Promise<
-  Machine & { readonly batches: Batch[]; readonly state: { room: boolean; rejections: number; error?: HubError } }
+async function slow({
+  wrap = (ingest) => ingest,
+  ...options
+}: Parameters<typeof opened>[0] & {
+  readonly wrap?: (ingest: IngestFunction) => IngestFunction;
+} = {}): Promise<
+  Machine & {
+    readonly batches: Batch[];
+    readonly state: { room: boolean; rejections: number; error?: HubError };
+  }
 > {
   const hub = newHub();
   const batches: Batch[] = [];
-  const state: { room: boolean; rejections: number; error?: HubError } = { room: true, rejections: 0 };
+  const state: { room: boolean; rejections: number; error?: HubError } = {
+    room: true,
+    rejections: 0,
+  };
   const ingest: IngestFunction = (events, from) => {
     if (state.error !== undefined) throw state.error;
     if (!state.room || state.rejections-- > 0) throw new HubError('overloaded', 'no room');
     const receipt = new Promise<IngestReceipt>((resolve, reject) => {
-      batches.push({ ids: events.map(({ event }) => event.id), from, kept: () => resolve({ admissions: [] }), failed: reject });
+      batches.push({
+        ids: events.map(({ event }) => event.id),
+        from,
+        kept: () => resolve({ admissions: [] }),
+        failed: reject,
+      });
     });
     from.accepted?.();
     return receipt;
@@ -34,17 +50,37 @@ async function slow({ wrap = (ingest) => ingest, ...options }: Parameters<typeof
   return { ...(await opened({ hub, ...options })), batches, state };
 }
 
-const event = (id: string, size = 0): string => buildWire({ id, data: { text: 'x'.repeat(size) } }).json;
+const event = (id: string, size = 0): string =>
+  buildWire({ id, data: { text: 'x'.repeat(size) } }).json;
 const command = (id: string): string =>
-  wireEvent({ aep: '0.1', id, type: 'control.cancel', time: '2026-01-01T00:00:00Z', source: 'aep://test/ops', agent: 'ops', session: 's1' }).json;
+  wireEvent({
+    aep: '0.1',
+    id,
+    type: 'control.cancel',
+    time: '2026-01-01T00:00:00Z',
+    source: 'aep://test/ops',
+    agent: 'ops',
+    session: 's1',
+  }).json;
 const PING = (t: unknown): object => ({ type: 'ping', t });
 
 describe('InboundQueue', () => {
   it('server combines consecutive Events of a tick into one batch, sends a command alone, and keeps the order', async () => {
     const peer = await slow();
-    await peer.say(event('1'), event('2'), command('c1'), command('c2'), event('3'), { type: 'later' }, event('4'));
+    await peer.say(
+      event('1'),
+      event('2'),
+      command('c1'),
+      command('c2'),
+      event('3'),
+      { type: 'later' },
+      event('4'),
+    );
     expect(peer.batches.map(({ ids }) => ids)).toEqual([['1', '2'], ['c1'], ['c2'], ['3'], ['4']]);
-    expect(peer.batches[0]?.from).toMatchObject({ via: 'connection', connection: { id: peer.connection.id, role: 'both', agent: 'a1', instance: 'i1' } });
+    expect(peer.batches[0]?.from).toMatchObject({
+      via: 'connection',
+      connection: { id: peer.connection.id, role: 'both', agent: 'a1', instance: 'i1' },
+    });
   });
 
   it('server sends the next batch before the previous one is committed', async () => {
@@ -58,7 +94,9 @@ describe('InboundQueue', () => {
     const peer = await slow();
     await peer.say(...Array.from({ length: 1_500 }, (_, i) => event(String(i))));
     expect(peer.batches.map(({ ids }) => ids.length).every((length) => length <= 1_000)).toBe(true);
-    expect(peer.batches.flatMap(({ ids }) => ids)).toEqual(Array.from({ length: 1_500 }, (_, i) => String(i)));
+    expect(peer.batches.flatMap(({ ids }) => ids)).toEqual(
+      Array.from({ length: 1_500 }, (_, i) => String(i)),
+    );
     peer.batches.length = 0;
     await peer.say(...Array.from({ length: 5 }, (_, i) => event(String(i), 200_000)));
     expect(peer.batches.map(({ ids }) => ids.length)).toEqual([2, 2, 1]);
@@ -93,20 +131,38 @@ describe('InboundQueue', () => {
 
   it('server keeps the order of answers: everything after a ping waits for its pong', async () => {
     const peer = await slow();
-    await peer.say(event('1'), PING('a'), { type: 'subscribe', id: 's' }, event('2'), command('c'), 'odd');
+    await peer.say(
+      event('1'),
+      PING('a'),
+      { type: 'subscribe', id: 's' },
+      event('2'),
+      command('c'),
+      'odd',
+    );
     expect(peer.heard()).toEqual([]);
     expect(peer.batches.map(({ ids }) => ids)).toEqual([['1']]);
     peer.batches[0]?.kept();
     await settle();
-    expect(peer.heard().map(({ type, cause, code }) => cause ?? code ?? type)).toEqual(['pong', 'subscribed', 'invalid-message']);
+    expect(peer.heard().map(({ type, cause, code }) => cause ?? code ?? type)).toEqual([
+      'pong',
+      'subscribed',
+      'invalid-message',
+    ]);
     expect(peer.batches.map(({ ids }) => ids)).toEqual([['1'], ['2'], ['c']]);
   });
 
   it('server answers a rejected command in order, and continues', async () => {
     const peer = await slow();
-    peer.state.error = new HubError('command-refused', 'no', { index: 0, refusal: { type: 'refused', code: 'no-route', detail: 'none' } });
+    peer.state.error = new HubError('command-refused', 'no', {
+      index: 0,
+      refusal: { type: 'refused', code: 'no-route', detail: 'none' },
+    });
     await peer.say(PING('a'), command('c'), PING('b'));
-    expect(peer.heard()).toMatchObject([{ type: 'pong', t: 'a' }, { type: 'error', code: 'no-route', cause: 'c' }, { type: 'pong', t: 'b' }]);
+    expect(peer.heard()).toMatchObject([
+      { type: 'pong', t: 'a' },
+      { type: 'error', code: 'no-route', cause: 'c' },
+      { type: 'pong', t: 'b' },
+    ]);
     delete peer.state.error;
     await peer.say(event('1'));
     expect(peer.batches.map(({ ids }) => ids)).toEqual([['1']]);
@@ -121,7 +177,12 @@ describe('InboundQueue', () => {
         return await ingest(events, from);
       },
     ],
-    ['an async function that does not report accepted batches', (ingest) => async (events, { accepted: _, ...from }) => await ingest(events, from)],
+    [
+      'an async function that does not report accepted batches',
+      (ingest) =>
+        async (events, { accepted: _, ...from }) =>
+          await ingest(events, from),
+    ],
   ])('a server with ingest wrapped in %s', (_, wrap) => {
     it('server keeps the order of batches, even after the hub was overloaded', async () => {
       const peer = await slow({ wrap });
@@ -245,7 +306,9 @@ describe('reading', () => {
     peer.wire.buffered = 999;
     peer.connection.sent();
     await settle();
-    expect(peer.heard()).toEqual(Array.from({ length: 500 - said.length }, (_, i) => ({ type: 'pong', t: said.length + i })));
+    expect(peer.heard()).toEqual(
+      Array.from({ length: 500 - said.length }, (_, i) => ({ type: 'pong', t: said.length + i })),
+    );
     expect(peer.wire.paused).toBe(true);
     peer.wire.buffered = 500;
     peer.connection.sent();

@@ -6,7 +6,12 @@ import { Liveness } from '../src/liveness.js';
 it('server rarely checks a paused connection with an overdue message, and ends it after the pause', () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const options = { pingMs: 60_000, idleTimeoutMs: 60_000, messageTimeoutMs: 1000, maxBufferedBytes: 100 } as ResolvedBindingOptions;
+  const options = {
+    pingMs: 60_000,
+    idleTimeoutMs: 60_000,
+    messageTimeoutMs: 1000,
+    maxBufferedBytes: 100,
+  } as ResolvedBindingOptions;
   const wire = { buffered: 0, ping: vi.fn(), unfinished: { since: performance.now(), bytes: 1 } };
   const host = { options, wire, paused: vi.fn(() => true), ping: vi.fn(), end: vi.fn() };
   const liveness = new Liveness(host);

@@ -93,7 +93,14 @@ describe('liveness', () => {
   });
 
   it('liveness checks can be turned off', async () => {
-    const peer = await opened({ binding: { pingMs: Infinity, idleTimeoutMs: Infinity, messageTimeoutMs: Infinity, probeTimeoutMs: Infinity } });
+    const peer = await opened({
+      binding: {
+        pingMs: Infinity,
+        idleTimeoutMs: Infinity,
+        messageTimeoutMs: Infinity,
+        probeTimeoutMs: Infinity,
+      },
+    });
     expect(peer.clock.pending()).toBe(0);
     peer.connection.probe();
     expect(peer.clock.pending()).toBe(0);
@@ -116,7 +123,11 @@ describe('a probe', () => {
   });
 
   it('probe keeps a slow peer that still reads, and closes one that does not', async () => {
-    for (const [full, left, reason] of [[100_000, 100_000, 'idle-timeout'], [100_000, 99_999, undefined], [100, 0, 'idle-timeout']] as const) {
+    for (const [full, left, reason] of [
+      [100_000, 100_000, 'idle-timeout'],
+      [100_000, 99_999, undefined],
+      [100, 0, 'idle-timeout'],
+    ] as const) {
       const peer = await opened({ hello: EMITTER });
       peer.wire.buffered = full;
       peer.connection.probe();

@@ -1,27 +1,44 @@
-import { buildWire, cuttingProxy, launchNode, type Launched, tempDir, tick } from '@aepkit/testkit';
+import { buildWire, cuttingProxy, type Launched, launchNode, tempDir, tick } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
+import type { SocketClient, SocketItem } from '../src/client.js';
 import * as browser from '../src/client.js';
 import * as node from '../src/client-node.js';
-import type { SocketClient, SocketItem } from '../src/client.js';
 
 const TOKEN = 'a-token-of-the-test-0123456789abcdef';
 const PROGRAM = new URL('server-program.mjs', import.meta.url).pathname;
 const fast = { token: TOKEN, minBackoffMs: 5, maxBackoffMs: 20 };
 
-async function start(folder: string, port = 0): Promise<{ readonly server: Launched; readonly port: number }> {
+async function start(
+  folder: string,
+  port = 0,
+): Promise<{ readonly server: Launched; readonly port: number }> {
   const server = launchNode(PROGRAM, { args: [folder, String(port)] });
   const [, listening] = await server.output(/^listening ([0-9]+)$/m);
   return { server, port: Number(listening) };
 }
 
-/** Sends numbered Events of several sessions until stopped. Returns how many were sent; all of them are confirmed at the end. */
-function flood(client: SocketClient, sessions: readonly string[]): { stop(): Promise<number>; sent(): number } {
+/**
+ * Sends numbered Events of several sessions until stopped. Returns how many were sent; all of them
+ * are confirmed at the end.
+ */
+function flood(
+  client: SocketClient,
+  sessions: readonly string[],
+): { stop(): Promise<number>; sent(): number } {
   let going = true;
   let seq = 0;
   const run = async (): Promise<number> => {
     while (going) {
-      const batch = sessions.map((session) => buildWire({ session, source: `aep://test/agent/a1/session/${session}`, id: `${session}-${String(seq)}`, seq, severity: 'notice' }));
+      const batch = sessions.map((session) =>
+        buildWire({
+          session,
+          source: `aep://test/agent/a1/session/${session}`,
+          id: `${session}-${String(seq)}`,
+          seq,
+          severity: 'notice',
+        }),
+      );
       seq += 1;
       await client.send(batch);
     }
@@ -54,41 +71,54 @@ function reader(client: SocketClient, options: Parameters<SocketClient['subscrib
   return { ids, others, done, until, subscription };
 }
 
-const expected = (session: string, count: number): string[] => Array.from({ length: count }, (_, seq) => `${session}-${String(seq)}`);
+const expected = (session: string, count: number): string[] =>
+  Array.from({ length: count }, (_, seq) => `${session}-${String(seq)}`);
 
 describe.each([
   ['ws, token in the header', node.connectSocket],
   ['the WebSocket of the platform, token in the query', browser.connectSocket],
 ])('with %s', (_, connectSocket) => {
-  it('client receives each Event once and in order while server and consumers are killed', { timeout: 60_000 }, async () => {
-    const folder = await tempDir();
-    let { server, port } = await start(folder.path);
-    const url = `ws://127.0.0.1:${String(port)}/socket`;
-    const emitter = connectSocket({ ...fast, url, role: 'emitter', identity: { agent: 'a1' } });
-    const consumer = connectSocket({ ...fast, url });
-    const sessions = ['s1', 's2', 's3'];
-    const all = reader(consumer, { from: 'all' });
-    const two = reader(consumer, { filter: { session: ['s2'] }, from: 'all' });
-    const flooding = flood(emitter, sessions);
-    for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
+  it(
+    'client receives each Event once and in order while server and consumers are killed',
+    { timeout: 60_000 },
+    async () => {
+      const folder = await tempDir();
+      let { server, port } = await start(folder.path);
+      const url = `ws://127.0.0.1:${String(port)}/socket`;
+      const emitter = connectSocket({ ...fast, url, role: 'emitter', identity: { agent: 'a1' } });
+      const consumer = connectSocket({ ...fast, url });
+      const sessions = ['s1', 's2', 's3'];
+      const all = reader(consumer, { from: 'all' });
+      const two = reader(consumer, { filter: { session: ['s2'] }, from: 'all' });
+      const flooding = flood(emitter, sessions);
+      for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
+        const before = all.ids.length;
+        await all.until(() => all.ids.length >= before + 150);
+        await server.stop(signal);
+        ({ server, port } = await start(folder.path, port));
+      }
       const before = all.ids.length;
       await all.until(() => all.ids.length >= before + 150);
-      await server.stop(signal);
-      ({ server, port } = await start(folder.path, port));
-    }
-    const before = all.ids.length;
-    await all.until(() => all.ids.length >= before + 150);
-    const count = await flooding.stop();
-    await all.until(() => all.ids.length >= count * 3);
-    await two.until(() => two.ids.length >= count);
-    for (const session of sessions) expect(all.ids.filter((id) => id.startsWith(`${session}-`))).toEqual(expected(session, count));
-    expect(two.ids).toEqual(expected('s2', count));
-    expect(all.others.filter(({ type }) => type === 'gap' || type === 'invalid' || type === 'rejected')).toEqual([]);
-    expect(all.others.filter(({ type }) => type === 'closed').length).toBeGreaterThanOrEqual(2);
-    await Promise.all([emitter.close(), consumer.close()]);
-    await server.stop('SIGKILL');
-    await folder.remove();
-  });
+      const count = await flooding.stop();
+      await all.until(() => all.ids.length >= count * 3);
+      await two.until(() => two.ids.length >= count);
+      for (const session of sessions) {
+        expect(all.ids.filter((id) => id.startsWith(`${session}-`))).toEqual(
+          expected(session, count),
+        );
+      }
+      expect(two.ids).toEqual(expected('s2', count));
+      expect(
+        all.others.filter(
+          ({ type }) => type === 'gap' || type === 'invalid' || type === 'rejected',
+        ),
+      ).toEqual([]);
+      expect(all.others.filter(({ type }) => type === 'closed').length).toBeGreaterThanOrEqual(2);
+      await Promise.all([emitter.close(), consumer.close()]);
+      await server.stop('SIGKILL');
+      await folder.remove();
+    },
+  );
 });
 
 describe('connection that is cut repeatedly', () => {
@@ -106,15 +136,35 @@ describe('connection that is cut repeatedly', () => {
 
   it('consumer resumes after a restart with its stored positions', async () => {
     const url = `ws://127.0.0.1:${String(port)}/socket`;
-    const emitter = node.connectSocket({ ...fast, url, role: 'emitter', identity: { agent: 'a1' } });
-    await emitter.send(Array.from({ length: 500 }, (_, seq) => buildWire({ session: 'p', source: 'x:p', id: `p-${String(seq)}`, seq, severity: 'notice' })));
-    const saved = new Map<string, { source: string; session: string; epoch: number; seq: number }>();
-    const store = { load: () => [...saved.values()], save: (changed: readonly { source: string; session: string; epoch: number; seq: number }[]) => changed.forEach((each) => saved.set(each.source, each)) };
+    const emitter = node.connectSocket({
+      ...fast,
+      url,
+      role: 'emitter',
+      identity: { agent: 'a1' },
+    });
+    await emitter.send(
+      Array.from({ length: 500 }, (_, seq) =>
+        buildWire({ session: 'p', source: 'x:p', id: `p-${String(seq)}`, seq, severity: 'notice' }),
+      ),
+    );
+    const saved = new Map<
+      string,
+      { source: string; session: string; epoch: number; seq: number }
+    >();
+    const store = {
+      load: () => [...saved.values()],
+      save: (changed: readonly { source: string; session: string; epoch: number; seq: number }[]) =>
+        changed.forEach((each) => saved.set(each.source, each)),
+    };
     const ids: string[] = [];
     while (ids.length < 500) {
       const consumer = node.connectSocket({ ...fast, url });
       const before = ids.length;
-      for await (const item of consumer.subscribe({ filter: { session: ['p'] }, from: 'all', positions: store })) {
+      for await (const item of consumer.subscribe({
+        filter: { session: ['p'] },
+        from: 'all',
+        positions: store,
+      })) {
         if (item.type === 'event') ids.push(item.event.event.id);
         if (ids.length === before + 120 || ids.length === 500) break;
       }
@@ -126,38 +176,79 @@ describe('connection that is cut repeatedly', () => {
     await emitter.close();
   });
 
-  it('slow reader costs limited memory, and misses nothing later', { timeout: 30_000 }, async () => {
-    const url = `ws://127.0.0.1:${String(port)}/socket`;
-    const emitter = node.connectSocket({ ...fast, url, role: 'emitter', identity: { agent: 'a1' } });
-    const consumer = node.connectSocket({ ...fast, url, maxReceivedBytes: 50_000 });
-    const native = browser.connectSocket({ ...fast, url, maxReceivedBytes: 50_000 });
-    const asleep = [consumer.subscribe({ filter: { session: ['q'] } }), native.subscribe({ filter: { session: ['q'] } })];
-    await Promise.all(asleep.map(({ opened }) => opened));
-    const text = 'x'.repeat(2_000);
-    for (let first = 0; first < 1_000; first += 100) {
-      await emitter.send(Array.from({ length: 100 }, (_, index) => buildWire({ session: 'q', source: 'x:q', id: `q-${String(first + index)}`, seq: first + index, severity: 'notice', data: { text } })));
-    }
-    await tick();
-    for (const each of [consumer, native]) expect(each.stats().events).toBeLessThan(150);
-    for (const subscription of asleep) {
-      const ids: string[] = [];
-      for await (const item of subscription) {
-        if (item.type === 'event') ids.push(item.event.event.id);
-        if (item.type === 'gap') expect(item).toBeUndefined();
-        if (ids.length === 1_000) break;
+  it(
+    'slow reader costs limited memory, and misses nothing later',
+    { timeout: 30_000 },
+    async () => {
+      const url = `ws://127.0.0.1:${String(port)}/socket`;
+      const emitter = node.connectSocket({
+        ...fast,
+        url,
+        role: 'emitter',
+        identity: { agent: 'a1' },
+      });
+      const consumer = node.connectSocket({ ...fast, url, maxReceivedBytes: 50_000 });
+      const native = browser.connectSocket({ ...fast, url, maxReceivedBytes: 50_000 });
+      const asleep = [
+        consumer.subscribe({ filter: { session: ['q'] } }),
+        native.subscribe({ filter: { session: ['q'] } }),
+      ];
+      await Promise.all(asleep.map(({ opened }) => opened));
+      const text = 'x'.repeat(2_000);
+      for (let first = 0; first < 1_000; first += 100) {
+        await emitter.send(
+          Array.from({ length: 100 }, (_, index) =>
+            buildWire({
+              session: 'q',
+              source: 'x:q',
+              id: `q-${String(first + index)}`,
+              seq: first + index,
+              severity: 'notice',
+              data: { text },
+            }),
+          ),
+        );
       }
-      expect(ids).toEqual(expected('q', 1_000));
-    }
-    await Promise.all([emitter.close(), consumer.close(), native.close()]);
-  });
+      await tick();
+      for (const each of [consumer, native]) expect(each.stats().events).toBeLessThan(150);
+      for (const subscription of asleep) {
+        const ids: string[] = [];
+        for await (const item of subscription) {
+          if (item.type === 'event') ids.push(item.event.event.id);
+          if (item.type === 'gap') expect(item).toBeUndefined();
+          if (ids.length === 1_000) break;
+        }
+        expect(ids).toEqual(expected('q', 1_000));
+      }
+      await Promise.all([emitter.close(), consumer.close(), native.close()]);
+    },
+  );
 
   it('client sends and resumes correctly over a proxy that cuts connections', async () => {
     const proxy = await cuttingProxy(port, '"seq":', 17);
     const url = `ws://127.0.0.1:${String(proxy.port)}/socket`;
-    const emitter = node.connectSocket({ ...fast, url, role: 'emitter', identity: { agent: 'a1' }, maxUnconfirmedBytes: 5_000 });
+    const emitter = node.connectSocket({
+      ...fast,
+      url,
+      role: 'emitter',
+      identity: { agent: 'a1' },
+      maxUnconfirmedBytes: 5_000,
+    });
     const consumer = browser.connectSocket({ ...fast, url });
     const read = reader(consumer, { filter: { session: ['r'] }, from: 'all' });
-    const sending = Promise.all(Array.from({ length: 100 }, (_, seq) => emitter.send([buildWire({ session: 'r', source: 'x:r', id: `r-${String(seq)}`, seq, severity: 'notice' })])));
+    const sending = Promise.all(
+      Array.from({ length: 100 }, (_, seq) =>
+        emitter.send([
+          buildWire({
+            session: 'r',
+            source: 'x:r',
+            id: `r-${String(seq)}`,
+            seq,
+            severity: 'notice',
+          }),
+        ]),
+      ),
+    );
     await sending;
     await read.until(() => read.ids.length >= 100);
     expect(read.ids).toEqual(expected('r', 100));
@@ -168,7 +259,10 @@ describe('connection that is cut repeatedly', () => {
 
   it('client with a wrong token is rejected immediately, and never shows the token', async () => {
     const wrong = 'not-the-token-0123456789';
-    const client = node.connectSocket({ url: `ws://127.0.0.1:${String(port)}/socket`, token: wrong });
+    const client = node.connectSocket({
+      url: `ws://127.0.0.1:${String(port)}/socket`,
+      token: wrong,
+    });
     const items: SocketItem[] = [];
     for await (const item of client.subscribe()) items.push(item);
     expect(items).toMatchObject([{ type: 'rejected', code: 'unauthorized', status: 401 }]);

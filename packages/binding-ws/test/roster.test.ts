@@ -6,7 +6,16 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 
 import { connectSocket } from '../src/client-node.js';
 import { rosterText } from '../src/server-frames.js';
-import { BOTH, CONSUMER, EMITTER, endpoint, type Machine, newHub, opened, principal } from './server-support.js';
+import {
+  BOTH,
+  CONSUMER,
+  EMITTER,
+  endpoint,
+  type Machine,
+  newHub,
+  opened,
+  principal,
+} from './server-support.js';
 
 const routed = (): Hub => newHub({ hubOptions: { commands: createRouter() } });
 const entries = async (peer: Machine, id = 'r'): Promise<unknown> => {
@@ -16,7 +25,8 @@ const entries = async (peer: Machine, id = 'r'): Promise<unknown> => {
   expect(said[0]).toMatchObject({ type: 'roster', id });
   return said[0]?.entries;
 };
-const event = (session: string, seq = 0) => buildWire({ session, source: `aep://test/${session}`, agent: 'other', seq }).json;
+const event = (session: string, seq = 0) =>
+  buildWire({ session, source: `aep://test/${session}`, agent: 'other', seq }).json;
 
 describe('the roster', () => {
   it('roster request is answered with its id, and an empty list without claims [B-080, B-081]', async () => {
@@ -30,12 +40,17 @@ describe('the roster', () => {
 
   it('roster contains every connection and session that are claimed, and no others [B-083, B-084, B-086, B-091]', async () => {
     const hub = routed();
-    const [one, two, peer] = [await opened({ hub, hello: EMITTER }), await opened({ hub, hello: BOTH }), await opened({ hub, hello: CONSUMER })];
+    const [one, two, peer] = [
+      await opened({ hub, hello: EMITTER }),
+      await opened({ hub, hello: BOTH }),
+      await opened({ hub, hello: CONSUMER }),
+    ];
     await one.say(event('a'), event('a', 1), event('b'));
     await two.say(event('a', 2));
     await peer.emit(...buildSession(2, { session: 'posted' }));
     await peer.say(event('of-a-consumer'));
-    const sessions = async () => ((await entries(peer)) as { session: string }[]).map(({ session }) => session).toSorted();
+    const sessions = async () =>
+      ((await entries(peer)) as { session: string }[]).map(({ session }) => session).toSorted();
     expect(await sessions()).toEqual(['a', 'a', 'b']);
     one.connection.gone();
     expect(await sessions()).toEqual(['a']);
@@ -45,7 +60,8 @@ describe('the roster', () => {
 
   it('roster contains the values of the hello exactly [B-087, B-088, B-089, B-090, B-095]', async () => {
     const hub = routed();
-    const control = '{"accepts":["control.cancel"],"ack_window_ms":10000,"unknown":{"big":12345678901234567890,"none":null}}';
+    const control =
+      '{"accepts":["control.cancel"],"ack_window_ms":10000,"unknown":{"big":12345678901234567890,"none":null}}';
     const full = `{"type":"hello","versions":["0.1"],"role":"emitter","identity":{"agent":"declared","instance":"i9","card":null},"capabilities":{"control":${control},"emits":["run","x"],"capture":["none"],"secret":1}}`;
     const peer = await opened({ hub, hello: CONSUMER });
     const rich = await opened({ hub, hello: EMITTER });
@@ -62,15 +78,24 @@ describe('the roster', () => {
 
   it('roster is rejected for emitters and without permission, and the connection stays open [B-081, B-082]', async () => {
     const hub = routed();
-    for (const peer of [await opened({ hub, hello: EMITTER }), await opened({ hub, hello: CONSUMER, principal: principal('emit') })]) {
+    for (const peer of [
+      await opened({ hub, hello: EMITTER }),
+      await opened({ hub, hello: CONSUMER, principal: principal('emit') }),
+    ]) {
       await peer.say({ type: 'roster', id: 'r' }, { type: 'ping' });
-      expect(peer.heard()).toEqual([{ type: 'error', id: 'r', code: 'unauthorized', detail: expect.any(String) }, { type: 'pong' }]);
+      expect(peer.heard()).toEqual([
+        { type: 'error', id: 'r', code: 'unauthorized', detail: expect.any(String) },
+        { type: 'pong' },
+      ]);
     }
   });
 
   it('roster is current for each request, and never sent without one [B-093, B-094]', async () => {
     const hub = routed();
-    const [peer, emitter] = [await opened({ hub, hello: CONSUMER }), await opened({ hub, hello: EMITTER })];
+    const [peer, emitter] = [
+      await opened({ hub, hello: CONSUMER }),
+      await opened({ hub, hello: EMITTER }),
+    ];
     expect(await entries(peer, '1')).toEqual([]);
     await emitter.say(event('a'));
     emitter.connection.gone();
@@ -84,12 +109,30 @@ describe('the roster', () => {
   it('roster requests do not affect commands [B-092]', async () => {
     const answers = async (ask: boolean): Promise<unknown> => {
       const hub = routed();
-      const [peer, target] = [await opened({ hub, hello: CONSUMER }), await opened({ hub, hello: { ...EMITTER, capabilities: { control: { accepts: ['control.cancel'] } } } })];
+      const [peer, target] = [
+        await opened({ hub, hello: CONSUMER }),
+        await opened({
+          hub,
+          hello: { ...EMITTER, capabilities: { control: { accepts: ['control.cancel'] } } },
+        }),
+      ];
       await target.say(event('s1'));
       if (ask) await entries(peer);
       const command = (id: string, type: string, session: string) =>
-        wireEvent({ aep: '0.1', id, type, time: '2026-01-01T00:00:00Z', source: 'aep://test/ops', agent: 'ops', session }).json;
-      await peer.say(command('1', 'control.cancel', 's1'), command('2', 'control.pause', 's1'), command('3', 'control.cancel', 's2'));
+        wireEvent({
+          aep: '0.1',
+          id,
+          type,
+          time: '2026-01-01T00:00:00Z',
+          source: 'aep://test/ops',
+          agent: 'ops',
+          session,
+        }).json;
+      await peer.say(
+        command('1', 'control.cancel', 's1'),
+        command('2', 'control.pause', 's1'),
+        command('3', 'control.cancel', 's2'),
+      );
       return [peer.heard(), target.heard()];
     };
     expect(await answers(true)).toEqual(await answers(false));
@@ -108,20 +151,36 @@ describe('the roster', () => {
   it('roster request needs an id', async () => {
     const peer = await opened({ hub: routed(), hello: CONSUMER });
     await peer.say({ type: 'roster' }, { type: 'roster', id: 1 }, { type: 'roster', id: '' });
-    expect(peer.heard()).toEqual(Array.from({ length: 3 }, () => ({ type: 'error', code: 'invalid-request', detail: expect.any(String) })));
+    expect(peer.heard()).toEqual(
+      Array.from({ length: 3 }, () => ({
+        type: 'error',
+        code: 'invalid-request',
+        detail: expect.any(String),
+      })),
+    );
   });
 
   it('roster above maxRosterBytes is rejected completely', async () => {
-    const commands: Commands = Object.assign(createRouter(), { roster: () => Array.from({ length: 50 }, (_, i) => ({ session: `s${String(i)}`, agent: 'x'.repeat(40) })) });
+    const commands: Commands = Object.assign(createRouter(), {
+      roster: () =>
+        Array.from({ length: 50 }, (_, i) => ({ session: `s${String(i)}`, agent: 'x'.repeat(40) })),
+    });
     const hub = newHub({ hubOptions: { commands } });
     const peer = await opened({ hub, hello: CONSUMER, binding: { maxRosterBytes: 2_000 } });
     await peer.say({ type: 'roster', id: 'r' });
-    expect(peer.heard()).toEqual([{ type: 'error', id: 'r', code: 'limit-exceeded', detail: expect.stringContaining('2000') }]);
+    expect(peer.heard()).toEqual([
+      { type: 'error', id: 'r', code: 'limit-exceeded', detail: expect.stringContaining('2000') },
+    ]);
   });
 
   it('client reads a roster that is longer than the frames which an endpoint accepts', async () => {
-    const claims = Array.from({ length: 2_000 }, (_, i) => ({ session: `s${String(i)}`, agent: 'x'.repeat(600) }));
-    const open = await endpoint({ hub: { commands: Object.assign(createRouter(), { roster: () => claims }) } });
+    const claims = Array.from({ length: 2_000 }, (_, i) => ({
+      session: `s${String(i)}`,
+      agent: 'x'.repeat(600),
+    }));
+    const open = await endpoint({
+      hub: { commands: Object.assign(createRouter(), { roster: () => claims }) },
+    });
     onTestFinished(() => open.close());
     await using client = connectSocket({ url: open.url });
     expect(await client.roster()).toHaveLength(claims.length);

@@ -1,8 +1,16 @@
 import type { WireEvent } from '@aepkit/envelope';
 import { tick } from '@aepkit/testkit';
-import { fakeClock, type FakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
+import { type FakeClock, fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 
-import { connectSocket, type SocketClient, type SocketClientOptions, type SocketItem, type SocketSubscription, type WebSocketLike, type WebSocketSettings } from '../src/client.js';
+import {
+  connectSocket,
+  type SocketClient,
+  type SocketClientOptions,
+  type SocketItem,
+  type SocketSubscription,
+  type WebSocketLike,
+  type WebSocketSettings,
+} from '../src/client.js';
 
 type Handler = ((event: never) => void) | null;
 
@@ -60,13 +68,23 @@ export class ScriptedSocket implements WebSocketLike {
   /** Accepts the connection and sends hello. */
   greet(hello: Record<string, unknown> = {}): void {
     this.accept();
-    this.say({ type: 'hello', versions: ['0.1'], role: 'both', identity: { agent: 'aepkit' }, capabilities: { roster: {}, replay: { buffer: 10, all: true } }, ...hello });
+    this.say({
+      type: 'hello',
+      versions: ['0.1'],
+      role: 'both',
+      identity: { agent: 'aepkit' },
+      capabilities: { roster: {}, replay: { buffer: 10, all: true } },
+      ...hello,
+    });
   }
 
   /** Sends strings unchanged, Events as their text, and other values as JSON. */
   say(...messages: unknown[]): void {
     for (const message of messages) {
-      const data = typeof message === 'string' ? message : ((message as Partial<WireEvent>).json ?? JSON.stringify(message));
+      const data =
+        typeof message === 'string'
+          ? message
+          : ((message as Partial<WireEvent>).json ?? JSON.stringify(message));
       this.#call(this.onmessage, { data });
     }
   }
@@ -91,7 +109,9 @@ export class ScriptedSocket implements WebSocketLike {
 
   /** Answers the first `count` pings that confirm Events. */
   confirm(count = Infinity): void {
-    const marks = this.frames('ping').map(({ t }) => t).filter((t) => String(t).startsWith('kept-'));
+    const marks = this.frames('ping')
+      .map(({ t }) => t)
+      .filter((t) => String(t).startsWith('kept-'));
     for (const t of marks.slice(0, count)) this.say({ type: 'pong', t });
   }
 
@@ -124,7 +144,12 @@ export function scripted(options: Partial<SocketClientOptions> = {}, pausable = 
 }
 
 /** Reads a subscription into a list. */
-export function collect(subscription: SocketSubscription): { readonly items: SocketItem[]; readonly done: Promise<void>; ids(): string[]; types(): string[] } {
+export function collect(subscription: SocketSubscription): {
+  readonly items: SocketItem[];
+  readonly done: Promise<void>;
+  ids(): string[];
+  types(): string[];
+} {
   const items: SocketItem[] = [];
   const done = (async () => {
     for await (const item of subscription) items.push(item);

@@ -5,7 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { scripted, tick } from './scripted-socket.js';
 
 const emitter = { role: 'both' as const, identity: { agent: 'a1', instance: 'i' } };
-const event = (seq: number, extra: object = {}) => buildWire({ seq, id: `e${String(seq)}`, ...extra });
+const event = (seq: number, extra: object = {}) =>
+  buildWire({ seq, id: `e${String(seq)}`, ...extra });
 const size = (wire: { json: string }): number => Buffer.byteLength(wire.json) + 512;
 
 /** Returns whether a promise is settled. */
@@ -22,7 +23,8 @@ async function settled(promise: Promise<unknown>): Promise<boolean> {
 describe('send', () => {
   it('send waits for the connection, sends the original JSON text, and resolves after the pong', async () => {
     const { client, socket } = scripted(emitter);
-    const text = '{ "aep":"0.1","id":"z","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"x:1","agent":"a1","session":"s","seq":0,"big":9007199254740993 }';
+    const text =
+      '{ "aep":"0.1","id":"z","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"x:1","agent":"a1","session":"s","seq":0,"big":9007199254740993 }';
     const wire = { ...event(0), json: text };
     const sending = client.send([wire, event(1).event]);
     socket().greet();
@@ -40,25 +42,39 @@ describe('send', () => {
     const calls = [0, 1, 2, 3].map((seq) => client.send([event(seq)]));
     socket().greet();
     // A limit of one byte means one Event at a time.
-    expect(socket().frames('tool.requested').map(({ id }) => id)).toEqual(['e0']);
+    expect(
+      socket()
+        .frames('tool.requested')
+        .map(({ id }) => id),
+    ).toEqual(['e0']);
     socket().confirm(1);
     socket().end();
     const late = client.send([event(9)]);
     await clock.advance(250);
     socket().greet();
     for (let i = 0; i < 4; i += 1) socket().confirm();
-    expect(socket().frames('tool.requested').map(({ id }) => id)).toEqual(['e1', 'e2', 'e3', 'e9']);
+    expect(
+      socket()
+        .frames('tool.requested')
+        .map(({ id }) => id),
+    ).toEqual(['e1', 'e2', 'e3', 'e9']);
     await Promise.all([...calls, late]);
     await client.close();
   });
 
   it('send fails for the Event that the endpoint rejects, and sends the others', async () => {
     const rejections: unknown[] = [];
-    const { client, socket } = scripted({ ...emitter, onRejected: (rejection) => void rejections.push(rejection) });
+    const { client, socket } = scripted({
+      ...emitter,
+      onRejected: (rejection) => void rejections.push(rejection),
+    });
     const sending = client.send([event(0), event(1), event(2)]);
     const next = client.send([event(3)]);
     socket().greet();
-    socket().say({ type: 'error', cause: 'e1', code: 'invalid-event', detail: '$.x' }, { type: 'error', cause: 'e0', code: 'other' });
+    socket().say(
+      { type: 'error', cause: 'e1', code: 'invalid-event', detail: '$.x' },
+      { type: 'error', cause: 'e0', code: 'other' },
+    );
     socket().confirm();
     await expect(sending).rejects.toMatchObject({ code: 'rejected', reason: 'other', index: 0 });
     await next;
@@ -71,11 +87,19 @@ describe('send', () => {
   });
 
   it('send accepts all Events of a call or none', async () => {
-    const { client } = scripted({ ...emitter, maxQueuedBytes: size(event(0)) + size(event(1)), maxEventBytes: 5_000 });
+    const { client } = scripted({
+      ...emitter,
+      maxQueuedBytes: size(event(0)) + size(event(1)),
+      maxEventBytes: 5_000,
+    });
     const sending = client.send([event(0)]);
     await expect(client.send([event(1), event(2)])).rejects.toMatchObject({ code: 'queue-full' });
-    await expect(client.send([event(1), event(2, { data: { text: 'x'.repeat(5_000) } })])).rejects.toMatchObject({ code: 'too-large', index: 1 });
-    await expect(client.send([{ ...event(1).event, id: '' }])).rejects.toMatchObject({ name: 'EnvelopeError' });
+    await expect(
+      client.send([event(1), event(2, { data: { text: 'x'.repeat(5_000) } })]),
+    ).rejects.toMatchObject({ code: 'too-large', index: 1 });
+    await expect(client.send([{ ...event(1).event, id: '' }])).rejects.toMatchObject({
+      name: 'EnvelopeError',
+    });
     expect(client.stats().queuedBytes).toBe(size(event(0)));
     const last = client.send([event(1)]);
     await client.close();
@@ -92,45 +116,67 @@ describe('send', () => {
     socket().end(1009);
     await clock.advance(250);
     socket().greet();
-    expect(socket().frames('tool.requested').map(({ id }) => id)).toEqual(['e0']);
+    expect(
+      socket()
+        .frames('tool.requested')
+        .map(({ id }) => id),
+    ).toEqual(['e0']);
     socket().confirm();
     // It was not this Event, so both remaining ones were sent.
-    expect(socket().frames('tool.requested').map(({ id }) => id)).toEqual(['e0', 'e1', 'e2']);
+    expect(
+      socket()
+        .frames('tool.requested')
+        .map(({ id }) => id),
+    ).toEqual(['e0', 'e1', 'e2']);
     socket().end(1009);
     await clock.advance(500);
     socket().greet();
-    expect(socket().frames('tool.requested').map(({ id }) => id)).toEqual(['e1']);
+    expect(
+      socket()
+        .frames('tool.requested')
+        .map(({ id }) => id),
+    ).toEqual(['e1']);
     socket().end(1009);
     await clock.advance(1_000);
     socket().greet();
     socket().confirm();
-    expect(await Promise.allSettled(calls)).toMatchObject([{ status: 'fulfilled' }, { status: 'rejected', reason: { code: 'too-large', index: 0 } }, { status: 'fulfilled' }]);
+    expect(await Promise.allSettled(calls)).toMatchObject([
+      { status: 'fulfilled' },
+      { status: 'rejected', reason: { code: 'too-large', index: 0 } },
+      { status: 'fulfilled' },
+    ]);
     await client.close();
   });
 
-  it.each([true, false])('send finds an Event that is too large with one reconnect, if resend is %s', async (resend) => {
-    const { client, socket, clock } = scripted(emitter);
-    const batch = [event(0), event(1), { ...event(2).event, subject: 'x'.repeat(200) }, event(3)];
-    const send = () => client.send(batch, { resend }).catch((error: unknown) => error);
-    const sentIds = () => socket().frames('tool.requested').map(({ id }) => id);
-    const first = send();
-    socket().greet();
-    socket().end(1009);
-    await clock.advance(500);
-    const outcome = resend ? first : send();
-    socket().greet();
-    expect(sentIds()).toEqual(['e0', 'e1']);
-    socket().confirm();
-    expect(sentIds()).toEqual(['e0', 'e1', 'e2']);
-    socket().end(1009);
-    await clock.advance(500);
-    socket().greet();
-    expect(sentIds()).toEqual(resend ? ['e3'] : []);
-    if (resend) socket().confirm();
-    expect(await outcome).toMatchObject({ code: 'too-large', index: 2 });
-    expect(client.stats().queuedBytes).toBe(0);
-    await client.close();
-  });
+  it.each([true, false])(
+    'send finds an Event that is too large with one reconnect, if resend is %s',
+    async (resend) => {
+      const { client, socket, clock } = scripted(emitter);
+      const batch = [event(0), event(1), { ...event(2).event, subject: 'x'.repeat(200) }, event(3)];
+      const send = () => client.send(batch, { resend }).catch((error: unknown) => error);
+      const sentIds = () =>
+        socket()
+          .frames('tool.requested')
+          .map(({ id }) => id);
+      const first = send();
+      socket().greet();
+      socket().end(1009);
+      await clock.advance(500);
+      const outcome = resend ? first : send();
+      socket().greet();
+      expect(sentIds()).toEqual(['e0', 'e1']);
+      socket().confirm();
+      expect(sentIds()).toEqual(['e0', 'e1', 'e2']);
+      socket().end(1009);
+      await clock.advance(500);
+      socket().greet();
+      expect(sentIds()).toEqual(resend ? ['e3'] : []);
+      if (resend) socket().confirm();
+      expect(await outcome).toMatchObject({ code: 'too-large', index: 2 });
+      expect(client.stats().queuedBytes).toBe(0);
+      await client.close();
+    },
+  );
 
   it('close between two connections reports which Events may have arrived', async () => {
     const { client, socket } = scripted(emitter);
@@ -139,7 +185,10 @@ describe('send', () => {
     socket().end();
     const outcomes = Promise.allSettled([written, client.send([event(1)])]);
     await client.close();
-    expect(await outcomes).toMatchObject([{ reason: { code: 'closed', reason: 'written' } }, { reason: { code: 'closed', reason: undefined } }]);
+    expect(await outcomes).toMatchObject([
+      { reason: { code: 'closed', reason: 'written' } },
+      { reason: { code: 'closed', reason: undefined } },
+    ]);
   });
 
   it('send without resend fails with the connection, and opens a new one immediately', async () => {
@@ -170,7 +219,11 @@ describe('send', () => {
     socket().end();
     await clock.advance(250);
     socket().greet();
-    expect(socket().frames('tool.requested').map(({ id }) => id)).toEqual(['e1']);
+    expect(
+      socket()
+        .frames('tool.requested')
+        .map(({ id }) => id),
+    ).toEqual(['e1']);
     socket().confirm();
     await more;
     expect(client.stats().queuedBytes).toBe(0);
@@ -184,55 +237,86 @@ describe('send', () => {
       fc.constant({ do: 'cut' as const, count: 0 }),
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 25 }), fc.integer({ min: 1, max: 4_000 }), async (steps, maxUnconfirmedBytes) => {
-        const { client, socket, clock } = scripted({ ...emitter, maxUnconfirmedBytes, minBackoffMs: 100, maxBackoffMs: 100 });
-        let seq = 0;
-        // The model: a pong means that all earlier Events are stored. At the end, each is stored once and in order.
-        const kept: string[] = [];
-        const calls: { readonly ids: string[]; done: boolean }[] = [];
-        const answered = new WeakMap<object, number>();
-        const keep = (pings: number): void => {
-          const current = socket();
-          const done = answered.get(current) ?? 0;
-          const until = current.sent.flatMap((frame, index) => (frame.type === 'ping' && String(frame.t).startsWith('kept-') ? [index] : [])).slice(0, done + pings);
-          const last = until.at(-1);
-          if (last === undefined) return;
-          const marks = until.slice(done).map((index) => current.sent[index]!.t);
-          for (const { type, id } of current.sent.slice(0, last)) if (type === 'tool.requested' && !kept.includes(id as string)) kept.push(id as string);
-          answered.set(current, until.length);
-          for (const t of marks) current.say({ type: 'pong', t });
-        };
-        socket().greet();
-        for (const { do: what, count } of steps) {
-          if (what === 'send') {
-            const events = Array.from({ length: count }, () => event(seq++));
-            const call = { ids: events.map(({ event: { id } }) => id), done: false };
-            calls.push(call);
-            void client.send(events).then(() => (call.done = true), () => undefined);
-          } else if (what === 'confirm') keep(count);
-          else {
-            socket().end();
-            await clock.advance(100);
-            socket().greet();
+      fc.asyncProperty(
+        fc.array(step, { maxLength: 25 }),
+        fc.integer({ min: 1, max: 4_000 }),
+        async (steps, maxUnconfirmedBytes) => {
+          const { client, socket, clock } = scripted({
+            ...emitter,
+            maxUnconfirmedBytes,
+            minBackoffMs: 100,
+            maxBackoffMs: 100,
+          });
+          let seq = 0;
+          // The model: a pong means that all earlier Events are stored. At the end, each is stored
+          // once and in order.
+          const kept: string[] = [];
+          const calls: { readonly ids: string[]; done: boolean }[] = [];
+          const answered = new WeakMap<object, number>();
+          const keep = (pings: number): void => {
+            const current = socket();
+            const done = answered.get(current) ?? 0;
+            const until = current.sent
+              .flatMap((frame, index) =>
+                frame.type === 'ping' && String(frame.t).startsWith('kept-') ? [index] : [],
+              )
+              .slice(0, done + pings);
+            const last = until.at(-1);
+            if (last === undefined) return;
+            const marks = until.slice(done).map((index) => current.sent[index]!.t);
+            for (const { type, id } of current.sent.slice(0, last)) {
+              if (type === 'tool.requested' && !kept.includes(id as string)) {
+                kept.push(id as string);
+              }
+            }
+            answered.set(current, until.length);
+            for (const t of marks) current.say({ type: 'pong', t });
+          };
+          socket().greet();
+          for (const { do: what, count } of steps) {
+            if (what === 'send') {
+              const events = Array.from({ length: count }, () => event(seq++));
+              const call = { ids: events.map(({ event: { id } }) => id), done: false };
+              calls.push(call);
+              void client.send(events).then(
+                () => (call.done = true),
+                () => undefined,
+              );
+            } else if (what === 'confirm') keep(count);
+            else {
+              socket().end();
+              await clock.advance(100);
+              socket().greet();
+            }
+            await tick();
+            for (const { ids, done } of calls) {
+              expect(done).toBe(ids.every((id) => kept.includes(id)));
+            }
           }
-          await tick();
-          for (const { ids, done } of calls) expect(done).toBe(ids.every((id) => kept.includes(id)));
-        }
-        for (let rounds = 0; rounds < 100 && calls.some(({ done }) => !done); rounds += 1) {
-          keep(1);
-          await tick();
-        }
-        expect(kept).toEqual(Array.from({ length: seq }, (_, index) => `e${String(index)}`));
-        expect(calls.every(({ done }) => done)).toBe(true);
-        await client.close();
-      }),
+          for (let rounds = 0; rounds < 100 && calls.some(({ done }) => !done); rounds += 1) {
+            keep(1);
+            await tick();
+          }
+          expect(kept).toEqual(Array.from({ length: seq }, (_, index) => `e${String(index)}`));
+          expect(calls.every(({ done }) => done)).toBe(true);
+          await client.close();
+        },
+      ),
       { numRuns: 60 },
     );
   });
 });
 
 describe('a command', () => {
-  const command = (id = 'c1') => buildWire({ id, type: 'control.pause', seq: undefined, data: undefined, agent: 'me', source: 'x:me' });
+  const command = (id = 'c1') =>
+    buildWire({
+      id,
+      type: 'control.pause',
+      seq: undefined,
+      data: undefined,
+      agent: 'me',
+      source: 'x:me',
+    });
 
   it('command opens a connection if there is none', async () => {
     const { client, sockets, socket } = scripted();
@@ -246,14 +330,17 @@ describe('a command', () => {
     await client.close();
   });
 
-  it.each(['no-route', 'unauthorized', 'ambiguous', 'a-code-of-later'])('command is rejected by any error frame with its id as cause, such as %s [C-038]', async (code) => {
-    const { client, socket } = scripted();
-    const sending = client.command(command());
-    socket().greet();
-    socket().say({ type: 'error', cause: 'c1', code, detail: 'because' });
-    expect(await sending).toEqual({ type: 'rejected', code, detail: 'because' });
-    await client.close();
-  });
+  it.each(['no-route', 'unauthorized', 'ambiguous', 'a-code-of-later'])(
+    'command is rejected by any error frame with its id as cause, such as %s [C-038]',
+    async (code) => {
+      const { client, socket } = scripted();
+      const sending = client.command(command());
+      socket().greet();
+      socket().say({ type: 'error', cause: 'c1', code, detail: 'because' });
+      expect(await sending).toEqual({ type: 'rejected', code, detail: 'because' });
+      await client.close();
+    },
+  );
 
   it('command has the result unknown if the client closes after it was written', async () => {
     const { client, socket } = scripted();
@@ -296,7 +383,10 @@ describe('a command', () => {
     expect(sockets).toHaveLength(2);
     for (const socket of sockets) socket.greet();
     expect(sockets.map((socket) => socket.frames('subscribe').length)).toEqual([0, 1]);
-    expect(sockets[0]!.sent[0]).toMatchObject({ role: 'both', capabilities: { control: { accepts: ['control.pause'], ack_window_ms: 5_000 } } });
+    expect(sockets[0]!.sent[0]).toMatchObject({
+      role: 'both',
+      capabilities: { control: { accepts: ['control.pause'], ack_window_ms: 5_000 } },
+    });
     expect(sockets[1]!.sent[0]).toMatchObject({ role: 'consumer' });
     sockets[0]!.say(command('mine'), event(0));
     sockets[1]!.say(command('seen'));
@@ -306,29 +396,40 @@ describe('a command', () => {
 });
 
 describe('roster', () => {
-  const entries = [{ session: 's1', agent: 'a1', control: { accepts: ['control.pause'], other: [1] } }];
+  const entries = [
+    { session: 's1', agent: 'a1', control: { accepts: ['control.pause'], other: [1] } },
+  ];
 
   it('roster uses a new id for each request, and returns the answer [B-079, B-093]', async () => {
     const { client, socket } = scripted();
     const first = client.roster();
     socket().greet();
     const second = client.roster();
-    const ids = socket().frames('roster').map(({ id }) => id);
+    const ids = socket()
+      .frames('roster')
+      .map(({ id }) => id);
     expect(new Set(ids).size).toBe(2);
-    socket().say({ type: 'roster', id: 'unknown', entries: [] }, { type: 'roster', id: ids[1], entries: [] }, { type: 'roster', id: ids[0], entries });
+    socket().say(
+      { type: 'roster', id: 'unknown', entries: [] },
+      { type: 'roster', id: ids[1], entries: [] },
+      { type: 'roster', id: ids[0], entries },
+    );
     expect(await first).toEqual(entries);
     expect(await second).toEqual([]);
     await client.close();
   });
 
-  it.each([[{}], [undefined], [{ roster: null }]])('roster is not requested from an endpoint with the capabilities %j [B-075, B-078]', async (capabilities) => {
-    const { client, socket } = scripted();
-    const asking = client.roster();
-    socket().greet({ capabilities });
-    await expect(asking).rejects.toMatchObject({ code: 'not-offered' });
-    expect(socket().frames('roster')).toEqual([]);
-    await client.close();
-  });
+  it.each([[{}], [undefined], [{ roster: null }]])(
+    'roster is not requested from an endpoint with the capabilities %j [B-075, B-078]',
+    async (capabilities) => {
+      const { client, socket } = scripted();
+      const asking = client.roster();
+      socket().greet({ capabilities });
+      await expect(asking).rejects.toMatchObject({ code: 'not-offered' });
+      expect(socket().frames('roster')).toEqual([]);
+      await client.close();
+    },
+  );
 
   it('roster fails after a rejection, a timeout or a disconnect', async () => {
     const { client, socket, clock } = scripted(emitter);

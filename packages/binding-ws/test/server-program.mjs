@@ -1,4 +1,5 @@
-// An endpoint with a log on disk: `server-program.mjs FOLDER PORT`. Prints `listening PORT` and runs until a signal.
+// An endpoint with a log on disk: `server-program.mjs FOLDER PORT`. Prints `listening PORT` and
+// runs until a signal.
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 
@@ -11,12 +12,24 @@ import { attachWebSocket, webSocketBinding } from '../dist/server.js';
 const [folder, port, origins = ''] = process.argv.slice(2);
 const history = await openHistory({ path: join(folder, 'log.db'), buffer: 10_000 });
 const hub = new Hub({ log: history, id: `endpoint-${process.pid}` });
-const tokens = [{ name: 'all', token: 'a-token-of-the-test-0123456789abcdef', scopes: ['emit', 'observe', 'control'] }];
-const access = new Access({ tokens, host: '127.0.0.1', allowedOrigins: origins === '' ? [] : origins.split(',') });
+const tokens = [
+  {
+    name: 'all',
+    token: 'a-token-of-the-test-0123456789abcdef',
+    scopes: ['emit', 'observe', 'control'],
+  },
+];
+const access = new Access({
+  tokens,
+  host: '127.0.0.1',
+  allowedOrigins: origins === '' ? [] : origins.split(','),
+});
 const binding = webSocketBinding({ hub, access, highWaterMarkBytes: 4_096 });
 const server = createServer((_, response) => response.writeHead(426).end());
 attachWebSocket(server, binding);
-server.listen(Number(port), '127.0.0.1', () => process.stdout.write(`listening ${server.address().port}\n`));
+server.listen(Number(port), '127.0.0.1', () =>
+  process.stdout.write(`listening ${server.address().port}\n`),
+);
 process.on('SIGTERM', () => {
   void (async () => {
     server.close();

@@ -6,13 +6,13 @@ import { Access, type AccessOptions, type Principal, type Scope } from '@aepkit/
 import type { WireEvent } from '@aepkit/envelope';
 import { Hub, type HubOptions, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer, type ReplayBufferOptions } from '@aepkit/replay-buffer';
-import { rawClient, type RawClient, tick, upgradeRequest } from '@aepkit/testkit';
-import { fakeClock, type FakeClock } from '@aepkit/testkit/fake-clock';
+import { type RawClient, rawClient, tick, upgradeRequest } from '@aepkit/testkit';
+import { type FakeClock, fakeClock } from '@aepkit/testkit/fake-clock';
 import { type ClientOptions, WebSocket } from 'ws';
 
 import { resolveBindingOptions, type ResolvedBindingOptions } from '../src/binding-options.js';
-import { ServerConnection } from '../src/server-connection.js';
 import { attachWebSocket, type WebSocketBindingOptions } from '../src/server.js';
+import { ServerConnection } from '../src/server-connection.js';
 import { WebSocketBinding } from '../src/web-socket-binding.js';
 import type { Wire } from '../src/wire.js';
 
@@ -20,20 +20,37 @@ import type { Wire } from '../src/wire.js';
 export type Said = Record<string, unknown> & { readonly type: string };
 
 /** Tests also lower the limits that are not options. */
-function withLimits(options: WebSocketBindingOptions & Partial<ResolvedBindingOptions>): ResolvedBindingOptions {
+function withLimits(
+  options: WebSocketBindingOptions & Partial<ResolvedBindingOptions>,
+): ResolvedBindingOptions {
   return { ...resolveBindingOptions(options), ...options };
 }
 
-const createBinding = (options: Parameters<typeof withLimits>[0]): WebSocketBinding => new WebSocketBinding(withLimits(options));
+const createBinding = (options: Parameters<typeof withLimits>[0]): WebSocketBinding =>
+  new WebSocketBinding(withLimits(options));
 
 export const TOKEN = 'a-token-of-the-test-0123456789abcdef';
-export const BOTH = { type: 'hello', versions: ['0.1'], role: 'both', identity: { agent: 'a1', instance: 'i1' } };
+export const BOTH = {
+  type: 'hello',
+  versions: ['0.1'],
+  role: 'both',
+  identity: { agent: 'a1', instance: 'i1' },
+};
 export const CONSUMER = { type: 'hello', versions: ['0.1'], role: 'consumer' };
-export const EMITTER = { type: 'hello', versions: ['0.1'], role: 'emitter', identity: { agent: 'a1', instance: 'i1' } };
+export const EMITTER = {
+  type: 'hello',
+  versions: ['0.1'],
+  role: 'emitter',
+  identity: { agent: 'a1', instance: 'i1' },
+};
 const EVERYTHING: readonly Scope[] = ['emit', 'observe', 'control'];
 
 export function principal(...scopes: readonly Scope[]): Principal {
-  return { name: 'tester', scopes: new Set(scopes.length === 0 ? EVERYTHING : scopes), authenticated: true };
+  return {
+    name: 'tester',
+    scopes: new Set(scopes.length === 0 ? EVERYTHING : scopes),
+    authenticated: true,
+  };
 }
 
 /** Waits until queued callbacks have run. */
@@ -41,13 +58,17 @@ export async function settle(ticks = 4): Promise<void> {
   for (let i = 0; i < ticks; i++) await tick();
 }
 
-/** Returns the payloads of server frames. Throws unless each is a complete text frame without mask. */
+/**
+ * Returns the payloads of server frames. Throws unless each is a complete text frame without mask.
+ */
 export function textsOf(bytes: Uint8Array): string[] {
   const texts: string[] = [];
   let at = 0;
   while (at < bytes.length) {
     const view = new DataView(bytes.buffer, bytes.byteOffset + at);
-    if (view.getUint8(0) !== 0x81) throw new Error(`not a whole text frame: ${String(view.getUint8(0))}`);
+    if (view.getUint8(0) !== 0x81) {
+      throw new Error(`not a whole text frame: ${String(view.getUint8(0))}`);
+    }
     let length = view.getUint8(1);
     let header = 2;
     if (length === 126) {
@@ -143,7 +164,11 @@ export interface Machine {
 }
 
 export function newHub(options: Pick<MachineOptions, 'hubOptions' | 'buffer'> = {}): Hub {
-  return new Hub({ log: memoryLog(new ReplayBuffer({ ...options.buffer })), id: 'test', ...options.hubOptions });
+  return new Hub({
+    log: memoryLog(new ReplayBuffer({ ...options.buffer })),
+    id: 'test',
+    ...options.hubOptions,
+  });
 }
 
 let made = 0;
@@ -179,7 +204,9 @@ export function machine(options: MachineOptions = {}): Machine {
     async say(...messages) {
       for (const message of messages) {
         connection.alive();
-        connection.receive(new TextEncoder().encode(typeof message === 'string' ? message : JSON.stringify(message)));
+        connection.receive(
+          new TextEncoder().encode(typeof message === 'string' ? message : JSON.stringify(message)),
+        );
       }
       await settle();
     },
@@ -196,7 +223,9 @@ export function machine(options: MachineOptions = {}): Machine {
 }
 
 /** A peer that has sent its `hello` and received the answer. */
-export async function opened(options: MachineOptions & { readonly hello?: object } = {}): Promise<Machine> {
+export async function opened(
+  options: MachineOptions & { readonly hello?: object } = {},
+): Promise<Machine> {
   const made = machine(options);
   await made.say(options.hello ?? BOTH);
   const [answer] = made.heard();
@@ -236,7 +265,9 @@ export interface Endpoint {
   readonly server: Server;
   readonly binding: WebSocketBinding;
   emit(...events: readonly WireEvent[]): Promise<void>;
-  client(options?: ClientOptions & { readonly query?: string; readonly hello?: object }): Promise<Client>;
+  client(
+    options?: ClientOptions & { readonly query?: string; readonly hello?: object },
+  ): Promise<Client>;
   /** A TCP client after a complete upgrade. */
   raw(): Promise<RawClient>;
   close(): Promise<void>;
@@ -328,7 +359,13 @@ function listen(ws: WebSocket): Client {
     texts,
     closed,
     say(...messages) {
-      for (const message of messages) ws.send(typeof message === 'string' || message instanceof Uint8Array ? message : JSON.stringify(message));
+      for (const message of messages) {
+        ws.send(
+          typeof message === 'string' || message instanceof Uint8Array
+            ? message
+            : JSON.stringify(message),
+        );
+      }
     },
     until: (pass) =>
       new Promise((resolve, reject) => {
@@ -336,8 +373,9 @@ function listen(ws: WebSocket): Client {
           const found = said.find((each) => pass(each));
           if (found === undefined && !over) return;
           watchers.delete(look);
-          if (found === undefined) reject(new Error(`closed; heard ${JSON.stringify(said).slice(0, 2000)}`));
-          else resolve(found);
+          if (found === undefined) {
+            reject(new Error(`closed; heard ${JSON.stringify(said).slice(0, 2000)}`));
+          } else resolve(found);
         };
         watchers.add(look);
         look();

@@ -6,8 +6,13 @@ import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
 
+import type {
+  EndReason,
+  InvalidMessageCode,
+  WsErrorCode,
+  WsRejectionError,
+} from '../src/server.js';
 import * as server from '../src/server.js';
-import type { EndReason, InvalidMessageCode, WsErrorCode, WsRejectionError } from '../src/server.js';
 
 const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
 
@@ -23,7 +28,17 @@ describe('@aepkit/binding-ws/server', () => {
   });
 
   it('server uses these close codes', () => {
-    expect(server.CLOSE_CODES).toEqual({ normal: 1000, shutdown: 1001, protocol: 1002, binary: 1003, encoding: 1007, policy: 1008, tooLarge: 1009, internal: 1011, overload: 1013 });
+    expect(server.CLOSE_CODES).toEqual({
+      normal: 1000,
+      shutdown: 1001,
+      protocol: 1002,
+      binary: 1003,
+      encoding: 1007,
+      policy: 1008,
+      tooLarge: 1009,
+      internal: 1011,
+      overload: 1013,
+    });
   });
 
   it('server uses these error codes, which are all in the README', () => {
@@ -44,8 +59,15 @@ describe('@aepkit/binding-ws/server', () => {
       'too-many-faults': true,
       unavailable: true,
     };
-    const rejections: Record<WsRejectionError, true> = { unauthorized: true, 'invalid-request': true, unavailable: true, 'internal-error': true };
-    for (const code of Object.keys({ ...errors, ...rejections })) expect(readme).toContain(`\`${code}\``);
+    const rejections: Record<WsRejectionError, true> = {
+      unauthorized: true,
+      'invalid-request': true,
+      unavailable: true,
+      'internal-error': true,
+    };
+    for (const code of Object.keys({ ...errors, ...rejections })) {
+      expect(readme).toContain(`\`${code}\``);
+    }
     const reasons: Record<EndReason, true> = {
       shutdown: true,
       'slow-consumer': true,
@@ -66,16 +88,27 @@ describe('@aepkit/binding-ws/server', () => {
 
 describe('the README', () => {
   it('README shows a server that works', async () => {
-    const program = readFileSync(new URL('./example-server.ts', import.meta.url), 'utf8').replace('../src/server.js', '@aepkit/binding-ws/server');
+    const program = readFileSync(new URL('./example-server.ts', import.meta.url), 'utf8').replace(
+      '../src/server.js',
+      '@aepkit/binding-ws/server',
+    );
     expect(readme).toContain(`\`\`\`ts\n${program}\`\`\``);
     vi.stubEnv('PORT', '0');
     const { hub, binding, server: http } = await import('./example-server.js');
     vi.unstubAllEnvs();
     if (!http.listening) await once(http, 'listening');
-    const ws = new WebSocket(`ws://127.0.0.1:${String((http.address() as AddressInfo).port)}/socket`);
+    const ws = new WebSocket(
+      `ws://127.0.0.1:${String((http.address() as AddressInfo).port)}/socket`,
+    );
     await once(ws, 'open');
     const wire = buildWire();
-    for (const text of ['{"type":"hello","versions":["0.1"],"role":"both","identity":{"agent":"a1"}}', '{"type":"subscribe","id":"s"}', wire.json]) ws.send(text);
+    for (const text of [
+      '{"type":"hello","versions":["0.1"],"role":"both","identity":{"agent":"a1"}}',
+      '{"type":"subscribe","id":"s"}',
+      wire.json,
+    ]) {
+      ws.send(text);
+    }
     const texts: string[] = [];
     ws.on('message', (data: Buffer) => texts.push(data.toString()));
     const closed = once(ws, 'close');

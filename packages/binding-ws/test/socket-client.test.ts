@@ -6,16 +6,34 @@ import { collect, scripted, takeAll, tick } from './scripted-socket.js';
 
 const peer = { role: 'both' as const, identity: { agent: 'a1' } };
 
-const s1 = (seq: number, extra: object = {}) => buildWire({ seq, id: `s1-${String(seq)}`, ...extra });
+const s1 = (seq: number, extra: object = {}) =>
+  buildWire({ seq, id: `s1-${String(seq)}`, ...extra });
 
 describe('opening of a connection', () => {
   it('client sends hello first, with its versions, and waits for the hello of the endpoint [B-055, B-058, B-065, B-069]', async () => {
-    const { client, socket } = scripted({ role: 'emitter', identity: { agent: 'a1', instance: 'host/7' }, versions: ['0.2', '0.1'], capabilities: { emits: ['tool'] } });
+    const { client, socket } = scripted({
+      role: 'emitter',
+      identity: { agent: 'a1', instance: 'host/7' },
+      versions: ['0.2', '0.1'],
+      capabilities: { emits: ['tool'] },
+    });
     void client.send([s1(0)]).catch(() => undefined);
     socket().accept();
-    expect(socket().sent).toEqual([{ type: 'hello', versions: ['0.2', '0.1'], role: 'emitter', identity: { agent: 'a1', instance: 'host/7' }, capabilities: { emits: ['tool'] } }]);
+    expect(socket().sent).toEqual([
+      {
+        type: 'hello',
+        versions: ['0.2', '0.1'],
+        role: 'emitter',
+        identity: { agent: 'a1', instance: 'host/7' },
+        capabilities: { emits: ['tool'] },
+      },
+    ]);
     socket().say({ type: 'hello', versions: ['0.1'], role: 'both' });
-    expect(socket().sent.slice(1).map(({ type }) => type)).toEqual(['tool.requested', 'ping']);
+    expect(
+      socket()
+        .sent.slice(1)
+        .map(({ type }) => type),
+    ).toEqual(['tool.requested', 'ping']);
     await client.close();
   });
 
@@ -29,7 +47,9 @@ describe('opening of a connection', () => {
     const consumer = scripted();
     consumer.client.subscribe();
     consumer.socket().accept();
-    expect(consumer.socket().sent).toEqual([{ type: 'hello', versions: ['0.1'], role: 'consumer' }]);
+    expect(consumer.socket().sent).toEqual([
+      { type: 'hello', versions: ['0.1'], role: 'consumer' },
+    ]);
     await Promise.all([emitter.client.close(), consumer.client.close()]);
   });
 
@@ -37,30 +57,47 @@ describe('opening of a connection', () => {
     ['an Event', s1(0).json],
     ['another frame', '{"type":"subscribed","id":"events"}'],
     ['no JSON', 'hello'],
-  ])('client answers %s instead of a hello with hello-required, and closes [B-208]', async (_, message) => {
-    const { client, socket, clock } = scripted();
-    const read = collect(client.subscribe());
-    socket().accept();
-    socket().say(message);
-    expect(socket().sent.at(-1)).toMatchObject({ type: 'error', code: 'hello-required' });
-    expect(socket().closedWith).toBe(1002);
-    await tick();
-    expect(read.items).toEqual([{ type: 'closed', reason: 'protocol', detail: 'the first message of the endpoint must be a hello', retryInMs: 250 }]);
-    await clock.advance(250);
-    expect(read.ids()).toEqual([]);
-    await client.close();
-  });
+  ])(
+    'client answers %s instead of a hello with hello-required, and closes [B-208]',
+    async (_, message) => {
+      const { client, socket, clock } = scripted();
+      const read = collect(client.subscribe());
+      socket().accept();
+      socket().say(message);
+      expect(socket().sent.at(-1)).toMatchObject({ type: 'error', code: 'hello-required' });
+      expect(socket().closedWith).toBe(1002);
+      await tick();
+      expect(read.items).toEqual([
+        {
+          type: 'closed',
+          reason: 'protocol',
+          detail: 'the first message of the endpoint must be a hello',
+          retryInMs: 250,
+        },
+      ]);
+      await clock.advance(250);
+      expect(read.ids()).toEqual([]);
+      await client.close();
+    },
+  );
 
-  it.each([[['0.1', '0.2']], [['9.9']]])('client rejects an endpoint that selects %j [B-066, B-068]', async (versions) => {
-    const { client, socket } = scripted();
-    client.subscribe();
-    socket().accept();
-    socket().say({ type: 'hello', versions, role: 'both' });
-    expect(socket().sent.at(-1)).toMatchObject({ type: 'error', code: 'version-unsupported', versions: ['0.1'] });
-    expect(socket().closedWith).toBe(1002);
-    expect(client.endpoint).toBeUndefined();
-    await client.close();
-  });
+  it.each([[['0.1', '0.2']], [['9.9']]])(
+    'client rejects an endpoint that selects %j [B-066, B-068]',
+    async (versions) => {
+      const { client, socket } = scripted();
+      client.subscribe();
+      socket().accept();
+      socket().say({ type: 'hello', versions, role: 'both' });
+      expect(socket().sent.at(-1)).toMatchObject({
+        type: 'error',
+        code: 'version-unsupported',
+        versions: ['0.1'],
+      });
+      expect(socket().closedWith).toBe(1002);
+      expect(client.endpoint).toBeUndefined();
+      await client.close();
+    },
+  );
 
   it('client gives up if there is no common version [B-067]', async () => {
     const { client, sockets, clock } = scripted(peer);
@@ -68,11 +105,22 @@ describe('opening of a connection', () => {
     const sending = client.send([s1(0)]);
     for (const socket of sockets) {
       socket.accept();
-      socket.say({ type: 'error', code: 'version-unsupported', versions: ['2.0'], detail: 'only 2.0' });
+      socket.say({
+        type: 'error',
+        code: 'version-unsupported',
+        versions: ['2.0'],
+        detail: 'only 2.0',
+      });
     }
     await read.done;
-    expect(read.items).toEqual([{ type: 'rejected', code: 'version-unsupported', detail: 'only 2.0' }]);
-    await expect(sending).rejects.toMatchObject({ name: 'SocketClientError', code: 'rejected', reason: 'version-unsupported' });
+    expect(read.items).toEqual([
+      { type: 'rejected', code: 'version-unsupported', detail: 'only 2.0' },
+    ]);
+    await expect(sending).rejects.toMatchObject({
+      name: 'SocketClientError',
+      code: 'rejected',
+      reason: 'version-unsupported',
+    });
     await expect(client.send([s1(1)])).rejects.toMatchObject({ code: 'rejected' });
     await expect(client.roster()).rejects.toMatchObject({ code: 'rejected' });
     expect(await client.command(s1(2))).toEqual({ type: 'not-sent', detail: 'only 2.0' });
@@ -91,10 +139,15 @@ describe('opening of a connection', () => {
 
   it('client reconnects if the endpoint sends no hello in time', async () => {
     const statuses: SocketStatus[] = [];
-    const { client, socket, sockets, clock } = scripted({ connectTimeoutMs: 1_000, onStatus: (status) => void statuses.push(status) });
+    const { client, socket, sockets, clock } = scripted({
+      connectTimeoutMs: 1_000,
+      onStatus: (status) => void statuses.push(status),
+    });
     socket().accept();
     await clock.advance(1_000);
-    expect(statuses).toEqual([{ type: 'closed', reason: 'no-answer', detail: 'no hello in time', retryInMs: 250 }]);
+    expect(statuses).toEqual([
+      { type: 'closed', reason: 'no-answer', detail: 'no hello in time', retryInMs: 250 },
+    ]);
     await clock.advance(250);
     expect(sockets).toHaveLength(2);
     await client.close();
@@ -124,14 +177,22 @@ describe('open connection', () => {
   it('client answers a ping with the same t [B-063]', async () => {
     const { client, socket } = scripted(peer);
     socket().greet();
-    socket().say({ type: 'ping', t: { n: 1 } }, '{"type":"ping","t":12345678901234567890}', { type: 'ping' });
-    expect(socket().texts.slice(1)).toEqual(['{"type":"pong","t":{"n":1}}', '{"type":"pong","t":12345678901234567890}', '{"type":"pong"}']);
+    socket().say({ type: 'ping', t: { n: 1 } }, '{"type":"ping","t":12345678901234567890}', {
+      type: 'ping',
+    });
+    expect(socket().texts.slice(1)).toEqual([
+      '{"type":"pong","t":{"n":1}}',
+      '{"type":"pong","t":12345678901234567890}',
+      '{"type":"pong"}',
+    ]);
     await client.close();
   });
 
   it('client pings every 30 s and disconnects from an endpoint that is silent for 90 s [B-064]', async () => {
     const statuses: SocketStatus[] = [];
-    const { client, socket, clock } = scripted({ onStatus: (status) => void statuses.push(status) });
+    const { client, socket, clock } = scripted({
+      onStatus: (status) => void statuses.push(status),
+    });
     socket().greet();
     for (let i = 0; i < 4; i += 1) {
       await clock.advance(30_000);
@@ -176,7 +237,12 @@ describe('open connection', () => {
     takeAll(socket());
     socket().say('{"type":"tool.requested","type":"tool.requested"}', 'no JSON', s1(0));
     await tick();
-    expect(read.items.map((item) => (item.type === 'invalid' ? item.code : item.type))).toEqual(['open', 'invalid-event', 'invalid-message', 'event']);
+    expect(read.items.map((item) => (item.type === 'invalid' ? item.code : item.type))).toEqual([
+      'open',
+      'invalid-event',
+      'invalid-message',
+      'event',
+    ]);
     expect(client.stats().invalid).toBe(2);
     await client.close();
   });
@@ -185,7 +251,11 @@ describe('open connection', () => {
     const { client, socket } = scripted(peer);
     socket().greet();
     const closing = client.close();
-    expect(socket().sent.at(-1)).toEqual({ type: 'closing', reason: 'client-closed', delivered: [] });
+    expect(socket().sent.at(-1)).toEqual({
+      type: 'closing',
+      reason: 'client-closed',
+      delivered: [],
+    });
     expect(socket().closedWith).toBe(1000);
     socket().end(1000);
     await closing;
@@ -204,7 +274,9 @@ describe('open connection', () => {
 
   it('client reports why the endpoint disconnected', async () => {
     const statuses: SocketStatus[] = [];
-    const { client, socket, clock } = scripted({ onStatus: (status) => void statuses.push(status) });
+    const { client, socket, clock } = scripted({
+      onStatus: (status) => void statuses.push(status),
+    });
     socket().greet();
     socket().say({ type: 'closing', reason: 'shutdown', delivered: [] });
     socket().end(1001);
@@ -214,7 +286,11 @@ describe('open connection', () => {
     await clock.advance(1_000);
     socket().greet();
     socket().end();
-    expect(statuses.map((status) => (status.type === 'closed' ? [status.reason, status.code, status.detail] : status.type))).toEqual([
+    expect(
+      statuses.map((status) =>
+        status.type === 'closed' ? [status.reason, status.code, status.detail] : status.type,
+      ),
+    ).toEqual([
       'open',
       ['ended', 1001, 'shutdown'],
       'open',
@@ -249,13 +325,22 @@ describe('a subscription', () => {
     const { client, socket, clock } = scripted();
     const read = collect(client.subscribe({ filter: { session: ['s1'] }, from: 'all' }));
     socket().greet();
-    expect(socket().frames('subscribe')).toEqual([{ type: 'subscribe', id: 'events', from: 'all', filter: { session: ['s1'] } }]);
+    expect(socket().frames('subscribe')).toEqual([
+      { type: 'subscribe', id: 'events', from: 'all', filter: { session: ['s1'] } },
+    ]);
     takeAll(socket());
     socket().say(s1(0), s1(1));
     socket().end();
     await clock.advance(250);
     socket().greet();
-    expect(socket().frames('subscribe')).toEqual([{ type: 'subscribe', id: 'events', from: [{ session: 's1', epoch: 0, seq: 1 }], filter: { session: ['s1'] } }]);
+    expect(socket().frames('subscribe')).toEqual([
+      {
+        type: 'subscribe',
+        id: 'events',
+        from: [{ session: 's1', epoch: 0, seq: 1 }],
+        filter: { session: ['s1'] },
+      },
+    ]);
     takeAll(socket());
     socket().say(s1(2));
     await tick();
@@ -272,9 +357,16 @@ describe('a subscription', () => {
     socket().end();
     await clock.advance(250);
     socket().greet();
-    expect(socket().frames('subscribe')).toEqual([{ type: 'subscribe', id: 'events', from: 'all' }]);
+    expect(socket().frames('subscribe')).toEqual([
+      { type: 'subscribe', id: 'events', from: 'all' },
+    ]);
     takeAll(socket());
-    const other = buildWire({ session: 's2', source: 'aep://test/agent/a1/session/s2', seq: 0, id: 's1-5' });
+    const other = buildWire({
+      session: 's2',
+      source: 'aep://test/agent/a1/session/s2',
+      seq: 0,
+      id: 's1-5',
+    });
     socket().say(s1(4), s1(5), s1(6), other);
     await tick();
     expect(read.ids()).toEqual(['s1-5', 's1-6', 's1-5']);
@@ -291,13 +383,26 @@ describe('a subscription', () => {
       socket().end();
       await clock.advance(1_000);
       socket().greet();
-      if (round === 0) socket().say({ type: 'error', id: 'events', code: 'invalid-filter', detail: 'no all here' });
-      expect(socket().frames('subscribe').at(-1)).toEqual({ type: 'subscribe', id: 'events', from: [{ session: 's1', epoch: 0, seq: 5 }] });
+      if (round === 0) {
+        socket().say({
+          type: 'error',
+          id: 'events',
+          code: 'invalid-filter',
+          detail: 'no all here',
+        });
+      }
+      expect(socket().frames('subscribe').at(-1)).toEqual({
+        type: 'subscribe',
+        id: 'events',
+        from: [{ session: 's1', epoch: 0, seq: 5 }],
+      });
       socket().say({ type: 'subscribed', id: 'events' });
     }
     await tick();
     expect(socket().frames('subscribe')).toHaveLength(1);
-    expect(read.items.slice(2).map((item) => (item.type === 'gap' ? item.reason : item.type))).toEqual(['closed', 'open', 'not-listed', 'closed', 'open', 'not-listed']);
+    expect(
+      read.items.slice(2).map((item) => (item.type === 'gap' ? item.reason : item.type)),
+    ).toEqual(['closed', 'open', 'not-listed', 'closed', 'open', 'not-listed']);
     await client.close();
   });
 
@@ -306,12 +411,18 @@ describe('a subscription', () => {
     const bad = collect(client.subscribe({ filter: { session: ['s2'] }, from: 'all' }));
     const good = collect(client.subscribe({ filter: { session: ['s1'] } }));
     for (const socket of sockets) socket.greet();
-    sockets[0]!.say({ type: 'error', id: 'events', code: 'invalid-filter', detail: 'first' }, { type: 'error', id: 'events', code: 'limit-exceeded', detail: 'second' });
+    sockets[0]!.say(
+      { type: 'error', id: 'events', code: 'invalid-filter', detail: 'first' },
+      { type: 'error', id: 'events', code: 'limit-exceeded', detail: 'second' },
+    );
     sockets[1]!.say({ type: 'subscribed', id: 'events' }, s1(0));
     await bad.done;
     expect(bad.items).toEqual([{ type: 'rejected', code: 'invalid-filter', detail: 'first' }]);
     expect(good.types()).toEqual(['open', 'event']);
-    expect(sockets.map((socket) => socket.frames('subscribe').map(({ from }) => from))).toEqual([['all', undefined], [undefined]]);
+    expect(sockets.map((socket) => socket.frames('subscribe').map(({ from }) => from))).toEqual([
+      ['all', undefined],
+      [undefined],
+    ]);
     await client.close();
   });
 
@@ -328,13 +439,28 @@ describe('a subscription', () => {
 
   it('subscription returns the gap marker with the requested position', async () => {
     const { client, socket } = scripted();
-    const read = collect(client.subscribe({ filter: { session: ['s1'] }, from: [{ session: 's1', epoch: 0, seq: 3 }] }));
+    const read = collect(
+      client.subscribe({
+        filter: { session: ['s1'] },
+        from: [{ session: 's1', epoch: 0, seq: 3 }],
+      }),
+    );
     socket().greet();
-    socket().say({ type: 'subscribed', id: 'events' }, { type: 'replay-exhausted', sub: 'events', session: 's1', earliest: { epoch: 0, seq: 9 } }, s1(9));
+    socket().say(
+      { type: 'subscribed', id: 'events' },
+      { type: 'replay-exhausted', sub: 'events', session: 's1', earliest: { epoch: 0, seq: 9 } },
+      s1(9),
+    );
     await tick();
     expect(read.items.slice(1, 3)).toEqual([
       { type: 'exhausted', session: 's1', epoch: 0, seq: 9 },
-      { type: 'gap', reason: 'exhausted', session: 's1', after: { epoch: 0, seq: 3 }, earliest: { epoch: 0, seq: 9 } },
+      {
+        type: 'gap',
+        reason: 'exhausted',
+        session: 's1',
+        after: { epoch: 0, seq: 3 },
+        earliest: { epoch: 0, seq: 9 },
+      },
     ]);
     await client.close();
   });
@@ -351,7 +477,9 @@ describe('a subscription', () => {
     socket().end();
     await clock.advance(250);
     socket().greet();
-    expect(socket().frames('subscribe')[0]).toMatchObject({ from: [{ session: 's1', epoch: 1, seq: 0 }] });
+    expect(socket().frames('subscribe')[0]).toMatchObject({
+      from: [{ session: 's1', epoch: 1, seq: 0 }],
+    });
     await client.close();
   });
 
@@ -360,9 +488,18 @@ describe('a subscription', () => {
     const read = collect(client.subscribe());
     socket().greet();
     takeAll(socket());
-    socket().say(s1(1, { capture: 'metadata' }), s1(1, { capture: 'metadata' }), s1(1, { capture: 'full' }), s1(1, { capture: 'redacted' }));
+    socket().say(
+      s1(1, { capture: 'metadata' }),
+      s1(1, { capture: 'metadata' }),
+      s1(1, { capture: 'full' }),
+      s1(1, { capture: 'redacted' }),
+    );
     await tick();
-    expect(read.items.flatMap((item) => (item.type === 'event' ? [[item.event.event.capture, item.replaces]] : []))).toEqual([
+    expect(
+      read.items.flatMap((item) =>
+        item.type === 'event' ? [[item.event.event.capture, item.replaces]] : [],
+      ),
+    ).toEqual([
       ['metadata', false],
       ['full', true],
     ]);
@@ -382,7 +519,11 @@ describe('a subscription', () => {
     takeAll(socket());
     socket().say(s1(0), s1(1), s1(2), s1(1));
     await tick();
-    expect(read.items.flatMap((item) => (item.type === 'event' ? [[item.event.event.id, item.redelivered ?? false]] : []))).toEqual([
+    expect(
+      read.items.flatMap((item) =>
+        item.type === 'event' ? [[item.event.event.id, item.redelivered ?? false]] : [],
+      ),
+    ).toEqual([
       ['s1-0', false],
       ['s1-1', false],
       ['s1-0', true],
@@ -396,7 +537,9 @@ describe('a subscription', () => {
     const { client, socket } = scripted();
     client.subscribe({ filter: '{"n": 12345678901234567890}', capture: 'none' });
     socket().greet();
-    expect(socket().texts[1]).toBe('{"type":"subscribe","id":"events","capture":"none","filter":{"n": 12345678901234567890}}');
+    expect(socket().texts[1]).toBe(
+      '{"type":"subscribe","id":"events","capture":"none","filter":{"n": 12345678901234567890}}',
+    );
     expect(() => client.subscribe({ filter: '{' })).toThrow(TypeError);
     await client.close();
   });
@@ -415,7 +558,10 @@ describe('a subscription', () => {
 
   it('subscription reports whether it was ever accepted', async () => {
     const { client, sockets } = scripted();
-    const [taken, left] = [client.subscribe({ filter: { session: ['s1'] } }), client.subscribe({ filter: { session: ['s2'] } })];
+    const [taken, left] = [
+      client.subscribe({ filter: { session: ['s1'] } }),
+      client.subscribe({ filter: { session: ['s2'] } }),
+    ];
     sockets[0]!.greet();
     takeAll(sockets[0]!);
     left.close();
@@ -426,8 +572,15 @@ describe('a subscription', () => {
 
 it('each subscription has its own connection and position', async () => {
   const { client, sockets, clock } = scripted();
-  const all = collect(client.subscribe({ filter: { session: ['s1'] }, from: [{ session: 's1', epoch: 0, seq: 2 }] }));
-  const tools = collect(client.subscribe({ filter: { type: 'tool.*', session: ['s1'] }, from: [{ session: 's1', epoch: 0, seq: 10 }] }));
+  const all = collect(
+    client.subscribe({ filter: { session: ['s1'] }, from: [{ session: 's1', epoch: 0, seq: 2 }] }),
+  );
+  const tools = collect(
+    client.subscribe({
+      filter: { type: 'tool.*', session: ['s1'] },
+      from: [{ session: 's1', epoch: 0, seq: 10 }],
+    }),
+  );
   const [first, second] = sockets;
   for (const socket of sockets) {
     socket.greet();
@@ -439,11 +592,16 @@ it('each subscription has its own connection and position', async () => {
   await clock.advance(250);
   expect(sockets).toHaveLength(3);
   sockets[2]!.greet();
-  expect(sockets[2]!.frames('subscribe')).toMatchObject([{ from: [{ session: 's1', epoch: 0, seq: 3 }] }]);
+  expect(sockets[2]!.frames('subscribe')).toMatchObject([
+    { from: [{ session: 's1', epoch: 0, seq: 3 }] },
+  ]);
   takeAll(sockets[2]!);
   sockets[2]!.say(s1(10), s1(11));
   await tick();
-  expect([all.ids(), tools.ids()]).toEqual([['s1-3', 's1-10', 's1-11'], ['s1-11', 's1-12']]);
+  expect([all.ids(), tools.ids()]).toEqual([
+    ['s1-3', 's1-10', 's1-11'],
+    ['s1-11', 's1-12'],
+  ]);
   await client.close();
 });
 
@@ -487,7 +645,9 @@ describe('a slow reader', () => {
         socket().greet();
         const [{ from }] = socket().frames('subscribe') as [{ from: [{ seq: number }] }];
         takeAll(socket());
-        for (const event of flood.slice(from[0].seq + 1)) if (event.event.seq! < from[0].seq + 10) socket().say(event);
+        for (const event of flood.slice(from[0].seq + 1)) {
+          if (event.event.seq! < from[0].seq + 10) socket().say(event);
+        }
         expect(from[0].seq).toBeGreaterThan(0);
         expect(from[0].seq).toBeLessThan(39);
       }
@@ -511,41 +671,54 @@ describe('stored positions', () => {
     const iterator = subscription[Symbol.asyncIterator]();
     for (let i = 0; i < 3; i += 1) await iterator.next();
     await tick();
-    expect(saved).toEqual([[{ source: 'aep://test/agent/a1/session/s1', session: 's1', epoch: 0, seq: 0 }]]);
+    expect(saved).toEqual([
+      [{ source: 'aep://test/agent/a1/session/s1', session: 's1', epoch: 0, seq: 0 }],
+    ]);
     expect(subscription.positions()).toMatchObject([{ seq: 0 }]);
     await iterator.return();
     await client.close();
   });
 
   it('subscription resumes at the stored positions', async () => {
-    const store = { load: () => Promise.resolve([{ source: 'x:1', session: 's1', epoch: 2, seq: 7 }]), save: () => undefined };
+    const store = {
+      load: () => Promise.resolve([{ source: 'x:1', session: 's1', epoch: 2, seq: 7 }]),
+      save: () => undefined,
+    };
     const { client, socket } = scripted();
     client.subscribe({ filter: { session: ['s1'] }, positions: store, from: 'all' });
     await tick();
     socket().greet();
-    expect(socket().frames('subscribe')).toMatchObject([{ from: [{ session: 's1', epoch: 2, seq: 7 }] }]);
+    expect(socket().frames('subscribe')).toMatchObject([
+      { from: [{ session: 's1', epoch: 2, seq: 7 }] },
+    ]);
     await client.close();
   });
 
-  it.each(['load', 'save'] as const)('subscription ends with an error if the store fails to %s', async (part) => {
-    const broken = () => Promise.reject(new Error('disk'));
-    const store = { load: () => [], save: () => undefined, [part]: broken };
-    const { client, socket } = scripted();
-    const subscription = client.subscribe({ positions: store });
-    const failing = expect(Array.fromAsync(subscription, () => tick())).rejects.toMatchObject({ code: 'store-failed', cause: new Error('disk') });
-    await tick();
-    if (part === 'save') {
-      socket().greet();
-      takeAll(socket());
-      socket().say(s1(0), s1(1));
+  it.each(['load', 'save'] as const)(
+    'subscription ends with an error if the store fails to %s',
+    async (part) => {
+      const broken = () => Promise.reject(new Error('disk'));
+      const store = { load: () => [], save: () => undefined, [part]: broken };
+      const { client, socket } = scripted();
+      const subscription = client.subscribe({ positions: store });
+      const failing = expect(Array.fromAsync(subscription, () => tick())).rejects.toMatchObject({
+        code: 'store-failed',
+        cause: new Error('disk'),
+      });
       await tick();
-      await tick();
-      await tick();
-      socket().say(s1(2), s1(3));
-    }
-    await failing;
-    await client.close();
-  });
+      if (part === 'save') {
+        socket().greet();
+        takeAll(socket());
+        socket().say(s1(0), s1(1));
+        await tick();
+        await tick();
+        await tick();
+        socket().say(s1(2), s1(3));
+      }
+      await failing;
+      await client.close();
+    },
+  );
 });
 
 it('client sends while a subscription is paused for its slow reader', async () => {

@@ -47,7 +47,10 @@ describe('subscribe', () => {
 
   it('subscribe reduces replayed and new Events to the capture level [B-138, B-139]', async () => {
     const peer = await opened({ hello: CONSUMER });
-    const made = buildSession(2, { capture: 'full', data: { tool: { name: 'shell' }, input: { command: 'rm' } } });
+    const made = buildSession(2, {
+      capture: 'full',
+      data: { tool: { name: 'shell' }, input: { command: 'rm' } },
+    });
     await peer.emit(...made.slice(0, 1));
     await peer.say({ type: 'subscribe', id: 's', capture: 'none', from: 'all' });
     await peer.emit(...made.slice(1));
@@ -61,11 +64,21 @@ describe('subscribe', () => {
 
   it('subscribe with from all replays all stored Events with filter and capture level, without gap markers [B-101, B-102, B-106]', async () => {
     const peer = await opened({ hello: CONSUMER, buffer: { perSession: 3 } });
-    await peer.emit(...buildSession(5, { session: 'a' }), ...buildSession(2, { session: 'b', severity: 'error' }));
-    await peer.say({ type: 'subscribe', id: 's', from: 'all' }, { type: 'subscribe', id: 'f', from: 'all', filter: { severity: 'error' }, capture: 'none' });
+    await peer.emit(
+      ...buildSession(5, { session: 'a' }),
+      ...buildSession(2, { session: 'b', severity: 'error' }),
+    );
+    await peer.say(
+      { type: 'subscribe', id: 's', from: 'all' },
+      { type: 'subscribe', id: 'f', from: 'all', filter: { severity: 'error' }, capture: 'none' },
+    );
     const said = peer.heard();
     expect(said.filter(({ type }) => type === 'replay-exhausted')).toEqual([]);
-    expect(said.filter(({ type }) => type.includes('.')).map(({ session, seq, capture }) => [session, seq, capture])).toEqual([
+    expect(
+      said
+        .filter(({ type }) => type.includes('.'))
+        .map(({ session, seq, capture }) => [session, seq, capture]),
+    ).toEqual([
       ['a', 2, undefined],
       ['a', 3, undefined],
       ['a', 4, undefined],
@@ -82,9 +95,16 @@ describe('subscribe', () => {
     await peer.say({ type: 'subscribe', id: 'sub-1', from: [at(0, 'whole'), at(0, 's1', 7)] });
     const said = peer.heard();
     const mark = said.findIndex(({ type }) => type === 'replay-exhausted');
-    expect(said[mark]).toEqual({ type: 'replay-exhausted', sub: 'sub-1', session: 's1', earliest: { epoch: 7, seq: 3 } });
+    expect(said[mark]).toEqual({
+      type: 'replay-exhausted',
+      sub: 'sub-1',
+      session: 's1',
+      earliest: { epoch: 7, seq: 3 },
+    });
     expect(said.filter(({ type }) => type === 'replay-exhausted')).toHaveLength(1);
-    expect(said.findIndex(({ session, seq }) => session === 's1' && seq !== undefined)).toBe(mark + 1);
+    expect(said.findIndex(({ session, seq }) => session === 's1' && seq !== undefined)).toBe(
+      mark + 1,
+    );
   });
 
   it.each([
@@ -100,33 +120,64 @@ describe('subscribe', () => {
     ['a position without an epoch', { from: [{ session: 's1', seq: 1 }] }],
     ['a negative seq', { from: [at(-1)] }],
     ['an empty session', { from: [at(1, '')] }],
-  ])('subscribe with %s is rejected with invalid-filter [B-154, B-155, B-160]', async (_, request) => {
-    const peer = await opened({ hello: CONSUMER });
-    await peer.say({ type: 'subscribe', id: 'bad', ...request });
-    expect(peer.heard()).toEqual([{ type: 'error', id: 'bad', code: 'invalid-filter', detail: expect.any(String) }]);
-    expect(peer.hub.stats()).toMatchObject({ connections: 1, subscriptions: 0 });
-    await peer.say({ type: 'subscribe', id: 'bad' });
-    await peer.emit(buildWire({ id: 'e' }));
-    expect(peer.heard().map(({ type, id }) => [type, id])).toEqual([['subscribed', 'bad'], ['tool.requested', 'e']]);
-  });
+  ])(
+    'subscribe with %s is rejected with invalid-filter [B-154, B-155, B-160]',
+    async (_, request) => {
+      const peer = await opened({ hello: CONSUMER });
+      await peer.say({ type: 'subscribe', id: 'bad', ...request });
+      expect(peer.heard()).toEqual([
+        { type: 'error', id: 'bad', code: 'invalid-filter', detail: expect.any(String) },
+      ]);
+      expect(peer.hub.stats()).toMatchObject({ connections: 1, subscriptions: 0 });
+      await peer.say({ type: 'subscribe', id: 'bad' });
+      await peer.emit(buildWire({ id: 'e' }));
+      expect(peer.heard().map(({ type, id }) => [type, id])).toEqual([
+        ['subscribed', 'bad'],
+        ['tool.requested', 'e'],
+      ]);
+    },
+  );
 
-  it.each([['no id', {}], ['an empty one', { id: '' }], ['a number', { id: 7 }], ['null', { id: null }]])('subscribe with %s as id is rejected with invalid-filter', async (_, change) => {
+  it.each([
+    ['no id', {}],
+    ['an empty one', { id: '' }],
+    ['a number', { id: 7 }],
+    ['null', { id: null }],
+  ])('subscribe with %s as id is rejected with invalid-filter', async (_, change) => {
     const peer = await opened({ hello: CONSUMER });
     await peer.say({ type: 'subscribe', ...change });
-    expect(peer.heard()).toEqual([{ type: 'error', code: 'invalid-filter', detail: expect.any(String) }]);
+    expect(peer.heard()).toEqual([
+      { type: 'error', code: 'invalid-filter', detail: expect.any(String) },
+    ]);
     expect(peer.hub.stats().subscriptions).toBe(0);
   });
 
   it('subscribe with duplicate members is rejected', async () => {
     const peer = await opened({ hello: CONSUMER });
-    await peer.say('{"type":"subscribe","id":"s","filter":{"agent":"a","agent":"b"}}', '{"type":"subscribe","id":"s","capture":"none","capture":"full"}');
-    expect(peer.heard()).toEqual(Array.from({ length: 2 }, () => ({ type: 'error', id: 's', code: 'invalid-filter', detail: expect.any(String) })));
+    await peer.say(
+      '{"type":"subscribe","id":"s","filter":{"agent":"a","agent":"b"}}',
+      '{"type":"subscribe","id":"s","capture":"none","capture":"full"}',
+    );
+    expect(peer.heard()).toEqual(
+      Array.from({ length: 2 }, () => ({
+        type: 'error',
+        id: 's',
+        code: 'invalid-filter',
+        detail: expect.any(String),
+      })),
+    );
   });
 
   it('subscribe with a used id is rejected, and the first subscription continues [B-161]', async () => {
     const peer = await opened({ hello: CONSUMER });
-    await peer.say({ type: 'subscribe', id: 's', filter: { subject: 'x' } }, { type: 'subscribe', id: 's' });
-    expect(peer.heard()).toMatchObject([{ type: 'subscribed' }, { type: 'error', id: 's', code: 'invalid-filter' }]);
+    await peer.say(
+      { type: 'subscribe', id: 's', filter: { subject: 'x' } },
+      { type: 'subscribe', id: 's' },
+    );
+    expect(peer.heard()).toMatchObject([
+      { type: 'subscribed' },
+      { type: 'error', id: 's', code: 'invalid-filter' },
+    ]);
     await peer.emit(buildWire({ id: '1', subject: 'x' }), buildWire({ id: '2' }));
     expect(ids(peer.heard())).toEqual(['1']);
   });
@@ -134,33 +185,61 @@ describe('subscribe', () => {
   it.each([
     ['subscriptions', { maxSubscriptions: 1 }, [{ type: 'subscribe', id: 'first' }], {}],
     ['positions', { maxPositions: 1 }, [], { from: [at(1, 'a'), at(1, 'b')] }],
-    ['values of a filter', {}, [], { filter: { agent: Array.from({ length: 1_001 }, (_, i) => `a${i}`) } }],
-  ])('subscribe with too many %s is rejected with limit-exceeded [B-154, B-158, B-160]', async (_, hubOptions, first, request) => {
-    const peer = await opened({ hello: CONSUMER, hubOptions });
-    await peer.say(...first);
-    peer.heard();
-    await peer.say({ type: 'subscribe', id: 'last', ...request }, { type: 'ping' });
-    expect(peer.heard()).toEqual([{ type: 'error', id: 'last', code: 'limit-exceeded', detail: expect.stringMatching(/\d/) }, { type: 'pong' }]);
-  });
+    [
+      'values of a filter',
+      {},
+      [],
+      { filter: { agent: Array.from({ length: 1_001 }, (_, i) => `a${i}`) } },
+    ],
+  ])(
+    'subscribe with too many %s is rejected with limit-exceeded [B-154, B-158, B-160]',
+    async (_, hubOptions, first, request) => {
+      const peer = await opened({ hello: CONSUMER, hubOptions });
+      await peer.say(...first);
+      peer.heard();
+      await peer.say({ type: 'subscribe', id: 'last', ...request }, { type: 'ping' });
+      expect(peer.heard()).toEqual([
+        { type: 'error', id: 'last', code: 'limit-exceeded', detail: expect.stringMatching(/\d/) },
+        { type: 'pong' },
+      ]);
+    },
+  );
 
   it('subscribe without permission is rejected with unauthorized, and the connection stays open [B-157, B-160]', async () => {
-    for (const peer of [await opened({ hello: EMITTER }), await opened({ hello: BOTH, principal: principal('emit') })]) {
+    for (const peer of [
+      await opened({ hello: EMITTER }),
+      await opened({ hello: BOTH, principal: principal('emit') }),
+    ]) {
       await peer.say({ type: 'subscribe', id: 's' }, { type: 'ping' });
-      expect(peer.heard()).toEqual([{ type: 'error', id: 's', code: 'unauthorized', detail: expect.any(String) }, { type: 'pong' }]);
+      expect(peer.heard()).toEqual([
+        { type: 'error', id: 's', code: 'unauthorized', detail: expect.any(String) },
+        { type: 'pong' },
+      ]);
     }
   });
 
   it('subscribe with from all is rejected like an invalid one if the endpoint does not offer it [B-107]', async () => {
     const peer = await opened({ hello: CONSUMER, hubOptions: { replayAll: false } });
-    await peer.say({ type: 'subscribe', id: 'a', from: 'all' }, { type: 'subscribe', id: 'b', from: 'else' });
+    await peer.say(
+      { type: 'subscribe', id: 'a', from: 'all' },
+      { type: 'subscribe', id: 'b', from: 'else' },
+    );
     expect(peer.heard().map(({ code }) => code)).toEqual(['invalid-filter', 'invalid-filter']);
   });
 
   it('subscribe is never rejected with unknown-dialect [B-156]', async () => {
     const peer = await opened({ hello: CONSUMER });
-    await peer.say({ type: 'subscribe', id: 'a', dialect: 'cesql' }, { type: 'subscribe', id: 'b', filter: 'SELECT *' }, { type: 'subscribe', id: 'c', filter: { dialect: 'cesql', Expression: 1 } });
+    await peer.say(
+      { type: 'subscribe', id: 'a', dialect: 'cesql' },
+      { type: 'subscribe', id: 'b', filter: 'SELECT *' },
+      { type: 'subscribe', id: 'c', filter: { dialect: 'cesql', Expression: 1 } },
+    );
     const said = peer.heard();
-    expect(said.map(({ type, code }) => code ?? type)).toEqual(['subscribed', 'invalid-filter', 'invalid-filter']);
+    expect(said.map(({ type, code }) => code ?? type)).toEqual([
+      'subscribed',
+      'invalid-filter',
+      'invalid-filter',
+    ]);
   });
 
   it('subscribe during a shutdown is not rejected, so that the client reconnects and tries again', async () => {
@@ -180,7 +259,8 @@ describe('subscribe', () => {
   it('subscribe compares integers beyond 2^53 exactly', async () => {
     const peer = await opened({ hello: CONSUMER });
     await peer.say('{"type":"subscribe","id":"s","filter":{"acmecount":9007199254740993}}');
-    const text = (id: string, count: string): string => buildWire({ id }).json.replace('{', `{"acmecount":${count},`);
+    const text = (id: string, count: string): string =>
+      buildWire({ id }).json.replace('{', `{"acmecount":${count},`);
     await peer.say(text('rounds-alike', '9007199254740992'), text('same', '9007199254740993'));
     expect(ids(peer.heard())).toEqual(['same']);
   });
@@ -205,7 +285,11 @@ describe('subscribe', () => {
 describe('unsubscribe', () => {
   it('unsubscribe is confirmed with its id and ends only this subscription [B-163]', async () => {
     const peer = await opened({ hello: CONSUMER });
-    await peer.say({ type: 'subscribe', id: 'a' }, { type: 'subscribe', id: 'b', filter: { subject: 'x' } }, { type: 'unsubscribe', id: 'a' });
+    await peer.say(
+      { type: 'subscribe', id: 'a' },
+      { type: 'subscribe', id: 'b', filter: { subject: 'x' } },
+      { type: 'unsubscribe', id: 'a' },
+    );
     expect(peer.heard().at(-1)).toEqual({ type: 'unsubscribed', id: 'a' });
     await peer.emit(buildWire({ id: '1' }), buildWire({ id: '2', subject: 'x' }));
     expect(ids(peer.heard())).toEqual(['2']);

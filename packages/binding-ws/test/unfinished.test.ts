@@ -9,11 +9,19 @@ describe('incomplete messages', () => {
     let now = 100;
     let sum = 0;
     const socket = Object.assign(new EventEmitter(), { destroyed: false });
-    const ws = Object.assign(new EventEmitter(), { resume: vi.fn(), terminate: () => (socket.destroyed = true) });
+    const ws = Object.assign(new EventEmitter(), {
+      resume: vi.fn(),
+      terminate: () => (socket.destroyed = true),
+    });
     const events = { receive: vi.fn(), alive: vi.fn(), sent: vi.fn(), gone: vi.fn() };
     const clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
     onTestFinished(() => clock.mockRestore());
-    const wire = nodeWire(ws as never, socket as never, () => events, (change) => (sum += change));
+    const wire = nodeWire(
+      ws as never,
+      socket as never,
+      () => events,
+      (change) => (sum += change),
+    );
     const peer = {
       received: (bytes: number) => socket.emit('data', Buffer.alloc(bytes)),
       control: (bytes: number) => ws.emit('ping', Buffer.alloc(bytes - 6)),

@@ -6,8 +6,8 @@ import { buildSession, buildWire, clientFrame, rawClient, upgradeRequest } from 
 import { afterEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 
-import { attachWebSocket } from '../src/web-socket-binding.js';
 import type { WsRejection } from '../src/server.js';
+import { attachWebSocket } from '../src/web-socket-binding.js';
 import { BOTH, closeAll, CONSUMER, EMITTER, endpoint, ids, TOKEN } from './server-support.js';
 
 afterEach(closeAll);
@@ -23,12 +23,15 @@ describe('the upgrade', () => {
     await other.client({ hello: CONSUMER });
   });
 
-  it.each(['/', '/socket/', '/sockets', '/Socket', '/stream', '/socket%2f', '//socket'])('socket is not at %s [B-054]', async (path) => {
-    const { port } = await endpoint();
-    const client = await rawClient(port);
-    client.write(upgradeRequest(path));
-    expect(await client.closed()).toMatch(/^HTTP\/1\.1 404 Not Found\r\n/);
-  });
+  it.each(['/', '/socket/', '/sockets', '/Socket', '/stream', '/socket%2f', '//socket'])(
+    'socket is not at %s [B-054]',
+    async (path) => {
+      const { port } = await endpoint();
+      const client = await rawClient(port);
+      client.write(upgradeRequest(path));
+      expect(await client.closed()).toMatch(/^HTTP\/1\.1 404 Not Found\r\n/);
+    },
+  );
 
   it('upgrades of other paths go to other listeners, and the binding can be removed', async () => {
     const { server, binding, port } = await endpoint();
@@ -68,7 +71,10 @@ describe('the upgrade', () => {
     ] as const) {
       const ws = new WebSocket(`${url}${query}`, { headers });
       ws.on('error', () => undefined);
-      const [, response] = (await once(ws, 'unexpected-response')) as [unknown, { statusCode: number; headers: Record<string, string> }];
+      const [, response] = (await once(ws, 'unexpected-response')) as [
+        unknown,
+        { statusCode: number; headers: Record<string, string> },
+      ];
       expect(response.statusCode).toBe(401);
       expect(response.headers['www-authenticate']).toBe('Bearer');
       ws.terminate();
@@ -87,7 +93,12 @@ describe('the upgrade', () => {
   it('upgrade with a duplicate header is rejected', async () => {
     const { port } = await endpoint({ access: { tokens: TOKENS } });
     const client = await rawClient(port);
-    client.write(upgradeRequest('/socket', [`Authorization: Bearer ${TOKEN}`, `Authorization: Bearer ${TOKEN}`]));
+    client.write(
+      upgradeRequest('/socket', [
+        `Authorization: Bearer ${TOKEN}`,
+        `Authorization: Bearer ${TOKEN}`,
+      ]),
+    );
     expect(await client.closed()).toMatch(/^HTTP\/1\.1 401 /);
   });
 
@@ -95,7 +106,10 @@ describe('the upgrade', () => {
     const { url } = await endpoint({ access: { tokens: TOKENS, queryTokens: false } });
     const ws = new WebSocket(`${url}?access_token=${TOKEN}`);
     ws.on('error', () => undefined);
-    const [, response] = (await once(ws, 'unexpected-response')) as [unknown, { statusCode: number }];
+    const [, response] = (await once(ws, 'unexpected-response')) as [
+      unknown,
+      { statusCode: number },
+    ];
     expect(response.statusCode).toBe(401);
     ws.terminate();
   });
@@ -117,7 +131,11 @@ describe('the upgrade', () => {
   it('upgrade for another host is rejected [B-171]', async () => {
     const { port } = await endpoint();
     const client = await rawClient(port);
-    client.write(upgradeRequest().toString().replace(/Host: [^\r]*/, 'Host: evil.example'));
+    client.write(
+      upgradeRequest()
+        .toString()
+        .replace(/Host: [^\r]*/, 'Host: evil.example'),
+    );
     expect(await client.closed()).toMatch(/^HTTP\/1\.1 421 /);
   });
 
@@ -139,7 +157,11 @@ describe('the upgrade', () => {
 
   it('invalid handshake is rejected', async () => {
     const { port } = await endpoint();
-    for (const change of [(text: string) => text.replace('Version: 13', 'Version: 7'), (text: string) => text.replace(/Sec-WebSocket-Key[^\r]*/, 'X: y'), (text: string) => text.replace('GET', 'POST')]) {
+    for (const change of [
+      (text: string) => text.replace('Version: 13', 'Version: 7'),
+      (text: string) => text.replace(/Sec-WebSocket-Key[^\r]*/, 'X: y'),
+      (text: string) => text.replace('GET', 'POST'),
+    ]) {
       const client = await rawClient(port);
       client.write(change(upgradeRequest().toString()));
       expect(await client.closed()).toMatch(/^HTTP\/1\.1 4\d\d /);
@@ -149,7 +171,12 @@ describe('the upgrade', () => {
   it('server negotiates neither a subprotocol nor compression', async () => {
     const { port } = await endpoint();
     const client = await rawClient(port);
-    client.write(upgradeRequest('/socket', ['Sec-WebSocket-Protocol: aep, chat', 'Sec-WebSocket-Extensions: permessage-deflate']));
+    client.write(
+      upgradeRequest('/socket', [
+        'Sec-WebSocket-Protocol: aep, chat',
+        'Sec-WebSocket-Extensions: permessage-deflate',
+      ]),
+    );
     await client.until(/\r\n\r\n/);
     expect(client.received()).toMatch(/^HTTP\/1\.1 101 /);
     expect(client.received()).not.toMatch(/sec-websocket-(protocol|extensions)/i);
@@ -174,9 +201,16 @@ describe('the upgrade', () => {
 
   it('server survives a socket that is reset during its rejection', async () => {
     const { binding, server } = await endpoint({ access: { tokens: TOKENS } });
-    for (const take of [binding.handleUpgrade.bind(binding), (...given: Parameters<typeof binding.handleUpgrade>) => server.emit('upgrade', ...given)]) {
+    for (const take of [
+      binding.handleUpgrade.bind(binding),
+      (...given: Parameters<typeof binding.handleUpgrade>) => server.emit('upgrade', ...given),
+    ]) {
       const socket = new PassThrough();
-      take({ url: '/nowhere', headers: {}, headersDistinct: {}, socket } as never, socket, Buffer.alloc(0));
+      take(
+        { url: '/nowhere', headers: {}, headersDistinct: {}, socket } as never,
+        socket,
+        Buffer.alloc(0),
+      );
       expect(() => socket.emit('error', new Error('reset'))).not.toThrow();
       expect(socket.destroyed).toBe(true);
     }
@@ -184,13 +218,24 @@ describe('the upgrade', () => {
 
   it('server answers 500 after an internal error, and informs the app', async () => {
     const rejections: WsRejection[] = [];
-    const { port } = await endpoint({ ws: { access: { authenticate: () => { throw new Error('odd'); } }, onRejection: (rejection) => rejections.push(rejection) } });
+    const { port } = await endpoint({
+      ws: {
+        access: {
+          authenticate: () => {
+            throw new Error('odd');
+          },
+        },
+        onRejection: (rejection) => rejections.push(rejection),
+      },
+    });
     const client = await rawClient(port);
     client.write(upgradeRequest());
     const answer = await client.closed();
     expect(answer).toMatch(/^HTTP\/1\.1 500 /);
     expect(answer).not.toContain('odd');
-    expect(rejections).toMatchObject([{ status: 500, error: 'internal-error', cause: { message: 'odd' } }]);
+    expect(rejections).toMatchObject([
+      { status: 500, error: 'internal-error', cause: { message: 'odd' } },
+    ]);
   });
 });
 
@@ -199,14 +244,23 @@ describe('a connection', () => {
     const { port, hub } = await endpoint();
     const { textsOf } = await import('./server-support.js');
     const client = await rawClient(port);
-    const messages = [BOTH, { type: 'subscribe', id: 's' }].map((message) => JSON.stringify(message));
+    const messages = [BOTH, { type: 'subscribe', id: 's' }].map((message) =>
+      JSON.stringify(message),
+    );
     const events = buildSession(10).map(({ json }) => json);
-    client.write(Buffer.concat([upgradeRequest(), ...[...messages, ...events, '{"type":"ping","t":"end"}'].map((text) => clientFrame(text))]));
+    client.write(
+      Buffer.concat([
+        upgradeRequest(),
+        ...[...messages, ...events, '{"type":"ping","t":"end"}'].map((text) => clientFrame(text)),
+      ]),
+    );
     await client.until(/"pong"[^\n]*"seq":\d+\}|\}[^{]*$/);
     await client.until(/"t":"end"/);
     expect(hub.stats().admitted).toBe(10);
     const bytes = Buffer.from(client.received(), 'latin1');
-    const said = textsOf(bytes.subarray(bytes.indexOf('\r\n\r\n') + 4)).map((text) => JSON.parse(text) as { type: string; seq?: number });
+    const said = textsOf(bytes.subarray(bytes.indexOf('\r\n\r\n') + 4)).map(
+      (text) => JSON.parse(text) as { type: string; seq?: number },
+    );
     expect(said.slice(0, 2).map(({ type }) => type)).toEqual(['hello', 'subscribed']);
     client.destroy();
   });
@@ -217,7 +271,10 @@ describe('a connection', () => {
     consumer.say({ type: 'subscribe', id: 's' });
     await consumer.until(({ type }) => type === 'subscribed');
     const emitter = await client({ hello: EMITTER });
-    const text = buildWire({ id: 'e' }).json.replace('"data":{', '"data":{"n":1e400,"m":12345678901234567890.0,"s":"\\u00e9é",');
+    const text = buildWire({ id: 'e' }).json.replace(
+      '"data":{',
+      '"data":{"n":1e400,"m":12345678901234567890.0,"s":"\\u00e9é",',
+    );
     emitter.say(text);
     await consumer.until(({ id }) => id === 'e');
     expect(consumer.texts.at(-1)).toBe(text);
@@ -232,7 +289,9 @@ describe('a connection', () => {
     peer.say(mega, `${mega} `.padEnd(3 * 1024 * 1024), { type: 'ping', t: 1 });
     await peer.until(({ type }) => type === 'pong');
     expect(hub.stats()).toMatchObject({ admitted: 1, duplicates: 0 });
-    expect(peer.said.filter(({ type }) => type === 'error')).toMatchObject([{ code: 'invalid-event', cause: 'mega' }]);
+    expect(peer.said.filter(({ type }) => type === 'error')).toMatchObject([
+      { code: 'invalid-event', cause: 'mega' },
+    ]);
     peer.say('x'.repeat(4 * 1024 * 1024 + 1));
     expect(await peer.closed).toMatchObject({ code: 1009 });
     expect(hub.stats().connections).toBe(0);
@@ -243,10 +302,17 @@ describe('a connection', () => {
     const peer = await client({ hello: BOTH });
     peer.say(Buffer.from(buildWire().json));
     expect(await peer.closed).toEqual({ code: 1003, reason: 'binary-unsupported' });
-    expect(peer.said.slice(1).map(({ type, code, reason }) => [type, code ?? reason])).toEqual([['error', 'binary-unsupported'], ['closing', 'binary-unsupported']]);
+    expect(peer.said.slice(1).map(({ type, code, reason }) => [type, code ?? reason])).toEqual([
+      ['error', 'binary-unsupported'],
+      ['closing', 'binary-unsupported'],
+    ]);
     const bytes = await raw();
     bytes.write(clientFrame(Buffer.from([0x22, 0xff, 0x22])));
-    expect(Buffer.from(await bytes.closed(), 'latin1').subarray(-20).includes(Buffer.from([0x88, 0x02, 0x03, 0xef]))).toBe(true);
+    expect(
+      Buffer.from(await bytes.closed(), 'latin1')
+        .subarray(-20)
+        .includes(Buffer.from([0x88, 0x02, 0x03, 0xef])),
+    ).toBe(true);
   });
 
   it('rejected connection gets an error frame and the close handshake [B-056, B-067]', async () => {
@@ -258,7 +324,9 @@ describe('a connection', () => {
     const old = await client();
     old.say({ ...CONSUMER, versions: ['0.0'] });
     expect(await old.closed).toEqual({ code: 1002, reason: 'version-unsupported' });
-    expect(old.said).toMatchObject([{ type: 'error', code: 'version-unsupported', versions: ['0.1'] }]);
+    expect(old.said).toMatchObject([
+      { type: 'error', code: 'version-unsupported', versions: ['0.1'] },
+    ]);
   });
 
   it('connection gets its positions and 1001 when the endpoint shuts down [B-060, B-061]', async () => {
@@ -271,7 +339,11 @@ describe('a connection', () => {
     await hub.close();
     await binding.close();
     expect(await peer.closed).toEqual({ code: 1001, reason: 'shutdown' });
-    expect(peer.said.at(-1)).toEqual({ type: 'closing', reason: 'shutdown', delivered: [{ sub: 's', session: 's1', epoch: 0, seq: 2 }] });
+    expect(peer.said.at(-1)).toEqual({
+      type: 'closing',
+      reason: 'shutdown',
+      delivered: [{ sub: 's', session: 's1', epoch: 0, seq: 2 }],
+    });
     expect(ids(peer.said)).toHaveLength(3);
     expect(await waiting.closed).toEqual({ code: 1001, reason: 'shutdown' });
     expect(binding.connections).toBe(0);
@@ -301,14 +373,24 @@ describe('a connection', () => {
       if (i % 100 === 0) await peer.until(({ seq }) => seq === i - 100);
     }
     await peer.until(({ seq }) => seq === 599);
-    expect(peer.said.flatMap(({ seq }) => (seq === undefined ? [] : [seq]))).toEqual(Array.from({ length: 590 }, (_, i) => i + 10));
+    expect(peer.said.flatMap(({ seq }) => (seq === undefined ? [] : [seq]))).toEqual(
+      Array.from({ length: 590 }, (_, i) => i + 10),
+    );
   });
 
   it('WebSocket reports the same earliest position as other bindings [B-099, B-214]', async () => {
     const { client, emit, hub } = await endpoint({ buffer: { perSession: 5 } });
     await emit(...buildSession(20));
     const markers: unknown[] = [];
-    const connection = hub.connect({ sink: { write: () => true, drained: () => Promise.resolve(), exhausted: (marker) => markers.push(marker), close: () => undefined }, principal: (await import('./server-support.js')).principal() });
+    const connection = hub.connect({
+      sink: {
+        write: () => true,
+        drained: () => Promise.resolve(),
+        exhausted: (marker) => markers.push(marker),
+        close: () => undefined,
+      },
+      principal: (await import('./server-support.js')).principal(),
+    });
     const from = [{ session: 's1', epoch: 0, seq: 3 }];
     connection.subscribe({ id: 'direct', from });
     const peer = await client({ hello: CONSUMER });
@@ -316,7 +398,16 @@ describe('a connection', () => {
     const said = await peer.until(({ type }) => type === 'replay-exhausted');
     await peer.until(({ seq }) => seq === 19);
     expect(markers).toEqual([{ session: 's1', ...(said.earliest as object) }]);
-    expect(peer.said.map(({ type, seq }) => seq ?? type)).toEqual(['hello', 'subscribed', 'replay-exhausted', 15, 16, 17, 18, 19]);
+    expect(peer.said.map(({ type, seq }) => seq ?? type)).toEqual([
+      'hello',
+      'subscribed',
+      'replay-exhausted',
+      15,
+      16,
+      17,
+      18,
+      19,
+    ]);
   });
 
   it('connection can be probed by its id', async () => {

@@ -17,12 +17,21 @@ export class ConfigError extends Error {
   readonly code: ConfigErrorCode;
   /** Name of the setting. Empty if the error concerns the whole file. */
   readonly key: string;
-  /** Undefined if the origin is unknown, because a program rejected the value after all sources were merged. */
+  /**
+   * Undefined if the origin is unknown, because a program rejected the value after all sources were
+   * merged.
+   */
   readonly origin: ConfigOrigin | undefined;
   /** An existing name close to an unknown one. */
   readonly suggestion: string | undefined;
 
-  constructor(code: ConfigErrorCode, key: string, origin: ConfigOrigin | undefined, message: string, suggestion?: string) {
+  constructor(
+    code: ConfigErrorCode,
+    key: string,
+    origin: ConfigOrigin | undefined,
+    message: string,
+    suggestion?: string,
+  ) {
     super(message);
     this.code = code;
     this.key = key;

@@ -19,35 +19,58 @@ programs can share a file and an environment: each ignores the settings of the o
 
 /** Returns the reference of all settings, in Markdown. */
 export function settingsReference(): string {
-  const tables = Object.entries(settingGroups).map(([heading, settings]) => `## ${heading}\n\n${table(settings)}`);
+  const tables = Object.entries(settingGroups).map(
+    ([heading, settings]) => `## ${heading}\n\n${table(settings)}`,
+  );
   return [INTRODUCTION, ...tables].join('\n\n');
 }
 
 function table(settings: Settings): string {
   const rows = Object.entries(settings).map(([key, setting]) => {
     const range = setting.range === undefined ? '' : ` ${withUnit(setting.range, setting)}.`;
-    const cells = [`\`${key}\``, setting.flag === false ? '' : `\`${flagUsage(key, setting)}\``, `\`${setting.env}\``, defaultText(setting), `${setting.help}${range}`];
+    const cells = [
+      `\`${key}\``,
+      setting.flag === false ? '' : `\`${flagUsage(key, setting)}\``,
+      `\`${setting.env}\``,
+      defaultText(setting),
+      `${setting.help}${range}`,
+    ];
     return `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
   });
-  return ['| File | Flag | Environment | Default | Meaning |', '|---|---|---|---|---|', ...rows].join('\n');
+  return [
+    '| File | Flag | Environment | Default | Meaning |',
+    '|---|---|---|---|---|',
+    ...rows,
+  ].join('\n');
 }
 
-/** Returns a flag as a usage text shows it, such as `--port <n>`. A switch that is off by default needs no value. */
+/**
+ * Returns a flag as a usage text shows it, such as `--port <n>`. A switch that is off by default
+ * needs no value.
+ */
 export function flagUsage(key: string, setting: Setting): string {
   return setting.default === false ? `--${key}` : `--${key} <${setting.placeholder}>`;
 }
 
 /** Returns the help text of a flag, with its default. */
 export function flagHelp(setting: Setting): string {
-  const shown = typeof setting.default === 'boolean' ? '' : defaultText(setting).replaceAll('`', '');
+  const shown =
+    typeof setting.default === 'boolean' ? '' : defaultText(setting).replaceAll('`', '');
   const help = setting.help.replace(/\.$/, '');
   return shown === '' ? help : `${help} (default: ${withUnit(shown, setting)})`;
 }
 
-const withUnit = (amount: string, { unit }: Setting): string => (unit === undefined ? amount : `${amount} ${unit}`);
+const withUnit = (amount: string, { unit }: Setting): string =>
+  unit === undefined ? amount : `${amount} ${unit}`;
 
-/** Returns the values in force and where they come from, one line each: `port = 8787 (default)`. Secrets show as `(set)`. */
-export function describeSettings<T extends Settings>(settings: T, { values, origins }: Resolved<T>): string {
+/**
+ * Returns the values in force and where they come from, one line each: `port = 8787 (default)`.
+ * Secrets show as `(set)`.
+ */
+export function describeSettings<T extends Settings>(
+  settings: T,
+  { values, origins }: Resolved<T>,
+): string {
   return Object.entries(settings)
     .map(([key, setting]) => {
       const value: unknown = values[key];
@@ -59,12 +82,13 @@ export function describeSettings<T extends Settings>(settings: T, { values, orig
 }
 
 /**
- * Forms of an address with a secret. Programs reject such an address, but they log their settings before that. `URL` cannot find them all: it
- * rejects a password that contains `/` or `#`.
+ * Forms of an address with a secret. Programs reject such an address, but they log their settings
+ * before that. `URL` cannot find them all: it rejects a password that contains `/` or `#`.
  */
 const CREDENTIALS = [/:\/\/.*:.*@/, /^https?:\/\/[^/]*@/i, /\b(?:password|access_token)=/];
 
-const hasCredentials = (value: unknown): boolean => CREDENTIALS.some((pattern) => pattern.test(String(value)));
+const hasCredentials = (value: unknown): boolean =>
+  CREDENTIALS.some((pattern) => pattern.test(String(value)));
 
 function defaultText(setting: Setting): string {
   if (setting.defaultText !== undefined) return setting.defaultText;

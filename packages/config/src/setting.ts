@@ -1,4 +1,5 @@
-// The types of settings. Each function adds the rules of its type to a row of the table in `settings.ts`.
+// The types of settings. Each function adds the rules of its type to a row of the table in
+// `settings.ts`.
 
 /** The members that every row of the table can have. */
 export interface Row {
@@ -7,8 +8,9 @@ export interface Row {
   /** Environment variable. Default: `AEP_` and the key, such as `AEP_LOG_LEVEL`. */
   readonly env?: string;
   /**
-   * Whether the setting has a command-line flag. Default: true. A secret has none, because other users can see command lines.
-   * A flag lasts for one run, so a setting that must last longer, such as `autostart`, has none either.
+   * Whether the setting has a command-line flag. Default: true. A secret has none, because other
+   * users can see command lines. A flag lasts for one run, so a setting that must last longer, such
+   * as `autostart`, has none either.
    */
   readonly flag?: false;
   /** Whether the value is never shown. Default: false. */
@@ -20,7 +22,9 @@ export interface Row {
 }
 
 /** A setting with values of the type `T`. */
-export interface Setting<T = string | number | boolean | readonly string[] | undefined> extends Row {
+export interface Setting<
+  T = string | number | boolean | readonly string[] | undefined,
+> extends Row {
   readonly default: T;
   /** Name of the value in a usage text. */
   readonly placeholder: string;
@@ -39,49 +43,112 @@ export type Settings = Readonly<Record<string, Setting & { readonly env: string 
 /** Values of settings, by key. */
 export type Values<T extends Settings> = { readonly [K in keyof T]: T[K]['default'] };
 
-/** Adds the name of its environment variable to each setting, and returns the same table. A copy would lose the getter of {@link folder}. */
+/**
+ * Adds the name of its environment variable to each setting, and returns the same table. A copy
+ * would lose the getter of {@link folder}.
+ */
 export function withVariables<T extends Record<string, Setting>>(table: T) {
-  for (const [key, setting] of Object.entries(table)) Object.assign(setting, { env: setting.env ?? `AEP_${key.toUpperCase().replaceAll('-', '_')}` });
+  for (const [key, setting] of Object.entries(table)) {
+    Object.assign(setting, { env: setting.env ?? `AEP_${key.toUpperCase().replaceAll('-', '_')}` });
+  }
   return table as { readonly [K in keyof T]: T[K] & { readonly env: string } };
 }
 
 /** A whole number, by default from 0 to a billion. */
-export function integer({ min = 0, max = 1_000_000_000, ...row }: Row & { default: number; min?: number; max?: number }): Setting<number> {
+export function integer({
+  min = 0,
+  max = 1_000_000_000,
+  ...row
+}: Row & { default: number; min?: number; max?: number }): Setting<number> {
   const range = `${min} to ${max}`;
   const parseText = (text: string): unknown => (/^\d{1,16}$/.test(text) ? Number(text) : text);
-  const isValid = (value: unknown): boolean => Number.isSafeInteger(value) && Number(value) >= min && Number(value) <= max;
-  return { ...row, placeholder: 'n', range, expected: `a whole number from ${range}`, parseText, isValid };
+  const isValid = (value: unknown): boolean =>
+    Number.isSafeInteger(value) && Number(value) >= min && Number(value) <= max;
+  return {
+    ...row,
+    placeholder: 'n',
+    range,
+    expected: `a whole number from ${range}`,
+    parseText,
+    isValid,
+  };
 }
 
-const SWITCHES: Readonly<Record<string, boolean>> = { true: true, 1: true, yes: true, on: true, false: false, 0: false, no: false, off: false };
+const SWITCHES: Readonly<Record<string, boolean>> = {
+  true: true,
+  1: true,
+  yes: true,
+  on: true,
+  false: false,
+  0: false,
+  no: false,
+  off: false,
+};
 
 /** True or false. */
 export function boolean(row: Row & { default: boolean }): Setting<boolean> {
-  return { ...row, placeholder: 'true|false', expected: 'true or false', parseText: (text) => SWITCHES[text], isValid: (value) => typeof value === 'boolean' };
+  return {
+    ...row,
+    placeholder: 'true|false',
+    expected: 'true or false',
+    parseText: (text) => SWITCHES[text],
+    isValid: (value) => typeof value === 'boolean',
+  };
 }
 
 /** One of several words. */
-export function choice<const T extends string>({ values, ...row }: Row & { values: readonly T[]; default: NoInfer<T> }): Setting<T> {
-  return { ...row, placeholder: values.join('|'), expected: `one of ${values.join(', ')}`, parseText: String, isValid: (value) => values.includes(value as T) };
+export function choice<const T extends string>({
+  values,
+  ...row
+}: Row & { values: readonly T[]; default: NoInfer<T> }): Setting<T> {
+  return {
+    ...row,
+    placeholder: values.join('|'),
+    expected: `one of ${values.join(', ')}`,
+    parseText: String,
+    isValid: (value) => values.includes(value as T),
+  };
 }
 
-const isText = (value: unknown): boolean => typeof value === 'string' && value !== '' && !value.includes('\0');
+const isText = (value: unknown): boolean =>
+  typeof value === 'string' && value !== '' && !value.includes('\0');
 
 /** A string that is not empty. Without a default, its value can be undefined. */
 export function string(row: Row & { default: string }): Setting<string>;
 export function string(row: Row): Setting<string | undefined>;
 export function string(row: Row): Setting {
-  return { default: undefined, ...row, placeholder: 'text', expected: 'a string that is not empty', parseText: String, isValid: isText };
+  return {
+    default: undefined,
+    ...row,
+    placeholder: 'text',
+    expected: 'a string that is not empty',
+    parseText: String,
+    isValid: isText,
+  };
 }
 
-/** A folder whose default depends on the user. `findDefault` runs at each use, because the environment can change. */
+/**
+ * A folder whose default depends on the user. `findDefault` runs at each use, because the
+ * environment can change.
+ */
 export function folder(findDefault: () => string, row: Row): Setting<string> {
-  return Object.defineProperty(string({ ...row, default: '', defaultText: 'a folder per user' }), 'default', { get: findDefault });
+  return Object.defineProperty(
+    string({ ...row, default: '', defaultText: 'a folder per user' }),
+    'default',
+    { get: findDefault },
+  );
 }
 
 /** Several strings, by default none. In a flag or a variable, commas separate them. */
 export function list(row: Row & { default?: readonly string[] }): Setting<readonly string[]> {
   const parseText = (text: string): string[] => text.split(',').map((item) => item.trim());
   const isValid = (value: unknown): boolean => Array.isArray(value) && value.every(isText);
-  return { default: [], ...row, placeholder: 'a,b', expected: 'a list of strings that are not empty', parseText, isValid };
+  return {
+    default: [],
+    ...row,
+    placeholder: 'a,b',
+    expected: 'a list of strings that are not empty',
+    parseText,
+    isValid,
+  };
 }

@@ -11,7 +11,10 @@ import type { Settings } from './setting.js';
 export interface SettingSources extends Omit<Sources, 'file'> {
   /** Path of the settings file. Default: the one in `AEP_CONFIG`. */
   readonly config?: string | undefined;
-  /** Path of the settings file that counts if no other is named. It does not have to exist. Default: none. */
+  /**
+   * Path of the settings file that counts if no other is named. It does not have to exist. Default:
+   * none.
+   */
   readonly userConfig?: string | undefined;
 }
 
@@ -25,38 +28,63 @@ export function configPath({ config, userConfig, env = {} }: SettingSources): st
  *
  * @throws {@link ConfigError}
  */
-export function loadSettings<const T extends Settings>(settings: T, sources: SettingSources): Resolved<T> {
+export function loadSettings<const T extends Settings>(
+  settings: T,
+  sources: SettingSources,
+): Resolved<T> {
   const name = configPath(sources);
-  return resolveSettings(settings, { ...sources, file: name === undefined ? undefined : { name, text: readText(name, sources) } });
+  return resolveSettings(settings, {
+    ...sources,
+    file: name === undefined ? undefined : { name, text: readText(name, sources) },
+  });
 }
 
-/** If the file of `userConfig` is missing, it counts as empty. Any other missing file is an error. */
+/**
+ * If the file of `userConfig` is missing, it counts as empty. Any other missing file is an error.
+ */
 function readText(name: string, { userConfig }: SettingSources): string {
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(readFileSync(name));
   } catch (error) {
     if (name === userConfig && (error as NodeJS.ErrnoException).code === 'ENOENT') return '';
-    throw new ConfigError('unreadable-file', '', 'file', `cannot read the settings file ${name}: ${(error as Error).message}`);
+    throw new ConfigError(
+      'unreadable-file',
+      '',
+      'file',
+      `cannot read the settings file ${name}: ${(error as Error).message}`,
+    );
   }
 }
 
 /** New values by key, with the types that the settings file has. */
-export type SettingChanges = Readonly<Record<string, string | number | boolean | readonly string[]>>;
+export type SettingChanges = Readonly<
+  Record<string, string | number | boolean | readonly string[]>
+>;
 
 /**
- * Returns the text of a settings file with new values. Comments, order and all other lines stay as they are.
+ * Returns the text of a settings file with new values. Comments, order and all other lines stay as
+ * they are.
  *
- * @throws {@link ConfigError} for a file or a value that is not valid, and if a value cannot be replaced without touching others.
+ * @throws {@link ConfigError} for a file or a value that is not valid, and if a value cannot be
+ *   replaced without touching others.
  */
-export function changeSettings(settings: Settings, file: { readonly text: string; readonly name: string }, changes: SettingChanges): string {
+export function changeSettings(
+  settings: Settings,
+  file: { readonly text: string; readonly name: string },
+  changes: SettingChanges,
+): string {
   // Throws if the file was invalid before the change.
   resolveSettings(settings, { file });
   const eol = file.text.includes('\r\n') ? '\r\n' : '\n';
   let { text } = file;
   for (const [key, value] of Object.entries(changes)) {
     const line = stringify({ [key]: value }).trim();
-    // Matches `key = value` in one line. Key and value can have quotes. A comment after the value stays.
-    const old = new RegExp(`^[ \\t]*(?:${key}|"${key}"|'${key}')[ \\t]*=[ \\t]*(?:"(?:[^"\\\\\\n]|\\\\.)*"|'[^'\\n]*'|[^"'#\\s]+)(?=[ \\t]*(?:#.*)?\\r?$)`, 'm');
+    // Matches `key = value` in one line. Key and value can have quotes. A comment after the value
+    // stays.
+    const old = new RegExp(
+      `^[ \\t]*(?:${key}|"${key}"|'${key}')[ \\t]*=[ \\t]*(?:"(?:[^"\\\\\\n]|\\\\.)*"|'[^'\\n]*'|[^"'#\\s]+)(?=[ \\t]*(?:#.*)?\\r?$)`,
+      'm',
+    );
     if (old.test(text)) text = text.replace(old, () => line);
     else text += `${text === '' || text.endsWith('\n') ? '' : eol}${line}${eol}`;
   }
@@ -64,7 +92,12 @@ export function changeSettings(settings: Settings, file: { readonly text: string
   resolveSettings(settings, { file: changed });
   // The pattern does not know all of TOML, so this checks that nothing else has changed.
   if (!isDeepStrictEqual({ ...parse(text) }, { ...parse(file.text), ...changes })) {
-    throw new ConfigError('invalid-file', '', 'file', `cannot change ${Object.keys(changes).join(', ')} in ${file.name} without changing other lines. Edit the file yourself`);
+    throw new ConfigError(
+      'invalid-file',
+      '',
+      'file',
+      `cannot change ${Object.keys(changes).join(', ')} in ${file.name} without changing other lines. Edit the file yourself`,
+    );
   }
   return text;
 }

@@ -19,7 +19,10 @@ const write = async (name: string, text: string): Promise<string> => {
 
 it('a flag beats the environment, and the environment beats the file', async () => {
   const config = await write('order.toml', 'port = 1\nhost = "localhost"\nshutdown-ms = 7\n');
-  const { values } = loadSettings(collectorSettings, { env: { AEP_CONFIG: config, AEP_HOST: '127.0.0.2' }, flags: { port: '3' } });
+  const { values } = loadSettings(collectorSettings, {
+    env: { AEP_CONFIG: config, AEP_HOST: '127.0.0.2' },
+    flags: { port: '3' },
+  });
   expect([values.port, values.host, values['shutdown-ms']]).toEqual([3, '127.0.0.2', 7]);
 });
 
@@ -27,19 +30,31 @@ it('the file of the user counts if no other is named, and may be missing', async
   const userConfig = await write('user.toml', 'port = 1\n');
   const other = await write('other.toml', 'host = "localhost"\n');
   expect(loadSettings(collectorSettings, { userConfig }).values.port).toBe(1);
-  expect(loadSettings(collectorSettings, { userConfig, env: { AEP_CONFIG: other } }).values.port).toBe(8787);
-  expect(loadSettings(collectorSettings, { userConfig: join(folder, 'missing.toml') }).values.port).toBe(8787);
+  expect(
+    loadSettings(collectorSettings, { userConfig, env: { AEP_CONFIG: other } }).values.port,
+  ).toBe(8787);
+  expect(
+    loadSettings(collectorSettings, { userConfig: join(folder, 'missing.toml') }).values.port,
+  ).toBe(8787);
 });
 
 it('a file that is named and cannot be read is an error, and so is a folder in place of the file of the user', () => {
   for (const sources of [{ config: join(folder, 'missing.toml') }, { userConfig: folder }]) {
-    expect(() => loadSettings(collectorSettings, sources)).toThrow(expect.objectContaining({ name: 'ConfigError', code: 'unreadable-file' }));
+    expect(() => loadSettings(collectorSettings, sources)).toThrow(
+      expect.objectContaining({ name: 'ConfigError', code: 'unreadable-file' }),
+    );
   }
 });
 
 it.each([
-  ['# mine\nport = 1\ncapture = "all"\n', 'capture in FILE:3 must be one of default, none, metadata, redacted, full'],
-  ['capture-category = []\ncapture = "all"\n', 'capture in FILE:2 must be one of default, none, metadata, redacted, full'],
+  [
+    '# mine\nport = 1\ncapture = "all"\n',
+    'capture in FILE:3 must be one of default, none, metadata, redacted, full',
+  ],
+  [
+    'capture-category = []\ncapture = "all"\n',
+    'capture in FILE:2 must be one of default, none, metadata, redacted, full',
+  ],
   ['# mine\n\n"prot" = 1\n', 'unknown setting prot in FILE:3; did you mean port?'],
   ['# mine\nport = = 1\n', expect.stringMatching(/^FILE:2:\d+ is not TOML: /)],
 ])('the error names the line that is wrong in %j', async (text, message) => {

@@ -7,7 +7,9 @@ import type { ConfigErrorCode } from '../src/index.js';
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
 
 it('the README starts with a program that works', async () => {
-  expect(read('../README.md')).toContain(read('./example.ts').replace("'../src/index.js'", "'@aepkit/config'").trim());
+  expect(read('../README.md')).toContain(
+    read('./example.ts').replace("'../src/index.js'", "'@aepkit/config'").trim(),
+  );
   const log = vi.spyOn(console, 'log').mockReturnValue();
   await import('./example.js');
   expect(log.mock.calls).toEqual([[9000, 'environment', '127.0.0.1']]);
@@ -15,6 +17,11 @@ it('the README starts with a program that works', async () => {
 });
 
 it('the README explains every error code', () => {
-  const codes: Record<ConfigErrorCode, true> = { 'unreadable-file': true, 'invalid-file': true, 'unknown-key': true, 'invalid-value': true };
+  const codes: Record<ConfigErrorCode, true> = {
+    'unreadable-file': true,
+    'invalid-file': true,
+    'unknown-key': true,
+    'invalid-value': true,
+  };
   for (const code of Object.keys(codes)) expect(read('../README.md')).toContain(`\`${code}\``);
 });

@@ -1,7 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { collectorSettings, ConfigError, relaySettings, resolveSettings, type Sources } from '../src/index.js';
+import {
+  collectorSettings,
+  ConfigError,
+  relaySettings,
+  resolveSettings,
+  type Sources,
+} from '../src/index.js';
 
 function rejection(sources: Sources): ConfigError {
   try {
@@ -22,14 +28,30 @@ describe('the value of a setting', () => {
     const token: string | undefined = values.token;
     const synchronous: 'normal' | 'full' = values.synchronous;
     const data: string = values.data;
-    expect([port, token, synchronous, values.hold, values['tls-proxy'], data]).toEqual([8787, undefined, 'normal', [], false, expect.stringContaining('aepkit')]);
+    expect([port, token, synchronous, values.hold, values['tls-proxy'], data]).toEqual([
+      8787,
+      undefined,
+      'normal',
+      [],
+      false,
+      expect.stringContaining('aepkit'),
+    ]);
     expect(new Set(Object.values(origins))).toEqual(new Set(['default']));
   });
 
   it('comes from the flag before the environment, and from the environment before the file', () => {
-    const { values, origins } = resolveSettings(collectorSettings, { ...file('port = 1\nhost = "file"\nsynchronous = "full"\n'), env: { AEP_PORT: '2', AEP_HOST: 'env' }, flags: { port: '3' } });
+    const { values, origins } = resolveSettings(collectorSettings, {
+      ...file('port = 1\nhost = "file"\nsynchronous = "full"\n'),
+      env: { AEP_PORT: '2', AEP_HOST: 'env' },
+      flags: { port: '3' },
+    });
     expect([values.port, values.host, values.synchronous]).toEqual([3, 'env', 'full']);
-    expect([origins.port, origins.host, origins.synchronous, origins.hold]).toEqual(['flag', 'environment', 'file', 'default']);
+    expect([origins.port, origins.host, origins.synchronous, origins.hold]).toEqual([
+      'flag',
+      'environment',
+      'file',
+      'default',
+    ]);
   });
 
   it('does not come from an empty variable', () => {
@@ -37,10 +59,17 @@ describe('the value of a setting', () => {
   });
 
   it.each<[string, Sources]>([
-    ['variables', { env: { AEP_TLS_PROXY: 'yes', AEP_HOLD: '55, codex=0', AEP_SYNCHRONOUS: 'full' } }],
+    [
+      'variables',
+      { env: { AEP_TLS_PROXY: 'yes', AEP_HOLD: '55, codex=0', AEP_SYNCHRONOUS: 'full' } },
+    ],
     ['the file', file('tls-proxy = true\nhold = ["55", "codex=0"]\nsynchronous = "full"')],
   ])('has its own type if it comes from %s', (_, sources) => {
-    expect(resolveSettings(collectorSettings, sources).values).toMatchObject({ 'tls-proxy': true, hold: ['55', 'codex=0'], synchronous: 'full' });
+    expect(resolveSettings(collectorSettings, sources).values).toMatchObject({
+      'tls-proxy': true,
+      hold: ['55', 'codex=0'],
+      synchronous: 'full',
+    });
   });
 
   it.each([
@@ -63,14 +92,23 @@ describe('the value of a setting', () => {
     expect(error.message).toMatch(new RegExp(`^--${key} must be .`));
   });
 
-  it.each(['port = "1"', 'port = 1.5', 'tls-proxy = "true"', 'hold = "a"', 'hold = [1]', 'host = 1'])('is rejected if the file has another type: %s', (text) => {
+  it.each([
+    'port = "1"',
+    'port = 1.5',
+    'tls-proxy = "true"',
+    'hold = "a"',
+    'hold = [1]',
+    'host = 1',
+  ])('is rejected if the file has another type: %s', (text) => {
     expect(rejection(file(text)).code).toBe('invalid-value');
   });
 
   it('is accepted from the minimum to the maximum only', () => {
     fc.assert(
       fc.property(fc.integer({ min: 900, max: 30_100 }), (heartbeat) => {
-        const read = (): number => resolveSettings(collectorSettings, { env: { AEP_HEARTBEAT_MS: String(heartbeat) } }).values['heartbeat-ms'];
+        const read = (): number =>
+          resolveSettings(collectorSettings, { env: { AEP_HEARTBEAT_MS: String(heartbeat) } })
+            .values['heartbeat-ms'];
         if (heartbeat >= 1000 && heartbeat <= 30_000) expect(read()).toBe(heartbeat);
         else expect(read).toThrow(ConfigError);
       }),
@@ -84,7 +122,12 @@ describe('an unknown name', () => {
     ['a key in the file', file('hosst = "x"'), 'hosst', 'file', 'host'],
   ] as const)('is rejected as %s, with the nearest one', (_, sources, key, origin, suggestion) => {
     const error = rejection(sources);
-    expect([error.code, error.key, error.origin, error.suggestion]).toEqual(['unknown-key', key, origin, suggestion]);
+    expect([error.code, error.key, error.origin, error.suggestion]).toEqual([
+      'unknown-key',
+      key,
+      origin,
+      suggestion,
+    ]);
     expect(error.message).toContain(`did you mean ${suggestion}?`);
   });
 
@@ -98,25 +141,44 @@ describe('an unknown name', () => {
 
   it('is a warning as a variable, with the nearest one', () => {
     const { warnings } = resolveSettings(relaySettings, { env: { AEP_PROT: '1', AEP_BUFER: '1' } });
-    expect(warnings).toEqual(['AEP_PROT is not a setting; did you mean AEP_PORT?', 'AEP_BUFER is not a setting; did you mean AEP_BUFFER?']);
+    expect(warnings).toEqual([
+      'AEP_PROT is not a setting; did you mean AEP_PORT?',
+      'AEP_BUFER is not a setting; did you mean AEP_BUFFER?',
+    ]);
   });
 });
 
 describe('settings of others', () => {
   it('do not stop a program, and cause no warning', () => {
-    const commands = ['AEP_CONFIG', 'AEP_HOOK_DEBUG', 'AEP_HOOK_TIMEOUT_MS', 'AEP_SPOOL_BYTES', 'AEP_STATE', 'AEP_URL'];
-    const programs = [collectorSettings, relaySettings].flatMap((settings) => Object.values(settings).map(({ env }) => env));
+    const commands = [
+      'AEP_CONFIG',
+      'AEP_HOOK_DEBUG',
+      'AEP_HOOK_TIMEOUT_MS',
+      'AEP_SPOOL_BYTES',
+      'AEP_STATE',
+      'AEP_URL',
+    ];
+    const programs = [collectorSettings, relaySettings].flatMap((settings) =>
+      Object.values(settings).map(({ env }) => env),
+    );
     const foreign = ['AEP_EDGE_CONFIG_ID', 'AEP_ORGANIZATION', 'PATH'];
     for (const settings of [collectorSettings, relaySettings]) {
       const own = Object.values(settings).map(({ env }) => env);
-      const env = Object.fromEntries([...commands, ...programs, ...foreign].filter((name) => !own.includes(name)).map((name) => [name, 'x']));
+      const env = Object.fromEntries(
+        [...commands, ...programs, ...foreign]
+          .filter((name) => !own.includes(name))
+          .map((name) => [name, 'x']),
+      );
       expect(resolveSettings(settings, { env }).warnings).toEqual([]);
     }
   });
 
   it('can be in a file that several programs share', () => {
     const shared = file('port = 9\nhold = ["5"]\nsessions = 7\n');
-    expect(resolveSettings(collectorSettings, shared).values).toMatchObject({ port: 9, hold: ['5'] });
+    expect(resolveSettings(collectorSettings, shared).values).toMatchObject({
+      port: 9,
+      hold: ['5'],
+    });
     expect(resolveSettings(relaySettings, shared).values).toMatchObject({ port: 9, sessions: 7 });
   });
 });
@@ -127,5 +189,8 @@ it('a secret is rejected as a flag', () => {
 
 it('a file that is not TOML is rejected with its name, line, column and a remedy', () => {
   const error = rejection(file('port = 1\nhost = = 2'));
-  expect([error.code, error.message]).toEqual(['invalid-file', expect.stringMatching(/^aep\.toml:2:\d+ .* Correct or remove that line/)]);
+  expect([error.code, error.message]).toEqual([
+    'invalid-file',
+    expect.stringMatching(/^aep\.toml:2:\d+ .* Correct or remove that line/),
+  ]);
 });

@@ -1,12 +1,19 @@
-// The target is the agent that receives a command, and the ack is its answer: `control.accepted` or `control.rejected`.
-// This file has the time limit of an ack (its window), its results, and the way from later Events back to the command.
-import { type AepEvent, dedupeKey, isCommand, isAck } from '@aepkit/envelope';
+// The target is the agent that receives a command, and the ack is its answer: `control.accepted` or
+// `control.rejected`. This file has the time limit of an ack (its window), its results, and the way
+// from later Events back to the command.
+import { type AepEvent, dedupeKey, isAck, isCommand } from '@aepkit/envelope';
 import { BoundedMap, MAX_TIMER_MS, own } from '@aepkit/utils';
 
-/** Default time for an ack, in milliseconds, if the `hello` of the target does not state one (AEP-0004 §3). */
+/**
+ * Default time for an ack, in milliseconds, if the `hello` of the target does not state one
+ * (AEP-0004 §3).
+ */
 export const DEFAULT_ACK_WINDOW_MS = 10_000;
 
-/** Returns the command types that a `hello` lists in `capabilities.control.accepts`, or `undefined` if there is no list. */
+/**
+ * Returns the command types that a `hello` lists in `capabilities.control.accepts`, or `undefined`
+ * if there is no list.
+ */
 export function acceptsOf(capabilities: unknown): ReadonlySet<string> | undefined {
   const accepts = own(own(capabilities, 'control'), 'accepts');
   if (!Array.isArray(accepts)) return undefined;
@@ -14,21 +21,33 @@ export function acceptsOf(capabilities: unknown): ReadonlySet<string> | undefine
 }
 
 /**
- * Returns the ack window of a `hello` or a roster entry, `control.ack_window_ms`, in whole milliseconds and limited to what a timer can
- * count. Default {@link DEFAULT_ACK_WINDOW_MS}, also for an invalid value (AEP-0004 §3).
+ * Returns the ack window of a `hello` or a roster entry, `control.ack_window_ms`, in whole
+ * milliseconds and limited to what a timer can count. Default {@link DEFAULT_ACK_WINDOW_MS}, also
+ * for an invalid value (AEP-0004 §3).
  *
  * @param control the `control` object as received
  */
 export function ackWindowOf(control: unknown): number {
   const window = own(control, 'ack_window_ms');
-  return typeof window === 'number' && Number.isFinite(window) && window > 0 ? Math.min(Math.ceil(window), MAX_TIMER_MS) : DEFAULT_ACK_WINDOW_MS;
+  return typeof window === 'number' && Number.isFinite(window) && window > 0
+    ? Math.min(Math.ceil(window), MAX_TIMER_MS)
+    : DEFAULT_ACK_WINDOW_MS;
 }
 
-/** Reason in a `control.rejected` (AEP-0004 §3). Never `timeout`, which exists only inside the sender. */
+/**
+ * Reason in a `control.rejected` (AEP-0004 §3). Never `timeout`, which exists only inside the
+ * sender.
+ */
 export type RejectReason = 'unsupported' | 'unauthorized' | 'busy' | 'refused' | 'invalid';
 
 /** Every {@link RejectReason}. */
-export const REJECT_REASONS: readonly RejectReason[] = Object.freeze(['unsupported', 'unauthorized', 'busy', 'refused', 'invalid']);
+export const REJECT_REASONS: readonly RejectReason[] = Object.freeze([
+  'unsupported',
+  'unauthorized',
+  'busy',
+  'refused',
+  'invalid',
+]);
 
 /**
  * Result of a command (AEP-0004 §3, §4.2).
@@ -40,11 +59,19 @@ export const REJECT_REASONS: readonly RejectReason[] = Object.freeze(['unsupport
  */
 export type CommandOutcome =
   | { readonly type: 'accepted'; readonly ack: AepEvent }
-  | { readonly type: 'rejected'; readonly reason: RejectReason | undefined; readonly detail?: string; readonly ack: AepEvent }
+  | {
+      readonly type: 'rejected';
+      readonly reason: RejectReason | undefined;
+      readonly detail?: string;
+      readonly ack: AepEvent;
+    }
   | { readonly type: 'refused'; readonly code: string; readonly detail?: string }
   | { readonly type: 'timeout' };
 
-/** Maximum number of remembered commands. Acks and `attention.answered` Events share a second limit of this size. */
+/**
+ * Maximum number of remembered commands. Acks and `attention.answered` Events share a second limit
+ * of this size.
+ */
 export const MAX_COMMANDS = 1_000;
 /** Maximum total length of the ids in each map of a {@link Correlation}, in UTF-16 units. */
 const MAX_LENGTH = 1024 * 1024;
@@ -61,13 +88,17 @@ export interface Link {
 
 /** Finds the command of acks and results. */
 export interface Correlation {
-  /** Adds the next Event of a stream, including commands. Returns the earlier command that it belongs to, if there is one. */
+  /**
+   * Adds the next Event of a stream, including commands. Returns the earlier command that it
+   * belongs to, if there is one.
+   */
   push(event: AepEvent): Link | undefined;
 }
 
 /**
- * Creates a {@link Correlation}. An Event belongs to a command if its `cause` is the command or its ack. `attention.resolved` may also name the
- * `attention.answered` of the command. All of them have to be in the addressed session (AEP-0004 §6).
+ * Creates a {@link Correlation}. An Event belongs to a command if its `cause` is the command or its
+ * ack. `attention.resolved` may also name the `attention.answered` of the command. All of them have
+ * to be in the addressed session (AEP-0004 §6).
  *
  * @example
  * const correlation = createCorrelation();
@@ -82,14 +113,20 @@ export function createCorrelation(): Correlation {
     push({ type, session, id, cause }) {
       if (session === undefined) return undefined;
       const remember = (causes: BoundedMap<Cause>, command: string, via: Link['via']): boolean =>
-        causes.set(dedupeKey({ source: session, id }), { command, via }, session.length + id.length + command.length);
+        causes.set(
+          dedupeKey({ source: session, id }),
+          { command, via },
+          session.length + id.length + command.length,
+        );
       if (isCommand(type)) remember(commands, id, 'command');
       if (isCommand(type) || cause === undefined) return undefined;
       const key = dedupeKey({ source: session, id: cause });
       // An ack has to name the command itself.
       const found = commands.get(key) ?? (isAck(type) ? undefined : steps.get(key));
       // Only `attention.resolved` may belong to a command through its `attention.answered`.
-      if (found === undefined || (found.via === 'answered' && type !== 'attention.resolved')) return undefined;
+      if (found === undefined || (found.via === 'answered' && type !== 'attention.resolved')) {
+        return undefined;
+      }
       if (isAck(type)) remember(steps, found.command, 'ack');
       if (type === 'attention.answered') remember(steps, found.command, 'answered');
       return { ...found, role: isAck(type) ? 'ack' : 'outcome' };

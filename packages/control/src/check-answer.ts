@@ -1,18 +1,26 @@
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
-import { defined, elementsOf, isObject, own, ownString } from '@aepkit/utils';
 import { type FormField, formOf } from '@aepkit/taxonomy';
+import { defined, elementsOf, isObject, own, ownString } from '@aepkit/utils';
 
-/** Result of {@link checkAnswer}. `answer` takes effect and is recorded in `attention.answered` (AEP-0002 §5.3). */
+/**
+ * Result of {@link checkAnswer}. `answer` takes effect and is recorded in `attention.answered`
+ * (AEP-0002 §5.3).
+ */
 export type AnswerVerdict =
   | { readonly type: 'valid'; readonly answer: EffectiveAnswer }
-  /** Send `control.rejected` with the reason `invalid`. The request stays open for another answer. */
+  /**
+   * Send `control.rejected` with the reason `invalid`. The request stays open for another answer.
+   */
   | { readonly type: 'invalid'; readonly detail: string };
 
 /** An answer that applies to its request. */
 export interface EffectiveAnswer {
   /** `id` of an option. */
   readonly option?: string;
-  /** Free text: the answer, or the reason for the option. An Event has it only at the capture level `redacted` or above. */
+  /**
+   * Free text: the answer, or the reason for the option. An Event has it only at the capture level
+   * `redacted` or above.
+   */
   readonly text?: string;
   /** Answers to the fields of a form. Unknown fields are left out. */
   readonly values?: JsonObject;
@@ -21,35 +29,49 @@ export interface EffectiveAnswer {
 /** Options of {@link checkAnswer}. */
 export interface CheckAnswerOptions {
   /**
-   * `id` of the option that refuses a permission. If text matches no option, it selects this one, with the text as its reason. Default:
-   * such an answer is invalid (AEP-0008).
+   * `id` of the option that refuses a permission. If text matches no option, it selects this one,
+   * with the text as its reason. Default: such an answer is invalid (AEP-0008).
    */
   readonly refusing?: string;
 }
 
 /**
- * Checks the answer of a `control.attention.respond` command against its request (AEP-0002 §5.2, §5.3; AEP-0006, AEP-0008). The emitter that
- * asked applies the result. Consumers and relays may check an answer, but never change it.
+ * Checks the answer of a `control.attention.respond` command against its request (AEP-0002 §5.2,
+ * §5.3; AEP-0006, AEP-0008). The emitter that asked applies the result. Consumers and relays may
+ * check an answer, but never change it.
  *
- * Text without an option counts as an option if it is the id or the label of exactly one, ignoring case and surrounding space. Other text never
- * grants a permission.
+ * Text without an option counts as an option if it is the id or the label of exactly one, ignoring
+ * case and surrounding space. Other text never grants a permission.
  *
- * @param request the `attention.requested` Event, or its `data`, with the labels and fields that were shown
+ * @param request the `attention.requested` Event, or its `data`, with the labels and fields that
+ *   were shown
  * @param answer `data.answer` of the command, unchecked
  */
-export function checkAnswer(request: Pick<AepEvent, 'data'>, answer: unknown, { refusing }: CheckAnswerOptions = {}): AnswerVerdict {
+export function checkAnswer(
+  request: Pick<AepEvent, 'data'>,
+  answer: unknown,
+  { refusing }: CheckAnswerOptions = {},
+): AnswerVerdict {
   const option = own(answer, 'option');
   const text = own(answer, 'text');
   const values = own(answer, 'values');
   if (!isObject(answer)) return invalid('answer: expected an object');
-  if (option !== undefined && typeof option !== 'string') return invalid('answer.option: expected a string');
-  if (text !== undefined && typeof text !== 'string') return invalid('answer.text: expected a string');
+  if (option !== undefined && typeof option !== 'string') {
+    return invalid('answer.option: expected a string');
+  }
+  if (text !== undefined && typeof text !== 'string') {
+    return invalid('answer.text: expected a string');
+  }
 
   const kind = own(request.data, 'kind');
   const offered = elementsOf(own(request.data, 'options'));
   const isOffered = (id: string): boolean => offered.some((each) => own(each, 'id') === id);
   // An option decides alone, also for a form. `values` beside it are left out.
-  if (option !== undefined) return isOffered(option) ? valid(defined({ option, text })) : invalid('answer.option: not one of the options');
+  if (option !== undefined) {
+    return isOffered(option)
+      ? valid(defined({ option, text }))
+      : invalid('answer.option: not one of the options');
+  }
   if (values !== undefined) {
     if (kind !== 'form') return invalid('answer.values: allowed only for a form');
     return checkForm(formOf(own(request.data, 'fields')), values, text);
@@ -59,8 +81,12 @@ export function checkAnswer(request: Pick<AepEvent, 'data'>, answer: unknown, { 
   // The text was the decision, so it is not repeated as a reason.
   if (matched !== undefined) return valid({ option: matched });
   if (kind === 'form') return invalid('answer.values: required for a form');
-  if (kind !== 'permission') return text.trim() === '' ? invalid('answer.text: empty') : valid({ text });
-  return refusing !== undefined && isOffered(refusing) ? valid({ option: refusing, text }) : invalid('answer.text: not one of the options');
+  if (kind !== 'permission') {
+    return text.trim() === '' ? invalid('answer.text: empty') : valid({ text });
+  }
+  return refusing !== undefined && isOffered(refusing)
+    ? valid({ option: refusing, text })
+    : invalid('answer.text: not one of the options');
 }
 
 function valid(answer: EffectiveAnswer): AnswerVerdict {
@@ -71,15 +97,25 @@ function invalid(detail: string): AnswerVerdict {
   return { type: 'invalid', detail };
 }
 
-/** Checks that each value has the type, range and choices of its field. Leaves out the values of unknown fields (AEP-0002 §5.2, AEP-0006). */
-function checkForm(form: ReadonlyMap<string, FormField>, values: unknown, text: string | undefined): AnswerVerdict {
+/**
+ * Checks that each value has the type, range and choices of its field. Leaves out the values of
+ * unknown fields (AEP-0002 §5.2, AEP-0006).
+ */
+function checkForm(
+  form: ReadonlyMap<string, FormField>,
+  values: unknown,
+  text: string | undefined,
+): AnswerVerdict {
   if (!isObject(values)) return invalid('answer.values: expected an object');
   const kept: [string, JsonValue][] = [];
   for (const [index, [id, field]] of [...form].entries()) {
     const value = own(values, id);
     const issue = fieldIssue(field, value);
-    // The id of a field may reveal what the form asks. So error messages name a field by its number.
-    if (issue !== undefined) return invalid(`answer.values: field ${index + 1} of the form ${issue}`);
+    // The id of a field may reveal what the form asks. So error messages name a field by its
+    // number.
+    if (issue !== undefined) {
+      return invalid(`answer.values: field ${index + 1} of the form ${issue}`);
+    }
     if (value !== undefined) kept.push([id, value]);
   }
   // Use fromEntries, because assigning a key such as `__proto__` would set the prototype.
@@ -96,10 +132,15 @@ function fieldIssue(field: FormField, value: JsonValue | undefined): string | un
     case 'number':
       if (typeof value !== 'number') return 'takes a number';
       if (field.min !== undefined && value < field.min) return `must be at least ${field.min}`;
-      return field.max !== undefined && value > field.max ? `must be at most ${field.max}` : undefined;
+      return field.max !== undefined && value > field.max
+        ? `must be at most ${field.max}`
+        : undefined;
     case 'select':
       if (Array.isArray(value) && !field.multi) return 'must be a single choice';
-      return [value].flat().map((element: JsonValue) => choiceIssue(field, element)).find((issue) => issue !== undefined);
+      return [value]
+        .flat()
+        .map((element: JsonValue) => choiceIssue(field, element))
+        .find((issue) => issue !== undefined);
   }
 }
 
@@ -109,14 +150,17 @@ function choiceIssue(field: FormField, value: JsonValue): string | undefined {
 }
 
 /**
- * Returns the option that a string selects: by its id, otherwise by a label that only one option has. Ignores case and surrounding space
- * (AEP-0008). Ids that differ only by case cannot be selected.
+ * Returns the option that a string selects: by its id, otherwise by a label that only one option
+ * has. Ignores case and surrounding space (AEP-0008). Ids that differ only by case cannot be
+ * selected.
  */
 function matchOption(options: readonly JsonValue[], text: string): string | undefined {
   const word = text.trim().toLowerCase();
   if (word === '') return undefined;
   const idsBy = (member: 'id' | 'label'): string[] => {
-    const matching = options.filter((option) => ownString(option, member)?.trim().toLowerCase() === word);
+    const matching = options.filter(
+      (option) => ownString(option, member)?.trim().toLowerCase() === word,
+    );
     return matching.flatMap((option) => ownString(option, 'id') ?? []);
   };
   const found = idsBy('id').length > 0 ? idsBy('id') : idsBy('label');

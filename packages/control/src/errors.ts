@@ -3,14 +3,23 @@ import { CodedError } from '@aepkit/utils';
 /**
  * Code of a {@link ControlError}.
  *
- * - `not-a-command`: the type is neither a core command nor `x.{vendor}.control.{verb}` (AEP-0004 §2).
+ * - `not-a-command`: the type is neither a core command nor `x.{vendor}.control.{verb}` (AEP-0004
+ *   §2).
  * - `invalid-command`: a required member is missing or invalid (AEP-0004 §5).
- * - `content-above-capture`: the command contains text, but its `capture` is below `redacted`, or is `redacted` without the option `redact` (AEP-0004 §5).
- * - `unknown-command`: `retry` found no command with this id. A sender drops old commands that have an outcome, to make room for new ones.
+ * - `content-above-capture`: the command contains text, but its `capture` is below `redacted`, or
+ *   is `redacted` without the option `redact` (AEP-0004 §5).
+ * - `unknown-command`: `retry` found no command with this id. A sender drops old commands that have
+ *   an outcome, to make room for new ones.
  * - `too-many-commands`: too many commands wait for an answer.
  * - `closed`: the sender was closed.
  */
-export type ControlErrorCode = 'not-a-command' | 'invalid-command' | 'content-above-capture' | 'unknown-command' | 'too-many-commands' | 'closed';
+export type ControlErrorCode =
+  | 'not-a-command'
+  | 'invalid-command'
+  | 'content-above-capture'
+  | 'unknown-command'
+  | 'too-many-commands'
+  | 'closed';
 
 /** Thrown for wrong use of this package. Rejected commands are outcomes, not errors. */
 export class ControlError extends CodedError<ControlErrorCode> {

@@ -1,5 +1,14 @@
-// The target is the agent that receives a command. It answers with an ack: `control.accepted`, or `control.rejected`, which is called a nack.
-import { type AepEvent, type Capture, captureRank, dedupeKey, isCommand, type WireEvent, isAck } from '@aepkit/envelope';
+// The target is the agent that receives a command. It answers with an ack: `control.accepted`, or
+// `control.rejected`, which is called a nack.
+import {
+  type AepEvent,
+  type Capture,
+  captureRank,
+  dedupeKey,
+  isAck,
+  isCommand,
+  type WireEvent,
+} from '@aepkit/envelope';
 import { after, BoundedMap, checkInteger, MAX_TIMER_MS, systemTimers } from '@aepkit/utils';
 
 import { DEFAULT_ACK_WINDOW_MS, type RejectReason } from './acks.js';
@@ -13,21 +22,32 @@ export const MAX_DECISION_LENGTH: number = 16 * 1024 * 1024;
 export const MAX_PENDING = 100;
 /** Minimum time for which a decision is remembered, in ack windows. */
 const KEPT_WINDOWS = 6;
-/** Share of the ack window that a decision may take. The rest is time for the ack to reach the sender. */
+/**
+ * Share of the ack window that a decision may take. The rest is time for the ack to reach the
+ * sender.
+ */
 const DECISION_SHARE = 0.8;
 
 /** Decision of a target about a command (AEP-0004 §3). */
 export type Decision =
   /**
-   * The target will try to execute the command. `execute` runs once, after the ack was sent. The Events that it emits name the command or the ack as their cause.
+   * The target will try to execute the command. `execute` runs once, after the ack was sent. The
+   * Events that it emits name the command or the ack as their cause.
    *
-   * `confirm` is called in the tick of the ack. It can return a rejection if the decision is no longer right, for example because another client
-   * has answered the request.
+   * `confirm` is called in the tick of the ack. It can return a rejection if the decision is no
+   * longer right, for example because another client has answered the request.
    */
-  | { readonly type: 'accepted'; readonly confirm?: () => Rejection | undefined; readonly execute?: (ack: WireEvent) => void | Promise<void> }
+  | {
+      readonly type: 'accepted';
+      readonly confirm?: () => Rejection | undefined;
+      readonly execute?: (ack: WireEvent) => void | Promise<void>;
+    }
   | Rejection;
 
-/** The target will not execute the command. `detail` is content, so it is sent only at `redacted` or above. */
+/**
+ * The target will not execute the command. `detail` is content, so it is sent only at `redacted` or
+ * above.
+ */
 export interface Rejection {
   readonly type: 'rejected';
   readonly reason: Exclude<RejectReason, 'unsupported'>;
@@ -57,7 +77,10 @@ export type Received =
   | 'not-owned'
   /** The Event is not a command. */
   | 'not-a-command'
-  /** Too many decisions are remembered. The command gets no ack. If an older decision were dropped to make room, its command could run twice. */
+  /**
+   * Too many decisions are remembered. The command gets no ack. If an older decision were dropped
+   * to make room, its command could run twice.
+   */
   | 'overloaded'
   /** The inbox is closed. */
   | 'closed';
@@ -72,17 +95,23 @@ export interface InboxIncident {
 
 /** Options of {@link createInbox}. */
 export interface InboxOptions {
-  /** Accepted command types. Other commands get a nack with the reason `unsupported` (AEP-0004 §4.2). */
+  /**
+   * Accepted command types. Other commands get a nack with the reason `unsupported` (AEP-0004
+   * §4.2).
+   */
   readonly accepts: readonly string[];
   /** Maximum time for an ack, in milliseconds. Default {@link DEFAULT_ACK_WINDOW_MS}. */
   readonly ackWindowMs?: number;
   /** Returns whether a session belongs to this target. */
   readonly owns: (session: string) => boolean;
-  /** Returns whether the sender may send this command. If not, it gets a nack with the reason `unauthorized`. Default: every sender may. */
+  /**
+   * Returns whether the sender may send this command. If not, it gets a nack with the reason
+   * `unauthorized`. Default: every sender may.
+   */
   readonly authorize?: (command: AepEvent) => boolean;
   /**
-   * Decides about a command. Must have no effect: if it takes longer than four fifths of the window, the sender gets a nack with the reason
-   * `busy`, and the decision is ignored.
+   * Decides about a command. Must have no effect: if it takes longer than four fifths of the
+   * window, the sender gets a nack with the reason `busy`, and the decision is ignored.
    */
   readonly decide: (command: AepEvent) => Decision | Promise<Decision>;
   /** Creates the Event of an ack, with the next position of its session. */
@@ -98,7 +127,9 @@ export interface InboxOptions {
 }
 
 /** A decision of the target or of the inbox itself. */
-type AnyDecision = Decision | { readonly type: 'rejected'; readonly reason: 'unsupported'; readonly detail?: undefined };
+type AnyDecision =
+  | Decision
+  | { readonly type: 'rejected'; readonly reason: 'unsupported'; readonly detail?: undefined };
 
 const BUSY: Rejection = { type: 'rejected', reason: 'busy' };
 
@@ -106,10 +137,11 @@ const BUSY: Rejection = { type: 'rejected', reason: 'busy' };
 type Entry = { readonly ack: WireEvent; readonly at: number } | 'pending';
 
 /**
- * Creates the inbox of a target (AEP-0004 §3). There is one decision per `(source, id)`, with one ack. Later copies of the command get the same ack
- * again, byte for byte.
+ * Creates the inbox of a target (AEP-0004 §3). There is one decision per `(source, id)`, with one
+ * ack. Later copies of the command get the same ack again, byte for byte.
  *
- * @throws RangeError for an invalid `ackWindowMs`; TypeError if `accepts` contains other types than commands.
+ * @throws RangeError for an invalid `ackWindowMs`; TypeError if `accepts` contains other types than
+ *   commands.
  *
  * @example
  * const inbox = createInbox({ accepts: ['control.cancel'], owns: (session) => session === mine, createAck, emit,
@@ -130,15 +162,26 @@ export class Inbox {
   #closed = false;
 
   constructor(options: InboxOptions) {
-    const windowMs = checkInteger('ackWindowMs', options.ackWindowMs ?? DEFAULT_ACK_WINDOW_MS, 1, MAX_TIMER_MS);
-    if (!options.accepts.every((type) => isCommand(type))) throw new TypeError('accepts: must contain only command types');
-    const canEvict = (entry: Entry): boolean => entry !== 'pending' && performance.now() - entry.at >= KEPT_WINDOWS * windowMs;
+    const windowMs = checkInteger(
+      'ackWindowMs',
+      options.ackWindowMs ?? DEFAULT_ACK_WINDOW_MS,
+      1,
+      MAX_TIMER_MS,
+    );
+    if (!options.accepts.every((type) => isCommand(type))) {
+      throw new TypeError('accepts: must contain only command types');
+    }
+    const canEvict = (entry: Entry): boolean =>
+      entry !== 'pending' && performance.now() - entry.at >= KEPT_WINDOWS * windowMs;
     this.control = { accepts: [...new Set(options.accepts)], ack_window_ms: windowMs };
     this.#options = options;
     this.#entries = new BoundedMap(MAX_DECISIONS, { maxSize: MAX_DECISION_LENGTH, canEvict });
   }
 
-  /** Receives a command. Pass only commands that the endpoint has routed to this target. A subscription also replays old commands, which would run again. */
+  /**
+   * Receives a command. Pass only commands that the endpoint has routed to this target. A
+   * subscription also replays old commands, which would run again.
+   */
   receive({ event }: WireEvent): Received {
     const { session, type } = event;
     if (this.#closed) return 'closed';
@@ -157,8 +200,8 @@ export class Inbox {
   }
 
   /**
-   * Drops the decision about a command. Call it if the ack could not be stored, and so has reached nobody. The next copy of the command counts as new.
-   * A pending decision stays.
+   * Drops the decision about a command. Call it if the ack could not be stored, and so has reached
+   * nobody. The next copy of the command counts as new. A pending decision stays.
    */
   forget({ event }: WireEvent): void {
     const key = dedupeKey(event);
@@ -171,9 +214,13 @@ export class Inbox {
     for (const cancelTimeout of this.#pending) cancelTimeout();
   }
 
-  /** Calls a function of the target. If it throws or rejects, that is an incident. Returns `undefined` if it throws. */
+  /**
+   * Calls a function of the target. If it throws or rejects, that is an incident. Returns
+   * `undefined` if it throws.
+   */
   #attempt<T>(type: InboxIncident['type'], { id }: AepEvent, call: () => T): T | undefined {
-    const report = (error: unknown): void => this.#options.onIncident?.({ type, command: id, error });
+    const report = (error: unknown): void =>
+      this.#options.onIncident?.({ type, command: id, error });
     try {
       const result = call();
       if (result instanceof Promise) result.catch(report);
@@ -191,44 +238,66 @@ export class Inbox {
   /** Ends a decision with its ack. */
   #settle(key: string, command: AepEvent, made: AnyDecision): void {
     // The target can still take an acceptance back. If that check throws, the answer is `busy`.
-    const decision = made.type === 'accepted' ? (this.#attempt('decide-failed', command, () => made.confirm?.() ?? made) ?? BUSY) : made;
-    const ack = this.#attempt('ack-failed', command, () => this.#options.createAck(this.#draftOf(command, decision)));
+    const decision =
+      made.type === 'accepted'
+        ? (this.#attempt('decide-failed', command, () => made.confirm?.() ?? made) ?? BUSY)
+        : made;
+    const ack = this.#attempt('ack-failed', command, () =>
+      this.#options.createAck(this.#draftOf(command, decision)),
+    );
     if (ack === undefined) {
-      // Without an ack there is no decision. Nothing is executed, and the next copy of the command gets a new one.
+      // Without an ack there is no decision. Nothing is executed, and the next copy of the command
+      // gets a new one.
       this.#entries.delete(key);
       return;
     }
     // Store the ack first, because sending it may lead to another copy of the command.
     this.#entries.set(key, { ack, at: performance.now() }, key.length + ack.json.length);
     this.#emit(command, ack);
-    if (decision.type === 'accepted') void this.#attempt('execute-failed', command, () => decision.execute?.(ack));
+    if (decision.type === 'accepted') {
+      void this.#attempt('execute-failed', command, () => decision.execute?.(ack));
+    }
   }
 
   #draftOf(command: AepEvent, decision: AnyDecision): AckDraft {
     const { capture = 'metadata', redact } = this.#options;
-    const draft = { type: `control.${decision.type}` as const, session: command.session ?? '', cause: command.id };
+    const draft = {
+      type: `control.${decision.type}` as const,
+      session: command.session ?? '',
+      cause: command.id,
+    };
     if (capture === 'none') return { ...draft, capture };
     if (decision.type === 'accepted') return draft;
     // Callers without TypeScript may leave the reason out.
     const { reason = 'refused' } = decision as { readonly reason?: RejectReason };
-    // The detail is content. It is sent as it is at `full`, redacted at `redacted`, and otherwise not at all.
+    // The detail is content. It is sent as it is at `full`, redacted at `redacted`, and otherwise
+    // not at all.
     const text = captureRank(capture) < captureRank('redacted') ? undefined : decision.detail;
     const detail = text === undefined || capture === 'full' ? text : redact?.(text);
-    return detail === undefined ? { ...draft, data: { reason } } : { ...draft, capture, data: { reason, detail } };
+    return detail === undefined
+      ? { ...draft, data: { reason } }
+      : { ...draft, capture, data: { reason, detail } };
   }
 
   /** Returns the decision if `decide` need not be called. */
   #precheck(command: AepEvent): AnyDecision | undefined {
-    if (!this.control.accepts.includes(command.type)) return { type: 'rejected', reason: 'unsupported' };
+    if (!this.control.accepts.includes(command.type)) {
+      return { type: 'rejected', reason: 'unsupported' };
+    }
     const { authorize = () => true } = this.#options;
-    if (!this.#attempt('decide-failed', command, () => authorize(command))) return { type: 'rejected', reason: 'unauthorized' };
+    if (!this.#attempt('decide-failed', command, () => authorize(command))) {
+      return { type: 'rejected', reason: 'unauthorized' };
+    }
     const issue = checkCommand(command);
     if (issue !== undefined) return { type: 'rejected', reason: 'invalid', detail: issue };
     return this.#pending.size >= MAX_PENDING ? BUSY : undefined;
   }
 
   #decide(key: string, command: AepEvent): Received {
-    const decision = this.#precheck(command) ?? this.#attempt('decide-failed', command, () => this.#options.decide(command)) ?? BUSY;
+    const decision =
+      this.#precheck(command) ??
+      this.#attempt('decide-failed', command, () => this.#options.decide(command)) ??
+      BUSY;
     if (!(decision instanceof Promise)) {
       this.#settle(key, command, decision);
       return 'decided';
@@ -237,14 +306,21 @@ export class Inbox {
       cancelTimeout();
       if (this.#pending.delete(cancelTimeout) && !this.#closed) this.#settle(key, command, found);
     };
-    const cancelTimeout = after(systemTimers, Math.floor(this.control.ack_window_ms * DECISION_SHARE), () => finish(BUSY));
+    const cancelTimeout = after(
+      systemTimers,
+      Math.floor(this.control.ack_window_ms * DECISION_SHARE),
+      () => finish(BUSY),
+    );
     this.#pending.add(cancelTimeout);
     decision.then(finish, () => finish(BUSY));
     return 'pending';
   }
 }
 
-/** Whether a type can be a command for this target. Includes verbs that AEP 0.1 does not define, which get a nack (AEP-0004 §7). */
+/**
+ * Whether a type can be a command for this target. Includes verbs that AEP 0.1 does not define,
+ * which get a nack (AEP-0004 §7).
+ */
 function isControl(type: string): boolean {
   return isCommand(type) || (type.startsWith('control.') && !isAck(type));
 }

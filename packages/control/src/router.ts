@@ -1,15 +1,29 @@
 import { mayAccess, type Principal } from '@aepkit/access/principal';
-import { type AepEvent, comparePositions, dedupeKey, epochOf, isCommand, type WireEvent, type SeqPosition } from '@aepkit/envelope';
-import { BoundedMap, defined, ignoreErrors, own } from '@aepkit/utils';
+import {
+  type AepEvent,
+  comparePositions,
+  dedupeKey,
+  epochOf,
+  isCommand,
+  type SeqPosition,
+  type WireEvent,
+} from '@aepkit/envelope';
 import type { Commands, Handed, PeerConnection, Refused, RosterEntry } from '@aepkit/hub';
+import { BoundedMap, defined, ignoreErrors, own } from '@aepkit/utils';
 
 import { acceptsOf } from './acks.js';
 
-/** Maximum number of sessions that one connection claims. The router remembers as many ended sessions per connection. */
+/**
+ * Maximum number of sessions that one connection claims. The router remembers as many ended
+ * sessions per connection.
+ */
 export const MAX_CLAIMS = 10_000;
 /** Maximum number of commands that the router remembers per connection. */
 export const MAX_HANDED = 10_000;
-/** Maximum total length of the keys in UTF-16 units, separately for the claims, the ended sessions and the commands of a connection. */
+/**
+ * Maximum total length of the keys in UTF-16 units, separately for the claims, the ended sessions
+ * and the commands of a connection.
+ */
 export const MAX_LENGTH: number = 1024 * 1024;
 
 /** Request to a policy (AEP-0004 §4.3). */
@@ -18,7 +32,11 @@ export interface PolicyRequest {
   readonly principal: Principal;
   readonly command: WireEvent;
   /** The addressed session, and the connections that claim it. */
-  readonly target: { readonly session: string; readonly run?: string; readonly claimants: readonly PeerConnection[] };
+  readonly target: {
+    readonly session: string;
+    readonly run?: string;
+    readonly claimants: readonly PeerConnection[];
+  };
 }
 
 /** A command that was not passed on, for logs (AEP-0004 §8). */
@@ -29,16 +47,23 @@ export interface RejectedCommand extends Refused {
 
 /** Options of {@link createRouter}. */
 export interface RouterOptions {
-  /** Decides who may send commands to whom. Default: every authenticated sender may. Everything except `allow` denies, including an error. */
+  /**
+   * Decides who may send commands to whom. Default: every authenticated sender may. Everything
+   * except `allow` denies, including an error.
+   */
   readonly allow?: (request: PolicyRequest) => 'allow' | 'deny';
   /**
-   * Called if another connection claims the same session. Check whether this one still works, and close it if not (AEP-0004 §4.5). May be
-   * called again before you know. Default: the connection ends when its liveness check fails.
+   * Called if another connection claims the same session. Check whether this one still works, and
+   * close it if not (AEP-0004 §4.5). May be called again before you know. Default: the connection
+   * ends when its liveness check fails.
    */
   readonly probe?: (connection: PeerConnection) => void;
   /** Called for each command that was not passed on. Must not throw. */
   readonly onRejection?: (rejection: RejectedCommand) => void;
-  /** Called when the {@link Claims} of a connection change. Read them in a later tick. Must not throw. */
+  /**
+   * Called when the {@link Claims} of a connection change. Read them in a later tick. Must not
+   * throw.
+   */
   readonly onChange?: (connection: PeerConnection) => void;
 }
 
@@ -55,17 +80,22 @@ interface Peer {
   readonly accepts: ReadonlySet<string> | undefined;
   /** Sessions it claims. */
   readonly claims: BoundedMap<true>;
-  /** Sessions that have ended here, with the position of their end. Late Events must not claim them again. */
+  /**
+   * Sessions that have ended here, with the position of their end. Late Events must not claim them
+   * again.
+   */
   readonly ended: BoundedMap<SeqPosition>;
   /** Commands that were sent to it, by session, source and id, with their order. */
   readonly handed: BoundedMap<number>;
 }
 
 /**
- * Creates the command side of an endpoint, for `new Hub({ commands })`. Opens no connection and starts no timer.
+ * Creates the command side of an endpoint, for `new Hub({ commands })`. Opens no connection and
+ * starts no timer.
  *
- * A connection claims a session with its first Event that has a `seq`. The claim ends with the session or the connection. A `session.started` after
- * the end claims the session again. A command is sent to the one connection that claims its session, or to none.
+ * A connection claims a session with its first Event that has a `seq`. The claim ends with the
+ * session or the connection. A `session.started` after the end claims the session again. A command
+ * is sent to the one connection that claims its session, or to none.
  *
  * @example
  * const router = createRouter({ allow: ({ principal }) => (principal.name === 'ops' ? 'allow' : 'deny') });
@@ -104,8 +134,8 @@ export class Router implements Commands {
     this.closed(connection);
     const peer = this.#add(connection);
     for (const session of sessions) this.#claim(peer, session);
-    // `#handedTo` picks the lowest order, so a local connection that also got the command gets the retry.
-    // Otherwise two processes could each pass the retry to the other.
+    // `#handedTo` picks the lowest order, so a local connection that also got the command gets the
+    // retry. Otherwise two processes could each pass the retry to the other.
     for (const key of handed) peer.handed.set(key, Number.MAX_SAFE_INTEGER, key.length);
   }
 
@@ -113,7 +143,10 @@ export class Router implements Commands {
     const peer: Peer = {
       connection,
       accepts: acceptsOf(connection.capabilities),
-      claims: new BoundedMap(MAX_CLAIMS, { maxSize: MAX_LENGTH, onEvict: (_, session) => this.#release(peer, session) }),
+      claims: new BoundedMap(MAX_CLAIMS, {
+        maxSize: MAX_LENGTH,
+        onEvict: (_, session) => this.#release(peer, session),
+      }),
       ended: new BoundedMap(MAX_CLAIMS, { maxSize: MAX_LENGTH }),
       handed: new BoundedMap(MAX_HANDED, { maxSize: MAX_LENGTH }),
     };
@@ -126,23 +159,27 @@ export class Router implements Commands {
     const peer = this.#peers.get(connection.id);
     const { session, type } = event;
     if (peer === undefined || connection.role === 'consumer' || session === undefined) return;
-    // Only Events with a `seq` count. Inherited members do not, since any code can change `Object.prototype`.
+    // Only Events with a `seq` count. Inherited members do not, since any code can change
+    // `Object.prototype`.
     if (!Object.hasOwn(event, 'seq') || !Object.hasOwn(event, 'session')) return;
     const position = { epoch: epochOf(event), seq: event.seq ?? 0 };
     const end = peer.ended.get(session);
-    // An Event from before the last end is late, or was sent again. It neither ends nor claims the session.
+    // An Event from before the last end is late, or was sent again. It neither ends nor claims the
+    // session.
     if (end !== undefined && comparePositions(position, end) <= 0) return;
     if (type === 'session.ended') {
       if (peer.claims.delete(session)) this.#release(peer, session);
       peer.ended.set(session, position, session.length);
       this.#options.onChange?.(connection);
     } else if (!peer.claims.has(session)) {
-      // Agents resume sessions under their old names. Only `session.started` proves a resume, because an ended session can still send acks.
+      // Agents resume sessions under their old names. Only `session.started` proves a resume,
+      // because an ended session can still send acks.
       if (end !== undefined && type !== 'session.started') return;
       const others = [...(this.#claimants.get(session) ?? [])];
       if (!this.#claim(peer, session)) return;
       this.#options.onChange?.(connection);
-      // The older connections may be half-open ones of the same emitter. The router must not merge the claims or pick one (AEP-0004 §4.5).
+      // The older connections may be half-open ones of the same emitter. The router must not merge
+      // the claims or pick one (AEP-0004 §4.5).
       this.#probe(others);
     }
   }
@@ -155,7 +192,10 @@ export class Router implements Commands {
     for (const session of peer.claims.keys()) this.#release(peer, session);
   }
 
-  /** Sends a command to the connection that claims its session. Returns that connection (`handed`), or why there is none (`refused`). */
+  /**
+   * Sends a command to the connection that claims its session. Returns that connection (`handed`),
+   * or why there is none (`refused`).
+   */
   route(command: WireEvent, from: PeerConnection): Handed | Refused {
     const target = this.#findTarget(command, from);
     const result = 'type' in target ? target : this.#send(command, target);
@@ -167,7 +207,12 @@ export class Router implements Commands {
   roster(): readonly RosterEntry[] {
     return [...this.#peers.values()].flatMap(({ connection, claims }) => {
       const { agent, instance, capabilities } = connection;
-      const declared = defined({ agent, instance, control: own(capabilities, 'control'), emits: own(capabilities, 'emits') });
+      const declared = defined({
+        agent,
+        instance,
+        control: own(capabilities, 'control'),
+        emits: own(capabilities, 'emits'),
+      });
       return [...claims.keys()].map((session) => ({ session, ...declared }));
     });
   }
@@ -185,7 +230,10 @@ export class Router implements Commands {
     return true;
   }
 
-  /** Finds the connection for a retry after the end of the session. The one that got the first copy still has the ack (AEP-0004 §2.3). */
+  /**
+   * Finds the connection for a retry after the end of the session. The one that got the first copy
+   * still has the ack (AEP-0004 §2.3).
+   */
   #handedTo(key: string): Peer[] {
     const order = ({ handed }: Peer): number => handed.get(key) ?? 0;
     const receivers = [...this.#peers.values()].filter(({ handed }) => handed.has(key));
@@ -196,33 +244,63 @@ export class Router implements Commands {
     for (const { connection } of peers) this.#options.probe?.(connection);
   }
 
-  #isAllowed(command: WireEvent, from: PeerConnection, session: string, owners: readonly Peer[]): boolean {
+  #isAllowed(
+    command: WireEvent,
+    from: PeerConnection,
+    session: string,
+    owners: readonly Peer[],
+  ): boolean {
     if (this.#options.allow === undefined) return true;
-    const target = defined({ session, run: command.event.run, claimants: owners.map(({ connection }) => connection) });
-    return ignoreErrors(() => this.#options.allow?.({ principal: from.principal, command, target })) === 'allow';
+    const target = defined({
+      session,
+      run: command.event.run,
+      claimants: owners.map(({ connection }) => connection),
+    });
+    return (
+      ignoreErrors(() => this.#options.allow?.({ principal: from.principal, command, target })) ===
+      'allow'
+    );
   }
 
   /** Checks in the order of AEP-0004 §4: sender, command, policy, claims, `accepts`. */
   #findTarget(command: WireEvent, from: PeerConnection): Peer | Refused {
     const { type, session } = command.event;
     if (!from.principal.authenticated || !from.principal.scopes.has('control')) {
-      return rejection('unauthorized', 'commands need authentication and the scope control. Use a token that has it');
+      return rejection(
+        'unauthorized',
+        'commands need authentication and the scope control. Use a token that has it',
+      );
     }
     const isAddressed = session !== undefined && Object.hasOwn(command.event, 'session');
-    if (!isCommand(type) || !isAddressed || Object.hasOwn(command.event, 'seq')) return rejection('no-route', 'the Event is not a command for a session');
+    if (!isCommand(type) || !isAddressed || Object.hasOwn(command.event, 'seq')) {
+      return rejection('no-route', 'the Event is not a command for a session');
+    }
     const live = this.#claimants.get(session);
     const owners = live === undefined ? this.#handedTo(handedKey(command.event)) : [...live];
-    if (!this.#isAllowed(command, from, session, owners)) return rejection('unauthorized', 'the policy of this endpoint does not allow it');
+    if (!this.#isAllowed(command, from, session, owners)) {
+      return rejection('unauthorized', 'the policy of this endpoint does not allow it');
+    }
     const [target] = owners;
-    if (!mayAccess(from.principal, { agent: target?.connection.agent, session })) return rejection('unauthorized', 'the token is restricted to other agents or sessions. Use another token');
+    if (!mayAccess(from.principal, { agent: target?.connection.agent, session })) {
+      return rejection(
+        'unauthorized',
+        'the token is restricted to other agents or sessions. Use another token',
+      );
+    }
     if (target === undefined) return rejection('no-route', 'no connected emitter owns the session');
     if (owners.length > 1) {
       this.#probe(owners);
       return rejection('ambiguous', `${owners.length} connections claim the session`);
     }
-    if (!target.connection.principal.authenticated) return rejection('unauthorized', 'the owner of the session is not authenticated');
-    if (target.accepts === undefined) return rejection('unsupported', 'the owner of the session does not accept commands');
-    if (!target.accepts.has(type)) return rejection('unsupported', 'the owner of the session does not accept this type');
+    if (!target.connection.principal.authenticated) {
+      return rejection('unauthorized', 'the owner of the session is not authenticated');
+    }
+    if (target.accepts === undefined) {
+      return rejection('unsupported', 'the owner of the session does not accept commands');
+    }
+    if (!target.accepts.has(type)) {
+      return rejection('unsupported', 'the owner of the session does not accept this type');
+    }
     return target;
   }
 
@@ -234,9 +312,12 @@ export class Router implements Commands {
       handed.set(key, this.#handOvers++, key.length);
       this.#options.onChange?.(connection);
     }
-    // Only `false` means that nothing was written. If `send` throws, the target may have the command, so it counts as sent.
-    // Otherwise the target could execute a command that the hub has not stored.
-    if (ignoreErrors(() => connection.send(command)) !== false) return { type: 'handed', connection: connection.id };
+    // Only `false` means that nothing was written. If `send` throws, the target may have the
+    // command, so it counts as sent. Otherwise the target could execute a command that the hub has
+    // not stored.
+    if (ignoreErrors(() => connection.send(command)) !== false) {
+      return { type: 'handed', connection: connection.id };
+    }
     if (!known) handed.delete(key);
     return rejection('no-route', 'the connection of the owner no longer accepts commands');
   }

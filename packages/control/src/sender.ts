@@ -1,21 +1,42 @@
-// The target is the agent that receives a command. It has to answer with an ack within a time limit, the ack window.
-import { type AepEvent, dedupeKey, type JsonObject, type WireEvent, isAck } from '@aepkit/envelope';
-import { after, BoundedMap, checkDuration, defined, own, ownString, systemTimers } from '@aepkit/utils';
+// The target is the agent that receives a command. It has to answer with an ack within a time
+// limit, the ack window.
+import { type AepEvent, dedupeKey, isAck, type JsonObject, type WireEvent } from '@aepkit/envelope';
 import type { FieldSpec } from '@aepkit/taxonomy';
+import {
+  after,
+  BoundedMap,
+  checkDuration,
+  defined,
+  own,
+  ownString,
+  systemTimers,
+} from '@aepkit/utils';
 
-import { type CommandOutcome, createCorrelation, DEFAULT_ACK_WINDOW_MS, type Link, MAX_COMMANDS, REJECT_REASONS } from './acks.js';
+import {
+  type CommandOutcome,
+  createCorrelation,
+  DEFAULT_ACK_WINDOW_MS,
+  type Link,
+  MAX_COMMANDS,
+  REJECT_REASONS,
+} from './acks.js';
 import { type CommandAuthor, type CommandRequest, draftCommand } from './command.js';
 import { ControlError } from './errors.js';
 
 /** Options of {@link createSender}. */
 export interface SenderOptions extends CommandAuthor {
-  /** Time after which a command without an ack counts as `timeout`, in milliseconds. `Infinity`: never. Default {@link DEFAULT_ACK_WINDOW_MS}. */
+  /**
+   * Time after which a command without an ack counts as `timeout`, in milliseconds. `Infinity`:
+   * never. Default {@link DEFAULT_ACK_WINDOW_MS}.
+   */
   readonly ackWindowMs?: number;
 }
 
 /** A {@link CommandRequest} with expectations about the ack. */
 export interface SendRequest extends CommandRequest {
-  /** `source` of the target, if known. Acks from others are reported as misrouted (AEP-0004 §4.5). */
+  /**
+   * `source` of the target, if known. Acks from others are reported as misrouted (AEP-0004 §4.5).
+   */
   readonly target?: string;
   /** Ack window of the target in milliseconds, see `ackWindowOf`. Default: that of the sender. */
   readonly ackWindowMs?: number;
@@ -24,7 +45,10 @@ export interface SendRequest extends CommandRequest {
 /** A command that has to be sent now, because its ack window has started. */
 export interface SentCommand {
   readonly id: string;
-  /** First subscribe to the session, so that you get the ack. Then send this over an authenticated WebSocket. For a retry, send it again unchanged. */
+  /**
+   * First subscribe to the session, so that you get the ack. Then send this over an authenticated
+   * WebSocket. For a retry, send it again unchanged.
+   */
   readonly wire: WireEvent;
   /** Never rejects. */
   readonly outcome: Promise<CommandOutcome>;
@@ -32,8 +56,16 @@ export interface SentCommand {
 
 /** Meaning of an Event for a command of this sender. */
 export type Observation =
-  /** The ack. `late`: it arrived after a timeout or after an earlier copy was refused, and replaces that result. */
-  | { readonly type: 'ack'; readonly command: string; readonly outcome: CommandOutcome; readonly late: boolean }
+  /**
+   * The ack. `late`: it arrived after a timeout or after an earlier copy was refused, and replaces
+   * that result.
+   */
+  | {
+      readonly type: 'ack';
+      readonly command: string;
+      readonly outcome: CommandOutcome;
+      readonly late: boolean;
+    }
   /** The same ack again. */
   | { readonly type: 'repeated'; readonly command: string }
   /** An ack from another source, or a second one. It is not an answer (AEP-0004 §4.5). */
@@ -59,7 +91,8 @@ interface TrackedCommand {
 }
 
 /**
- * Creates a sender of commands. It opens no connection. Pass it every Event of the addressed sessions, and every `error` frame of the connection.
+ * Creates a sender of commands. It opens no connection. Pass it every Event of the addressed
+ * sessions, and every `error` frame of the connection.
  *
  * @throws RangeError for an invalid `ackWindowMs`.
  *
@@ -77,7 +110,9 @@ export function createSender(options: SenderOptions): Sender {
 export class Sender {
   readonly #options: SenderOptions;
   readonly #windowMs: number;
-  readonly #commands = new BoundedMap<TrackedCommand>(MAX_COMMANDS, { canEvict: ({ state }) => state !== undefined });
+  readonly #commands = new BoundedMap<TrackedCommand>(MAX_COMMANDS, {
+    canEvict: ({ state }) => state !== undefined,
+  });
   readonly #correlation = createCorrelation();
   #closed = false;
 
@@ -88,7 +123,8 @@ export class Sender {
 
   /**
    * Creates a command. Send its `wire` immediately.
-   * @throws ControlError `not-a-command`, `invalid-command`, `content-above-capture`, `too-many-commands` or `closed`.
+   * @throws ControlError `not-a-command`, `invalid-command`, `content-above-capture`,
+   *   `too-many-commands` or `closed`.
    */
   command(type: string, request: SendRequest): SentCommand {
     this.#checkOpen();
@@ -99,33 +135,65 @@ export class Sender {
       windowMs: checkDuration('ackWindowMs', request.ackWindowMs ?? this.#windowMs),
       result: Promise.withResolvers(),
     };
-    if (!this.#commands.set(wire.event.id, command)) throw new ControlError('too-many-commands', `${MAX_COMMANDS} commands wait for their answer. Await some before you send more`);
+    if (!this.#commands.set(wire.event.id, command)) {
+      throw new ControlError(
+        'too-many-commands',
+        `${MAX_COMMANDS} commands wait for their answer. Await some before you send more`,
+      );
+    }
     this.#correlation.push(wire.event);
     return this.#startWindow(command);
   }
 
   /**
-   * Answers an `attention.requested` Event with `control.attention.respond`. Session, `subject`, `cause` and target come from the request.
+   * Answers an `attention.requested` Event with `control.attention.respond`. Session, `subject`,
+   * `cause` and target come from the request.
    * @throws ControlError like `command`.
    */
-  respond(request: AepEvent, answer: JsonObject, { capture, ackWindowMs }: Pick<SendRequest, 'capture' | 'ackWindowMs'> = {}): SentCommand {
+  respond(
+    request: AepEvent,
+    answer: JsonObject,
+    { capture, ackWindowMs }: Pick<SendRequest, 'capture' | 'ackWindowMs'> = {},
+  ): SentCommand {
     const { type, session, id } = request;
-    if (type !== 'attention.requested' || session === undefined) throw new ControlError('invalid-command', 'request: expected an attention.requested Event');
+    if (type !== 'attention.requested' || session === undefined) {
+      throw new ControlError('invalid-command', 'request: expected an attention.requested Event');
+    }
     const fields = own(request.data, 'fields');
-    const optional = defined({ fields: Array.isArray(fields) ? (fields as readonly FieldSpec[]) : undefined, capture, ackWindowMs });
-    return this.command('control.attention.respond', { session, subject: id, cause: id, target: request.source, data: { answer }, ...optional });
+    const optional = defined({
+      fields: Array.isArray(fields) ? (fields as readonly FieldSpec[]) : undefined,
+      capture,
+      ackWindowMs,
+    });
+    return this.command('control.attention.respond', {
+      session,
+      subject: id,
+      cause: id,
+      target: request.source,
+      data: { answer },
+      ...optional,
+    });
   }
 
   /**
-   * Returns the same command again: same `id`, same `source`, same bytes, but a new ack window (AEP-0004 §2.3).
+   * Returns the same command again: same `id`, same `source`, same bytes, but a new ack window
+   * (AEP-0004 §2.3).
    * @throws ControlError `unknown-command` or `closed`.
    */
   retry(id: string): SentCommand {
     this.#checkOpen();
     const command = this.#commands.get(id);
-    if (command === undefined) throw new ControlError('unknown-command', 'there is no command with this id. Create a new command');
-    // An answered command stays answered. Sending it again only makes the target send the ack again.
-    if (hasAck(command.state)) return { id, wire: command.wire, outcome: Promise.resolve(command.state) };
+    if (command === undefined) {
+      throw new ControlError(
+        'unknown-command',
+        'there is no command with this id. Create a new command',
+      );
+    }
+    // An answered command stays answered. Sending it again only makes the target send the ack
+    // again.
+    if (hasAck(command.state)) {
+      return { id, wire: command.wire, outcome: Promise.resolve(command.state) };
+    }
     return this.#startWindow(command);
   }
 
@@ -133,20 +201,35 @@ export class Sender {
   observe(event: AepEvent): Observation | undefined {
     if (isAck(event.type)) return this.#observeAck(event);
     const link = this.#correlation.push(event);
-    return link?.role === 'outcome' && this.#commands.has(link.command) ? { type: 'outcome', command: link.command, via: link.via } : undefined;
+    return link?.role === 'outcome' && this.#commands.has(link.command)
+      ? { type: 'outcome', command: link.command, via: link.via }
+      : undefined;
   }
 
-  /** Receives an `error` frame. Returns whether it is about a command of this sender. Any code ends the wait (AEP-0004 §4.2). */
+  /**
+   * Receives an `error` frame. Returns whether it is about a command of this sender. Any code ends
+   * the wait (AEP-0004 §4.2).
+   */
   refused(frame: ErrorFrame): boolean {
     const command = this.#commands.get(ownString(frame, 'cause') ?? '');
     if (command === undefined) return false;
     // An ack of the target is final, whatever happened to a retry.
     if (hasAck(command.state) || command.state?.type === 'refused') return true;
-    this.#settle(command, defined({ type: 'refused', code: ownString(frame, 'code') ?? 'unknown', detail: ownString(frame, 'detail') }));
+    this.#settle(
+      command,
+      defined({
+        type: 'refused',
+        code: ownString(frame, 'code') ?? 'unknown',
+        detail: ownString(frame, 'detail'),
+      }),
+    );
     return true;
   }
 
-  /** Returns the result of a command so far, or `undefined` if there is none or the command is unknown. */
+  /**
+   * Returns the result of a command so far, or `undefined` if there is none or the command is
+   * unknown.
+   */
   outcome(id: string): CommandOutcome | undefined {
     return this.#commands.get(id)?.state;
   }
@@ -154,7 +237,9 @@ export class Sender {
   /** Ends all waiting commands as `timeout`, and accepts no more. */
   close(): void {
     this.#closed = true;
-    for (const command of this.#commands.values()) if (command.state === undefined) this.#settle(command, { type: 'timeout' });
+    for (const command of this.#commands.values()) {
+      if (command.state === undefined) this.#settle(command, { type: 'timeout' });
+    }
   }
 
   #checkOpen(): void {
@@ -166,14 +251,17 @@ export class Sender {
     command.cancelTimeout?.();
     if (command.state !== undefined) command.result = Promise.withResolvers();
     command.state = undefined;
-    command.cancelTimeout = after(systemTimers, command.windowMs, () => this.#settle(command, { type: 'timeout' }));
+    command.cancelTimeout = after(systemTimers, command.windowMs, () =>
+      this.#settle(command, { type: 'timeout' }),
+    );
     return { id: command.wire.event.id, wire: command.wire, outcome: command.result.promise };
   }
 
   #settle(command: TrackedCommand, outcome: CommandOutcome): void {
     command.cancelTimeout?.();
     command.state = outcome;
-    // After a timeout the promise is settled already. A late ack then shows only in `outcome` and `observe`.
+    // After a timeout the promise is settled already. A late ack then shows only in `outcome` and
+    // `observe`.
     command.result.resolve(outcome);
   }
 
@@ -182,17 +270,30 @@ export class Sender {
     if (command === undefined) return undefined;
     const { id, session } = command.wire.event;
     const before = command.state;
-    if (ack.session !== session || (command.target !== undefined && ack.source !== command.target)) return { type: 'misrouted', command: id };
-    if (hasAck(before)) return { type: dedupeKey(before.ack) === dedupeKey(ack) ? 'repeated' : 'misrouted', command: id };
+    if (
+      ack.session !== session ||
+      (command.target !== undefined && ack.source !== command.target)
+    ) {
+      return { type: 'misrouted', command: id };
+    }
+    if (hasAck(before)) {
+      return {
+        type: dedupeKey(before.ack) === dedupeKey(ack) ? 'repeated' : 'misrouted',
+        command: id,
+      };
+    }
     const outcome = outcomeOf(ack);
     this.#settle(command, outcome);
-    // After the checks above, so that an Event caused by a misrouted ack does not count as the outcome of the command.
+    // After the checks above, so that an Event caused by a misrouted ack does not count as the
+    // outcome of the command.
     this.#correlation.push(ack);
     return { type: 'ack', command: id, outcome, late: before !== undefined };
   }
 }
 
-function hasAck(state: CommandOutcome | undefined): state is Extract<CommandOutcome, { ack: AepEvent }> {
+function hasAck(
+  state: CommandOutcome | undefined,
+): state is Extract<CommandOutcome, { ack: AepEvent }> {
   return state?.type === 'accepted' || state?.type === 'rejected';
 }
 

@@ -20,9 +20,32 @@ const form = requestOf({
     { id: 'name', type: 'string', label: 'Name', required: true },
     { id: 'count', type: 'number', label: 'Count', min: 1, max: 10 },
     { id: 'sure', type: 'boolean', label: 'Sure' },
-    { id: 'env', type: 'select', label: 'Where', choices: [{ id: 'dev', label: 'Dev' }, { id: 'prod', label: 'Prod' }] },
-    { id: 'tags', type: 'select', multi: true, label: 'Tags', choices: [{ id: 'a', label: 'A' }, { id: 'b', label: 'B' }] },
-    { id: 'tool', type: 'select', other: true, label: 'Tool', choices: [{ id: 'sh', label: 'Shell' }] },
+    {
+      id: 'env',
+      type: 'select',
+      label: 'Where',
+      choices: [
+        { id: 'dev', label: 'Dev' },
+        { id: 'prod', label: 'Prod' },
+      ],
+    },
+    {
+      id: 'tags',
+      type: 'select',
+      multi: true,
+      label: 'Tags',
+      choices: [
+        { id: 'a', label: 'A' },
+        { id: 'b', label: 'B' },
+      ],
+    },
+    {
+      id: 'tool',
+      type: 'select',
+      other: true,
+      label: 'Tool',
+      choices: [{ id: 'sh', label: 'Shell' }],
+    },
     { id: '__proto__', type: 'string', label: 'Odd' },
   ],
 }).event;
@@ -34,15 +57,23 @@ describe('an option', () => {
   });
 
   it('checkAnswer keeps the text beside an option as its reason', () => {
-    expect(checkAnswer(permission, { option: 'deny', text: 'allow' })).toEqual({ type: 'valid', answer: { option: 'deny', text: 'allow' } });
+    expect(checkAnswer(permission, { option: 'deny', text: 'allow' })).toEqual({
+      type: 'valid',
+      answer: { option: 'deny', text: 'allow' },
+    });
   });
 
-  it.each(['Allow', ' allow', 'Yes, go on', '', 'constructor', '__proto__', 7, null, ['allow']])('checkAnswer rejects %j, which is not an option', (option) => {
-    expect(checkAnswer(permission, { option, text: 'allow' })).toEqual(invalid);
-  });
+  it.each(['Allow', ' allow', 'Yes, go on', '', 'constructor', '__proto__', 7, null, ['allow']])(
+    'checkAnswer rejects %j, which is not an option',
+    (option) => {
+      expect(checkAnswer(permission, { option, text: 'allow' })).toEqual(invalid);
+    },
+  );
 
   it('checkAnswer rejects an option for a request without options', () => {
-    expect(checkAnswer(requestOf({ kind: 'permission' }).event, { option: 'allow' })).toEqual(invalid);
+    expect(checkAnswer(requestOf({ kind: 'permission' }).event, { option: 'allow' })).toEqual(
+      invalid,
+    );
   });
 });
 
@@ -54,32 +85,65 @@ describe('text against options', () => {
     ['NO', 'deny'],
     ['Always', 'always'],
   ])('checkAnswer treats the text %j as the option %s, and does not repeat it', (text, option) => {
-    for (const request of [permission, input]) expect(checkAnswer(request, { text })).toEqual({ type: 'valid', answer: { option } });
+    for (const request of [permission, input]) {
+      expect(checkAnswer(request, { text })).toEqual({ type: 'valid', answer: { option } });
+    }
   });
 
   it('checkAnswer prefers an id to a label, and ignores a label that several options have', () => {
-    const request = requestOf({ kind: 'permission', options: [{ id: 'no', label: 'yes' }, { id: 'yes', label: 'no' }] }).event;
-    expect(checkAnswer(request, { text: 'YES' })).toEqual({ type: 'valid', answer: { option: 'yes' } });
+    const request = requestOf({
+      kind: 'permission',
+      options: [
+        { id: 'no', label: 'yes' },
+        { id: 'yes', label: 'no' },
+      ],
+    }).event;
+    expect(checkAnswer(request, { text: 'YES' })).toEqual({
+      type: 'valid',
+      answer: { option: 'yes' },
+    });
     expect(checkAnswer(permission, { text: 'later' })).toEqual(invalid);
   });
 
   it('checkAnswer selects none of the options if their ids differ only by case', () => {
-    const request = requestOf({ kind: 'permission', options: [{ id: 'a', label: 'x' }, { id: 'A', label: 'y' }] }).event;
+    const request = requestOf({
+      kind: 'permission',
+      options: [
+        { id: 'a', label: 'x' },
+        { id: 'A', label: 'y' },
+      ],
+    }).event;
     expect(checkAnswer(request, { text: 'a' })).toEqual(invalid);
     expect(checkAnswer(request, { text: 'x' })).toEqual({ type: 'valid', answer: { option: 'a' } });
-    const third = requestOf({ kind: 'permission', options: [{ id: 'a', label: 'x' }, { id: 'A', label: 'y' }, { id: 'allow', label: 'a' }] }).event;
+    const third = requestOf({
+      kind: 'permission',
+      options: [
+        { id: 'a', label: 'x' },
+        { id: 'A', label: 'y' },
+        { id: 'allow', label: 'a' },
+      ],
+    }).event;
     expect(checkAnswer(third, { text: 'a' })).toEqual(invalid);
   });
 
-  it.each(['', '   ', 'allow it', 'al low', 'yes', 'do not allow', 'allow\u0000', 'später'])('checkAnswer never permits anything for the text %j', (text) => {
-    expect(checkAnswer(permission, { text })).toEqual(invalid);
-    expect(checkAnswer(permission, { text }, { refusing: 'deny' })).toEqual({ type: 'valid', answer: { option: 'deny', text } });
-    expect(checkAnswer(permission, { text }, { refusing: 'not-offered' })).toEqual(invalid);
-  });
+  it.each(['', '   ', 'allow it', 'al low', 'yes', 'do not allow', 'allow\u0000', 'später'])(
+    'checkAnswer never permits anything for the text %j',
+    (text) => {
+      expect(checkAnswer(permission, { text })).toEqual(invalid);
+      expect(checkAnswer(permission, { text }, { refusing: 'deny' })).toEqual({
+        type: 'valid',
+        answer: { option: 'deny', text },
+      });
+      expect(checkAnswer(permission, { text }, { refusing: 'not-offered' })).toEqual(invalid);
+    },
+  );
 
   it('checkAnswer accepts text as the answer if the request has no options', () => {
     for (const kind of ['input', 'auth', 'review', 'other', 'made-up']) {
-      expect(checkAnswer(requestOf({ kind, options: OPTIONS }).event, { text: 'Blue' })).toEqual({ type: 'valid', answer: { text: 'Blue' } });
+      expect(checkAnswer(requestOf({ kind, options: OPTIONS }).event, { text: 'Blue' })).toEqual({
+        type: 'valid',
+        answer: { text: 'Blue' },
+      });
       expect(checkAnswer(requestOf({ kind }).event, { text: ' ' })).toEqual(invalid);
     }
   });
@@ -88,8 +152,13 @@ describe('text against options', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (text) => {
         const verdict = checkAnswer(permission, { text }, { refusing: 'deny' });
-        const allowed = verdict.type === 'valid' && verdict.answer.option !== 'deny' && verdict.answer.option !== undefined;
-        if (allowed) expect(['allow', 'yes, go on', 'always', 'never']).toContain(text.trim().toLowerCase());
+        const allowed =
+          verdict.type === 'valid' &&
+          verdict.answer.option !== 'deny' &&
+          verdict.answer.option !== undefined;
+        if (allowed) {
+          expect(['allow', 'yes, go on', 'always', 'never']).toContain(text.trim().toLowerCase());
+        }
       }),
     );
   });
@@ -110,7 +179,9 @@ describe('values', () => {
   it('checkAnswer drops answers to unknown fields, and keeps fields named like inherited members', () => {
     const values = JSON.parse('{"name":"x","toString":"y","other":1,"__proto__":"z"}') as JsonValue;
     const verdict = checkAnswer(form, { values });
-    expect(JSON.stringify(verdict)).toBe('{"type":"valid","answer":{"values":{"name":"x","__proto__":"z"}}}');
+    expect(JSON.stringify(verdict)).toBe(
+      '{"type":"valid","answer":{"values":{"name":"x","__proto__":"z"}}}',
+    );
   });
 
   it.each([
@@ -139,13 +210,37 @@ describe('values', () => {
   it('checkAnswer requires values or an option for a form, and allows values only there', () => {
     expect(checkAnswer(permission, { values: {} })).toEqual(invalid);
     expect(checkAnswer(form, { text: 'x' })).toEqual(invalid);
-    expect(checkAnswer(form, { option: 'decline' })).toEqual({ type: 'valid', answer: { option: 'decline' } });
-    expect(checkAnswer(form, { text: 'decline' })).toEqual({ type: 'valid', answer: { option: 'decline' } });
+    expect(checkAnswer(form, { option: 'decline' })).toEqual({
+      type: 'valid',
+      answer: { option: 'decline' },
+    });
+    expect(checkAnswer(form, { text: 'decline' })).toEqual({
+      type: 'valid',
+      answer: { option: 'decline' },
+    });
   });
 
   it('checkAnswer agrees with a second implementation about every form', () => {
-    const value = fc.constantFrom<JsonValue>('x', 'dev', 'a', 'sh', 0, 1, 10, 11, true, null, ['a'], ['a', 'z'], [], {});
-    const values = fc.dictionary(fc.constantFrom('name', 'count', 'sure', 'env', 'tags', 'tool', 'else'), value);
+    const value = fc.constantFrom<JsonValue>(
+      'x',
+      'dev',
+      'a',
+      'sh',
+      0,
+      1,
+      10,
+      11,
+      true,
+      null,
+      ['a'],
+      ['a', 'z'],
+      [],
+      {},
+    );
+    const values = fc.dictionary(
+      fc.constantFrom('name', 'count', 'sure', 'env', 'tags', 'tool', 'else'),
+      value,
+    );
     const fits: Record<string, (given: JsonValue) => boolean> = {
       name: (given) => typeof given === 'string',
       count: (given) => typeof given === 'number' && given >= 1 && given <= 10,
@@ -156,7 +251,8 @@ describe('values', () => {
     };
     fc.assert(
       fc.property(values, (given) => {
-        const right = 'name' in given && Object.entries(given).every(([id, each]) => fits[id]?.(each) ?? true);
+        const right =
+          'name' in given && Object.entries(given).every(([id, each]) => fits[id]?.(each) ?? true);
         expect(checkAnswer(form, { values: given }).type).toBe(right ? 'valid' : 'invalid');
       }),
     );
@@ -164,24 +260,45 @@ describe('values', () => {
 });
 
 describe('an answer', () => {
-  it.each([undefined, null, 'allow', 7, [], {}, { other: 1 }, Object.create({ option: 'allow' }), { text: 7 }, { option: undefined }])('checkAnswer rejects %j', (answer) => {
+  it.each([
+    undefined,
+    null,
+    'allow',
+    7,
+    [],
+    {},
+    { other: 1 },
+    Object.create({ option: 'allow' }),
+    { text: 7 },
+    { option: undefined },
+  ])('checkAnswer rejects %j', (answer) => {
     expect(checkAnswer(permission, answer)).toEqual(invalid);
   });
 
-  it.each([undefined, 'x', { kind: 'permission' }, { kind: 'permission', options: 'allow' }, { kind: 'permission', options: [null, 'allow', { id: 7 }] }])(
-    'checkAnswer permits nothing if the data of the request is %j',
-    (data) => {
-      for (const answer of [{ option: 'allow' }, { text: 'allow' }, { values: {} }]) {
-        const verdict = checkAnswer({ ...permission, data: data as never }, answer);
-        if (verdict.type === 'valid') expect(verdict.answer.option).toBeUndefined();
-      }
-    },
-  );
+  it.each([
+    undefined,
+    'x',
+    { kind: 'permission' },
+    { kind: 'permission', options: 'allow' },
+    { kind: 'permission', options: [null, 'allow', { id: 7 }] },
+  ])('checkAnswer permits nothing if the data of the request is %j', (data) => {
+    for (const answer of [{ option: 'allow' }, { text: 'allow' }, { values: {} }]) {
+      const verdict = checkAnswer({ ...permission, data: data as never }, answer);
+      if (verdict.type === 'valid') expect(verdict.answer.option).toBeUndefined();
+    }
+  });
 
   it('checkAnswer does not repeat content of an invalid answer', () => {
     const secret = 'hunter2';
-    for (const answer of [{ option: secret }, { text: secret }, { values: { name: 1, [secret]: secret } }, { values: { name: 'x', env: secret } }]) {
-      expect(JSON.stringify(checkAnswer(answer.values === undefined ? permission : form, answer))).not.toContain(secret);
+    for (const answer of [
+      { option: secret },
+      { text: secret },
+      { values: { name: 1, [secret]: secret } },
+      { values: { name: 'x', env: secret } },
+    ]) {
+      expect(
+        JSON.stringify(checkAnswer(answer.values === undefined ? permission : form, answer)),
+      ).not.toContain(secret);
     }
   });
 });

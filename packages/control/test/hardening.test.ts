@@ -3,7 +3,13 @@ import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { afterEach, describe, expect, it } from 'vitest';
 
 import { MAX_COMMANDS } from '../src/acks.js';
-import { checkAnswer, createCorrelation, createInbox, createRouter, createSender } from '../src/index.js';
+import {
+  checkAnswer,
+  createCorrelation,
+  createInbox,
+  createRouter,
+  createSender,
+} from '../src/index.js';
 import { MAX_CLAIMS, MAX_HANDED, MAX_LENGTH } from '../src/router.js';
 import { commandOf, CORE, peer, requestOf } from './support.js';
 
@@ -18,7 +24,18 @@ function cost(run: () => void): number {
 }
 
 describe('hostile names', () => {
-  const names = ['__proto__', 'constructor', 'toString', 'a:b', '3:abc', '\u0000', '../../etc', ' ', 'é\u0301', 'x'.repeat(5_000)];
+  const names = [
+    '__proto__',
+    'constructor',
+    'toString',
+    'a:b',
+    '3:abc',
+    '\u0000',
+    '../../etc',
+    ' ',
+    'é\u0301',
+    'x'.repeat(5_000),
+  ];
 
   it.each(names)('router treats %j as an ordinary session name', (session) => {
     const router = createRouter();
@@ -28,7 +45,13 @@ describe('hostile names', () => {
     router.seen(target, buildWire({ session }));
     const command = commandOf({ session });
     expect(router.route(command, desk())).toMatchObject({ type: 'handed' });
-    for (const other of names) if (other !== session) expect(router.route(commandOf({ session: other }), desk())).toMatchObject({ code: 'no-route' });
+    for (const other of names) {
+      if (other !== session) {
+        expect(router.route(commandOf({ session: other }), desk())).toMatchObject({
+          code: 'no-route',
+        });
+      }
+    }
     router.seen(target, buildWire({ type: 'session.ended', session, data: undefined }));
     expect(router.roster()).toEqual([]);
     expect(router.route(command, desk())).toMatchObject({ type: 'handed' });
@@ -44,7 +67,14 @@ describe('hostile names', () => {
       createAck: () => buildWire({ type: 'control.accepted', data: undefined }),
       emit: () => undefined,
     });
-    for (const [source, id] of [['aep:ab', 'c'], ['aep:a', 'bc'], ['aep:a', '6:aep:abc'], ['aep:', 'abc']]) inbox.receive(commandOf({ source, id }));
+    for (const [source, id] of [
+      ['aep:ab', 'c'],
+      ['aep:a', 'bc'],
+      ['aep:a', '6:aep:abc'],
+      ['aep:', 'abc'],
+    ]) {
+      inbox.receive(commandOf({ source, id }));
+    }
     expect(decided).toBe(4);
   });
 });
@@ -56,16 +86,27 @@ describe('memory', () => {
     router.hello(target);
     for (let i = 0; i < MAX_CLAIMS + 3; i++) {
       router.seen(target, buildWire({ session: `s${String(i)}` }));
-      router.seen(target, buildWire({ type: 'session.ended', session: `e${String(i)}`, data: undefined }));
+      router.seen(
+        target,
+        buildWire({ type: 'session.ended', session: `e${String(i)}`, data: undefined }),
+      );
     }
     const last = `s${String(MAX_CLAIMS + 2)}`;
-    expect([router.roster().length, router.roster()[0]?.session, router.roster().at(-1)?.session]).toEqual([MAX_CLAIMS, 's3', last]);
+    expect([
+      router.roster().length,
+      router.roster()[0]?.session,
+      router.roster().at(-1)?.session,
+    ]).toEqual([MAX_CLAIMS, 's3', last]);
     expect(router.route(commandOf({ session: 's0' }), desk())).toMatchObject({ code: 'no-route' });
     const commands = Array.from({ length: MAX_HANDED + 1 }, () => commandOf({ session: last }));
     const sender = desk();
     for (const each of commands) router.route(each, sender);
     router.seen(target, buildWire({ type: 'session.ended', session: last, data: undefined }));
-    expect([commands[0], commands[1], commands.at(-1)].map((each) => each && router.route(each, sender).type)).toEqual(['refused', 'handed', 'handed']);
+    expect(
+      [commands[0], commands[1], commands.at(-1)].map(
+        (each) => each && router.route(each, sender).type,
+      ),
+    ).toEqual(['refused', 'handed', 'handed']);
   });
 
   it('router limits the length of claimed names, and claims a forgotten session again when it continues', () => {
@@ -85,9 +126,20 @@ describe('memory', () => {
     const count = MAX_COMMANDS + 5;
     for (let i = 0; i < count; i++) {
       correlation.push(commandOf({ id: `c${String(i)}` }).event);
-      correlation.push(buildEvent({ type: 'control.accepted', id: `k${String(i)}`, cause: `c${String(i)}`, data: undefined }));
+      correlation.push(
+        buildEvent({
+          type: 'control.accepted',
+          id: `k${String(i)}`,
+          cause: `c${String(i)}`,
+          data: undefined,
+        }),
+      );
     }
-    const found = Array.from({ length: count }, (_, i) => correlation.push(buildEvent({ type: 'progress.status', cause: `k${String(i)}`, data: undefined })));
+    const found = Array.from({ length: count }, (_, i) =>
+      correlation.push(
+        buildEvent({ type: 'progress.status', cause: `k${String(i)}`, data: undefined }),
+      ),
+    );
     expect(found.map((link) => link !== undefined)).toEqual(found.map((_, i) => i >= 5));
   });
 });
@@ -95,20 +147,51 @@ describe('memory', () => {
 describe('a polluted prototype', () => {
   const polluted = Object.prototype as unknown as Record<string, unknown>;
   afterEach(() => {
-    for (const key of ['control', 'accepts', 'option', 'text', 'values', 'seq', 'session', 'reason', 'answer', 'id', 'required']) Reflect.deleteProperty(polluted, key);
+    for (const key of [
+      'control',
+      'accepts',
+      'option',
+      'text',
+      'values',
+      'seq',
+      'session',
+      'reason',
+      'answer',
+      'id',
+      'required',
+    ]) {
+      Reflect.deleteProperty(polluted, key);
+    }
   });
 
   it('a polluted prototype does not accept commands, claim sessions or answer requests', () => {
-    Object.assign(polluted, { control: { accepts: CORE }, accepts: CORE, option: 'allow', text: 'allow', values: {}, answer: { option: 'allow' }, seq: 4, session: 's1' });
+    Object.assign(polluted, {
+      control: { accepts: CORE },
+      accepts: CORE,
+      option: 'allow',
+      text: 'allow',
+      values: {},
+      answer: { option: 'allow' },
+      seq: 4,
+      session: 's1',
+    });
     const router = createRouter();
     const target = peer({ capabilities: {} });
     router.hello(target);
-    const idle = buildWire({ type: 'agent.idle', session: undefined, seq: undefined, data: undefined });
+    const idle = buildWire({
+      type: 'agent.idle',
+      session: undefined,
+      seq: undefined,
+      data: undefined,
+    });
     router.seen(target, idle);
     expect(router.roster()).toEqual([]);
     router.seen(target, buildWire());
     expect(router.route(commandOf(), desk())).toMatchObject({ code: 'unsupported' });
-    const request = requestOf({ kind: 'permission', options: [{ id: 'allow', label: 'Allow' }] }).event;
+    const request = requestOf({
+      kind: 'permission',
+      options: [{ id: 'allow', label: 'Allow' }],
+    }).event;
     expect(checkAnswer(request, {})).toMatchObject({ type: 'invalid' });
     expect(checkAnswer(request, undefined)).toMatchObject({ type: 'invalid' });
   });
@@ -117,7 +200,9 @@ describe('a polluted prototype', () => {
     const sender = createSender({ source: 'aep://d/agent/d', agent: 'd', ackWindowMs: Infinity });
     const { id } = sender.command('control.pause', { session: 's1' });
     polluted.reason = 'busy';
-    expect(sender.observe(buildEvent({ type: 'control.rejected', cause: id, data: {} }))).toMatchObject({ outcome: { type: 'rejected', reason: undefined } });
+    expect(
+      sender.observe(buildEvent({ type: 'control.rejected', cause: id, data: {} })),
+    ).toMatchObject({ outcome: { type: 'rejected', reason: undefined } });
   });
 });
 
@@ -128,9 +213,13 @@ describe('time', () => {
       for (let i = 0; i < count; i++) {
         const target = peer();
         router.hello(target);
-        for (let j = 0; j < 5; j++) router.seen(target, buildWire({ session: `s${String(i)}-${String(j)}` }));
+        for (let j = 0; j < 5; j++) {
+          router.seen(target, buildWire({ session: `s${String(i)}-${String(j)}` }));
+        }
       }
-      const commands = Array.from({ length: 4_000 }, (_, i) => commandOf({ session: `s${String(i % 100)}-0` }));
+      const commands = Array.from({ length: 4_000 }, (_, i) =>
+        commandOf({ session: `s${String(i % 100)}-0` }),
+      );
       const from = desk();
       return () => {
         for (const each of commands) router.route(each, from);
@@ -145,7 +234,13 @@ describe('time', () => {
 
   it('checkAnswer takes linear time for a long answer', () => {
     const form = (count: number) => {
-      const fields = Array.from({ length: count }, (_, i) => ({ id: `f${String(i)}`, type: 'select', multi: true, label: 'F', choices: [{ id: 'a', label: 'A' }] }));
+      const fields = Array.from({ length: count }, (_, i) => ({
+        id: `f${String(i)}`,
+        type: 'select',
+        multi: true,
+        label: 'F',
+        choices: [{ id: 'a', label: 'A' }],
+      }));
       const values = Object.fromEntries(fields.map(({ id }) => [id, ['a', 'a']]));
       const request = requestOf({ kind: 'form', fields }).event;
       return () => checkAnswer(request, { values });
@@ -164,11 +259,21 @@ describe('text for people', () => {
     const target = peer({ capabilities: {} });
     router.hello(target);
     router.seen(target, buildWire({ session: 'hunter2' }));
-    const command = commandOf({ id: 'hunter2', session: 'hunter2', type: 'control.cancel', data: { scope: 'session', reason: 'hunter2' }, capture: 'full' });
+    const command = commandOf({
+      id: 'hunter2',
+      session: 'hunter2',
+      type: 'control.cancel',
+      data: { scope: 'session', reason: 'hunter2' },
+      capture: 'full',
+    });
     expect(JSON.stringify(router.route(command, desk()))).not.toContain('hunter2');
     const sender = createSender({ source: 'aep://d/agent/d', agent: 'd' });
     try {
-      sender.command('control.cancel', { session: 's', capture: 'metadata', data: { scope: 'session', reason: 'hunter2' } });
+      sender.command('control.cancel', {
+        session: 's',
+        capture: 'metadata',
+        data: { scope: 'session', reason: 'hunter2' },
+      });
       expect.unreachable();
     } catch (error) {
       expect(String(error)).not.toContain('hunter2');

@@ -1,4 +1,4 @@
-import { type AepEvent, wireEvent, type WireEvent } from '@aepkit/envelope';
+import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { buildWire, tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
@@ -6,7 +6,13 @@ import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
 import { MAX_DECISION_LENGTH, MAX_DECISIONS, MAX_PENDING } from '../src/inbox.js';
-import { type AckDraft, createInbox, type Decision, type InboxIncident, type InboxOptions } from '../src/index.js';
+import {
+  type AckDraft,
+  createInbox,
+  type Decision,
+  type InboxIncident,
+  type InboxOptions,
+} from '../src/index.js';
 import { commandOf, CORE } from './support.js';
 
 /** A target that owns the session `s1`, numbers its Events and remembers what it has sent. */
@@ -18,7 +24,15 @@ function testTarget(options: Partial<InboxOptions> = {}) {
   const executed: string[] = [];
   let seq = 0;
   const createAck = (draft: AckDraft | Record<string, unknown>): WireEvent =>
-    wireEvent({ aep: '0.1', id: `t-${String(seq)}`, time: new Date(clock.now()).toISOString(), source: 'aep://test/agent/a1/session/s1', agent: 'a1', seq: seq++, ...draft } as AepEvent);
+    wireEvent({
+      aep: '0.1',
+      id: `t-${String(seq)}`,
+      time: new Date(clock.now()).toISOString(),
+      source: 'aep://test/agent/a1/session/s1',
+      agent: 'a1',
+      seq: seq++,
+      ...draft,
+    } as AepEvent);
   const inbox = createInbox({
     accepts: CORE,
     owns: (session) => session === 's1',
@@ -36,7 +50,8 @@ function testTarget(options: Partial<InboxOptions> = {}) {
 
 type TestTarget = ReturnType<typeof testTarget>;
 
-const acks = (sent: readonly WireEvent[]) => sent.map(({ event }) => [event.type, event.cause, event.data?.reason]);
+const acks = (sent: readonly WireEvent[]) =>
+  sent.map(({ event }) => [event.type, event.cause, event.data?.reason]);
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -45,7 +60,10 @@ describe('a command', () => {
     const order: string[] = [];
     const target = testTarget({
       emit: () => void order.push('ack'),
-      decide: () => ({ type: 'accepted', execute: (ack) => void order.push(`execute ${ack.event.id}`) }),
+      decide: () => ({
+        type: 'accepted',
+        execute: (ack) => void order.push(`execute ${ack.event.id}`),
+      }),
     });
     expect(target.inbox.receive(commandOf({ id: 'c1' }))).toBe('decided');
     expect(order).toEqual(['ack', 'execute t-0']);
@@ -64,20 +82,31 @@ describe('a command', () => {
     });
   });
 
-  it.each(['unauthorized', 'busy', 'refused', 'invalid'] as const)('inbox can reject a command as %s, and does not execute it [C-011, C-014]', (reason) => {
-    const target = testTarget({ decide: () => ({ type: 'rejected', reason }) });
-    target.inbox.receive(commandOf({ id: 'c1' }));
-    expect(acks(target.sent)).toEqual([['control.rejected', 'c1', reason]]);
-    expect(target.sent.flatMap(({ event }) => [...validatePayload(event), ...checkEmission(event)])).toEqual([]);
-  });
+  it.each(['unauthorized', 'busy', 'refused', 'invalid'] as const)(
+    'inbox can reject a command as %s, and does not execute it [C-011, C-014]',
+    (reason) => {
+      const target = testTarget({ decide: () => ({ type: 'rejected', reason }) });
+      target.inbox.receive(commandOf({ id: 'c1' }));
+      expect(acks(target.sent)).toEqual([['control.rejected', 'c1', reason]]);
+      expect(
+        target.sent.flatMap(({ event }) => [...validatePayload(event), ...checkEmission(event)]),
+      ).toEqual([]);
+    },
+  );
 
-  it.each(['control.resume', 'x.acme.control.go', 'control.restart'])('inbox rejects %s as unsupported without asking the target [C-029, C-066, C-056, E-115]', (type) => {
-    const target = testTarget({ accepts: ['control.pause', 'x.acme.control.stop'] });
-    const command = type === 'control.restart' ? buildWire({ id: 'c1', type, data: undefined }) : commandOf({ id: 'c1', type });
-    target.inbox.receive(command);
-    expect(acks(target.sent)).toEqual([['control.rejected', 'c1', 'unsupported']]);
-    expect([target.asked, target.executed]).toEqual([[], []]);
-  });
+  it.each(['control.resume', 'x.acme.control.go', 'control.restart'])(
+    'inbox rejects %s as unsupported without asking the target [C-029, C-066, C-056, E-115]',
+    (type) => {
+      const target = testTarget({ accepts: ['control.pause', 'x.acme.control.stop'] });
+      const command =
+        type === 'control.restart'
+          ? buildWire({ id: 'c1', type, data: undefined })
+          : commandOf({ id: 'c1', type });
+      target.inbox.receive(command);
+      expect(acks(target.sent)).toEqual([['control.rejected', 'c1', 'unsupported']]);
+      expect([target.asked, target.executed]).toEqual([[], []]);
+    },
+  );
 
   it('inbox never rejects a listed type as unsupported [C-030]', () => {
     const target = testTarget({ accepts: [...CORE, 'x.acme.control.go'] });
@@ -85,45 +114,72 @@ describe('a command', () => {
       commandOf({ type: 'control.pause' }),
       commandOf({ type: 'control.resume', data: { x: 1 } }),
       commandOf({ type: 'control.cancel', data: {} }),
-      commandOf({ type: 'control.attention.respond', data: { answer: { option: 'gone' } }, subject: 'nobody-knows' }),
+      commandOf({
+        type: 'control.attention.respond',
+        data: { answer: { option: 'gone' } },
+        subject: 'nobody-knows',
+      }),
       commandOf({ type: 'x.acme.control.go' }),
     ];
     for (const each of all) target.inbox.receive(each);
-    expect(acks(target.sent).map(([, , reason]) => reason)).toEqual([undefined, undefined, 'invalid', undefined, undefined]);
+    expect(acks(target.sent).map(([, , reason]) => reason)).toEqual([
+      undefined,
+      undefined,
+      'invalid',
+      undefined,
+      undefined,
+    ]);
   });
 
   it.each([
     ['no data', 'control.attention.respond', { subject: 'r' }],
     ['no answer', 'control.attention.respond', { subject: 'r', data: {} }],
     ['an empty answer', 'control.attention.respond', { subject: 'r', data: { answer: {} } }],
-    ['an answer without known members', 'control.attention.respond', { subject: 'r', data: { answer: { toString: 'x' } } }],
+    [
+      'an answer without known members',
+      'control.attention.respond',
+      { subject: 'r', data: { answer: { toString: 'x' } } },
+    ],
     ['no subject', 'control.attention.respond', { data: { answer: { option: 'a' } } }],
     ['no scope', 'control.cancel', {}],
     ['another scope', 'control.cancel', { data: { scope: 'all' } }],
     ['a run without an id', 'control.cancel', { data: { scope: 'run' } }],
-  ])('inbox rejects a command with %s as invalid without asking the target', (_, type, overrides) => {
-    const target = testTarget();
-    target.inbox.receive(commandOf({ id: 'c1', type, ...overrides }));
-    expect(acks(target.sent)).toEqual([['control.rejected', 'c1', 'invalid']]);
-    expect(target.asked).toEqual([]);
-  });
+  ])(
+    'inbox rejects a command with %s as invalid without asking the target',
+    (_, type, overrides) => {
+      const target = testTarget();
+      target.inbox.receive(commandOf({ id: 'c1', type, ...overrides }));
+      expect(acks(target.sent)).toEqual([['control.rejected', 'c1', 'invalid']]);
+      expect(target.asked).toEqual([]);
+    },
+  );
 
   it('inbox accepts unknown members, and a run beside the scope session', () => {
     const target = testTarget();
     target.inbox.receive(commandOf({ data: { reason: 'lunch' } }));
-    target.inbox.receive(commandOf({ type: 'control.cancel', run: 'r', data: { scope: 'session', extra: 1 } }));
+    target.inbox.receive(
+      commandOf({ type: 'control.cancel', run: 'r', data: { scope: 'session', extra: 1 } }),
+    );
     expect(target.executed).toHaveLength(2);
   });
 
   it.each([
     ['denies', () => false],
-    ['fails', () => { throw new Error('down'); }],
-  ])('inbox rejects a command as unauthorized if the policy of the target %s [C-042, C-064, E-115]', (_, authorize) => {
-    const target = testTarget({ authorize });
-    target.inbox.receive(commandOf({ id: 'c1' }));
-    expect(acks(target.sent)).toEqual([['control.rejected', 'c1', 'unauthorized']]);
-    expect(target.asked).toEqual([]);
-  });
+    [
+      'fails',
+      () => {
+        throw new Error('down');
+      },
+    ],
+  ])(
+    'inbox rejects a command as unauthorized if the policy of the target %s [C-042, C-064, E-115]',
+    (_, authorize) => {
+      const target = testTarget({ authorize });
+      target.inbox.receive(commandOf({ id: 'c1' }));
+      expect(acks(target.sent)).toEqual([['control.rejected', 'c1', 'unauthorized']]);
+      expect(target.asked).toEqual([]);
+    },
+  );
 
   it('inbox neither answers nor executes a command for a session of another target [C-067]', () => {
     const target = testTarget();
@@ -145,12 +201,17 @@ describe('a command', () => {
 describe('a hello', () => {
   it('inbox announces its types and its ack window [C-061, E-114]', () => {
     expect(testTarget().inbox.control).toEqual({ accepts: [...CORE], ack_window_ms: 10_000 });
-    expect(testTarget({ accepts: ['control.pause', 'control.pause'], ackWindowMs: 500 }).inbox.control).toEqual({ accepts: ['control.pause'], ack_window_ms: 500 });
+    expect(
+      testTarget({ accepts: ['control.pause', 'control.pause'], ackWindowMs: 500 }).inbox.control,
+    ).toEqual({ accepts: ['control.pause'], ack_window_ms: 500 });
   });
 
-  it.each(['control.*', 'control.restart', 'tool.requested', ''])('inbox cannot announce %j', (type) => {
-    expect(() => testTarget({ accepts: [type] })).toThrow(TypeError);
-  });
+  it.each(['control.*', 'control.restart', 'tool.requested', ''])(
+    'inbox cannot announce %j',
+    (type) => {
+      expect(() => testTarget({ accepts: [type] })).toThrow(TypeError);
+    },
+  );
 });
 
 describe('a second delivery', () => {
@@ -167,7 +228,9 @@ describe('a second delivery', () => {
 
   it('inbox sends the same nack for a second copy, even if it would accept the command now [C-019, C-020]', () => {
     let willing = false;
-    const target = testTarget({ decide: () => (willing ? { type: 'accepted' } : { type: 'rejected', reason: 'busy' }) });
+    const target = testTarget({
+      decide: () => (willing ? { type: 'accepted' } : { type: 'rejected', reason: 'busy' }),
+    });
     const command = commandOf();
     target.inbox.receive(command);
     willing = true;
@@ -180,8 +243,14 @@ describe('a second delivery', () => {
     const target = testTarget();
     const one = commandOf({ id: 'same', source: 'aep://one/agent/x' });
     target.inbox.receive(one);
-    expect(target.inbox.receive(commandOf({ id: 'same', source: 'aep://two/agent/x' }))).toBe('decided');
-    expect(target.inbox.receive(commandOf({ id: 'same', source: 'aep://one/agent/x', data: { other: 'bytes' } }))).toBe('repeated');
+    expect(target.inbox.receive(commandOf({ id: 'same', source: 'aep://two/agent/x' }))).toBe(
+      'decided',
+    );
+    expect(
+      target.inbox.receive(
+        commandOf({ id: 'same', source: 'aep://one/agent/x', data: { other: 'bytes' } }),
+      ),
+    ).toBe('repeated');
     expect(target.executed).toHaveLength(2);
     expect(new Set(target.sent.map(({ event }) => event.id)).size).toBe(2);
   });
@@ -191,7 +260,11 @@ describe('a second delivery', () => {
     let asked = 0;
     const target = testTarget({ decide: () => (asked++, decision.promise) });
     const command = commandOf();
-    expect([1, 2, 3].map(() => target.inbox.receive(command))).toEqual(['pending', 'pending', 'pending']);
+    expect([1, 2, 3].map(() => target.inbox.receive(command))).toEqual([
+      'pending',
+      'pending',
+      'pending',
+    ]);
     expect([target.sent, target.clock.pending()]).toEqual([[], 1]);
     decision.resolve({ type: 'accepted' });
     await tick();
@@ -215,7 +288,9 @@ describe('a second delivery', () => {
       decide: (command) => ({
         type: 'accepted',
         execute: () => {
-          expect(target.inbox.receive(commandOf({ id: command.id, source: command.source }))).toBe('repeated');
+          expect(target.inbox.receive(commandOf({ id: command.id, source: command.source }))).toBe(
+            'repeated',
+          );
         },
       }),
     });
@@ -227,19 +302,44 @@ describe('a second delivery', () => {
 
 describe('a decision that is confirmed when the ack is made', () => {
   it.each([
-    ['inbox keeps a decision that confirm does not change', () => undefined, 'control.accepted', undefined],
-    ['inbox rejects the command if confirm does', () => ({ type: 'rejected', reason: 'invalid' }) as const, 'control.rejected', 'invalid'],
-    ['inbox answers busy if confirm throws', () => { throw new Error('down'); }, 'control.rejected', 'busy'],
+    [
+      'inbox keeps a decision that confirm does not change',
+      () => undefined,
+      'control.accepted',
+      undefined,
+    ],
+    [
+      'inbox rejects the command if confirm does',
+      () => ({ type: 'rejected', reason: 'invalid' }) as const,
+      'control.rejected',
+      'invalid',
+    ],
+    [
+      'inbox answers busy if confirm throws',
+      () => {
+        throw new Error('down');
+      },
+      'control.rejected',
+      'busy',
+    ],
   ])('%s', async (_, confirm, type, reason) => {
     for (const later of [false, true]) {
       let executed = 0;
-      const accepted = { type: 'accepted', confirm, execute: () => { executed++; } } as const;
+      const accepted = {
+        type: 'accepted',
+        confirm,
+        execute: () => {
+          executed++;
+        },
+      } as const;
       const target = testTarget({ decide: () => (later ? Promise.resolve(accepted) : accepted) });
       target.inbox.receive(commandOf({ id: 'c1' }));
       await tick();
       expect(acks(target.sent)).toEqual([[type, 'c1', reason]]);
       expect(executed).toBe(type === 'control.accepted' ? 1 : 0);
-      expect(target.incidents.map((incident) => incident.type)).toEqual(reason === 'busy' ? ['decide-failed'] : []);
+      expect(target.incidents.map((incident) => incident.type)).toEqual(
+        reason === 'busy' ? ['decide-failed'] : [],
+      );
     }
   });
 });
@@ -255,7 +355,12 @@ describe('the window', () => {
     expect(target.sent).toEqual([]);
     await target.clock.advance(1);
     expect(acks(target.sent)).toEqual([['control.rejected', command.event.id, 'busy']]);
-    decision.resolve({ type: 'accepted', execute: () => { executed++; } });
+    decision.resolve({
+      type: 'accepted',
+      execute: () => {
+        executed++;
+      },
+    });
     await tick();
     target.inbox.receive(command);
     expect([target.sent.length, executed]).toEqual([2, 0]);
@@ -300,15 +405,24 @@ describe('memory', () => {
   it('inbox accepts no command if its remembered decisions are too long', () => {
     const target = testTarget();
     const most = MAX_DECISION_LENGTH / (1024 * 1024);
-    const received = Array.from({ length: most }, (_, i) => target.inbox.receive(commandOf({ id: String.fromCharCode(97 + i).repeat(1024 * 1024 - 1_000) })));
+    const received = Array.from({ length: most }, (_, i) =>
+      target.inbox.receive(
+        commandOf({ id: String.fromCharCode(97 + i).repeat(1024 * 1024 - 1_000) }),
+      ),
+    );
     expect(received.indexOf('overloaded')).toBe(target.executed.length);
     expect(target.executed.length).toBeLessThan(most);
   });
 
   it('inbox answers busy if too many decisions are pending', () => {
     const target = testTarget({ decide: () => new Promise(() => undefined) });
-    const received = Array.from({ length: MAX_PENDING + 1 }, () => target.inbox.receive(commandOf()));
-    expect([received.indexOf('decided'), target.clock.pending()]).toEqual([MAX_PENDING, MAX_PENDING]);
+    const received = Array.from({ length: MAX_PENDING + 1 }, () =>
+      target.inbox.receive(commandOf()),
+    );
+    expect([received.indexOf('decided'), target.clock.pending()]).toEqual([
+      MAX_PENDING,
+      MAX_PENDING,
+    ]);
     expect(acks(target.sent).map(([, , reason]) => reason)).toEqual(['busy']);
   });
 
@@ -341,12 +455,18 @@ describe('memory', () => {
     target.inbox.close();
     decision.resolve({ type: 'accepted' });
     await tick();
-    expect([target.sent, target.clock.pending(), target.inbox.receive(commandOf())]).toEqual([[], 0, 'closed']);
+    expect([target.sent, target.clock.pending(), target.inbox.receive(commandOf())]).toEqual([
+      [],
+      0,
+      'closed',
+    ]);
   });
 });
 
 describe('failures', () => {
-  const boom = (): never => { throw new Error('boom'); };
+  const boom = (): never => {
+    throw new Error('boom');
+  };
 
   it.each([
     ['throws', boom],
@@ -378,7 +498,9 @@ describe('failures', () => {
   ])('inbox keeps its decision if sending the ack %s, so that a retry gets it', async (_, fail) => {
     let broken = true;
     const sent: WireEvent[] = [];
-    const target = testTarget({ emit: (ack) => (broken ? (fail as () => Promise<void>)() : void sent.push(ack)) });
+    const target = testTarget({
+      emit: (ack) => (broken ? (fail as () => Promise<void>)() : void sent.push(ack)),
+    });
     const command = commandOf();
     target.inbox.receive(command);
     await tick();
@@ -389,10 +511,14 @@ describe('failures', () => {
   });
 
   it('inbox reports errors of execute', async () => {
-    const target = testTarget({ decide: () => ({ type: 'accepted', execute: () => Promise.reject(new Error('boom')) }) });
+    const target = testTarget({
+      decide: () => ({ type: 'accepted', execute: () => Promise.reject(new Error('boom')) }),
+    });
     target.inbox.receive(commandOf({ id: 'c1' }));
     await tick();
-    expect(target.incidents).toEqual([{ type: 'execute-failed', command: 'c1', error: new Error('boom') }]);
+    expect(target.incidents).toEqual([
+      { type: 'execute-failed', command: 'c1', error: new Error('boom') },
+    ]);
   });
 });
 
@@ -406,13 +532,22 @@ describe('the detail of a nack', () => {
     ['full', undefined, 'full', 'hunter2'],
     ['redacted', (): string => '***', 'redacted', '***'],
     ['metadata', (): string => '***', undefined, undefined],
-  ] as const)('a nack at ceiling %s contains only what that level allows [C-015]', (capture, redact, level, detail) => {
-    const target = testTarget({ decide, ...(capture === undefined ? {} : { capture }), ...(redact === undefined ? {} : { redact }) });
-    target.inbox.receive(commandOf());
-    expect(target.sent[0]?.event.capture).toBe(level);
-    expect(target.sent[0]?.event.data).toEqual(detail === undefined ? { reason: 'refused' } : { reason: 'refused', detail });
-    expect(checkEmission(target.sent[0]!.event)).toEqual([]);
-  });
+  ] as const)(
+    'a nack at ceiling %s contains only what that level allows [C-015]',
+    (capture, redact, level, detail) => {
+      const target = testTarget({
+        decide,
+        ...(capture === undefined ? {} : { capture }),
+        ...(redact === undefined ? {} : { redact }),
+      });
+      target.inbox.receive(commandOf());
+      expect(target.sent[0]?.event.capture).toBe(level);
+      expect(target.sent[0]?.event.data).toEqual(
+        detail === undefined ? { reason: 'refused' } : { reason: 'refused', detail },
+      );
+      expect(checkEmission(target.sent[0]!.event)).toEqual([]);
+    },
+  );
 
   it('inbox sends no data in an ack at capture none', () => {
     const target = testTarget({ decide, capture: 'none' });
@@ -428,7 +563,12 @@ describe('the detail of a nack', () => {
 
 describe('any order and number of copies', () => {
   const act = fc.oneof(
-    fc.record({ do: fc.constant('deliver' as const), id: fc.nat(4), source: fc.nat(1), type: fc.constantFrom('control.pause', 'control.resume', 'x.acme.control.go') }),
+    fc.record({
+      do: fc.constant('deliver' as const),
+      id: fc.nat(4),
+      source: fc.nat(1),
+      type: fc.constantFrom('control.pause', 'control.resume', 'x.acme.control.go'),
+    }),
     fc.record({ do: fc.constant('decide' as const), at: fc.nat(9), yes: fc.boolean() }),
     fc.record({ do: fc.constant('wait' as const), ms: fc.constantFrom(1, 500, 900) }),
   );
@@ -444,7 +584,15 @@ describe('any order and number of copies', () => {
           decide: (command) =>
             new Promise((resolve) => {
               open.push((decision) => {
-                resolve(decision.type === 'accepted' ? { type: 'accepted', execute: () => void executed.set(command.id, (executed.get(command.id) ?? 0) + 1) } : decision);
+                resolve(
+                  decision.type === 'accepted'
+                    ? {
+                        type: 'accepted',
+                        execute: () =>
+                          void executed.set(command.id, (executed.get(command.id) ?? 0) + 1),
+                      }
+                    : decision,
+                );
               });
             }),
         });
@@ -452,18 +600,29 @@ describe('any order and number of copies', () => {
         for (const each of acts) {
           if (each.do === 'deliver') {
             const id = `${String(each.id)}-${String(each.source)}-${each.type}`;
-            const known = delivered.get(id) ?? { wire: commandOf({ id, source: `aep://h${String(each.source)}/agent/x`, type: each.type }), at: target.clock.now() };
+            const known = delivered.get(id) ?? {
+              wire: commandOf({
+                id,
+                source: `aep://h${String(each.source)}/agent/x`,
+                type: each.type,
+              }),
+              at: target.clock.now(),
+            };
             delivered.set(id, known);
             target.inbox.receive(known.wire);
           } else if (each.do === 'decide') {
-            open[each.at]?.(each.yes ? { type: 'accepted' } : { type: 'rejected', reason: 'refused' });
+            open[each.at]?.(
+              each.yes ? { type: 'accepted' } : { type: 'rejected', reason: 'refused' },
+            );
             await tick();
           } else {
             await target.clock.advance(each.ms);
           }
           // Every command has its ack within its window.
           for (const [id, { at }] of delivered) {
-            if (target.clock.now() - at >= 1_000) expect(target.sent.some(({ event }) => event.cause === id)).toBe(true);
+            if (target.clock.now() - at >= 1_000) {
+              expect(target.sent.some(({ event }) => event.cause === id)).toBe(true);
+            }
           }
         }
         for (const id of delivered.keys()) {
@@ -472,11 +631,17 @@ describe('any order and number of copies', () => {
           const accepted = mine[0]?.event.type === 'control.accepted';
           expect(executed.get(id) ?? 0).toBe(accepted ? 1 : 0);
           expect(mine[0]?.event.data?.reason).not.toBe('timeout');
-          expect(mine[0]?.event.data?.reason === 'unsupported').toBe(mine.length > 0 && id.endsWith('resume'));
+          expect(mine[0]?.event.data?.reason === 'unsupported').toBe(
+            mine.length > 0 && id.endsWith('resume'),
+          );
         }
         const validator = new StreamValidator();
         const issues = [...delivered.values()].flatMap(({ wire }) => validator.push(wire.event));
-        expect([...issues, ...target.sent.flatMap(({ event }) => validator.push(event))].filter(({ severity }) => severity === 'error')).toEqual([]);
+        expect(
+          [...issues, ...target.sent.flatMap(({ event }) => validator.push(event))].filter(
+            ({ severity }) => severity === 'error',
+          ),
+        ).toEqual([]);
       }),
       { numRuns: 60 },
     );

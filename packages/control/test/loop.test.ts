@@ -1,10 +1,18 @@
-import { type AepEvent, wireEvent, type WireEvent } from '@aepkit/envelope';
+import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { type Connection, Hub, type PeerConnection, type Sink } from '@aepkit/hub';
 import { StreamValidator } from '@aepkit/taxonomy';
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { type AckDraft, checkAnswer, createInbox, createSender, type Decision, type Inbox, type Sender } from '../src/index.js';
+import {
+  type AckDraft,
+  checkAnswer,
+  createInbox,
+  createSender,
+  type Decision,
+  type Inbox,
+  type Sender,
+} from '../src/index.js';
 import { commandOf, CORE, EVERYBODY, NOBODY, requestOf } from './support.js';
 import { placeAt, topology } from './topology.js';
 
@@ -24,14 +32,33 @@ async function startRelay() {
       exhausted: () => undefined,
       close: () => undefined,
     };
-    const full: PeerConnection = { id: `c${String(++count)}`, principal: EVERYBODY, role: 'both', agent: 'a1', capabilities: {}, send: () => true, ...peer };
+    const full: PeerConnection = {
+      id: `c${String(++count)}`,
+      principal: EVERYBODY,
+      role: 'both',
+      agent: 'a1',
+      capabilities: {},
+      send: () => true,
+      ...peer,
+    };
     const hub = place(full.role === 'emitter');
     const connection = hub.connect({ sink, principal: full.principal, peer: full });
-    return { connection, seen, say: async (...events: WireEvent[]) => await hub.ingest(events, { principal: full.principal, via: 'connection', connection: full }) };
+    return {
+      connection,
+      seen,
+      say: async (...events: WireEvent[]) =>
+        await hub.ingest(events, {
+          principal: full.principal,
+          via: 'connection',
+          connection: full,
+        }),
+    };
   };
 
   /** A target of one session, in the same process. */
-  const target = (decide: (command: AepEvent, emit: (draft: Record<string, unknown>) => WireEvent) => Decision) => {
+  const target = (
+    decide: (command: AepEvent, emit: (draft: Record<string, unknown>) => WireEvent) => Decision,
+  ) => {
     let seq = 0;
     const createAck = (draft: AckDraft | Record<string, unknown>): WireEvent =>
       wireEvent({
@@ -62,7 +89,8 @@ async function startRelay() {
       capabilities: { control: inbox.control },
       send: (command) => {
         got.push(command);
-        // The command is stored after `send` returns. An answer within the call would come before it in the log.
+        // The command is stored after `send` returns. An answer within the call would come before
+        // it in the log.
         queueMicrotask(() => inbox.receive(command));
         return true;
       },
@@ -84,8 +112,17 @@ async function startRelay() {
 type Relay = Awaited<ReturnType<typeof startRelay>>;
 
 /** A sender that subscribes to everything. */
-function desk(relay: Relay): { sender: Sender; seen: WireEvent[]; connection: Connection; send: (wire: WireEvent) => Promise<unknown> } {
-  const sender = createSender({ source: 'aep://desk/agent/desk', agent: 'desk', ackWindowMs: Infinity });
+function desk(relay: Relay): {
+  sender: Sender;
+  seen: WireEvent[];
+  connection: Connection;
+  send: (wire: WireEvent) => Promise<unknown>;
+} {
+  const sender = createSender({
+    source: 'aep://desk/agent/desk',
+    agent: 'desk',
+    ackWindowMs: Infinity,
+  });
   const { connection, seen, say } = relay.connect({ role: 'both', agent: 'desk' });
   connection.subscribe({ id: 'all' });
   return { sender, seen, connection, send: (wire) => say(wire).catch((error: unknown) => error) };
@@ -96,15 +133,30 @@ const types = (all: readonly WireEvent[]) => all.map(({ event }) => event.type);
 describe('the loop of a request', () => {
   it('request, command, ack, answer and end are all stored, linked by subject and cause [C-001, C-044, C-049, C-051, C-057, C-058, C-060]', async () => {
     const relay = await startRelay();
-    const request = requestOf({ kind: 'permission', options: [{ id: 'allow', label: 'Allow' }] }, { seq: 0, source: 'aep://test/agent/a1/session/s1' });
+    const request = requestOf(
+      { kind: 'permission', options: [{ id: 'allow', label: 'Allow' }] },
+      { seq: 0, source: 'aep://test/agent/a1/session/s1' },
+    );
     const target = relay.target((command, emit) => {
       const verdict = checkAnswer(request.event, command.data?.answer);
-      if (command.subject !== request.event.id || verdict.type === 'invalid') return { type: 'rejected', reason: 'invalid' };
+      if (command.subject !== request.event.id || verdict.type === 'invalid') {
+        return { type: 'rejected', reason: 'invalid' };
+      }
       return {
         type: 'accepted',
         execute: () => {
-          const answered = emit({ type: 'attention.answered', subject: request.event.id, cause: command.id, data: { answer: verdict.answer, via: 'control' } });
-          emit({ type: 'attention.resolved', subject: request.event.id, cause: answered.event.id, data: { resolution: 'answered' } });
+          const answered = emit({
+            type: 'attention.answered',
+            subject: request.event.id,
+            cause: command.id,
+            data: { answer: verdict.answer, via: 'control' },
+          });
+          emit({
+            type: 'attention.resolved',
+            subject: request.event.id,
+            cause: answered.event.id,
+            data: { resolution: 'answered' },
+          });
         },
       };
     });
@@ -125,11 +177,30 @@ describe('the loop of a request', () => {
     ]);
     const history = await relay.replay();
     expect(types(history).sort()).toEqual(
-      ['attention.requested', 'control.attention.respond', 'control.rejected', 'control.attention.respond', 'control.accepted', 'attention.answered', 'attention.resolved'].sort(),
+      [
+        'attention.requested',
+        'control.attention.respond',
+        'control.rejected',
+        'control.attention.respond',
+        'control.accepted',
+        'attention.answered',
+        'attention.resolved',
+      ].sort(),
     );
-    const about = history.filter(({ event }) => event.subject === request.event.id).map(({ event }) => event.type);
-    expect(about).toEqual(expect.arrayContaining(['control.attention.respond', 'attention.answered', 'attention.resolved']));
-    expect(history.find(({ event }) => event.type === 'attention.answered')?.event.data).toEqual({ answer: { option: 'allow' }, via: 'control' });
+    const about = history
+      .filter(({ event }) => event.subject === request.event.id)
+      .map(({ event }) => event.type);
+    expect(about).toEqual(
+      expect.arrayContaining([
+        'control.attention.respond',
+        'attention.answered',
+        'attention.resolved',
+      ]),
+    );
+    expect(history.find(({ event }) => event.type === 'attention.answered')?.event.data).toEqual({
+      answer: { option: 'allow' },
+      via: 'control',
+    });
     const validator = new StreamValidator();
     const issues = [...seen.flatMap(({ event }) => validator.push(event)), ...validator.end()];
     expect(issues.filter(({ severity }) => severity === 'error')).toEqual([]);
@@ -138,7 +209,12 @@ describe('the loop of a request', () => {
   it('a retry gets the lost ack again, and subscribers get both copies [C-048, C-019]', async () => {
     const relay = await startRelay();
     let executed = 0;
-    const target = relay.target(() => ({ type: 'accepted', execute: () => { executed++; } }));
+    const target = relay.target(() => ({
+      type: 'accepted',
+      execute: () => {
+        executed++;
+      },
+    }));
     await target.say(buildWire({ seq: 0, source: 'aep://test/agent/a1/session/s1' }));
     target.createAck({ type: 'progress.status' });
     const { sender, seen, send } = desk(relay);
@@ -147,36 +223,67 @@ describe('the loop of a request', () => {
     await relay.settle();
     await send(sender.retry(id).wire);
     await relay.settle();
-    const acks = seen.filter(({ event }) => event.type === 'control.accepted').map(({ json }) => json);
+    const acks = seen
+      .filter(({ event }) => event.type === 'control.accepted')
+      .map(({ json }) => json);
     expect([acks.length, new Set(acks).size, executed]).toEqual([2, 1, 1]);
     expect(target.got).toHaveLength(2);
-    expect(types(await relay.replay()).filter((type) => type.startsWith('control.'))).toEqual(['control.pause', 'control.accepted']);
+    expect(types(await relay.replay()).filter((type) => type.startsWith('control.'))).toEqual([
+      'control.pause',
+      'control.accepted',
+    ]);
   });
 });
 
 describe('a refused command', () => {
   it.each([
-    ['unauthorized', (relay: Relay): Promise<unknown> => relay.connect({ role: 'emitter', capabilities: { control: { accepts: CORE } } }).say(buildWire()), NOBODY],
-    ['no-route', (relay: Relay): Promise<unknown> => relay.hub.ingest([buildWire()], { principal: EVERYBODY, via: 'post' }), EVERYBODY],
-    ['unsupported', (relay: Relay): Promise<unknown> => relay.connect({ role: 'emitter' }).say(buildWire()), EVERYBODY],
+    [
+      'unauthorized',
+      (relay: Relay): Promise<unknown> =>
+        relay
+          .connect({ role: 'emitter', capabilities: { control: { accepts: CORE } } })
+          .say(buildWire()),
+      NOBODY,
+    ],
+    [
+      'no-route',
+      (relay: Relay): Promise<unknown> =>
+        relay.hub.ingest([buildWire()], { principal: EVERYBODY, via: 'post' }),
+      EVERYBODY,
+    ],
+    [
+      'unsupported',
+      (relay: Relay): Promise<unknown> => relay.connect({ role: 'emitter' }).say(buildWire()),
+      EVERYBODY,
+    ],
     [
       'ambiguous',
       async (relay: Relay): Promise<void> => {
-        for (const instance of ['one', 'one']) await relay.connect({ role: 'emitter', instance, capabilities: { control: { accepts: CORE } } }).say(buildWire());
+        for (const instance of ['one', 'one']) {
+          await relay
+            .connect({ role: 'emitter', instance, capabilities: { control: { accepts: CORE } } })
+            .say(buildWire());
+        }
       },
       EVERYBODY,
     ],
-  ] as const)('a command that is rejected as %s is in no history and reaches no subscriber, and neither does its rejection [C-035, C-037, C-046]', async (code, prepare, who) => {
-    const relay = await startRelay();
-    const watcher = relay.connect({ role: 'consumer' });
-    watcher.connection.subscribe({ id: 'all' });
-    await prepare(relay);
-    const before = types(await relay.replay());
-    const { say } = relay.connect({ role: 'consumer', principal: who });
-    await expect(say(commandOf())).rejects.toMatchObject({ code: 'command-refused', refusal: { code } });
-    expect(types(await relay.replay())).toEqual(before);
-    expect(types(watcher.seen)).toEqual(before);
-  });
+  ] as const)(
+    'a command that is rejected as %s is in no history and reaches no subscriber, and neither does its rejection [C-035, C-037, C-046]',
+    async (code, prepare, who) => {
+      const relay = await startRelay();
+      const watcher = relay.connect({ role: 'consumer' });
+      watcher.connection.subscribe({ id: 'all' });
+      await prepare(relay);
+      const before = types(await relay.replay());
+      const { say } = relay.connect({ role: 'consumer', principal: who });
+      await expect(say(commandOf())).rejects.toMatchObject({
+        code: 'command-refused',
+        refusal: { code },
+      });
+      expect(types(await relay.replay())).toEqual(before);
+      expect(types(watcher.seen)).toEqual(before);
+    },
+  );
 
   it('a command from a link is only stored: it claims no session and is not routed', async () => {
     const relay = await startRelay();

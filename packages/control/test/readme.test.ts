@@ -13,7 +13,9 @@ describe('the README', () => {
   it('README shows the program that this test runs', () => {
     const program = read('./example.ts').replace('../src/index.js', '@aepkit/control');
     expect(readme).toContain(`\`\`\`ts\n${program}\`\`\``);
-    expect(program.split('\n').filter((line) => line !== '' && !line.startsWith('import')).length).toBeLessThanOrEqual(10);
+    expect(
+      program.split('\n').filter((line) => line !== '' && !line.startsWith('import')).length,
+    ).toBeLessThanOrEqual(10);
     const request = requestOf({ kind: 'permission', options: [{ id: 'allow', label: 'Allow' }] });
     const applied: (string | undefined)[] = [];
     const acks: string[] = [];
@@ -21,10 +23,16 @@ describe('the README', () => {
       createAck: (draft) => buildWire({ data: undefined, ...draft }),
       emit: ({ event }) => void acks.push(event.type),
     });
-    const answer = (subject: string, option: string) => inbox.receive(commandOf({ type: 'control.attention.respond', subject, data: { answer: { option } } }));
+    const answer = (subject: string, option: string) =>
+      inbox.receive(
+        commandOf({ type: 'control.attention.respond', subject, data: { answer: { option } } }),
+      );
     answer('another', 'allow');
     answer(request.event.id, 'perhaps');
     answer(request.event.id, 'allow');
-    expect([applied, acks]).toEqual([['allow'], ['control.rejected', 'control.rejected', 'control.accepted']]);
+    expect([applied, acks]).toEqual([
+      ['allow'],
+      ['control.rejected', 'control.rejected', 'control.accepted'],
+    ]);
   });
 });

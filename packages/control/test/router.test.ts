@@ -35,15 +35,23 @@ describe('a claim', () => {
   it('router claims no session for Events without a position, or agent-scoped ones', async () => {
     const a = peer();
     const router = await routerWith({}, a);
-    router.seen(a, buildWire({ type: 'attention.routed', subject: 'r', seq: undefined, data: undefined }));
-    router.seen(a, buildWire({ type: 'agent.idle', session: undefined, seq: undefined, data: undefined }));
+    router.seen(
+      a,
+      buildWire({ type: 'attention.routed', subject: 'r', seq: undefined, data: undefined }),
+    );
+    router.seen(
+      a,
+      buildWire({ type: 'agent.idle', session: undefined, seq: undefined, data: undefined }),
+    );
     expect(await router.roster()).toEqual([]);
   });
 
   it('router has one claim per connection and session, whatever the number of Events and sources', async () => {
     const a = peer();
     const router = await routerWith({}, a);
-    for (let seq = 0; seq < 3; seq++) router.seen(a, buildWire({ seq, source: `aep://h/agent/a${String(seq)}` }));
+    for (let seq = 0; seq < 3; seq++) {
+      router.seen(a, buildWire({ seq, source: `aep://h/agent/a${String(seq)}` }));
+    }
     expect(await router.roster()).toHaveLength(1);
   });
 
@@ -67,7 +75,13 @@ describe('a claim', () => {
     const claimed = async () => (await router.roster()).length === 1;
     say('session.started', 0);
     say('session.ended', 5);
-    for (const [type, seq] of [['session.started', 0], ['control.rejected', 6], ['session.started', 5]] as const) say(type, seq);
+    for (const [type, seq] of [
+      ['session.started', 0],
+      ['control.rejected', 6],
+      ['session.started', 5],
+    ] as const) {
+      say(type, seq);
+    }
     expect(await claimed()).toBe(false);
     say('session.started', 7);
     expect(await claimed()).toBe(true);
@@ -107,7 +121,10 @@ describe('a claim', () => {
     router.closed(a);
     router.hello(again);
     claim(router, again);
-    expect(await router.route(commandOf(), sender)).toEqual({ type: 'handed', connection: again.id });
+    expect(await router.route(commandOf(), sender)).toEqual({
+      type: 'handed',
+      connection: again.id,
+    });
   });
 });
 
@@ -117,7 +134,8 @@ describe('a command', () => {
     const router = await routerWith({}, a, b);
     claim(router, a);
     claim(router, b, 's2');
-    const text = `{ "aep":"0.1",\n "id":"c-1", "type":"control.cancel", "time":"2026-01-01T00:00:00Z", ` +
+    const text =
+      `{ "aep":"0.1",\n "id":"c-1", "type":"control.cancel", "time":"2026-01-01T00:00:00Z", ` +
       `"source":"aep://d/agent/d", "agent":"d",\r\n "session":"s1", "data":{"scope":"session","n":10000000000000000001} }`;
     const command = parseEvent(text);
     expect(await router.route(command, sender)).toEqual({ type: 'handed', connection: a.id });
@@ -128,13 +146,19 @@ describe('a command', () => {
 
   it.each([
     ['without authentication, on this machine', NOBODY],
-    ['without authentication, but with all scopes', principal('x', ['emit', 'observe', 'control'], false)],
+    [
+      'without authentication, but with all scopes',
+      principal('x', ['emit', 'observe', 'control'], false),
+    ],
     ['without the scope control', principal('x', ['emit', 'observe'])],
   ])('router does not send a command of a sender %s [C-026, C-036]', async (_, who) => {
     const a = peer();
     const router = await routerWith({}, a);
     claim(router, a);
-    expect(await router.route(commandOf(), peer({ principal: who }))).toMatchObject({ type: 'refused', code: 'unauthorized' });
+    expect(await router.route(commandOf(), peer({ principal: who }))).toMatchObject({
+      type: 'refused',
+      code: 'unauthorized',
+    });
     expect(a.got).toEqual([]);
   });
 
@@ -157,18 +181,21 @@ describe('a command', () => {
   it.each([
     ['strangers', {}, {}],
     ['namesakes', { agent: 'a1', instance: 'i' }, { agent: 'a1', instance: 'i' }],
-  ])('router sends a command to neither of the %s that claim its session, and a retry to the last one left [C-046, C-040]', async (_, one, two) => {
-    const [a, b] = [peer(one), peer(two)];
-    const router = await routerWith({}, a, b);
-    claim(router, a);
-    claim(router, b);
-    const command = commandOf();
-    expect(await router.route(command, sender)).toMatchObject({ code: 'ambiguous' });
-    expect([a.got, b.got]).toEqual([[], []]);
-    router.closed(a);
-    expect(await router.route(command, sender)).toEqual({ type: 'handed', connection: b.id });
-    expect(b.got).toEqual([command]);
-  });
+  ])(
+    'router sends a command to neither of the %s that claim its session, and a retry to the last one left [C-046, C-040]',
+    async (_, one, two) => {
+      const [a, b] = [peer(one), peer(two)];
+      const router = await routerWith({}, a, b);
+      claim(router, a);
+      claim(router, b);
+      const command = commandOf();
+      expect(await router.route(command, sender)).toMatchObject({ code: 'ambiguous' });
+      expect([a.got, b.got]).toEqual([[], []]);
+      router.closed(a);
+      expect(await router.route(command, sender)).toEqual({ type: 'handed', connection: b.id });
+      expect(b.got).toEqual([command]);
+    },
+  );
 
   it.each([
     ['other types', { control: { accepts: ['control.cancel'] } }],
@@ -180,24 +207,34 @@ describe('a command', () => {
     ['no capabilities', undefined],
     ['a string as capabilities', 'control.pause'],
     ['an inherited list', Object.create({ control: { accepts: CORE } })],
-  ])('router answers unsupported for a target that declares %s [C-031, C-032]', async (_, capabilities) => {
-    const a = peer({ capabilities });
-    const router = await routerWith({}, a);
-    claim(router, a);
-    expect(await router.route(commandOf(), sender)).toMatchObject({ code: 'unsupported' });
-    expect(a.got).toEqual([]);
-  });
+  ])(
+    'router answers unsupported for a target that declares %s [C-031, C-032]',
+    async (_, capabilities) => {
+      const a = peer({ capabilities });
+      const router = await routerWith({}, a);
+      claim(router, a);
+      expect(await router.route(commandOf(), sender)).toMatchObject({ code: 'unsupported' });
+      expect(a.got).toEqual([]);
+    },
+  );
 
   it('router checks commands of vendors in the same way [C-056]', async () => {
     const a = peer({ capabilities: { control: { accepts: ['x.acme.control.rewind'] } } });
     const router = await routerWith({}, a);
     claim(router, a);
-    expect(await router.route(commandOf({ type: 'x.acme.control.rewind' }), sender)).toMatchObject({ type: 'handed' });
-    expect(await router.route(commandOf({ type: 'x.acme.control.forward' }), sender)).toMatchObject({ code: 'unsupported' });
+    expect(await router.route(commandOf({ type: 'x.acme.control.rewind' }), sender)).toMatchObject({
+      type: 'handed',
+    });
+    expect(await router.route(commandOf({ type: 'x.acme.control.forward' }), sender)).toMatchObject(
+      { code: 'unsupported' },
+    );
   });
 
   it('router reads the hello of the claiming connection, not that of others [C-032]', async () => {
-    const [a, other] = [peer({ capabilities: { control: { accepts: ['control.cancel'] } } }), peer()];
+    const [a, other] = [
+      peer({ capabilities: { control: { accepts: ['control.cancel'] } } }),
+      peer(),
+    ];
     const router = await routerWith({}, a, other);
     claim(router, a);
     claim(router, other, 's2');
@@ -246,7 +283,9 @@ describe('a retry', () => {
     const router = await routerWith({}, a);
     claim(router, a);
     const command = commandOf();
-    for (let i = 0; i < 3; i++) expect(await router.route(command, sender)).toMatchObject({ type: 'handed' });
+    for (let i = 0; i < 3; i++) {
+      expect(await router.route(command, sender)).toMatchObject({ type: 'handed' });
+    }
     expect(a.got).toEqual([command, command, command]);
   });
 
@@ -260,10 +299,19 @@ describe('a retry', () => {
     router.seen(a, end());
     expect(await router.route(command, sender)).toEqual({ type: 'handed', connection: a.id });
     expect(a.got).toEqual([command, command]);
-    expect(await router.route(commandOf({ id: 'fresh' }), sender)).toMatchObject({ code: 'no-route' });
-    expect(await router.route(commandOf({ id: command.event.id, source: 'aep://other/agent/o' }), sender)).toMatchObject({ code: 'no-route' });
+    expect(await router.route(commandOf({ id: 'fresh' }), sender)).toMatchObject({
+      code: 'no-route',
+    });
+    expect(
+      await router.route(
+        commandOf({ id: command.event.id, source: 'aep://other/agent/o' }),
+        sender,
+      ),
+    ).toMatchObject({ code: 'no-route' });
     // No connection owns that session, so the one with the first copy is not checked for it.
-    expect(await router.route(commandOf({ id: command.event.id, session: 'nobodys' }), sender)).toMatchObject({ code: 'no-route' });
+    expect(
+      await router.route(commandOf({ id: command.event.id, session: 'nobodys' }), sender),
+    ).toMatchObject({ code: 'no-route' });
   });
 
   it('router sends a retry after the end of the session to a new owner, and to none if there are two', async () => {
@@ -303,7 +351,9 @@ describe('a retry', () => {
     router.seen(a, end());
     answer = 'deny';
     expect(await router.route(command, sender)).toMatchObject({ code: 'unauthorized' });
-    expect(await router.route(command, peer({ principal: NOBODY }))).toMatchObject({ code: 'unauthorized' });
+    expect(await router.route(command, peer({ principal: NOBODY }))).toMatchObject({
+      code: 'unauthorized',
+    });
     expect(a.got).toHaveLength(1);
   });
 });
@@ -326,18 +376,33 @@ describe('a policy', () => {
     claim(router, b, 's2');
     claim(router, a, 's2');
     for (const session of ['s1', 's2', 'nobody']) {
-      expect(await router.route(commandOf({ session, type: 'control.resume' }), sender)).toMatchObject({ code: 'unauthorized' });
+      expect(
+        await router.route(commandOf({ session, type: 'control.resume' }), sender),
+      ).toMatchObject({ code: 'unauthorized' });
     }
     expect([a.got, b.got]).toEqual([[], []]);
     const command = commandOf({ run: 'r1' });
     expect(await router.route(command, sender)).toMatchObject({ type: 'handed' });
-    expect(seen.at(-1)).toEqual({ principal: EVERYBODY, command, target: { session: 's1', run: 'r1', claimants: [{ ...a, send: expect.any(Function) as unknown }] } });
+    expect(seen.at(-1)).toEqual({
+      principal: EVERYBODY,
+      command,
+      target: {
+        session: 's1',
+        run: 'r1',
+        claimants: [{ ...a, send: expect.any(Function) as unknown }],
+      },
+    });
     // Between replicas, that of the target asks the policy again.
     expect(seen.slice(0, 4).map(({ target }) => target.claimants.length)).toEqual([1, 2, 0, 1]);
   });
 
   it.each([
-    ['throws', () => { throw new Error('down'); }],
+    [
+      'throws',
+      () => {
+        throw new Error('down');
+      },
+    ],
     ['returns another value', () => 'yes' as 'allow'],
     ['says nothing', () => undefined as unknown as 'allow'],
     ['promises', () => Promise.resolve('allow') as unknown as 'allow'],
@@ -369,7 +434,11 @@ describe('a probe', () => {
 
   it('a probe may close the connection within the call', async () => {
     const [a, b] = [peer(), peer()];
-    const router: Router = await routerWith({ probe: (connection) => connection.id === a.id && router.closed(connection) }, a, b);
+    const router: Router = await routerWith(
+      { probe: (connection) => connection.id === a.id && router.closed(connection) },
+      a,
+      b,
+    );
     claim(router, a);
     await router.settle();
     claim(router, b);
@@ -392,15 +461,25 @@ describe('refusals', () => {
 
 describe('the roster', () => {
   it('roster has one entry per claim, with the declared capabilities of the connection', async () => {
-    const control = { accepts: ['control.cancel', 7, 'x.y'], ack_window_ms: 5, extra: { deep: [1] } };
-    const full = peer({ agent: 'a', instance: 'i', capabilities: { control, emits: ['tool'], capture: ['full'] } });
+    const control = {
+      accepts: ['control.cancel', 7, 'x.y'],
+      ack_window_ms: 5,
+      extra: { deep: [1] },
+    };
+    const full = peer({
+      agent: 'a',
+      instance: 'i',
+      capabilities: { control, emits: ['tool'], capture: ['full'] },
+    });
     const bare: TestPeer = peer({ capabilities: undefined });
     Reflect.deleteProperty(bare, 'agent');
     const router = await routerWith({}, full, bare);
     claim(router, full, 'x');
     claim(router, bare, 'x');
     claim(router, full, '__proto__');
-    const roster = (await router.roster()).toSorted((a, b) => Object.keys(b).length - Object.keys(a).length);
+    const roster = (await router.roster()).toSorted(
+      (a, b) => Object.keys(b).length - Object.keys(a).length,
+    );
     expect(roster).toEqual([
       { session: 'x', agent: 'a', instance: 'i', control, emits: ['tool'] },
       { session: '__proto__', agent: 'a', instance: 'i', control, emits: ['tool'] },

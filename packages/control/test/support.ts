@@ -3,14 +3,23 @@ import type { WireEvent } from '@aepkit/envelope';
 import type { PeerConnection } from '@aepkit/hub';
 import { buildWire, type EventOverrides } from '@aepkit/testkit';
 
-export function principal(name = 'tester', scopes: readonly Scope[] = ['emit', 'observe', 'control'], authenticated = true): Principal {
+export function principal(
+  name = 'tester',
+  scopes: readonly Scope[] = ['emit', 'observe', 'control'],
+  authenticated = true,
+): Principal {
   return { name, scopes: new Set(scopes), authenticated };
 }
 
 export const EVERYBODY: Principal = principal();
 export const NOBODY: Principal = principal('anonymous', ['emit', 'observe'], false);
 
-export const CORE = ['control.attention.respond', 'control.cancel', 'control.pause', 'control.resume'] as const;
+export const CORE = [
+  'control.attention.respond',
+  'control.cancel',
+  'control.pause',
+  'control.resume',
+] as const;
 
 /** A peer that remembers the commands it gets. */
 export interface TestPeer extends PeerConnection {
@@ -43,9 +52,25 @@ export function peer(overrides: Partial<PeerConnection> = {}): TestPeer {
 }
 
 export function commandOf(overrides: EventOverrides = {}): WireEvent {
-  return buildWire({ type: 'control.pause', source: 'aep://desk/agent/desk', agent: 'desk', seq: undefined, data: undefined, ...overrides });
+  return buildWire({
+    type: 'control.pause',
+    source: 'aep://desk/agent/desk',
+    agent: 'desk',
+    seq: undefined,
+    data: undefined,
+    ...overrides,
+  });
 }
 
-export function requestOf(data: Record<string, unknown>, overrides: EventOverrides = {}): WireEvent {
-  return buildWire({ type: 'attention.requested', severity: 'notice', capture: 'redacted', data: { prompt: 'May I?', ...data }, ...overrides });
+export function requestOf(
+  data: Record<string, unknown>,
+  overrides: EventOverrides = {},
+): WireEvent {
+  return buildWire({
+    type: 'attention.requested',
+    severity: 'notice',
+    capture: 'redacted',
+    data: { prompt: 'May I?', ...data },
+    ...overrides,
+  });
 }

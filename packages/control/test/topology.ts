@@ -1,4 +1,5 @@
-// The cases of routing run on one replica here. `@aepkit/history-postgres` runs the same files on three, with sender and target at different ones.
+// The cases of routing run on one replica here. `@aepkit/history-postgres` runs the same files on
+// three, with sender and target at different ones.
 import type { WireEvent } from '@aepkit/envelope';
 import { type Commands, type EventLog, memoryLog, type PeerConnection } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
@@ -16,17 +17,30 @@ export interface Topology {
 /** The topology under test. */
 export const topology = {
   start(options: RouterOptions): Promise<Topology> {
-    return Promise.resolve({ replicas: [{ log: memoryLog(new ReplayBuffer({ perSession: 100 })), commands: createRouter(options) }], settle: tick });
+    return Promise.resolve({
+      replicas: [
+        { log: memoryLog(new ReplayBuffer({ perSession: 100 })), commands: createRouter(options) },
+      ],
+      settle: tick,
+    });
   },
 };
 
-/** Returns a function that places connections: senders at the first replica, and targets at the others in turn. */
-export function placeAt<Replica>([first, ...others]: readonly Replica[]): (isTarget: boolean) => Replica {
+/**
+ * Returns a function that places connections: senders at the first replica, and targets at the
+ * others in turn.
+ */
+export function placeAt<Replica>([first, ...others]: readonly Replica[]): (
+  isTarget: boolean,
+) => Replica {
   let targets = 0;
   return (isTarget) => (isTarget ? others[targets++ % others.length] : undefined) ?? first!;
 }
 
-/** Starts the routers of all replicas, with the methods of one. A command that was passed on is `handed`, with the connection that got it. */
+/**
+ * Starts the routers of all replicas, with the methods of one. A command that was passed on is
+ * `handed`, with the connection that got it.
+ */
 export async function startRouter(options: RouterOptions) {
   const { replicas, settle } = await topology.start(options);
   const place = placeAt(replicas.map(({ commands }) => commands));
@@ -43,7 +57,8 @@ export async function startRouter(options: RouterOptions) {
       homes.set(connection.id, home);
       home.hello({ ...connection, send });
     },
-    seen: (connection: PeerConnection, event: WireEvent) => homes.get(connection.id)?.seen(connection, event),
+    seen: (connection: PeerConnection, event: WireEvent) =>
+      homes.get(connection.id)?.seen(connection, event),
     closed: (connection: PeerConnection) => homes.get(connection.id)?.closed(connection),
     roster: () => settle().then(() => place(false).roster()),
     async route(command: WireEvent, from: PeerConnection) {

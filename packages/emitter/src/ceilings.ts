@@ -1,12 +1,19 @@
-// A capture level says how much content an Event has: `none`, `metadata`, `redacted` or `full`. A ceiling is the highest level allowed.
+// A capture level says how much content an Event has: `none`, `metadata`, `redacted` or `full`. A
+// ceiling is the highest level allowed.
 import { type Capture, captureRank, CAPTURES, isCapture } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
 /** How much content Events may have. */
 export interface CeilingOptions {
-  /** Highest capture level of all Events. If you do not set it: `metadata`, but `redacted` for `attention`, so that people can read questions (AEP-0003 §9.1). */
+  /**
+   * Highest capture level of all Events. If you do not set it: `metadata`, but `redacted` for
+   * `attention`, so that people can read questions (AEP-0003 §9.1).
+   */
   readonly ceiling?: Capture | undefined;
-  /** Levels of single categories, in place of `ceiling`: `{ tool: 'none' }`. The category is the first part of a type, or the part after `x.{vendor}`. */
+  /**
+   * Levels of single categories, in place of `ceiling`: `{ tool: 'none' }`. The category is the
+   * first part of a type, or the part after `x.{vendor}`.
+   */
   readonly ceilings?: Readonly<Partial<Record<string, Capture>>> | undefined;
 }
 
@@ -18,9 +25,14 @@ export interface Ceilings {
 
 /** Returns ceilings with their defaults filled in. Throws RangeError for an unknown level. */
 export function resolveCeilings({ ceiling, ceilings = {} }: CeilingOptions): Ceilings {
-  const defaults: Ceilings = ceiling === undefined ? { ceiling: 'metadata', ceilings: { attention: 'redacted' } } : { ceiling, ceilings: {} };
+  const defaults: Ceilings =
+    ceiling === undefined
+      ? { ceiling: 'metadata', ceilings: { attention: 'redacted' } }
+      : { ceiling, ceilings: {} };
   const levels = { ...defaults.ceilings, ...defined(ceilings) } as Ceilings['ceilings'];
-  if (![defaults.ceiling, ...Object.values(levels)].every(isCapture)) throw new RangeError(`a ceiling must be one of ${CAPTURES.join(', ')}`);
+  if (![defaults.ceiling, ...Object.values(levels)].every(isCapture)) {
+    throw new RangeError(`a ceiling must be one of ${CAPTURES.join(', ')}`);
+  }
   return { ...defaults, ceilings: levels };
 }
 
@@ -43,7 +55,12 @@ export function lowerCeilings(one: Ceilings, other: Ceilings): Ceilings {
   const categories = Object.keys({ ...one.ceilings, ...other.ceilings });
   return {
     ceiling: lowerLevel(one.ceiling, other.ceiling),
-    ceilings: Object.fromEntries(categories.map((category) => [category, lowerLevel(ceilingIn(one, category), ceilingIn(other, category))])),
+    ceilings: Object.fromEntries(
+      categories.map((category) => [
+        category,
+        lowerLevel(ceilingIn(one, category), ceilingIn(other, category)),
+      ]),
+    ),
   };
 }
 

@@ -1,5 +1,5 @@
 // Checks and copies the values that a program passes to the emitter.
-import { type JsonObject, type JsonValue, isJsonContainer } from '@aepkit/envelope';
+import { isJsonContainer, type JsonObject, type JsonValue } from '@aepkit/envelope';
 import { formatPath, ignoreErrors, isObject } from '@aepkit/utils';
 
 import { EmitterError, type EmitterErrorCode } from './errors.js';
@@ -10,15 +10,22 @@ export const MAX_SUBJECT_LENGTH = 256;
 /** Maximum number of words in a subject. More words are probably content. */
 export const MAX_SUBJECT_WORDS = 8;
 
-// Control characters, line and paragraph separators, and characters that change the direction of text.
-const INVISIBLE = /[\u0000-\u001f\u007f-\u009f\u2028\u2029\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]/;
+// Control characters, line and paragraph separators, and characters that change the direction of
+// text.
+const INVISIBLE =
+  /[\u0000-\u001f\u007f-\u009f\u2028\u2029\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]/;
 
 /**
- * Returns an identifier if it is valid (AEP-0003 §9.6): a string that is not blank or too long, and has no control characters. Throws
- * {@link EmitterError} `invalid-identifier`.
+ * Returns an identifier if it is valid (AEP-0003 §9.6): a string that is not blank or too long, and
+ * has no control characters. Throws {@link EmitterError} `invalid-identifier`.
  */
-export function identifier(name: string, value: unknown, maxLength: number = MAX_IDENTIFIER_LENGTH): string {
-  const invalid = (problem: string): EmitterError => new EmitterError('invalid-identifier', `the ${name} ${problem}`, { path: `$.${name}` });
+export function identifier(
+  name: string,
+  value: unknown,
+  maxLength: number = MAX_IDENTIFIER_LENGTH,
+): string {
+  const invalid = (problem: string): EmitterError =>
+    new EmitterError('invalid-identifier', `the ${name} ${problem}`, { path: `$.${name}` });
   if (typeof value !== 'string') throw invalid('must be a string');
   if (value.trim() === '') throw invalid('must not be empty');
   if (value.length > maxLength) throw invalid(`must have at most ${maxLength} characters`);
@@ -27,36 +34,62 @@ export function identifier(name: string, value: unknown, maxLength: number = MAX
   return value;
 }
 
-/** Returns a subject if it is a valid identifier of a few words. It is visible at all capture levels, so it must not be content (AEP-0001 §12). */
+/**
+ * Returns a subject if it is a valid identifier of a few words. It is visible at all capture
+ * levels, so it must not be content (AEP-0001 §12).
+ */
 export function subjectIdentifier(value: unknown): string {
   const subject = identifier('subject', value, MAX_SUBJECT_LENGTH);
   if (subject.split(/\s+/, MAX_SUBJECT_WORDS + 1).length > MAX_SUBJECT_WORDS) {
-    throw new EmitterError('invalid-identifier', `the subject must be a name with at most ${MAX_SUBJECT_WORDS} words`, { path: '$.subject' });
+    throw new EmitterError(
+      'invalid-identifier',
+      `the subject must be a name with at most ${MAX_SUBJECT_WORDS} words`,
+      { path: '$.subject' },
+    );
   }
   return subject;
 }
 
-/** Characters that each value adds to the length of a payload. So `maxLength` also limits the number of values. */
+/**
+ * Characters that each value adds to the length of a payload. So `maxLength` also limits the number
+ * of values.
+ */
 const VALUE_LENGTH = 16;
 
 /**
- * Returns a copy of a value as a JSON object. Each member is read once, so that a getter or proxy cannot return another value after the check.
- * Undefined members are left out. Halves of surrogate pairs in strings become U+FFFD.
+ * Returns a copy of a value as a JSON object. Each member is read once, so that a getter or proxy
+ * cannot return another value after the check. Undefined members are left out. Halves of surrogate
+ * pairs in strings become U+FFFD.
  *
- * Throws {@link EmitterError} `too-large`, and `invalid-payload` for a value without a JSON form (`NaN`, a `bigint`, a `Date`, a cycle).
+ * Throws {@link EmitterError} `too-large`, and `invalid-payload` for a value without a JSON form
+ * (`NaN`, a `bigint`, a `Date`, a cycle).
  *
  * @param name start of the path in errors
- * @param maxLength maximum number of characters in all names and strings, plus `VALUE_LENGTH` for each value
+ * @param maxLength maximum number of characters in all names and strings, plus `VALUE_LENGTH` for
+ *   each value
  */
-export function snapshot(root: unknown, name: string, maxDepth: number, maxLength: number): JsonObject {
+export function snapshot(
+  root: unknown,
+  name: string,
+  maxDepth: number,
+  maxLength: number,
+): JsonObject {
   const path: (string | number)[] = [];
   let length = 0;
-  const invalid = (problem: string, cause?: unknown): EmitterError => new EmitterError('invalid-payload', problem, { path: formatPath(path), cause });
+  const invalid = (problem: string, cause?: unknown): EmitterError =>
+    new EmitterError('invalid-payload', problem, { path: formatPath(path), cause });
 
   function copyMember(key: string | number, value: unknown): JsonValue {
     path.push(key);
-    length += VALUE_LENGTH + (typeof key === 'string' ? key.length : 0) + (typeof value === 'string' ? value.length : 0);
-    if (length > maxLength) throw new EmitterError('too-large', `the payload must have at most ${maxLength} characters`, { path: formatPath(path) });
+    length +=
+      VALUE_LENGTH +
+      (typeof key === 'string' ? key.length : 0) +
+      (typeof value === 'string' ? value.length : 0);
+    if (length > maxLength) {
+      throw new EmitterError('too-large', `the payload must have at most ${maxLength} characters`, {
+        path: formatPath(path),
+      });
+    }
     const result = copy(value);
     path.pop();
     return result;
@@ -68,7 +101,9 @@ export function snapshot(root: unknown, name: string, maxDepth: number, maxLengt
     // Adding 0 turns -0 into 0.
     if (typeof value === 'number' && Number.isFinite(value)) return value + 0;
     if (typeof value !== 'object' || !isJsonContainer(value)) throw invalid('must be a JSON value');
-    if (path.length > maxDepth) throw invalid(`must have at most ${maxDepth} levels, and must not contain itself`);
+    if (path.length > maxDepth) {
+      throw invalid(`must have at most ${maxDepth} levels, and must not contain itself`);
+    }
     if (Array.isArray(value)) return Array.from(value, (item, index) => copyMember(index, item));
     const result: Record<string, JsonValue> = {};
     for (const key of Object.keys(value)) {
@@ -78,8 +113,14 @@ export function snapshot(root: unknown, name: string, maxDepth: number, maxLengt
       const member = copyMember(key, item ?? null);
       if (item === undefined) continue;
       // An assignment to this name would set the prototype.
-      if (key === '__proto__') Object.defineProperty(result, key, { value: member, enumerable: true, configurable: true, writable: true });
-      else result[key] = member;
+      if (key === '__proto__') {
+        Object.defineProperty(result, key, {
+          value: member,
+          enumerable: true,
+          configurable: true,
+          writable: true,
+        });
+      } else result[key] = member;
     }
     return result;
   }
@@ -93,11 +134,18 @@ export function snapshot(root: unknown, name: string, maxDepth: number, maxLengt
 }
 
 /**
- * Returns a shallow copy of an optional argument, or throws `code` if it is not an object.
- * The copy is safe to read again. In the original, a getter or proxy could return another value the second time, or throw.
+ * Returns a shallow copy of an optional argument, or throws `code` if it is not an object. The copy
+ * is safe to read again. In the original, a getter or proxy could return another value the second
+ * time, or throw.
  */
-export function copyArgument<T extends object>(given: T | undefined, code: EmitterErrorCode, path = '$'): Partial<T> {
-  const copy = ignoreErrors(() => (given === undefined || isObject(given) ? { ...given } : undefined));
+export function copyArgument<T extends object>(
+  given: T | undefined,
+  code: EmitterErrorCode,
+  path = '$',
+): Partial<T> {
+  const copy = ignoreErrors(() =>
+    given === undefined || isObject(given) ? { ...given } : undefined,
+  );
   if (copy === undefined) throw new EmitterError(code, 'must be a plain object', { path });
   return copy as Partial<T>;
 }

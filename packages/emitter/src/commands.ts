@@ -1,5 +1,12 @@
-// Handles the commands that an emitter receives. An ack is the Event that accepts or rejects a command.
-import { checkAnswer, createInbox, type Decision, type Inbox, type Rejection } from '@aepkit/control';
+// Handles the commands that an emitter receives. An ack is the Event that accepts or rejects a
+// command.
+import {
+  checkAnswer,
+  createInbox,
+  type Decision,
+  type Inbox,
+  type Rejection,
+} from '@aepkit/control';
 import type { AepEvent } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
@@ -16,21 +23,32 @@ import type { OwnedSession } from './session.js';
 const answering = new WeakSet<RequestMemory>();
 
 /**
- * Creates the inbox for commands. Each command is decided once and acked with the next position of the session. If a command arrives again, the
- * same ack is sent again (AEP-0004 §3). Returns undefined if the emitter accepts no commands.
+ * Creates the inbox for commands. Each command is decided once and acked with the next position of
+ * the session. If a command arrives again, the same ack is sent again (AEP-0004 §3). Returns
+ * undefined if the emitter accepts no commands.
  */
-export function commandInbox(settings: EmitterSettings, sender: Sender, findSession: (name: string) => OwnedSession | undefined): Inbox | undefined {
+export function commandInbox(
+  settings: EmitterSettings,
+  sender: Sender,
+  findSession: (name: string) => OwnedSession | undefined,
+): Inbox | undefined {
   const { accepts, onCommand, ackWindowMs, onIssue } = settings;
   if (accepts === undefined || onCommand === undefined) return undefined;
   const sessionOf = (name = ''): OwnedSession => {
     const session = findSession(name);
-    if (session === undefined) throw new EmitterError('closed', 'the session was released. Open it again with emitter.session');
+    if (session === undefined) {
+      throw new EmitterError(
+        'closed',
+        'the session was released. Open it again with emitter.session',
+      );
+    }
     return session;
   };
   return createInbox({
     accepts,
     ackWindowMs,
-    // The inbox need not remove content, because `createAck` applies the ceiling, the highest capture level that the emitter may send.
+    // The inbox need not remove content, because `createAck` applies the ceiling, the highest
+    // capture level that the emitter may send.
     capture: 'full',
     owns: (name) => findSession(name) !== undefined,
     decide: (command) => decide(command, sessionOf(command.session), onCommand),
@@ -41,7 +59,11 @@ export function commandInbox(settings: EmitterSettings, sender: Sender, findSess
 }
 
 /** Asks the program about a command that fits its session. */
-function decide(command: AepEvent, session: OwnedSession, onCommand: CommandHandler): Decision | Promise<Decision> {
+function decide(
+  command: AepEvent,
+  session: OwnedSession,
+  onCommand: CommandHandler,
+): Decision | Promise<Decision> {
   const fit = checkCommand(command, session);
   if (fit.type === 'rejected') return fit;
   const { respond } = fit;
@@ -72,12 +94,15 @@ function decide(command: AepEvent, session: OwnedSession, onCommand: CommandHand
 type CommandCheck = { readonly type: 'fits'; readonly respond?: CheckedAnswer } | Rejection;
 
 /**
- * Checks whether a command matches its session: an answer must be valid and its request open, and a run to cancel must still be open.
- * While an answer is being executed, another answer to the same request gets `busy`.
+ * Checks whether a command matches its session: an answer must be valid and its request open, and a
+ * run to cancel must still be open. While an answer is being executed, another answer to the same
+ * request gets `busy`.
  */
 function checkCommand({ type, subject, run, data }: AepEvent, session: OwnedSession): CommandCheck {
   if (session.ended) return invalid('the session has ended');
-  if (type === 'control.cancel' && data?.scope === 'run' && session.state.lacksRun(run ?? '')) return invalid('run: no such run is open');
+  if (type === 'control.cancel' && data?.scope === 'run' && session.state.lacksRun(run ?? '')) {
+    return invalid('run: no such run is open');
+  }
   if (type !== 'control.attention.respond') return { type: 'fits' };
   const request = session.state.request(subject);
   if (request === undefined) return invalid('subject: no such request is open');
@@ -85,7 +110,9 @@ function checkCommand({ type, subject, run, data }: AepEvent, session: OwnedSess
   const offered = defined({ kind, options, fields });
   const verdict = checkAnswer({ data: offered }, data?.answer);
   if (verdict.type === 'invalid') return invalid(verdict.detail);
-  if (answering.has(request)) return { type: 'rejected', reason: 'busy', detail: 'another answer is being applied' };
+  if (answering.has(request)) {
+    return { type: 'rejected', reason: 'busy', detail: 'another answer is being applied' };
+  }
   return { type: 'fits', respond: { request, answer: verdict.answer } };
 }
 
@@ -94,8 +121,15 @@ function invalid(detail: string): Rejection {
 }
 
 /** Returns the session for `execute`. Its Events have the command as their default cause. */
-function commandSession(command: AepEvent, session: OwnedSession, respond: CheckedAnswer | undefined): CommandSession {
-  const linked = (emission?: AnyEmission): AnyEmission => ({ cause: command.id, ...defined(copyArgument(emission, 'invalid-payload')) });
+function commandSession(
+  command: AepEvent,
+  session: OwnedSession,
+  respond: CheckedAnswer | undefined,
+): CommandSession {
+  const linked = (emission?: AnyEmission): AnyEmission => ({
+    cause: command.id,
+    ...defined(copyArgument(emission, 'invalid-payload')),
+  });
   return {
     name: session.name,
     source: session.source,
@@ -110,13 +144,23 @@ function commandSession(command: AepEvent, session: OwnedSession, respond: Check
     end: (emission) => session.end(linked(emission)),
     release: () => session.release(),
     settle() {
-      if (respond === undefined) throw new EmitterError('unknown-request', 'call settle only for a control.attention.respond', { path: '$.subject' });
+      if (respond === undefined) {
+        throw new EmitterError(
+          'unknown-request',
+          'call settle only for a control.attention.respond',
+          { path: '$.subject' },
+        );
+      }
       const { request, answer } = respond;
       const attributes = { subject: request.id, run: request.run };
       // Pass the whole answer. `emit` removes the content that is above the ceiling.
       const data = { answer, via: 'control', by: command.agent };
       const cause = session.emit('attention.answered', { ...attributes, cause: command.id, data });
-      session.emit('attention.resolved', { ...attributes, cause, data: { resolution: 'answered' } });
+      session.emit('attention.resolved', {
+        ...attributes,
+        cause,
+        data: { resolution: 'answered' },
+      });
     },
   };
 }

@@ -11,23 +11,38 @@ export type VendorType = `x.${string}.${string}.${string}`;
 /** Types of Events about the agent itself. */
 export type AgentType = Extract<PayloadType, `agent.${string}`>;
 
-/** Types that the owner of a session can emit. Events of the agent, commands and Events of routers have other senders (AEP-0001 §5.2). */
+/**
+ * Types that the owner of a session can emit. Events of the agent, commands and Events of routers
+ * have other senders (AEP-0001 §5.2).
+ */
 export type SessionType = Exclude<
   PayloadType,
-  AgentType | 'attention.routed' | 'control.attention.respond' | 'control.cancel' | 'control.pause' | 'control.resume'
+  | AgentType
+  | 'attention.routed'
+  | 'control.attention.respond'
+  | 'control.cancel'
+  | 'control.pause'
+  | 'control.resume'
 >;
 
 /** Optional attributes of all Events. */
 export interface EmissionAttributes {
-  /** Identifier of the thing that the Event is about, such as the name of a tool. Never content. For the answer or end of a request: the id of the request. */
+  /**
+   * Identifier of the thing that the Event is about, such as the name of a tool. Never content. For
+   * the answer or end of a request: the id of the request.
+   */
   readonly subject?: string;
   readonly run?: string;
   readonly step?: string;
   /**
-   * Id of the Event that led to this one. Default for the end of a run, step, tool call or request: the Event that started it.
+   * Id of the Event that led to this one. Default for the end of a run, step, tool call or request:
+   * the Event that started it.
    */
   readonly cause?: string;
-  /** Default: `notice` for requests for attention, their answers and ends. Other Events have none, which means `info`. */
+  /**
+   * Default: `notice` for requests for attention, their answers and ends. Other Events have none,
+   * which means `info`.
+   */
   readonly severity?: Severity;
   /** Capture level of this Event. It cannot be higher than the ceiling of the emitter. */
   readonly capture?: Capture;
@@ -36,26 +51,40 @@ export interface EmissionAttributes {
   readonly time?: string | Date;
   /** Extension attributes (AEP-0001 §5.4). If one is invalid, the Event is rejected. */
   readonly extensions?: Readonly<Record<string, ExtensionValue>>;
-  /** Your own members for `data`. They are visible at `metadata`, so they must not have content (AEP-0002 §5.1). */
+  /**
+   * Your own members for `data`. They are visible at `metadata`, so they must not have content
+   * (AEP-0002 §5.1).
+   */
   readonly members?: JsonObject;
-  /** Allows the Event after `session.ended`, for example the end of a tool that was still running. */
+  /**
+   * Allows the Event after `session.ended`, for example the end of a tool that was still running.
+   */
   readonly late?: boolean;
 }
 
 /** The member `data`. It is optional if an empty object would be valid. */
-type DataMember<Data> = Record<string, never> extends Data ? { readonly data?: Data } : { readonly data: Data };
+type DataMember<Data> =
+  Record<string, never> extends Data ? { readonly data?: Data } : { readonly data: Data };
 
 /** `data` of a type. A vendor type can have any. */
-type EmissionData<Type extends PayloadType | VendorType> = Type extends PayloadType ? DataMember<PayloadOf<Type>> : DataMember<JsonObject>;
+type EmissionData<Type extends PayloadType | VendorType> = Type extends PayloadType
+  ? DataMember<PayloadOf<Type>>
+  : DataMember<JsonObject>;
 
 /** Attributes that a type requires. */
-type EmissionNeeds<Type extends string> = (Type extends `run.${string}` ? { readonly run: string } : unknown) &
+type EmissionNeeds<Type extends string> = (Type extends `run.${string}`
+  ? { readonly run: string }
+  : unknown) &
   (Type extends `run.step.${string}` ? { readonly step: string } : unknown) &
-  (Type extends 'attention.answered' | 'attention.resolved' | 'attention.timeout' ? { readonly subject: string } : unknown) &
+  (Type extends 'attention.answered' | 'attention.resolved' | 'attention.timeout'
+    ? { readonly subject: string }
+    : unknown) &
   (Type extends 'control.accepted' | 'control.rejected' ? { readonly cause: string } : unknown);
 
 /** Attributes and `data` of an Event. */
-export type Emission<Type extends PayloadType | VendorType> = EmissionAttributes & EmissionData<Type> & EmissionNeeds<Type>;
+export type Emission<Type extends PayloadType | VendorType> = EmissionAttributes &
+  EmissionData<Type> &
+  EmissionNeeds<Type>;
 
 /** A list of one argument. It is optional if all its members are. */
 type OneArgument<Value> = object extends Value ? [emission?: Value] : [emission: Value];
@@ -64,7 +93,9 @@ type OneArgument<Value> = object extends Value ? [emission?: Value] : [emission:
 export type EmissionArguments<Type extends PayloadType | VendorType> = OneArgument<Emission<Type>>;
 
 /** Arguments of `emitAgent` after the type. An Event about an agent has no session, run or step. */
-export type AgentEmissionArguments<Type extends AgentType> = OneArgument<Omit<EmissionAttributes, 'run' | 'step' | 'late'> & EmissionData<Type>>;
+export type AgentEmissionArguments<Type extends AgentType> = OneArgument<
+  Omit<EmissionAttributes, 'run' | 'step' | 'late'> & EmissionData<Type>
+>;
 
 /** Default attributes for all Events of a session. */
 export type SessionAttributes = Pick<EmissionAttributes, 'extensions' | 'traceparent'>;
@@ -72,7 +103,9 @@ export type SessionAttributes = Pick<EmissionAttributes, 'extensions' | 'tracepa
 /** Options of `session.end`. */
 export type SessionEnd = EmissionAttributes & {
   readonly data?: PayloadOf<'session.ended'>;
-  /** Event that closes open requests for attention. Default: `attention.resolved` with `dismissed`. */
+  /**
+   * Event that closes open requests for attention. Default: `attention.resolved` with `dismissed`.
+   */
   readonly requests?: 'dismissed' | 'timeout';
 };
 
@@ -86,18 +119,27 @@ export interface Session {
   /** Ids of the open requests for attention, oldest first. */
   readonly openRequests: readonly string[];
   /**
-   * Adds an Event to the queue. Returns its id. Throws {@link EmitterError} for an invalid Event. Then nothing was sent, and no position was used.
-   * Errors of the transport are not thrown.
+   * Adds an Event to the queue. Returns its id. Throws {@link EmitterError} for an invalid Event.
+   * Then nothing was sent, and no position was used. Errors of the transport are not thrown.
    *
    * `session.ended` closes open requests first, as `end` does.
    *
    * @example
    * const call = session.emit('tool.requested', { run, data: { tool: { name: 'Bash', call_id: 'c1' }, args } });
    */
-  emit<Type extends SessionType | VendorType>(type: Type, ...emission: EmissionArguments<Type>): string;
-  /** Ends the session: closes open requests, marks unfinished tool calls, and emits `session.ended`. Returns the id of that Event (AEP-0002 §7.2). */
+  emit<Type extends SessionType | VendorType>(
+    type: Type,
+    ...emission: EmissionArguments<Type>
+  ): string;
+  /**
+   * Ends the session: closes open requests, marks unfinished tool calls, and emits `session.ended`.
+   * Returns the id of that Event (AEP-0002 §7.2).
+   */
   end(emission?: SessionEnd): string;
-  /** Releases the session without ending it, so that another process can continue it. Afterwards `emit` throws `closed`. */
+  /**
+   * Releases the session without ending it, so that another process can continue it. Afterwards
+   * `emit` throws `closed`.
+   */
   release(): void;
 }
 
@@ -105,16 +147,20 @@ export interface Session {
 export interface CheckedAnswer {
   /** Open request that it answers. */
   readonly request: RequestMemory;
-  /** Answer to use. Text that names an option is replaced by that option, and unknown fields of a form are removed (AEP-0002 §5.3, AEP-0008). */
+  /**
+   * Answer to use. Text that names an option is replaced by that option, and unknown fields of a
+   * form are removed (AEP-0002 §5.3, AEP-0008).
+   */
   readonly answer: EffectiveAnswer;
 }
 
 /** Session for `execute`. Its Events have the command as their default cause (AEP-0004 §6). */
 export interface CommandSession extends Session {
   /**
-   * Reports that the answer of a `control.attention.respond` has taken effect. Emits `attention.answered` and `attention.resolved` with the subject,
-   * cause and run of the request (AEP-0004 §5). Throws {@link EmitterError} `unknown-request` for a command of another type, and `second-terminal` if the
-   * request is already closed.
+   * Reports that the answer of a `control.attention.respond` has taken effect. Emits
+   * `attention.answered` and `attention.resolved` with the subject, cause and run of the request
+   * (AEP-0004 §5). Throws {@link EmitterError} `unknown-request` for a command of another type, and
+   * `second-terminal` if the request is already closed.
    */
   settle(): void;
 }
@@ -122,17 +168,23 @@ export interface CommandSession extends Session {
 /** Decision of an agent about a command (AEP-0004 §3). */
 export type CommandDecision =
   /**
-   * The agent is going to try. `execute` runs once, after the ack. Events that it emits on its `session` have the command as their default cause.
+   * The agent is going to try. `execute` runs once, after the ack. Events that it emits on its
+   * `session` have the command as their default cause.
    */
-  | { readonly type: 'accepted'; readonly execute?: (session: CommandSession, ack: AepEvent) => void | Promise<void> }
+  | {
+      readonly type: 'accepted';
+      readonly execute?: (session: CommandSession, ack: AepEvent) => void | Promise<void>;
+    }
   /** The agent declines. `detail` is only sent at the capture levels `redacted` and `full`. */
   | Rejection;
 
 /**
- * Decides about a command for a session of the emitter. It is called once per command, even if the command arrives again. It must only decide: put
- * the work into `execute`. If it takes longer than four fifths of `ackWindowMs`, the emitter answers `busy` and ignores the decision.
+ * Decides about a command for a session of the emitter. It is called once per command, even if the
+ * command arrives again. It must only decide: put the work into `execute`. If it takes longer than
+ * four fifths of `ackWindowMs`, the emitter answers `busy` and ignores the decision.
  *
- * The emitter itself answers `invalid` in these cases. It checks them again when it creates the ack:
+ * The emitter itself answers `invalid` in these cases. It checks them again when it creates the
+ * ack:
  *
  * - The session has ended.
  * - A `control.attention.respond` does not match an open request (AEP-0002 §5.3, AEP-0008).
@@ -140,4 +192,8 @@ export type CommandDecision =
  *
  * `respond` is the checked answer of a `control.attention.respond`.
  */
-export type CommandHandler = (command: AepEvent, session: Session, respond?: CheckedAnswer) => CommandDecision | Promise<CommandDecision>;
+export type CommandHandler = (
+  command: AepEvent,
+  session: Session,
+  respond?: CheckedAnswer,
+) => CommandDecision | Promise<CommandDecision>;

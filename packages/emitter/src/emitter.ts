@@ -11,21 +11,22 @@ import { EmitterError } from './errors.js';
 import { EventMaker } from './event-maker.js';
 import { type EmitterOptions, type EmitterSettings, resolveOptions } from './options.js';
 import { type EmitterStats, type FlushOptions, type FlushOutcome, Sender } from './sender.js';
-import { SessionRules } from './session-rules.js';
 import { OwnedSession } from './session.js';
+import { SessionRules } from './session-rules.js';
 
 /** Options of `emitter.session`. */
 export interface SessionOptions extends SessionAttributes {
   /**
-   * Earlier Events of this session, in order. Pass them if no epoch store remembers the session. They give the session its source and open requests,
-   * and show what has already ended. The epoch store must return a higher epoch than these Events have.
+   * Earlier Events of this session, in order. Pass them if no epoch store remembers the session.
+   * They give the session its source and open requests, and show what has already ended. The epoch
+   * store must return a higher epoch than these Events have.
    */
   readonly history?: Iterable<AepEvent> | AsyncIterable<AepEvent>;
 }
 
 /**
- * Creates an emitter. It adds ids and positions to Events, removes content above the ceiling, and sends them in batches. Errors of the transport
- * are never thrown into your program.
+ * Creates an emitter. It adds ids and positions to Events, removes content above the ceiling, and
+ * sends them in batches. Errors of the transport are never thrown into your program.
  *
  * Throws RangeError, TypeError and {@link EmitterError} `invalid-identifier` for invalid options.
  *
@@ -61,7 +62,8 @@ export class Emitter implements AsyncDisposable {
     this.#epochs = new BoundedMap(settings.maxSessions);
     this.#agentEvents = new EventMaker(settings, { source: settings.source() });
     this.#sender = new Sender(settings, (lost) => {
-      const events = lost.session === undefined ? this.#agentEvents : this.#find(lost.session)?.events;
+      const events =
+        lost.session === undefined ? this.#agentEvents : this.#find(lost.session)?.events;
       if (events !== undefined) events.drops += 1;
     });
     const inbox = commandInbox(settings, this.#sender, (name) => this.#find(name));
@@ -74,11 +76,11 @@ export class Emitter implements AsyncDisposable {
   }
 
   /**
-   * Opens a session. Without a name, it is a new one with a new id. With a name, it continues an earlier session with a new epoch. If that session
-   * is already open, the same object is returned.
+   * Opens a session. Without a name, it is a new one with a new id. With a name, it continues an
+   * earlier session with a new epoch. If that session is already open, the same object is returned.
    *
-   * Rejects with {@link EmitterError} `no-epoch-memory`, `invalid-epoch`, `invalid-identifier`, `invalid-extension`,
-   * `too-many-sessions`, `closed`, and with the errors of the epoch store.
+   * Rejects with {@link EmitterError} `no-epoch-memory`, `invalid-epoch`, `invalid-identifier`,
+   * `invalid-extension`, `too-many-sessions`, `closed`, and with the errors of the epoch store.
    */
   async session(name?: string, options: SessionOptions = {}): Promise<Session> {
     const { epochs, maxSessions } = this.#settings;
@@ -88,9 +90,18 @@ export class Emitter implements AsyncDisposable {
     const session = isNew ? createId() : identifier('session', name);
     const known = this.#open.get(session) ?? this.#ended.get(session);
     if (known !== undefined) return known;
-    if (!isNew && epochs === undefined) throw new EmitterError('no-epoch-memory', 'a session by name needs the option epochs', { path: '$.session' });
+    if (!isNew && epochs === undefined) {
+      throw new EmitterError('no-epoch-memory', 'a session by name needs the option epochs', {
+        path: '$.session',
+      });
+    }
     // Ended sessions do not count.
-    if (this.#open.size >= maxSessions) throw new EmitterError('too-many-sessions', `${maxSessions} sessions are open. End or release one, or raise maxSessions`);
+    if (this.#open.size >= maxSessions) {
+      throw new EmitterError(
+        'too-many-sessions',
+        `${maxSessions} sessions are open. End or release one, or raise maxSessions`,
+      );
+    }
     // Store the promise, so that two calls with the same name get the same session.
     const opening = this.#openSession(session, { ...options, extensions }, isNew);
     this.#open.set(session, opening);
@@ -98,8 +109,14 @@ export class Emitter implements AsyncDisposable {
     return opening;
   }
 
-  /** Emits an Event about the agent itself. It has no session and no position (AEP-0001 §5.2). Throws like `session.emit`. */
-  emitAgent<Type extends AgentType>(type: Type, ...[emission]: AgentEmissionArguments<Type>): string {
+  /**
+   * Emits an Event about the agent itself. It has no session and no position (AEP-0001 §5.2).
+   * Throws like `session.emit`.
+   */
+  emitAgent<Type extends AgentType>(
+    type: Type,
+    ...[emission]: AgentEmissionArguments<Type>
+  ): string {
     this.#checkOpen();
     const wire = this.#agentEvents.make(createDraft('agent', type, emission));
     this.#sender.add(wire);
@@ -108,17 +125,22 @@ export class Emitter implements AsyncDisposable {
   }
 
   /**
-   * Sends all queued Events immediately, then those in a spool. Resolves after the timeout at the latest, or earlier if the endpoint does not answer
-   * and all Events are in the spool. Errors of the transport do not reject it, but are in `issue`.
+   * Sends all queued Events immediately, then those in a spool. Resolves after the timeout at the
+   * latest, or earlier if the endpoint does not answer and all Events are in the spool. Errors of
+   * the transport do not reject it, but are in `issue`.
    */
   async flush({ timeoutMs = FLUSH_TIMEOUT_MS }: FlushOptions = {}): Promise<FlushOutcome> {
     return this.#sender.flush(checkDuration('timeoutMs', timeoutMs, 0));
   }
 
-  /** Stops accepting Events, flushes, and closes transport and epoch store. Events that are still in memory are lost. */
+  /**
+   * Stops accepting Events, flushes, and closes transport and epoch store. Events that are still in
+   * memory are lost.
+   */
   async close({ timeoutMs = FLUSH_TIMEOUT_MS }: FlushOptions = {}): Promise<FlushOutcome> {
     this.#closing ??= this.#sender.close(checkDuration('timeoutMs', timeoutMs, 0));
-    // Pending commands get no ack. If the sender repeats one, it goes to the next process that owns the session.
+    // Pending commands get no ack. If the sender repeats one, it goes to the next process that owns
+    // the session.
     this.#inbox?.close();
     return this.#closing;
   }
@@ -133,7 +155,9 @@ export class Emitter implements AsyncDisposable {
   }
 
   #checkOpen(): void {
-    if (this.#closing !== undefined) throw new EmitterError('closed', 'the emitter was closed. Create a new one');
+    if (this.#closing !== undefined) {
+      throw new EmitterError('closed', 'the emitter was closed. Create a new one');
+    }
   }
 
   #find(name: string): OwnedSession | undefined {
@@ -142,7 +166,11 @@ export class Emitter implements AsyncDisposable {
   }
 
   /** `isNew`: the name was just created, so the session has no earlier Events anywhere. */
-  async #openSession(name: string, { history = [], ...attributes }: SessionOptions, isNew: boolean): Promise<OwnedSession> {
+  async #openSession(
+    name: string,
+    { history = [], ...attributes }: SessionOptions,
+    isNew: boolean,
+  ): Promise<OwnedSession> {
     const settings = this.#settings;
     const state = new SessionRules(isNew);
     let source = settings.source(name);
@@ -153,19 +181,30 @@ export class Emitter implements AsyncDisposable {
       usedEpoch = Math.max(usedEpoch, epochOf(event));
       state.apply(event);
     }
-    const memory: SessionMemory = settings.epochs === undefined ? { epoch: 0 } : await settings.epochs.open(name, source, usedEpoch);
+    const memory: SessionMemory =
+      settings.epochs === undefined
+        ? { epoch: 0 }
+        : await settings.epochs.open(name, source, usedEpoch);
     const { epoch } = memory;
-    if (!Number.isSafeInteger(epoch) || epoch <= usedEpoch) throw new EmitterError('invalid-epoch', `the store must return an epoch above ${usedEpoch}`, { path: '$.epoch' });
+    if (!Number.isSafeInteger(epoch) || epoch <= usedEpoch) {
+      throw new EmitterError('invalid-epoch', `the store must return an epoch above ${usedEpoch}`, {
+        path: '$.epoch',
+      });
+    }
     this.#checkOpen();
     this.#epochs.set(name, epoch);
     state.remember(memory);
-    const session: OwnedSession = new OwnedSession({ name, source: memory.source ?? source, epoch }, state, {
-      settings,
-      attributes,
-      sender: this.#sender,
-      checkOpen: () => this.#checkOpen(),
-      onChange: () => this.#register(session),
-    });
+    const session: OwnedSession = new OwnedSession(
+      { name, source: memory.source ?? source, epoch },
+      state,
+      {
+        settings,
+        attributes,
+        sender: this.#sender,
+        checkOpen: () => this.#checkOpen(),
+        onChange: () => this.#register(session),
+      },
+    );
     this.#register(session);
     return session;
   }

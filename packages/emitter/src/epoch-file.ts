@@ -1,6 +1,7 @@
-// An epoch store on disk: one shared counter, and a file of notes for each session.
-// An epoch is a number that grows each time a session is opened, so that `seq` can start at 0 again.
-// A note is one line of JSON. It says that the session or a run has ended, or that a request was opened or settled.
+// An epoch store on disk: one shared counter, and a file of notes for each session. An epoch is a
+// number that grows each time a session is opened, so that `seq` can start at 0 again. A note is
+// one line of JSON. It says that the session or a run has ended, or that a request was opened or
+// settled.
 import { appendFileSync } from 'node:fs';
 import { mkdtemp, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -22,17 +23,20 @@ export interface FileEpochsOptions {
   /** Folder of the store. If it is missing, it is created for its owner only. */
   readonly path: string;
   /**
-   * Number of sessions whose ends and open requests are remembered. Those that were unused for longest are forgotten first, but their epochs are
-   * never used again. `Infinity` turns the limit off. Default 10,000.
+   * Number of sessions whose ends and open requests are remembered. Those that were unused for
+   * longest are forgotten first, but their epochs are never used again. `Infinity` turns the limit
+   * off. Default 10,000.
    */
   readonly maxSessions?: number;
 }
 
 /**
- * Creates an epoch store in a folder that several processes can share (AEP-0001 §7.2). Each epoch is used once, even if a process is killed or the
- * machine loses power. Ends and open requests survive a killed process, but possibly not a power failure.
+ * Creates an epoch store in a folder that several processes can share (AEP-0001 §7.2). Each epoch
+ * is used once, even if a process is killed or the machine loses power. Ends and open requests
+ * survive a killed process, but possibly not a power failure.
  *
- * Throws RangeError or TypeError for invalid options. The store rejects with {@link EpochStoreError}.
+ * Throws RangeError or TypeError for invalid options. The store rejects with
+ * {@link EpochStoreError}.
  *
  * @example
  * const emitter = createEmitter({ agent, transport, epochs: fileEpochs({ path: '/var/lib/me/epochs' }) });
@@ -43,13 +47,18 @@ export function fileEpochs(options: FileEpochsOptions): EpochStore {
   checkLimit('maxSessions', maxSessions);
   const counter = join(path, 'counter');
   const folder = join(path, 'sessions');
-  /** Files of the sessions that this process has opened, and neither ended nor released. They are never pruned. */
+  /**
+   * Files of the sessions that this process has opened, and neither ended nor released. They are
+   * never pruned.
+   */
   const files = new Map<string, string>();
   let isClosed = false;
 
   return {
     async open(session, source, above) {
-      if (isClosed) throw new EpochStoreError('closed', `the store ${path} is closed. Create a new one`);
+      if (isClosed) {
+        throw new EpochStoreError('closed', `the store ${path} is closed. Create a new one`);
+      }
       try {
         makeFolder(folder);
         const epoch = await nextEpoch(counter, above);
@@ -61,14 +70,19 @@ export function fileEpochs(options: FileEpochsOptions): EpochStore {
       } catch (error) {
         if (error instanceof EpochStoreError) throw error;
         const code = errorCode(error);
-        throw new EpochStoreError(code === 'ENOTDIR' || code === 'EEXIST' ? 'not-a-store' : 'unavailable', `${path}: ${code ?? 'unknown error'}`, { cause: error });
+        throw new EpochStoreError(
+          code === 'ENOTDIR' || code === 'EEXIST' ? 'not-a-store' : 'unavailable',
+          `${path}: ${code ?? 'unknown error'}`,
+          { cause: error },
+        );
       }
     },
 
     note(session: string, note: SessionNote) {
       const file = files.get(session);
       if (file === undefined) return;
-      // Start a new line, because a full disk may have left half of one. Use one call, so that other processes never see half of a note.
+      // Start a new line, because a full disk may have left half of one. Use one call, so that
+      // other processes never see half of a note.
       appendFileSync(file, `\n${JSON.stringify(note)}\n`, { mode: 0o600 });
       if (note.type === 'ended') files.delete(session);
     },
@@ -83,8 +97,15 @@ export function fileEpochs(options: FileEpochsOptions): EpochStore {
   };
 }
 
-/** Returns the notes of a session, and shortens their file. For a new session, it creates the file and returns undefined. */
-async function loadSession(file: string, session: string, source: string): Promise<Omit<SessionMemory, 'epoch'> | undefined> {
+/**
+ * Returns the notes of a session, and shortens their file. For a new session, it creates the file
+ * and returns undefined.
+ */
+async function loadSession(
+  file: string,
+  session: string,
+  source: string,
+): Promise<Omit<SessionMemory, 'epoch'> | undefined> {
   const text = (await orMissing(readFile(file, 'utf8'))) ?? '';
   const memory = readNotes(text, session);
   const next = compacted(session, memory ?? { source });
@@ -92,19 +113,33 @@ async function loadSession(file: string, session: string, source: string): Promi
   return memory;
 }
 
-/** Forgets the sessions that were unused for longest. It keeps only 90 % of `maxSessions`, so that the next new sessions need no pruning. */
-async function prune(folder: string, maxSessions: number, keep: ReadonlySet<string>): Promise<void> {
+/**
+ * Forgets the sessions that were unused for longest. It keeps only 90 % of `maxSessions`, so that
+ * the next new sessions need no pruning.
+ */
+async function prune(
+  folder: string,
+  maxSessions: number,
+  keep: ReadonlySet<string>,
+): Promise<void> {
   if (maxSessions === Infinity) return;
   const names = await readdir(folder);
   if (names.length <= maxSessions) return;
   const files = names.map((name) => join(folder, name)).filter((file) => !keep.has(file));
-  const ages = await Promise.all(files.map(async (file) => ({ file, usedAt: (await orMissing(stat(file)))?.mtimeMs ?? 0 })));
+  const ages = await Promise.all(
+    files.map(async (file) => ({ file, usedAt: (await orMissing(stat(file)))?.mtimeMs ?? 0 })),
+  );
   const surplus = names.length - Math.max(1, Math.floor(maxSessions * 0.9));
-  for (const { file } of ages.sort((a, b) => a.usedAt - b.usedAt).slice(0, surplus)) await rm(file, { force: true });
+  for (const { file } of ages.sort((a, b) => a.usedAt - b.usedAt).slice(0, surplus)) {
+    await rm(file, { force: true });
+  }
 }
 
 /** Returns the shortest file of notes for a session. */
-function compacted(session: string, { source, ended, closedRuns = [], requests = [] }: Omit<SessionMemory, 'epoch'>): string {
+function compacted(
+  session: string,
+  { source, ended, closedRuns = [], requests = [] }: Omit<SessionMemory, 'epoch'>,
+): string {
   const notes = [
     { type: 'session', session, source },
     ...closedRuns.map((run) => ({ type: 'run-closed', run })),
@@ -114,33 +149,54 @@ function compacted(session: string, { source, ended, closedRuns = [], requests =
   return notes.map((note) => `${JSON.stringify(note)}\n`).join('');
 }
 
-/** Parses a file of notes. Undefined if it belongs to another session. Skips an incomplete line, which a crash may have left. */
+/**
+ * Parses a file of notes. Undefined if it belongs to another session. Skips an incomplete line,
+ * which a crash may have left.
+ */
 function readNotes(text: string, session: string): Omit<SessionMemory, 'epoch'> | undefined {
   const notes = text.split('\n').map((line) => ignoreErrors((): unknown => JSON.parse(line)));
   const ofType = (type: string): unknown[] => notes.filter((note) => own(note, 'type') === type);
-  const source = ownString(ofType('session').findLast((note) => own(note, 'session') === session), 'source');
+  const source = ownString(
+    ofType('session').findLast((note) => own(note, 'session') === session),
+    'source',
+  );
   if (source === undefined) return undefined;
-  const closedRuns = [...new Set(ofType('run-closed').flatMap((note) => ownString(note, 'run') ?? []))].slice(-MAX_CLOSED_RUNS);
+  const closedRuns = [
+    ...new Set(ofType('run-closed').flatMap((note) => ownString(note, 'run') ?? [])),
+  ].slice(-MAX_CLOSED_RUNS);
   const settled = new Set(ofType('settled').map((note) => ownString(note, 'id')));
-  const requests = ofType('requested').flatMap((note) => readRequest(own(note, 'request'))).filter(({ id }) => !settled.has(id));
+  const requests = ofType('requested')
+    .flatMap((note) => readRequest(own(note, 'request')))
+    .filter(({ id }) => !settled.has(id));
   return { source, ended: ofType('ended').length > 0, closedRuns, requests };
 }
 
 function readRequest(value: unknown): RequestMemory[] {
-  const [id, kind, subject, run] = ['id', 'kind', 'subject', 'run'].map((name) => ownString(value, name));
-  const [options, fields] = [own(value, 'options'), own(value, 'fields')].map((list) => (Array.isArray(list) ? list : undefined));
-  return id === undefined || kind === undefined ? [] : [defined({ id, kind, subject, run, options, fields })];
+  const [id, kind, subject, run] = ['id', 'kind', 'subject', 'run'].map((name) =>
+    ownString(value, name),
+  );
+  const [options, fields] = [own(value, 'options'), own(value, 'fields')].map((list) =>
+    Array.isArray(list) ? list : undefined,
+  );
+  return id === undefined || kind === undefined
+    ? []
+    : [defined({ id, kind, subject, run, options, fields })];
 }
 
-// Accept only the form that this file writes. `nextEpoch` builds the name from the number, so it could not rename a file such as `epoch.007`.
+// Accept only the form that this file writes. `nextEpoch` builds the name from the number, so it
+// could not rename a file such as `epoch.007`.
 const COUNTER_FILE = /^epoch\.(0|[1-9]\d{0,15})$/;
 
-/** Maximum number of times that `readCounter` lists the folder without finding the file. A listing can miss the file while another process renames it. */
+/**
+ * Maximum number of times that `readCounter` lists the folder without finding the file. A listing
+ * can miss the file while another process renames it.
+ */
 const MAX_MISSES = 200;
 
 /**
- * Returns a new epoch from a counter that several processes can share. The value is the name of the only file in a folder. To increase it, a process
- * renames that file. If two processes try at the same time, only one succeeds, and the other one tries again. So no lock is needed, and a killed
+ * Returns a new epoch from a counter that several processes can share. The value is the name of the
+ * only file in a folder. To increase it, a process renames that file. If two processes try at the
+ * same time, only one succeeds, and the other one tries again. So no lock is needed, and a killed
  * process cannot block others.
  *
  * The value is at least the current time, so that epochs grow even if the folder was deleted.
@@ -149,10 +205,18 @@ async function nextEpoch(folder: string, above = -1): Promise<number> {
   for (;;) {
     const last = await readCounter(folder);
     const next = Math.max(last + 1, above + 1, Date.now());
-    if (!Number.isSafeInteger(next)) throw new EpochStoreError('not-a-store', `the counter in ${folder} has reached its maximum. Use another folder`);
-    const isRenamed = await orMissing(rename(join(folder, `epoch.${last}`), join(folder, `epoch.${next}`)).then(() => true));
+    if (!Number.isSafeInteger(next)) {
+      throw new EpochStoreError(
+        'not-a-store',
+        `the counter in ${folder} has reached its maximum. Use another folder`,
+      );
+    }
+    const isRenamed = await orMissing(
+      rename(join(folder, `epoch.${last}`), join(folder, `epoch.${next}`)).then(() => true),
+    );
     if (!isRenamed) continue;
-    // Flush before an Event uses the epoch. Otherwise the same value could be returned again after a power failure.
+    // Flush before an Event uses the epoch. Otherwise the same value could be returned again after
+    // a power failure.
     await syncFolder(folder);
     return next;
   }
@@ -165,10 +229,16 @@ async function readCounter(folder: string): Promise<number> {
     const values = names?.flatMap((name) => COUNTER_FILE.exec(name)?.[1] ?? []) ?? [];
     if (values.length > 0) return Math.max(...values.map(Number));
   }
-  throw new EpochStoreError('not-a-store', `${folder} does not contain a counter. Remove it, or use another folder`);
+  throw new EpochStoreError(
+    'not-a-store',
+    `${folder} does not contain a counter. Remove it, or use another folder`,
+  );
 }
 
-/** Creates the folder together with its file, in one rename. If the folder were empty at first, two processes could each put a counter into it. */
+/**
+ * Creates the folder together with its file, in one rename. If the folder were empty at first, two
+ * processes could each put a counter into it.
+ */
 async function createCounter(folder: string): Promise<void> {
   const draft = await mkdtemp(`${folder}.new-`);
   try {

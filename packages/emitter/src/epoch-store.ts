@@ -1,10 +1,12 @@
-// An epoch is a number that grows each time a session is opened, so that `seq` can start at 0 again.
+// An epoch is a number that grows each time a session is opened, so that `seq` can start at 0
+// again.
 import type { Choice, FieldSpec } from '@aepkit/taxonomy';
 
 import { EmitterError } from './errors.js';
 
 /**
- * An open `attention.requested`, remembered to check its answers. A store gets it without content, so after a restart each option has its id as its label.
+ * An open `attention.requested`, remembered to check its answers. A store gets it without content,
+ * so after a restart each option has its id as its label.
  */
 export interface RequestMemory {
   readonly id: string;
@@ -39,16 +41,20 @@ export type SessionNote =
 /** Creates epochs, and remembers the state of sessions across restarts. */
 export interface EpochStore {
   /**
-   * Opens a session with a new epoch. Resolves when no other process can ever get the same epoch for this session. `source` is used if the store
-   * does not know the session. The epoch must be higher than `above`.
+   * Opens a session with a new epoch. Resolves when no other process can ever get the same epoch
+   * for this session. `source` is used if the store does not know the session. The epoch must be
+   * higher than `above`.
    */
   open(session: string, source: string, above?: number): Promise<SessionMemory>;
   /**
-   * Called in the tick in which an Event is created, before it is sent, so that an end is never emitted twice after a crash. Its errors are passed to
-   * `onIssue`.
+   * Called in the tick in which an Event is created, before it is sent, so that an end is never
+   * emitted twice after a crash. Its errors are passed to `onIssue`.
    */
   note?(session: string, note: SessionNote): void;
-  /** Called when this process releases a session. No more notes follow until it is opened again. Must not throw. */
+  /**
+   * Called when this process releases a session. No more notes follow until it is opened again.
+   * Must not throw.
+   */
   release?(session: string): void;
   close?(): Promise<void>;
 }
@@ -57,16 +63,26 @@ export interface EpochStore {
 const EARLIEST_MS: number = Date.UTC(2026, 0, 1);
 
 /**
- * Creates epochs from the system clock, in milliseconds since 1970 (AEP-0001 §7.2). They continue to grow if the clock is set back while the process
- * runs. The store rejects with `invalid-epoch` if the clock is not set.
+ * Creates epochs from the system clock, in milliseconds since 1970 (AEP-0001 §7.2). They continue
+ * to grow if the clock is set back while the process runs. The store rejects with `invalid-epoch`
+ * if the clock is not set.
  */
 export function clockEpochs(): EpochStore {
   let last = 0;
   return {
     open(_session, _source, above = -1) {
-      // The `performance` clock never goes back, but only `Date.now` notices if the system clock is set forward.
+      // The `performance` clock never goes back, but only `Date.now` notices if the system clock is
+      // set forward.
       const time = Math.floor(Math.max(Date.now(), performance.timeOrigin + performance.now()));
-      if (time < EARLIEST_MS) return Promise.reject(new EmitterError('invalid-epoch', 'the clock shows a time before 2026. Set it, or use fileEpochs', { path: '$.epoch' }));
+      if (time < EARLIEST_MS) {
+        return Promise.reject(
+          new EmitterError(
+            'invalid-epoch',
+            'the clock shows a time before 2026. Set it, or use fileEpochs',
+            { path: '$.epoch' },
+          ),
+        );
+      }
       last = Math.max(time, last + 1, above + 1);
       return Promise.resolve({ epoch: last });
     },

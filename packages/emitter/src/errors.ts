@@ -1,16 +1,21 @@
-import { CodedError } from '@aepkit/utils';
 import type { PayloadIssue } from '@aepkit/taxonomy';
+import { CodedError } from '@aepkit/utils';
 
 /**
  * Codes of {@link EmitterError}. Nothing was sent, and no position was used.
  *
  * About the Event:
- * - `unknown-type`: the type is neither registered nor a vendor type with a category of AEP-0001 §6, or it is reserved.
- * - `wrong-scope`: this call cannot emit the type: an `agent.*` type on a session, another type on the agent, or a command.
- * - `invalid-identifier`: a subject, run, step, session, cause or agent is empty, too long, not a string, or has control characters or half of a character.
- * - `invalid-extension`: an extension attribute has an illegal name or value, or the name of a core attribute.
+ * - `unknown-type`: the type is neither registered nor a vendor type with a category of AEP-0001
+ *   §6, or it is reserved.
+ * - `wrong-scope`: this call cannot emit the type: an `agent.*` type on a session, another type on
+ *   the agent, or a command.
+ * - `invalid-identifier`: a subject, run, step, session, cause or agent is empty, too long, not a
+ *   string, or has control characters or half of a character.
+ * - `invalid-extension`: an extension attribute has an illegal name or value, or the name of a core
+ *   attribute.
  * - `invalid-attribute`: `time`, `severity`, `capture` or `traceparent` is invalid.
- * - `invalid-payload`: `data` does not match the schema of its type, or has no JSON form. `issues` or `path` say where.
+ * - `invalid-payload`: `data` does not match the schema of its type, or has no JSON form. `issues`
+ *   or `path` say where.
  * - `too-large`: `data` or the Event is larger than its limit.
  * - `missing-run`, `missing-step`, `missing-subject`, `missing-cause`: the type requires it.
  *
@@ -19,12 +24,14 @@ import type { PayloadIssue } from '@aepkit/taxonomy';
  * - `second-ack`: the command was already acknowledged.
  * - `unknown-request`: the subject is not a request for attention of this session.
  * - `wrong-answer`: the answer does not match the request.
- * - `invalid-delta`: a change of state is not an RFC 6902 patch, has no snapshot of its key in this process before it, or has no later revision.
+ * - `invalid-delta`: a change of state is not an RFC 6902 patch, has no snapshot of its key in this
+ *   process before it, or has no later revision.
  * - `session-ended`: the session has ended, and the Event is not marked as `late`.
  * - `no-epoch-memory`: a session by name needs the option `epochs` (AEP-0001 §7.2).
  * - `invalid-epoch`: the epoch store returned an epoch that was used before, or an invalid one.
  * - `too-many-sessions`, `too-many-requests`: a limit of this emitter is reached.
- * - `not-for-models`: `emitFromModel` got a type that only the program may report, not its model (AEP-0001 §9).
+ * - `not-for-models`: `emitFromModel` got a type that only the program may report, not its model
+ *   (AEP-0001 §9).
  *
  * About the emitter:
  * - `queue-full`: with `whenFull: 'throw'`, the queue is full of Events that are never dropped.
@@ -56,7 +63,10 @@ export type EmitterErrorCode =
   | 'queue-full'
   | 'closed';
 
-/** Thrown by all functions that emit. Recognise it by `name` and `code`. The message never contains your values. */
+/**
+ * Thrown by all functions that emit. Recognise it by `name` and `code`. The message never contains
+ * your values.
+ */
 export class EmitterError extends CodedError<EmitterErrorCode> {
   override readonly name = 'EmitterError';
   /** Path of the invalid member: `$.subject`, `$.data.tool`. */
@@ -64,7 +74,15 @@ export class EmitterError extends CodedError<EmitterErrorCode> {
   /** With `invalid-payload`: the problems that validation found. */
   readonly issues: readonly PayloadIssue[];
 
-  constructor(code: EmitterErrorCode, message: string, { path = '$', issues = [], cause }: Partial<Pick<EmitterError, 'path' | 'issues' | 'cause'>> = {}) {
+  constructor(
+    code: EmitterErrorCode,
+    message: string,
+    {
+      path = '$',
+      issues = [],
+      cause,
+    }: Partial<Pick<EmitterError, 'path' | 'issues' | 'cause'>> = {},
+  ) {
     // Messages of validation already start with the path.
     super(code, message.startsWith(`${path}: `) ? message : `${path}: ${message}`, { cause });
     this.path = path;
@@ -73,16 +91,21 @@ export class EmitterError extends CodedError<EmitterErrorCode> {
 }
 
 /** Members of a {@link TransportError}. */
-export type TransportErrorInfo = Pick<TransportError, 'retryable'> & Partial<Pick<TransportError, 'accepted' | 'index' | 'retryAfterMs' | 'code' | 'cause'>>;
+export type TransportErrorInfo = Pick<TransportError, 'retryable'> &
+  Partial<Pick<TransportError, 'accepted' | 'index' | 'retryAfterMs' | 'code' | 'cause'>>;
 
 /**
  * Thrown by a transport. Any other error counts as `retryable`.
  *
- * A wrong token or address is also `retryable`: the Events wait until the configuration is corrected.
+ * A wrong token or address is also `retryable`: the Events wait until the configuration is
+ * corrected.
  */
 export class TransportError extends Error {
   override readonly name = 'TransportError';
-  /** Whether the same Events may be accepted later. If not, `index` names the Event that is always rejected. */
+  /**
+   * Whether the same Events may be accepted later. If not, `index` names the Event that is always
+   * rejected.
+   */
   readonly retryable: boolean;
   /** Number of Events that were accepted, from the start of the batch. */
   readonly accepted: number;
@@ -104,15 +127,25 @@ export class TransportError extends Error {
 }
 
 /**
- * Returns the valid members of a {@link TransportError}, also from another copy of this package. Other errors count as `retryable`.
- * `events` is the length of the batch. The numbers are checked, because programs can pass their own transport.
+ * Returns the valid members of a {@link TransportError}, also from another copy of this package.
+ * Other errors count as `retryable`. `events` is the length of the batch. The numbers are checked,
+ * because programs can pass their own transport.
  */
-export function transportErrorInfo(error: unknown, events: number): Pick<TransportError, 'retryable' | 'accepted' | 'index' | 'retryAfterMs'> {
+export function transportErrorInfo(
+  error: unknown,
+  events: number,
+): Pick<TransportError, 'retryable' | 'accepted' | 'index' | 'retryAfterMs'> {
   const isKnown = error instanceof Error && error.name === 'TransportError';
-  const { retryable, accepted = 0, index = -1, retryAfterMs } = (isKnown ? error : {}) as Partial<TransportErrorInfo>;
+  const {
+    retryable,
+    accepted = 0,
+    index = -1,
+    retryAfterMs,
+  } = (isKnown ? error : {}) as Partial<TransportErrorInfo>;
   const taken = Number.isInteger(accepted) ? Math.max(0, Math.min(accepted, events)) : 0;
   const isIndexValid = Number.isInteger(index) && index >= taken && index < events;
-  // If only one Event was not accepted, it must be the rejected one. The transport then need not give an index.
+  // If only one Event was not accepted, it must be the rejected one. The transport then need not
+  // give an index.
   const onlyEvent = events - taken === 1 ? taken : undefined;
   return {
     retryable: retryable !== false,

@@ -1,5 +1,20 @@
-import { AEP_VERSION, type AepEvent, createId, EnvelopeError, validateEvent, type WireEvent, wireEvent, isLargerThan } from '@aepkit/envelope';
-import { checkEmission, type FieldSpec, lowerData, type PayloadIssue, validatePayload } from '@aepkit/taxonomy';
+import {
+  AEP_VERSION,
+  type AepEvent,
+  createId,
+  EnvelopeError,
+  isLargerThan,
+  validateEvent,
+  type WireEvent,
+  wireEvent,
+} from '@aepkit/envelope';
+import {
+  checkEmission,
+  type FieldSpec,
+  lowerData,
+  type PayloadIssue,
+  validatePayload,
+} from '@aepkit/taxonomy';
 
 import { ceilingOf, lowerLevel } from './ceilings.js';
 import { type Draft, DROPS_ATTRIBUTE } from './draft.js';
@@ -7,11 +22,21 @@ import { EmitterError } from './errors.js';
 import type { EmitterSettings } from './options.js';
 
 /** Warnings of `checkEmission` that are errors for an emitter. */
-const REJECTED_WARNINGS: ReadonlySet<string> = new Set(['missing-data', 'missing-source', 'duplicate-id']);
+const REJECTED_WARNINGS: ReadonlySet<string> = new Set([
+  'missing-data',
+  'missing-source',
+  'duplicate-id',
+]);
 
-/** Creates and numbers the Events of one session. Without a session, it creates the Events about the agent as a whole, which have no position. */
+/**
+ * Creates and numbers the Events of one session. Without a session, it creates the Events about the
+ * agent as a whole, which have no position.
+ */
 export class EventMaker {
-  /** Number of Events of this source that were lost. If it has changed, the next Event reports it (AEP-0003 §8.4). */
+  /**
+   * Number of Events of this source that were lost. If it has changed, the next Event reports it
+   * (AEP-0003 §8.4).
+   */
   drops = 0;
   #reportedDrops = 0;
   #nextSeq = 0;
@@ -24,8 +49,8 @@ export class EventMaker {
   }
 
   /**
-   * Creates the next Event, without content above its ceiling, and checks it (AEP-0001 §10). Throws {@link EmitterError}. Its position stays free until
-   * you call `advance`.
+   * Creates the next Event, without content above its ceiling, and checks it (AEP-0001 §10). Throws
+   * {@link EmitterError}. Its position stays free until you call `advance`.
    *
    * @param fields fields of the form that the Event answers
    */
@@ -34,7 +59,8 @@ export class EventMaker {
     const { source, session, epoch = 0 } = this.#origin;
     const { agent, maxEventBytes } = this.#settings;
     const { capture, data } = this.#lower(draft, fields);
-    // The order is that of AEP-0001 §5.1. Attributes with their default value are left out. Single assignments are much faster than `defined`.
+    // The order is that of AEP-0001 §5.1. Attributes with their default value are left out. Single
+    // assignments are much faster than `defined`.
     const attributes: Record<string, unknown> = { aep: AEP_VERSION, id: createId(), type };
     if (subject !== undefined) attributes.subject = subject;
     attributes.time = time;
@@ -50,27 +76,42 @@ export class EventMaker {
     if (severity !== undefined) attributes.severity = severity;
     if (capture !== 'metadata') attributes.capture = capture;
     if (data !== undefined) attributes.data = data;
-    // Extensions cannot replace the attributes above, because `extensionsOf` in `draft.ts` has checked their names.
+    // Extensions cannot replace the attributes above, because `extensionsOf` in `draft.ts` has
+    // checked their names.
     Object.assign(attributes, draft.extensions);
     if (this.drops !== this.#reportedDrops) attributes[DROPS_ATTRIBUTE] = this.drops;
     const event = attributes as AepEvent;
     throwIssues(checkEmission(event));
     checkEnvelope(event);
-    // `wireEvent` is slower, because it parses the text again. But `JSON.stringify` cannot write a `bigint`.
-    const hasBigint = Object.values(draft.extensions ?? {}).some((value) => typeof value === 'bigint');
-    const wire = hasBigint ? wireEvent(event, { maxBytes: Infinity }) : { event, json: JSON.stringify(event) };
+    // `wireEvent` is slower, because it parses the text again. But `JSON.stringify` cannot write a
+    // `bigint`.
+    const hasBigint = Object.values(draft.extensions ?? {}).some(
+      (value) => typeof value === 'bigint',
+    );
+    const wire = hasBigint
+      ? wireEvent(event, { maxBytes: Infinity })
+      : { event, json: JSON.stringify(event) };
     if (!isLargerThan(wire.json, maxEventBytes)) return wire;
-    throw new EmitterError('too-large', `the Event has more than ${maxEventBytes} bytes. Shorten it, or raise maxEventBytes`);
+    throw new EmitterError(
+      'too-large',
+      `the Event has more than ${maxEventBytes} bytes. Shorten it, or raise maxEventBytes`,
+    );
   }
 
-  /** Call it if you keep an Event from `make`. The next Event then gets the next `seq`, and does not report the same drops again. */
+  /**
+   * Call it if you keep an Event from `make`. The next Event then gets the next `seq`, and does not
+   * report the same drops again.
+   */
   advance({ event }: WireEvent): void {
     this.#nextSeq += 1;
     this.#reportedDrops = Number(event[DROPS_ATTRIBUTE] ?? this.#reportedDrops);
   }
 
   /** Removes content above the ceiling. Returns the rest, with its capture level. */
-  #lower({ type, subject, capture = 'full', data }: Draft, fields: readonly FieldSpec[] | undefined): ReturnType<typeof lowerData> {
+  #lower(
+    { type, subject, capture = 'full', data }: Draft,
+    fields: readonly FieldSpec[] | undefined,
+  ): ReturnType<typeof lowerData> {
     const { agent, redactor, onIssue } = this.#settings;
     const ceiling = lowerLevel(capture, ceilingOf(this.#settings, type));
     if (data === undefined) return { capture: lowerLevel(ceiling, 'metadata'), data };
@@ -83,13 +124,21 @@ export class EventMaker {
 }
 
 function throwIssues(all: readonly PayloadIssue[]): void {
-  const issues = all.filter(({ severity, code }) => severity === 'error' || REJECTED_WARNINGS.has(code));
-  if (issues[0] !== undefined) throw new EmitterError('invalid-payload', issues[0].message, { path: issues[0].path, issues });
+  const issues = all.filter(
+    ({ severity, code }) => severity === 'error' || REJECTED_WARNINGS.has(code),
+  );
+  if (issues[0] !== undefined) {
+    throw new EmitterError('invalid-payload', issues[0].message, { path: issues[0].path, issues });
+  }
 }
 
 function checkEnvelope(event: AepEvent): void {
   const issue = validateEvent(event);
   if (issue === undefined) return;
   const cause = new EnvelopeError(issue);
-  throw new EmitterError(cause.path.startsWith('$.data') ? 'invalid-payload' : 'invalid-attribute', cause.message, { path: cause.path, cause });
+  throw new EmitterError(
+    cause.path.startsWith('$.data') ? 'invalid-payload' : 'invalid-attribute',
+    cause.message,
+    { path: cause.path, cause },
+  );
 }

@@ -8,10 +8,16 @@ export const ENTRY_OVERHEAD_BYTES = 512;
 
 const NOTICE: number = severityRank('notice');
 
-/** Priority of an Event if the queue is full: `debug` (0) and `info` (1) can be dropped, others (2) cannot (AEP-0003 §8.4). */
+/**
+ * Priority of an Event if the queue is full: `debug` (0) and `info` (1) can be dropped, others (2)
+ * cannot (AEP-0003 §8.4).
+ */
 type Priority = 0 | 1 | 2;
 
-/** Returns the priority of an Event. `control.*` Events are never dropped, because the sender of a command waits for its ack. */
+/**
+ * Returns the priority of an Event. `control.*` Events are never dropped, because the sender of a
+ * command waits for its ack.
+ */
 export function priorityOf({ event }: WireEvent): Priority {
   const rank = severityRank(severityOf(event));
   if (rank >= NOTICE || event.type.startsWith('control.')) return 2;
@@ -41,8 +47,10 @@ class Level {
 type QueueLimits = Pick<EmitterSettings, 'maxQueuedEvents' | 'maxQueuedBytes'>;
 
 /**
- * Queue of Events with a maximum number and size, including Events in flight. If it is full, the oldest `debug` Event is dropped, then the oldest
- * `info` Event, but never one with a higher priority than the new Event. Each priority has its own list, so that dropping takes constant time.
+ * Queue of Events with a maximum number and size, including Events in flight. If it is full, the
+ * oldest `debug` Event is dropped, then the oldest `info` Event, but never one with a higher
+ * priority than the new Event. Each priority has its own list, so that dropping takes constant
+ * time.
  */
 export class EventQueue {
   /** Number and size of all Events, including those in flight. */
@@ -63,7 +71,10 @@ export class EventQueue {
     return (this.inFlight[0] ?? this.#oldestLevel().entries.first)?.order;
   }
 
-  /** Adds an Event. Returns the Events that were dropped for it. Returns undefined and changes nothing if there is not enough room. */
+  /**
+   * Adds an Event. Returns the Events that were dropped for it. Returns undefined and changes
+   * nothing if there is not enough room.
+   */
   offer(wire: WireEvent, size: number): readonly QueueEntry[] | undefined {
     const priority = priorityOf(wire);
     const bytes = size + ENTRY_OVERHEAD_BYTES;
@@ -76,10 +87,13 @@ export class EventQueue {
     return dropped;
   }
 
-  /** Returns the next batch. Its Events are then in flight, and are not dropped. Call it only if no Event is in flight. */
+  /**
+   * Returns the next batch. Its Events are then in flight, and are not dropped. Call it only if no
+   * Event is in flight.
+   */
   take(maxEvents: number, maxBytes: number): readonly QueueEntry[] {
     const batch: QueueEntry[] = [];
-    for (let bytes = 0; batch.length < maxEvents; ) {
+    for (let bytes = 0; batch.length < maxEvents;) {
       const level = this.#oldestLevel();
       const entry = level.entries.first;
       if (entry === undefined) break;
@@ -107,9 +121,15 @@ export class EventQueue {
     return this.settle(() => true);
   }
 
-  /** Returns whether the queue can grow by this much. The numbers are negative if more is dropped than added. */
+  /**
+   * Returns whether the queue can grow by this much. The numbers are negative if more is dropped
+   * than added.
+   */
   #hasRoom(count: number, bytes: number): boolean {
-    return this.count + count <= this.#limits.maxQueuedEvents && this.bytes + bytes <= this.#limits.maxQueuedBytes;
+    return (
+      this.count + count <= this.#limits.maxQueuedEvents &&
+      this.bytes + bytes <= this.#limits.maxQueuedBytes
+    );
   }
 
   /** Drops Events until a new one fits. Drops none if it would still not fit. */
@@ -133,7 +153,9 @@ export class EventQueue {
   }
 
   #oldestLevel(): Level {
-    return this.#levels.reduce((a, b) => ((b.entries.first?.order ?? Infinity) < (a.entries.first?.order ?? Infinity) ? b : a));
+    return this.#levels.reduce((a, b) =>
+      (b.entries.first?.order ?? Infinity) < (a.entries.first?.order ?? Infinity) ? b : a,
+    );
   }
 
   #subtract({ bytes }: QueueEntry): void {

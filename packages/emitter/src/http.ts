@@ -3,13 +3,20 @@ import { HttpEmitError, HttpEmitter, type HttpEmitterOptions } from '@aepkit/bin
 import { TransportError } from './errors.js';
 import type { Transport } from './transport.js';
 
-/** Options of {@link httpTransport}. Set the options for queue and retries on the emitter that uses the transport. */
-export type HttpTransportOptions = Pick<HttpEmitterOptions, 'url' | 'token' | 'fetch' | 'maxBatchEvents' | 'maxBatchBytes' | 'requestTimeoutMs'>;
+/**
+ * Options of {@link httpTransport}. Set the options for queue and retries on the emitter that uses
+ * the transport.
+ */
+export type HttpTransportOptions = Pick<
+  HttpEmitterOptions,
+  'url' | 'token' | 'fetch' | 'maxBatchEvents' | 'maxBatchBytes' | 'requestTimeoutMs'
+>;
 
 /**
- * Creates a transport that sends Events by HTTP POST (AEP-0003 §3.2). If the endpoint rejects one Event, only that Event is lost. After other errors,
- * such as a wrong token or path, the Events wait, and the transport tries again. `issue` in the outcome of `flush` and `close` names the error
- * (`unauthorized`, `forbidden`, `rejected`, `network`).
+ * Creates a transport that sends Events by HTTP POST (AEP-0003 §3.2). If the endpoint rejects one
+ * Event, only that Event is lost. After other errors, such as a wrong token or path, the Events
+ * wait, and the transport tries again. `issue` in the outcome of `flush` and `close` names the
+ * error (`unauthorized`, `forbidden`, `rejected`, `network`).
  *
  * Throws RangeError or TypeError for invalid options.
  *
@@ -24,7 +31,13 @@ export function httpTransport(options: HttpTransportOptions): Transport {
       await client.send(batch, { signal }).catch((error: unknown) => {
         if (!(error instanceof HttpEmitError)) throw error;
         const { message, accepted, index, retryAfterMs } = error;
-        throw new TransportError(message, { retryable: !isAboutEvent(error), accepted, index, retryAfterMs, cause: error });
+        throw new TransportError(message, {
+          retryable: !isAboutEvent(error),
+          accepted,
+          index,
+          retryAfterMs,
+          cause: error,
+        });
       });
     },
   };
@@ -34,8 +47,9 @@ export function httpTransport(options: HttpTransportOptions): Transport {
 function isAboutEvent({ code, reason, index }: HttpEmitError): boolean {
   // A 400 without a `reason` may come from a proxy, which has not checked the Event.
   if (code === 'invalid-event') return reason !== undefined;
-  // A POST never accepts commands, and an index names an Event that this token may not send.
-  // Any other 403 is about the token. The Events then wait, because the token may still get the missing scope.
+  // A POST never accepts commands, and an index names an Event that this token may not send. Any
+  // other 403 is about the token. The Events then wait, because the token may still get the missing
+  // scope.
   if (code === 'forbidden') return reason === 'command-refused' || index !== undefined;
   // The batch was already split until one Event was left.
   return code === 'too-large';

@@ -26,4 +26,11 @@ export type { EmitterStats, FlushOptions, FlushOutcome } from './sender.js';
 export type { EmitterErrorCode, TransportErrorInfo } from './errors.js';
 export type { EmitterOptions, EmitterIssue } from './options.js';
 export type { Loss, LossReason, LostEvent } from './losses.js';
-export type { MemoryTransport, Transport, TransportFailure, TransportOptions, TransportPeer, TransportIssue } from './transport.js';
+export type {
+  MemoryTransport,
+  Transport,
+  TransportFailure,
+  TransportOptions,
+  TransportPeer,
+  TransportIssue,
+} from './transport.js';

@@ -1,19 +1,30 @@
-import { JsonlLog, type JsonlLogOptions, JsonlOutput, type JsonlOutputOptions, JsonlWriteError, JsonlWriter, type JsonlWriterOptions } from '@aepkit/binding-jsonl/writer';
+import {
+  JsonlLog,
+  type JsonlLogOptions,
+  JsonlOutput,
+  type JsonlOutputOptions,
+  JsonlWriteError,
+  JsonlWriter,
+  type JsonlWriterOptions,
+} from '@aepkit/binding-jsonl/writer';
 
 import { TransportError } from './errors.js';
 import type { Transport } from './transport.js';
 
 /**
- * Target of the lines: one file (`path`), one log per session (`root`), or a stream such as standard output (`output`). The other
- * options are those of `@aepkit/binding-jsonl/writer`.
+ * Target of the lines: one file (`path`), one log per session (`root`), or a stream such as
+ * standard output (`output`). The other options are those of `@aepkit/binding-jsonl/writer`.
  */
 export type JsonlTransportOptions =
   | JsonlWriterOptions
   | JsonlLogOptions
-  | (JsonlOutputOptions & { readonly output: NodeJS.WritableStream & { readonly writableLength?: number } });
+  | (JsonlOutputOptions & {
+      readonly output: NodeJS.WritableStream & { readonly writableLength?: number };
+    });
 
 /**
- * Creates a transport that writes Events as JSON lines (AEP-0003 §3.1). If the disk is full or a file cannot be opened, the Events wait.
+ * Creates a transport that writes Events as JSON lines (AEP-0003 §3.1). If the disk is full or a
+ * file cannot be opened, the Events wait.
  *
  * Throws RangeError or TypeError for invalid options.
  *
@@ -26,14 +37,22 @@ export function jsonlTransport(options: JsonlTransportOptions): Transport {
     return { send: (batch) => output.append(batch).catch(throwForTransport) };
   }
   const writer = 'root' in options ? new JsonlLog(options) : new JsonlWriter(options);
-  return { send: (batch) => writer.append(batch).catch(throwForTransport), close: () => writer.close() };
+  return {
+    send: (batch) => writer.append(batch).catch(throwForTransport),
+    close: () => writer.close(),
+  };
 }
 
 function throwForTransport(error: unknown): never {
   if (!(error instanceof JsonlWriteError)) throw error;
   const { code, message, failed } = error;
-  // `failed` has indexes into the batch. After `sync-failed`, written lines may not be on the disk, so none counts as accepted.
-  // A retry starts at the first failed Event. So a later Event that was written to another file is written twice, with the same id.
+  // `failed` has indexes into the batch. After `sync-failed`, written lines may not be on the disk,
+  // so none counts as accepted. A retry starts at the first failed Event. So a later Event that was
+  // written to another file is written twice, with the same id.
   const accepted = code === 'sync-failed' ? 0 : (failed?.[0] ?? 0);
-  throw new TransportError(message, { retryable: !['too-large', 'invalid-name', 'not-one-line'].includes(code), accepted, cause: error });
+  throw new TransportError(message, {
+    retryable: !['too-large', 'invalid-name', 'not-one-line'].includes(code),
+    accepted,
+    cause: error,
+  });
 }

@@ -21,7 +21,10 @@ export type LostEvent = Pick<AepEvent, 'id' | 'type' | 'session'> & { readonly s
 export interface Loss {
   readonly reason: LossReason;
   readonly count: number;
-  /** The first 100 of them. If the list is full, a later Event of `notice` or above replaces a `debug` or `info` Event. */
+  /**
+   * The first 100 of them. If the list is full, a later Event of `notice` or above replaces a
+   * `debug` or `info` Event.
+   */
   readonly events: readonly LostEvent[];
   /** With `rejected` and `gave-up`: the last error of the transport. */
   readonly error?: unknown;
@@ -29,11 +32,22 @@ export interface Loss {
 
 const isMinor = ({ severity }: LostEvent): boolean => severity === 'debug' || severity === 'info';
 
-/** Counts losses. Collects them and reports them in a microtask, so that many losses cause few calls. */
+/**
+ * Counts losses. Collects them and reports them in a microtask, so that many losses cause few
+ * calls.
+ */
 export class Losses {
   total = 0;
-  readonly byReason: Record<LossReason, number> = { 'queue-full': 0, rejected: 0, 'gave-up': 0, closed: 0 };
-  readonly bySeverity = Object.fromEntries(SEVERITIES.map((severity) => [severity, 0])) as Record<Severity, number>;
+  readonly byReason: Record<LossReason, number> = {
+    'queue-full': 0,
+    rejected: 0,
+    'gave-up': 0,
+    closed: 0,
+  };
+  readonly bySeverity = Object.fromEntries(SEVERITIES.map((severity) => [severity, 0])) as Record<
+    Severity,
+    number
+  >;
   readonly #onLoss: ((loss: Loss) => void) | undefined;
   readonly #unreported = new Map<LossReason, Loss & { events: LostEvent[] }>();
 

@@ -1,10 +1,14 @@
-// Reads members of untrusted JSON. An "own" member is not inherited. A missing or invalid member never causes an error.
+// Reads members of untrusted JSON. An "own" member is not inherited. A missing or invalid member
+// never causes an error.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { isCount, isObject, own, ownString } from '@aepkit/utils';
 
 export { isObject, own, ownString };
 
-/** Maximum length of an identifier, such as that of an agent, session, run or tool call, in UTF-16 code units. */
+/**
+ * Maximum length of an identifier, such as that of an agent, session, run or tool call, in UTF-16
+ * code units.
+ */
 export const MAX_IDENTIFIER_LENGTH = 512;
 
 /** Returns the objects of a list, at most `max` of them. */
@@ -18,16 +22,26 @@ export function countOf(value: unknown, name: string): number {
   return isCount(member) && member > 0 ? member : 0;
 }
 
-/** Returns the text of a message, which is a string or a list of parts. Thoughts, images and tool calls are left out. */
+/**
+ * Returns the text of a message, which is a string or a list of parts. Thoughts, images and tool
+ * calls are left out.
+ */
 export function messageText(content: unknown): string | undefined {
-  const parts = objects(content).filter((part) => (part.type ?? 'text') === 'text' && part.thought !== true);
-  const text = typeof content === 'string' ? content : parts.flatMap((part) => ownString(part, 'text') ?? []).join('\n');
+  const parts = objects(content).filter(
+    (part) => (part.type ?? 'text') === 'text' && part.thought !== true,
+  );
+  const text =
+    typeof content === 'string'
+      ? content
+      : parts.flatMap((part) => ownString(part, 'text') ?? []).join('\n');
   return text === '' ? undefined : text;
 }
 
 /** Returns the first of these own members that is a string and not empty. */
 export function firstString(value: unknown, ...names: readonly string[]): string | undefined {
-  return names.map((name) => ownString(value, name)).find((text) => text !== undefined && text !== '');
+  return names
+    .map((name) => ownString(value, name))
+    .find((text) => text !== undefined && text !== '');
 }
 
 /** Returns the time in an own member, in milliseconds since 1970. NaN if it has none. */

@@ -1,7 +1,7 @@
 import { CATEGORIES, sourceUri } from '@aepkit/envelope';
-import { checkInteger, defined, ignoreErrors, MAX_TIMER_MS, resolveLimits } from '@aepkit/utils';
 import { createRedactor } from '@aepkit/redaction';
 import type { Redactor } from '@aepkit/taxonomy';
+import { checkInteger, defined, ignoreErrors, MAX_TIMER_MS, resolveLimits } from '@aepkit/utils';
 
 import { type CeilingOptions, type Ceilings, resolveCeilings } from './ceilings.js';
 import { identifier } from './check-input.js';
@@ -14,7 +14,9 @@ import type { Transport, TransportFailure } from './transport.js';
 export const LIMITS = {
   /** Events in the queue, those in flight included. Default 10,000. */
   maxQueuedEvents: 10_000,
-  /** Size of the queue in bytes. Each Event counts as 512 bytes more than its JSON. Default 16 MiB. */
+  /**
+   * Size of the queue in bytes. Each Event counts as 512 bytes more than its JSON. Default 16 MiB.
+   */
   maxQueuedBytes: 16_777_216,
   /** Events of a batch. Default 500. */
   maxBatchEvents: 500,
@@ -33,47 +35,56 @@ export const LIMITS = {
 const TIMES = {
   /** Time within which every command is acked, in milliseconds. Default 10,000 (AEP-0004 §3). */
   ackWindowMs: 10_000,
-  /** How long an Event waits for others of its batch, in milliseconds. Default 20. 0: until the end of the tick. */
+  /**
+   * How long an Event waits for others of its batch, in milliseconds. Default 20. 0: until the end
+   * of the tick.
+   */
   batchDelayMs: 20,
   /** First delay before a retry, in milliseconds. It doubles each time. Default 200. */
   retryBaseMs: 200,
-  /** Longest delay before a retry, in milliseconds. A transport may ask for more. Default 30,000. */
+  /**
+   * Longest delay before a retry, in milliseconds. A transport may ask for more. Default 30,000.
+   */
   retryMaxMs: 30_000,
 };
 
 /** Options of `createEmitter`. */
-export interface EmitterOptions extends CeilingOptions, Partial<Readonly<typeof LIMITS & typeof TIMES>> {
+export interface EmitterOptions
+  extends CeilingOptions, Partial<Readonly<typeof LIMITS & typeof TIMES>> {
   /** Name of the emitting agent. It does not change over time. */
   readonly agent: string;
   /** Host in `source`. Default `localhost`. A Node program passes `os.hostname()`. */
   readonly host?: string;
   /**
-   * Returns the `source` of a session, or of the agent without one. It must always be the same for the same session. Default
-   * `aep://{host}/agent/{agent}/session/{session}`, percent-encoded.
+   * Returns the `source` of a session, or of the agent without one. It must always be the same for
+   * the same session. Default `aep://{host}/agent/{agent}/session/{session}`, percent-encoded.
    */
   readonly source?: (session?: string) => string;
   readonly transport: Transport;
   /**
-   * Exact types of the commands that this emitter accepts, for a transport such as `webSocketTransport`. Other types are rejected as
-   * `unsupported`. Commands that do not fit their session are rejected as `invalid`: see {@link CommandHandler}. Default: none.
+   * Exact types of the commands that this emitter accepts, for a transport such as
+   * `webSocketTransport`. Other types are rejected as `unsupported`. Commands that do not fit their
+   * session are rejected as `invalid`: see {@link CommandHandler}. Default: none.
    */
   readonly accepts?: readonly string[];
   /** Decides about commands for sessions of this emitter. Required with `accepts`. */
   readonly onCommand?: CommandHandler;
   /**
-   * Redaction pipeline (AEP-0003 §9.4). Default: `createRedactor()` of `@aepkit/redaction`. With `false`, Events at the level `redacted` are sent
-   * at `metadata`.
+   * Redaction pipeline (AEP-0003 §9.4). Default: `createRedactor()` of `@aepkit/redaction`. With
+   * `false`, Events at the level `redacted` are sent at `metadata`.
    */
   readonly redactor?: Redactor | false;
   /**
-   * Source of epochs for sessions that continue after a restart. Default: none, so `emitter.session(name)` cannot continue a session.
-   * `'clock'` uses the system time and remembers nothing, so pass the earlier Events to `emitter.session` as `history`.
-   * If the clock can be set back between two runs, use `fileEpochs`.
+   * Source of epochs for sessions that continue after a restart. Default: none, so
+   * `emitter.session(name)` cannot continue a session. `'clock'` uses the system time and remembers
+   * nothing, so pass the earlier Events to `emitter.session` as `history`. If the clock can be set
+   * back between two runs, use `fileEpochs`.
    */
   readonly epochs?: EpochStore | 'clock';
   /**
-   * Handling of an Event of `notice` or above, or an ack, if the queue is full of such Events. `report`, the default: the Event is lost, counted
-   * and reported to `onLoss`. `throw`: `emit` throws {@link EmitterError} `queue-full`.
+   * Handling of an Event of `notice` or above, or an ack, if the queue is full of such Events.
+   * `report`, the default: the Event is lost, counted and reported to `onLoss`. `throw`: `emit`
+   * throws {@link EmitterError} `queue-full`.
    */
   readonly whenFull?: 'report' | 'throw';
   /** Receives every loss of Events, once per tick and reason. Its errors are ignored. */
@@ -81,8 +92,9 @@ export interface EmitterOptions extends CeilingOptions, Partial<Readonly<typeof 
   /** Receives every failed attempt to send. Its errors are ignored. */
   readonly onError?: (failure: TransportFailure) => void;
   /**
-   * Receives errors of the redaction pipeline, the epoch store and commands. After an error of the pipeline, the Event is sent at `metadata`. If a command
-   * gets no decision, it is answered `busy`. Errors of `onIssue` itself are ignored.
+   * Receives errors of the redaction pipeline, the epoch store and commands. After an error of the
+   * pipeline, the Event is sent at `metadata`. If a command gets no decision, it is answered
+   * `busy`. Errors of `onIssue` itself are ignored.
    */
   readonly onIssue?: (issue: EmitterIssue) => void;
 }
@@ -94,31 +106,56 @@ export interface EmitterIssue {
 }
 
 /** {@link EmitterOptions} with their defaults. */
-export type EmitterSettings = Omit<EmitterOptions, 'redactor' | 'epochs'> & typeof LIMITS & typeof TIMES & Ceilings & {
-  readonly source: (session?: string) => string;
-  readonly redactor: Redactor | undefined;
-  readonly epochs: EpochStore | undefined;
-  /** Never throws. */
-  readonly onIssue: (issue: EmitterIssue) => void;
-};
+export type EmitterSettings = Omit<EmitterOptions, 'redactor' | 'epochs'> &
+  typeof LIMITS &
+  typeof TIMES &
+  Ceilings & {
+    readonly source: (session?: string) => string;
+    readonly redactor: Redactor | undefined;
+    readonly epochs: EpochStore | undefined;
+    /** Never throws. */
+    readonly onIssue: (issue: EmitterIssue) => void;
+  };
 
-/** All emitters share this store, so that two that open a session in the same millisecond get different epochs. */
+/**
+ * All emitters share this store, so that two that open a session in the same millisecond get
+ * different epochs.
+ */
 const CLOCK_EPOCHS = clockEpochs();
 
 /**
- * Returns the options with their defaults. Throws RangeError for an invalid number, level or category, TypeError for an invalid transport or
- * store, and EmitterError `invalid-identifier` for an invalid agent or host.
+ * Returns the options with their defaults. Throws RangeError for an invalid number, level or
+ * category, TypeError for an invalid transport or store, and EmitterError `invalid-identifier` for
+ * an invalid agent or host.
  */
 export function resolveOptions(options: EmitterOptions): EmitterSettings {
   const agent = identifier('agent', options.agent);
   const host = identifier('host', options.host ?? 'localhost');
   const { transport, accepts, onCommand, whenFull = 'report', epochs, redactor } = options;
-  for (const category of Object.keys(options.ceilings ?? {})) if (!CATEGORIES.includes(category)) throw new RangeError(`ceilings: unknown category ${JSON.stringify(category)}`);
-  if (typeof (transport as Partial<Transport> | undefined)?.send !== 'function') throw new TypeError('transport must have a send function');
-  if (!['report', 'throw'].includes(whenFull)) throw new TypeError('whenFull must be report or throw');
-  if ((accepts === undefined) !== (onCommand === undefined)) throw new TypeError('set both accepts and onCommand, or neither');
-  if (accepts !== undefined && transport.attach === undefined) throw new TypeError('this transport cannot receive commands. Use webSocketTransport');
-  if (epochs !== undefined && epochs !== 'clock' && typeof (epochs as Partial<EpochStore>).open !== 'function') throw new TypeError("epochs must be a store, such as fileEpochs returns, or 'clock'");
+  for (const category of Object.keys(options.ceilings ?? {})) {
+    if (!CATEGORIES.includes(category)) {
+      throw new RangeError(`ceilings: unknown category ${JSON.stringify(category)}`);
+    }
+  }
+  if (typeof (transport as Partial<Transport> | undefined)?.send !== 'function') {
+    throw new TypeError('transport must have a send function');
+  }
+  if (!['report', 'throw'].includes(whenFull)) {
+    throw new TypeError('whenFull must be report or throw');
+  }
+  if ((accepts === undefined) !== (onCommand === undefined)) {
+    throw new TypeError('set both accepts and onCommand, or neither');
+  }
+  if (accepts !== undefined && transport.attach === undefined) {
+    throw new TypeError('this transport cannot receive commands. Use webSocketTransport');
+  }
+  if (
+    epochs !== undefined &&
+    epochs !== 'clock' &&
+    typeof (epochs as Partial<EpochStore>).open !== 'function'
+  ) {
+    throw new TypeError("epochs must be a store, such as fileEpochs returns, or 'clock'");
+  }
   return {
     ...options,
     ...resolveLimits(options, LIMITS),
@@ -131,7 +168,18 @@ export function resolveOptions(options: EmitterOptions): EmitterSettings {
   };
 }
 
-/** Returns times in milliseconds with their defaults. Unlike a limit, a time can be 0, but not `Infinity`. Throws RangeError. */
-export function resolveTimes<Times extends Record<string, number>>(options: Partial<NoInfer<Times>>, defaults: Times): Times {
-  return Object.fromEntries(Object.entries(defaults).map(([name, ms]) => [name, checkInteger(name, options[name] ?? ms, 0, MAX_TIMER_MS)])) as Times;
+/**
+ * Returns times in milliseconds with their defaults. Unlike a limit, a time can be 0, but not
+ * `Infinity`. Throws RangeError.
+ */
+export function resolveTimes<Times extends Record<string, number>>(
+  options: Partial<NoInfer<Times>>,
+  defaults: Times,
+): Times {
+  return Object.fromEntries(
+    Object.entries(defaults).map(([name, ms]) => [
+      name,
+      checkInteger(name, options[name] ?? ms, 0, MAX_TIMER_MS),
+    ]),
+  ) as Times;
 }

@@ -1,5 +1,16 @@
 import type { AepEvent, Severity, WireEvent } from '@aepkit/envelope';
-import { after, backgroundTimers, defined, delay, ignoreErrors, systemTimers, utf8Length, Wakeup, withDeadline, within } from '@aepkit/utils';
+import {
+  after,
+  backgroundTimers,
+  defined,
+  delay,
+  ignoreErrors,
+  systemTimers,
+  utf8Length,
+  Wakeup,
+  withDeadline,
+  within,
+} from '@aepkit/utils';
 import { backoffMs } from '@aepkit/utils/http';
 
 import { EmitterError, transportErrorInfo } from './errors.js';
@@ -17,15 +28,22 @@ export interface FlushOptions {
 /** Result of `flush` and `close`. */
 export interface FlushOutcome {
   /**
-   * Whether no Event is left in memory. All were delivered, stored in a spool (`spooled`) or lost (`lost`).
+   * Whether no Event is left in memory. All were delivered, stored in a spool (`spooled`) or lost
+   * (`lost`).
    */
   readonly done: boolean;
   /** Number of Events that are still in memory. After `close`, they are lost. */
   readonly left: number;
   readonly leftBytes: number;
-  /** Number of Events in a spool, including those of other programs. They are sent when the spool is opened again. */
+  /**
+   * Number of Events in a spool, including those of other programs. They are sent when the spool is
+   * opened again.
+   */
   readonly spooled: number;
-  /** Number of Events lost since the emitter was created. A spool reports its own losses to `onDropped` and `onRejected`. */
+  /**
+   * Number of Events lost since the emitter was created. A spool reports its own losses to
+   * `onDropped` and `onRejected`.
+   */
   readonly lost: number;
   /** Last error of the transport, if Events are undelivered or were lost because of it. */
   readonly issue?: TransportIssue;
@@ -51,15 +69,18 @@ export interface EmitterStats {
 /** Maximum time for a transport or store to close, in milliseconds. */
 const CLOSE_GRACE_MS = 1_000;
 
-/** Extra wait for `transport.flush` to resolve or reject after the timeout of a flush, in milliseconds. */
+/**
+ * Extra wait for `transport.flush` to resolve or reject after the timeout of a flush, in
+ * milliseconds.
+ */
 const FLUSH_GRACE_MS = 100;
 
 /** Longest delay before a retry during a flush, in milliseconds. */
 const FLUSH_PAUSE_MS = 1_000;
 
 /**
- * Queues Events and sends them in batches, one after the other. After an error, it sends the same Events again after a delay. Later Events wait, so that
- * the order stays.
+ * Queues Events and sends them in batches, one after the other. After an error, it sends the same
+ * Events again after a delay. Later Events wait, so that the order stays.
  */
 export class Sender {
   readonly #losses: Losses;
@@ -79,12 +100,17 @@ export class Sender {
   #failures = 0;
   /** Failed attempts since the last success. */
   #attempts = 0;
-  /** Whether the Events in flight are sent separately, to find the one that the endpoint rejects. */
+  /**
+   * Whether the Events in flight are sent separately, to find the one that the endpoint rejects.
+   */
   #isOneByOne = false;
   #accepted = 0;
   /** Number of accepted Events that may still be in a spool. */
   #maybeSpooled = 0;
-  /** Last errors: of `send` since the last success, of the last flush, and the last one that lost an Event. */
+  /**
+   * Last errors: of `send` since the last success, of the last flush, and the last one that lost an
+   * Event.
+   */
   readonly #errors: Partial<Record<'send' | 'flush' | 'loss', TransportIssue | undefined>> = {};
 
   constructor(settings: EmitterSettings, onLost: (event: AepEvent) => void) {
@@ -94,12 +120,19 @@ export class Sender {
     this.#onLost = onLost;
   }
 
-  /** Adds an Event to the queue. If that is full, this or other Events are lost. With `whenFull: 'throw'`, it may throw `queue-full` instead. */
+  /**
+   * Adds an Event to the queue. If that is full, this or other Events are lost. With
+   * `whenFull: 'throw'`, it may throw `queue-full` instead.
+   */
   add(wire: WireEvent): void {
-    // `offer` returns the Events that it dropped to make room, or undefined if the new one does not fit.
+    // `offer` returns the Events that it dropped to make room, or undefined if the new one does not
+    // fit.
     const dropped = this.#queue.offer(wire, utf8Length(wire.json));
     if (dropped === undefined && this.#settings.whenFull === 'throw' && !isDroppable(wire)) {
-      throw new EmitterError('queue-full', 'the queue is full of Events that are never dropped. Wait for flush, and emit again');
+      throw new EmitterError(
+        'queue-full',
+        'the queue is full of Events that are never dropped. Wait for flush, and emit again',
+      );
     }
     this.#emitted += 1;
     this.#lose('queue-full', dropped ?? [{ wire }]);
@@ -121,7 +154,10 @@ export class Sender {
     };
   }
 
-  /** Sends the queued Events immediately, then flushes the transport. Does not wait for later Events. */
+  /**
+   * Sends the queued Events immediately, then flushes the transport. Does not wait for later
+   * Events.
+   */
   async flush(timeoutMs: number): Promise<FlushOutcome> {
     const { newest } = this.#queue;
     const isDone = (): boolean => (this.#queue.oldest ?? Infinity) > newest;
@@ -147,7 +183,10 @@ export class Sender {
     this.#stop.abort();
     this.#cancelDelay?.();
     this.#retryNow.abort();
-    const closing = [Promise.resolve(this.#running).then(() => transport.close?.()), Promise.resolve().then(() => epochs?.close?.())];
+    const closing = [
+      Promise.resolve(this.#running).then(() => transport.close?.()),
+      Promise.resolve().then(() => epochs?.close?.()),
+    ];
     // Do not wait for a transport that hangs, because the program is ending.
     await within(systemTimers, CLOSE_GRACE_MS, Promise.allSettled(closing));
     const outcome = this.#outcome(this.#queue.count === 0);
@@ -158,18 +197,25 @@ export class Sender {
   #outcome(done: boolean): FlushOutcome {
     const { queued: left, queuedBytes: leftBytes, spooled } = this.stats();
     const { flush, loss, send = OUT_OF_TIME } = this.#errors;
-    // If nothing is left, only a loss needs an explanation. Otherwise, sending has failed or the time was too short.
+    // If nothing is left, only a loss needs an explanation. Otherwise, sending has failed or the
+    // time was too short.
     const issue = flush ?? (done && spooled === 0 ? loss : send);
     return defined({ done, left, leftBytes, spooled, lost: this.#losses.total, issue });
   }
 
-  /** Starts the next attempt, now or after `batchDelayMs`. Events that an earlier attempt has left in flight do not wait for that delay. */
+  /**
+   * Starts the next attempt, now or after `batchDelayMs`. Events that an earlier attempt has left
+   * in flight do not wait for that delay.
+   */
   #wake(): void {
     if (this.#running !== undefined || this.#stop.signal.aborted || this.#queue.count === 0) return;
     const { maxBatchEvents, maxBatchBytes, batchDelayMs } = this.#settings;
     const isFull = this.#queue.count >= maxBatchEvents || this.#queue.bytes >= maxBatchBytes;
-    if (isFull || batchDelayMs === 0 || this.#flushes > 0 || this.#queue.inFlight.length > 0) this.#start();
-    // This timer keeps the program running. It is short, and the last Events are often the important ones.
+    if (isFull || batchDelayMs === 0 || this.#flushes > 0 || this.#queue.inFlight.length > 0) {
+      this.#start();
+    }
+    // This timer keeps the program running. It is short, and the last Events are often the
+    // important ones.
     else this.#cancelDelay ??= after(systemTimers, batchDelayMs, () => this.#start());
   }
 
@@ -200,7 +246,9 @@ export class Sender {
       this.#isOneByOne = false;
       this.#queue.take(maxBatchEvents, maxBatchBytes);
     }
-    const batch = this.#queue.inFlight.slice(0, this.#isOneByOne ? 1 : Infinity).map(({ wire }) => wire);
+    const batch = this.#queue.inFlight
+      .slice(0, this.#isOneByOne ? 1 : Infinity)
+      .map(({ wire }) => wire);
     try {
       await transport.send(batch, { signal });
       this.#accept(batch.length);
@@ -219,17 +267,30 @@ export class Sender {
     const attempt = this.#attempts + 1;
     const willRetry = retryable && attempt < maxAttempts;
     const maxMs = this.#flushes > 0 ? Math.min(retryMaxMs, FLUSH_PAUSE_MS) : retryMaxMs;
-    const delayMs = willRetry ? Math.max(retryAfterMs, backoffMs(attempt - 1, { minMs, maxMs })) : 0;
+    const delayMs = willRetry
+      ? Math.max(retryAfterMs, backoffMs(attempt - 1, { minMs, maxMs }))
+      : 0;
     if (retryable) this.#attempts = willRetry ? attempt : 0;
     this.#failures += 1;
     this.#errors.send = describeFailure(error);
     ignoreErrors(() => onError?.({ error, attempt, delayMs, events }));
     this.#retryNow = new AbortController();
     if (willRetry) await delay(backgroundTimers, delayMs, this.#retryNow.signal);
-    else if (retryable) this.#lose('gave-up', this.#queue.settle((at) => at < events), error);
-    else if (index === undefined) this.#isOneByOne = true;
+    else if (retryable) {
+      this.#lose(
+        'gave-up',
+        this.#queue.settle((at) => at < events),
+        error,
+      );
+    } else if (index === undefined) this.#isOneByOne = true;
     // `index` counts from the start of the batch, but the accepted Events have left the queue.
-    else this.#lose('rejected', this.#queue.settle((at) => at === index - accepted), error);
+    else {
+      this.#lose(
+        'rejected',
+        this.#queue.settle((at) => at === index - accepted),
+        error,
+      );
+    }
   }
 
   #accept(count: number): void {
@@ -240,7 +301,11 @@ export class Sender {
     this.#errors.send = undefined;
   }
 
-  #lose(reason: LossReason, entries: readonly { readonly wire: WireEvent }[], error?: unknown): void {
+  #lose(
+    reason: LossReason,
+    entries: readonly { readonly wire: WireEvent }[],
+    error?: unknown,
+  ): void {
     if (reason === 'gave-up' || reason === 'rejected') this.#errors.loss = describeFailure(error);
     for (const { wire } of entries) {
       this.#losses.add(reason, wire.event, error);

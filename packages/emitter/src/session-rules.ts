@@ -1,12 +1,23 @@
-import { BoundedMap, own, ownString } from '@aepkit/utils';
 import { isAck } from '@aepkit/envelope';
+import { BoundedMap, own, ownString } from '@aepkit/utils';
 
 import type { Draft } from './draft.js';
 import type { SessionMemory } from './epoch-store.js';
 import { EmitterError } from './errors.js';
-import { type EventInfo, isFinal, MAX_REQUESTS, REQUEST_ENDS, requestSize, RUN_ENDS, SessionState } from './session-state.js';
+import {
+  type EventInfo,
+  isFinal,
+  MAX_REQUESTS,
+  REQUEST_ENDS,
+  requestSize,
+  RUN_ENDS,
+  SessionState,
+} from './session-state.js';
 
-/** A session remembers at most this many of each: runs, tool calls, closed requests, acks and keys of `state.*` Events. */
+/**
+ * A session remembers at most this many of each: runs, tool calls, closed requests, acks and keys
+ * of `state.*` Events.
+ */
 const MAX_REMEMBERED = 10_000;
 /** Maximum length of the options and fields of all open requests, as JSON. */
 const MAX_REQUESTS_LENGTH = 4_194_304;
@@ -15,7 +26,10 @@ const MAX_REQUESTS_LENGTH = 4_194_304;
 export class SessionRules extends SessionState {
   readonly #closedRequests = new BoundedMap<true>(MAX_REMEMBERED);
   readonly #ackedCommands = new BoundedMap<true>(MAX_REMEMBERED);
-  /** The latest `rev` for each `key` of `state.snapshot` and `state.delta` Events, or -1 if there is none. */
+  /**
+   * The latest `rev` for each `key` of `state.snapshot` and `state.delta` Events, or -1 if there is
+   * none.
+   */
   readonly #revisions = new BoundedMap<number>(MAX_REMEMBERED);
   readonly #isNew: boolean;
 
@@ -25,12 +39,19 @@ export class SessionRules extends SessionState {
     this.#isNew = isNew;
   }
 
-  /** Adds what an epoch store remembers. A request stays closed if an Event in the option `history` of the session has closed it. */
+  /**
+   * Adds what an epoch store remembers. A request stays closed if an Event in the option `history`
+   * of the session has closed it.
+   */
   remember({ ended = false, closedRuns = [], requests = [] }: SessionMemory): void {
     this.ended ||= ended;
     // The store does not know how a run ended. Any end has the same effect here.
     for (const run of closedRuns) this.runs.set(run, { type: 'run.finished' });
-    for (const request of requests) if (!this.#closedRequests.has(request.id) && !this.openRequests.has(request.id)) this.addRequest({ ...request });
+    for (const request of requests) {
+      if (!this.#closedRequests.has(request.id) && !this.openRequests.has(request.id)) {
+        this.addRequest({ ...request });
+      }
+    }
   }
 
   /** Returns whether a run has ended, or certainly never existed in this session. */
@@ -42,15 +63,32 @@ export class SessionRules extends SessionState {
   check(event: Draft): void {
     const { type, subject = '', cause = '', late } = event;
     if (this.ended && type === 'session.ended') throw secondEnd('session', '$.type');
-    if (this.ended && late !== true) throw new EmitterError('session-ended', 'the session has ended. Set late for Events after that', { path: '$.session' });
-    // `isFinal`: the Event ends a run or a tool call. `unitOf` returns the previous Event of that run or call.
-    if (isFinal(event) && isFinal(this.unitOf(event))) throw RUN_ENDS.has(type) ? secondEnd('run', '$.run') : secondEnd('tool call', '$.data.tool.call_id');
-    if (isAck(type) && this.#ackedCommands.has(cause)) throw new EmitterError('second-ack', 'a command can have only one ack', { path: '$.cause' });
+    if (this.ended && late !== true) {
+      throw new EmitterError(
+        'session-ended',
+        'the session has ended. Set late for Events after that',
+        { path: '$.session' },
+      );
+    }
+    // `isFinal`: the Event ends a run or a tool call. `unitOf` returns the previous Event of that
+    // run or call.
+    if (isFinal(event) && isFinal(this.unitOf(event))) {
+      throw RUN_ENDS.has(type)
+        ? secondEnd('run', '$.run')
+        : secondEnd('tool call', '$.data.tool.call_id');
+    }
+    if (isAck(type) && this.#ackedCommands.has(cause)) {
+      throw new EmitterError('second-ack', 'a command can have only one ack', { path: '$.cause' });
+    }
     if (type === 'state.delta') this.#checkDelta(event);
     if (type === 'attention.requested') this.#checkRoom(event);
     else if (type.startsWith('attention.') && !this.openRequests.has(subject)) {
       if (this.#closedRequests.has(subject)) throw secondEnd('request', '$.subject');
-      throw new EmitterError('unknown-request', 'must be the id of an open request of this session', { path: '$.subject' });
+      throw new EmitterError(
+        'unknown-request',
+        'must be the id of an open request of this session',
+        { path: '$.subject' },
+      );
     }
   }
 
@@ -61,42 +99,79 @@ export class SessionRules extends SessionState {
     if (isAck(type)) this.#ackedCommands.set(cause, true);
     if (type !== 'state.snapshot' && type !== 'state.delta') return;
     const { key, revision } = stateOf(event);
-    this.#revisions.set(key, revision ?? (type === 'state.delta' ? this.#revisions.get(key) : undefined) ?? -1);
+    this.#revisions.set(
+      key,
+      revision ?? (type === 'state.delta' ? this.#revisions.get(key) : undefined) ?? -1,
+    );
   }
 
   #checkRoom({ data }: EventInfo): void {
     const { size, totalSize } = this.openRequests;
     if (size < MAX_REQUESTS && totalSize + requestSize(data) <= MAX_REQUESTS_LENGTH) return;
-    throw new EmitterError('too-many-requests', `a session can have ${MAX_REQUESTS} open requests with ${MAX_REQUESTS_LENGTH} characters. Resolve some`);
+    throw new EmitterError(
+      'too-many-requests',
+      `a session can have ${MAX_REQUESTS} open requests with ${MAX_REQUESTS_LENGTH} characters. Resolve some`,
+    );
   }
 
-  /** A change must follow a snapshot of its key (AEP-0002 §5.4). The patch is not applied, because that would need a copy of the state. */
+  /**
+   * A change must follow a snapshot of its key (AEP-0002 §5.4). The patch is not applied, because
+   * that would need a copy of the state.
+   */
   #checkDelta(event: EventInfo): void {
     const delta = own(event.data, 'delta');
-    const invalid = Array.isArray(delta) ? delta.findIndex((operation) => !isOperation(operation)) : -1;
-    if (invalid >= 0) throw new EmitterError('invalid-delta', 'must be an operation of RFC 6902', { path: `$.data.delta[${invalid}]` });
+    const invalid = Array.isArray(delta)
+      ? delta.findIndex((operation) => !isOperation(operation))
+      : -1;
+    if (invalid >= 0) {
+      throw new EmitterError('invalid-delta', 'must be an operation of RFC 6902', {
+        path: `$.data.delta[${invalid}]`,
+      });
+    }
     const { key, revision = Infinity } = stateOf(event);
     const reached = this.#revisions.get(key);
-    if (reached === undefined) throw new EmitterError('invalid-delta', 'emit a state.snapshot with this key first', { path: '$.data.key' });
-    if (revision <= reached) throw new EmitterError('invalid-delta', 'must be a later revision', { path: '$.data.rev' });
+    if (reached === undefined) {
+      throw new EmitterError('invalid-delta', 'emit a state.snapshot with this key first', {
+        path: '$.data.key',
+      });
+    }
+    if (revision <= reached) {
+      throw new EmitterError('invalid-delta', 'must be a later revision', { path: '$.data.rev' });
+    }
   }
 }
 
 function secondEnd(unit: string, path: string): EmitterError {
-  return new EmitterError('second-terminal', `the ${unit} has ended before, and can end only once`, { path });
+  return new EmitterError(
+    'second-terminal',
+    `the ${unit} has ended before, and can end only once`,
+    { path },
+  );
 }
 
-/** Returns `key` and `rev` of a `state.*` Event. All Events without a `key` describe the same state. */
-function stateOf({ data }: EventInfo): { readonly key: string; readonly revision: number | undefined } {
+/**
+ * Returns `key` and `rev` of a `state.*` Event. All Events without a `key` describe the same state.
+ */
+function stateOf({ data }: EventInfo): {
+  readonly key: string;
+  readonly revision: number | undefined;
+} {
   const revision = own(data, 'rev');
-  return { key: JSON.stringify(ownString(data, 'key') ?? null), revision: typeof revision === 'number' ? revision : undefined };
+  return {
+    key: JSON.stringify(ownString(data, 'key') ?? null),
+    revision: typeof revision === 'number' ? revision : undefined,
+  };
 }
 
 function isOperation(operation: unknown): boolean {
-  // A JSON Pointer (RFC 6901). An empty string is a valid one, so a missing member needs another default.
-  const hasPointer = (name: string): boolean => /^(?:\/(?:[^~/]|~[01])*)*$/.test(ownString(operation, name) ?? 'missing');
+  // A JSON Pointer (RFC 6901). An empty string is a valid one, so a missing member needs another
+  // default.
+  const hasPointer = (name: string): boolean =>
+    /^(?:\/(?:[^~/]|~[01])*)*$/.test(ownString(operation, name) ?? 'missing');
   const op = own(operation, 'op');
-  if (op === 'add' || op === 'replace' || op === 'test') return hasPointer('path') && own(operation, 'value') !== undefined;
+  if (op === 'add' || op === 'replace' || op === 'test') {
+    return hasPointer('path') && own(operation, 'value') !== undefined;
+  }
   if (op === 'move' || op === 'copy') return hasPointer('path') && hasPointer('from');
   return op === 'remove' && hasPointer('path');
 }

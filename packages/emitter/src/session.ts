@@ -1,7 +1,7 @@
 import type { AckDraft } from '@aepkit/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
-import { defined } from '@aepkit/utils';
 import { StreamValidator } from '@aepkit/taxonomy';
+import { defined } from '@aepkit/utils';
 
 import { snapshot } from './check-input.js';
 import { type AnyEmission, createDraft, type Draft } from './draft.js';
@@ -12,7 +12,15 @@ import { EventMaker } from './event-maker.js';
 import type { EmitterSettings } from './options.js';
 import type { Sender } from './sender.js';
 import type { SessionRules } from './session-rules.js';
-import { type EventInfo, type OpenCall, REQUEST_ENDS, requestOf, RUN_ENDS, UNFINISHED, unfinishedCall } from './session-state.js';
+import {
+  type EventInfo,
+  type OpenCall,
+  REQUEST_ENDS,
+  requestOf,
+  RUN_ENDS,
+  UNFINISHED,
+  unfinishedCall,
+} from './session-state.js';
 
 /** The parts of an emitter that a session needs. */
 interface SessionHost {
@@ -25,7 +33,10 @@ interface SessionHost {
   onChange(): void;
 }
 
-/** The {@link Session} of an emitter. It checks each Event against the earlier ones, numbers it, and passes it to the sender. */
+/**
+ * The {@link Session} of an emitter. It checks each Event against the earlier ones, numbers it, and
+ * passes it to the sender.
+ */
 export class OwnedSession implements Session {
   readonly name: string;
   readonly source: string;
@@ -35,7 +46,11 @@ export class OwnedSession implements Session {
   isReleased = false;
   readonly #host: SessionHost;
 
-  constructor({ name, source, epoch }: Pick<Session, 'name' | 'source' | 'epoch'>, state: SessionRules, host: SessionHost) {
+  constructor(
+    { name, source, epoch }: Pick<Session, 'name' | 'source' | 'epoch'>,
+    state: SessionRules,
+    host: SessionHost,
+  ) {
     this.name = name;
     this.source = source;
     this.epoch = epoch;
@@ -56,7 +71,9 @@ export class OwnedSession implements Session {
     const draft = this.#draft(type, emission);
     this.state.check(draft);
     if (RUN_ENDS.has(type)) this.#closeBefore(draft, [], this.state.openCalls(draft.run));
-    if (type === 'session.ended') this.#closeBefore(draft, this.openRequests, this.state.openCalls());
+    if (type === 'session.ended') {
+      this.#closeBefore(draft, this.openRequests, this.state.openCalls());
+    }
     const id = this.#send(draft);
     // The oldest call is overdue if more calls are open than the session can remember.
     const overdue = this.state.overdueCall();
@@ -69,7 +86,8 @@ export class OwnedSession implements Session {
   }
 
   release(): void {
-    // The epoch store releases by name. A second call could release a later session with the same name.
+    // The epoch store releases by name. A second call could release a later session with the same
+    // name.
     if (this.isReleased) return;
     this.isReleased = true;
     this.#host.settings.epochs?.release?.(this.name);
@@ -77,8 +95,9 @@ export class OwnedSession implements Session {
   }
 
   /**
-   * Creates the ack of a command, with the next position. It skips the rules of the session, because an ack can follow the end of the session.
-   * Also, the rules allow one ack per command id, but commands from different sources can have the same id (AEP-0004 §2.3).
+   * Creates the ack of a command, with the next position. It skips the rules of the session,
+   * because an ack can follow the end of the session. Also, the rules allow one ack per command id,
+   * but commands from different sources can have the same id (AEP-0004 §2.3).
    */
   createAck({ type, cause, data }: AckDraft): WireEvent {
     const wire = this.events.make(this.#draft(type, { cause, data }));
@@ -90,7 +109,8 @@ export class OwnedSession implements Session {
   /** Closes requests and tool calls before the end of their run or session (AEP-0002 §7.2). */
   #closeBefore(end: Draft, requests: readonly string[], calls: readonly OpenCall[]): void {
     const { time } = end;
-    // An invalid end must throw before anything changes. `make` only checks it here, and uses no position.
+    // An invalid end must throw before anything changes. `make` only checks it here, and uses no
+    // position.
     if (requests.length + calls.length > 0) this.events.make(end);
     for (const subject of requests) {
       if (end.requests === 'timeout') this.emit('attention.timeout', { subject, time });
@@ -105,7 +125,12 @@ export class OwnedSession implements Session {
 
   #draft(type: string, emission: AnyEmission | undefined): Draft {
     this.#host.checkOpen();
-    if (this.isReleased) throw new EmitterError('closed', 'the session was released. Open it again with emitter.session');
+    if (this.isReleased) {
+      throw new EmitterError(
+        'closed',
+        'the session was released. Open it again with emitter.session',
+      );
+    }
     const draft = createDraft('session', type, emission);
     draft.cause ??= this.state.causeOf(draft);
     draft.traceparent ??= this.#host.attributes.traceparent;
@@ -115,12 +140,14 @@ export class OwnedSession implements Session {
 
   #send(draft: Draft): string {
     const { sender, settings } = this.#host;
-    const request = draft.type === 'attention.answered' ? this.state.request(draft.subject) : undefined;
+    const request =
+      draft.type === 'attention.answered' ? this.state.request(draft.subject) : undefined;
     const wire = this.events.make(draft, request?.fields);
     if (request !== undefined) checkAnswered(wire.event, request);
     sender.add(wire);
     this.events.advance(wire);
-    // Remember the request as it was sent, so that answers are compared with the options that consumers saw. If no data was sent, the original options count.
+    // Remember the request as it was sent, so that answers are compared with the options that
+    // consumers saw. If no data was sent, the original options count.
     if (draft.type === 'attention.requested') draft.data = wire.event.data ?? draft.data;
     const event = Object.assign(draft, { id: wire.event.id });
     this.state.apply(event);
@@ -145,20 +172,39 @@ function noteOf(event: EventInfo & { readonly id: string }): SessionNote | undef
 }
 
 /**
- * Throws {@link EmitterError} `wrong-answer` if an `attention.answered` does not match its request (AEP-0002 §5.3, AEP-0006). Answers in commands are
- * checked by `checkAnswer` of `@aepkit/control`, which is stricter.
+ * Throws {@link EmitterError} `wrong-answer` if an `attention.answered` does not match its request
+ * (AEP-0002 §5.3, AEP-0006). Answers in commands are checked by `checkAnswer` of `@aepkit/control`,
+ * which is stricter.
  */
 function checkAnswered(answer: AepEvent, { id, kind, fields }: RequestMemory): void {
-  // The validator compares Events of a stream, so give it a stream of two: the rebuilt request, then the answer.
+  // The validator compares Events of a stream, so give it a stream of two: the rebuilt request,
+  // then the answer.
   const validator = new StreamValidator();
   const { aep, time, source, agent, session } = answer;
-  validator.push(defined({ aep, id, type: 'attention.requested', time, source, agent, session, seq: 0, data: defined({ kind, prompt: '', fields }) }));
-  const issue = validator.push({ ...answer, epoch: 0, seq: 1 }).find(({ severity }) => severity === 'error');
-  if (issue !== undefined) throw new EmitterError('wrong-answer', issue.code, { path: issue.path ?? '$.data' });
+  validator.push(
+    defined({
+      aep,
+      id,
+      type: 'attention.requested',
+      time,
+      source,
+      agent,
+      session,
+      seq: 0,
+      data: defined({ kind, prompt: '', fields }),
+    }),
+  );
+  const issue = validator
+    .push({ ...answer, epoch: 0, seq: 1 })
+    .find(({ severity }) => severity === 'error');
+  if (issue !== undefined) {
+    throw new EmitterError('wrong-answer', issue.code, { path: issue.path ?? '$.data' });
+  }
 }
 
 /** Types that only the program itself can report, also as vendor types (AEP-0001 §9). */
-const NOT_FOR_MODELS = /^(?:x\.[^.]*\.)?(?:agent|session|run|tool|delegation|control)\.|^attention\.(?:answered|resolved|timeout)$/;
+const NOT_FOR_MODELS =
+  /^(?:x\.[^.]*\.)?(?:agent|session|run|tool|delegation|control)\.|^attention\.(?:answered|resolved|timeout)$/;
 /** Members that a model can set. */
 const MODEL_MEMBERS: readonly string[] = ['type', 'subject', 'run', 'step', 'severity', 'data'];
 
@@ -166,18 +212,33 @@ const MODEL_MEMBERS: readonly string[] = ['type', 'subject', 'run', 'step', 'sev
 const MODEL_LIMITS = { maxDepth: 16, maxLength: 65_536 };
 
 /**
- * Emits the Event that a model has passed to an `emit_event` tool. Returns its id. The Event is the same as with `session.emit` (AEP-0001 §9).
+ * Emits the Event that a model has passed to an `emit_event` tool. Returns its id. The Event is the
+ * same as with `session.emit` (AEP-0001 §9).
  *
- * The input can have these members: `{ type, subject?, run?, step?, severity?, data? }`. Throws {@link EmitterError} `not-for-models` for types that the
- * program itself reports, and the errors of `session.emit`. You can return the message to the model.
+ * The input can have these members: `{ type, subject?, run?, step?, severity?, data?
+ * }`. Throws {@link EmitterError} `not-for-models` for types that the program itself reports, and
+ * the errors of `session.emit`. You can return the message to the model.
  *
  * @example
  * emitFromModel(session, { type: 'progress.status', data: { phase: 'build', percent: 40 } });
  */
 export function emitFromModel(session: Session, input: unknown): string {
-  const { type, ...emission } = snapshot(input, 'input', MODEL_LIMITS.maxDepth, MODEL_LIMITS.maxLength);
-  if (Object.keys(emission).some((name) => !MODEL_MEMBERS.includes(name))) throw new EmitterError('invalid-payload', `can only have ${MODEL_MEMBERS.join(', ')}`, { path: '$.input' });
-  if (typeof type === 'string' && NOT_FOR_MODELS.test(type)) throw new EmitterError('not-for-models', 'the program reports this type itself', { path: '$.type' });
+  const { type, ...emission } = snapshot(
+    input,
+    'input',
+    MODEL_LIMITS.maxDepth,
+    MODEL_LIMITS.maxLength,
+  );
+  if (Object.keys(emission).some((name) => !MODEL_MEMBERS.includes(name))) {
+    throw new EmitterError('invalid-payload', `can only have ${MODEL_MEMBERS.join(', ')}`, {
+      path: '$.input',
+    });
+  }
+  if (typeof type === 'string' && NOT_FOR_MODELS.test(type)) {
+    throw new EmitterError('not-for-models', 'the program reports this type itself', {
+      path: '$.type',
+    });
+  }
   // `emit` checks all attributes and the payload.
   return session.emit(type as VendorType, emission);
 }

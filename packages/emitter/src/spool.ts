@@ -1,8 +1,20 @@
-// A transport that stores undelivered Events in a spool, which is a queue on disk. A drain delivers them from there.
+// A transport that stores undelivered Events in a spool, which is a queue on disk. A drain delivers
+// them from there.
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
-import { after, backgroundTimers, defined, delay, groupAdjacent, ignoreErrors, serial, systemTimers, Wakeup, within } from '@aepkit/utils';
-import { backoffMs } from '@aepkit/utils/http';
 import { openSpool, type Spool, SpoolError, type SpoolOptions } from '@aepkit/spool';
+import {
+  after,
+  backgroundTimers,
+  defined,
+  delay,
+  groupAdjacent,
+  ignoreErrors,
+  serial,
+  systemTimers,
+  Wakeup,
+  within,
+} from '@aepkit/utils';
+import { backoffMs } from '@aepkit/utils/http';
 
 import { TransportError, transportErrorInfo } from './errors.js';
 import { isDroppable } from './event-queue.js';
@@ -12,8 +24,9 @@ import type { Transport, TransportOptions, TransportPeer } from './transport.js'
 /** Times of a spool transport, with their defaults. */
 const TIMES = {
   /**
-   * Time for the transport to deliver, in milliseconds. After it, the Events are written to the spool. Default 2,000. Keep it below the timeout
-   * of `close`, so that undelivered Events are on disk when the program ends.
+   * Time for the transport to deliver, in milliseconds. After it, the Events are written to the
+   * spool. Default 2,000. Keep it below the timeout of `close`, so that undelivered Events are on
+   * disk when the program ends.
    */
   directTimeoutMs: 2_000,
   /** First delay before a retry, in milliseconds. It doubles each time. Default 500. */
@@ -22,7 +35,10 @@ const TIMES = {
   retryMaxMs: 30_000,
 };
 
-/** Delay before the next attempt while another process delivers from the same folder, in milliseconds. */
+/**
+ * Delay before the next attempt while another process delivers from the same folder, in
+ * milliseconds.
+ */
 const BUSY_PAUSE_MS = 200;
 
 /** Options of {@link spoolTransport}, with those of `@aepkit/spool`. */
@@ -35,18 +51,26 @@ export interface SpoolTransportOptions extends SpoolOptions, Partial<Readonly<ty
   readonly maxBatchBytes?: number;
   /** Receives the error of every failed delivery. Its own errors are ignored. */
   readonly onError?: (error: unknown) => void;
-  /** Receives the number of Events that were dropped because the spool was full. All of them are `debug` or `info`. Its own errors are ignored. */
+  /**
+   * Receives the number of Events that were dropped because the spool was full. All of them are
+   * `debug` or `info`. Its own errors are ignored.
+   */
   readonly onDropped?: (events: number) => void;
-  /** Receives the number of Events from the spool that the endpoint rejects for good, and of invalid lines. Its own errors are ignored. */
+  /**
+   * Receives the number of Events from the spool that the endpoint rejects for good, and of invalid
+   * lines. Its own errors are ignored.
+   */
   readonly onRejected?: (events: number, error: unknown) => void;
 }
 
 /**
- * Adds a spool on disk to a transport. If the transport cannot deliver, Events are written to the spool until it is empty again, so that their order
- * stays. Events of an earlier process are sent first. Several processes can share a folder.
+ * Adds a spool on disk to a transport. If the transport cannot deliver, Events are written to the
+ * spool until it is empty again, so that their order stays. Events of an earlier process are sent
+ * first. Several processes can share a folder.
  *
- * `flush` and `close` of the emitter also deliver the Events in the spool. If the spool is full, `debug` and `info` Events are dropped, and others
- * stay in the queue of the emitter. `close` leaves the spool on disk.
+ * `flush` and `close` of the emitter also deliver the Events in the spool. If the spool is full,
+ * `debug` and `info` Events are dropped, and others stay in the queue of the emitter. `close`
+ * leaves the spool on disk.
  *
  * Rejects with `SpoolError` if the folder is unusable.
  *
@@ -75,7 +99,10 @@ class SpoolTransport implements Required<Transport> {
   #draining: Promise<void> | undefined;
   #cancelRetry: (() => void) | undefined;
   #failures = 0;
-  /** The last error with which the endpoint rejected an Event from the spool for good. `flush` clears it at its start, and throws it at its end. */
+  /**
+   * The last error with which the endpoint rejected an Event from the spool for good. `flush`
+   * clears it at its start, and throws it at its end.
+   */
   #rejection: unknown;
 
   constructor(options: SpoolTransportOptions, spool: Spool) {
@@ -103,24 +130,36 @@ class SpoolTransport implements Required<Transport> {
     });
   }
 
-  /** Waits until the spool is empty. Rejects if the inner transport fails, rejects an Event, still hangs, or ends no delivery within `directTimeoutMs`. */
+  /**
+   * Waits until the spool is empty. Rejects if the inner transport fails, rejects an Event, still
+   * hangs, or ends no delivery within `directTimeoutMs`.
+   */
   async flush({ signal }: TransportOptions): Promise<void> {
-    const isOver = (): boolean => !this.#hasBacklog || signal.aborted || this.#closed.signal.aborted;
+    const isOver = (): boolean =>
+      !this.#hasBacklog || signal.aborted || this.#closed.signal.aborted;
     this.#rejection = undefined;
     try {
       while (!isOver()) {
-        const hasMoved = this.#hanging === undefined && (await this.#endsInTime(Promise.race([this.#drain(), this.#progress.wait()]), signal));
+        const hasMoved =
+          this.#hanging === undefined &&
+          (await this.#endsInTime(Promise.race([this.#drain(), this.#progress.wait()]), signal));
         if (!hasMoved && !isOver()) throw tookTooLong();
       }
       if (this.#rejection instanceof Error) throw this.#rejection;
     } finally {
       // If the spool is closed or unreadable, the last count stays.
-      if (this.#hasBacklog) await this.#spool.stats().then(({ lines }) => (this.#waiting = this.#hasBacklog ? lines : 0), () => undefined);
+      if (this.#hasBacklog) {
+        await this.#spool.stats().then(
+          ({ lines }) => (this.#waiting = this.#hasBacklog ? lines : 0),
+          () => undefined,
+        );
+      }
     }
   }
 
   pending(): number {
-    // `#waiting` can be negative: a drain also subtracts Events that another process has added since the last count.
+    // `#waiting` can be negative: a drain also subtracts Events that another process has added
+    // since the last count.
     return Math.max(0, this.#waiting);
   }
 
@@ -133,15 +172,21 @@ class SpoolTransport implements Required<Transport> {
     await this.#options.transport.close?.();
   }
 
-  /** Returns the number of Events that the inner transport has accepted. Rejects if the endpoint rejects one for good. */
+  /**
+   * Returns the number of Events that the inner transport has accepted. Rejects if the endpoint
+   * rejects one for good.
+   */
   async #sendDirect(batch: readonly WireEvent[], signal: AbortSignal): Promise<number> {
     // A transport gets one call at a time.
     if (this.#hanging !== undefined) return 0;
     const timeout = new AbortController();
     try {
-      const sending = this.#options.transport.send(batch, { signal: AbortSignal.any([signal, this.#closed.signal, timeout.signal]) });
+      const sending = this.#options.transport.send(batch, {
+        signal: AbortSignal.any([signal, this.#closed.signal, timeout.signal]),
+      });
       if (await this.#endsInTime(sending)) return batch.length;
-      // The call may still succeed. Its Events then arrive twice, because the spool sends them again.
+      // The call may still succeed. Its Events then arrive twice, because the spool sends them
+      // again.
       this.#hanging = Promise.allSettled([sending]).then(() => (this.#hanging = undefined));
       timeout.abort();
       throw tookTooLong();
@@ -154,29 +199,53 @@ class SpoolTransport implements Required<Transport> {
   }
 
   #endsInTime(task: Promise<void>, signal?: AbortSignal): Promise<boolean | undefined> {
-    return within(systemTimers, this.#options.directTimeoutMs, task.then(() => true), signal);
+    return within(
+      systemTimers,
+      this.#options.directTimeoutMs,
+      task.then(() => true),
+      signal,
+    );
   }
 
-  /** Writes the Events from index `start` on to the spool. Rejects if there is no room for one that must not be dropped. */
+  /**
+   * Writes the Events from index `start` on to the spool. Rejects if there is no room for one that
+   * must not be dropped.
+   */
   async #store(batch: readonly WireEvent[], start: number): Promise<void> {
     let accepted = start;
-    const all = batch.slice(start).map((wire) => ({ text: wire.json, expendable: isDroppable(wire) }));
-    // The spool reports how many lines it has stored, but not which. To know whether a missing line was expendable, each append has lines of only one kind.
+    const all = batch
+      .slice(start)
+      .map((wire) => ({ text: wire.json, expendable: isDroppable(wire) }));
+    // The spool reports how many lines it has stored, but not which. To know whether a missing line
+    // was expendable, each append has lines of only one kind.
     for (const lines of groupAdjacent(all, (first, line) => first.expendable === line.expendable)) {
       const { kept, dropped } = await this.#spool.append(lines).catch((cause: unknown) => {
         const isTooLong = cause instanceof SpoolError && cause.code === 'line-too-long';
-        throw new TransportError('cannot write to the spool', { retryable: !isTooLong, accepted, cause });
+        throw new TransportError('cannot write to the spool', {
+          retryable: !isTooLong,
+          accepted,
+          cause,
+        });
       });
-      // Lines without room that must not be dropped stay in the queue of the emitter. The spool still counts them in `dropped`.
+      // Lines without room that must not be dropped stay in the queue of the emitter. The spool
+      // still counts them in `dropped`.
       const returned = lines[0].expendable ? 0 : lines.length - kept;
       this.#waiting += lines.length - dropped;
       accepted += lines.length - returned;
       if (dropped > returned) ignoreErrors(() => this.#options.onDropped?.(dropped - returned));
-      if (returned > 0) throw new TransportError('the spool is full. Make the endpoint reachable, or raise the limits of the spool', { retryable: true, code: 'spool-full', accepted });
+      if (returned > 0) {
+        throw new TransportError(
+          'the spool is full. Make the endpoint reachable, or raise the limits of the spool',
+          { retryable: true, code: 'spool-full', accepted },
+        );
+      }
     }
   }
 
-  /** Takes the same lock as `send`, so that no Event is added between the count and the end of the backlog. */
+  /**
+   * Takes the same lock as `send`, so that no Event is added between the count and the end of the
+   * backlog.
+   */
   #count(): Promise<void> {
     return this.#exclusive(async () => {
       this.#waiting = (await this.#spool.stats()).lines;
@@ -200,12 +269,20 @@ class SpoolTransport implements Required<Transport> {
   #drainLater(): void {
     const { retryBaseMs: minMs, retryMaxMs: maxMs } = this.#options;
     this.#cancelRetry?.();
-    this.#cancelRetry = after(backgroundTimers, backoffMs(this.#failures++, { minMs, maxMs }), () => void this.#drain());
+    this.#cancelRetry = after(
+      backgroundTimers,
+      backoffMs(this.#failures++, { minMs, maxMs }),
+      () => void this.#drain(),
+    );
   }
 
   async #deliverAll(): Promise<void> {
     const { signal } = this.#closed;
-    const limits = defined({ maxLines: this.#options.maxBatchEvents, maxBytes: this.#options.maxBatchBytes, signal });
+    const limits = defined({
+      maxLines: this.#options.maxBatchEvents,
+      maxBytes: this.#options.maxBatchBytes,
+      signal,
+    });
     while (this.#hasBacklog && !signal.aborted) {
       const { busy } = await this.#spool.drain((lines) => this.#deliver(lines), limits);
       await (busy ? delay(backgroundTimers, BUSY_PAUSE_MS, signal) : this.#count());
@@ -228,15 +305,21 @@ class SpoolTransport implements Required<Transport> {
     this.#progress.wake();
   }
 
-  /** Rejects if the Events must stay in the spool. Skips Events that the endpoint rejects for good. Otherwise later ones would never be sent. */
+  /**
+   * Rejects if the Events must stay in the spool. Skips Events that the endpoint rejects for good.
+   * Otherwise later ones would never be sent.
+   */
   async #sendSpooled(batch: readonly WireEvent[]): Promise<void> {
     try {
-      if (batch.length > 0) await this.#options.transport.send(batch, { signal: this.#closed.signal });
+      if (batch.length > 0) {
+        await this.#options.transport.send(batch, { signal: this.#closed.signal });
+      }
     } catch (error) {
       const { retryable, accepted, index } = transportErrorInfo(error, batch.length);
       if (retryable) throw error;
       if (index === undefined) {
-        // Send them separately to find the rejected one. A single Event always gets an index, so this ends.
+        // Send them separately to find the rejected one. A single Event always gets an index, so
+        // this ends.
         for (const wire of batch.slice(accepted)) await this.#sendSpooled([wire]);
         return;
       }
@@ -248,5 +331,8 @@ class SpoolTransport implements Required<Transport> {
 }
 
 function tookTooLong(): TransportError {
-  return new TransportError('the transport took too long. Check the endpoint, or raise directTimeoutMs', { retryable: true, code: 'timeout' });
+  return new TransportError(
+    'the transport took too long. Check the endpoint, or raise directTimeoutMs',
+    { retryable: true, code: 'timeout' },
+  );
 }

@@ -13,7 +13,9 @@ export interface TransportOptions {
 export interface TransportPeer {
   /** `agent` of the Events. */
   readonly agent: string;
-  /** Names of the open sessions: neither ended nor released. The emitter keeps this set up to date. */
+  /**
+   * Names of the open sessions: neither ended nor released. The emitter keeps this set up to date.
+   */
   readonly openSessions: Pick<ReadonlySet<string>, 'has' | 'size'>;
   /** Accepted commands. Missing if there are none. */
   readonly control?: { readonly accepts: readonly string[]; readonly ack_window_ms: number };
@@ -24,13 +26,15 @@ export interface TransportPeer {
 /** Sends Events. The emitter makes one call at a time, with all Events in order. */
 export interface Transport {
   /**
-   * Resolves when all Events are accepted. Rejects with a `TransportError`, which says whether to retry. Any other error counts as retryable:
-   * the emitter sends the same Events again, in the same order.
+   * Resolves when all Events are accepted. Rejects with a `TransportError`, which says whether to
+   * retry. Any other error counts as retryable: the emitter sends the same Events again, in the
+   * same order.
    */
   send(batch: readonly WireEvent[], options: TransportOptions): Promise<void>;
   /**
-   * Delivers Events that the transport has stored, for example in a spool. The emitter calls it in `flush` and `close`. Resolves when all are
-   * delivered, or soon after the signal. Rejects as soon as the endpoint does not accept them.
+   * Delivers Events that the transport has stored, for example in a spool. The emitter calls it in
+   * `flush` and `close`. Resolves when all are delivered, or soon after the signal. Rejects as soon
+   * as the endpoint does not accept them.
    */
   flush?(options: TransportOptions): Promise<void>;
   /** Returns the number of accepted Events that are not delivered yet. They survive `close`. */
@@ -41,7 +45,9 @@ export interface Transport {
   close?(): Promise<void>;
 }
 
-/** Returns the number of Events that a transport has stored. 0 if it does not return a valid number. */
+/**
+ * Returns the number of Events that a transport has stored. 0 if it does not return a valid number.
+ */
 export function pendingOf(transport: Transport): number {
   const pending = ignoreErrors(() => transport.pending?.()) ?? 0;
   return Number.isSafeInteger(pending) && pending > 0 ? pending : 0;
@@ -61,16 +67,22 @@ export interface TransportFailure {
 /** Reason why Events were not delivered. It is safe to print. */
 export interface TransportIssue {
   /**
-   * Code of the transport. For HTTP: `unauthorized`, `forbidden`, `rejected` (a wrong path) or `network`. `timeout` if there was no answer in time.
-   * `failed` for other errors.
+   * Code of the transport. For HTTP: `unauthorized`, `forbidden`, `rejected` (a wrong path) or
+   * `network`. `timeout` if there was no answer in time. `failed` for other errors.
    */
   readonly code: string;
-  /** Message of the transport in one line, up to 300 characters. It may contain text from the endpoint. */
+  /**
+   * Message of the transport in one line, up to 300 characters. It may contain text from the
+   * endpoint.
+   */
   readonly detail: string;
 }
 
 /** Reason if there was no error, but the time was too short. */
-export const OUT_OF_TIME: TransportIssue = { code: 'timeout', detail: 'not everything was delivered in time' };
+export const OUT_OF_TIME: TransportIssue = {
+  code: 'timeout',
+  detail: 'not everything was delivered in time',
+};
 
 const MAX_DETAIL_LENGTH = 300;
 /** Maximum number of nested causes. They can form a loop. */
@@ -83,29 +95,44 @@ export function describeFailure(error: unknown): TransportIssue {
   const detail = typeof message === 'string' && message !== '' ? message : 'the transport failed';
   // For HTTP, only the innermost cause has the reason, such as ECONNREFUSED.
   const reason = inner.at(-1) ?? code;
-  return { code: oneLine(code, 100), detail: oneLine(reason === code ? detail : `${detail} (${reason})`, MAX_DETAIL_LENGTH) };
+  return {
+    code: oneLine(code, 100),
+    detail: oneLine(reason === code ? detail : `${detail} (${reason})`, MAX_DETAIL_LENGTH),
+  };
 }
 
 /** Returns the codes of an error and of its causes, from the outside in. */
 function codesOf(error: unknown, depth: number): string[] {
   if (depth === 0 || !(error instanceof Error)) return [];
   const inner = codesOf(error.cause, depth - 1);
-  return 'code' in error && typeof error.code === 'string' && error.code !== '' ? [error.code, ...inner] : inner;
+  return 'code' in error && typeof error.code === 'string' && error.code !== ''
+    ? [error.code, ...inner]
+    : inner;
 }
 
-// The text may come from the endpoint and be printed. Control characters are replaced, because a terminal would obey them.
+// The text may come from the endpoint and be printed. Control characters are replaced, because a
+// terminal would obey them.
 function oneLine(text: string, length: number): string {
-  return text.replaceAll(/[\p{Cc}\p{Cf}\u2028\u2029]+/gu, ' ').slice(0, length).toWellFormed();
+  return text
+    .replaceAll(/[\p{Cc}\p{Cf}\u2028\u2029]+/gu, ' ')
+    .slice(0, length)
+    .toWellFormed();
 }
 
-/** A {@link Transport} that stores Events in an array, for tests and for programs that read their own Events. */
+/**
+ * A {@link Transport} that stores Events in an array, for tests and for programs that read their
+ * own Events.
+ */
 export interface MemoryTransport extends Transport {
   /** All Events in order. Their number is not limited, so remove those that you have read. */
   readonly events: WireEvent[];
   /** Number of Events in each batch. */
   readonly batches: number[];
   closed: boolean;
-  /** Makes all batches fail with this error until `fail(undefined)`. `true` stands for an error that can be retried. */
+  /**
+   * Makes all batches fail with this error until `fail(undefined)`. `true` stands for an error that
+   * can be retried.
+   */
   fail(error: true | Error | undefined): void;
 }
 

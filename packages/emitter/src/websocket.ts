@@ -1,4 +1,10 @@
-import { connectSocket, type SocketClient, SocketClientError, type SocketClientOptions, type SocketStatus } from '@aepkit/binding-ws/client';
+import {
+  connectSocket,
+  type SocketClient,
+  SocketClientError,
+  type SocketClientOptions,
+  type SocketStatus,
+} from '@aepkit/binding-ws/client';
 import type { WireEvent } from '@aepkit/envelope';
 import { backgroundTimers, defined, withDeadline, within } from '@aepkit/utils';
 
@@ -6,11 +12,24 @@ import { TransportError } from './errors.js';
 import { resolveTimes } from './options.js';
 import type { Transport, TransportPeer } from './transport.js';
 
-/** If the endpoint rejects the connection, Events wait until the configuration is corrected. The emitter limits the queue. */
+/**
+ * If the endpoint rejects the connection, Events wait until the configuration is corrected. The
+ * emitter limits the queue.
+ */
 const FIXED_OPTIONS = { role: 'emitter', retryRejected: true, maxQueuedBytes: Infinity } as const;
 
 /** Options of the client that the transport sets itself, or that are not about sending. */
-type ReservedOption = 'role' | 'retryRejected' | 'maxQueuedBytes' | 'identity' | 'capabilities' | 'onCommand' | 'maxSeen' | 'maxSessions' | 'maxReceivedBytes' | 'requestTimeoutMs';
+type ReservedOption =
+  | 'role'
+  | 'retryRejected'
+  | 'maxQueuedBytes'
+  | 'identity'
+  | 'capabilities'
+  | 'onCommand'
+  | 'maxSeen'
+  | 'maxSessions'
+  | 'maxReceivedBytes'
+  | 'requestTimeoutMs';
 
 /** Options of {@link webSocketTransport}. Those for queue and retries belong to the emitter. */
 export interface WebSocketTransportOptions extends Omit<SocketClientOptions, ReservedOption> {
@@ -25,12 +44,14 @@ export interface WebSocketTransportOptions extends Omit<SocketClientOptions, Res
 }
 
 /**
- * Creates a transport that sends Events over a WebSocket (AEP-0003 §3.5), and receives commands (AEP-0004). It connects when an emitter uses it, and
- * stays connected until the emitter is closed. Until then, it keeps the program running.
+ * Creates a transport that sends Events over a WebSocket (AEP-0003 §3.5), and receives commands
+ * (AEP-0004). It connects when an emitter uses it, and stays connected until the emitter is closed.
+ * Until then, it keeps the program running.
  *
- * A pong of the endpoint confirms a batch. If the endpoint rejects one Event, only that Event is lost. After other errors, such as a wrong token, the
- * transport tries again. If the emitter accepts commands, the last Event of each open session is sent again after a reconnect, so that the
- * endpoint knows where to send commands.
+ * A pong of the endpoint confirms a batch. If the endpoint rejects one Event, only that Event is
+ * lost. After other errors, such as a wrong token, the transport tries again. If the emitter
+ * accepts commands, the last Event of each open session is sent again after a reconnect, so that
+ * the endpoint knows where to send commands.
  *
  * Throws RangeError or TypeError for invalid options.
  *
@@ -46,7 +67,10 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
   let lastStatus: SocketStatus | undefined;
   /** Sessions that can get commands. */
   let targets: TransportPeer['openSessions'] = new Set();
-  /** The last Event of each session in `targets`. Sending it claims the session: its commands then come to this connection (AEP-0003 §4.1). */
+  /**
+   * The last Event of each session in `targets`. Sending it claims the session: its commands then
+   * come to this connection (AEP-0003 §4.1).
+   */
   const claims = new Map<string, WireEvent>();
 
   function dropClosedClaims(): void {
@@ -56,28 +80,46 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
   function handleStatus(status: SocketStatus): void {
     lastStatus = status;
     dropClosedClaims();
-    // Receivers recognise these Events as duplicates by their ids. A failure is harmless, because the next connection sends the claims again.
-    if (status.type === 'open' && claims.size > 0) client?.send([...claims.values()], { resend: false }).catch(() => undefined);
+    // Receivers recognise these Events as duplicates by their ids. A failure is harmless, because
+    // the next connection sends the claims again.
+    if (status.type === 'open' && claims.size > 0) {
+      client?.send([...claims.values()], { resend: false }).catch(() => undefined);
+    }
     onStatus?.(status);
   }
 
   return {
     attach({ agent, openSessions, control, onCommand }) {
-      if (client !== undefined) throw new TypeError('this transport is in use. Create one for each emitter');
+      if (client !== undefined) {
+        throw new TypeError('this transport is in use. Create one for each emitter');
+      }
       if (onCommand !== undefined) targets = openSessions;
       const identity = defined({ agent, instance, card });
       const capabilities = (emits ?? control) && defined({ emits, control });
-      client = connectSocket({ ...socket, ...defined({ identity, capabilities, onCommand }), ...FIXED_OPTIONS, onStatus: handleStatus });
+      client = connectSocket({
+        ...socket,
+        ...defined({ identity, capabilities, onCommand }),
+        ...FIXED_OPTIONS,
+        onStatus: handleStatus,
+      });
       attached.resolve(client);
     },
 
     async send(batch, { signal }) {
       // A spool can deliver before an emitter uses the transport.
-      const connected = client ?? (await within(backgroundTimers, Infinity, attached.promise, signal));
-      if (connected === undefined) throw new TransportError('pass this transport to createEmitter first', { retryable: true });
+      const connected =
+        client ?? (await within(backgroundTimers, Infinity, attached.promise, signal));
+      if (connected === undefined) {
+        throw new TransportError('pass this transport to createEmitter first', { retryable: true });
+      }
       await withDeadline(backgroundTimers, confirmTimeoutMs, signal, async (deadline) => {
         await connected.send(batch, { resend: false, signal: deadline }).catch((error: unknown) => {
-          if (deadline.aborted && !signal.aborted) throw new TransportError('the endpoint did not confirm in time', { retryable: true, code: 'timeout' });
+          if (deadline.aborted && !signal.aborted) {
+            throw new TransportError('the endpoint did not confirm in time', {
+              retryable: true,
+              code: 'timeout',
+            });
+          }
           throw error instanceof SocketClientError ? transportError(error, lastStatus) : error;
         });
       });
@@ -88,7 +130,8 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
         claims.delete(session);
         if (targets.has(session)) claims.set(session, wire);
       }
-      // No Event says that a session was released. Checking all claims after each batch would be slow, so wait until most of them are outdated.
+      // No Event says that a session was released. Checking all claims after each batch would be
+      // slow, so wait until most of them are outdated.
       if (claims.size > 2 * targets.size) dropClosedClaims();
     },
 
@@ -96,15 +139,30 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
   };
 }
 
-function transportError(error: SocketClientError, lastStatus: SocketStatus | undefined): TransportError {
+function transportError(
+  error: SocketClientError,
+  lastStatus: SocketStatus | undefined,
+): TransportError {
   const { code, reason, index, message } = error;
-  // If there is an `index` but no `reason`, the client itself has rejected that Event, and has not sent the batch.
+  // If there is an `index` but no `reason`, the client itself has rejected that Event, and has not
+  // sent the batch.
   const accepted = reason === undefined ? 0 : (index ?? 0);
   // A token can get the missing scope later. All other errors with an index concern that Event.
-  if (index !== undefined && reason !== 'unauthorized') return new TransportError(message, { retryable: false, accepted, index, code, cause: error });
-  if (code !== 'disconnected') return new TransportError(message, { retryable: true, code: reason === 'unauthorized' ? 'forbidden' : code, cause: error });
-  // The error only says that the connection has ended. `lastStatus` says why. Use the same codes as over HTTP.
+  if (index !== undefined && reason !== 'unauthorized') {
+    return new TransportError(message, { retryable: false, accepted, index, code, cause: error });
+  }
+  if (code !== 'disconnected') {
+    return new TransportError(message, {
+      retryable: true,
+      code: reason === 'unauthorized' ? 'forbidden' : code,
+      cause: error,
+    });
+  }
+  // The error only says that the connection has ended. `lastStatus` says why. Use the same codes as
+  // over HTTP.
   const { detail = message, status = 0 } = lastStatus?.type === 'closed' ? lastStatus : {};
-  const httpCode = { 401: 'unauthorized', 403: 'forbidden' }[status] ?? (status >= 400 && status < 500 ? 'rejected' : 'network');
+  const httpCode =
+    { 401: 'unauthorized', 403: 'forbidden' }[status] ??
+    (status >= 400 && status < 500 ? 'rejected' : 'network');
   return new TransportError(detail, { retryable: true, code: httpCode, cause: error });
 }

@@ -3,7 +3,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 
 // The first program of the README sends its Events here when it is imported.
-const server = createServer((request, response) => request.resume().on('end', () => response.writeHead(202).end())).listen(0, '127.0.0.1');
+const server = createServer((request, response) =>
+  request.resume().on('end', () => response.writeHead(202).end()),
+).listen(0, '127.0.0.1');
 await once(server, 'listening');
 process.env.AEP_URL = `http://127.0.0.1:${server.address().port}/events`;
 

@@ -19,13 +19,28 @@ describe('the root entry', () => {
       external: ['node:*', 'fs', 'crypto', 'util', 'buffer', 'path', 'os', 'module'],
       logLevel: 'silent',
     });
-    const imports = Object.values(result.metafile.inputs).flatMap((input) => input.imports.map(({ path }) => path));
+    const imports = Object.values(result.metafile.inputs).flatMap((input) =>
+      input.imports.map(({ path }) => path),
+    );
     expect(imports.filter((path) => isBuiltin(path))).toEqual([]);
-    expect(Object.keys(result.metafile.inputs).filter((path) => /binding-|spool/.test(path))).toEqual([]);
+    expect(
+      Object.keys(result.metafile.inputs).filter((path) => /binding-|spool/.test(path)),
+    ).toEqual([]);
     const code = result.outputFiles[0]!.text;
     expect(code).not.toMatch(/\brequire\(|\bprocess\.|\bBuffer\b|\b__dirname\b/);
 
-    const context = createContext({ TextDecoder, TextEncoder, Uint8Array, crypto, performance, AbortController, queueMicrotask, setTimeout, clearTimeout, out: {} });
+    const context = createContext({
+      TextDecoder,
+      TextEncoder,
+      Uint8Array,
+      crypto,
+      performance,
+      AbortController,
+      queueMicrotask,
+      setTimeout,
+      clearTimeout,
+      out: {},
+    });
     await runInContext(
       `${code}
       (async () => {
@@ -40,6 +55,10 @@ describe('the root entry', () => {
       })()`,
       context,
     );
-    expect(context.out).toEqual({ outcome: '{"done":true,"left":0,"leftBytes":0,"spooled":0,"lost":0}', types: 'tool.completed,session.ended', code: 'closed' });
+    expect(context.out).toEqual({
+      outcome: '{"done":true,"left":0,"leftBytes":0,"spooled":0,"lost":0}',
+      types: 'tool.completed,session.ended',
+      code: 'closed',
+    });
   });
 });

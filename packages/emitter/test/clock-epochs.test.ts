@@ -39,10 +39,13 @@ describe('epochs from the clock', () => {
     expect((await clockEpochs().open('s', '')).epoch).toBe(START + 5000);
   });
 
-  it.each([0, 1, Date.UTC(2025, 11, 31)])('epochs from the clock are rejected while the clock says %d', async (time) => {
-    setClocks(time, 0);
-    await expect(clockEpochs().open('s', '')).rejects.toMatchObject({ code: 'invalid-epoch' });
-  });
+  it.each([0, 1, Date.UTC(2025, 11, 31)])(
+    'epochs from the clock are rejected while the clock says %d',
+    async (time) => {
+      setClocks(time, 0);
+      await expect(clockEpochs().open('s', '')).rejects.toMatchObject({ code: 'invalid-epoch' });
+    },
+  );
 
   it('an epoch from the clock is a safe integer', async () => {
     const { epoch } = await clockEpochs().open('s', '');

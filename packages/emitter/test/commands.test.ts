@@ -10,7 +10,10 @@ import { faults, redactorOf } from './support.js';
 describe('emitter', () => {
   it('emitter states what it accepts, and within which time it answers [C-061, E-114]', async () => {
     const { peer } = await target(() => ({ type: 'accepted' }), { ackWindowMs: 5_000 });
-    expect(peer).toMatchObject({ agent: 'agent', control: { accepts: ACCEPTS, ack_window_ms: 5_000 } });
+    expect(peer).toMatchObject({
+      agent: 'agent',
+      control: { accepts: ACCEPTS, ack_window_ms: 5_000 },
+    });
     expect((await target(() => ({ type: 'accepted' }))).peer.control?.ack_window_ms).toBe(10_000);
   });
 
@@ -24,9 +27,21 @@ describe('emitter', () => {
     [{ accepts: ACCEPTS }],
     [{ onCommand: () => ({ type: 'accepted' }) as const }],
     [{ accepts: ['tool.requested'], onCommand: () => ({ type: 'accepted' }) as const }],
-    [{ accepts: ACCEPTS, onCommand: () => ({ type: 'accepted' }) as const, transport: memoryTransport() }],
+    [
+      {
+        accepts: ACCEPTS,
+        onCommand: () => ({ type: 'accepted' }) as const,
+        transport: memoryTransport(),
+      },
+    ],
   ])('emitter rejects options that do not go together: %o', (options) => {
-    expect(() => createEmitter({ agent: 'a', transport: { ...memoryTransport(), attach: () => undefined }, ...options })).toThrow(TypeError);
+    expect(() =>
+      createEmitter({
+        agent: 'a',
+        transport: { ...memoryTransport(), attach: () => undefined },
+        ...options,
+      }),
+    ).toThrow(TypeError);
   });
 
   it('emitter acks with the next position of its session, and links the result to the command [C-007, C-013, C-016, C-017, C-054, C-058]', async () => {
@@ -69,7 +84,10 @@ describe('emitter', () => {
       ['session.ended', 'c1'],
     ]);
     // A sender that did not get the ack asks again after the end of the session.
-    await deliver(command({ type: 'control.cancel', data: { scope: 'session' } }), command({ id: 'c2' }));
+    await deliver(
+      command({ type: 'control.cancel', data: { scope: 'session' } }),
+      command({ id: 'c2' }),
+    );
     expect(acks(events()).map(({ type, id, data }) => [type, id, data])).toEqual([
       ['control.accepted', events()[1]!.id, undefined],
       ['control.accepted', events()[1]!.id, undefined],
@@ -81,12 +99,25 @@ describe('emitter', () => {
     const { session, command, deliver, events } = await target((asked) => ({
       type: 'accepted',
       execute: (linked) => {
-        linked.emit('attention.answered', { subject: asked.subject!, data: { answer: { option: 'yes' } } });
-        linked.emit('attention.resolved', { subject: asked.subject!, data: { resolution: 'answered' } });
+        linked.emit('attention.answered', {
+          subject: asked.subject!,
+          data: { answer: { option: 'yes' } },
+        });
+        linked.emit('attention.resolved', {
+          subject: asked.subject!,
+          data: { resolution: 'answered' },
+        });
       },
     }));
-    const request = session.emit('attention.requested', { data: { kind: 'permission', prompt: 'Go on?', options: [{ id: 'yes', label: 'Yes' }] } });
-    const respond = command({ type: 'control.attention.respond', subject: request, cause: request, data: { answer: { option: 'yes' } } });
+    const request = session.emit('attention.requested', {
+      data: { kind: 'permission', prompt: 'Go on?', options: [{ id: 'yes', label: 'Yes' }] },
+    });
+    const respond = command({
+      type: 'control.attention.respond',
+      subject: request,
+      cause: request,
+      data: { answer: { option: 'yes' } },
+    });
     await deliver(respond);
     expect(events().map(({ type, subject, cause }) => [type, subject, cause])).toEqual([
       ['attention.requested', undefined, undefined],
@@ -97,24 +128,43 @@ describe('emitter', () => {
     expect(faults([events()[0]!, respond.event, ...events().slice(1)])).toEqual([]);
   });
 
-  it.each(['refused', 'busy', 'unauthorized', 'invalid'] as const)('emitter declines a command with only the reason %s [C-011, C-014, C-015, C-042, E-115]', async (reason) => {
-    const { command, deliver, events } = await target(() => ({ type: 'rejected', reason, detail: 'secret words' }));
-    await deliver(command());
-    expect(events()).toMatchObject([{ type: 'control.rejected', cause: 'c1', data: { reason } }]);
-    expect(events()[0]!.data).toEqual({ reason });
-  });
+  it.each(['refused', 'busy', 'unauthorized', 'invalid'] as const)(
+    'emitter declines a command with only the reason %s [C-011, C-014, C-015, C-042, E-115]',
+    async (reason) => {
+      const { command, deliver, events } = await target(() => ({
+        type: 'rejected',
+        reason,
+        detail: 'secret words',
+      }));
+      await deliver(command());
+      expect(events()).toMatchObject([{ type: 'control.rejected', cause: 'c1', data: { reason } }]);
+      expect(events()[0]!.data).toEqual({ reason });
+    },
+  );
 
   it('emitter sends the redacted detail of a rejection if the ceiling allows content', async () => {
     const redactor = redactorOf((text) => text.replaceAll('secret', '[REDACTED:secret]'));
-    const { command, deliver, events } = await target(() => ({ type: 'rejected', reason: 'refused', detail: 'no secret' }), { ceilings: { control: 'redacted' }, redactor });
+    const { command, deliver, events } = await target(
+      () => ({ type: 'rejected', reason: 'refused', detail: 'no secret' }),
+      { ceilings: { control: 'redacted' }, redactor },
+    );
     await deliver(command());
-    expect(events()).toMatchObject([{ type: 'control.rejected', capture: 'redacted', data: { reason: 'refused', detail: 'no [REDACTED:secret]' } }]);
+    expect(events()).toMatchObject([
+      {
+        type: 'control.rejected',
+        capture: 'redacted',
+        data: { reason: 'refused', detail: 'no [REDACTED:secret]' },
+      },
+    ]);
   });
 
   it('emitter does not call onCommand for a type that it does not accept [C-029, C-056, E-115]', async () => {
     const decide = vi.fn<CommandHandler>(() => ({ type: 'accepted' }));
     const { command, deliver, events } = await target(decide);
-    await deliver(command({ type: 'control.resume' }), command({ id: 'c2', type: 'x.acme.control.shred' }));
+    await deliver(
+      command({ type: 'control.resume' }),
+      command({ id: 'c2', type: 'x.acme.control.shred' }),
+    );
     expect(events().map(({ type, data }) => [type, data])).toEqual([
       ['control.rejected', { reason: 'unsupported' }],
       ['control.rejected', { reason: 'unsupported' }],
@@ -135,7 +185,9 @@ describe('emitter', () => {
     await deliver();
     session.emit('progress.status', { data: { phase: 'between' } });
     await deliver(command(), command());
-    const texts = wires.filter(({ event }) => event.type === 'control.accepted').map(({ json }) => json);
+    const texts = wires
+      .filter(({ event }) => event.type === 'control.accepted')
+      .map(({ json }) => json);
     expect(texts).toHaveLength(3);
     expect(new Set(texts).size).toBe(1);
     expect([decide.mock.calls.length, execute.mock.calls.length]).toEqual([1, 1]);
@@ -176,13 +228,27 @@ describe('emitter', () => {
       () => Promise.reject(new Error('later')),
       () => undefined,
     ];
-    const { command, deliver, events, issues, emitter } = await target(() => answers.shift()!() as ReturnType<CommandHandler>);
-    await deliver(command({ id: 'slow' }), command({ id: 'throws' }), command({ id: 'rejects' }), command({ id: 'nothing' }));
+    const { command, deliver, events, issues, emitter } = await target(
+      () => answers.shift()!() as ReturnType<CommandHandler>,
+    );
+    await deliver(
+      command({ id: 'slow' }),
+      command({ id: 'throws' }),
+      command({ id: 'rejects' }),
+      command({ id: 'nothing' }),
+    );
     await clock.advance(8_000);
     resolve({ type: 'accepted', execute });
     await tick();
     await emitter.flush();
-    expect(new Map(acks(events()).map(({ cause, data }) => [cause, data?.reason]))).toEqual(new Map([['throws', 'busy'], ['nothing', 'busy'], ['rejects', 'busy'], ['slow', 'busy']]));
+    expect(new Map(acks(events()).map(({ cause, data }) => [cause, data?.reason]))).toEqual(
+      new Map([
+        ['throws', 'busy'],
+        ['nothing', 'busy'],
+        ['rejects', 'busy'],
+        ['slow', 'busy'],
+      ]),
+    );
     expect(execute).not.toHaveBeenCalled();
     expect(issues.map(({ type }) => type)).toEqual(['command', 'command', 'command']);
   });
@@ -220,7 +286,11 @@ describe('emitter', () => {
         const decided: string[] = [];
         const { command, deliver, wires } = await target(({ id, source }) => {
           decided.push(`${id} ${source}`);
-          return new Promise((resolve) => waiting.push(() => resolve(id === 'b' ? { type: 'rejected', reason: 'refused' } : { type: 'accepted' })));
+          return new Promise((resolve) =>
+            waiting.push(() =>
+              resolve(id === 'b' ? { type: 'rejected', reason: 'refused' } : { type: 'accepted' }),
+            ),
+          );
         });
         for (const { settle, ...each } of deliveries) {
           await deliver(command(each));

@@ -9,7 +9,13 @@ describe('an Event from a model', () => {
     const { emitter, events } = collect({ ceiling: 'metadata' });
     const session = await emitter.session();
     const inputs = [
-      { type: 'progress.status', run: 'r', subject: 'build', severity: 'notice', data: { phase: 'build', percent: 40, message: 'secret' } },
+      {
+        type: 'progress.status',
+        run: 'r',
+        subject: 'build',
+        severity: 'notice',
+        data: { phase: 'build', percent: 40, message: 'secret' },
+      },
       { type: 'x.acme.progress.note', data: { a: 1 } },
       { type: 'attention.requested', data: { kind: 'input', prompt: 'secret' } },
     ] as const;
@@ -19,18 +25,49 @@ describe('an Event from a model', () => {
       emitFromModel(session, input);
     }
     const all = await events();
-    const bare = ({ id, time, seq, ...rest }: AepEvent): unknown => [typeof id, typeof time, typeof seq, Object.keys(rest), rest];
+    const bare = ({ id, time, seq, ...rest }: AepEvent): unknown => [
+      typeof id,
+      typeof time,
+      typeof seq,
+      Object.keys(rest),
+      rest,
+    ];
     for (let at = 0; at < all.length; at += 2) expect(bare(all[at + 1]!)).toEqual(bare(all[at]!));
     expect(JSON.stringify(all)).not.toContain('secret');
   });
 
   it.each([
-    'session.started', 'session.ended', 'run.started', 'run.finished', 'run.step.started', 'tool.requested', 'tool.completed', 'tool.denied', 'delegation.subagent.started', 'agent.presence',
-    'attention.answered', 'attention.resolved', 'attention.timeout', 'control.accepted', 'control.cancel', 'x.acme.tool.foo', 'x.acme.run.foo', 'x.acme.control.stop',
+    'session.started',
+    'session.ended',
+    'run.started',
+    'run.finished',
+    'run.step.started',
+    'tool.requested',
+    'tool.completed',
+    'tool.denied',
+    'delegation.subagent.started',
+    'agent.presence',
+    'attention.answered',
+    'attention.resolved',
+    'attention.timeout',
+    'control.accepted',
+    'control.cancel',
+    'x.acme.tool.foo',
+    'x.acme.run.foo',
+    'x.acme.control.stop',
   ])('a model cannot emit a type that the program reports itself: %s [E-110]', async (type) => {
     const { emitter, events } = collect();
     const session = await emitter.session();
-    expect(thrownCode(() => emitFromModel(session, { type, run: 'r', subject: 's', data: { tool: { name: 'A' }, scope: 'run' } }))).toBe('not-for-models');
+    expect(
+      thrownCode(() =>
+        emitFromModel(session, {
+          type,
+          run: 'r',
+          subject: 's',
+          data: { tool: { name: 'A' }, scope: 'run' },
+        }),
+      ),
+    ).toBe('not-for-models');
     expect(await events()).toEqual([]);
   });
 
@@ -49,7 +86,13 @@ describe('an Event from a model', () => {
     [{ type: 'progress.status', data: 'text' }, 'invalid-payload'],
     [{ type: 'progress.status', data: { message: 'x'.repeat(70_000) } }, 'too-large'],
     [{ type: 'progress.status', severity: 'fatal' }, 'invalid-attribute'],
-    [{ type: 'progress.status', subject: 'a text of far too many words to be the name of anything at all' }, 'invalid-identifier'],
+    [
+      {
+        type: 'progress.status',
+        subject: 'a text of far too many words to be the name of anything at all',
+      },
+      'invalid-identifier',
+    ],
   ] as const)('an Event from a model is rejected when it is %j', async (input, code) => {
     const { emitter, events } = collect();
     const session = await emitter.session();

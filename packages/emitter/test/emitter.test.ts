@@ -2,8 +2,14 @@ import { severityOf } from '@aepkit/envelope';
 import { tick } from '@aepkit/testkit';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
-import { createEmitter, DROPS_ATTRIBUTE, type EmitterOptions, type Loss, memoryTransport } from '../src/index.js';
-import { collect, faults, thrownCode, rejection } from './support.js';
+import {
+  createEmitter,
+  DROPS_ATTRIBUTE,
+  type EmitterOptions,
+  type Loss,
+  memoryTransport,
+} from '../src/index.js';
+import { collect, faults, rejection, thrownCode } from './support.js';
 
 const request = { kind: 'input', prompt: 'p' } as const;
 
@@ -12,7 +18,9 @@ afterEach(() => void vi.restoreAllMocks());
 describe('sessions', () => {
   it('each session without a name gets a new one [E-045, E-076]', async () => {
     const { emitter } = collect();
-    const names = await Promise.all(Array.from({ length: 50 }, async () => (await emitter.session()).name));
+    const names = await Promise.all(
+      Array.from({ length: 50 }, async () => (await emitter.session()).name),
+    );
     expect(new Set(names).size).toBe(50);
     const again = collect();
     expect(names).not.toContain((await again.emitter.session()).name);
@@ -71,7 +79,11 @@ describe('sessions', () => {
 
   it('a session that fails to open does not count as open', async () => {
     let fails = true;
-    const { emitter } = collect({ epochs: { open: () => (fails ? Promise.reject(new Error('disk')) : Promise.resolve({ epoch: 1 })) } });
+    const { emitter } = collect({
+      epochs: {
+        open: () => (fails ? Promise.reject(new Error('disk')) : Promise.resolve({ epoch: 1 })),
+      },
+    });
     await expect(emitter.session('s')).rejects.toThrow('disk');
     fails = false;
     expect((await emitter.session('s')).epoch).toBe(1);
@@ -81,7 +93,9 @@ describe('sessions', () => {
     const { emitter, events } = collect({ epochs: 'clock', agent: 'my agent/1', host: 'höst' });
     (await emitter.session('a/b?c#d %2F ü')).emit('progress.status');
     const [event] = await events();
-    expect(event!.source).toBe('aep://h%C3%B6st/agent/my%20agent%2F1/session/a%2Fb%3Fc%23d%20%252F%20%C3%BC');
+    expect(event!.source).toBe(
+      'aep://h%C3%B6st/agent/my%20agent%2F1/session/a%2Fb%3Fc%23d%20%252F%20%C3%BC',
+    );
     expect(new URL(event!.source).protocol).toBe('aep:');
     expect(event!.session).toBe('a/b?c#d %2F ü');
   });
@@ -90,20 +104,49 @@ describe('sessions', () => {
 describe('a full queue', () => {
   it('a full queue drops debug and info first, reports each loss, and keeps the rest in order [B-182, B-183, B-184]', async () => {
     const losses: Loss[] = [];
-    const { emitter, transport } = collect({ maxQueuedEvents: 6, onLoss: (loss) => losses.push(loss) });
+    const { emitter, transport } = collect({
+      maxQueuedEvents: 6,
+      onLoss: (loss) => losses.push(loss),
+    });
     transport.fail(true);
     const session = await emitter.session();
-    const emit = (severity: 'debug' | 'info' | 'notice' | 'error'): string => session.emit('progress.status', { severity });
-    const ids = { debug: emit('debug'), info: emit('info'), notice: emit('notice'), info2: emit('info'), error: emit('error'), debug2: emit('debug') };
+    const emit = (severity: 'debug' | 'info' | 'notice' | 'error'): string =>
+      session.emit('progress.status', { severity });
+    const ids = {
+      debug: emit('debug'),
+      info: emit('info'),
+      notice: emit('notice'),
+      info2: emit('info'),
+      error: emit('error'),
+      debug2: emit('debug'),
+    };
     emit('notice');
     emit('notice');
     emit('notice');
     await tick();
-    expect(losses).toMatchObject([{ reason: 'queue-full', count: 3, events: [{ id: ids.debug }, { id: ids.debug2 }, { id: ids.info }] }]);
-    expect(emitter.stats()).toMatchObject({ queued: 6, emitted: 9, lost: { 'queue-full': 3 }, lostBySeverity: { debug: 2, info: 1, notice: 0 } });
+    expect(losses).toMatchObject([
+      {
+        reason: 'queue-full',
+        count: 3,
+        events: [{ id: ids.debug }, { id: ids.debug2 }, { id: ids.info }],
+      },
+    ]);
+    expect(emitter.stats()).toMatchObject({
+      queued: 6,
+      emitted: 9,
+      lost: { 'queue-full': 3 },
+      lostBySeverity: { debug: 2, info: 1, notice: 0 },
+    });
     transport.fail(undefined);
     await emitter.flush();
-    expect(transport.events.map(({ event }) => severityOf(event))).toEqual(['notice', 'info', 'error', 'notice', 'notice', 'notice']);
+    expect(transport.events.map(({ event }) => severityOf(event))).toEqual([
+      'notice',
+      'info',
+      'error',
+      'notice',
+      'notice',
+      'notice',
+    ]);
   });
 
   it('the next Event of a session counts its dropped Events, even if an earlier count was dropped [B-184]', async () => {
@@ -118,14 +161,24 @@ describe('a full queue', () => {
       from.emit('progress.status');
       await emitter.flush();
     }
-    // Those that were left say how many were gone when they were made; what was lost with them is in the next one.
-    expect(transport.events.map(({ event }) => event[DROPS_ATTRIBUTE])).toEqual([6, 7, 8, undefined, undefined]);
+    // Those that were left say how many were gone when they were made; what was lost with them is
+    // in the next one.
+    expect(transport.events.map(({ event }) => event[DROPS_ATTRIBUTE])).toEqual([
+      6,
+      7,
+      8,
+      undefined,
+      undefined,
+    ]);
     expect(emitter.stats().lost['queue-full']).toBe(8);
   });
 
   it('a full queue loses an important Event only if it can drop no other, and reports that [B-183]', async () => {
     const losses: Loss[] = [];
-    const { emitter, transport } = collect({ maxQueuedEvents: 2, onLoss: (loss) => losses.push(loss) });
+    const { emitter, transport } = collect({
+      maxQueuedEvents: 2,
+      onLoss: (loss) => losses.push(loss),
+    });
     transport.fail(true);
     const session = await emitter.session();
     session.emit('progress.status', { severity: 'error' });
@@ -133,10 +186,22 @@ describe('a full queue', () => {
     const lost = session.emit('attention.requested', { data: request });
     const ack = session.emit('control.rejected', { cause: 'c2', data: { reason: 'busy' } });
     await tick();
-    expect(losses).toMatchObject([{ reason: 'queue-full', count: 2, events: [{ id: lost, severity: 'notice' }, { id: ack, severity: 'info' }] }]);
+    expect(losses).toMatchObject([
+      {
+        reason: 'queue-full',
+        count: 2,
+        events: [
+          { id: lost, severity: 'notice' },
+          { id: ack, severity: 'info' },
+        ],
+      },
+    ]);
     transport.fail(undefined);
     await emitter.flush();
-    expect(transport.events.map(({ event }) => event.type)).toEqual(['progress.status', 'control.accepted']);
+    expect(transport.events.map(({ event }) => event.type)).toEqual([
+      'progress.status',
+      'control.accepted',
+    ]);
     session.emit('progress.status');
     await emitter.flush();
     expect(transport.events.at(-1)!.event).toMatchObject({ seq: 4, [DROPS_ATTRIBUTE]: 2 });
@@ -147,7 +212,9 @@ describe('a full queue', () => {
     transport.fail(true);
     const session = await emitter.session();
     session.emit('progress.status', { severity: 'notice' });
-    expect(thrownCode(() => session.emit('run.finished', { run: 'r', severity: 'notice' }))).toBe('queue-full');
+    expect(thrownCode(() => session.emit('run.finished', { run: 'r', severity: 'notice' }))).toBe(
+      'queue-full',
+    );
     // Events of debug and info are still dropped.
     session.emit('progress.status');
     transport.fail(undefined);
@@ -163,7 +230,9 @@ describe('a full queue', () => {
     const session = await emitter.session();
     session.emit('attention.requested', { data: request });
     const total = 5_000;
-    for (let count = 0; count < total; count += 1) session.emit('progress.status', { data: { phase: 'x' } });
+    for (let count = 0; count < total; count += 1) {
+      session.emit('progress.status', { data: { phase: 'x' } });
+    }
     const { queued, queuedBytes, lost } = emitter.stats();
     expect(queued).toBe(100);
     expect(queuedBytes).toBeLessThan(100 * 2048);
@@ -171,7 +240,9 @@ describe('a full queue', () => {
     transport.fail(undefined);
     await emitter.flush();
     expect(transport.events[0]!.event.type).toBe('attention.requested');
-    expect(transport.events.slice(1).map(({ event }) => event.seq)).toEqual(Array.from({ length: 99 }, (_, at) => total - 98 + at));
+    expect(transport.events.slice(1).map(({ event }) => event.seq)).toEqual(
+      Array.from({ length: 99 }, (_, at) => total - 98 + at),
+    );
   });
 });
 
@@ -195,11 +266,21 @@ describe('options', () => {
     [{ transport: {} }, TypeError],
     [{ transport: undefined }, TypeError],
   ])('createEmitter rejects invalid options: %j', (options, error) => {
-    expect(() => createEmitter({ ...base, ...options } as unknown as EmitterOptions)).toThrow(error);
+    expect(() => createEmitter({ ...base, ...options } as unknown as EmitterOptions)).toThrow(
+      error,
+    );
   });
 
   it('Infinity turns off each limit of the emitter', async () => {
-    const off = { maxQueuedEvents: Infinity, maxQueuedBytes: Infinity, maxBatchEvents: Infinity, maxBatchBytes: Infinity, maxAttempts: Infinity, maxEventBytes: Infinity, maxSessions: Infinity };
+    const off = {
+      maxQueuedEvents: Infinity,
+      maxQueuedBytes: Infinity,
+      maxBatchEvents: Infinity,
+      maxBatchBytes: Infinity,
+      maxAttempts: Infinity,
+      maxEventBytes: Infinity,
+      maxSessions: Infinity,
+    };
     const { emitter, events } = collect({ ...off, ceiling: 'full' });
     const session = await emitter.session();
     session.emit('run.started', { run: 'r', data: { prompt: 'x'.repeat(2 ** 21) } });
@@ -208,8 +289,17 @@ describe('options', () => {
     expect(await events()).toHaveLength(3);
   });
 
-  it.each(['', '  ', 'a\nb', '\ud800', 'x'.repeat(513), 5, undefined])('createEmitter rejects %j as the name of an agent or host [E-020]', (agent) => {
-    expect(thrownCode(() => createEmitter({ ...base, agent } as unknown as EmitterOptions))).toBe('invalid-identifier');
-    if (agent !== undefined) expect(thrownCode(() => createEmitter({ ...base, host: agent } as unknown as EmitterOptions))).toBe('invalid-identifier');
-  });
+  it.each(['', '  ', 'a\nb', '\ud800', 'x'.repeat(513), 5, undefined])(
+    'createEmitter rejects %j as the name of an agent or host [E-020]',
+    (agent) => {
+      expect(thrownCode(() => createEmitter({ ...base, agent } as unknown as EmitterOptions))).toBe(
+        'invalid-identifier',
+      );
+      if (agent !== undefined) {
+        expect(
+          thrownCode(() => createEmitter({ ...base, host: agent } as unknown as EmitterOptions)),
+        ).toBe('invalid-identifier');
+      }
+    },
+  );
 });

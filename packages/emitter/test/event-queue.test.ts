@@ -3,8 +3,10 @@ import { describe, expect, it } from 'vitest';
 
 import { ENTRY_OVERHEAD_BYTES, EventQueue, priorityOf } from '../src/event-queue.js';
 
-const wire = (severity?: string, type = 'progress.status') => buildWire({ type, seq: 0, ...(severity === undefined ? {} : { severity }) });
-const names = (queue: EventQueue): string[] => queue.take(1e9, Infinity).map(({ wire: { event } }) => event.severity ?? 'info');
+const wire = (severity?: string, type = 'progress.status') =>
+  buildWire({ type, seq: 0, ...(severity === undefined ? {} : { severity }) });
+const names = (queue: EventQueue): string[] =>
+  queue.take(1e9, Infinity).map(({ wire: { event } }) => event.severity ?? 'info');
 
 describe('priorityOf', () => {
   it.each([
@@ -17,22 +19,29 @@ describe('priorityOf', () => {
     ['critical', 'progress.status', 2],
     [undefined, 'control.accepted', 2],
     ['debug', 'control.rejected', 2],
-  ] as const)('an Event with the severity %s and the type %s has the priority %i', (severity, type, keep) => {
-    expect(priorityOf({ json: '', event: { ...wire(severity).event, type } })).toBe(keep);
-  });
+  ] as const)(
+    'an Event with the severity %s and the type %s has the priority %i',
+    (severity, type, keep) => {
+      expect(priorityOf({ json: '', event: { ...wire(severity).event, type } })).toBe(keep);
+    },
+  );
 });
 
 describe('a queue', () => {
   it('a queue drops the oldest debug Events, then info, and no others [B-183]', () => {
     const queue = new EventQueue({ maxQueuedEvents: 4, maxQueuedBytes: Infinity });
-    for (const severity of ['info', 'debug', 'notice', 'debug']) expect(queue.offer(wire(severity), 10)).toEqual([]);
+    for (const severity of ['info', 'debug', 'notice', 'debug']) {
+      expect(queue.offer(wire(severity), 10)).toEqual([]);
+    }
     expect(queue.offer(wire('error'), 10)!.map(({ order }) => order)).toEqual([2]);
     expect(queue.offer(wire('info'), 10)!.map(({ order }) => order)).toEqual([4]);
     // No debug Event is left, so a new one does not replace any.
     expect(queue.offer(wire('debug'), 10)).toBeUndefined();
     expect(queue.offer(wire('warning'), 10)!.map(({ order }) => order)).toEqual([1]);
     expect(queue.offer(wire('notice'), 10)!.map(({ order }) => order)).toEqual([6]);
-    for (const severity of ['debug', 'info', 'notice', 'critical']) expect(queue.offer(wire(severity), 10)).toBeUndefined();
+    for (const severity of ['debug', 'info', 'notice', 'critical']) {
+      expect(queue.offer(wire(severity), 10)).toBeUndefined();
+    }
     expect(names(queue)).toEqual(['notice', 'error', 'warning', 'notice']);
   });
 

@@ -35,21 +35,31 @@ describe('fileEpochs', () => {
     expect((await at()).epoch).toBe(now);
     now -= 1_000_000;
     expect((await at()).epoch).toBe(now + 1_000_001);
-    expect((await fileEpochs({ path: dir.file('s') }).open('s', SOURCE, 1_900_000_000_000)).epoch).toBe(1_900_000_000_001);
+    expect(
+      (await fileEpochs({ path: dir.file('s') }).open('s', SOURCE, 1_900_000_000_000)).epoch,
+    ).toBe(1_900_000_000_001);
   });
 
-  it('fileEpochs never gives one epoch to two processes, on a folder that all of them make [E-075]', { timeout: 60_000 }, async () => {
-    await using dir = await tempDir();
-    const program = fileURLToPath(new URL('./epoch-program.mjs', import.meta.url));
-    const processes = Array.from({ length: 4 }, () => launchNode(program, { args: [dir.file('store'), '40'] }));
-    const drawn = (await Promise.all(processes.map(({ exit }) => exit))).map(({ stdout, stderr, code }) => {
-      expect([code, stderr]).toEqual([0, '']);
-      return stdout.trim().split('\n').map(Number);
-    });
-    expect(drawn.map(({ length }) => length)).toEqual([40, 40, 40, 40]);
-    expect(new Set(drawn.flat()).size).toBe(160);
-    for (const own of drawn) expect(own).toEqual(own.toSorted((a, b) => a - b));
-  });
+  it(
+    'fileEpochs never gives one epoch to two processes, on a folder that all of them make [E-075]',
+    { timeout: 60_000 },
+    async () => {
+      await using dir = await tempDir();
+      const program = fileURLToPath(new URL('./epoch-program.mjs', import.meta.url));
+      const processes = Array.from({ length: 4 }, () =>
+        launchNode(program, { args: [dir.file('store'), '40'] }),
+      );
+      const drawn = (await Promise.all(processes.map(({ exit }) => exit))).map(
+        ({ stdout, stderr, code }) => {
+          expect([code, stderr]).toEqual([0, '']);
+          return stdout.trim().split('\n').map(Number);
+        },
+      );
+      expect(drawn.map(({ length }) => length)).toEqual([40, 40, 40, 40]);
+      expect(new Set(drawn.flat()).size).toBe(160);
+      for (const own of drawn) expect(own).toEqual(own.toSorted((a, b) => a - b));
+    },
+  );
 
   it('fileEpochs remembers source, ends and open requests of a session [E-132, T-234]', async () => {
     await using dir = await tempDir();
@@ -60,11 +70,27 @@ describe('fileEpochs', () => {
     const { store, memory } = await open('s');
     expect(memory).toEqual({ epoch: 1, source: SOURCE });
     store.note!('s', { type: 'run-closed', run: 'r1' });
-    store.note!('s', { type: 'requested', request: { id: 'a', kind: 'form', subject: 'x', fields: [{ id: 'f', type: 'string', label: 'f' }] } });
+    store.note!('s', {
+      type: 'requested',
+      request: {
+        id: 'a',
+        kind: 'form',
+        subject: 'x',
+        fields: [{ id: 'f', type: 'string', label: 'f' }],
+      },
+    });
     store.note!('s', { type: 'requested', request: { id: 'b', kind: 'input' } });
     store.note!('s', { type: 'settled', id: 'b' });
     const second = await open('s', 'aep://elsewhere');
-    expect(second.memory).toEqual({ epoch: 2, source: SOURCE, ended: false, closedRuns: ['r1'], requests: [{ id: 'a', kind: 'form', subject: 'x', fields: [{ id: 'f', type: 'string', label: 'f' }] }] });
+    expect(second.memory).toEqual({
+      epoch: 2,
+      source: SOURCE,
+      ended: false,
+      closedRuns: ['r1'],
+      requests: [
+        { id: 'a', kind: 'form', subject: 'x', fields: [{ id: 'f', type: 'string', label: 'f' }] },
+      ],
+    });
     second.store.note!('s', { type: 'ended' });
     expect((await open('s')).memory).toMatchObject({ epoch: 3, ended: true });
     expect((await open('other')).memory).toEqual({ epoch: 4, source: SOURCE });
@@ -79,13 +105,25 @@ describe('fileEpochs', () => {
     const [name] = await readdir(dir.file('sessions'));
     const file = dir.file('sessions', name!);
     const whole = await readFile(file, 'utf8');
-    for (const rest of ['', '{"type":"run-clo', '{"type":"run-closed"}\n{"type":"requested","request":5}\nnull\n"x"\n\0\0\0', '{"type":"ended"']) {
+    for (const rest of [
+      '',
+      '{"type":"run-clo',
+      '{"type":"run-closed"}\n{"type":"requested","request":5}\nnull\n"x"\n\0\0\0',
+      '{"type":"ended"',
+    ]) {
       await writeFile(file, whole + rest);
-      expect(await fileEpochs({ path: dir.path }).open('s', SOURCE)).toMatchObject({ ended: false, closedRuns: ['r1'], requests: [] });
+      expect(await fileEpochs({ path: dir.path }).open('s', SOURCE)).toMatchObject({
+        ended: false,
+        closedRuns: ['r1'],
+        requests: [],
+      });
       expect(await readFile(file, 'utf8')).toBe(whole.replace('\n\n', '\n'));
     }
     await writeFile(file, 'nothing of this kind');
-    expect(await fileEpochs({ path: dir.path }).open('s', SOURCE)).toEqual({ epoch: expect.any(Number), source: SOURCE });
+    expect(await fileEpochs({ path: dir.path }).open('s', SOURCE)).toEqual({
+      epoch: expect.any(Number),
+      source: SOURCE,
+    });
   });
 
   it('fileEpochs reads a note after one that was cut by a full disk', async (context) => {
@@ -100,7 +138,8 @@ describe('fileEpochs', () => {
     try {
       const store = fileEpochs({ path: `${mount}/e` });
       await store.open('s', SOURCE);
-      const request = (id: string, subject: string): void => store.note!('s', { type: 'requested', request: { id, kind: 'input', subject } });
+      const request = (id: string, subject: string): void =>
+        store.note!('s', { type: 'requested', request: { id, kind: 'input', subject } });
       request('r1', 'fits');
       expect(() => {
         request('r2', 'x'.repeat(100_000));
@@ -109,41 +148,72 @@ describe('fileEpochs', () => {
       const [name] = await readdir(`${mount}/e/sessions`);
       await truncate(`${mount}/e/sessions/${name!}`, 500);
       store.note!('s', { type: 'ended' });
-      expect(await fileEpochs({ path: `${mount}/e` }).open('s', SOURCE)).toMatchObject({ ended: true, requests: [{ id: 'r1' }] });
+      expect(await fileEpochs({ path: `${mount}/e` }).open('s', SOURCE)).toMatchObject({
+        ended: true,
+        requests: [{ id: 'r1' }],
+      });
     } finally {
       execFileSync('umount', ['-l', mount]);
     }
   });
 
-  it('fileEpochs ignores a counter file with another number format', { timeout: 5000 }, async () => {
-    await using dir = await tempDir();
-    const store = fileEpochs({ path: dir.path });
-    const { epoch } = await store.open('s', SOURCE);
-    await writeFile(dir.file('counter', `epoch.00${epoch + 5}`), '');
-    expect((await store.open('s', SOURCE)).epoch).toBe(epoch + 1);
-  });
+  it(
+    'fileEpochs ignores a counter file with another number format',
+    { timeout: 5000 },
+    async () => {
+      await using dir = await tempDir();
+      const store = fileEpochs({ path: dir.path });
+      const { epoch } = await store.open('s', SOURCE);
+      await writeFile(dir.file('counter', `epoch.00${epoch + 5}`), '');
+      expect((await store.open('s', SOURCE)).epoch).toBe(epoch + 1);
+    },
+  );
 
-  it.runIf(process.platform === 'linux')('fileEpochs fails immediately if its folder cannot be created', async () => {
-    await expect(fileEpochs({ path: '/proc/aepkit/deep' }).open('s', SOURCE)).rejects.toMatchObject({ code: 'unavailable' });
-  });
+  it.runIf(process.platform === 'linux')(
+    'fileEpochs fails immediately if its folder cannot be created',
+    async () => {
+      await expect(
+        fileEpochs({ path: '/proc/aepkit/deep' }).open('s', SOURCE),
+      ).rejects.toMatchObject({ code: 'unavailable' });
+    },
+  );
 
   it('fileEpochs accepts any name, and only the owner can read its files and folders [E-122]', async () => {
     await using dir = await tempDir();
     const store = fileEpochs({ path: dir.file('store') });
-    for (const name of ['../../escape', 'a/b', '..', 'CON', 'ä', 'a\u0308', 'A', 'a', 'x'.repeat(512)]) await store.open(name, SOURCE);
+    for (const name of [
+      '../../escape',
+      'a/b',
+      '..',
+      'CON',
+      'ä',
+      'a\u0308',
+      'A',
+      'a',
+      'x'.repeat(512),
+    ]) {
+      await store.open(name, SOURCE);
+    }
     const names = await readdir(dir.file('store', 'sessions'));
     expect(names).toHaveLength(9);
     expect(await readdir(dir.path)).toEqual(['store']);
-    for (const file of ['sessions', 'counter']) expect((await stat(dir.file('store', file))).mode & 0o077).toBe(0);
-    for (const name of names) expect((await stat(dir.file('store', 'sessions', name))).mode & 0o077).toBe(0);
+    for (const file of ['sessions', 'counter']) {
+      expect((await stat(dir.file('store', file))).mode & 0o077).toBe(0);
+    }
+    for (const name of names) {
+      expect((await stat(dir.file('store', 'sessions', name))).mode & 0o077).toBe(0);
+    }
   });
 
   it('fileEpochs remembers the sessions that were used last', async () => {
     await using dir = await tempDir();
-    const open = (name: string) => fileEpochs({ path: dir.path, maxSessions: 10 }).open(name, SOURCE);
+    const open = (name: string) =>
+      fileEpochs({ path: dir.path, maxSessions: 10 }).open(name, SOURCE);
     for (let count = 0; count < 10; count += 1) {
       await open(`s${count}`);
-      for (const name of await readdir(dir.file('sessions'))) await utimes(dir.file('sessions', name), 1000 + count, 1000 + count).catch(() => undefined);
+      for (const name of await readdir(dir.file('sessions'))) {
+        await utimes(dir.file('sessions', name), 1000 + count, 1000 + count).catch(() => undefined);
+      }
     }
     expect(await readdir(dir.file('sessions'))).toHaveLength(10);
     await open('new');
@@ -155,7 +225,11 @@ describe('fileEpochs', () => {
   it('fileEpochs forgets sessions that a running emitter has released', async () => {
     await using dir = await tempDir();
     const transport = { send: () => Promise.resolve() };
-    await using emitter = createEmitter({ agent: 'a', transport, epochs: fileEpochs({ path: dir.path, maxSessions: 2 }) });
+    await using emitter = createEmitter({
+      agent: 'a',
+      transport,
+      epochs: fileEpochs({ path: dir.path, maxSessions: 2 }),
+    });
     for (const name of ['a', 'b', 'c']) (await emitter.session(name)).release();
     expect(await readdir(dir.file('sessions'))).toHaveLength(1);
   });
@@ -163,21 +237,32 @@ describe('fileEpochs', () => {
   it('fileEpochs rejects an unusable folder and invalid options', async () => {
     await using dir = await tempDir();
     await writeFile(dir.file('file'), '');
-    await expect(fileEpochs({ path: dir.file('file') }).open('s', SOURCE)).rejects.toMatchObject({ name: 'EpochStoreError', code: 'not-a-store' });
+    await expect(fileEpochs({ path: dir.file('file') }).open('s', SOURCE)).rejects.toMatchObject({
+      name: 'EpochStoreError',
+      code: 'not-a-store',
+    });
     await mkdir(dir.file('odd', 'counter'), { recursive: true });
     await writeFile(dir.file('odd', 'counter', 'epoch.x'), '');
-    await expect(fileEpochs({ path: dir.file('odd') }).open('s', SOURCE)).rejects.toBeInstanceOf(EpochStoreError);
+    await expect(fileEpochs({ path: dir.file('odd') }).open('s', SOURCE)).rejects.toBeInstanceOf(
+      EpochStoreError,
+    );
     const store = fileEpochs({ path: dir.file('fine') });
     await store.close!();
     await expect(store.open('s', SOURCE)).rejects.toMatchObject({ code: 'closed' });
-    for (const options of [{ path: '' }, { path: 5 }, {}]) expect(() => fileEpochs(options as never)).toThrow(TypeError);
-    for (const maxSessions of [0, -1, 1.5, Number.NaN]) expect(() => fileEpochs({ path: 'x', maxSessions })).toThrow(RangeError);
+    for (const options of [{ path: '' }, { path: 5 }, {}]) {
+      expect(() => fileEpochs(options as never)).toThrow(TypeError);
+    }
+    for (const maxSessions of [0, -1, 1.5, Number.NaN]) {
+      expect(() => fileEpochs({ path: 'x', maxSessions })).toThrow(RangeError);
+    }
   });
 
   it('fileEpochs rejects a counter that has reached its maximum', async () => {
     await using dir = await tempDir();
     await mkdir(dir.file('counter'));
     await writeFile(dir.file('counter', `epoch.${2 ** 53 - 1}`), '');
-    await expect(fileEpochs({ path: dir.path }).open('s', SOURCE)).rejects.toMatchObject({ code: 'not-a-store' });
+    await expect(fileEpochs({ path: dir.path }).open('s', SOURCE)).rejects.toMatchObject({
+      code: 'not-a-store',
+    });
   });
 });

@@ -8,7 +8,11 @@ import { collect, emitAny, redactorOf, thrownCode } from './support.js';
 
 const type = 'x.acme.session.thing';
 
-async function emitted(data: unknown, options: Partial<EmitterOptions> = {}, of = type): Promise<AepEvent> {
+async function emitted(
+  data: unknown,
+  options: Partial<EmitterOptions> = {},
+  of = type,
+): Promise<AepEvent> {
   const { emitter, events } = collect({ ceiling: 'full', ...options });
   const session = await emitter.session();
   emitAny(session, of, { run: 'r', data });
@@ -27,7 +31,8 @@ async function rejected(data: unknown, options: Partial<EmitterOptions> = {}): P
 
 const cycle: Record<string, unknown> = {};
 cycle.self = { cycle };
-const deep = (levels: number): JsonObject => JSON.parse('{"a":'.repeat(levels) + '1' + '}'.repeat(levels)) as JsonObject;
+const deep = (levels: number): JsonObject =>
+  JSON.parse('{"a":'.repeat(levels) + '1' + '}'.repeat(levels)) as JsonObject;
 
 describe('a payload', () => {
   it.each([
@@ -49,8 +54,25 @@ describe('a payload', () => {
     ['null', null],
     ['a text', 'x'],
     ['a date itself', new Date()],
-    ['a getter that throws', { get a() { throw new Error('no'); } }],
-    ['a proxy that throws', new Proxy({}, { ownKeys: () => { throw new Error('no'); } })],
+    [
+      'a getter that throws',
+      {
+        get a() {
+          throw new Error('no');
+        },
+      },
+    ],
+    [
+      'a proxy that throws',
+      new Proxy(
+        {},
+        {
+          ownKeys: () => {
+            throw new Error('no');
+          },
+        },
+      ),
+    ],
     ['a proxy that is gone', revoked()],
   ])('emit rejects a payload with %s, and uses no position', async (_name, data) => {
     expect(await rejected(data)).toBe('invalid-payload');
@@ -58,15 +80,30 @@ describe('a payload', () => {
 
   it('a payload keeps all JSON values, also at the maximum depth', async () => {
     expect((await emitted(deep(62))).data).toEqual(deep(62));
-    expect((await emitted({ a: undefined, b: null, c: -0, d: 1e300, e: '', f: [], g: {} })).data).toEqual({ b: null, c: 0, d: 1e300, e: '', f: [], g: {} });
-    expect((await emitted(Object.assign(Object.create(null) as object, { a: 1 }))).data).toEqual({ a: 1 });
-    expect((await emitted(runInNewContext('({ a: [1, { b: 2 }] })'))).data).toEqual({ a: [1, { b: 2 }] });
+    expect(
+      (await emitted({ a: undefined, b: null, c: -0, d: 1e300, e: '', f: [], g: {} })).data,
+    ).toEqual({ b: null, c: 0, d: 1e300, e: '', f: [], g: {} });
+    expect((await emitted(Object.assign(Object.create(null) as object, { a: 1 }))).data).toEqual({
+      a: 1,
+    });
+    expect((await emitted(runInNewContext('({ a: [1, { b: 2 }] })'))).data).toEqual({
+      a: [1, { b: 2 }],
+    });
   });
 
   it('emit ignores the prototype of a payload', async () => {
-    class Thing { a = 1; get b() { return this.a + 1; } }
+    class Thing {
+      a = 1;
+      get b() {
+        return this.a + 1;
+      }
+    }
     expect((await emitted(new Thing())).data).toEqual({ a: 1 });
-    Object.defineProperty(Object.prototype, 'injected', { value: 'x', enumerable: true, configurable: true });
+    Object.defineProperty(Object.prototype, 'injected', {
+      value: 'x',
+      enumerable: true,
+      configurable: true,
+    });
     let text: string;
     try {
       text = JSON.stringify((await emitted({ a: 1 })).data);
@@ -78,28 +115,53 @@ describe('a payload', () => {
 
   it('a payload is read once, so a getter cannot change a value after its check', async () => {
     let reads = 0;
-    const flip = { get prompt() { return (reads += 1) === 1 ? 'first' : 'second'; } };
+    const flip = {
+      get prompt() {
+        return (reads += 1) === 1 ? 'first' : 'second';
+      },
+    };
     expect((await emitted(flip, {}, 'run.started')).data).toEqual({ prompt: 'first' });
     expect(reads).toBe(1);
     let keys = 0;
-    const shifting = new Proxy({ phase: 'a', message: 'secret' }, { ownKeys: () => ((keys += 1) === 1 ? ['phase', 'message'] : ['message']) });
-    expect((await emitted(shifting, { ceiling: 'metadata' }, 'progress.status')).data).toEqual({ phase: 'a' });
+    const shifting = new Proxy(
+      { phase: 'a', message: 'secret' },
+      { ownKeys: () => ((keys += 1) === 1 ? ['phase', 'message'] : ['message']) },
+    );
+    expect((await emitted(shifting, { ceiling: 'metadata' }, 'progress.status')).data).toEqual({
+      phase: 'a',
+    });
     expect(keys).toBe(1);
   });
 
   it('a payload has __proto__ as a member like others, at every ceiling', async () => {
-    const data = JSON.parse('{"__proto__":{"polluted":true},"constructor":1,"phase":"a"}') as JsonObject;
+    const data = JSON.parse(
+      '{"__proto__":{"polluted":true},"constructor":1,"phase":"a"}',
+    ) as JsonObject;
     for (const ceiling of ['metadata', 'redacted', 'full'] as const) {
-      const event = await emitted(data, { ceiling, redactor: redactorOf((text) => text) }, 'progress.status');
-      expect(JSON.stringify(event.data)).toBe('{"__proto__":{"polluted":true},"constructor":1,"phase":"a"}');
+      const event = await emitted(
+        data,
+        { ceiling, redactor: redactorOf((text) => text) },
+        'progress.status',
+      );
+      expect(JSON.stringify(event.data)).toBe(
+        '{"__proto__":{"polluted":true},"constructor":1,"phase":"a"}',
+      );
     }
     expect(({} as { polluted?: boolean }).polluted).toBeUndefined();
   });
 
   it('emit replaces halves of characters with U+FFFD before the digest', async () => {
-    const half = await emitted({ tool: { name: 'A' }, args: { text: 'cut \ud83d' } }, {}, 'tool.requested');
+    const half = await emitted(
+      { tool: { name: 'A' }, args: { text: 'cut \ud83d' } },
+      {},
+      'tool.requested',
+    );
     expect(half.data).toMatchObject({ args: { text: 'cut \ufffd' } });
-    const whole = await emitted({ tool: { name: 'A' }, args: { text: 'cut \ufffd' } }, {}, 'tool.requested');
+    const whole = await emitted(
+      { tool: { name: 'A' }, args: { text: 'cut \ufffd' } },
+      {},
+      'tool.requested',
+    );
     expect(half.data!.args_digest).toBe(whole.data!.args_digest);
   });
 
@@ -114,19 +176,32 @@ describe('a payload', () => {
 
   it('emitter limits the size of the given payload and of the Event', async () => {
     expect(await rejected({ a: 'x'.repeat(2 ** 20) })).toBe('too-large');
-    expect(await rejected({ a: 'x'.repeat(2 ** 24) }, { maxEventBytes: Infinity })).toBe('too-large');
-    expect(await rejected({ text: 'x'.repeat(2 ** 24 - 10_000), a: Array<number>(1000).fill(1) }, { maxEventBytes: Infinity })).toBe('too-large');
+    expect(await rejected({ a: 'x'.repeat(2 ** 24) }, { maxEventBytes: Infinity })).toBe(
+      'too-large',
+    );
+    expect(
+      await rejected(
+        { text: 'x'.repeat(2 ** 24 - 10_000), a: Array<number>(1000).fill(1) },
+        { maxEventBytes: Infinity },
+      ),
+    ).toBe('too-large');
     // One value reached on very many ways.
     let shared: JsonObject = { a: 'x'.repeat(1000) };
     for (let level = 0; level < 40; level += 1) shared = { a: shared, b: shared };
     expect(await rejected(shared)).toBe('too-large');
     // Removed content does not count for the size of the Event.
-    const event = await emitted({ tool: { name: 'A' }, result: 'x'.repeat(2 ** 21) }, { ceiling: 'metadata' }, 'tool.completed');
+    const event = await emitted(
+      { tool: { name: 'A' }, result: 'x'.repeat(2 ** 21) },
+      { ceiling: 'metadata' },
+      'tool.completed',
+    );
     expect(event.data).toMatchObject({ result_digest: expect.stringMatching(/^[0-9a-f]{32}$/) });
     const limit = 1000;
     const size = JSON.stringify(await emitted({ a: '' })).length;
     await emitted({ a: 'x'.repeat(limit - size) }, { maxEventBytes: limit });
-    await expect(emitted({ a: 'x'.repeat(limit - size + 1) }, { maxEventBytes: limit })).rejects.toMatchObject({ code: 'too-large' });
+    await expect(
+      emitted({ a: 'x'.repeat(limit - size + 1) }, { maxEventBytes: limit }),
+    ).rejects.toMatchObject({ code: 'too-large' });
   });
 
   it('a payload costs in proportion to its size', async () => {
@@ -149,13 +224,32 @@ describe('an emission', () => {
     ['a number', 5],
     ['null', null],
     ['a text', 'x'],
-    ['a getter that throws', { get data() { throw new Error('no'); } }],
-    ['a proxy that throws', new Proxy({}, { ownKeys: () => { throw new Error('no'); } })],
+    [
+      'a getter that throws',
+      {
+        get data() {
+          throw new Error('no');
+        },
+      },
+    ],
+    [
+      'a proxy that throws',
+      new Proxy(
+        {},
+        {
+          ownKeys: () => {
+            throw new Error('no');
+          },
+        },
+      ),
+    ],
   ])('an emission is rejected when it is %s', async (_name, emission) => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     for (const of of ['progress.status', 'session.ended']) {
-      expect(['invalid-payload', 'invalid-identifier']).toContain(thrownCode(() => emitAny(session, of, emission)));
+      expect(['invalid-payload', 'invalid-identifier']).toContain(
+        thrownCode(() => emitAny(session, of, emission)),
+      );
     }
     expect(await events()).toEqual([]);
   });
@@ -163,7 +257,11 @@ describe('an emission', () => {
   it('an emission takes nothing from a prototype', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
-    emitAny(session, 'progress.status', Object.create({ subject: 'inherited', extensions: { acme: 1 } }));
+    emitAny(
+      session,
+      'progress.status',
+      Object.create({ subject: 'inherited', extensions: { acme: 1 } }),
+    );
     expect(Object.keys((await events())[0]!)).not.toContain('subject');
   });
 });
@@ -173,11 +271,21 @@ describe('a flood', () => {
     const transport = memoryTransport();
     transport.fail(true);
     let lost = 0;
-    const emitter = createEmitter({ agent: 'a', transport, maxQueuedEvents: 1000, maxQueuedBytes: 2 ** 20, onLoss: ({ count }) => { lost += count; } });
+    const emitter = createEmitter({
+      agent: 'a',
+      transport,
+      maxQueuedEvents: 1000,
+      maxQueuedBytes: 2 ** 20,
+      onLoss: ({ count }) => {
+        lost += count;
+      },
+    });
     const session = await emitter.session();
     const total = 4_000;
     for (let count = 0; count < total; count += 1) {
-      session.emit('progress.status', { severity: count % 100 === 0 ? 'notice' : count % 3 === 0 ? 'debug' : 'info' });
+      session.emit('progress.status', {
+        severity: count % 100 === 0 ? 'notice' : count % 3 === 0 ? 'debug' : 'info',
+      });
     }
     await Promise.resolve();
     const stats = emitter.stats();

@@ -7,9 +7,17 @@ const UNFINISHED = 'x.testy.tool.unfinished';
 
 describe('a tool call without an end', () => {
   it.each([
-    ['the next run starts', 'Prompt', ['attention.resolved', UNFINISHED, 'run.cancelled', 'run.started']],
+    [
+      'the next run starts',
+      'Prompt',
+      ['attention.resolved', UNFINISHED, 'run.cancelled', 'run.started'],
+    ],
     ['its run is cancelled', 'Stopped', ['attention.resolved', UNFINISHED, 'run.cancelled']],
-    ['the session ends', 'End', ['attention.resolved', UNFINISHED, 'run.cancelled', 'session.ended']],
+    [
+      'the session ends',
+      'End',
+      ['attention.resolved', UNFINISHED, 'run.cancelled', 'session.ended'],
+    ],
   ])('a tool call without an end is marked as unfinished when %s [T-020]', (_, hook, expected) => {
     const call = hooksOf();
     call('Prompt', { turn: 'r1' });
@@ -17,7 +25,13 @@ describe('a tool call without an end', () => {
     call('Ask', { tool: 'T', id: 'c1' });
     const events = call(hook);
     expect(types(events)).toEqual(expected);
-    expect(events[1]).toMatchObject({ cause: tool?.id, run: 'r1', subject: 'T', capture: 'metadata', data: { tool: { name: 'T', call_id: 'c1' }, inferred: true } });
+    expect(events[1]).toMatchObject({
+      cause: tool?.id,
+      run: 'r1',
+      subject: 'T',
+      capture: 'metadata',
+      data: { tool: { name: 'T', call_id: 'c1' }, inferred: true },
+    });
   });
 
   it('the end of a group of calls marks the open ones once, and a late end still closes them', () => {
@@ -25,9 +39,13 @@ describe('a tool call without an end', () => {
     const [tool] = call('Tool', { tool: 'T', id: 'c1' });
     call('Tool', { tool: 'T', id: 'c2' });
     call('ToolDone', { tool: 'T', id: 'c2' });
-    expect(call('Round', { ids: ['c1', 'c2'] }).map(({ type, data }) => [type, data])).toEqual([[UNFINISHED, { tool: { name: 'T', call_id: 'c1' }, inferred: true }]]);
+    expect(call('Round', { ids: ['c1', 'c2'] }).map(({ type, data }) => [type, data])).toEqual([
+      [UNFINISHED, { tool: { name: 'T', call_id: 'c1' }, inferred: true }],
+    ]);
     expect(call('Round', { ids: ['c1', 'c2'] })).toEqual([]);
-    expect(call('ToolDone', { tool: 'T', id: 'c1' })).toMatchObject([{ type: 'tool.completed', cause: tool?.id }]);
+    expect(call('ToolDone', { tool: 'T', id: 'c1' })).toMatchObject([
+      { type: 'tool.completed', cause: tool?.id },
+    ]);
     expect(types(call('End'))).toEqual(['session.ended']);
   });
 
@@ -51,14 +69,25 @@ describe('a tool call without an end', () => {
 describe('a hook call that is reported twice', () => {
   it('a hook call that is reported twice makes its Events once, by the ids of the agent', () => {
     const call = hooksOf();
-    const twice = (hook: string, members: Record<string, unknown>): string[][] => [types(call(hook, members)), types(call(hook, members))];
+    const twice = (hook: string, members: Record<string, unknown>): string[][] => [
+      types(call(hook, members)),
+      types(call(hook, members)),
+    ];
     const tool = { tool: 'T', id: 'c1', input: 1 };
     expect(twice('Prompt', { turn: 'r1' })).toEqual([['run.started'], []]);
     expect(twice('Tool', tool)).toEqual([['tool.requested'], []]);
     expect(twice('Ask', { ...tool, id: undefined })).toEqual([['attention.requested'], []]);
-    expect(twice('ToolDone', tool)).toEqual([['attention.answered', 'attention.resolved', 'tool.completed'], []]);
-    expect(twice('Form', { form: 'f', schema: { properties: { a: {} } } })).toEqual([['attention.requested'], []]);
-    for (const hook of ['Helper', 'HelperDone', 'Helper']) expect(twice(hook, { helper: 'h' })).toHaveLength(2);
+    expect(twice('ToolDone', tool)).toEqual([
+      ['attention.answered', 'attention.resolved', 'tool.completed'],
+      [],
+    ]);
+    expect(twice('Form', { form: 'f', schema: { properties: { a: {} } } })).toEqual([
+      ['attention.requested'],
+      [],
+    ]);
+    for (const hook of ['Helper', 'HelperDone', 'Helper']) {
+      expect(twice(hook, { helper: 'h' })).toHaveLength(2);
+    }
     expect(twice('Done', {})).toEqual([['run.finished'], []]);
     expect(twice('End', {})).toEqual([['attention.resolved', 'session.ended'], []]);
   });
@@ -76,7 +105,8 @@ describe('a hook call that is reported twice', () => {
   it('a session starts again after an end, after a run, some time later, or with other data', () => {
     let time = 0;
     const call = hooksOf(testAdapter({ now: () => time }));
-    const startTwice = (model = 'a'): string[] => types([...call('Start', { model }), ...call('Start', { model })]);
+    const startTwice = (model = 'a'): string[] =>
+      types([...call('Start', { model }), ...call('Start', { model })]);
     for (const hooks of [[], ['End'], ['End'], ['Prompt', 'Done']]) {
       for (const hook of hooks) call(hook);
       expect(startTwice()).toEqual(['session.started']);
@@ -90,7 +120,9 @@ describe('a hook call that is reported twice', () => {
     const call = hooksOf(testAdapter({ ceiling: 'full' }));
     call('Tool', { tool: 'T', id: 'c1', input: 1 });
     call('Tool', { tool: 'T', id: 'c2', input: 1 });
-    for (const prompt of ['run it?', 'run it?', 'with network?']) expect(call('Ask', { tool: 'T', input: 1, prompt })).toHaveLength(1);
+    for (const prompt of ['run it?', 'run it?', 'with network?']) {
+      expect(call('Ask', { tool: 'T', input: 1, prompt })).toHaveLength(1);
+    }
     expect(call('Ask', { tool: 'T', input: 1, prompt: 'run it?' })).toEqual([]);
   });
 });
@@ -113,8 +145,12 @@ describe('a session', () => {
   it('a run continues when a helper stops', () => {
     const call = hooksOf();
     call('Prompt', { turn: 'r1' });
-    for (const hook of ['Prompt', 'Done', 'Failed', 'Stopped', 'End']) expect(call(hook, { helping: 'h1', turn: 'other' })).toEqual([]);
-    expect(call('Tool', { tool: 'T', helping: 'h1' })).toMatchObject([{ type: 'tool.requested', run: 'r1', data: { subagent: 'h1' } }]);
+    for (const hook of ['Prompt', 'Done', 'Failed', 'Stopped', 'End']) {
+      expect(call(hook, { helping: 'h1', turn: 'other' })).toEqual([]);
+    }
+    expect(call('Tool', { tool: 'T', helping: 'h1' })).toMatchObject([
+      { type: 'tool.requested', run: 'r1', data: { subagent: 'h1' } },
+    ]);
     expect(call('Done')).toMatchObject([{ type: 'run.finished', run: 'r1' }]);
   });
 });
@@ -125,14 +161,22 @@ describe('a request', () => {
     const [tool] = call('Tool', { tool: 'T', input: 1 });
     const [asked] = call('Ask', { tool: 'T', input: 1 });
     expect(asked?.cause).toBe(tool?.id);
-    expect(call('ToolDone', { tool: 'T', input: 1 }).map(({ type, subject, data }) => [type, subject, data])).toMatchObject([
+    expect(
+      call('ToolDone', { tool: 'T', input: 1 }).map(({ type, subject, data }) => [
+        type,
+        subject,
+        data,
+      ]),
+    ).toMatchObject([
       ['attention.answered', asked?.id, { answer: { option: 'allow' }, via: 'oob' }],
       ['attention.resolved', asked?.id, { resolution: 'answered' }],
       ['tool.completed', 'T', {}],
     ]);
     call('Tool', { tool: 'T', input: 2 });
     call('Ask', { tool: 'T', input: 2 });
-    expect(call('ToolDenied', { tool: 'T', input: 2, rule: 'r' }).map(({ type, data }) => [type, data])).toMatchObject([
+    expect(
+      call('ToolDenied', { tool: 'T', input: 2, rule: 'r' }).map(({ type, data }) => [type, data]),
+    ).toMatchObject([
       ['attention.resolved', { resolution: 'auto' }],
       ['tool.denied', { by: 'policy', rule: 'r' }],
     ]);
@@ -142,7 +186,11 @@ describe('a request', () => {
     const call = hooksOf();
     call('Ask', { tool: 'T', input: 1 });
     call('Tool', { tool: 'T', id: 'c1', input: 1 });
-    expect(types(call('ToolDone', { tool: 'T', id: 'c1' }))).toEqual(['attention.answered', 'attention.resolved', 'tool.completed']);
+    expect(types(call('ToolDone', { tool: 'T', id: 'c1' }))).toEqual([
+      'attention.answered',
+      'attention.resolved',
+      'tool.completed',
+    ]);
     call('Ask', { tool: 'T', input: 1 });
     call('Ask', { tool: 'T', input: 2 });
     call('Tool', { tool: 'T', id: 'c2', input: 2 });
@@ -154,44 +202,101 @@ describe('a request', () => {
     call('Tool', { tool: 'T' });
     expect(types(call('Hint'))).toEqual(['attention.requested']);
     expect(call('Hint')).toEqual([]);
-    expect(types(call('Ask', { tool: 'T' }))).toEqual(['attention.resolved', 'attention.requested']);
+    expect(types(call('Ask', { tool: 'T' }))).toEqual([
+      'attention.resolved',
+      'attention.requested',
+    ]);
     expect(call('Hint')).toEqual([]);
   });
 
   it('the next prompt answers a request for input', () => {
     const call = hooksOf();
-    expect(call('Idle')[0]).toMatchObject({ subject: 'idle', severity: 'notice', data: { prompt: 'testy requests input: idle', respond_via: ['oob'] } });
-    expect(types(call('Prompt'))).toEqual(['attention.answered', 'attention.resolved', 'run.started']);
+    expect(call('Idle')[0]).toMatchObject({
+      subject: 'idle',
+      severity: 'notice',
+      data: { prompt: 'testy requests input: idle', respond_via: ['oob'] },
+    });
+    expect(types(call('Prompt'))).toEqual([
+      'attention.answered',
+      'attention.resolved',
+      'run.started',
+    ]);
   });
 
   it.each([
     ['metadata', { size: 3, color: 'green' }, 'metadata'],
     ['redacted', { size: 3, color: 'green', note: '***' }, 'redacted'],
     ['full', { size: 3, color: 'green', note: 'my words' }, 'full'],
-  ] as const)('the answer to a form shows at %s choices, numbers and the text that the level allows [T-107]', (ceiling, shown, capture) => {
-    const schema = { required: ['size'], properties: { size: { type: 'integer' }, color: { enum: ['red', 'green'] }, note: { type: 'string' }, odd: { enum: ['a', 'a'] } } };
-    const values = { size: 3, color: 'green', note: 'my words', odd: 'a', other: 1 };
-    const call = hooksOf(testAdapter({ ceiling }));
-    expect(call('Form', { form: 'f', schema })).toHaveLength(1);
-    const [given] = call('Filled', { form: 'f', ok: true, values });
-    expect([given?.capture, given?.data]).toEqual([capture, { answer: { values: shown }, via: 'oob' }]);
-    call('Form', { form: 'f', schema });
-    expect(call('Filled', { form: 'f', values }).map(({ data }) => data)).toEqual([{ resolution: 'dismissed' }]);
-    expect(call('Filled', { form: 'f', ok: true, values })).toEqual([]);
-  });
+  ] as const)(
+    'the answer to a form shows at %s choices, numbers and the text that the level allows [T-107]',
+    (ceiling, shown, capture) => {
+      const schema = {
+        required: ['size'],
+        properties: {
+          size: { type: 'integer' },
+          color: { enum: ['red', 'green'] },
+          note: { type: 'string' },
+          odd: { enum: ['a', 'a'] },
+        },
+      };
+      const values = { size: 3, color: 'green', note: 'my words', odd: 'a', other: 1 };
+      const call = hooksOf(testAdapter({ ceiling }));
+      expect(call('Form', { form: 'f', schema })).toHaveLength(1);
+      const [given] = call('Filled', { form: 'f', ok: true, values });
+      expect([given?.capture, given?.data]).toEqual([
+        capture,
+        { answer: { values: shown }, via: 'oob' },
+      ]);
+      call('Form', { form: 'f', schema });
+      expect(call('Filled', { form: 'f', values }).map(({ data }) => data)).toEqual([
+        { resolution: 'dismissed' },
+      ]);
+      expect(call('Filled', { form: 'f', ok: true, values })).toEqual([]);
+    },
+  );
 });
 
 it('adapter makes a valid stream of any hooks in any order', () => {
-  const hooks = ['Start', 'Prompt', 'Tool', 'Ask', 'Hint', 'Idle', 'ToolDone', 'ToolFailed', 'ToolDenied', 'Round', 'Done', 'Failed', 'Stopped', 'End', 'Agent', 'Two', 'Nothing', 'Unlisted'];
+  const hooks = [
+    'Start',
+    'Prompt',
+    'Tool',
+    'Ask',
+    'Hint',
+    'Idle',
+    'ToolDone',
+    'ToolFailed',
+    'ToolDenied',
+    'Round',
+    'Done',
+    'Failed',
+    'Stopped',
+    'End',
+    'Agent',
+    'Two',
+    'Nothing',
+    'Unlisted',
+  ];
   let seed = 7;
   const random = (n: number): number => (seed = (seed * 48_271) % 2_147_483_647) % n;
   for (let round = 0; round < 40; round += 1) {
-    const call = hooksOf(testAdapter({ ceiling: (['metadata', 'redacted', 'full'] as const)[round % 3]! }));
+    const call = hooksOf(
+      testAdapter({ ceiling: (['metadata', 'redacted', 'full'] as const)[round % 3]! }),
+    );
     const validator = new StreamValidator();
     for (let step = 0; step < 40; step += 1) {
       const hook = hooks[random(hooks.length)] ?? 'Start';
-      for (const event of call(hook, { tool: `T${random(2)}`, id: random(2) === 0 ? undefined : `c${random(3)}`, ids: ['c0', 'c1'], input: random(2) })) {
-        expect([hook, validatePayload(event), validator.push(event).filter(({ severity }) => severity === 'error')]).toEqual([hook, [], []]);
+      for (const event of call(hook, {
+        tool: `T${random(2)}`,
+        id: random(2) === 0 ? undefined : `c${random(3)}`,
+        ids: ['c0', 'c1'],
+        input: random(2),
+      })) {
+        expect([
+          hook,
+          validatePayload(event),
+          validator.push(event).filter(({ severity }) => severity === 'error'),
+        ]).toEqual([hook, [], []]);
       }
     }
     call('End').map((event) => validator.push(event));

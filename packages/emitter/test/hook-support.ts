@@ -1,35 +1,107 @@
 import type { AepEvent } from '@aepkit/envelope';
 
-import { type AdapterDefinition, type AdapterOptions, defineAdapter, formAnswers, type HookAdapter, type HookCall, permissionRequest, schemaFields, type ToolCall } from '../src/hooks.js';
+import {
+  type AdapterDefinition,
+  type AdapterOptions,
+  defineAdapter,
+  formAnswers,
+  type HookAdapter,
+  type HookCall,
+  permissionRequest,
+  schemaFields,
+  type ToolCall,
+} from '../src/hooks.js';
 import { redactorOf } from './support.js';
 
-const tool = (call: HookCall): ToolCall => ({ name: call.required('tool'), call: call.identifier('id'), input: call.value('input') });
+const tool = (call: HookCall): ToolCall => ({
+  name: call.required('tool'),
+  call: call.identifier('id'),
+  input: call.value('input'),
+});
 
 /** An agent with a hook for each kind of Event. */
 export const definition: AdapterDefinition = defineAdapter({
   agent: 'testy',
   hooks: {
-    Start: (call) => ({ type: 'session.started', data: { client: { name: 'testy' }, 'gen_ai.request.model': call.token('model'), cwd: call.text('cwd') } }),
+    Start: (call) => ({
+      type: 'session.started',
+      data: {
+        client: { name: 'testy' },
+        'gen_ai.request.model': call.token('model'),
+        cwd: call.text('cwd'),
+      },
+    }),
     End: () => ({ type: 'session.ended', data: { reason: 'normal' } }),
-    Prompt: (call) => ({ type: 'run.started', data: { trigger: 'user', prompt: call.text('prompt') } }),
+    Prompt: (call) => ({
+      type: 'run.started',
+      data: { trigger: 'user', prompt: call.text('prompt') },
+    }),
     Done: () => ({ type: 'run.finished', data: {} }),
-    Failed: (call) => ({ type: 'run.failed', data: { reason: 'error', error: { type: call.token('error'), message: call.text('message') } } }),
+    Failed: (call) => ({
+      type: 'run.failed',
+      data: {
+        reason: 'error',
+        error: { type: call.token('error'), message: call.text('message') },
+      },
+    }),
     Stopped: () => ({ type: 'run.cancelled', data: { by: 'user' } }),
     Tool: (call) => ({ type: 'tool.requested', tool: tool(call) }),
-    ToolDone: (call) => ({ type: 'tool.completed', tool: tool(call), data: { result: call.value('result') } }),
-    ToolFailed: (call) => ({ type: 'tool.failed', tool: tool(call), data: { error: { message: call.text('message') } } }),
-    ToolDenied: (call) => ({ type: 'tool.denied', tool: tool(call), data: { by: 'policy', rule: call.token('rule') } }),
+    ToolDone: (call) => ({
+      type: 'tool.completed',
+      tool: tool(call),
+      data: { result: call.value('result') },
+    }),
+    ToolFailed: (call) => ({
+      type: 'tool.failed',
+      tool: tool(call),
+      data: { error: { message: call.text('message') } },
+    }),
+    ToolDenied: (call) => ({
+      type: 'tool.denied',
+      tool: tool(call),
+      data: { by: 'policy', rule: call.token('rule') },
+    }),
     Round: (call) => ({ endedCalls: call.value('ids') as string[] }),
     Ask: (call) => permissionRequest(tool(call), call.text('prompt')),
-    Hint: (call) => ({ type: 'attention.requested', data: { kind: 'permission', prompt: call.text('prompt') }, unless: ['permission'] }),
-    Idle: (call) => ({ type: 'attention.requested', subject: 'idle', data: { kind: 'input', prompt: call.text('prompt') }, unless: ['input'], outsideRun: true }),
-    Form: (call) => ({ type: 'attention.requested', subject: call.identifier('form'), prompt: 'a form', data: { kind: 'form', prompt: call.text('words'), fields: schemaFields(call.object('schema')) } }),
+    Hint: (call) => ({
+      type: 'attention.requested',
+      data: { kind: 'permission', prompt: call.text('prompt') },
+      unless: ['permission'],
+    }),
+    Idle: (call) => ({
+      type: 'attention.requested',
+      subject: 'idle',
+      data: { kind: 'input', prompt: call.text('prompt') },
+      unless: ['input'],
+      outsideRun: true,
+    }),
+    Form: (call) => ({
+      type: 'attention.requested',
+      subject: call.identifier('form'),
+      prompt: 'a form',
+      data: {
+        kind: 'form',
+        prompt: call.text('words'),
+        fields: schemaFields(call.object('schema')),
+      },
+    }),
     Filled: (call) =>
       call.flag('ok')
-        ? { type: 'attention.answered', subject: call.identifier('form'), data: { answer: { values: formAnswers(call.object('values')) }, via: 'oob' } }
-        : { type: 'attention.resolved', subject: call.identifier('form'), data: { resolution: 'dismissed' } },
+        ? {
+            type: 'attention.answered',
+            subject: call.identifier('form'),
+            data: { answer: { values: formAnswers(call.object('values')) }, via: 'oob' },
+          }
+        : {
+            type: 'attention.resolved',
+            subject: call.identifier('form'),
+            data: { resolution: 'dismissed' },
+          },
     Helper: (call) => ({ type: 'delegation.subagent.started', subject: call.identifier('helper') }),
-    HelperDone: (call) => ({ type: 'delegation.subagent.stopped', subject: call.identifier('helper') }),
+    HelperDone: (call) => ({
+      type: 'delegation.subagent.stopped',
+      subject: call.identifier('helper'),
+    }),
     Agent: () => ({ type: 'agent.idle', data: {} }),
     Two: () => [
       { type: 'progress.status', data: { phase: 'a' } },
@@ -41,7 +113,11 @@ export const definition: AdapterDefinition = defineAdapter({
   helper: (call) => call.identifier('helping'),
   questions: {
     Ask: { terminal: 'afterwards', reply: (_call, { behavior }) => behavior },
-    Form: { terminal: 'meanwhile', accepts: (call) => call.flag('answerable'), reply: (_call, { values }) => values && JSON.stringify(values) },
+    Form: {
+      terminal: 'meanwhile',
+      accepts: (call) => call.flag('answerable'),
+      reply: (_call, { values }) => values && JSON.stringify(values),
+    },
   },
 });
 
@@ -50,12 +126,22 @@ export const stars = redactorOf(() => '***');
 
 export function testAdapter(options: Partial<AdapterOptions> = {}): HookAdapter {
   let ids = 0;
-  return definition.create({ host: 'box', ceiling: 'metadata', redactor: stars, now: () => Date.UTC(2026, 0, 1), createId: () => `id-${String((ids += 1)).padStart(4, '0')}`, ...options });
+  return definition.create({
+    host: 'box',
+    ceiling: 'metadata',
+    redactor: stars,
+    now: () => Date.UTC(2026, 0, 1),
+    createId: () => `id-${String((ids += 1)).padStart(4, '0')}`,
+    ...options,
+  });
 }
 
 /** Returns a function that calls hooks of session `s` and returns their Events. */
 export function hooksOf(adapter: HookAdapter = testAdapter()) {
-  return (hook: string, members: Record<string, unknown> = {}): AepEvent[] => adapter.handle({ ...members, session_id: 's', hook_event_name: hook }).map(({ event }) => event);
+  return (hook: string, members: Record<string, unknown> = {}): AepEvent[] =>
+    adapter
+      .handle({ ...members, session_id: 's', hook_event_name: hook })
+      .map(({ event }) => event);
 }
 
 export function types(events: readonly AepEvent[]): string[] {

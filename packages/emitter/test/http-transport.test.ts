@@ -7,7 +7,10 @@ import { collect } from './support.js';
 
 type Answer = { status: number; body?: object; headers?: Record<string, string> } | Error;
 
-async function against(script: (phases: readonly unknown[], call: number) => Answer, more: object = {}) {
+async function against(
+  script: (phases: readonly unknown[], call: number) => Answer,
+  more: object = {},
+) {
   const requests: { phases: unknown[]; headers: Headers; body: string }[] = [];
   const losses: Loss[] = [];
   const failures: TransportFailure[] = [];
@@ -16,15 +19,27 @@ async function against(script: (phases: readonly unknown[], call: number) => Ans
     token: 'secret-token-of-some-length',
     fetch: async (_url, init) => {
       const body = init.body as string;
-      const phases = body.trim().split('\n').map((line) => parseEvent(line).event.data?.phase);
+      const phases = body
+        .trim()
+        .split('\n')
+        .map((line) => parseEvent(line).event.data?.phase);
       requests.push({ phases, headers: new Headers(init.headers), body });
       const answer = script(phases, requests.length);
       if (answer instanceof Error) throw answer;
-      return new Response(JSON.stringify(answer.body ?? {}), { status: answer.status, headers: answer.headers ?? {} });
+      return new Response(JSON.stringify(answer.body ?? {}), {
+        status: answer.status,
+        headers: answer.headers ?? {},
+      });
     },
     ...more,
   });
-  const { emitter } = collect({ transport, retryBaseMs: 1, retryMaxMs: 1, onLoss: (loss) => losses.push(loss), onError: (failure) => failures.push(failure) });
+  const { emitter } = collect({
+    transport,
+    retryBaseMs: 1,
+    retryMaxMs: 1,
+    onLoss: (loss) => losses.push(loss),
+    onError: (failure) => failures.push(failure),
+  });
   const session = await emitter.session();
   const emit = (...names: string[]): void => {
     for (const phase of names) session.emit('progress.status', { data: { phase } });
@@ -43,10 +58,22 @@ describe('over HTTP', () => {
     expect(requests[0]!.headers.get('authorization')).toBe('Bearer secret-token-of-some-length');
   });
 
-  it.each([new Error('rejected'), { status: 503 }, { status: 429, headers: { 'retry-after': '0' } }, { status: 401 }, { status: 403, body: { error: 'forbidden' } }, { status: 404 }, { status: 426 }, { status: 302 }, { status: 400 }])(
+  it.each([
+    new Error('rejected'),
+    { status: 503 },
+    { status: 429, headers: { 'retry-after': '0' } },
+    { status: 401 },
+    { status: 403, body: { error: 'forbidden' } },
+    { status: 404 },
+    { status: 426 },
+    { status: 302 },
+    { status: 400 },
+  ])(
     'what concerns no Event is tried again with the same text, and loses none: %o [B-030]',
     async (answer) => {
-      const { emitter, emit, requests, losses } = await against((_phases, call) => (call < 4 ? answer : { status: 202 }));
+      const { emitter, emit, requests, losses } = await against((_phases, call) =>
+        call < 4 ? answer : { status: 202 },
+      );
       emit('a', 'b');
       expect(await emitter.flush()).toMatchObject({ done: true, lost: 0 });
       expect(requests).toHaveLength(4);
@@ -58,23 +85,37 @@ describe('over HTTP', () => {
   it('httpTransport loses only the Event that the endpoint rejects', async () => {
     const { emitter, emit, requests, losses } = await against((phases) => {
       const index = phases.indexOf('bad');
-      return index < 0 ? { status: 202 } : { status: 400, body: { error: 'invalid-event', index, detail: 'x' } };
+      return index < 0
+        ? { status: 202 }
+        : { status: 400, body: { error: 'invalid-event', index, detail: 'x' } };
     });
     emit('a', 'bad', 'b');
     expect(await emitter.flush()).toMatchObject({ done: true, lost: 1 });
-    expect(requests.map(({ phases }) => phases)).toEqual([['a', 'bad', 'b'], ['a', 'b']]);
+    expect(requests.map(({ phases }) => phases)).toEqual([
+      ['a', 'bad', 'b'],
+      ['a', 'b'],
+    ]);
     expect(losses).toMatchObject([{ reason: 'rejected', count: 1 }]);
   });
 
   it('a batch that is too large is halved, and an Event that is too large alone is lost', async () => {
-    const { emitter, emit, requests } = await against((phases) => ({ status: phases.length > 2 || phases.includes('huge') ? 413 : 202 }));
+    const { emitter, emit, requests } = await against((phases) => ({
+      status: phases.length > 2 || phases.includes('huge') ? 413 : 202,
+    }));
     emit('a', 'b', 'c', 'huge', 'd');
     expect(await emitter.flush()).toMatchObject({ done: true, lost: 1 });
-    expect(requests.filter(({ phases }) => phases.length <= 2 && !phases.includes('huge')).flatMap(({ phases }) => phases)).toEqual(['a', 'b', 'c', 'd']);
+    expect(
+      requests
+        .filter(({ phases }) => phases.length <= 2 && !phases.includes('huge'))
+        .flatMap(({ phases }) => phases),
+    ).toEqual(['a', 'b', 'c', 'd']);
   });
 
   it('errors never contain the token', async () => {
-    const { emitter, emit, failures } = await against(() => ({ status: 401, body: { error: 'secret-token-of-some-length' } }));
+    const { emitter, emit, failures } = await against(() => ({
+      status: 401,
+      body: { error: 'secret-token-of-some-length' },
+    }));
     emit('a');
     await emitter.close({ timeoutMs: 300 });
     expect(failures.length).toBeGreaterThan(0);

@@ -1,16 +1,42 @@
 import { describe, expect, it } from 'vitest';
 
-import { identifier, MAX_SUBJECT_LENGTH, MAX_SUBJECT_WORDS, subjectIdentifier } from '../src/check-input.js';
+import {
+  identifier,
+  MAX_SUBJECT_LENGTH,
+  MAX_SUBJECT_WORDS,
+  subjectIdentifier,
+} from '../src/check-input.js';
 import { MAX_IDENTIFIER_LENGTH } from '../src/members.js';
-import { collect, emitAny, thrownCode, rejection } from './support.js';
+import { collect, emitAny, rejection, thrownCode } from './support.js';
 
 describe('an identifier', () => {
-  it.each(['a', 'a/b', '日本', 'a b', '👩‍👩‍👧', '..', 'x'.repeat(MAX_IDENTIFIER_LENGTH)])('an identifier may be %j', (value) => {
-    expect(identifier('run', value)).toBe(value);
-  });
+  it.each(['a', 'a/b', '日本', 'a b', '👩‍👩‍👧', '..', 'x'.repeat(MAX_IDENTIFIER_LENGTH)])(
+    'an identifier may be %j',
+    (value) => {
+      expect(identifier('run', value)).toBe(value);
+    },
+  );
 
   it.each([
-    '', ' ', '\t', 'a\nb', 'a\rb', 'a\u0000b', 'a\u001b[2J', 'a\u007f', 'a\u0085b', 'a\u2028b', 'a\u202eb', 'a\u2066b', '\ufeffa', '\ud83d', 'x'.repeat(MAX_IDENTIFIER_LENGTH + 1), 5, null, {}, ['a'],
+    '',
+    ' ',
+    '\t',
+    'a\nb',
+    'a\rb',
+    'a\u0000b',
+    'a\u001b[2J',
+    'a\u007f',
+    'a\u0085b',
+    'a\u2028b',
+    'a\u202eb',
+    'a\u2066b',
+    '\ufeffa',
+    '\ud83d',
+    'x'.repeat(MAX_IDENTIFIER_LENGTH + 1),
+    5,
+    null,
+    {},
+    ['a'],
     { toString: () => 'a' },
   ])('an identifier is not %j', (value) => {
     expect(thrownCode(() => identifier('run', value))).toBe('invalid-identifier');
@@ -21,10 +47,15 @@ describe('an identifier', () => {
     const session = await emitter.session();
     for (const name of ['subject', 'run', 'step', 'cause']) {
       for (const value of ['', 'a\nb', '\ud83d', 'x'.repeat(5000), 7]) {
-        expect(thrownCode(() => emitAny(session, 'progress.status', { [name]: value })), name).toBe('invalid-identifier');
+        expect(
+          thrownCode(() => emitAny(session, 'progress.status', { [name]: value })),
+          name,
+        ).toBe('invalid-identifier');
       }
     }
-    for (const name of ['', 'a\nb', '\ud83d', 'x'.repeat(513)]) expect(await rejection(emitter.session(name))).toBe('invalid-identifier');
+    for (const name of ['', 'a\nb', '\ud83d', 'x'.repeat(513)]) {
+      expect(await rejection(emitter.session(name))).toBe('invalid-identifier');
+    }
     expect(await events()).toEqual([]);
   });
 });
@@ -39,11 +70,22 @@ describe('a subject', () => {
       'x'.repeat(MAX_SUBJECT_LENGTH + 1),
       'first line\nsecond line',
     ];
-    for (const subject of texts) expect(thrownCode(() => session.emit('progress.status', { subject }))).toBe('invalid-identifier');
+    for (const subject of texts) {
+      expect(thrownCode(() => session.emit('progress.status', { subject }))).toBe(
+        'invalid-identifier',
+      );
+    }
     expect(await events()).toEqual([]);
   });
 
-  it.each(['Bash', 'mcp__server__tool', 'src/My Documents/a file.txt', 'https://example.org/a?b=c', 'x'.repeat(MAX_SUBJECT_LENGTH), 'a b c d e f g h'])('a subject may be %j [E-013]', (subject) => {
+  it.each([
+    'Bash',
+    'mcp__server__tool',
+    'src/My Documents/a file.txt',
+    'https://example.org/a?b=c',
+    'x'.repeat(MAX_SUBJECT_LENGTH),
+    'a b c d e f g h',
+  ])('a subject may be %j [E-013]', (subject) => {
     expect(subjectIdentifier(subject)).toBe(subject);
   });
 

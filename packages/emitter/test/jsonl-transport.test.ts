@@ -13,11 +13,18 @@ describe('jsonlTransport', () => {
     await using dir = await tempDir();
     const { emitter } = collect({ transport: jsonlTransport({ path: dir.file('log.jsonl') }) });
     const session = await emitter.session();
-    for (const phase of ['a', 'line\nbreak', 'c']) session.emit('progress.status', { data: { phase } });
+    for (const phase of ['a', 'line\nbreak', 'c']) {
+      session.emit('progress.status', { data: { phase } });
+    }
     expect(await emitter.close()).toMatchObject({ done: true });
     const text = await readFile(dir.file('log.jsonl'), 'utf8');
     expect(text.endsWith('\n')).toBe(true);
-    expect(text.trimEnd().split('\n').map((line) => parseEvent(line).event.data!.phase)).toEqual(['a', 'line\nbreak', 'c']);
+    expect(
+      text
+        .trimEnd()
+        .split('\n')
+        .map((line) => parseEvent(line).event.data!.phase),
+    ).toEqual(['a', 'line\nbreak', 'c']);
   });
 
   it('Events go into the log of their session [B-015]', async () => {
@@ -26,7 +33,12 @@ describe('jsonlTransport', () => {
     (await emitter.session('one')).emit('progress.status');
     (await emitter.session('two')).emit('progress.status');
     await emitter.close();
-    for (const name of ['one', 'two']) expect(parseEvent((await readFile(dir.file('agent', `${name}.jsonl`), 'utf8')).trim()).event.session).toBe(name);
+    for (const name of ['one', 'two']) {
+      expect(
+        parseEvent((await readFile(dir.file('agent', `${name}.jsonl`), 'utf8')).trim()).event
+          .session,
+      ).toBe(name);
+    }
   });
 
   it('Events go to a stream such as standard output [B-003]', async () => {
@@ -35,13 +47,19 @@ describe('jsonlTransport', () => {
     (await emitter.session()).emit('progress.status');
     await emitter.close();
     output.end();
-    expect(parseEvent((await output.setEncoding('utf8').toArray()).join('').trim()).event.type).toBe('progress.status');
+    expect(
+      parseEvent((await output.setEncoding('utf8').toArray()).join('').trim()).event.type,
+    ).toBe('progress.status');
   });
 
   it('jsonlTransport keeps Events waiting until it can write them', async () => {
     await using dir = await tempDir();
     await mkdir(dir.file('log.jsonl'));
-    const { emitter } = collect({ transport: jsonlTransport({ path: dir.file('log.jsonl') }), retryBaseMs: 1, retryMaxMs: 1 });
+    const { emitter } = collect({
+      transport: jsonlTransport({ path: dir.file('log.jsonl') }),
+      retryBaseMs: 1,
+      retryMaxMs: 1,
+    });
     const session = await emitter.session();
     session.emit('progress.status', { severity: 'error' });
     expect(await emitter.flush({ timeoutMs: 30 })).toMatchObject({ done: false, left: 1, lost: 0 });
@@ -53,11 +71,17 @@ describe('jsonlTransport', () => {
 
   it('jsonlTransport loses only the Event that is too large for a line', async () => {
     await using dir = await tempDir();
-    const { emitter } = collect({ transport: jsonlTransport({ path: dir.file('log.jsonl'), maxLineBytes: 600 }) });
+    const { emitter } = collect({
+      transport: jsonlTransport({ path: dir.file('log.jsonl'), maxLineBytes: 600 }),
+    });
     const session = await emitter.session();
-    for (const phase of ['a', 'x'.repeat(1000), 'b']) session.emit('progress.status', { data: { phase } });
+    for (const phase of ['a', 'x'.repeat(1000), 'b']) {
+      session.emit('progress.status', { data: { phase } });
+    }
     expect(await emitter.flush()).toMatchObject({ done: true, lost: 1 });
-    expect((await readFile(dir.file('log.jsonl'), 'utf8')).match(/"phase":"(a|b)"/g)).toHaveLength(2);
+    expect((await readFile(dir.file('log.jsonl'), 'utf8')).match(/"phase":"(a|b)"/g)).toHaveLength(
+      2,
+    );
     await emitter.close();
   });
 
@@ -66,7 +90,12 @@ describe('jsonlTransport', () => {
     await mkdir(dir.file('agent'));
     await writeFile(dir.file('agent', 'bad.jsonl'), '');
     await mkdir(dir.file('agent', 'stuck.jsonl'));
-    const { emitter } = collect({ transport: jsonlTransport({ root: dir.path }), epochs: 'clock', retryBaseMs: 1, retryMaxMs: 1 });
+    const { emitter } = collect({
+      transport: jsonlTransport({ root: dir.path }),
+      epochs: 'clock',
+      retryBaseMs: 1,
+      retryMaxMs: 1,
+    });
     const [stuck, fine] = [await emitter.session('stuck'), await emitter.session('fine')];
     fine.emit('progress.status');
     stuck.emit('progress.status');
@@ -75,7 +104,10 @@ describe('jsonlTransport', () => {
     await rmdir(dir.file('agent', 'stuck.jsonl'));
     expect(await emitter.flush()).toMatchObject({ done: true, lost: 0 });
     await emitter.close();
-    const seqs = (await readFile(dir.file('agent', 'fine.jsonl'), 'utf8')).trim().split('\n').map((line) => parseEvent(line).event.seq!);
+    const seqs = (await readFile(dir.file('agent', 'fine.jsonl'), 'utf8'))
+      .trim()
+      .split('\n')
+      .map((line) => parseEvent(line).event.seq!);
     // Repeats are redeliveries; first copies are in order.
     expect([...new Set(seqs)]).toEqual([0, 1]);
   });

@@ -1,29 +1,83 @@
-import { type AepEvent, captureOf, captureRank, epochOf, parseEvent, type Severity, severityOf, wireEvent, type WireEvent } from '@aepkit/envelope';
+import {
+  type AepEvent,
+  captureOf,
+  captureRank,
+  epochOf,
+  parseEvent,
+  type Severity,
+  severityOf,
+  type WireEvent,
+  wireEvent,
+} from '@aepkit/envelope';
 import { checkEmission, validatePayload } from '@aepkit/taxonomy';
 import { tick } from '@aepkit/testkit';
 import { fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { createEmitter, type Emitter, type EmitterOptions, type Session, TransportError } from '../src/index.js';
+import {
+  createEmitter,
+  type Emitter,
+  type EmitterOptions,
+  type Session,
+  TransportError,
+} from '../src/index.js';
 import { faults } from './support.js';
 
 /** Next step. */
 type Step =
-  | { readonly do: 'emit'; readonly session: number; readonly severity: Severity | undefined; readonly times: number }
+  | {
+      readonly do: 'emit';
+      readonly session: number;
+      readonly severity: Severity | undefined;
+      readonly times: number;
+    }
   | { readonly do: 'ask' | 'end-run' | 'end'; readonly session: number }
   | { readonly do: 'fail'; readonly how: 'later' | 'half' | 'never' | 'one' }
   | { readonly do: 'recover' | 'wait' | 'flush' | 'restart' };
 
 const step: fc.Arbitrary<Step> = fc.oneof(
-  { weight: 8, arbitrary: fc.record({ do: fc.constant('emit' as const), session: fc.nat(2), severity: fc.constantFrom(undefined, 'debug', 'info', 'notice', 'error'), times: fc.integer({ min: 1, max: 12 }) }) },
-  { weight: 3, arbitrary: fc.record({ do: fc.constantFrom('ask' as const, 'end-run' as const, 'end' as const), session: fc.nat(2) }) },
-  { weight: 2, arbitrary: fc.record({ do: fc.constant('fail' as const), how: fc.constantFrom('later' as const, 'half' as const, 'never' as const, 'one' as const) }) },
-  { weight: 4, arbitrary: fc.record({ do: fc.constantFrom('recover' as const, 'wait' as const, 'flush' as const, 'restart' as const) }) },
+  {
+    weight: 8,
+    arbitrary: fc.record({
+      do: fc.constant('emit' as const),
+      session: fc.nat(2),
+      severity: fc.constantFrom(undefined, 'debug', 'info', 'notice', 'error'),
+      times: fc.integer({ min: 1, max: 12 }),
+    }),
+  },
+  {
+    weight: 3,
+    arbitrary: fc.record({
+      do: fc.constantFrom('ask' as const, 'end-run' as const, 'end' as const),
+      session: fc.nat(2),
+    }),
+  },
+  {
+    weight: 2,
+    arbitrary: fc.record({
+      do: fc.constant('fail' as const),
+      how: fc.constantFrom('later' as const, 'half' as const, 'never' as const, 'one' as const),
+    }),
+  },
+  {
+    weight: 4,
+    arbitrary: fc.record({
+      do: fc.constantFrom(
+        'recover' as const,
+        'wait' as const,
+        'flush' as const,
+        'restart' as const,
+      ),
+    }),
+  },
 );
 
 /** Compares an emitter with a simple model: a list of emitted Events and a list of lost ones. */
-async function play(steps: readonly Step[], bounds: Pick<EmitterOptions, 'maxQueuedEvents' | 'maxBatchEvents' | 'ceiling'>): Promise<void> {
+async function play(
+  steps: readonly Step[],
+  bounds: Pick<EmitterOptions, 'maxQueuedEvents' | 'maxBatchEvents' | 'ceiling'>,
+): Promise<void> {
   const clock = fakeClock();
   fakeRandom(0.5);
   const arrived: WireEvent[] = [];
@@ -53,7 +107,9 @@ async function play(steps: readonly Step[], bounds: Pick<EmitterOptions, 'maxQue
   // Time passes slowly enough for every batch to be answered.
   const pass = async <T>(promise: Promise<T>): Promise<T> => {
     const state = { over: false };
-    void promise.then(() => { state.over = true; });
+    void promise.then(() => {
+      state.over = true;
+    });
     while (!state.over) {
       await tick();
       await tick();
@@ -80,7 +136,8 @@ async function play(steps: readonly Step[], bounds: Pick<EmitterOptions, 'maxQue
   let emitter = start();
   let life = 0;
   let sessions: (Session | undefined)[] = [];
-  const session = async (at: number): Promise<Session> => (sessions[at] ??= await emitter.session(`s${String(life)}-${String(at)}`));
+  const session = async (at: number): Promise<Session> =>
+    (sessions[at] ??= await emitter.session(`s${String(life)}-${String(at)}`));
   const note = (id: string, severity: Severity): void => void emitted.set(id, severity);
 
   for (const next of steps) {
@@ -88,16 +145,30 @@ async function play(steps: readonly Step[], bounds: Pick<EmitterOptions, 'maxQue
       case 'emit': {
         const to = await session(next.session);
         for (let count = 0; count < next.times; count += 1) {
-          note(to.emit('progress.status', { ...(next.severity === undefined ? {} : { severity: next.severity }), data: { message: 'secret', percent: count } }), next.severity ?? 'info');
+          note(
+            to.emit('progress.status', {
+              ...(next.severity === undefined ? {} : { severity: next.severity }),
+              data: { message: 'secret', percent: count },
+            }),
+            next.severity ?? 'info',
+          );
         }
         break;
       }
       case 'ask':
-        note((await session(next.session)).emit('attention.requested', { data: { kind: 'input', prompt: 'secret' } }), 'notice');
+        note(
+          (await session(next.session)).emit('attention.requested', {
+            data: { kind: 'input', prompt: 'secret' },
+          }),
+          'notice',
+        );
         break;
       case 'end-run': {
         const run = `r${String(emitted.size)}`;
-        note((await session(next.session)).emit('run.finished', { run, data: { summary: 'secret' } }), 'info');
+        note(
+          (await session(next.session)).emit('run.finished', { run, data: { summary: 'secret' } }),
+          'info',
+        );
         break;
       }
       case 'end': {
@@ -105,7 +176,9 @@ async function play(steps: readonly Step[], bounds: Pick<EmitterOptions, 'maxQue
         const open = to.openRequests.length;
         note(to.end(), 'info');
         // The closings have ids that nobody was given.
-        for (let count = 0; count < open; count += 1) note(`closing-${String(emitted.size)}`, 'notice');
+        for (let count = 0; count < open; count += 1) {
+          note(`closing-${String(emitted.size)}`, 'notice');
+        }
         sessions[next.session] = undefined;
         life += 1;
         break;
@@ -149,14 +222,20 @@ async function play(steps: readonly Step[], bounds: Pick<EmitterOptions, 'maxQue
   expect(sum).toBe(emitted.size);
   const ids = new Set(arrived.map(({ event }) => event.id));
   const firsts = [...ids].map((id) => arrived.find(({ event }) => event.id === id)!.event);
-  for (const id of emitted.keys()) if (!id.startsWith('closing')) expect(ids.has(id) || lost.named.has(id) || lost.told > lost.named.size).toBe(true);
+  for (const id of emitted.keys()) {
+    if (!id.startsWith('closing')) {
+      expect(ids.has(id) || lost.named.has(id) || lost.told > lost.named.size).toBe(true);
+    }
+  }
 
   // In order, once deduplicated; on no position twice; nothing above the ceiling; no content.
   const last = new Map<string, readonly [number, number]>();
   for (const event of firsts) {
     const at = [epochOf(event), event.seq!] as const;
     const before = last.get(event.session!);
-    if (before !== undefined) expect(at[0] > before[0] || (at[0] === before[0] && at[1] > before[1])).toBe(true);
+    if (before !== undefined) {
+      expect(at[0] > before[0] || (at[0] === before[0] && at[1] > before[1])).toBe(true);
+    }
     last.set(event.session!, at);
     expect(captureRank(captureOf(event))).toBeLessThanOrEqual(captureRank(bounds.ceiling!));
     expect(validatePayload(event)).toEqual([]);
@@ -164,49 +243,101 @@ async function play(steps: readonly Step[], bounds: Pick<EmitterOptions, 'maxQue
     expect([parseEvent(json).event, wireEvent(event).json]).toEqual([event, json]);
     expect(checkEmission(event).filter(({ severity }) => severity === 'error')).toEqual([]);
   }
-  if (bounds.ceiling !== 'full') expect(arrived.some(({ json }) => json.includes('secret'))).toBe(false);
-  const order = faults(firsts).map(({ code }) => code).filter((code) => code !== 'open-attention');
+  if (bounds.ceiling !== 'full') {
+    expect(arrived.some(({ json }) => json.includes('secret'))).toBe(false);
+  }
+  const order = faults(firsts)
+    .map(({ code }) => code)
+    .filter((code) => code !== 'open-attention');
   expect(order).toEqual([]);
 }
 
 const bounds = fc.record({
   maxQueuedEvents: fc.constantFrom(3, 10, 1000),
   maxBatchEvents: fc.constantFrom(1, 4, 100),
-  ceiling: fc.constantFrom('none' as const, 'metadata' as const, 'redacted' as const, 'full' as const),
+  ceiling: fc.constantFrom(
+    'none' as const,
+    'metadata' as const,
+    'redacted' as const,
+    'full' as const,
+  ),
 });
 
 describe('random calls of an emitter', () => {
-  it('emitter keeps the order and the ceiling, and sends every Event or counts it as lost [E-070, E-071, B-148, B-183, B-184]', { timeout: 300_000 }, async () => {
-    await fc.assert(fc.asyncProperty(fc.array(step, { maxLength: 40 }), bounds, play), { numRuns: 200 });
-  });
+  it(
+    'emitter keeps the order and the ceiling, and sends every Event or counts it as lost [E-070, E-071, B-148, B-183, B-184]',
+    { timeout: 300_000 },
+    async () => {
+      await fc.assert(fc.asyncProperty(fc.array(step, { maxLength: 40 }), bounds, play), {
+        numRuns: 200,
+      });
+    },
+  );
 
-  it('emitter loses no Event of notice and above while the queue has room [B-183]', { timeout: 300_000 }, async () => {
-    await fc.assert(
-      fc.asyncProperty(fc.array(fc.constantFrom<Severity>('debug', 'info', 'notice', 'warning', 'error', 'critical'), { maxLength: 200 }), fc.integer({ min: 1, max: 30 }), async (severities, room) => {
-        const transport = { down: true, taken: [] as AepEvent[], async send(batch: readonly WireEvent[]) { if (this.down) throw new Error('down'); this.taken.push(...batch.map(({ event }) => event)); } };
-        const emitter = createEmitter({ agent: 'a', transport, maxQueuedEvents: room, batchDelayMs: 1000 });
-        const session = await emitter.session();
-        const kept: string[] = [];
-        let weights: { id: string; severity: Severity }[] = [];
-        for (const severity of severities) {
-          const id = session.emit('progress.status', { severity });
-          // Drop the oldest of the least severe Events, or the new one if it is the least severe.
-          weights.push({ id, severity });
-          if (weights.length > room) {
-            const light = (['debug', 'info'] as const).find((level) => weights.some((entry) => entry.severity === level));
-            const victim = light === undefined || (severity === 'debug' && !weights.slice(0, -1).some((entry) => entry.severity === 'debug')) ? weights.length - 1 : weights.findIndex((entry) => entry.severity === light);
-            weights = weights.toSpliced(victim, 1);
-          }
-        }
-        kept.push(...weights.map(({ id }) => id));
-        transport.down = false;
-        await emitter.close();
-        expect(transport.taken.map(({ id }) => id)).toEqual(kept);
-        const heavy = severities.filter((severity) => severity !== 'debug' && severity !== 'info').length;
-        if (heavy <= room) expect(transport.taken.filter((event) => !['debug', 'info'].includes(severityOf(event)))).toHaveLength(heavy);
-        expect(emitter.stats().lost['queue-full']).toBe(severities.length - kept.length);
-      }),
-      { numRuns: 300 },
-    );
-  });
+  it(
+    'emitter loses no Event of notice and above while the queue has room [B-183]',
+    { timeout: 300_000 },
+    async () => {
+      await fc.assert(
+        fc.asyncProperty(
+          fc.array(
+            fc.constantFrom<Severity>('debug', 'info', 'notice', 'warning', 'error', 'critical'),
+            { maxLength: 200 },
+          ),
+          fc.integer({ min: 1, max: 30 }),
+          async (severities, room) => {
+            const transport = {
+              down: true,
+              taken: [] as AepEvent[],
+              async send(batch: readonly WireEvent[]) {
+                if (this.down) throw new Error('down');
+                this.taken.push(...batch.map(({ event }) => event));
+              },
+            };
+            const emitter = createEmitter({
+              agent: 'a',
+              transport,
+              maxQueuedEvents: room,
+              batchDelayMs: 1000,
+            });
+            const session = await emitter.session();
+            const kept: string[] = [];
+            let weights: { id: string; severity: Severity }[] = [];
+            for (const severity of severities) {
+              const id = session.emit('progress.status', { severity });
+              // Drop the oldest of the least severe Events, or the new one if it is the least
+              // severe.
+              weights.push({ id, severity });
+              if (weights.length > room) {
+                const light = (['debug', 'info'] as const).find((level) =>
+                  weights.some((entry) => entry.severity === level),
+                );
+                const victim =
+                  light === undefined ||
+                  (severity === 'debug' &&
+                    !weights.slice(0, -1).some((entry) => entry.severity === 'debug'))
+                    ? weights.length - 1
+                    : weights.findIndex((entry) => entry.severity === light);
+                weights = weights.toSpliced(victim, 1);
+              }
+            }
+            kept.push(...weights.map(({ id }) => id));
+            transport.down = false;
+            await emitter.close();
+            expect(transport.taken.map(({ id }) => id)).toEqual(kept);
+            const heavy = severities.filter(
+              (severity) => severity !== 'debug' && severity !== 'info',
+            ).length;
+            if (heavy <= room) {
+              expect(
+                transport.taken.filter((event) => !['debug', 'info'].includes(severityOf(event))),
+              ).toHaveLength(heavy);
+            }
+            expect(emitter.stats().lost['queue-full']).toBe(severities.length - kept.length);
+          },
+        ),
+        { numRuns: 300 },
+      );
+    },
+  );
 });

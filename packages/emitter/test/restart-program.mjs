@@ -1,4 +1,5 @@
-// Emits into several sessions until it is killed. With --end it ends them instead. The host name changes with every life.
+// Emits into several sessions until it is killed. With --end it ends them instead. The host name
+// changes with every life.
 import { fileEpochs } from '../dist/epoch-file.js';
 import { createEmitter } from '../dist/index.js';
 import { jsonlTransport } from '../dist/jsonl.js';
@@ -14,7 +15,13 @@ const transport = {
   },
   close: () => inner.close(),
 };
-const emitter = createEmitter({ agent: 'agent', host: `host-${process.pid}`, transport, epochs: fileEpochs({ path: epochs }), batchDelayMs: 1 });
+const emitter = createEmitter({
+  agent: 'agent',
+  host: `host-${process.pid}`,
+  transport,
+  epochs: fileEpochs({ path: epochs }),
+  batchDelayMs: 1,
+});
 const sessions = await Promise.all(names.map((name) => emitter.session(name)));
 
 if (ending) {
@@ -37,11 +44,19 @@ if (ending) {
         // A life before this one has ended it.
         if (error.code !== 'second-terminal') throw error;
       }
-      const request = session.emit('attention.requested', { data: { kind: 'input', prompt: 'Go on?' } });
+      const request = session.emit('attention.requested', {
+        data: { kind: 'input', prompt: 'Go on?' },
+      });
       session.emit('progress.status', { data: { percent: count % 100 } });
-      if (count % 2 === 0) session.emit('attention.resolved', { subject: request, data: { resolution: 'auto' } });
+      if (count % 2 === 0) {
+        session.emit('attention.resolved', { subject: request, data: { resolution: 'auto' } });
+      }
     }
-    if (sessions[0].openRequests.length > 900) for (const session of sessions) for (const subject of session.openRequests) session.emit('attention.timeout', { subject });
+    if (sessions[0].openRequests.length > 900) {
+      for (const session of sessions) {
+        for (const subject of session.openRequests) session.emit('attention.timeout', { subject });
+      }
+    }
     await new Promise((resolve) => setTimeout(resolve, 1));
   }
 }

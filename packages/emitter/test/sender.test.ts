@@ -3,13 +3,24 @@ import { tick } from '@aepkit/testkit';
 import { fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
-import { createEmitter, type EmitterOptions, type Loss, memoryTransport, type Transport, TransportError, type TransportFailure } from '../src/index.js';
+import {
+  createEmitter,
+  type EmitterOptions,
+  type Loss,
+  memoryTransport,
+  type Transport,
+  TransportError,
+  type TransportFailure,
+} from '../src/index.js';
 import { collect } from './support.js';
 
-const phases = (events: readonly WireEvent[]): unknown[] => events.map(({ event }) => event.data?.phase);
+const phases = (events: readonly WireEvent[]): unknown[] =>
+  events.map(({ event }) => event.data?.phase);
 
 /** A transport whose answers are scripted: an error, or undefined for taken. */
-function scripted(script: (batch: readonly WireEvent[], call: number) => Error | undefined): Transport & { calls: string[][]; taken: string[] } {
+function scripted(
+  script: (batch: readonly WireEvent[], call: number) => Error | undefined,
+): Transport & { calls: string[][]; taken: string[] } {
   const calls: string[][] = [];
   const taken: string[] = [];
   return {
@@ -34,7 +45,13 @@ async function emitterOn(transport: Transport, options: Partial<EmitterOptions> 
   fakeRandom(random);
   const failures: TransportFailure[] = [];
   const losses: Loss[] = [];
-  const emitter = createEmitter({ agent: 'a', transport, onError: (failure) => failures.push(failure), onLoss: (loss) => losses.push(loss), ...options });
+  const emitter = createEmitter({
+    agent: 'a',
+    transport,
+    onError: (failure) => failures.push(failure),
+    onLoss: (loss) => losses.push(loss),
+    ...options,
+  });
   const session = await emitter.session();
   const emit = (...names: string[]): void => {
     for (const phase of names) session.emit('progress.status', { data: { phase } });
@@ -83,13 +100,21 @@ describe('batches', () => {
 describe('a temporary failure', () => {
   it('emitter retries the same Events in the same order, after delays that double [B-030]', async () => {
     const transport = scripted((_batch, call) => (call < 4 ? new Error('down') : undefined));
-    const { clock, emit, failures, losses } = await emitterOn(transport, { batchDelayMs: 0, retryBaseMs: 100, retryMaxMs: 250 });
+    const { clock, emit, failures, losses } = await emitterOn(transport, {
+      batchDelayMs: 0,
+      retryBaseMs: 100,
+      retryMaxMs: 250,
+    });
     emit('a', 'b');
     await clock.advance(0);
     emit('c');
     await clock.advance(1000);
     expect(transport.calls).toEqual([['a', 'b'], ['a', 'b'], ['a', 'b'], ['a', 'b'], ['c']]);
-    expect(failures.map(({ attempt, delayMs, events }) => [attempt, delayMs, events])).toEqual([[1, 100, 2], [2, 200, 2], [3, 250, 2]]);
+    expect(failures.map(({ attempt, delayMs, events }) => [attempt, delayMs, events])).toEqual([
+      [1, 100, 2],
+      [2, 200, 2],
+      [3, 250, 2],
+    ]);
     expect(losses).toEqual([]);
   });
 
@@ -113,8 +138,14 @@ describe('a temporary failure', () => {
 
   it('emitter uses a random delay, obeys the minimum of the endpoint, and resets the delay after a success', async () => {
     let failing = true;
-    const transport = scripted(() => (failing ? new TransportError('busy', { retryable: true, retryAfterMs: 5000 }) : undefined));
-    const { clock, emit, failures } = await emitterOn(transport, { batchDelayMs: 0, retryBaseMs: 100 }, 0);
+    const transport = scripted(() =>
+      failing ? new TransportError('busy', { retryable: true, retryAfterMs: 5000 }) : undefined,
+    );
+    const { clock, emit, failures } = await emitterOn(
+      transport,
+      { batchDelayMs: 0, retryBaseMs: 100 },
+      0,
+    );
     emit('a');
     await clock.advance(0);
     expect(failures.at(-1)!.delayMs).toBe(5000);
@@ -125,14 +156,20 @@ describe('a temporary failure', () => {
     emit('b');
     await clock.advance(0);
     expect(failures.at(-1)!.attempt).toBe(1);
-    const plain = await emitterOn(scripted(() => new Error('down')), { batchDelayMs: 0, retryBaseMs: 100 }, 0);
+    const plain = await emitterOn(
+      scripted(() => new Error('down')),
+      { batchDelayMs: 0, retryBaseMs: 100 },
+      0,
+    );
     plain.emit('a');
     await plain.clock.advance(0);
     expect(plain.failures[0]!.delayMs).toBe(50);
   });
 
   it('a retry sends only the Events that were not accepted', async () => {
-    const transport = scripted((_batch, call) => (call === 1 ? new TransportError('half', { retryable: true, accepted: 2 }) : undefined));
+    const transport = scripted((_batch, call) =>
+      call === 1 ? new TransportError('half', { retryable: true, accepted: 2 }) : undefined,
+    );
     const { clock, emit, emitter } = await emitterOn(transport, { batchDelayMs: 0 });
     emit('a', 'b', 'c');
     await clock.advance(1000);
@@ -140,18 +177,35 @@ describe('a temporary failure', () => {
     expect(emitter.stats()).toMatchObject({ sent: 3, queued: 0 });
   });
 
-  it.each([Number.NaN, -3, 1.5, Infinity])('an invalid number of accepted Events (%d) only causes another attempt', async (accepted) => {
-    const transport = scripted((_batch, call) => (call === 1 ? new TransportError('x', { retryable: true, accepted }) : undefined));
-    const { clock, emit, emitter } = await emitterOn(transport, { batchDelayMs: 0, maxAttempts: 2 });
-    emit('a', 'b');
-    await clock.advance(1000);
-    expect(transport.calls).toEqual([['a', 'b'], ['a', 'b']]);
-    expect(emitter.stats()).toMatchObject({ sent: 2, queued: 0 });
-  });
+  it.each([Number.NaN, -3, 1.5, Infinity])(
+    'an invalid number of accepted Events (%d) only causes another attempt',
+    async (accepted) => {
+      const transport = scripted((_batch, call) =>
+        call === 1 ? new TransportError('x', { retryable: true, accepted }) : undefined,
+      );
+      const { clock, emit, emitter } = await emitterOn(transport, {
+        batchDelayMs: 0,
+        maxAttempts: 2,
+      });
+      emit('a', 'b');
+      await clock.advance(1000);
+      expect(transport.calls).toEqual([
+        ['a', 'b'],
+        ['a', 'b'],
+      ]);
+      expect(emitter.stats()).toMatchObject({ sent: 2, queued: 0 });
+    },
+  );
 
   it('emitter stops after maxAttempts, and reports the lost Events', async () => {
-    const transport = scripted((batch) => (phases(batch).includes('a') ? new Error('down') : undefined));
-    const { clock, emit, losses, emitter } = await emitterOn(transport, { batchDelayMs: 0, maxAttempts: 3, maxBatchEvents: 2 });
+    const transport = scripted((batch) =>
+      phases(batch).includes('a') ? new Error('down') : undefined,
+    );
+    const { clock, emit, losses, emitter } = await emitterOn(transport, {
+      batchDelayMs: 0,
+      maxAttempts: 3,
+      maxBatchEvents: 2,
+    });
     emit('a', 'b', 'c');
     await clock.advance(60_000);
     expect(transport.taken).toEqual(['c']);
@@ -161,8 +215,21 @@ describe('a temporary failure', () => {
 
   it('a temporary failure is never thrown into the program', async () => {
     for (const error of [new Error('x'), undefined, null, 'text', 5, Object.freeze({})]) {
-      const transport: Transport = { send: () => { throw error as Error; } };
-      const { clock, emit, emitter } = await emitterOn(transport, { batchDelayMs: 0, onError: () => { throw new Error('hook'); }, onLoss: () => { throw new Error('hook'); }, maxQueuedEvents: 1 });
+      const transport: Transport = {
+        send: () => {
+          throw error as Error;
+        },
+      };
+      const { clock, emit, emitter } = await emitterOn(transport, {
+        batchDelayMs: 0,
+        onError: () => {
+          throw new Error('hook');
+        },
+        onLoss: () => {
+          throw new Error('hook');
+        },
+        maxQueuedEvents: 1,
+      });
       emit('a', 'b');
       await clock.advance(100);
       const closing = emitter.close({ timeoutMs: 10 });
@@ -196,11 +263,18 @@ describe('a rejection', () => {
     emit('a', 'bad', 'b', 'bad', 'c');
     await clock.advance(1000);
     expect(transport.taken).toEqual(['a', 'b', 'c']);
-    expect(losses.map(({ reason, count }) => [reason, count])).toEqual([['rejected', 1], ['rejected', 1]]);
+    expect(losses.map(({ reason, count }) => [reason, count])).toEqual([
+      ['rejected', 1],
+      ['rejected', 1],
+    ]);
   });
 
   it('a rejection without an index makes the sender send the Events one by one', async () => {
-    const transport = scripted((batch) => (phases(batch).includes('bad') ? new TransportError('one of them', { retryable: false }) : undefined));
+    const transport = scripted((batch) =>
+      phases(batch).includes('bad')
+        ? new TransportError('one of them', { retryable: false })
+        : undefined,
+    );
     const { clock, emit, emitter, losses } = await emitterOn(transport, { batchDelayMs: 0 });
     emit('a', 'bad', 'b');
     await clock.advance(1000);
@@ -208,30 +282,56 @@ describe('a rejection', () => {
     await clock.advance(1000);
     expect(transport.taken).toEqual(['a', 'b', 'c', 'd']);
     expect(transport.calls.at(-1)).toEqual(['c', 'd']);
-    expect(losses).toMatchObject([{ reason: 'rejected', count: 1, events: [{ type: 'progress.status', severity: 'info' }] }]);
+    expect(losses).toMatchObject([
+      { reason: 'rejected', count: 1, events: [{ type: 'progress.status', severity: 'info' }] },
+    ]);
     expect(emitter.stats()).toMatchObject({ sent: 4, queued: 0 });
   });
 
-  it.each([-1, 7, 1.5, Number.NaN])('a rejection with the invalid index %d makes the sender send the Events one by one', async (index) => {
-    const transport = scripted((batch) => (phases(batch).includes('bad') ? new TransportError('x', { retryable: false, index }) : undefined));
-    const { clock, emit } = await emitterOn(transport, { batchDelayMs: 0 });
-    emit('a', 'bad', 'b');
-    await clock.advance(1000);
-    expect(transport.taken).toEqual(['a', 'b']);
-  });
+  it.each([-1, 7, 1.5, Number.NaN])(
+    'a rejection with the invalid index %d makes the sender send the Events one by one',
+    async (index) => {
+      const transport = scripted((batch) =>
+        phases(batch).includes('bad')
+          ? new TransportError('x', { retryable: false, index })
+          : undefined,
+      );
+      const { clock, emit } = await emitterOn(transport, { batchDelayMs: 0 });
+      emit('a', 'bad', 'b');
+      await clock.advance(1000);
+      expect(transport.taken).toEqual(['a', 'b']);
+    },
+  );
 });
 
 describe('flush', () => {
   it('flush sends without delay, and resolves when all earlier Events are delivered', async () => {
     let down = true;
     const transport = scripted(() => (down ? new Error('down') : undefined));
-    const { clock, emit, emitter } = await emitterOn(transport, { batchDelayMs: 10_000, retryBaseMs: 100_000, retryMaxMs: 100_000 });
+    const { clock, emit, emitter } = await emitterOn(transport, {
+      batchDelayMs: 10_000,
+      retryBaseMs: 100_000,
+      retryMaxMs: 100_000,
+    });
     emit('a');
     const first = emitter.flush({ timeoutMs: 50 });
     await clock.advance(50);
-    expect(await first).toEqual({ done: false, left: 1, leftBytes: expect.any(Number), spooled: 0, lost: 0, issue: { code: 'failed', detail: 'down' } });
+    expect(await first).toEqual({
+      done: false,
+      left: 1,
+      leftBytes: expect.any(Number),
+      spooled: 0,
+      lost: 0,
+      issue: { code: 'failed', detail: 'down' },
+    });
     down = false;
-    expect(await emitter.flush()).toEqual({ done: true, left: 0, leftBytes: 0, spooled: 0, lost: 0 });
+    expect(await emitter.flush()).toEqual({
+      done: true,
+      left: 0,
+      leftBytes: 0,
+      spooled: 0,
+      lost: 0,
+    });
     expect(transport.taken).toEqual(['a']);
     expect(await emitter.flush()).toMatchObject({ done: true });
   });
@@ -239,7 +339,11 @@ describe('flush', () => {
   it('flush retries within a second, however long the delays have become', async () => {
     let down = true;
     const transport = scripted(() => (down ? new Error('down') : undefined));
-    const { clock, emit, emitter } = await emitterOn(transport, { batchDelayMs: 0, retryBaseMs: 60_000, retryMaxMs: 60_000 });
+    const { clock, emit, emitter } = await emitterOn(transport, {
+      batchDelayMs: 0,
+      retryBaseMs: 60_000,
+      retryMaxMs: 60_000,
+    });
     emit('a');
     await clock.advance(10);
     const flushing = emitter.flush({ timeoutMs: 5000 });
@@ -255,14 +359,18 @@ describe('flush', () => {
     const { emit, emitter } = await emitterOn(transport, { maxBatchEvents: 1, batchDelayMs: 0 });
     emit('a');
     const flushed = emitter.flush();
-    const more = setInterval(() => { emit('more'); }, 1);
+    const more = setInterval(() => {
+      emit('more');
+    }, 1);
     expect((await flushed).done).toBe(true);
     clearInterval(more);
   });
 
   it('flush rejects an invalid timeout', async () => {
     const { emitter } = collect();
-    for (const timeoutMs of [-1, Number.NaN, 2 ** 31]) await expect(emitter.flush({ timeoutMs })).rejects.toThrow(RangeError);
+    for (const timeoutMs of [-1, Number.NaN, 2 ** 31]) {
+      await expect(emitter.flush({ timeoutMs })).rejects.toThrow(RangeError);
+    }
     expect((await emitter.flush({ timeoutMs: Infinity })).done).toBe(true);
   });
 });
@@ -273,8 +381,12 @@ describe('close', () => {
     const session = await emitter.session();
     session.emit('progress.status');
     const closing = emitter.close();
-    expect(() => session.emit('progress.status')).toThrow(expect.objectContaining({ code: 'closed' }));
-    expect(() => emitter.emitAgent('agent.idle')).toThrow(expect.objectContaining({ code: 'closed' }));
+    expect(() => session.emit('progress.status')).toThrow(
+      expect.objectContaining({ code: 'closed' }),
+    );
+    expect(() => emitter.emitAgent('agent.idle')).toThrow(
+      expect.objectContaining({ code: 'closed' }),
+    );
     await expect(emitter.session()).rejects.toMatchObject({ code: 'closed' });
     expect(await closing).toEqual({ done: true, left: 0, leftBytes: 0, spooled: 0, lost: 0 });
     expect(await emitter.close()).toEqual(await closing);
@@ -300,7 +412,10 @@ describe('close', () => {
   it('close ends although a transport hangs, reports the remaining Events, and leaves no timer', async () => {
     const aborted: boolean[] = [];
     const transport: Transport = {
-      send: (_batch, { signal }) => new Promise(() => { signal.addEventListener('abort', () => aborted.push(true)); }),
+      send: (_batch, { signal }) =>
+        new Promise(() => {
+          signal.addEventListener('abort', () => aborted.push(true));
+        }),
       close: () => new Promise(() => undefined),
     };
     const { clock, emit, emitter, losses } = await emitterOn(transport, { maxBatchEvents: 1 });

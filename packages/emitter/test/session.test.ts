@@ -52,9 +52,19 @@ describe('an Event of a session', () => {
       emitter.emitAgent('agent.heartbeat');
     }
     const all = await events();
-    expect(all.filter(({ session }) => session === a.name).map(({ seq }) => seq)).toEqual([0, 1, 2, 3, 4]);
-    expect(all.filter(({ session }) => session === b.name).map(({ seq }) => seq)).toEqual([0, 1, 2]);
-    expect(all.filter(({ type }) => type === 'agent.heartbeat').every(({ seq, session, run, step }) => [seq, session, run, step].every((value) => value === undefined))).toBe(true);
+    expect(all.filter(({ session }) => session === a.name).map(({ seq }) => seq)).toEqual([
+      0, 1, 2, 3, 4,
+    ]);
+    expect(all.filter(({ session }) => session === b.name).map(({ seq }) => seq)).toEqual([
+      0, 1, 2,
+    ]);
+    expect(
+      all
+        .filter(({ type }) => type === 'agent.heartbeat')
+        .every(({ seq, session, run, step }) =>
+          [seq, session, run, step].every((value) => value === undefined),
+        ),
+    ).toBe(true);
   });
 
   it('a rejected Event uses no position [E-056, E-072]', async () => {
@@ -62,8 +72,12 @@ describe('an Event of a session', () => {
     const session = await emitter.session();
     session.emit('progress.status');
     expect(thrownCode(() => emitAny(session, 'tool.exploded'))).toBe('unknown-type');
-    expect(thrownCode(() => emitAny(session, 'progress.status', { extensions: { 'Bad-Name': 1 } }))).toBe('invalid-extension');
-    expect(thrownCode(() => emitAny(session, 'progress.status', { data: { percent: 101 } }))).toBe('invalid-payload');
+    expect(
+      thrownCode(() => emitAny(session, 'progress.status', { extensions: { 'Bad-Name': 1 } })),
+    ).toBe('invalid-extension');
+    expect(thrownCode(() => emitAny(session, 'progress.status', { data: { percent: 101 } }))).toBe(
+      'invalid-payload',
+    );
     session.emit('progress.status');
     expect((await events()).map(({ seq }) => seq)).toEqual([0, 1]);
   });
@@ -72,9 +86,23 @@ describe('an Event of a session', () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     const traceparent = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`;
-    session.emit('progress.status', { subject: 'src/a b.ts', run: 'r', step: 's', cause: 'e', traceparent, time: '2026-01-02T03:04:05+01:00' });
+    session.emit('progress.status', {
+      subject: 'src/a b.ts',
+      run: 'r',
+      step: 's',
+      cause: 'e',
+      traceparent,
+      time: '2026-01-02T03:04:05+01:00',
+    });
     session.emit('progress.status', { time: new Date(0) });
-    expect((await events())[0]).toMatchObject({ subject: 'src/a b.ts', run: 'r', step: 's', cause: 'e', traceparent, time: '2026-01-02T03:04:05+01:00' });
+    expect((await events())[0]).toMatchObject({
+      subject: 'src/a b.ts',
+      run: 'r',
+      step: 's',
+      cause: 'e',
+      traceparent,
+      time: '2026-01-02T03:04:05+01:00',
+    });
     expect((await events())[1]!.time).toBe('1970-01-01T00:00:00.000Z');
   });
 
@@ -85,42 +113,74 @@ describe('an Event of a session', () => {
     ['traceparent', { traceparent: `00-${'A'.repeat(32)}-${'b'.repeat(16)}-01` }],
     ['severity', { severity: 'fatal' }],
     ['capture', { capture: 'everything' }],
-  ])('an Event of a session is rejected with a wrong %s [E-015, E-022, E-025, E-027, E-028]', async (name, emission) => {
-    const { emitter, events } = collect();
-    const session = await emitter.session();
-    expect(thrownCode(() => emitAny(session, 'progress.status', emission))).toBe('invalid-attribute');
-    expect(await events()).toEqual([]);
-    expect(name).toBeDefined();
-  });
-
-  it.each(['tool.exploded', 'tool', 'banana.peeled', 'Tool.completed', 'tool.completed ', 'dev.aep.tool.completed', 'x.acme.foo', 'x.acme.banana.foo', 'x.Acme.session.foo', 'x.acme.agent.foo', 'message.user.submitted', '', 5, undefined, null])(
-    'emit rejects the type %j [E-012, E-061, E-063, E-065, E-066, E-112, T-027]',
-    async (type) => {
+  ])(
+    'an Event of a session is rejected with a wrong %s [E-015, E-022, E-025, E-027, E-028]',
+    async (name, emission) => {
       const { emitter, events } = collect();
       const session = await emitter.session();
-      expect(thrownCode(() => emitAny(session, type))).toBe('unknown-type');
+      expect(thrownCode(() => emitAny(session, 'progress.status', emission))).toBe(
+        'invalid-attribute',
+      );
       expect(await events()).toEqual([]);
+      expect(name).toBeDefined();
     },
   );
 
-  it.each(['agent.idle', 'control.cancel', 'control.attention.respond', 'x.acme.control.stop', 'attention.routed'])(
-    'a session cannot emit the type of another sender: %s [E-036, E-044]',
-    async (type) => {
-      const { emitter } = collect();
-      const session = await emitter.session();
-      expect(thrownCode(() => emitAny(session, type, { subject: 's', data: { answer: {}, scope: 'run' } }))).toBe('wrong-scope');
-    },
-  );
+  it.each([
+    'tool.exploded',
+    'tool',
+    'banana.peeled',
+    'Tool.completed',
+    'tool.completed ',
+    'dev.aep.tool.completed',
+    'x.acme.foo',
+    'x.acme.banana.foo',
+    'x.Acme.session.foo',
+    'x.acme.agent.foo',
+    'message.user.submitted',
+    '',
+    5,
+    undefined,
+    null,
+  ])('emit rejects the type %j [E-012, E-061, E-063, E-065, E-066, E-112, T-027]', async (type) => {
+    const { emitter, events } = collect();
+    const session = await emitter.session();
+    expect(thrownCode(() => emitAny(session, type))).toBe('unknown-type');
+    expect(await events()).toEqual([]);
+  });
+
+  it.each([
+    'agent.idle',
+    'control.cancel',
+    'control.attention.respond',
+    'x.acme.control.stop',
+    'attention.routed',
+  ])('a session cannot emit the type of another sender: %s [E-036, E-044]', async (type) => {
+    const { emitter } = collect();
+    const session = await emitter.session();
+    expect(
+      thrownCode(() =>
+        emitAny(session, type, { subject: 's', data: { answer: {}, scope: 'run' } }),
+      ),
+    ).toBe('wrong-scope');
+  });
 
   it('an Event of a session keeps its vendor type, and its data at metadata [E-063, E-112, T-127]', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     session.emit('x.my-vendor.tool.cache_hit', { data: { hits: 3 } });
-    session.emit('session.started', { data: { client: { name: 'c' } }, members: { trigger: 'startup' } });
+    session.emit('session.started', {
+      data: { client: { name: 'c' } },
+      members: { trigger: 'startup' },
+    });
     const [vendor, started] = await events();
     expect(vendor).toMatchObject({ type: 'x.my-vendor.tool.cache_hit', data: { hits: 3 } });
     expect(started!.data).toEqual({ client: { name: 'c' }, trigger: 'startup' });
-    expect(thrownCode(() => session.emit('progress.status', { data: { phase: 'a' }, members: { phase: 'b' } }))).toBe('invalid-payload');
+    expect(
+      thrownCode(() =>
+        session.emit('progress.status', { data: { phase: 'a' }, members: { phase: 'b' } }),
+      ),
+    ).toBe('invalid-payload');
   });
 
   it('an Event of a session has passed envelope, payload and emission checks, whatever the type [E-111, E-112]', async () => {
@@ -135,14 +195,31 @@ describe('an Event of a session', () => {
       'attention.requested': { kind: 'input', prompt: 'x' },
       'control.rejected': { reason: 'busy' },
     };
-    for (const type of ['session.started', 'run.started', 'run.step.started', 'run.step.finished', ...Object.keys(examples), 'state.snapshot', 'assessment.feedback.received'] as const) {
-      emitAny(session, type, { run: 'r', step: 's', cause: type, data: examples[type as PayloadType] });
+    for (const type of [
+      'session.started',
+      'run.started',
+      'run.step.started',
+      'run.step.finished',
+      ...Object.keys(examples),
+      'state.snapshot',
+      'assessment.feedback.received',
+    ] as const) {
+      emitAny(session, type, {
+        run: 'r',
+        step: 's',
+        cause: type,
+        data: examples[type as PayloadType],
+      });
     }
     session.end();
     const all = await events();
     expect(all).toHaveLength(15);
     for (const event of all) {
-      expect([validateEvent(event), validatePayload(event), checkEmission(event).filter(({ severity }) => severity === 'error')]).toEqual([undefined, [], []]);
+      expect([
+        validateEvent(event),
+        validatePayload(event),
+        checkEmission(event).filter(({ severity }) => severity === 'error'),
+      ]).toEqual([undefined, [], []]);
       expect(typeEntry(event.type) !== undefined || isVendorType(event.type)).toBe(true);
       expect(isRfc3339(event.time)).toBe(true);
     }
@@ -150,15 +227,18 @@ describe('an Event of a session', () => {
   });
 
   it.each([
-    ['run.started', { }, 'missing-run'],
+    ['run.started', {}, 'missing-run'],
     ['run.step.started', { run: 'r' }, 'missing-step'],
     ['attention.resolved', { data: { resolution: 'auto' } }, 'missing-subject'],
     ['control.accepted', {}, 'missing-cause'],
-  ] as const)('emit rejects %s without the id of its run, request or call [E-022, T-007, T-023, T-171]', async (type, emission, code) => {
-    const { emitter } = collect();
-    const session = await emitter.session();
-    expect(thrownCode(() => emitAny(session, type, emission))).toBe(code);
-  });
+  ] as const)(
+    'emit rejects %s without the id of its run, request or call [E-022, T-007, T-023, T-171]',
+    async (type, emission, code) => {
+      const { emitter } = collect();
+      const session = await emitter.session();
+      expect(thrownCode(() => emitAny(session, type, emission))).toBe(code);
+    },
+  );
 
   it.each([
     ['tool.requested', {}],
@@ -168,22 +248,44 @@ describe('an Event of a session', () => {
     ['session.ended', { reason: 'exit' }],
     ['run.finished', { cost: { total: 1 } }],
     ['run.finished', { cost: { currency: 'euro' } }],
-    ['attention.requested', { kind: 'permission', prompt: 'p', fields: [{ id: 'f', type: 'string', label: 'l' }] }],
+    [
+      'attention.requested',
+      { kind: 'permission', prompt: 'p', fields: [{ id: 'f', type: 'string', label: 'l' }] },
+    ],
     ['attention.requested', { kind: 'form', prompt: 'p' }],
-    ['attention.requested', { kind: 'form', prompt: 'p', fields: [{ id: 'f', type: 'string', label: 'l' }, { id: 'f', type: 'string', label: 'l' }] }],
-    ['attention.requested', { kind: 'form', prompt: 'p', fields: [{ id: 'f', type: 'string', label: 'l', min: 1 }] }],
+    [
+      'attention.requested',
+      {
+        kind: 'form',
+        prompt: 'p',
+        fields: [
+          { id: 'f', type: 'string', label: 'l' },
+          { id: 'f', type: 'string', label: 'l' },
+        ],
+      },
+    ],
+    [
+      'attention.requested',
+      { kind: 'form', prompt: 'p', fields: [{ id: 'f', type: 'string', label: 'l', min: 1 }] },
+    ],
     ['attention.requested', { kind: 'input', prompt: 'p', expires_at: 'soon' }],
     ['resource.citation.recorded', { citations: [{}] }],
-    ['resource.citation.recorded', { citations: [{ source: {}, offset: { char: { start: 0, end: 1 }, page: { page: 1 } } }] }],
+    [
+      'resource.citation.recorded',
+      { citations: [{ source: {}, offset: { char: { start: 0, end: 1 }, page: { page: 1 } } }] },
+    ],
     ['tool.completed', { tool, result: [1, 2] }],
     ['tool.requested', { tool, args: 'ls' }],
     ['progress.status', { percent: '5' }],
-  ] as const)('emit rejects an invalid payload: %s %j [E-029, T-039, T-040, T-047, T-049, T-056, T-078, T-080, T-237]', async (type, data) => {
-    const { emitter, events } = collect();
-    const session = await emitter.session();
-    expect(thrownCode(() => emitAny(session, type, { run: 'r', data }))).toBe('invalid-payload');
-    expect(await events()).toEqual([]);
-  });
+  ] as const)(
+    'emit rejects an invalid payload: %s %j [E-029, T-039, T-040, T-047, T-049, T-056, T-078, T-080, T-237]',
+    async (type, data) => {
+      const { emitter, events } = collect();
+      const session = await emitter.session();
+      expect(thrownCode(() => emitAny(session, type, { run: 'r', data }))).toBe('invalid-payload');
+      expect(await events()).toEqual([]);
+    },
+  );
 
   it('an error names the path in a payload, but never its content', async () => {
     const { emitter } = collect();
@@ -192,7 +294,11 @@ describe('an Event of a session', () => {
       emitAny(session, 'tool.completed', { data: { tool: { name: 'A' }, duration_ms: 'hunter2' } });
       expect.unreachable();
     } catch (error) {
-      expect(error).toMatchObject({ code: 'invalid-payload', path: '$.data.duration_ms', issues: [{ code: 'wrong-type' }] });
+      expect(error).toMatchObject({
+        code: 'invalid-payload',
+        path: '$.data.duration_ms',
+        issues: [{ code: 'wrong-type' }],
+      });
       expect(String(error)).not.toContain('hunter2');
     }
   });
@@ -205,16 +311,34 @@ describe('the ends of a session', () => {
     session.emit('run.started', { run: 'r' });
     session.emit('tool.requested', { run: 'r', data: { tool } });
     session.emit('tool.completed', { run: 'r', data: { tool } });
-    expect(thrownCode(() => session.emit('tool.failed', { data: { tool, error: {} } }))).toBe('second-terminal');
+    expect(thrownCode(() => session.emit('tool.failed', { data: { tool, error: {} } }))).toBe(
+      'second-terminal',
+    );
     const request = session.emit('attention.requested', { data: { kind: 'input', prompt: 'p' } });
     session.emit('attention.timeout', { subject: request });
-    expect(thrownCode(() => session.emit('attention.resolved', { subject: request, data: { resolution: 'answered' } }))).toBe('second-terminal');
-    expect(thrownCode(() => session.emit('attention.answered', { subject: request, data: { answer: {} } }))).toBe('second-terminal');
+    expect(
+      thrownCode(() =>
+        session.emit('attention.resolved', { subject: request, data: { resolution: 'answered' } }),
+      ),
+    ).toBe('second-terminal');
+    expect(
+      thrownCode(() =>
+        session.emit('attention.answered', { subject: request, data: { answer: {} } }),
+      ),
+    ).toBe('second-terminal');
     session.emit('run.finished', { run: 'r' });
-    for (const type of ['run.finished', 'run.cancelled'] as const) expect(thrownCode(() => session.emit(type, { run: 'r' }))).toBe('second-terminal');
-    expect(thrownCode(() => session.emit('run.failed', { run: 'r', data: { reason: 'error' } }))).toBe('second-terminal');
+    for (const type of ['run.finished', 'run.cancelled'] as const) {
+      expect(thrownCode(() => session.emit(type, { run: 'r' }))).toBe('second-terminal');
+    }
+    expect(
+      thrownCode(() => session.emit('run.failed', { run: 'r', data: { reason: 'error' } })),
+    ).toBe('second-terminal');
     session.emit('control.accepted', { cause: 'command' });
-    expect(thrownCode(() => session.emit('control.rejected', { cause: 'command', data: { reason: 'busy' } }))).toBe('second-ack');
+    expect(
+      thrownCode(() =>
+        session.emit('control.rejected', { cause: 'command', data: { reason: 'busy' } }),
+      ),
+    ).toBe('second-ack');
     session.emit('session.ended');
     expect(thrownCode(() => session.end())).toBe('second-terminal');
     expect(thrownCode(() => session.emit('session.ended'))).toBe('second-terminal');
@@ -226,7 +350,9 @@ describe('the ends of a session', () => {
     const session = await emitter.session();
     const cause = session.emit('tool.requested', { data: { tool: { name: 'Bash' } } });
     session.emit('tool.completed', { cause, data: { tool: { name: 'Bash' } } });
-    expect(thrownCode(() => session.emit('tool.completed', { cause, data: { tool: { name: 'Bash' } } }))).toBe('second-terminal');
+    expect(
+      thrownCode(() => session.emit('tool.completed', { cause, data: { tool: { name: 'Bash' } } })),
+    ).toBe('second-terminal');
     session.emit('tool.completed', { data: { tool: { name: 'Bash' } } });
     session.emit('tool.completed', { data: { tool: { name: 'Bash' } } });
   });
@@ -237,8 +363,14 @@ describe('the ends of a session', () => {
     const run = session.emit('run.started', { run: 'r' });
     const step = session.emit('run.step.started', { run: 'r', step: 's' });
     const call = session.emit('tool.requested', { data: { tool } });
-    const request = session.emit('attention.requested', { cause: call, data: { kind: 'permission', prompt: 'p' } });
-    const answer = session.emit('attention.answered', { subject: request, data: { answer: { option: 'allow' } } });
+    const request = session.emit('attention.requested', {
+      cause: call,
+      data: { kind: 'permission', prompt: 'p' },
+    });
+    const answer = session.emit('attention.answered', {
+      subject: request,
+      data: { answer: { option: 'allow' } },
+    });
     session.emit('attention.resolved', { subject: request, data: { resolution: 'answered' } });
     session.emit('tool.completed', { data: { tool } });
     session.emit('run.step.finished', { run: 'r', step: 's' });
@@ -256,11 +388,18 @@ describe('the ends of a session', () => {
     for (const requests of ['dismissed', 'timeout'] as const) {
       const { emitter, events } = collect();
       const session = await emitter.session();
-      const ids = [1, 2].map(() => session.emit('attention.requested', { data: { kind: 'input', prompt: 'p' } }));
+      const ids = [1, 2].map(() =>
+        session.emit('attention.requested', { data: { kind: 'input', prompt: 'p' } }),
+      );
       expect(session.openRequests).toEqual(ids);
       session.end({ requests, data: { reason: 'normal' } });
       const all = await events();
-      expect(all.map(({ type }) => type).slice(2)).toEqual([...Array<string>(2).fill(requests === 'timeout' ? 'attention.timeout' : 'attention.resolved'), 'session.ended']);
+      expect(all.map(({ type }) => type).slice(2)).toEqual([
+        ...Array<string>(2).fill(
+          requests === 'timeout' ? 'attention.timeout' : 'attention.resolved',
+        ),
+        'session.ended',
+      ]);
       expect(all.slice(2, 4).map(({ subject }) => subject)).toEqual(ids);
       expect(session.openRequests).toEqual([]);
       expect(faults(all)).toEqual([]);
@@ -271,8 +410,12 @@ describe('the ends of a session', () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
     session.emit('attention.requested', { data: { kind: 'input', prompt: 'p' } });
-    expect(thrownCode(() => emitAny(session, 'session.ended', { data: { reason: 'nonsense' } }))).toBe('invalid-payload');
-    expect(thrownCode(() => emitAny(session, 'session.ended', { time: 'now' }))).toBe('invalid-attribute');
+    expect(
+      thrownCode(() => emitAny(session, 'session.ended', { data: { reason: 'nonsense' } })),
+    ).toBe('invalid-payload');
+    expect(thrownCode(() => emitAny(session, 'session.ended', { time: 'now' }))).toBe(
+      'invalid-attribute',
+    );
     expect(await events()).toHaveLength(1);
     expect(session.ended).toBe(false);
   });
@@ -297,7 +440,14 @@ describe('the ends of a session', () => {
     const { emitter } = collect();
     const session = await emitter.session();
     for (const type of ['attention.answered', 'attention.resolved', 'attention.timeout']) {
-      expect(thrownCode(() => emitAny(session, type, { subject: 'elsewhere', data: { answer: {}, resolution: 'auto' } }))).toBe('unknown-request');
+      expect(
+        thrownCode(() =>
+          emitAny(session, type, {
+            subject: 'elsewhere',
+            data: { answer: {}, resolution: 'auto' },
+          }),
+        ),
+      ).toBe('unknown-request');
     }
   });
 
@@ -307,19 +457,28 @@ describe('the ends of a session', () => {
     session.emit('attention.requested', { data: { kind: 'input', prompt: 'p' } });
     session.emit('attention.requested', { severity: 'info', data: { kind: 'input', prompt: 'p' } });
     session.end();
-    expect((await events()).map(({ severity }) => severity)).toEqual(['notice', 'info', 'notice', 'notice', undefined]);
+    expect((await events()).map(({ severity }) => severity)).toEqual([
+      'notice',
+      'info',
+      'notice',
+      'notice',
+      undefined,
+    ]);
   });
 
   it('session limits the number of open requests and remembered ends', async () => {
     const { emitter } = collect({ ceiling: 'metadata', maxQueuedEvents: 10 });
     const session = await emitter.session();
-    const request = (): string => session.emit('attention.requested', { data: { kind: 'input', prompt: 'p' } });
+    const request = (): string =>
+      session.emit('attention.requested', { data: { kind: 'input', prompt: 'p' } });
     const first = request();
     for (let open = 1; open < 1_000; open += 1) request();
     expect(thrownCode(request)).toBe('too-many-requests');
     session.emit('attention.timeout', { subject: first });
     request();
-    for (const run of ['a', 'b', ...Array.from({ length: 9_999 }, (_, at) => `r${at}`)]) session.emit('run.finished', { run });
+    for (const run of ['a', 'b', ...Array.from({ length: 9_999 }, (_, at) => `r${at}`)]) {
+      session.emit('run.finished', { run });
+    }
     expect(thrownCode(() => session.emit('run.finished', { run: 'b' }))).toBe('second-terminal');
     session.emit('run.finished', { run: 'a' });
   });
@@ -336,7 +495,9 @@ describe('a change of state', () => {
     expect(thrownCode(() => delta({ delta: patch, key: 'k', rev: 4 }))).toBe('invalid-delta');
     session.emit('state.snapshot', { data: snapshot });
     expect(thrownCode(() => delta({ delta: patch, rev: 4 }))).toBe('invalid-delta');
-    for (const rev of [2, 3]) expect(thrownCode(() => delta({ delta: patch, key: 'k', rev }))).toBe('invalid-delta');
+    for (const rev of [2, 3]) {
+      expect(thrownCode(() => delta({ delta: patch, key: 'k', rev }))).toBe('invalid-delta');
+    }
     delta({ delta: patch, key: 'k', rev: 4 });
     expect(thrownCode(() => delta({ delta: patch, key: 'k', rev: 4 }))).toBe('invalid-delta');
     delta({ delta: patch, key: 'k' });
@@ -344,7 +505,13 @@ describe('a change of state', () => {
     // A snapshot begins anew.
     session.emit('state.snapshot', { data: { ...snapshot, rev: 0 } });
     delta({ delta: patch, key: 'k', rev: 1 });
-    expect((await events()).map(({ type }) => type.slice(6))).toEqual(['snapshot', 'delta', 'delta', 'snapshot', 'delta']);
+    expect((await events()).map(({ type }) => type.slice(6))).toEqual([
+      'snapshot',
+      'delta',
+      'delta',
+      'snapshot',
+      'delta',
+    ]);
   });
 
   it.each([
@@ -360,8 +527,19 @@ describe('a change of state', () => {
     const { emitter } = collect();
     const session = await emitter.session();
     session.emit('state.snapshot', { data: snapshot });
-    expect(thrownCode(() => session.emit('state.delta', { data: { key: 'k', delta: [operation] } }))).toBe('invalid-delta');
-    session.emit('state.delta', { data: { key: 'k', delta: [{ op: 'add', path: '', value: null }, { op: 'copy', path: '/a~1b', from: '/c~0d' }, { op: 'remove', path: '/a' }] } });
+    expect(
+      thrownCode(() => session.emit('state.delta', { data: { key: 'k', delta: [operation] } })),
+    ).toBe('invalid-delta');
+    session.emit('state.delta', {
+      data: {
+        key: 'k',
+        delta: [
+          { op: 'add', path: '', value: null },
+          { op: 'copy', path: '/a~1b', from: '/c~0d' },
+          { op: 'remove', path: '/a' },
+        ],
+      },
+    });
   });
 });
 
@@ -370,10 +548,24 @@ describe('a form', () => {
     kind: 'form',
     prompt: 'Deploy?',
     fields: [
-      { id: 'where', type: 'select', label: 'Where', choices: [{ id: 'eu', label: 'Europe' }, { id: 'us', label: 'America' }] },
+      {
+        id: 'where',
+        type: 'select',
+        label: 'Where',
+        choices: [
+          { id: 'eu', label: 'Europe' },
+          { id: 'us', label: 'America' },
+        ],
+      },
       { id: 'note', type: 'string', label: 'Note' },
       { id: 'count', type: 'number', label: 'Count' },
-      { id: 'other', type: 'select', label: 'Other', other: true, choices: [{ id: 'x', label: 'X' }] },
+      {
+        id: 'other',
+        type: 'select',
+        label: 'Other',
+        other: true,
+        choices: [{ id: 'x', label: 'X' }],
+      },
     ],
   } as const;
 
@@ -381,50 +573,92 @@ describe('a form', () => {
     const { emitter, events } = collect({ ceiling: 'metadata' });
     const session = await emitter.session();
     const subject = session.emit('attention.requested', { data: form });
-    session.emit('attention.answered', { subject, data: { answer: { values: { where: 'eu', note: 'secret', count: 3, other: 'free text', stray: 1 } } } });
+    session.emit('attention.answered', {
+      subject,
+      data: {
+        answer: { values: { where: 'eu', note: 'secret', count: 3, other: 'free text', stray: 1 } },
+      },
+    });
     session.emit('attention.answered', { subject, data: { answer: { values: { other: 'x' } } } });
     const [request, answer, second] = await events();
-    expect(request!.data).toMatchObject({ prompt: 'agent requests form', fields: [{ label: 'where', choices: [{ label: 'eu' }, { label: 'us' }] }, { label: 'note' }, { label: 'count' }, { label: 'other' }] });
+    expect(request!.data).toMatchObject({
+      prompt: 'agent requests form',
+      fields: [
+        { label: 'where', choices: [{ label: 'eu' }, { label: 'us' }] },
+        { label: 'note' },
+        { label: 'count' },
+        { label: 'other' },
+      ],
+    });
     expect(answer!.data).toEqual({ answer: { values: { where: 'eu', count: 3 } } });
     expect(second!.data).toEqual({ answer: { values: { other: 'x' } } });
     expect(faults(await events())).toEqual([]);
   });
 
-  it.each([{ where: 'mars' }, { count: true }, { where: ['eu', 'us'] }])('a form is not answered with %j [T-095]', async (values) => {
-    const { emitter, events } = collect({ ceiling: 'full' });
-    const session = await emitter.session();
-    const subject = session.emit('attention.requested', { data: form });
-    expect(thrownCode(() => session.emit('attention.answered', { subject, data: { answer: { values } } }))).toBe('wrong-answer');
-    expect(await events()).toHaveLength(1);
-  });
+  it.each([{ where: 'mars' }, { count: true }, { where: ['eu', 'us'] }])(
+    'a form is not answered with %j [T-095]',
+    async (values) => {
+      const { emitter, events } = collect({ ceiling: 'full' });
+      const session = await emitter.session();
+      const subject = session.emit('attention.requested', { data: form });
+      expect(
+        thrownCode(() =>
+          session.emit('attention.answered', { subject, data: { answer: { values } } }),
+        ),
+      ).toBe('wrong-answer');
+      expect(await events()).toHaveLength(1);
+    },
+  );
 
   it('only a form has answers by field [T-094]', async () => {
     const { emitter } = collect({ ceiling: 'full' });
     const session = await emitter.session();
     const subject = session.emit('attention.requested', { data: { kind: 'input', prompt: 'p' } });
-    expect(thrownCode(() => session.emit('attention.answered', { subject, data: { answer: { values: { a: 1 } } } }))).toBe('wrong-answer');
+    expect(
+      thrownCode(() =>
+        session.emit('attention.answered', { subject, data: { answer: { values: { a: 1 } } } }),
+      ),
+    ).toBe('wrong-answer');
   });
 });
 
 describe('a session by name', () => {
-  const store = (memory: Partial<Awaited<ReturnType<EpochStore['open']>>> = {}): EpochStore & { notes: [string, SessionNote][] } => {
+  const store = (
+    memory: Partial<Awaited<ReturnType<EpochStore['open']>>> = {},
+  ): EpochStore & { notes: [string, SessionNote][] } => {
     const notes: [string, SessionNote][] = [];
     let epoch = 4;
-    return { notes, open: (_name, source) => Promise.resolve({ source, ...memory, epoch: (epoch += 1) }), note: (name, note) => void notes.push([name, note]) };
+    return {
+      notes,
+      open: (_name, source) => Promise.resolve({ source, ...memory, epoch: (epoch += 1) }),
+      note: (name, note) => void notes.push([name, note]),
+    };
   };
 
   it('a session by name continues with the epoch, source, ends and requests of its store [E-074, E-132, T-012, T-234]', async () => {
-    const { emitter, events } = collect({ epochs: store({ source: 'aep://old/agent/agent/session/s', closedRuns: ['r0'], requests: [{ id: 'q', kind: 'input' }] }) });
+    const { emitter, events } = collect({
+      epochs: store({
+        source: 'aep://old/agent/agent/session/s',
+        closedRuns: ['r0'],
+        requests: [{ id: 'q', kind: 'input' }],
+      }),
+    });
     const session = await emitter.session('s');
     expect(thrownCode(() => session.emit('run.finished', { run: 'r0' }))).toBe('second-terminal');
     session.end();
     const all = await events();
-    expect(all.map(({ type, subject, epoch, seq, source }) => [type, subject, epoch, seq, source])).toEqual([
+    expect(
+      all.map(({ type, subject, epoch, seq, source }) => [type, subject, epoch, seq, source]),
+    ).toEqual([
       ['attention.resolved', 'q', 5, 0, 'aep://old/agent/agent/session/s'],
       ['session.ended', undefined, 5, 1, 'aep://old/agent/agent/session/s'],
     ]);
     const over = await collect({ epochs: store({ ended: true }) }).emitter.session('s');
-    expect([over.ended, thrownCode(() => over.end()), thrownCode(() => over.emit('progress.status'))]).toEqual([true, 'second-terminal', 'session-ended']);
+    expect([
+      over.ended,
+      thrownCode(() => over.end()),
+      thrownCode(() => over.emit('progress.status')),
+    ]).toEqual([true, 'second-terminal', 'session-ended']);
   });
 
   it('a session by name tells a store every end and request before the Event leaves, without content [T-234]', async () => {
@@ -433,12 +667,30 @@ describe('a session by name', () => {
     const session = await emitter.session('s');
     session.emit('run.started', { run: 'r' });
     session.emit('run.finished', { run: 'r' });
-    const id = session.emit('attention.requested', { subject: 'Bash', data: { kind: 'form', prompt: 'secret', fields: [{ id: 'f', type: 'string', label: 'secret' }] } });
+    const id = session.emit('attention.requested', {
+      subject: 'Bash',
+      data: {
+        kind: 'form',
+        prompt: 'secret',
+        fields: [{ id: 'f', type: 'string', label: 'secret' }],
+      },
+    });
     session.end();
     expect(transport.events).toEqual([]);
     expect(epochs.notes).toEqual([
       ['s', { type: 'run-closed', run: 'r' }],
-      ['s', { type: 'requested', request: { id, kind: 'form', subject: 'Bash', fields: [{ id: 'f', type: 'string', label: 'f' }] } }],
+      [
+        's',
+        {
+          type: 'requested',
+          request: {
+            id,
+            kind: 'form',
+            subject: 'Bash',
+            fields: [{ id: 'f', type: 'string', label: 'f' }],
+          },
+        },
+      ],
       ['s', { type: 'settled', id }],
       ['s', { type: 'ended' }],
     ]);
@@ -452,7 +704,9 @@ describe('a session by name', () => {
     const history = await first.events();
     const { emitter, events } = collect({ epochs: 'clock', host: 'new' });
     const session = await emitter.session('s', { history });
-    expect(thrownCode(() => session.emit('run.failed', { run: 'r', data: { reason: 'error' } }))).toBe('second-terminal');
+    expect(
+      thrownCode(() => session.emit('run.failed', { run: 'r', data: { reason: 'error' } })),
+    ).toBe('second-terminal');
     session.end();
     const after = await events();
     expect(after.map(({ subject }) => subject)).toEqual([request, undefined]);
@@ -462,21 +716,49 @@ describe('a session by name', () => {
 
   it('a session by name rejects an epoch that its history has used [E-075]', async () => {
     const epochs: EpochStore = { open: () => Promise.resolve({ epoch: 3 }) };
-    const base = { aep: '0.1', id: 'i', type: 'progress.status', time: '2026-01-01T00:00:00Z', source: 'aep://h', agent: 'a', session: 's', seq: 0 } as const;
-    for (const [used, fine] of [[2, true], [3, false], [4, false]] as const) {
-      const opening = collect({ epochs }).emitter.session('s', { history: [{ ...base, epoch: used }] });
+    const base = {
+      aep: '0.1',
+      id: 'i',
+      type: 'progress.status',
+      time: '2026-01-01T00:00:00Z',
+      source: 'aep://h',
+      agent: 'a',
+      session: 's',
+      seq: 0,
+    } as const;
+    for (const [used, fine] of [
+      [2, true],
+      [3, false],
+      [4, false],
+    ] as const) {
+      const opening = collect({ epochs }).emitter.session('s', {
+        history: [{ ...base, epoch: used }],
+      });
       if (fine) await opening;
       else await expect(opening).rejects.toMatchObject({ code: 'invalid-epoch' });
     }
     for (const epoch of [-1, 1.5, Number.NaN, 2 ** 53]) {
-      await expect(collect({ epochs: { open: () => Promise.resolve({ epoch }) } }).emitter.session('s')).rejects.toMatchObject({ code: 'invalid-epoch' });
+      await expect(
+        collect({ epochs: { open: () => Promise.resolve({ epoch }) } }).emitter.session('s'),
+      ).rejects.toMatchObject({ code: 'invalid-epoch' });
     }
   });
 
   it('a session by name continues if the store cannot save a note', async () => {
     const issues: unknown[] = [];
-    const epochs: EpochStore = { open: () => Promise.resolve({ epoch: 1 }), note: () => { throw new Error('disk full'); } };
-    const { emitter, events } = collect({ epochs, onIssue: (issue) => { issues.push(issue); throw new Error('hook'); } });
+    const epochs: EpochStore = {
+      open: () => Promise.resolve({ epoch: 1 }),
+      note: () => {
+        throw new Error('disk full');
+      },
+    };
+    const { emitter, events } = collect({
+      epochs,
+      onIssue: (issue) => {
+        issues.push(issue);
+        throw new Error('hook');
+      },
+    });
     (await emitter.session('s')).end();
     expect(await events()).toHaveLength(1);
     expect(issues).toMatchObject([{ type: 'memory' }]);
@@ -484,9 +766,16 @@ describe('a session by name', () => {
 
   it('a session by name adds its attributes to Events without their own [E-048]', async () => {
     const { emitter, events } = collect();
-    const session = await emitter.session(undefined, { extensions: { acmeteam: 'x', acmeprio: 1 }, traceparent: `00-${'a'.repeat(32)}-${'b'.repeat(16)}-00` });
+    const session = await emitter.session(undefined, {
+      extensions: { acmeteam: 'x', acmeprio: 1 },
+      traceparent: `00-${'a'.repeat(32)}-${'b'.repeat(16)}-00`,
+    });
     session.emit('progress.status', { extensions: { acmeprio: 2 } });
-    expect((await events())[0]).toMatchObject({ acmeteam: 'x', acmeprio: 2, traceparent: expect.stringMatching(/-00$/) });
+    expect((await events())[0]).toMatchObject({
+      acmeteam: 'x',
+      acmeprio: 2,
+      traceparent: expect.stringMatching(/-00$/),
+    });
   });
 });
 
@@ -513,14 +802,23 @@ describe('an extension attribute', () => {
     ['in null', null],
   ];
 
-  it.each(bad)('emit rejects an extension attribute %s, and sends nothing [E-049, E-050, E-052, E-053, E-054, E-055, E-056]', async (_name, extensions) => {
-    const { emitter, events } = collect();
-    const session = await emitter.session();
-    expect(thrownCode(() => emitAny(session, 'progress.status', { extensions }))).toBe('invalid-extension');
-    expect(thrownCode(() => emitter.emitAgent('agent.idle', { extensions: extensions as never }))).toBe('invalid-extension');
-    await expect(emitter.session(undefined, { extensions: extensions as never })).rejects.toMatchObject({ code: 'invalid-extension' });
-    expect(await events()).toEqual([]);
-  });
+  it.each(bad)(
+    'emit rejects an extension attribute %s, and sends nothing [E-049, E-050, E-052, E-053, E-054, E-055, E-056]',
+    async (_name, extensions) => {
+      const { emitter, events } = collect();
+      const session = await emitter.session();
+      expect(thrownCode(() => emitAny(session, 'progress.status', { extensions }))).toBe(
+        'invalid-extension',
+      );
+      expect(
+        thrownCode(() => emitter.emitAgent('agent.idle', { extensions: extensions as never })),
+      ).toBe('invalid-extension');
+      await expect(
+        emitter.session(undefined, { extensions: extensions as never }),
+      ).rejects.toMatchObject({ code: 'invalid-extension' });
+      expect(await events()).toEqual([]);
+    },
+  );
 
   it('an extension attribute may be an integer above 2^53', async () => {
     const { emitter, transport } = collect();
@@ -534,8 +832,15 @@ describe('an extension attribute', () => {
   it('an extension attribute is sent unchanged if it is valid [E-048, E-049, E-052]', async () => {
     const { emitter, events } = collect();
     const session = await emitter.session();
-    session.emit('progress.status', { extensions: { acmeid: '', ['a'.repeat(20)]: 2 ** 53 - 1, acmeok: true, acme0: -3 } });
-    expect((await events())[0]).toMatchObject({ acmeid: '', ['a'.repeat(20)]: 2 ** 53 - 1, acmeok: true, acme0: -3 });
+    session.emit('progress.status', {
+      extensions: { acmeid: '', ['a'.repeat(20)]: 2 ** 53 - 1, acmeok: true, acme0: -3 },
+    });
+    expect((await events())[0]).toMatchObject({
+      acmeid: '',
+      ['a'.repeat(20)]: 2 ** 53 - 1,
+      acmeok: true,
+      acme0: -3,
+    });
   });
 
   it('an extension attribute has the prefix aepkit if the emitter adds it [E-051]', async () => {
@@ -543,7 +848,12 @@ describe('an extension attribute', () => {
     const session = await emitter.session();
     for (let count = 0; count < 4; count += 1) session.emit('progress.status');
     await emitter.flush();
-    const names = transport.events.flatMap(({ event }) => Object.keys(event)).filter((name) => !['aep', 'id', 'type', 'time', 'source', 'agent', 'session', 'seq'].includes(name));
+    const names = transport.events
+      .flatMap(({ event }) => Object.keys(event))
+      .filter(
+        (name) =>
+          !['aep', 'id', 'type', 'time', 'source', 'agent', 'session', 'seq'].includes(name),
+      );
     expect(names).not.toEqual([]);
     for (const name of names) expect(name).toMatch(/^aepkit[a-z0-9]{1,14}$/);
   });
@@ -555,12 +865,18 @@ describe('an agent', () => {
     emitter.emitAgent('agent.presence', { subject: 'node-1', data: { state: 'online' } });
     emitter.emitAgent('agent.idle');
     const all = await events();
-    expect(all.map(({ type, source, agent, session, seq }) => [type, source, agent, session, seq])).toEqual([
+    expect(
+      all.map(({ type, source, agent, session, seq }) => [type, source, agent, session, seq]),
+    ).toEqual([
       ['agent.presence', 'aep://host/agent/agent', 'agent', undefined, undefined],
       ['agent.idle', 'aep://host/agent/agent', 'agent', undefined, undefined],
     ]);
-    expect(thrownCode(() => emitter.emitAgent('agent.idle', { run: 'r' } as object))).toBe('invalid-attribute');
-    expect(thrownCode(() => emitter.emitAgent('progress.status' as 'agent.idle'))).toBe('wrong-scope');
+    expect(thrownCode(() => emitter.emitAgent('agent.idle', { run: 'r' } as object))).toBe(
+      'invalid-attribute',
+    );
+    expect(thrownCode(() => emitter.emitAgent('progress.status' as 'agent.idle'))).toBe(
+      'wrong-scope',
+    );
   });
 });
 

@@ -1,8 +1,8 @@
-import { type AepEvent, wireEvent, type WireEvent } from '@aepkit/envelope';
-import { backgroundTimers } from '@aepkit/utils';
+import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { openSpool } from '@aepkit/spool';
 import { buildEvent, tempDir } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
+import { backgroundTimers } from '@aepkit/utils';
 import { describe, expect, it, vi } from 'vitest';
 
 import { memoryTransport, type Transport, TransportError } from '../src/index.js';
@@ -10,12 +10,20 @@ import { spoolTransport, type SpoolTransportOptions } from '../src/spool.js';
 import { collect, drained, faults } from './support.js';
 
 const signal = new AbortController().signal;
-const seqs = (events: readonly WireEvent[]): (number | undefined)[] => events.map(({ event }) => event.seq);
-const wire = (seq: number, more: Partial<AepEvent> = {}): WireEvent => wireEvent({ ...buildEvent(), id: `id-${String(seq)}`, session: 's', seq, ...more });
+const seqs = (events: readonly WireEvent[]): (number | undefined)[] =>
+  events.map(({ event }) => event.seq);
+const wire = (seq: number, more: Partial<AepEvent> = {}): WireEvent =>
+  wireEvent({ ...buildEvent(), id: `id-${String(seq)}`, session: 's', seq, ...more });
 
 async function spooled(path: string, more: Partial<SpoolTransportOptions> = {}) {
   const inner = memoryTransport();
-  const transport = await spoolTransport({ path, transport: inner, retryBaseMs: 1, retryMaxMs: 2, ...more });
+  const transport = await spoolTransport({
+    path,
+    transport: inner,
+    retryBaseMs: 1,
+    retryMaxMs: 2,
+    ...more,
+  });
   return { inner, transport, send: (...batch: WireEvent[]) => transport.send(batch, { signal }) };
 }
 
@@ -49,7 +57,9 @@ describe('spoolTransport', () => {
   it('spool delivers again after failures, without a flush', async () => {
     await using dir = await tempDir();
     let failures = 0;
-    const { inner, transport, send } = await spooled(dir.file('spool'), { onError: (): void => inner.fail(++failures < 3 || undefined) });
+    const { inner, transport, send } = await spooled(dir.file('spool'), {
+      onError: (): void => inner.fail(++failures < 3 || undefined),
+    });
     inner.fail(true);
     await send(wire(0));
     await expect.poll(() => seqs(inner.events)).toEqual([0]);
@@ -60,7 +70,10 @@ describe('spoolTransport', () => {
     await using dir = await tempDir();
     fakeClock();
     using planned = vi.spyOn(backgroundTimers, 'setTimeout');
-    const { inner, transport, send } = await spooled(dir.path, { retryBaseMs: 1_000, retryMaxMs: 60_000 });
+    const { inner, transport, send } = await spooled(dir.path, {
+      retryBaseMs: 1_000,
+      retryMaxMs: 60_000,
+    });
     const other = await openSpool({ path: dir.path });
     inner.fail(true);
     for (const seq of [0, 1, 2]) {
@@ -106,13 +119,21 @@ describe('spoolTransport', () => {
       async send(batch) {
         if (down) throw new Error('down');
         const index = batch.findIndex(({ event }) => event.seq === 1);
-        if (index >= 0) throw new TransportError('no', { retryable: false, ...(batch.length % 2 === 0 ? { index } : {}) });
+        if (index >= 0) {
+          throw new TransportError('no', {
+            retryable: false,
+            ...(batch.length % 2 === 0 ? { index } : {}),
+          });
+        }
         taken.push(...seqs(batch));
       },
     };
     for (const count of [3, 4]) {
       down = true;
-      const { transport, send } = await spooled(dir.file(`spool${String(count)}`), { transport: inner, onRejected: (events) => rejected.push(events) });
+      const { transport, send } = await spooled(dir.file(`spool${String(count)}`), {
+        transport: inner,
+        onRejected: (events) => rejected.push(events),
+      });
       await send(...Array.from({ length: count }, (_, seq) => wire(seq)));
       down = false;
       expect(await drained(transport)).toBe(true);
@@ -131,11 +152,18 @@ describe('spoolTransport', () => {
     const inner: Transport = {
       async send(batch) {
         calls += 1;
-        if (calls === 1) await new Promise<void>((resolve) => { release = resolve; });
+        if (calls === 1) {
+          await new Promise<void>((resolve) => {
+            release = resolve;
+          });
+        }
         taken.push(...seqs(batch));
       },
     };
-    const { transport, send } = await spooled(dir.file('spool'), { transport: inner, directTimeoutMs: 10 });
+    const { transport, send } = await spooled(dir.file('spool'), {
+      transport: inner,
+      directTimeoutMs: 10,
+    });
     await send(wire(0));
     await send(wire(1));
     expect(calls).toBe(1);
@@ -149,7 +177,12 @@ describe('spoolTransport', () => {
   it('a full disk drops and reports debug and info, and other Events stay in the queue [B-183, B-184]', async () => {
     await using dir = await tempDir();
     let dropped = 0;
-    const { inner, transport, send } = await spooled(dir.file('spool'), { maxBytes: 3 * 4096, onDropped: (events) => { dropped += events; } });
+    const { inner, transport, send } = await spooled(dir.file('spool'), {
+      maxBytes: 3 * 4096,
+      onDropped: (events) => {
+        dropped += events;
+      },
+    });
     inner.fail(true);
     await send(wire(0));
     await send(wire(1, { severity: 'error' }));
@@ -160,7 +193,10 @@ describe('spoolTransport', () => {
     expect(dropped).toBe(2);
     await send(wire(5, { severity: 'notice' }));
     expect(dropped).toBe(3);
-    await expect(send(wire(6, { severity: 'notice' }))).rejects.toMatchObject({ retryable: true, accepted: 0 });
+    await expect(send(wire(6, { severity: 'notice' }))).rejects.toMatchObject({
+      retryable: true,
+      accepted: 0,
+    });
     expect(dropped).toBe(3);
     inner.fail(undefined);
     await drained(transport);
@@ -172,16 +208,26 @@ describe('spoolTransport', () => {
     await using dir = await tempDir();
     const inner = memoryTransport();
     inner.fail(true);
-    const transport = await spoolTransport({ path: dir.file('spool'), transport: inner, maxBytes: 4096, retryBaseMs: 1, retryMaxMs: 2 });
+    const transport = await spoolTransport({
+      path: dir.file('spool'),
+      transport: inner,
+      maxBytes: 4096,
+      retryBaseMs: 1,
+      retryMaxMs: 2,
+    });
     const { emitter } = collect({ transport, retryBaseMs: 1, retryMaxMs: 2, maxBatchEvents: 5 });
     const session = await emitter.session();
-    for (let count = 0; count < 50; count += 1) session.emit('progress.status', { severity: 'notice' });
+    for (let count = 0; count < 50; count += 1) {
+      session.emit('progress.status', { severity: 'notice' });
+    }
     expect(await emitter.flush({ timeoutMs: 100 })).toMatchObject({ done: false, lost: 0 });
     inner.fail(undefined);
     expect(await emitter.flush()).toMatchObject({ done: true, lost: 0 });
     expect(await drained(transport)).toBe(true);
     const events = inner.events.map(({ event }) => event);
-    expect([...new Set(events.map(({ seq }) => seq))]).toEqual(Array.from({ length: 50 }, (_, seq) => seq));
+    expect([...new Set(events.map(({ seq }) => seq))]).toEqual(
+      Array.from({ length: 50 }, (_, seq) => seq),
+    );
     expect(faults(events)).toEqual([]);
     await emitter.close();
   });
@@ -198,7 +244,11 @@ describe('spoolTransport', () => {
     b.inner.fail(undefined);
     expect(await drained(b.transport)).toBe(true);
     expect(await drained(a.transport)).toBe(true);
-    for (const name of ['a', 'b']) expect(b.inner.events.filter(({ event }) => event.session === name).map(({ event }) => event.seq)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
+    for (const name of ['a', 'b']) {
+      expect(
+        b.inner.events.filter(({ event }) => event.session === name).map(({ event }) => event.seq),
+      ).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
+    }
     await a.transport.close();
     await b.transport.close();
   });
@@ -209,7 +259,9 @@ describe('spoolTransport', () => {
     await spool.append([{ text: 'nonsense' }, { text: wire(0).json }]);
     await spool.close();
     const rejected: unknown[] = [];
-    const { inner, transport } = await spooled(dir.file('spool'), { onRejected: (_events, error) => rejected.push(error) });
+    const { inner, transport } = await spooled(dir.file('spool'), {
+      onRejected: (_events, error) => rejected.push(error),
+    });
     expect(await drained(transport)).toBe(true);
     expect(seqs(inner.events)).toEqual([0]);
     expect(rejected).toHaveLength(1);
@@ -218,8 +270,14 @@ describe('spoolTransport', () => {
 
   it('spool ignores errors of callbacks, and close ends a drain that fails', async () => {
     await using dir = await tempDir();
-    const boom = (): never => { throw new Error('hook'); };
-    const { inner, transport, send } = await spooled(dir.file('spool'), { onError: boom, onDropped: boom, onRejected: boom });
+    const boom = (): never => {
+      throw new Error('hook');
+    };
+    const { inner, transport, send } = await spooled(dir.file('spool'), {
+      onError: boom,
+      onDropped: boom,
+      onRejected: boom,
+    });
     inner.fail(true);
     await send(wire(0));
     await expect(transport.flush({ signal })).rejects.toThrow('told to fail');

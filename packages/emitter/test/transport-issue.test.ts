@@ -9,12 +9,30 @@ describe('the error of a flush', () => {
   it.each([
     [new Error('down'), 'failed', 'down'],
     [new TransportError('full', { retryable: true, code: 'spool-full' }), 'spool-full', 'full'],
-    [new TransportError('no answer', { retryable: true, cause: Object.assign(new Error('x'), { code: 'network', cause: Object.assign(new Error('y'), { code: 'ECONNREFUSED' }) }) }), 'network', 'no answer (ECONNREFUSED)'],
+    [
+      new TransportError('no answer', {
+        retryable: true,
+        cause: Object.assign(new Error('x'), {
+          code: 'network',
+          cause: Object.assign(new Error('y'), { code: 'ECONNREFUSED' }),
+        }),
+      }),
+      'network',
+      'no answer (ECONNREFUSED)',
+    ],
     ['text', 'failed', 'text'],
     [undefined, 'failed', 'the transport failed'],
     [new Error('a\u001b[31m\nb\u202e'), 'failed', 'a [31m b '],
     [new Error('x'.repeat(1000)), 'failed', 'x'.repeat(300)],
-    [new Proxy(new Error('x'), { get: () => { throw new Error('trap'); } }), 'failed', 'the transport failed'],
+    [
+      new Proxy(new Error('x'), {
+        get: () => {
+          throw new Error('trap');
+        },
+      }),
+      'failed',
+      'the transport failed',
+    ],
   ])('the error of a flush can be printed, whatever the error is (%#)', (error, code, detail) => {
     expect(describeFailure(error)).toEqual({ code, detail });
   });
@@ -30,30 +48,58 @@ describe('the error of a flush', () => {
     [403, 'forbidden'],
     [404, 'rejected'],
     [503, 'unavailable'],
-  ])('the error of a flush names what is wrong with the address or the token: %d', async (status, code) => {
-    let fine = false;
-    const transport = httpTransport({ url: 'http://127.0.0.1:1/wrong', token: 'secret-token-of-some-length', fetch: () => Promise.resolve(new Response('', { status: fine ? 202 : status })) });
-    const { emitter } = collect({ transport, retryBaseMs: 1, retryMaxMs: 1 });
-    const session = await emitter.session();
-    session.emit('progress.status');
-    const outcome = await emitter.flush({ timeoutMs: 50 });
-    expect(outcome).toMatchObject({ done: false, left: 1, issue: { code, detail: `the endpoint answered ${String(status)}` } });
-    expect(JSON.stringify(outcome)).not.toContain('secret');
-    fine = true;
-    expect(await emitter.flush()).not.toHaveProperty('issue');
-  });
+  ])(
+    'the error of a flush names what is wrong with the address or the token: %d',
+    async (status, code) => {
+      let fine = false;
+      const transport = httpTransport({
+        url: 'http://127.0.0.1:1/wrong',
+        token: 'secret-token-of-some-length',
+        fetch: () => Promise.resolve(new Response('', { status: fine ? 202 : status })),
+      });
+      const { emitter } = collect({ transport, retryBaseMs: 1, retryMaxMs: 1 });
+      const session = await emitter.session();
+      session.emit('progress.status');
+      const outcome = await emitter.flush({ timeoutMs: 50 });
+      expect(outcome).toMatchObject({
+        done: false,
+        left: 1,
+        issue: { code, detail: `the endpoint answered ${String(status)}` },
+      });
+      expect(JSON.stringify(outcome)).not.toContain('secret');
+      fine = true;
+      expect(await emitter.flush()).not.toHaveProperty('issue');
+    },
+  );
 
   it('flush reports the error that has lost an Event', async () => {
-    const transport: Transport = { send: () => Promise.reject(new TransportError('not this one', { retryable: false })) };
+    const transport: Transport = {
+      send: () => Promise.reject(new TransportError('not this one', { retryable: false })),
+    };
     const { emitter } = collect({ transport });
     (await emitter.session()).emit('progress.status');
-    expect(await emitter.close()).toMatchObject({ done: true, lost: 1, issue: { code: 'failed', detail: 'not this one' } });
+    expect(await emitter.close()).toMatchObject({
+      done: true,
+      lost: 1,
+      issue: { code: 'failed', detail: 'not this one' },
+    });
   });
 
   it('flush reports a timeout if there was no other error', async () => {
-    const transport: Transport = { send: (_batch, { signal }) => new Promise((_resolve, reject) => { signal.addEventListener('abort', () => { reject(new Error('given up')); }); }) };
+    const transport: Transport = {
+      send: (_batch, { signal }) =>
+        new Promise((_resolve, reject) => {
+          signal.addEventListener('abort', () => {
+            reject(new Error('given up'));
+          });
+        }),
+    };
     const { emitter } = collect({ transport });
     (await emitter.session()).emit('progress.status');
-    expect(await emitter.close({ timeoutMs: 5 })).toMatchObject({ done: false, lost: 1, issue: { code: 'timeout', detail: 'not everything was delivered in time' } });
+    expect(await emitter.close({ timeoutMs: 5 })).toMatchObject({
+      done: false,
+      lost: 1,
+      issue: { code: 'timeout', detail: 'not everything was delivered in time' },
+    });
   });
 });

@@ -1,6 +1,12 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
 
-import type { AgentType, EmitterErrorCode, Session, SessionType, VendorType } from '../src/index.js';
+import type {
+  AgentType,
+  EmitterErrorCode,
+  Session,
+  SessionType,
+  VendorType,
+} from '../src/index.js';
 import { collect } from './support.js';
 
 describe('types', () => {
@@ -68,7 +74,9 @@ describe('types', () => {
   });
 
   it('the types of the emitter describe its values', () => {
-    expectTypeOf<AgentType>().toEqualTypeOf<'agent.presence' | 'agent.idle' | 'agent.health' | 'agent.heartbeat'>();
+    expectTypeOf<AgentType>().toEqualTypeOf<
+      'agent.presence' | 'agent.idle' | 'agent.health' | 'agent.heartbeat'
+    >();
     expectTypeOf<'control.accepted'>().toExtend<SessionType>();
     expectTypeOf<'x.a.b.c.d'>().toExtend<VendorType>();
     expectTypeOf<Session['emit']>().returns.toEqualTypeOf<string>();

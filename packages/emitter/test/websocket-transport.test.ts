@@ -4,7 +4,11 @@ import type { AddressInfo } from 'node:net';
 
 import { Access, type Scope } from '@aepkit/access';
 import { connectSocket, type SocketClient } from '@aepkit/binding-ws/client';
-import { attachWebSocket, webSocketBinding, type WebSocketBindingOptions } from '@aepkit/binding-ws/server';
+import {
+  attachWebSocket,
+  webSocketBinding,
+  type WebSocketBindingOptions,
+} from '@aepkit/binding-ws/server';
 import { createRouter } from '@aepkit/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { Hub, memoryLog } from '@aepkit/hub';
@@ -34,7 +38,12 @@ interface Endpoint {
 
 const buffer = (): ReplayBuffer => new ReplayBuffer({});
 
-async function start(port = 0, held = buffer(), options: Partial<WebSocketBindingOptions> = {}, scopes: readonly Scope[] = ['emit', 'observe', 'control']): Promise<Endpoint> {
+async function start(
+  port = 0,
+  held = buffer(),
+  options: Partial<WebSocketBindingOptions> = {},
+  scopes: readonly Scope[] = ['emit', 'observe', 'control'],
+): Promise<Endpoint> {
   const hub = new Hub({ log: memoryLog(held), id: 'endpoint', commands: createRouter() });
   const access = new Access({ tokens: [{ name: 'all', token: TOKEN, scopes }], host: '127.0.0.1' });
   const binding = webSocketBinding({ hub, access, closeGraceMs: 100, ...options });
@@ -56,17 +65,33 @@ async function start(port = 0, held = buffer(), options: Partial<WebSocketBindin
 
 const fast = { token: TOKEN, minBackoffMs: 5, maxBackoffMs: 10 };
 
-function emitting(url: string, options: Partial<WebSocketTransportOptions> = {}, emitterOptions: object = {}) {
+function emitting(
+  url: string,
+  options: Partial<WebSocketTransportOptions> = {},
+  emitterOptions: object = {},
+) {
   const losses: Loss[] = [];
   const failures: TransportFailure[] = [];
   const transport = webSocketTransport({ url, ...fast, ...options });
-  const { emitter } = collect({ transport, retryBaseMs: 5, retryMaxMs: 10, onLoss: (loss) => losses.push(loss), onError: (failure) => failures.push(failure), ...emitterOptions });
+  const { emitter } = collect({
+    transport,
+    retryBaseMs: 5,
+    retryMaxMs: 10,
+    onLoss: (loss) => losses.push(loss),
+    onError: (failure) => failures.push(failure),
+    ...emitterOptions,
+  });
   open.add(() => emitter.close({ timeoutMs: 100 }));
   return { emitter, losses, failures };
 }
 
 /** Follows everything; gives what has come when the condition holds. */
-function following(url: string): { readonly client: SocketClient; readonly events: AepEvent[]; readonly wires: WireEvent[]; until(condition: (events: readonly AepEvent[]) => boolean): Promise<void> } {
+function following(url: string): {
+  readonly client: SocketClient;
+  readonly events: AepEvent[];
+  readonly wires: WireEvent[];
+  until(condition: (events: readonly AepEvent[]) => boolean): Promise<void>;
+} {
   const client = connectSocket({ url, ...fast });
   open.add(() => client.close());
   const events: AepEvent[] = [];
@@ -95,14 +120,26 @@ const phases = (events: readonly AepEvent[]): unknown[] => events.map(({ data })
 describe('webSocketTransport', () => {
   it('Events arrive, confirmed, under the name of the agent and its process [B-070, B-209]', async () => {
     const { url } = await start();
-    const { emitter } = emitting(url, { instance: 'host/1', emits: ['progress'] }, { accepts: ['control.pause'], onCommand: () => ({ type: 'accepted' }) });
+    const { emitter } = emitting(
+      url,
+      { instance: 'host/1', emits: ['progress'] },
+      { accepts: ['control.pause'], onCommand: () => ({ type: 'accepted' }) },
+    );
     const session = await emitter.session();
     for (const phase of ['a', 'b', 'c']) session.emit('progress.status', { data: { phase } });
     expect(await emitter.flush()).toMatchObject({ done: true, lost: 0 });
     const { client, events, until } = following(url);
     await until((all) => all.length >= 3);
     expect(phases(events)).toEqual(['a', 'b', 'c']);
-    expect(await client.roster()).toEqual([{ session: session.name, agent: 'agent', instance: 'host/1', control: { accepts: ['control.pause'], ack_window_ms: 10_000 }, emits: ['progress'] }]);
+    expect(await client.roster()).toEqual([
+      {
+        session: session.name,
+        agent: 'agent',
+        instance: 'host/1',
+        control: { accepts: ['control.pause'], ack_window_ms: 10_000 },
+        emits: ['progress'],
+      },
+    ]);
   });
 
   it('queued Events are sent once and in order when the endpoint becomes available', async () => {
@@ -131,22 +168,32 @@ describe('webSocketTransport', () => {
   it.each([
     ['endpoint', { maxEventBytes: 2_000 }, {}],
     ['transport', {}, { maxEventBytes: 2_000 }],
-  ])('an Event that is too large for the %s is lost alone', async (_who, endpointOptions, transportOptions) => {
-    const { url } = await start(0, buffer(), endpointOptions);
-    const { emitter, losses } = emitting(url, transportOptions);
-    const session = await emitter.session();
-    const [, bad] = ['a', 'x'.repeat(3_000), 'c'].map((phase) => session.emit('progress.status', { data: { phase } }));
-    expect(await emitter.flush()).toMatchObject({ done: true, lost: 1 });
-    expect(losses).toMatchObject([{ reason: 'rejected', events: [{ id: bad }] }]);
-    const { events, until } = following(url);
-    await until((all) => phases(all).includes('c'));
-    expect(phases(events)).toEqual(['a', 'c']);
-  });
+  ])(
+    'an Event that is too large for the %s is lost alone',
+    async (_who, endpointOptions, transportOptions) => {
+      const { url } = await start(0, buffer(), endpointOptions);
+      const { emitter, losses } = emitting(url, transportOptions);
+      const session = await emitter.session();
+      const [, bad] = ['a', 'x'.repeat(3_000), 'c'].map((phase) =>
+        session.emit('progress.status', { data: { phase } }),
+      );
+      expect(await emitter.flush()).toMatchObject({ done: true, lost: 1 });
+      expect(losses).toMatchObject([{ reason: 'rejected', events: [{ id: bad }] }]);
+      const { events, until } = following(url);
+      await until((all) => phases(all).includes('c'));
+      expect(phases(events)).toEqual(['a', 'c']);
+    },
+  );
 
   it('only the emitter limits the queue, so that every batch fits into the transport', async () => {
-    const { emitter, failures } = emitting((await start()).url, { maxQueuedBytes: 1 } as object, { maxAttempts: 1 });
+    const { emitter, failures } = emitting((await start()).url, { maxQueuedBytes: 1 } as object, {
+      maxAttempts: 1,
+    });
     (await emitter.session()).emit('progress.status');
-    expect([await emitter.flush({ timeoutMs: Infinity }), failures]).toMatchObject([{ lost: 0 }, []]);
+    expect([await emitter.flush({ timeoutMs: Infinity }), failures]).toMatchObject([
+      { lost: 0 },
+      [],
+    ]);
   });
 
   it('a wrong token loses no Events, is reported, and is never quoted', async () => {
@@ -156,10 +203,17 @@ describe('webSocketTransport', () => {
     const session = await emitter.session();
     session.emit('progress.status', { data: { phase: 'a' } });
     const outcome = await emitter.flush({ timeoutMs: 100 });
-    expect(outcome).toMatchObject({ done: false, left: 1, lost: 0, issue: { code: 'unauthorized', detail: expect.stringContaining('answered 401') as string } });
+    expect(outcome).toMatchObject({
+      done: false,
+      left: 1,
+      lost: 0,
+      issue: { code: 'unauthorized', detail: expect.stringContaining('answered 401') as string },
+    });
     expect(losses).toEqual([]);
     expect(JSON.stringify([outcome, failures])).not.toContain(wrong);
-    expect(failures.map(({ error }) => String((error as Error).stack)).join('\n')).not.toContain(wrong);
+    expect(failures.map(({ error }) => String((error as Error).stack)).join('\n')).not.toContain(
+      wrong,
+    );
   });
 
   it('a token without the right to emit loses nothing', async () => {
@@ -167,7 +221,12 @@ describe('webSocketTransport', () => {
     const { emitter } = emitting(url);
     const session = await emitter.session();
     session.emit('progress.status', { data: { phase: 'a' } });
-    expect(await emitter.flush({ timeoutMs: 100 })).toMatchObject({ done: false, left: 1, lost: 0, issue: { code: 'forbidden' } });
+    expect(await emitter.flush({ timeoutMs: 100 })).toMatchObject({
+      done: false,
+      left: 1,
+      lost: 0,
+      issue: { code: 'forbidden' },
+    });
   });
 
   it('webSocketTransport gives up an endpoint that confirms nothing in time', async () => {
@@ -177,7 +236,10 @@ describe('webSocketTransport', () => {
     const { emitter, failures } = emitting(url, { confirmTimeoutMs: 20 });
     const session = await emitter.session();
     session.emit('progress.status', { data: { phase: 'a' } });
-    expect(await emitter.flush({ timeoutMs: 100 })).toMatchObject({ done: false, issue: { code: 'timeout' } });
+    expect(await emitter.flush({ timeoutMs: 100 })).toMatchObject({
+      done: false,
+      issue: { code: 'timeout' },
+    });
     expect(failures.length).toBeGreaterThan(0);
     hub.ingest = ingest;
   });
@@ -191,18 +253,35 @@ describe('webSocketTransport', () => {
 });
 
 describe('commands over WebSocket', () => {
-  const pause = (session: string, id = 'c1'): WireEvent => buildWire({ type: 'control.pause', session, id, seq: undefined, data: undefined, agent: 'human', source: 'x:human' });
+  const pause = (session: string, id = 'c1'): WireEvent =>
+    buildWire({
+      type: 'control.pause',
+      session,
+      id,
+      seq: undefined,
+      data: undefined,
+      agent: 'human',
+      source: 'x:human',
+    });
 
   async function controlled(url: string, emitterOptions: object = {}) {
     const decided: string[] = [];
-    const { emitter } = emitting(url, {}, {
-      accepts: ['control.pause'],
-      onCommand: ({ id }: AepEvent) => {
-        decided.push(id);
-        return { type: 'accepted', execute: (linked: { emit: (type: string, emission: object) => void }) => linked.emit('progress.status', { data: { phase: 'paused' } }) };
+    const { emitter } = emitting(
+      url,
+      {},
+      {
+        accepts: ['control.pause'],
+        onCommand: ({ id }: AepEvent) => {
+          decided.push(id);
+          return {
+            type: 'accepted',
+            execute: (linked: { emit: (type: string, emission: object) => void }) =>
+              linked.emit('progress.status', { data: { phase: 'paused' } }),
+          };
+        },
+        ...emitterOptions,
       },
-      ...emitterOptions,
-    });
+    );
     const session = await emitter.session();
     session.emit('progress.status', { data: { phase: 'working' } });
     await emitter.flush();
@@ -214,13 +293,17 @@ describe('commands over WebSocket', () => {
     const { session, decided } = await controlled(url);
     const { client, events, wires, until } = following(url);
     await until((all) => all.length === 1);
-    expect(await client.roster()).toMatchObject([{ session: session.name, control: { accepts: ['control.pause'], ack_window_ms: 10_000 } }]);
+    expect(await client.roster()).toMatchObject([
+      { session: session.name, control: { accepts: ['control.pause'], ack_window_ms: 10_000 } },
+    ]);
     expect(await client.command(pause(session.name))).toEqual({ type: 'sent' });
     await until((all) => all.length >= 4);
     expect(await client.command(pause(session.name))).toEqual({ type: 'sent' });
     await until((all) => all.filter(({ type }) => type === 'control.accepted').length >= 2);
     expect(decided).toEqual(['c1']);
-    const acks = wires.filter(({ event }) => event.type === 'control.accepted').map(({ json }) => json);
+    const acks = wires
+      .filter(({ event }) => event.type === 'control.accepted')
+      .map(({ json }) => json);
     expect(acks[1]).toBe(acks[0]);
     expect(events.slice(0, 4).map(({ type, seq, cause }) => [type, seq, cause])).toEqual([
       ['progress.status', 0, undefined],
@@ -235,11 +318,24 @@ describe('commands over WebSocket', () => {
     const { emitter, session } = await controlled(url);
     const { client, until } = following(url);
     await until((all) => all.length === 1);
-    const cancel = buildWire({ type: 'control.cancel', session: session.name, id: 'c9', seq: undefined, data: { scope: 'session' }, agent: 'human', source: 'x:human' });
+    const cancel = buildWire({
+      type: 'control.cancel',
+      session: session.name,
+      id: 'c9',
+      seq: undefined,
+      data: { scope: 'session' },
+      agent: 'human',
+      source: 'x:human',
+    });
     expect(await client.command(cancel)).toMatchObject({ type: 'rejected', code: 'unsupported' });
-    expect(await client.command(pause('nobody-has-it'))).toMatchObject({ type: 'rejected', code: 'no-route' });
+    expect(await client.command(pause('nobody-has-it'))).toMatchObject({
+      type: 'rejected',
+      code: 'no-route',
+    });
     await emitter.close();
-    await expect.poll(async () => client.command(pause(session.name, 'c3'))).toMatchObject({ type: 'rejected', code: 'no-route' });
+    await expect
+      .poll(async () => client.command(pause(session.name, 'c3')))
+      .toMatchObject({ type: 'rejected', code: 'no-route' });
   });
 
   it('commands reach their session after a restart of the endpoint, even without a new Event', async () => {
@@ -249,7 +345,9 @@ describe('commands over WebSocket', () => {
     const { client } = following(first.url);
     await first.stop();
     await start(first.port, held);
-    await expect.poll(async () => client.command(pause(session.name)), { timeout: 4_000 }).toEqual({ type: 'sent' });
+    await expect
+      .poll(async () => client.command(pause(session.name)), { timeout: 4_000 })
+      .toEqual({ type: 'sent' });
     await expect.poll(() => decided).toEqual(['c1']);
   });
 
@@ -270,7 +368,10 @@ describe('commands over WebSocket', () => {
   it('commands reach an emitter that has a spool', async () => {
     await using folder = await tempDir();
     const { url } = await start();
-    const transport = await spoolTransport({ path: folder.path, transport: webSocketTransport({ url, ...fast }) });
+    const transport = await spoolTransport({
+      path: folder.path,
+      transport: webSocketTransport({ url, ...fast }),
+    });
     const { session, decided } = await controlled(url, { transport });
     const { client, until } = following(url);
     expect(await client.command(pause(session.name))).toEqual({ type: 'sent' });

@@ -1,6 +1,15 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import { Access, type AdmitOptions, parseTokenFile, type Principal, type RequestInfo, type Scope, singleToken, type TokenEntry } from '@aepkit/access';
+import {
+  Access,
+  type AdmitOptions,
+  parseTokenFile,
+  type Principal,
+  type RequestInfo,
+  type Scope,
+  singleToken,
+  type TokenEntry,
+} from '@aepkit/access';
 import type { EndpointValues } from '@aepkit/config';
 import { ignoreErrors } from '@aepkit/utils';
 import { errorCode, readPrivateFile } from '@aepkit/utils/files';
@@ -11,12 +20,22 @@ import { RateLimits, type Watermarks } from './limits.js';
 
 const ADMITTED = Symbol('admitted');
 
-/** A request of Node remembers how it was admitted. A WeakMap would slow down every garbage collection. */
+/**
+ * A request of Node remembers how it was admitted. A WeakMap would slow down every garbage
+ * collection.
+ */
 interface Incoming {
-  [ADMITTED]?: { readonly request: RequestInfo; readonly options: AdmitOptions | undefined; principal: Principal };
+  [ADMITTED]?: {
+    readonly request: RequestInfo;
+    readonly options: AdmitOptions | undefined;
+    principal: Principal;
+  };
 }
 
-/** The access rules of an endpoint. All routes and bindings use this class, so rate limits and revocation need no code there. */
+/**
+ * The access rules of an endpoint. All routes and bindings use this class, so rate limits and
+ * revocation need no code there.
+ */
 export class EndpointAccess extends Access {
   readonly rates: RateLimits;
   /** Watches disk and memory. Its `problem` says why the endpoint accepts no Events now. */
@@ -26,14 +45,20 @@ export class EndpointAccess extends Access {
    * @param ownerKey key that gives all scopes, `owner` included
    * @throws AccessConfigError
    */
-  constructor(values: EndpointValues, tokens: readonly TokenEntry[], ownerKey: string | undefined, watermarks: Watermarks) {
+  constructor(
+    values: EndpointValues,
+    tokens: readonly TokenEntry[],
+    ownerKey: string | undefined,
+    watermarks: Watermarks,
+  ) {
     super({
       host: values.host,
       // Error messages name the port, but 0 only asks for a free one.
       ...(values.port === 0 ? {} : { port: values.port }),
       tokens,
       ownerKey,
-      // Without tokens, local callers may emit and read by default. With tokens they may do neither, so `off` has nothing to take away.
+      // Without tokens, local callers may emit and read by default. With tokens they may do
+      // neither, so `off` has nothing to take away.
       ...(values['local-read'] === 'off' && tokens.length === 0 ? { anonymous: ['emit'] } : {}),
       anonymousCeiling: values['local-read'] === 'full' ? 'full' : 'metadata',
       tls: values['tls-cert'] !== undefined,
@@ -44,51 +69,75 @@ export class EndpointAccess extends Access {
       publicDiscovery: !values['private-discovery'],
     });
     this.#watermarks = watermarks;
-    this.rates = new RateLimits((tokenId) => this.principalOf(tokenId)?.rate ?? values['rate-limit']);
+    this.rates = new RateLimits(
+      (tokenId) => this.principalOf(tokenId)?.rate ?? values['rate-limit'],
+    );
   }
 
   /** Also throws RouteError `rate-limited`. */
   override authenticate(request: RequestInfo, options?: AdmitOptions): Principal {
     const principal = super.authenticate(request, options);
     this.rates.countRequest(principal);
-    if (request.incoming !== undefined) (request.incoming as Incoming)[ADMITTED] = { request, options, principal };
+    if (request.incoming !== undefined) {
+      (request.incoming as Incoming)[ADMITTED] = { request, options, principal };
+    }
     return principal;
   }
 
-  /** Also throws RouteError `overloaded`. The hub would reject the Events as well, but only after they have taken memory. */
+  /**
+   * Also throws RouteError `overloaded`. The hub would reject the Events as well, but only after
+   * they have taken memory.
+   */
   override admit(request: RequestInfo, scope: Scope, options?: AdmitOptions): Principal {
     const principal = super.admit(request, scope, options);
     const { problem } = this.#watermarks;
-    if (scope === 'emit' && problem !== undefined) throw httpError('overloaded', problem, { 'retry-after': '1' });
+    if (scope === 'emit' && problem !== undefined) {
+      throw httpError('overloaded', problem, { 'retry-after': '1' });
+    }
     return principal;
   }
 
-  /** Returns whether the caller of an open request no longer has the rights with which it was admitted. */
+  /**
+   * Returns whether the caller of an open request no longer has the rights with which it was
+   * admitted.
+   */
   isRevoked(incoming: object): boolean {
     const admitted = (incoming as Incoming)[ADMITTED];
     if (admitted === undefined) return false;
     const { request, options, principal } = admitted;
-    // The same object means that the tokens were not reloaded. Then the request need not be authenticated again.
+    // The same object means that the tokens were not reloaded. Then the request need not be
+    // authenticated again.
     if (principal === this.principalOf(principal.tokenId ?? '')) return false;
     const now = ignoreErrors(() => super.authenticate(request, options));
     if (now === undefined) return true;
     admitted.principal = now;
     // `only` restricts a token to certain agents or sessions.
-    return !isDeepStrictEqual([now.tokenId, now.scopes, now.only], [principal.tokenId, principal.scopes, principal.only]);
+    return !isDeepStrictEqual(
+      [now.tokenId, now.scopes, now.only],
+      [principal.tokenId, principal.scopes, principal.only],
+    );
   }
 }
 
-/** Returns the tokens in the text of a token file, and that of the setting `token`. @throws AccessConfigError */
+/**
+ * Returns the tokens in the text of a token file, and that of the setting `token`. @throws
+ * AccessConfigError
+ */
 export function parseTokens(text: string, token: string | undefined): readonly TokenEntry[] {
   return [...parseTokenFile(text), ...(token === undefined ? [] : [singleToken(token)])];
 }
 
 /** Reads a file of tokens. @throws EndpointError `token-file-unusable`. */
-export async function readTokenFile(file: string | undefined, { mayBeMissing = false }: { mayBeMissing?: boolean } = {}): Promise<string> {
+export async function readTokenFile(
+  file: string | undefined,
+  { mayBeMissing = false }: { mayBeMissing?: boolean } = {},
+): Promise<string> {
   try {
     return file === undefined ? '' : await readPrivateFile(file);
   } catch (error) {
     if (mayBeMissing && ['ENOENT', 'ENOTDIR'].includes(errorCode(error) ?? '')) return '';
-    throw new EndpointError('token-file-unusable', `cannot use the token file: ${reason(error)}`, { cause: error });
+    throw new EndpointError('token-file-unusable', `cannot use the token file: ${reason(error)}`, {
+      cause: error,
+    });
   }
 }

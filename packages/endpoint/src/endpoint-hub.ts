@@ -1,15 +1,25 @@
-import { webSocketBinding, type WebSocketBinding } from '@aepkit/binding-ws/server';
+import { type WebSocketBinding, webSocketBinding } from '@aepkit/binding-ws/server';
 import type { EndpointValues } from '@aepkit/config';
 import { createRouter, type RouterOptions } from '@aepkit/control';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
-import { type Commands, type EventLog, Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
+import {
+  type Commands,
+  type EventLog,
+  Hub,
+  HubError,
+  type IngestReceipt,
+  type Ingress,
+} from '@aepkit/hub';
 
 import type { EndpointAccess } from './endpoint-access.js';
-import type { EndpointLog } from './log.js';
 import type { Watermarks } from './limits.js';
+import type { EndpointLog } from './log.js';
 import { type Chain, describeChain } from './upstream/chain.js';
 
-/** How long a failed commit makes the endpoint not ready, in milliseconds. It has to expire by time: a load balancer sends no Events to an endpoint that is not ready. */
+/**
+ * How long a failed commit makes the endpoint not ready, in milliseconds. It has to expire by time:
+ * a load balancer sends no Events to an endpoint that is not ready.
+ */
 const FAILED_MS = 10_000;
 
 /** Log of an endpoint. If several processes share it, commands need its own router. */
@@ -37,28 +47,57 @@ export interface EndpointHubOptions extends EndpointParts {
   readonly authenticates: boolean;
 }
 
-/** The hub of an endpoint, which also rejects Events beyond a rate limit, or if disk or memory are almost full. Commands are routed over its WebSocket. */
+/**
+ * The hub of an endpoint, which also rejects Events beyond a rate limit, or if disk or memory are
+ * almost full. Commands are routed over its WebSocket.
+ */
 export class EndpointHub extends Hub {
   readonly socket: WebSocketBinding;
   state: 'starting' | 'running' | 'stopping' = 'starting';
   /** Events in batches that were rejected or could not be stored. */
   rejectedEvents = 0;
-  /** Connections and subscriptions that the plug-ins made at the start. The metrics leave them out. */
+  /**
+   * Connections and subscriptions that the plug-ins made at the start. The metrics leave them out.
+   */
   ofPlugins = { connections: 0, subscriptions: 0 };
   /** Called with the time from accepting a batch to its commit. */
   onStored: ((seconds: number) => void) | undefined;
-  /** Number of error responses, by HTTP status. The usual ones start at 0, so that the metrics have them before the first error. */
-  readonly rejections: Record<number, number> = { 400: 0, 401: 0, 403: 0, 413: 0, 429: 0, 500: 0, 503: 0 };
+  /**
+   * Number of error responses, by HTTP status. The usual ones start at 0, so that the metrics have
+   * them before the first error.
+   */
+  readonly rejections: Record<number, number> = {
+    400: 0,
+    401: 0,
+    403: 0,
+    413: 0,
+    429: 0,
+    500: 0,
+    503: 0,
+  };
   readonly #parts: EndpointParts;
   #failedAt = -Infinity;
 
-  constructor({ chain, role, events, access, authenticates, watermarks, values, log }: EndpointHubOptions) {
-    // Only a shared log has `sync`. There, a local router would not know the agents that are connected to other processes (AEP-0004 §4.5).
+  constructor({
+    chain,
+    role,
+    events,
+    access,
+    authenticates,
+    watermarks,
+    values,
+    log,
+  }: EndpointHubOptions) {
+    // Only a shared log has `sync`. There, a local router would not know the agents that are
+    // connected to other processes (AEP-0004 §4.5).
     const create = events.sync === undefined ? createRouter : events.createRouter;
     const commands = create?.({
       probe: ({ id }) => this.socket.probe(id),
       onRejection: ({ code, detail, command: { event }, from }) => {
-        log.debug({ code, detail, type: event.type, connection: from.id, principal: from.principal.name }, 'a command was rejected');
+        log.debug(
+          { code, detail, type: event.type, connection: from.id, principal: from.principal.name },
+          'a command was rejected',
+        );
       },
     });
     super({
@@ -66,7 +105,8 @@ export class EndpointHub extends Hub {
       id: chain.id,
       role,
       ...(commands === undefined ? {} : { commands }),
-      // Commands need authentication. `accepts` is empty because the endpoint only routes them, and executes none (AEP-0004 §7).
+      // Commands need authentication. `accepts` is empty because the endpoint only routes them, and
+      // executes none (AEP-0004 §7).
       ...(authenticates ? { control: { accepts: [] } } : {}),
       experimental: (): JsonObject => describeChain(chain),
       maxConnections: values['max-connections'],
@@ -95,7 +135,10 @@ export class EndpointHub extends Hub {
   get problem(): string | undefined {
     if (this.state !== 'running') return `the endpoint is ${this.state}`;
     const hasFailed = performance.now() - this.#failedAt < FAILED_MS;
-    return this.#parts.watermarks.problem ?? (hasFailed ? 'Events could not be stored. Check the disk and the log' : undefined);
+    return (
+      this.#parts.watermarks.problem ??
+      (hasFailed ? 'Events could not be stored. Check the disk and the log' : undefined)
+    );
   }
 
   /** Counts an error response. */
@@ -106,8 +149,11 @@ export class EndpointHub extends Hub {
   override ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
     try {
       const { problem } = this.#parts.watermarks;
-      // A link to an upstream retries after `overloaded`. During a shutdown it must get `closing`, or it would never stop.
-      if (problem !== undefined) throw new HubError(this.state === 'stopping' ? 'closing' : 'overloaded', problem);
+      // A link to an upstream retries after `overloaded`. During a shutdown it must get `closing`,
+      // or it would never stop.
+      if (problem !== undefined) {
+        throw new HubError(this.state === 'stopping' ? 'closing' : 'overloaded', problem);
+      }
       this.#parts.access.rates.countEvents(events.length, from);
       const started = performance.now();
       const receipt = super.ingest(events, from);
@@ -117,7 +163,9 @@ export class EndpointHub extends Hub {
           this.rejectedEvents += events.length;
           if (error instanceof HubError && error.code === 'command-refused') return;
           // Logs only the first of a series of failures.
-          if (this.problem === undefined) this.#parts.log.error({ err: error }, 'cannot store Events');
+          if (this.problem === undefined) {
+            this.#parts.log.error({ err: error }, 'cannot store Events');
+          }
           this.#failedAt = performance.now();
         },
       );

@@ -1,9 +1,11 @@
-// To add an HTTP status, add a row to STATUSES and throw `httpError(code, message)`. `binding-http` has such a table for `POST /events`.
-// Routes of other packages throw `new RouteError(status, code, message)`. Errors of hub, access and envelope bring their status, from the `errors.ts` of their package.
+// To add an HTTP status, add a row to STATUSES and throw `httpError(code, message)`. `binding-http`
+// has such a table for `POST /events`. Routes of other packages throw
+// `new RouteError(status, code, message)`. Errors of hub, access and envelope bring their status,
+// from the `errors.ts` of their package.
 import { AccessError } from '@aepkit/access';
 import { EnvelopeError } from '@aepkit/envelope';
-import { RouteError } from '@aepkit/utils/http';
 import { HubError } from '@aepkit/hub';
+import { RouteError } from '@aepkit/utils/http';
 import { Hono } from 'hono';
 
 /** HTTP status of each error that the server itself answers with. */
@@ -25,28 +27,38 @@ const PARSER_ERRORS: Readonly<Record<string, readonly [number, string, string]>>
 };
 
 /** Returns an error with the status of its code. The client sees the message. */
-export function httpError(code: keyof typeof STATUSES, message: string, headers?: RouteError['headers']): RouteError {
+export function httpError(
+  code: keyof typeof STATUSES,
+  message: string,
+  headers?: RouteError['headers'],
+): RouteError {
   return new RouteError(STATUSES[code], code, message, headers);
 }
 
 /** Returns the error for a request that Node cannot parse. */
 export function parserError({ code = '' }: NodeJS.ErrnoException): RouteError {
   const known = PARSER_ERRORS[code];
-  return known === undefined ? httpError('invalid-request', 'the request is not well-formed HTTP') : new RouteError(...known);
+  return known === undefined
+    ? httpError('invalid-request', 'the request is not well-formed HTTP')
+    : new RouteError(...known);
 }
 
 /** Returns the response to an error of a plug-in, or `undefined` if it does not know the error. */
 export type ErrorReader = (error: unknown) => RouteError | undefined;
 
 /**
- * Creates an app that turns the errors of its routes into responses. An unknown error becomes a 500 without details.
+ * Creates an app that turns the errors of its routes into responses. An unknown error becomes a 500
+ * without details.
  *
  * @param onError called with each unknown error
  */
 export function createApp(readError?: ErrorReader, onError?: (error: unknown) => void): Hono {
   const app = new Hono();
   app.onError((error) => {
-    const { status, code, message, headers, members } = routeError(error) ?? readError?.(error) ?? httpError('internal-error', 'the endpoint failed; its log says why');
+    const { status, code, message, headers, members } =
+      routeError(error) ??
+      readError?.(error) ??
+      httpError('internal-error', 'the endpoint failed; its log says why');
     if (status === 500) onError?.(error);
     return json({ error: code, detail: message, ...members }, status, headers);
   });
@@ -55,16 +67,35 @@ export function createApp(readError?: ErrorReader, onError?: (error: unknown) =>
 
 /** Returns a JSON response that is not cached. */
 export function json(body: object, status: number, headers?: RouteError['headers']): Response {
-  return new Response(JSON.stringify(body), { status, headers: { 'content-type': 'application/json', 'cache-control': 'no-store', ...headers } });
+  return new Response(JSON.stringify(body), {
+    status,
+    headers: { 'content-type': 'application/json', 'cache-control': 'no-store', ...headers },
+  });
 }
 
 const routeError: ErrorReader = (error) => {
   if (error instanceof RouteError) return error;
   if (error instanceof AccessError) {
-    const headers: Record<string, string> = error.wwwAuthenticate === undefined ? {} : { 'www-authenticate': error.wwwAuthenticate };
-    return new RouteError(error.status, error.status === 401 ? 'unauthorized' : error.code, error.message, headers, { code: error.code });
+    const headers: Record<string, string> =
+      error.wwwAuthenticate === undefined ? {} : { 'www-authenticate': error.wwwAuthenticate };
+    return new RouteError(
+      error.status,
+      error.status === 401 ? 'unauthorized' : error.code,
+      error.message,
+      headers,
+      { code: error.code },
+    );
   }
-  if (error instanceof EnvelopeError) return new RouteError(error.status, error.code, error.message, {}, { path: error.path });
-  if (error instanceof HubError) return new RouteError(error.status, error.code, error.message, error.status === 503 ? { 'retry-after': '1' } : {});
+  if (error instanceof EnvelopeError) {
+    return new RouteError(error.status, error.code, error.message, {}, { path: error.path });
+  }
+  if (error instanceof HubError) {
+    return new RouteError(
+      error.status,
+      error.code,
+      error.message,
+      error.status === 503 ? { 'retry-after': '1' } : {},
+    );
+  }
   return undefined;
 };

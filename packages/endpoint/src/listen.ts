@@ -1,7 +1,13 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
-import { createServer, type IncomingMessage, type Server, type ServerOptions, type ServerResponse } from 'node:http';
+import {
+  createServer,
+  type IncomingMessage,
+  type Server,
+  type ServerOptions,
+  type ServerResponse,
+} from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -16,7 +22,10 @@ import { EndpointError, explained } from './errors.js';
 import { httpError, json, parserError } from './http-statuses.js';
 import { SOCKET_PATH } from './routes.js';
 
-/** Maximum size of request line and headers, in bytes. It is above the limits of the bindings, so that a client gets their more exact error messages. */
+/**
+ * Maximum size of request line and headers, in bytes. It is above the limits of the bindings, so
+ * that a client gets their more exact error messages.
+ */
 export const MAX_HEAD_BYTES = 98_304;
 /** Time between two looks for idle connections during a shutdown, in milliseconds. */
 const IDLE_CHECK_MS = 20;
@@ -33,7 +42,10 @@ export interface ListenOptions {
   readonly onError: (error: unknown) => void;
   /** Called with the status of each error response of the app. */
   readonly onRejected: (status: number) => void;
-  /** Called when a browser asks for the script of a service worker. If the promise resolves, the worker is removed. Otherwise the request gets 403. */
+  /**
+   * Called when a browser asks for the script of a service worker. If the promise resolves, the
+   * worker is removed. Otherwise the request gets 403.
+   */
   readonly onForeignWorker: (request: IncomingMessage) => Promise<void>;
 }
 
@@ -52,11 +64,28 @@ export interface Listening {
 }
 
 /** Starts a server. @throws {@link EndpointError} `address-unusable` */
-export async function listen({ app, host, port, tls, socket: binding, onError, onRejected, onForeignWorker }: ListenOptions): Promise<Listening> {
+export async function listen({
+  app,
+  host,
+  port,
+  tls,
+  socket: binding,
+  onError,
+  onRejected,
+  onForeignWorker,
+}: ListenOptions): Promise<Listening> {
   const respond = getRequestListener(app.fetch, {
     overrideGlobalObjects: false,
     errorHandler: (error) => {
-      if (error instanceof RequestError) return json({ error: 'invalid-request', detail: 'target and Host header of the request are not a valid URL' }, 400);
+      if (error instanceof RequestError) {
+        return json(
+          {
+            error: 'invalid-request',
+            detail: 'target and Host header of the request are not a valid URL',
+          },
+          400,
+        );
+      }
       onError(error);
       return new Response(null, { status: 500 });
     },
@@ -73,12 +102,25 @@ export async function listen({ app, host, port, tls, socket: binding, onError, o
   const pending = trackResponses(server, onRejected);
   server.on('request', (request, response) => {
     if (request.headers['service-worker'] !== 'script') void respond(request, response);
-    else onForeignWorker(request).then(() => removeWorker(response), () => response.writeHead(403).end());
+    else {
+      onForeignWorker(request).then(
+        () => removeWorker(response),
+        () => response.writeHead(403).end(),
+      );
+    }
   });
   rejectBrokenRequests(server, pending);
   const upgraded = handleUpgrades(server, binding);
-  const reasonOf = (error: Error): string => (errorCode(error) === 'EADDRINUSE' ? 'the port is in use; choose another with --port' : error.message);
-  await explained('address-unusable', `cannot listen on ${host} port ${port}`, () => once(server.listen(port, host), 'listening'), reasonOf);
+  const reasonOf = (error: Error): string =>
+    errorCode(error) === 'EADDRINUSE'
+      ? 'the port is in use; choose another with --port'
+      : error.message;
+  await explained(
+    'address-unusable',
+    `cannot listen on ${host} port ${port}`,
+    () => once(server.listen(port, host), 'listening'),
+    reasonOf,
+  );
   // The process must survive a connection that fails, for example if no file descriptor is left.
   server.on('error', onError);
   const address = server.address() as AddressInfo;
@@ -86,7 +128,10 @@ export async function listen({ app, host, port, tls, socket: binding, onError, o
   return {
     port: address.port,
     url: `${tls === undefined ? 'http' : 'https'}://${hostname}:${address.port}`,
-    requests: () => [...upgraded, ...[...pending.values()].flatMap((responses) => [...responses].map(({ req }) => req))],
+    requests: () => [
+      ...upgraded,
+      ...[...pending.values()].flatMap((responses) => [...responses].map(({ req }) => req)),
+    ],
     setTls: (pair) => secure?.setSecureContext(pair),
     async drain() {
       // A response that ends now leaves its connection idle, and Node would keep it for seconds.
@@ -107,15 +152,28 @@ function isWebSocket({ url = '', headers }: IncomingMessage): boolean {
   return protocols.includes('websocket') && url.split(/[?#]/, 1)[0] === SOCKET_PATH;
 }
 
-/** Passes upgrades to the binding. Returns those that are open, because the server no longer knows them. */
-function handleUpgrades(server: Server, binding: ListenOptions['socket']): ReadonlySet<IncomingMessage> {
+/**
+ * Passes upgrades to the binding. Returns those that are open, because the server no longer knows
+ * them.
+ */
+function handleUpgrades(
+  server: Server,
+  binding: ListenOptions['socket'],
+): ReadonlySet<IncomingMessage> {
   const open = new Set<IncomingMessage>();
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
-    // Node has removed its `error` listener from this socket. Without one, an error would end the process.
+    // Node has removed its `error` listener from this socket. Without one, an error would end the
+    // process.
     socket.on('error', () => socket.destroy());
     if (!isWebSocket(request)) {
       // Before Node 24.9, such a request cannot be answered like an ordinary one.
-      rejectUpgrade(socket, httpError('invalid-request', 'there is nothing to upgrade to here; send the request without Upgrade'));
+      rejectUpgrade(
+        socket,
+        httpError(
+          'invalid-request',
+          'there is nothing to upgrade to here; send the request without Upgrade',
+        ),
+      );
       return;
     }
     open.add(request);
@@ -127,7 +185,10 @@ function handleUpgrades(server: Server, binding: ListenOptions['socket']): Reado
 
 type PendingResponses = ReadonlyMap<Duplex, ReadonlySet<ServerResponse>>;
 
-/** Returns the responses of each connection that have not ended. A client can send requests without waiting, so there can be several. */
+/**
+ * Returns the responses of each connection that have not ended. A client can send requests without
+ * waiting, so there can be several.
+ */
 function trackResponses(server: Server, onRejected: ListenOptions['onRejected']): PendingResponses {
   const pending = new Map<Duplex, Set<ServerResponse>>();
   server.on('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
@@ -154,17 +215,30 @@ function rejectBrokenRequests(server: Server, pending: PendingResponses): void {
   server.on('connect', (_request: IncomingMessage, socket: Duplex) => {
     // As for an upgrade, Node has removed its `error` listener.
     socket.on('error', () => socket.destroy());
-    rejectUpgrade(socket, httpError('method-not-allowed', 'this is not a proxy', { Allow: 'GET, HEAD, POST' }));
+    rejectUpgrade(
+      socket,
+      httpError('method-not-allowed', 'this is not a proxy', { Allow: 'GET, HEAD, POST' }),
+    );
   });
   server.on('checkExpectation', (_request: IncomingMessage, response: ServerResponse) => {
-    response.writeHead(417, { 'content-type': 'application/json', 'cache-control': 'no-store', connection: 'close' });
-    response.end(JSON.stringify({ error: 'expectation-failed', detail: 'the only supported value of Expect is 100-continue' }));
+    response.writeHead(417, {
+      'content-type': 'application/json',
+      'cache-control': 'no-store',
+      connection: 'close',
+    });
+    response.end(
+      JSON.stringify({
+        error: 'expectation-failed',
+        detail: 'the only supported value of Expect is 100-continue',
+      }),
+    );
   });
 }
 
 /**
- * Script that removes a service worker and loads its pages again. No endpoint of aepkit has a service worker. If a browser asks for its script, another
- * program has served this address before, and its worker would still answer in our place.
+ * Script that removes a service worker and loads its pages again. No endpoint of aepkit has a
+ * service worker. If a browser asks for its script, another program has served this address before,
+ * and its worker would still answer in our place.
  */
 const WORKER_SCRIPT = `self.addEventListener('install', () => self.skipWaiting());
 self.addEventListener('activate', (event) => event.waitUntil((async () => {
@@ -175,7 +249,11 @@ self.addEventListener('activate', (event) => event.waitUntil((async () => {
 
 /** Replaces a service worker of another program, whatever the path of its script is. */
 function removeWorker(response: ServerResponse): void {
-  response.writeHead(200, { 'content-type': 'text/javascript', 'cache-control': 'no-store', 'service-worker-allowed': '/' });
+  response.writeHead(200, {
+    'content-type': 'text/javascript',
+    'cache-control': 'no-store',
+    'service-worker-allowed': '/',
+  });
   response.end(WORKER_SCRIPT);
 }
 
@@ -185,15 +263,29 @@ export interface TlsPair {
   readonly key: string;
 }
 
-/** Reads certificate and key, and checks that they are a pair. Returns `known` if they have not changed. @throws {@link EndpointError} `tls-unusable`. */
-export async function loadTls(cert: string | undefined, key: string | undefined, known?: TlsPair): Promise<TlsPair | undefined> {
+/**
+ * Reads certificate and key, and checks that they are a pair. Returns `known` if they have not
+ * changed. @throws {@link EndpointError} `tls-unusable`.
+ */
+export async function loadTls(
+  cert: string | undefined,
+  key: string | undefined,
+  known?: TlsPair,
+): Promise<TlsPair | undefined> {
   if (cert === undefined && key === undefined) return undefined;
-  if (cert === undefined || key === undefined) throw new EndpointError('tls-unusable', 'set both tls-cert and tls-key');
+  if (cert === undefined || key === undefined) {
+    throw new EndpointError('tls-unusable', 'set both tls-cert and tls-key');
+  }
   const pair = { cert: await readPem('tls-cert', cert), key: await readPem('tls-key', key) };
   if (pair.cert === known?.cert && pair.key === known.key) return known;
   const leaf = parsePem('tls-cert', cert, () => new X509Certificate(pair.cert));
   const secret = parsePem('tls-key', key, () => createPrivateKey(pair.key));
-  if (!leaf.checkPrivateKey(secret)) throw new EndpointError('tls-unusable', `the key in ${key} does not belong to the certificate in ${cert}`);
+  if (!leaf.checkPrivateKey(secret)) {
+    throw new EndpointError(
+      'tls-unusable',
+      `the key in ${key} does not belong to the certificate in ${cert}`,
+    );
+  }
   // Finds other problems, such as a broken chain or a short key.
   parsePem('tls-cert', cert, () => createSecureContext(pair));
   return pair;

@@ -7,4 +7,9 @@ export interface EndpointLog {
 }
 
 /** A log that drops everything. */
-export const SILENT_LOG: EndpointLog = { info: () => undefined, warn: () => undefined, error: () => undefined, debug: () => undefined };
+export const SILENT_LOG: EndpointLog = {
+  info: () => undefined,
+  warn: () => undefined,
+  error: () => undefined,
+  debug: () => undefined,
+};

@@ -1,13 +1,22 @@
 import { createRequire } from 'node:module';
 
-import { type Access, AccessError, type Principal, type RequestInfo, requestInfo, type Scope } from '@aepkit/access';
+import {
+  type Access,
+  AccessError,
+  type Principal,
+  type RequestInfo,
+  requestInfo,
+  type Scope,
+} from '@aepkit/access';
 import type { HttpBindings } from '@hono/node-server';
 import type { Context, Hono } from 'hono';
 
 import { createApp, type ErrorReader, httpError, json } from './http-statuses.js';
 
 /** Version of aepkit: its packages are released together. */
-export const VERSION: string = (createRequire(import.meta.url)('../package.json') as { version: string }).version;
+export const VERSION: string = (
+  createRequire(import.meta.url)('../package.json') as { version: string }
+).version;
 
 /** Path of the WebSocket. */
 export const SOCKET_PATH = '/socket';
@@ -26,15 +35,22 @@ export interface EndpointRoutesOptions {
 }
 
 /**
- * Adds a route. `scope` is the right that callers need, or `open` for anyone whose Host and Origin are accepted. Errors that `handle` throws
- * become responses; other methods get 405. Call it again to serve other methods of the same path with another scope.
+ * Adds a route. `scope` is the right that callers need, or `open` for anyone whose Host and Origin
+ * are accepted. Errors that `handle` throws become responses; other methods get 405. Call it again
+ * to serve other methods of the same path with another scope.
  *
- * A token that is restricted to some agents or sessions can only use routes with the scope `emit`, where the hub checks each Event.
+ * A token that is restricted to some agents or sessions can only use routes with the scope `emit`,
+ * where the hub checks each Event.
  *
  * @example
  * route('/sessions', ['GET'], 'observe', async () => json({ sessions: await history.sessions() }, 200));
  */
-export type Route = (path: string, methods: readonly string[], scope: Scope | 'open', handle: RouteHandler) => void;
+export type Route = (
+  path: string,
+  methods: readonly string[],
+  scope: Scope | 'open',
+  handle: RouteHandler,
+) => void;
 
 /** Returns the response to a request with the necessary scope. */
 export type RouteHandler = (c: Context, principal: Principal) => Response | Promise<Response>;
@@ -42,8 +58,17 @@ export type RouteHandler = (c: Context, principal: Principal) => Response | Prom
 /** Checks the caller, and answers. */
 type Handler = (c: Context) => Response | Promise<Response>;
 
-/** Creates the app of an endpoint with the routes that every endpoint has, and a function that adds more. */
-export function endpointRoutes({ access, check, problem, readError, onError }: EndpointRoutesOptions): { app: Hono; route: Route } {
+/**
+ * Creates the app of an endpoint with the routes that every endpoint has, and a function that adds
+ * more.
+ */
+export function endpointRoutes({
+  access,
+  check,
+  problem,
+  readError,
+  onError,
+}: EndpointRoutesOptions): { app: Hono; route: Route } {
   const started = performance.now();
   const app = createApp(readError, onError);
   const admit = (c: Context, scope: Scope | 'open'): Principal => {
@@ -53,7 +78,10 @@ export function endpointRoutes({ access, check, problem, readError, onError }: E
     }
     const principal = access.admit(infoOf(c), scope);
     if (principal.only === undefined || scope === 'emit') return principal;
-    throw new AccessError('insufficient-scope', 'this token is restricted to some agents or sessions. Read them with aep tail, /stream or /socket');
+    throw new AccessError(
+      'insufficient-scope',
+      'this token is restricted to some agents or sessions. Read them with aep tail, /stream or /socket',
+    );
   };
   const paths = new Map<string, Map<string, Handler>>();
   const route: Route = (path, methods, scope, handle) => {
@@ -70,20 +98,31 @@ export function endpointRoutes({ access, check, problem, readError, onError }: E
       throw httpError('method-not-allowed', `the methods here are ${allowed}`, { allow: allowed });
     });
   };
-  app.notFound(() => json({ error: 'not-found', detail: 'nothing is served under this path' }, 404));
+  app.notFound(() =>
+    json({ error: 'not-found', detail: 'nothing is served under this path' }, 404),
+  );
   route('/healthz', ['GET', 'HEAD'], 'open', async () => {
     await check?.();
-    return json({ status: 'ok', version: VERSION, uptime_ms: Math.round(performance.now() - started) }, 200);
+    return json(
+      { status: 'ok', version: VERSION, uptime_ms: Math.round(performance.now() - started) },
+      200,
+    );
   });
   route('/livez', ['GET', 'HEAD'], 'open', () => json({ status: 'ok' }, 200));
   route('/readyz', ['GET', 'HEAD'], 'open', async () => {
-    const detail = problem?.() ?? (await check?.().then(() => undefined, () => 'Events cannot be read. Check the disk and the log'));
+    const detail =
+      problem?.() ??
+      (await check?.().then(
+        () => undefined,
+        () => 'Events cannot be read. Check the disk and the log',
+      ));
     if (detail !== undefined) throw httpError('not-ready', detail, { 'retry-after': '1' });
     return json({ status: 'ok' }, 200);
   });
   // Real upgrades do not get here: `listen.ts` passes them to the WebSocket binding.
   route(SOCKET_PATH, ['GET'], 'open', () => {
-    // The response has no Upgrade header. HTTP/2 forbids it, and a client behind a proxy would lose the response.
+    // The response has no Upgrade header. HTTP/2 forbids it, and a client behind a proxy would lose
+    // the response.
     throw httpError('upgrade-required', 'a WebSocket is served here');
   });
   return { app, route };

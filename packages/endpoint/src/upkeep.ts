@@ -16,12 +16,23 @@ export interface UpkeepOptions extends EndpointParts {
 }
 
 /**
- * Returns the function that an endpoint calls once a second. A call reads tokens and TLS files, ends requests whose token no longer works, and measures
- * disk and memory. It resolves with the reasons why files could not be loaded, and never rejects.
+ * Returns the function that an endpoint calls once a second. A call reads tokens and TLS files,
+ * ends requests whose token no longer works, and measures disk and memory. It resolves with the
+ * reasons why files could not be loaded, and never rejects.
  *
- * Each call compares the content of the files, because file watchers miss a symbolic link that gets a new target, as with certbot and Kubernetes.
+ * Each call compares the content of the files, because file watchers miss a symbolic link that gets
+ * a new target, as with certbot and Kubernetes.
  */
-export function createUpkeep({ values, tokenFile, tokenText, tls, access, watermarks, listening, log }: UpkeepOptions): () => Promise<readonly string[]> {
+export function createUpkeep({
+  values,
+  tokenFile,
+  tokenText,
+  tls,
+  access,
+  watermarks,
+  listening,
+  log,
+}: UpkeepOptions): () => Promise<readonly string[]> {
   // `reload` of the endpoint changes `values` in place, so the token is copied for comparison.
   const loaded = { tokenText, token: values.token, tls };
   let problems: readonly string[] = [];
@@ -47,9 +58,12 @@ export function createUpkeep({ values, tokenFile, tokenText, tls, access, waterm
   // Rounds never overlap. Calls during one round share the next one.
   return coalesced(async () => {
     const found: string[] = [];
-    const report = (subject: string) => (error: unknown) => found.push(`cannot load the new ${subject}, so the old ones stay in force: ${reason(error)}`);
+    const report = (subject: string) => (error: unknown) =>
+      found.push(`cannot load the new ${subject}, so the old ones stay in force: ${reason(error)}`);
     await reloadTokens().catch(report('tokens'));
-    for (const request of listening.requests()) if (access.isRevoked(request)) request.socket.destroy();
+    for (const request of listening.requests()) {
+      if (access.isRevoked(request)) request.socket.destroy();
+    }
     await reloadTls().catch(report('TLS files'));
     await watermarks.measure();
     // A problem lasts for many rounds, and is logged once.

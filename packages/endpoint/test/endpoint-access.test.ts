@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { chmod, rm, writeFile } from 'node:fs/promises';
 
-import { replaceFile } from '@aepkit/utils/files';
 import { buildWire, tempDir } from '@aepkit/testkit';
+import { replaceFile } from '@aepkit/utils/files';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { readTokenFile } from '../src/endpoint-access.js';
@@ -11,20 +11,39 @@ import { line, secret, serve } from './support.js';
 it('only the owner has the right of the owner, with another key at each start', async () => {
   await using first = await serve();
   await using second = await serve([line('ci', 'all')]);
-  const reload = async (url: string, token: string) => (await fetch(`${url}/reload`, { method: 'POST', headers: { authorization: `Bearer ${token}` } })).status;
-  expect([await reload(first.url, first.ownerKey), await reload(first.url, second.ownerKey), await reload(second.url, secret('ci'))]).toEqual([200, 401, 403]);
+  const reload = async (url: string, token: string) =>
+    (
+      await fetch(`${url}/reload`, {
+        method: 'POST',
+        headers: { authorization: `Bearer ${token}` },
+      })
+    ).status;
+  expect([
+    await reload(first.url, first.ownerKey),
+    await reload(first.url, second.ownerKey),
+    await reload(second.url, secret('ci')),
+  ]).toEqual([200, 401, 403]);
 });
 
 it('an owner token alone does not open an endpoint to other machines [B-172]', async () => {
-  await expect(serve([], { host: '0.0.0.0', 'tls-proxy': true })).rejects.toMatchObject({ code: 'token-required' });
-  await expect(serve([], { 'public-url': ['https://aep.example'] })).rejects.toMatchObject({ code: 'token-required' });
+  await expect(serve([], { host: '0.0.0.0', 'tls-proxy': true })).rejects.toMatchObject({
+    code: 'token-required',
+  });
+  await expect(serve([], { 'public-url': ['https://aep.example'] })).rejects.toMatchObject({
+    code: 'token-required',
+  });
 });
 
 it('a token file that others can read, a folder, and a missing file are rejected', async () => {
   await using dir = await tempDir();
   await writeFile(dir.file('tokens'), '');
   await chmod(dir.file('tokens'), 0o640);
-  for (const file of [dir.file('tokens'), dir.file('none'), dir.path]) await expect(readTokenFile(file)).rejects.toMatchObject({ code: 'token-file-unusable', message: expect.stringContaining(file) as string });
+  for (const file of [dir.file('tokens'), dir.file('none'), dir.path]) {
+    await expect(readTokenFile(file)).rejects.toMatchObject({
+      code: 'token-file-unusable',
+      message: expect.stringContaining(file) as string,
+    });
+  }
 });
 
 it('the first token takes effect without a signal, and removing the last one does not open the endpoint', async () => {
@@ -39,7 +58,11 @@ it('the first token takes effect without a signal, and removing the last one doe
 });
 
 it('streams and WebSockets end if their token is revoked or restricted, and others continue', async () => {
-  await using server = await serve([line('gone', 'all'), line('narrow', 'all'), line('stays', 'all')]);
+  await using server = await serve([
+    line('gone', 'all'),
+    line('narrow', 'all'),
+    line('stays', 'all'),
+  ]);
   const streams = [await server.get('/stream', 'gone'), await server.get('/stream', 'narrow')];
   const closed = once((await server.connect('gone')).socket, 'close');
   const stays = await server.connect('stays');
@@ -63,7 +86,11 @@ it('a broken token file changes nothing, and is logged once without its content'
   await using server = await serve([line('ci', 'emit')], { token: secret('variable') });
   await server.setTokens([line('new', 'emit', 'agnet=codex')]);
   await server.reload();
-  expect(await Promise.all(['ci', 'variable', 'new'].map(async (name) => (await server.post(name)).status))).toEqual([202, 202, 401]);
+  expect(
+    await Promise.all(
+      ['ci', 'variable', 'new'].map(async (name) => (await server.post(name)).status),
+    ),
+  ).toEqual([202, 202, 401]);
   expect(server.messages).toEqual([[expect.stringMatching(/old ones stay in force: line 1/), {}]]);
   expect(JSON.stringify(server.messages)).not.toContain(secret('new'));
 });
@@ -71,19 +98,37 @@ it('a broken token file changes nothing, and is logged once without its content'
 it.each([
   ['agent', 'a1', 'a2'],
   ['session', 's1', 's2'],
-])('a token for one %s sends, reads, lists and controls nothing else', async (key, allowed, other) => {
-  await using server = await serve([line('all', 'all'), line('one', 'all', `${key}=${allowed}`)]);
-  const [own, foreign] = [buildWire(), buildWire({ agent: 'a2', session: 's2' })];
-  const reader = await server.connect('one');
-  await reader.ask({ type: 'subscribe', id: 'live', filter: {} });
-  for (const { event } of [foreign, own]) (await server.connect('all', event.agent)).send(event);
-  expect(await reader.next()).toEqual(own.event);
+])(
+  'a token for one %s sends, reads, lists and controls nothing else',
+  async (key, allowed, other) => {
+    await using server = await serve([line('all', 'all'), line('one', 'all', `${key}=${allowed}`)]);
+    const [own, foreign] = [buildWire(), buildWire({ agent: 'a2', session: 's2' })];
+    const reader = await server.connect('one');
+    await reader.ask({ type: 'subscribe', id: 'live', filter: {} });
+    for (const { event } of [foreign, own]) (await server.connect('all', event.agent)).send(event);
+    expect(await reader.next()).toEqual(own.event);
 
-  expect(await reader.ask({ type: 'roster', id: 'r' })).toMatchObject({ entries: [{ session: 's1' }] });
-  const cancel = (session: string) => reader.ask(buildWire({ type: 'control.cancel', session, seq: undefined, data: {} }).event);
-  expect([await cancel('s2'), await cancel('s1')]).toMatchObject([{ code: 'unauthorized' }, { code: 'unsupported' }]);
-  expect([(await server.post('one', [own])).status, (await server.post('one', [own, foreign])).status]).toEqual([202, 403]);
-  const replay = (filter: object) => server.get(`/stream?from=all&live=0&filter=${JSON.stringify(filter)}`, 'one');
-  for (const filter of [{}, { [key]: [allowed, other] }]) expect((await (await replay(filter)).text()).match(/(?<=^data: ).*/gm)).toEqual([own.json]);
-  expect([(await replay({ [key]: other })).status, (await server.get('/metrics', 'one')).status]).toEqual([403, 403]);
-});
+    expect(await reader.ask({ type: 'roster', id: 'r' })).toMatchObject({
+      entries: [{ session: 's1' }],
+    });
+    const cancel = (session: string) =>
+      reader.ask(buildWire({ type: 'control.cancel', session, seq: undefined, data: {} }).event);
+    expect([await cancel('s2'), await cancel('s1')]).toMatchObject([
+      { code: 'unauthorized' },
+      { code: 'unsupported' },
+    ]);
+    expect([
+      (await server.post('one', [own])).status,
+      (await server.post('one', [own, foreign])).status,
+    ]).toEqual([202, 403]);
+    const replay = (filter: object) =>
+      server.get(`/stream?from=all&live=0&filter=${JSON.stringify(filter)}`, 'one');
+    for (const filter of [{}, { [key]: [allowed, other] }]) {
+      expect((await (await replay(filter)).text()).match(/(?<=^data: ).*/gm)).toEqual([own.json]);
+    }
+    expect([
+      (await replay({ [key]: other })).status,
+      (await server.get('/metrics', 'one')).status,
+    ]).toEqual([403, 403]);
+  },
+);

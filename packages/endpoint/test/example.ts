@@ -1,6 +1,7 @@
-import { json, startEndpoint } from '../src/index.js';
 import { memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
+
+import { json, startEndpoint } from '../src/index.js';
 
 const endpoint = await startEndpoint({
   role: 'relay',

@@ -7,11 +7,19 @@ import { describe, expect, it, vi } from 'vitest';
 
 import { listen } from '../src/listen.js';
 
-const OPTIONS = { host: '127.0.0.1', port: 0, socket: { handleUpgrade: vi.fn() }, onError: vi.fn(), onRejected: vi.fn(), onForeignWorker: vi.fn() };
+const OPTIONS = {
+  host: '127.0.0.1',
+  port: 0,
+  socket: { handleUpgrade: vi.fn() },
+  onError: vi.fn(),
+  onRejected: vi.fn(),
+  onForeignWorker: vi.fn(),
+};
 const app = new Hono();
 app.get('/page', (c) => c.text('page'));
 app.get('/socket', (c) => c.text('plain'));
-const upgrade = (path: string, protocol = 'websocket'): string => `GET ${path} HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: ${protocol}\r\n\r\n`;
+const upgrade = (path: string, protocol = 'websocket'): string =>
+  `GET ${path} HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: ${protocol}\r\n\r\n`;
 
 /** A server that passes `/socket` to a handler that remembers it. */
 async function serving() {
@@ -19,7 +27,9 @@ async function serving() {
   const handler = {
     handleUpgrade: ({ url }: IncomingMessage, socket: Duplex) => {
       taken.push({ url, socket });
-      socket.write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n');
+      socket.write(
+        'HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n',
+      );
     },
   };
   const listening = await listen({ ...OPTIONS, app, socket: handler });
@@ -35,7 +45,10 @@ async function serving() {
 describe('a server with a WebSocket', () => {
   it('listen passes upgrades on its path to the handler, with any query', async () => {
     const { listening, taken, talk } = await serving();
-    const clients = [await talk(upgrade('/socket'), /^HTTP\/1\.1 101/), await talk(upgrade('/socket?access_token=x', 'WebSocket'), /^HTTP\/1\.1 101/)];
+    const clients = [
+      await talk(upgrade('/socket'), /^HTTP\/1\.1 101/),
+      await talk(upgrade('/socket?access_token=x', 'WebSocket'), /^HTTP\/1\.1 101/),
+    ];
     expect(taken.map(({ url }) => url)).toEqual(['/socket', '/socket?access_token=x']);
     for (const client of clients) client.destroy();
     listening.destroy();

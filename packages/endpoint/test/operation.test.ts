@@ -13,16 +13,24 @@ import { line, serve } from './support.js';
 
 /** Waits until the endpoint has rejected an Event. */
 async function untilRejected(metrics: () => Promise<Response>): Promise<void> {
-  await expect.poll(async () => (await metrics()).text(), { timeout: 30_000 }).toMatch(/"rejected"\} [1-9]/);
+  await expect
+    .poll(async () => (await metrics()).text(), { timeout: 30_000 })
+    .toMatch(/"rejected"\} [1-9]/);
 }
 
 it('a token can use ten seconds of its rate in one burst, and succeeds again after Retry-After', () => {
   let now = 0;
   using _clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
   const rates = new RateLimits(() => 2);
-  const principal: Principal = { name: 'ci', tokenId: 'ci', scopes: new Set(), authenticated: true };
+  const principal: Principal = {
+    name: 'ci',
+    tokenId: 'ci',
+    scopes: new Set(),
+    authenticated: true,
+  };
   const request = (): void => rates.countRequest(principal);
-  const retryAfter = (seconds: string) => expect.objectContaining({ headers: { 'retry-after': seconds } }) as Error;
+  const retryAfter = (seconds: string) =>
+    expect.objectContaining({ headers: { 'retry-after': seconds } }) as Error;
   request();
   now += 3_600_000;
   for (let count = 0; count < 20; count++) request();
@@ -34,11 +42,22 @@ it('a token can use ten seconds of its rate in one burst, and succeeds again aft
 });
 
 it('a token above its rate gets 429 on all routes, its WebSocket pauses, and other tokens continue', async () => {
-  await using server = await serve([line('slow', 'all'), line('fast', 'all', 'rate=100000')], { 'rate-limit': 1 });
+  await using server = await serve([line('slow', 'all'), line('fast', 'all', 'rate=100000')], {
+    'rate-limit': 1,
+  });
   const socket = await server.connect('slow');
-  for (const name of ['slow', 'fast', 'fast']) expect((await server.post(name, buildSession(500))).status).toBe(202);
-  for (const response of [await server.post('slow'), await server.get('/stream', 'slow'), await server.get('/metrics', 'slow')]) {
-    expect([response.status, response.headers.get('retry-after')]).toEqual([429, expect.stringMatching(/^\d{3}$/)]);
+  for (const name of ['slow', 'fast', 'fast']) {
+    expect((await server.post(name, buildSession(500))).status).toBe(202);
+  }
+  for (const response of [
+    await server.post('slow'),
+    await server.get('/stream', 'slow'),
+    await server.get('/metrics', 'slow'),
+  ]) {
+    expect([response.status, response.headers.get('retry-after')]).toEqual([
+      429,
+      expect.stringMatching(/^\d{3}$/),
+    ]);
   }
   socket.send(buildWire().event);
   await untilRejected(() => server.get('/metrics', 'fast'));
@@ -50,16 +69,28 @@ it('a token above its rate gets 429 on all routes, its WebSocket pauses, and oth
 it.each([
   ['min-free-mb', 1_000_000_000],
   ['max-memory-mb', 1],
-])('beyond %s an endpoint rejects Events with 503, is alive but not ready, and recovers', async (key, value) => {
-  await using server = await serve([], { [key]: value });
-  const statuses = () => Promise.all(['/livez', '/readyz', '/stream?live=0'].map(async (path) => (await server.get(path)).status));
-  // If the body were read, this would be a 400.
-  const rejected = await server.post(undefined, []);
-  expect([rejected.status, rejected.headers.get('retry-after'), await rejected.text()]).toEqual([503, '1', expect.stringContaining(key)]);
-  expect([await statuses(), server.stats().ingested]).toEqual([[200, 503, 200], 0]);
-  await server.reload({ [key]: 0 });
-  expect([await statuses(), (await server.post()).status]).toEqual([[200, 200, 200], 202]);
-});
+])(
+  'beyond %s an endpoint rejects Events with 503, is alive but not ready, and recovers',
+  async (key, value) => {
+    await using server = await serve([], { [key]: value });
+    const statuses = () =>
+      Promise.all(
+        ['/livez', '/readyz', '/stream?live=0'].map(
+          async (path) => (await server.get(path)).status,
+        ),
+      );
+    // If the body were read, this would be a 400.
+    const rejected = await server.post(undefined, []);
+    expect([rejected.status, rejected.headers.get('retry-after'), await rejected.text()]).toEqual([
+      503,
+      '1',
+      expect.stringContaining(key),
+    ]);
+    expect([await statuses(), server.stats().ingested]).toEqual([[200, 503, 200], 0]);
+    await server.reload({ [key]: 0 });
+    expect([await statuses(), (await server.post()).status]).toEqual([[200, 200, 200], 202]);
+  },
+);
 
 it('an endpoint beyond a watermark stops although Events of its upstream wait', async () => {
   await using upstream = await serve();
@@ -78,13 +109,24 @@ it('an endpoint is not ready after a commit has failed', async () => {
 });
 
 it('metrics count what happened, name no token or session, and have a scope that reads nothing else', async () => {
-  await using server = await serve([line('scraper', 'metrics'), line('worker', 'emit'), line('reader', 'observe')]);
-  const responses = [await server.get('/metrics'), await server.get('/metrics', 'worker'), await server.get('/stream', 'scraper'), await server.get('/metrics', 'reader')];
+  await using server = await serve([
+    line('scraper', 'metrics'),
+    line('worker', 'emit'),
+    line('reader', 'observe'),
+  ]);
+  const responses = [
+    await server.get('/metrics'),
+    await server.get('/metrics', 'worker'),
+    await server.get('/stream', 'scraper'),
+    await server.get('/metrics', 'reader'),
+  ];
   expect(responses.map(({ status }) => status)).toEqual([401, 403, 403, 200]);
   const events = buildSession(8, { session: 'private' });
   await server.post('worker', events);
   await server.post('worker', events.slice(-1));
-  await (await server.get('/stream?live=0&from=[{"session":"private","epoch":0,"seq":0}]', 'reader')).text();
+  await (
+    await server.get('/stream?live=0&from=[{"session":"private","epoch":0,"seq":0}]', 'reader')
+  ).text();
   const socket = await server.connect('reader');
   await socket.ask({ type: 'subscribe', id: 'live', filter: {} });
   const text = await (await server.get('/metrics', 'scraper')).text();
@@ -109,9 +151,15 @@ it('new TLS files count when both have changed, and open connections continue', 
   await using dir = await tempDir();
   const [first, second] = [selfSigned('first'), selfSigned('second')];
   for (const part of ['cert', 'key'] as const) await writeFile(dir.file(part), first[part]);
-  await using server = await serve([], { 'tls-cert': dir.file('cert'), 'tls-key': dir.file('key') });
+  await using server = await serve([], {
+    'tls-cert': dir.file('cert'),
+    'tls-key': dir.file('key'),
+  });
   const open = async () => {
-    const socket = connect({ host: '127.0.0.1', port: server.port, rejectUnauthorized: false }).on('error', () => undefined);
+    const socket = connect({ host: '127.0.0.1', port: server.port, rejectUnauthorized: false }).on(
+      'error',
+      () => undefined,
+    );
     await once(socket, 'secureConnect');
     return socket;
   };
@@ -122,7 +170,10 @@ it('new TLS files count when both have changed, and open connections continue', 
   await writeFile(dir.file('key'), second.key);
   await server.until(/loaded the new TLS files/);
   const sockets = [before, await open()];
-  expect(sockets.map((socket) => socket.getPeerCertificate().subject.CN)).toEqual(['first', 'second']);
+  expect(sockets.map((socket) => socket.getPeerCertificate().subject.CN)).toEqual([
+    'first',
+    'second',
+  ]);
   for (const socket of sockets) {
     socket.write('GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n');
     expect(String(await once(socket, 'data'))).toContain('200 OK');

@@ -3,10 +3,21 @@ import { chmod, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { createOwnerToken, type OwnerToken, readOwnerToken, removeOwnerToken, writeOwnerToken } from '../src/owner-token.js';
+import {
+  createOwnerToken,
+  type OwnerToken,
+  readOwnerToken,
+  removeOwnerToken,
+  writeOwnerToken,
+} from '../src/owner-token.js';
 
 const URL_OF = 'http://127.0.0.1:8787';
-const owner = (members: Partial<OwnerToken> = {}): OwnerToken => ({ url: URL_OF, token: createOwnerToken(), pid: process.pid, ...members });
+const owner = (members: Partial<OwnerToken> = {}): OwnerToken => ({
+  url: URL_OF,
+  token: createOwnerToken(),
+  pid: process.pid,
+  ...members,
+});
 
 describe('the file of an owner token', () => {
   it('writeOwnerToken creates a complete file for its owner only, and removeOwnerToken removes it', async () => {
@@ -44,9 +55,13 @@ describe('the file of an owner token', () => {
   ])('writeOwnerToken does not replace %s', async (_, text) => {
     await using dir = await tempDir();
     await writeFile(dir.file('file'), text, { mode: 0o600 });
-    await expect(writeOwnerToken(dir.file('file'), owner())).rejects.toThrow(/another kind of file/);
+    await expect(writeOwnerToken(dir.file('file'), owner())).rejects.toThrow(
+      /another kind of file/,
+    );
     expect(await readFile(dir.file('file'), 'utf8')).toBe(text);
-    await expect(writeOwnerToken(dir.file('no', 'folder'), owner())).rejects.toMatchObject({ code: 'ENOENT' });
+    await expect(writeOwnerToken(dir.file('no', 'folder'), owner())).rejects.toMatchObject({
+      code: 'ENOENT',
+    });
     await mkdir(dir.file('folder'));
     await expect(writeOwnerToken(dir.file('folder'), owner())).rejects.toThrow();
   });
@@ -85,17 +100,30 @@ describe('a client of the owner', () => {
     const file = dir.file('owner-token');
     const written = owner();
     await writeOwnerToken(file, written);
-    for (const url of [URL_OF, `${URL_OF}/`, 'http://localhost:8787', new URL('http://localhost:8787/prefix/')]) expect(await readOwnerToken(file, { url })).toEqual(written);
+    for (const url of [
+      URL_OF,
+      `${URL_OF}/`,
+      'http://localhost:8787',
+      new URL('http://localhost:8787/prefix/'),
+    ]) {
+      expect(await readOwnerToken(file, { url })).toEqual(written);
+    }
   });
 
-  it.each(['http://127.0.0.1:8788', 'https://127.0.0.1:8787', 'http://127.0.0.2:8787', 'http://[::1]:8787', 'http://localhost.example:8787', 'http://localhost:80', 'http://example.com:8787', 'nonsense'])(
-    'readOwnerToken returns nothing for %s',
-    async (url) => {
-      await using dir = await tempDir();
-      await writeOwnerToken(dir.file('owner-token'), owner());
-      expect(await readOwnerToken(dir.file('owner-token'), { url })).toBeUndefined();
-    },
-  );
+  it.each([
+    'http://127.0.0.1:8788',
+    'https://127.0.0.1:8787',
+    'http://127.0.0.2:8787',
+    'http://[::1]:8787',
+    'http://localhost.example:8787',
+    'http://localhost:80',
+    'http://example.com:8787',
+    'nonsense',
+  ])('readOwnerToken returns nothing for %s', async (url) => {
+    await using dir = await tempDir();
+    await writeOwnerToken(dir.file('owner-token'), owner());
+    expect(await readOwnerToken(dir.file('owner-token'), { url })).toBeUndefined();
+  });
 
   it('readOwnerToken returns nothing if the endpoint has ended, or there is no file', async () => {
     await using dir = await tempDir();
@@ -107,13 +135,16 @@ describe('a client of the owner', () => {
     expect(await readOwnerToken(dir.path)).toBeUndefined();
   });
 
-  it.runIf(process.platform !== 'win32')('readOwnerToken returns nothing if others can read the file', async () => {
-    await using dir = await tempDir();
-    const file = dir.file('owner-token');
-    await writeOwnerToken(file, owner());
-    await chmod(file, 0o640);
-    expect(await readOwnerToken(file)).toBeUndefined();
-  });
+  it.runIf(process.platform !== 'win32')(
+    'readOwnerToken returns nothing if others can read the file',
+    async () => {
+      await using dir = await tempDir();
+      const file = dir.file('owner-token');
+      await writeOwnerToken(file, owner());
+      await chmod(file, 0o640);
+      expect(await readOwnerToken(file)).toBeUndefined();
+    },
+  );
 
   it.each([
     '',

@@ -7,12 +7,15 @@ import type { EndpointErrorCode } from '../src/index.js';
 import { MAX_HEAD_BYTES } from '../src/listen.js';
 import { MAX_CHAIN } from '../src/upstream/chain.js';
 
-const read = (name: string): string => readFileSync(fileURLToPath(new URL(name, import.meta.url)), 'utf8');
+const read = (name: string): string =>
+  readFileSync(fileURLToPath(new URL(name, import.meta.url)), 'utf8');
 const readme = read('../README.md');
 
 describe('README', () => {
   it('README shows the program that this test runs', { timeout: 30_000 }, async () => {
-    expect(readme).toContain(read('./example.ts').replace("'../src/index.js'", "'@aepkit/endpoint'").trim());
+    expect(readme).toContain(
+      read('./example.ts').replace("'../src/index.js'", "'@aepkit/endpoint'").trim(),
+    );
     const log = vi.spyOn(console, 'log').mockReturnValue();
     try {
       await import('./example.js');
@@ -33,6 +36,8 @@ describe('README', () => {
       'upstream-unusable': true,
     };
     for (const code of Object.keys(codes)) expect(readme).toContain(`\`${code}\``);
-    for (const limit of [MAX_CHAIN, MAX_HEAD_BYTES]) expect(readme).toContain(limit.toLocaleString('en-US'));
+    for (const limit of [MAX_CHAIN, MAX_HEAD_BYTES]) {
+      expect(readme).toContain(limit.toLocaleString('en-US'));
+    }
   });
 });

@@ -11,13 +11,21 @@ class OwnError extends Error {}
 function routes(onError: (error: unknown) => void = () => undefined) {
   const made = endpointRoutes({
     access: new Access({ host: '127.0.0.1' }),
-    readError: (error) => (error instanceof OwnError ? new RouteError(418, 'teapot', error.message) : undefined),
+    readError: (error) =>
+      error instanceof OwnError ? new RouteError(418, 'teapot', error.message) : undefined,
     onError,
   });
   const request = async (path: string, init: RequestInit = {}) => {
-    const response = await made.app.request(`http://localhost${path}`, { ...init, headers: { host: 'localhost', ...(init.headers as Record<string, string> | undefined) } });
+    const response = await made.app.request(`http://localhost${path}`, {
+      ...init,
+      headers: { host: 'localhost', ...(init.headers as Record<string, string> | undefined) },
+    });
     const text = await response.text();
-    return { status: response.status, body: text === '' ? undefined : (JSON.parse(text) as Record<string, unknown>), headers: response.headers };
+    return {
+      status: response.status,
+      body: text === '' ? undefined : (JSON.parse(text) as Record<string, unknown>),
+      headers: response.headers,
+    };
   };
   return { ...made, request };
 }
@@ -25,13 +33,20 @@ function routes(onError: (error: unknown) => void = () => undefined) {
 describe('the routes of an endpoint', () => {
   it('an endpoint answers the health check, unknown paths, and plain requests to its WebSocket', async () => {
     const { request } = routes();
-    expect(await request('/healthz')).toMatchObject({ status: 200, body: { status: 'ok', version: VERSION, uptime_ms: expect.any(Number) as number } });
+    expect(await request('/healthz')).toMatchObject({
+      status: 200,
+      body: { status: 'ok', version: VERSION, uptime_ms: expect.any(Number) as number },
+    });
     expect(await request('/nowhere')).toMatchObject({ status: 404, body: { error: 'not-found' } });
     const plain = await request('/socket');
     expect(plain).toMatchObject({ status: 426, body: { error: 'upgrade-required' } });
     expect(plain.headers.get('upgrade')).toBeNull();
     expect(await request('/socket', { method: 'POST' })).toMatchObject({ status: 405 });
-    for (const path of ['/healthz', '/socket']) expect((await request(path, { headers: { origin: 'http://evil.example' } })).status).toBe(403);
+    for (const path of ['/healthz', '/socket']) {
+      expect((await request(path, { headers: { origin: 'http://evil.example' } })).status).toBe(
+        403,
+      );
+    }
   });
 
   it('an endpoint answers 405 with the allowed methods, after it has checked the origin', async () => {
@@ -39,7 +54,10 @@ describe('the routes of an endpoint', () => {
     route('/thing', ['GET'], 'observe', () => new Response('{}'));
     const refused = await request('/thing', { method: 'PUT' });
     expect([refused.status, refused.headers.get('allow')]).toEqual([405, 'GET']);
-    expect((await request('/thing', { method: 'PUT', headers: { 'x-forwarded-for': '192.0.2.1' } })).status).toBe(403);
+    expect(
+      (await request('/thing', { method: 'PUT', headers: { 'x-forwarded-for': '192.0.2.1' } }))
+        .status,
+    ).toBe(403);
   });
 
   it('an endpoint checks the scope of each method of a path', async () => {
@@ -53,9 +71,30 @@ describe('the routes of an endpoint', () => {
 
   it.each([
     ['an invalid Event', () => parseEvent('{}'), 400, 'missing-attribute'],
-    ['a busy hub', () => { throw new HubError('overloaded', 'busy'); }, 503, 'overloaded'],
-    ['a RouteError', () => { throw new RouteError(409, 'taken', 'it is', {}, { by: 'whom' }); }, 409, 'taken'],
-    ['an error of the program', () => { throw new OwnError('short and stout'); }, 418, 'teapot'],
+    [
+      'a busy hub',
+      () => {
+        throw new HubError('overloaded', 'busy');
+      },
+      503,
+      'overloaded',
+    ],
+    [
+      'a RouteError',
+      () => {
+        throw new RouteError(409, 'taken', 'it is', {}, { by: 'whom' });
+      },
+      409,
+      'taken',
+    ],
+    [
+      'an error of the program',
+      () => {
+        throw new OwnError('short and stout');
+      },
+      418,
+      'teapot',
+    ],
   ])('an endpoint explains %s', async (_, fail, status, error) => {
     const errors: unknown[] = [];
     const { request, route } = routes((each) => errors.push(each));

@@ -32,7 +32,11 @@ function journal() {
 
 it('an endpoint starts its plug-ins in order, and closes them in reverse before its store', async () => {
   const { notes, plugin, open } = journal();
-  const endpoint = await startEndpoint({ role: 'relay', values: { port: 0 }, open: () => open(plugin('a'), plugin('b')) });
+  const endpoint = await startEndpoint({
+    role: 'relay',
+    values: { port: 0 },
+    open: () => open(plugin('a'), plugin('b')),
+  });
   await endpoint.close();
   expect(notes).toEqual(['a starts', 'b starts', 'b closes', 'a closes', 'store closes']);
 });
@@ -48,7 +52,14 @@ it('an endpoint whose plug-in cannot start frees its port and leaves no owner to
     },
   });
   const ownerTokenFile = dir.file('owner-token');
-  await expect(startEndpoint({ role: 'relay', values: { port: 0 }, ownerTokenFile, open: () => open(plugin('a'), fails, plugin('b')) })).rejects.toThrow('no');
+  await expect(
+    startEndpoint({
+      role: 'relay',
+      values: { port: 0 },
+      ownerTokenFile,
+      open: () => open(plugin('a'), fails, plugin('b')),
+    }),
+  ).rejects.toThrow('no');
   expect(notes).toEqual(['a starts', 'a closes', 'store closes']);
   await expect(fetch(url)).rejects.toThrow();
   expect(await readOwnerToken(ownerTokenFile)).toBeUndefined();

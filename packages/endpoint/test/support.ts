@@ -2,36 +2,61 @@ import { on, once } from 'node:events';
 
 import { type EventLog, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
-import { replaceFile } from '@aepkit/utils/files';
 import { buildWire, tempDir, watchLog } from '@aepkit/testkit';
+import { replaceFile } from '@aepkit/utils/files';
 import { onTestFinished } from 'vitest';
 
 import { type EndpointOptions, startEndpoint } from '../src/index.js';
 import { readOwnerToken } from '../src/owner-token.js';
 
 export const secret = (name: string): string => `${name}-secret-0123456789`;
-export const line = (name: string, scopes: string, limits = ''): string => `${name} ${scopes} ${secret(name)} ${limits}\n`;
-const bearer = (name?: string): Record<string, string> => (name === undefined ? {} : { authorization: `Bearer ${secret(name)}` });
+export const line = (name: string, scopes: string, limits = ''): string =>
+  `${name} ${scopes} ${secret(name)} ${limits}\n`;
+const bearer = (name?: string): Record<string, string> =>
+  name === undefined ? {} : { authorization: `Bearer ${secret(name)}` };
 
-/** Starts an endpoint with these lines in its token file. Its functions take the name of a token. */
-export async function serve(tokens: readonly string[] = [], values: EndpointOptions['values'] = {}, events: EventLog = memoryLog(new ReplayBuffer({ perSession: 5 }))) {
+/**
+ * Starts an endpoint with these lines in its token file. Its functions take the name of a token.
+ */
+export async function serve(
+  tokens: readonly string[] = [],
+  values: EndpointOptions['values'] = {},
+  events: EventLog = memoryLog(new ReplayBuffer({ perSession: 5 })),
+) {
   const dir = await tempDir();
   onTestFinished(async () => dir[Symbol.asyncDispose]());
   const [tokenFile, ownerTokenFile] = [dir.file('tokens'), dir.file('owner')];
   if (tokens.length > 0) await replaceFile(tokenFile, tokens.join(''));
   const watched = watchLog();
-  const endpoint = await startEndpoint({ role: 'relay', values: { port: 0, data: dir.path, 'shutdown-ms': 0, ...values }, tokenFile, ownerTokenFile, log: watched.log, open: () => ({ id: dir.path, events }) });
+  const endpoint = await startEndpoint({
+    role: 'relay',
+    values: { port: 0, data: dir.path, 'shutdown-ms': 0, ...values },
+    tokenFile,
+    ownerTokenFile,
+    log: watched.log,
+    open: () => ({ id: dir.path, events }),
+  });
   return {
     ...endpoint,
     ...watched,
     tokenFile,
     ownerKey: (await readOwnerToken(ownerTokenFile))?.token ?? '',
-    get: (path: string, name?: string) => fetch(`${endpoint.url}${path}`, { headers: bearer(name) }),
+    get: (path: string, name?: string) =>
+      fetch(`${endpoint.url}${path}`, { headers: bearer(name) }),
     post(name?: string, batch = [buildWire()]) {
-      const headers = { ...bearer(name), 'aep-version': '0.1', 'content-type': 'application/x-ndjson' };
-      return fetch(`${endpoint.url}/events`, { method: 'POST', headers, body: batch.map(({ json }) => json).join('\n') });
+      const headers = {
+        ...bearer(name),
+        'aep-version': '0.1',
+        'content-type': 'application/x-ndjson',
+      };
+      return fetch(`${endpoint.url}/events`, {
+        method: 'POST',
+        headers,
+        body: batch.map(({ json }) => json).join('\n'),
+      });
     },
-    connect: (name: string, agent = 'a1') => connect(`${endpoint.url}/socket?access_token=${secret(name)}`, agent),
+    connect: (name: string, agent = 'a1') =>
+      connect(`${endpoint.url}/socket?access_token=${secret(name)}`, agent),
     async setTokens(lines: readonly string[]) {
       await replaceFile(tokenFile, lines.join(''));
       await endpoint.reload();
@@ -44,7 +69,8 @@ async function connect(url: string, agent: string) {
   const socket = new WebSocket(url);
   const messages = on(socket, 'message');
   const send = (message: object): void => socket.send(JSON.stringify(message));
-  const next = async (): Promise<unknown> => JSON.parse(((await messages.next()).value as [{ data: string }])[0].data);
+  const next = async (): Promise<unknown> =>
+    JSON.parse(((await messages.next()).value as [{ data: string }])[0].data);
   const ask = (message: object): Promise<unknown> => {
     send(message);
     return next();

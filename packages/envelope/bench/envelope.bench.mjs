@@ -45,8 +45,14 @@ const sources = Array.from({ length: 8 }, (_, n) => `0f4c9d2e-5b1a-4c55-9d0e-3f7
 const oneSource = Array.from({ length: EVENTS }, (_, n) => build(n, sources[0]));
 const manySources = Array.from({ length: EVENTS }, (_, n) => build(n, sources[n % sources.length]));
 const middle = EVENTS >> 1;
-const texts = (events, space) => events.map((event) => (space ? JSON.stringify(event, null, 1).replaceAll(/\n */g, ' ') : JSON.stringify(event)));
-const withNotes = oneSource.map((event) => ({ ...event, data: { ...event.data, note: 'a "quoted" line\nand another\tone' } }));
+const texts = (events, space) =>
+  events.map((event) =>
+    space ? JSON.stringify(event, null, 1).replaceAll(/\n */g, ' ') : JSON.stringify(event),
+  );
+const withNotes = oneSource.map((event) => ({
+  ...event,
+  data: { ...event.data, note: 'a "quoted" line\nand another\tone' },
+}));
 const invalid = oneSource.map((event) => ({ ...event, capture: 'all' }));
 const batch = texts(oneSource).join('\n');
 
@@ -71,11 +77,36 @@ const parse = (text) => JSON.parse(text).seq;
 const parseStrict = (text) => parseEvent(text).event.seq;
 say(`node ${process.version}, ${texts(oneSource)[middle].length} characters per Event`);
 say('\ntime of parseEvent against JSON.parse alone (lower is better)');
-compare('parseEvent, cost against JSON.parse: compact text, one source', texts(oneSource), parseStrict, parse);
-compare('parseEvent, cost against JSON.parse: compact text, eight sources in turn', texts(manySources), parseStrict, parse);
-compare('parseEvent, cost against JSON.parse: compact text, cut from one NDJSON body', batch.split('\n'), parseStrict, parse);
-compare('parseEvent, cost against JSON.parse: white space between the tokens', texts(oneSource, true), parseStrict, parse);
-compare('parseEvent, cost against JSON.parse: escapes in the text', texts(withNotes), parseStrict, parse);
+compare(
+  'parseEvent, cost against JSON.parse: compact text, one source',
+  texts(oneSource),
+  parseStrict,
+  parse,
+);
+compare(
+  'parseEvent, cost against JSON.parse: compact text, eight sources in turn',
+  texts(manySources),
+  parseStrict,
+  parse,
+);
+compare(
+  'parseEvent, cost against JSON.parse: compact text, cut from one NDJSON body',
+  batch.split('\n'),
+  parseStrict,
+  parse,
+);
+compare(
+  'parseEvent, cost against JSON.parse: white space between the tokens',
+  texts(oneSource, true),
+  parseStrict,
+  parse,
+);
+compare(
+  'parseEvent, cost against JSON.parse: escapes in the text',
+  texts(withNotes),
+  parseStrict,
+  parse,
+);
 
 const ajv = new Ajv2020({ ownProperties: true, formats: { 'date-time': { validate: isRfc3339 } } });
 const compiled = ajv.compile(structuredClone(eventSchema));
@@ -83,7 +114,17 @@ const byHand = (event) => (validateEvent(event) === undefined ? 1 : 0);
 const byAjv = (event) => (compiled(event) ? 1 : 0);
 const parsed = (events) => events.map((event) => JSON.parse(JSON.stringify(event)));
 say('\ntime of validateEvent against ajv on our schema (lower is better)');
-compare('validateEvent, cost against ajv in memory: valid Events', parsed(manySources), byHand, byAjv);
-compare('validateEvent, cost against ajv in memory: invalid Events', parsed(invalid), byHand, byAjv);
+compare(
+  'validateEvent, cost against ajv in memory: valid Events',
+  parsed(manySources),
+  byHand,
+  byAjv,
+);
+compare(
+  'validateEvent, cost against ajv in memory: invalid Events',
+  parsed(invalid),
+  byHand,
+  byAjv,
+);
 if (sink === 0) say('nothing ran');
 done();

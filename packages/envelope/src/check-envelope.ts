@@ -1,14 +1,16 @@
+import { isCount, isNonEmptyString, isObject, memberPath } from '@aepkit/utils';
+
 import { type EnvelopeIssue, issueAt } from './errors.js';
 import { AEP_VERSION, isAgentScoped, isEventType, isForeignEmitter } from './event.js';
 import { CORE_ATTRIBUTES, extensionIssue } from './extensions.js';
-import { isCount, isNonEmptyString, isObject, memberPath } from '@aepkit/utils';
 import { isCapture, isSeverity } from './levels.js';
 import { compactLength } from './proof.js';
 import { isRfc3339 } from './time.js';
 
 const SECTION = 'AEP-0001 §5.1';
 const SCOPE_SECTION = 'AEP-0001 §5.2';
-const TYPE_FORMS = 'neither a core type, {category}.{name} with one of the categories, nor a vendor type, x.{vendor}.{category}.{name}';
+const TYPE_FORMS =
+  'neither a core type, {category}.{name} with one of the categories, nor a vendor type, x.{vendor}.{category}.{name}';
 const NOT_EMPTY = 'must be a string that is not empty';
 /** A W3C trace context: version, trace id, parent id and flags. */
 export const TRACEPARENT: Readonly<RegExp> = /^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}$/;
@@ -18,19 +20,35 @@ const ASCII_SOURCE = /^[A-Za-z][A-Za-z0-9+.-]*:[!-~]*$/;
 const SOURCE = /^[A-Za-z][A-Za-z0-9+.-]*:[^\s\u0000-\u001f\u007f-\u009f]*$/;
 
 /** Attributes whose presence is checked, as bits of a set. */
-const BIT = { aep: 1, id: 2, type: 4, time: 8, source: 16, agent: 32, session: 64, seq: 128, run: 256, step: 512 } as const;
+const BIT = {
+  aep: 1,
+  id: 2,
+  type: 4,
+  time: 8,
+  source: 16,
+  agent: 32,
+  session: 64,
+  seq: 128,
+  run: 256,
+  step: 512,
+} as const;
 const REQUIRED = BIT.aep | BIT.id | BIT.type | BIT.time | BIT.source | BIT.agent;
 
 /**
- * Checks the envelope rules: attributes, names and scope. Accepts any value. Does not check the content of `data`.
+ * Checks the envelope rules: attributes, names and scope. Accepts any value. Does not check the
+ * content of `data`.
  *
- * Returns the first issue. For a valid Event it returns the length of its shortest JSON text, like `compactLength` in proof.ts.
- * One pass does both, because every endpoint calls this for every Event.
+ * Returns the first issue. For a valid Event it returns the length of its shortest JSON text, like
+ * `compactLength` in proof.ts. One pass does both, because every endpoint calls this for every
+ * Event.
  *
- * `maxDepth` only limits the measuring: a deeper Event has the length NaN, and is not an issue here.
+ * `maxDepth` only limits the measuring: a deeper Event has the length NaN, and is not an issue
+ * here.
  */
 export function checkEnvelope(event: unknown, maxDepth: number): EnvelopeIssue | number {
-  if (!isObject(event)) return issueAt('not-an-object', '$', 'AEP-0001 §5', 'an Event is a JSON object');
+  if (!isObject(event)) {
+    return issueAt('not-an-object', '$', 'AEP-0001 §5', 'an Event is a JSON object');
+  }
   // Check the version first. An Event of another version has other rules.
   if (event.aep !== AEP_VERSION) return versionIssue(event.aep);
   let present = 0;
@@ -39,7 +57,8 @@ export function checkEnvelope(event: unknown, maxDepth: number): EnvelopeIssue |
     if (!Object.prototype.hasOwnProperty.call(event, name)) continue;
     const value = event[name];
     if (value === undefined && CORE_ATTRIBUTES.includes(name)) continue;
-    // One function with a switch is measurably faster than a table or a call per attribute. Merging similar cases with `BIT[name]` costs 2 to 5 %.
+    // One function with a switch is measurably faster than a table or a call per attribute. Merging
+    // similar cases with `BIT[name]` costs 2 to 5 %.
     switch (name) {
       case 'aep':
         present |= BIT.aep;
@@ -65,15 +84,21 @@ export function checkEnvelope(event: unknown, maxDepth: number): EnvelopeIssue |
         present |= BIT.step;
         break;
       case 'type':
-        if (typeof value !== 'string' || !isEventType(value)) return issueAt('invalid-type', '$.type', 'AEP-0001 §6', TYPE_FORMS);
+        if (typeof value !== 'string' || !isEventType(value)) {
+          return issueAt('invalid-type', '$.type', 'AEP-0001 §6', TYPE_FORMS);
+        }
         present |= BIT.type;
         break;
       case 'time':
-        if (typeof value !== 'string' || !isRfc3339(value)) return invalid(name, 'must be an RFC 3339 date-time with a time zone');
+        if (typeof value !== 'string' || !isRfc3339(value)) {
+          return invalid(name, 'must be an RFC 3339 date-time with a time zone');
+        }
         present |= BIT.time;
         break;
       case 'source':
-        if (typeof value !== 'string' || !isSource(value)) return invalid(name, 'must be a URI with a scheme and without white space');
+        if (typeof value !== 'string' || !isSource(value)) {
+          return invalid(name, 'must be a URI with a scheme and without white space');
+        }
         present |= BIT.source;
         break;
       case 'subject':
@@ -88,7 +113,9 @@ export function checkEnvelope(event: unknown, maxDepth: number): EnvelopeIssue |
         if (!isCount(value)) return countIssue(name, value);
         break;
       case 'traceparent':
-        if (typeof value !== 'string' || !TRACEPARENT.test(value)) return invalid(name, 'must be a W3C trace context value');
+        if (typeof value !== 'string' || !TRACEPARENT.test(value)) {
+          return invalid(name, 'must be a W3C trace context value');
+        }
         break;
       case 'severity':
         if (!isSeverity(value)) return invalid(name, 'must be one of the six severities');
@@ -105,29 +132,43 @@ export function checkEnvelope(event: unknown, maxDepth: number): EnvelopeIssue |
       }
     }
     // Each member adds two quotes, a colon, and a comma or the closing brace.
-    length += name.length + 4 + (typeof value === 'string' ? value.length + 2 : compactLength(value, maxDepth - 1));
+    length +=
+      name.length +
+      4 +
+      (typeof value === 'string' ? value.length + 2 : compactLength(value, maxDepth - 1));
   }
   if ((present & REQUIRED) !== REQUIRED) return missing(REQUIRED & ~present, SECTION);
   return scopeIssue(event.type as string, present) ?? length;
 }
 
-/** Checks which of `session`, `seq`, `run` and `step` the type requires and forbids (AEP-0001 §5.2). */
+/**
+ * Checks which of `session`, `seq`, `run` and `step` the type requires and forbids (AEP-0001 §5.2).
+ */
 function scopeIssue(type: string, present: number): EnvelopeIssue | undefined {
   if (isAgentScoped(type)) {
     const wrong = present & (BIT.session | BIT.seq | BIT.run | BIT.step);
-    return wrong === 0 ? undefined : forbidden(wrong, 'an agent-scoped Event belongs to no session');
+    return wrong === 0
+      ? undefined
+      : forbidden(wrong, 'an agent-scoped Event belongs to no session');
   }
   // Commands and `attention.routed` do not come from the owner of the session.
   if (isForeignEmitter(type)) {
     if ((present & BIT.session) === 0) return missing(BIT.session, SCOPE_SECTION);
-    return (present & BIT.seq) === 0 ? undefined : forbidden(BIT.seq, 'only the owner of the session numbers its Events');
+    return (present & BIT.seq) === 0
+      ? undefined
+      : forbidden(BIT.seq, 'only the owner of the session numbers its Events');
   }
   const lacking = (BIT.session | BIT.seq) & ~present;
   return lacking === 0 ? undefined : missing(lacking, SCOPE_SECTION);
 }
 
 function missing(bits: number, section: string): EnvelopeIssue {
-  return issueAt('missing-attribute', memberPath(firstAttribute(bits)), section, 'the attribute is missing');
+  return issueAt(
+    'missing-attribute',
+    memberPath(firstAttribute(bits)),
+    section,
+    'the attribute is missing',
+  );
 }
 
 function forbidden(bits: number, detail: string): EnvelopeIssue {
@@ -148,14 +189,23 @@ function invalid(name: string, detail: string): EnvelopeIssue {
   return issueAt('invalid-attribute', memberPath(name), SECTION, detail);
 }
 
-/** Returns why `isCount` rejected a value. A positive integer must be too large. That includes a bigint, since parsing creates one only beyond ±(2^53−1). */
+/**
+ * Returns why `isCount` rejected a value. A positive integer must be too large. That includes a
+ * bigint, since parsing creates one only beyond ±(2^53−1).
+ */
 function countIssue(name: string, attribute: unknown): EnvelopeIssue {
-  const isTooLarge = typeof attribute === 'bigint' ? attribute > 0n : Number.isInteger(attribute) && (attribute as number) > 0;
+  const isTooLarge =
+    typeof attribute === 'bigint'
+      ? attribute > 0n
+      : Number.isInteger(attribute) && (attribute as number) > 0;
   if (!isTooLarge) return invalid(name, 'must be an integer of at least 0');
   return issueAt('unsafe-integer', memberPath(name), 'AEP-0001 §7.1', 'must be at most 2^53-1');
 }
 
-/** Cache of the last valid source, so its initial value must be valid too. Consecutive Events often share their source, the longest string to check. */
+/**
+ * Cache of the last valid source, so its initial value must be valid too. Consecutive Events often
+ * share their source, the longest string to check.
+ */
 let lastSource = 'aep:';
 const MAX_CACHED_SOURCE_LENGTH = 512;
 

@@ -6,7 +6,8 @@ import { CodedError, isStatusError } from '@aepkit/utils';
  * - `invalid-utf8`: the bytes are not UTF-8.
  * - `byte-order-mark`: the text starts with U+FEFF.
  * - `invalid-json`: the text is not one JSON value.
- * - `not-json`: a value has no JSON form: `NaN`, a function, a `bigint` inside `data`, an object with `toJSON`.
+ * - `not-json`: a value has no JSON form: `NaN`, a function, a `bigint` inside `data`, an object
+ *   with `toJSON`.
  * - `duplicate-member`: an object has the same member twice, with or without escapes in its name.
  * - `too-deep`: more levels of arrays and objects than `maxDepth`.
  * - `too-large`: more bytes than `maxBytes`.
@@ -19,7 +20,8 @@ import { CodedError, isStatusError } from '@aepkit/utils';
  * - `invalid-attribute`: a context attribute or `data` has an invalid value.
  * - `unsafe-integer`: `seq` or `epoch` is above 2^53−1.
  * - `invalid-name`: the name of an extension attribute is not `[a-z0-9]{1,20}`.
- * - `reserved-name`: an extension attribute has the name of a core attribute. Only from `checkExtensions`.
+ * - `reserved-name`: an extension attribute has the name of a core attribute. Only from
+ *   `checkExtensions`.
  * - `invalid-extension`: an extension attribute is not a string, an integer or a boolean.
  */
 export type EnvelopeErrorCode = (typeof CODES)[number];
@@ -51,17 +53,23 @@ export const ENVELOPE_ERROR_CODES: readonly EnvelopeErrorCode[] = Object.freeze(
 /** One problem of an Event. */
 export interface EnvelopeIssue {
   readonly code: EnvelopeErrorCode;
-  /** Place of the problem: `$` for the whole Event, `$.data.a[0]`, `$["odd name"]`. Long paths are cut and end in `…`. */
+  /**
+   * Place of the problem: `$` for the whole Event, `$.data.a[0]`, `$["odd name"]`. Long paths are
+   * cut and end in `…`.
+   */
   readonly path: string;
   /** Section of the specification with the rule, for example `AEP-0001 §5`. */
   readonly section: string;
-  /** Explanation for people. Starts with the path. Contains names of members, but never their values. */
+  /**
+   * Explanation for people. Starts with the path. Contains names of members, but never their
+   * values.
+   */
   readonly message: string;
 }
 
 /**
- * Thrown if an Event or another value cannot be parsed, serialised or digested. `instanceof` also recognises errors of another copy of this
- * package.
+ * Thrown if an Event or another value cannot be parsed, serialised or digested. `instanceof` also
+ * recognises errors of another copy of this package.
  */
 export class EnvelopeError extends CodedError<EnvelopeErrorCode> {
   override readonly name = 'EnvelopeError';
@@ -85,6 +93,11 @@ export class EnvelopeError extends CodedError<EnvelopeErrorCode> {
 }
 
 /** Creates an issue. Its message consists of the path, the explanation and the section. */
-export function issueAt(code: EnvelopeErrorCode, path: string, section: string, detail: string): EnvelopeIssue {
+export function issueAt(
+  code: EnvelopeErrorCode,
+  path: string,
+  section: string,
+  detail: string,
+): EnvelopeIssue {
   return { code, path, section, message: `${path}: ${detail} (${section})` };
 }

@@ -1,18 +1,28 @@
+import { deepFreeze, type JsonObject } from '@aepkit/utils';
+
 import { TRACEPARENT } from './check-envelope.js';
 import { CORE_TYPE, VENDOR_TYPE } from './event.js';
-import { deepFreeze, type JsonObject } from '@aepkit/utils';
 import { CAPTURES, SEVERITIES } from './levels.js';
 import { DATE_TIME } from './time.js';
 
-const nonEmptyString = (description: string): JsonObject => ({ type: 'string', minLength: 1, description });
-const typeMatches = (pattern: string): JsonObject => ({ required: ['type'], properties: { type: { type: 'string', pattern } } });
-const absent = (...names: readonly string[]): JsonObject => Object.fromEntries(names.map((name) => [name, false]));
+const nonEmptyString = (description: string): JsonObject => ({
+  type: 'string',
+  minLength: 1,
+  description,
+});
+const typeMatches = (pattern: string): JsonObject => ({
+  required: ['type'],
+  properties: { type: { type: 'string', pattern } },
+});
+const absent = (...names: readonly string[]): JsonObject =>
+  Object.fromEntries(names.map((name) => [name, false]));
 
 /**
- * The envelope as JSON Schema 2020-12 (AEP-0001 §5, §6). Returns the same result as `validateEvent` if your validator checks `date-time` and
- * reads own properties only.
+ * The envelope as JSON Schema 2020-12 (AEP-0001 §5, §6). Returns the same result as `validateEvent`
+ * if your validator checks `date-time` and reads own properties only.
  *
- * `time` has both a pattern and a format. The pattern works in validators that ignore formats. The format also checks the calendar.
+ * `time` has both a pattern and a format. The pattern works in validators that ignore formats. The
+ * format also checks the calendar.
  */
 export const eventSchema: JsonObject = deepFreeze({
   $schema: 'https://json-schema.org/draft/2020-12/schema',
@@ -23,9 +33,18 @@ export const eventSchema: JsonObject = deepFreeze({
   properties: {
     aep: { const: '0.1', description: 'Envelope version.' },
     id: nonEmptyString('Unique per source.'),
-    type: { type: 'string', pattern: `${CORE_TYPE.source}|${VENDOR_TYPE.source}`, description: 'Core or vendor type, registered or not.' },
+    type: {
+      type: 'string',
+      pattern: `${CORE_TYPE.source}|${VENDOR_TYPE.source}`,
+      description: 'Core or vendor type, registered or not.',
+    },
     subject: nonEmptyString('Identifier of the thing that the Event is about.'),
-    time: { type: 'string', format: 'date-time', pattern: DATE_TIME.source, description: 'RFC 3339 with a zone.' },
+    time: {
+      type: 'string',
+      format: 'date-time',
+      pattern: DATE_TIME.source,
+      description: 'RFC 3339 with a zone.',
+    },
     // The ranges in the pattern are the control characters and the white space of Unicode.
     source: {
       type: 'string',
@@ -38,8 +57,19 @@ export const eventSchema: JsonObject = deepFreeze({
     session: nonEmptyString('Session of the emitter.'),
     run: nonEmptyString('Run inside the session.'),
     step: nonEmptyString('Step inside the run.'),
-    seq: { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER, description: 'Position inside the epoch.' },
-    epoch: { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER, default: 0, description: 'Restart generation of seq.' },
+    seq: {
+      type: 'integer',
+      minimum: 0,
+      maximum: Number.MAX_SAFE_INTEGER,
+      description: 'Position inside the epoch.',
+    },
+    epoch: {
+      type: 'integer',
+      minimum: 0,
+      maximum: Number.MAX_SAFE_INTEGER,
+      default: 0,
+      description: 'Restart generation of seq.',
+    },
     cause: nonEmptyString('id of the direct predecessor.'),
     traceparent: { type: 'string', pattern: TRACEPARENT.source, description: 'W3C trace context.' },
     severity: { enum: SEVERITIES, default: 'info' },
@@ -52,8 +82,11 @@ export const eventSchema: JsonObject = deepFreeze({
   if: typeMatches('^agent\\.'),
   then: { properties: absent('session', 'run', 'step', 'seq') },
   else: {
-    // Commands and `attention.routed` do not come from the owner of the session, who alone numbers its Events.
-    if: typeMatches('^(control\\.(attention\\.respond|cancel|pause|resume)|x\\.[a-z0-9_-]+\\.control\\..+|attention\\.routed)$'),
+    // Commands and `attention.routed` do not come from the owner of the session, who alone numbers
+    // its Events.
+    if: typeMatches(
+      '^(control\\.(attention\\.respond|cancel|pause|resume)|x\\.[a-z0-9_-]+\\.control\\..+|attention\\.routed)$',
+    ),
     then: { required: ['session'], properties: absent('seq') },
     else: { required: ['session', 'seq'] },
   },

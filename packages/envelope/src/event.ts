@@ -1,10 +1,14 @@
 import { type JsonObject, own } from '@aepkit/utils';
+
 import type { Capture, Severity } from './levels.js';
 
 /** Envelope version that this package reads and writes. */
 export const AEP_VERSION = '0.1' as const;
 
-/** All versions that this package reads. While the major version is 0, minor versions are incompatible (AEP-0001 §11). */
+/**
+ * All versions that this package reads. While the major version is 0, minor versions are
+ * incompatible (AEP-0001 §11).
+ */
 export const SUPPORTED_VERSIONS: readonly string[] = Object.freeze([AEP_VERSION]);
 
 /** Whether this package reads a version, from `aep`, `AEP-Version` or `hello.versions`. */
@@ -18,7 +22,8 @@ export type Classification = 'event' | 'other-minor' | 'other-major' | 'not-an-e
 const VERSION = /^(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)$/;
 
 /**
- * Returns what a parsed value is, judged only by its `aep` member. Use it for streams that contain other lines besides Events.
+ * Returns what a parsed value is, judged only by its `aep` member. Use it for streams that contain
+ * other lines besides Events.
  *
  * - `event`: version `0.1`. `validateEvent` checks whether the Event is valid.
  * - `other-minor`: another version of major 0, which this package cannot read (AEP-0001 §11).
@@ -34,13 +39,17 @@ export function classify(value: unknown): Classification {
   return version[1] === '0' ? 'other-minor' : 'other-major';
 }
 
-/** Value of an extension attribute (AEP-0001 §5.4). Numbers are integers. Integers beyond ±(2^53−1) are exact `bigint`s. */
+/**
+ * Value of an extension attribute (AEP-0001 §5.4). Numbers are integers. Integers beyond ±(2^53−1)
+ * are exact `bigint`s.
+ */
 export type ExtensionValue = string | number | boolean | bigint;
 
 /**
  * One Event of AEP 0.1 (AEP-0001 §5): context attributes, `data`, and extension attributes by name.
  *
- * Defaults are never written into an Event. Read `severity`, `capture` and `epoch` with `severityOf`, `captureOf` and `epochOf`.
+ * Defaults are never written into an Event. Read `severity`, `capture` and `epoch` with
+ * `severityOf`, `captureOf` and `epochOf`.
  */
 export interface AepEvent {
   /** Version of the envelope. */
@@ -89,17 +98,25 @@ export interface AepEvent {
 export interface WireEvent {
   /** The parsed Event. Do not change it, because `json` would no longer match. */
   readonly event: AepEvent;
-  /** The received text as one JSON object on one line. Digits, escapes and the order of members are unchanged. */
+  /**
+   * The received text as one JSON object on one line. Digits, escapes and the order of members are
+   * unchanged.
+   */
   readonly json: string;
-  /** The text exactly as received, if it differs from `json`. Only on commands, because a command must reach its target unchanged (AEP-0004 §4.4). */
+  /**
+   * The text exactly as received, if it differs from `json`. Only on commands, because a command
+   * must reach its target unchanged (AEP-0004 §4.4).
+   */
   readonly received?: string;
-  /** Set by a store that parses {@link WireEvent.event} only when it is read. Read it with `headOf`. */
+  /**
+   * Set by a store that parses {@link WireEvent.event} only when it is read. Read it with `headOf`.
+   */
   readonly head?: EventHead;
 }
 
 /**
- * The attributes that an endpoint reads of every Event that it forwards. If a store saves these attributes beside the JSON text,
- * a replay does not need to parse that text.
+ * The attributes that an endpoint reads of every Event that it forwards. If a store saves these
+ * attributes beside the JSON text, a replay does not need to parse that text.
  */
 export interface EventHead {
   readonly type: string;
@@ -132,7 +149,9 @@ export const CATEGORIES: readonly string[] = Object.freeze([
 /** Code of `x`, the first character of vendor types only. */
 const LOWER_X = 0x78;
 /** Grammar of a core type, such as `tool.completed` (AEP-0001 §6). */
-export const CORE_TYPE: Readonly<RegExp> = new RegExp(`^(?:${CATEGORIES.join('|')})(?:\\.[a-z0-9_]+)+$`);
+export const CORE_TYPE: Readonly<RegExp> = new RegExp(
+  `^(?:${CATEGORIES.join('|')})(?:\\.[a-z0-9_]+)+$`,
+);
 /** Grammar of a vendor type, such as `x.acme.session.synced` (AEP-0001 §6). */
 export const VENDOR_TYPE: Readonly<RegExp> = /^x\.[a-z0-9_-]+\.[a-z0-9_]+(?:\.[a-z0-9_]+)+$/;
 const VENDOR_COMMAND = /^x\.[a-z0-9_-]+\.control(?:\.[a-z0-9_]+)+$/;
@@ -147,23 +166,35 @@ export function isVendorType(type: string): boolean {
   return VENDOR_TYPE.test(type);
 }
 
-/** Whether Events of this type belong to an agent, not to a session. They have no `session`, `run`, `step` or `seq` (AEP-0001 §5.2). */
+/**
+ * Whether Events of this type belong to an agent, not to a session. They have no `session`, `run`,
+ * `step` or `seq` (AEP-0001 §5.2).
+ */
 export function isAgentScoped(type: string): boolean {
   return type.startsWith('agent.');
 }
 
 /**
- * Whether Events of this type come from another emitter than the owner of the session: commands and `attention.routed`. They have a
- * `session` but no `seq` (AEP-0001 §5.2). The acknowledgements `control.accepted` and `control.rejected` come from the owner.
+ * Whether Events of this type come from another emitter than the owner of the session: commands and
+ * `attention.routed`. They have a `session` but no `seq` (AEP-0001 §5.2). The acknowledgements
+ * `control.accepted` and `control.rejected` come from the owner.
  */
 export function isForeignEmitter(type: string): boolean {
   return type === 'attention.routed' || isCommand(type);
 }
 
-/** Whether a type is a command: one of the four core commands, or `x.{vendor}.control.…` (AEP-0001 §5.2, AEP-0004 §2). */
+/**
+ * Whether a type is a command: one of the four core commands, or `x.{vendor}.control.…` (AEP-0001
+ * §5.2, AEP-0004 §2).
+ */
 export function isCommand(type: string): boolean {
   if (type.charCodeAt(0) === LOWER_X) return VENDOR_COMMAND.test(type);
-  return type === 'control.attention.respond' || type === 'control.cancel' || type === 'control.pause' || type === 'control.resume';
+  return (
+    type === 'control.attention.respond' ||
+    type === 'control.cancel' ||
+    type === 'control.pause' ||
+    type === 'control.resume'
+  );
 }
 
 /** Returns whether Events of this type answer a command (AEP-0004). */
@@ -171,7 +202,10 @@ export function isAck(type: string): boolean {
   return type === 'control.accepted' || type === 'control.rejected';
 }
 
-/** Returns whether an Event comes with its JSON text. An `AepEvent` may have an extension attribute named `event`, but that is never an object. */
+/**
+ * Returns whether an Event comes with its JSON text. An `AepEvent` may have an extension attribute
+ * named `event`, but that is never an object.
+ */
 export function isWireEvent(event: WireEvent | AepEvent): event is WireEvent {
   return typeof event.event === 'object' && typeof event.json === 'string';
 }

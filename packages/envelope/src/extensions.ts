@@ -1,7 +1,11 @@
-import { type EnvelopeIssue, issueAt } from './errors.js';
 import { isObject, memberPath } from '@aepkit/utils';
 
-/** The sixteen context attributes and `data`, in the order of AEP-0001 §5.1. Extension attributes must not use these names. */
+import { type EnvelopeIssue, issueAt } from './errors.js';
+
+/**
+ * The sixteen context attributes and `data`, in the order of AEP-0001 §5.1. Extension attributes
+ * must not use these names.
+ */
 export const CORE_ATTRIBUTES: readonly string[] = Object.freeze([
   'aep',
   'id',
@@ -24,38 +28,80 @@ export const CORE_ATTRIBUTES: readonly string[] = Object.freeze([
 
 const NAME = /^[a-z0-9]{1,20}$/;
 
-/** Whether an extension attribute may have this name: `[a-z0-9]{1,20}` and not a core attribute (AEP-0001 §5.4). */
+/**
+ * Whether an extension attribute may have this name: `[a-z0-9]{1,20}` and not a core attribute
+ * (AEP-0001 §5.4).
+ */
 export function isExtensionName(name: string): boolean {
   return NAME.test(name) && !CORE_ATTRIBUTES.includes(name);
 }
 
 /**
- * Checks extension attributes before they are merged into an Event (AEP-0001 §5.4). Returns the first issue, or `undefined`.
+ * Checks extension attributes before they are merged into an Event (AEP-0001 §5.4). Returns the
+ * first issue, or `undefined`.
  *
- * If there is an issue, reject the whole Event. Do not drop or rename the attribute: an overwritten core attribute looks genuine to receivers.
+ * If there is an issue, reject the whole Event. Do not drop or rename the attribute: an overwritten
+ * core attribute looks genuine to receivers.
  *
- * Codes: `reserved-name`, `invalid-name`, `invalid-extension`, `lone-surrogate`, and `not-an-object` for the argument itself.
+ * Codes: `reserved-name`, `invalid-name`, `invalid-extension`, `lone-surrogate`, and
+ * `not-an-object` for the argument itself.
  *
  * @example
  * const issue = checkExtensions(extensions);
  * if (issue !== undefined) throw new EnvelopeError(issue);
  */
 export function checkExtensions(extensions: unknown): EnvelopeIssue | undefined {
-  if (!isObject(extensions)) return issueAt('not-an-object', '$', 'AEP-0001 §5.4', 'extension attributes must be an object');
+  if (!isObject(extensions)) {
+    return issueAt('not-an-object', '$', 'AEP-0001 §5.4', 'extension attributes must be an object');
+  }
   for (const [name, value] of Object.entries(extensions)) {
-    if (CORE_ATTRIBUTES.includes(name)) return issueAt('reserved-name', memberPath(name), 'AEP-0001 §5.4', 'a core attribute has this name');
+    if (CORE_ATTRIBUTES.includes(name)) {
+      return issueAt(
+        'reserved-name',
+        memberPath(name),
+        'AEP-0001 §5.4',
+        'a core attribute has this name',
+      );
+    }
     const issue = extensionIssue(name, value);
     if (issue !== undefined) return issue;
     if (typeof value === 'string' && !value.isWellFormed()) {
-      return issueAt('lone-surrogate', memberPath(name), 'AEP-0001 §5', 'the string contains half of a surrogate pair');
+      return issueAt(
+        'lone-surrogate',
+        memberPath(name),
+        'AEP-0001 §5',
+        'the string contains half of a surrogate pair',
+      );
     }
   }
   return undefined;
 }
 
-/** Returns the issue of an attribute that is not a core attribute, if there is one. Callers check for lone surrogates. */
+/**
+ * Returns the issue of an attribute that is not a core attribute, if there is one. Callers check
+ * for lone surrogates.
+ */
 export function extensionIssue(name: string, value: unknown): EnvelopeIssue | undefined {
-  if (!NAME.test(name)) return issueAt('invalid-name', memberPath(name), 'AEP-0001 §5.4', 'names of extension attributes have 1 to 20 characters of a-z and 0-9');
-  if (typeof value === 'string' || typeof value === 'boolean' || typeof value === 'bigint' || Number.isInteger(value)) return undefined;
-  return issueAt('invalid-extension', memberPath(name), 'AEP-0001 §5.4', 'an extension attribute must be a string, an integer or a boolean');
+  if (!NAME.test(name)) {
+    return issueAt(
+      'invalid-name',
+      memberPath(name),
+      'AEP-0001 §5.4',
+      'names of extension attributes have 1 to 20 characters of a-z and 0-9',
+    );
+  }
+  if (
+    typeof value === 'string' ||
+    typeof value === 'boolean' ||
+    typeof value === 'bigint' ||
+    Number.isInteger(value)
+  ) {
+    return undefined;
+  }
+  return issueAt(
+    'invalid-extension',
+    memberPath(name),
+    'AEP-0001 §5.4',
+    'an extension attribute must be a string, an integer or a boolean',
+  );
 }

@@ -9,12 +9,18 @@ export interface TextFinding {
 const NUMBER_TOKEN = /[-+.\deE]+/y;
 
 /**
- * Reads a JSON text token by token, and returns the first problem that `JSON.parse` hides: a duplicate member, too many levels, or half of a
- * surrogate pair. Calls `onNumber` with each number as written and its path. Copy the path to keep it, because the array is reused.
+ * Reads a JSON text token by token, and returns the first problem that `JSON.parse` hides: a
+ * duplicate member, too many levels, or half of a surrogate pair. Calls `onNumber` with each number
+ * as written and its path. Copy the path to keep it, because the array is reused.
  *
- * `JSON.parse` must accept the text. Takes linear time and needs no recursion. To find problems, try the faster checks in `proof.ts` first.
+ * `JSON.parse` must accept the text. Takes linear time and needs no recursion. To find problems,
+ * try the faster checks in `proof.ts` first.
  */
-export function inspectText(text: string, maxDepth: number, onNumber?: (path: readonly PathSegment[], token: string) => void): TextFinding | undefined {
+export function inspectText(
+  text: string,
+  maxDepth: number,
+  onNumber?: (path: readonly PathSegment[], token: string) => void,
+): TextFinding | undefined {
   const path: PathSegment[] = [];
   /** Per open container: the names so far, or `undefined` for an array. */
   const open: (Set<string> | undefined)[] = [];
@@ -27,7 +33,8 @@ export function inspectText(text: string, maxDepth: number, onNumber?: (path: re
       const value = raw.includes('\\') ? (JSON.parse(`"${raw}"`) as string) : raw;
       if (names !== undefined) path[path.length - 1] = value;
       if (names?.has(value) === true) return { code: 'duplicate-member', path };
-      // If one half of a pair is a raw character and the other an escape, only some readers see a pair.
+      // If one half of a pair is a raw character and the other an escape, only some readers see a
+      // pair.
       if (!value.isWellFormed() || !raw.isWellFormed()) return { code: 'lone-surrogate', path };
       names?.add(value);
       names = undefined;
@@ -55,7 +62,10 @@ export function inspectText(text: string, maxDepth: number, onNumber?: (path: re
   return undefined;
 }
 
-/** Whether the brackets and braces of a string nest deeper than `maxDepth`. The string need not be valid JSON. */
+/**
+ * Whether the brackets and braces of a string nest deeper than `maxDepth`. The string need not be
+ * valid JSON.
+ */
 export function opensDeeperThan(text: string, maxDepth: number): boolean {
   let depth = 0;
   for (let at = 0; at < text.length && depth <= maxDepth; at += 1) {
@@ -67,8 +77,13 @@ export function opensDeeperThan(text: string, maxDepth: number): boolean {
   return depth > maxDepth;
 }
 
-/** Returns all numbers beyond ±(2^53−1) with their exact values. `integer` is `undefined` for a fraction, which `JSON.parse` would round to an integer. */
-export function unsafeIntegers(text: string): { readonly path: readonly PathSegment[]; readonly integer: bigint | undefined }[] {
+/**
+ * Returns all numbers beyond ±(2^53−1) with their exact values. `integer` is `undefined` for a
+ * fraction, which `JSON.parse` would round to an integer.
+ */
+export function unsafeIntegers(
+  text: string,
+): { readonly path: readonly PathSegment[]; readonly integer: bigint | undefined }[] {
   const found: { path: readonly PathSegment[]; integer: bigint | undefined }[] = [];
   inspectText(text, Infinity, (path, token) => {
     const double = Number(token);
@@ -82,8 +97,8 @@ export function unsafeIntegers(text: string): { readonly path: readonly PathSegm
 const NUMBER = /^(-?)([0-9]+)(?:\.([0-9]+))?(?:[eE]([+-]?[0-9]+))?$/;
 
 /**
- * Returns the exact value of a JSON number if it is an integer, or `undefined` for a fraction. The number must be finite as a double, and
- * at least 1 in size. So the result has at most 309 digits.
+ * Returns the exact value of a JSON number if it is an integer, or `undefined` for a fraction. The
+ * number must be finite as a double, and at least 1 in size. So the result has at most 309 digits.
  */
 function exactInteger(token: string): bigint | undefined {
   const [, sign = '', whole = '', fraction = '', exponent = '0'] = NUMBER.exec(token) ?? [];

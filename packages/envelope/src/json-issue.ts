@@ -1,15 +1,25 @@
-import { type EnvelopeErrorCode, type EnvelopeIssue, issueAt } from './errors.js';
 import { formatPath, type PathSegment } from '@aepkit/utils';
 
+import { type EnvelopeErrorCode, type EnvelopeIssue, issueAt } from './errors.js';
+
 /**
- * Returns the first reason to reject the JSON text of a value: too many levels, or half of a surrogate pair.
+ * Returns the first reason to reject the JSON text of a value: too many levels, or half of a
+ * surrogate pair.
  *
- * @param origin `built` for a value that was built in code. Then parts without a JSON form, such as `NaN`, are problems too
+ * @param origin `built` for a value that was built in code. Then parts without a JSON form, such as
+ *   `NaN`, are problems too
  * @param at path of the value, for the issue
  */
-export function jsonIssue(value: unknown, maxDepth: number, origin: 'parsed' | 'built', at: readonly PathSegment[] = []): EnvelopeIssue | undefined {
+export function jsonIssue(
+  value: unknown,
+  maxDepth: number,
+  origin: 'parsed' | 'built',
+  at: readonly PathSegment[] = [],
+): EnvelopeIssue | undefined {
   const isBuilt = origin === 'built';
-  return isValidJson(value, walkDepth(maxDepth), isBuilt) ? undefined : findIssue(value, maxDepth, isBuilt, at);
+  return isValidJson(value, walkDepth(maxDepth), isBuilt)
+    ? undefined
+    : findIssue(value, maxDepth, isBuilt, at);
 }
 
 /** The fast check, which builds no path. If it fails, `findIssue` decides. */
@@ -33,27 +43,53 @@ function isValidJson(value: unknown, levelsLeft: number, isBuilt: boolean): bool
 }
 
 /** Finds the problem and its path. Works without recursion, so no depth can exhaust the stack. */
-function findIssue(root: unknown, maxDepth: number, isBuilt: boolean, at: readonly PathSegment[]): EnvelopeIssue | undefined {
+function findIssue(
+  root: unknown,
+  maxDepth: number,
+  isBuilt: boolean,
+  at: readonly PathSegment[],
+): EnvelopeIssue | undefined {
   const path: PathSegment[] = [...at];
-  const levels: { readonly container: object; readonly members: Iterator<[PathSegment, unknown], undefined> }[] = [];
+  const levels: {
+    readonly container: object;
+    readonly members: Iterator<[PathSegment, unknown], undefined>;
+  }[] = [];
   const ancestors = new Set<object>();
-  const issueHere = (code: EnvelopeErrorCode, detail: string): EnvelopeIssue => issueAt(code, formatPath(path), 'AEP-0001 §5', detail);
+  const issueHere = (code: EnvelopeErrorCode, detail: string): EnvelopeIssue =>
+    issueAt(code, formatPath(path), 'AEP-0001 §5', detail);
 
   const enter = (value: unknown): EnvelopeIssue | undefined => {
-    if (typeof value === 'string') return value.isWellFormed() ? undefined : issueHere('lone-surrogate', 'the string contains half of a surrogate pair');
-    if (typeof value !== 'object' || value === null) {
-      return isBuilt && !isJsonScalar(value) ? issueHere('not-json', 'the value has no JSON form') : undefined;
+    if (typeof value === 'string') {
+      return value.isWellFormed()
+        ? undefined
+        : issueHere('lone-surrogate', 'the string contains half of a surrogate pair');
     }
-    if (isBuilt && !isJsonContainer(value)) return issueHere('not-json', 'the value is not plain data');
+    if (typeof value !== 'object' || value === null) {
+      return isBuilt && !isJsonScalar(value)
+        ? issueHere('not-json', 'the value has no JSON form')
+        : undefined;
+    }
+    if (isBuilt && !isJsonContainer(value)) {
+      return issueHere('not-json', 'the value is not plain data');
+    }
     if (ancestors.has(value)) return issueHere('not-json', 'the value contains itself');
-    if (levels.length >= maxDepth) return issueHere('too-deep', 'too many levels of arrays and objects');
+    if (levels.length >= maxDepth) {
+      return issueHere('too-deep', 'too many levels of arrays and objects');
+    }
     ancestors.add(value);
-    levels.push({ container: value, members: Array.isArray(value) ? value.entries() : Object.entries(value).values() });
+    levels.push({
+      container: value,
+      members: Array.isArray(value) ? value.entries() : Object.entries(value).values(),
+    });
     return undefined;
   };
 
   let issue = enter(root);
-  for (let level = levels.at(-1); issue === undefined && level !== undefined; level = levels.at(-1)) {
+  for (
+    let level = levels.at(-1);
+    issue === undefined && level !== undefined;
+    level = levels.at(-1)
+  ) {
     // Go back to the path of this container.
     path.length = at.length + levels.length - 1;
     const member = level.members.next().value;
@@ -64,7 +100,9 @@ function findIssue(root: unknown, maxDepth: number, isBuilt: boolean, at: readon
     }
     const [segment, item] = member;
     path.push(segment);
-    if (typeof segment === 'string' && !segment.isWellFormed()) return issueHere('lone-surrogate', 'the name contains half of a surrogate pair');
+    if (typeof segment === 'string' && !segment.isWellFormed()) {
+      return issueHere('lone-surrogate', 'the name contains half of a surrogate pair');
+    }
     // JSON.stringify omits an undefined member, but would turn an undefined element into null.
     if (item !== undefined || typeof segment === 'number') issue = enter(item);
   }
@@ -72,15 +110,28 @@ function findIssue(root: unknown, maxDepth: number, isBuilt: boolean, at: readon
 }
 
 function isJsonScalar(value: unknown): boolean {
-  return value === null || typeof value === 'boolean' || (typeof value === 'number' && Number.isFinite(value));
+  return (
+    value === null ||
+    typeof value === 'boolean' ||
+    (typeof value === 'number' && Number.isFinite(value))
+  );
 }
 
-/** Whether JSON.stringify writes an object with exactly its own members or items. False for a Date or a Map, true for an ordinary class instance. */
+/**
+ * Whether JSON.stringify writes an object with exactly its own members or items. False for a Date
+ * or a Map, true for an ordinary class instance.
+ */
 export function isJsonContainer(value: object): boolean {
-  return !('toJSON' in value) && (Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]');
+  return (
+    !('toJSON' in value) &&
+    (Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]')
+  );
 }
 
-/** Maximum depth of a recursive walk, far below the limit of the call stack. Deeper values are checked without recursion. */
+/**
+ * Maximum depth of a recursive walk, far below the limit of the call stack. Deeper values are
+ * checked without recursion.
+ */
 const WALK_DEPTH = 256;
 
 /** Returns how deep a recursive walk may go if values may have `maxDepth` levels. */

@@ -1,7 +1,8 @@
 import { EnvelopeError, issueAt } from './errors.js';
 
 /**
- * Returns the identity of an Event, `(source, id)`, as one string (AEP-0001 §7.4). Different pairs always have different keys.
+ * Returns the identity of an Event, `(source, id)`, as one string (AEP-0001 §7.4). Different pairs
+ * always have different keys.
  *
  * @example
  * dedupeKey(a) === dedupeKey(b)   // the same Event, sent again
@@ -12,11 +13,19 @@ export function dedupeKey(event: { readonly source: string; readonly id: string 
 }
 
 /**
- * Returns the identity of a session, `(source, session)`, as one string (AEP-0001 §5.2). Different pairs always have different keys.
+ * Returns the identity of a session, `(source, session)`, as one string (AEP-0001 §5.2). Different
+ * pairs always have different keys.
  *
- * Do not use it for a command, such as `control.cancel`, or for `attention.routed`. Their `source` is the author, not the owner of the session.
+ * Do not use it for a command, such as `control.cancel`, or for `attention.routed`. Their `source`
+ * is the author, not the owner of the session.
  */
-export function sessionKey({ source, session }: { readonly source: string; readonly session: string }): string {
+export function sessionKey({
+  source,
+  session,
+}: {
+  readonly source: string;
+  readonly session: string;
+}): string {
   return dedupeKey({ source, id: session });
 }
 
@@ -29,10 +38,12 @@ export interface SourceParts {
 }
 
 /**
- * Returns the recommended `source`: `aep://{host}/agent/{agent}/session/{session}` (AEP-0001 §5.1, §12). Each part is percent-encoded, so any
- * session id gives a valid URI, and different parts always give different URIs.
+ * Returns the recommended `source`: `aep://{host}/agent/{agent}/session/{session}` (AEP-0001 §5.1,
+ * §12). Each part is percent-encoded, so any session id gives a valid URI, and different parts
+ * always give different URIs.
  *
- * Throws {@link EnvelopeError} `invalid-attribute` for an empty part, `lone-surrogate` for half of a surrogate pair.
+ * Throws {@link EnvelopeError} `invalid-attribute` for an empty part, `lone-surrogate` for half of
+ * a surrogate pair.
  *
  * @example
  * sourceUri({ host: 'laptop', agent: 'claude-code', session: 'a/b' })   // aep://laptop/agent/claude-code/session/a%2Fb
@@ -43,9 +54,20 @@ export function sourceUri({ host, agent, session }: SourceParts): string {
 }
 
 function encode(name: string, part: string): string {
-  if (part === '') throw new EnvelopeError(issueAt('invalid-attribute', '$.source', 'AEP-0001 §5.1', `the ${name} is empty`));
+  if (part === '') {
+    throw new EnvelopeError(
+      issueAt('invalid-attribute', '$.source', 'AEP-0001 §5.1', `the ${name} is empty`),
+    );
+  }
   if (!part.isWellFormed()) {
-    throw new EnvelopeError(issueAt('lone-surrogate', '$.source', 'AEP-0001 §5', `the ${name} contains half of a surrogate pair`));
+    throw new EnvelopeError(
+      issueAt(
+        'lone-surrogate',
+        '$.source',
+        'AEP-0001 §5',
+        `the ${name} contains half of a surrogate pair`,
+      ),
+    );
   }
   return encodeURIComponent(part);
 }

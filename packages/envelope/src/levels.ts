@@ -1,11 +1,16 @@
-// The two ordered scales of an Event: its capture level and its severity.
-// Attributes are read as own properties, so that a polluted Object.prototype cannot change a default.
+// The two ordered scales of an Event: its capture level and its severity. Attributes are read as
+// own properties, so that a polluted Object.prototype cannot change a default.
 
 /** How much content an Event contains, from `none` to `full` (AEP-0001 §8.2). */
 export type Capture = 'none' | 'metadata' | 'redacted' | 'full';
 
 /** The four levels in ascending order. The index is the rank. */
-export const CAPTURES: readonly Capture[] = Object.freeze(['none', 'metadata', 'redacted', 'full'] as const);
+export const CAPTURES: readonly Capture[] = Object.freeze([
+  'none',
+  'metadata',
+  'redacted',
+  'full',
+] as const);
 
 /** Whether a value is a capture level. */
 export function isCapture(value: unknown): value is Capture {
@@ -15,7 +20,10 @@ export function isCapture(value: unknown): value is Capture {
 /** Level of an Event without `capture`: `metadata` (AEP-0001 §5.1). */
 export const DEFAULT_CAPTURE: Capture = 'metadata';
 
-/** Returns the capture level of an Event. Default `metadata` (AEP-0001 §5.1). Reads own properties only. */
+/**
+ * Returns the capture level of an Event. Default `metadata` (AEP-0001 §5.1). Reads own properties
+ * only.
+ */
 export function captureOf(event: { readonly capture?: Capture }): Capture {
   return (Object.hasOwn(event, 'capture') ? event.capture : undefined) ?? DEFAULT_CAPTURE;
 }
@@ -29,11 +37,25 @@ export function captureRank(capture: Capture): number {
 export type Severity = 'debug' | 'info' | 'notice' | 'warning' | 'error' | 'critical';
 
 /** The six severities in ascending order. The index is the rank. */
-export const SEVERITIES: readonly Severity[] = Object.freeze(['debug', 'info', 'notice', 'warning', 'error', 'critical'] as const);
+export const SEVERITIES: readonly Severity[] = Object.freeze([
+  'debug',
+  'info',
+  'notice',
+  'warning',
+  'error',
+  'critical',
+] as const);
 
 /** Whether a value is a severity. */
 export function isSeverity(value: unknown): value is Severity {
-  return value === 'info' || value === 'debug' || value === 'notice' || value === 'warning' || value === 'error' || value === 'critical';
+  return (
+    value === 'info' ||
+    value === 'debug' ||
+    value === 'notice' ||
+    value === 'warning' ||
+    value === 'error' ||
+    value === 'critical'
+  );
 }
 
 /** Severity of an Event without `severity`: `info` (AEP-0001 §5.1). */

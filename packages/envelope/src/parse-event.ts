@@ -1,19 +1,28 @@
+import { formatPath } from '@aepkit/utils';
+
 import { checkEnvelope } from './check-envelope.js';
 import { EnvelopeError, type EnvelopeIssue, issueAt } from './errors.js';
 import { type AepEvent, isCommand, type WireEvent } from './event.js';
 import { unsafeIntegers } from './inspect-text.js';
 import { jsonIssue, walkDepth } from './json-issue.js';
-import { formatPath } from '@aepkit/utils';
-import { decodeInput, parseNatively, type ParseOptions, rejectHiddenProblems, resolveParseLimits } from './parse-json.js';
+import {
+  decodeInput,
+  parseNatively,
+  type ParseOptions,
+  rejectHiddenProblems,
+  resolveParseLimits,
+} from './parse-json.js';
 import { isCompact } from './proof.js';
 
 /**
  * Parses one Event from a string or from bytes of UTF-8 (AEP-0001 §5), and keeps its text.
  *
- * Rejects duplicate members, byte-order marks, invalid UTF-8, lone surrogates, and texts above the limits. Integers in extension attributes
- * are exact: beyond ±(2^53−1) they are `bigint`s. Numbers inside `data` may be rounded in `event`, but not in `json`.
+ * Rejects duplicate members, byte-order marks, invalid UTF-8, lone surrogates, and texts above the
+ * limits. Integers in extension attributes are exact: beyond ±(2^53−1) they are `bigint`s. Numbers
+ * inside `data` may be rounded in `event`, but not in `json`.
  *
- * Throws {@link EnvelopeError} with any code except `not-json` and `reserved-name`, and RangeError for an invalid limit.
+ * Throws {@link EnvelopeError} with any code except `not-json` and `reserved-name`, and RangeError
+ * for an invalid limit.
  *
  * @example
  * const { event, json } = parseEvent(body);
@@ -25,15 +34,20 @@ export function parseEvent(input: string | Uint8Array, options?: ParseOptions): 
   const text = decodeInput(input, limits.maxBytes);
   const value = parseNatively(text, limits.maxDepth);
   const lengthOrIssue = checkEnvelope(value, walkDepth(limits.maxDepth));
-  // For a valid Event, `checkEnvelope` returns the length of its shortest JSON text. Usually the text has that length.
-  // Then it has no duplicate member, nor anything else that `JSON.parse` hides (see proof.ts).
-  if (typeof lengthOrIssue === 'number' && isCompact(text, lengthOrIssue)) return { event: value as unknown as AepEvent, json: text };
+  // For a valid Event, `checkEnvelope` returns the length of its shortest JSON text. Usually the
+  // text has that length. Then it has no duplicate member, nor anything else that `JSON.parse`
+  // hides (see proof.ts).
+  if (typeof lengthOrIssue === 'number' && isCompact(text, lengthOrIssue)) {
+    return { event: value as unknown as AepEvent, json: text };
+  }
 
-  // Report a duplicate member before any other issue: with it, the text has two meanings, and the issue concerns only one.
+  // Report a duplicate member before any other issue: with it, the text has two meanings, and the
+  // issue concerns only one.
   rejectHiddenProblems(text, value, limits.maxDepth);
   if (typeof lengthOrIssue !== 'number') throw new EnvelopeError(lengthOrIssue);
   const event = value as unknown as AepEvent;
-  // With an integer that `JSON.parse` has rounded, `checkEnvelope` always returns NaN. So most Events skip the search for one.
+  // With an integer that `JSON.parse` has rounded, `checkEnvelope` always returns NaN. So most
+  // Events skip the search for one.
   if (Number.isNaN(lengthOrIssue) && hasRoundedInteger(event)) restoreIntegers(event, text);
   const json = oneLine(text);
   // A command must reach its target exactly as it was sent (AEP-0004 §4.4).
@@ -43,16 +57,28 @@ export function parseEvent(input: string | Uint8Array, options?: ParseOptions): 
 
 /** Whether a top-level integer was rounded. Only extension attributes can be that large. */
 function hasRoundedInteger(event: AepEvent): boolean {
-  return Object.values(event).some((value) => typeof value === 'number' && !Number.isSafeInteger(value));
+  return Object.values(event).some(
+    (value) => typeof value === 'number' && !Number.isSafeInteger(value),
+  );
 }
 
-/** Replaces rounded extension attributes by exact integers. Throws for a fraction that only looks like an integer after rounding. */
+/**
+ * Replaces rounded extension attributes by exact integers. Throws for a fraction that only looks
+ * like an integer after rounding.
+ */
 function restoreIntegers(event: AepEvent, text: string): void {
   for (const { path, integer } of unsafeIntegers(text)) {
     const [name] = path;
     if (path.length !== 1 || typeof name !== 'string') continue;
     if (integer === undefined) {
-      throw new EnvelopeError(issueAt('invalid-extension', formatPath(path), 'AEP-0001 §5.4', 'the number must be an integer'));
+      throw new EnvelopeError(
+        issueAt(
+          'invalid-extension',
+          formatPath(path),
+          'AEP-0001 §5.4',
+          'the number must be an integer',
+        ),
+      );
     }
     Object.defineProperty(event, name, { value: integer });
   }
@@ -61,19 +87,22 @@ function restoreIntegers(event: AepEvent, text: string): void {
 /**
  * Validates and serialises an Event that was built in code (AEP-0001 §10).
  *
- * The result contains the Event as a receiver reads it, so later changes of the argument have no effect. Members that are `undefined` are left
- * out. No defaults are filled in.
+ * The result contains the Event as a receiver reads it, so later changes of the argument have no
+ * effect. Members that are `undefined` are left out. No defaults are filled in.
  *
- * Throws {@link EnvelopeError} with the codes of `validateEvent`, `not-json` for values without a JSON form, or `too-large`. Throws RangeError
- * for an invalid limit.
+ * Throws {@link EnvelopeError} with the codes of `validateEvent`, `not-json` for values without a
+ * JSON form, or `too-large`. Throws RangeError for an invalid limit.
  *
  * @example
  * const { json } = wireEvent({ aep: '0.1', id: createId(), type: 'agent.started', time: new Date().toISOString(), source, agent });
  */
 export function wireEvent(event: AepEvent, options?: ParseOptions): WireEvent {
   const { maxDepth } = resolveParseLimits(options);
-  // If the envelope is valid, only `data` can contain values that JSON.stringify changes or rejects.
-  const issue = envelopeIssue(event) ?? (event.data === undefined ? undefined : jsonIssue(event.data, maxDepth - 1, 'built', ['data']));
+  // If the envelope is valid, only `data` can contain values that JSON.stringify changes or
+  // rejects.
+  const issue =
+    envelopeIssue(event) ??
+    (event.data === undefined ? undefined : jsonIssue(event.data, maxDepth - 1, 'built', ['data']));
   if (issue !== undefined) throw new EnvelopeError(issue);
   return parseEvent(serialise(event), options);
 }
@@ -83,25 +112,33 @@ function serialise(event: AepEvent): string {
   const members: string[] = [];
   for (const [name, value] of Object.entries(event)) {
     if (value === undefined) continue;
-    members.push(`${JSON.stringify(name)}:${typeof value === 'bigint' ? String(value) : JSON.stringify(value)}`);
+    members.push(
+      `${JSON.stringify(name)}:${typeof value === 'bigint' ? String(value) : JSON.stringify(value)}`,
+    );
   }
   return `{${members.join(',')}}`;
 }
 
 /**
- * Checks a parsed value against the envelope rules (AEP-0001 §5, §6). Returns the first problem, or `undefined` for a valid Event.
+ * Checks a parsed value against the envelope rules (AEP-0001 §5, §6). Returns the first problem, or
+ * `undefined` for a valid Event.
  *
- * `parseEvent` gives the same result for the text of the value. Only own properties count, and a core attribute that is `undefined` counts as
- * missing. Does not check whether the type is registered or what `data` contains.
+ * `parseEvent` gives the same result for the text of the value. Only own properties count, and a
+ * core attribute that is `undefined` counts as missing. Does not check whether the type is
+ * registered or what `data` contains.
  *
- * Codes: `not-an-object`, `missing-attribute`, `forbidden-attribute`, `unsupported-version`, `invalid-type`, `invalid-attribute`,
- * `unsafe-integer`, `invalid-name`, `invalid-extension`, `too-deep` and `lone-surrogate`.
+ * Codes: `not-an-object`, `missing-attribute`, `forbidden-attribute`, `unsupported-version`,
+ * `invalid-type`, `invalid-attribute`, `unsafe-integer`, `invalid-name`, `invalid-extension`,
+ * `too-deep` and `lone-surrogate`.
  *
  * @example
  * const issue = validateEvent(value);
  * if (issue !== undefined) report(issue.code, issue.path);
  */
-export function validateEvent(value: unknown, options?: { readonly maxDepth?: number }): EnvelopeIssue | undefined {
+export function validateEvent(
+  value: unknown,
+  options?: { readonly maxDepth?: number },
+): EnvelopeIssue | undefined {
   const { maxDepth } = resolveParseLimits(options);
   return jsonIssue(value, maxDepth, 'parsed') ?? envelopeIssue(value);
 }
@@ -119,16 +156,22 @@ function envelopeIssue(value: unknown): EnvelopeIssue | undefined {
 }
 
 /**
- * Removes white space around a JSON text, and white space that contains a line break. Everything else stays as it is. `JSON.parse` must
- * accept the text. Then strings contain no raw line breaks, so only white space between tokens is removed.
+ * Removes white space around a JSON text, and white space that contains a line break. Everything
+ * else stays as it is. `JSON.parse` must accept the text. Then strings contain no raw line breaks,
+ * so only white space between tokens is removed.
  */
 export function oneLine(text: string): string {
   const trimmed = text.trim();
   // The lookbehind allows one attempt per run of blanks, which keeps the time linear.
-  return trimmed.includes('\n') || trimmed.includes('\r') ? trimmed.replaceAll(/(?<![ \t])[ \t]*[\r\n][ \t\r\n]*/g, '') : trimmed;
+  return trimmed.includes('\n') || trimmed.includes('\r')
+    ? trimmed.replaceAll(/(?<![ \t])[ \t]*[\r\n][ \t\r\n]*/g, '')
+    : trimmed;
 }
 
-/** Parses the text of an Event that was valid when it was stored. Does not check it again, because the rules may have become stricter. */
+/**
+ * Parses the text of an Event that was valid when it was stored. Does not check it again, because
+ * the rules may have become stricter.
+ */
 export function parseStored(json: string): AepEvent {
   const event = JSON.parse(json) as AepEvent;
   if (hasRoundedInteger(event)) restoreIntegers(event, json);

@@ -1,6 +1,13 @@
+import {
+  type ExactJsonValue,
+  formatPath,
+  type JsonValue,
+  resolveLimits,
+  utf8Length,
+} from '@aepkit/utils';
+
 import { EnvelopeError, type EnvelopeErrorCode, issueAt } from './errors.js';
 import { inspectText, opensDeeperThan, type TextFinding, unsafeIntegers } from './inspect-text.js';
-import { resolveLimits, utf8Length, type ExactJsonValue, formatPath, type JsonValue } from '@aepkit/utils';
 import { walkDepth } from './json-issue.js';
 import { compactLength, isCompact, isProvenByCount } from './proof.js';
 
@@ -12,9 +19,15 @@ export const DEFAULT_MAX_DEPTH = 64;
 
 /** Limits for JSON text. `Infinity` turns one off. */
 export interface ParseOptions {
-  /** Maximum size in bytes of UTF-8. Default {@link DEFAULT_MAX_BYTES}. Larger text throws `too-large`. */
+  /**
+   * Maximum size in bytes of UTF-8. Default {@link DEFAULT_MAX_BYTES}. Larger text throws
+   * `too-large`.
+   */
   readonly maxBytes?: number;
-  /** Maximum number of nested arrays and objects. Default {@link DEFAULT_MAX_DEPTH}. More throw `too-deep`. */
+  /**
+   * Maximum number of nested arrays and objects. Default {@link DEFAULT_MAX_DEPTH}. More throw
+   * `too-deep`.
+   */
   readonly maxDepth?: number;
 }
 
@@ -30,7 +43,10 @@ export function resolveParseLimits(options: ParseOptions | undefined): Limits {
 
 /** Options of {@link parseJson}. */
 export interface ParseJsonOptions extends ParseOptions {
-  /** Return integers beyond ±(2^53−1) as exact `bigint`s. Default false: they are rounded as by `JSON.parse`. */
+  /**
+   * Return integers beyond ±(2^53−1) as exact `bigint`s. Default false: they are rounded as by
+   * `JSON.parse`.
+   */
   readonly bigints?: boolean;
 }
 
@@ -38,24 +54,35 @@ export interface ParseJsonOptions extends ParseOptions {
 const MAYBE_UNSAFE = /[0-9]{16}|[0-9][eE]/;
 
 /**
- * Parses JSON as strictly as an Event (AEP-0001 §5). Use it for filters and all other JSON from outside. Rejects duplicate members, byte-order
- * marks, lone surrogates, invalid UTF-8 and too many levels.
+ * Parses JSON as strictly as an Event (AEP-0001 §5). Use it for filters and all other JSON from
+ * outside. Rejects duplicate members, byte-order marks, lone surrogates, invalid UTF-8 and too many
+ * levels.
  *
- * Throws {@link EnvelopeError}: `too-large`, `invalid-utf8`, `byte-order-mark`, `invalid-json`, `too-deep`, `duplicate-member` or
- * `lone-surrogate`. Throws RangeError for an invalid limit.
+ * Throws {@link EnvelopeError}: `too-large`, `invalid-utf8`, `byte-order-mark`, `invalid-json`,
+ * `too-deep`, `duplicate-member` or `lone-surrogate`. Throws RangeError for an invalid limit.
  *
  * @example
  * parseJson('{"epoch":18014398509481985}', { bigints: true })   // { epoch: 18014398509481985n }
  */
-export function parseJson(input: string | Uint8Array, options: ParseJsonOptions & { readonly bigints: true }): ExactJsonValue;
-export function parseJson(input: string | Uint8Array, options?: ParseOptions & { readonly bigints?: false }): JsonValue;
+export function parseJson(
+  input: string | Uint8Array,
+  options: ParseJsonOptions & { readonly bigints: true },
+): ExactJsonValue;
+export function parseJson(
+  input: string | Uint8Array,
+  options?: ParseOptions & { readonly bigints?: false },
+): JsonValue;
 export function parseJson(input: string | Uint8Array, options?: ParseJsonOptions): ExactJsonValue {
   const limits = resolveParseLimits(options);
   const text = decodeInput(input, limits.maxBytes);
   const value = parseNatively(text, limits.maxDepth);
   // A shortcut: the shortest text for a value has no room for a duplicate member.
-  if (!isCompact(text, compactLength(value, walkDepth(limits.maxDepth)))) rejectHiddenProblems(text, value, limits.maxDepth);
-  return options?.bigints === true && MAYBE_UNSAFE.test(text) ? withExactIntegers(value, text) : value;
+  if (!isCompact(text, compactLength(value, walkDepth(limits.maxDepth)))) {
+    rejectHiddenProblems(text, value, limits.maxDepth);
+  }
+  return options?.bigints === true && MAYBE_UNSAFE.test(text)
+    ? withExactIntegers(value, text)
+    : value;
 }
 
 /** Replaces the rounded integers in a parsed value by the exact ones from its text. */
@@ -63,11 +90,15 @@ function withExactIntegers(value: JsonValue, text: string): ExactJsonValue {
   // The value itself may be such an integer, so it needs a container too.
   const root = { value };
   for (const { path, integer } of unsafeIntegers(text)) {
-    // A large number with a fraction, such as 9007199254740993.5, has no bigint. So it stays rounded.
+    // A large number with a fraction, such as 9007199254740993.5, has no bigint. So it stays
+    // rounded.
     if (integer === undefined) continue;
     const steps = ['value', ...path];
     const name = steps.pop() ?? 'value';
-    const container = steps.reduce<object>((parent, step) => Reflect.get(parent, step) as object, root);
+    const container = steps.reduce<object>(
+      (parent, step) => Reflect.get(parent, step) as object,
+      root,
+    );
     // Define the member instead of assigning it. Its name may be `__proto__`.
     Object.defineProperty(container, name, { value: integer });
   }
@@ -97,19 +128,26 @@ const MESSAGES: Readonly<Record<TextFinding['code'], string>> = {
 
 /** Calls `JSON.parse`. Throws `byte-order-mark`, `too-deep` or `invalid-json`. */
 export function parseNatively(text: string, maxDepth: number): JsonValue {
-  if (text.charCodeAt(0) === BYTE_ORDER_MARK) reject('byte-order-mark', 'the text starts with a byte-order mark');
+  if (text.charCodeAt(0) === BYTE_ORDER_MARK) {
+    reject('byte-order-mark', 'the text starts with a byte-order mark');
+  }
   try {
     return JSON.parse(text) as JsonValue;
   } catch {
-    // Some engines fail with an error of their own for deep JSON text. The result must not depend on the engine.
+    // Some engines fail with an error of their own for deep JSON text. The result must not depend
+    // on the engine.
     if (opensDeeperThan(text, maxDepth)) reject('too-deep', MESSAGES['too-deep']);
     reject('invalid-json', 'the text is not one JSON value');
   }
 }
 
-/** Throws for problems of a JSON text that `JSON.parse` accepts: `duplicate-member`, `too-deep`, `lone-surrogate`. */
+/**
+ * Throws for problems of a JSON text that `JSON.parse` accepts: `duplicate-member`, `too-deep`,
+ * `lone-surrogate`.
+ */
 export function rejectHiddenProblems(text: string, value: JsonValue, maxDepth: number): void {
-  // A shortcut: if text and value have the same number of members, none is a duplicate. `isProvenByCount` also checks the depth and surrogates.
+  // A shortcut: if text and value have the same number of members, none is a duplicate.
+  // `isProvenByCount` also checks the depth and surrogates.
   const finding = isProvenByCount(text, value, maxDepth) ? undefined : inspectText(text, maxDepth);
   if (finding !== undefined) reject(finding.code, MESSAGES[finding.code], formatPath(finding.path));
 }
@@ -121,7 +159,8 @@ function reject(code: EnvelopeErrorCode, detail: string, path = '$'): never {
 let decoder: { decode(bytes: Uint8Array): string } | undefined;
 
 /**
- * Decodes UTF-8. Invalid bytes are rejected, not replaced by U+FFFD. A byte-order mark is kept as U+FEFF.
+ * Decodes UTF-8. Invalid bytes are rejected, not replaced by U+FFFD. A byte-order mark is kept as
+ * U+FEFF.
  *
  * Throws {@link EnvelopeError} `invalid-utf8`.
  */

@@ -19,12 +19,18 @@ export interface StoredPosition extends SeqPosition {
 /** Epoch of an Event without `epoch` (AEP-0001 §5.1). */
 export const DEFAULT_EPOCH = 0;
 
-/** Returns the epoch of an Event. Default 0 (AEP-0001 §5.1). Reads own properties only, so that a polluted Object.prototype has no effect. */
+/**
+ * Returns the epoch of an Event. Default 0 (AEP-0001 §5.1). Reads own properties only, so that a
+ * polluted Object.prototype has no effect.
+ */
 export function epochOf(event: { readonly epoch?: number }): number {
   return (Object.hasOwn(event, 'epoch') ? event.epoch : undefined) ?? DEFAULT_EPOCH;
 }
 
-/** Returns the position of an Event, or `undefined` if it has none: agent-scoped Events, commands and `attention.routed` (AEP-0001 §5.2). */
+/**
+ * Returns the position of an Event, or `undefined` if it has none: agent-scoped Events, commands
+ * and `attention.routed` (AEP-0001 §5.2).
+ */
 export function positionOf(event: AepEvent): Position | undefined {
   const session = Object.hasOwn(event, 'session') ? event.session : undefined;
   const seq = Object.hasOwn(event, 'seq') ? event.seq : undefined;
@@ -33,7 +39,10 @@ export function positionOf(event: AepEvent): Position | undefined {
   return { session, epoch: epochOf(event) + 0, seq: seq + 0 };
 }
 
-/** Compares positions of one session: `epoch` first, then `seq` (AEP-0001 §7.3). Each may be up to 2^53−1, so one number cannot combine them. */
+/**
+ * Compares positions of one session: `epoch` first, then `seq` (AEP-0001 §7.3). Each may be up to
+ * 2^53−1, so one number cannot combine them.
+ */
 export function comparePositions(a: SeqPosition, b: SeqPosition): -1 | 0 | 1 {
   if (a.epoch !== b.epoch) return a.epoch < b.epoch ? -1 : 1;
   if (a.seq !== b.seq) return a.seq < b.seq ? -1 : 1;
@@ -45,27 +54,44 @@ export function compareStored(a: StoredPosition, b: StoredPosition): number {
   return a.epoch - b.epoch || a.seq - b.seq || a.offset - b.offset;
 }
 
-/** Whether a position directly follows another one, so that no Event can be between them. Never true across epochs, because the last `seq` of an epoch is unknown. */
+/**
+ * Whether a position directly follows another one, so that no Event can be between them. Never true
+ * across epochs, because the last `seq` of an epoch is unknown.
+ */
 export function isNextPosition(position: SeqPosition, previous: SeqPosition): boolean {
   return position.epoch === previous.epoch && position.seq === previous.seq + 1;
 }
 
-/** Returns the lowest position of each session. If a consumer names a session twice, the lower position is safe: it can repeat Events, but loses none. */
+/**
+ * Returns the lowest position of each session. If a consumer names a session twice, the lower
+ * position is safe: it can repeat Events, but loses none.
+ */
 export function lowestPositions(positions: readonly Position[]): Map<string, Position> {
   const lowest = new Map<string, Position>();
   for (const position of positions) {
     const known = lowest.get(position.session);
-    if (known === undefined || comparePositions(position, known) < 0) lowest.set(position.session, position);
+    if (known === undefined || comparePositions(position, known) < 0) {
+      lowest.set(position.session, position);
+    }
   }
   return lowest;
 }
 
-/** Returns type, source and position of an Event. If a store has set `head`, the Event need not be parsed. Reads own properties only. */
+/**
+ * Returns type, source and position of an Event. If a store has set `head`, the Event need not be
+ * parsed. Reads own properties only.
+ */
 export function headOf(wire: WireEvent): EventHead {
   if (wire.head !== undefined) return wire.head;
   const { event } = wire;
   const session = Object.hasOwn(event, 'session') ? event.session : undefined;
   const seq = Object.hasOwn(event, 'seq') ? event.seq : undefined;
   // Adding 0 turns -0, which JSON allows, into 0.
-  return { type: event.type, source: event.source, session, epoch: epochOf(event) + 0, seq: seq === undefined ? undefined : seq + 0 };
+  return {
+    type: event.type,
+    source: event.source,
+    session,
+    epoch: epochOf(event) + 0,
+    seq: seq === undefined ? undefined : seq + 0,
+  };
 }

@@ -1,6 +1,8 @@
-// `JSON.parse` silently accepts duplicate members, lone surrogates and any depth. Finding them token by token (inspect-text.ts) is slow.
-// The two fast checks here, `isCompact` and `isProvenByCount`, prove for most inputs that there are none.
+// `JSON.parse` silently accepts duplicate members, lone surrogates and any depth. Finding them
+// token by token (inspect-text.ts) is slow. The two fast checks here, `isCompact` and
+// `isProvenByCount`, prove for most inputs that there are none.
 import { isEscaped, type JsonValue } from '@aepkit/utils';
+
 import { jsonIssue, walkDepth } from './json-issue.js';
 
 const QUOTE = 0x22;
@@ -13,16 +15,18 @@ const LOWER_U = 0x75;
 const SURROGATE_ESCAPE = /\\u[dD][89a-fA-F]/;
 
 /**
- * Whether a JSON text is the shortest one for its value. `compact` is the `compactLength` of the value. Such JSON text hides nothing that `JSON.parse`
- * drops, and has no white space between tokens. `false` proves nothing.
+ * Whether a JSON text is the shortest one for its value. `compact` is the `compactLength` of the
+ * value. Such JSON text hides nothing that `JSON.parse` drops, and has no white space between
+ * tokens. `false` proves nothing.
  *
- * An escape writes one UTF-16 unit as two or six characters. Without these extra characters, each string takes its own length and two quotes.
- * So no other JSON text for the value can be shorter. A member that `JSON.parse` dropped would make the text longer.
+ * An escape writes one UTF-16 unit as two or six characters. Without these extra characters, each
+ * string takes its own length and two quotes. So no other JSON text for the value can be shorter. A
+ * member that `JSON.parse` dropped would make the text longer.
  */
 export function isCompact(text: string, compact: number): boolean {
   let length = text.length;
-  // JSON has backslashes only in strings, so each one found here starts an escape. The search skips two characters, and with them an
-  // escaped backslash.
+  // JSON has backslashes only in strings, so each one found here starts an escape. The search skips
+  // two characters, and with them an escaped backslash.
   for (let at = text.indexOf('\\'); at !== -1; at = text.indexOf('\\', at + 2)) {
     const isUnicodeEscape = text.charCodeAt(at + 1) === LOWER_U;
     if (isUnicodeEscape && isSurrogateEscape(text, at)) return false;
@@ -37,17 +41,24 @@ function isSurrogateEscape(text: string, at: number): boolean {
 }
 
 /**
- * Whether a JSON text provably hides nothing that `JSON.parse` drops: too many levels, duplicate members or lone surrogates. `false` proves nothing.
+ * Whether a JSON text provably hides nothing that `JSON.parse` drops: too many levels, duplicate
+ * members or lone surrogates. `false` proves nothing.
  *
- * In the text, the name of each member ends with an unescaped quote, optional white space and a colon. Let C be the number of such places, T
- * the number of members in the text and V the number of members in the value. Then C ≥ T ≥ V, and T = V only if no member was dropped. So C = V
- * proves that none was. C is too high if a string starts with a colon. That is rare, and then nothing is proved.
+ * In the text, the name of each member ends with an unescaped quote, optional white space and a
+ * colon. Let C be the number of such places, T the number of members in the text and V the number
+ * of members in the value. Then C ≥ T ≥ V, and T = V only if no member was dropped. So C = V proves
+ * that none was. C is too high if a string starts with a colon. That is rare, and then nothing is
+ * proved.
  */
 export function isProvenByCount(text: string, value: JsonValue, maxDepth: number): boolean {
   const members = countMembers(value, walkDepth(maxDepth));
   if (countNameEnds(text) !== members || !text.isWellFormed()) return false;
   // The text is well-formed, so only an escape can still hide a lone surrogate.
-  return !text.includes('\\') || !SURROGATE_ESCAPE.test(text) || jsonIssue(value, maxDepth, 'parsed') === undefined;
+  return (
+    !text.includes('\\') ||
+    !SURROGATE_ESCAPE.test(text) ||
+    jsonIssue(value, maxDepth, 'parsed') === undefined
+  );
 }
 
 /** Counts places where a name may end: an unescaped quote, optional white space, a colon. */
@@ -62,26 +73,36 @@ function countNameEnds(text: string): number {
 }
 
 /**
- * Returns the length of the shortest JSON text for a value, with each escape counted as one character. It has no white space, each member
- * once, and each number in its shortest form. Returns NaN if that cannot be determined quickly: for more than `levelsLeft` levels, and for numbers
- * that an exponent might shorten.
+ * Returns the length of the shortest JSON text for a value, with each escape counted as one
+ * character. It has no white space, each member once, and each number in its shortest form. Returns
+ * NaN if that cannot be determined quickly: for more than `levelsLeft` levels, and for numbers that
+ * an exponent might shorten.
  */
 export function compactLength(value: unknown, levelsLeft: number): number {
   if (typeof value === 'string') return value.length + 2;
   if (typeof value === 'number') return numberLength(value);
   // `null` is as long as `true`.
-  if (typeof value === 'boolean' || value === null) return value === false ? 'false'.length : 'true'.length;
+  if (typeof value === 'boolean' || value === null) {
+    return value === false ? 'false'.length : 'true'.length;
+  }
   if (typeof value !== 'object' || levelsLeft <= 0) return Number.NaN;
-  return Array.isArray(value) ? arrayLength(value, levelsLeft - 1) : objectLength(value, levelsLeft - 1);
+  return Array.isArray(value)
+    ? arrayLength(value, levelsLeft - 1)
+    : objectLength(value, levelsLeft - 1);
 }
 
-/** Like {@link compactLength}, for a number. Returns NaN for an integer beyond ±(2^53−1). `parseEvent` looks for rounded integers only after a NaN. */
+/**
+ * Like {@link compactLength}, for a number. Returns NaN for an integer beyond ±(2^53−1).
+ * `parseEvent` looks for rounded integers only after a NaN.
+ */
 function numberLength(value: number): number {
   if (value < 0) return 1 + numberLength(-value);
   if (value > Number.MAX_SAFE_INTEGER) return Number.NaN;
-  // JavaScript writes a fraction with as few digits as possible. From 0.01 on, an exponent saves nothing.
+  // JavaScript writes a fraction with as few digits as possible. From 0.01 on, an exponent saves
+  // nothing.
   if (!Number.isInteger(value)) return value >= 0.01 ? String(value).length : Number.NaN;
-  // 1e3 is shorter than 1000, and 12e3 is shorter than 12000. With fewer zeros at the end, an exponent saves nothing.
+  // 1e3 is shorter than 1000, and 12e3 is shorter than 12000. With fewer zeros at the end, an
+  // exponent saves nothing.
   if (value > 0 && value % 1000 === 0) return Number.NaN;
   let digits = 1;
   for (let bound = 10; value >= bound; bound *= 10) digits += 1;
@@ -101,17 +122,25 @@ function objectLength(value: object, levelsLeft: number): number {
     // Skip properties of a polluted Object.prototype. They would hide the loss of a member.
     if (!Object.prototype.hasOwnProperty.call(value, name)) continue;
     // Two quotes, a colon, and a comma or the closing brace.
-    length += name.length + 4 + compactLength((value as Readonly<Record<string, unknown>>)[name], levelsLeft);
+    length +=
+      name.length +
+      4 +
+      compactLength((value as Readonly<Record<string, unknown>>)[name], levelsLeft);
   }
   return Math.max(length, '{}'.length);
 }
 
-/** Returns the number of members in a value and everything in it, or NaN if it has more levels than `levelsLeft`. Counts own properties only. */
+/**
+ * Returns the number of members in a value and everything in it, or NaN if it has more levels than
+ * `levelsLeft`. Counts own properties only.
+ */
 function countMembers(value: unknown, levelsLeft: number): number {
   if (typeof value !== 'object' || value === null) return 0;
   if (levelsLeft <= 0) return Number.NaN;
   let count = 0;
-  if (Array.isArray(value)) return value.reduce<number>((sum, item) => sum + countMembers(item, levelsLeft - 1), 0);
+  if (Array.isArray(value)) {
+    return value.reduce<number>((sum, item) => sum + countMembers(item, levelsLeft - 1), 0);
+  }
   for (const name in value) {
     // Skip properties of a polluted Object.prototype. They would hide the loss of a member.
     if (!Object.prototype.hasOwnProperty.call(value, name)) continue;

@@ -6,9 +6,10 @@ import { timeMs } from './time.js';
 /**
  * Sorts the Events of one session as every consumer should show them (AEP-0001 §5.2, §7.2).
  *
- * Drops duplicates of a `(source, id)` and keeps the first. Numbered Events are sorted by `(epoch, seq)`, then by arrival. An Event without a
- * position (a command, `attention.routed`) comes after the Event that is its `cause`, and before those that it caused. Between these limits its
- * `time` decides, then arrival.
+ * Drops duplicates of a `(source, id)` and keeps the first. Numbered Events are sorted by
+ * `(epoch, seq)`, then by arrival. An Event without a position (a command, `attention.routed`)
+ * comes after the Event that is its `cause`, and before those that it caused. Between these limits
+ * its `time` decides, then arrival.
  *
  * Pass the Events of one `(source, session)`, and commands that address the session.
  *
@@ -19,13 +20,20 @@ import { timeMs } from './time.js';
  */
 export function sessionView(events: Iterable<AepEvent>): AepEvent[] {
   const unique = new Map<string, AepEvent>();
-  for (const event of events) if (!unique.has(dedupeKey(event))) unique.set(dedupeKey(event), event);
-  const { numbered = [], unnumbered = [] } = Object.groupBy(unique.values(), (event) => (positionOf(event) ? 'numbered' : 'unnumbered'));
+  for (const event of events) {
+    if (!unique.has(dedupeKey(event))) unique.set(dedupeKey(event), event);
+  }
+  const { numbered = [], unnumbered = [] } = Object.groupBy(unique.values(), (event) =>
+    positionOf(event) ? 'numbered' : 'unnumbered',
+  );
   numbered.sort((a, b) => epochOf(a) - epochOf(b) || Number(a.seq) - Number(b.seq));
   return unnumbered.length === 0 ? numbered : interleave(numbered, unnumbered);
 }
 
-/** Inserts the Events without a position between the numbered ones. Gap `n` is the place before `numbered[n]`. */
+/**
+ * Inserts the Events without a position between the numbered ones. Gap `n` is the place before
+ * `numbered[n]`.
+ */
 function interleave(numbered: readonly AepEvent[], unnumbered: readonly AepEvent[]): AepEvent[] {
   /** By the id of a numbered Event: the first gap in which its effects may be. */
   const gapAfter = new Map<string | undefined, number>();
@@ -37,7 +45,10 @@ function interleave(numbered: readonly AepEvent[], unnumbered: readonly AepEvent
   }
   const times = numbered.map(({ time }) => timeMs(time));
   const gaps: AepEvent[][] = Array.from({ length: numbered.length + 1 }, () => []);
-  /** Like `gapAfter`, for unnumbered Events. `cause` names no source, so if two sources share an id, the Event placed last counts. */
+  /**
+   * Like `gapAfter`, for unnumbered Events. `cause` names no source, so if two sources share an id,
+   * the Event placed last counts.
+   */
   const gapOfUnnumbered = new Map<string | undefined, number>();
   for (const event of inCausalOrder(unnumbered)) {
     const lastGap = gapBeforeEffects.get(event.id) ?? numbered.length;
@@ -52,11 +63,14 @@ function interleave(numbered: readonly AepEvent[], unnumbered: readonly AepEvent
 
 /** Sorts Events by time, then by arrival, but each one after its cause. */
 function inCausalOrder(events: readonly AepEvent[]): AepEvent[] {
-  const byTime = events.map((event) => ({ event, time: timeMs(event.time) })).sort((a, b) => a.time - b.time);
+  const byTime = events
+    .map((event) => ({ event, time: timeMs(event.time) }))
+    .sort((a, b) => a.time - b.time);
   const byId = new Map<string | undefined, AepEvent>(byTime.map(({ event }) => [event.id, event]));
   const ordered = new Set<AepEvent>();
   for (const { event } of byTime) {
-    // The loop also visits the causes that it adds. Causes that form a circle end it, because the set has each one once.
+    // The loop also visits the causes that it adds. Causes that form a circle end it, because the
+    // set has each one once.
     const chain = new Set([event]);
     for (const link of chain) {
       const cause = byId.get(link.cause);

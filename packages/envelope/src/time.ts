@@ -7,7 +7,8 @@ const DAYS_PER_MONTH = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31] as const
 /**
  * Whether a string is an RFC 3339 date-time with a time zone and a valid date (AEP-0001 §5.1).
  *
- * Allows lower-case `t` and `z`, any number of fraction digits, and second 60 for leap seconds, but not hour 24.
+ * Allows lower-case `t` and `z`, any number of fraction digits, and second 60 for leap seconds, but
+ * not hour 24.
  */
 export function isRfc3339(time: string): boolean {
   if (!DATE_TIME.test(time)) return false;
@@ -25,8 +26,13 @@ function twoDigits(time: string, at: number): number {
   return (time.charCodeAt(at) - DIGIT_ZERO) * 10 + time.charCodeAt(at + 1) - DIGIT_ZERO;
 }
 
-/** Returns an RFC 3339 date-time in milliseconds since 1970. Second 60, a leap second, counts as second 59, because `Date.parse` rejects it. */
+/**
+ * Returns an RFC 3339 date-time in milliseconds since 1970. Second 60, a leap second, counts as
+ * second 59, because `Date.parse` rejects it.
+ */
 export function timeMs(time: string): number {
   // The seconds start at index 17, after YYYY-MM-DDTHH:MM:. An invalid time gives 0.
-  return Date.parse(time.startsWith('60', 17) ? `${time.slice(0, 17)}59${time.slice(19)}` : time) || 0;
+  return (
+    Date.parse(time.startsWith('60', 17) ? `${time.slice(0, 17)}59${time.slice(19)}` : time) || 0
+  );
 }

@@ -20,7 +20,9 @@ const bundle = async (): Promise<{ code: string; imports: readonly string[] }> =
     external: ['node:*', 'fs', 'crypto', 'util', 'buffer', 'path', 'os', 'module'],
     logLevel: 'silent',
   });
-  const imports = Object.values(result.metafile.inputs).flatMap((input) => input.imports.map(({ path }) => path));
+  const imports = Object.values(result.metafile.inputs).flatMap((input) =>
+    input.imports.map(({ path }) => path),
+  );
   return { code: result.outputFiles[0]?.text ?? '', imports };
 };
 
@@ -58,9 +60,22 @@ describe('the root entry', () => {
 
   it('envelope reads bytes, creates ids and digests with the Web APIs of every browser', async () => {
     const { code } = await bundle();
-    const context = createContext({ TextDecoder, TextEncoder, Uint8Array, crypto, bytes: new TextEncoder().encode(JSON.stringify(full)), out: {} });
-    runInContext(`${code} out.json = envelope.parseEvent(bytes).json; out.id = envelope.createId(); out.digest = envelope.digest({ a: 1 });`, context);
-    expect(context.out).toMatchObject({ json: JSON.stringify(full), digest: '015abd7f5cc57a2dd94b7590f04ad808' });
+    const context = createContext({
+      TextDecoder,
+      TextEncoder,
+      Uint8Array,
+      crypto,
+      bytes: new TextEncoder().encode(JSON.stringify(full)),
+      out: {},
+    });
+    runInContext(
+      `${code} out.json = envelope.parseEvent(bytes).json; out.id = envelope.createId(); out.digest = envelope.digest({ a: 1 });`,
+      context,
+    );
+    expect(context.out).toMatchObject({
+      json: JSON.stringify(full),
+      digest: '015abd7f5cc57a2dd94b7590f04ad808',
+    });
     expect((context.out as Record<string, unknown>).id).toMatch(/^[0-9A-Z]{26}$/);
   });
 });

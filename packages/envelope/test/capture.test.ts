@@ -1,6 +1,13 @@
 import { describe, expect, it } from 'vitest';
 
-import { captureOf, captureRank, CAPTURES, DEFAULT_CAPTURE, parseEvent, type Capture } from '../src/index.js';
+import {
+  type Capture,
+  captureOf,
+  captureRank,
+  CAPTURES,
+  DEFAULT_CAPTURE,
+  parseEvent,
+} from '../src/index.js';
 import { full, minimal } from './support.js';
 
 describe('capture', () => {

@@ -36,6 +36,8 @@ describe('versions', () => {
     expect(AEP_VERSION).toBe('0.1');
     expect(SUPPORTED_VERSIONS).toEqual(['0.1']);
     expect(isSupportedVersion('0.1')).toBe(true);
-    for (const text of ['0.2', '0', '1', '', ' 0.1', '0.1.0', 0.1, undefined, null]) expect(isSupportedVersion(text)).toBe(false);
+    for (const text of ['0.2', '0', '1', '', ' 0.1', '0.1.0', 0.1, undefined, null]) {
+      expect(isSupportedVersion(text)).toBe(false);
+    }
   });
 });

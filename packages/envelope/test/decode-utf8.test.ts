@@ -17,12 +17,16 @@ const BAD: readonly (readonly [string, readonly number[]])[] = [
 
 describe('decodeUtf8', () => {
   it('decodeUtf8 decodes UTF-8', () => {
-    for (const text of ['', 'a', 'é', '日本', '😀', '\u0000', '\ufeffx']) expect(decodeUtf8(new TextEncoder().encode(text))).toBe(text);
+    for (const text of ['', 'a', 'é', '日本', '😀', '\u0000', '\ufeffx']) {
+      expect(decodeUtf8(new TextEncoder().encode(text))).toBe(text);
+    }
   });
 
   it.each(BAD)('decodeUtf8 rejects %s, alone and inside a string', (_, bytes) => {
     expect(thrownBy(() => decodeUtf8(Uint8Array.from(bytes))).code).toBe('invalid-utf8');
-    const [head = '', tail = ''] = JSON.stringify({ ...minimal.session, subject: 'HERE' }).split('HERE');
+    const [head = '', tail = ''] = JSON.stringify({ ...minimal.session, subject: 'HERE' }).split(
+      'HERE',
+    );
     const message = Uint8Array.from([...Buffer.from(head), ...bytes, ...Buffer.from(tail)]);
     expect(thrownBy(() => parseEvent(message)).code).toBe('invalid-utf8');
     expect(thrownBy(() => parseJson(message)).code).toBe('invalid-utf8');

@@ -5,14 +5,20 @@ import { describe, expect, it } from 'vitest';
 
 import { canonicalJson, digest, type JsonValue } from '../src/index.js';
 import { json } from './arbitraries.js';
-import { brief, thrownBy, runs } from './support.js';
+import { brief, runs, thrownBy } from './support.js';
 
 describe('canonicalJson', () => {
   it.each([
     [{ b: 1, a: { d: [], c: null } }, '{"a":{"c":null,"d":[]},"b":1}'],
-    [[1.0, -0, 1e21, 1e-7, 333333333.33333329, 4.5, 2e-3, 0.000001], '[1,0,1e+21,1e-7,333333333.3333333,4.5,0.002,0.000001]'],
+    [
+      [1.0, -0, 1e21, 1e-7, 333333333.33333329, 4.5, 2e-3, 0.000001],
+      '[1,0,1e+21,1e-7,333333333.3333333,4.5,0.002,0.000001]',
+    ],
     ['€$\u000f\nA\'B"\\\\"/', '"€$\\u000f\\nA\'B\\"\\\\\\\\\\"/"'],
-    [{ '\u20ac': 1, '\r': 2, '\ufb33': 3, '1': 4, '\u{1f600}': 5, '\u0080': 6, 'ö': 7 }, '{"\\r":2,"1":4,"\u0080":6,"ö":7,"\u20ac":1,"\u{1f600}":5,"\ufb33":3}'],
+    [
+      { '\u20ac': 1, '\r': 2, '\ufb33': 3, '1': 4, '\u{1f600}': 5, '\u0080': 6, ö: 7 },
+      '{"\\r":2,"1":4,"\u0080":6,"ö":7,"\u20ac":1,"\u{1f600}":5,"\ufb33":3}',
+    ],
     [true, 'true'],
     [null, 'null'],
     ['', '""'],
@@ -40,7 +46,9 @@ describe('canonicalJson', () => {
   });
 
   it('canonicalJson treats __proto__ as a name', () => {
-    expect(canonicalJson(JSON.parse('{"z":1,"__proto__":{"b":1,"a":2}}') as JsonValue)).toBe('{"__proto__":{"a":2,"b":1},"z":1}');
+    expect(canonicalJson(JSON.parse('{"z":1,"__proto__":{"b":1,"a":2}}') as JsonValue)).toBe(
+      '{"__proto__":{"a":2,"b":1},"z":1}',
+    );
   });
 });
 
@@ -50,7 +58,10 @@ describe('digest', () => {
     expect(digest('')).toBe(createHash('sha256').update('""').digest('hex').slice(0, 32));
     fc.assert(
       fc.property(json, (value) => {
-        const expected = createHash('sha256').update(canonicalJson(value as JsonValue), 'utf8').digest('hex').slice(0, 32);
+        const expected = createHash('sha256')
+          .update(canonicalJson(value as JsonValue), 'utf8')
+          .digest('hex')
+          .slice(0, 32);
         expect(digest(value as JsonValue)).toBe(expected);
         expect(digest(value as JsonValue)).toMatch(/^[0-9a-f]{32}$/);
       }),

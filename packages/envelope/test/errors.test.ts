@@ -1,16 +1,32 @@
 import { readFileSync } from 'node:fs';
 
+import { formatPath, memberPath } from '@aepkit/utils';
 import { describe, expect, it } from 'vitest';
 
 import { ENVELOPE_ERROR_CODES, EnvelopeError, parseEvent, validateEvent } from '../src/index.js';
-import { formatPath, memberPath } from '@aepkit/utils';
 import { minimal, thrownBy } from './support.js';
 
 describe('EnvelopeError', () => {
   it('EnvelopeError has exactly these codes', () => {
     expect(ENVELOPE_ERROR_CODES).toEqual([
-      'invalid-utf8', 'byte-order-mark', 'invalid-json', 'not-json', 'duplicate-member', 'too-deep', 'too-large', 'lone-surrogate', 'not-an-object', 'missing-attribute',
-      'forbidden-attribute', 'unsupported-version', 'invalid-type', 'invalid-attribute', 'unsafe-integer', 'invalid-name', 'reserved-name', 'invalid-extension',
+      'invalid-utf8',
+      'byte-order-mark',
+      'invalid-json',
+      'not-json',
+      'duplicate-member',
+      'too-deep',
+      'too-large',
+      'lone-surrogate',
+      'not-an-object',
+      'missing-attribute',
+      'forbidden-attribute',
+      'unsupported-version',
+      'invalid-type',
+      'invalid-attribute',
+      'unsafe-integer',
+      'invalid-name',
+      'reserved-name',
+      'invalid-extension',
     ]);
   });
 
@@ -39,7 +55,9 @@ describe('EnvelopeError', () => {
 describe('paths', () => {
   it('paths quote names that are not identifiers', () => {
     expect(formatPath([])).toBe('$');
-    expect(formatPath(['data', 'a', 0, 'b c', '', 'x"y', '__proto__', '1'])).toBe('$.data.a[0]["b c"][""]["x\\"y"].__proto__["1"]');
+    expect(formatPath(['data', 'a', 0, 'b c', '', 'x"y', '__proto__', '1'])).toBe(
+      '$.data.a[0]["b c"][""]["x\\"y"].__proto__["1"]',
+    );
     expect(memberPath('acme_x')).toBe('$.acme_x');
   });
 
@@ -52,7 +70,10 @@ describe('paths', () => {
       expect(formatPath(Array.from({ length: 100 }, () => name)).isWellFormed()).toBe(true);
     }
     for (let shift = 0; shift < 8; shift += 1) {
-      const path = formatPath(['x'.repeat(shift), ...Array.from({ length: 20 }, () => '😀'.repeat(15))]);
+      const path = formatPath([
+        'x'.repeat(shift),
+        ...Array.from({ length: 20 }, () => '😀'.repeat(15)),
+      ]);
       expect(path.isWellFormed()).toBe(true);
       expect(path.endsWith('…')).toBe(true);
     }

@@ -4,21 +4,39 @@ import { describe, expect, it } from 'vitest';
 
 import { CORE_ATTRIBUTES, eventSchema, parseEvent, validateEvent } from '../src/index.js';
 import { dateTime, ODD_NAMES, ODD_VALUES, validEvent } from './arbitraries.js';
-import { full, minimal, thrownBy, runs, without, type Loose } from './support.js';
+import { full, type Loose, minimal, runs, thrownBy, without } from './support.js';
 
 /** RFC 3339 in a second implementation: the calendar comes from `Date`. */
 function isDateTime(text: string): boolean {
-  const parts = /^(\d{4})-(\d\d)-(\d\d)[Tt](\d\d):(\d\d):(\d\d)(?:\.\d+)?(?:[Zz]|[+-](\d\d):(\d\d))$/.exec(text);
+  const parts =
+    /^(\d{4})-(\d\d)-(\d\d)[Tt](\d\d):(\d\d):(\d\d)(?:\.\d+)?(?:[Zz]|[+-](\d\d):(\d\d))$/.exec(
+      text,
+    );
   if (parts === null) return false;
-  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0, zoneHour = 0, zoneMinute = 0] = parts.slice(1).map((part) => Number(part));
+  const [
+    year = 0,
+    month = 0,
+    day = 0,
+    hour = 0,
+    minute = 0,
+    second = 0,
+    zoneHour = 0,
+    zoneMinute = 0,
+  ] = parts.slice(1).map((part) => Number(part));
   const date = new Date(Date.UTC(2000, month - 1, 1));
   date.setUTCFullYear(year, month - 1, day);
-  const real = date.getUTCFullYear() === year && date.getUTCMonth() === month - 1 && date.getUTCDate() === day;
+  const real =
+    date.getUTCFullYear() === year && date.getUTCMonth() === month - 1 && date.getUTCDate() === day;
   const zone = parts[7] === undefined || (zoneHour < 24 && zoneMinute < 60);
   return real && hour < 24 && minute < 60 && second <= 60 && zone;
 }
 
-const ajv = new Ajv2020({ ownProperties: true, strict: true, validateFormats: true, formats: { 'date-time': isDateTime } });
+const ajv = new Ajv2020({
+  ownProperties: true,
+  strict: true,
+  validateFormats: true,
+  formats: { 'date-time': isDateTime },
+});
 const bySchema = ajv.compile(eventSchema);
 
 /** Checks the schema, the value and the text. All three must agree. */
@@ -42,13 +60,20 @@ function expectAgreement(event: unknown): boolean {
 const set = (event: object, name: string, value: unknown): Loose => {
   const copy: Loose = { ...event };
   // `__proto__` has to be an ordinary member.
-  Object.defineProperty(copy, name, { value, enumerable: true, configurable: true, writable: true });
+  Object.defineProperty(copy, name, {
+    value,
+    enumerable: true,
+    configurable: true,
+    writable: true,
+  });
   return copy;
 };
 
 describe('eventSchema and validateEvent', () => {
   it('eventSchema and validateEvent accept the same minimal Events', () => {
-    for (const event of [...Object.values(minimal), full]) expect(verdicts(event)).toEqual({ schema: true, value: true, text: true });
+    for (const event of [...Object.values(minimal), full]) {
+      expect(verdicts(event)).toEqual({ schema: true, value: true, text: true });
+    }
   });
 
   it('eventSchema and validateEvent agree on unusual values of every attribute', () => {
@@ -97,11 +122,17 @@ describe('eventSchema and validateEvent', () => {
       value: fc.oneof(fc.constantFrom(...ODD_VALUES), fc.constant(undefined)),
     });
     fc.assert(
-      fc.property(validEvent, fc.array(change, { minLength: 1, maxLength: 3 }), (event, changes) => {
-        let changed: Loose = event;
-        for (const { name, value } of changes) changed = value === undefined ? without(changed, name) : set(changed, name, value);
-        expectAgreement(changed);
-      }),
+      fc.property(
+        validEvent,
+        fc.array(change, { minLength: 1, maxLength: 3 }),
+        (event, changes) => {
+          let changed: Loose = event;
+          for (const { name, value } of changes) {
+            changed = value === undefined ? without(changed, name) : set(changed, name, value);
+          }
+          expectAgreement(changed);
+        },
+      ),
       runs(800),
     );
   });
@@ -116,15 +147,29 @@ describe('eventSchema and validateEvent', () => {
   });
 
   it('eventSchema and validateEvent agree on strings that are one character away from a valid value', () => {
-    const start = { type: 'x.ac-me.control.b_1', time: '2024-02-29T23:59:60.5+01:00', source: 'aep://h/agent/a', traceparent: full.traceparent, session: 's' };
-    const edit = fc.record({ at: fc.nat(80), unit: fc.string({ unit: 'binary', minLength: 0, maxLength: 1 }), remove: fc.nat(1) });
+    const start = {
+      type: 'x.ac-me.control.b_1',
+      time: '2024-02-29T23:59:60.5+01:00',
+      source: 'aep://h/agent/a',
+      traceparent: full.traceparent,
+      session: 's',
+    };
+    const edit = fc.record({
+      at: fc.nat(80),
+      unit: fc.string({ unit: 'binary', minLength: 0, maxLength: 1 }),
+      remove: fc.nat(1),
+    });
     fc.assert(
-      fc.property(fc.constantFrom('type', 'time', 'source', 'traceparent'), edit, (name, { at, unit, remove }) => {
-        const event: Loose = { ...minimal.vendorCommand, ...start };
-        const value = String(event[name]);
-        event[name] = value.slice(0, at) + unit + value.slice(at + remove);
-        if (JSON.stringify(event).isWellFormed()) expectAgreement(event);
-      }),
+      fc.property(
+        fc.constantFrom('type', 'time', 'source', 'traceparent'),
+        edit,
+        (name, { at, unit, remove }) => {
+          const event: Loose = { ...minimal.vendorCommand, ...start };
+          const value = String(event[name]);
+          event[name] = value.slice(0, at) + unit + value.slice(at + remove);
+          if (JSON.stringify(event).isWellFormed()) expectAgreement(event);
+        },
+      ),
       runs(1500),
     );
   });
@@ -165,7 +210,10 @@ describe('eventSchema and validateEvent', () => {
         const issue = validateEvent(event);
         if (issue === undefined) continue;
         const error = thrownBy(() => parseEvent(JSON.stringify(event)));
-        expect({ code: error.code, path: error.path }).toEqual({ code: issue.code, path: issue.path });
+        expect({ code: error.code, path: error.path }).toEqual({
+          code: issue.code,
+          path: issue.path,
+        });
       }
     }
   });

@@ -42,7 +42,9 @@ describe('createIdFactory', () => {
   });
 
   it('createIdFactory rejects a time that does not fit into a ULID', () => {
-    for (const time of [-1, NaN, Infinity, 2 ** 48]) expect(() => createIdFactory()(time)).toThrow(RangeError);
+    for (const time of [-1, NaN, Infinity, 2 ** 48]) {
+      expect(() => createIdFactory()(time)).toThrow(RangeError);
+    }
     expect(createIdFactory()(2 ** 48 - 1)).toMatch(/^7ZZZZZZZZZ/);
   });
 

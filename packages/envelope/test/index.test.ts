@@ -6,11 +6,19 @@ import * as envelope from '../src/index.js';
 
 describe('the package', () => {
   it('envelope has these defaults', () => {
-    expect([envelope.DEFAULT_CAPTURE, envelope.DEFAULT_EPOCH, envelope.DEFAULT_MAX_BYTES, envelope.DEFAULT_MAX_DEPTH, envelope.DEFAULT_SEVERITY]).toEqual(['metadata', 0, 1_048_576, 64, 'info']);
+    expect([
+      envelope.DEFAULT_CAPTURE,
+      envelope.DEFAULT_EPOCH,
+      envelope.DEFAULT_MAX_BYTES,
+      envelope.DEFAULT_MAX_DEPTH,
+      envelope.DEFAULT_SEVERITY,
+    ]).toEqual(['metadata', 0, 1_048_576, 64, 'info']);
   });
 
   it('envelope depends on no package of a higher layer [E-117]', () => {
-    const manifest = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')) as Record<string, Record<string, unknown>>;
+    const manifest = JSON.parse(
+      readFileSync(new URL('../package.json', import.meta.url), 'utf8'),
+    ) as Record<string, Record<string, unknown>>;
     const ours = Object.keys(manifest.dependencies!).filter((name) => name.startsWith('@aepkit/'));
     expect(ours).toEqual(['@aepkit/utils']);
     expect(manifest.peerDependencies).toBeUndefined();
@@ -18,7 +26,14 @@ describe('the package', () => {
   });
 
   it('envelope exports frozen lists', () => {
-    for (const list of [envelope.SEVERITIES, envelope.CAPTURES, envelope.CATEGORIES, envelope.CORE_ATTRIBUTES, envelope.SUPPORTED_VERSIONS, envelope.ENVELOPE_ERROR_CODES]) {
+    for (const list of [
+      envelope.SEVERITIES,
+      envelope.CAPTURES,
+      envelope.CATEGORIES,
+      envelope.CORE_ATTRIBUTES,
+      envelope.SUPPORTED_VERSIONS,
+      envelope.ENVELOPE_ERROR_CODES,
+    ]) {
       expect(Object.isFrozen(list)).toBe(true);
     }
   });

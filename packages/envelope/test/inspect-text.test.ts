@@ -1,8 +1,8 @@
+import { isEscaped } from '@aepkit/utils';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { inspectText, opensDeeperThan } from '../src/inspect-text.js';
-import { isEscaped } from '@aepkit/utils';
 import { json } from './arbitraries.js';
 import { runs } from './support.js';
 
@@ -18,7 +18,11 @@ describe('inspectText', () => {
 
   it('inspectText reports every number as written, with its path', () => {
     const seen: [string, string][] = [];
-    inspectText('{"a":[-1.50e+3,{"b\\u0021":0}, "7", [ 2 ]],"c":true,"d":12345678901234567890 }', 64, (path, token) => seen.push([path.join('/'), token]));
+    inspectText(
+      '{"a":[-1.50e+3,{"b\\u0021":0}, "7", [ 2 ]],"c":true,"d":12345678901234567890 }',
+      64,
+      (path, token) => seen.push([path.join('/'), token]),
+    );
     expect(seen).toEqual([
       ['a/0', '-1.50e+3'],
       ['a/1/b!', '0'],
@@ -37,7 +41,16 @@ describe('inspectText', () => {
 
 describe('opensDeeperThan', () => {
   it('opensDeeperThan accepts any text and skips strings', () => {
-    for (const [text, depth] of [['', 0], ['[', 1], ['[[[', 3], ['{"[[[[":"]{{{"}', 1], ['"[[', 0], ['"\\"[[[[', 0], ['[]]]][[', 1], ['"\\\\"[[', 2]] as const) {
+    for (const [text, depth] of [
+      ['', 0],
+      ['[', 1],
+      ['[[[', 3],
+      ['{"[[[[":"]{{{"}', 1],
+      ['"[[', 0],
+      ['"\\"[[[[', 0],
+      ['[]]]][[', 1],
+      ['"\\\\"[[', 2],
+    ] as const) {
       expect(opensDeeperThan(text, depth)).toBe(false);
       if (depth > 0) expect(opensDeeperThan(text, depth - 1)).toBe(true);
     }

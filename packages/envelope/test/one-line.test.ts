@@ -23,14 +23,25 @@ describe('oneLine', () => {
 
   it('oneLine changes no value, and leaves no line break', () => {
     fc.assert(
-      fc.property(json, fc.constantFrom('\n', '\r', '\r\n', ' \t\n ', '  '), fc.constantFrom(0, 1, '\t'), (value, end, space) => {
-        const text = end + JSON.stringify(value, null, space).replaceAll('\n', end.includes('\n') || end.includes('\r') ? end : '\n') + end;
-        const line = oneLine(text);
-        expect(line).not.toMatch(/[\r\n]/);
-        expect(JSON.parse(line)).toEqual(JSON.parse(text));
-        expect(oneLine(line)).toBe(line);
-        expect(line.replaceAll(/[ \t\r\n]/g, '')).toBe(text.replaceAll(/[ \t\r\n]/g, ''));
-      }),
+      fc.property(
+        json,
+        fc.constantFrom('\n', '\r', '\r\n', ' \t\n ', '  '),
+        fc.constantFrom(0, 1, '\t'),
+        (value, end, space) => {
+          const text =
+            end +
+            JSON.stringify(value, null, space).replaceAll(
+              '\n',
+              end.includes('\n') || end.includes('\r') ? end : '\n',
+            ) +
+            end;
+          const line = oneLine(text);
+          expect(line).not.toMatch(/[\r\n]/);
+          expect(JSON.parse(line)).toEqual(JSON.parse(text));
+          expect(oneLine(line)).toBe(line);
+          expect(line.replaceAll(/[ \t\r\n]/g, '')).toBe(text.replaceAll(/[ \t\r\n]/g, ''));
+        },
+      ),
       runs(500),
     );
   });

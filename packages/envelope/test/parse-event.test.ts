@@ -1,12 +1,13 @@
 import { describe, expect, it } from 'vitest';
 
-import { parseEvent, positionOf, wireEvent, type EnvelopeErrorCode } from '../src/index.js';
+import { type EnvelopeErrorCode, parseEvent, positionOf, wireEvent } from '../src/index.js';
 import { full, minimal, thrownBy } from './support.js';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = JSON.stringify(full);
 /** The minimal session Event, followed by raw JSON members. */
-const withMembers = (members: string): string => `${JSON.stringify(minimal.session).slice(0, -1)},${members}}`;
+const withMembers = (members: string): string =>
+  `${JSON.stringify(minimal.session).slice(0, -1)},${members}}`;
 
 describe('parseEvent', () => {
   it('parseEvent returns the Event and its text', () => {
@@ -18,25 +19,40 @@ describe('parseEvent', () => {
 
   it('parseEvent gives the same result for a string and for bytes [E-001]', () => {
     const invalid = text.replace('"seq":1', '"seq":-1');
-    for (const carried of [(line: string) => line, utf8, (line: string) => `${line}\n`, (line: string) => `${line}\r\n`, (line: string) => utf8(` ${line} `)]) {
+    for (const carried of [
+      (line: string) => line,
+      utf8,
+      (line: string) => `${line}\n`,
+      (line: string) => `${line}\r\n`,
+      (line: string) => utf8(` ${line} `),
+    ]) {
       expect(parseEvent(carried(text))).toEqual({ event: full, json: text });
-      expect(thrownBy(() => parseEvent(carried(invalid)))).toMatchObject({ code: 'invalid-attribute', path: '$.seq' });
+      expect(thrownBy(() => parseEvent(carried(invalid)))).toMatchObject({
+        code: 'invalid-attribute',
+        path: '$.seq',
+      });
     }
   });
 
   it('parseEvent keeps the text byte for byte: digits, escapes, order, inner blanks', () => {
-    const members = '"acmebig":12345678901234567890,"data":{"id":2512292042121000001,"e":1.50e+1,"u":"\\u0041\\/ü","b":[ 1 ,\t2 ]},"acmelast":1.0';
+    const members =
+      '"acmebig":12345678901234567890,"data":{"id":2512292042121000001,"e":1.50e+1,"u":"\\u0041\\/ü","b":[ 1 ,\t2 ]},"acmelast":1.0';
     const received = withMembers(members);
     for (const input of [received, utf8(received)]) expect(parseEvent(input).json).toBe(received);
   });
 
   it('parseEvent returns the same string if nothing has to be removed', () => {
-    const spaced = '{ "aep" :\t"0.1", "id":"1","type":"agent.started","time":"2026-01-01T00:00:00Z","source":"a:b","agent":"a" }';
+    const spaced =
+      '{ "aep" :\t"0.1", "id":"1","type":"agent.started","time":"2026-01-01T00:00:00Z","source":"a:b","agent":"a" }';
     expect(parseEvent(spaced).json).toBe(spaced);
   });
 
   it('parseEvent removes only white space around the object and white space with a line break', () => {
-    const pretty = JSON.stringify({ ...full, data: { note: 'two\nlines \t end', 'sp  ace': '  ' } }, null, 2).replaceAll('\n', '\r\n');
+    const pretty = JSON.stringify(
+      { ...full, data: { note: 'two\nlines \t end', 'sp  ace': '  ' } },
+      null,
+      2,
+    ).replaceAll('\n', '\r\n');
     const { event, json } = parseEvent(`\n\t ${pretty} \r\n`);
     expect(json).not.toMatch(/[\r\n]/);
     expect(json).toContain('"note": "two\\nlines \\t end"');
@@ -56,13 +72,20 @@ describe('parseEvent', () => {
   });
 
   it('parseEvent accepts unregistered types of known categories, and vendor types [E-067, E-068]', () => {
-    for (const type of ['progress.some_future_member', 'tool.a.b.c.d', 'x.claude-code.session.config_change', 'x.acme.oddity.happened']) {
+    for (const type of [
+      'progress.some_future_member',
+      'tool.a.b.c.d',
+      'x.claude-code.session.config_change',
+      'x.acme.oddity.happened',
+    ]) {
       expect(parseEvent(JSON.stringify({ ...minimal.session, type })).event.type).toBe(type);
     }
   });
 
   it('parseEvent keeps unknown attributes with valid names [E-057]', () => {
-    const { event } = parseEvent(withMembers('"acmenode":"n","acmecount":-3,"acmeflag":false,"acmeempty":""'));
+    const { event } = parseEvent(
+      withMembers('"acmenode":"n","acmecount":-3,"acmeflag":false,"acmeempty":""'),
+    );
     expect(event).toMatchObject({ acmenode: 'n', acmecount: -3, acmeflag: false, acmeempty: '' });
   });
 
@@ -90,23 +113,46 @@ describe('parseEvent', () => {
   });
 
   it('parseEvent rejects an extension number that is a fraction, even if its double is an integer', () => {
-    expect(thrownBy(() => parseEvent(withMembers('"acmebig":9007199254740993.5')))).toMatchObject({ code: 'invalid-extension', path: '$.acmebig' });
-    expect(thrownBy(() => parseEvent(withMembers('"acmebig":1e999')))).toMatchObject({ code: 'invalid-extension', path: '$.acmebig' });
+    expect(thrownBy(() => parseEvent(withMembers('"acmebig":9007199254740993.5')))).toMatchObject({
+      code: 'invalid-extension',
+      path: '$.acmebig',
+    });
+    expect(thrownBy(() => parseEvent(withMembers('"acmebig":1e999')))).toMatchObject({
+      code: 'invalid-extension',
+      path: '$.acmebig',
+    });
   });
 
   it('parseEvent rejects seq and epoch beyond 2^53-1, and names them', () => {
     for (const name of ['seq', 'epoch']) {
       for (const digits of ['9007199254740992', '9007199254740993', '1e16', '1e300']) {
-        const received = JSON.stringify({ ...minimal.session, epoch: 1 }).replace(new RegExp(`"${name}":1`), `"${name}":${digits}`);
-        expect(thrownBy(() => parseEvent(received))).toMatchObject({ code: 'unsafe-integer', path: `$.${name}` });
+        const received = JSON.stringify({ ...minimal.session, epoch: 1 }).replace(
+          new RegExp(`"${name}":1`),
+          `"${name}":${digits}`,
+        );
+        expect(thrownBy(() => parseEvent(received))).toMatchObject({
+          code: 'unsafe-integer',
+          path: `$.${name}`,
+        });
       }
     }
-    expect(parseEvent(text.replace('"seq":1', '"seq":9007199254740991')).event.seq).toBe(Number.MAX_SAFE_INTEGER);
+    expect(parseEvent(text.replace('"seq":1', '"seq":9007199254740991')).event.seq).toBe(
+      Number.MAX_SAFE_INTEGER,
+    );
   });
 
   it('parseEvent accepts -0, 1e3 and 7.0 as integers [E-023]', () => {
-    for (const [digits, value] of [['-0', 0], ['-0.0', 0], ['1e3', 1000], ['1E+3', 1000], ['7.0', 7], ['70e-1', 7]] as const) {
-      const { event } = parseEvent(text.replace('"seq":1', `"seq":${digits}`).replace('"epoch":3', `"epoch":${digits}`));
+    for (const [digits, value] of [
+      ['-0', 0],
+      ['-0.0', 0],
+      ['1e3', 1000],
+      ['1E+3', 1000],
+      ['7.0', 7],
+      ['70e-1', 7],
+    ] as const) {
+      const { event } = parseEvent(
+        text.replace('"seq":1', `"seq":${digits}`).replace('"epoch":3', `"epoch":${digits}`),
+      );
       expect(positionOf(event)).toEqual({ session: 's', epoch: value, seq: value });
       expect(parseEvent(withMembers(`"acmecount":${digits}`)).event.acmecount).toBeCloseTo(value);
     }
@@ -115,7 +161,9 @@ describe('parseEvent', () => {
   it('parseEvent rejects negative, fractional, boolean and string values of seq and epoch [E-023]', () => {
     for (const name of ['seq', 'epoch']) {
       for (const value of [-1, 1.5, true, '1', [1]]) {
-        const error = thrownBy(() => parseEvent(JSON.stringify({ ...minimal.session, [name]: value })));
+        const error = thrownBy(() =>
+          parseEvent(JSON.stringify({ ...minimal.session, [name]: value })),
+        );
         expect(error).toMatchObject({ code: 'invalid-attribute', path: `$.${name}` });
       }
     }
@@ -142,18 +190,37 @@ describe('parseEvent', () => {
     ];
     for (const [members, path] of cases) {
       const error = thrownBy(() => parseEvent(withMembers(members)));
-      expect({ members, code: error.code, path: error.path }).toEqual({ members, code: 'duplicate-member', path });
+      expect({ members, code: error.code, path: error.path }).toEqual({
+        members,
+        code: 'duplicate-member',
+        path,
+      });
     }
   });
 
   it('parseEvent accepts equal names in different objects, and names that differ in case', () => {
-    const { event } = parseEvent(withMembers('"data":{"a":{"a":1},"A":1,"b":[{"a":1},{"a":2}],"c":":","d":"\\":","e":"x\\\\"}'));
-    expect(event.data).toEqual({ a: { a: 1 }, A: 1, b: [{ a: 1 }, { a: 2 }], c: ':', d: '":', e: 'x\\' });
+    const { event } = parseEvent(
+      withMembers(
+        '"data":{"a":{"a":1},"A":1,"b":[{"a":1},{"a":2}],"c":":","d":"\\":","e":"x\\\\"}',
+      ),
+    );
+    expect(event.data).toEqual({
+      a: { a: 1 },
+      A: 1,
+      b: [{ a: 1 }, { a: 2 }],
+      c: ':',
+      d: '":',
+      e: 'x\\',
+    });
   });
 
   it('parseEvent reports a duplicate member before other problems', () => {
-    expect(thrownBy(() => parseEvent(withMembers('"severity":"loud","severity":"info"')))).toMatchObject({ code: 'duplicate-member', path: '$.severity' });
-    expect(thrownBy(() => parseEvent(withMembers('"severity":"info","severity":"loud"')))).toMatchObject({ code: 'duplicate-member', path: '$.severity' });
+    expect(
+      thrownBy(() => parseEvent(withMembers('"severity":"loud","severity":"info"'))),
+    ).toMatchObject({ code: 'duplicate-member', path: '$.severity' });
+    expect(
+      thrownBy(() => parseEvent(withMembers('"severity":"info","severity":"loud"'))),
+    ).toMatchObject({ code: 'duplicate-member', path: '$.severity' });
   });
 
   it('parseEvent rejects lone surrogates in names and values, raw or escaped', () => {
@@ -172,7 +239,11 @@ describe('parseEvent', () => {
     ];
     for (const [members, path] of cases) {
       const error = thrownBy(() => parseEvent(withMembers(members)));
-      expect({ members, code: error.code, path: error.path }).toEqual({ members, code: 'lone-surrogate', path });
+      expect({ members, code: error.code, path: error.path }).toEqual({
+        members,
+        code: 'lone-surrogate',
+        path,
+      });
     }
   });
 
@@ -182,17 +253,26 @@ describe('parseEvent', () => {
   });
 
   it('parseEvent treats names such as __proto__ as ordinary members of data', () => {
-    const { event, json } = parseEvent(withMembers('"data":{"__proto__":{"polluted":true},"constructor":{"prototype":1}}'));
+    const { event, json } = parseEvent(
+      withMembers('"data":{"__proto__":{"polluted":true},"constructor":{"prototype":1}}'),
+    );
     expect(Object.keys(event.data ?? {})).toEqual(['__proto__', 'constructor']);
     expect(Object.getPrototypeOf(event.data)).toBe(Object.prototype);
     expect(event.data).not.toHaveProperty('polluted');
     expect(json).toContain('"__proto__":{"polluted":true}');
-    expect(thrownBy(() => parseEvent(withMembers('"__proto__":{"session":"s"}')))).toMatchObject({ code: 'invalid-name', path: '$.__proto__' });
+    expect(thrownBy(() => parseEvent(withMembers('"__proto__":{"session":"s"}')))).toMatchObject({
+      code: 'invalid-name',
+      path: '$.__proto__',
+    });
   });
 
   it('parseEvent rejects a byte-order mark with its own code', () => {
     for (const input of [`\ufeff${text}`, utf8(`\ufeff${text}`), '\ufeff', '\ufeff[']) {
-      expect(thrownBy(() => parseEvent(input))).toMatchObject({ code: 'byte-order-mark', path: '$', section: 'AEP-0001 §5' });
+      expect(thrownBy(() => parseEvent(input))).toMatchObject({
+        code: 'byte-order-mark',
+        path: '$',
+        section: 'AEP-0001 §5',
+      });
     }
     expect(thrownBy(() => parseEvent(` \ufeff${text}`)).code).toBe('invalid-json');
     expect(parseEvent(text.replace('"Bash"', '"\ufeffBash"')).event.subject).toBe('\ufeffBash');
@@ -215,11 +295,15 @@ describe('parseEvent', () => {
       [`[${text}]`, 'not-an-object'],
       ['{}', 'missing-attribute'],
     ];
-    for (const [input, code] of cases) expect({ input, code: thrownBy(() => parseEvent(input)).code }).toEqual({ input, code });
+    for (const [input, code] of cases) {
+      expect({ input, code: thrownBy(() => parseEvent(input)).code }).toEqual({ input, code });
+    }
   });
 
   it('parseEvent names the place of a problem, but no value', () => {
-    const error = thrownBy(() => parseEvent(JSON.stringify({ ...minimal.session, severity: 'top-secret' })));
+    const error = thrownBy(() =>
+      parseEvent(JSON.stringify({ ...minimal.session, severity: 'top-secret' })),
+    );
     expect(error.message).toBe('$.severity: must be one of the six severities (AEP-0001 §5.1)');
     expect(thrownBy(() => parseEvent('{"token":"hunter2"')).message).not.toContain('hunter2');
     expect(thrownBy(() => parseEvent('{"token":"hunter2"')).cause).toBeUndefined();

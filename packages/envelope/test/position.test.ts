@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { comparePositions, epochOf, parseEvent, positionOf, type AepEvent } from '../src/index.js';
+import { type AepEvent, comparePositions, epochOf, parseEvent, positionOf } from '../src/index.js';
 import { full, minimal, runs } from './support.js';
 
 const position = fc.record({ epoch: fc.maxSafeNat(), seq: fc.maxSafeNat() });
@@ -25,11 +25,15 @@ describe('positionOf', () => {
   });
 
   it('positionOf returns undefined for commands and attention.routed, so that no consumer resumes from them [E-043]', () => {
-    for (const event of [minimal.command, minimal.routed, minimal.vendorCommand]) expect(positionOf({ ...event, epoch: 9 })).toBeUndefined();
+    for (const event of [minimal.command, minimal.routed, minimal.vendorCommand]) {
+      expect(positionOf({ ...event, epoch: 9 })).toBeUndefined();
+    }
   });
 
   it('positionOf reads -0 as 0', () => {
-    const { event } = parseEvent(JSON.stringify(full).replace('"seq":1', '"seq":-0').replace('"epoch":3', '"epoch":-0'));
+    const { event } = parseEvent(
+      JSON.stringify(full).replace('"seq":1', '"seq":-0').replace('"epoch":3', '"epoch":-0'),
+    );
     expect(positionOf(event)).toEqual({ session: 's', epoch: 0, seq: 0 });
     expect(Object.is(positionOf(event)?.seq, 0)).toBe(true);
   });
@@ -40,34 +44,70 @@ describe('positionOf', () => {
       expect(positionOf(minimal.agent)).toBeUndefined();
       expect(positionOf({ ...minimal.session })?.epoch).toBe(0);
     } finally {
-      for (const name of ['session', 'seq', 'epoch']) Reflect.deleteProperty(Object.prototype, name);
+      for (const name of ['session', 'seq', 'epoch']) {
+        Reflect.deleteProperty(Object.prototype, name);
+      }
     }
   });
 });
 
 describe('comparePositions', () => {
   it('comparePositions compares epoch first and seq second [E-081]', () => {
-    const sorted = [{ epoch: 0, seq: 0 }, { epoch: 0, seq: 1 }, { epoch: 0, seq: 2 ** 53 - 1 }, { epoch: 1, seq: 0 }, { epoch: 1, seq: 5 }, { epoch: 2 ** 53 - 1, seq: 0 }, { epoch: 2 ** 53 - 1, seq: 2 ** 53 - 1 }];
+    const sorted = [
+      { epoch: 0, seq: 0 },
+      { epoch: 0, seq: 1 },
+      { epoch: 0, seq: 2 ** 53 - 1 },
+      { epoch: 1, seq: 0 },
+      { epoch: 1, seq: 5 },
+      { epoch: 2 ** 53 - 1, seq: 0 },
+      { epoch: 2 ** 53 - 1, seq: 2 ** 53 - 1 },
+    ];
     for (const [i, a] of sorted.entries()) {
       for (const [j, b] of sorted.entries()) expect(comparePositions(a, b)).toBe(Math.sign(i - j));
     }
   });
 
   it('comparePositions ignores times [E-082]', () => {
-    const at = (seq: number, epoch: number, time: string): AepEvent => ({ ...minimal.session, id: `${String(epoch)}-${String(seq)}`, seq, epoch, time });
-    const events = [at(0, 1, '2020-01-01T00:00:00Z'), at(2, 0, '2021-01-01T00:00:00Z'), at(1, 0, '2030-01-01T00:00:00Z')];
+    const at = (seq: number, epoch: number, time: string): AepEvent => ({
+      ...minimal.session,
+      id: `${String(epoch)}-${String(seq)}`,
+      seq,
+      epoch,
+      time,
+    });
+    const events = [
+      at(0, 1, '2020-01-01T00:00:00Z'),
+      at(2, 0, '2021-01-01T00:00:00Z'),
+      at(1, 0, '2030-01-01T00:00:00Z'),
+    ];
     const positions = events.map((event) => positionOf(event) ?? expect.unreachable());
-    expect(positions.sort(comparePositions).map(({ epoch, seq }) => [epoch, seq])).toEqual([[0, 1], [0, 2], [1, 0]]);
+    expect(positions.sort(comparePositions).map(({ epoch, seq }) => [epoch, seq])).toEqual([
+      [0, 1],
+      [0, 2],
+      [1, 0],
+    ]);
   });
 
   it('comparePositions works for the largest numbers, which do not fit into one', () => {
     fc.assert(
-      fc.property(fc.oneof(position, small), fc.oneof(position, small), fc.oneof(position, small), (a, b, c) => {
-        const direct = a.epoch < b.epoch || (a.epoch === b.epoch && a.seq < b.seq) ? -1 : a.epoch === b.epoch && a.seq === b.seq ? 0 : 1;
-        expect(comparePositions(a, b)).toBe(direct);
-        expect(comparePositions(a, b) + comparePositions(b, a)).toBe(0);
-        if (comparePositions(a, b) <= 0 && comparePositions(b, c) <= 0) expect(comparePositions(a, c)).toBeLessThanOrEqual(0);
-      }),
+      fc.property(
+        fc.oneof(position, small),
+        fc.oneof(position, small),
+        fc.oneof(position, small),
+        (a, b, c) => {
+          const direct =
+            a.epoch < b.epoch || (a.epoch === b.epoch && a.seq < b.seq)
+              ? -1
+              : a.epoch === b.epoch && a.seq === b.seq
+                ? 0
+                : 1;
+          expect(comparePositions(a, b)).toBe(direct);
+          expect(comparePositions(a, b) + comparePositions(b, a)).toBe(0);
+          if (comparePositions(a, b) <= 0 && comparePositions(b, c) <= 0) {
+            expect(comparePositions(a, c)).toBeLessThanOrEqual(0);
+          }
+        },
+      ),
       runs(1000),
     );
   });

@@ -72,6 +72,8 @@ describe('isRfc3339', () => {
   });
 
   it('isRfc3339 accepts output of toISOString', () => {
-    for (const at of [0, 1e12, 1767225599999, -62167219200000]) expect(isRfc3339(new Date(at).toISOString())).toBe(true);
+    for (const at of [0, 1e12, 1767225599999, -62167219200000]) {
+      expect(isRfc3339(new Date(at).toISOString())).toBe(true);
+    }
   });
 });

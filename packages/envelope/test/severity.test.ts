@@ -1,6 +1,13 @@
 import { describe, expect, it } from 'vitest';
 
-import { DEFAULT_SEVERITY, parseEvent, SEVERITIES, severityOf, severityRank, type Severity } from '../src/index.js';
+import {
+  DEFAULT_SEVERITY,
+  parseEvent,
+  SEVERITIES,
+  type Severity,
+  severityOf,
+  severityRank,
+} from '../src/index.js';
 import { full, minimal } from './support.js';
 
 describe('severity', () => {

@@ -2,15 +2,20 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { sourceUri, validateEvent } from '../src/index.js';
-import { brief, minimal, thrownBy, runs } from './support.js';
+import { brief, minimal, runs, thrownBy } from './support.js';
 
 /** The characters of RFC 3986. `%` only before two hex digits. */
-const RFC3986 = /^aep:\/\/(?:[A-Za-z0-9._~!$&'()*+,;=-]|%[0-9A-F]{2})+\/agent\/(?:[A-Za-z0-9._~!$&'()*+,;=:@-]|%[0-9A-F]{2})+(?:\/session\/(?:[A-Za-z0-9._~!$&'()*+,;=:@-]|%[0-9A-F]{2})+)?$/;
-const part = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 8 }).filter((text) => text.isWellFormed());
+const RFC3986 =
+  /^aep:\/\/(?:[A-Za-z0-9._~!$&'()*+,;=-]|%[0-9A-F]{2})+\/agent\/(?:[A-Za-z0-9._~!$&'()*+,;=:@-]|%[0-9A-F]{2})+(?:\/session\/(?:[A-Za-z0-9._~!$&'()*+,;=:@-]|%[0-9A-F]{2})+)?$/;
+const part = fc
+  .string({ unit: 'grapheme', minLength: 1, maxLength: 8 })
+  .filter((text) => text.isWellFormed());
 
 describe('sourceUri', () => {
   it('sourceUri has the recommended form, with and without a session [E-018]', () => {
-    expect(sourceUri({ host: 'laptop.example', agent: 'claude-code', session: '0f4c' })).toBe('aep://laptop.example/agent/claude-code/session/0f4c');
+    expect(sourceUri({ host: 'laptop.example', agent: 'claude-code', session: '0f4c' })).toBe(
+      'aep://laptop.example/agent/claude-code/session/0f4c',
+    );
     expect(sourceUri({ host: 'laptop', agent: 'a' })).toBe('aep://laptop/agent/a');
   });
 
@@ -23,16 +28,28 @@ describe('sourceUri', () => {
         const source = sourceUri({ host, agent, session });
         expect(source).toMatch(RFC3986);
         expect(validateEvent({ ...minimal.session, source })).toBeUndefined();
-        expect(source.split('/').slice(2).map(decodeURIComponent)).toEqual([host, 'agent', agent, 'session', session]);
+        expect(source.split('/').slice(2).map(decodeURIComponent)).toEqual([
+          host,
+          'agent',
+          agent,
+          'session',
+          session,
+        ]);
       }),
       runs(500),
     );
   });
 
   it('sourceUri rejects an empty part and lone surrogates', () => {
-    for (const parts of [{ host: '', agent: 'a' }, { host: 'h', agent: '' }, { host: 'h', agent: 'a', session: '' }]) {
+    for (const parts of [
+      { host: '', agent: 'a' },
+      { host: 'h', agent: '' },
+      { host: 'h', agent: 'a', session: '' },
+    ]) {
       expect(brief(thrownBy(() => sourceUri(parts)))).toBe('invalid-attribute $.source');
     }
-    expect(brief(thrownBy(() => sourceUri({ host: 'h', agent: 'a', session: '\ud83d' })))).toBe('lone-surrogate $.source');
+    expect(brief(thrownBy(() => sourceUri({ host: 'h', agent: 'a', session: '\ud83d' })))).toBe(
+      'lone-surrogate $.source',
+    );
   });
 });

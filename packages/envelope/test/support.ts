@@ -1,11 +1,17 @@
 import { expect } from 'vitest';
 
-import { EnvelopeError, type AepEvent, type EnvelopeIssue } from '../src/index.js';
+import { type AepEvent, EnvelopeError, type EnvelopeIssue } from '../src/index.js';
 
 /** Any object, for tests that change it. */
 export type Loose = Record<string, unknown>;
 
-const common = { aep: '0.1', id: 'e1', time: '2026-01-02T03:04:05.678Z', source: 'aep://host/agent/a/session/s', agent: 'a' } as const;
+const common = {
+  aep: '0.1',
+  id: 'e1',
+  time: '2026-01-02T03:04:05.678Z',
+  source: 'aep://host/agent/a/session/s',
+  agent: 'a',
+} as const;
 
 /** The smallest Event of each class of AEP-0001 §5.2. */
 export const minimal = {

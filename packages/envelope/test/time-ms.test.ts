@@ -1,6 +1,7 @@
 import { isRfc3339 } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+
 import { timeMs } from '../src/time.js';
 
 describe('timeMs', () => {
@@ -27,10 +28,13 @@ describe('timeMs', () => {
 
   it('timeMs reads output of toISOString', () => {
     fc.assert(
-      fc.property(fc.date({ min: new Date('0000-01-01'), max: new Date('9999-12-31'), noInvalidDate: true }), (date) => {
-        expect(timeMs(date.toISOString())).toBe(date.getTime());
-        expect(timeMs(date.toISOString().replace('Z', '+00:00'))).toBe(date.getTime());
-      }),
+      fc.property(
+        fc.date({ min: new Date('0000-01-01'), max: new Date('9999-12-31'), noInvalidDate: true }),
+        (date) => {
+          expect(timeMs(date.toISOString())).toBe(date.getTime());
+          expect(timeMs(date.toISOString().replace('Z', '+00:00'))).toBe(date.getTime());
+        },
+      ),
     );
   });
 });

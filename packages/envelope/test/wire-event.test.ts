@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { createId, parseEvent, wireEvent, type AepEvent } from '../src/index.js';
+import { type AepEvent, createId, parseEvent, wireEvent } from '../src/index.js';
 import { ODD_NAMES, ODD_VALUES, validEvent } from './arbitraries.js';
-import { brief, full, minimal, thrownBy, runs, without, type Loose } from './support.js';
+import { brief, full, type Loose, minimal, runs, thrownBy, without } from './support.js';
 
 const emit = (event: object): string => {
   try {
@@ -33,7 +33,12 @@ describe('wireEvent', () => {
     for (const event of Object.values(minimal)) {
       for (const name of [...Object.keys(full), ...ODD_NAMES]) {
         for (const value of ODD_VALUES) {
-          const changed = Object.defineProperty({ ...event }, name, { value, enumerable: true, configurable: true, writable: true });
+          const changed = Object.defineProperty({ ...event }, name, {
+            value,
+            enumerable: true,
+            configurable: true,
+            writable: true,
+          });
           const left = emit(changed);
           if (left.startsWith('{')) expect(parseEvent(left).json).toBe(left);
           else expect(left).toMatch(/^[a-z0-9-]+ \$/);
@@ -54,25 +59,53 @@ describe('wireEvent', () => {
   });
 
   it('wireEvent rejects a type outside the two grammars [E-012, E-061, E-063]', () => {
-    for (const type of ['tool', 'banana.peeled', 'tool.Completed', 'tool.some-thing', 'tool.a.', 'x.acme.foo', 'x.acme.a-b.c', 'X.acme.a.b', 'x.Acme.a.b', 'x..a.b', '']) {
+    for (const type of [
+      'tool',
+      'banana.peeled',
+      'tool.Completed',
+      'tool.some-thing',
+      'tool.a.',
+      'x.acme.foo',
+      'x.acme.a-b.c',
+      'X.acme.a.b',
+      'x.Acme.a.b',
+      'x..a.b',
+      '',
+    ]) {
       expect(emit({ ...full, type })).toBe('invalid-type $.type');
     }
     expect(emit(without(full, 'type'))).toBe('missing-attribute $.type');
-    for (const type of ['tool.completed', 'run.step.started', 'x.claude-code.session.config_change']) expect(emit({ ...full, type })).toContain(type);
+    for (const type of [
+      'tool.completed',
+      'run.step.started',
+      'x.claude-code.session.config_change',
+    ]) {
+      expect(emit({ ...full, type })).toContain(type);
+    }
   });
 
   it('wireEvent rejects a type with a reverse-DNS root [E-066]', () => {
-    for (const type of ['dev.aep.tool.completed', 'org.example.tool.completed', 'aep.tool.completed']) expect(emit({ ...full, type })).toBe('invalid-type $.type');
+    for (const type of [
+      'dev.aep.tool.completed',
+      'org.example.tool.completed',
+      'aep.tool.completed',
+    ]) {
+      expect(emit({ ...full, type })).toBe('invalid-type $.type');
+    }
   });
 
   it('wireEvent rejects a time that is missing or not RFC 3339 with a zone [E-015]', () => {
     expect(emit(without(full, 'time'))).toBe('missing-attribute $.time');
-    for (const time of ['2026-01-01T00:00:00', 'now', '']) expect(emit({ ...full, time })).toBe('invalid-attribute $.time');
+    for (const time of ['2026-01-01T00:00:00', 'now', '']) {
+      expect(emit({ ...full, time })).toBe('invalid-attribute $.time');
+    }
   });
 
   it('wireEvent rejects a source that is missing or not a URI [E-017]', () => {
     expect(emit(without(full, 'source'))).toBe('missing-attribute $.source');
-    for (const source of ['', 'laptop', 'a b:c']) expect(emit({ ...full, source })).toBe('invalid-attribute $.source');
+    for (const source of ['', 'laptop', 'a b:c']) {
+      expect(emit({ ...full, source })).toBe('invalid-attribute $.source');
+    }
   });
 
   it('wireEvent rejects a missing or empty agent', () => {
@@ -81,21 +114,30 @@ describe('wireEvent', () => {
   });
 
   it('wireEvent accepts any string that is not empty for subject, run and step [E-013, E-021]', () => {
-    const { event } = wireEvent({ ...minimal.session, subject: 'file:///a', run: 'r/1', step: '…' });
+    const { event } = wireEvent({
+      ...minimal.session,
+      subject: 'file:///a',
+      run: 'r/1',
+      step: '…',
+    });
     expect(event).toMatchObject({ subject: 'file:///a', run: 'r/1', step: '…' });
     expect(emit({ ...minimal.session, step: '' })).toBe('invalid-attribute $.step');
   });
 
   it('wireEvent rejects seq and epoch that are not integers of at least 0 [E-022]', () => {
     for (const name of ['seq', 'epoch']) {
-      for (const value of [-1, 0.5, '1', true, NaN, Infinity]) expect(emit({ ...full, [name]: value })).toBe(`invalid-attribute $.${name}`);
+      for (const value of [-1, 0.5, '1', true, NaN, Infinity]) {
+        expect(emit({ ...full, [name]: value })).toBe(`invalid-attribute $.${name}`);
+      }
       expect(emit({ ...full, [name]: 2 ** 53 })).toBe(`unsafe-integer $.${name}`);
     }
   });
 
   it('wireEvent rejects an invalid traceparent, and keeps a valid one unchanged [E-025]', () => {
     expect(wireEvent(full).event.traceparent).toBe(full.traceparent);
-    expect(emit({ ...full, traceparent: String(full.traceparent).toUpperCase() })).toBe('invalid-attribute $.traceparent');
+    expect(emit({ ...full, traceparent: String(full.traceparent).toUpperCase() })).toBe(
+      'invalid-attribute $.traceparent',
+    );
   });
 
   it('wireEvent rejects unknown severities and capture levels [E-027, E-028]', () => {
@@ -104,14 +146,22 @@ describe('wireEvent', () => {
   });
 
   it('wireEvent rejects data that is null, an array or a scalar [E-029]', () => {
-    for (const data of [null, [], 'x', 1, true]) expect(emit({ ...full, data })).toBe('invalid-attribute $.data');
+    for (const data of [null, [], 'x', 1, true]) {
+      expect(emit({ ...full, data })).toBe('invalid-attribute $.data');
+    }
   });
 
   it('wireEvent leaves out undefined members and never writes null for them [E-030]', () => {
-    const { event, json } = wireEvent({ ...minimal.session, subject: undefined, data: { kept: null, dropped: undefined } } as unknown as AepEvent);
+    const { event, json } = wireEvent({
+      ...minimal.session,
+      subject: undefined,
+      data: { kept: null, dropped: undefined },
+    } as unknown as AepEvent);
     expect(json).not.toContain('subject');
     expect(event.data).toEqual({ kept: null });
-    for (const name of Object.keys(full)) expect(emit({ ...full, [name]: null })).toMatch(/^invalid-/);
+    for (const name of Object.keys(full)) {
+      expect(emit({ ...full, [name]: null })).toMatch(/^invalid-/);
+    }
   });
 
   it('wireEvent fills in no defaults', () => {
@@ -130,18 +180,37 @@ describe('wireEvent', () => {
   });
 
   it('wireEvent rejects commands without session or with seq [E-039, E-044]', () => {
-    for (const type of ['control.attention.respond', 'control.cancel', 'control.pause', 'control.resume', 'x.acme.control.reload']) {
+    for (const type of [
+      'control.attention.respond',
+      'control.cancel',
+      'control.pause',
+      'control.resume',
+      'x.acme.control.reload',
+    ]) {
       expect(emit({ ...minimal.command, type })).toContain(type);
-      expect(emit({ ...without(minimal.command, 'session'), type })).toBe('missing-attribute $.session');
+      expect(emit({ ...without(minimal.command, 'session'), type })).toBe(
+        'missing-attribute $.session',
+      );
       expect(emit({ ...minimal.command, type, seq: 0 })).toBe('forbidden-attribute $.seq');
     }
     expect(emit({ ...minimal.routed, seq: 0 })).toBe('forbidden-attribute $.seq');
   });
 
   it('wireEvent accepts valid extension attributes, and writes each digit of a bigint [E-048]', () => {
-    const { event, json } = wireEvent({ ...minimal.session, acmenode: 'n', acmebig: 2n ** 63n, acmeneg: -(2n ** 70n), acmeflag: false });
+    const { event, json } = wireEvent({
+      ...minimal.session,
+      acmenode: 'n',
+      acmebig: 2n ** 63n,
+      acmeneg: -(2n ** 70n),
+      acmeflag: false,
+    });
     expect(json).toContain('"acmebig":9223372036854775808,"acmeneg":-1180591620717411303424');
-    expect(event).toMatchObject({ acmenode: 'n', acmebig: 2n ** 63n, acmeneg: -(2n ** 70n), acmeflag: false });
+    expect(event).toMatchObject({
+      acmenode: 'n',
+      acmebig: 2n ** 63n,
+      acmeneg: -(2n ** 70n),
+      acmeflag: false,
+    });
     expect(parseEvent(json)).toEqual({ event, json });
   });
 

@@ -1,14 +1,18 @@
-// A claim says which connection receives the commands for a session. A replica is one of the processes that share the database.
-// Mail is a message from one replica to another, through the table `mail`.
+// A claim says which connection receives the commands for a session. A replica is one of the
+// processes that share the database. Mail is a message from one replica to another, through the
+// table `mail`.
 import { randomUUID } from 'node:crypto';
 
 import type { Claims, Router } from '@aepkit/control';
-import { serial } from '@aepkit/utils';
 import type { PeerConnection } from '@aepkit/hub';
+import { serial } from '@aepkit/utils';
 
 import type { Query } from './database.js';
 
-/** SQL for the time before which heartbeats and mail no longer count. Only the clock of the database is used. */
+/**
+ * SQL for the time before which heartbeats and mail no longer count. Only the clock of the database
+ * is used.
+ */
 export const RECENT = "now() - interval '5 seconds'";
 
 /** Writes the heartbeat of a process and its changed claims. A row without `json` is removed. */
@@ -19,13 +23,19 @@ const WRITE = `
   INSERT INTO claims SELECT connection, $1, version, json FROM given WHERE json IS NOT NULL
   ON CONFLICT (connection) DO UPDATE SET version = excluded.version, json = excluded.json`;
 
-/** Returns the rows whose version differs from the known one. `json` is NULL if a known row is gone, or its process has no recent heartbeat. */
+/**
+ * Returns the rows whose version differs from the known one. `json` is NULL if a known row is gone,
+ * or its process has no recent heartbeat.
+ */
 const DIFFERENCES = `
   SELECT connection, live.version, json FROM unnest($1::text[], $2::bigint[]) AS known (connection, version)
   FULL JOIN (SELECT connection, version, json FROM claims JOIN replicas USING (replica) WHERE at > ${RECENT}) AS live USING (connection)
   WHERE known.version IS DISTINCT FROM live.version`;
 
-/** Writes the claims of this process to the database, and copies those of the others into its router. */
+/**
+ * Writes the claims of this process to the database, and copies those of the others into its
+ * router.
+ */
 export class SharedClaims {
   /** Identity of this process. The ids of its connections begin with it. */
   readonly replica: string = randomUUID();
@@ -73,9 +83,22 @@ export class SharedClaims {
   async #write(): Promise<void> {
     const rows = Array.from(this.#changed, ([id, version]) => {
       const connection = this.local.get(id);
-      return { id, version, json: connection === undefined ? null : encodePeer({ ...connection, id, ...this.#router.claimsOf(connection) }) };
+      return {
+        id,
+        version,
+        json:
+          connection === undefined
+            ? null
+            : encodePeer({ ...connection, id, ...this.#router.claimsOf(connection) }),
+      };
     });
-    await this.#query(WRITE, this.replica, rows.map(({ id }) => id), rows.map(({ version }) => version), rows.map(({ json }) => json));
+    await this.#query(
+      WRITE,
+      this.replica,
+      rows.map(({ id }) => id),
+      rows.map(({ version }) => version),
+      rows.map(({ json }) => json),
+    );
     for (const { id, version, json } of rows) {
       // A row that changed during the write has to be written again.
       if (this.#changed.get(id) === version) this.#changed.delete(id);
@@ -86,9 +109,14 @@ export class SharedClaims {
   }
 
   async #read(): Promise<void> {
-    const rows = await this.#query<{ connection: string; version: number; json: string | null }>(DIFFERENCES, [...this.#known.keys()], [...this.#known.values()]);
+    const rows = await this.#query<{ connection: string; version: number; json: string | null }>(
+      DIFFERENCES,
+      [...this.#known.keys()],
+      [...this.#known.values()],
+    );
     for (const { connection: id, version, json } of rows) {
-      // If a row of this process differs from what it wrote, the database has lost that write. Write the row again.
+      // If a row of this process differs from what it wrote, the database has lost that write.
+      // Write the row again.
       if (replicaOf(id) === this.replica) this.change(id);
       else if (json === null) {
         this.#router.closed({ id });
@@ -108,7 +136,10 @@ export function replicaOf(id: string): string {
   return id.slice(0, id.indexOf('/'));
 }
 
-/** Tells all processes that there are new claims or mail. A failure is ignored, because they also poll. */
+/**
+ * Tells all processes that there are new claims or mail. A failure is ignored, because they also
+ * poll.
+ */
 export function notify(query: Query): void {
   query("NOTIFY aepkit, 'commands'").catch(() => undefined);
 }
@@ -118,14 +149,27 @@ export function encodePeer(peer: PeerConnection): string {
   const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => unknown };
   const { name, authenticated, scopes, only } = peer.principal;
   const principal = { name, authenticated, scopes: [...scopes], only };
-  return JSON.stringify({ ...peer, principal }, (_name, member: unknown) => (typeof member === 'bigint' ? rawJSON(String(member)) : member));
+  return JSON.stringify({ ...peer, principal }, (_name, member: unknown) =>
+    typeof member === 'bigint' ? rawJSON(String(member)) : member,
+  );
 }
 
-/** Returns the connection that {@link encodePeer} has written. Its `send` only reports success: `SharedRouter` forwards the command. */
+/**
+ * Returns the connection that {@link encodePeer} has written. Its `send` only reports success:
+ * `SharedRouter` forwards the command.
+ */
 export function decodePeer(json: string): PeerConnection {
-  // Not `parseJson`: it throws for a row above its limits, and that would stop the commands for all connections.
-  const peer = JSON.parse(json, (_name, member: unknown, { source = '' }: { source?: string } = {}) => {
-    return /^-?\d+$/.test(source) && !Number.isSafeInteger(member) ? BigInt(source) : member;
-  }) as PeerConnection;
-  return { ...peer, principal: { ...peer.principal, scopes: new Set(peer.principal.scopes) }, send: () => true };
+  // Not `parseJson`: it throws for a row above its limits, and that would stop the commands for all
+  // connections.
+  const peer = JSON.parse(
+    json,
+    (_name, member: unknown, { source = '' }: { source?: string } = {}) => {
+      return /^-?\d+$/.test(source) && !Number.isSafeInteger(member) ? BigInt(source) : member;
+    },
+  ) as PeerConnection;
+  return {
+    ...peer,
+    principal: { ...peer.principal, scopes: new Set(peer.principal.scopes) },
+    send: () => true,
+  };
 }

@@ -1,5 +1,14 @@
-// Derives the search and the activities from the log. An activity is the state of one session after its Events, read in the order of epoch and seq.
-import { addEvent, emptyActivity, isNext, type SessionActivity, textOfEvent, type Turn, type Usage } from '@aepkit/activity';
+// Derives the search and the activities from the log. An activity is the state of one session after
+// its Events, read in the order of epoch and seq.
+import {
+  addEvent,
+  emptyActivity,
+  isNext,
+  type SessionActivity,
+  textOfEvent,
+  type Turn,
+  type Usage,
+} from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
 import { recencyOf, SEQUENCED, TIME_COLUMNS } from '@aepkit/history/internal';
 
@@ -26,10 +35,12 @@ interface StoredActivity {
 }
 
 /**
- * Stores a step. It writes nothing if the revision has changed since the step began, or if a failover has lost the Events that it has read. `won` has
- * no row then, and all other parts depend on it. Each activity gets its own revision, so that `changes` can continue after any. $1 is the revision at
- * the start, $2 is `Head.tag`, and $3 the offset reached. `Step.changes` returns $4 to $7. `aep_after` returns a higher revision
- * that follows the clock, so that no revision is used twice after a failover.
+ * Stores a step. It writes nothing if the revision has changed since the step began, or if a
+ * failover has lost the Events that it has read. `won` has no row then, and all other parts depend
+ * on it. Each activity gets its own revision, so that `changes` can continue after any. $1 is the
+ * revision at the start, $2 is `Head.tag`, and $3 the offset reached. `Step.changes` returns $4 to
+ * $7. `aep_after` returns a higher revision that follows the clock, so that no revision is used
+ * twice after a failover.
  */
 const SAVE = `
   WITH won AS (
@@ -48,16 +59,19 @@ const SAVE = `
   INSERT INTO search SELECT given.* FROM won, jsonb_populate_recordset(NULL::search, $7) AS given`;
 
 /**
- * Reads some Events into activities and the search. Returns false if another process does this work. A lease says which one does it. If a
- * process continues after its lease has ended, {@link SAVE} ignores its outdated step.
+ * Reads some Events into activities and the search. Returns false if another process does this
+ * work. A lease says which one does it. If a process continues after its lease has ended,
+ * {@link SAVE} ignores its outdated step.
  */
 export async function derive(query: Query, worker: string, head: Head): Promise<boolean> {
-  const lease = "UPDATE state SET worker = $1, lease = now() + interval '3 s' WHERE worker = $1 OR lease < now() RETURNING derived, revision";
+  const lease =
+    "UPDATE state SET worker = $1, lease = now() + interval '3 s' WHERE worker = $1 OR lease < now() RETURNING derived, revision";
   const [state] = await query<{ derived: number; revision: number }>(lease, worker);
   if (state === undefined) return false;
   const step = new Step(query);
   await step.readAgain(state.derived);
-  // Limit the step by a range of offsets. With a LIMIT in the query, PostgreSQL may sort all later Events.
+  // Limit the step by a range of offsets. With a LIMIT in the query, PostgreSQL may sort all later
+  // Events.
   const upTo = Math.min(head.pos, state.derived + STEP_EVENTS);
   const derived = await step.read(state.derived, Math.max(state.derived, upTo));
   await query(SAVE, state.revision, head.tag, derived, ...step.changes());
@@ -80,8 +94,19 @@ class Step {
   async read(after: number, upTo: number): Promise<number> {
     const sql = `SELECT pos, session, kind, time, json FROM events WHERE pos > $1 AND pos <= $2
       AND NOT EXISTS (SELECT FROM deleted WHERE session = events.session) ORDER BY pos`;
-    const rows = await this.#query<{ pos: number; session: number; kind: number; time: number; json: string }>(limitBytes(sql), after, upTo);
-    await this.#load('session = ANY ($1)', rows.filter(({ kind, session }) => kind === SEQUENCED && !this.#sessions.has(session)).map(({ session }) => session));
+    const rows = await this.#query<{
+      pos: number;
+      session: number;
+      kind: number;
+      time: number;
+      json: string;
+    }>(limitBytes(sql), after, upTo);
+    await this.#load(
+      'session = ANY ($1)',
+      rows
+        .filter(({ kind, session }) => kind === SEQUENCED && !this.#sessions.has(session))
+        .map(({ session }) => session),
+    );
     for (const { pos, session, kind, time, json } of rows) {
       const event = JSON.parse(json) as AepEvent;
       const text = textOfEvent(event)?.text;
@@ -98,18 +123,33 @@ class Step {
     return rows.at(-1)?.pos ?? upTo;
   }
 
-  /** Picks one session that is `behind`, if there is any, and reads its next Events again, in the order of their positions. */
+  /**
+   * Picks one session that is `behind`, if there is any, and reads its next Events again, in the
+   * order of their positions.
+   */
   async readAgain(upTo: number): Promise<void> {
     await this.#load('behind LIMIT 1');
     for (const [session, stored] of this.#sessions) {
       const [epoch, seq] = stored.activity.last ?? [-1, -1];
-      // WITH TIES keeps Events of one position on one page. If the limit on bytes separates them, the activity lacks the later ones.
+      // WITH TIES keeps Events of one position on one page. If the limit on bytes separates them,
+      // the activity lacks the later ones.
       const sql = `SELECT epoch, seq, json FROM events WHERE session = $1 AND kind = ${SEQUENCED} AND (epoch, seq) > ($2, $3) AND pos <= $4
         ORDER BY epoch, seq FETCH FIRST ${STEP_EVENTS} ROWS WITH TIES`;
-      const rows = await this.#query<{ epoch: number; seq: number; json: string }>(limitBytes(sql), session, epoch, seq, upTo);
-      const events = rows.map(({ json, ...position }) => ({ ...position, event: JSON.parse(json) as AepEvent }));
+      const rows = await this.#query<{ epoch: number; seq: number; json: string }>(
+        limitBytes(sql),
+        session,
+        epoch,
+        seq,
+        upTo,
+      );
+      const events = rows.map(({ json, ...position }) => ({
+        ...position,
+        event: JSON.parse(json) as AepEvent,
+      }));
       // Two Events at one position break the rules. Their ids order them.
-      events.sort((a, b) => a.epoch - b.epoch || a.seq - b.seq || (a.event.id < b.event.id ? -1 : 1));
+      events.sort(
+        (a, b) => a.epoch - b.epoch || a.seq - b.seq || (a.event.id < b.event.id ? -1 : 1),
+      );
       for (const { event } of events) await this.#add(session, stored.activity, event);
       // A short page may have been cut by its size. Only an empty one is the end.
       stored.behind = rows.length > 0;
@@ -118,14 +158,24 @@ class Step {
 
   /** Returns the last parameters of {@link SAVE}. */
   changes(): unknown[] {
-    const activities = Array.from(this.#sessions, ([session, { activity, behind }]) => ({ session, json: JSON.stringify(activity), folder: activity.folder, behind }));
+    const activities = Array.from(this.#sessions, ([session, { activity, behind }]) => ({
+      session,
+      json: JSON.stringify(activity),
+      folder: activity.folder,
+      behind,
+    }));
     const facts = [...this.#facts.values()].filter(({ session }) => !this.#cleared.has(session));
     return [jsonb(activities), [...this.#cleared], jsonb(facts), jsonb(this.#search)];
   }
 
   async #load(condition: string, ...values: readonly unknown[]): Promise<void> {
-    const rows = await this.#query<{ session: number; json: string; behind: boolean }>(`SELECT session, json, behind FROM activities WHERE ${condition}`, ...values);
-    for (const { session, json, behind } of rows) this.#sessions.set(session, { activity: JSON.parse(json) as SessionActivity, behind });
+    const rows = await this.#query<{ session: number; json: string; behind: boolean }>(
+      `SELECT session, json, behind FROM activities WHERE ${condition}`,
+      ...values,
+    );
+    for (const { session, json, behind } of rows) {
+      this.#sessions.set(session, { activity: JSON.parse(json) as SessionActivity, behind });
+    }
   }
 
   async #add(session: number, activity: SessionActivity, event: AepEvent): Promise<void> {
@@ -135,25 +185,47 @@ class Step {
         if (call !== undefined) Object.assign(call.data, { outcome: 'failed' });
         continue;
       }
-      const data = change.kind === 'usage' ? await this.#addToOldTurn(session, change.row) : change.row;
+      const data =
+        change.kind === 'usage' ? await this.#addToOldTurn(session, change.row) : change.row;
       const kind = `${change.kind}s` as const;
-      this.#put({ session, kind, number: data.number, time: Number(Reflect.get(data, TIME_COLUMNS[kind])), data });
+      this.#put({
+        session,
+        kind,
+        number: data.number,
+        time: Number(Reflect.get(data, TIME_COLUMNS[kind])),
+        data,
+      });
     }
   }
 
   /** An activity remembers the latest turns only, but transcripts bring the tokens of any turn. */
   async #addToOldTurn(session: number, usage: Readonly<Usage>): Promise<Readonly<Usage>> {
-    const turn = usage.turn === null && usage.run !== null ? await this.#find(session, 'turns', 'run', usage.run) : undefined;
+    const turn =
+      usage.turn === null && usage.run !== null
+        ? await this.#find(session, 'turns', 'run', usage.run)
+        : undefined;
     if (turn === undefined) return usage;
     for (const name of TOKENS) (turn.data as Turn)[name] += usage[name];
     return { ...usage, turn: turn.number };
   }
 
-  /** Returns the latest fact of a kind whose `data[member]` is `value`. The step saves any change that the caller makes to this fact. */
-  async #find(session: number, kind: string, member: string, value: unknown): Promise<Fact | undefined> {
-    const changed = [...this.#facts.values()].findLast((fact) => fact.session === session && fact.kind === kind && Reflect.get(fact.data, member) === value);
+  /**
+   * Returns the latest fact of a kind whose `data[member]` is `value`. The step saves any change
+   * that the caller makes to this fact.
+   */
+  async #find(
+    session: number,
+    kind: string,
+    member: string,
+    value: unknown,
+  ): Promise<Fact | undefined> {
+    const changed = [...this.#facts.values()].findLast(
+      (fact) =>
+        fact.session === session && fact.kind === kind && Reflect.get(fact.data, member) === value,
+    );
     if (changed !== undefined) return changed;
-    const sql = 'SELECT * FROM facts WHERE session = $1 AND kind = $2 AND data @> $3 ORDER BY number DESC LIMIT 1';
+    const sql =
+      'SELECT * FROM facts WHERE session = $1 AND kind = $2 AND data @> $3 ORDER BY number DESC LIMIT 1';
     const [stored] = await this.#query<Fact>(sql, session, kind, jsonb({ [member]: value }));
     if (stored !== undefined) this.#put(stored);
     return stored;

@@ -1,22 +1,36 @@
-// Changes to a history other than new Events. `schema.ts` defines the tables and the SQL functions `aep_…`.
-import { checkLimit } from '@aepkit/utils';
+// Changes to a history other than new Events. `schema.ts` defines the tables and the SQL functions
+// `aep_…`.
 import { type Deleted, HistoryError, type Retention, type SessionMarks } from '@aepkit/history';
 import { QUIET_MS } from '@aepkit/history/internal';
+import { checkLimit } from '@aepkit/utils';
 
 import { escaped, type Query, sqlInteger } from './database.js';
 
 /** Maximum number of sessions that one statement deletes. Commits wait while the statement runs. */
 const STEP_SESSIONS = 20;
 
-/** Deletes sessions. With `keepAfter` it is for a retention: pinned sessions stay, and those with Events after that offset. */
-export async function deleteSessions(query: Query, keys: readonly number[], keepAfter?: number): Promise<Deleted> {
+/**
+ * Deletes sessions. With `keepAfter` it is for a retention: pinned sessions stay, and those with
+ * Events after that offset.
+ */
+export async function deleteSessions(
+  query: Query,
+  keys: readonly number[],
+  keepAfter?: number,
+): Promise<Deleted> {
   const deleted = { sessions: 0, events: 0 };
-  // If an Event of a deleted session arrives later, it is dropped unless it is newer than `time` and than the last Event of that session.
-  // A retention passes `null`, so that only the last Event counts: it must not drop Events that are in flight.
+  // If an Event of a deleted session arrives later, it is dropped unless it is newer than `time`
+  // and than the last Event of that session. A retention passes `null`, so that only the last Event
+  // counts: it must not drop Events that are in flight.
   const time = keepAfter === undefined ? Date.now() : null;
   for (let from = 0; from < keys.length; from += STEP_SESSIONS) {
     const sql = 'SELECT total AS sessions, total_events AS events FROM aep_delete($1, $2, $3)';
-    const [step] = await query<Deleted>(sql, keys.slice(from, from + STEP_SESSIONS), time, keepAfter ?? null);
+    const [step] = await query<Deleted>(
+      sql,
+      keys.slice(from, from + STEP_SESSIONS),
+      time,
+      keepAfter ?? null,
+    );
     deleted.sessions += step?.sessions ?? 0;
     deleted.events += step?.events ?? 0;
   }
@@ -24,38 +38,85 @@ export async function deleteSessions(query: Query, keys: readonly number[], keep
   return deleted;
 }
 
-/** Deletes old sessions. `maxBytes` limits the JSON text of the Events, not the size of the database. `offset` is the end of the log. */
-export async function prune(query: Query, { before = -Infinity, maxBytes = Infinity, keepAfter = Infinity }: Retention, offset: number): Promise<Deleted> {
-  // `size` is the space for a session, all newer ones and all pinned ones. `maxBytes` deletes only sessions without an Event for `QUIET_MS`.
+/**
+ * Deletes old sessions. `maxBytes` limits the JSON text of the Events, not the size of the
+ * database. `offset` is the end of the log.
+ */
+export async function prune(
+  query: Query,
+  { before = -Infinity, maxBytes = Infinity, keepAfter = Infinity }: Retention,
+  offset: number,
+): Promise<Deleted> {
+  // `size` is the space for a session, all newer ones and all pinned ones. `maxBytes` deletes only
+  // sessions without an Event for `QUIET_MS`.
   const sql = `SELECT session FROM (SELECT session, last_time, pinned, sum(bytes) OVER (ORDER BY pinned DESC, last_time DESC) AS size FROM sessions) AS sized
     WHERE NOT pinned AND (last_time < $1 OR size > $2 AND last_time < $3) ORDER BY last_time`;
-  const old = await query<{ session: number }>(sql, sqlInteger(before), sqlInteger(checkLimit('maxBytes', maxBytes)), Date.now() - QUIET_MS);
+  const old = await query<{ session: number }>(
+    sql,
+    sqlInteger(before),
+    sqlInteger(checkLimit('maxBytes', maxBytes)),
+    Date.now() - QUIET_MS,
+  );
   // An Event that arrives meanwhile comes after `offset`, so its session stays.
-  return await deleteSessions(query, old.map(({ session }) => session), Math.min(keepAfter, offset));
-}
-
-/** Removes the Events of deleted sessions, whichever process deleted them. Also removes empty partitions, and old heartbeats and messages of processes. */
-export async function tidy(query: Query): Promise<void> {
-  // `aep_delete` leaves the Events in their table. Each `aep_erase` removes some of them, and returns false if none were left.
-  while ((await query<{ more: boolean }>('SELECT aep_erase() AS more'))[0]?.more === true);
-  await query('SELECT aep_tidy()');
-  for (const table of ['replicas', 'mail']) await query(`DELETE FROM ${table} WHERE at < now() - interval '1 minute'`);
-}
-
-/** Changes the name, pin or `seenAt` of a session. `FROM changed` locks `state` first, as the other statements do, so that they cannot deadlock. */
-export async function mark(query: Query, session: number, { name, pinned, seenAt }: Partial<SessionMarks>): Promise<void> {
-  // `aep_after` returns a higher revision. Readers find changed sessions by the revision of their activity.
-  const sql = `WITH changed AS (UPDATE state SET revision = aep_after(revision) RETURNING revision),
-      reported AS (UPDATE activities SET revision = changed.revision FROM changed WHERE session = $1)
-    UPDATE sessions SET label = CASE WHEN $2 THEN $3 ELSE label END, pinned = coalesce($4, pinned), seen_at = coalesce($5, seen_at) FROM changed WHERE session = $1`;
-  await query(sql, session, name !== undefined, escaped(name ?? undefined), pinned ?? null, seenAt ?? null);
+  return await deleteSessions(
+    query,
+    old.map(({ session }) => session),
+    Math.min(keepAfter, offset),
+  );
 }
 
 /**
- * Stores a note: a number with a name. `tag` identifies the last commit that this process knows. Rejects if a failover has lost that commit,
- * because a note can confirm stored Events, such as the offset up to which an uplink has delivered.
+ * Removes the Events of deleted sessions, whichever process deleted them. Also removes empty
+ * partitions, and old heartbeats and messages of processes.
  */
-export async function setNote(query: Query, name: string, value: number, tag: string): Promise<void> {
-  const sql = 'INSERT INTO notes SELECT $1, $2 FROM commits WHERE tag = $3 ON CONFLICT (name) DO UPDATE SET value = excluded.value RETURNING name';
-  if ((await query(sql, escaped(name), value, tag)).length === 0) throw new HistoryError('unavailable', 'the database has lost its last commits. Try again');
+export async function tidy(query: Query): Promise<void> {
+  // `aep_delete` leaves the Events in their table. Each `aep_erase` removes some of them, and
+  // returns false if none were left.
+  while ((await query<{ more: boolean }>('SELECT aep_erase() AS more'))[0]?.more === true);
+  await query('SELECT aep_tidy()');
+  for (const table of ['replicas', 'mail']) {
+    await query(`DELETE FROM ${table} WHERE at < now() - interval '1 minute'`);
+  }
+}
+
+/**
+ * Changes the name, pin or `seenAt` of a session. `FROM changed` locks `state` first, as the other
+ * statements do, so that they cannot deadlock.
+ */
+export async function mark(
+  query: Query,
+  session: number,
+  { name, pinned, seenAt }: Partial<SessionMarks>,
+): Promise<void> {
+  // `aep_after` returns a higher revision. Readers find changed sessions by the revision of their
+  // activity.
+  const sql = `WITH changed AS (UPDATE state SET revision = aep_after(revision) RETURNING revision),
+      reported AS (UPDATE activities SET revision = changed.revision FROM changed WHERE session = $1)
+    UPDATE sessions SET label = CASE WHEN $2 THEN $3 ELSE label END, pinned = coalesce($4, pinned), seen_at = coalesce($5, seen_at) FROM changed WHERE session = $1`;
+  await query(
+    sql,
+    session,
+    name !== undefined,
+    escaped(name ?? undefined),
+    pinned ?? null,
+    seenAt ?? null,
+  );
+}
+
+/**
+ * Stores a note: a number with a name. `tag` identifies the last commit that this process knows.
+ * Rejects if a failover has lost that commit, because a note can confirm stored Events, such as the
+ * offset up to which an uplink has delivered.
+ */
+export async function setNote(
+  query: Query,
+  name: string,
+  value: number,
+  tag: string,
+): Promise<void> {
+  const sql =
+    'INSERT INTO notes SELECT $1, $2 FROM commits WHERE tag = $3 ON CONFLICT (name) DO UPDATE SET value = excluded.value RETURNING name';
+  if ((await query(sql, escaped(name), value, tag)).length === 0) {
+    throw new HistoryError('unavailable', 'the database has lost its last commits. Try again');
+  }
 }

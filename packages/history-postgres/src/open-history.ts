@@ -2,10 +2,10 @@ import { randomUUID } from 'node:crypto';
 import { once, setMaxListeners } from 'node:events';
 
 import type { RouterOptions } from '@aepkit/control';
-import { delay, resolveLimits, systemTimers, withDeadline } from '@aepkit/utils';
 import type { History, HistoryOptions } from '@aepkit/history';
 import { REPLAY_LIMITS } from '@aepkit/history/internal';
 import type { Commands } from '@aepkit/hub';
+import { delay, resolveLimits, systemTimers, withDeadline } from '@aepkit/utils';
 
 import { checkDurability, connect, type Database, escaped, sqlInteger } from './database.js';
 import { derive } from './derive.js';
@@ -20,13 +20,19 @@ import { tools, usage, waits } from './trends.js';
 
 /** Options of {@link openPostgresHistory}. */
 export interface PostgresOptions extends Pick<HistoryOptions, 'buffer' | 'sessions'> {
-  /** Address of a database that aepkit has for itself, without the password: `postgres://aepkit@db.example/aepkit?sslmode=verify-full`. */
+  /**
+   * Address of a database that aepkit has for itself, without the password:
+   * `postgres://aepkit@db.example/aepkit?sslmode=verify-full`.
+   */
   readonly url: string;
   /** Default: the variable `PGPASSWORD`. */
   readonly password?: string | undefined;
   /** Called once when work in the background begins to fail. It is tried again each second. */
   readonly onError?: (error: unknown) => void;
-  /** Called with advice if the server could lose acknowledged Events. That is checked at the start and every ten minutes. */
+  /**
+   * Called with advice if the server could lose acknowledged Events. That is checked at the start
+   * and every ten minutes.
+   */
   readonly onWarning?: (message: string) => void;
 }
 
@@ -36,23 +42,34 @@ export interface PostgresHistory extends History {
   readonly id: string;
   /** Resolves when this process has all Events that any process has acknowledged. */
   sync(): Promise<void>;
-  /** Returns `commands` for the hub of this process. Commands reach the emitters of all processes. A second call throws TypeError. */
+  /**
+   * Returns `commands` for the hub of this process. Commands reach the emitters of all processes. A
+   * second call throws TypeError.
+   */
   readonly createRouter: (options?: Omit<RouterOptions, 'onChange'>) => Commands;
 }
 
 const POLL_MS = 1000;
 const TIDY_MS = 600_000;
-/** If commits arrive during a round of `derive`, the pause after it is this many times as long as the round, up to `POLL_MS`. */
+/**
+ * If commits arrive during a round of `derive`, the pause after it is this many times as long as
+ * the round, up to `POLL_MS`.
+ */
 const COMMIT_SHARE = 3;
 
-/** `head` and `state` have one row each. `count(last_time)` leaves out rows that have only commands for an unknown session. */
+/**
+ * `head` and `state` have one row each. `count(last_time)` leaves out rows that have only commands
+ * for an unknown session.
+ */
 const STATS = `SELECT events - erased AS events, (SELECT count(last_time) FROM sessions) AS sessions, pg_database_size(current_database()) AS "databaseBytes"
   FROM (SELECT events FROM head LIMIT 1) AS head, (SELECT erased FROM state LIMIT 1) AS state`;
 
 /**
- * Opens a history in PostgreSQL 15 or later, and creates or upgrades its tables. Any number of processes can open the same one.
+ * Opens a history in PostgreSQL 15 or later, and creates or upgrades its tables. Any number of
+ * processes can open the same one.
  *
- * Rejects with HistoryError `unavailable` or `newer-schema`, and with TypeError or RangeError for invalid options.
+ * Rejects with HistoryError `unavailable` or `newer-schema`, and with TypeError or RangeError for
+ * invalid options.
  *
  * @example
  * const history = await openPostgresHistory({ url: 'postgres://aepkit@127.0.0.1/aepkit' });
@@ -60,8 +77,14 @@ const STATS = `SELECT events - erased AS events, (SELECT count(last_time) FROM s
  */
 export async function openPostgresHistory(options: PostgresOptions): Promise<PostgresHistory> {
   const url = URL.parse(options.url);
-  if (url === null || !/^postgres(?:ql)?:$/.test(url.protocol)) throw new TypeError('the URL must have the form postgres://user@host/database');
-  if (url.password !== '' || url.searchParams.has('password')) throw new TypeError('the URL must not contain the password. Put it into a file, or into PGPASSWORD');
+  if (url === null || !/^postgres(?:ql)?:$/.test(url.protocol)) {
+    throw new TypeError('the URL must have the form postgres://user@host/database');
+  }
+  if (url.password !== '' || url.searchParams.has('password')) {
+    throw new TypeError(
+      'the URL must not contain the password. Put it into a file, or into PGPASSWORD',
+    );
+  }
   const db = connect(url, options.password);
   try {
     return await historyOn(db, options);
@@ -75,7 +98,8 @@ export async function openPostgresHistory(options: PostgresOptions): Promise<Pos
 export async function historyOn(db: Database, options: PostgresOptions): Promise<PostgresHistory> {
   const { buffer, sessions: replayedSessions } = resolveLimits(options, REPLAY_LIMITS);
   const limits = { buffer: sqlInteger(buffer), sessions: sqlInteger(replayedSessions) };
-  // Despite its name, `read` also runs edits. `db.log` has separate connections, so slow queries and edits cannot use them up.
+  // Despite its name, `read` also runs edits. `db.log` has separate connections, so slow queries
+  // and edits cannot use them up.
   const { read } = db;
   await migrate(db.log);
   const [head] = await read<{ id: string }>('SELECT id FROM head');
@@ -100,10 +124,11 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
     await log.sync();
     return result;
   };
-  const listen = (name: 'commit' | 'change' | 'reset') => (listener: (...values: never) => void) => {
-    log.on(name, listener);
-    return () => void log.off(name, listener);
-  };
+  const listen =
+    (name: 'commit' | 'change' | 'reset') => (listener: (...values: never) => void) => {
+      log.on(name, listener);
+      return () => void log.off(name, listener);
+    };
 
   return {
     id: head?.id ?? '',
@@ -117,7 +142,8 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
     onCommit: listen('commit'),
     onChange: listen('change'),
     onReset: listen('reset'),
-    replay: (from, upTo, hint) => replay(read, from, { ...limits, upTo: Math.min(upTo, log.offset), wanted: hint?.sessions }),
+    replay: (from, upTo, hint) =>
+      replay(read, from, { ...limits, upTo: Math.min(upTo, log.offset), wanted: hint?.sessions }),
     sessions: (query) => sessions(read, query),
     changes: (after, limit) => changes(read, after, log.head.revision, limit),
     rows: (table, query) => rows(read, table, query),
@@ -130,12 +156,21 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
     waits: (period) => waits(read, period),
     tools: (period) => tools(read, period),
     deletedPosition: (session) => deletedPosition(read, session),
-    note: async (name) => (await db.log<{ value: number }>('SELECT value FROM notes WHERE name = $1', escaped(name)))[0]?.value,
+    note: async (name) =>
+      (await db.log<{ value: number }>('SELECT value FROM notes WHERE name = $1', escaped(name)))[0]
+        ?.value,
     setNote: (name, value) => setNote(db.log, name, value, log.head.tag),
     mark: (session, marks) => announced(mark(read, session, marks)),
     delete: (keys) => announced(deleteSessions(read, keys)),
     prune: (retention) => announced(prune(read, retention, log.offset)),
-    stats: async () => ({ events: 0, sessions: 0, databaseBytes: 0, walBytes: 0, ...(await read<object>(STATS))[0], ...log.counts }),
+    stats: async () => ({
+      events: 0,
+      sessions: 0,
+      databaseBytes: 0,
+      walBytes: 0,
+      ...(await read<object>(STATS))[0],
+      ...log.counts,
+    }),
     // Ignores the parameter `part`, because rows and the search are derived together here.
     async caughtUp() {
       await log.sync();
@@ -147,18 +182,28 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
       }
     },
     createRouter(routing = {}) {
-      if (router !== undefined) throw new TypeError('this history has a router already. Open one history for each hub');
+      if (router !== undefined) {
+        throw new TypeError('this history has a router already. Open one history for each hub');
+      }
       return (router = new SharedRouter(db.log, log, routing));
     },
     close() {
       closing.abort();
-      return (closed ??= Promise.all([following, router?.close()]).then(() => log.drained()).then(() => db.close()));
+      return (closed ??= Promise.all([following, router?.close()])
+        .then(() => log.drained())
+        .then(() => db.close()));
     },
   };
 }
 
 /** Follows the commits of other processes, and derives tables, until the signal comes. */
-async function follow(db: Database, log: SharedLog, signal: AbortSignal, onNotice: Parameters<Database['listen']>[0], { onError, onWarning }: PostgresOptions): Promise<void> {
+async function follow(
+  db: Database,
+  log: SharedLog,
+  signal: AbortSignal,
+  onNotice: Parameters<Database['listen']>[0],
+  { onError, onWarning }: PostgresOptions,
+): Promise<void> {
   const worker = randomUUID();
   let tidyAt = performance.now() + TIDY_MS;
   let hasFailed = false;
@@ -168,15 +213,24 @@ async function follow(db: Database, log: SharedLog, signal: AbortSignal, onNotic
       db.listen(onNotice);
       await log.sync();
       const { head } = log;
-      // `derive` adds Events to the activities and the search. It returns false if another process has the lease for this work.
+      // `derive` adds Events to the activities and the search. It returns false if another process
+      // has the lease for this work.
       if (head.derived >= head.pos) await waitFor(log, 'commit', signal);
       else if (await derive(db.log, worker, head)) {
         log.notify();
-        if (log.head.pos > head.pos) await delay(systemTimers, Math.min(POLL_MS, COMMIT_SHARE * (performance.now() - start)), signal);
+        if (log.head.pos > head.pos) {
+          await delay(
+            systemTimers,
+            Math.min(POLL_MS, COMMIT_SHARE * (performance.now() - start)),
+            signal,
+          );
+        }
       } else await delay(systemTimers, POLL_MS, signal);
       if (start > tidyAt) {
         tidyAt = start + TIDY_MS;
-        Promise.all([tidy(db.read), checkDurability(db.read, onWarning)]).catch((error: unknown) => onError?.(error));
+        Promise.all([tidy(db.read), checkDurability(db.read, onWarning)]).catch((error: unknown) =>
+          onError?.(error),
+        );
       }
       hasFailed = false;
     } catch (error) {
@@ -185,11 +239,20 @@ async function follow(db: Database, log: SharedLog, signal: AbortSignal, onNotic
       await delay(systemTimers, POLL_MS, signal);
     }
   }
-  // Release the lease, so that another process can derive now. If the update fails, the lease expires instead.
-  await db.log("UPDATE state SET lease = '-infinity' WHERE worker = $1", worker).catch(() => undefined);
+  // Release the lease, so that another process can derive now. If the update fails, the lease
+  // expires instead.
+  await db
+    .log("UPDATE state SET lease = '-infinity' WHERE worker = $1", worker)
+    .catch(() => undefined);
 }
 
 /** Resolves when the log emits this name, or when it is time to poll. */
-async function waitFor(log: SharedLog, name: 'commit' | 'change', signal: AbortSignal): Promise<void> {
-  await withDeadline(systemTimers, POLL_MS, signal, (deadline) => once(log, name, { signal: deadline }).catch(() => undefined));
+async function waitFor(
+  log: SharedLog,
+  name: 'commit' | 'change',
+  signal: AbortSignal,
+): Promise<void> {
+  await withDeadline(systemTimers, POLL_MS, signal, (deadline) =>
+    once(log, name, { signal: deadline }).catch(() => undefined),
+  );
 }

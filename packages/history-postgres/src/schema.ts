@@ -3,14 +3,18 @@ import { HistoryError } from '@aepkit/history';
 import type { Query } from './database.js';
 
 /**
- * `head` has one row. A commit locks it, so offsets (`pos`) have the order of commits. `commits` has a random tag for each recent commit: a process
- * that no longer finds the last one it saw knows that a failover has lost it. `repeats` has duplicates for an hour, since all collectors forward
- * them live (AEP-0003 §5). Columns that end in `_key` are digests of names. `head.room` is the highest offset that has a partition.
+ * `head` has one row. A commit locks it, so offsets (`pos`) have the order of commits. `commits`
+ * has a random tag for each recent commit: a process that no longer finds the last one it saw knows
+ * that a failover has lost it. `repeats` has duplicates for an hour, since all collectors forward
+ * them live (AEP-0003 §5). Columns that end in `_key` are digests of names. `head.room` is the
+ * highest offset that has a partition.
  *
- * `events.kind` is 0 for an Event with a position, and NULL for one without a session. Others, such as commands, have 1 and the position of their
- * anchor: the highest Event of the session at their arrival. If there is none, they have 2 and a session without `source`.
+ * `events.kind` is 0 for an Event with a position, and NULL for one without a session. Others, such
+ * as commands, have 1 and the position of their anchor: the highest Event of the session at their
+ * arrival. If there is none, they have 2 and a session without `source`.
  *
- * `activities`, `facts` and `search` are derived up to `state.derived`. `facts` has the turns, calls, requests and usages of `@aepkit/activity`.
+ * `activities`, `facts` and `search` are derived up to `state.derived`. `facts` has the turns,
+ * calls, requests and usages of `@aepkit/activity`.
  */
 const TABLES = `
   CREATE EXTENSION IF NOT EXISTS pg_trgm;
@@ -58,18 +62,25 @@ const TABLES = `
   CREATE INDEX ON search USING gin (text gin_trgm_ops) WHERE text IS NOT NULL;
 `;
 
-/** A function keeps its plans. They must use indexes, even if they were made while the tables were empty. */
-const FUNCTION = 'LANGUAGE plpgsql SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan';
+/**
+ * A function keeps its plans. They must use indexes, even if they were made while the tables were
+ * empty.
+ */
+const FUNCTION =
+  'LANGUAGE plpgsql SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan';
 
 const INSERT_PENDING = 'INSERT INTO events SELECT * FROM unnest(pending); pending := NULL;';
 
 /**
- * Commits a group, by the rules of `Writer` in `@aepkit/history`. Returns the tags of this commit and of the one before it.
+ * Commits a group, by the rules of `Writer` in `@aepkit/history`. Returns the tags of this commit
+ * and of the one before it.
  *
- * One INSERT for all Events is much faster than one for each. So rows wait in `pending`, until the end or until a decision has to read them.
- * `buffer` is the number of Events that a replay returns per session. Each array has one element per Event.
- * `h` is the head, `e` the current Event, and `s` its session. `checked` is the name for which `deleted_at` was read.
- * `stored` counts the new Events of all sessions, so the sum `s.events + stored` may be higher than the number of Events in `s`.
+ * One INSERT for all Events is much faster than one for each. So rows wait in `pending`, until the
+ * end or until a decision has to read them. `buffer` is the number of Events that a replay returns
+ * per session. Each array has one element per Event. `h` is the head, `e` the current Event, and
+ * `s` its session. `checked` is the name for which `deleted_at` was read. `stored` counts the new
+ * Events of all sessions, so the sum `s.events + stored` may be higher than the number of Events in
+ * `s`.
  */
 const COMMIT = `
   CREATE FUNCTION aep_commit(
@@ -151,12 +162,14 @@ const COMMIT = `
 `;
 
 /**
- * `aep_delete` removes sessions from all lists, `aep_erase` some of their Events, and `aep_tidy` what is no longer needed. `pos + 0` makes PostgreSQL
- * search by session and not by offset.
+ * `aep_delete` removes sessions from all lists, `aep_erase` some of their Events, and `aep_tidy`
+ * what is no longer needed. `pos + 0` makes PostgreSQL search by session and not by offset.
  *
- * With `keep_after`, `aep_delete` keeps pinned sessions and those with Events after that offset. `aep_erase` returns false if nothing was left to erase.
+ * With `keep_after`, `aep_delete` keeps pinned sessions and those with Events after that offset.
+ * `aep_erase` returns false if nothing was left to erase.
  *
- * `aep_tidy` needs a lock on `events` to drop an empty partition. While it waits for a reader, it blocks commits. So it gives up after 200 ms.
+ * `aep_tidy` needs a lock on `events` to drop an empty partition. While it waits for a reader, it
+ * blocks commits. So it gives up after 200 ms.
  */
 const DELETE = `
   -- Revisions follow the clock, so that they also grow after a failover that lost some.
@@ -207,8 +220,9 @@ const DELETE = `
 `;
 
 /**
- * `replicas` has the heartbeat of each process, `claims` a row for each connection of an emitter, and `mail` the messages between processes. These
- * tables are unlogged: a crash or a failover empties them, so no mail is read twice. Processes write their claims again.
+ * `replicas` has the heartbeat of each process, `claims` a row for each connection of an emitter,
+ * and `mail` the messages between processes. These tables are unlogged: a crash or a failover
+ * empties them, so no mail is read twice. Processes write their claims again.
  */
 const COMMANDS = `
   CREATE UNLOGGED TABLE replicas (replica uuid PRIMARY KEY, at timestamptz NOT NULL);
@@ -217,14 +231,24 @@ const COMMANDS = `
 `;
 
 /**
- * To change the schema, add an entry. Older collectors keep using the database. If the entry would break them, it must also raise
- * `aep_version.oldest`: `migrate` rejects if it knows fewer entries than that number.
+ * To change the schema, add an entry. Older collectors keep using the database. If the entry would
+ * break them, it must also raise `aep_version.oldest`: `migrate` rejects if it knows fewer entries
+ * than that number.
  */
 export const MIGRATIONS: readonly string[] = [TABLES + DELETE, COMMANDS, COMMIT];
 
-/** Creates or upgrades the tables. Several processes may do it at the same time. Rejects with HistoryError `newer-schema` or `unavailable`. */
-export async function migrate(query: Query, migrations: readonly string[] = MIGRATIONS): Promise<void> {
-  const steps = migrations.map((sql, from) => `IF (SELECT version FROM aep_version) = ${from} THEN ${sql} UPDATE aep_version SET version = ${from + 1}; END IF;`);
+/**
+ * Creates or upgrades the tables. Several processes may do it at the same time. Rejects with
+ * HistoryError `newer-schema` or `unavailable`.
+ */
+export async function migrate(
+  query: Query,
+  migrations: readonly string[] = MIGRATIONS,
+): Promise<void> {
+  const steps = migrations.map(
+    (sql, from) =>
+      `IF (SELECT version FROM aep_version) = ${from} THEN ${sql} UPDATE aep_version SET version = ${from + 1}; END IF;`,
+  );
   await query(`DO $migrate$ BEGIN
     IF getdatabaseencoding() <> 'UTF8' THEN RAISE 'create the database with the encoding UTF8'; END IF;
     PERFORM pg_advisory_xact_lock(hashtext('aepkit'));
@@ -232,5 +256,10 @@ export async function migrate(query: Query, migrations: readonly string[] = MIGR
     ${steps.join('\n')}
   END $migrate$`);
   const newer = await query('SELECT FROM aep_version WHERE oldest > $1', migrations.length);
-  if (newer.length > 0) throw new HistoryError('newer-schema', 'a newer version of aepkit has changed the database. Update this one');
+  if (newer.length > 0) {
+    throw new HistoryError(
+      'newer-schema',
+      'a newer version of aepkit has changed the database. Update this one',
+    );
+  }
 }

@@ -1,5 +1,6 @@
-// Searches Events from the newest to the oldest. `recency` orders them by hour, and then by offset (`pos`). So an imported Event sorts by its age, and
-// one number marks the end of a page. LIKE finds candidates with the index, and `matchOf` decides.
+// Searches Events from the newest to the oldest. `recency` orders them by hour, and then by offset
+// (`pos`). So an imported Event sorts by its age, and one number marks the end of a page. LIKE
+// finds candidates with the index, and `matchOf` decides.
 import type { SearchHit, SearchPage, SearchQuery } from '@aepkit/history';
 import { LogEvent, matchOf, planSearch } from '@aepkit/history/internal';
 
@@ -16,8 +17,9 @@ const STEP_EVENTS = 500;
 const OF_FOLDER = `session IN (SELECT session FROM activities WHERE ${IN_FOLDER})`;
 
 /**
- * Finds the call and the turn of each hit, and adds `session` to both. Calls are indexed by the `md5` of ids, which can be long. `+ 0` keeps
- * PostgreSQL from using the wrong index: by session for calls, by time for turns. If the Event or a turn has no `run`, the time alone decides.
+ * Finds the call and the turn of each hit, and adds `session` to both. Calls are indexed by the
+ * `md5` of ids, which can be long. `+ 0` keeps PostgreSQL from using the wrong index: by session
+ * for calls, by time for turns. If the Event or a turn has no `run`, the time alone decides.
  */
 const CONTEXT = `SELECT
   (SELECT data FROM facts WHERE kind = 'calls' AND session + 0 = hit.session
@@ -27,7 +29,10 @@ const CONTEXT = `SELECT
   FROM ROWS FROM (jsonb_to_recordset($1) AS (session bigint, time float8, id text, run text)) WITH ORDINALITY AS hit,
     jsonb_build_object('session', hit.session) AS owner ORDER BY hit.ordinality`;
 
-/** Returns a string in upper case, as the index stores it. SQL does not do this, because the locale of the database may know the case of ASCII letters only. */
+/**
+ * Returns a string in upper case, as the index stores it. SQL does not do this, because the locale
+ * of the database may know the case of ASCII letters only.
+ */
 export function folded(text: string): string {
   return text.toUpperCase();
 }
@@ -36,7 +41,12 @@ export function folded(text: string): string {
 export async function search(query: Query, wanted: SearchQuery): Promise<SearchPage> {
   // The query covers the values of `recency` from below `top` down to `floor`.
   const { words, limit, floor, top } = planSearch(wanted);
-  const filter = { 'session = ?': wanted.session, 'time >= ?': wanted.since, 'time < ?': wanted.until, [OF_FOLDER]: wanted.folders };
+  const filter = {
+    'session = ?': wanted.session,
+    'time >= ?': wanted.since,
+    'time < ?': wanted.until,
+    [OF_FOLDER]: wanted.folders,
+  };
   let before = top;
   const hits: SearchHit[] = [];
   let looked = 0;
@@ -49,7 +59,13 @@ export async function search(query: Query, wanted: SearchQuery): Promise<SearchP
       where.sql += ` AND text LIKE $${where.values.length}`;
     }
     const sql = `SELECT recency, pos, session, time, json FROM search JOIN events USING (pos) WHERE ${where.sql} ORDER BY recency DESC LIMIT ${STEP_EVENTS}`;
-    const rows = await query<{ recency: number; pos: number; session: number | null; time: number; json: string }>(limitBytes(sql), ...where.values);
+    const rows = await query<{
+      recency: number;
+      pos: number;
+      session: number | null;
+      time: number;
+      json: string;
+    }>(limitBytes(sql), ...where.values);
     looked += rows.length;
     // `limitBytes` can cut a step short, so only an empty step shows that the range has ended.
     const last = rows.at(-1);
@@ -59,12 +75,19 @@ export async function search(query: Query, wanted: SearchQuery): Promise<SearchP
       const match = matchOf(event.event, wanted, words);
       return match === undefined ? [] : [{ ...row, event, ...match }];
     });
-    const hitKeys = matching.map(({ session, time, event: { event } }) => ({ session, time, id: event.id, run: event.run }));
+    const hitKeys = matching.map(({ session, time, event: { event } }) => ({
+      session,
+      time,
+      id: event.id,
+      run: event.run,
+    }));
     const contexts = await query<Pick<SearchHit, 'call' | 'turn'>>(CONTEXT, jsonb(hitKeys));
     for (const [index, { event, session, found, recency }] of matching.entries()) {
       const [call, turn] = [contexts[index]?.call ?? undefined, contexts[index]?.turn ?? undefined];
       if (wanted.outcomes?.includes(call?.outcome ?? turn?.outcome ?? '') === false) continue;
-      if (hits.push({ event, session: session ?? undefined, call, turn, found }) === limit) return { hits, looked, next: recency };
+      if (hits.push({ event, session: session ?? undefined, call, turn, found }) === limit) {
+        return { hits, looked, next: recency };
+      }
     }
     before = last.recency;
   }

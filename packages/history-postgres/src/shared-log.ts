@@ -1,10 +1,10 @@
 import { EventEmitter } from 'node:events';
 
-import { epochOf, type WireEvent, timeMs } from '@aepkit/envelope';
-import { coalesced, serial } from '@aepkit/utils';
+import { epochOf, timeMs, type WireEvent } from '@aepkit/envelope';
 import { HistoryError } from '@aepkit/history';
 import { BatchQueue, LogEvent } from '@aepkit/history/internal';
 import type { Admission, CommittedBatch } from '@aepkit/hub';
+import { coalesced, serial } from '@aepkit/utils';
 
 import { digestOf, escaped, limitBytes, type Query } from './database.js';
 
@@ -15,11 +15,16 @@ const FEED_EVENTS = 1000;
 export interface Head {
   /** Offset of the last commit. */
   readonly pos: number;
-  /** Random id of that commit. After a failover another commit can have its offset, but not its tag. */
+  /**
+   * Random id of that commit. After a failover another commit can have its offset, but not its tag.
+   */
   readonly tag: string;
   /** Number that grows when the summary of a session changes, or a session is deleted. */
   readonly revision: number;
-  /** Offset up to which activities and the search are complete. -1 while an activity is rebuilt, after an Event that arrived out of order. */
+  /**
+   * Offset up to which activities and the search are complete. -1 while an activity is rebuilt,
+   * after an Event that arrived out of order.
+   */
   readonly derived: number;
 }
 
@@ -29,15 +34,39 @@ interface Commit {
   readonly previous_tag: string;
 }
 
-/** The head, and the Event at the offset `at` if there is a new one. `intact`: the database still has all commits whose tags are in `$2` of `FEED`. */
-type FeedRow = Head & { readonly intact: boolean; readonly at: number; readonly admission: Admission; readonly json: string | null };
+/**
+ * The head, and the Event at the offset `at` if there is a new one. `intact`: the database still
+ * has all commits whose tags are in `$2` of `FEED`.
+ */
+type FeedRow = Head & {
+  readonly intact: boolean;
+  readonly at: number;
+  readonly admission: Admission;
+  readonly json: string | null;
+};
 
 /**
- * Types of the lists of {@link columnsOf}. Each is sent as one string, which is faster than an array. Character 30 separates the values: JSON text and
- * escaped names cannot contain it. An empty value is NULL.
+ * Types of the lists of {@link columnsOf}. Each is sent as one string, which is faster than an
+ * array. Character 30 separates the values: JSON text and escaped names cannot contain it. An empty
+ * value is NULL.
  */
-const COLUMN_TYPES = ['uuid', 'uuid', 'uuid', 'text', 'text', 'text', 'bigint', 'bigint', 'bigint', 'text', 'text'];
-/** `aep_commit` in schema.ts stores a group of Events. It returns an admission for each, such as `admitted` or `duplicate`. */
+const COLUMN_TYPES = [
+  'uuid',
+  'uuid',
+  'uuid',
+  'text',
+  'text',
+  'text',
+  'bigint',
+  'bigint',
+  'bigint',
+  'text',
+  'text',
+];
+/**
+ * `aep_commit` in schema.ts stores a group of Events. It returns an admission for each, such as
+ * `admitted` or `duplicate`.
+ */
 const COMMIT = `SELECT to_json(admissions) AS admissions, commit_tag, previous_tag
   FROM aep_commit($1, ${COLUMN_TYPES.map((type, index) => `string_to_array($${index + 2}, chr(30), '')::${type}[]`).join(', ')})`;
 
@@ -53,10 +82,14 @@ const FEED = `
 /**
  * A log that several processes write. Each one emits all commits in the order of the database.
  *
- * It emits `commit` with Events, `change` for a new revision, and `reset` if the database has lost commits that this process has seen.
+ * It emits `commit` with Events, `change` for a new revision, and `reset` if the database has lost
+ * commits that this process has seen.
  */
 export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: []; reset: [] }> {
-  /** No commit has this tag, so the first {@link sync} acts as after a failover: it emits `reset` and skips to the end of the log. */
+  /**
+   * No commit has this tag, so the first {@link sync} acts as after a failover: it emits `reset`
+   * and skips to the end of the log.
+   */
   head: Head = { pos: 0, tag: '00000000-0000-0000-0000-000000000000', revision: 0, derived: 0 };
   /** Offset up to which Events were emitted. */
   offset = 0;
@@ -79,14 +112,21 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
     this.#buffer = buffer;
   }
 
-  /** Resolves when the batch is committed and emitted. After a rejection it may be stored anyway, and sending it again is harmless. */
+  /**
+   * Resolves when the batch is committed and emitted. After a rejection it may be stored anyway,
+   * and sending it again is harmless.
+   */
   append(events: readonly WireEvent[]): Promise<readonly Admission[]> {
-    // `#commit` runs only after this function has returned, so it finds the batch that the next line adds.
+    // `#commit` runs only after this function has returned, so it finds the batch that the next
+    // line adds.
     void this.#writes(() => this.#commit());
     return this.#waiting.add(events);
   }
 
-  /** Wakes the other processes. They also poll, so errors are ignored. NOTIFY is not part of the commit, where it would take a lock of the whole server. */
+  /**
+   * Wakes the other processes. They also poll, so errors are ignored. NOTIFY is not part of the
+   * commit, where it would take a lock of the whole server.
+   */
   notify(): void {
     this.#query('NOTIFY aepkit').catch(() => undefined);
   }
@@ -102,7 +142,12 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
     if (group.length === 0) return;
     const events = group.flatMap((batch) => batch.events);
     const fail = (error: unknown): void => group.forEach(({ reject }) => reject(error));
-    const commit = () => this.#query<Commit>(COMMIT, this.#buffer, ...columnsOf(events).map((values) => values.join('\x1e')));
+    const commit = () =>
+      this.#query<Commit>(
+        COMMIT,
+        this.#buffer,
+        ...columnsOf(events).map((values) => values.join('\x1e')),
+      );
     const [result] = (await this.beforeCommit().then(commit).catch(fail)) ?? [];
     if (result === undefined) return;
     this.notify();
@@ -116,9 +161,19 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
     }).catch(fail);
   }
 
-  /** If a commit directly follows what was emitted, it need not be read. But only the database knows which duplicates belong to deleted sessions. */
-  async #emitOwn(events: readonly WireEvent[], { admissions, commit_tag, previous_tag }: Commit): Promise<void> {
-    if (previous_tag === this.head.tag && this.offset === this.head.pos && !admissions.includes('duplicate')) {
+  /**
+   * If a commit directly follows what was emitted, it need not be read. But only the database knows
+   * which duplicates belong to deleted sessions.
+   */
+  async #emitOwn(
+    events: readonly WireEvent[],
+    { admissions, commit_tag, previous_tag }: Commit,
+  ): Promise<void> {
+    if (
+      previous_tag === this.head.tag &&
+      this.offset === this.head.pos &&
+      !admissions.includes('duplicate')
+    ) {
       this.offset += events.length;
       this.head = { ...this.head, pos: this.offset, tag: commit_tag };
       this.emit('commit', { events, admissions, offset: this.offset });
@@ -127,13 +182,21 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
     }
   }
 
-  /** Emits all that is committed now. Emits `reset` instead if the database has lost `head` or a commit in `tags`. With `tags`, it then also rejects. */
+  /**
+   * Emits all that is committed now. Emits `reset` instead if the database has lost `head` or a
+   * commit in `tags`. With `tags`, it then also rejects.
+   */
   async #read(...tags: readonly string[]): Promise<void> {
     let target: number | undefined;
     do {
       const rows = await this.#query<FeedRow>(FEED, this.offset, [this.head.tag, ...tags]);
       const last = rows.at(-1);
-      if (last === undefined) throw new HistoryError('not-a-history', 'the table commits or state is empty. Restore a backup of the database');
+      if (last === undefined) {
+        throw new HistoryError(
+          'not-a-history',
+          'the table commits or state is empty. Restore a backup of the database',
+        );
+      }
       const { pos, tag, revision, derived, intact, json } = last;
       const hasChanged = revision !== this.head.revision;
       this.head = { pos, tag, revision, derived };
@@ -141,14 +204,22 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
       if (!intact) {
         this.emit('reset');
         if (tags.length === 0) return;
-        throw new HistoryError('unavailable', 'the database has lost its last commits. Send the Events again');
+        throw new HistoryError(
+          'unavailable',
+          'the database has lost its last commits. Send the Events again',
+        );
       }
       if (json !== null) {
         const events = rows.map((row) => new LogEvent(row.json ?? '', row.at));
-        this.emit('commit', { events, admissions: rows.map(({ admission }) => admission), offset: this.offset });
+        this.emit('commit', {
+          events,
+          admissions: rows.map(({ admission }) => admission),
+          offset: this.offset,
+        });
       }
       if (hasChanged) this.emit('change');
-      // The loop stops at the head of its first query. Otherwise steady commits could keep it running forever.
+      // The loop stops at the head of its first query. Otherwise steady commits could keep it
+      // running forever.
       target ??= pos;
     } while (this.offset < target);
   }
@@ -159,8 +230,12 @@ function columnsOf(wires: readonly WireEvent[]): unknown[][] {
   const events = wires.map(({ event }) => event);
   return [
     events.map(({ id }) => digestOf(id)),
-    ...(['source', 'session'] as const).map((name) => digestsOf(events.map((event) => event[name]))),
-    ...(['source', 'session', 'agent'] as const).map((name) => events.map((event) => escaped(event[name]))),
+    ...(['source', 'session'] as const).map((name) =>
+      digestsOf(events.map((event) => event[name])),
+    ),
+    ...(['source', 'session', 'agent'] as const).map((name) =>
+      events.map((event) => escaped(event[name])),
+    ),
     events.map(epochOf),
     events.map(({ seq }) => seq),
     events.map(({ time }) => timeMs(time)),

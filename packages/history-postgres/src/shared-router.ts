@@ -1,10 +1,11 @@
-// A replica is one of the processes that share the database. A claim says which connection receives the commands for a session. That connection is the target.
+// A replica is one of the processes that share the database. A claim says which connection receives
+// the commands for a session. That connection is the target.
 import { randomUUID } from 'node:crypto';
 
 import { createRouter, type Router, type RouterOptions } from '@aepkit/control';
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
-import { coalesced, ignoreErrors, serial, systemTimers, within } from '@aepkit/utils';
 import type { Commands, PeerConnection, Refused, RosterEntry, Routed } from '@aepkit/hub';
+import { coalesced, ignoreErrors, serial, systemTimers, within } from '@aepkit/utils';
 
 import { decodePeer, encodePeer, notify, RECENT, replicaOf, SharedClaims } from './claims.js';
 import type { Query } from './database.js';
@@ -15,24 +16,41 @@ const HEARTBEAT_MS = 1000;
 const ANSWER_MS = 5000;
 /** Mail is deleted when it is read, so no command is passed on twice. */
 const TAKE_MAIL = `WITH taken AS (DELETE FROM mail WHERE replica = $1 RETURNING *) SELECT json FROM taken WHERE at > ${RECENT}`;
-const MOVED: Refused = { type: 'refused', code: 'no-route', detail: 'the session has moved to another connection. Send the command again' };
+const MOVED: Refused = {
+  type: 'refused',
+  code: 'no-route',
+  detail: 'the session has moved to another connection. Send the command again',
+};
 
 type Answer = Routed | Refused;
-/** A message to another process, through the table `mail`. `probe` asks it to check that a connection is alive. */
+/**
+ * A message to another process, through the table `mail`. `probe` asks it to check that a
+ * connection is alive.
+ */
 type Mail =
-  | { readonly type: 'command'; readonly id: string; readonly replyTo: string; readonly command: string; readonly from: string }
+  | {
+      readonly type: 'command';
+      readonly id: string;
+      readonly replyTo: string;
+      readonly command: string;
+      readonly from: string;
+    }
   | { readonly type: 'answer'; readonly id: string; readonly answer: Answer }
   | { readonly type: 'probe'; readonly connection: string };
 
 /**
- * Routes commands between the processes that share a database. The process that has the target decides, stores the command, and only then passes it
- * on. So no command is executed without being in the history, whenever a process is killed.
+ * Routes commands between the processes that share a database. The process that has the target
+ * decides, stores the command, and only then passes it on. So no command is executed without being
+ * in the history, whenever a process is killed.
  */
 export class SharedRouter implements Commands {
   readonly #query: Query;
   readonly #log: SharedLog;
   readonly #options: RouterOptions;
-  /** Knows the claims of all processes. It only chooses the target: `send` of its connections writes nothing. `#decide` sends the command. */
+  /**
+   * Knows the claims of all processes. It only chooses the target: `send` of its connections writes
+   * nothing. `#decide` sends the command.
+   */
   readonly #router: Router;
   readonly #claims: SharedClaims;
   readonly #waiting = new Map<string, (answer: Answer) => void>();
@@ -47,9 +65,14 @@ export class SharedRouter implements Commands {
     this.#query = query;
     this.#log = log;
     this.#options = options;
-    this.#router = createRouter({ ...options, probe: (connection) => this.#probe(connection), onChange: (connection) => this.#changed(connection) });
+    this.#router = createRouter({
+      ...options,
+      probe: (connection) => this.#probe(connection),
+      onChange: (connection) => this.#changed(connection),
+    });
     this.#claims = new SharedClaims(query, this.#router);
-    // An Event can start a claim. Store the claim first, so that a client that has seen the Event can send a command through any process.
+    // An Event can start a claim. Store the claim first, so that a client that has seen the Event
+    // can send a command through any process.
     log.beforeCommit = () => this.#claims.flush();
     this.wake();
   }
@@ -78,7 +101,10 @@ export class SharedRouter implements Commands {
     return await this.#decide(command, from, (replica) => this.#forward(replica, command, from));
   }
 
-  /** Exchanges claims and mail soon. The next heartbeat tries again after an error, and the log reports a database that fails. */
+  /**
+   * Exchanges claims and mail soon. The next heartbeat tries again after an error, and the log
+   * reports a database that fails.
+   */
   wake(): void {
     if (!this.#isClosed) this.#sync().catch(() => undefined);
   }
@@ -90,29 +116,45 @@ export class SharedRouter implements Commands {
     await this.#inOrder(() => this.#claims.leave()).catch(() => undefined);
   }
 
-  async #decide(command: WireEvent, from: PeerConnection, elsewhere: (replica: string) => Answer | Promise<Answer>): Promise<Answer> {
+  async #decide(
+    command: WireEvent,
+    from: PeerConnection,
+    elsewhere: (replica: string) => Answer | Promise<Answer>,
+  ): Promise<Answer> {
     const decision = this.#router.route(command, from);
     if (decision.type === 'refused') return decision;
     const target = this.#claims.local.get(this.#claims.idOf({ id: decision.connection }));
     if (target === undefined) return await elsewhere(replicaOf(decision.connection));
     const admissions = await this.#log.append([command]);
-    // A stored command cannot be rejected any more (AEP-0004 §4.5). If the target has left, the sender gets no ack.
+    // A stored command cannot be rejected any more (AEP-0004 §4.5). If the target has left, the
+    // sender gets no ack.
     ignoreErrors(() => target.send(command));
     return { type: 'routed', admissions };
   }
 
-  /** Neither an error nor silence is a rejection: the command may be executed, so its sender waits for the ack. */
+  /**
+   * Neither an error nor silence is a rejection: the command may be executed, so its sender waits
+   * for the ack.
+   */
   async #forward(replica: string, command: WireEvent, from: PeerConnection): Promise<Answer> {
     const id = randomUUID();
     const answered = new Promise<Answer>((resolve) => this.#waiting.set(id, resolve));
-    this.#post(replica, { type: 'command', id, replyTo: this.#claims.replica, command: command.received ?? command.json, from: encodePeer(from) });
+    this.#post(replica, {
+      type: 'command',
+      id,
+      replyTo: this.#claims.replica,
+      command: command.received ?? command.json,
+      from: encodePeer(from),
+    });
     const answer = await within(systemTimers, ANSWER_MS, answered);
     this.#waiting.delete(id);
     return answer ?? { type: 'routed', admissions: [] };
   }
 
   async #exchange(): Promise<void> {
-    for (const connection of this.#probes) this.#post(replicaOf(connection), { type: 'probe', connection });
+    for (const connection of this.#probes) {
+      this.#post(replicaOf(connection), { type: 'probe', connection });
+    }
     this.#probes.clear();
     // Read the mail before the claims, so that the claims are newer than each command in the mail.
     const mail = await this.#query<{ json: string }>(TAKE_MAIL, this.#claims.replica);
@@ -128,14 +170,22 @@ export class SharedRouter implements Commands {
       if (connection !== undefined) this.#options.probe?.(connection);
     }
     if (mail.type === 'command') {
-      // The first process has checked the size. A command is forwarded only once, so that it cannot go round in a loop.
-      const answer = await this.#decide(parseEvent(mail.command, { maxBytes: Infinity }), decodePeer(mail.from), () => MOVED);
+      // The first process has checked the size. A command is forwarded only once, so that it cannot
+      // go round in a loop.
+      const answer = await this.#decide(
+        parseEvent(mail.command, { maxBytes: Infinity }),
+        decodePeer(mail.from),
+        () => MOVED,
+      );
       this.#post(mail.replyTo, { type: 'answer', id: mail.id, answer });
     }
   }
 
   #post(replica: string, mail: Mail): void {
-    this.#query('INSERT INTO mail VALUES ($1, now(), $2)', replica, JSON.stringify(mail)).then(() => notify(this.#query), () => undefined);
+    this.#query('INSERT INTO mail VALUES ($1, now(), $2)', replica, JSON.stringify(mail)).then(
+      () => notify(this.#query),
+      () => undefined,
+    );
   }
 
   #probe(connection: PeerConnection): void {

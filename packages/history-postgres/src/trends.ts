@@ -1,4 +1,5 @@
-// The table `facts` has a row for each turn, call, question (kind `requests`) and token usage of a session. Its details are JSON in `data`.
+// The table `facts` has a row for each turn, call, question (kind `requests`) and token usage of a
+// session. Its details are JSON in `data`.
 import type { PeriodQuery, SessionOfPeriod, ToolTotals, TurnUsage, Wait } from '@aepkit/history';
 import { LONG_REQUEST_STEP, QUARTER_MS, TOKENS } from '@aepkit/history/internal';
 
@@ -12,9 +13,11 @@ const IN_STEP = 'session = ANY ($1) AND time >= $2 AND time < $3';
 const number = (member: string): string => `(data ->> '${member}')::float8`;
 
 /**
- * Adds up only usages that can be priced together, as `@aepkit/history` does. A group spans 15 minutes, so it belongs to one day in any time zone.
- * Groups also differ by input tokens per request, since long requests cost more. Usages without a cost or a number of requests get their own groups.
- * Otherwise these two sums would cover only part of a group's tokens. The query after `UNION ALL` adds turns without tokens.
+ * Adds up only usages that can be priced together, as `@aepkit/history` does. A group spans 15
+ * minutes, so it belongs to one day in any time zone. Groups also differ by input tokens per
+ * request, since long requests cost more. Usages without a cost or a number of requests get their
+ * own groups. Otherwise these two sums would cover only part of a group's tokens. The query after
+ * `UNION ALL` adds turns without tokens.
  */
 const USAGE = `
   SELECT used.*, coalesce((SELECT ${number('calls')} FROM facts WHERE session = used.session AND kind = 'turns' AND number = turn), 0) AS calls FROM (
@@ -43,26 +46,60 @@ export function waits(query: Query, period: PeriodQuery): AsyncIterable<Wait> {
 
 /** Adds up the calls of a period by tool. */
 export function tools(query: Query, period: PeriodQuery): Promise<ToolTotals[]> {
-  const where = conditions({ ...sessionsOf(period), 'time >= ?': period.since, 'time < ?': period.until });
+  const where = conditions({
+    ...sessionsOf(period),
+    'time >= ?': period.since,
+    'time < ?': period.until,
+  });
   const sql = `SELECT data ->> 'tool' AS tool, count(*) AS calls, count(*) FILTER (WHERE data ->> 'outcome' = 'failed') AS failed,
       coalesce(sum(${number('ms')}), 0) AS ms, percentile_disc(0.5) WITHIN GROUP (ORDER BY ${number('ms')}) AS "medianMs"
     FROM facts JOIN sessions USING (session) JOIN activities USING (session) WHERE kind = 'calls' AND ${where.sql} GROUP BY 1 ORDER BY ms DESC, calls DESC`;
   return query(sql, ...where.values);
 }
 
-/** Returns the SQL conditions for the sessions of a period. `conditions` leaves out those without a value. */
-function sessionsOf({ since, until, agent, folders, session }: PeriodQuery): Record<string, unknown> {
-  return { 'last_time >= ?': since, 'first_time < ?': until, 'agent = ?': escaped(agent), 'folder = ANY (?)': folders, 'session = ?': session };
+/**
+ * Returns the SQL conditions for the sessions of a period. `conditions` leaves out those without a
+ * value.
+ */
+function sessionsOf({
+  since,
+  until,
+  agent,
+  folders,
+  session,
+}: PeriodQuery): Record<string, unknown> {
+  return {
+    'last_time >= ?': since,
+    'first_time < ?': until,
+    'agent = ?': escaped(agent),
+    'folder = ANY (?)': folders,
+    'session = ?': session,
+  };
 }
 
-/** Runs a statement for the sessions of a period, some at a time, and adds its session to each row. */
-async function* bySession<Row extends SessionOfPeriod>(query: Query, sql: string, period: PeriodQuery): AsyncGenerator<Row> {
-  for (let after: number | undefined = 0; after !== undefined; ) {
+/**
+ * Runs a statement for the sessions of a period, some at a time, and adds its session to each row.
+ */
+async function* bySession<Row extends SessionOfPeriod>(
+  query: Query,
+  sql: string,
+  period: PeriodQuery,
+): AsyncGenerator<Row> {
+  for (let after: number | undefined = 0; after !== undefined;) {
     const where = conditions({ ...sessionsOf(period), 'session > ?': after });
     const next = `SELECT session, agent, folder FROM sessions JOIN activities USING (session) WHERE ${where.sql} ORDER BY session LIMIT ${STEP_SESSIONS}`;
     const found: SessionOfPeriod[] = await query(next, ...where.values);
-    const sessions = new Map(found.map((each) => [each.session, { ...each, agent: unescaped(each.agent) }]));
-    for (const row of await query<Row>(sql, [...sessions.keys()], sqlInteger(period.since), sqlInteger(period.until))) yield { ...row, ...sessions.get(row.session) };
+    const sessions = new Map(
+      found.map((each) => [each.session, { ...each, agent: unescaped(each.agent) }]),
+    );
+    for (const row of await query<Row>(
+      sql,
+      [...sessions.keys()],
+      sqlInteger(period.since),
+      sqlInteger(period.until),
+    )) {
+      yield { ...row, ...sessions.get(row.session) };
+    }
     after = found[STEP_SESSIONS - 1]?.session;
   }
 }

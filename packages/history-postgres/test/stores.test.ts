@@ -35,12 +35,31 @@ tested.open = async ({ path, ...options }) => {
   if (path !== current) await db.exec(EMPTY);
   current = path;
   const closed = new AbortController();
-  const ask: Query = (...args) => (closed.signal.aborted ? Promise.reject(new HistoryError('closed', 'closed')) : query(...args));
-  return await historyOn({ read: ask, log: ask, listen: () => undefined, close: () => setImmediate().then(() => closed.abort()) }, { url: path, ...options });
+  const ask: Query = (...args) =>
+    closed.signal.aborted ? Promise.reject(new HistoryError('closed', 'closed')) : query(...args);
+  return await historyOn(
+    {
+      read: ask,
+      log: ask,
+      listen: () => undefined,
+      close: () => setImmediate().then(() => closed.abort()),
+    },
+    { url: path, ...options },
+  );
 };
 
 // The cases of SQLite. `model` compares both with the log in memory.
-describe.each(['model', 'replay-sessions', 'replay-log', 'event-queries', 'session-queries', 'activity', 'trends', 'search', 'deletion'])('%s', async (name) => {
+describe.each([
+  'model',
+  'replay-sessions',
+  'replay-log',
+  'event-queries',
+  'session-queries',
+  'activity',
+  'trends',
+  'search',
+  'deletion',
+])('%s', async (name) => {
   await import(`../../history/test/${name}.test.ts`);
 });
 
@@ -53,13 +72,18 @@ topology.start = async (options) => {
     running.add(rows);
     return rows;
   };
-  const replicas = await Promise.all([0, 1, 2].map(async () => {
-    let onNotice: ((payload: string) => void) | undefined;
-    const close = await db.listen('aepkit', (payload) => onNotice?.(payload));
-    const log = await historyOn({ read: tracked, log: tracked, listen: (listener) => (onNotice = listener), close }, { url: '' });
-    onTestFinished(() => log.close());
-    return { log, commands: log.createRouter(options) };
-  }));
+  const replicas = await Promise.all(
+    [0, 1, 2].map(async () => {
+      let onNotice: ((payload: string) => void) | undefined;
+      const close = await db.listen('aepkit', (payload) => onNotice?.(payload));
+      const log = await historyOn(
+        { read: tracked, log: tracked, listen: (listener) => (onNotice = listener), close },
+        { url: '' },
+      );
+      onTestFinished(() => log.close());
+      return { log, commands: log.createRouter(options) };
+    }),
+  );
   const settle = async (): Promise<void> => {
     do await Promise.allSettled(running).then(() => setImmediate());
     while (running.size > 0);
@@ -67,9 +91,12 @@ topology.start = async (options) => {
   return { replicas, settle };
 };
 
-describe.each(['router', 'loop'])('%s, with sender and target at different replicas', async (name) => {
-  await import(`../../control/test/${name}.test.ts`);
-});
+describe.each(['router', 'loop'])(
+  '%s, with sender and target at different replicas',
+  async (name) => {
+    await import(`../../control/test/${name}.test.ts`);
+  },
+);
 
 it('processes that commit at the same time emit the same Events in the same order, duplicates included', async () => {
   const { replicas, settle } = await topology.start({});
@@ -92,23 +119,48 @@ it('a history warns if the server confirms commits before it has stored them', a
   await query('SET synchronous_commit = off');
   await checkDurability(query, warn);
   await query('RESET synchronous_commit');
-  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('Set synchronous_commit = on'));
+  expect(warn).toHaveBeenCalledExactlyOnceWith(
+    expect.stringContaining('Set synchronous_commit = on'),
+  );
 });
 
 it('names and content that PostgreSQL cannot store or index stay apart, and are found', async () => {
   await using store = await testStore();
-  const names = ['a', 'a\0b', 'a\\u0000b', "'\"{,}", 'NULL', Array.from({ length: 2000 }, (_, index) => index).join()];
-  const events = names.map((session) => at(0, { session, id: session, type: 'run.started', run: session, data: { prompt: `100%_\\ ${session}` } }));
+  const names = [
+    'a',
+    'a\0b',
+    'a\\u0000b',
+    '\'"{,}',
+    'NULL',
+    Array.from({ length: 2000 }, (_, index) => index).join(),
+  ];
+  const events = names.map((session) =>
+    at(0, {
+      session,
+      id: session,
+      type: 'run.started',
+      run: session,
+      data: { prompt: `100%_\\ ${session}` },
+    }),
+  );
   await store.history.append(events);
   await store.history.caughtUp();
-  expect((await store.history.sessions()).map(({ session }) => session).sort()).toEqual(names.toSorted());
-  expect((await store.history.search({ text: '%_\\' })).hits.map(({ event }) => event.json).reverse()).toEqual(events.map(({ json }) => json));
+  expect((await store.history.sessions()).map(({ session }) => session).sort()).toEqual(
+    names.toSorted(),
+  );
+  expect(
+    (await store.history.search({ text: '%_\\' })).hits.map(({ event }) => event.json).reverse(),
+  ).toEqual(events.map(({ json }) => json));
 });
 
 it('a session that is read again counts both Events of a position at the end of a page', async () => {
   await using store = await testStore();
-  const call = (seq: number, id = `call-${seq}`) => at(seq, { id, type: 'tool.requested', data: { tool: { name: 'Read', call_id: id } } });
-  await store.history.append([call(499, 'twin'), ...Array.from({ length: 500 }, (_, seq) => call(seq))]);
+  const call = (seq: number, id = `call-${seq}`) =>
+    at(seq, { id, type: 'tool.requested', data: { tool: { name: 'Read', call_id: id } } });
+  await store.history.append([
+    call(499, 'twin'),
+    ...Array.from({ length: 500 }, (_, seq) => call(seq)),
+  ]);
   await store.history.caughtUp();
   expect(await store.history.sessions()).toMatchObject([{ activity: { calls: 501 } }]);
 });
@@ -130,12 +182,20 @@ it('a command reaches the target of another process unchanged, and only after it
   const [owner, other] = [replicas[0]!, replicas[1]!];
   const control = { accepts: ['control.cancel'], large: 2n ** 60n + 1n };
   const send = vi.fn(() => true);
-  const peer: PeerConnection = { id: 'c', role: 'both', principal: { name: 'p', authenticated: true, scopes: new Set(['control']) }, capabilities: { control }, send };
+  const peer: PeerConnection = {
+    id: 'c',
+    role: 'both',
+    principal: { name: 'p', authenticated: true, scopes: new Set(['control']) },
+    capabilities: { control },
+    send,
+  };
   const session = 'a\0b';
   owner.commands.hello(peer);
   owner.commands.seen(peer, at(0, { session }));
   await owner.log.append([at(0, { session })]);
-  const command = parseEvent(JSON.stringify(buildEvent({ type: 'control.cancel', session, seq: undefined }), null, 2));
+  const command = parseEvent(
+    JSON.stringify(buildEvent({ type: 'control.cancel', session, seq: undefined }), null, 2),
+  );
   await query('ALTER TABLE commits ADD CONSTRAINT is_full CHECK (false) NOT VALID');
   await expect(owner.commands.route(command, peer)).rejects.toThrow('full');
   expect(send).not.toHaveBeenCalled();
@@ -149,10 +209,17 @@ it('a command reaches the target of another process unchanged, and only after it
 
 it('retention drops the partitions that it has emptied', async () => {
   await using store = await testStore();
-  await db.exec('DROP TABLE IF EXISTS events_1; DELETE FROM partitions; UPDATE head SET room = 0, partition_size = 2');
-  await store.history.append([...[0, 1, 2].map((seq) => at(seq, { time: '2020-01-01T00:00:00Z' })), at(0, { session: 'new' })]);
+  await db.exec(
+    'DROP TABLE IF EXISTS events_1; DELETE FROM partitions; UPDATE head SET room = 0, partition_size = 2',
+  );
+  await store.history.append([
+    ...[0, 1, 2].map((seq) => at(seq, { time: '2020-01-01T00:00:00Z' })),
+    at(0, { session: 'new' }),
+  ]);
   await store.history.prune({ before: Date.parse('2021-01-01') });
-  expect(await query("SELECT tablename FROM pg_tables WHERE tablename LIKE 'events_%'")).toEqual([{ tablename: 'events_3' }]);
+  expect(await query("SELECT tablename FROM pg_tables WHERE tablename LIKE 'events_%'")).toEqual([
+    { tablename: 'events_3' },
+  ]);
   await db.exec('DROP TABLE events_3; DELETE FROM partitions; UPDATE head SET room = 0');
 });
 

@@ -1,12 +1,15 @@
-// Ratios of one run: ingest by HTTP against a bare server that only parses each line; replay; opening. The best of some
-// rounds that take turns, since other programs only ever make it slower: node bench/history.bench.mjs [events] [rounds]
+// Ratios of one run: ingest by HTTP against a bare server that only parses each line; replay;
+// opening. The best of some rounds that take turns, since other programs only ever make it slower:
+// node bench/history.bench.mjs [events] [rounds]
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+
 import { parseEvent } from '@aepkit/envelope';
+
 import { args, openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { openHistory } from '../dist/index.js';
 import { makeTexts } from './events.mjs';
@@ -55,7 +58,11 @@ function makeBodies(sessions) {
   const bodies = [];
   for (let from = 0; from < texts.length; from += BATCH) {
     const body = texts.slice(from, from + BATCH).join('\n') + '\n';
-    bodies.push(Buffer.from(`POST / HTTP/1.1\r\nHost: x\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`));
+    bodies.push(
+      Buffer.from(
+        `POST / HTTP/1.1\r\nHost: x\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`,
+      ),
+    );
   }
   return bodies;
 }
@@ -63,10 +70,16 @@ function makeBodies(sessions) {
 async function ingest(kind, sessions, bodies) {
   const file = join(folder, `${kind}-${sessions}.db`);
   for (const end of ['', '-wal', '-shm']) rmSync(file + end, { force: true });
-  const server = spawn(process.execPath, [fileURLToPath(new URL('./server.mjs', import.meta.url)), kind, file]);
+  const server = spawn(process.execPath, [
+    fileURLToPath(new URL('./server.mjs', import.meta.url)),
+    kind,
+    file,
+  ]);
   server.stderr.pipe(process.stderr);
   let output = '';
-  const port = await new Promise((resolve) => server.stdout.on('data', (data) => resolve(parseInt((output += data), 10))));
+  const port = await new Promise((resolve) =>
+    server.stdout.on('data', (data) => resolve(parseInt((output += data), 10))),
+  );
   const ms = await post(port, bodies);
   output = '';
   server.kill('SIGTERM');
@@ -88,7 +101,9 @@ for (const sessions of size([1, 16, 100], [16])) {
   for (const kind of ['worker']) {
     const { ms, utilization, cpuMs } = best.get(kind);
     const busy = `main thread ${(utilization * 100).toFixed(0)} % busy, processor ${us(cpuMs, EVENTS)}`;
-    row(`append of 100 over bare HTTP, ${kind}, ${sessions} sessions, of the limit`, bare.ms / ms, { note: `${us(ms, EVENTS)}, ${busy}` });
+    row(`append of 100 over bare HTTP, ${kind}, ${sessions} sessions, of the limit`, bare.ms / ms, {
+      note: `${us(ms, EVENTS)}, ${busy}`,
+    });
   }
 }
 
@@ -120,15 +135,23 @@ for (const [name, from] of [
   }
   const took = performance.now() - start;
   const rate = `${(events / took).toFixed(0)} k Events/s`;
-  row(`replay ${name}, cost against parsing the texts`, (took * 1000) / events / parseUs, { note: `${rate}, longest step ${longest.toFixed(1)} ms` });
+  row(`replay ${name}, cost against parsing the texts`, (took * 1000) / events / parseUs, {
+    note: `${rate}, longest step ${longest.toFixed(1)} ms`,
+  });
 }
 
-const parsed = makeTexts(200, 4).map((text) => parseEvent(text.replace('claude-code/session', 'late/session')));
+const parsed = makeTexts(200, 4).map((text) =>
+  parseEvent(text.replace('claude-code/session', 'late/session')),
+);
 const waits = [];
 let replaying = true;
 const replay = (async () => {
   let events = 0;
-  for await (const chunk of history.replay({ type: 'all' }, history.offset())) for (const step of chunk) if (step.type === 'event') events += step.event.event.seq >= 0 ? 1 : 0;
+  for await (const chunk of history.replay({ type: 'all' }, history.offset())) {
+    for (const step of chunk) {
+      if (step.type === 'event') events += step.event.event.seq >= 0 ? 1 : 0;
+    }
+  }
   replaying = false;
   return events;
 })();
@@ -138,7 +161,9 @@ for (let index = 0; replaying && index < parsed.length; index += 1) {
   waits.push(performance.now() - start);
 }
 waits.sort((a, b) => a - b);
-say(`append of one Event while ${await replay} are replayed and parsed: median ${waits[waits.length >> 1].toFixed(1)} ms, longest ${waits.at(-1).toFixed(1)} ms`);
+say(
+  `append of one Event while ${await replay} are replayed and parsed: median ${waits[waits.length >> 1].toFixed(1)} ms, longest ${waits.at(-1).toFixed(1)} ms`,
+);
 await history.close();
 rmSync(folder, { recursive: true });
 done();

@@ -1,6 +1,8 @@
 // One way to take NDJSON by POST: `bare` parses each line and forgets it; `worker` stores it.
 import { createServer } from 'node:http';
+
 import { parseEvent } from '@aepkit/envelope';
+
 import { openHistory } from '../dist/index.js';
 
 const [kind, path] = process.argv.slice(2);

@@ -6,17 +6,32 @@ import { ignoreErrors } from '@aepkit/utils';
 
 import { type Database, withDatabase } from './database.js';
 import { DAMAGED, HistoryError, historyError, problemOf, withFileErrors } from './errors.js';
-import { createDraft, freeName, hasContent, locateFile, lockFile, schemaVersionOf, sizeOf, syncFile, writeWhole } from './prepare-file.js';
+import {
+  createDraft,
+  freeName,
+  hasContent,
+  locateFile,
+  lockFile,
+  schemaVersionOf,
+  sizeOf,
+  syncFile,
+  writeWhole,
+} from './prepare-file.js';
 import { openStored } from './read-history.js';
 import { migrate, NO_SOURCE, SCHEMA_VERSION, SEQUENCED, summaries, UNANCHORED } from './schema.js';
 
-/** Makes SQLite copy all pages in one step. With several steps, each commit of another process would restart the backup. */
+/**
+ * Makes SQLite copy all pages in one step. With several steps, each commit of another process would
+ * restart the backup.
+ */
 const ALL_PAGES = 2_000_000_000;
 
 /**
- * Copies a history to a new file, also while it is in use. The copy is checked, readable by its owner only, and a single file.
+ * Copies a history to a new file, also while it is in use. The copy is checked, readable by its
+ * owner only, and a single file.
  *
- * Rejects with HistoryError `unavailable`, also if the copy exists already, and with `corrupt` if the history is damaged.
+ * Rejects with HistoryError `unavailable`, also if the copy exists already, and with `corrupt` if
+ * the history is damaged.
  *
  * @example
  * await backupHistory('data/history.db', 'backup.db');
@@ -25,7 +40,9 @@ const ALL_PAGES = 2_000_000_000;
 export async function backupHistory(path: string, copy: string): Promise<void> {
   const draft = `${copy}.new`;
   try {
-    if (existsSync(copy)) throw new HistoryError('unavailable', `${copy} exists already. Choose another name`);
+    if (existsSync(copy)) {
+      throw new HistoryError('unavailable', `${copy} exists already. Choose another name`);
+    }
     createDraft(copy);
     const db = openStored(path);
     await backup(db, draft, { rate: ALL_PAGES }).finally(() => db.close());
@@ -43,14 +60,20 @@ export async function backupHistory(path: string, copy: string): Promise<void> {
 }
 
 /**
- * Puts a backup in the place of a history, which must not be in use. Returns where the replaced history is now, or undefined if there was none.
- * {@link History.delete} removes that file, because it may contain the deleted sessions.
+ * Puts a backup in the place of a history, which must not be in use. Returns where the replaced
+ * history is now, or undefined if there was none. {@link History.delete} removes that file, because
+ * it may contain the deleted sessions.
  *
- * Throws HistoryError: `locked`, and as {@link openHistory} if the backup cannot be used. The history is unchanged then.
+ * Throws HistoryError: `locked`, and as {@link openHistory} if the backup cannot be used. The
+ * history is unchanged then.
  */
 export function restoreHistory(path: string, copy: string): string | undefined {
-  if (!existsSync(copy) || !hasContent(copy)) throw new HistoryError('not-a-history', `${copy} is not a backup. Check its path`);
-  withFileErrors(copy, () => withDatabase(copy, (db) => checkHistory(db, copy), { readOnly: true }));
+  if (!existsSync(copy) || !hasContent(copy)) {
+    throw new HistoryError('not-a-history', `${copy} is not a backup. Check its path`);
+  }
+  withFileErrors(copy, () =>
+    withDatabase(copy, (db) => checkHistory(db, copy), { readOnly: true }),
+  );
   return replaceHistory(locateFile(path), (draft) => {
     copyFileSync(copy, draft);
     // `copyFileSync` has given the draft the permissions of the backup.
@@ -83,7 +106,9 @@ function replaceHistory(path: string, write: (draft: string) => void): string | 
 
 function checkHistory(db: Database, path: string): void {
   schemaVersionOf(db, path);
-  if (db.value<string>('PRAGMA quick_check(1)') !== 'ok') throw new HistoryError('corrupt', `${path}: ${DAMAGED}`);
+  if (db.value<string>('PRAGMA quick_check(1)') !== 'ok') {
+    throw new HistoryError('corrupt', `${path}: ${DAMAGED}`);
+  }
 }
 
 /** Result of {@link rescueHistory}. */
@@ -93,15 +118,18 @@ export interface Rescued {
   /** Events that could not be read. */
   readonly lost: number;
   /**
-   * Where the damaged file is now. To keep it, move it to another folder. {@link History.delete} removes this file, and so does a start that
-   * finishes an interrupted deletion.
+   * Where the damaged file is now. To keep it, move it to another folder. {@link History.delete}
+   * removes this file, and so does a start that finishes an interrupted deletion.
    */
   readonly damaged: string | undefined;
 }
 
 /** Rows that a rescue tries to copy with one statement. */
 const STEP_ROWS = 1000;
-/** Places outside `events` that store an offset of the log. No new Event may get an old offset, or a reader would skip it. */
+/**
+ * Places outside `events` that store an offset of the log. No new Event may get an old offset, or a
+ * reader would skip it.
+ */
 const LAST_OFFSETS = [
   'SELECT max(last_offset) FROM damaged.sessions',
   'SELECT max(last_offset) FROM damaged.deleted',
@@ -111,9 +139,10 @@ const LAST_OFFSETS = [
 ];
 
 /**
- * Saves what is readable of a damaged history, and continues with that. The history must not be in use. Search and activities are built again when
- * it is opened. Names and pins of sessions, notes and deletions stay. If Events are lost, notes that begin with `received from ` are removed,
- * so that senders start again.
+ * Saves what is readable of a damaged history, and continues with that. The history must not be in
+ * use. Search and activities are built again when it is opened. Names and pins of sessions, notes
+ * and deletions stay. If Events are lost, notes that begin with `received from ` are removed, so
+ * that senders start again.
  *
  * Throws HistoryError: `locked`, or `corrupt` if nothing can be read. The file is unchanged then.
  */
@@ -121,7 +150,9 @@ export function rescueHistory(path: string): Rescued {
   const file = locateFile(path);
   let found = { events: 0, lost: 0 };
   const damaged = replaceHistory(file, (draft) => {
-    if (!hasContent(file)) throw new HistoryError('not-a-history', `${file} is empty. Check its path`);
+    if (!hasContent(file)) {
+      throw new HistoryError('not-a-history', `${file} is empty. Check its path`);
+    }
     withDatabase(draft, (db) => {
       migrate(db, 0);
       db.run('ATTACH ? AS damaged', file);
@@ -131,28 +162,55 @@ export function rescueHistory(path: string): Rescued {
   return { ...found, damaged };
 }
 
-function copyReadable(db: Database, path: string): { readonly events: number; readonly lost: number } {
-  const version = withDatabase(path, (damaged) => schemaVersionOf(damaged, path), { readOnly: true });
-  if (version !== SCHEMA_VERSION) throw new HistoryError('unavailable', `${path} was written by another version. Use that one to rescue it`);
+function copyReadable(
+  db: Database,
+  path: string,
+): { readonly events: number; readonly lost: number } {
+  const version = withDatabase(path, (damaged) => schemaVersionOf(damaged, path), {
+    readOnly: true,
+  });
+  if (version !== SCHEMA_VERSION) {
+    throw new HistoryError(
+      'unavailable',
+      `${path} was written by another version. Use that one to rescue it`,
+    );
+  }
   // A query that meets damage counts as 0.
   const ask = (sql: string): number => ignoreErrors(() => db.value(sql)) ?? 0;
   // If the end of a table is damaged, `+` makes SQLite read an index instead.
-  const lastKey = (table: string): number => ask(`SELECT max(rowid) FROM damaged.${table}`) || ask(`SELECT max(+rowid) FROM damaged.${table}`);
+  const lastKey = (table: string): number =>
+    ask(`SELECT max(rowid) FROM damaged.${table}`) ||
+    ask(`SELECT max(+rowid) FROM damaged.${table}`);
   tryCopy(db, 'INSERT OR REPLACE INTO main.notes SELECT * FROM damaged.notes');
   const last = Math.max(lastKey('events'), ...LAST_OFFSETS.map(ask));
-  copyRows(db, 'events', last, 'offset, source, id, session, kind, late, epoch, seq, type, time, json');
+  copyRows(
+    db,
+    'events',
+    last,
+    'offset, source, id, session, kind, late, epoch, seq, type, time, json',
+  );
   for (const table of ['sources', 'sessions', 'deleted']) copyRows(db, table, lastKey(table));
   const events = ask('SELECT count(*) FROM events');
-  if (events === 0) throw new HistoryError('corrupt', `${path}: nothing can be read. Restore a backup, or try ".recover" in the SQLite shell`);
+  if (events === 0) {
+    throw new HistoryError(
+      'corrupt',
+      `${path}: nothing can be read. Restore a backup, or try ".recover" in the SQLite shell`,
+    );
+  }
   // Each offset up to the last one was given to an Event.
   const lost = Math.max(0, last - events - ask('SELECT deletedEvents FROM damaged.state'));
-  // `erase` is set while a deletion is unfinished. `revision` continues, because readers ask for the changes after one.
-  tryCopy(db, 'UPDATE main.state SET revision = old.revision + 1, erase = old.erase FROM damaged.state AS old');
+  // `erase` is set while a deletion is unfinished. `revision` continues, because readers ask for
+  // the changes after one.
+  tryCopy(
+    db,
+    'UPDATE main.state SET revision = old.revision + 1, erase = old.erase FROM damaged.state AS old',
+  );
   // Without these notes, senders start again and bring the lost Events back.
   if (lost > 0) db.exec("DELETE FROM main.notes WHERE name GLOB 'received from *'");
-  // Lost rows of sources and sessions are made from their Events. Then all summaries are counted again.
-  // `SEQUENCED` Events have their own position. `UNANCHORED` ones, such as commands, have none and arrived before their session had Events.
-  // Lost Events count as deleted from now on, since `stats` subtracts that number from the last offset.
+  // Lost rows of sources and sessions are made from their Events. Then all summaries are counted
+  // again. `SEQUENCED` Events have their own position. `UNANCHORED` ones, such as commands, have
+  // none and arrived before their session had Events. Lost Events count as deleted from now on,
+  // since `stats` subtracts that number from the last offset.
   db.exec(`
     INSERT OR IGNORE INTO sources (source, uri) SELECT source, json ->> '$.source' FROM events GROUP BY source;
     INSERT OR IGNORE INTO sessions (session, name, source, agent, first_offset, start_known)
@@ -165,7 +223,10 @@ function copyReadable(db: Database, path: string): { readonly events: number; re
   return { events, lost };
 }
 
-/** Copies the rows of a table up to a key. Parts with an error are copied in smaller and smaller steps, so that only damaged rows are missing. */
+/**
+ * Copies the rows of a table up to a key. Parts with an error are copied in smaller and smaller
+ * steps, so that only damaged rows are missing.
+ */
 function copyRows(db: Database, table: string, lastKey: number, columns = '*'): void {
   const sql = `INSERT OR IGNORE INTO main.${table} SELECT ${columns} FROM damaged.${table} WHERE rowid > ? AND rowid <= ?`;
   const copyRange = (after: number, upTo: number): void => {
@@ -174,7 +235,9 @@ function copyRows(db: Database, table: string, lastKey: number, columns = '*'): 
     copyRange(after, middle);
     copyRange(middle, upTo);
   };
-  for (let after = 0; after < lastKey; after += STEP_ROWS) copyRange(after, Math.min(lastKey, after + STEP_ROWS));
+  for (let after = 0; after < lastKey; after += STEP_ROWS) {
+    copyRange(after, Math.min(lastKey, after + STEP_ROWS));
+  }
 }
 
 /** Returns false if the statement meets damage. Throws other errors, such as a full disk. */

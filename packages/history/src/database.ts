@@ -8,22 +8,39 @@ import { checkLimit } from '@aepkit/utils';
 import { HistoryError, NO_SHARED_MEMORY } from './errors.js';
 import type { HistoryOptions } from './options.js';
 
-/** Size of a page of the file. Large enough for few system calls per commit, and small enough that a single Event writes little. */
+/**
+ * Size of a page of the file. Large enough for few system calls per commit, and small enough that a
+ * single Event writes little.
+ */
 export const PAGE_BYTES = 8192;
 /** Longest wait for another program that uses the file, in milliseconds. */
 const BUSY_TIMEOUT_MS = 5000;
-/** Size of the write-ahead log at which the writer moves its content into the database, between two commits. */
+/**
+ * Size of the write-ahead log at which the writer moves its content into the database, between two
+ * commits.
+ */
 const CHECKPOINT_BYTES = 16 * 1024 ** 2;
-/** Writing needs few pages, at the ends of the B-trees. A larger cache only takes fresh memory for every page: with 64 MiB, inserts took three times as long. */
+/**
+ * Writing needs few pages, at the ends of the B-trees. A larger cache only takes fresh memory for
+ * every page: with 64 MiB, inserts took three times as long.
+ */
 const WRITER_CACHE_KIB = 16 * 1024;
 const READER_CACHE_KIB = 4 * 1024;
-/** Mapped reads are several times faster. The price: a disk error while reading a mapped page kills the process. */
+/**
+ * Mapped reads are several times faster. The price: a disk error while reading a mapped page kills
+ * the process.
+ */
 const MAPPED_BYTES = 1024 ** 3;
 
-/** Values for each `?` of a statement, or one object with the values for names such as `:session`. */
+/**
+ * Values for each `?` of a statement, or one object with the values for names such as `:session`.
+ */
 type Values = readonly SQLInputValue[] | readonly [Readonly<Record<string, SQLInputValue>>];
 
-/** A statement whose rows are arrays. Making objects of them here takes half the time that `node:sqlite` needs. */
+/**
+ * A statement whose rows are arrays. Making objects of them here takes half the time that
+ * `node:sqlite` needs.
+ */
 interface Prepared {
   readonly names: readonly string[];
   readonly statement: {
@@ -34,7 +51,10 @@ interface Prepared {
   };
 }
 
-/** A connection that prepares each statement once. It keeps them all, so pass changing values as arguments and not inside the SQL. */
+/**
+ * A connection that prepares each statement once. It keeps them all, so pass changing values as
+ * arguments and not inside the SQL.
+ */
 export class Database extends DatabaseSync {
   readonly #statements = new Map<string, Prepared>();
 
@@ -82,7 +102,10 @@ export class Database extends DatabaseSync {
     if (prepared === undefined) {
       const statement = this.prepare(sql);
       statement.setReturnArrays(true);
-      prepared = { statement: statement as never, names: statement.columns().map(({ name }) => name) };
+      prepared = {
+        statement: statement as never,
+        names: statement.columns().map(({ name }) => name),
+      };
       this.#statements.set(sql, prepared);
     }
     return prepared;
@@ -95,14 +118,21 @@ function objectOf(names: readonly string[], values: readonly unknown[]): object 
   return row;
 }
 
-/** Joins the conditions that have a value with `AND`. Each `?` stands for the value of its condition, and a list is bound as JSON. */
-export function conditions(parts: Readonly<Record<string, string | number | readonly unknown[] | undefined>>): { sql: string; values: SQLInputValue[] } {
+/**
+ * Joins the conditions that have a value with `AND`. Each `?` stands for the value of its
+ * condition, and a list is bound as JSON.
+ */
+export function conditions(
+  parts: Readonly<Record<string, string | number | readonly unknown[] | undefined>>,
+): { sql: string; values: SQLInputValue[] } {
   const where = { sql: 'true', values: [] as SQLInputValue[] };
   for (const [sql, value] of Object.entries(parts)) {
     if (value === undefined) continue;
     if (Number.isNaN(value)) throw new RangeError('times and keys must be numbers');
     where.sql += ` AND ${sql}`;
-    for (const _ of sql.matchAll(/\?/g)) where.values.push(typeof value === 'object' ? JSON.stringify(value) : value);
+    for (const _ of sql.matchAll(/\?/g)) {
+      where.values.push(typeof value === 'object' ? JSON.stringify(value) : value);
+    }
   }
   return where;
 }
@@ -116,9 +146,14 @@ export function sqlLimit(limit: number, least = 0): number {
 }
 
 /** Opens a connection that writes. */
-export function openWriter({ path, synchronous = 'NORMAL', maxBytes = Infinity }: HistoryOptions): Database {
+export function openWriter({
+  path,
+  synchronous = 'NORMAL',
+  maxBytes = Infinity,
+}: HistoryOptions): Database {
   const db = new Database(path, { timeout: BUSY_TIMEOUT_MS });
-  // A negative cache size is in KiB. The automatic checkpoint delays a commit, so its limit is above that of `createCheckpoint`.
+  // A negative cache size is in KiB. The automatic checkpoint delays a commit, so its limit is
+  // above that of `createCheckpoint`.
   db.exec(`
     PRAGMA synchronous = ${synchronous};
     PRAGMA cache_size = ${-WRITER_CACHE_KIB};
@@ -130,7 +165,9 @@ export function openWriter({ path, synchronous = 'NORMAL', maxBytes = Infinity }
     db.close();
     throw new HistoryError('unavailable', `${path}: ${NO_SHARED_MEMORY}`);
   }
-  if (maxBytes !== Infinity) db.exec(`PRAGMA max_page_count = ${Math.floor(maxBytes / PAGE_BYTES)}`);
+  if (maxBytes !== Infinity) {
+    db.exec(`PRAGMA max_page_count = ${Math.floor(maxBytes / PAGE_BYTES)}`);
+  }
   return db;
 }
 
@@ -139,7 +176,9 @@ export function openReader(path: string | URL): Database {
   const db = new Database(path, { readOnly: true, timeout: BUSY_TIMEOUT_MS });
   try {
     // Reading `application_id` makes SQLite open the files now.
-    db.exec(`PRAGMA cache_size = ${-READER_CACHE_KIB}; PRAGMA mmap_size = ${MAPPED_BYTES}; PRAGMA application_id`);
+    db.exec(
+      `PRAGMA cache_size = ${-READER_CACHE_KIB}; PRAGMA mmap_size = ${MAPPED_BYTES}; PRAGMA application_id`,
+    );
     return db;
   } catch (error) {
     db.close();
@@ -148,7 +187,11 @@ export function openReader(path: string | URL): Database {
 }
 
 /** Opens a database for one function. An open transaction ends with the connection. */
-export function withDatabase<T>(path: string, use: (db: Database) => T, options: { readonly readOnly?: boolean } = {}): T {
+export function withDatabase<T>(
+  path: string,
+  use: (db: Database) => T,
+  options: { readonly readOnly?: boolean } = {},
+): T {
   const db = new Database(path, options);
   try {
     return use(db);
@@ -157,16 +200,23 @@ export function withDatabase<T>(path: string, use: (db: Database) => T, options:
   }
 }
 
-/** The write-ahead log is synced after this much work of the thread, so that a checkpoint finds little left to wait for. */
+/**
+ * The write-ahead log is synced after this much work of the thread, so that a checkpoint finds
+ * little left to wait for.
+ */
 const SYNC_WORK_MS = 30;
 /** Above this size a checkpoint waits for readers. */
 const MAX_WAL_BYTES = 4 * CHECKPOINT_BYTES;
-/** Longest wait of a checkpoint for readers. Our own readers finish sooner. Another program may read for a long time, and must not stop the commits. */
+/**
+ * Longest wait of a checkpoint for readers. Our own readers finish sooner. Another program may read
+ * for a long time, and must not stop the commits.
+ */
 const READER_WAIT_MS = 50;
 
 /**
- * Returns a function that keeps the write-ahead log small, by moving its content into the database. Call it after the result of a commit was sent,
- * so that only the next commit waits for the disk. The log file stays open until the thread ends.
+ * Returns a function that keeps the write-ahead log small, by moving its content into the database.
+ * Call it after the result of a commit was sent, so that only the next commit waits for the disk.
+ * The log file stays open until the thread ends.
  */
 export function createCheckpoint(db: Database, path: string): () => void {
   const file = openSync(`${path}-wal`, 'r+');
@@ -179,13 +229,16 @@ export function createCheckpoint(db: Database, path: string): () => void {
       // It may fail: the checkpoint syncs anyway, and then has more to do.
       fdatasync(file, () => (syncAt = workedMs() + SYNC_WORK_MS));
     }
-    // SQLite cuts the file back to CHECKPOINT_BYTES when the log starts over. So only a larger file proves that the log has passed that size.
+    // SQLite cuts the file back to CHECKPOINT_BYTES when the log starts over. So only a larger file
+    // proves that the log has passed that size.
     const { size } = fstatSync(file);
     if (size <= CHECKPOINT_BYTES) return;
     const pages = db.get<{ log: number; checkpointed: number }>('PRAGMA wal_checkpoint(PASSIVE)');
     // The log starts over only when no reader uses it.
     if (size > MAX_WAL_BYTES && pages?.log === pages?.checkpointed) {
-      db.exec(`PRAGMA busy_timeout = ${READER_WAIT_MS}; PRAGMA wal_checkpoint(TRUNCATE); PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`);
+      db.exec(
+        `PRAGMA busy_timeout = ${READER_WAIT_MS}; PRAGMA wal_checkpoint(TRUNCATE); PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`,
+      );
     }
   };
 }

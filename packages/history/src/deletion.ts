@@ -1,4 +1,5 @@
-// Deletes sessions: first from all lists, then their Events, some at a time, and last their text from the file. After a crash, the next start continues.
+// Deletes sessions: first from all lists, then their Events, some at a time, and last their text
+// from the file. After a crash, the next start continues.
 import { rmSync, statSync } from 'node:fs';
 
 import type { Database } from './database.js';
@@ -25,68 +26,116 @@ export interface Retention {
   readonly before?: number | undefined;
   /** Delete the oldest sessions until the history needs at most this much space. */
   readonly maxBytes?: number | undefined;
-  /** Keep sessions that have an Event after this offset, for example because it was not sent yet. */
+  /**
+   * Keep sessions that have an Event after this offset, for example because it was not sent yet.
+   */
   readonly keepAfter?: number | undefined;
 }
 
-/** Sessions that one step of a retention deletes. They are few, so that the history does not shrink far below `maxBytes`. */
+/**
+ * Sessions that one step of a retention deletes. They are few, so that the history does not shrink
+ * far below `maxBytes`.
+ */
 const STEP_SESSIONS = 20;
 /** A session is deleted because of `maxBytes` only if it has had no Event for this time. */
 export const QUIET_MS = 3_600_000;
 
-/** Returns the keys of some sessions that a retention does not keep, the oldest first. Empty: all others stay. */
-export function expiredSessions(db: Database, { before = -NEWEST, maxBytes = Infinity, keepAfter = NEWEST }: Retention): readonly number[] {
+/**
+ * Returns the keys of some sessions that a retention does not keep, the oldest first. Empty: all
+ * others stay.
+ */
+export function expiredSessions(
+  db: Database,
+  { before = -NEWEST, maxBytes = Infinity, keepAfter = NEWEST }: Retention,
+): readonly number[] {
   // Space of deleted Events is free for new ones.
-  const bytes = db.value('SELECT (page_count - freelist_count) * page_size FROM pragma_page_count, pragma_freelist_count, pragma_page_size') ?? 0;
-  // `last_offset` leaves out Events that other sources sent about the session (`ANCHORED`), such as commands, so they are checked separately.
-  // Each `+` keeps SQLite from searching by offset. The indexes by time and by session fit better.
+  const bytes =
+    db.value(
+      'SELECT (page_count - freelist_count) * page_size FROM pragma_page_count, pragma_freelist_count, pragma_page_size',
+    ) ?? 0;
+  // `last_offset` leaves out Events that other sources sent about the session (`ANCHORED`), such as
+  // commands, so they are checked separately. Each `+` keeps SQLite from searching by offset. The
+  // indexes by time and by session fit better.
   const sql = `SELECT session FROM sessions WHERE last_time < :before AND pinned = 0 AND +last_offset <= :keepAfter
       AND NOT EXISTS (SELECT 1 FROM events WHERE session = sessions.session AND kind = ${ANCHORED} AND +offset > :keepAfter)
     ORDER BY last_time LIMIT ${STEP_SESSIONS}`;
-  const limits = { before: bytes > maxBytes ? Math.max(before, Date.now() - QUIET_MS) : before, keepAfter };
+  const limits = {
+    before: bytes > maxBytes ? Math.max(before, Date.now() - QUIET_MS) : before,
+    keepAfter,
+  };
   return Array.from(db.arrays<[number]>(sql, limits), ([key]) => key);
 }
 
-/** `request`: the text of the sessions must be nowhere in the file. `retention`: only their space is needed. */
+/**
+ * `request`: the text of the sessions must be nowhere in the file. `retention`: only their space is
+ * needed.
+ */
 export type DeleteReason = 'request' | 'retention';
 
 /** Removes sessions from all lists. Call it in a transaction, and then {@link finishDeletion}. */
-export function startDeletion(db: Database, sessions: readonly number[], reason: DeleteReason): Deleted {
+export function startDeletion(
+  db: Database,
+  sessions: readonly number[],
+  reason: DeleteReason,
+): Deleted {
   const deleted = { sessions: 0, events: 0 };
   // No later Event may get the offset of a deleted one.
-  db.run('UPDATE state SET lastOffset = ?, revision = revision + 1, erase = max(erase, ?)', stateOf(db).offset, Number(reason === 'request'));
+  db.run(
+    'UPDATE state SET lastOffset = ?, revision = revision + 1, erase = max(erase, ?)',
+    stateOf(db).offset,
+    Number(reason === 'request'),
+  );
   for (const session of sessions) {
     // The name is read as bytes, because Node 22 ends a string at U+0000.
-    const [row] = db.arrays<[Uint8Array, number, number]>('SELECT CAST(name AS BLOB), events, last_time FROM sessions WHERE session = ?', session);
+    const [row] = db.arrays<[Uint8Array, number, number]>(
+      'SELECT CAST(name AS BLOB), events, last_time FROM sessions WHERE session = ?',
+      session,
+    );
     if (row === undefined) continue;
     const [name, events, lastTime] = row;
     deleted.sessions += 1;
     deleted.events += events;
-    // Events of this session up to `time` are dropped from now on. So a request also drops the Events in flight, but a retention does not.
+    // Events of this session up to `time` are dropped from now on. So a request also drops the
+    // Events in flight, but a retention does not.
     const time = Math.max(lastTime, reason === 'request' ? Date.now() : 0);
     // If the session continues, its emitter has to start after this position.
     const { epoch = 0, seq = 0 } = nthHighest(db, session, SEQUENCED, 1) ?? {};
     // Commands that came before the first Event of the session have a row without a source.
     const rows = `sessions WHERE session = ? OR (name = CAST(? AS TEXT) AND source = ${NO_SOURCE})`;
     const lastOffset = 'SELECT ifnull(max(offset), 0) FROM events WHERE session = sessions.session';
-    db.run(`INSERT INTO deleted SELECT session, ?, ?, ?, ?, (${lastOffset}), revision, 0 FROM state, ${rows}`, hashOf(name), time, epoch, seq, session, name);
+    db.run(
+      `INSERT INTO deleted SELECT session, ?, ?, ?, ?, (${lastOffset}), revision, 0 FROM state, ${rows}`,
+      hashOf(name),
+      time,
+      epoch,
+      seq,
+      session,
+      name,
+    );
     db.run(`DELETE FROM ${rows}`, session, name);
     clearDerived(db, session);
   }
   return deleted;
 }
 
-/** Removes what is left of deleted sessions, and yields between short steps. The last step of erasing takes about a second per GB. */
+/**
+ * Removes what is left of deleted sessions, and yields between short steps. The last step of
+ * erasing takes about a second per GB.
+ */
 export function* finishDeletion(db: Database, path: string): Generator<void, void, void> {
-  for (const { session } of db.all<{ session: number }>('SELECT session FROM deleted WHERE erased = 0')) {
+  for (const { session } of db.all<{ session: number }>(
+    'SELECT session FROM deleted WHERE erased = 0',
+  )) {
     while (db.transaction('write', () => deleteEvents(db, session)) > 0) yield;
-    // `startDeletion` has done this. But an earlier version that was killed during a deletion may have left rows.
+    // `startDeletion` has done this. But an earlier version that was killed during a deletion may
+    // have left rows.
     clearDerived(db, session);
     db.run('UPDATE deleted SET erased = 1 WHERE session = ?', session);
   }
   // `erase` is set by a deletion on request, and stays set until the text has left the file.
   if (stateOf(db).erase === 0) return;
-  // The index keeps the words of deleted Events until its parts are merged. A negative number of pages tells SQLite to start a merge of all parts.
+  // The index keeps the words of deleted Events until its parts are merged. A negative number of
+  // pages tells SQLite to start a merge of all parts.
   mergeIndex(db, -MERGE_PAGES);
   while (mergeIndex(db, MERGE_PAGES)) yield;
   rewriteFile(db, path);
@@ -96,7 +145,8 @@ export function* finishDeletion(db: Database, path: string): Generator<void, voi
 /** Deletes some Events of a session, and returns their number. */
 function deleteEvents(db: Database, session: number): number {
   const some = `FROM events WHERE session = ? ORDER BY kind, epoch, seq, offset LIMIT ${STEP_EVENTS}`;
-  // `texts` is the index of words. Its row id is `events.recency`, which combines the hour and the offset of an Event.
+  // `texts` is the index of words. Its row id is `events.recency`, which combines the hour and the
+  // offset of an Event.
   db.run(`DELETE FROM texts WHERE rowid IN (SELECT recency ${some})`, session);
   const count = db.run(`DELETE FROM events WHERE offset IN (SELECT offset ${some})`, session);
   db.run('UPDATE state SET deletedEvents = deletedEvents + ?', count);
@@ -125,10 +175,17 @@ function rewriteFile(db: Database, path: string): void {
     const { code, message } = historyError(error, path);
     const space = Math.ceil((2 * statSync(path).size) / 1024 ** 2);
     const remedy = `The next start removes it, and needs ${space} MB of free space for that`;
-    throw new HistoryError(code, `${message}. The sessions are deleted, but their text is still in the file. ${remedy}`, { cause: error });
+    throw new HistoryError(
+      code,
+      `${message}. The sessions are deleted, but their text is still in the file. ${remedy}`,
+      { cause: error },
+    );
   }
   if (db.get<{ busy: number }>('PRAGMA wal_checkpoint(TRUNCATE)')?.busy !== 0) {
     const problem = `the sessions are deleted, but their text is still in ${path}-wal, because another program reads it`;
-    throw new HistoryError('unavailable', `${path}: ${problem}. Close that program. The next start removes the text`);
+    throw new HistoryError(
+      'unavailable',
+      `${path}: ${problem}. Close that program. The next start removes the text`,
+    );
   }
 }

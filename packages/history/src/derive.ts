@@ -1,26 +1,46 @@
-// Derives activities, their rows and the index of words from Events. A commit writes the activities and rows of its own Events.
-// The index of words and rebuilds take longer, so they follow in steps. A step is one transaction that begins with what is stored. So any process
-// can continue, also after a crash. An upgrade needs a rebuild of all sessions. An Event that arrives out of order needs a rebuild of its session.
-// An activity is the state of one session after its Events, read in the order of their positions (epoch and seq). Only `SEQUENCED` Events count.
-import { addEvent, type Change, emptyActivity, isNext, type SessionActivity, textOfEvent, type Usage } from '@aepkit/activity';
+// Derives activities, their rows and the index of words from Events. A commit writes the activities
+// and rows of its own Events. The index of words and rebuilds take longer, so they follow in steps.
+// A step is one transaction that begins with what is stored. So any process can continue, also
+// after a crash. An upgrade needs a rebuild of all sessions. An Event that arrives out of order
+// needs a rebuild of its session. An activity is the state of one session after its Events, read in
+// the order of their positions (epoch and seq). Only `SEQUENCED` Events count.
+import {
+  addEvent,
+  type Change,
+  emptyActivity,
+  isNext,
+  type SessionActivity,
+  textOfEvent,
+  type Usage,
+} from '@aepkit/activity';
 import { type AepEvent, epochOf } from '@aepkit/envelope';
 
 import type { Database } from './database.js';
 import { DERIVED_TABLES, SEQUENCED, type State, stateOf } from './schema.js';
 
-/** `rows`: activities with their turns, calls, requests and usages. `search`: these, and the index of words. */
+/**
+ * `rows`: activities with their turns, calls, requests and usages. `search`: these, and the index
+ * of words.
+ */
 export type Derived = 'rows' | 'search';
 
-/** A step checks the clock after each page. A page has this many Events, or this many characters for the index of words (about 3 ms). */
+/**
+ * A step checks the clock after each page. A page has this many Events, or this many characters for
+ * the index of words (about 3 ms).
+ */
 const PAGE_EVENTS = 100;
 const PAGE_CHARS = 32 * 1024;
 /**
- * The index stores groups of three characters (trigrams). A search for a shorter word looks for the trigrams that begin with it.
- * With two spaces appended, the last two characters of a string also begin a trigram.
+ * The index stores groups of three characters (trigrams). A search for a shorter word looks for the
+ * trigrams that begin with it. With two spaces appended, the last two characters of a string also
+ * begin a trigram.
  */
 const PADDING = '  ';
 
-/** Values of `activities.behind`. If an Event arrives out of order, its session is read again from the start. */
+/**
+ * Values of `activities.behind`. If an Event arrives out of order, its session is read again from
+ * the start.
+ */
 const CURRENT = 0;
 const START_AGAIN = 1;
 const READING_AGAIN = 2;
@@ -31,31 +51,45 @@ const NEXT_BEHIND = 'SELECT session FROM activities WHERE behind > 0 LIMIT 1';
 export function isDerived(db: Database, part: Derived, upTo: number): boolean {
   // The offsets up to which the tables `activities` and `texts` (the index of words) are filled.
   const { activities, texts } = stateOf(db);
-  return activities >= upTo && (part === 'rows' || texts >= upTo) && db.value(NEXT_BEHIND) === undefined;
+  return (
+    activities >= upTo && (part === 'rows' || texts >= upTo) && db.value(NEXT_BEHIND) === undefined
+  );
 }
 
 /** A stored Event with the key of its session. */
 export type SessionEvent = readonly [session: number, json: string];
 
 /**
- * Adds the Events of a commit to their activities and rows. Call it in the transaction of the commit, with the offsets before and after it.
- * If a rebuild is running, the Events of all sessions are left to it. Otherwise a sender that is always out of order could keep the rebuild from ending.
+ * Adds the Events of a commit to their activities and rows. Call it in the transaction of the
+ * commit, with the offsets before and after it. If a rebuild is running, the Events of all sessions
+ * are left to it. Otherwise a sender that is always out of order could keep the rebuild from
+ * ending.
  */
-export function deriveCommit(db: Database, events: readonly SessionEvent[], before: number, after: number): void {
+export function deriveCommit(
+  db: Database,
+  events: readonly SessionEvent[],
+  before: number,
+  after: number,
+): void {
   if (after === before || !isDerived(db, 'rows', before)) return;
   const step = new Step(db);
   step.addEvents(events, after);
   step.save();
 }
 
-/** Derives Events up to an offset for about `ms` milliseconds. Rows come first, since people watch them. Returns whether all is done. */
+/**
+ * Derives Events up to an offset for about `ms` milliseconds. Rows come first, since people watch
+ * them. Returns whether all is done.
+ */
 export function deriveSome(db: Database, part: Derived, upTo: number, ms: number): boolean {
   return db.transaction('write', () => {
     const until = performance.now() + ms;
     const step = new Step(db);
     let hasWorked: boolean;
-    do hasWorked = step.readLog(upTo) || step.readAgain() || (part === 'search' && step.indexTexts(upTo));
-    while (hasWorked && performance.now() < until);
+    do {
+      hasWorked =
+        step.readLog(upTo) || step.readAgain() || (part === 'search' && step.indexTexts(upTo));
+    } while (hasWorked && performance.now() < until);
     step.save();
     return !hasWorked;
   });
@@ -66,7 +100,10 @@ interface StoredActivity {
   behind: number;
 }
 
-/** Work of one transaction. `readLog`, `readAgain` and `indexTexts` each do one page of Events, and return false if there are none left. */
+/**
+ * Work of one transaction. `readLog`, `readAgain` and `indexTexts` each do one page of Events, and
+ * return false if there are none left.
+ */
 class Step {
   readonly #db: Database;
   readonly #state: State;
@@ -93,7 +130,10 @@ class Step {
   addEvents(events: Iterable<SessionEvent>, end: number): void {
     for (const [session, json] of events) {
       const event = JSON.parse(json) as AepEvent;
-      const stored = this.#load(session) ?? { activity: emptyActivity(event.source, event.session ?? ''), behind: CURRENT };
+      const stored = this.#load(session) ?? {
+        activity: emptyActivity(event.source, event.session ?? ''),
+        behind: CURRENT,
+      };
       this.#sessions.set(session, stored);
       if (!isNext(stored.activity, event)) stored.behind = START_AGAIN;
       else if (stored.behind === CURRENT) this.#add(session, stored.activity, event);
@@ -117,26 +157,43 @@ class Step {
     // Events after `state.activities` are left to `readLog`.
     const sql = `SELECT json FROM events WHERE session = ? AND kind = ${SEQUENCED} AND (epoch, seq, id) > (?, ?, ?) AND +offset <= ?
       ORDER BY epoch, seq, id LIMIT ${PAGE_EVENTS}`;
-    const rows = this.#db.all<{ json: string }>(sql, session, ...(stored.activity.last ?? [0, 0, '']), this.#state.activities);
+    const rows = this.#db.all<{ json: string }>(
+      sql,
+      session,
+      ...(stored.activity.last ?? [0, 0, '']),
+      this.#state.activities,
+    );
     for (const { json } of rows) {
       const event = JSON.parse(json) as AepEvent;
-      // SQLite and JavaScript order some ids differently. So of two Events at one position, `isNext` may reject the second.
-      // Skip that Event, but move `last` to it, so that the next page begins after it.
+      // SQLite and JavaScript order some ids differently. So of two Events at one position,
+      // `isNext` may reject the second. Skip that Event, but move `last` to it, so that the next
+      // page begins after it.
       if (isNext(stored.activity, event)) this.#add(session, stored.activity, event);
       else stored.activity.last = [epochOf(event), event.seq ?? 0, event.id];
     }
-    this.#sessions.set(session, { ...stored, behind: rows.length === PAGE_EVENTS ? READING_AGAIN : CURRENT });
+    this.#sessions.set(session, {
+      ...stored,
+      behind: rows.length === PAGE_EVENTS ? READING_AGAIN : CURRENT,
+    });
     return true;
   }
 
-  /** Adds new Events to the index of words. Its key is `recency`: the hour and the offset of an Event in one unique number. */
+  /**
+   * Adds new Events to the index of words. Its key is `recency`: the hour and the offset of an
+   * Event in one unique number.
+   */
   indexTexts(upTo: number): boolean {
     if (this.#state.texts >= upTo) return false;
     let end = Math.min(upTo, this.#state.texts + PAGE_EVENTS);
-    const sql = 'SELECT offset, recency, json FROM events WHERE offset > ? AND offset <= ? ORDER BY offset';
+    const sql =
+      'SELECT offset, recency, json FROM events WHERE offset > ? AND offset <= ? ORDER BY offset';
     const texts: [recency: number, text: string][] = [];
     let chars = 0;
-    for (const [offset, recency, json] of this.#db.arrays<[number, number, string]>(sql, this.#state.texts, end)) {
+    for (const [offset, recency, json] of this.#db.arrays<[number, number, string]>(
+      sql,
+      this.#state.texts,
+      end,
+    )) {
       const text = textOfEvent(JSON.parse(json) as AepEvent)?.text;
       if (text !== undefined) texts.push([recency, text + PADDING]);
       chars += text?.length ?? 0;
@@ -144,9 +201,12 @@ class Step {
       end = offset;
       break;
     }
-    // FTS5 writes a part of the index to the disk whenever a rowid is lower than the one before. So the rows are inserted in ascending order.
-    // The CAST is there because numbers of JavaScript are bound as REAL.
-    for (const text of texts.sort(([a], [b]) => a - b)) this.#db.run('INSERT INTO texts (rowid, text) VALUES (CAST(? AS INTEGER), ?)', ...text);
+    // FTS5 writes a part of the index to the disk whenever a rowid is lower than the one before. So
+    // the rows are inserted in ascending order. The CAST is there because numbers of JavaScript are
+    // bound as REAL.
+    for (const text of texts.sort(([a], [b]) => a - b)) {
+      this.#db.run('INSERT INTO texts (rowid, text) VALUES (CAST(? AS INTEGER), ?)', ...text);
+    }
     this.#state.texts = end;
     return true;
   }
@@ -157,9 +217,20 @@ class Step {
     this.#writeRows();
     for (const [session, { activity, behind }] of this.#sessions) {
       state.revision += 1;
-      this.#db.run('INSERT OR REPLACE INTO activities VALUES (?, ?, ?, ?)', session, JSON.stringify(activity), behind, state.revision);
+      this.#db.run(
+        'INSERT OR REPLACE INTO activities VALUES (?, ?, ?, ?)',
+        session,
+        JSON.stringify(activity),
+        behind,
+        state.revision,
+      );
     }
-    this.#db.run('UPDATE state SET activities = ?, texts = ?, revision = ?', state.activities, state.texts, state.revision);
+    this.#db.run(
+      'UPDATE state SET activities = ?, texts = ?, revision = ?',
+      state.activities,
+      state.texts,
+      state.revision,
+    );
     this.#sessions.clear();
   }
 
@@ -170,12 +241,17 @@ class Step {
 
   #load(session: number): StoredActivity | undefined {
     if (this.#sessions.has(session)) return this.#sessions.get(session);
-    const row = this.#db.get<{ json: string; behind: number }>('SELECT json, behind FROM activities WHERE session = ?', session);
+    const row = this.#db.get<{ json: string; behind: number }>(
+      'SELECT json, behind FROM activities WHERE session = ?',
+      session,
+    );
     return row && { activity: JSON.parse(row.json) as SessionActivity, behind: row.behind };
   }
 
   #add(session: number, activity: SessionActivity, event: AepEvent): void {
-    for (const change of addEvent(activity, event)) this.#changes.set(change.row, [session, change]);
+    for (const change of addEvent(activity, event)) {
+      this.#changes.set(change.row, [session, change]);
+    }
   }
 }
 
@@ -184,24 +260,50 @@ export function clearDerived(db: Database, session: number): void {
   for (const table of DERIVED_TABLES) db.run(`DELETE FROM ${table} WHERE session = ?`, session);
 }
 
-/** Stores a row. Names of columns come from `@aepkit/activity`, never from an Event. A `failure` only changes the outcome of an earlier call. */
+/**
+ * Stores a row. Names of columns come from `@aepkit/activity`, never from an Event. A `failure`
+ * only changes the outcome of an earlier call.
+ */
 function writeChange(db: Database, session: number, { kind, row }: Change): void {
   if (kind === 'failure') {
-    db.run("UPDATE calls SET outcome = 'failed' WHERE session = ? AND number = ?", session, row.number);
+    db.run(
+      "UPDATE calls SET outcome = 'failed' WHERE session = ? AND number = ?",
+      session,
+      row.number,
+    );
     return;
   }
-  const stored = kind === 'usage' && row.turn === null ? { ...row, turn: addToOldTurn(db, session, row) } : row;
+  const stored =
+    kind === 'usage' && row.turn === null ? { ...row, turn: addToOldTurn(db, session, row) } : row;
   const names = Object.keys(stored);
-  db.run(`INSERT OR REPLACE INTO ${kind}s (session, ${names.join()}) VALUES (?${',?'.repeat(names.length)})`, session, ...Object.values(stored));
+  db.run(
+    `INSERT OR REPLACE INTO ${kind}s (session, ${names.join()}) VALUES (?${',?'.repeat(names.length)})`,
+    session,
+    ...Object.values(stored),
+  );
 }
 
 /**
- * Adds tokens to the stored turn of their `run`. Returns the number of that turn, or null if there is none.
- * An activity remembers the latest turns only, but transcripts bring the tokens of any turn.
+ * Adds tokens to the stored turn of their `run`. Returns the number of that turn, or null if there
+ * is none. An activity remembers the latest turns only, but transcripts bring the tokens of any
+ * turn.
  */
-function addToOldTurn(db: Database, session: number, { run, inputTokens, outputTokens, cacheReadTokens, cacheWriteTokens }: Usage): number | null {
+function addToOldTurn(
+  db: Database,
+  session: number,
+  { run, inputTokens, outputTokens, cacheReadTokens, cacheWriteTokens }: Usage,
+): number | null {
   const sql = `UPDATE turns SET inputTokens = inputTokens + :inputTokens, outputTokens = outputTokens + :outputTokens,
       cacheReadTokens = cacheReadTokens + :cacheReadTokens, cacheWriteTokens = cacheWriteTokens + :cacheWriteTokens
     WHERE session = :session AND number = (SELECT max(number) FROM turns WHERE session = :session AND run = :run) RETURNING number`;
-  return run === null ? null : (db.value(sql, { session, run, inputTokens, outputTokens, cacheReadTokens, cacheWriteTokens }) ?? null);
+  return run === null
+    ? null
+    : (db.value(sql, {
+        session,
+        run,
+        inputTokens,
+        outputTokens,
+        cacheReadTokens,
+        cacheWriteTokens,
+      }) ?? null);
 }

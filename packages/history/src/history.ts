@@ -5,7 +5,15 @@ import type { EventLog, LogOffset } from '@aepkit/hub';
 import type { Deleted, Retention } from './deletion.js';
 import type { EventGap, EventQuery, StoredEvent } from './event-queries.js';
 import type { SearchPage, SearchQuery } from './search-queries.js';
-import type { Changes, RowQuery, Rows, SessionMarks, SessionQuery, SessionSummary, StoredRow } from './session-queries.js';
+import type {
+  Changes,
+  RowQuery,
+  Rows,
+  SessionMarks,
+  SessionQuery,
+  SessionSummary,
+  StoredRow,
+} from './session-queries.js';
 import type { PeriodQuery, ToolTotals, TurnUsage, Wait } from './trend-queries.js';
 
 /** Size of a store, and its work since it was opened. */
@@ -21,14 +29,17 @@ export interface HistoryStats {
   readonly appended: number;
 }
 
-/** Queries over a history. They reject with HistoryError, and with RangeError for an invalid query. */
+/**
+ * Queries over a history. They reject with HistoryError, and with RangeError for an invalid query.
+ */
 export interface HistoryReader {
   /** Offset of the latest Event. 0 if there is none. */
   offset(): LogOffset;
   /**
-   * Resolves when activities, their rows and the search have all Events that are committed now. The search needs milliseconds, but longer after a
-   * flood of Events. If `part` is `rows`, it does not wait for the search, only for rebuilds. A rebuild follows an upgrade, or an Event that
-   * arrived out of order. Rejects with HistoryError `unavailable` if the file cannot be written.
+   * Resolves when activities, their rows and the search have all Events that are committed now. The
+   * search needs milliseconds, but longer after a flood of Events. If `part` is `rows`, it does not
+   * wait for the search, only for rebuilds. A rebuild follows an upgrade, or an Event that arrived
+   * out of order. Rejects with HistoryError `unavailable` if the file cannot be written.
    */
   caughtUp(part?: 'rows' | 'search'): Promise<void>;
   /** Returns sessions, the one with the latest Event first. */
@@ -37,25 +48,44 @@ export interface HistoryReader {
   changes(after: number, limit?: number): Promise<Changes>;
   /** Number of the latest change of an activity. It only grows, also after a restart. */
   revision(): number;
-  /** Returns the highest position of the Events of a session that were deleted. An emitter has to continue after it. */
+  /**
+   * Returns the highest position of the Events of a session that were deleted. An emitter has to
+   * continue after it.
+   */
   deletedPosition(session: string): Promise<Pick<Position, 'epoch' | 'seq'> | undefined>;
   /** Returns turns, calls, requests and usage: the rows of `@aepkit/activity`. */
-  rows<Table extends keyof Rows, Column extends keyof StoredRow<Table> = keyof StoredRow<Table>>(table: Table, query?: RowQuery<Column>): Promise<readonly Pick<StoredRow<Table>, Column>[]>;
+  rows<Table extends keyof Rows, Column extends keyof StoredRow<Table> = keyof StoredRow<Table>>(
+    table: Table,
+    query?: RowQuery<Column>,
+  ): Promise<readonly Pick<StoredRow<Table>, Column>[]>;
   /** Returns Events, read in small pieces. It may include Events that are committed meanwhile. */
   events(query?: EventQuery): AsyncIterable<StoredEvent>;
-  /** Finds Events by the words in them: prompts, commands, output, answers, errors and questions. The newest come first. */
+  /**
+   * Finds Events by the words in them: prompts, commands, output, answers, errors and questions.
+   * The newest come first.
+   */
   search(query: SearchQuery): Promise<SearchPage>;
-  /** Returns the tokens that each turn of a period used, by session and turn, read in small pieces. */
+  /**
+   * Returns the tokens that each turn of a period used, by session and turn, read in small pieces.
+   */
   usage(query: PeriodQuery): AsyncIterable<TurnUsage>;
-  /** Returns the questions that agents asked people in a period, by session, read in small pieces. */
+  /**
+   * Returns the questions that agents asked people in a period, by session, read in small pieces.
+   */
   waits(query: PeriodQuery): AsyncIterable<Wait>;
   /** Adds up the calls of a period by tool. The tool with the most time comes first. */
   tools(query: PeriodQuery): Promise<readonly ToolTotals[]>;
-  /** Returns where Events of a session are missing, by its {@link SessionSummary.key}. Only the first 100 gaps are returned. */
+  /**
+   * Returns where Events of a session are missing, by its {@link SessionSummary.key}. Only the
+   * first 100 gaps are returned.
+   */
   gaps(session: number): Promise<readonly EventGap[]>;
   /** Returns the Event with this `(source, id)`. */
   event(source: string, id: string): Promise<StoredEvent | undefined>;
-  /** Returns whether an Event with this `(source, id)` is stored. Without a source: with this id, from any source. */
+  /**
+   * Returns whether an Event with this `(source, id)` is stored. Without a source: with this id,
+   * from any source.
+   */
   has(source: string | undefined, id: string): Promise<boolean>;
   /** Returns a value that {@link History.setNote} has stored. */
   note(name: string): Promise<number | undefined>;
@@ -67,34 +97,48 @@ export interface History extends EventLog, HistoryReader {
   readonly path: string;
   /** Copy of the file from before an upgrade. Undefined if opening it upgraded nothing. */
   readonly backup: string | undefined;
-  /** Registers a listener that is called after activities have changed. Returns a function that removes it. */
+  /**
+   * Registers a listener that is called after activities have changed. Returns a function that
+   * removes it.
+   */
   onChange(listener: () => void): () => void;
   /**
-   * Deletes sessions, by their {@link SessionSummary.key}, and resolves when their text is in no part of the file. The last step rewrites the file.
-   * That takes about a second per GB, and appends wait for it. Copies that upgrades made of the file are deleted too. Events of these sessions
-   * from before the deletion are not stored again if a client sends them once more.
+   * Deletes sessions, by their {@link SessionSummary.key}, and resolves when their text is in no
+   * part of the file. The last step rewrites the file. That takes about a second per GB, and
+   * appends wait for it. Copies that upgrades made of the file are deleted too. Events of these
+   * sessions from before the deletion are not stored again if a client sends them once more.
    *
-   * Rejects with HistoryError `unavailable` if the disk is too full, or if another program reads the file. The sessions are deleted then, but
-   * their text may remain in the file.
+   * Rejects with HistoryError `unavailable` if the disk is too full, or if another program reads
+   * the file. The sessions are deleted then, but their text may remain in the file.
    */
   delete(sessions: readonly number[]): Promise<Deleted>;
   /**
-   * Deletes old sessions, in small steps beside other work. The file does not shrink, but new Events use the space. To remove the text of sessions
-   * from the disk as well, use {@link delete}.
+   * Deletes old sessions, in small steps beside other work. The file does not shrink, but new
+   * Events use the space. To remove the text of sessions from the disk as well, use {@link delete}.
    */
   prune(retention: Retention): Promise<Deleted>;
   /** Changes marks of a session, by its {@link SessionSummary.key}. {@link changes} reports it. */
   mark(session: number, marks: Partial<SessionMarks>): Promise<void>;
   /**
-   * Stores a whole number beside the Events, such as the offset that a reader has reached. Backups have it as well.
+   * Stores a whole number beside the Events, such as the offset that a reader has reached. Backups
+   * have it as well.
    *
-   * A rescue (`aep rescue`) saves the readable parts of a damaged file. It treats a note specially if the name begins with:
-   * - `received from `: the note says which Events have arrived. If the rescue loses Events, it removes the note, so that the sender starts again.
-   * - `sent to `: the note is the offset up to which you have sent Events. After the rescue, new Events get higher offsets than this one.
+   * A rescue (`aep rescue`) saves the readable parts of a damaged file. It treats a note specially
+   * if the name begins with:
+   * - `received from `: the note says which Events have arrived. If the rescue loses Events, it
+   *   removes the note, so that the sender starts again.
+   * - `sent to `: the note is the offset up to which you have sent Events. After the rescue, new
+   *   Events get higher offsets than this one.
    */
   setNote(name: string, value: number): Promise<void>;
-  /** Returns the size of the history. Rejects with HistoryError `corrupt` once the file is known to be damaged. */
+  /**
+   * Returns the size of the history. Rejects with HistoryError `corrupt` once the file is known to
+   * be damaged.
+   */
   stats(): Promise<HistoryStats>;
-  /** Commits what was appended, closes the file and releases the lock. Later calls reject with `closed`. */
+  /**
+   * Commits what was appended, closes the file and releases the lock. Later calls reject with
+   * `closed`.
+   */
   close(): Promise<void>;
 }

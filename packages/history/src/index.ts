@@ -12,5 +12,13 @@ export type { HistoryOptions } from './options.js';
 export type { ReadOnlyHistory } from './read-history.js';
 export type { SearchHit, SearchPage, SearchQuery } from './search-queries.js';
 export type { Excerpt } from './search-words.js';
-export type { Changes, RowQuery, Rows, SessionMarks, SessionQuery, SessionSummary, StoredRow } from './session-queries.js';
+export type {
+  Changes,
+  RowQuery,
+  Rows,
+  SessionMarks,
+  SessionQuery,
+  SessionSummary,
+  StoredRow,
+} from './session-queries.js';
 export type { PeriodQuery, SessionOfPeriod, ToolTotals, TurnUsage, Wait } from './trend-queries.js';

@@ -1,10 +1,18 @@
-// Rules that every store shares, for `@aepkit/history-postgres`. This entry may change in any release.
+// Rules that every store shares, for `@aepkit/history-postgres`. This entry may change in any
+// release.
 export { QUIET_MS } from './deletion.js';
 export { evictedError } from './errors.js';
 export { LogEvent } from './event-queries.js';
 export { BatchQueue } from './group-commit.js';
 export { REPLAY_LIMITS } from './options.js';
-export { endOfUnknown, highest, isExhausted, type ReplayBounds, type ReplayWindow, runsOf } from './replay-rules.js';
+export {
+  endOfUnknown,
+  highest,
+  isExhausted,
+  type ReplayBounds,
+  type ReplayWindow,
+  runsOf,
+} from './replay-rules.js';
 export { ANCHORED, SEQUENCED, UNANCHORED } from './schema.js';
 export { matchOf, planSearch, recencyOf } from './search-queries.js';
 export { summaryOf, type SummaryRow, TIME_COLUMNS } from './session-queries.js';

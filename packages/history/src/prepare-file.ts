@@ -1,18 +1,42 @@
-// Creates, locks, checks and upgrades the file of a history. Only SQLite may open a file that could be in use: if a process closes any descriptor of a
-// file, POSIX releases all its locks on that file. Another program could then delete the write-ahead log, and later commits would be lost.
-import { accessSync, closeSync, constants, existsSync, fsyncSync, openSync, readdirSync, readSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs';
+// Creates, locks, checks and upgrades the file of a history. Only SQLite may open a file that could
+// be in use: if a process closes any descriptor of a file, POSIX releases all its locks on that
+// file. Another program could then delete the write-ahead log, and later commits would be lost.
+import {
+  accessSync,
+  closeSync,
+  constants,
+  existsSync,
+  fsyncSync,
+  openSync,
+  readdirSync,
+  readSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 
 import { makeFolder } from '@aepkit/utils/files';
 
 import { Database, withDatabase } from './database.js';
 import { BUSY, DAMAGED, HistoryError, historyError, problemOf, withFileErrors } from './errors.js';
-import { APPLICATION_ID, latestVersion, migrate, type Migration, MIGRATIONS, SCHEMA_VERSION } from './schema.js';
+import {
+  APPLICATION_ID,
+  latestVersion,
+  migrate,
+  type Migration,
+  MIGRATIONS,
+  SCHEMA_VERSION,
+} from './schema.js';
 
 /** First bytes of every SQLite file. */
 const MAGIC = 'SQLite format 3\0';
 
-/** Creates the file and its folder if needed, readable by their owner only. Returns the path with symbolic links resolved. */
+/**
+ * Creates the file and its folder if needed, readable by their owner only. Returns the path with
+ * symbolic links resolved.
+ */
 export function locateFile(path: string): string {
   return withFileErrors(path, () => {
     makeFolder(dirname(resolve(path)));
@@ -21,15 +45,20 @@ export function locateFile(path: string): string {
   });
 }
 
-/** Creates a file if there is none. It does not open an existing one, because closing it would release the locks of SQLite. */
+/**
+ * Creates a file if there is none. It does not open an existing one, because closing it would
+ * release the locks of SQLite.
+ */
 function ensureWritable(path: string): void {
-  if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) accessSync(path, constants.W_OK);
-  else closeSync(openSync(path, 'a', 0o600));
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) {
+    accessSync(path, constants.W_OK);
+  } else closeSync(openSync(path, 'a', 0o600));
 }
 
 /**
- * Locks `path` for one caller in one process, with a lock on an empty file beside it. The operating system releases that lock when the
- * process dies, so it is never stale. Returns a function that releases it. Throws `locked`.
+ * Locks `path` for one caller in one process, with a lock on an empty file beside it. The operating
+ * system releases that lock when the process dies, so it is never stale. Returns a function that
+ * releases it. Throws `locked`.
  */
 export function lockFile(path: string): () => void {
   const file = `${path}.lock`;
@@ -41,19 +70,30 @@ export function lockFile(path: string): () => void {
     db.exec('PRAGMA busy_timeout = 0; PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE');
   } catch (error) {
     db?.close();
-    if (problemOf(error) === BUSY) throw new HistoryError('locked', `${path} is already open, in this process or another one. Close it there first`, { cause: error });
+    if (problemOf(error) === BUSY) {
+      throw new HistoryError(
+        'locked',
+        `${path} is already open, in this process or another one. Close it there first`,
+        { cause: error },
+      );
+    }
     throw historyError(error, file);
   }
   return () => db.close();
 }
 
 /**
- * Brings a file to the latest schema: creates the tables in an empty one, and upgrades an older one after copying it. Returns the path of
- * the copy. Call it under the lock. Only tests pass `migrations`, to try an upgrade to a future schema.
+ * Brings a file to the latest schema: creates the tables in an empty one, and upgrades an older one
+ * after copying it. Returns the path of the copy. Call it under the lock. Only tests pass
+ * `migrations`, to try an upgrade to a future schema.
  *
- * Throws HistoryError `not-a-history`, `newer-schema`, `migration-failed`, `corrupt`, and errors of the disk. The file is unchanged then.
+ * Throws HistoryError `not-a-history`, `newer-schema`, `migration-failed`, `corrupt`, and errors of
+ * the disk. The file is unchanged then.
  */
-export function prepareFile(path: string, migrations: readonly Migration[] = MIGRATIONS): string | undefined {
+export function prepareFile(
+  path: string,
+  migrations: readonly Migration[] = MIGRATIONS,
+): string | undefined {
   if (!hasContent(path)) {
     writeWhole(path, (draft) => withDatabase(draft, (db) => migrate(db, 0)));
     return undefined;
@@ -66,14 +106,19 @@ export function prepareFile(path: string, migrations: readonly Migration[] = MIG
     withDatabase(path, (db) => migrate(db, found, migrations));
   } catch (error) {
     const problem = `${path} could not be upgraded and is unchanged (schema ${found}): ${(error as Error).message}`;
-    throw new HistoryError('migration-failed', `${problem}. Use the earlier version, and report this`, { cause: error });
+    throw new HistoryError(
+      'migration-failed',
+      `${problem}. Use the earlier version, and report this`,
+      { cause: error },
+    );
   }
   return backup;
 }
 
 /**
- * Returns whether a file has content. It opens the file without SQLite, so this process must not be using it. Throws `not-a-history` if it is not a
- * database, and `corrupt` if its beginning was erased.
+ * Returns whether a file has content. It opens the file without SQLite, so this process must not be
+ * using it. Throws `not-a-history` if it is not a database, and `corrupt` if its beginning was
+ * erased.
  */
 export function hasContent(path: string): boolean {
   const head = readHead(path);
@@ -88,7 +133,10 @@ export function schemaVersionOf(db: Database, path: string): number {
   const found = db.value('PRAGMA user_version') ?? 0;
   if (found <= SCHEMA_VERSION) return found;
   const problem = `${path} was written by a newer version (schema ${found}, this version knows ${SCHEMA_VERSION})`;
-  throw new HistoryError('newer-schema', `${problem}. Update, or restore the copy that was made beside it before the upgrade`);
+  throw new HistoryError(
+    'newer-schema',
+    `${problem}. Update, or restore the copy that was made beside it before the upgrade`,
+  );
 }
 
 function readHead(path: string): string {
@@ -102,17 +150,28 @@ function readHead(path: string): string {
 }
 
 function notAHistory(path: string): HistoryError {
-  return new HistoryError('not-a-history', `${path} belongs to another program. Choose another path`);
+  return new HistoryError(
+    'not-a-history',
+    `${path} belongs to another program. Choose another path`,
+  );
 }
 
-/** Returns the copies that are left of earlier states: from upgrades, and from a restore or rescue. */
+/**
+ * Returns the copies that are left of earlier states: from upgrades, and from a restore or rescue.
+ */
 export function copiesOf(path: string): readonly string[] {
   const folder = dirname(path);
   const start = `${basename(path)}.`;
-  return readdirSync(folder).filter((name) => name.startsWith(start) && /^(?:v\d+|replaced)\.bak/.test(name.slice(start.length))).map((name) => join(folder, name));
+  return readdirSync(folder)
+    .filter(
+      (name) => name.startsWith(start) && /^(?:v\d+|replaced)\.bak/.test(name.slice(start.length)),
+    )
+    .map((name) => join(folder, name));
 }
 
-/** Writes a file that only its owner can read. If the process dies meanwhile, the path is as it was. */
+/**
+ * Writes a file that only its owner can read. If the process dies meanwhile, the path is as it was.
+ */
 export function writeWhole(path: string, write: (draft: string) => void): void {
   const draft = createDraft(path);
   try {
@@ -129,7 +188,9 @@ export function sizeOf(path: string): number {
   return statSync(path, { throwIfNoEntry: false })?.size ?? 0;
 }
 
-/** Creates an empty file beside a path, readable only by its owner. Rename it when it is complete. */
+/**
+ * Creates an empty file beside a path, readable only by its owner. Rename it when it is complete.
+ */
 export function createDraft(path: string): string {
   const draft = `${path}.new`;
   rmSync(draft, { force: true });

@@ -1,4 +1,5 @@
-// Reads a history without locking it. To derive means to finish the search index, or a rebuild of activities, from the stored Events.
+// Reads a history without locking it. To derive means to finish the search index, or a rebuild of
+// activities, from the stored Events.
 import { statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
@@ -16,7 +17,10 @@ import { search } from './search-queries.js';
 import { changes, rows, sessions } from './session-queries.js';
 import { tools, usage, waits } from './trend-queries.js';
 
-/** Length of a step that derives Events, and of the pause after it, in which a running collector can commit. */
+/**
+ * Length of a step that derives Events, and of the pause after it, in which a running collector can
+ * commit.
+ */
 const STEP_MS = 20;
 const PAUSE_MS = 10;
 
@@ -26,11 +30,13 @@ export interface ReadOnlyHistory extends HistoryReader {
 }
 
 /**
- * Opens a store for reading, and does not create or upgrade it. Only `caughtUp` may write to the store. Another process may write meanwhile.
- * The reader also sees Events that a process committed before it was killed. SQLite may create `-wal` and `-shm` files beside the store.
+ * Opens a store for reading, and does not create or upgrade it. Only `caughtUp` may write to the
+ * store. Another process may write meanwhile. The reader also sees Events that a process committed
+ * before it was killed. SQLite may create `-wal` and `-shm` files beside the store.
  *
- * Throws HistoryError `not-a-history`, `newer-schema`, `corrupt` or `unavailable`. The last one also means that there is no file, or one with
- * an older schema, which {@link openHistory} upgrades.
+ * Throws HistoryError `not-a-history`, `newer-schema`, `corrupt` or `unavailable`. The last one
+ * also means that there is no file, or one with an older schema, which {@link openHistory}
+ * upgrades.
  *
  * @example
  * const stored = readHistory('data/history.db');
@@ -44,17 +50,26 @@ export function readHistory(path: string): ReadOnlyHistory {
     ...queriesOf(reader),
     async caughtUp(part = 'search') {
       const { offset } = reader.once(() => stateOf(db));
-      if (!reader.once(() => isDerived(db, part, offset))) await derive(path, part, offset, () => db.isOpen);
+      if (!reader.once(() => isDerived(db, part, offset))) {
+        await derive(path, part, offset, () => db.isOpen);
+      }
     },
     close: () => db.close(),
   };
 }
 
 /** Does the work that the writer has not done yet, for example because it was killed. */
-async function derive(path: string, part: Derived, upTo: number, isWanted: () => boolean): Promise<void> {
+async function derive(
+  path: string,
+  part: Derived,
+  upTo: number,
+  isWanted: () => boolean,
+): Promise<void> {
   const db = withFileErrors(path, () => openWriter({ path }));
   try {
-    while (isWanted() && !withFileErrors(path, () => deriveSome(db, part, upTo, STEP_MS))) await sleep(PAUSE_MS);
+    while (isWanted() && !withFileErrors(path, () => deriveSome(db, part, upTo, STEP_MS))) {
+      await sleep(PAUSE_MS);
+    }
   } finally {
     db.close();
   }
@@ -84,10 +99,17 @@ export function queriesOf(reader: Reader): Omit<HistoryReader, 'caughtUp'> {
 
 /** Opens a history for reading, whether or not it is in use. Throws HistoryError. */
 export function openStored(path: string): Database {
-  if (statSync(path).size === 0) throw new HistoryError('not-a-history', `${path} is empty. Check its path`);
+  if (statSync(path).size === 0) {
+    throw new HistoryError('not-a-history', `${path} is empty. Check its path`);
+  }
   const db = openReadable(path);
   try {
-    if (schemaVersionOf(db, path) < SCHEMA_VERSION) throw new HistoryError('unavailable', `${path} was written by an older version. Start a collector on it once to upgrade it`);
+    if (schemaVersionOf(db, path) < SCHEMA_VERSION) {
+      throw new HistoryError(
+        'unavailable',
+        `${path} was written by an older version. Start a collector on it once to upgrade it`,
+      );
+    }
     return db;
   } catch (error) {
     db.close();
@@ -95,13 +117,17 @@ export function openStored(path: string): Database {
   }
 }
 
-/** SQLite needs files beside the store. If it cannot create them and there is no write-ahead log with content, the store alone is complete. */
+/**
+ * SQLite needs files beside the store. If it cannot create them and there is no write-ahead log
+ * with content, the store alone is complete.
+ */
 function openReadable(path: string): Database {
   try {
     return openReader(path);
   } catch (error) {
-    // If the file is damaged or not a database, `hasContent` throws a clearer error than SQLite. Call it only after SQLite has failed:
-    // it opens and closes the file, and closing a file releases all locks that this process has on it.
+    // If the file is damaged or not a database, `hasContent` throws a clearer error than SQLite.
+    // Call it only after SQLite has failed: it opens and closes the file, and closing a file
+    // releases all locks that this process has on it.
     if (problemOf(error) !== BUSY) hasContent(path);
     if (problemOf(error) !== NOT_WRITABLE || sizeOf(`${path}-wal`) > 0) throw error;
     // `immutable` makes SQLite read without those files and without locks, as on a read-only disk.

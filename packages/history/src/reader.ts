@@ -3,18 +3,24 @@ import { setImmediate as nextTick } from 'node:timers/promises';
 import type { Database } from './database.js';
 import { closedError, type HistoryError, historyError, isSqliteError } from './errors.js';
 
-/** A long read runs in steps. A step ends when it has found this many items, or this many characters. */
+/**
+ * A long read runs in steps. A step ends when it has found this many items, or this many
+ * characters.
+ */
 export const STEP_ITEMS = 256;
 export const STEP_CHARS: number = 256 * 1024;
 /** A step that finds little ends after this time. */
 const STEP_MS = 2;
 
-/** A long read. It yields its items, and `undefined` after work that found none. No statement may be open when it yields. */
+/**
+ * A long read. It yields its items, and `undefined` after work that found none. No statement may be
+ * open when it yields.
+ */
 export type Read<Item, Result = void> = Generator<Item | undefined, Result, void>;
 
 /**
- * Runs reads in steps: one per tick of the event loop, each in its own transaction. So during a long read, other requests are served,
- * and SQLite can complete checkpoints of its write-ahead log.
+ * Runs reads in steps: one per tick of the event loop, each in its own transaction. So during a
+ * long read, other requests are served, and SQLite can complete checkpoints of its write-ahead log.
  */
 export class Reader {
   /** The latest error that found the file damaged. */
@@ -45,8 +51,14 @@ export class Reader {
     return new Promise((resolve) => resolve(this.once(read)));
   }
 
-  /** Returns the items of a read in chunks, and then its result. `charsOf` measures an item. Without it, `STEP_CHARS` does not apply. */
-  async *chunks<Item, Result>(read: Read<Item, Result>, charsOf?: (item: Item) => number): AsyncGenerator<readonly Item[], Result, void> {
+  /**
+   * Returns the items of a read in chunks, and then its result. `charsOf` measures an item. Without
+   * it, `STEP_CHARS` does not apply.
+   */
+  async *chunks<Item, Result>(
+    read: Read<Item, Result>,
+    charsOf?: (item: Item) => number,
+  ): AsyncGenerator<readonly Item[], Result, void> {
     for (;;) {
       const { items, end } = this.once(() => step(read, charsOf));
       if (items.length > 0) yield items;
@@ -57,17 +69,26 @@ export class Reader {
   }
 
   /** Returns the items of a read one by one. */
-  async *items<Item>(read: Read<Item>, charsOf?: (item: Item) => number): AsyncGenerator<Item, void, void> {
+  async *items<Item>(
+    read: Read<Item>,
+    charsOf?: (item: Item) => number,
+  ): AsyncGenerator<Item, void, void> {
     for await (const chunk of this.chunks(read, charsOf)) yield* chunk;
   }
 
-  /** Returns the result of a read without items. It has no chunks, so the first `next` runs it to its end. */
+  /**
+   * Returns the result of a read without items. It has no chunks, so the first `next` runs it to
+   * its end.
+   */
   async result<Result>(read: Read<never, Result>): Promise<Result> {
     return (await this.chunks(read).next()).value as Result;
   }
 }
 
-function step<Item, Result>(read: Read<Item, Result>, charsOf?: (item: Item) => number): { items: Item[]; end?: IteratorReturnResult<Result> } {
+function step<Item, Result>(
+  read: Read<Item, Result>,
+  charsOf?: (item: Item) => number,
+): { items: Item[]; end?: IteratorReturnResult<Result> } {
   const until = performance.now() + STEP_MS;
   const items: Item[] = [];
   let chars = 0;

@@ -1,7 +1,13 @@
-// Which Events a replay of a session returns (AEP-0003 §5). `@aepkit/history-postgres` follows the same rules.
-// A foreign-emitter Event, such as a command, has no position. It is stored at that of its anchor: the highest Event of the session at its arrival.
-// An evicted Event is still stored, but too far back to be replayed.
-import { comparePositions, compareStored, type SeqPosition, type StoredPosition } from '@aepkit/envelope';
+// Which Events a replay of a session returns (AEP-0003 §5). `@aepkit/history-postgres` follows the
+// same rules. A foreign-emitter Event, such as a command, has no position. It is stored at that of
+// its anchor: the highest Event of the session at its arrival. An evicted Event is still stored,
+// but too far back to be replayed.
+import {
+  comparePositions,
+  compareStored,
+  type SeqPosition,
+  type StoredPosition,
+} from '@aepkit/envelope';
 import type { Replayed } from '@aepkit/hub';
 
 import { NEWEST, START } from './positions.js';
@@ -13,7 +19,10 @@ export interface ReplayBounds {
   readonly buffer: number;
   /** Number of sessions in a replay of everything. */
   readonly sessions: number;
-  /** Highest offset to replay. The replay depth is counted back from here, so later commits cannot evict Events during the replay. */
+  /**
+   * Highest offset to replay. The replay depth is counted back from here, so later commits cannot
+   * evict Events during the replay.
+   */
   readonly upTo: number;
   /** Names of the only sessions that the consumer wants. */
   readonly wanted: ReadonlySet<string> | undefined;
@@ -31,7 +40,10 @@ export interface ReplayWindow {
   /** The first Event within the replay depth, and the last evicted one. */
   readonly first: Landmark;
   readonly evicted: Landmark;
-  /** The last evicted foreign-emitter Event. These Events are counted separately, with the same replay depth. */
+  /**
+   * The last evicted foreign-emitter Event. These Events are counted separately, with the same
+   * replay depth.
+   */
   readonly evictedForeign: Landmark;
 }
 
@@ -42,30 +54,64 @@ export interface ReplayRun extends StoredPosition {
   readonly kind: number;
 }
 
-/** Returns where a replay begins. A foreign-emitter Event is evicted together with its anchor. If its anchor is exactly at `after`, it is replayed. */
-export function runsOf({ session, first, evicted, evictedForeign }: ReplayWindow, after: SeqPosition = START): readonly [sequenced: ReplayRun, anchored: ReplayRun] {
-  // A run begins after a row. The offset NEWEST skips all rows at that position, and -1 includes them.
+/**
+ * Returns where a replay begins. A foreign-emitter Event is evicted together with its anchor. If
+ * its anchor is exactly at `after`, it is replayed.
+ */
+export function runsOf(
+  { session, first, evicted, evictedForeign }: ReplayWindow,
+  after: SeqPosition = START,
+): readonly [sequenced: ReplayRun, anchored: ReplayRun] {
+  // A run begins after a row. The offset NEWEST skips all rows at that position, and -1 includes
+  // them.
   return [
     { session, kind: SEQUENCED, ...highest({ ...after, offset: NEWEST }, evicted) },
-    { session, kind: ANCHORED, ...highest({ ...after, offset: -1 }, evictedForeign, first && { ...first, offset: -1 }) },
+    {
+      session,
+      kind: ANCHORED,
+      ...highest({ ...after, offset: -1 }, evictedForeign, first && { ...first, offset: -1 }),
+    },
   ];
 }
 
-/** Returns whether Events after a position are missing. If the start of a session is not known, the position has to directly precede its earliest Event. */
-export function isExhausted({ evicted, unknownBefore }: ReplayWindow, { epoch, seq }: SeqPosition): boolean {
-  return comparePositions({ epoch, seq }, evicted ?? START) < 0 || comparePositions({ epoch, seq: seq + 1 }, unknownBefore ?? START) < 0;
+/**
+ * Returns whether Events after a position are missing. If the start of a session is not known, the
+ * position has to directly precede its earliest Event.
+ */
+export function isExhausted(
+  { evicted, unknownBefore }: ReplayWindow,
+  { epoch, seq }: SeqPosition,
+): boolean {
+  return (
+    comparePositions({ epoch, seq }, evicted ?? START) < 0 ||
+    comparePositions({ epoch, seq: seq + 1 }, unknownBefore ?? START) < 0
+  );
 }
 
 /** Returns the highest of the landmarks. A missing one counts as `START`. */
 export function highest(...rows: readonly Landmark[]): StoredPosition {
-  const { epoch, seq, offset } = rows.map((row) => row ?? START).sort(compareStored).at(-1) ?? START;
+  const { epoch, seq, offset } =
+    rows
+      .map((row) => row ?? START)
+      .sort(compareStored)
+      .at(-1) ?? START;
   return { epoch, seq, offset };
 }
 
-/** Ends the replay of a session of which nothing is stored. A gap marker needs a position, so the hub waits for the next Event of the session. */
-export function endOfUnknown(session: string, { epoch, seq }: SeqPosition, deleted: SeqPosition | undefined): Replayed {
+/**
+ * Ends the replay of a session of which nothing is stored. A gap marker needs a position, so the
+ * hub waits for the next Event of the session.
+ */
+export function endOfUnknown(
+  session: string,
+  { epoch, seq }: SeqPosition,
+  deleted: SeqPosition | undefined,
+): Replayed {
   const after = { epoch, seq };
-  // If later Events were deleted, there is a gap. Otherwise a gap is only possible: the hub decides by comparing the next Event with `after`.
+  // If later Events were deleted, there is a gap. Otherwise a gap is only possible: the hub decides
+  // by comparing the next Event with `after`.
   const isCertain = comparePositions(after, deleted ?? after) < 0;
-  return isCertain ? { type: 'session-end', session, gap: true } : { type: 'session-end', session, gap: true, after };
+  return isCertain
+    ? { type: 'session-end', session, gap: true }
+    : { type: 'session-end', session, gap: true, after };
 }

@@ -1,6 +1,7 @@
-// A sequenced Event has its own position. A foreign-emitter Event, such as a command, is anchored at the highest position of the session at its arrival.
-// An Event is late if its session already had `buffer` higher ones when it arrived.
-// A `Read` is a generator. It yields `undefined` after work that found no item, so that its caller can pause.
+// A sequenced Event has its own position. A foreign-emitter Event, such as a command, is anchored
+// at the highest position of the session at its arrival. An Event is late if its session already
+// had `buffer` higher ones when it arrived. A `Read` is a generator. It yields `undefined` after
+// work that found no item, so that its caller can pause.
 import { lowestPositions, type SeqPosition } from '@aepkit/envelope';
 import type { LogOffset, Replayed, ReplayFrom } from '@aepkit/hub';
 
@@ -9,7 +10,14 @@ import { evictedError } from './errors.js';
 import { LogEvent } from './event-queries.js';
 import { deletedPosition, keysOf, nthHighest, START } from './positions.js';
 import type { Read } from './reader.js';
-import { endOfUnknown, isExhausted, type ReplayBounds, type ReplayRun, type ReplayWindow, runsOf } from './replay-rules.js';
+import {
+  endOfUnknown,
+  isExhausted,
+  type ReplayBounds,
+  type ReplayRun,
+  type ReplayWindow,
+  runsOf,
+} from './replay-rules.js';
 import { ANCHORED, NO_SOURCE, SEQUENCED } from './schema.js';
 import { Merge, type SortedRow, sortedRun } from './sorted-run.js';
 
@@ -25,28 +33,47 @@ const OWNERS = `SELECT session, uri AS source, events, start_known AS startKnown
   WHERE name = ? AND sessions.source <> ${NO_SOURCE} AND first_offset <= ? ORDER BY session`;
 const EARLIEST = `SELECT epoch, seq, offset FROM events WHERE session = ? AND kind = ${SEQUENCED} AND offset <= ? ORDER BY epoch, seq, offset LIMIT 1`;
 
-/** Reads stored Events for a consumer (AEP-0003 §5). See `EventLog.replay` in `@aepkit/hub`. Throws `replay-evicted` if some of them are deleted. */
+/**
+ * Reads stored Events for a consumer (AEP-0003 §5). See `EventLog.replay` in `@aepkit/hub`. Throws
+ * `replay-evicted` if some of them are deleted.
+ */
 export function replay(db: Database, from: ReplayFrom, bounds: ReplayBounds): Read<Replayed> {
-  return from.type === 'offset' ? replayLog(db, from.offset, bounds) : replaySessions(db, from, bounds);
+  return from.type === 'offset'
+    ? replayLog(db, from.offset, bounds)
+    : replaySessions(db, from, bounds);
 }
 
 /**
- * Returns the Events after an offset. The limit `buffer` does not apply. Leaves out late Events, Events without a session, and foreign-emitter
- * Events that found no anchor.
+ * Returns the Events after an offset. The limit `buffer` does not apply. Leaves out late Events,
+ * Events without a session, and foreign-emitter Events that found no anchor.
  */
-function* replayLog(db: Database, after: LogOffset, { upTo, wanted }: ReplayBounds): Read<Replayed> {
-  const where = conditions({ [`session ${IN_LIST}`]: wanted && [...wanted].flatMap((name) => keysOf(db, name)) });
-  // Unwanted Events come as rows without `json`, so that the caller can pause. If WHERE left them out, SQLite could read the whole log without a pause.
+function* replayLog(
+  db: Database,
+  after: LogOffset,
+  { upTo, wanted }: ReplayBounds,
+): Read<Replayed> {
+  const where = conditions({
+    [`session ${IN_LIST}`]: wanted && [...wanted].flatMap((name) => keysOf(db, name)),
+  });
+  // Unwanted Events come as rows without `json`, so that the caller can pause. If WHERE left them
+  // out, SQLite could read the whole log without a pause.
   const sql = `SELECT offset, iif(late = 0 AND kind IN (${SEQUENCED}, ${ANCHORED}) AND ${where.sql}, json, NULL) FROM events WHERE offset > ? AND offset <= ? ORDER BY offset`;
   const rows = sortedRun({ ...START, offset: after }, 1, ({ offset }) => {
-    // `deleted` has only hashes of names, so this also throws for a session that is not in `wanted`. The consumer then resumes by position.
-    if (db.value('SELECT 1 FROM deleted WHERE last_offset > ?', offset) !== undefined) throw evictedError();
+    // `deleted` has only hashes of names, so this also throws for a session that is not in
+    // `wanted`. The consumer then resumes by position.
+    if (db.value('SELECT 1 FROM deleted WHERE last_offset > ?', offset) !== undefined) {
+      throw evictedError();
+    }
     return db.arrays(sql, ...where.values, offset, upTo);
   });
-  for (const { json, offset } of rows) yield json === null ? undefined : { type: 'event', event: new LogEvent(json, offset) };
+  for (const { json, offset } of rows) {
+    yield json === null ? undefined : { type: 'event', event: new LogEvent(json, offset) };
+  }
 }
 
-/** Returns the Events of one session after the other. Within a session, they are sorted by position. */
+/**
+ * Returns the Events of one session after the other. Within a session, they are sorted by position.
+ */
 function* replaySessions(db: Database, from: ReplayFrom, bounds: ReplayBounds): Read<Replayed> {
   const positions = from.type === 'positions' ? lowestPositions(from.positions) : undefined;
   for (const session of positions?.keys() ?? recentNames(db, bounds)) {
@@ -55,18 +82,33 @@ function* replaySessions(db: Database, from: ReplayFrom, bounds: ReplayBounds): 
     const owners = isWanted ? db.all<Owner>(OWNERS, session, bounds.upTo) : [];
     const merge = yield* openSession(db, session, owners, after, bounds);
     for (let next = merge.take(); next !== undefined; next = merge.take()) {
-      const { row: { json, offset, type, epoch, seq }, source } = next;
-      // `head` saves the hub from parsing the Event. Anchored Events get no `head`, since the position in their row is not their own.
+      const {
+        row: { json, offset, type, epoch, seq },
+        source,
+      } = next;
+      // `head` saves the hub from parsing the Event. Anchored Events get no `head`, since the
+      // position in their row is not their own.
       const head = source === undefined ? undefined : { type, source, session, epoch, seq };
       if (json !== null) yield { type: 'event', event: new LogEvent(json, offset, head) };
     }
     const isUnknown = isWanted && owners.length === 0 && after !== undefined;
-    yield isUnknown ? endOfUnknown(session, after, deletedPosition(db, session)) : { type: 'session-end', session };
+    yield isUnknown
+      ? endOfUnknown(session, after, deletedPosition(db, session))
+      : { type: 'session-end', session };
   }
 }
 
-/** Returns the Events of all sources as a merge, and yields a gap marker if some are missing. There can be any number of sources, so it pauses after each. */
-function* openSession(db: Database, session: string, owners: readonly Owner[], after: SeqPosition | undefined, bounds: ReplayBounds): Read<Replayed, Merge> {
+/**
+ * Returns the Events of all sources as a merge, and yields a gap marker if some are missing. There
+ * can be any number of sources, so it pauses after each.
+ */
+function* openSession(
+  db: Database,
+  session: string,
+  owners: readonly Owner[],
+  after: SeqPosition | undefined,
+  bounds: ReplayBounds,
+): Read<Replayed, Merge> {
   const merge = new Merge();
   const foreign: ReplayRun[] = [];
   let hasGap = false;
@@ -78,8 +120,11 @@ function* openSession(db: Database, session: string, owners: readonly Owner[], a
     foreign.push(anchored);
     yield;
   }
-  // The gap marker names the first position after the gap. Foreign-emitter Events have no position, so they join the merge only after the marker.
-  if (hasGap && merge.first !== undefined) yield { type: 'exhausted', session, epoch: merge.first.epoch, seq: merge.first.seq };
+  // The gap marker names the first position after the gap. Foreign-emitter Events have no position,
+  // so they join the merge only after the marker.
+  if (hasGap && merge.first !== undefined) {
+    yield { type: 'exhausted', session, epoch: merge.first.epoch, seq: merge.first.seq };
+  }
   for (const run of foreign) {
     merge.add(readRun(db, run, owners.length, bounds.upTo));
     yield;
@@ -87,23 +132,41 @@ function* openSession(db: Database, session: string, owners: readonly Owner[], a
   return merge;
 }
 
-/** Finds where the last `buffer` Events of a session begin. It searches only down to `after`, so a consumer that missed little costs little. */
-function windowOf(db: Database, { session, events, startKnown }: Owner, after: SeqPosition | undefined, { buffer, upTo }: ReplayBounds): ReplayWindow {
+/**
+ * Finds where the last `buffer` Events of a session begin. It searches only down to `after`, so a
+ * consumer that missed little costs little.
+ */
+function windowOf(
+  db: Database,
+  { session, events, startKnown }: Owner,
+  after: SeqPosition | undefined,
+  { buffer, upTo }: ReplayBounds,
+): ReplayWindow {
   const hasForeign = nthHighest(db, session, ANCHORED, 1, after, upTo) !== undefined;
   return {
     session,
     unknownBefore: startKnown === 1 ? undefined : db.get(EARLIEST, session, upTo),
     first: hasForeign ? nthHighest(db, session, SEQUENCED, buffer, after, upTo) : undefined,
-    evicted: events > buffer ? nthHighest(db, session, SEQUENCED, buffer + 1, after, upTo) : undefined,
-    evictedForeign: hasForeign ? nthHighest(db, session, ANCHORED, buffer + 1, after, upTo) : undefined,
+    evicted:
+      events > buffer ? nthHighest(db, session, SEQUENCED, buffer + 1, after, upTo) : undefined,
+    evictedForeign: hasForeign
+      ? nthHighest(db, session, ANCHORED, buffer + 1, after, upTo)
+      : undefined,
   };
 }
 
-function readRun(db: Database, { session, kind, ...start }: ReplayRun, runs: number, upTo: LogOffset): Iterator<SortedRow> {
+function readRun(
+  db: Database,
+  { session, kind, ...start }: ReplayRun,
+  runs: number,
+  upTo: LogOffset,
+): Iterator<SortedRow> {
   const sql = `SELECT offset, json, epoch, seq, type FROM events
     WHERE session = ? AND kind = ? AND (epoch, seq, offset) > (?, ?, ?) AND offset <= ? ORDER BY epoch, seq, offset`;
   return sortedRun(start, runs, ({ epoch, seq, offset }) => {
-    if (db.value('SELECT 1 FROM deleted WHERE session = ?', session) !== undefined) throw evictedError();
+    if (db.value('SELECT 1 FROM deleted WHERE session = ?', session) !== undefined) {
+      throw evictedError();
+    }
     return db.arrays(sql, session, kind, epoch, seq, offset, upTo);
   });
 }
@@ -111,7 +174,8 @@ function readRun(db: Database, { session, kind, ...start }: ReplayRun, runs: num
 /** Returns the names with the latest commits, the oldest of these first. */
 function recentNames(db: Database, { sessions, upTo, wanted }: ReplayBounds): readonly string[] {
   // As JSON: Node 22 ends a string at U+0000.
-  const sql = 'SELECT json_quote(name) FROM sessions WHERE last_offset IS NOT NULL AND first_offset <= ? ORDER BY last_offset DESC';
+  const sql =
+    'SELECT json_quote(name) FROM sessions WHERE last_offset IS NOT NULL AND first_offset <= ? ORDER BY last_offset DESC';
   const names = new Set<string>();
   for (const [name] of db.arrays<[string]>(sql, upTo)) {
     if (names.add(JSON.parse(name) as string).size >= sessions) break;

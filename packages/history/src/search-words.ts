@@ -6,10 +6,16 @@ export interface Excerpt {
 }
 
 const MAX_CHARS = 1000;
-/** Limits of a query for the index, which has trigrams: groups of three characters. More conditions would hardly exclude another Event. */
+/**
+ * Limits of a query for the index, which has trigrams: groups of three characters. More conditions
+ * would hardly exclude another Event.
+ */
 const MAX_TRIGRAMS = 40;
 const MAX_SHORT_WORDS = 3;
-/** If more trigrams than this begin with a short word (one or two characters), the word is common. The search soon finds it without the index. */
+/**
+ * If more trigrams than this begin with a short word (one or two characters), the word is common.
+ * The search soon finds it without the index.
+ */
 const MAX_TRIGRAMS_PER_SHORT_WORD = 100;
 /** A phrase without a closing quote lasts to the end. */
 const PHRASE_OR_WORD = /"([^"]+)"?|[^\s"]+/g;
@@ -17,7 +23,10 @@ const PHRASE_OR_WORD = /"([^"]+)"?|[^\s"]+/g;
 const EXCERPT_CHARS = 200;
 const CHARS_BEFORE = 60;
 
-/** Words that a string must have, in any order and case, also as parts of other words. Words in quotes must follow each other. */
+/**
+ * Words that a string must have, in any order and case, also as parts of other words. Words in
+ * quotes must follow each other.
+ */
 export class SearchWords {
   readonly words: readonly string[];
   readonly #patterns: readonly RegExp[];
@@ -25,9 +34,14 @@ export class SearchWords {
 
   /** Throws RangeError. */
   constructor(text: string) {
-    if (text.length > MAX_CHARS) throw new RangeError(`the text to search for has at most ${MAX_CHARS} characters`);
+    if (text.length > MAX_CHARS) {
+      throw new RangeError(`the text to search for has at most ${MAX_CHARS} characters`);
+    }
     const normalized = text.replace(/[\s\0]+/g, ' ').normalize();
-    const words = Array.from(normalized.matchAll(PHRASE_OR_WORD), ([word, phrase]) => phrase ?? word).filter((word) => word !== ' ');
+    const words = Array.from(
+      normalized.matchAll(PHRASE_OR_WORD),
+      ([word, phrase]) => phrase ?? word,
+    ).filter((word) => word !== ' ');
     if (words.length === 0) throw new RangeError('there is no word to search for');
     this.words = words;
     const sources = words.map((word) => word.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&'));
@@ -39,12 +53,18 @@ export class SearchWords {
   /**
    * Returns the query for the index. Undefined: the index cannot help, so read all Events.
    *
-   * @param firstFrom returns the first trigram of the index that is equal to `from` or sorts after it
+   * @param firstFrom returns the first trigram of the index that is equal to `from` or sorts after
+   *   it
    */
   match(firstFrom: (from: string) => string | undefined): string | undefined {
     const trigrams = new Set(this.words.flatMap(trigramsOf));
-    const short = this.words.filter((word) => trigramsOf(word).length === 0).slice(0, MAX_SHORT_WORDS);
-    const conditions = [...[...trigrams].slice(0, MAX_TRIGRAMS).map(quoted), ...short.flatMap((word) => startsWith(word, firstFrom) ?? [])];
+    const short = this.words
+      .filter((word) => trigramsOf(word).length === 0)
+      .slice(0, MAX_SHORT_WORDS);
+    const conditions = [
+      ...[...trigrams].slice(0, MAX_TRIGRAMS).map(quoted),
+      ...short.flatMap((word) => startsWith(word, firstFrom) ?? []),
+    ];
     return conditions.length === 0 ? undefined : conditions.join(' AND ');
   }
 
@@ -56,24 +76,44 @@ export class SearchWords {
     // The cut may have split a character at either end.
     const part = text.slice(from, to).replace(/^[\uDC00-\uDFFF]|[\uD800-\uDBFF]$/g, '');
     const excerpt = `${from > 0 ? '…' : ''}${part}${to < text.length ? '…' : ''}`;
-    return { text: excerpt, matches: Array.from(excerpt.matchAll(this.#any), ({ 0: word, index }) => [index, index + word.length] as const) };
+    return {
+      text: excerpt,
+      matches: Array.from(
+        excerpt.matchAll(this.#any),
+        ({ 0: word, index }) => [index, index + word.length] as const,
+      ),
+    };
   }
 }
 
 function trigramsOf(word: string): string[] {
   const characters = Array.from(word);
-  return characters.slice(2).map((last, index) => characters.slice(index, index + 2).join('') + last);
+  return characters
+    .slice(2)
+    .map((last, index) => characters.slice(index, index + 2).join('') + last);
 }
 
-/** Returns the condition for any trigram that begins with a word of one or two characters. Undefined if the index cannot help. */
-function startsWith(word: string, firstFrom: (from: string) => string | undefined): string | undefined {
-  // The index has small letters. Outside of ASCII, SQLite and JavaScript do not always agree on them.
+/**
+ * Returns the condition for any trigram that begins with a word of one or two characters. Undefined
+ * if the index cannot help.
+ */
+function startsWith(
+  word: string,
+  firstFrom: (from: string) => string | undefined,
+): string | undefined {
+  // The index has small letters. Outside of ASCII, SQLite and JavaScript do not always agree on
+  // them.
   if (/(?!\p{ASCII})\p{Cased}/u.test(word)) return undefined;
   const start = word.toLowerCase();
-  // The list starts with the word padded with spaces, so that the condition is not empty if no text has the word.
+  // The list starts with the word padded with spaces, so that the condition is not empty if no text
+  // has the word.
   const trigrams = [`${start}${' '.repeat(3 - Array.from(start).length)}`];
   // With a space added, the string sorts after this trigram and before the next one.
-  for (let trigram = firstFrom(start); trigram?.startsWith(start) === true; trigram = firstFrom(`${trigram} `)) {
+  for (
+    let trigram = firstFrom(start);
+    trigram?.startsWith(start) === true;
+    trigram = firstFrom(`${trigram} `)
+  ) {
     if (trigrams.push(trigram) > MAX_TRIGRAMS_PER_SHORT_WORD) return undefined;
   }
   return `(${trigrams.map(quoted).join(' OR ')})`;

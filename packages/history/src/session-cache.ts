@@ -1,4 +1,5 @@
-// A sequenced Event has a position (epoch and seq). A foreign-emitter Event, such as a command, has none and is sorted after one: its anchor.
+// A sequenced Event has a position (epoch and seq). A foreign-emitter Event, such as a command, has
+// none and is sorted after one: its anchor.
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
 
 import type { Database } from './database.js';
@@ -16,7 +17,10 @@ export interface Session {
   /** Number of its sequenced Events, and their highest position. */
   events: number;
   highest: SeqPosition | undefined;
-  /** A replay has only the highest `buffer` Events of a session. Those below this position are known to be outside it, which saves the writer a query. */
+  /**
+   * A replay has only the highest `buffer` Events of a session. Those below this position are known
+   * to be outside it, which saves the writer a query.
+   */
   lateBelow: SeqPosition | undefined;
 }
 
@@ -27,11 +31,17 @@ interface Named {
   readonly deletedAt: number | undefined;
 }
 
-/** Adds a session with a new key. The key of a deleted session is not used again, because Events with that key may still wait to be erased. */
+/**
+ * Adds a session with a new key. The key of a deleted session is not used again, because Events
+ * with that key may still wait to be erased.
+ */
 const OPEN = `INSERT INTO sessions (session, name, source, agent, first_offset, start_known)
   VALUES (1 + max((SELECT ifnull(max(session), 0) FROM sessions), (SELECT ifnull(max(session), 0) FROM deleted)), ?, ?, ?, ?, ?) RETURNING session`;
 
-/** The writer's cache of sources and sessions. Replace it between transactions: if it is full, after a rollback, and after a deletion. */
+/**
+ * The writer's cache of sources and sessions. Replace it between transactions: if it is full, after
+ * a rollback, and after a deletion.
+ */
 export class SessionCache {
   readonly #db: Database;
   readonly #sources = new Map<string, number>();
@@ -58,13 +68,27 @@ export class SessionCache {
     return source;
   }
 
-  /** Returns the sessions of all sources with this name, and when sessions of this name were last deleted. */
+  /**
+   * Returns the sessions of all sources with this name, and when sessions of this name were last
+   * deleted.
+   */
   named(name: string): Named {
     let named = this.#names.get(name);
     if (named === undefined) {
-      named = { bySource: new Map(), deletedAt: this.#db.value('SELECT max(time) FROM deleted WHERE name = ?', hashOf(name)) };
-      for (const [source, key, events] of this.#db.arrays<[number, number, number]>('SELECT source, session, events FROM sessions WHERE name = ?', name)) {
-        named.bySource.set(source, { key, events, highest: nthHighest(this.#db, key, SEQUENCED, 1), lateBelow: undefined });
+      named = {
+        bySource: new Map(),
+        deletedAt: this.#db.value('SELECT max(time) FROM deleted WHERE name = ?', hashOf(name)),
+      };
+      for (const [source, key, events] of this.#db.arrays<[number, number, number]>(
+        'SELECT source, session, events FROM sessions WHERE name = ?',
+        name,
+      )) {
+        named.bySource.set(source, {
+          key,
+          events,
+          highest: nthHighest(this.#db, key, SEQUENCED, 1),
+          lateBelow: undefined,
+        });
       }
       this.#names.set(name, named);
       this.#chars += name.length + ENTRY_CHARS * (1 + named.bySource.size);
@@ -72,18 +96,37 @@ export class SessionCache {
     return named;
   }
 
-  /** Adds a session for its first Event. `isStart`: nothing can have come before that Event (AEP-0003 §5). */
-  open(name: string, source: number, first: { readonly agent: string; readonly offset: number; readonly isStart: boolean }): Session {
+  /**
+   * Adds a session for its first Event. `isStart`: nothing can have come before that Event
+   * (AEP-0003 §5).
+   */
+  open(
+    name: string,
+    source: number,
+    first: { readonly agent: string; readonly offset: number; readonly isStart: boolean },
+  ): Session {
     const { bySource, deletedAt } = this.named(name);
     // If a session of this name was deleted, it had earlier Events, even if `isStart` is true.
-    const key = Number(this.#db.value(OPEN, name, source, first.agent, first.offset, Number(first.isStart && deletedAt === undefined)));
+    const key = Number(
+      this.#db.value(
+        OPEN,
+        name,
+        source,
+        first.agent,
+        first.offset,
+        Number(first.isStart && deletedAt === undefined),
+      ),
+    );
     const session = { key, events: 0, highest: undefined, lateBelow: undefined };
     bySource.set(source, session);
     this.#chars += ENTRY_CHARS;
     return session;
   }
 
-  /** Returns the session of a name with the highest position: foreign-emitter Events are anchored there. */
+  /**
+   * Returns the session of a name with the highest position: foreign-emitter Events are anchored
+   * there.
+   */
   highest(name: string): Session | undefined {
     let best: Session | undefined;
     for (const session of this.named(name).bySource.values()) {

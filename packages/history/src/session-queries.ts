@@ -5,7 +5,9 @@ import { conditions, type Database, IN_LIST, sqlLimit } from './database.js';
 import { NEWEST } from './positions.js';
 import { stateOf } from './schema.js';
 
-/** Summary of one `(source, session)`. Times are those in the Events, in milliseconds since 1970. */
+/**
+ * Summary of one `(source, session)`. Times are those in the Events, in milliseconds since 1970.
+ */
 export interface SessionSummary {
   /** Number of the session in this store. */
   readonly key: number;
@@ -23,7 +25,10 @@ export interface SessionSummary {
   readonly ended: boolean;
   /** Offset of the Event that arrived last. */
   readonly offset: LogOffset;
-  /** State, turns and calls of the session. During a rebuild it is undefined or has a past state, see {@link History.caughtUp}. */
+  /**
+   * State, turns and calls of the session. During a rebuild it is undefined or has a past state,
+   * see {@link History.caughtUp}.
+   */
   readonly activity: SessionActivity | undefined;
   /** Number of the latest change of its activity; 0 if there is none. */
   readonly revision: number;
@@ -36,15 +41,23 @@ export interface SessionMarks {
   readonly name: string | null;
   /** {@link History.prune} does not delete a pinned session. */
   readonly pinned: boolean;
-  /** When a person last looked at it, in milliseconds since 1970. `setNote('seenAt', time)` of the history sets a minimum for all sessions. */
+  /**
+   * When a person last looked at it, in milliseconds since 1970. `setNote('seenAt', time)` of the
+   * history sets a minimum for all sessions.
+   */
   readonly seenAt: number;
 }
 
 /** Sessions that changed. */
 export interface Changes {
-  /** Sessions whose activity changed, each once and in its latest state. If an Event arrived out of order, its session comes after the rebuild. */
+  /**
+   * Sessions whose activity changed, each once and in its latest state. If an Event arrived out of
+   * order, its session comes after the rebuild.
+   */
   readonly sessions: readonly SessionSummary[];
-  /** Keys of deleted sessions. The limit does not apply to them, so the next page may repeat some. */
+  /**
+   * Keys of deleted sessions. The limit does not apply to them, so the next page may repeat some.
+   */
   readonly deleted: readonly number[];
   /** Where the next changes start. */
   readonly revision: number;
@@ -73,18 +86,25 @@ export interface SessionQuery {
 const DEFAULT_LIMIT = 100;
 
 /**
- * Condition for a row of `activities`: its agent works in one of some folders, or below it. `?` is their list. A folder has no separator at its end.
- * `/` or, for Windows, `\` has to follow it, so that `/app` does not match `/apple`.
+ * Condition for a row of `activities`: its agent works in one of some folders, or below it. `?` is
+ * their list. A folder has no separator at its end. `/` or, for Windows, `\` has to follow it, so
+ * that `/app` does not match `/apple`.
  */
 export const IN_FOLDER = `EXISTS (SELECT 1 FROM json_each(?)
   WHERE substr((activities.json ->> '$.folder') || '/', 1, length(value) + 1) IN (value || '/', value || '\\'))`;
 
-/** In the tables, `session` is the key, and `name` is the `session` of the Events. Names are JSON, because Node 22 ends a string at U+0000. */
+/**
+ * In the tables, `session` is the key, and `name` is the `session` of the Events. Names are JSON,
+ * because Node 22 ends a string at U+0000.
+ */
 const SUMMARY = `session AS key, json_quote(uri) AS source, json_quote(name) AS session, json_quote(agent) AS agent, json_quote(label) AS label,
   first_time AS firstTime, last_time AS lastTime, events AS count, last_type AS lastType, ended, last_offset AS offset, json,
   ifnull(revision, 0) AS revision, pinned, max(seen_at, (SELECT value FROM notes WHERE notes.name = 'seenAt')) AS seenAt`;
 
-/** A {@link SessionSummary} as the tables of a store have it. `json` is the activity, and `label` the name that a person gave. */
+/**
+ * A {@link SessionSummary} as the tables of a store have it. `json` is the activity, and `label`
+ * the name that a person gave.
+ */
 export interface SummaryRow extends Omit<SessionSummary, 'ended' | 'activity' | 'marks'> {
   readonly ended: boolean | number;
   readonly json: string | null;
@@ -94,14 +114,30 @@ export interface SummaryRow extends Omit<SessionSummary, 'ended' | 'activity' | 
 }
 
 /** Returns the summary of a row. `decode` returns a name as it was before the store escaped it. */
-export function summaryOf({ json, label, pinned, seenAt, ...row }: SummaryRow, decode: (name: string) => string): SessionSummary {
-  const names = { source: decode(row.source), session: decode(row.session), agent: decode(row.agent) };
+export function summaryOf(
+  { json, label, pinned, seenAt, ...row }: SummaryRow,
+  decode: (name: string) => string,
+): SessionSummary {
+  const names = {
+    source: decode(row.source),
+    session: decode(row.session),
+    agent: decode(row.agent),
+  };
   const activity = json === null ? undefined : (JSON.parse(json) as SessionActivity);
-  return { ...row, ...names, ended: Boolean(row.ended), activity, marks: { name: label && decode(label), pinned: Boolean(pinned), seenAt } };
+  return {
+    ...row,
+    ...names,
+    ended: Boolean(row.ended),
+    activity,
+    marks: { name: label && decode(label), pinned: Boolean(pinned), seenAt },
+  };
 }
 
 /** See {@link History.sessions}. */
-export function sessions(db: Database, { before, limit = DEFAULT_LIMIT, ...wanted }: SessionQuery = {}): readonly SessionSummary[] {
+export function sessions(
+  db: Database,
+  { before, limit = DEFAULT_LIMIT, ...wanted }: SessionQuery = {},
+): readonly SessionSummary[] {
   // `conditions` leaves out those without a value. All `?` of one condition get the same value.
   const where = conditions({
     'session = ?': wanted.key,
@@ -116,18 +152,34 @@ export function sessions(db: Database, { before, limit = DEFAULT_LIMIT, ...wante
   // `CROSS JOIN` makes SQLite read the tables in this order.
   const sql = `SELECT ${SUMMARY} FROM sessions CROSS JOIN sources USING (source) LEFT JOIN activities USING (session)
     WHERE (last_time, session) < (?, ?) AND ${where.sql} ORDER BY last_time DESC, key DESC LIMIT ?`;
-  return db.all<SummaryRow>(sql, before?.lastTime ?? NEWEST, before?.key ?? NEWEST, ...where.values, sqlLimit(limit)).map((row) => summaryOf(row, JSON.parse));
+  return db
+    .all<SummaryRow>(
+      sql,
+      before?.lastTime ?? NEWEST,
+      before?.key ?? NEWEST,
+      ...where.values,
+      sqlLimit(limit),
+    )
+    .map((row) => summaryOf(row, JSON.parse));
 }
 
 /** See {@link History.changes}. */
 export function changes(db: Database, after: number, limit: number = DEFAULT_LIMIT): Changes {
-  // An activity that is `behind` is being rebuilt, and has a past state. The end of the rebuild gives it a new revision.
+  // An activity that is `behind` is being rebuilt, and has a past state. The end of the rebuild
+  // gives it a new revision.
   const sql = `SELECT ${SUMMARY} FROM activities CROSS JOIN sessions USING (session) CROSS JOIN sources USING (source)
     WHERE activities.revision > ? AND behind = 0 ORDER BY activities.revision LIMIT ?`;
   const found = db.all<SummaryRow>(sql, after, sqlLimit(limit, 1));
-  const deleted = Array.from(db.arrays<[number]>('SELECT session FROM deleted WHERE revision > ?', after), ([key]) => key);
+  const deleted = Array.from(
+    db.arrays<[number]>('SELECT session FROM deleted WHERE revision > ?', after),
+    ([key]) => key,
+  );
   // After a full page more may follow, so the next page starts after the last session of this page.
-  return { sessions: found.map((row) => summaryOf(row, JSON.parse)), deleted, revision: found[limit - 1]?.revision ?? stateOf(db).revision };
+  return {
+    sessions: found.map((row) => summaryOf(row, JSON.parse)),
+    deleted,
+    revision: found[limit - 1]?.revision ?? stateOf(db).revision,
+  };
 }
 
 /** Rows by their table. */
@@ -143,9 +195,14 @@ export type StoredRow<Table extends keyof Rows> = Rows[Table] & { readonly sessi
 
 /** Conditions of {@link History.rows}. A row has to meet all of them. */
 export interface RowQuery<Column = string> {
-  /** Columns to read. They become part of the SQL, so never take them from a request. Default: all. */
+  /**
+   * Columns to read. They become part of the SQL, so never take them from a request. Default: all.
+   */
   readonly columns?: readonly Column[] | undefined;
-  /** Key of a session. Its rows are sorted by `number`. Default: rows of all sessions, sorted by time. */
+  /**
+   * Key of a session. Its rows are sorted by `number`. Default: rows of all sessions, sorted by
+   * time.
+   */
   readonly session?: number | undefined;
   /** Rows of one turn of that session. */
   readonly turn?: number | undefined;
@@ -166,10 +223,19 @@ export interface RowQuery<Column = string> {
 }
 
 /** The column of each table that has the time at which a row starts. */
-export const TIME_COLUMNS = { turns: 'startedAt', calls: 'startedAt', requests: 'askedAt', usages: 'time' } as const;
+export const TIME_COLUMNS = {
+  turns: 'startedAt',
+  calls: 'startedAt',
+  requests: 'askedAt',
+  usages: 'time',
+} as const;
 
 /** See {@link History.rows}. */
-export function rows<Row>(db: Database, table: keyof Rows, { columns, order, limit = DEFAULT_LIMIT, ...wanted }: RowQuery<PropertyKey> = {}): Row[] {
+export function rows<Row>(
+  db: Database,
+  table: keyof Rows,
+  { columns, order, limit = DEFAULT_LIMIT, ...wanted }: RowQuery<PropertyKey> = {},
+): Row[] {
   const start = TIME_COLUMNS[table];
   const where = conditions({
     'session = ?': wanted.session,
@@ -181,5 +247,9 @@ export function rows<Row>(db: Database, table: keyof Rows, { columns, order, lim
     [order === 'descending' ? 'number < ?' : 'number > ?']: wanted.after,
   });
   const by = `${wanted.session === undefined ? start : 'number'} ${order === 'descending' ? 'DESC' : 'ASC'}`;
-  return db.all(`SELECT ${columns?.join(', ') ?? '*'} FROM ${table} WHERE ${where.sql} ORDER BY ${by} LIMIT ?`, ...where.values, sqlLimit(limit));
+  return db.all(
+    `SELECT ${columns?.join(', ') ?? '*'} FROM ${table} WHERE ${where.sql} ORDER BY ${by} LIMIT ?`,
+    ...where.values,
+    sqlLimit(limit),
+  );
 }

@@ -7,23 +7,37 @@ import { STEP_CHARS, STEP_ITEMS } from './reader.js';
 
 /** One Event in the order of its session, or of the log. */
 export interface SortedRow extends StoredPosition {
-  /** `null` if the Event does not match the query. The row still comes, so that a long read can pause. */
+  /**
+   * `null` if the Event does not match the query. The row still comes, so that a long read can
+   * pause.
+   */
   readonly json: string | null;
   readonly type: string;
 }
 
 /** Columns of a {@link SortedRow}. The order of the log needs the first two only. */
-type Columns = readonly [offset: number, json: string | null, epoch?: number, seq?: number, type?: string];
+type Columns = readonly [
+  offset: number,
+  json: string | null,
+  epoch?: number,
+  seq?: number,
+  type?: string,
+];
 
 /**
- * Returns the rows that follow `after`. It reads a bounded number of them ahead, and leaves no statement open.
+ * Returns the rows that follow `after`. It reads a bounded number of them ahead, and leaves no
+ * statement open.
  *
  * @param runs number of runs that are merged. Together they read ahead as much as one step returns
  * @param read returns the rows that follow a given row, in order
  */
-export function* sortedRun(after: StoredPosition, runs: number, read: (after: StoredPosition) => Iterable<Columns>): Generator<SortedRow, void, void> {
+export function* sortedRun(
+  after: StoredPosition,
+  runs: number,
+  read: (after: StoredPosition) => Iterable<Columns>,
+): Generator<SortedRow, void, void> {
   let rows: SortedRow[] = [];
-  for (let isFull = true; isFull; ) {
+  for (let isFull = true; isFull;) {
     const last = rows.at(-1) ?? after;
     let chars = 0;
     rows = [];
@@ -42,7 +56,10 @@ export function* sortedRun(after: StoredPosition, runs: number, read: (after: St
 interface Head {
   readonly row: SortedRow;
   readonly rest: Iterator<SortedRow>;
-  /** Source of the Events, if they have positions of their own. Others, such as commands, use the highest position of the session at their arrival. */
+  /**
+   * Source of the Events, if they have positions of their own. Others, such as commands, use the
+   * highest position of the session at their arrival.
+   */
   readonly source: string | undefined;
 }
 
@@ -68,8 +85,9 @@ export class Merge {
     let high = this.#heads.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.#direction * compareStored(next.value, this.#heads[middle]?.row ?? START) < 0) low = middle + 1;
-      else high = middle;
+      if (this.#direction * compareStored(next.value, this.#heads[middle]?.row ?? START) < 0) {
+        low = middle + 1;
+      } else high = middle;
     }
     this.#heads.splice(low, 0, { row: next.value, rest: run, source });
   }

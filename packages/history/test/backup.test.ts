@@ -1,4 +1,13 @@
-import { chmodSync, closeSync, existsSync, openSync, readFileSync, statSync, writeFileSync, writeSync } from 'node:fs';
+import {
+  chmodSync,
+  closeSync,
+  existsSync,
+  openSync,
+  readFileSync,
+  statSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
@@ -8,13 +17,26 @@ import { startDeletion } from '../src/deletion.js';
 import { backupHistory, openHistory, rescueHistory, restoreHistory } from '../src/index.js';
 import { at, query, testStore } from './support.js';
 
-const prompt = (seq: number, session: string) => at(seq, { session, source: `aep://test/${session}`, type: 'run.started', run: `r${seq}`, data: { prompt: `word ${'x'.repeat(500)}` } });
+const prompt = (seq: number, session: string) =>
+  at(seq, {
+    session,
+    source: `aep://test/${session}`,
+    type: 'run.started',
+    run: `r${seq}`,
+    data: { prompt: `word ${'x'.repeat(500)}` },
+  });
 
 /** Erases pages in the middle of a file. */
 function damage(path: string, part: number): void {
   const { size } = statSync(path);
   const file = openSync(path, 'r+');
-  writeSync(file, Buffer.alloc(Math.floor((size * part) / 8192) * 8192), 0, undefined, Math.floor(size / 3 / 8192) * 8192);
+  writeSync(
+    file,
+    Buffer.alloc(Math.floor((size * part) / 8192) * 8192),
+    0,
+    undefined,
+    Math.floor(size / 3 / 8192) * 8192,
+  );
   closeSync(file);
 }
 
@@ -26,7 +48,9 @@ it('a backup that is made during writes can be restored, with marks and notes', 
   await history.setNote('sent', 7);
   const copy = `${path}.copy`;
   const making = backupHistory(path, copy);
-  await Promise.all(Array.from({ length: 20 }, (_, index) => history.append([prompt(1000 + index, 's1')])));
+  await Promise.all(
+    Array.from({ length: 20 }, (_, index) => history.append([prompt(1000 + index, 's1')])),
+  );
   await making;
   await expect(backupHistory(path, copy)).rejects.toThrow('exists already');
   expect(() => restoreHistory(path, copy)).toThrow(expect.objectContaining({ code: 'locked' }));
@@ -37,7 +61,9 @@ it('a backup that is made during writes can be restored, with marks and notes', 
   if (process.platform !== 'win32') expect(statSync(path).mode & 0o777).toBe(0o600);
   const restored = await store.reopen();
   expect((await restored.stats()).events).toBeGreaterThanOrEqual(1000);
-  expect(await restored.sessions()).toMatchObject([{ session: 's1', marks: { name: 'Shop', pinned: true } }]);
+  expect(await restored.sessions()).toMatchObject([
+    { session: 's1', marks: { name: 'Shop', pinned: true } },
+  ]);
   expect(await restored.note('sent')).toBe(7);
   const old = await openHistory({ path: replaced! });
   expect((await old.stats()).events).toBe(1021);
@@ -53,15 +79,23 @@ it('a restore changes nothing if the backup cannot be used', async () => {
   damage(damaged, 0.2);
   writeFileSync(other, 'not a history');
   await store.history.close();
-  expect(() => restoreHistory(store.path, damaged)).toThrow(expect.objectContaining({ code: 'corrupt' }));
-  expect(() => restoreHistory(store.path, other)).toThrow(expect.objectContaining({ code: 'not-a-history' }));
-  expect(() => restoreHistory(store.path, folder.file('none'))).toThrow(expect.objectContaining({ code: 'not-a-history' }));
+  expect(() => restoreHistory(store.path, damaged)).toThrow(
+    expect.objectContaining({ code: 'corrupt' }),
+  );
+  expect(() => restoreHistory(store.path, other)).toThrow(
+    expect.objectContaining({ code: 'not-a-history' }),
+  );
+  expect(() => restoreHistory(store.path, folder.file('none'))).toThrow(
+    expect.objectContaining({ code: 'not-a-history' }),
+  );
   expect((await (await store.reopen()).stats()).events).toBe(1000);
 });
 
 it('a rescue saves what is readable of a damaged history, which then works again', async () => {
   await using store = await testStore();
-  for (let session = 0; session < 30; session += 1) await store.history.append(Array.from({ length: 100 }, (_, seq) => prompt(seq, `s${session}`)));
+  for (let session = 0; session < 30; session += 1) {
+    await store.history.append(Array.from({ length: 100 }, (_, seq) => prompt(seq, `s${session}`)));
+  }
   await store.history.delete([1]);
   await store.history.close();
   damage(store.path, 0.1);
@@ -77,35 +111,50 @@ it('a rescue saves what is readable of a damaged history, which then works again
   expect(sessions.reduce((total, { activity }) => total + (activity?.turns ?? 0), 0)).toBe(events);
   expect((await history.search({ text: 'word' })).hits).toHaveLength(50);
   // Deleted sessions stay deleted, and known Events are known.
-  expect(await history.append([prompt(0, 's0'), (await query(history))[0]!])).toEqual(['duplicate', 'duplicate']);
+  expect(await history.append([prompt(0, 's0'), (await query(history))[0]!])).toEqual([
+    'duplicate',
+    'duplicate',
+  ]);
 });
 
 /** Erases the last page of a table. */
 function damageEnd(path: string, table: string): void {
-  const page = withDatabase(path, (db) => db.value("SELECT pageno FROM dbstat WHERE name = ? AND pagetype = 'leaf' ORDER BY path DESC", table));
+  const page = withDatabase(path, (db) =>
+    db.value(
+      "SELECT pageno FROM dbstat WHERE name = ? AND pagetype = 'leaf' ORDER BY path DESC",
+      table,
+    ),
+  );
   writeFileSync(path, readFileSync(path).fill(0, (page! - 1) * PAGE_BYTES, page! * PAGE_BYTES));
 }
 
-it.each(['events', 'sessions', 'deleted', 'sources', 'state', 'notes'])('a rescue keeps the readable marks, notes and deletions if the end of %s is damaged', async (table) => {
-  await using store = await testStore();
-  const events = Array.from({ length: 600 }, (_, index) => prompt(0, `s${index}`));
-  await store.history.append(events);
-  await store.history.mark(1, { name: 'Shop', pinned: true, seenAt: 9 });
-  await store.history.delete(Array.from({ length: 200 }, (_, index) => index + 2));
-  for (const name of ['seenAt', 'sent to team', 'received from laptop']) await store.history.setNote(name, 7);
-  await store.history.close();
-  damageEnd(store.path, table);
-  const { lost } = rescueHistory(store.path);
-  const history = await store.reopen();
-  expect(history.offset()).toBe(600);
-  expect(await history.sessions({ key: 1 })).toMatchObject([{ marks: { name: 'Shop', pinned: true } }]);
-  expect(await history.append([events[1]!])).toEqual(['duplicate']);
-  if (table === 'notes') return;
-  expect([await history.note('seenAt'), await history.note('sent to team')]).toEqual([7, 7]);
-  // Without `state`, deleted Events count as lost.
-  expect(lost > 0).toBe(table === 'events' || table === 'state');
-  expect(await history.note('received from laptop')).toBe(lost > 0 ? undefined : 7);
-});
+it.each(['events', 'sessions', 'deleted', 'sources', 'state', 'notes'])(
+  'a rescue keeps the readable marks, notes and deletions if the end of %s is damaged',
+  async (table) => {
+    await using store = await testStore();
+    const events = Array.from({ length: 600 }, (_, index) => prompt(0, `s${index}`));
+    await store.history.append(events);
+    await store.history.mark(1, { name: 'Shop', pinned: true, seenAt: 9 });
+    await store.history.delete(Array.from({ length: 200 }, (_, index) => index + 2));
+    for (const name of ['seenAt', 'sent to team', 'received from laptop']) {
+      await store.history.setNote(name, 7);
+    }
+    await store.history.close();
+    damageEnd(store.path, table);
+    const { lost } = rescueHistory(store.path);
+    const history = await store.reopen();
+    expect(history.offset()).toBe(600);
+    expect(await history.sessions({ key: 1 })).toMatchObject([
+      { marks: { name: 'Shop', pinned: true } },
+    ]);
+    expect(await history.append([events[1]!])).toEqual(['duplicate']);
+    if (table === 'notes') return;
+    expect([await history.note('seenAt'), await history.note('sent to team')]).toEqual([7, 7]);
+    // Without `state`, deleted Events count as lost.
+    expect(lost > 0).toBe(table === 'events' || table === 'state');
+    expect(await history.note('received from laptop')).toBe(lost > 0 ? undefined : 7);
+  },
+);
 
 it('after a rescue, a new Event comes after the offset that was sent, even if only the note knows that offset', async () => {
   await using store = await testStore();
@@ -116,7 +165,9 @@ it('after a rescue, a new Event comes after the offset that was sent, even if on
   expect(rescueHistory(store.path)).toMatchObject({ events: 1, lost: 4 });
   const history = await store.reopen();
   await history.append([prompt(0, 'new')]);
-  expect(await query(history, { after: 5 })).toMatchObject([{ offset: 6, event: { session: 'new' } }]);
+  expect(await query(history, { after: 5 })).toMatchObject([
+    { offset: 6, event: { session: 'new' } },
+  ]);
 });
 
 it('a rescue does not reuse the offsets of deleted Events if the state is damaged', async () => {

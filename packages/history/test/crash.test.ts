@@ -1,8 +1,10 @@
 import { DatabaseSync } from 'node:sqlite';
 import { fileURLToPath } from 'node:url';
+
 import { launchNode, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
-import { openHistory, readHistory, type History } from '../src/index.js';
+
+import { type History, openHistory, readHistory } from '../src/index.js';
 import { from, position, query, replay } from './support.js';
 
 const PROGRAM = fileURLToPath(new URL('./programs/append-until-killed.mjs', import.meta.url));
@@ -39,7 +41,9 @@ it('the history keeps every acknowledged batch whole and once, with the same tab
 
     // Each Event was committed together with its call, so nothing has to catch up.
     const stored = readHistory(path);
-    expect(await stored.rows('calls', { columns: ['number'], limit: Infinity })).toHaveLength(stored.offset());
+    expect(await stored.rows('calls', { columns: ['number'], limit: Infinity })).toHaveLength(
+      stored.offset(),
+    );
     stored.close();
 
     const history = await openHistory({ path, buffer: 50 });
@@ -62,10 +66,17 @@ it('the history keeps every acknowledged batch whole and once, with the same tab
   await history.close();
   const events = [...kept.values()].reduce((sum, count) => sum + count, 0);
   const db = new DatabaseSync(path);
-  for (const table of ['calls', 'texts_docsize']) expect(db.prepare(`SELECT count(*) AS rows FROM ${table}`).get()).toEqual({ rows: events });
-  const tables = (): unknown => ['* FROM calls', '* FROM turns', 'session, json FROM activities'].map((rows) => db.prepare(`SELECT ${rows}`).all());
+  for (const table of ['calls', 'texts_docsize']) {
+    expect(db.prepare(`SELECT count(*) AS rows FROM ${table}`).get()).toEqual({ rows: events });
+  }
+  const tables = (): unknown =>
+    ['* FROM calls', '* FROM turns', 'session, json FROM activities'].map((rows) =>
+      db.prepare(`SELECT ${rows}`).all(),
+    );
   const afterCrashes = tables();
-  db.exec('DELETE FROM calls; DELETE FROM turns; DELETE FROM activities; UPDATE state SET activities = 0');
+  db.exec(
+    'DELETE FROM calls; DELETE FROM turns; DELETE FROM activities; UPDATE state SET activities = 0',
+  );
   const rebuilt = await openHistory({ path });
   await rebuilt.caughtUp();
   await rebuilt.close();

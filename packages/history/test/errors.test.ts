@@ -1,8 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { closeSync, openSync, statSync, writeFileSync, writeSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
+
 import { historyError } from '../src/errors.js';
 import { openHistory } from '../src/index.js';
 import { at, query, testStore } from './support.js';
@@ -17,25 +19,52 @@ it.each([
   [14, 'permissions'],
   [1032, 'permissions'],
 ])('an error says what helps where SQLite says little (result code %i)', (errcode, advice) => {
-  const error = historyError(Object.assign(new Error('disk I/O error'), { errcode }), 'data/history.db');
-  expect(error).toMatchObject({ code: 'unavailable', message: expect.stringMatching(new RegExp(`^data/history.db: .*${advice}.* \\(disk I/O error\\)$`)) as string });
+  const error = historyError(
+    Object.assign(new Error('disk I/O error'), { errcode }),
+    'data/history.db',
+  );
+  expect(error).toMatchObject({
+    code: 'unavailable',
+    message: expect.stringMatching(
+      new RegExp(`^data/history.db: .*${advice}.* \\(disk I/O error\\)$`),
+    ) as string,
+  });
 });
 
-it.skipIf(process.platform === 'win32')('openHistory names a full disk when SQLite reports an I/O error', async () => {
-  await using store = await testStore();
-  await store.history.close();
-  const program = `import { openHistory } from '@aepkit/history'; await openHistory({ path: process.argv[1] }).catch(({ message }) => console.log(message))`;
-  // The process may write files of up to a few KiB, so there is no room for the shared memory of SQLite.
-  const output = execFileSync('sh', ['-c', `trap '' XFSZ; ulimit -f 8; exec "$@"`, 'sh', process.execPath, '--input-type=module', '-e', program, store.path], {
-    cwd: fileURLToPath(new URL('.', import.meta.url)),
-    encoding: 'utf8',
-  });
-  expect(output).toMatch(/the disk is full.*\(disk I\/O error\)\n$/);
-});
+it.skipIf(process.platform === 'win32')(
+  'openHistory names a full disk when SQLite reports an I/O error',
+  async () => {
+    await using store = await testStore();
+    await store.history.close();
+    const program = `import { openHistory } from '@aepkit/history'; await openHistory({ path: process.argv[1] }).catch(({ message }) => console.log(message))`;
+    // The process may write files of up to a few KiB, so there is no room for the shared memory of
+    // SQLite.
+    const output = execFileSync(
+      'sh',
+      [
+        '-c',
+        `trap '' XFSZ; ulimit -f 8; exec "$@"`,
+        'sh',
+        process.execPath,
+        '--input-type=module',
+        '-e',
+        program,
+        store.path,
+      ],
+      {
+        cwd: fileURLToPath(new URL('.', import.meta.url)),
+        encoding: 'utf8',
+      },
+    );
+    expect(output).toMatch(/the disk is full.*\(disk I\/O error\)\n$/);
+  },
+);
 
 it('append and stats reject after a read found the file damaged', async () => {
   await using store = await testStore();
-  await store.history.append(Array.from({ length: 3000 }, (_, seq) => at(seq, { data: { padding: 'x'.repeat(500) } })));
+  await store.history.append(
+    Array.from({ length: 3000 }, (_, seq) => at(seq, { data: { padding: 'x'.repeat(500) } })),
+  );
   await store.history.close();
   const { size } = statSync(store.path);
   const file = openSync(store.path, 'r+');
@@ -52,15 +81,27 @@ it('append and stats reject after a read found the file damaged', async () => {
 it('a file whose first page was erased is damaged, not a file of another program', async () => {
   await using folder = await tempDir();
   writeFileSync(folder.file('history.db'), Buffer.alloc(100_000));
-  await expect(openHistory({ path: folder.file('history.db') })).rejects.toMatchObject({ code: 'corrupt' });
+  await expect(openHistory({ path: folder.file('history.db') })).rejects.toMatchObject({
+    code: 'corrupt',
+  });
 });
 
 it('sessions and ids that differ only after U+0000 stay apart, also after the store was opened again', async () => {
   await using store = await testStore();
-  const events = ['a', 'a\u0000b', 'a\u0000c'].flatMap((session) => ['i', 'i\u0000d', 'i\u0000e'].map((id, seq) => at(seq, { session, id: `${session}${id}` })));
+  const events = ['a', 'a\u0000b', 'a\u0000c'].flatMap((session) =>
+    ['i', 'i\u0000d', 'i\u0000e'].map((id, seq) => at(seq, { session, id: `${session}${id}` })),
+  );
   expect(new Set(await store.history.append(events))).toEqual(new Set(['admitted']));
   const history = await store.reopen();
   expect(new Set(await history.append(events))).toEqual(new Set(['duplicate']));
-  expect((await history.sessions()).map(({ session, count }) => [session, count])).toEqual([['a\u0000c', 3], ['a\u0000b', 3], ['a', 3]]);
-  expect((await query(history, { session: 'a\u0000b' })).map(({ event }) => event.id)).toEqual(['a\u0000bi', 'a\u0000bi\u0000d', 'a\u0000bi\u0000e']);
+  expect((await history.sessions()).map(({ session, count }) => [session, count])).toEqual([
+    ['a\u0000c', 3],
+    ['a\u0000b', 3],
+    ['a', 3],
+  ]);
+  expect((await query(history, { session: 'a\u0000b' })).map(({ event }) => event.id)).toEqual([
+    'a\u0000bi',
+    'a\u0000bi\u0000d',
+    'a\u0000bi\u0000e',
+  ]);
 });

@@ -1,4 +1,5 @@
 import { parseEvent } from '@aepkit/envelope';
+
 import { openHistory } from '../src/index.js';
 
 /** Stores one Event and returns all stored Events of its session. */

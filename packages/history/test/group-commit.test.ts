@@ -1,6 +1,7 @@
 import type { WireEvent } from '@aepkit/envelope';
 import type { CommittedBatch } from '@aepkit/hub';
 import { describe, expect, it } from 'vitest';
+
 import { HistoryError } from '../src/errors.js';
 import { GroupCommit } from '../src/group-commit.js';
 import type { Outcome } from '../src/writer.js';
@@ -8,13 +9,19 @@ import { at, large } from './support.js';
 
 const FAILED = { code: 'unavailable', message: 'no' } as const;
 
-/** Returns a group commit whose writer answers when the test says so. `groups` has the sizes of the batches that it got. */
+/**
+ * Returns a group commit whose writer answers when the test says so. `groups` has the sizes of the
+ * batches that it got.
+ */
 function setUp() {
   const waiting: (PromiseWithResolvers<Outcome> & { readonly admitted: 'admitted'[][] })[] = [];
   const groups: number[][] = [];
   const commits = new GroupCommit(0, (group) => {
     groups.push(group.map(({ length }) => length));
-    const call = { ...Promise.withResolvers<Outcome>(), admitted: group.map((rows) => rows.map(() => 'admitted' as const)) };
+    const call = {
+      ...Promise.withResolvers<Outcome>(),
+      admitted: group.map((rows) => rows.map(() => 'admitted' as const)),
+    };
     waiting.push(call);
     return call.promise;
   });
@@ -59,7 +66,12 @@ describe('groups', () => {
   it('the next group is prepared during a commit if it is large enough', async () => {
     const { commits, writer } = setUp();
     const answers: number[] = [];
-    for (const [index, size] of [1, 700, 49, 200, 1].entries()) void commits.append(batch(size)).then(() => answers.push(index), () => undefined);
+    for (const [index, size] of [1, 700, 49, 200, 1].entries()) {
+      void commits.append(batch(size)).then(
+        () => answers.push(index),
+        () => undefined,
+      );
+    }
     expect(writer.groups).toEqual([[1], [700, 49, 200]]);
     for (let count = 0; count < 800; count += 1) void commits.append(batch(1));
     expect(writer.groups).toHaveLength(2);
@@ -100,7 +112,9 @@ describe('one tick', () => {
     commits.listeners.add(second);
     const [one, two, three] = [batch(1), batch(2), batch(1)];
     for (const [index, events] of [one, two, three].entries()) {
-      void commits.append(events).then((admissions) => log.push(`append ${index}: ${admissions.join()}`));
+      void commits
+        .append(events)
+        .then((admissions) => log.push(`append ${index}: ${admissions.join()}`));
     }
     await writer.answer();
     log.push('end of the call');
@@ -156,13 +170,21 @@ describe('a failure', () => {
     const { commits, writer } = setUp();
     const offsets: number[] = [];
     commits.listeners.add(({ offset }) => void offsets.push(offset));
-    const [first, second, third] = [commits.append(batch(1)), commits.append(batch(1)), commits.append(batch(1))];
+    const [first, second, third] = [
+      commits.append(batch(1)),
+      commits.append(batch(1)),
+      commits.append(batch(1)),
+    ];
     await writer.answer(new HistoryError('unavailable', 'disk full'));
     const fourth = commits.append(batch(1));
     await writer.answer();
     await writer.answer();
     await expect(first).rejects.toMatchObject({ code: 'unavailable', message: 'disk full' });
-    expect(await Promise.all([second, third, fourth])).toEqual([['admitted'], ['admitted'], ['admitted']]);
+    expect(await Promise.all([second, third, fourth])).toEqual([
+      ['admitted'],
+      ['admitted'],
+      ['admitted'],
+    ]);
     expect(offsets).toEqual([2, 3]);
   });
 
@@ -178,7 +200,9 @@ describe('a failure', () => {
     expect(await answers[0]).toEqual(['admitted', 'duplicate']);
     await expect(answers[1]).rejects.toMatchObject({ code: 'unavailable' });
     expect(await answers[2]).toEqual(['late', 'unbuffered']);
-    expect(announced[1]).toEqual([...(batches[0] ?? []), ...(batches[2] ?? [])].map(({ event }) => event.id));
+    expect(announced[1]).toEqual(
+      [...(batches[0] ?? []), ...(batches[2] ?? [])].map(({ event }) => event.id),
+    );
   });
 
   it('listeners are not called if all batches fail', async () => {

@@ -1,12 +1,36 @@
 import { execFileSync } from 'node:child_process';
-import { closeSync, copyFileSync, mkdirSync, openSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync, writeSync } from 'node:fs';
+import {
+  closeSync,
+  copyFileSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { fileURLToPath } from 'node:url';
+
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { launchNode, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
+
 import { openHistory } from '../src/index.js';
-import { ALL, at, command, from, large, position, query, replay, testStore, told } from './support.js';
+import {
+  ALL,
+  at,
+  command,
+  from,
+  large,
+  position,
+  query,
+  replay,
+  testStore,
+  told,
+} from './support.js';
 
 const MIB = 1024 ** 2;
 
@@ -42,45 +66,69 @@ describe('a full disk', () => {
         await store.history.append([event]);
         kept.push(event);
       } catch (error) {
-        expect(error).toMatchObject({ name: 'HistoryError', code: 'unavailable', message: expect.stringContaining('full') as string });
+        expect(error).toMatchObject({
+          name: 'HistoryError',
+          code: 'unavailable',
+          message: expect.stringContaining('full') as string,
+        });
         refused = event;
       }
     }
     expect(kept.length).toBeGreaterThan(10);
     expect(announced).toEqual(kept);
-    expect((await query(store.history)).map(({ event }) => event.id)).toEqual(kept.map(({ event }) => event.id));
+    expect((await query(store.history)).map(({ event }) => event.id)).toEqual(
+      kept.map(({ event }) => event.id),
+    );
     const roomy = await store.reopen({ maxBytes: 4 * MIB });
     expect(await roomy.append([refused, ...kept.slice(0, 1)])).toEqual(['admitted', 'duplicate']);
   });
 
   const mountable = process.getuid?.() === 0 && canMount();
 
-  it.skipIf(!mountable)('append works again after a real disk was full (needs the right to mount)', async () => {
-    await using folder = await tempDir();
-    const mount = folder.file('disk');
-    mkdirSync(mount);
-    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=6m', 'tmpfs', mount]);
-    try {
-      const history = await openHistory({ path: `${mount}/history.db` });
-      await history.append(many(1000));
-      fillUp(`${mount}/ballast`);
-      const outcomes = await Promise.allSettled([many(100, 1000), many(2000, 1100), many(2000, 3100)].map((batch) => history.append(batch)));
-      expect(outcomes.at(-1)).toMatchObject({ status: 'rejected', reason: { code: 'unavailable' } });
-      rmSync(`${mount}/ballast`);
-      expect(await history.append(many(1, 9999))).toEqual(['admitted']);
-      expect(await history.append(many(100))).toEqual(Array.from({ length: 100 }, () => 'duplicate'));
-      const whole = outcomes.reduce((sum, { status }, index) => sum + (status === 'fulfilled' ? [100, 2000, 2000][index] ?? 0 : 0), 1001);
-      expect(await query(history)).toHaveLength(whole);
-      await history.close();
-    } finally {
-      execFileSync('umount', [mount]);
-    }
-  });
+  it.skipIf(!mountable)(
+    'append works again after a real disk was full (needs the right to mount)',
+    async () => {
+      await using folder = await tempDir();
+      const mount = folder.file('disk');
+      mkdirSync(mount);
+      execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=6m', 'tmpfs', mount]);
+      try {
+        const history = await openHistory({ path: `${mount}/history.db` });
+        await history.append(many(1000));
+        fillUp(`${mount}/ballast`);
+        const outcomes = await Promise.allSettled(
+          [many(100, 1000), many(2000, 1100), many(2000, 3100)].map((batch) =>
+            history.append(batch),
+          ),
+        );
+        expect(outcomes.at(-1)).toMatchObject({
+          status: 'rejected',
+          reason: { code: 'unavailable' },
+        });
+        rmSync(`${mount}/ballast`);
+        expect(await history.append(many(1, 9999))).toEqual(['admitted']);
+        expect(await history.append(many(100))).toEqual(
+          Array.from({ length: 100 }, () => 'duplicate'),
+        );
+        const whole = outcomes.reduce(
+          (sum, { status }, index) =>
+            sum + (status === 'fulfilled' ? ([100, 2000, 2000][index] ?? 0) : 0),
+          1001,
+        );
+        expect(await query(history)).toHaveLength(whole);
+        await history.close();
+      } finally {
+        execFileSync('umount', [mount]);
+      }
+    },
+  );
 });
 
 function canMount(): boolean {
   try {
-    execFileSync('unshare', ['--mount', 'mount', '-t', 'tmpfs', 'tmpfs', '/mnt'], { stdio: 'ignore' });
+    execFileSync('unshare', ['--mount', 'mount', '-t', 'tmpfs', 'tmpfs', '/mnt'], {
+      stdio: 'ignore',
+    });
     return true;
   } catch {
     return false;
@@ -109,13 +157,25 @@ it('the write-ahead file stays small over 120 MB of Events, even with a constant
   });
   const reading = (async () => {
     let rounds = 0;
-    for (; !writing.signal.aborted; rounds += 1) await replay(history, rounds % 2 === 0 ? ALL : { type: 'offset', offset: Math.max(0, history.offset() - 500) });
+    for (; !writing.signal.aborted; rounds += 1) {
+      await replay(
+        history,
+        rounds % 2 === 0 ? ALL : { type: 'offset', offset: Math.max(0, history.offset() - 500) },
+      );
+    }
     return rounds;
   })();
   const BATCH = 50;
   const underWay = new Set<Promise<unknown>>();
   for (let first = 0; first < 16_000; first += BATCH) {
-    const appended: Promise<unknown> = history.append(many(BATCH, first, { session: `s${(first / BATCH) % 7}`, data: { padding: 'x'.repeat(7500) } })).finally(() => underWay.delete(appended));
+    const appended: Promise<unknown> = history
+      .append(
+        many(BATCH, first, {
+          session: `s${(first / BATCH) % 7}`,
+          data: { padding: 'x'.repeat(7500) },
+        }),
+      )
+      .finally(() => underWay.delete(appended));
     underWay.add(appended);
     if (underWay.size >= 4) await Promise.race(underWay);
   }
@@ -163,17 +223,35 @@ it('the history keeps names apart, whatever they are, and writes nowhere but bes
     '__proto__',
   ];
   await using store = await testStore();
-  await store.history.append(names.map((session) => at(0, { session, source: 'aep://test/agent/a1', agent: session, id: `of ${session}` })));
+  await store.history.append(
+    names.map((session) =>
+      at(0, { session, source: 'aep://test/agent/a1', agent: session, id: `of ${session}` }),
+    ),
+  );
   await store.history.append(names.map((session) => command(session)));
   for (const session of names) {
-    expect(await told(store.history, from({ session, epoch: 0, seq: 0 }))).toEqual([`${session} control.cancel`, `/${session}`]);
-    expect((await query(store.history, { session, types: ['tool.requested'] })).map(({ event }) => event.id)).toEqual([`of ${session}`]);
+    expect(await told(store.history, from({ session, epoch: 0, seq: 0 }))).toEqual([
+      `${session} control.cancel`,
+      `/${session}`,
+    ]);
+    expect(
+      (await query(store.history, { session, types: ['tool.requested'] })).map(
+        ({ event }) => event.id,
+      ),
+    ).toEqual([`of ${session}`]);
   }
   const summaries = await store.history.sessions();
   expect(new Set(summaries.map(({ session }) => session))).toEqual(new Set(names));
   expect(summaries.every(({ session, agent }) => session === agent)).toBe(true);
-  expect((await told(store.history, ALL)).filter((step) => step.startsWith('/')).length).toBe(names.length);
-  expect(readdirSync(new URL('.', `file://${store.path}`)).sort()).toEqual(['history.db', 'history.db-shm', 'history.db-wal', 'history.db.lock']);
+  expect((await told(store.history, ALL)).filter((step) => step.startsWith('/')).length).toBe(
+    names.length,
+  );
+  expect(readdirSync(new URL('.', `file://${store.path}`)).sort()).toEqual([
+    'history.db',
+    'history.db-shm',
+    'history.db-wal',
+    'history.db.lock',
+  ]);
 });
 
 it('the history reads own properties only', async () => {
@@ -182,7 +260,11 @@ it('the history reads own properties only', async () => {
   try {
     Object.assign(prototype, { session: 's1', seq: 7, epoch: 9 });
     const agent = at(0, { type: 'agent.started', session: undefined, seq: undefined });
-    expect(await store.history.append([agent, at(0), command()])).toEqual(['unbuffered', 'admitted', 'admitted']);
+    expect(await store.history.append([agent, at(0), command()])).toEqual([
+      'unbuffered',
+      'admitted',
+      'admitted',
+    ]);
   } finally {
     for (const name of ['session', 'seq', 'epoch']) Reflect.deleteProperty(prototype, name);
   }
@@ -192,7 +274,11 @@ it('the history reads own properties only', async () => {
 it('the history serves a name that thousands of sources share, in small steps', async () => {
   await using store = await testStore({ buffer: 2 });
   const SOURCES = 3000;
-  const events = (seq: number): WireEvent[] => Array.from({ length: SOURCES }, (_, source) => many(1, seq, { source: `aep://test/${source}` })[0] ?? at(0));
+  const events = (seq: number): WireEvent[] =>
+    Array.from(
+      { length: SOURCES },
+      (_, source) => many(1, seq, { source: `aep://test/${source}` })[0] ?? at(0),
+    );
   for (const seq of [5, 6, 7]) await store.history.append(events(seq));
   await store.history.append([command()]);
   let turns = 0;
@@ -202,14 +288,27 @@ it('the history serves a name that thousands of sources share, in small steps', 
   expect(turns).toBeGreaterThan(10);
   expect(steps.slice(0, 2)).toEqual(['!s1 0:6', 's1 0:6']);
   expect(steps).toHaveLength(1 + 2 * SOURCES + 2);
-  expect(steps).toEqual(['!s1 0:6', ...Array<string>(SOURCES).fill('s1 0:6'), ...Array<string>(SOURCES).fill('s1 0:7'), 's1 control.cancel', '/s1']);
+  expect(steps).toEqual([
+    '!s1 0:6',
+    ...Array<string>(SOURCES).fill('s1 0:6'),
+    ...Array<string>(SOURCES).fill('s1 0:7'),
+    's1 control.cancel',
+    '/s1',
+  ]);
 });
 
 it('the history stores thousands of Events at one position in order of arrival, and replays as many as its buffer allows', async () => {
   await using store = await testStore({ buffer: 1000 });
-  const events = Array.from({ length: 5000 }, (_, index) => many(1, 0, { id: `same-${String(index)}` })[0] ?? at(0));
-  for (let first = 0; first < events.length; first += 1000) await store.history.append(events.slice(first, first + 1000));
-  const served = (await replay(store.history, ALL)).flatMap((step) => (step.type === 'event' ? [step.event.event.id] : []));
+  const events = Array.from(
+    { length: 5000 },
+    (_, index) => many(1, 0, { id: `same-${String(index)}` })[0] ?? at(0),
+  );
+  for (let first = 0; first < events.length; first += 1000) {
+    await store.history.append(events.slice(first, first + 1000));
+  }
+  const served = (await replay(store.history, ALL)).flatMap((step) =>
+    step.type === 'event' ? [step.event.event.id] : [],
+  );
   expect(served).toEqual(events.slice(-1000).map(({ event }) => event.id));
 });
 
@@ -217,8 +316,12 @@ it('the history works with an Event of the largest size that a binding accepts',
   await using store = await testStore({ buffer: 3 });
   const events = [large(0, 8 * MIB), at(1), large(2, 8 * MIB)];
   await store.history.append(events);
-  for await (const chunk of store.history.replay(ALL, store.history.offset())) expect(chunk.length).toBeLessThanOrEqual(3);
-  expect((await query(store.history)).map(({ json }) => json.length)).toEqual(events.map(({ json }) => json.length));
+  for await (const chunk of store.history.replay(ALL, store.history.offset())) {
+    expect(chunk.length).toBeLessThanOrEqual(3);
+  }
+  expect((await query(store.history)).map(({ json }) => json.length)).toEqual(
+    events.map(({ json }) => json.length),
+  );
 });
 
 describe('a damaged file', () => {
@@ -244,7 +347,13 @@ describe('a damaged file', () => {
   function overwrite(path: string, start: number, end: number): void {
     const { size } = statSync(path);
     const file = openSync(path, 'r+');
-    writeSync(file, Buffer.alloc(Math.floor(size * (end - start)), 0x5a), 0, undefined, Math.floor(size * start));
+    writeSync(
+      file,
+      Buffer.alloc(Math.floor(size * (end - start)), 0x5a),
+      0,
+      undefined,
+      Math.floor(size * start),
+    );
     closeSync(file);
   }
 

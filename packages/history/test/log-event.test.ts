@@ -3,13 +3,17 @@ import { expect, it } from 'vitest';
 
 import { LogEvent } from '../src/event-queries.js';
 
-const HEAD = '"aep":"0.1","id":"e1","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a","agent":"a","session":"s","seq":0';
+const HEAD =
+  '"aep":"0.1","id":"e1","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a","agent":"a","session":"s","seq":0';
 
 it.each([
   ['plain', `{${HEAD}}`],
   ['with an integer attribute beyond 2^53', `{${HEAD},"acmeid":9007199254740993}`],
   ['with an attribute that has an exponent', `{${HEAD},"acmeid":1e20}`],
-  ['with data that JSON.parse rounds', `{${HEAD},"data":{"id":2512292042121000001,"__proto__":{"x":1}}}`],
+  [
+    'with data that JSON.parse rounds',
+    `{${HEAD},"data":{"id":2512292042121000001,"__proto__":{"x":1}}}`,
+  ],
 ])('a stored Event equals the received one: %s', (_, json) => {
   const stored = new LogEvent(json, 7);
   expect(stored).toMatchObject({ json, offset: 7 });
@@ -18,5 +22,7 @@ it.each([
 });
 
 it('a stored string that is not an Event is reported as damage', () => {
-  expect(() => new LogEvent('{"aep":', 1).event).toThrow(expect.objectContaining({ code: 'corrupt' }) as Error);
+  expect(() => new LogEvent('{"aep":', 1).event).toThrow(
+    expect.objectContaining({ code: 'corrupt' }) as Error,
+  );
 });

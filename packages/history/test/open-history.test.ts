@@ -2,13 +2,16 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { fileURLToPath } from 'node:url';
-import { launchNode, tempDir } from '@aepkit/testkit';
+
 import { parseEvent, type WireEvent } from '@aepkit/envelope';
+import { launchNode, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
-import { openHistory, type HistoryOptions } from '../src/index.js';
+
+import { type HistoryOptions, openHistory } from '../src/index.js';
 import { ALL, at, command, query, replay, testStore, told } from './support.js';
 
-const HEAD = '"aep":"0.1","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a","agent":"a","session":"s"';
+const HEAD =
+  '"aep":"0.1","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a","agent":"a","session":"s"';
 
 /** JSON texts that would change if they were parsed and written again. */
 const ODD_TEXTS: readonly string[] = [
@@ -18,49 +21,61 @@ const ODD_TEXTS: readonly string[] = [
   `{"id":"wide","seq":3,${HEAD},"data":{"x":"é😀\u2028\u007f漢"}}`,
 ];
 
-describe.each<Partial<HistoryOptions>>([{}, { synchronous: 'FULL' }])('a store with %o', (options) => {
-  it('the history returns every Event byte for byte, also after it was opened again', async () => {
-    await using store = await testStore(options);
-    const wires = ODD_TEXTS.map((text) => parseEvent(text));
-    expect(await store.history.append(wires)).toEqual(wires.map(() => 'admitted'));
-    for (const open of [() => store.history, () => store.reopen()]) {
-      const history = await open();
-      const replayed = (await replay(history, ALL)).flatMap((step) => (step.type === 'event' ? [step.event] : []));
-      expect(replayed.map(({ json }) => json)).toEqual(ODD_TEXTS);
-      expect(replayed.map(({ event }) => event)).toEqual(wires.map(({ event }) => event));
-      expect((await query(history, { session: 's' })).map(({ json }) => json)).toEqual(ODD_TEXTS);
-    }
-  });
-
-  it('the history announces commits in order, and its replays agree with them', async () => {
-    await using store = await testStore(options);
-    const { history } = store;
-    const announced: WireEvent[] = [];
-    const offsets: number[] = [];
-    history.onCommit(({ events, admissions, offset }) => {
-      expect(admissions).toHaveLength(events.length);
-      expect(history.offset()).toBe(offset);
-      announced.push(...events);
-      offsets.push(offset);
+describe.each<Partial<HistoryOptions>>([{}, { synchronous: 'FULL' }])(
+  'a store with %o',
+  (options) => {
+    it('the history returns every Event byte for byte, also after it was opened again', async () => {
+      await using store = await testStore(options);
+      const wires = ODD_TEXTS.map((text) => parseEvent(text));
+      expect(await store.history.append(wires)).toEqual(wires.map(() => 'admitted'));
+      for (const open of [() => store.history, () => store.reopen()]) {
+        const history = await open();
+        const replayed = (await replay(history, ALL)).flatMap((step) =>
+          step.type === 'event' ? [step.event] : [],
+        );
+        expect(replayed.map(({ json }) => json)).toEqual(ODD_TEXTS);
+        expect(replayed.map(({ event }) => event)).toEqual(wires.map(({ event }) => event));
+        expect((await query(history, { session: 's' })).map(({ json }) => json)).toEqual(ODD_TEXTS);
+      }
     });
-    const batches = Array.from({ length: 40 }, (_, index) => [at(2 * index), at(2 * index + 1)]);
-    await Promise.all(batches.map((batch) => history.append(batch)));
-    expect(announced).toEqual(batches.flat());
-    expect(offsets).toEqual([...offsets].sort((a, b) => a - b));
-    expect(offsets.at(-1)).toBe(80);
-    expect(await told(history, ALL)).toEqual([...batches.flat().map(({ event }) => `s1 0:${event.seq ?? ''}`), '/s1']);
-  });
 
-  it('a duplicate of an Event in flight gets the same result', async () => {
-    await using store = await testStore(options);
-    const batch = [at(0), at(1)];
-    const [first, second, third] = await Promise.all([store.history.append(batch), store.history.append(batch), store.history.append([at(2), ...batch])]);
-    expect(first).toEqual(['admitted', 'admitted']);
-    expect(second).toEqual(['duplicate', 'duplicate']);
-    expect(third).toEqual(['admitted', 'duplicate', 'duplicate']);
-    expect(await query(store.history)).toHaveLength(3);
-  });
-});
+    it('the history announces commits in order, and its replays agree with them', async () => {
+      await using store = await testStore(options);
+      const { history } = store;
+      const announced: WireEvent[] = [];
+      const offsets: number[] = [];
+      history.onCommit(({ events, admissions, offset }) => {
+        expect(admissions).toHaveLength(events.length);
+        expect(history.offset()).toBe(offset);
+        announced.push(...events);
+        offsets.push(offset);
+      });
+      const batches = Array.from({ length: 40 }, (_, index) => [at(2 * index), at(2 * index + 1)]);
+      await Promise.all(batches.map((batch) => history.append(batch)));
+      expect(announced).toEqual(batches.flat());
+      expect(offsets).toEqual([...offsets].sort((a, b) => a - b));
+      expect(offsets.at(-1)).toBe(80);
+      expect(await told(history, ALL)).toEqual([
+        ...batches.flat().map(({ event }) => `s1 0:${event.seq ?? ''}`),
+        '/s1',
+      ]);
+    });
+
+    it('a duplicate of an Event in flight gets the same result', async () => {
+      await using store = await testStore(options);
+      const batch = [at(0), at(1)];
+      const [first, second, third] = await Promise.all([
+        store.history.append(batch),
+        store.history.append(batch),
+        store.history.append([at(2), ...batch]),
+      ]);
+      expect(first).toEqual(['admitted', 'admitted']);
+      expect(second).toEqual(['duplicate', 'duplicate']);
+      expect(third).toEqual(['admitted', 'duplicate', 'duplicate']);
+      expect(await query(store.history)).toHaveLength(3);
+    });
+  },
+);
 
 describe('close', () => {
   it('close commits what was appended, leaves one file behind, and answers later calls with closed', async () => {
@@ -114,18 +129,30 @@ it('openHistory releases the lock if it fails', async () => {
   const db = new DatabaseSync(store.path);
   db.exec('DROP TABLE state');
   db.close();
-  for (let round = 0; round < 2; round += 1) await expect(openHistory({ path: store.path })).rejects.toMatchObject({ code: 'unavailable' });
+  for (let round = 0; round < 2; round += 1) {
+    await expect(openHistory({ path: store.path })).rejects.toMatchObject({ code: 'unavailable' });
+  }
 });
 
 it('an idle history does not keep the process alive', async () => {
   await using folder = await tempDir();
-  const exit = await launchNode(fileURLToPath(new URL('./programs/append-twice.mjs', import.meta.url)), { args: [folder.file('h.db')] }).exit;
+  const exit = await launchNode(
+    fileURLToPath(new URL('./programs/append-twice.mjs', import.meta.url)),
+    { args: [folder.file('h.db')] },
+  ).exit;
   expect(exit).toMatchObject({ code: 0, stdout: "[ 'unbuffered' ] [ 'duplicate' ]\n" });
 });
 
 // In a process of its own: what does not return here would not let a test time out.
-it.runIf(process.platform === 'linux')('openHistory fails immediately if it cannot create the folder', () => {
-  const program = `import { openHistory } from '@aepkit/history'; await openHistory({ path: '/proc/aepkit/deep/h.sqlite', buffer: 10 }).catch(({ code }) => console.log(code))`;
-  const child = spawnSync(process.execPath, ['--input-type=module', '-e', program], { cwd: fileURLToPath(new URL('.', import.meta.url)), encoding: 'utf8', timeout: 20_000 });
-  expect(child.stdout.trim()).toBe('unavailable');
-});
+it.runIf(process.platform === 'linux')(
+  'openHistory fails immediately if it cannot create the folder',
+  () => {
+    const program = `import { openHistory } from '@aepkit/history'; await openHistory({ path: '/proc/aepkit/deep/h.sqlite', buffer: 10 }).catch(({ code }) => console.log(code))`;
+    const child = spawnSync(process.execPath, ['--input-type=module', '-e', program], {
+      cwd: fileURLToPath(new URL('.', import.meta.url)),
+      encoding: 'utf8',
+      timeout: 20_000,
+    });
+    expect(child.stdout.trim()).toBe('unavailable');
+  },
+);

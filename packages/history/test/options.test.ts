@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { openHistory, type HistoryOptions } from '../src/index.js';
+
+import { type HistoryOptions, openHistory } from '../src/index.js';
 import { resolveOptions } from '../src/options.js';
 
 describe('options', () => {
@@ -22,14 +23,22 @@ describe('options', () => {
     { maxBytes: 1024 ** 2 - 1 },
     { synchronous: 'OFF' },
   ])('openHistory rejects %o', async (bad) => {
-    await expect(openHistory({ path: '/nonexistent/history.db', ...bad } as HistoryOptions)).rejects.toThrow(RangeError);
+    await expect(
+      openHistory({ path: '/nonexistent/history.db', ...bad } as HistoryOptions),
+    ).rejects.toThrow(RangeError);
   });
 
-  it.each([{ buffer: 1 }, { buffer: Infinity }, { sessions: 1 }, { maxBytes: 1024 ** 2 }])('openHistory accepts %o', (good) => {
-    expect(resolveOptions({ path: 'history.db', ...good })).toMatchObject(good);
-  });
+  it.each([{ buffer: 1 }, { buffer: Infinity }, { sessions: 1 }, { maxBytes: 1024 ** 2 }])(
+    'openHistory accepts %o',
+    (good) => {
+      expect(resolveOptions({ path: 'history.db', ...good })).toMatchObject(good);
+    },
+  );
 
-  it.each(['', ':memory:', 'file:history.db', 'a\0b'])('openHistory rejects the path %j, which is not the name of a file', async (path) => {
-    await expect(openHistory({ path })).rejects.toThrow(TypeError);
-  });
+  it.each(['', ':memory:', 'file:history.db', 'a\0b'])(
+    'openHistory rejects the path %j, which is not the name of a file',
+    async (path) => {
+      await expect(openHistory({ path })).rejects.toThrow(TypeError);
+    },
+  );
 });

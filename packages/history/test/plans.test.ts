@@ -18,7 +18,9 @@ class Explaining extends Database {
   readonly plans: string[] = [];
 
   override prepare(sql: string): StatementSync {
-    for (const { detail } of super.prepare(`EXPLAIN QUERY PLAN ${sql}`).all()) this.plans.push(String(detail));
+    for (const { detail } of super.prepare(`EXPLAIN QUERY PLAN ${sql}`).all()) {
+      this.plans.push(String(detail));
+    }
     return super.prepare(sql);
   }
 }
@@ -27,18 +29,49 @@ it('no query scans all Events or sessions to find a few', async () => {
   const db = new Explaining(':memory:');
   migrate(db, 0);
   const writer = new Writer(db, resolveOptions({ path: 'unused', buffer: 1 }));
-  writer.commit([rowsOf([at(2), at(3), at(1, { type: 'run.started', data: { prompt: 'word' } }), command(), command('s2')])]);
+  writer.commit([
+    rowsOf([
+      at(2),
+      at(3),
+      at(1, { type: 'run.started', data: { prompt: 'word' } }),
+      command(),
+      command('s2'),
+    ]),
+  ]);
   deriveSome(db, 'search', writer.offset, Infinity);
-  for (const start of [ALL, from(position(0), position(0, 0, 'unknown')), { type: 'offset', offset: 0 } as const]) {
-    Array.from(replay(db, start, { buffer: 1, sessions: 1, upTo: writer.offset, wanted: undefined }));
+  for (const start of [
+    ALL,
+    from(position(0), position(0, 0, 'unknown')),
+    { type: 'offset', offset: 0 } as const,
+  ]) {
+    Array.from(
+      replay(db, start, { buffer: 1, sessions: 1, upTo: writer.offset, wanted: undefined }),
+    );
   }
   const history = queriesOf(new Reader('unused', db));
-  for (const query of [{}, { key: 1 }, { session: 's1' }, { prefix: 's' }]) await history.sessions(query);
-  for (const query of [{}, { session: 's1', after: 1 }, { session: 's1', order: 'descending' } as const]) await Array.fromAsync(history.events(query));
-  await Promise.all([history.search({}), history.search({ text: 'word' }), history.changes(0), history.gaps(1), history.has(undefined, 'e'), history.event('s', 'e')]);
+  for (const query of [{}, { key: 1 }, { session: 's1' }, { prefix: 's' }]) {
+    await history.sessions(query);
+  }
+  for (const query of [
+    {},
+    { session: 's1', after: 1 },
+    { session: 's1', order: 'descending' } as const,
+  ]) {
+    await Array.fromAsync(history.events(query));
+  }
+  await Promise.all([
+    history.search({}),
+    history.search({ text: 'word' }),
+    history.changes(0),
+    history.gaps(1),
+    history.has(undefined, 'e'),
+    history.event('s', 'e'),
+  ]);
   startDeletion(db, [1], 'retention');
   const { plans } = db;
   db.close();
   expect(plans.filter((plan) => plan.startsWith('SEARCH')).length).toBeGreaterThan(20);
-  expect(plans.filter((plan) => /^SCAN (?:events|sessions|sources|calls|turns)\b/.test(plan))).toEqual([]);
+  expect(
+    plans.filter((plan) => /^SCAN (?:events|sessions|sources|calls|turns)\b/.test(plan)),
+  ).toEqual([]);
 });

@@ -1,10 +1,12 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
+
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
+
 import { openHistory } from '../src/index.js';
 import { prepareFile } from '../src/prepare-file.js';
-import { APPLICATION_ID, MIGRATIONS, SCHEMA_VERSION, type Migration } from '../src/schema.js';
+import { APPLICATION_ID, type Migration, MIGRATIONS, SCHEMA_VERSION } from '../src/schema.js';
 import { at, query, testStore } from './support.js';
 
 function inFile<T>(path: string, use: (db: DatabaseSync) => T): T {
@@ -35,7 +37,9 @@ describe('a new store', () => {
     for (const name of ['history.db', 'history.db-wal', 'history.db-shm', 'history.db.lock']) {
       expect(statSync(folder.file('data', 'deep', name)).mode & 0o777, name).toBe(0o600);
     }
-    for (const name of [folder.file('data'), folder.file('data', 'deep')]) expect(statSync(name).mode & 0o777).toBe(0o700);
+    for (const name of [folder.file('data'), folder.file('data', 'deep')]) {
+      expect(statSync(name).mode & 0o777).toBe(0o700);
+    }
     await history.close();
   });
 
@@ -54,7 +58,9 @@ describe('a new store', () => {
     writeFileSync(`${path}.new`, 'half of one');
     await (await openHistory({ path })).close();
     expect(existsSync(`${path}.new`)).toBe(false);
-    expect(inFile(path, (db) => db.prepare('PRAGMA application_id').get()?.application_id)).toBe(APPLICATION_ID);
+    expect(inFile(path, (db) => db.prepare('PRAGMA application_id').get()?.application_id)).toBe(
+      APPLICATION_ID,
+    );
   });
 });
 
@@ -112,7 +118,9 @@ describe('another schema', () => {
     const backup = prepareFile(store.path, [...MIGRATIONS, nextVersion]);
     expect(backup).toBe(`${store.path}.v${SCHEMA_VERSION}.bak`);
     expect(versionOf(store.path)).toBe(SCHEMA_VERSION + 1);
-    expect(inFile(store.path, (db) => db.prepare('SELECT note FROM sessions').all())).toHaveLength(1);
+    expect(inFile(store.path, (db) => db.prepare('SELECT note FROM sessions').all())).toHaveLength(
+      1,
+    );
     expect(statSync(backup ?? '').mode & 0o777).toBe(0o600);
     // The way back: the version before opens the copy.
     const restored = await openHistory({ path: backup ?? '' });
@@ -125,7 +133,9 @@ describe('another schema', () => {
     await using store = await testStore();
     await store.history.close();
     writeFileSync(`${store.path}.v${SCHEMA_VERSION}.bak`, 'precious');
-    expect(prepareFile(store.path, [...MIGRATIONS, nextVersion])).toBe(`${store.path}.v${SCHEMA_VERSION}.bak-2`);
+    expect(prepareFile(store.path, [...MIGRATIONS, nextVersion])).toBe(
+      `${store.path}.v${SCHEMA_VERSION}.bak-2`,
+    );
     expect(readFileSync(`${store.path}.v${SCHEMA_VERSION}.bak`, 'utf8')).toBe('precious');
   });
 
@@ -139,7 +149,10 @@ describe('another schema', () => {
       sql: 'DELETE FROM events; DROP TABLE nowhere',
     };
     expect(() => prepareFile(store.path, [...MIGRATIONS, half])).toThrow(
-      expect.objectContaining({ code: 'migration-failed', message: expect.stringContaining('nowhere') as string }) as Error,
+      expect.objectContaining({
+        code: 'migration-failed',
+        message: expect.stringContaining('nowhere') as string,
+      }) as Error,
     );
     expect(await query(await store.reopen())).toHaveLength(2);
   });
@@ -152,7 +165,9 @@ describe('another schema', () => {
       to: SCHEMA_VERSION + 2,
       sql: 'INSERT INTO extras VALUES (7)',
     };
-    expect(() => prepareFile(store.path, [...MIGRATIONS, second])).toThrow(expect.objectContaining({ code: 'migration-failed' }) as Error);
+    expect(() => prepareFile(store.path, [...MIGRATIONS, second])).toThrow(
+      expect.objectContaining({ code: 'migration-failed' }) as Error,
+    );
     expect(versionOf(store.path)).toBe(SCHEMA_VERSION);
     prepareFile(store.path, [second, ...MIGRATIONS, nextVersion]);
     expect(inFile(store.path, (db) => db.prepare('SELECT x FROM extras').get())).toEqual({ x: 7 });

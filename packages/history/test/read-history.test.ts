@@ -1,7 +1,9 @@
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
+
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
+
 import { openHistory, readHistory } from '../src/index.js';
 import { at, command, testStore } from './support.js';
 
@@ -23,7 +25,9 @@ describe('readHistory', () => {
     expect(stored.offset()).toBe(4);
     await store.reopen();
     await store.history.append([at(4)]);
-    expect(await Array.fromAsync(stored.events({ after: 2 }), ({ event }) => event.seq)).toEqual([2, 3, 4]);
+    expect(await Array.fromAsync(stored.events({ after: 2 }), ({ event }) => event.seq)).toEqual([
+      2, 3, 4,
+    ]);
     stored.close();
     expect((await read(store.path)).slice(0, 3)).toEqual(events.map(({ json }) => json));
   });
@@ -51,8 +55,14 @@ describe('readHistory', () => {
         return (error as { code?: unknown }).code;
       }
     };
-    expect([code(dir.file('none', 'h.db')), existsSync(dir.file('none'))]).toEqual(['unavailable', false]);
-    expect([code(dir.file('none.db')), existsSync(dir.file('none.db'))]).toEqual(['unavailable', false]);
+    expect([code(dir.file('none', 'h.db')), existsSync(dir.file('none'))]).toEqual([
+      'unavailable',
+      false,
+    ]);
+    expect([code(dir.file('none.db')), existsSync(dir.file('none.db'))]).toEqual([
+      'unavailable',
+      false,
+    ]);
     mkdirSync(dir.file('folder'));
     expect(code(dir.file('folder'))).toBe('unavailable');
     writeFileSync(dir.file('empty'), '');

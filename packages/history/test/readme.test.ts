@@ -1,6 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
+
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
+
 import { storeEvent } from './example.js';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');

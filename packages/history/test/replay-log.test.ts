@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+
 import { at, command, replay, tested, testStore, told } from './support.js';
 
 const OTHER = { session: 's2', source: 'aep://test/agent/a1/session/s2' };
@@ -10,7 +11,13 @@ it('replayLog returns the Events between two offsets in the order of the log', a
   await store.history.append([at(5), at(3, OTHER), at(4), command(), at(6)]);
   const newer = store.history.offset();
   await store.history.append([at(7)]);
-  expect(await told(store.history, { type: 'offset', offset: older }, newer)).toEqual(['s1 0:5', 's2 0:3', 's1 0:4', 's1 control.cancel', 's1 0:6']);
+  expect(await told(store.history, { type: 'offset', offset: older }, newer)).toEqual([
+    's1 0:5',
+    's2 0:3',
+    's1 0:4',
+    's1 control.cancel',
+    's1 0:6',
+  ]);
   expect(await told(store.history, { type: 'offset', offset: newer }, newer)).toEqual([]);
 });
 
@@ -18,22 +25,37 @@ it('replayLog returns Events older than the buffer, but no late, duplicate or un
   await using store = await testStore({ buffer: 2 });
   const first = at(5);
   await store.history.append([first, at(6), at(7), at(8)]);
-  expect(await store.history.append([at(4), first, command('nobody')])).toEqual(['late', 'duplicate', 'unbuffered']);
-  expect(await told(store.history, { type: 'offset', offset: 0 })).toEqual(['s1 0:5', 's1 0:6', 's1 0:7', 's1 0:8']);
+  expect(await store.history.append([at(4), first, command('nobody')])).toEqual([
+    'late',
+    'duplicate',
+    'unbuffered',
+  ]);
+  expect(await told(store.history, { type: 'offset', offset: 0 })).toEqual([
+    's1 0:5',
+    's1 0:6',
+    's1 0:7',
+    's1 0:8',
+  ]);
 });
 
-if (tested.isFile) it('replayLog skips many unwanted Events in steps', async () => {
-  await using store = await testStore();
-  for (let first = 0; first < 3000; first += 1000) await store.history.append(Array.from({ length: 1000 }, (_, index) => at(first + index)));
-  await store.history.append([at(0, OTHER)]);
-  const hint = { sessions: new Set(['s2']) };
-  let turns = 0;
-  const count = setInterval(() => (turns += 1), 0);
-  expect(await told(store.history, { type: 'offset', offset: 0 }, undefined, hint)).toEqual(['s2 0:0']);
-  clearInterval(count);
-  expect(turns).toBeGreaterThan(0);
-  expect(await replay(store.history, { type: 'offset', offset: 0 })).toHaveLength(3001);
-});
+if (tested.isFile) {
+  it('replayLog skips many unwanted Events in steps', async () => {
+    await using store = await testStore();
+    for (let first = 0; first < 3000; first += 1000) {
+      await store.history.append(Array.from({ length: 1000 }, (_, index) => at(first + index)));
+    }
+    await store.history.append([at(0, OTHER)]);
+    const hint = { sessions: new Set(['s2']) };
+    let turns = 0;
+    const count = setInterval(() => (turns += 1), 0);
+    expect(await told(store.history, { type: 'offset', offset: 0 }, undefined, hint)).toEqual([
+      's2 0:0',
+    ]);
+    clearInterval(count);
+    expect(turns).toBeGreaterThan(0);
+    expect(await replay(store.history, { type: 'offset', offset: 0 })).toHaveLength(3001);
+  });
+}
 
 it('replayLog cuts chunks by size, so that large Events do not pile up', async () => {
   await using store = await testStore();

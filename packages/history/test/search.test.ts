@@ -51,44 +51,84 @@ describe('search', () => {
       '🎉🚀': ['b'],
       'db fix': [],
       absent: [],
-      'gration_': [],
+      gration_: [],
       'NOT OR': [],
     };
-    const actual = Object.fromEntries(await Promise.all(Object.keys(expected).map(async (text) => [text, await found(store.history, { text })] as const)));
+    const actual = Object.fromEntries(
+      await Promise.all(
+        Object.keys(expected).map(
+          async (text) => [text, await found(store.history, { text })] as const,
+        ),
+      ),
+    );
     expect(actual).toEqual(expected);
   });
 
   it('search returns the newest first, in pages that new Events do not move, and an import among the Events of its time', async () => {
     await using store = await testStore();
-    await store.history.append([5, 6, 7].map((hour) => prompt(hour, 'word', { id: `h${hour}`, time: time(hour) })));
-    await store.history.append([prompt(0, 'word', { id: 'old', time: time(0), session: 'imported' })]);
+    await store.history.append(
+      [5, 6, 7].map((hour) => prompt(hour, 'word', { id: `h${hour}`, time: time(hour) })),
+    );
+    await store.history.append([
+      prompt(0, 'word', { id: 'old', time: time(0), session: 'imported' }),
+    ]);
     await store.history.caughtUp();
     const { hits, next } = await store.history.search({ text: 'word', limit: 2 });
     expect(hits.map(({ event }) => event.event.id)).toEqual(['h7', 'h6']);
     await store.history.append([prompt(8, 'word', { time: time(8) })]);
-    expect(await found(store.history, { text: 'word', limit: 1, before: next! })).toEqual(['h5', 'old']);
+    expect(await found(store.history, { text: 'word', limit: 1, before: next! })).toEqual([
+      'h5',
+      'old',
+    ]);
   });
 
   it('search and the list of sessions can be limited to several folders, with those below them', async () => {
     await using store = await testStore();
     const folders = { short: '~/shop/api', whole: '/home/me/shop', other: '~/shopping' };
-    await store.history.append(Object.entries(folders).map(([id, cwd]) => at(0, { id, session: id, type: 'session.started', data: { cwd } })));
+    await store.history.append(
+      Object.entries(folders).map(([id, cwd]) =>
+        at(0, { id, session: id, type: 'session.started', data: { cwd } }),
+      ),
+    );
     const query = { folders: ['~/shop', '/home/me/shop'] };
     expect(await found(store.history, query)).toEqual(['whole', 'short']);
-    expect((await store.history.sessions(query)).map(({ session }) => session)).toEqual(['whole', 'short']);
+    expect((await store.history.sessions(query)).map(({ session }) => session)).toEqual([
+      'whole',
+      'short',
+    ]);
   });
 
   it('search shows the place, the words in their surroundings, the turn and the call', async () => {
     await using store = await testStore();
     await store.history.append([
       prompt(0, 'Build it', { run: 'r' }),
-      at(1, { id: 'start', type: 'tool.requested', run: 'r', subject: 'Bash', data: { tool: { name: 'Bash' }, args_redacted: { command: 'make all' } } }),
-      at(2, { type: 'tool.failed', run: 'r', cause: 'start', subject: 'Bash', data: { tool: { name: 'Bash' }, error: { message: `${'x '.repeat(99)}no rule to make target${' y'.repeat(999)}` } } }),
+      at(1, {
+        id: 'start',
+        type: 'tool.requested',
+        run: 'r',
+        subject: 'Bash',
+        data: { tool: { name: 'Bash' }, args_redacted: { command: 'make all' } },
+      }),
+      at(2, {
+        type: 'tool.failed',
+        run: 'r',
+        cause: 'start',
+        subject: 'Bash',
+        data: {
+          tool: { name: 'Bash' },
+          error: { message: `${'x '.repeat(99)}no rule to make target${' y'.repeat(999)}` },
+        },
+      }),
     ]);
     await store.history.caughtUp();
     const { hits } = await store.history.search({ text: 'make' });
     expect(hits).toMatchObject([
-      { session: 1, turn: { number: 1, prompt: 'Build it' }, call: { number: 1, outcome: 'failed' }, found: { place: 'error' } },
+      {
+        session: 1,
+        turn: { number: 1, prompt: 'Build it' },
+        call: { number: 1, outcome: 'failed' },
+        found: { place: 'error' },
+      },
       { found: { place: 'command', text: 'make all', matches: [[0, 4]] } },
     ]);
     const { text, matches } = hits[0]!.found!;
@@ -98,12 +138,29 @@ describe('search', () => {
 
   it('search meets all other conditions, with or without words', async () => {
     await using store = await testStore();
-    const tool = (seq: number, overrides: object): WireEvent => at(seq, { type: 'tool.requested', subject: 'Bash', data: { tool: { name: 'Bash' }, args: { command: 'npm test' } }, ...overrides });
+    const tool = (seq: number, overrides: object): WireEvent =>
+      at(seq, {
+        type: 'tool.requested',
+        subject: 'Bash',
+        data: { tool: { name: 'Bash' }, args: { command: 'npm test' } },
+        ...overrides,
+      });
     await store.history.append([
       tool(0, { id: 'a', time: time(0) }),
-      tool(1, { id: 'b', time: time(1), data: { tool: { name: 'Read' }, args: { command: 'npm test' } } }),
+      tool(1, {
+        id: 'b',
+        time: time(1),
+        data: { tool: { name: 'Read' }, args: { command: 'npm test' } },
+      }),
       tool(2, { id: 'c', time: time(1.5), agent: 'codex' }),
-      at(3, { id: 'd', time: time(2), type: 'tool.completed', cause: 'c', subject: 'Bash', data: { tool: { name: 'Bash' } } }),
+      at(3, {
+        id: 'd',
+        time: time(2),
+        type: 'tool.completed',
+        cause: 'c',
+        subject: 'Bash',
+        data: { tool: { name: 'Bash' } },
+      }),
       tool(0, { id: 'e', time: time(3), session: 's2' }),
     ]);
     const conditions: readonly (readonly [SearchQuery, string[]])[] = [
@@ -114,31 +171,52 @@ describe('search', () => {
       [{ since: START + HOUR, until: START + 1.5 * HOUR }, ['b']],
       [{ matches: ({ id }) => id === 'a' }, ['a']],
     ];
-    for (const [query, expected] of conditions) expect(await found(store.history, { text: 'npm test', ...query })).toEqual(expected);
+    for (const [query, expected] of conditions) {
+      expect(await found(store.history, { text: 'npm test', ...query })).toEqual(expected);
+    }
     expect(await found(store.history, { outcomes: ['completed'] })).toEqual(['d', 'c']);
   });
 
-  if (tested.isFile) it('search ends a page after bounded work', async () => {
-    await using store = await testStore();
-    for (let from = 0; from < 21_000; from += 3000) await store.history.append(Array.from({ length: 3000 }, (_, index) => prompt(from + index, from + index === 0 ? 'да' : 'no')));
-    const { hits, next } = await store.history.search({ text: 'да' });
-    expect(hits).toEqual([]);
-    expect(next).toBeGreaterThan(0);
-    expect(await found(store.history, { text: 'да' })).toHaveLength(1);
-  }, 60_000);
+  if (tested.isFile) {
+    it('search ends a page after bounded work', async () => {
+      await using store = await testStore();
+      for (let from = 0; from < 21_000; from += 3000) {
+        await store.history.append(
+          Array.from({ length: 3000 }, (_, index) =>
+            prompt(from + index, from + index === 0 ? 'да' : 'no'),
+          ),
+        );
+      }
+      const { hits, next } = await store.history.search({ text: 'да' });
+      expect(hits).toEqual([]);
+      expect(next).toBeGreaterThan(0);
+      expect(await found(store.history, { text: 'да' })).toHaveLength(1);
+    }, 60_000);
+  }
 
-  if (tested.isFile) it('search finds Events whose offsets need more than 32 bits', async () => {
-    await using store = await testStore();
-    await store.history.close();
-    withDatabase(store.path, (db) => db.run('UPDATE state SET lastOffset = :last, activities = :last, texts = :last', { last: 2 ** 32 - 2 }));
-    const history = await store.reopen();
-    await history.append(['a', 'b', 'c'].map((id, seq) => prompt(seq, 'word', { id, time: time(0) })));
-    expect(await found(history, { text: 'word', limit: 1 })).toEqual(['c', 'b', 'a']);
-    expect(await found(history, { since: START, until: START + 1 })).toEqual(['c', 'b', 'a']);
-  });
+  if (tested.isFile) {
+    it('search finds Events whose offsets need more than 32 bits', async () => {
+      await using store = await testStore();
+      await store.history.close();
+      withDatabase(store.path, (db) =>
+        db.run('UPDATE state SET lastOffset = :last, activities = :last, texts = :last', {
+          last: 2 ** 32 - 2,
+        }),
+      );
+      const history = await store.reopen();
+      await history.append(
+        ['a', 'b', 'c'].map((id, seq) => prompt(seq, 'word', { id, time: time(0) })),
+      );
+      expect(await found(history, { text: 'word', limit: 1 })).toEqual(['c', 'b', 'a']);
+      expect(await found(history, { since: START, until: START + 1 })).toEqual(['c', 'b', 'a']);
+    });
+  }
 
-  it.each([[{ text: '' }], [{ text: '" ' }], [{ text: 'x'.repeat(1001) }], [{ limit: 0 }]])('search rejects %j', async (query) => {
-    await using store = await testStore();
-    await expect(store.history.search(query)).rejects.toThrow(RangeError);
-  });
+  it.each([[{ text: '' }], [{ text: '" ' }], [{ text: 'x'.repeat(1001) }], [{ limit: 0 }]])(
+    'search rejects %j',
+    async (query) => {
+      await using store = await testStore();
+      await expect(store.history.search(query)).rejects.toThrow(RangeError);
+    },
+  );
 });

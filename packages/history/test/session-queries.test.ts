@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+
 import { at, command, tested, testStore } from './support.js';
 
 describe('sessions', () => {
@@ -43,16 +44,27 @@ describe('sessions', () => {
     await store.history.append([at(2)]);
     await store.reopen();
     await store.history.append([at(3)]);
-    expect(await store.history.sessions()).toMatchObject([{ count: 4, lastType: 'tool.requested', ended: true, offset: 4 }]);
+    expect(await store.history.sessions()).toMatchObject([
+      { count: 4, lastType: 'tool.requested', ended: true, offset: 4 },
+    ]);
   });
 
   it('the list of sessions has pages, and filters by source and name', async () => {
     await using store = await testStore();
     for (let index = 0; index < 5; index += 1) {
-      await store.history.append([at(0, { session: `s${index % 4}`, source: `aep://test/${index % 2}`, id: `e${index}`, time: `2026-01-0${index === 4 ? 2 : 1}T00:00:00Z` })]);
+      await store.history.append([
+        at(0, {
+          session: `s${index % 4}`,
+          source: `aep://test/${index % 2}`,
+          id: `e${index}`,
+          time: `2026-01-0${index === 4 ? 2 : 1}T00:00:00Z`,
+        }),
+      ]);
     }
     const named = async (query: Parameters<typeof store.history.sessions>[0]): Promise<string[]> =>
-      (await store.history.sessions(query)).map(({ session, source }) => `${session}@${source.slice(-1)}`);
+      (await store.history.sessions(query)).map(
+        ({ session, source }) => `${session}@${source.slice(-1)}`,
+      );
     const first = await store.history.sessions({ limit: 2 });
     expect(first.map(({ session }) => session)).toEqual(['s0', 's3']);
     expect(await named({ limit: 2, before: first[1]! })).toEqual(['s2@0', 's1@1']);
@@ -67,10 +79,25 @@ describe('sessions', () => {
 
 it('the history counts Events and sessions', async () => {
   await using store = await testStore();
-  expect(await store.history.stats()).toMatchObject({ events: 0, sessions: 0, commits: 0, appended: 0 });
+  expect(await store.history.stats()).toMatchObject({
+    events: 0,
+    sessions: 0,
+    commits: 0,
+    appended: 0,
+  });
   const first = at(0);
-  await store.history.append([first, first, at(0, { session: 's2', source: 'aep://test/2' }), command('s3')]);
-  expect(await store.history.stats()).toMatchObject({ events: 3, sessions: 2, commits: 1, appended: 4 });
+  await store.history.append([
+    first,
+    first,
+    at(0, { session: 's2', source: 'aep://test/2' }),
+    command('s3'),
+  ]);
+  expect(await store.history.stats()).toMatchObject({
+    events: 3,
+    sessions: 2,
+    commits: 1,
+    appended: 4,
+  });
   const { databaseBytes, walBytes } = await store.history.stats();
   expect([databaseBytes > 0, walBytes > 0]).toEqual([true, tested.isFile]);
 });

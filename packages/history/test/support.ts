@@ -1,7 +1,14 @@
-import { wireEvent, type Position, type WireEvent } from '@aepkit/envelope';
+import { type Position, type WireEvent, wireEvent } from '@aepkit/envelope';
 import type { EventLog, Replayed, ReplayFrom, ReplayHint } from '@aepkit/hub';
-import { buildEvent, buildWire, tempDir, type EventOverrides } from '@aepkit/testkit';
-import { openHistory, type EventQuery, type History, type HistoryOptions, type StoredEvent } from '../src/index.js';
+import { buildEvent, buildWire, type EventOverrides, tempDir } from '@aepkit/testkit';
+
+import {
+  type EventQuery,
+  type History,
+  type HistoryOptions,
+  openHistory,
+  type StoredEvent,
+} from '../src/index.js';
 
 /** An open store in a folder of its own. */
 export interface TestStore extends AsyncDisposable {
@@ -11,7 +18,10 @@ export interface TestStore extends AsyncDisposable {
   reopen(options?: Partial<HistoryOptions>): Promise<History>;
 }
 
-/** The store under test. `@aepkit/history-postgres` replaces it, and runs the same files. Tests about the file or about load check `isFile`. */
+/**
+ * The store under test. `@aepkit/history-postgres` replaces it, and runs the same files. Tests
+ * about the file or about load check `isFile`.
+ */
 export const tested = { open: openHistory, isFile: true };
 
 export async function testStore(options: Partial<HistoryOptions> = {}): Promise<TestStore> {
@@ -47,7 +57,14 @@ export function large(seq: number, chars: number): WireEvent {
 
 /** A command to a session; it has no position. */
 export function command(session = 's1', overrides: EventOverrides = {}): WireEvent {
-  return buildWire({ type: 'control.cancel', source: 'aep://test/operator', session, seq: undefined, data: undefined, ...overrides });
+  return buildWire({
+    type: 'control.cancel',
+    source: 'aep://test/operator',
+    session,
+    seq: undefined,
+    data: undefined,
+    ...overrides,
+  });
 }
 
 export function position(seq: number, epoch = 0, session = 's1'): Position {
@@ -60,14 +77,24 @@ export function from(...positions: Position[]): ReplayFrom {
 
 export const ALL: ReplayFrom = { type: 'all' };
 
-export async function replay(log: EventLog, start: ReplayFrom, upTo: number = log.offset(), hint?: ReplayHint): Promise<Replayed[]> {
+export async function replay(
+  log: EventLog,
+  start: ReplayFrom,
+  upTo: number = log.offset(),
+  hint?: ReplayHint,
+): Promise<Replayed[]> {
   const steps: Replayed[] = [];
   for await (const chunk of log.replay(start, upTo, hint)) steps.push(...chunk);
   return steps;
 }
 
 /** A replay in short: `!s1 0:3` a marker, `s1 0:4` an Event, `/s1` the end of a session. */
-export async function told(log: EventLog, start: ReplayFrom, upTo?: number, hint?: ReplayHint): Promise<string[]> {
+export async function told(
+  log: EventLog,
+  start: ReplayFrom,
+  upTo?: number,
+  hint?: ReplayHint,
+): Promise<string[]> {
   return (await replay(log, start, upTo, hint)).map(tell);
 }
 

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+
 import type { TurnUsage } from '../src/index.js';
 import { at, testStore } from './support.js';
 
@@ -6,10 +7,24 @@ const START = Date.UTC(2026, 0, 1);
 const ALL_TIME = { since: 0, until: Date.UTC(2100) };
 
 /** Events of a session, a minute after each other. */
-function session(name: string, cwd: string, events: readonly (readonly [type: string, run: string, data?: object])[]) {
+function session(
+  name: string,
+  cwd: string,
+  events: readonly (readonly [type: string, run: string, data?: object])[],
+) {
   const started = ['session.started', undefined, { cwd }] as const;
   return [started, ...events].map(([type, run, data], seq) =>
-    at(seq, { session: name, source: `aep://h/${name}`, agent: name === 'other' ? 'codex' : 'claude-code', id: `${name}${seq}`, type, run, data, capture: 'redacted', time: new Date(START + seq * 60_000).toISOString() }),
+    at(seq, {
+      session: name,
+      source: `aep://h/${name}`,
+      agent: name === 'other' ? 'codex' : 'claude-code',
+      id: `${name}${seq}`,
+      type,
+      run,
+      data,
+      capture: 'redacted',
+      time: new Date(START + seq * 60_000).toISOString(),
+    }),
   );
 }
 
@@ -34,11 +49,22 @@ it('the history adds up tokens by turn and model, with long requests apart from 
       ['run.finished', 'r1'],
       ['run.started', 'r2'],
     ]),
-    ...session('other', '~/blog', [['run.started', 'r3'], ['x.a.run.usage', 'r3', { ...answer('big', 7), cost: { total: 0.5, currency: 'USD' } }]]),
+    ...session('other', '~/blog', [
+      ['run.started', 'r3'],
+      ['x.a.run.usage', 'r3', { ...answer('big', 7), cost: { total: 0.5, currency: 'USD' } }],
+    ]),
   ]);
   await store.history.caughtUp();
   const usage = await all(store.history.usage(ALL_TIME));
-  const brief = ({ session: key, turn, calls, model, requests, inputTokens, cost }: TurnUsage): unknown[] => [key, turn, calls, model, requests, inputTokens, cost];
+  const brief = ({
+    session: key,
+    turn,
+    calls,
+    model,
+    requests,
+    inputTokens,
+    cost,
+  }: TurnUsage): unknown[] => [key, turn, calls, model, requests, inputTokens, cost];
   expect(usage.map(brief)).toEqual(
     expect.arrayContaining([
       [1, 1, 1, 'big', 2, 30, null],
@@ -49,33 +75,83 @@ it('the history adds up tokens by turn and model, with long requests apart from 
     ]),
   );
   expect(usage).toHaveLength(5);
-  expect(usage.find(({ requests }) => requests === 2)).toMatchObject({ agent: 'claude-code', folder: '~/shop', time: START + 180_000, outputTokens: 3, cacheReadTokens: 2 });
-  expect((await all(store.history.usage({ ...ALL_TIME, folders: ['/other', '~/blog'] }))).map(brief)).toEqual([[2, 1, 0, 'big', 1, 7, 0.5]]);
+  expect(usage.find(({ requests }) => requests === 2)).toMatchObject({
+    agent: 'claude-code',
+    folder: '~/shop',
+    time: START + 180_000,
+    outputTokens: 3,
+    cacheReadTokens: 2,
+  });
+  expect(
+    (await all(store.history.usage({ ...ALL_TIME, folders: ['/other', '~/blog'] }))).map(brief),
+  ).toEqual([[2, 1, 0, 'big', 1, 7, 0.5]]);
   expect(await all(store.history.usage({ ...ALL_TIME, agent: 'gemini-cli' }))).toEqual([]);
-  expect((await all(store.history.usage({ since: START + 300_000, until: START + 360_000 }))).map(brief)).toEqual([[1, 1, 1, 'small', 1, 5, null]]);
+  expect(
+    (await all(store.history.usage({ since: START + 300_000, until: START + 360_000 }))).map(brief),
+  ).toEqual([[1, 1, 1, 'small', 1, 5, null]]);
 });
 
 it('the history adds up calls by tool, and finds the questions of a period', async () => {
   await using store = await testStore();
-  const call = (name: string, ms: number, type = 'tool.completed'): readonly [string, string, object] => [type, 'r', { tool: { name }, duration_ms: ms, ...(type === 'tool.failed' ? { error: {} } : {}) }];
+  const call = (
+    name: string,
+    ms: number,
+    type = 'tool.completed',
+  ): readonly [string, string, object] => [
+    type,
+    'r',
+    { tool: { name }, duration_ms: ms, ...(type === 'tool.failed' ? { error: {} } : {}) },
+  ];
   await store.history.append([
-    ...session('shop', '~/shop', [call('Bash', 10), call('Bash', 1000), call('Bash', 100_000, 'tool.failed'), call('Read', 5), ['tool.requested', 'r', { tool: { name: 'Task' } }]]),
-    ...session('other', '~/blog', [call('Read', 7), ['attention.requested', 'r', { kind: 'permission' }]]),
+    ...session('shop', '~/shop', [
+      call('Bash', 10),
+      call('Bash', 1000),
+      call('Bash', 100_000, 'tool.failed'),
+      call('Read', 5),
+      ['tool.requested', 'r', { tool: { name: 'Task' } }],
+    ]),
+    ...session('other', '~/blog', [
+      call('Read', 7),
+      ['attention.requested', 'r', { kind: 'permission' }],
+    ]),
   ]);
   await store.history.caughtUp();
   const [bash, ...rest] = await store.history.tools(ALL_TIME);
   expect(bash).toMatchObject({ tool: 'Bash', calls: 3, failed: 1, ms: 101_010 });
   expect(Math.abs((bash?.medianMs ?? 0) / 1000 - 1)).toBeLessThan(0.03);
-  expect(rest).toMatchObject([{ tool: 'Read', calls: 2, ms: 12 }, { tool: 'Task', calls: 1, ms: 0, medianMs: null }]);
-  expect(await store.history.tools({ ...ALL_TIME, agent: 'codex' })).toMatchObject([{ tool: 'Read', calls: 1 }]);
-  expect(await all(store.history.waits(ALL_TIME))).toEqual([{ session: 2, agent: 'codex', folder: '~/blog', askedAt: START + 120_000, settledAt: null, expiresAt: null, outcome: 'open' }]);
+  expect(rest).toMatchObject([
+    { tool: 'Read', calls: 2, ms: 12 },
+    { tool: 'Task', calls: 1, ms: 0, medianMs: null },
+  ]);
+  expect(await store.history.tools({ ...ALL_TIME, agent: 'codex' })).toMatchObject([
+    { tool: 'Read', calls: 1 },
+  ]);
+  expect(await all(store.history.waits(ALL_TIME))).toEqual([
+    {
+      session: 2,
+      agent: 'codex',
+      folder: '~/blog',
+      askedAt: START + 120_000,
+      settledAt: null,
+      expiresAt: null,
+      outcome: 'open',
+    },
+  ]);
   expect(await all(store.history.waits({ ...ALL_TIME, until: START }))).toEqual([]);
 });
 
 it('tokens of an unknown number of requests do not make a short request look long', async () => {
   await using store = await testStore();
   const unknown = { models: [{ model: 'big', input: 150_000, output: 0 }] };
-  await store.history.append(session('shop', '~/shop', [['run.started', 'r'], ['x.a.run.usage', 'r', answer('big', 150_000)], ['x.a.run.usage', 'r', unknown]]));
+  await store.history.append(
+    session('shop', '~/shop', [
+      ['run.started', 'r'],
+      ['x.a.run.usage', 'r', answer('big', 150_000)],
+      ['x.a.run.usage', 'r', unknown],
+    ]),
+  );
   await store.history.caughtUp();
-  expect((await all(store.history.usage(ALL_TIME))).map(({ inputTokens }) => inputTokens)).toEqual([150_000, 150_000]);
+  expect((await all(store.history.usage(ALL_TIME))).map(({ inputTokens }) => inputTokens)).toEqual([
+    150_000, 150_000,
+  ]);
 });

@@ -15,7 +15,10 @@ it('append rejects with unavailable when the writing thread dies, and continues 
   const [thread] = await started;
   await store.history.append([at(0)]);
   void thread.terminate();
-  await expect(store.history.append([at(1)])).rejects.toMatchObject({ name: 'HistoryError', code: 'unavailable' });
+  await expect(store.history.append([at(1)])).rejects.toMatchObject({
+    name: 'HistoryError',
+    code: 'unavailable',
+  });
   expect(await store.history.append([at(2)])).toEqual(['admitted']);
 });
 

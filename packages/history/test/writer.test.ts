@@ -28,7 +28,10 @@ async function fixture(options: { buffer?: number; maxBytes?: number } = {}): Pr
     writer,
     commit(...group) {
       const { batches } = writer.commit(group.map(rowsOf));
-      return { admissions: batches.flatMap((batch) => ('code' in batch ? [] : batch)), failed: batches.flatMap((batch, index) => ('code' in batch ? [index] : [])) };
+      return {
+        admissions: batches.flatMap((batch) => ('code' in batch ? [] : batch)),
+        failed: batches.flatMap((batch, index) => ('code' in batch ? [index] : [])),
+      };
     },
     async [Symbol.asyncDispose]() {
       db.close();
@@ -43,7 +46,10 @@ describe('a group', () => {
   it('the writer detects duplicates within a group, and within a batch', async () => {
     await using store = await fixture();
     const [a, b] = [at(0), at(1)];
-    expect(store.commit([a, a], [b, a])).toEqual({ admissions: ['admitted', 'duplicate', 'admitted', 'duplicate'], failed: [] });
+    expect(store.commit([a, a], [b, a])).toEqual({
+      admissions: ['admitted', 'duplicate', 'admitted', 'duplicate'],
+      failed: [],
+    });
     expect(store.writer.offset).toBe(2);
   });
 
@@ -53,13 +59,18 @@ describe('a group', () => {
     expect(store.commit([a], [b, large(9, TOO_LARGE_CHARS)], [c]).failed).toEqual([1]);
     expect(store.writer.offset).toBe(2);
     // The failed batch was not stored, so its Event is new.
-    expect(store.commit([a, b, c])).toEqual({ admissions: ['duplicate', 'admitted', 'duplicate'], failed: [] });
+    expect(store.commit([a, b, c])).toEqual({
+      admissions: ['duplicate', 'admitted', 'duplicate'],
+      failed: [],
+    });
   });
 
   it('the writer forgets the sessions, sources and positions of a failed group', async () => {
     await using store = await fixture({ buffer: 2, maxBytes: 2 * 1024 ** 2 });
     const other = { session: 's9', source: 'aep://test/new' };
-    expect(store.commit([at(5, other), at(6, other), at(7, other), large(8, TOO_LARGE_CHARS)]).failed).toEqual([0]);
+    expect(
+      store.commit([at(5, other), at(6, other), at(7, other), large(8, TOO_LARGE_CHARS)]).failed,
+    ).toEqual([0]);
     expect(store.commit([command('s9')]).admissions).toEqual(['unbuffered']);
     // Were 6 and 7 remembered, this would be late.
     expect(store.commit([at(0, other)]).admissions).toEqual(['admitted']);
@@ -79,7 +90,11 @@ describe('late', () => {
       'admitted',
       'late',
     ]);
-    expect(store.commit([at(14), at(15), at(16)]).admissions).toEqual(['late', 'admitted', 'admitted']);
+    expect(store.commit([at(14), at(15), at(16)]).admissions).toEqual([
+      'late',
+      'admitted',
+      'admitted',
+    ]);
   });
 
   it('a duplicate that is older than the buffer still counts as a duplicate', async () => {
@@ -94,9 +109,16 @@ describe('an id', () => {
   it('the first Event of a source with an id wins, and a second one creates no session', async () => {
     await using store = await fixture();
     expect(
-      store.commit([at(0, { id: 'x' }), at(0, { id: 'x', session: 's2' }), command('s1', { id: 'x' }), at(0, { id: 'x', source: 'aep://test/2', session: 's2' })]),
+      store.commit([
+        at(0, { id: 'x' }),
+        at(0, { id: 'x', session: 's2' }),
+        command('s1', { id: 'x' }),
+        at(0, { id: 'x', source: 'aep://test/2', session: 's2' }),
+      ]),
     ).toEqual({ admissions: ['admitted', 'duplicate', 'admitted', 'admitted'], failed: [] });
-    expect(store.commit([command('s2', { id: 'x', source: 'aep://test/2' })]).admissions).toEqual(['duplicate']);
+    expect(store.commit([command('s2', { id: 'x', source: 'aep://test/2' })]).admissions).toEqual([
+      'duplicate',
+    ]);
   });
 });
 
@@ -106,7 +128,12 @@ it('the writer empties its cache when it is full of long names, and still knows 
   const known = at(3);
   store.commit([known, at(4)]);
   // Duplicates fill the cache, but not the disk.
-  store.commit(Array.from({ length: 33 }, (_, index) => ({ ...known, event: { ...known.event, session: `${index}${'n'.repeat(1024 ** 2)}` } })));
+  store.commit(
+    Array.from({ length: 33 }, (_, index) => ({
+      ...known,
+      event: { ...known.event, session: `${index}${'n'.repeat(1024 ** 2)}` },
+    })),
+  );
   expect(store.commit([at(2), at(5)]).admissions).toEqual(['late', 'admitted']);
   expect(forget).toHaveBeenCalledOnce();
 });

@@ -1,6 +1,8 @@
-// Cost of fan-out in one process: node bench/fanout.bench.mjs (build first). Prints ratios and asserts nothing.
+// Cost of fan-out in one process: node bench/fanout.bench.mjs (build first). Prints ratios and
+// asserts nothing.
 import { wireEvent } from '@aepkit/envelope';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
+
 import { cpuSince, median, openBench, size as sized } from '../../../tools/bench/lib/bench.mjs';
 import { Hub, memoryLog } from '../dist/index.js';
 
@@ -63,7 +65,10 @@ function bareLog() {
   };
 }
 
-/** Processor time in nanoseconds per item, median of five rounds. Unlike wall time, it is the same on a busy machine. */
+/**
+ * Processor time in nanoseconds per item, median of five rounds. Unlike wall time, it is the same
+ * on a busy machine.
+ */
 async function time(work, count) {
   const results = [];
   for (let i = 0; i < ROUNDS; i++) {
@@ -77,27 +82,41 @@ async function time(work, count) {
 }
 
 function batches(count, size, sessionOf) {
-  return Array.from({ length: count }, (_, b) => Array.from({ length: size }, (_, e) => event(sessionOf(b * size + e, b))));
+  return Array.from({ length: count }, (_, b) =>
+    Array.from({ length: size }, (_, e) => event(sessionOf(b * size + e, b))),
+  );
 }
 
 const MATCHES = 10;
 
-/** A hub with many subscriptions, one connection each, of which ten match an Event, and Events for it. */
+/**
+ * A hub with many subscriptions, one connection each, of which ten match an Event, and Events for
+ * it.
+ */
 function selective(subscriptions, size) {
   const hub = new Hub({ log: bareLog(), id: 'bench', maxConnections: Infinity });
   const groups = subscriptions / MATCHES;
   for (let i = 0; i < subscriptions; i++) {
-    hub.connect({ sink: sink(), principal, positions: false }).subscribe({ id: 's', filter: { value: { session: `s${i % groups}`, type: ['tool.*', 'run.*'] } } });
+    hub.connect({ sink: sink(), principal, positions: false }).subscribe({
+      id: 's',
+      filter: { value: { session: `s${i % groups}`, type: ['tool.*', 'run.*'] } },
+    });
   }
   // Events of one session, as an emitter sends them in a batch.
-  const work = batches(Math.ceil(sized(20_000, 200) / size), size, (_, b) => `s${(b * 7) % groups}`);
+  const work = batches(
+    Math.ceil(sized(20_000, 200) / size),
+    size,
+    (_, b) => `s${(b * 7) % groups}`,
+  );
   const run = async () => {
     for (const each of work) await hub.ingest(each, from);
   };
   return { run, count: work.length * size };
 }
 
-/** Nanoseconds of processor time per Event with few and with many subscriptions, measured in turns. */
+/**
+ * Nanoseconds of processor time per Event with few and with many subscriptions, measured in turns.
+ */
 async function selectives(few, many, size) {
   const sides = [selective(few, size), selective(many, size)];
   const found = [[], []];
@@ -114,13 +133,23 @@ async function selectives(few, many, size) {
 }
 
 for (const size of [1, 20]) {
-  for (const [few, many] of sized([[20, 2_000], [100, 10_000]], [[20, 40]])) {
+  for (const [few, many] of sized(
+    [
+      [20, 2_000],
+      [100, 10_000],
+    ],
+    [[20, 40]],
+  )) {
     const micro = (ns) => (ns / 1_000).toFixed(2);
     const [a, b] = await selectives(few, many, size);
-    row(`selective fan-out, ${size === 1 ? 'one Event per commit' : `batches of ${size}`}, ${many} subscriptions against ${few}`, b / a, {
-      atMost: many === 10_000 ? 1.5 : 1.3,
-      note: `${MATCHES} matches per Event; ${micro(a)} and ${micro(b)} µs per Event`,
-    });
+    row(
+      `selective fan-out, ${size === 1 ? 'one Event per commit' : `batches of ${size}`}, ${many} subscriptions against ${few}`,
+      b / a,
+      {
+        atMost: many === 10_000 ? 1.5 : 1.3,
+        note: `${MATCHES} matches per Event; ${micro(a)} and ${micro(b)} µs per Event`,
+      },
+    );
   }
 }
 
@@ -141,7 +170,9 @@ for (const [name, consumers] of [['100 consumers, one stream', 100]]) {
   };
   await run();
   const [a, b] = [await time(limit, count), await time(run, count)];
-  row(`fan-out, ${name}, batches of 20, cost against encoding and joining alone`, b / a, { note: `${b.toFixed(1)} ns per delivery` });
+  row(`fan-out, ${name}, batches of 20, cost against encoding and joining alone`, b / a, {
+    note: `${b.toFixed(1)} ns per delivery`,
+  });
 }
 
 {
@@ -153,7 +184,10 @@ for (const [name, consumers] of [['100 consumers, one stream', 100]]) {
   let rounds = 0;
   const fresh = Array.from({ length: ROUNDS }, () => batches(BATCHES, 100, (i) => `s${i % 50}`));
   const kept = new Hub({ log: memoryLog(new ReplayBuffer()), id: 'bench' });
-  const b = await time(() => Promise.all(fresh[rounds++].map((each) => kept.ingest(each, from))), BATCHES * 100);
+  const b = await time(
+    () => Promise.all(fresh[rounds++].map((each) => kept.ingest(each, from))),
+    BATCHES * 100,
+  );
   const parse = await time(() => {
     for (const each of work) for (const { json } of each) JSON.parse(json);
   }, BATCHES * 100);
@@ -170,7 +204,8 @@ for (const [name, consumers] of [['100 consumers, one stream', 100]]) {
   for (const each of events) await hub.ingest(each, from);
   const run = async () => {
     const target = sink();
-    await hub.connect({ sink: target, principal }).subscribe({ id: 's', from: 'all', live: false }).done;
+    await hub.connect({ sink: target, principal }).subscribe({ id: 's', from: 'all', live: false })
+      .done;
     return target.bytes;
   };
   await run();
@@ -178,6 +213,8 @@ for (const [name, consumers] of [['100 consumers, one stream', 100]]) {
   const b = await time(() => {
     for (const each of events) for (const wire of each) encode(wire);
   }, held);
-  row(`replay of ${held} in process, cost against encoding alone`, a / b, { note: `${(a / 1_000).toFixed(2)} µs per Event` });
+  row(`replay of ${held} in process, cost against encoding alone`, a / b, {
+    note: `${(a / 1_000).toFixed(2)} µs per Event`,
+  });
 }
 done();

@@ -1,6 +1,12 @@
 import { after, backgroundTimers, isObject, Wakeup } from '@aepkit/utils';
 
-import type { CloseReason, ConnectOptions, DeliveredPosition, DeliveryBatch, Sink } from './contracts.js';
+import type {
+  CloseReason,
+  ConnectOptions,
+  DeliveredPosition,
+  DeliveryBatch,
+  Sink,
+} from './contracts.js';
 import { joinBatches, sourcePositionOf } from './delivery.js';
 import type { Exhausted, ReplayFrom } from './event-log.js';
 import type { Consumer, LiveSubscription, QueuedBatch } from './fanout.js';
@@ -13,31 +19,37 @@ import { LiveSegment, readReplay, type ReplaySegment, type Segment } from './seg
 const KEEP_UP_DIVISOR = 4;
 
 /**
- * Events that wait for one consumer, in order, with bounded memory. `HubConnection` adds the subscriptions.
+ * Events that wait for one consumer, in order, with bounded memory. `HubConnection` adds the
+ * subscriptions.
  *
- * Fan-out matches each commit against all subscriptions, and calls `deliver`. Fan-out splits a large commit into slices, with one call for each.
- * The sink is the connection to the consumer. An admitted Event is one that the log has stored and can replay.
+ * Fan-out matches each commit against all subscriptions, and calls `deliver`. Fan-out splits a
+ * large commit into slices, with one call for each. The sink is the connection to the consumer. An
+ * admitted Event is one that the log has stored and can replay.
  *
- * The queue is a list of segments that are sent from the front. An Event is written in the tick of its commit if nothing waits and the
- * sink is not full. Otherwise it waits in the last segment.
+ * The queue is a list of segments that are sent from the front. An Event is written in the tick of
+ * its commit if nothing waits and the sink is not full. Otherwise it waits in the last segment.
  *
- * **A replay and the live Events after it lose nothing and repeat nothing** (AEP-0003 §7). Fan-out moves its offset and hands a batch to
- * all consumers in one tick. A subscription is registered, reads the offset and appends its segments in one tick as well. So there are two
- * cases. An Event up to the offset is in the replay, which ends there, and was never matched for the subscription. An Event after the
- * offset was put into the segment after the replay. The replay must end at the offset of fan-out, not at the end of the log. The log may
- * already have later Events, and fan-out would send those a second time.
+ * **A replay and the live Events after it lose nothing and repeat nothing** (AEP-0003 §7). Fan-out
+ * moves its offset and hands a batch to all consumers in one tick. A subscription is registered,
+ * reads the offset and appends its segments in one tick as well. So there are two cases. An Event
+ * up to the offset is in the replay, which ends there, and was never matched for the subscription.
+ * An Event after the offset was put into the segment after the replay. The replay must end at the
+ * offset of fan-out, not at the end of the log. The log may already have later Events, and fan-out
+ * would send those a second time.
  *
- * **Dropping admitted Events loses nothing.** A live segment has exactly what fan-out gave this connection between two offsets. If it
- * outgrows the limit, its admitted Events are dropped. Later they are read from the log between the same offsets, and the segment starts
- * over after them. Events that are not admitted, such as duplicates, stay in the segment, since the log does not replay them. A subscription
- * that joins meanwhile opens a new segment, so a catch-up never sends it Events from before it existed.
+ * **Dropping admitted Events loses nothing.** A live segment has exactly what fan-out gave this
+ * connection between two offsets. If it outgrows the limit, its admitted Events are dropped. Later
+ * they are read from the log between the same offsets, and the segment starts over after them.
+ * Events that are not admitted, such as duplicates, stay in the segment, since the log does not
+ * replay them. A subscription that joins meanwhile opens a new segment, so a catch-up never sends
+ * it Events from before it existed.
  *
- * **Live Events of all sessions wait while a replay runs.** Otherwise one could overtake the history of its own session, whichever
- * subscription that is for (AEP-0003 §6.5).
+ * **Live Events of all sessions wait while a replay runs.** Otherwise one could overtake the
+ * history of its own session, whichever subscription that is for (AEP-0003 §6.5).
  */
 export abstract class ConsumerQueue implements Consumer {
-  // Fields that an ordinary delivery reads come first. With thousands of connections, each cache line counts.
-  // Fan-out maintains the first three: see `Consumer`.
+  // Fields that an ordinary delivery reads come first. With thousands of connections, each cache
+  // line counts. Fan-out maintains the first three: see `Consumer`.
   slice = 0;
   sole: LiveSubscription | undefined;
   readonly live: LiveSubscription[] = [];
@@ -56,7 +68,10 @@ export abstract class ConsumerQueue implements Consumer {
   protected readonly segments: Segment[];
   /** The last segment, which gets the live Events. */
   #last: LiveSegment;
-  /** Number of the commit that is being delivered, and whether all its slices may be queued even above `maxQueueBytes`. */
+  /**
+   * Number of the commit that is being delivered, and whether all its slices may be queued even
+   * above `maxQueueBytes`.
+   */
   #commit = 0;
   #acceptsWholeCommit = false;
   /** The sink has drained since the previous commit. */
@@ -71,7 +86,9 @@ export abstract class ConsumerQueue implements Consumer {
     this.#counters = hub.counters;
     this.hub = hub;
     this.#gaps = new PendingGapMarkers(hub.options.maxPositions);
-    this.#delivered = positions ? new DeliveredPositions(hub.options.maxDeliveredPositions) : undefined;
+    this.#delivered = positions
+      ? new DeliveredPositions(hub.options.maxDeliveredPositions)
+      : undefined;
     this.#last = new LiveSegment(hub.offset);
     this.segments = [this.#last];
   }
@@ -92,10 +109,13 @@ export abstract class ConsumerQueue implements Consumer {
   deliver(queued: QueuedBatch, commit: number): void {
     if (this.isClosed) return;
     if (commit !== this.#commit) {
-      // No sink can drain between two slices of a commit. So if the consumer keeps up, the limit of its queue does not apply to this commit.
-      // Events that still wait at the next commit count when we decide again whether the consumer keeps up.
+      // No sink can drain between two slices of a commit. So if the consumer keeps up, the limit of
+      // its queue does not apply to this commit. Events that still wait at the next commit count
+      // when we decide again whether the consumer keeps up.
       this.#commit = commit;
-      this.#acceptsWholeCommit = this.#isIdle || (this.#hasDrained && this.queuedBytes * KEEP_UP_DIVISOR <= this.hub.options.maxQueueBytes);
+      this.#acceptsWholeCommit =
+        this.#isIdle ||
+        (this.#hasDrained && this.queuedBytes * KEEP_UP_DIVISOR <= this.hub.options.maxQueueBytes);
       this.#hasDrained = false;
     }
     if (this.#isIdle) {
@@ -111,7 +131,10 @@ export abstract class ConsumerQueue implements Consumer {
     this.end('internal-error', error);
   }
 
-  /** Appends a replay up to the offset, and a segment for the live Events after it. `from` undefined: nothing to replay. */
+  /**
+   * Appends a replay up to the offset, and a segment for the live Events after it. `from`
+   * undefined: nothing to replay.
+   */
   protected addReplay(subscription: LiveSubscription, from: ReplayFrom | undefined): void {
     this.#isIdle = false;
     this.segments.push({ type: 'replay', wanted: [subscription], from, upTo: this.hub.offset });
@@ -120,16 +143,26 @@ export abstract class ConsumerQueue implements Consumer {
     void this.#pump();
   }
 
-  /** A subscription without a replay joins: a later catch-up must not send it anything from before this offset. */
+  /**
+   * A subscription without a replay joins: a later catch-up must not send it anything from before
+   * this offset.
+   */
   protected addLive(): void {
-    const isUnused = this.#last.from === this.hub.offset && this.#last.isEmpty && !this.#last.needsCatchUp;
-    // The first segment never drops Events for a catch-up, so it can take the new subscription if it is the only segment.
+    const isUnused =
+      this.#last.from === this.hub.offset && this.#last.isEmpty && !this.#last.needsCatchUp;
+    // The first segment never drops Events for a catch-up, so it can take the new subscription if
+    // it is the only segment.
     if (this.segments.length > 1 && !isUnused) this.#startLiveSegment();
   }
 
   /** Schedules a gap marker before the next Event of the session. */
-  protected addGap(session: string, subscription: LiveSubscription, condition?: GapCondition): void {
-    // If there is no room for the marker, disconnect. The consumer learns of the gap when it resumes.
+  protected addGap(
+    session: string,
+    subscription: LiveSubscription,
+    condition?: GapCondition,
+  ): void {
+    // If there is no room for the marker, disconnect. The consumer learns of the gap when it
+    // resumes.
     if (this.#gaps.add(session, subscription, condition)) this.#hasGaps = true;
     else this.end('replay-evicted');
   }
@@ -146,7 +179,10 @@ export abstract class ConsumerQueue implements Consumer {
     return this.isClosed ? [] : (this.#delivered?.list() ?? []);
   }
 
-  /** Resolves when everything that was fanned out is written, or immediately if a replay comes first. */
+  /**
+   * Resolves when everything that was fanned out is written, or immediately if a replay comes
+   * first.
+   */
   flushed(): Promise<void> {
     if (this.isClosed || this.segments.length > 1 || this.#last.isEmpty) return Promise.resolve();
     return this.#flushed.wait();
@@ -182,16 +218,24 @@ export abstract class ConsumerQueue implements Consumer {
     } catch (error) {
       this.fail(error);
     }
-    // No `await` comes between the last check of the segments and this line. So no call of `#pump` for new work was turned away in between.
+    // No `await` comes between the last check of the segments and this line. So no call of `#pump`
+    // for new work was turned away in between.
     this.#isPumping = false;
   }
 
-  /** Sends the next part of the first segment, which is live. Returns `false` if nothing is left. */
+  /**
+   * Sends the next part of the first segment, which is live. Returns `false` if nothing is left.
+   */
   #advance(segment: LiveSegment): boolean {
     if (segment.needsCatchUp) {
       const upTo = segment.to ?? this.hub.offset;
       const wanted = this.live.filter(({ since }) => since <= segment.from);
-      this.segments.unshift({ type: 'catch-up', wanted, from: { type: 'offset', offset: segment.from }, upTo });
+      this.segments.unshift({
+        type: 'catch-up',
+        wanted,
+        from: { type: 'offset', offset: segment.from },
+        upTo,
+      });
       segment.needsCatchUp = false;
       segment.from = upTo;
     } else if (!segment.isEmpty) {
@@ -206,7 +250,10 @@ export abstract class ConsumerQueue implements Consumer {
     return true;
   }
 
-  /** Sends a segment from the log. Only a replay that a subscription has asked for sends gap markers. */
+  /**
+   * Sends a segment from the log. Only a replay that a subscription has asked for sends gap
+   * markers.
+   */
   async #replay(segment: ReplaySegment): Promise<void> {
     const [asked] = segment.type === 'replay' ? segment.wanted : [];
     const stopped = (): boolean => this.isClosed || segment.wanted.every((each) => each.closed);
@@ -214,15 +261,21 @@ export abstract class ConsumerQueue implements Consumer {
       for await (const step of readReplay(this.hub.options, segment)) {
         if (stopped()) break;
         if (step.type === 'events' && step.batch.deliveries.length > 0) this.#send([step]);
-        if (step.type === 'exhausted' && asked !== undefined) this.#sendGap({ session: step.session, epoch: step.epoch, seq: step.seq }, asked);
+        if (step.type === 'exhausted' && asked !== undefined) {
+          this.#sendGap({ session: step.session, epoch: step.epoch, seq: step.seq }, asked);
+        }
         // `readReplay` passes on the end of a session only if it may have a gap.
-        if (step.type === 'session-end' && asked?.live === true) this.addGap(step.session, asked, step.after && { after: step.after });
+        if (step.type === 'session-end' && asked?.live === true) {
+          this.addGap(step.session, asked, step.after && { after: step.after });
+        }
         while (this.#isFull && !this.isClosed) await this.#drain();
         if (stopped()) break;
       }
     } catch (error) {
       const isEviction = isObject(error) && error.code === 'replay-evicted';
-      if (!stopped()) this.end(isEviction ? 'replay-evicted' : 'unavailable', isEviction ? undefined : error);
+      if (!stopped()) {
+        this.end(isEviction ? 'replay-evicted' : 'unavailable', isEviction ? undefined : error);
+      }
     }
     this.segments.shift();
     if (asked !== undefined && !stopped()) this.replayed(asked);
@@ -248,7 +301,9 @@ export abstract class ConsumerQueue implements Consumer {
   }
 
   #sendDueGaps(batch: DeliveryBatch): void {
-    for (const { marker, subscription } of this.#gaps.due(batch.deliveries)) this.#sendGap(marker, subscription);
+    for (const { marker, subscription } of this.#gaps.due(batch.deliveries)) {
+      this.#sendGap(marker, subscription);
+    }
     this.#hasGaps = !this.#gaps.isEmpty;
   }
 
@@ -264,7 +319,9 @@ export abstract class ConsumerQueue implements Consumer {
     for (const [i, { event }] of batch.deliveries.entries()) {
       const position = sourcePositionOf(event);
       if (position === undefined) continue;
-      for (const subscription of matched[i] ?? []) if (!subscription.closed) delivered.record(subscription.id, [position]);
+      for (const subscription of matched[i] ?? []) {
+        if (!subscription.closed) delivered.record(subscription.id, [position]);
+      }
     }
   }
 
@@ -282,14 +339,16 @@ export abstract class ConsumerQueue implements Consumer {
   #enforceLimit(): void {
     const excess = (): number => this.queuedBytes - this.hub.options.maxQueueBytes;
     if (excess() <= 0) return;
-    // The log can deliver these Events later, so this loses nothing. Skip the first segment: some of its Events are sent already,
-    // and a catch-up would start at its beginning and send them again.
+    // The log can deliver these Events later, so this loses nothing. Skip the first segment: some
+    // of its Events are sent already, and a catch-up would start at its beginning and send them
+    // again.
     for (const segment of this.segments.slice(1).reverse()) {
       if (segment.type === 'live' && !segment.needsCatchUp && excess() > 0) segment.dropAdmitted();
     }
     for (const segment of this.segments) {
       if (segment.type !== 'live' || segment.isEmpty) continue;
-      // This does lose Events: `thin` drops those of severity `debug` and `info`, oldest first, down to the given size.
+      // This does lose Events: `thin` drops those of severity `debug` and `info`, oldest first,
+      // down to the given size.
       const dropped = segment.thin(segment.bytes - excess());
       this.dropped += dropped;
       this.#counters.dropped += dropped;
@@ -305,7 +364,10 @@ export abstract class ConsumerQueue implements Consumer {
     this.#stopStallTimer();
   }
 
-  /** A replay drops nothing. So a consumer that accepts nothing is closed after a while (AEP-0003 §8.4). One segment means no replay. */
+  /**
+   * A replay drops nothing. So a consumer that accepts nothing is closed after a while (AEP-0003
+   * §8.4). One segment means no replay.
+   */
   #startStallTimer(): void {
     const { replayStallMs } = this.hub.options;
     if (this.segments.length === 1 || this.isClosed) return;

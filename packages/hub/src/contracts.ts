@@ -1,25 +1,35 @@
-// Interfaces between the hub and its users: bindings, which are transports such as SSE, and the router of commands.
+// Interfaces between the hub and its users: bindings, which are transports such as SSE, and the
+// router of commands.
 import type { Principal } from '@aepkit/access';
 import type { Capture, JsonObject, Position, WireEvent } from '@aepkit/envelope';
 
 import type { Admission, Exhausted } from './event-log.js';
 
 /**
- * Encodes one Event for one binding, framing included. Encoded bytes are shared between consumers that use the same function, so create it
- * once per binding.
+ * Encodes one Event for one binding, framing included. Encoded bytes are shared between consumers
+ * that use the same function, so create it once per binding.
  */
 export interface Encoder {
   (event: WireEvent): Uint8Array;
-  /** The same frame as a string, if frames are UTF-8. Frames for a single consumer, as in a replay, are then encoded together at half the cost. */
+  /**
+   * The same frame as a string, if frames are UTF-8. Frames for a single consumer, as in a replay,
+   * are then encoded together at half the cost.
+   */
   readonly text?: (event: WireEvent) => string;
 }
 
-/** One Event without the content above one {@link Ceiling}. Shared by all consumers that get it in this form. */
+/**
+ * One Event without the content above one {@link Ceiling}. Shared by all consumers that get it in
+ * this form.
+ */
 export interface Delivery {
   readonly event: WireEvent;
 }
 
-/** Events of one write. Consumers of the same Events get the same object, so frames are made and joined once per binding, not once per consumer. */
+/**
+ * Events of one write. Consumers of the same Events get the same object, so frames are made and
+ * joined once per binding, not once per consumer.
+ */
 export interface DeliveryBatch {
   readonly deliveries: readonly Delivery[];
   /** Returns the joined frames of all deliveries. They are shared, so do not change the bytes. */
@@ -27,7 +37,14 @@ export interface DeliveryBatch {
 }
 
 /** Reason for closing a consumer. */
-export type CloseReason = 'shutdown' | 'slow-consumer' | 'replay-stalled' | 'replay-evicted' | 'unavailable' | 'replay-done' | 'internal-error';
+export type CloseReason =
+  | 'shutdown'
+  | 'slow-consumer'
+  | 'replay-stalled'
+  | 'replay-evicted'
+  | 'unavailable'
+  | 'replay-done'
+  | 'internal-error';
 
 /** The last position written for one session of one subscription (AEP-0003 §3.5). */
 export interface DeliveredPosition extends Position {
@@ -37,13 +54,22 @@ export interface DeliveredPosition extends Position {
 
 /** One connection or stream to a consumer. A binding implements it. */
 export interface Sink {
-  /** Writes the batch. `false` means: written, but now full. The hub then waits for {@link Sink.drained}. */
+  /**
+   * Writes the batch. `false` means: written, but now full. The hub then waits for
+   * {@link Sink.drained}.
+   */
   write(batch: DeliveryBatch): boolean;
   /** Resolves when a full sink can accept more, or has closed. */
   drained(): Promise<void>;
-  /** Reports that Events after the requested position have been evicted. Called before the replayed Events of the session. */
+  /**
+   * Reports that Events after the requested position have been evicted. Called before the replayed
+   * Events of the session.
+   */
   exhausted(marker: Exhausted, subscription: string): void;
-  /** The hub has finished with this consumer. `delivered` are the last positions written, latest session first. */
+  /**
+   * The hub has finished with this consumer. `delivered` are the last positions written, latest
+   * session first.
+   */
   close(reason: CloseReason, delivered: readonly DeliveredPosition[]): void;
 }
 
@@ -51,22 +77,27 @@ export interface Sink {
 export interface Ingress {
   readonly principal: Principal;
   /**
-   * Only a `connection` can claim sessions and send commands (AEP-0004 §4.1). `post`: an HTTP request. `link`: from an upstream endpoint, whose
-   * commands are only stored. `adapter`: made in this process, for example from a hook call.
+   * Only a `connection` can claim sessions and send commands (AEP-0004 §4.1). `post`: an HTTP
+   * request. `link`: from an upstream endpoint, whose commands are only stored. `adapter`: made in
+   * this process, for example from a hook call.
    */
   readonly via: 'post' | 'connection' | 'link' | 'adapter';
   /** Required if `via` is `connection`. */
   readonly connection?: PeerConnection;
   /**
-   * Called when the batch was accepted, before its commit. From then on, the next batch cannot overtake this one. `hub.ingest` calls it
-   * synchronously, but not for a command that {@link Commands.route} answers with a promise.
+   * Called when the batch was accepted, before its commit. From then on, the next batch cannot
+   * overtake this one. `hub.ingest` calls it synchronously, but not for a command that
+   * {@link Commands.route} answers with a promise.
    */
   readonly accepted?: () => void;
 }
 
 /** Result of a batch. */
 export interface IngestReceipt {
-  /** One per Event, in the same order. Empty for a command that another process did not confirm in time. */
+  /**
+   * One per Event, in the same order. Empty for a command that another process did not confirm in
+   * time.
+   */
   readonly admissions: readonly Admission[];
 }
 
@@ -80,11 +111,15 @@ export interface PeerConnection {
   /** `capabilities` of its `hello`, unchanged. */
   readonly capabilities?: unknown;
   /**
-   * Sends a command to the peer, exactly as received (AEP-0004 §4.4). Returns `false` if nothing was written. The sender then gets
-   * `no-route`. The command is appended to the log after this returns, so a peer in the same process must not answer within the call.
+   * Sends a command to the peer, exactly as received (AEP-0004 §4.4). Returns `false` if nothing
+   * was written. The sender then gets `no-route`. The command is appended to the log after this
+   * returns, so a peer in the same process must not answer within the call.
    */
   send(command: WireEvent): boolean;
-  /** Returns whether `send` would write now. For a router that must know this before it stores a command. Default: `true`. */
+  /**
+   * Returns whether `send` would write now. For a router that must know this before it stores a
+   * command. Default: `true`.
+   */
   canSend?(): boolean;
 }
 
@@ -97,11 +132,17 @@ export interface Handed {
 /** The process that has the target stores the command and passes it on. */
 export interface Routed {
   readonly type: 'routed';
-  /** Result of storing the command. Empty if that process did not answer in time. The command may then still be executed. */
+  /**
+   * Result of storing the command. Empty if that process did not answer in time. The command may
+   * then still be executed.
+   */
   readonly admissions: readonly Admission[];
 }
 
-/** The endpoint did not pass the command on, and has not stored it. This differs from `control.rejected`, which is an answer of the agent. */
+/**
+ * The endpoint did not pass the command on, and has not stored it. This differs from
+ * `control.rejected`, which is an answer of the agent.
+ */
 export interface Refused {
   readonly type: 'refused';
   readonly code: 'unauthorized' | 'unsupported' | 'ambiguous' | 'no-route';
@@ -121,11 +162,16 @@ export interface RosterEntry {
 export interface Commands {
   /** Called when a peer has connected. */
   hello(connection: PeerConnection): void;
-  /** Called for each numbered Event of an emitter connection. The first one of a session claims the session. */
+  /**
+   * Called for each numbered Event of an emitter connection. The first one of a session claims the
+   * session.
+   */
   seen(connection: PeerConnection, event: WireEvent): void;
   /** Called when a peer has disconnected. */
   closed(connection: PeerConnection): void;
-  /** Returns a promise if several processes share the log. The hub then does not append the command. */
+  /**
+   * Returns a promise if several processes share the log. The hub then does not append the command.
+   */
   route(command: WireEvent, from: PeerConnection): Handed | Refused | Promise<Routed | Refused>;
   roster(): readonly RosterEntry[];
 }
@@ -136,8 +182,11 @@ export type Ceiling = Capture | undefined;
 /** A filter as text from a URL, or as a JSON value that the caller parsed. */
 export type FilterRequest = { readonly text: string } | { readonly value: unknown };
 
-/** Start of a subscription: `'all'`, positions, or either of them as text or as a parsed JSON value. */
-export type FromRequest = 'all' | readonly Position[] | { readonly text: string } | { readonly value: unknown };
+/**
+ * Start of a subscription: `'all'`, positions, or either of them as text or as a parsed JSON value.
+ */
+export type FromRequest =
+  'all' | readonly Position[] | { readonly text: string } | { readonly value: unknown };
 
 /** Request of a consumer. `subscribe` checks all of it. */
 export interface SubscribeRequest {
@@ -156,7 +205,10 @@ export interface SubscribeRequest {
 /** A running subscription. */
 export interface Subscription {
   readonly id: string;
-  /** Resolves when the subscription ends: its replay is finished with `live: false`, it was unsubscribed, or the connection closed. Never rejects. */
+  /**
+   * Resolves when the subscription ends: its replay is finished with `live: false`, it was
+   * unsubscribed, or the connection closed. Never rejects.
+   */
   readonly done: Promise<void>;
 }
 
@@ -165,11 +217,14 @@ export interface ConnectOptions {
   readonly sink: Sink;
   readonly principal: Principal;
   /**
-   * Remember the last position written per session, for `Sink.close`. Default true. `false` saves memory if the transport cannot report
-   * them (SSE).
+   * Remember the last position written per session, for `Sink.close`. Default true. `false` saves
+   * memory if the transport cannot report them (SSE).
    */
   readonly positions?: boolean;
-  /** The peer, if the connection is duplex. It is passed to `Commands`. With the role `emitter` it may not subscribe. */
+  /**
+   * The peer, if the connection is duplex. It is passed to `Commands`. With the role `emitter` it
+   * may not subscribe.
+   */
   readonly peer?: PeerConnection;
 }
 
@@ -177,13 +232,17 @@ export interface ConnectOptions {
 export interface Connection {
   readonly id: string;
   readonly principal: Principal;
-  /** Number of `debug` and `info` Events that were dropped because this consumer was slow (AEP-0003 §8.4). */
+  /**
+   * Number of `debug` and `info` Events that were dropped because this consumer was slow (AEP-0003
+   * §8.4).
+   */
   readonly dropped: number;
   /** Size of the Events that wait for this consumer, in bytes. */
   readonly queuedBytes: number;
   /**
    * Starts a subscription. Returns before anything is written for it.
-   * @throws HubError `invalid-filter`, `limit-exceeded`, `unauthorized` or `closing`. Other subscriptions continue.
+   * @throws HubError `invalid-filter`, `limit-exceeded`, `unauthorized` or `closing`. Other
+   *   subscriptions continue.
    */
   subscribe(request: SubscribeRequest): Subscription;
   /** Ends a subscription. Nothing is written for it afterwards. Ignores an unknown id. */
@@ -194,18 +253,23 @@ export interface Connection {
    */
   roster(): readonly RosterEntry[] | undefined;
   /**
-   * Returns the positions that `Sink.close` would get, latest session first. Use it if the binding closes the connection itself (AEP-0003
-   * §3.5). Empty after the connection has closed.
+   * Returns the positions that `Sink.close` would get, latest session first. Use it if the binding
+   * closes the connection itself (AEP-0003 §3.5). Empty after the connection has closed.
    */
   delivered(): readonly DeliveredPosition[];
   /** Call this when the peer has disconnected. The sink is not called afterwards. */
   close(): void;
 }
 
-/** Capabilities that the endpoint announces, both in `hello` and in discovery (AEP-0003 §3.4, §4). */
+/**
+ * Capabilities that the endpoint announces, both in `hello` and in discovery (AEP-0003 §3.4, §4).
+ */
 export interface EndpointCapabilities {
   readonly filters: readonly string[];
-  /** `buffer` counts Events per session. `all` is present if a subscription may start with `from: 'all'`. */
+  /**
+   * `buffer` counts Events per session. `all` is present if a subscription may start with
+   * `from: 'all'`.
+   */
   readonly replay: { readonly buffer: number; readonly all?: true };
   readonly capture: readonly Capture[];
   /** Present if the endpoint routes commands. */

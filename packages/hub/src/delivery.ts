@@ -1,5 +1,14 @@
-// Events and batches that consumers share, so that each is encoded only once. A ceiling is the highest capture level that a consumer receives.
-import { comparePositions, headOf, isCommand, type Position, sessionKey, severityOf, type WireEvent } from '@aepkit/envelope';
+// Events and batches that consumers share, so that each is encoded only once. A ceiling is the
+// highest capture level that a consumer receives.
+import {
+  comparePositions,
+  headOf,
+  isCommand,
+  type Position,
+  sessionKey,
+  severityOf,
+  type WireEvent,
+} from '@aepkit/envelope';
 
 import type { Delivery, DeliveryBatch, Encoder } from './contracts.js';
 import type { Admission } from './event-log.js';
@@ -12,14 +21,26 @@ export interface SourcePosition extends Position {
   readonly source: string;
 }
 
-/** One Event at one ceiling. Created once per commit, and shared by every connection that gets it in this form. */
+/**
+ * One Event at one ceiling. Created once per commit, and shared by every connection that gets it in
+ * this form.
+ */
 export class SharedDelivery implements Delivery {
   readonly event: WireEvent;
-  /** Whether the log can deliver the Event again. If so, a queue may drop it, and catch up from the log later. */
+  /**
+   * Whether the log can deliver the Event again. If so, a queue may drop it, and catch up from the
+   * log later.
+   */
   readonly isInLog: boolean;
-  /** Unique among the deliveries of a committed batch, so that fan-out can recognise equal batches. 0 in a replay. */
+  /**
+   * Unique among the deliveries of a committed batch, so that fan-out can recognise equal batches.
+   * 0 in a replay.
+   */
   readonly number: number;
-  /** Number of batches that contain it. `frame` caches the encoded bytes only if there is more than one batch. */
+  /**
+   * Number of batches that contain it. `frame` caches the encoded bytes only if there is more than
+   * one batch.
+   */
   shares = 0;
   #bytes: number | undefined;
   #frames: Map<Encoder, Uint8Array> | undefined;
@@ -35,12 +56,19 @@ export class SharedDelivery implements Delivery {
     return (this.#bytes ??= Buffer.byteLength(this.event.json) + DELIVERY_OVERHEAD_BYTES);
   }
 
-  /** Whether a slow consumer may lose it for good, without a catch-up (AEP-0003 §8.4). Commands and acks must arrive. */
+  /**
+   * Whether a slow consumer may lose it for good, without a catch-up (AEP-0003 §8.4). Commands and
+   * acks must arrive.
+   */
   get isDroppable(): boolean {
     const { event } = this.event;
     const severity = severityOf(event);
     // `control.` covers acks. `isCommand` adds the commands of vendors, which begin with `x.`.
-    return (severity === 'info' || severity === 'debug') && !event.type.startsWith('control.') && !isCommand(event.type);
+    return (
+      (severity === 'info' || severity === 'debug') &&
+      !event.type.startsWith('control.') &&
+      !isCommand(event.type)
+    );
   }
 
   /** Returns the Event as the bytes that a binding sends. */
@@ -112,13 +140,22 @@ export class SharedBatch implements DeliveryBatch {
   }
 }
 
-/** Returns several batches as one write. Joins bytes that are encoded already, so sending a queue encodes nothing again. */
+/**
+ * Returns several batches as one write. Joins bytes that are encoded already, so sending a queue
+ * encodes nothing again.
+ */
 export function joinBatches(parts: readonly SharedBatch[]): DeliveryBatch {
   if (parts[0] !== undefined && parts.length === 1) return parts[0];
-  return { deliveries: parts.flatMap((part) => part.deliveries), encoded: (encoder) => Buffer.concat(parts.map((part) => part.encoded(encoder))) };
+  return {
+    deliveries: parts.flatMap((part) => part.deliveries),
+    encoded: (encoder) => Buffer.concat(parts.map((part) => part.encoded(encoder))),
+  };
 }
 
-/** Returns the position of an Event and its source, or `undefined` if it has no place in the order of a session. */
+/**
+ * Returns the position of an Event and its source, or `undefined` if it has no place in the order
+ * of a session.
+ */
 export function sourcePositionOf(wire: WireEvent): SourcePosition | undefined {
   const { source, session, epoch, seq } = headOf(wire);
   return session === undefined || seq === undefined ? undefined : { source, session, epoch, seq };

@@ -6,15 +6,24 @@ import type { Refused } from './contracts.js';
 const STATUS = {
   /** An entry of the batch is not a `WireEvent`. */
   'invalid-event': 400,
-  /** The principal lacks the scope, or the role of the connection does not allow the request (AEP-0003 §8). */
+  /**
+   * The principal lacks the scope, or the role of the connection does not allow the request
+   * (AEP-0003 §8).
+   */
   unauthorized: 403,
-  /** A command was not alone in its batch, did not come over a duplex connection such as a WebSocket, or was not passed on: see `refusal` (AEP-0004 §4.1). */
+  /**
+   * A command was not alone in its batch, did not come over a duplex connection such as a
+   * WebSocket, or was not passed on: see `refusal` (AEP-0004 §4.1).
+   */
   'command-refused': 403,
   /** `filter`, `from`, `capture` or `id` of a subscription is invalid (AEP-0003 §6.5). */
   'invalid-filter': 400,
   /** A limit of the endpoint was reached. The detail names it (AEP-0003 §6.5). */
   'limit-exceeded': 400,
-  /** The log did not confirm the batch. A shared log may have stored it anyway. Sending it again is harmless. */
+  /**
+   * The log did not confirm the batch. A shared log may have stored it anyway. Sending it again is
+   * harmless.
+   */
   unavailable: 503,
   /** Too many bytes wait for their commit. Try again later. */
   overloaded: 503,
@@ -22,7 +31,10 @@ const STATUS = {
   closing: 503,
 } as const;
 
-/** Code of a {@link HubError}. The set is closed, so callers can match on it. A batch is rejected as a whole. */
+/**
+ * Code of a {@link HubError}. The set is closed, so callers can match on it. A batch is rejected as
+ * a whole.
+ */
 export type HubErrorCode = keyof typeof STATUS;
 
 /** Details of a {@link HubError}. */
@@ -35,7 +47,10 @@ export interface HubErrorContext {
   readonly cause?: unknown;
 }
 
-/** Thrown when the hub rejects something. `instanceof` also recognises errors of another copy of this package. */
+/**
+ * Thrown when the hub rejects something. `instanceof` also recognises errors of another copy of
+ * this package.
+ */
 export class HubError extends CodedError<HubErrorCode> {
   override readonly name = 'HubError';
   /** HTTP status to answer with. After a 503 the client may try again. */

@@ -1,16 +1,28 @@
 import type { Position, WireEvent } from '@aepkit/envelope';
+import type {
+  Admission,
+  ReplayBuffer,
+  Replayed,
+  ReplayFrom,
+  ReplayHint,
+} from '@aepkit/replay-buffer';
 import { addListener } from '@aepkit/utils';
-import type { Admission, ReplayBuffer, Replayed, ReplayFrom, ReplayHint } from '@aepkit/replay-buffer';
 
 // All logs share these types with the replay buffer.
 export type { Admission, Replayed, ReplayFrom, ReplayHint };
 
-/** Place of an Event in an {@link EventLog}. Offsets rise with each commit of the same log. Otherwise they are opaque. */
+/**
+ * Place of an Event in an {@link EventLog}. Offsets rise with each commit of the same log.
+ * Otherwise they are opaque.
+ */
 export type LogOffset = number;
 
 /** Events that were committed together, in the order of the log. */
 export interface CommittedBatch {
-  /** All Events of the commit, even those that were not stored, such as duplicates. Live consumers get every Event. */
+  /**
+   * All Events of the commit, even those that were not stored, such as duplicates. Live consumers
+   * get every Event.
+   */
   readonly events: readonly WireEvent[];
   /** The result of storing each Event, such as `admitted` or `duplicate`, in the same order. */
   readonly admissions: readonly Admission[];
@@ -18,47 +30,62 @@ export interface CommittedBatch {
   readonly offset: LogOffset;
 }
 
-/** The earliest position that can be replayed, if the requested one has been evicted (AEP-0003 §5). */
+/**
+ * The earliest position that can be replayed, if the requested one has been evicted (AEP-0003 §5).
+ */
 export type Exhausted = Position;
 
 /**
  * The history of an endpoint: `memoryLog` in memory, or `@aepkit/history` on disk.
  *
- * Order: `append` calls are committed in the order of the calls, several of them in one group. For each group the log calls its
- * commit listeners synchronously. The callers of `append` continue after that, in the same tick. If a group fails, all its
- * `append` calls reject, no listener is called, and other groups are not affected. A batch is never split. An `append` by a listener
+ * Order: `append` calls are committed in the order of the calls, several of them in one group. For
+ * each group the log calls its commit listeners synchronously. The callers of `append` continue
+ * after that, in the same tick. If a group fails, all its `append` calls reject, no listener is
+ * called, and other groups are not affected. A batch is never split. An `append` by a listener
  * belongs to a later group.
  */
 export interface EventLog {
-  /** Stores a batch, or rejects it as a whole. Returns one {@link Admission} per Event, in the same order. */
+  /**
+   * Stores a batch, or rejects it as a whole. Returns one {@link Admission} per Event, in the same
+   * order.
+   */
   append(batch: readonly WireEvent[]): Promise<readonly Admission[]>;
   /** Registers the listener that starts fan-out. Returns a function that removes it. */
   onCommit(listener: (batch: CommittedBatch) => void): () => void;
   /**
-   * Reads stored Events in chunks. For `positions` and `all`: session by session, each in the order of its positions. For `offset`: in the
-   * order of the log. Returns nothing that was committed after `upTo`.
+   * Reads stored Events in chunks. For `positions` and `all`: session by session, each in the order
+   * of its positions. For `offset`: in the order of the log. Returns nothing that was committed
+   * after `upTo`.
    *
    * A chunk stays in memory until the consumer has taken it, so its size in bytes is bounded.
    *
-   * Throws an error with the code `replay-evicted` if the next Event has been evicted, and never skips one. For `offset` this includes
-   * Events that were evicted before the call.
+   * Throws an error with the code `replay-evicted` if the next Event has been evicted, and never
+   * skips one. For `offset` this includes Events that were evicted before the call.
    */
   replay(from: ReplayFrom, upTo: LogOffset, hint?: ReplayHint): AsyncIterable<readonly Replayed[]>;
   /**
-   * Called if an upstream no longer has the Events of a session before a position. The log then treats them as evicted, stored or not.
-   * Optional for a log that only emitters fill, and for one that loses nothing.
+   * Called if an upstream no longer has the Events of a session before a position. The log then
+   * treats them as evicted, stored or not. Optional for a log that only emitters fill, and for one
+   * that loses nothing.
    */
   missed?(earliest: Exhausted): void;
   /**
-   * For a log that several processes write: resolves when the commit listeners have got every Event that any process has acknowledged.
-   * Wait for it before a replay that does not continue with live Events. Such a log may report a batch in several parts.
+   * For a log that several processes write: resolves when the commit listeners have got every Event
+   * that any process has acknowledged. Wait for it before a replay that does not continue with live
+   * Events. Such a log may report a batch in several parts.
    */
   sync?(): Promise<void>;
-  /** Calls `listener` if the log has lost its latest commits, as in a database failover. The log then reuses offsets. Returns a function that removes the listener. */
+  /**
+   * Calls `listener` if the log has lost its latest commits, as in a database failover. The log
+   * then reuses offsets. Returns a function that removes the listener.
+   */
   onReset?(listener: () => void): () => void;
   /** The offset after the last committed batch. */
   offset(): LogOffset;
-  /** Number of Events that can be replayed per session. The endpoint announces it as `replay.buffer`. */
+  /**
+   * Number of Events that can be replayed per session. The endpoint announces it as
+   * `replay.buffer`.
+   */
   readonly buffer: number;
 }
 
@@ -70,8 +97,8 @@ interface PendingAppend {
 }
 
 /**
- * Creates an {@link EventLog} from a replay buffer, for an endpoint without a disk. Everything that is appended in one tick is committed as
- * one group.
+ * Creates an {@link EventLog} from a replay buffer, for an endpoint without a disk. Everything that
+ * is appended in one tick is committed as one group.
  *
  * @example
  * const hub = new Hub({ log: memoryLog(new ReplayBuffer({ perSession: 1_000 })), id: 'relay-1' });
@@ -85,7 +112,8 @@ export function memoryLog(buffer: ReplayBuffer): EventLog {
     const admissions: Admission[] = [];
     for (const batch of waiting.splice(0)) {
       try {
-        // `admit` throws only for a value that is not an Event. The hub has rejected such a batch before.
+        // `admit` throws only for a value that is not an Event. The hub has rejected such a batch
+        // before.
         const admitted = batch.events.map((wire) => buffer.admit(wire));
         for (const wire of batch.events) events.push(wire);
         for (const admission of admitted) admissions.push(admission);
@@ -95,7 +123,11 @@ export function memoryLog(buffer: ReplayBuffer): EventLog {
       }
     }
     // The callers of `append` continue only after this function, so the listeners come first.
-    if (events.length > 0) for (const listener of [...listeners]) listener({ events, admissions, offset: buffer.offset });
+    if (events.length > 0) {
+      for (const listener of [...listeners]) {
+        listener({ events, admissions, offset: buffer.offset });
+      }
+    }
   };
 
   return {

@@ -13,19 +13,30 @@ const DEFAULT_LIMITS = {
   maxSubscriptions: 100,
   /** Maximum number of positions in one `from`. Default 10,000. */
   maxPositions: 10_000,
-  /** Maximum size of the Events that wait for their commit, in bytes. Each character counts as one. Default 64 MiB. */
+  /**
+   * Maximum size of the Events that wait for their commit, in bytes. Each character counts as one.
+   * Default 64 MiB.
+   */
   maxUncommittedBytes: 67_108_864,
   /** Maximum size of the Events that wait for one connection, in bytes. Default 4 MiB. */
   maxQueueBytes: 4_194_304,
   /** Maximum number of positions passed to `Sink.close`. Default 300. */
   maxDeliveredPositions: 300,
-  /** Time after which a replay that makes no progress is closed, in milliseconds. Default 30,000. */
+  /**
+   * Time after which a replay that makes no progress is closed, in milliseconds. Default 30,000.
+   */
   replayStallMs: 30_000,
-  /** Approximate size of one write of a replay or of queued Events, in bytes. A binding with small messages needs less. Default 64 KiB. */
+  /**
+   * Approximate size of one write of a replay or of queued Events, in bytes. A binding with small
+   * messages needs less. Default 64 KiB.
+   */
   replayWriteBytes: 65_536,
 };
 
-/** An error that no caller waits for: a sink throws, a replay fails, or `commands` throws while the hub reports a peer to it. */
+/**
+ * An error that no caller waits for: a sink throws, a replay fails, or `commands` throws while the
+ * hub reports a peer to it.
+ */
 export interface HubIncident {
   readonly type: 'sink-failed' | 'replay-failed' | 'commands-failed';
   readonly connection: string;
@@ -40,7 +51,10 @@ export interface HubOptions extends Partial<Readonly<typeof DEFAULT_LIMITS>> {
   readonly id: string;
   /** Role in the discovery document. Default `collector`. */
   readonly role?: 'collector' | 'relay';
-  /** Handles commands. Without it, every command is rejected, except those from an upstream, which are stored. */
+  /**
+   * Handles commands. Without it, every command is rejected, except those from an upstream, which
+   * are stored.
+   */
   readonly commands?: Commands;
   /** Offer `from: "all"` (AEP-0003 §5). Default true. */
   readonly replayAll?: boolean;
@@ -55,7 +69,8 @@ export interface HubOptions extends Partial<Readonly<typeof DEFAULT_LIMITS>> {
 }
 
 /** Every option with its default filled in. */
-export type ResolvedOptions = HubOptions & Required<Omit<HubOptions, 'commands' | 'control' | 'experimental' | 'onIncident'>>;
+export type ResolvedOptions = HubOptions &
+  Required<Omit<HubOptions, 'commands' | 'control' | 'experimental' | 'onIncident'>>;
 
 /** The counters of a hub, with their initial values. */
 export const INITIAL_COUNTERS = {
@@ -80,7 +95,10 @@ export const INITIAL_COUNTERS = {
   gaps: 0,
   /** Number of {@link HubIncident}s. */
   incidents: 0,
-  /** Size of the Events that wait for their commit. It is the only one of these numbers that can decrease. */
+  /**
+   * Size of the Events that wait for their commit. It is the only one of these numbers that can
+   * decrease.
+   */
   uncommittedBytes: 0,
   /** Closed connections by `CloseReason`. `peer`: the binding has closed it. */
   closed: {
@@ -111,7 +129,10 @@ export interface HubState {
   readonly options: ResolvedOptions;
   readonly counters: Counters;
   readonly fanout: Fanout;
-  /** Offset after the latest batch that was passed to the fan-out. Later Events have not been handed to any consumer. */
+  /**
+   * Offset after the latest batch that was passed to the fan-out. Later Events have not been handed
+   * to any consumer.
+   */
   offset: LogOffset;
   /** Set when the shutdown has started. */
   closing: Promise<void> | undefined;
@@ -124,7 +145,11 @@ export function reportIncident({ counters, options }: HubState, incident: HubInc
 }
 
 /** Runs `call`, unless `peer` or the option `commands` is missing. An error becomes an incident. */
-export function notifyCommands(hub: HubState, peer: PeerConnection | undefined, call: (commands: Commands, peer: PeerConnection) => void): void {
+export function notifyCommands(
+  hub: HubState,
+  peer: PeerConnection | undefined,
+  call: (commands: Commands, peer: PeerConnection) => void,
+): void {
   if (peer === undefined || hub.options.commands === undefined) return;
   try {
     call(hub.options.commands, peer);
@@ -135,7 +160,9 @@ export function notifyCommands(hub: HubState, peer: PeerConnection | undefined, 
 
 /** Fills in the defaults. Throws a `TypeError` or `RangeError` for invalid options. */
 export function resolveOptions(options: HubOptions): ResolvedOptions {
-  if (typeof options.id !== 'string' || options.id === '') throw new TypeError('id must be a string that is not empty');
+  if (typeof options.id !== 'string' || options.id === '') {
+    throw new TypeError('id must be a string that is not empty');
+  }
   return {
     ...options,
     ...resolveLimits(options, DEFAULT_LIMITS),

@@ -2,16 +2,33 @@ import { mayAccess } from '@aepkit/access/principal';
 import { CAPTURES, isCommand, SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
 import { backgroundTimers, isObject, Wakeup, within } from '@aepkit/utils';
 
-import type { CloseReason, Connection, ConnectOptions, EndpointInfo, IngestReceipt, Ingress, PeerConnection, Refused, Routed } from './contracts.js';
+import type {
+  CloseReason,
+  Connection,
+  ConnectOptions,
+  EndpointInfo,
+  IngestReceipt,
+  Ingress,
+  PeerConnection,
+  Refused,
+  Routed,
+} from './contracts.js';
 import { HubError } from './errors.js';
 import type { CommittedBatch, Exhausted } from './event-log.js';
 import { Fanout } from './fanout.js';
 import { HubConnection } from './hub-connection.js';
-import { type HubOptions, type HubState, type HubStats, INITIAL_COUNTERS, notifyCommands, resolveOptions } from './hub-state.js';
+import {
+  type HubOptions,
+  type HubState,
+  type HubStats,
+  INITIAL_COUNTERS,
+  notifyCommands,
+  resolveOptions,
+} from './hub-state.js';
 
 /**
- * The core of an endpoint. It stores Events in its log and sends them to the subscriptions that match, live or as a replay. A binding
- * passes Events to it and implements `Sink`.
+ * The core of an endpoint. It stores Events in its log and sends them to the subscriptions that
+ * match, live or as a replay. A binding passes Events to it and implements `Sink`.
  *
  * @example
  * const hub = new Hub({ log: memoryLog(new ReplayBuffer({})), id: 'relay-1' });
@@ -30,19 +47,26 @@ export class Hub {
   /** Throws a `TypeError` or `RangeError` for invalid options. */
   constructor(options: HubOptions) {
     const counters = structuredClone(INITIAL_COUNTERS);
-    this.#state = { options: resolveOptions(options), counters, fanout: new Fanout(), offset: options.log.offset(), closing: undefined };
+    this.#state = {
+      options: resolveOptions(options),
+      counters,
+      fanout: new Fanout(),
+      offset: options.log.offset(),
+      closing: undefined,
+    };
     this.#removeCommitListener = options.log.onCommit((batch) => this.#committed(batch));
     this.#removeResetListener = options.log.onReset?.(() => this.#reset());
   }
 
   /**
-   * Accepts a whole batch or none of it, in the order of the calls. The promise resolves after commit and fan-out. A duplicate of a stored
-   * `(source, id)` counts as success (AEP-0003 §5).
+   * Accepts a whole batch or none of it, in the order of the calls. The promise resolves after
+   * commit and fan-out. A duplicate of a stored `(source, id)` counts as success (AEP-0003 §5).
    *
-   * @throws HubError synchronously, if it rejects the batch: `unauthorized`, `command-refused`, `invalid-event`, `overloaded` or
-   * `closing`. `index` names the invalid Event. The promise rejects with `unavailable` if the log could not store the batch, and with
-   * `command-refused` if `commands` rejects a command later. No Event of the batch is sent to consumers, unless a shared log has
-   * stored the batch but its confirmation was lost.
+   * @throws HubError synchronously, if it rejects the batch: `unauthorized`, `command-refused`,
+   *   `invalid-event`, `overloaded` or `closing`. `index` names the invalid Event. The promise
+   *   rejects with `unavailable` if the log could not store the batch, and with `command-refused`
+   *   if `commands` rejects a command later. No Event of the batch is sent to consumers, unless a
+   *   shared log has stored the batch but its confirmation was lost.
    */
   ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
     // Everything up to the append happens synchronously, so batches keep their order.
@@ -50,10 +74,14 @@ export class Hub {
       const peer = from.via === 'connection' ? from.connection : undefined;
       const bytes = this.#checkBatch(events, from, peer);
       const routing = peer && this.#claimAndRoute(events, peer);
-      // `from.accepted` would let the sender pass its next batch. That batch could overtake the command, which is not in the log yet.
+      // `from.accepted` would let the sender pass its next batch. That batch could overtake the
+      // command, which is not in the log yet.
       if (routing !== undefined) return this.#routed(routing, bytes);
-      const append = async (): Promise<IngestReceipt> => ({ admissions: await this.#state.options.log.append(events) });
-      const receipt = events.length === 0 ? Promise.resolve({ admissions: [] }) : this.#store(append, bytes);
+      const append = async (): Promise<IngestReceipt> => ({
+        admissions: await this.#state.options.log.append(events),
+      });
+      const receipt =
+        events.length === 0 ? Promise.resolve({ admissions: [] }) : this.#store(append, bytes);
       from.accepted?.();
       return receipt;
     } catch (error) {
@@ -67,22 +95,31 @@ export class Hub {
    * @throws HubError `limit-exceeded`, `closing`.
    */
   connect(options: ConnectOptions): Connection {
-    if (this.#state.closing !== undefined) throw new HubError('closing', 'the endpoint is shutting down. Try again later');
+    if (this.#state.closing !== undefined) {
+      throw new HubError('closing', 'the endpoint is shutting down. Try again later');
+    }
     if (this.#connections.size >= this.#state.options.maxConnections) {
-      throw new HubError('limit-exceeded', `more than ${String(this.#state.options.maxConnections)} connections. Close one, or try again later`);
+      throw new HubError(
+        'limit-exceeded',
+        `more than ${String(this.#state.options.maxConnections)} connections. Close one, or try again later`,
+      );
     }
     const id = options.peer?.id ?? `c${String(++this.#lastConnectionNumber)}`;
-    if (this.#connections.has(id)) throw new TypeError(`peer.id: ${id} is in use. Give each connection its own id`);
-    const connection = new HubConnection(id, options, this.#state, () => this.#connections.delete(id));
+    if (this.#connections.has(id)) {
+      throw new TypeError(`peer.id: ${id} is in use. Give each connection its own id`);
+    }
+    const connection = new HubConnection(id, options, this.#state, () =>
+      this.#connections.delete(id),
+    );
     this.#connections.set(id, connection);
     notifyCommands(this.#state, options.peer, (commands, peer) => commands.hello(peer));
     return connection;
   }
 
   /**
-   * Reports that an upstream no longer has the Events of a session before a position. They count as evicted here. Every subscriber gets a
-   * gap marker before the session's next Event (AEP-0003 §5). Call this after the earlier Events were accepted, and before you pass on
-   * later ones.
+   * Reports that an upstream no longer has the Events of a session before a position. They count as
+   * evicted here. Every subscriber gets a gap marker before the session's next Event (AEP-0003 §5).
+   * Call this after the earlier Events were accepted, and before you pass on later ones.
    */
   missed(earliest: Exhausted): void {
     this.#state.options.log.missed?.(earliest);
@@ -115,57 +152,126 @@ export class Hub {
       queuedBytes += connection.queuedBytes;
       subscriptions += connection.subscriptions;
     }
-    return { ...structuredClone(this.#state.counters), connections: this.#connections.size, subscriptions, queuedBytes };
+    return {
+      ...structuredClone(this.#state.counters),
+      connections: this.#connections.size,
+      subscriptions,
+      queuedBytes,
+    };
   }
 
   /**
-   * Shuts down. Rejects new batches, waits until accepted ones are committed and sent, then closes every sink. Waits at most
-   * `closeTimeoutMs`. A second call returns the same promise.
+   * Shuts down. Rejects new batches, waits until accepted ones are committed and sent, then closes
+   * every sink. Waits at most `closeTimeoutMs`. A second call returns the same promise.
    */
   close(reason: CloseReason = 'shutdown'): Promise<void> {
     return (this.#state.closing ??= this.#shutDown(reason));
   }
 
   /** Returns the size of the batch, or throws if it has to be rejected. Changes nothing. */
-  #checkBatch(events: readonly WireEvent[], { principal, via }: Ingress, peer: PeerConnection | undefined): number {
+  #checkBatch(
+    events: readonly WireEvent[],
+    { principal, via }: Ingress,
+    peer: PeerConnection | undefined,
+  ): number {
     const { options, counters, closing } = this.#state;
-    if (closing !== undefined) throw new HubError('closing', 'the endpoint is shutting down. Try again later');
+    if (closing !== undefined) {
+      throw new HubError('closing', 'the endpoint is shutting down. Try again later');
+    }
     let bytes = 0;
     for (const [index, wire] of events.entries()) {
-      if (!isWire(wire)) throw new HubError('invalid-event', 'the batch contains something that is not an Event. Pass results of parseEvent', { index });
+      if (!isWire(wire)) {
+        throw new HubError(
+          'invalid-event',
+          'the batch contains something that is not an Event. Pass results of parseEvent',
+          { index },
+        );
+      }
       // `link` means that the batch comes from an upstream, an endpoint that this one reads.
       if (isCommand(wire.event.type) && via !== 'link') {
-        // Commands need an authenticated duplex connection (AEP-0004 §4.1). Those from an upstream are only stored.
-        if (peer === undefined) throw new HubError('command-refused', 'commands need a duplex connection. Use the WebSocket', { index });
-        if (options.commands === undefined) throw rejectedCommand('no-route', 'this endpoint routes no commands. Send them to one that does', index);
+        // Commands need an authenticated duplex connection (AEP-0004 §4.1). Those from an upstream
+        // are only stored.
+        if (peer === undefined) {
+          throw new HubError(
+            'command-refused',
+            'commands need a duplex connection. Use the WebSocket',
+            { index },
+          );
+        }
+        if (options.commands === undefined) {
+          throw rejectedCommand(
+            'no-route',
+            'this endpoint routes no commands. Send them to one that does',
+            index,
+          );
+        }
         const mayControl = principal.authenticated && principal.scopes.has('control');
-        if (!mayControl) throw rejectedCommand('unauthorized', 'commands need authentication and the scope control. Use a token that has it', index);
-        // A command must be rejected before anything is passed on, and a batch is accepted whole or not at all.
-        if (events.length > 1) throw new HubError('command-refused', 'a batch must not contain a command. Send the command alone', { index });
+        if (!mayControl) {
+          throw rejectedCommand(
+            'unauthorized',
+            'commands need authentication and the scope control. Use a token that has it',
+            index,
+          );
+        }
+        // A command must be rejected before anything is passed on, and a batch is accepted whole or
+        // not at all.
+        if (events.length > 1) {
+          throw new HubError(
+            'command-refused',
+            'a batch must not contain a command. Send the command alone',
+            { index },
+          );
+        }
       } else {
-        if (!principal.scopes.has('emit')) throw new HubError('unauthorized', 'the scope emit is needed. Use a token that has it', { index });
-        if (!mayAccess(principal, wire.event)) throw new HubError('unauthorized', 'the token is restricted to other agents or sessions. Use another token', { index });
+        if (!principal.scopes.has('emit')) {
+          throw new HubError('unauthorized', 'the scope emit is needed. Use a token that has it', {
+            index,
+          });
+        }
+        if (!mayAccess(principal, wire.event)) {
+          throw new HubError(
+            'unauthorized',
+            'the token is restricted to other agents or sessions. Use another token',
+            { index },
+          );
+        }
       }
       // An estimate: each character counts as one byte.
       bytes += wire.json.length;
     }
-    // If nothing waits, accept a batch of any size. Otherwise a batch above the limit would always be rejected.
-    if (counters.uncommittedBytes > 0 && counters.uncommittedBytes + bytes > options.maxUncommittedBytes) {
-      throw new HubError('overloaded', `more than ${String(options.maxUncommittedBytes)} bytes wait for their commit. Try again later`);
+    // If nothing waits, accept a batch of any size. Otherwise a batch above the limit would always
+    // be rejected.
+    if (
+      counters.uncommittedBytes > 0 &&
+      counters.uncommittedBytes + bytes > options.maxUncommittedBytes
+    ) {
+      throw new HubError(
+        'overloaded',
+        `more than ${String(options.maxUncommittedBytes)} bytes wait for their commit. Try again later`,
+      );
     }
     return bytes;
   }
 
   /**
-   * Lets an emitter claim the sessions of its Events (AEP-0003 §4.1), and passes a command to its target. Returns a promise if the router stores
-   * the command. Otherwise `ingest` appends it in the same tick, unless it was rejected (AEP-0004 §4.5).
+   * Lets an emitter claim the sessions of its Events (AEP-0003 §4.1), and passes a command to its
+   * target. Returns a promise if the router stores the command. Otherwise `ingest` appends it in
+   * the same tick, unless it was rejected (AEP-0004 §4.5).
    */
-  #claimAndRoute(events: readonly WireEvent[], peer: PeerConnection): Promise<Routed | Refused> | undefined {
+  #claimAndRoute(
+    events: readonly WireEvent[],
+    peer: PeerConnection,
+  ): Promise<Routed | Refused> | undefined {
     for (const wire of events) {
-      if (peer.role !== 'consumer' && Object.hasOwn(wire.event, 'seq')) notifyCommands(this.#state, peer, (commands) => commands.seen(peer, wire));
+      if (peer.role !== 'consumer' && Object.hasOwn(wire.event, 'seq')) {
+        notifyCommands(this.#state, peer, (commands) => commands.seen(peer, wire));
+      }
     }
     const [first] = events;
-    const answer = first !== undefined && isCommand(first.event.type) ? this.#state.options.commands?.route(first, peer) : undefined;
+    const answer =
+      first !== undefined && isCommand(first.event.type)
+        ? this.#state.options.commands?.route(first, peer)
+        : undefined;
     if (answer instanceof Promise) return answer;
     if (answer?.type === 'refused') throw rejectedCommand(answer.code, answer.detail);
     return undefined;
@@ -187,7 +293,9 @@ export class Hub {
       return await commit();
     } catch (error) {
       counters.rejected++;
-      throw new HubError('unavailable', 'the log could not store the batch. Send it again', { cause: error });
+      throw new HubError('unavailable', 'the log could not store the batch. Send it again', {
+        cause: error,
+      });
     } finally {
       counters.uncommittedBytes -= bytes;
       if (counters.uncommittedBytes === 0) this.#allCommitted.wake();
@@ -195,26 +303,35 @@ export class Hub {
   }
 
   /**
-   * Delivers a committed batch. The offset is set before the fan-out, because a sink may subscribe during a write. The replay of the new
-   * subscription then includes this batch. The fan-out has already matched the batch, so it does not send it live as well.
+   * Delivers a committed batch. The offset is set before the fan-out, because a sink may subscribe
+   * during a write. The replay of the new subscription then includes this batch. The fan-out has
+   * already matched the batch, so it does not send it live as well.
    */
   #committed(batch: CommittedBatch): void {
     const { counters, fanout } = this.#state;
     counters.ingested += batch.events.length;
-    for (const admission of batch.admissions) counters[admission === 'duplicate' ? 'duplicates' : admission]++;
+    for (const admission of batch.admissions) {
+      counters[admission === 'duplicate' ? 'duplicates' : admission]++;
+    }
     this.#state.offset = batch.offset;
     fanout.run(batch);
   }
 
-  /** The log has lost its latest commits, and queues may still have those Events. So all connections end, and consumers resume from the log. */
+  /**
+   * The log has lost its latest commits, and queues may still have those Events. So all connections
+   * end, and consumers resume from the log.
+   */
   #reset(): void {
     this.#state.offset = this.#state.options.log.offset();
     for (const connection of [...this.#connections.values()]) connection.end('unavailable');
   }
 
   async #shutDown(reason: CloseReason): Promise<void> {
-    const committed = this.#state.counters.uncommittedBytes === 0 ? Promise.resolve() : this.#allCommitted.wait();
-    const flushed = committed.then(() => Promise.all([...this.#connections.values()].map((each) => each.flushed())));
+    const committed =
+      this.#state.counters.uncommittedBytes === 0 ? Promise.resolve() : this.#allCommitted.wait();
+    const flushed = committed.then(() =>
+      Promise.all([...this.#connections.values()].map((each) => each.flushed())),
+    );
     await within(backgroundTimers, this.#state.options.closeTimeoutMs, flushed);
     this.#removeCommitListener();
     this.#removeResetListener?.();
@@ -223,9 +340,17 @@ export class Hub {
 }
 
 function rejectedCommand(code: Refused['code'], detail: string, index = 0): HubError {
-  return new HubError('command-refused', detail, { index, refusal: { type: 'refused', code, detail } });
+  return new HubError('command-refused', detail, {
+    index,
+    refusal: { type: 'refused', code, detail },
+  });
 }
 
 function isWire(wire: unknown): wire is WireEvent {
-  return isObject(wire) && typeof wire.json === 'string' && isObject(wire.event) && typeof wire.event.type === 'string';
+  return (
+    isObject(wire) &&
+    typeof wire.json === 'string' &&
+    isObject(wire.event) &&
+    typeof wire.event.type === 'string'
+  );
 }

@@ -28,5 +28,14 @@ export type {
   Subscription,
 } from './contracts.js';
 export type { HubErrorCode, HubErrorContext } from './errors.js';
-export type { Admission, CommittedBatch, EventLog, Exhausted, LogOffset, Replayed, ReplayFrom, ReplayHint } from './event-log.js';
+export type {
+  Admission,
+  CommittedBatch,
+  EventLog,
+  Exhausted,
+  LogOffset,
+  Replayed,
+  ReplayFrom,
+  ReplayHint,
+} from './event-log.js';
 export type { HubIncident, HubOptions, HubStats } from './hub-state.js';

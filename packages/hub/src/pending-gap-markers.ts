@@ -1,5 +1,12 @@
-// A gap marker tells a consumer that Events of a session are missing. A position is the epoch and seq of an Event in its session.
-import { type AepEvent, comparePositions, positionOf, isNextPosition, type SeqPosition } from '@aepkit/envelope';
+// A gap marker tells a consumer that Events of a session are missing. A position is the epoch and
+// seq of an Event in its session.
+import {
+  type AepEvent,
+  comparePositions,
+  isNextPosition,
+  positionOf,
+  type SeqPosition,
+} from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
 import type { Delivery } from './contracts.js';
@@ -8,9 +15,14 @@ import type { LiveSubscription } from './fanout.js';
 
 /** Condition on the Event that a marker waits for. */
 export interface GapCondition {
-  /** The marker waits for an Event at or after this position. Earlier Events came before the loss. */
+  /**
+   * The marker waits for an Event at or after this position. Earlier Events came before the loss.
+   */
   readonly from?: SeqPosition;
-  /** The consumer resumed after this position, but the log did not know the session. The marker is uncertain: the next Event shows whether there is a gap. */
+  /**
+   * The consumer resumed after this position, but the log did not know the session. The marker is
+   * uncertain: the next Event shows whether there is a gap.
+   */
   readonly after?: SeqPosition;
 }
 
@@ -20,16 +32,23 @@ export const MAX_GAP_SESSIONS = 20_000;
 export const MAX_GAP_LENGTH: number = 8 * 1024 * 1024;
 
 /**
- * Gap markers that have no earliest position to name yet. Each is sent before the next Event of its session, with the position of that
- * Event. Otherwise the consumer would not notice the gap (AEP-0003 §5).
+ * Gap markers that have no earliest position to name yet. Each is sent before the next Event of its
+ * session, with the position of that Event. Otherwise the consumer would not notice the gap
+ * (AEP-0003 §5).
  */
 export class PendingGapMarkers {
-  readonly #bySession = new BoundedMap<Map<LiveSubscription, GapCondition>>(MAX_GAP_SESSIONS, { maxSize: MAX_GAP_LENGTH, canEvict: () => false });
+  readonly #bySession = new BoundedMap<Map<LiveSubscription, GapCondition>>(MAX_GAP_SESSIONS, {
+    maxSize: MAX_GAP_LENGTH,
+    canEvict: () => false,
+  });
   readonly #maxUncertain: number;
   /** Number of uncertain markers, which are those with `after`. */
   #uncertain = 0;
 
-  /** @param maxUncertain maximum number of uncertain markers. Further ones are ignored, because a consumer can name any number of unknown sessions. */
+  /**
+   * @param maxUncertain maximum number of uncertain markers. Further ones are ignored, because a
+   *   consumer can name any number of unknown sessions.
+   */
   constructor(maxUncertain: number) {
     this.#maxUncertain = maxUncertain;
   }
@@ -38,14 +57,23 @@ export class PendingGapMarkers {
     return this.#bySession.size === 0;
   }
 
-  /** Schedules a marker. Returns `false` if a certain one does not fit, for example after an upstream has reported losses in very many sessions. */
+  /**
+   * Schedules a marker. Returns `false` if a certain one does not fit, for example after an
+   * upstream has reported losses in very many sessions.
+   */
   add(session: string, subscription: LiveSubscription, condition: GapCondition = {}): boolean {
     const waiting = this.#bySession.get(session) ?? new Map<LiveSubscription, GapCondition>();
     const known = waiting.get(subscription);
     const isUncertain = condition.after !== undefined;
     if (isUncertain && (known !== undefined || this.#uncertain >= this.#maxUncertain)) return true;
     // If a certain marker is due no later than the new one, it covers both losses.
-    if (known !== undefined && known.after === undefined && isDueFirst(known.from, condition.from)) return true;
+    if (
+      known !== undefined &&
+      known.after === undefined &&
+      isDueFirst(known.from, condition.from)
+    ) {
+      return true;
+    }
     // Without room, only an uncertain marker may be left out.
     if (!this.#bySession.set(session, waiting, session.length)) return isUncertain;
     if (isUncertain) this.#uncertain++;
@@ -55,7 +83,9 @@ export class PendingGapMarkers {
   }
 
   /** Removes and returns the markers that have to be sent before these Events. */
-  *due(deliveries: readonly Delivery[]): Generator<{ readonly marker: Exhausted; readonly subscription: LiveSubscription }> {
+  *due(
+    deliveries: readonly Delivery[],
+  ): Generator<{ readonly marker: Exhausted; readonly subscription: LiveSubscription }> {
     for (const { event } of deliveries.map((delivery) => delivery.event)) {
       if (this.#bySession.size === 0) break;
       const position = positionOf(event);
@@ -63,7 +93,9 @@ export class PendingGapMarkers {
       for (const [subscription, { from, after }] of this.#bySession.get(position.session) ?? []) {
         if (from !== undefined && comparePositions(position, from) < 0) continue;
         this.#delete(position.session, subscription);
-        if (after === undefined || isMissing(event, position, after)) yield { marker: position, subscription };
+        if (after === undefined || isMissing(event, position, after)) {
+          yield { marker: position, subscription };
+        }
       }
     }
   }
@@ -81,7 +113,10 @@ export class PendingGapMarkers {
   }
 }
 
-/** Whether a marker is due no later than another one. Without a position it is due at the next Event. */
+/**
+ * Whether a marker is due no later than another one. Without a position it is due at the next
+ * Event.
+ */
 function isDueFirst(known: SeqPosition | undefined, other: SeqPosition | undefined): boolean {
   return known === undefined || (other !== undefined && comparePositions(known, other) <= 0);
 }

@@ -4,9 +4,15 @@ import { BoundedMap } from '@aepkit/utils';
 import type { DeliveredPosition } from './contracts.js';
 import type { SourcePosition } from './delivery.js';
 
-/** Maximum number of sources for one session name, besides the first. If more appear, the oldest of them is forgotten. */
+/**
+ * Maximum number of sources for one session name, besides the first. If more appear, the oldest of
+ * them is forgotten.
+ */
 const MAX_SOURCES = 64;
-/** A subscription may exceed `maxSessions` by this many sessions. Then the excess is removed in one step, because an LRU cache would slow each delivery. */
+/**
+ * A subscription may exceed `maxSessions` by this many sessions. Then the excess is removed in one
+ * step, because an LRU cache would slow each delivery.
+ */
 const SLACK = 64;
 
 const latestFirst = (a: SessionEntry, b: SessionEntry): number => b.stamp - a.stamp;
@@ -17,7 +23,10 @@ interface SessionEntry {
   readonly session: string;
   /** Order of the last write: higher is later. */
   stamp: number;
-  /** The first source, with its position as numbers: an update then creates no objects for the garbage collector. */
+  /**
+   * The first source, with its position as numbers: an update then creates no objects for the
+   * garbage collector.
+   */
   readonly source: string;
   epoch: number;
   seq: number;
@@ -26,8 +35,9 @@ interface SessionEntry {
 }
 
 /**
- * The last position written per subscription and session, which a consumer gets when it is closed (AEP-0003 §3.5).
- * If there are more sessions than `maxSessions`, those that were silent for longest are left out.
+ * The last position written per subscription and session, which a consumer gets when it is closed
+ * (AEP-0003 §3.5). If there are more sessions than `maxSessions`, those that were silent for
+ * longest are left out.
  */
 export class DeliveredPositions {
   readonly #maxSessions: number;
@@ -40,10 +50,14 @@ export class DeliveredPositions {
     this.#maxSessions = maxSessions;
   }
 
-  /** Records the highest position of each `(source, session)` that was written for a subscription. */
+  /**
+   * Records the highest position of each `(source, session)` that was written for a subscription.
+   */
   record(sub: string, latest: readonly SourcePosition[]): void {
     for (const position of latest) {
-      if (this.#entry?.sub !== sub || this.#entry.session !== position.session) this.#entry = this.#entryOf(sub, position);
+      if (this.#entry?.sub !== sub || this.#entry.session !== position.session) {
+        this.#entry = this.#entryOf(sub, position);
+      }
       this.#entry.stamp = ++this.#stamp;
       advancePosition(this.#entry, position);
     }
@@ -55,24 +69,32 @@ export class DeliveredPositions {
   }
 
   /**
-   * Returns positions, latest session first. If several sources use one session name, it returns the lowest position, because a resume
-   * names only the session.
+   * Returns positions, latest session first. If several sources use one session name, it returns
+   * the lowest position, because a resume names only the session.
    */
   list(): readonly DeliveredPosition[] {
-    const entries = [...this.#bySubscription.values()].flatMap((sessions) => [...sessions.values()]).sort(latestFirst);
+    const entries = [...this.#bySubscription.values()]
+      .flatMap((sessions) => [...sessions.values()])
+      .sort(latestFirst);
     return entries.slice(0, this.#maxSessions).map((entry) => {
-      const [{ epoch, seq } = entry] = [entry, ...(entry.others?.values() ?? [])].sort(comparePositions);
+      const [{ epoch, seq } = entry] = [entry, ...(entry.others?.values() ?? [])].sort(
+        comparePositions,
+      );
       return { sub: entry.sub, session: entry.session, epoch, seq };
     });
   }
 
   #entryOf(sub: string, { session, source, epoch, seq }: SourcePosition): SessionEntry {
     let sessions = this.#bySubscription.get(sub);
-    if (sessions === undefined) this.#bySubscription.set(sub, (sessions = new Map<string, SessionEntry>()));
+    if (sessions === undefined) {
+      this.#bySubscription.set(sub, (sessions = new Map<string, SessionEntry>()));
+    }
     const known = sessions.get(session);
     if (known !== undefined) return known;
     if (sessions.size >= this.#maxSessions + SLACK) {
-      for (const silent of [...sessions.values()].sort(latestFirst).slice(this.#maxSessions)) sessions.delete(silent.session);
+      for (const silent of [...sessions.values()].sort(latestFirst).slice(this.#maxSessions)) {
+        sessions.delete(silent.session);
+      }
     }
     const entry = { sub, session, source, epoch, seq, stamp: 0, others: undefined };
     sessions.set(session, entry);
@@ -90,5 +112,7 @@ function advancePosition(entry: SessionEntry, position: SourcePosition): void {
   }
   const others = (entry.others ??= new BoundedMap(MAX_SOURCES));
   const known = others.get(position.source);
-  if (known === undefined || comparePositions(position, known) > 0) others.set(position.source, position);
+  if (known === undefined || comparePositions(position, known) > 0) {
+    others.set(position.source, position);
+  }
 }

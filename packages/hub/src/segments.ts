@@ -1,4 +1,5 @@
-// The parts of a consumer's queue (consumer-queue.ts): live Events that wait in memory, and ranges that are read from the log.
+// The parts of a consumer's queue (consumer-queue.ts): live Events that wait in memory, and ranges
+// that are read from the log.
 import { setImmediate } from 'node:timers/promises';
 
 import { Fifo } from '@aepkit/utils';
@@ -11,23 +12,34 @@ import type { ResolvedOptions } from './hub-state.js';
 /** One part of a consumer's queue. */
 export type Segment = LiveSegment | ReplaySegment;
 
-/** Events that are read from the log: the history that a subscription asked for, or a catch-up on those that a live segment dropped. */
+/**
+ * Events that are read from the log: the history that a subscription asked for, or a catch-up on
+ * those that a live segment dropped.
+ */
 export interface ReplaySegment {
   readonly type: 'replay' | 'catch-up';
   /** Subscriptions that get the Events. A replay has exactly one. */
   readonly wanted: readonly LiveSubscription[];
-  /** `undefined` if the subscription wants neither stored nor live Events. Its empty replay ends it. */
+  /**
+   * `undefined` if the subscription wants neither stored nor live Events. Its empty replay ends it.
+   */
   readonly from: ReplayFrom | undefined;
   readonly upTo: LogOffset;
 }
 
-/** Live Events after the offset `from`. They wait for the segments before them. The queue limits the size. */
+/**
+ * Live Events after the offset `from`. They wait for the segments before them. The queue limits the
+ * size.
+ */
 export class LiveSegment {
   readonly type = 'live';
   from: LogOffset;
   /** `undefined` for the last segment, to which live Events are added. */
   to: LogOffset | undefined;
-  /** The Events that the log can replay (admitted ones) were dropped. A catch-up reads them between `from` and `to`. */
+  /**
+   * The Events that the log can replay (admitted ones) were dropped. A catch-up reads them between
+   * `from` and `to`.
+   */
   needsCatchUp = false;
   /** The oldest batches, from which `thin` has removed all droppable Events. */
   readonly #thinned = new Fifo<QueuedBatch>();
@@ -65,7 +77,10 @@ export class LiveSegment {
     return taken;
   }
 
-  /** Drops `debug` and `info`, oldest first, until at most `target` bytes are left. Returns the number of dropped Events. */
+  /**
+   * Drops `debug` and `info`, oldest first, until at most `target` bytes are left. Returns the
+   * number of dropped Events.
+   */
   thin(target: number): number {
     let dropped = 0;
     while (this.bytes > target) {
@@ -89,7 +104,11 @@ export class LiveSegment {
 
   /** Removes the Events that only the given subscription wanted. */
   remove(subscription: LiveSubscription): void {
-    for (const rest of this.take(Infinity).flatMap((queued) => withoutSubscription(queued, subscription) ?? [])) this.push(rest);
+    for (const rest of this.take(Infinity).flatMap(
+      (queued) => withoutSubscription(queued, subscription) ?? [],
+    )) {
+      this.push(rest);
+    }
   }
 }
 
@@ -97,15 +116,28 @@ export class LiveSegment {
 function withBatch(queued: QueuedBatch, part: SharedBatch): QueuedBatch | undefined {
   if (part === queued.batch) return queued;
   if (part.deliveries.length === 0) return undefined;
-  // `sole` is the only subscription of a connection. If `sole` is undefined, `matched[i]` lists the subscriptions that want delivery `i`.
+  // `sole` is the only subscription of a connection. If `sole` is undefined, `matched[i]` lists the
+  // subscriptions that want delivery `i`.
   if (queued.sole !== undefined) return { ...queued, batch: part };
   const kept = new Set(part.deliveries);
   const { deliveries } = queued.batch;
-  return { ...queued, batch: part, matched: queued.matched.filter((_, i) => deliveries[i] !== undefined && kept.has(deliveries[i])) };
+  return {
+    ...queued,
+    batch: part,
+    matched: queued.matched.filter(
+      (_, i) => deliveries[i] !== undefined && kept.has(deliveries[i]),
+    ),
+  };
 }
 
-/** Returns a queued batch without the Events that only the given subscription wanted, or `undefined` if nothing is left. */
-function withoutSubscription(queued: QueuedBatch, subscription: LiveSubscription): QueuedBatch | undefined {
+/**
+ * Returns a queued batch without the Events that only the given subscription wanted, or `undefined`
+ * if nothing is left.
+ */
+function withoutSubscription(
+  queued: QueuedBatch,
+  subscription: LiveSubscription,
+): QueuedBatch | undefined {
   const { batch, sole, matched } = queued;
   if (sole !== undefined) return sole === subscription ? undefined : queued;
   const others = matched.map((wanted) => wanted.filter((each) => each !== subscription));
@@ -116,35 +148,50 @@ function withoutSubscription(queued: QueuedBatch, subscription: LiveSubscription
 }
 
 /** Events for one write, or a step of the log that is not an Event. */
-type ReplayStep = (QueuedBatch & { readonly type: 'events' }) | Exclude<Replayed, { readonly type: 'event' }>;
+type ReplayStep =
+  (QueuedBatch & { readonly type: 'events' }) | Exclude<Replayed, { readonly type: 'event' }>;
 
 /**
- * Reads a replay in batches of bounded size. Selects Events as fan-out would: once, at the widest ceiling of the subscriptions that match
- * (AEP-0003 §5, §6.5). Lets other work run between batches, also if the filters reject most Events. Throws the errors of the log.
+ * Reads a replay in batches of bounded size. Selects Events as fan-out would: once, at the widest
+ * ceiling of the subscriptions that match (AEP-0003 §5, §6.5). Lets other work run between batches,
+ * also if the filters reject most Events. Throws the errors of the log.
  */
-export async function* readReplay(options: ResolvedOptions, { from, upTo, wanted }: ReplaySegment): AsyncGenerator<ReplayStep> {
+export async function* readReplay(
+  options: ResolvedOptions,
+  { from, upTo, wanted }: ReplaySegment,
+): AsyncGenerator<ReplayStep> {
   if (from === undefined || wanted.every(({ closed }) => closed)) return;
   const sole = wanted.length === 1 ? wanted[0] : undefined;
-  // A log may put off parsing until `step.event.event` is read. The empty filter matches every Event, so skip it and save the parsing.
+  // A log may put off parsing until `step.event.event` is read. The empty filter matches every
+  // Event, so skip it and save the parsing.
   const wantsAll = sole?.filter.text === '{}';
   const deliveries: SharedDelivery[] = [];
   const matched: (readonly LiveSubscription[])[] = [];
-  const take = (): ReplayStep => ({ type: 'events', batch: new SharedBatch(deliveries.splice(0)), sole, matched: matched.splice(0) });
+  const take = (): ReplayStep => ({
+    type: 'events',
+    batch: new SharedBatch(deliveries.splice(0)),
+    sole,
+    matched: matched.splice(0),
+  });
   let scannedChars = 0;
   for await (const chunk of options.log.replay(from, upTo, hintOf(wanted))) {
     for (const step of chunk) {
       if (step.type !== 'event') {
-        // A gap marker (`exhausted`) has to come after the Events of the previous session and before those of its own (AEP-0003 §5).
+        // A gap marker (`exhausted`) has to come after the Events of the previous session and
+        // before those of its own (AEP-0003 §5).
         if (step.type === 'exhausted') yield take();
         if (step.type === 'exhausted' || step.gap === true) yield step;
         continue;
       }
-      const matching = wantsAll ? wanted : wanted.filter(({ closed, filter }) => !closed && filter.matches(step.event.event));
+      const matching = wantsAll
+        ? wanted
+        : wanted.filter(({ closed, filter }) => !closed && filter.matches(step.event.event));
       if (matching.length > 0) {
         deliveries.push(new SharedDelivery(lower(step.event, widest(matching)), 'admitted'));
         if (sole === undefined) matched.push(matching);
       }
-      // Events that no filter wants count as well, so a batch can be empty. Characters stand in for bytes.
+      // Events that no filter wants count as well, so a batch can be empty. Characters stand in for
+      // bytes.
       scannedChars += step.event.json.length;
       if (scannedChars < options.replayWriteBytes) continue;
       scannedChars = 0;

@@ -1,6 +1,6 @@
 import type { Principal, Restriction } from '@aepkit/access';
 import { compileFilter, type Filter, FilterError, parseFilter } from '@aepkit/attr-match';
-import { CAPTURES, parseJson, type Position, isCapture, lowestPositions } from '@aepkit/envelope';
+import { CAPTURES, isCapture, lowestPositions, parseJson, type Position } from '@aepkit/envelope';
 import { isCount, isObject, own } from '@aepkit/utils';
 
 import type { Ceiling, FilterRequest, SubscribeRequest } from './contracts.js';
@@ -18,27 +18,54 @@ interface CheckedRequest extends Pick<LiveSubscription, 'id' | 'filter' | 'rank'
 /** Maximum length of a subscription's id, in UTF-16 units. */
 const MAX_ID_LENGTH = 256;
 const MATCH_ALL: Filter = compileFilter({});
-/** Positions such as `[{"session":…}]` have two levels. More are parsed, so that the error can name the real problem. */
+/**
+ * Positions such as `[{"session":…}]` have two levels. More are parsed, so that the error can name
+ * the real problem.
+ */
 const FROM_DEPTH = 8;
 
 /**
- * Checks a subscription request. It is accepted or rejected as a whole (AEP-0003 §6.5). Throws {@link HubError} with `invalid-filter`,
- * `limit-exceeded` or `unauthorized`.
+ * Checks a subscription request. It is accepted or rejected as a whole (AEP-0003 §6.5). Throws
+ * {@link HubError} with `invalid-filter`, `limit-exceeded` or `unauthorized`.
  */
-export function checkRequest(request: SubscribeRequest, options: ResolvedOptions, principal: Principal): CheckedRequest {
+export function checkRequest(
+  request: SubscribeRequest,
+  options: ResolvedOptions,
+  principal: Principal,
+): CheckedRequest {
   const id = checkId(request.id);
-  const filter = restrict(request.filter === undefined ? MATCH_ALL : checkFilter(request.filter), principal.only);
-  // A ceiling is the highest capture level to send. CEILINGS ascends, so the lower of the request's and the token's counts.
-  const rank = Math.min(CEILINGS.indexOf(checkCapture(request.capture)), CEILINGS.indexOf(principal.ceiling));
-  // An unknown ceiling has the rank -1. `lower` in fanout.ts would take that as no ceiling, and send the Events as they are stored.
-  if (rank < 0) throw new HubError('unauthorized', `principal.ceiling is unknown. Set it to one of ${CAPTURES.join(', ')}`);
+  const filter = restrict(
+    request.filter === undefined ? MATCH_ALL : checkFilter(request.filter),
+    principal.only,
+  );
+  // A ceiling is the highest capture level to send. CEILINGS ascends, so the lower of the request's
+  // and the token's counts.
+  const rank = Math.min(
+    CEILINGS.indexOf(checkCapture(request.capture)),
+    CEILINGS.indexOf(principal.ceiling),
+  );
+  // An unknown ceiling has the rank -1. `lower` in fanout.ts would take that as no ceiling, and
+  // send the Events as they are stored.
+  if (rank < 0) {
+    throw new HubError(
+      'unauthorized',
+      `principal.ceiling is unknown. Set it to one of ${CAPTURES.join(', ')}`,
+    );
+  }
   const from = withinFilter(checkFrom(request.from, options), filter);
   return { id, filter, rank, from, live: request.live !== false };
 }
 
 function checkId(id: unknown): string {
-  if (typeof id !== 'string' || id === '') throw new HubError('invalid-filter', 'id: expected a string that is not empty');
-  if (id.length > MAX_ID_LENGTH) throw new HubError('limit-exceeded', `id: longer than ${String(MAX_ID_LENGTH)} characters. Choose a shorter one`);
+  if (typeof id !== 'string' || id === '') {
+    throw new HubError('invalid-filter', 'id: expected a string that is not empty');
+  }
+  if (id.length > MAX_ID_LENGTH) {
+    throw new HubError(
+      'limit-exceeded',
+      `id: longer than ${String(MAX_ID_LENGTH)} characters. Choose a shorter one`,
+    );
+  }
   return id;
 }
 
@@ -51,13 +78,23 @@ function checkFilter(request: FilterRequest): Filter {
   }
 }
 
-/** Narrows a filter to the agents and sessions of a token. So live Events, replays and gap markers all obey the restriction. */
+/**
+ * Narrows a filter to the agents and sessions of a token. So live Events, replays and gap markers
+ * all obey the restriction.
+ */
 function restrict(filter: Filter, only: Restriction | undefined): Filter {
   if (only === undefined) return filter;
   const value: Record<string, unknown> = { ...filter.source };
   for (const key of ['agent', 'session'] as const) {
-    const allowed = only[key]?.filter((each) => value[key] === undefined || [value[key]].flat().includes(each));
-    if (allowed?.length === 0) throw new HubError('unauthorized', `the token is restricted to other ${key}s. Change the filter, or use another token`);
+    const allowed = only[key]?.filter(
+      (each) => value[key] === undefined || [value[key]].flat().includes(each),
+    );
+    if (allowed?.length === 0) {
+      throw new HubError(
+        'unauthorized',
+        `the token is restricted to other ${key}s. Change the filter, or use another token`,
+      );
+    }
     if (allowed !== undefined) value[key] = allowed;
   }
   return checkFilter({ value });
@@ -72,26 +109,44 @@ function checkCapture(capture: unknown): Ceiling {
 function checkFrom(from: unknown, options: ResolvedOptions): ReplayFrom | undefined {
   if (from === undefined) return undefined;
   let value: unknown = from;
-  if (isObject(from) && typeof from.text === 'string') value = from.text === 'all' ? 'all' : parsePositions(from.text);
-  else if (isObject(from) && Object.hasOwn(from, 'value')) value = from.value;
+  if (isObject(from) && typeof from.text === 'string') {
+    value = from.text === 'all' ? 'all' : parsePositions(from.text);
+  } else if (isObject(from) && Object.hasOwn(from, 'value')) value = from.value;
   if (value === 'all') {
-    if (!options.replayAll) throw new HubError('invalid-filter', 'from: "all" is not offered here. Name positions instead');
+    if (!options.replayAll) {
+      throw new HubError(
+        'invalid-filter',
+        'from: "all" is not offered here. Name positions instead',
+      );
+    }
     return { type: 'all' };
   }
-  if (!Array.isArray(value)) throw new HubError('invalid-filter', 'from: expected "all" or an array of positions');
+  if (!Array.isArray(value)) {
+    throw new HubError('invalid-filter', 'from: expected "all" or an array of positions');
+  }
   if (value.length > options.maxPositions) {
-    throw new HubError('limit-exceeded', `from: ${String(value.length)} positions, at most ${String(options.maxPositions)}. Split them over several subscriptions`);
+    throw new HubError(
+      'limit-exceeded',
+      `from: ${String(value.length)} positions, at most ${String(options.maxPositions)}. Split them over several subscriptions`,
+    );
   }
   return { type: 'positions', positions: [...lowestPositions(value.map(checkPosition)).values()] };
 }
 
-/** Parses `from` of a URL. Only `all` without quotes is valid there, so the JSON string `"all"` becomes undefined, which `checkFrom` rejects. */
+/**
+ * Parses `from` of a URL. Only `all` without quotes is valid there, so the JSON string `"all"`
+ * becomes undefined, which `checkFrom` rejects.
+ */
 function parsePositions(text: string): unknown {
   try {
     const value = parseJson(text, { maxDepth: FROM_DEPTH });
     return value === 'all' ? undefined : value;
   } catch (error) {
-    throw new HubError('invalid-filter', `from: ${error instanceof Error ? error.message : 'not JSON'}. Send all, or a JSON array of positions`, { cause: error });
+    throw new HubError(
+      'invalid-filter',
+      `from: ${error instanceof Error ? error.message : 'not JSON'}. Send all, or a JSON array of positions`,
+      { cause: error },
+    );
   }
 }
 
@@ -102,20 +157,32 @@ function checkPosition(member: unknown, i: number): Position {
   if (typeof session !== 'string' || session === '') {
     throw new HubError('invalid-filter', `${path}.session: expected a string that is not empty`);
   }
-  return { session, epoch: checkCount(member, 'epoch', path), seq: checkCount(member, 'seq', path) };
+  return {
+    session,
+    epoch: checkCount(member, 'epoch', path),
+    seq: checkCount(member, 'seq', path),
+  };
 }
 
 function checkCount(member: Record<string, unknown>, name: 'epoch' | 'seq', path: string): number {
   const value = own(member, name);
-  if (!isCount(value)) throw new HubError('invalid-filter', `${path}.${name}: expected an integer of at least 0`);
+  if (!isCount(value)) {
+    throw new HubError('invalid-filter', `${path}.${name}: expected an integer of at least 0`);
+  }
   // Adding 0 turns -0 into 0.
   return value + 0;
 }
 
-/** Sessions that the filter excludes are not replayed. They get no gap markers either, since a marker would reveal that the session exists. */
+/**
+ * Sessions that the filter excludes are not replayed. They get no gap markers either, since a
+ * marker would reveal that the session exists.
+ */
 function withinFilter(from: ReplayFrom | undefined, filter: Filter): ReplayFrom | undefined {
   if (from?.type !== 'positions') return from;
   const { sessions } = filter;
-  const positions = sessions === undefined ? from.positions : from.positions.filter(({ session }) => sessions.has(session));
+  const positions =
+    sessions === undefined
+      ? from.positions
+      : from.positions.filter(({ session }) => sessions.has(session));
   return positions.length === 0 ? undefined : { type: 'positions', positions };
 }

@@ -7,14 +7,23 @@ import { DELIVERY_OVERHEAD_BYTES } from '../src/delivery.js';
 import type { HubOptions, SubscribeRequest } from '../src/index.js';
 import { EVERYTHING, settle, testEndpoint, TestSink, textEncoder } from './support.js';
 
-function consumer(endpoint: ReturnType<typeof testEndpoint>, sink: TestSink, ...requests: Partial<SubscribeRequest>[]) {
+function consumer(
+  endpoint: ReturnType<typeof testEndpoint>,
+  sink: TestSink,
+  ...requests: Partial<SubscribeRequest>[]
+) {
   const connection = endpoint.hub.connect({ sink, principal: EVERYTHING });
-  for (const [i, request] of (requests.length === 0 ? [{}] : requests).entries()) connection.subscribe({ id: `s${i}`, ...request });
+  for (const [i, request] of (requests.length === 0 ? [{}] : requests).entries()) {
+    connection.subscribe({ id: `s${i}`, ...request });
+  }
   return connection;
 }
 
 function cost(...events: WireEvent[]): number {
-  return events.reduce((sum, { json }) => sum + Buffer.byteLength(json) + DELIVERY_OVERHEAD_BYTES, 0);
+  return events.reduce(
+    (sum, { json }) => sum + Buffer.byteLength(json) + DELIVERY_OVERHEAD_BYTES,
+    0,
+  );
 }
 
 function idsOf(events: readonly WireEvent[]): string[] {
@@ -92,8 +101,12 @@ describe('a slow consumer', () => {
   it('hub drops and counts debug and info Events of a slow consumer, but nothing from notice up [B-179, B-180, E-092, E-093]', async () => {
     const first = buildWire();
     const severities = ['debug', 'info', undefined, 'notice', 'warning', 'error', 'critical'];
-    const events = Array.from({ length: 70 }, (_, i) => buildWire({ severity: severities[i % 7], data: undefined }));
-    const kept = events.filter(({ event }) => !['debug', 'info', undefined].includes(event.severity));
+    const events = Array.from({ length: 70 }, (_, i) =>
+      buildWire({ severity: severities[i % 7], data: undefined }),
+    );
+    const kept = events.filter(
+      ({ event }) => !['debug', 'info', undefined].includes(event.severity),
+    );
     const endpoint = testEndpoint({ maxQueueBytes: cost(...kept) });
     const sink = new TestSink(1);
     const connection = consumer(endpoint, sink);
@@ -123,9 +136,19 @@ describe('a slow consumer', () => {
   });
 
   it('hub never drops commands and acks, whatever their severity', async () => {
-    const types = ['control.accepted', 'control.rejected', 'control.cancel', 'x.acme.control.reboot'];
+    const types = [
+      'control.accepted',
+      'control.rejected',
+      'control.cancel',
+      'x.acme.control.reboot',
+    ];
     const control = types.map((type) =>
-      buildWire({ type, data: undefined, severity: 'debug', ...(type.includes('ed') ? {} : { seq: undefined }) }),
+      buildWire({
+        type,
+        data: undefined,
+        severity: 'debug',
+        ...(type.includes('ed') ? {} : { seq: undefined }),
+      }),
     );
     const endpoint = testEndpoint({ maxQueueBytes: cost(...control) });
     const sink = new TestSink(1);
@@ -140,15 +163,18 @@ describe('a slow consumer', () => {
     expect(sink.ids.slice(1)).toEqual(idsOf(control));
   });
 
-  it.each([-1, 0, 1])('hub closes a slow consumer only if Events that must not be dropped exceed the limit: %i bytes over [B-180, B-181]', async (beyond) => {
-    const events = buildSession(4, { severity: 'notice' });
-    const endpoint = testEndpoint({ maxQueueBytes: cost(...events.slice(1)) - beyond });
-    const sink = new TestSink(1);
-    consumer(endpoint, sink);
-    for (const event of events) await endpoint.publish(event);
-    expect(sink.closing?.reason).toBe(beyond > 0 ? 'slow-consumer' : undefined);
-    expect(endpoint.hub.stats().closed['slow-consumer']).toBe(beyond > 0 ? 1 : 0);
-  });
+  it.each([-1, 0, 1])(
+    'hub closes a slow consumer only if Events that must not be dropped exceed the limit: %i bytes over [B-180, B-181]',
+    async (beyond) => {
+      const events = buildSession(4, { severity: 'notice' });
+      const endpoint = testEndpoint({ maxQueueBytes: cost(...events.slice(1)) - beyond });
+      const sink = new TestSink(1);
+      consumer(endpoint, sink);
+      for (const event of events) await endpoint.publish(event);
+      expect(sink.closing?.reason).toBe(beyond > 0 ? 'slow-consumer' : undefined);
+      expect(endpoint.hub.stats().closed['slow-consumer']).toBe(beyond > 0 ? 1 : 0);
+    },
+  );
 
   it('hub reports the last positions written, not those queued, so a resume from there misses nothing [B-061, B-181]', async () => {
     const a = buildSession(6, { session: 'a', severity: 'notice', epoch: 3 });
@@ -179,7 +205,10 @@ describe('a slow consumer', () => {
     const endpoint = testEndpoint({ maxQueueBytes: 300_000 });
     const sink = new TestSink(1);
     const connection = consumer(endpoint, sink);
-    const events = buildSession(1_000, { severity: 'debug', data: { tool: { name: 'x'.repeat(2_000) } } });
+    const events = buildSession(1_000, {
+      severity: 'debug',
+      data: { tool: { name: 'x'.repeat(2_000) } },
+    });
     await endpoint.publish(...events);
     expect(connection.queuedBytes).toBeGreaterThan(300_000);
     sink.drain(Infinity);
@@ -194,14 +223,24 @@ describe('a slow consumer', () => {
     const sink = new TestSink(1);
     const connection = consumer(endpoint, sink);
     const event = buildWire({ data: { tool: { name: 'x'.repeat(1_000) } } });
-    for (let i = 0; i < 20_000; i += 200) await endpoint.publish(...Array.from({ length: 200 }, () => event));
+    for (let i = 0; i < 20_000; i += 200) {
+      await endpoint.publish(...Array.from({ length: 200 }, () => event));
+    }
     expect(connection.queuedBytes).toBeLessThanOrEqual(maxQueueBytes);
     expect(endpoint.hub.stats().queuedBytes).toBe(connection.queuedBytes);
     expect(connection.dropped).toBeGreaterThan(19_000);
     expect(sink.closing).toBeUndefined();
-    await endpoint.publish(...Array.from({ length: 200 }, () => buildWire({ severity: 'error', data: { tool: { name: 'x'.repeat(1_000) } } })));
+    await endpoint.publish(
+      ...Array.from({ length: 200 }, () =>
+        buildWire({ severity: 'error', data: { tool: { name: 'x'.repeat(1_000) } } }),
+      ),
+    );
     expect(sink.closing?.reason).toBe('slow-consumer');
-    expect(endpoint.hub.stats()).toMatchObject({ queuedBytes: 0, connections: 0, subscriptions: 0 });
+    expect(endpoint.hub.stats()).toMatchObject({
+      queuedBytes: 0,
+      connections: 0,
+      subscriptions: 0,
+    });
   });
 
   it('hub serves other consumers at full speed while one is slow', async () => {
@@ -218,7 +257,12 @@ describe('a slow consumer', () => {
   it('hub keeps queued Events that another subscription of the connection wants when one ends [B-163]', async () => {
     const endpoint = testEndpoint();
     const sink = new TestSink(1);
-    const connection = consumer(endpoint, sink, { filter: { value: { agent: ['a1', 'b1'] } } }, { filter: { value: { agent: ['b1', 'c1'] } } });
+    const connection = consumer(
+      endpoint,
+      sink,
+      { filter: { value: { agent: ['a1', 'b1'] } } },
+      { filter: { value: { agent: ['b1', 'c1'] } } },
+    );
     const events = ['a1', 'a1', 'b1', 'c1'].map((agent) => buildWire({ agent }));
     await endpoint.publish(events[0]!);
     for (const event of events.slice(1)) await endpoint.publish(event);
@@ -236,9 +280,20 @@ describe('positions', () => {
   it('hub reports the last position per subscription, latest session first, and a redelivery does not lower it [B-061]', async () => {
     const endpoint = testEndpoint();
     const sink = new TestSink();
-    consumer(endpoint, sink, { filter: { value: { agent: 'a1' } } }, { filter: { value: { type: 'run.*' } } });
+    consumer(
+      endpoint,
+      sink,
+      { filter: { value: { agent: 'a1' } } },
+      { filter: { value: { type: 'run.*' } } },
+    );
     const tools = buildSession(3, { session: 'x' });
-    const run = buildWire({ type: 'run.started', source: tools[0]!.event.source, session: 'x', seq: 7, data: undefined });
+    const run = buildWire({
+      type: 'run.started',
+      source: tools[0]!.event.source,
+      session: 'x',
+      seq: 7,
+      data: undefined,
+    });
     await endpoint.publish(...tools, run);
     await endpoint.publish(buildWire({ session: 'y', seq: 1, epoch: 2 }));
     await endpoint.publish(tools[0]!);
@@ -254,21 +309,28 @@ describe('positions', () => {
     const endpoint = testEndpoint();
     const sink = new TestSink();
     consumer(endpoint, sink);
-    await endpoint.publish(...[9, 4, 6].map((seq, i) => buildWire({ source: `urn:${i}`, session: 'x', seq })));
+    await endpoint.publish(
+      ...[9, 4, 6].map((seq, i) => buildWire({ source: `urn:${i}`, session: 'x', seq })),
+    );
     await endpoint.publish(buildWire({ source: 'urn:1', session: 'x', seq: 5 }));
     await close(endpoint);
     expect(sink.closing?.delivered).toEqual([{ sub: 's0', session: 'x', epoch: 0, seq: 5 }]);
   });
 
-  it.each([2, 3, 4])('hub reports at most maxDeliveredPositions, of the sessions written last: %i of 3', async (cap) => {
-    const endpoint = testEndpoint({ maxDeliveredPositions: cap });
-    const sink = new TestSink();
-    consumer(endpoint, sink);
-    const sessions = Array.from({ length: 3 }, (_, i) => `x${i}`);
-    for (const session of [...sessions, 'x0']) await endpoint.publish(buildWire({ session }));
-    await close(endpoint);
-    expect(sink.closing?.delivered.map(({ session }) => session)).toEqual(['x0', 'x2', 'x1'].slice(0, cap));
-  });
+  it.each([2, 3, 4])(
+    'hub reports at most maxDeliveredPositions, of the sessions written last: %i of 3',
+    async (cap) => {
+      const endpoint = testEndpoint({ maxDeliveredPositions: cap });
+      const sink = new TestSink();
+      consumer(endpoint, sink);
+      const sessions = Array.from({ length: 3 }, (_, i) => `x${i}`);
+      for (const session of [...sessions, 'x0']) await endpoint.publish(buildWire({ session }));
+      await close(endpoint);
+      expect(sink.closing?.delivered.map(({ session }) => session)).toEqual(
+        ['x0', 'x2', 'x1'].slice(0, cap),
+      );
+    },
+  );
 
   it('hub needs bounded memory for positions of any number of sessions', async () => {
     const endpoint = testEndpoint({ maxDeliveredPositions: 10 });
@@ -276,7 +338,9 @@ describe('positions', () => {
     consumer(endpoint, sink);
     for (let i = 0; i < 1_000; i++) await endpoint.publish(buildWire({ session: `x${i}` }));
     await close(endpoint);
-    expect(sink.closing?.delivered.map(({ session }) => session)).toEqual(Array.from({ length: 10 }, (_, i) => `x${999 - i}`));
+    expect(sink.closing?.delivered.map(({ session }) => session)).toEqual(
+      Array.from({ length: 10 }, (_, i) => `x${999 - i}`),
+    );
   });
 
   it('hub remembers no positions if the transport cannot report them', async () => {
@@ -376,7 +440,13 @@ describe('a replay', () => {
     const connection = consumer(endpoint, sink, { from: 'all' });
     await settle();
     const during = buildSession(50, { session: 's1', first: 100 });
-    const agentScoped = buildWire({ type: 'agent.idle', session: undefined, seq: undefined, data: undefined, severity: 'notice' });
+    const agentScoped = buildWire({
+      type: 'agent.idle',
+      session: undefined,
+      seq: undefined,
+      data: undefined,
+      severity: 'notice',
+    });
     for (const event of [...during, before[0]!, agentScoped]) await endpoint.publish(event);
     expect(connection.queuedBytes).toBeLessThanOrEqual(2_000);
     sink.drain(Infinity);
@@ -414,7 +484,12 @@ describe('a replay', () => {
     await settle();
     for (let i = 0; i < 3; i++) await endpoint.publish(event!);
     expect(sink.closing).toBeUndefined();
-    const quiet = buildWire({ type: 'agent.idle', session: undefined, seq: undefined, data: undefined });
+    const quiet = buildWire({
+      type: 'agent.idle',
+      session: undefined,
+      seq: undefined,
+      data: undefined,
+    });
     await endpoint.publish(quiet);
     expect(connection.dropped).toBe(1);
     await endpoint.publish(event!);
@@ -425,18 +500,27 @@ describe('a replay', () => {
     const endpoint = testEndpoint({ maxQueueBytes: 2_000, replayWriteBytes: 1 });
     await endpoint.publish(buildWire({ agent: 'a1' }), buildWire({ agent: 'a1' }));
     const sink = new TestSink(1);
-    const connection = consumer(endpoint, sink, { filter: { value: { agent: 'a1' } }, from: 'all' });
+    const connection = consumer(endpoint, sink, {
+      filter: { value: { agent: 'a1' } },
+      from: 'all',
+    });
     await settle();
     const early = Array.from({ length: 20 }, () => buildWire({ agent: 'b1', session: 'b' }));
-    const mixed = Array.from({ length: 20 }, (_, i) => buildWire({ agent: i % 2 === 0 ? 'a1' : 'c1', session: 'm' }));
+    const mixed = Array.from({ length: 20 }, (_, i) =>
+      buildWire({ agent: i % 2 === 0 ? 'a1' : 'c1', session: 'm' }),
+    );
     for (const event of [...early, ...mixed]) await endpoint.publish(event);
     connection.subscribe({ id: 'b', filter: { value: { agent: 'b1' } } });
     connection.subscribe({ id: 'c', filter: { value: { agent: 'c1' } } });
-    const late = Array.from({ length: 40 }, (_, i) => buildWire({ agent: i % 2 === 0 ? 'b1' : 'c1', session: 'late' }));
+    const late = Array.from({ length: 40 }, (_, i) =>
+      buildWire({ agent: i % 2 === 0 ? 'b1' : 'c1', session: 'late' }),
+    );
     for (const event of late) await endpoint.publish(event);
     sink.drain(Infinity);
     await settle(300);
-    expect(sink.ids.slice(2)).toEqual(idsOf([...mixed.filter(({ event }) => event.agent === 'a1'), ...late]));
+    expect(sink.ids.slice(2)).toEqual(
+      idsOf([...mixed.filter(({ event }) => event.agent === 'a1'), ...late]),
+    );
   });
 
   it('hub keeps the order if an Event is committed in the tick in which a replay ends [B-225]', async () => {
@@ -457,7 +541,12 @@ describe('a replay', () => {
     const endpoint = testEndpoint({ maxQueueBytes: 1 });
     await endpoint.publish(buildWire());
     const sink = new TestSink();
-    consumer(endpoint, sink, { capture: 'none', from: 'all' }, { capture: 'metadata', filter: { value: { type: 'tool.*' } } });
+    consumer(
+      endpoint,
+      sink,
+      { capture: 'none', from: 'all' },
+      { capture: 'metadata', filter: { value: { type: 'tool.*' } } },
+    );
     const [tool, run] = [buildWire(), buildWire({ type: 'run.started', data: undefined })];
     await endpoint.publish(tool, run);
     await settle(20);
@@ -480,7 +569,12 @@ describe('a replay', () => {
     const connection = consumer(endpoint, sink, { from: 'all' });
     await settle();
     await endpoint.publish(events[2]!);
-    connection.subscribe({ id: 'second', from: [{ session: 's1', epoch: 0, seq: 1 }], filter: { value: { type: 'tool.*' } }, capture: 'none' });
+    connection.subscribe({
+      id: 'second',
+      from: [{ session: 's1', epoch: 0, seq: 1 }],
+      filter: { value: { type: 'tool.*' } },
+      capture: 'none',
+    });
     await endpoint.publish(events[3]!);
     sink.drain(Infinity);
     await settle(50);

@@ -1,8 +1,9 @@
-import { type AepEvent, parseEvent, type WireEvent, type Capture } from '@aepkit/envelope';
+import { type AepEvent, type Capture, parseEvent, type WireEvent } from '@aepkit/envelope';
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
+
 import type { DeliveryBatch, Encoder, Sink } from '../src/index.js';
-import { testEndpoint, EVERYTHING, POST, settle, TestSink, textEncoder } from './support.js';
+import { EVERYTHING, POST, settle, testEndpoint, TestSink, textEncoder } from './support.js';
 
 function outcome(capture: Capture | undefined, more: object = {}): WireEvent {
   return buildWire({
@@ -27,9 +28,17 @@ class BatchSink implements Sink {
   close(): void {}
 }
 
-function watch(endpoint: ReturnType<typeof testEndpoint>, filter: object = {}, capture?: string): TestSink {
+function watch(
+  endpoint: ReturnType<typeof testEndpoint>,
+  filter: object = {},
+  capture?: string,
+): TestSink {
   const sink = new TestSink();
-  endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's', filter: { value: filter }, ...(capture === undefined ? {} : { capture }) });
+  endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({
+    id: 's',
+    filter: { value: filter },
+    ...(capture === undefined ? {} : { capture }),
+  });
   return sink;
 }
 
@@ -67,7 +76,11 @@ describe('fan-out', () => {
     const peer = { id: 'p', principal: EVERYTHING, role: 'both' as const, send: () => true };
     hub.connect({ sink, principal: EVERYTHING, peer }).subscribe({ id: 's' });
     const event = buildWire();
-    const receipt = hub.ingest([event], { principal: EVERYTHING, via: 'connection', connection: peer });
+    const receipt = hub.ingest([event], {
+      principal: EVERYTHING,
+      via: 'connection',
+      connection: peer,
+    });
     log.commit();
     await receipt;
     expect(sink.events).toEqual([event]);
@@ -81,13 +94,22 @@ describe('fan-out', () => {
     await endpoint.publish(event);
     await endpoint.publish(again);
     await endpoint.publish(event, again);
-    expect(sink.events.map(({ json }) => json)).toEqual([event.json, again.json, event.json, again.json]);
+    expect(sink.events.map(({ json }) => json)).toEqual([
+      event.json,
+      again.json,
+      event.json,
+      again.json,
+    ]);
   });
 
   it('hub forwards Events live that the log does not store', async () => {
     const endpoint = testEndpoint({ depth: 1 });
     const sink = watch(endpoint);
-    const [old, one, two] = [1, 2, 3].map((seq) => buildWire({ session: 'x', seq })) as [WireEvent, WireEvent, WireEvent];
+    const [old, one, two] = [1, 2, 3].map((seq) => buildWire({ session: 'x', seq })) as [
+      WireEvent,
+      WireEvent,
+      WireEvent,
+    ];
     expect(await endpoint.publish(one, two, old)).toEqual(['admitted', 'admitted', 'late']);
     expect(sink.events).toEqual([one, two, old]);
   });
@@ -110,9 +132,16 @@ describe('fan-out', () => {
     const sink = new TestSink();
     const connection = hub.connect({ sink, principal: EVERYTHING });
     connection.subscribe({ id: 'narrow', capture: 'none' });
-    connection.subscribe({ id: 'wide', filter: { value: { type: 'tool.*' } }, capture: 'metadata' });
+    connection.subscribe({
+      id: 'wide',
+      filter: { value: { type: 'tool.*' } },
+      capture: 'metadata',
+    });
     connection.subscribe({ id: 'narrow2', capture: 'none' });
-    const [tool, run] = [buildWire(), buildWire({ type: 'run.started', data: { trigger: 'user' } })];
+    const [tool, run] = [
+      buildWire(),
+      buildWire({ type: 'run.started', data: { trigger: 'user' } }),
+    ];
     await publish(tool, run);
     expect(sink.events).toHaveLength(2);
     expect(sink.events[0]).toBe(tool);
@@ -126,18 +155,44 @@ describe('a ceiling', () => {
     const endpoint = testEndpoint();
     const sinks = [undefined, 'none', 'full'].map((capture) => {
       const sink = new TestSink();
-      const connection = endpoint.hub.connect({ sink, principal: { ...EVERYTHING, ceiling: 'metadata' } });
+      const connection = endpoint.hub.connect({
+        sink,
+        principal: { ...EVERYTHING, ceiling: 'metadata' },
+      });
       connection.subscribe({ id: 's', ...(capture === undefined ? {} : { capture }) });
       return sink;
     });
-    await endpoint.publish(buildWire({ type: 'run.started', capture: 'full', data: { trigger: 'user', prompt: 'hello' } }));
+    await endpoint.publish(
+      buildWire({
+        type: 'run.started',
+        capture: 'full',
+        data: { trigger: 'user', prompt: 'hello' },
+      }),
+    );
     const late = new TestSink();
-    endpoint.hub.connect({ sink: late, principal: { ...EVERYTHING, ceiling: 'metadata' } }).subscribe({ id: 's', from: 'all' });
+    endpoint.hub
+      .connect({ sink: late, principal: { ...EVERYTHING, ceiling: 'metadata' } })
+      .subscribe({ id: 's', from: 'all' });
     await settle();
-    expect([...sinks, late].map(({ events }) => events.map(({ event: { capture, data } }) => [capture, data]))).toEqual([[['metadata', { trigger: 'user' }]], [['none', undefined]], [['metadata', { trigger: 'user' }]], [['metadata', { trigger: 'user' }]]]);
+    expect(
+      [...sinks, late].map(({ events }) =>
+        events.map(({ event: { capture, data } }) => [capture, data]),
+      ),
+    ).toEqual([
+      [['metadata', { trigger: 'user' }]],
+      [['none', undefined]],
+      [['metadata', { trigger: 'user' }]],
+      [['metadata', { trigger: 'user' }]],
+    ]);
   });
 
-  const levels: readonly (Capture | undefined)[] = ['none', 'metadata', 'redacted', 'full', undefined];
+  const levels: readonly (Capture | undefined)[] = [
+    'none',
+    'metadata',
+    'redacted',
+    'full',
+    undefined,
+  ];
   const expected: Record<string, readonly (Capture | undefined)[]> = {
     none: ['none', 'none', 'none', 'none', 'none'],
     metadata: ['none', 'metadata', 'metadata', 'metadata', 'metadata'],
@@ -148,17 +203,26 @@ describe('a ceiling', () => {
   for (const [level, outcomes] of Object.entries(expected)) {
     it(`hub lowers Events to ${level} and never raises them, live and in a replay [B-102, B-139, B-140, B-142, B-143, B-144, B-146, E-100, E-103, E-105, E-107]`, async () => {
       const endpoint = testEndpoint();
-      const event = outcome(level === 'absent' ? undefined : (level as Capture), level === 'none' ? { data: undefined } : {});
+      const event = outcome(
+        level === 'absent' ? undefined : (level as Capture),
+        level === 'none' ? { data: undefined } : {},
+      );
       const live = levels.map((ceiling) => watch(endpoint, {}, ceiling));
       await endpoint.publish(event);
       const replayed = levels.map((ceiling) => {
         const sink = new TestSink();
-        endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's', from: 'all', ...(ceiling === undefined ? {} : { capture: ceiling }) });
+        endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({
+          id: 's',
+          from: 'all',
+          ...(ceiling === undefined ? {} : { capture: ceiling }),
+        });
         return sink;
       });
       await settle();
       expect(live.map((sink) => sink.events[0]?.event.capture)).toEqual(outcomes);
-      expect(replayed.map((sink) => sink.events[0]?.json)).toEqual(live.map((sink) => sink.events[0]?.json));
+      expect(replayed.map((sink) => sink.events[0]?.json)).toEqual(
+        live.map((sink) => sink.events[0]?.json),
+      );
       for (const sink of live) {
         const got = sink.events[0]!;
         if (got.event.capture === event.event.capture) expect(got).toBe(event);
@@ -190,14 +254,21 @@ describe('a ceiling', () => {
 describe('sharing', () => {
   it('hub shares one batch between consumers of the same Events, whatever their filters and ceilings, and encodes it once per encoder', async () => {
     const { hub, publish } = testEndpoint();
-    const requests = [{}, { filter: { value: { agent: 'a1' } } }, { filter: { value: { type: 'tool.*' } }, capture: 'full' }, { capture: 'redacted' }];
+    const requests = [
+      {},
+      { filter: { value: { agent: 'a1' } } },
+      { filter: { value: { type: 'tool.*' } }, capture: 'full' },
+      { capture: 'redacted' },
+    ];
     const sinks = requests.map((request) => {
       const sink = new BatchSink();
       hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's', ...request });
       return sink;
     });
     const odd = new BatchSink();
-    hub.connect({ sink: odd, principal: EVERYTHING }).subscribe({ id: 's', filter: { value: { severity: 'error' } } });
+    hub
+      .connect({ sink: odd, principal: EVERYTHING })
+      .subscribe({ id: 's', filter: { value: { severity: 'error' } } });
     const events = [buildWire(), buildWire({ severity: 'error' }), buildWire()];
     await publish(...events);
     const batches = sinks.map((sink) => sink.batches[0]!);
@@ -227,7 +298,9 @@ describe('sharing', () => {
       frames++;
       return textEncoder(event);
     };
-    const encoder: Encoder = Object.assign(frame, { text: ({ json }: { readonly json: string }) => `${json}\n` });
+    const encoder: Encoder = Object.assign(frame, {
+      text: ({ json }: { readonly json: string }) => `${json}\n`,
+    });
     const bytes = sink.batches[0]!.encoded(encoder);
     expect(new TextDecoder().decode(bytes)).toBe(events.map(({ json }) => `${json}\n`).join(''));
     expect([frames, sink.batches[0]!.encoded(encoder) === bytes]).toEqual([0, true]);
@@ -235,7 +308,11 @@ describe('sharing', () => {
 
   it('hub lowers an Event once per ceiling', async () => {
     const endpoint = testEndpoint();
-    const sinks = [watch(endpoint, {}, 'metadata'), watch(endpoint, { agent: 'a1' }, 'metadata'), watch(endpoint, {}, 'none')];
+    const sinks = [
+      watch(endpoint, {}, 'metadata'),
+      watch(endpoint, { agent: 'a1' }, 'metadata'),
+      watch(endpoint, {}, 'none'),
+    ];
     await endpoint.publish(outcome('full'));
     const [first, second, third] = sinks.map((sink) => sink.events[0]);
     expect(first).toBe(second);
@@ -257,27 +334,37 @@ describe('a sink', () => {
     expect(good.events).toHaveLength(2);
     expect(bad.closing?.reason).toBe('internal-error');
     expect(incidents).toMatchObject([{ type: 'sink-failed' }]);
-    expect(endpoint.hub.stats()).toMatchObject({ connections: 1, incidents: 1, closed: { 'internal-error': 1 } });
+    expect(endpoint.hub.stats()).toMatchObject({
+      connections: 1,
+      incidents: 1,
+      closed: { 'internal-error': 1 },
+    });
   });
 
   it('hub puts the current batch into the replay of a sink that subscribes during a write, and does not send it live [B-215]', async () => {
     const { hub, publish } = testEndpoint();
     const sinks = [new TestSink(), new TestSink()];
     const connections = sinks.map((sink) => hub.connect({ sink, principal: EVERYTHING }));
-    for (const connection of connections) connection.subscribe({ id: 'a', filter: { value: { agent: 'a1' } } });
+    for (const connection of connections) {
+      connection.subscribe({ id: 'a', filter: { value: { agent: 'a1' } } });
+    }
     let asked = false;
     sinks[0]!.onWrite = () => {
       if (asked) return;
       asked = true;
       // The current fan-out has not reached the second connection yet.
-      for (const connection of connections) connection.subscribe({ id: 'b', filter: { value: { agent: 'b1' } }, from: 'all' });
+      for (const connection of connections) {
+        connection.subscribe({ id: 'b', filter: { value: { agent: 'b1' } }, from: 'all' });
+      }
     };
     const wires = [buildWire({ agent: 'a1' }), buildWire({ agent: 'b1' })];
     await publish(...wires);
     await settle();
     await publish(buildWire({ agent: 'b1', id: 'later' }));
     await settle();
-    for (const sink of sinks) expect(sink.ids).toEqual([...wires.map(({ event }) => event.id), 'later']);
+    for (const sink of sinks) {
+      expect(sink.ids).toEqual([...wires.map(({ event }) => event.id), 'later']);
+    }
   });
 
   it('hub lets a sink unsubscribe or close during a write', async () => {
@@ -307,6 +394,8 @@ describe('matching', () => {
     const endpoint = testEndpoint();
     const sink = watch(endpoint, { tool: 'shell' });
     await endpoint.publish(buildWire({ data: { tool: 'shell' } }), buildWire({ tool: 'shell' }));
-    expect(sink.events.map(({ event }) => (event as AepEvent & { tool?: string }).tool)).toEqual(['shell']);
+    expect(sink.events.map(({ event }) => (event as AepEvent & { tool?: string }).tool)).toEqual([
+      'shell',
+    ]);
   });
 });

@@ -3,8 +3,9 @@ import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildWire } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
+
 import { Hub, memoryLog, type SubscribeRequest } from '../src/index.js';
-import { type TestEndpoint, testEndpoint, EVERYTHING, POST, settle, TestSink } from './support.js';
+import { EVERYTHING, POST, settle, type TestEndpoint, testEndpoint, TestSink } from './support.js';
 
 /** Steps of a writer, a reader and the event loop, in any order. */
 type Step =
@@ -14,23 +15,46 @@ type Step =
   | { readonly type: 'commit'; readonly batches: number }
   | { readonly type: 'drain'; readonly room: number }
   | { readonly type: 'turn'; readonly turns: number }
-  | { readonly type: 'subscribe'; readonly from: 'all' | 'positions' | 'none'; readonly session: string | undefined }
+  | {
+      readonly type: 'subscribe';
+      readonly from: 'all' | 'positions' | 'none';
+      readonly session: string | undefined;
+    }
   | { readonly type: 'unsubscribe'; readonly pick: number };
 
 const SESSIONS = ['a', 'b'];
 const session = fc.constantFrom(...SESSIONS);
 const writing: fc.Arbitrary<Step> = fc.oneof(
-  { weight: 5, arbitrary: fc.record({ type: fc.constant('append'), sessions: fc.array(session, { minLength: 1, maxLength: 4 }) }) },
+  {
+    weight: 5,
+    arbitrary: fc.record({
+      type: fc.constant('append'),
+      sessions: fc.array(session, { minLength: 1, maxLength: 4 }),
+    }),
+  },
   { weight: 1, arbitrary: fc.record({ type: fc.constant('repeat'), pick: fc.nat(1000) }) },
-  { weight: 2, arbitrary: fc.record({ type: fc.constant('store'), batches: fc.integer({ min: 1, max: 3 }) }) },
-  { weight: 5, arbitrary: fc.record({ type: fc.constant('commit'), batches: fc.integer({ min: 1, max: 3 }) }) },
+  {
+    weight: 2,
+    arbitrary: fc.record({ type: fc.constant('store'), batches: fc.integer({ min: 1, max: 3 }) }),
+  },
+  {
+    weight: 5,
+    arbitrary: fc.record({ type: fc.constant('commit'), batches: fc.integer({ min: 1, max: 3 }) }),
+  },
 );
 const reading: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ type: fc.constant('drain'), room: fc.integer({ min: 1, max: 4 }) }),
   fc.record({ type: fc.constant('turn'), turns: fc.integer({ min: 1, max: 4 }) }),
 );
 const subscribing: fc.Arbitrary<Step> = fc.oneof(
-  { weight: 4, arbitrary: fc.record({ type: fc.constant('subscribe'), from: fc.constantFrom('all', 'positions', 'none'), session: fc.option(session, { nil: undefined }) }) },
+  {
+    weight: 4,
+    arbitrary: fc.record({
+      type: fc.constant('subscribe'),
+      from: fc.constantFrom('all', 'positions', 'none'),
+      session: fc.option(session, { nil: undefined }),
+    }),
+  },
   { weight: 1, arbitrary: fc.record({ type: fc.constant('unsubscribe'), pick: fc.nat(1000) }) },
 );
 
@@ -84,7 +108,9 @@ class Writer {
 
 function positionsOf(sink: TestSink, before: ReadonlyMap<string, Position>): Map<string, Position> {
   const positions = new Map(before);
-  for (const { session, epoch, seq } of sink.closing?.delivered ?? []) positions.set(session, { session, epoch, seq });
+  for (const { session, epoch, seq } of sink.closing?.delivered ?? []) {
+    positions.set(session, { session, epoch, seq });
+  }
   return positions;
 }
 
@@ -92,7 +118,10 @@ describe('the change from replay to live', () => {
   it('hub sends each admitted Event once and in order, for any timing of writer, sink and disconnects [B-215, B-225, B-164, B-165, B-181]', async () => {
     await fc.assert(
       fc.asyncProperty(
-        fc.array(fc.oneof({ weight: 3, arbitrary: writing }, { weight: 2, arbitrary: reading }), { minLength: 10, maxLength: 80 }),
+        fc.array(fc.oneof({ weight: 3, arbitrary: writing }, { weight: 2, arbitrary: reading }), {
+          minLength: 10,
+          maxLength: 80,
+        }),
         fc.nat(20),
         fc.integer({ min: 1, max: 3 }),
         fc.integer({ min: 400, max: 4_000 }),
@@ -102,11 +131,15 @@ describe('the change from replay to live', () => {
           const got: WireEvent[] = [];
           let repeatsAfter = 0;
           let sink: TestSink | undefined;
-          let positions = new Map<string, Position>(SESSIONS.map((name) => [name, { session: name, epoch: 0, seq: 0 }]));
+          let positions = new Map<string, Position>(
+            SESSIONS.map((name) => [name, { session: name, epoch: 0, seq: 0 }]),
+          );
           const connect = (): void => {
             sink = new TestSink(room);
             const from = [...positions.values()];
-            endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's', filter: { value: { session: SESSIONS } }, from });
+            endpoint.hub
+              .connect({ sink, principal: EVERYTHING })
+              .subscribe({ id: 's', filter: { value: { session: SESSIONS } }, from });
           };
           const reconnect = (): void => {
             if (sink?.closing === undefined) return;
@@ -139,12 +172,18 @@ describe('the change from replay to live', () => {
           // Every Event was received. There is a second copy only if the writer sent it twice.
           const counts = new Map<string, number>();
           for (const { event } of got) counts.set(event.id, (counts.get(event.id) ?? 0) + 1);
-          for (const { event } of writer.committed) expect(counts.get(event.id), event.id).toBeGreaterThanOrEqual(1);
+          for (const { event } of writer.committed) {
+            expect(counts.get(event.id), event.id).toBeGreaterThanOrEqual(1);
+          }
           expect(got.length).toBeLessThanOrEqual(writer.committed.length + writer.repeats.length);
-          expect(got.length - writer.committed.length).toBeLessThanOrEqual(Math.max(repeatsAfter, writer.repeats.length));
+          expect(got.length - writer.committed.length).toBeLessThanOrEqual(
+            Math.max(repeatsAfter, writer.repeats.length),
+          );
           for (const name of SESSIONS) {
             const first = new Map<string, number | undefined>();
-            for (const { event } of got) if (event.session === name && !first.has(event.id)) first.set(event.id, event.seq);
+            for (const { event } of got) {
+              if (event.session === name && !first.has(event.id)) first.set(event.id, event.seq);
+            }
             const seqs = [...first.values()];
             expect(seqs).toEqual([...seqs].sort((a, b) => a! - b!));
           }
@@ -158,10 +197,17 @@ describe('the change from replay to live', () => {
   it('hub sends several subscriptions of one connection their replays, and one live copy [B-162, B-163, B-164, B-215, B-224]', async () => {
     await fc.assert(
       fc.asyncProperty(
-        fc.array(fc.oneof({ weight: 6, arbitrary: writing }, { weight: 4, arbitrary: reading }, { weight: 1, arbitrary: subscribing }), {
-          minLength: 10,
-          maxLength: 120,
-        }),
+        fc.array(
+          fc.oneof(
+            { weight: 6, arbitrary: writing },
+            { weight: 4, arbitrary: reading },
+            { weight: 1, arbitrary: subscribing },
+          ),
+          {
+            minLength: 10,
+            maxLength: 120,
+          },
+        ),
         fc.integer({ min: 400, max: 3_000 }),
         async (steps, maxQueueBytes) => {
           const endpoint = testEndpoint({ maxQueueBytes, replayWriteBytes: 300 });
@@ -169,13 +215,20 @@ describe('the change from replay to live', () => {
           const sink = new TestSink(3);
           const connection = endpoint.hub.connect({ sink, principal: EVERYTHING });
           const expected = new Map<string, number>();
-          const expect1 = (wire: WireEvent, copies: number): void => void expected.set(wire.event.id, (expected.get(wire.event.id) ?? 0) + copies);
+          const expect1 = (wire: WireEvent, copies: number): void =>
+            void expected.set(wire.event.id, (expected.get(wire.event.id) ?? 0) + copies);
           const live = new Map<string, { session: string | undefined }>();
           let stopped = false;
           const commit = (batches: number): void => {
             const { fresh, repeats } = writer.commit(batches);
             for (const wire of [...fresh, ...repeats]) {
-              if ([...live.values()].some((each) => each.session === undefined || each.session === wire.event.session)) expect1(wire, 1);
+              if (
+                [...live.values()].some(
+                  (each) => each.session === undefined || each.session === wire.event.session,
+                )
+              ) {
+                expect1(wire, 1);
+              }
             }
           };
           for (const [i, step] of steps.entries()) {
@@ -191,7 +244,14 @@ describe('the change from replay to live', () => {
               const request: SubscribeRequest = {
                 id,
                 filter: { value: step.session === undefined ? {} : { session: step.session } },
-                ...(step.from === 'none' ? {} : { from: step.from === 'all' ? ('all' as const) : SESSIONS.map((name) => ({ session: name, epoch: 0, seq: 2 })) }),
+                ...(step.from === 'none'
+                  ? {}
+                  : {
+                      from:
+                        step.from === 'all'
+                          ? ('all' as const)
+                          : SESSIONS.map((name) => ({ session: name, epoch: 0, seq: 2 })),
+                    }),
               };
               connection.subscribe(request);
               live.set(id, { session: step.session });
@@ -216,9 +276,15 @@ describe('the change from replay to live', () => {
             await settle(10);
           }
           const counts = new Map<string, number>();
-          for (const { event } of sink.events) counts.set(event.id, (counts.get(event.id) ?? 0) + 1);
-          for (const [id, count] of counts) expect(count, id).toBeLessThanOrEqual(expected.get(id) ?? 0);
-          if (sink.closing === undefined && !stopped) for (const [id, count] of expected) expect(counts.get(id) ?? 0, id).toBe(count);
+          for (const { event } of sink.events) {
+            counts.set(event.id, (counts.get(event.id) ?? 0) + 1);
+          }
+          for (const [id, count] of counts) {
+            expect(count, id).toBeLessThanOrEqual(expected.get(id) ?? 0);
+          }
+          if (sink.closing === undefined && !stopped) {
+            for (const [id, count] of expected) expect(counts.get(id) ?? 0, id).toBe(count);
+          }
           if (sink.closing !== undefined) expect(sink.closing.reason).toBe('slow-consumer');
           await endpoint.hub.close();
         },
@@ -230,7 +296,10 @@ describe('the change from replay to live', () => {
   it('hub reports each gap of a log that evicts with a marker that names the next position [B-100, B-215, B-218]', async () => {
     await fc.assert(
       fc.asyncProperty(
-        fc.array(fc.oneof({ weight: 3, arbitrary: writing }, { weight: 2, arbitrary: reading }), { minLength: 10, maxLength: 80 }),
+        fc.array(fc.oneof({ weight: 3, arbitrary: writing }, { weight: 2, arbitrary: reading }), {
+          minLength: 10,
+          maxLength: 80,
+        }),
         fc.integer({ min: 1, max: 12 }),
         fc.integer({ min: 1, max: 3 }),
         fc.integer({ min: 400, max: 4_000 }),
@@ -248,7 +317,9 @@ describe('the change from replay to live', () => {
             read = 0;
             marked.clear();
             const from = [...last].map(([session, seq]) => ({ session, epoch: 0, seq }));
-            hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's', filter: { value: { session: SESSIONS } }, from });
+            hub
+              .connect({ sink, principal: EVERYTHING })
+              .subscribe({ id: 's', filter: { value: { session: SESSIONS } }, from });
           };
           const check = (): void => {
             for (; read < sink.seen.length; read++) {
@@ -256,7 +327,8 @@ describe('the change from replay to live', () => {
               if (seen.type === 'exhausted') marked.set(seen.marker.session, seen.marker.seq);
               if (seen.type !== 'event') continue;
               const { session, seq } = seen.wire.event as { session: string; seq: number };
-              // A marker may name a higher position than necessary if Events were evicted between subscribing and reading.
+              // A marker may name a higher position than necessary if Events were evicted between
+              // subscribing and reading.
               expect(seq).toBeGreaterThan(last.get(session)!);
               expect(seq).toBeLessThanOrEqual(marked.get(session) ?? last.get(session)! + 1);
               marked.delete(session);
@@ -264,7 +336,9 @@ describe('the change from replay to live', () => {
             }
             if (sink.closing === undefined) return;
             expect(['slow-consumer', 'replay-evicted']).toContain(sink.closing.reason);
-            for (const { session, seq } of sink.closing.delivered) expect(seq).toBe(last.get(session));
+            for (const { session, seq } of sink.closing.delivered) {
+              expect(seq).toBe(last.get(session));
+            }
             connect();
           };
           connect();
@@ -272,7 +346,12 @@ describe('the change from replay to live', () => {
             if (step.type === 'append') {
               const wires = step.sessions.map((name) => {
                 written.set(name, written.get(name)! + 1);
-                return buildWire({ session: name, source: `aep://test/${name}`, seq: written.get(name), severity: 'notice' });
+                return buildWire({
+                  session: name,
+                  source: `aep://test/${name}`,
+                  seq: written.get(name),
+                  severity: 'notice',
+                });
               });
               // The step `commit` decides when the log commits.
               vi.stubGlobal('setImmediate', (commit: () => void) => commits.push(commit));

@@ -1,27 +1,44 @@
 import type { WireEvent } from '@aepkit/envelope';
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { afterEach, describe, expect, it } from 'vitest';
+
 import { SLICE_LENGTH } from '../src/fanout.js';
 import { MAX_GAP_LENGTH, MAX_GAP_SESSIONS } from '../src/pending-gap-markers.js';
-import { testEndpoint, EVERYTHING, POST, settle, TestSink } from './support.js';
+import { EVERYTHING, POST, settle, testEndpoint, TestSink } from './support.js';
 
 describe('hostile names', () => {
-  const sessions = ['__proto__', 'constructor', 'a:b:0:1', 's\ndata: x\n\nid: y', '\u0000', '../../etc', ' ', 'é\u0301', 'x'.repeat(5_000)];
+  const sessions = [
+    '__proto__',
+    'constructor',
+    'a:b:0:1',
+    's\ndata: x\n\nid: y',
+    '\u0000',
+    '../../etc',
+    ' ',
+    'é\u0301',
+    'x'.repeat(5_000),
+  ];
 
-  it.each(sessions)('hub treats %j as an ordinary session name, live, in replays and in positions [B-206]', async (session) => {
-    const endpoint = testEndpoint({ depth: 2 });
-    const events = [1, 2, 3].map((seq) => buildWire({ session, seq }));
-    await endpoint.publish(...events);
-    const sink = new TestSink();
-    endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: '__proto__', from: { text: JSON.stringify([{ session, epoch: 0, seq: 0 }]) } });
-    await settle();
-    const live = buildWire({ session, seq: 4 });
-    await endpoint.publish(live);
-    expect(sink.markers).toEqual([{ session, epoch: 0, seq: 2 }]);
-    expect(sink.events).toEqual([...events.slice(1), live]);
-    await endpoint.hub.close();
-    expect(sink.closing?.delivered).toEqual([{ sub: '__proto__', session, epoch: 0, seq: 4 }]);
-  });
+  it.each(sessions)(
+    'hub treats %j as an ordinary session name, live, in replays and in positions [B-206]',
+    async (session) => {
+      const endpoint = testEndpoint({ depth: 2 });
+      const events = [1, 2, 3].map((seq) => buildWire({ session, seq }));
+      await endpoint.publish(...events);
+      const sink = new TestSink();
+      endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({
+        id: '__proto__',
+        from: { text: JSON.stringify([{ session, epoch: 0, seq: 0 }]) },
+      });
+      await settle();
+      const live = buildWire({ session, seq: 4 });
+      await endpoint.publish(live);
+      expect(sink.markers).toEqual([{ session, epoch: 0, seq: 2 }]);
+      expect(sink.events).toEqual([...events.slice(1), live]);
+      await endpoint.hub.close();
+      expect(sink.closing?.delivered).toEqual([{ sub: '__proto__', session, epoch: 0, seq: 4 }]);
+    },
+  );
 });
 
 describe('a polluted prototype', () => {
@@ -34,13 +51,18 @@ describe('a polluted prototype', () => {
     const endpoint = testEndpoint({ maxQueueBytes: 1 });
     const sink = new TestSink(1);
     const connection = endpoint.hub.connect({ sink, principal: EVERYTHING });
-    const [info, scoped] = [buildWire(), buildWire({ type: 'agent.idle', session: undefined, seq: undefined, data: undefined })];
+    const [info, scoped] = [
+      buildWire(),
+      buildWire({ type: 'agent.idle', session: undefined, seq: undefined, data: undefined }),
+    ];
     Object.assign(polluted, { severity: 'critical', seq: 5, session: 'ghost' });
     connection.subscribe({ id: 's' });
     await endpoint.publish(scoped);
     await endpoint.publish(info);
     expect(connection.dropped).toBe(1);
-    expect(() => connection.subscribe({ id: 't', from: { value: [{ epoch: 0 }] } })).toThrow(/^invalid-filter/);
+    expect(() => connection.subscribe({ id: 't', from: { value: [{ epoch: 0 }] } })).toThrow(
+      /^invalid-filter/,
+    );
     await endpoint.hub.close();
     expect(sink.closing?.delivered).toEqual([]);
   });
@@ -51,16 +73,27 @@ describe('depth and size', () => {
     ['filter', { filter: { text: '['.repeat(20_000) + ']'.repeat(20_000) } }],
     ['filter value', { filter: { text: `{"agent":${'['.repeat(5_000)}${']'.repeat(5_000)}}` } }],
     ['from', { from: { text: '['.repeat(20_000) + ']'.repeat(20_000) } }],
-    ['from value', { from: { text: `[{"session":"s","epoch":0,"seq":0,"x":${'['.repeat(20_000)}${']'.repeat(20_000)}}]` } }],
+    [
+      'from value',
+      {
+        from: {
+          text: `[{"session":"s","epoch":0,"seq":0,"x":${'['.repeat(20_000)}${']'.repeat(20_000)}}]`,
+        },
+      },
+    ],
   ])('hub rejects a %s of a subscription request', (_, request) => {
     const connection = testEndpoint().hub.connect({ sink: new TestSink(), principal: EVERYTHING });
-    expect(() => connection.subscribe({ id: 's', ...request })).toThrow(/^(invalid-filter|limit-exceeded)/);
+    expect(() => connection.subscribe({ id: 's', ...request })).toThrow(
+      /^(invalid-filter|limit-exceeded)/,
+    );
   });
 
   it('hub asks a consumer to read if its ended replays fill the queue', () => {
     const connection = testEndpoint().hub.connect({ sink: new TestSink(), principal: EVERYTHING });
     expect(() => {
-      for (let count = 0; count < 1000; count++) connection.unsubscribe(connection.subscribe({ id: 's', from: 'all' }).id);
+      for (let count = 0; count < 1000; count++) {
+        connection.unsubscribe(connection.subscribe({ id: 's', from: 'all' }).id);
+      }
     }).toThrow('limit-exceeded: too many replays');
   });
 });
@@ -68,25 +101,38 @@ describe('depth and size', () => {
 describe('many', () => {
   it.each([
     ['sessions', MAX_GAP_SESSIONS, (i: number) => `s${String(i)}`],
-    ['long names', MAX_GAP_LENGTH / 1_048_576, (i: number) => String.fromCharCode(97 + i).repeat(1_048_576)],
-  ])('hub closes a connection if an upstream loses Events of too many %s', async (_, most, name) => {
-    const endpoint = testEndpoint();
-    const sink = new TestSink();
-    endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's' });
-    const idle = new TestSink();
-    endpoint.hub.connect({ sink: idle, principal: EVERYTHING });
-    for (let i = 0; i < most; i++) for (const seq of [1, 2]) endpoint.hub.missed({ session: name(i), epoch: 0, seq });
-    expect(sink.closing).toBeUndefined();
-    endpoint.hub.missed({ session: name(most), epoch: 0, seq: 1 });
-    expect([sink.closing?.reason, idle.closing]).toEqual(['replay-evicted', undefined]);
-    await endpoint.hub.close();
-  });
+    [
+      'long names',
+      MAX_GAP_LENGTH / 1_048_576,
+      (i: number) => String.fromCharCode(97 + i).repeat(1_048_576),
+    ],
+  ])(
+    'hub closes a connection if an upstream loses Events of too many %s',
+    async (_, most, name) => {
+      const endpoint = testEndpoint();
+      const sink = new TestSink();
+      endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's' });
+      const idle = new TestSink();
+      endpoint.hub.connect({ sink: idle, principal: EVERYTHING });
+      for (let i = 0; i < most; i++) {
+        for (const seq of [1, 2]) endpoint.hub.missed({ session: name(i), epoch: 0, seq });
+      }
+      expect(sink.closing).toBeUndefined();
+      endpoint.hub.missed({ session: name(most), epoch: 0, seq: 1 });
+      expect([sink.closing?.reason, idle.closing]).toEqual(['replay-evicted', undefined]);
+      await endpoint.hub.close();
+    },
+  );
 
   it('hub needs bounded memory for many sources under one session name', async () => {
     const endpoint = testEndpoint();
     const sink = new TestSink();
     endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's' });
-    await endpoint.publish(...Array.from({ length: 2_000 }, (_, i) => buildWire({ source: `urn:${i}`, session: 'x', seq: 2_000 - i })));
+    await endpoint.publish(
+      ...Array.from({ length: 2_000 }, (_, i) =>
+        buildWire({ source: `urn:${i}`, session: 'x', seq: 2_000 - i }),
+      ),
+    );
     await endpoint.hub.close();
     expect(sink.closing?.delivered).toHaveLength(1);
   });
@@ -96,7 +142,11 @@ describe('many', () => {
     const sink = new TestSink();
     const connection = endpoint.hub.connect({ sink, principal: EVERYTHING });
     for (let i = 0; i < 2_000; i++) {
-      connection.subscribe({ id: `s${i}`, filter: { value: { agent: `a${i}` } }, ...(i % 3 === 0 ? { from: 'all' as const } : {}) });
+      connection.subscribe({
+        id: `s${i}`,
+        filter: { value: { agent: `a${i}` } },
+        ...(i % 3 === 0 ? { from: 'all' as const } : {}),
+      });
       connection.unsubscribe(`s${i}`);
       if (i % 100 === 0) await settle(1);
     }
@@ -110,7 +160,9 @@ describe('many', () => {
     const endpoint = testEndpoint();
     const sinks = Array.from({ length: 500 }, (_, i) => {
       const sink = new TestSink();
-      endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's', filter: { value: { session: `s${i}` } } });
+      endpoint.hub
+        .connect({ sink, principal: EVERYTHING })
+        .subscribe({ id: 's', filter: { value: { session: `s${i}` } } });
       return sink;
     });
     await endpoint.publish(...buildSession(3, { session: 's7' }));
@@ -120,16 +172,23 @@ describe('many', () => {
   it('hub sends a large commit in few writes, and stops after the first if the sink is full', async () => {
     const endpoint = testEndpoint({ maxQueueBytes: 500_000 });
     const [quick, stuck] = [new TestSink(), new TestSink(1)];
-    for (const sink of [quick, stuck]) endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's' });
-    const events = Array.from({ length: 50 }, (_, i) => buildSession(100, { session: `s${i}` })).flat();
+    for (const sink of [quick, stuck]) {
+      endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's' });
+    }
+    const events = Array.from({ length: 50 }, (_, i) =>
+      buildSession(100, { session: `s${i}` }),
+    ).flat();
     const length = events.reduce((sum, { json }) => sum + json.length, 0);
-    const receipts = Array.from({ length: 50 }, (_, i) => endpoint.hub.ingest(events.slice(i * 100, i * 100 + 100), POST));
+    const receipts = Array.from({ length: 50 }, (_, i) =>
+      endpoint.hub.ingest(events.slice(i * 100, i * 100 + 100), POST),
+    );
     endpoint.log.commit();
     await Promise.all(receipts);
     expect(quick.events).toEqual(events);
     expect(quick.writes).toHaveLength(Math.ceil(length / SLICE_LENGTH));
     expect(stuck.writes).toHaveLength(1);
-    // One large commit does not make a consumer slow. It is slow if Events still wait when the next commit arrives.
+    // One large commit does not make a consumer slow. It is slow if Events still wait when the next
+    // commit arrives.
     expect(endpoint.hub.stats().dropped).toBe(0);
     await endpoint.publish(buildWire());
     expect(endpoint.hub.stats().queuedBytes).toBeLessThanOrEqual(500_000);

@@ -38,7 +38,11 @@ describe('the facts of an endpoint', () => {
   it('hub announces current experimental features, and control only if it routes commands', () => {
     let from = ['a'];
     const control = { accepts: [] };
-    const { hub } = testEndpoint({ commands: commandsOf(), control, experimental: () => ({ from }) });
+    const { hub } = testEndpoint({
+      commands: commandsOf(),
+      control,
+      experimental: () => ({ from }),
+    });
     expect(hub.info().capabilities).toMatchObject({ control, experimental: { from: ['a'] } });
     from = ['a', 'b'];
     expect(hub.info().capabilities.experimental).toEqual({ from });
@@ -46,9 +50,15 @@ describe('the facts of an endpoint', () => {
   });
 
   it('hub announces a roster only if it has one', () => {
-    const { hub } = testEndpoint({ commands: commandsOf(), experimental: { chain: { id: 'test' } } });
+    const { hub } = testEndpoint({
+      commands: commandsOf(),
+      experimental: { chain: { id: 'test' } },
+    });
     expect(hub.info().role).toBe('collector');
-    expect(hub.info().capabilities).toMatchObject({ roster: {}, experimental: { chain: { id: 'test' } } });
+    expect(hub.info().capabilities).toMatchObject({
+      roster: {},
+      experimental: { chain: { id: 'test' } },
+    });
     expect(hub.info().capabilities).not.toHaveProperty('control');
   });
 });
@@ -58,7 +68,9 @@ describe('connections', () => {
     const { hub } = testEndpoint({ maxConnections: 2 });
     const first = hub.connect({ sink: new TestSink(), principal: EVERYTHING });
     hub.connect({ sink: new TestSink(), principal: EVERYTHING });
-    expect(() => hub.connect({ sink: new TestSink(), principal: EVERYTHING })).toThrow(/^limit-exceeded: more than 2 connections/);
+    expect(() => hub.connect({ sink: new TestSink(), principal: EVERYTHING })).toThrow(
+      /^limit-exceeded: more than 2 connections/,
+    );
     first.close();
     hub.connect({ sink: new TestSink(), principal: EVERYTHING });
   });
@@ -66,11 +78,17 @@ describe('connections', () => {
   it('hub reports peers and their end to the command plug-in', () => {
     const calls: string[] = [];
     const { hub } = testEndpoint({ commands: commandsOf(calls) });
-    const connection = hub.connect({ sink: new TestSink(), principal: EVERYTHING, peer: peer('p1', 'emitter') });
+    const connection = hub.connect({
+      sink: new TestSink(),
+      principal: EVERYTHING,
+      peer: peer('p1', 'emitter'),
+    });
     hub.connect({ sink: new TestSink(), principal: EVERYTHING });
     expect(connection.id).toBe('p1');
     expect(() => connection.subscribe({ id: 's' })).toThrow(/^unauthorized/);
-    expect(() => hub.connect({ sink: new TestSink(), principal: EVERYTHING, peer: peer('p1') })).toThrow(TypeError);
+    expect(() =>
+      hub.connect({ sink: new TestSink(), principal: EVERYTHING, peer: peer('p1') }),
+    ).toThrow(TypeError);
     connection.close();
     connection.close();
     expect(calls).toEqual(['hello p1', 'closed p1']);
@@ -81,15 +99,22 @@ describe('connections', () => {
       throw new Error('boom');
     };
     const { hub } = testEndpoint({ commands: { ...commandsOf(), hello: boom, closed: boom } });
-    const connection = hub.connect({ sink: new TestSink(), principal: EVERYTHING, peer: peer('p1') });
+    const connection = hub.connect({
+      sink: new TestSink(),
+      principal: EVERYTHING,
+      peer: peer('p1'),
+    });
     connection.subscribe({ id: 's' });
     connection.close();
     expect(hub.stats()).toMatchObject({ connections: 0, incidents: 2 });
   });
 
   it('hub returns the roster to connections that may subscribe, and undefined without a command plug-in [B-081]', () => {
-    const watch = (hub: Hub) => hub.connect({ sink: new TestSink(), principal: EVERYTHING }).roster();
-    expect(watch(testEndpoint({ commands: commandsOf() }).hub)).toEqual([{ session: 's1', agent: 'a1' }]);
+    const watch = (hub: Hub) =>
+      hub.connect({ sink: new TestSink(), principal: EVERYTHING }).roster();
+    expect(watch(testEndpoint({ commands: commandsOf() }).hub)).toEqual([
+      { session: 's1', agent: 'a1' },
+    ]);
     expect(watch(testEndpoint().hub)).toBeUndefined();
   });
 
@@ -112,7 +137,9 @@ describe('close', () => {
     const receipt = hub.ingest([last], POST);
     const closed = hub.close();
     expect(hub.close()).toBe(closed);
-    expect(() => hub.ingest([buildWire()], POST)).toThrow(expect.objectContaining({ code: 'closing' }));
+    expect(() => hub.ingest([buildWire()], POST)).toThrow(
+      expect.objectContaining({ code: 'closing' }),
+    );
     expect(() => hub.connect({ sink, principal: EVERYTHING })).toThrow(/^closing/);
     expect(() => connection.subscribe({ id: 't' })).toThrow(/^closing/);
     await settle();
@@ -121,10 +148,18 @@ describe('close', () => {
     await Promise.all([receipt, closed]);
     expect(sink.seen).toEqual([
       { type: 'event', wire: last },
-      { type: 'close', reason: 'shutdown', delivered: [{ sub: 's', session: 'x', epoch: 0, seq: 9 }] },
+      {
+        type: 'close',
+        reason: 'shutdown',
+        delivered: [{ sub: 's', session: 'x', epoch: 0, seq: 9 }],
+      },
     ]);
     expect(log.listeners).toBe(0);
-    expect(hub.stats()).toMatchObject({ connections: 0, subscriptions: 0, closed: { shutdown: 1 } });
+    expect(hub.stats()).toMatchObject({
+      connections: 0,
+      subscriptions: 0,
+      closed: { shutdown: 1 },
+    });
   });
 
   it('hub sends queued Events before it closes, if the consumer reads', async () => {
@@ -207,7 +242,12 @@ describe('stats', () => {
     connection.subscribe({ id: 'a' });
     connection.subscribe({ id: 'b', filter: { value: { agent: 'nobody' } } });
     const [old, ...events] = buildSession(4);
-    await publish(...events, events[0]!, old!, buildWire({ type: 'agent.idle', session: undefined, seq: undefined, data: undefined }));
+    await publish(
+      ...events,
+      events[0]!,
+      old!,
+      buildWire({ type: 'agent.idle', session: undefined, seq: undefined, data: undefined }),
+    );
     expect(() => hub.ingest([undefined as never], POST)).toThrow(HubError);
     const waiting = buildWire();
     void hub.ingest([waiting], POST);
@@ -222,7 +262,16 @@ describe('stats', () => {
       dropped: 0,
       replays: 0,
       gaps: 0,
-      closed: { 'internal-error': 0, peer: 0, 'replay-done': 0, 'replay-evicted': 0, 'replay-stalled': 0, shutdown: 0, 'slow-consumer': 0, unavailable: 0 },
+      closed: {
+        'internal-error': 0,
+        peer: 0,
+        'replay-done': 0,
+        'replay-evicted': 0,
+        'replay-stalled': 0,
+        shutdown: 0,
+        'slow-consumer': 0,
+        unavailable: 0,
+      },
       incidents: 0,
       connections: 1,
       subscriptions: 2,
@@ -234,28 +283,40 @@ describe('stats', () => {
 });
 
 describe('options', () => {
-  it.each(['maxConnections', 'maxSubscriptions', 'maxPositions', 'maxUncommittedBytes', 'maxQueueBytes', 'maxDeliveredPositions', 'replayStallMs', 'replayWriteBytes'])(
-    'hub accepts a whole number above 0 or Infinity for %s',
-    (name) => {
-      const make = (value: unknown) => new Hub({ log: new TestLog(), id: 'x', [name]: value });
-      for (const bad of [0, -1, 1.5, NaN, '5', null]) expect(() => make(bad)).toThrow(RangeError);
-      for (const good of [1, 2 ** 30, Infinity, undefined]) make(good);
-    },
-  );
+  it.each([
+    'maxConnections',
+    'maxSubscriptions',
+    'maxPositions',
+    'maxUncommittedBytes',
+    'maxQueueBytes',
+    'maxDeliveredPositions',
+    'replayStallMs',
+    'replayWriteBytes',
+  ])('hub accepts a whole number above 0 or Infinity for %s', (name) => {
+    const make = (value: unknown) => new Hub({ log: new TestLog(), id: 'x', [name]: value });
+    for (const bad of [0, -1, 1.5, NaN, '5', null]) expect(() => make(bad)).toThrow(RangeError);
+    for (const good of [1, 2 ** 30, Infinity, undefined]) make(good);
+  });
 
   it('hub rejects an empty id', () => {
-    for (const id of ['', undefined, 7]) expect(() => new Hub({ log: new TestLog(), id: id as never })).toThrow(TypeError);
+    for (const id of ['', undefined, 7]) {
+      expect(() => new Hub({ log: new TestLog(), id: id as never })).toThrow(TypeError);
+    }
   });
 
   it('hub rejects waits that no timer can count', () => {
-    for (const name of ['replayStallMs', 'closeTimeoutMs']) expect(() => new Hub({ log: new TestLog(), id: 'x', [name]: 2 ** 31 })).toThrow(RangeError);
+    for (const name of ['replayStallMs', 'closeTimeoutMs']) {
+      expect(() => new Hub({ log: new TestLog(), id: 'x', [name]: 2 ** 31 })).toThrow(RangeError);
+    }
   });
 
   it('hub sets no timers if its waits are Infinity', async () => {
     const clock = fakeClock();
     const { hub, publish } = testEndpoint({ replayStallMs: Infinity, closeTimeoutMs: Infinity });
     await publish(...buildSession(2));
-    hub.connect({ sink: new TestSink(1), principal: EVERYTHING }).subscribe({ id: 's', from: 'all' });
+    hub
+      .connect({ sink: new TestSink(1), principal: EVERYTHING })
+      .subscribe({ id: 's', from: 'all' });
     await settle();
     const closed = hub.close();
     expect(clock.pending()).toBe(0);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import * as hub from '../src/index.js';
+
 import type { CloseReason, HubErrorCode, HubStats } from '../src/index.js';
+import * as hub from '../src/index.js';
 
 describe('the public surface', () => {
   it('index exports exactly this list', () => {
@@ -34,9 +35,20 @@ describe('the public surface', () => {
 
   it('HubError has code, detail and index', () => {
     const cause = new Error('below');
-    const error = new hub.HubError('command-refused', 'why', { index: 3, cause, refusal: { type: 'refused', code: 'no-route', detail: 'why' } });
+    const error = new hub.HubError('command-refused', 'why', {
+      index: 3,
+      cause,
+      refusal: { type: 'refused', code: 'no-route', detail: 'why' },
+    });
     expect(error).toBeInstanceOf(Error);
-    expect(error).toMatchObject({ name: 'HubError', code: 'command-refused', detail: 'why', index: 3, cause, refusal: { code: 'no-route' } });
+    expect(error).toMatchObject({
+      name: 'HubError',
+      code: 'command-refused',
+      detail: 'why',
+      index: 3,
+      cause,
+      refusal: { code: 'no-route' },
+    });
     expect(error.message).toBe('command-refused: why');
     expect('cause' in new hub.HubError('closing', 'x')).toBe(false);
   });

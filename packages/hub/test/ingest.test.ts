@@ -1,7 +1,8 @@
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
+
 import { type Commands, HubError, type Ingress, type PeerConnection } from '../src/index.js';
-import { testEndpoint, EVERYTHING, POST, principal, settle, TestSink } from './support.js';
+import { EVERYTHING, POST, principal, settle, testEndpoint, TestSink } from './support.js';
 
 const COMMAND = { type: 'control.cancel', seq: undefined, data: { scope: 'run' } };
 
@@ -13,7 +14,9 @@ function overConnection(role?: PeerConnection['role'], by = EVERYTHING): Ingress
   return { principal: by, via: 'connection', connection: peer(role) };
 }
 
-function commandsOf(answer: ReturnType<Commands['route']>): Commands & { readonly calls: string[] } {
+function commandsOf(
+  answer: ReturnType<Commands['route']>,
+): Commands & { readonly calls: string[] } {
   const calls: string[] = [];
   return {
     calls,
@@ -42,7 +45,10 @@ function rejectionOf(ingest: () => unknown): HubError {
 describe('ingest', () => {
   it('hub answers after the commit, with one admission per Event', async () => {
     const { hub, log } = testEndpoint();
-    const [one, two] = buildSession(2) as [ReturnType<typeof buildWire>, ReturnType<typeof buildWire>];
+    const [one, two] = buildSession(2) as [
+      ReturnType<typeof buildWire>,
+      ReturnType<typeof buildWire>,
+    ];
     let answered = false;
     const receipt = hub.ingest([one, two, one], POST).then((each) => {
       answered = true;
@@ -83,16 +89,27 @@ describe('ingest', () => {
     ['post', principal('observe', 'control')],
     ['adapter', principal()],
     ['link', principal('observe')],
-  ] as const)('rejects Events over %s without the scope emit and admits none of the batch [B-026]', (via, by) => {
-    const { hub, log } = testEndpoint();
-    const error = rejectionOf(() => hub.ingest(buildSession(2), { principal: by, via }));
-    expect(error).toMatchObject({ code: 'unauthorized', index: 0 });
-    expect(log.waiting).toBe(0);
-  });
+  ] as const)(
+    'rejects Events over %s without the scope emit and admits none of the batch [B-026]',
+    (via, by) => {
+      const { hub, log } = testEndpoint();
+      const error = rejectionOf(() => hub.ingest(buildSession(2), { principal: by, via }));
+      expect(error).toMatchObject({ code: 'unauthorized', index: 0 });
+      expect(log.waiting).toBe(0);
+    },
+  );
 
   it('hub rejects a batch with an entry that is not a parsed Event, and names its index', () => {
     const { hub, log } = testEndpoint();
-    for (const bad of [undefined, null, 7, {}, { json: '{}' }, { event: {}, json: '{}' }, { event: { type: 'tool.requested' } }]) {
+    for (const bad of [
+      undefined,
+      null,
+      7,
+      {},
+      { json: '{}' },
+      { event: {}, json: '{}' },
+      { event: { type: 'tool.requested' } },
+    ]) {
       const error = rejectionOf(() => hub.ingest([buildWire(), bad as never], POST));
       expect(error).toMatchObject({ code: 'invalid-event', index: 1 });
     }
@@ -106,7 +123,11 @@ describe('ingest', () => {
     log.failing = new Error('disk full');
     const lost = hub.ingest(buildSession(3), POST);
     log.commit();
-    await expect(lost).rejects.toMatchObject({ name: 'HubError', code: 'unavailable', cause: log.failing });
+    await expect(lost).rejects.toMatchObject({
+      name: 'HubError',
+      code: 'unavailable',
+      cause: log.failing,
+    });
     expect(sink.seen).toEqual([]);
     log.failing = undefined;
     const kept = buildWire({ session: 'after' });
@@ -118,7 +139,10 @@ describe('ingest', () => {
   it('hub calls `accepted` before `ingest` returns and before the commit', async () => {
     const { hub, log } = testEndpoint();
     const calls: string[] = [];
-    const from: Ingress = { ...POST, accepted: () => calls.push(`accepted with ${String(log.waiting)} batch in the log`) };
+    const from: Ingress = {
+      ...POST,
+      accepted: () => calls.push(`accepted with ${String(log.waiting)} batch in the log`),
+    };
     expect(() => hub.ingest([buildWire(), undefined as never], from)).toThrow(HubError);
     expect(calls).toEqual([]);
     const receipt = hub.ingest([buildWire()], from);
@@ -152,7 +176,9 @@ describe('ingest', () => {
     const { hub, log } = testEndpoint();
     const sink = new TestSink();
     const event = buildWire();
-    const asked = hub.ingest([event], POST).then(() => hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's', from: 'all' }));
+    const asked = hub
+      .ingest([event], POST)
+      .then(() => hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's', from: 'all' }));
     log.commit();
     await asked;
     await settle();
@@ -161,14 +187,28 @@ describe('ingest', () => {
 });
 
 describe('commands', () => {
-  it.each(['post', 'adapter'] as const)('hub rejects a batch with a command over %s, and names its index [B-026, C-027]', (via) => {
-    const { hub, log } = testEndpoint();
-    for (const type of ['control.cancel', 'control.pause', 'control.resume', 'control.attention.respond', 'x.acme.control.reboot']) {
-      const error = rejectionOf(() => hub.ingest([buildWire(), buildWire({ ...COMMAND, type }), buildWire()], { principal: EVERYTHING, via }));
-      expect(error).toMatchObject({ code: 'command-refused', index: 1 });
-    }
-    expect(log.waiting).toBe(0);
-  });
+  it.each(['post', 'adapter'] as const)(
+    'hub rejects a batch with a command over %s, and names its index [B-026, C-027]',
+    (via) => {
+      const { hub, log } = testEndpoint();
+      for (const type of [
+        'control.cancel',
+        'control.pause',
+        'control.resume',
+        'control.attention.respond',
+        'x.acme.control.reboot',
+      ]) {
+        const error = rejectionOf(() =>
+          hub.ingest([buildWire(), buildWire({ ...COMMAND, type }), buildWire()], {
+            principal: EVERYTHING,
+            via,
+          }),
+        );
+        expect(error).toMatchObject({ code: 'command-refused', index: 1 });
+      }
+      expect(log.waiting).toBe(0);
+    },
+  );
 
   it('hub accepts acks and attention.routed, which are not commands', async () => {
     const { publish } = testEndpoint();
@@ -186,7 +226,11 @@ describe('commands', () => {
     const sink = new TestSink();
     hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's' });
     const command = buildWire(COMMAND);
-    const receipt = hub.ingest([buildWire(), command], { principal: EVERYTHING, via: 'link', connection: peer() });
+    const receipt = hub.ingest([buildWire(), command], {
+      principal: EVERYTHING,
+      via: 'link',
+      connection: peer(),
+    });
     log.commit();
     await receipt;
     expect(sink.ids).toContain(command.event.id);
@@ -196,7 +240,11 @@ describe('commands', () => {
   it('hub answers no-route if it has no command plug-in', () => {
     const { hub } = testEndpoint();
     const error = rejectionOf(() => hub.ingest([buildWire(COMMAND)], overConnection()));
-    expect(error).toMatchObject({ code: 'command-refused', index: 0, refusal: { code: 'no-route' } });
+    expect(error).toMatchObject({
+      code: 'command-refused',
+      index: 0,
+      refusal: { code: 'no-route' },
+    });
   });
 
   it.each([
@@ -214,7 +262,10 @@ describe('commands', () => {
   it('hub does not require the scope emit for commands', async () => {
     const commands = commandsOf({ type: 'handed', connection: 'x' });
     const { hub, log } = testEndpoint({ commands });
-    const receipt = hub.ingest([buildWire(COMMAND)], overConnection('consumer', principal('control')));
+    const receipt = hub.ingest(
+      [buildWire(COMMAND)],
+      overConnection('consumer', principal('control')),
+    );
     log.commit();
     expect((await receipt).admissions).toHaveLength(1);
   });
@@ -236,14 +287,20 @@ describe('commands', () => {
     const commands = commandsOf({ type: 'refused', code: 'ambiguous', detail: 'two claimants' });
     const { hub, log } = testEndpoint({ commands });
     const error = rejectionOf(() => hub.ingest([buildWire(COMMAND)], overConnection()));
-    expect(error).toMatchObject({ code: 'command-refused', detail: 'two claimants', refusal: { type: 'refused', code: 'ambiguous' } });
+    expect(error).toMatchObject({
+      code: 'command-refused',
+      detail: 'two claimants',
+      refusal: { type: 'refused', code: 'ambiguous' },
+    });
     expect(log.waiting).toBe(0);
   });
 
   it('hub rejects a batch with a command and other Events before it passes anything on', () => {
     const commands = commandsOf({ type: 'handed', connection: 'x' });
     const { hub } = testEndpoint({ commands });
-    const error = rejectionOf(() => hub.ingest([buildWire(), buildWire(COMMAND)], overConnection()));
+    const error = rejectionOf(() =>
+      hub.ingest([buildWire(), buildWire(COMMAND)], overConnection()),
+    );
     expect(error).toMatchObject({ code: 'command-refused', index: 1 });
     expect(commands.calls).toEqual([]);
   });
@@ -269,7 +326,12 @@ describe('claims', () => {
 
   it('hub stores an Event although its claim fails', async () => {
     const incidents: string[] = [];
-    const commands = { ...commandsOf({ type: 'handed', connection: 'x' }), seen: () => { throw new Error('boom'); } };
+    const commands = {
+      ...commandsOf({ type: 'handed', connection: 'x' }),
+      seen: () => {
+        throw new Error('boom');
+      },
+    };
     const { hub, log } = testEndpoint({ commands, onIncident: ({ type }) => incidents.push(type) });
     const receipt = hub.ingest([buildWire()], overConnection());
     log.commit();

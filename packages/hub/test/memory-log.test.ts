@@ -1,7 +1,14 @@
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildSession, buildWire, tick } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
-import { type CommittedBatch, Hub, memoryLog, type Replayed, type ReplayFrom } from '../src/index.js';
+
+import {
+  type CommittedBatch,
+  Hub,
+  memoryLog,
+  type Replayed,
+  type ReplayFrom,
+} from '../src/index.js';
 import { EVERYTHING, POST, settle, TestSink } from './support.js';
 
 function logOf(options: ConstructorParameters<typeof ReplayBuffer>[0] = {}) {
@@ -12,7 +19,11 @@ function logOf(options: ConstructorParameters<typeof ReplayBuffer>[0] = {}) {
   return { buffer, log, batches, forget };
 }
 
-async function read(log: ReturnType<typeof memoryLog>, from: ReplayFrom, upTo = log.offset()): Promise<Replayed[]> {
+async function read(
+  log: ReturnType<typeof memoryLog>,
+  from: ReplayFrom,
+  upTo = log.offset(),
+): Promise<Replayed[]> {
   const steps: Replayed[] = [];
   for await (const chunk of log.replay(from, upTo)) steps.push(...chunk);
   return steps;
@@ -60,10 +71,23 @@ describe('a log in memory', () => {
   it('memoryLog reports duplicates, late and unbuffered Events, and does not store them', async () => {
     const { log } = logOf({ perSession: 1 });
     const [old, ...events] = buildSession(3);
-    const routed = buildWire({ type: 'attention.routed', session: 'unheard', seq: undefined, data: undefined });
-    expect(await log.append([...events, events[1]!, old!, routed])).toEqual(['admitted', 'admitted', 'duplicate', 'late', 'unbuffered']);
+    const routed = buildWire({
+      type: 'attention.routed',
+      session: 'unheard',
+      seq: undefined,
+      data: undefined,
+    });
+    expect(await log.append([...events, events[1]!, old!, routed])).toEqual([
+      'admitted',
+      'admitted',
+      'duplicate',
+      'late',
+      'unbuffered',
+    ]);
     const steps = await read(log, { type: 'all' });
-    expect(steps.flatMap((step) => (step.type === 'event' ? [step.event.json] : []))).toEqual([events[1]!.json]);
+    expect(steps.flatMap((step) => (step.type === 'event' ? [step.event.json] : []))).toEqual([
+      events[1]!.json,
+    ]);
   });
 
   it('memoryLog can reject one batch of a group without the others', async () => {
@@ -74,7 +98,11 @@ describe('a log in memory', () => {
       if (wire === bad) throw new Error('boom');
       return admit(wire);
     };
-    const answers = await Promise.allSettled([log.append([good]), log.append([bad]), log.append([more])]);
+    const answers = await Promise.allSettled([
+      log.append([good]),
+      log.append([bad]),
+      log.append([more]),
+    ]);
     expect(answers.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
     expect(batches.flatMap(({ events }) => events)).toEqual([good, more]);
   });
@@ -86,10 +114,14 @@ describe('a log in memory', () => {
     const offset = log.offset();
     await log.append(events.slice(3));
     const seqs = async (from: ReplayFrom, upTo?: number) =>
-      (await read(log, from, upTo)).flatMap((step) => (step.type === 'event' ? [step.event.event.seq] : []));
+      (await read(log, from, upTo)).flatMap((step) =>
+        step.type === 'event' ? [step.event.event.seq] : [],
+      );
     expect(await seqs({ type: 'all' })).toEqual([0, 1, 2, 3, 4]);
     expect(await seqs({ type: 'all' }, offset)).toEqual([0, 1, 2]);
-    expect(await seqs({ type: 'positions', positions: [{ session: 's1', epoch: 0, seq: 1 }] })).toEqual([2, 3, 4]);
+    expect(
+      await seqs({ type: 'positions', positions: [{ session: 's1', epoch: 0, seq: 1 }] }),
+    ).toEqual([2, 3, 4]);
     expect(await seqs({ type: 'offset', offset })).toEqual([3, 4]);
     expect(await seqs({ type: 'offset', offset: 1 }, offset)).toEqual([1, 2]);
   });
@@ -122,7 +154,9 @@ describe('a hub on a log in memory', () => {
     const events = buildSession(6);
     for (const event of events.slice(0, 5)) await hub.ingest([event], POST);
     const sink = new TestSink();
-    hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's', from: [{ session: 's1', epoch: 0, seq: 0 }] });
+    hub
+      .connect({ sink, principal: EVERYTHING })
+      .subscribe({ id: 's', from: [{ session: 's1', epoch: 0, seq: 0 }] });
     await hub.ingest([events[5]!], POST);
     await settle();
     expect(sink.seqs).toEqual([2, 3, 4, 5]);
@@ -140,7 +174,9 @@ describe('a hub on a log in memory', () => {
     connection.close();
     await hub.ingest(events.slice(1), POST);
     const second = new TestSink();
-    hub.connect({ sink: second, principal: EVERYTHING }).subscribe({ id: 's', from: [{ session: 's1', epoch: 0, seq: 0 }] });
+    hub
+      .connect({ sink: second, principal: EVERYTHING })
+      .subscribe({ id: 's', from: [{ session: 's1', epoch: 0, seq: 0 }] });
     await settle();
     expect(second.ids).toEqual(events.slice(1).map(({ event }) => event.id));
   });
@@ -150,7 +186,9 @@ describe('a hub on a log in memory', () => {
     await hub.ingest(buildSession(3, { session: 'old' }), POST);
     await hub.ingest(buildSession(1, { session: 'new' }), POST);
     const sink = new TestSink();
-    hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's', from: [{ session: 'old', epoch: 0, seq: 0 }] });
+    hub
+      .connect({ sink, principal: EVERYTHING })
+      .subscribe({ id: 's', from: [{ session: 'old', epoch: 0, seq: 0 }] });
     await settle();
     expect(sink.seen).toEqual([]);
     await hub.ingest(buildSession(1, { session: 'old', first: 7 }), POST);
@@ -162,7 +200,9 @@ describe('a hub on a log in memory', () => {
     const comingBack = async (seq: number) => {
       const hub = new Hub({ log: memoryLog(new ReplayBuffer()), id: 'relay' });
       const sink = new TestSink();
-      hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's', from: [{ session: 's1', epoch: 0, seq }] });
+      hub
+        .connect({ sink, principal: EVERYTHING })
+        .subscribe({ id: 's', from: [{ session: 's1', epoch: 0, seq }] });
       await settle();
       expect(sink.seen).toEqual([]);
       return { hub, sink };
@@ -189,7 +229,10 @@ describe('a hub on a log in memory', () => {
 
     it('hub sends no gap marker if the next Event starts the session', async () => {
       const { hub, sink } = await comingBack(3);
-      await hub.ingest([buildWire({ type: 'session.started', session: 's1', epoch: 7, seq: 5 })], POST);
+      await hub.ingest(
+        [buildWire({ type: 'session.started', session: 's1', epoch: 7, seq: 5 })],
+        POST,
+      );
       expect(sink.markers).toEqual([]);
     });
 
@@ -197,16 +240,21 @@ describe('a hub on a log in memory', () => {
       const hub = new Hub({ log: memoryLog(new ReplayBuffer()), id: 'relay', maxPositions: 2 });
       const sink = new TestSink();
       const connection = hub.connect({ sink, principal: EVERYTHING });
-      const from = (...sessions: string[]) => sessions.map((session) => ({ session, epoch: 0, seq: 1 }));
+      const from = (...sessions: string[]) =>
+        sessions.map((session) => ({ session, epoch: 0, seq: 1 }));
       connection.subscribe({ id: 'a', from: from('a', 'b') });
       connection.subscribe({ id: 'b', from: from('c') });
       await settle();
-      for (const session of ['a', 'c']) await hub.ingest(buildSession(1, { session, first: 9 }), POST);
+      for (const session of ['a', 'c']) {
+        await hub.ingest(buildSession(1, { session, first: 9 }), POST);
+      }
       expect(sink.markers.map(({ session }) => session)).toEqual(['a']);
       connection.unsubscribe('a');
       connection.subscribe({ id: 'c', from: from('d', 'e') });
       await settle();
-      for (const session of ['b', 'd', 'e']) await hub.ingest(buildSession(1, { session, first: 9 }), POST);
+      for (const session of ['b', 'd', 'e']) {
+        await hub.ingest(buildSession(1, { session, first: 9 }), POST);
+      }
       expect(sink.markers.map(({ session }) => session)).toEqual(['a', 'd', 'e']);
     });
   });
@@ -217,19 +265,27 @@ describe('a hub on a log in memory', () => {
       const all = new TestSink();
       const other = new TestSink();
       hub.connect({ sink: all, principal: EVERYTHING }).subscribe({ id: 'all' });
-      hub.connect({ sink: other, principal: EVERYTHING }).subscribe({ id: 'other', filter: { text: '{"session":"s2"}' } });
+      hub
+        .connect({ sink: other, principal: EVERYTHING })
+        .subscribe({ id: 'other', filter: { text: '{"session":"s2"}' } });
       await hub.ingest(buildSession(3), POST);
       hub.missed({ session: 's1', epoch: 0, seq: 9 });
       await hub.ingest(buildSession(1, { first: 1 }), POST);
       expect(all.markers).toEqual([]);
       await hub.ingest(buildSession(2, { first: 9 }), POST);
-      expect(all.seen.map((one) => (one.type === 'event' ? one.wire.event.seq : one.type))).toEqual([0, 1, 2, 1, 'exhausted', 9, 10]);
+      expect(all.seen.map((one) => (one.type === 'event' ? one.wire.event.seq : one.type))).toEqual(
+        [0, 1, 2, 1, 'exhausted', 9, 10],
+      );
       expect(all.markers).toEqual([{ session: 's1', epoch: 0, seq: 9 }]);
       expect(other.markers).toEqual([]);
       const late = new TestSink();
-      hub.connect({ sink: late, principal: EVERYTHING }).subscribe({ id: 's', from: [{ session: 's1', epoch: 0, seq: 2 }] });
+      hub
+        .connect({ sink: late, principal: EVERYTHING })
+        .subscribe({ id: 's', from: [{ session: 's1', epoch: 0, seq: 2 }] });
       await settle();
-      expect(late.seen.map((one) => (one.type === 'event' ? one.wire.event.seq : one.type))).toEqual(['exhausted', 9, 10]);
+      expect(
+        late.seen.map((one) => (one.type === 'event' ? one.wire.event.seq : one.type)),
+      ).toEqual(['exhausted', 9, 10]);
     });
 
     it('hub names the first of two losses, before the Events between them', async () => {

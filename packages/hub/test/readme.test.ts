@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
+
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
+
 import { show } from './example.js';
 import { EVERYTHING, TestSink } from './support.js';
 
@@ -11,11 +13,16 @@ describe('the README', () => {
   it('README shows the program that this test runs', async () => {
     const program = read('./example.ts').replace('../src/index.js', '@aepkit/hub');
     expect(readme).toContain(`\`\`\`ts\n${program}\`\`\``);
-    expect(program.split('\n').filter((line) => line !== '' && !line.startsWith('import')).length).toBeLessThanOrEqual(10);
+    expect(
+      program.split('\n').filter((line) => line !== '' && !line.startsWith('import')).length,
+    ).toBeLessThanOrEqual(10);
     const sink = new TestSink();
     const wire = buildWire();
     await show(wire.json, sink, { principal: EVERYTHING });
-    expect(sink.seen).toMatchObject([{ wire: { json: wire.json } }, { type: 'close', reason: 'shutdown' }]);
+    expect(sink.seen).toMatchObject([
+      { wire: { json: wire.json } },
+      { type: 'close', reason: 'shutdown' },
+    ]);
   });
 
   it('README explains the unit of replay.buffer [B-098]', () => {

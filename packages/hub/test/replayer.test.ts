@@ -1,9 +1,13 @@
 import { buildSession, buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
-import type { SubscribeRequest } from '../src/index.js';
-import { testEndpoint, EVERYTHING, settle, TestSink } from './support.js';
 
-async function replay(endpoint: ReturnType<typeof testEndpoint>, request: Partial<SubscribeRequest>): Promise<TestSink> {
+import type { SubscribeRequest } from '../src/index.js';
+import { EVERYTHING, settle, testEndpoint, TestSink } from './support.js';
+
+async function replay(
+  endpoint: ReturnType<typeof testEndpoint>,
+  request: Partial<SubscribeRequest>,
+): Promise<TestSink> {
   const sink = new TestSink();
   endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's', ...request });
   await settle(40);
@@ -25,10 +29,18 @@ describe('a replay', () => {
 
   it('replay of "all" starts at the earliest Event of each stored session, without a marker [B-101, B-105, B-106]', async () => {
     const endpoint = testEndpoint({ depth: 3 });
-    await endpoint.publish(...buildSession(5, { session: 'a' }), ...buildSession(2, { session: 'b' }), ...buildSession(2, { session: 'gone' }));
+    await endpoint.publish(
+      ...buildSession(5, { session: 'a' }),
+      ...buildSession(2, { session: 'b' }),
+      ...buildSession(2, { session: 'gone' }),
+    );
     endpoint.log.evictAll('gone');
     const sink = await replay(endpoint, { from: 'all' });
-    expect(sink.seen.map((each) => each.type === 'event' && [each.wire.event.session, each.wire.event.seq])).toEqual([
+    expect(
+      sink.seen.map(
+        (each) => each.type === 'event' && [each.wire.event.session, each.wire.event.seq],
+      ),
+    ).toEqual([
       ['a', 2],
       ['a', 3],
       ['a', 4],
@@ -42,9 +54,18 @@ describe('a replay', () => {
 
   it('replay applies the same filter and ceiling as live delivery [B-102, B-139]', async () => {
     const endpoint = testEndpoint();
-    const wanted = buildWire({ agent: 'b1', capture: 'full', type: 'tool.completed', data: { tool: { name: 'shell' } } });
+    const wanted = buildWire({
+      agent: 'b1',
+      capture: 'full',
+      type: 'tool.completed',
+      data: { tool: { name: 'shell' } },
+    });
     await endpoint.publish(buildWire(), wanted, buildWire());
-    const sink = await replay(endpoint, { from: 'all', filter: { value: { agent: 'b1', capture: 'full' } }, capture: 'metadata' });
+    const sink = await replay(endpoint, {
+      from: 'all',
+      filter: { value: { agent: 'b1', capture: 'full' } },
+      capture: 'metadata',
+    });
     await endpoint.publish(wanted);
     expect(sink.events).toHaveLength(2);
     expect(sink.events[0]?.json).toBe(sink.events[1]?.json);
@@ -70,9 +91,14 @@ describe('a replay', () => {
 
   it('replay names the earliest position before filtering [B-100]', async () => {
     const endpoint = testEndpoint({ depth: 3 });
-    const a = [1, 2, 3, 4, 5].map((seq) => buildWire({ session: 'a', seq, agent: seq === 5 ? 'b1' : 'a1' }));
+    const a = [1, 2, 3, 4, 5].map((seq) =>
+      buildWire({ session: 'a', seq, agent: seq === 5 ? 'b1' : 'a1' }),
+    );
     await endpoint.publish(...a);
-    const sink = await replay(endpoint, { from: [{ session: 'a', epoch: 0, seq: 1 }], filter: { value: { agent: 'b1' } } });
+    const sink = await replay(endpoint, {
+      from: [{ session: 'a', epoch: 0, seq: 1 }],
+      filter: { value: { agent: 'b1' } },
+    });
     expect(sink.seen).toEqual([
       { type: 'exhausted', sub: 's', marker: { session: 'a', epoch: 0, seq: 3 } },
       { type: 'event', wire: a[4] },
@@ -81,7 +107,10 @@ describe('a replay', () => {
 
   it('replay sends no markers of sessions that the filter excludes', async () => {
     const endpoint = testEndpoint({ depth: 1 });
-    await endpoint.publish(...buildSession(4, { session: 'mine' }), ...buildSession(4, { session: 'secret' }));
+    await endpoint.publish(
+      ...buildSession(4, { session: 'mine' }),
+      ...buildSession(4, { session: 'secret' }),
+    );
     const from = ['mine', 'secret'].map((session) => ({ session, epoch: 0, seq: 0 }));
     const sink = await replay(endpoint, { from, filter: { value: { session: 'mine' } } });
     expect(sink.markers).toEqual([{ session: 'mine', epoch: 0, seq: 3 }]);
@@ -100,7 +129,10 @@ describe('a replay', () => {
     const endpoint = testEndpoint();
     await replay(endpoint, { from: 'all', filter: { value: { session: ['a', 'b'] } } });
     await replay(endpoint, { from: 'all' });
-    expect(endpoint.log.replays.map(({ hint }) => hint)).toEqual([{ sessions: new Set(['a', 'b']) }, {}]);
+    expect(endpoint.log.replays.map(({ hint }) => hint)).toEqual([
+      { sessions: new Set(['a', 'b']) },
+      {},
+    ]);
   });
 
   it('replay ends at the offset of fan-out, even if the log has more [B-215]', async () => {
@@ -121,21 +153,32 @@ describe('a replay that ends', () => {
     const endpoint = testEndpoint();
     await endpoint.publish(...buildSession(5));
     const sink = new TestSink();
-    const { done } = endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's', from: 'all', live: false });
+    const { done } = endpoint.hub
+      .connect({ sink, principal: EVERYTHING })
+      .subscribe({ id: 's', from: 'all', live: false });
     await endpoint.publish(buildWire({ session: 'later' }));
     await done;
     expect(sink.seqs).toEqual([0, 1, 2, 3, 4]);
-    expect(sink.closing).toMatchObject({ reason: 'replay-done', delivered: [{ sub: 's', session: 's1', epoch: 0, seq: 4 }] });
+    expect(sink.closing).toMatchObject({
+      reason: 'replay-done',
+      delivered: [{ sub: 's', session: 's1', epoch: 0, seq: 4 }],
+    });
     expect(endpoint.hub.stats()).toMatchObject({ connections: 0, subscriptions: 0, replays: 1 });
   });
 
-  it.each([{}, { from: [] }, { from: [{ session: 'x', epoch: 0, seq: 0 }], filter: { value: { session: 'y' } } }])(
+  it.each([
+    {},
+    { from: [] },
+    { from: [{ session: 'x', epoch: 0, seq: 0 }], filter: { value: { session: 'y' } } },
+  ])(
     'hub closes a connection without live delivery right after the answer if there is nothing to replay: %j',
     async (request) => {
       const endpoint = testEndpoint();
       await endpoint.publish(...buildSession(5));
       const sink = new TestSink();
-      const { done } = endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's', ...request, live: false });
+      const { done } = endpoint.hub
+        .connect({ sink, principal: EVERYTHING })
+        .subscribe({ id: 's', ...request, live: false });
       expect(sink.seen).toEqual([]);
       await done;
       expect(sink.seen).toEqual([{ type: 'close', reason: 'replay-done', delivered: [] }]);
@@ -177,7 +220,9 @@ describe('a replay that ends', () => {
     endpoint.log.failReplay = new Error('disk');
     const sink = await replay(endpoint, { from: 'all' });
     expect(sink.closing?.reason).toBe('unavailable');
-    expect(incidents).toEqual([{ type: 'replay-failed', connection: 'c1', error: endpoint.log.failReplay }]);
+    expect(incidents).toEqual([
+      { type: 'replay-failed', connection: 'c1', error: endpoint.log.failReplay },
+    ]);
   });
 
   it('hub does not call a sink after its peer has disconnected', async () => {
@@ -205,7 +250,11 @@ describe('a marker that is owed', () => {
     endpoint.log.evictAll('x');
     const sink = await replay(endpoint, { from: [{ session: 'x', epoch: 0, seq: 0 }] });
     expect(sink.seen).toEqual([]);
-    const [other, next, last] = [buildWire({ session: 'y' }), buildWire({ session: 'x', seq: 7 }), buildWire({ session: 'x', seq: 8 })];
+    const [other, next, last] = [
+      buildWire({ session: 'y' }),
+      buildWire({ session: 'x', seq: 7 }),
+      buildWire({ session: 'x', seq: 8 }),
+    ];
     await endpoint.publish(other);
     await endpoint.publish(next, last);
     expect(sink.seen).toEqual([
@@ -221,7 +270,9 @@ describe('a marker that is owed', () => {
     await endpoint.publish(...buildSession(3, { session: 'x' }));
     endpoint.log.evictAll('x');
     const sink = new TestSink();
-    endpoint.hub.connect({ sink, principal: EVERYTHING }).subscribe({ id: 's', from: [{ session: 'x', epoch: 0, seq: 0 }] });
+    endpoint.hub
+      .connect({ sink, principal: EVERYTHING })
+      .subscribe({ id: 's', from: [{ session: 'x', epoch: 0, seq: 0 }] });
     const next = buildWire({ session: 'x', seq: 7 });
     await endpoint.publish(next);
     await settle();
@@ -247,8 +298,16 @@ describe('a marker that is owed', () => {
     const endpoint = testEndpoint();
     await endpoint.publish(...buildSession(3, { session: 'x' }));
     endpoint.log.evictAll('x');
-    const sink = await replay(endpoint, { from: [{ session: 'x', epoch: 0, seq: 2 }, { session: 'unheard', epoch: 0, seq: 2 }] });
-    await endpoint.publish(buildWire({ session: 'x', seq: 7 }), buildWire({ session: 'unheard', seq: 7 }));
+    const sink = await replay(endpoint, {
+      from: [
+        { session: 'x', epoch: 0, seq: 2 },
+        { session: 'unheard', epoch: 0, seq: 2 },
+      ],
+    });
+    await endpoint.publish(
+      buildWire({ session: 'x', seq: 7 }),
+      buildWire({ session: 'unheard', seq: 7 }),
+    );
     expect(sink.seen.map(({ type }) => type)).toEqual(['event', 'event']);
   });
 });

@@ -1,6 +1,7 @@
-import { buildSession, buildWire } from '@aepkit/testkit';
 import type { WireEvent } from '@aepkit/envelope';
+import { buildSession, buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
+
 import { SharedBatch, SharedDelivery } from '../src/delivery.js';
 import type { LiveSubscription, QueuedBatch } from '../src/fanout.js';
 import { LiveSegment } from '../src/segments.js';
@@ -8,7 +9,13 @@ import { LiveSegment } from '../src/segments.js';
 const [a, b] = [{ id: 'a' }, { id: 'b' }] as unknown as [LiveSubscription, LiveSubscription];
 
 function queued(events: readonly WireEvent[], admitted = true): QueuedBatch {
-  return { batch: new SharedBatch(events.map((event) => new SharedDelivery(event, admitted ? 'admitted' : 'late'))), sole: a, matched: [] };
+  return {
+    batch: new SharedBatch(
+      events.map((event) => new SharedDelivery(event, admitted ? 'admitted' : 'late')),
+    ),
+    sole: a,
+    matched: [],
+  };
 }
 
 function idsOf(batches: readonly QueuedBatch[]): string[] {

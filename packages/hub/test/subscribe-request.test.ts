@@ -1,9 +1,13 @@
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
-import { HubError, type SubscribeRequest } from '../src/index.js';
-import { testEndpoint, EVERYTHING, principal, settle, TestSink } from './support.js';
 
-function attempt(request: SubscribeRequest, options: Parameters<typeof testEndpoint>[0] = {}): HubError | undefined {
+import { HubError, type SubscribeRequest } from '../src/index.js';
+import { EVERYTHING, principal, settle, testEndpoint, TestSink } from './support.js';
+
+function attempt(
+  request: SubscribeRequest,
+  options: Parameters<typeof testEndpoint>[0] = {},
+): HubError | undefined {
   const { hub } = testEndpoint(options);
   try {
     hub.connect({ sink: new TestSink(), principal: EVERYTHING }).subscribe(request);
@@ -29,7 +33,10 @@ describe('a subscription request', () => {
     ['positions from a URL', { from: { text: JSON.stringify([position]) } }],
     ['positions as a value, with unknown members', { from: { value: [{ ...position, more: 1 }] } }],
     ['no positions', { from: [] }],
-    ['integers written with a fraction', { from: { text: '[{"session":"s","epoch":1.0,"seq":2e1}]' } }],
+    [
+      'integers written with a fraction',
+      { from: { text: '[{"session":"s","epoch":1.0,"seq":2e1}]' } },
+    ],
   ])('hub accepts a subscription with %s', (_, request) => {
     expect(attempt({ id: 's', ...request })).toBeUndefined();
   });
@@ -61,18 +68,31 @@ describe('a subscription request', () => {
     ['a fractional seq', { from: { value: [{ ...position, seq: 1.5 }] } }],
     ['a seq beyond 2^53', { from: { text: '[{"session":"s","epoch":0,"seq":9007199254740993}]' } }],
     ['a seq that is a string', { from: { value: [{ ...position, seq: '1' }] } }],
-    ['a repeated member in a position', { from: { text: '[{"session":"s","epoch":0,"seq":1,"seq":2}]' } }],
-    ['one invalid position among valid ones', { from: { value: [position, { ...position, epoch: null }] } }],
+    [
+      'a repeated member in a position',
+      { from: { text: '[{"session":"s","epoch":0,"seq":1,"seq":2}]' } },
+    ],
+    [
+      'one invalid position among valid ones',
+      { from: { value: [position, { ...position, epoch: null }] } },
+    ],
     ['an inherited position', { from: { value: [Object.create(position)] } }],
-  ])('hub rejects a subscription with %s as invalid-filter [B-047, B-114, B-118, B-155]', (_, request) => {
-    expect(attempt({ id: 's', ...(request as object) })).toMatchObject({ code: 'invalid-filter' });
-  });
+  ])(
+    'hub rejects a subscription with %s as invalid-filter [B-047, B-114, B-118, B-155]',
+    (_, request) => {
+      expect(attempt({ id: 's', ...(request as object) })).toMatchObject({
+        code: 'invalid-filter',
+      });
+    },
+  );
 
   it('hub rejects a missing or used id, and the subscription with that id continues [B-161]', async () => {
     const { hub, publish } = testEndpoint();
     const sink = new TestSink();
     const connection = hub.connect({ sink, principal: EVERYTHING });
-    for (const id of ['', undefined, 7, null]) expect(() => connection.subscribe({ id: id as never })).toThrow(/^invalid-filter: id/);
+    for (const id of ['', undefined, 7, null]) {
+      expect(() => connection.subscribe({ id: id as never })).toThrow(/^invalid-filter: id/);
+    }
     connection.subscribe({ id: 's', filter: { value: { agent: 'a1' } } });
     expect(() => connection.subscribe({ id: 's' })).toThrow(/^invalid-filter: id/);
     await publish(buildWire(), buildWire({ agent: 'a2' }));
@@ -82,23 +102,56 @@ describe('a subscription request', () => {
   it('hub rejects from "all" as invalid-filter if replayAll is false [B-107]', () => {
     const { hub } = testEndpoint({ replayAll: false });
     expect(hub.info().capabilities.replay).toEqual({ buffer: Infinity });
-    expect(attempt({ id: 's', from: 'all' }, { replayAll: false })).toMatchObject({ code: 'invalid-filter' });
+    expect(attempt({ id: 's', from: 'all' }, { replayAll: false })).toMatchObject({
+      code: 'invalid-filter',
+    });
     expect(attempt({ id: 's', from: [position] }, { replayAll: false })).toBeUndefined();
   });
 
-  it.each<[string, number, (n: number) => Omit<SubscribeRequest, 'id'> & { id?: string }, string, object]>([
-    ['positions', 3, (n) => ({ from: Array.from({ length: n }, (_, i) => ({ ...position, session: `s${i}` })) }), 'from: 4 positions, at most 3', { maxPositions: 3 }],
+  it.each<
+    [string, number, (n: number) => Omit<SubscribeRequest, 'id'> & { id?: string }, string, object]
+  >([
+    [
+      'positions',
+      3,
+      (n) => ({ from: Array.from({ length: n }, (_, i) => ({ ...position, session: `s${i}` })) }),
+      'from: 4 positions, at most 3',
+      { maxPositions: 3 },
+    ],
     ['the id', 256, (n) => ({ id: 'x'.repeat(n) }), 'id: longer than 256', {}],
-    ['filter bytes', 65_536, (n) => ({ filter: { text: `{"agent":"${'x'.repeat(n - 12)}"}` } }), 'filter: ', {}],
-    ['filter keys', 64, (n) => ({ filter: { value: Object.fromEntries(Array.from({ length: n }, (_, i) => [`k${i}`, 1])) } }), 'filter: ', {}],
-    ['filter values', 1_000, (n) => ({ filter: { value: { agent: Array.from({ length: n }, (_, i) => `a${i}`) } } }), 'filter: ', {}],
-  ])('hub limits %s: it accepts the limit, and answers limit-exceeded for one more [B-158, B-159]', (_, limit, make, detail, options) => {
-    expect(attempt({ id: 's', ...make(limit - 1) }, options)).toBeUndefined();
-    expect(attempt({ id: 's', ...make(limit) }, options)).toBeUndefined();
-    const error = attempt({ id: 's', ...make(limit + 1) }, options);
-    expect(error?.code).toBe('limit-exceeded');
-    expect(error?.detail).toContain(detail);
-  });
+    [
+      'filter bytes',
+      65_536,
+      (n) => ({ filter: { text: `{"agent":"${'x'.repeat(n - 12)}"}` } }),
+      'filter: ',
+      {},
+    ],
+    [
+      'filter keys',
+      64,
+      (n) => ({
+        filter: { value: Object.fromEntries(Array.from({ length: n }, (_, i) => [`k${i}`, 1])) },
+      }),
+      'filter: ',
+      {},
+    ],
+    [
+      'filter values',
+      1_000,
+      (n) => ({ filter: { value: { agent: Array.from({ length: n }, (_, i) => `a${i}`) } } }),
+      'filter: ',
+      {},
+    ],
+  ])(
+    'hub limits %s: it accepts the limit, and answers limit-exceeded for one more [B-158, B-159]',
+    (_, limit, make, detail, options) => {
+      expect(attempt({ id: 's', ...make(limit - 1) }, options)).toBeUndefined();
+      expect(attempt({ id: 's', ...make(limit) }, options)).toBeUndefined();
+      const error = attempt({ id: 's', ...make(limit + 1) }, options);
+      expect(error?.code).toBe('limit-exceeded');
+      expect(error?.detail).toContain(detail);
+    },
+  );
 
   it('hub accepts more than a thousand positions by default', () => {
     const from = Array.from({ length: 1_000 }, (_, i) => ({ session: `s${i}`, epoch: 0, seq: 1 }));
@@ -110,7 +163,9 @@ describe('a subscription request', () => {
     const connection = hub.connect({ sink: new TestSink(), principal: EVERYTHING });
     connection.subscribe({ id: '1' });
     connection.subscribe({ id: '2' });
-    expect(() => connection.subscribe({ id: '3' })).toThrow(/^limit-exceeded: more than 2 subscriptions/);
+    expect(() => connection.subscribe({ id: '3' })).toThrow(
+      /^limit-exceeded: more than 2 subscriptions/,
+    );
     connection.unsubscribe('1');
     connection.subscribe({ id: '3' });
     hub.connect({ sink: new TestSink(), principal: EVERYTHING }).subscribe({ id: '1' });
@@ -133,7 +188,11 @@ describe('a subscription request', () => {
     const blind = hub.connect({ sink: new TestSink(), principal: principal('emit', 'control') });
     expect(() => blind.subscribe({ id: 's' })).toThrow(/^unauthorized/);
     expect(() => blind.roster()).toThrow(/^unauthorized/);
-    const emitter = hub.connect({ sink: new TestSink(), principal: EVERYTHING, peer: { id: 'p', principal: EVERYTHING, role: 'emitter', send: () => true } });
+    const emitter = hub.connect({
+      sink: new TestSink(),
+      principal: EVERYTHING,
+      peer: { id: 'p', principal: EVERYTHING, role: 'emitter', send: () => true },
+    });
     expect(() => emitter.subscribe({ id: 's' })).toThrow(/^unauthorized/);
     expect(() => emitter.roster()).toThrow(/^unauthorized/);
   });
@@ -143,9 +202,15 @@ describe('a subscription request', () => {
     const sink = new TestSink();
     const connection = hub.connect({ sink, principal: EVERYTHING });
     connection.subscribe({ id: 'a', filter: { value: { agent: 'a1' } } });
-    expect(() => connection.subscribe({ id: 'b', filter: { text: '{"type":"*"}' } })).toThrow(/^invalid-filter/);
+    expect(() => connection.subscribe({ id: 'b', filter: { text: '{"type":"*"}' } })).toThrow(
+      /^invalid-filter/,
+    );
     connection.subscribe({ id: 'b', filter: { value: { agent: 'b1' } } });
-    await publish(buildWire({ agent: 'a1' }), buildWire({ agent: 'b1' }), buildWire({ agent: 'c1' }));
+    await publish(
+      buildWire({ agent: 'a1' }),
+      buildWire({ agent: 'b1' }),
+      buildWire({ agent: 'c1' }),
+    );
     expect(sink.events.map(({ event }) => event.agent)).toEqual(['a1', 'b1']);
     expect(sink.closing).toBeUndefined();
   });
@@ -153,7 +218,14 @@ describe('a subscription request', () => {
   it('hub replays a session that is named twice from the lower position', async () => {
     const { hub, log } = testEndpoint();
     const connection = hub.connect({ sink: new TestSink(), principal: EVERYTHING });
-    connection.subscribe({ id: 's', from: [{ session: 'a', epoch: 1, seq: 0 }, { session: 'b', epoch: 0, seq: 5 }, { session: 'a', epoch: 0, seq: 9 }] });
+    connection.subscribe({
+      id: 's',
+      from: [
+        { session: 'a', epoch: 1, seq: 0 },
+        { session: 'b', epoch: 0, seq: 5 },
+        { session: 'a', epoch: 0, seq: 9 },
+      ],
+    });
     await settle();
     expect(log.replays[0]?.from).toEqual({
       type: 'positions',
@@ -167,29 +239,49 @@ describe('a subscription request', () => {
   it('hub sends no markers of sessions that the filter excludes', async () => {
     const { hub, log } = testEndpoint();
     const connection = hub.connect({ sink: new TestSink(), principal: EVERYTHING });
-    const from = [{ session: 'mine', epoch: 0, seq: 5 }, { session: 'other', epoch: 0, seq: 5 }];
+    const from = [
+      { session: 'mine', epoch: 0, seq: 5 },
+      { session: 'other', epoch: 0, seq: 5 },
+    ];
     connection.subscribe({ id: 's', filter: { value: { session: 'mine' } }, from });
     connection.subscribe({ id: 't', filter: { value: { session: 'third' } }, from });
     await settle();
-    expect(log.replays.map(({ from }) => from)).toEqual([{ type: 'positions', positions: [{ session: 'mine', epoch: 0, seq: 5 }] }]);
+    expect(log.replays.map(({ from }) => from)).toEqual([
+      { type: 'positions', positions: [{ session: 'mine', epoch: 0, seq: 5 }] },
+    ]);
   });
 });
 
-it.each(['Metadata', '', null])('hub rejects the subscription of a principal with the unknown ceiling %j', (ceiling) => {
-  const connection = testEndpoint().hub.connect({ sink: new TestSink(), principal: { ...EVERYTHING, ceiling: ceiling as never } });
-  expect(() => connection.subscribe({ id: 's' })).toThrow(/^unauthorized: principal\.ceiling/);
-  expect(() => connection.subscribe({ id: 's', capture: 'none' })).toThrow(/^unauthorized: principal\.ceiling/);
-});
+it.each(['Metadata', '', null])(
+  'hub rejects the subscription of a principal with the unknown ceiling %j',
+  (ceiling) => {
+    const connection = testEndpoint().hub.connect({
+      sink: new TestSink(),
+      principal: { ...EVERYTHING, ceiling: ceiling as never },
+    });
+    expect(() => connection.subscribe({ id: 's' })).toThrow(/^unauthorized: principal\.ceiling/);
+    expect(() => connection.subscribe({ id: 's', capture: 'none' })).toThrow(
+      /^unauthorized: principal\.ceiling/,
+    );
+  },
+);
 
 it('hub says what to do when it rejects a subscription', () => {
   const { hub } = testEndpoint({ maxPositions: 1 });
-  const connection = hub.connect({ sink: new TestSink(), principal: { ...EVERYTHING, only: { agent: ['mine'] } } });
+  const connection = hub.connect({
+    sink: new TestSink(),
+    principal: { ...EVERYTHING, only: { agent: ['mine'] } },
+  });
   connection.subscribe({ id: 'used' });
   expect(() => connection.subscribe({ id: 'used' })).toThrow('Choose another id');
   expect(() => connection.subscribe({ id: 'x'.repeat(257) })).toThrow('Choose a shorter one');
-  expect(() => connection.subscribe({ id: 's', filter: { value: { agent: 'other' } } })).toThrow('Change the filter');
+  expect(() => connection.subscribe({ id: 's', filter: { value: { agent: 'other' } } })).toThrow(
+    'Change the filter',
+  );
   expect(() => connection.subscribe({ id: 's', from: [position, position] })).toThrow('Split them');
-  expect(() => connection.subscribe({ id: 's', from: { text: '[' } })).toThrow('a JSON array of positions');
+  expect(() => connection.subscribe({ id: 's', from: { text: '[' } })).toThrow(
+    'a JSON array of positions',
+  );
   connection.close();
   expect(() => connection.subscribe({ id: 's' })).toThrow('Connect again');
 });

@@ -1,7 +1,24 @@
 import type { Principal, Scope } from '@aepkit/access';
 import type { WireEvent } from '@aepkit/envelope';
 import { tick } from '@aepkit/testkit';
-import { type Admission, type CloseReason, type CommittedBatch, type DeliveredPosition, type Encoder, type EventLog, type Exhausted, type Ingress, type LogOffset, type Replayed, type ReplayFrom, type ReplayHint, type Sink, Hub, type HubOptions } from '../src/index.js';
+
+import {
+  type Admission,
+  type CloseReason,
+  type CommittedBatch,
+  type DeliveredPosition,
+  type Encoder,
+  type EventLog,
+  type Exhausted,
+  Hub,
+  type HubOptions,
+  type Ingress,
+  type LogOffset,
+  type Replayed,
+  type ReplayFrom,
+  type ReplayHint,
+  type Sink,
+} from '../src/index.js';
 
 export function principal(...scopes: Scope[]): Principal {
   return { name: 'tester', scopes: new Set(scopes), authenticated: true };
@@ -31,7 +48,11 @@ interface Held {
 export type Seen =
   | { readonly type: 'event'; readonly wire: WireEvent }
   | { readonly type: 'exhausted'; readonly marker: Exhausted; readonly sub: string }
-  | { readonly type: 'close'; readonly reason: CloseReason; readonly delivered: readonly DeliveredPosition[] };
+  | {
+      readonly type: 'close';
+      readonly reason: CloseReason;
+      readonly delivered: readonly DeliveredPosition[];
+    };
 
 /** A sink that accepts a given number of writes before it is full. Default: `Infinity`. */
 export class TestSink implements Sink {
@@ -96,8 +117,8 @@ export class TestSink implements Sink {
 }
 
 /**
- * A log that a test commits by hand. It stores `depth` Events per session, by position. It reads late and in chunks of two, with ticks in
- * between, as a log on disk does.
+ * A log that a test commits by hand. It stores `depth` Events per session, by position. It reads
+ * late and in chunks of two, with ticks in between, as a log on disk does.
  */
 export class TestLog implements EventLog {
   readonly buffer: number;
@@ -123,7 +144,8 @@ export class TestLog implements EventLog {
 
   append(events: readonly WireEvent[]): Promise<readonly Admission[]> {
     return new Promise((resolve, reject) => {
-      const settle = (answer: readonly Admission[] | Error): void => (answer instanceof Error ? reject(answer) : resolve(answer));
+      const settle = (answer: readonly Admission[] | Error): void =>
+        answer instanceof Error ? reject(answer) : resolve(answer);
       this.#waiting.push({ events, settle });
     });
   }
@@ -149,7 +171,11 @@ export class TestLog implements EventLog {
   /** Calls the listeners for everything that was stored. */
   announce(): void {
     for (const { group, answers, offset } of this.#stored.splice(0)) {
-      const batch = { events: group.flatMap(({ events }) => [...events]), admissions: answers.flat(), offset };
+      const batch = {
+        events: group.flatMap(({ events }) => [...events]),
+        admissions: answers.flat(),
+        offset,
+      };
       for (const listener of this.#listeners) listener(batch);
       for (const [i, each] of group.entries()) each.settle(answers[i]!);
     }
@@ -175,7 +201,11 @@ export class TestLog implements EventLog {
     this.#held.delete(session);
   }
 
-  async *replay(from: ReplayFrom, upTo: LogOffset, hint?: ReplayHint): AsyncGenerator<readonly Replayed[]> {
+  async *replay(
+    from: ReplayFrom,
+    upTo: LogOffset,
+    hint?: ReplayHint,
+  ): AsyncGenerator<readonly Replayed[]> {
     this.replays.push({ from, upTo, hint });
     await tick();
     if (this.failReplay !== undefined) throw this.failReplay;
@@ -193,7 +223,9 @@ export class TestLog implements EventLog {
   *#steps(from: ReplayFrom, upTo: LogOffset): Generator<Replayed> {
     if (from.type === 'offset') {
       const all = [...this.#held.values()].flat().sort((a, b) => a.order - b.order);
-      for (const { wire, order } of all) if (order > from.offset && order <= upTo) yield this.#still(wire);
+      for (const { wire, order } of all) {
+        if (order > from.offset && order <= upTo) yield this.#still(wire);
+      }
       return;
     }
     const starts =
@@ -205,10 +237,15 @@ export class TestLog implements EventLog {
       const held = (this.#held.get(session) ?? []).filter(({ order }) => order <= upTo);
       const evicted = this.#evicted.get(session);
       const first = held[0]?.wire.event;
-      const lost = from.type !== 'all' && evicted !== undefined && before(start, evicted.wire.event);
-      if (lost && first !== undefined) yield { type: 'exhausted', session, epoch: first.epoch ?? 0, seq: first.seq! };
+      const lost =
+        from.type !== 'all' && evicted !== undefined && before(start, evicted.wire.event);
+      if (lost && first !== undefined) {
+        yield { type: 'exhausted', session, epoch: first.epoch ?? 0, seq: first.seq! };
+      }
       for (const { wire } of held) if (before(start, wire.event)) yield this.#still(wire);
-      yield lost && first === undefined ? { type: 'session-end', session, gap: true } : { type: 'session-end', session };
+      yield lost && first === undefined
+        ? { type: 'session-end', session, gap: true }
+        : { type: 'session-end', session };
     }
   }
 

@@ -43,7 +43,11 @@ describe('the binding that CONTRIBUTING shows', () => {
   it('CONTRIBUTING shows the binding that this test runs, in under 100 lines, with only hub, access and envelope', () => {
     expect(readFileSync(path('../../../CONTRIBUTING.md'), 'utf8')).toContain(source.trim());
     expect(source.trim().split('\n').length).toBeLessThan(100);
-    expect([...source.matchAll(/from '(@aepkit\/[^']+)'/g)].map((match) => match[1])).toEqual(['@aepkit/access', '@aepkit/envelope', '@aepkit/hub']);
+    expect([...source.matchAll(/from '(@aepkit\/[^']+)'/g)].map((match) => match[1])).toEqual([
+      '@aepkit/access',
+      '@aepkit/envelope',
+      '@aepkit/hub',
+    ]);
   });
 
   it('the example binding accepts Events and returns those that match a filter, byte for byte', async () => {
@@ -51,8 +55,12 @@ describe('the binding that CONTRIBUTING shows', () => {
     const consumer = await connect();
     consumer.write('\n?{"session":"wanted"}\n');
     const emitter = await connect();
-    const [other, first, second] = [...buildSession(1, { session: 'other' }), ...buildSession(2, { session: 'wanted', subject: 'é 👩' })].map(({ json }) => json);
-    // The subscription has to exist first. Lines of one socket are handled in order, so a second line shows that.
+    const [other, first, second] = [
+      ...buildSession(1, { session: 'other' }),
+      ...buildSession(2, { session: 'wanted', subject: 'é 👩' }),
+    ].map(({ json }) => json);
+    // The subscription has to exist first. Lines of one socket are handled in order, so a second
+    // line shows that.
     consumer.write('?{"session":"wanted"}\n');
     await consumer.until(/# invalid-filter /);
     emitter.write(`\n${other}\n${first}\n${second}\n`);

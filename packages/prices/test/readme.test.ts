@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+
 import { expect, it, vi } from 'vitest';
 
 it('the program of the README prints what its comments say', async () => {

@@ -2,7 +2,10 @@ import { applyEdits, decode, type Edit, SECRET, uniteEdits } from './edit.js';
 import { JsonReader, MAX_DEPTH } from './json-reader.js';
 import { matchAt, type Rule, type Span, writtenValue } from './rule.js';
 
-/** Rules with the same replacement, grouped by their `needs`: a pattern without which none of the group can match. */
+/**
+ * Rules with the same replacement, grouped by their `needs`: a pattern without which none of the
+ * group can match.
+ */
 export interface Step {
   readonly replacement: string;
   readonly groups: ReadonlyMap<RegExp | undefined, readonly Rule[]>;
@@ -17,80 +20,133 @@ export interface Pipeline {
 
 const JSON_START = /[{[]/g;
 const PLACEHOLDER = /\[REDACTED:(?:secret|pii)\]/g;
-/** These characters mask JSON and redacted places while the rules read the text around them. A mask keeps the length, and so all offsets. */
+/**
+ * These characters mask JSON and redacted places while the rules read the text around them. A mask
+ * keeps the length, and so all offsets.
+ */
 const JSON_MASK = '\uE000';
 const REDACTED_MASK = '\uE001';
 const UNMASKED = /[^\uE000\uE001\s]/;
 const QUOTED = /"[^"\n]*"|'[^'\n]*'/g;
 const ASSIGNED = /\s*=/y;
-/** If a value is not a secret, its rule also searches inside it, up to this length. Longer values are skipped, so that the work stays linear. */
+/**
+ * If a value is not a secret, its rule also searches inside it, up to this length. Longer values
+ * are skipped, so that the work stays linear.
+ */
 const MAX_REREAD_CHARS = 256;
 /** Number of characters that a rule sees on each side of a value. */
 const CONTEXT_CHARS = 400;
-/** Maximum levels of escapes that are decoded. For example, a command in a script in a truncated JSON string has several. */
+/**
+ * Maximum levels of escapes that are decoded. For example, a command in a script in a truncated
+ * JSON string has several.
+ */
 const MAX_LEVEL = 3;
 
 /**
- * Finds secrets, home folders and personal data (AEP-0003 §9.4). The edits keep valid JSON in the string valid.
+ * Finds secrets, home folders and personal data (AEP-0003 §9.4). The edits keep valid JSON in the
+ * string valid.
  *
  * @param level how often the string was decoded already
  * @param depth number of JSON objects and lists around the string
  */
 export function findEdits(text: string, pipeline: Pipeline, level = 0, depth = 0): Edit[] {
   if (pipeline.harmless.test(text)) return [];
-  // JSON in a string in JSON can repeat until the stack overflows. We do not read that deep, so the whole string counts as a secret.
+  // JSON in a string in JSON can repeat until the stack overflows. We do not read that deep, so the
+  // whole string counts as a secret.
   if (depth > MAX_DEPTH) return [{ start: 0, end: text.length, text: SECRET }];
-  const reader = new JsonReader(text, (part, partDepth) => findEdits(part, pipeline, level, depth + partDepth));
+  const reader = new JsonReader(text, (part, partDepth) =>
+    findEdits(part, pipeline, level, depth + partDepth),
+  );
   let masked = maskJson(text, reader);
   const edits = [...reader.edits];
   if (!UNMASKED.test(masked)) return edits;
   const decoded = level < MAX_LEVEL ? decode(masked, 'any') : undefined;
-  if (decoded !== undefined) for (const edit of findEdits(decoded.text, pipeline, level + 1, depth)) edits.push({ ...decoded.original(edit), text: edit.text.replaceAll('"', decoded.quote) });
+  if (decoded !== undefined) {
+    for (const edit of findEdits(decoded.text, pipeline, level + 1, depth)) {
+      edits.push({ ...decoded.original(edit), text: edit.text.replaceAll('"', decoded.quote) });
+    }
+  }
   for (const { replacement, groups } of pipeline.steps) {
     const found: Edit[] = [];
     for (const [needs, rules] of groups) {
       const starts = needs === undefined ? [0] : startsOf(needs, masked);
       if (starts.length === 0) continue;
-      for (const rule of rules) for (const { start, end } of findSecrets(rule, masked, starts)) found.push({ start, end, text: replacement });
+      for (const rule of rules) {
+        for (const { start, end } of findSecrets(rule, masked, starts)) {
+          found.push({ start, end, text: replacement });
+        }
+      }
     }
     // Not `push(...found)`: a long list of arguments overflows the stack.
     for (const edit of found) edits.push(edit);
-    // Later steps must not see the replaced text. Otherwise, `pw@db.example.com` in an address would also count as an e-mail address.
-    masked = applyEdits(masked, uniteEdits(found).map(({ start, end }) => ({ start, end, text: REDACTED_MASK.repeat(end - start) })));
+    // Later steps must not see the replaced text. Otherwise, `pw@db.example.com` in an address
+    // would also count as an e-mail address.
+    masked = applyEdits(
+      masked,
+      uniteEdits(found).map(({ start, end }) => ({
+        start,
+        end,
+        text: REDACTED_MASK.repeat(end - start),
+      })),
+    );
   }
   return edits;
 }
 
 /** Reads all JSON in a string. Returns the string with JSON and placeholders masked. */
 function maskJson(text: string, reader: JsonReader): string {
-  const source = text.replace(PLACEHOLDER, (placeholder) => REDACTED_MASK.repeat(placeholder.length));
+  const source = text.replace(PLACEHOLDER, (placeholder) =>
+    REDACTED_MASK.repeat(placeholder.length),
+  );
   let masked = '';
   let at = 0;
   let next = 0;
-  for (let match = matchAt(JSON_START, text, 0); match !== null; match = matchAt(JSON_START, text, next)) {
+  for (
+    let match = matchAt(JSON_START, text, 0);
+    match !== null;
+    match = matchAt(JSON_START, text, next)
+  ) {
     const { index: start } = match;
     const part = reader.read(start);
-    // In `{"a":"{"b":1}"`, where escapes are missing, the inner JSON begins a few characters before the error. So go back by 8.
+    // In `{"a":"{"b":1}"`, where escapes are missing, the inner JSON begins a few characters before
+    // the error. So go back by 8.
     next = part?.end ?? Math.max(start + 1, reader.at - 8);
-    // In `env["TOKEN"] = …`, the brackets are an index and not a JSON list. Leave them unmasked for the rules.
-    if (part === undefined || (text[start] === '[' && (/[\w)\]$]/.test(text.charAt(start - 1)) || matchAt(ASSIGNED, text, part.end) !== null))) continue;
+    // In `env["TOKEN"] = …`, the brackets are an index and not a JSON list. Leave them unmasked for
+    // the rules.
+    if (
+      part === undefined ||
+      (text[start] === '[' &&
+        (/[\w)\]$]/.test(text.charAt(start - 1)) || matchAt(ASSIGNED, text, part.end) !== null))
+    ) {
+      continue;
+    }
     masked += source.slice(at, start) + JSON_MASK.repeat(part.end - start);
     at = part.end;
   }
   return masked + source.slice(at);
 }
 
-/** Returns where a pattern matches: the first place, or for a global pattern all places, even if the matches overlap. */
+/**
+ * Returns where a pattern matches: the first place, or for a global pattern all places, even if the
+ * matches overlap.
+ */
 function startsOf(pattern: RegExp, text: string): number[] {
   const starts: number[] = [];
-  for (let match = matchAt(pattern, text, 0); match !== null; match = pattern.global ? matchAt(pattern, text, match.index + 1) : null) starts.push(match.index);
+  for (
+    let match = matchAt(pattern, text, 0);
+    match !== null;
+    match = pattern.global ? matchAt(pattern, text, match.index + 1) : null
+  ) {
+    starts.push(match.index);
+  }
   return starts;
 }
 
 /**
  * Returns the secrets that one rule finds.
  *
- * @param starts the only offsets at which a sticky pattern is tried. Many rules start with the same names, and so share one search for them
+ * @param starts the only offsets at which a sticky pattern is tried. Many rules start with the same
+ *   names, and so share one search for them
  */
 function findSecrets(rule: Rule, text: string, starts: readonly number[]): Span[] {
   const found: Span[] = [];
@@ -108,15 +164,28 @@ function findSecrets(rule: Rule, text: string, starts: readonly number[]): Span[
     const { index } = match;
     const from = pattern.lastIndex;
     if (rule.command?.test(commandBefore(text, index)) === false) continue;
-    for (const span of rule.match === undefined ? valuesAt(text, from, rule.value) : [{ start: index, end: from }]) {
+    for (const span of rule.match === undefined
+      ? valuesAt(text, from, rule.value)
+      : [{ start: index, end: from }]) {
       const { start, end } = span;
       const value = text.slice(start, end);
-      const context = { match: match[0], before: text.slice(Math.max(0, index - CONTEXT_CHARS), index), after: text.slice(end, end + CONTEXT_CHARS) };
-      // Redacting twice must change nothing. A value that starts with a placeholder is redacted already.
-      // If the placeholder is further inside, `accepts` did not take the whole value in the first run. Do not ask it again about the changed value.
-      const isSecret = start < end && text[start] !== REDACTED_MASK && (rule.accepts === undefined || (!value.includes(REDACTED_MASK) && rule.accepts(value, context)));
+      const context = {
+        match: match[0],
+        before: text.slice(Math.max(0, index - CONTEXT_CHARS), index),
+        after: text.slice(end, end + CONTEXT_CHARS),
+      };
+      // Redacting twice must change nothing. A value that starts with a placeholder is redacted
+      // already. If the placeholder is further inside, `accepts` did not take the whole value in
+      // the first run. Do not ask it again about the changed value.
+      const isSecret =
+        start < end &&
+        text[start] !== REDACTED_MASK &&
+        (rule.accepts === undefined ||
+          (!value.includes(REDACTED_MASK) && rule.accepts(value, context)));
       if (isSecret) found.push(span);
-      if (isSecret || end - start > MAX_REREAD_CHARS) pattern.lastIndex = Math.max(pattern.lastIndex, end);
+      if (isSecret || end - start > MAX_REREAD_CHARS) {
+        pattern.lastIndex = Math.max(pattern.lastIndex, end);
+      }
     }
   }
   return found;
@@ -130,6 +199,8 @@ function valuesAt(text: string, at: number, value: RegExp | undefined): Span[] {
 /** Returns the part of the same command line in front of a place. */
 function commandBefore(text: string, at: number): string {
   // A separator in quotes, as in `mysql -e "select 1;" -p…`, does not end the command.
-  const before = text.slice(Math.max(0, at - CONTEXT_CHARS), at).replace(QUOTED, (quoted) => quoted.replace(/[;|&]/g, ' '));
+  const before = text
+    .slice(Math.max(0, at - CONTEXT_CHARS), at)
+    .replace(QUOTED, (quoted) => quoted.replace(/[;|&]/g, ' '));
   return before.split(/(?<!\\)\r?\n|[;|]|&&/).at(-1) ?? '';
 }

@@ -1,4 +1,7 @@
-/** Names of credentials (AEP-0003 §9.4a), as the source of an expression. They also count at the end of a longer name. */
+/**
+ * Names of credentials (AEP-0003 §9.4a), as the source of an expression. They also count at the end
+ * of a longer name.
+ */
 export const CREDENTIAL: string = [
   'passw(?:or)?d|pass(?:phrase|code|wort)|kennwort|contrase[ñn]a|senha|mot de passe|пароль|密码|密碼|パスワード',
   'secret(?:[-_]?id)?|token|credential|mnemonic|(?:seed|recovery|secret)[-_ ]?(?:phrase|code)|securestring',
@@ -7,15 +10,30 @@ export const CREDENTIAL: string = [
 const STAGE = 'prod(?:uction)?|dev(?:elopment)?|test(?:ing)?|stag(?:e|ing)|live';
 /** Ends of longer names: `SECRET_KEY_BASE`, `passwordProd`, `token_2`. */
 export const SUFFIX: string = String.raw`(?:[-_]?(?:key|base|value|val|string|hash|plain|raw|text|${STAGE}|old|new|current|primary|secondary|default|main|master|\d{1,3})){0,3}`;
-/** Names that can also mean something harmless. `isVagueSecret` decides whether their value is a secret. */
+/**
+ * Names that can also mean something harmless. `isVagueSecret` decides whether their value is a
+ * secret.
+ */
 export const VAGUE = '(?:pass|pwd|pw|psk|pin|seed|pk|otp|totp|auth|jwt|sig|creds|key)';
 
-const WHOLE_NAME = new RegExp(`^(?:x-)?(?:${CREDENTIAL}|credentials|(?:proxy-)?authorization|(?:set-)?cookies?)$`, 'i');
-/** Plurals count too, except `tokens`: `max_tokens` and `input_tokens` are about the usage of a model. */
-const END_OF_NAME = new RegExp(`(?:${CREDENTIAL}|authorization|cookie)${SUFFIX}s?(?<!tokens)$`, 'i');
+const WHOLE_NAME = new RegExp(
+  `^(?:x-)?(?:${CREDENTIAL}|credentials|(?:proxy-)?authorization|(?:set-)?cookies?)$`,
+  'i',
+);
+/**
+ * Plurals count too, except `tokens`: `max_tokens` and `input_tokens` are about the usage of a
+ * model.
+ */
+const END_OF_NAME = new RegExp(
+  `(?:${CREDENTIAL}|authorization|cookie)${SUFFIX}s?(?<!tokens)$`,
+  'i',
+);
 const END_OF_VAGUE_NAME = new RegExp(`${VAGUE}$`, 'i');
 
-/** Returns which values a name marks as secret: all (`password`), only strings (`hasPassword`), or those that look like one (`key`). */
+/**
+ * Returns which values a name marks as secret: all (`password`), only strings (`hasPassword`), or
+ * those that look like one (`key`).
+ */
 export function credentialName(name: string): 'all' | 'strings' | 'vague' | undefined {
   if (name.length > 128) return undefined;
   if (WHOLE_NAME.test(name)) return 'all';
@@ -24,24 +42,41 @@ export function credentialName(name: string): 'all' | 'strings' | 'vague' | unde
 }
 
 /** Ordinary values of settings, test results and types. */
-const SETTING = /^(?:true|false|yes|no|on|off|null|none|nil|undefined|all|any|ok|fail(?:ed)?|pass(?:ed)?|skip(?:ped)?|include|omit|same-origin|required|optional|string|str|bool(?:ean)?|\d{1,5}%?)$/i;
+const SETTING =
+  /^(?:true|false|yes|no|on|off|null|none|nil|undefined|all|any|ok|fail(?:ed)?|pass(?:ed)?|skip(?:ped)?|include|omit|same-origin|required|optional|string|str|bool(?:ean)?|\d{1,5}%?)$/i;
 /** A call or an index in code: `getpass()`, `auth[0]`. */
 const CODE = /^[\w.$]+[([]/;
 
-/** Environment variables in which the word before a vague ending shows that the value is a secret: `SESSION_KEY`, `TOTP_SEED`. */
-const CLEAR = /(?:SECRET|SESSION|OTP|MFA|2FA|WALLET|LOGIN|LICEN[CS]E|DEPLOY|CLIENT|SERVICE|AUTH|JWT)S?_[A-Z]+$/;
+/**
+ * Environment variables in which the word before a vague ending shows that the value is a secret:
+ * `SESSION_KEY`, `TOTP_SEED`.
+ */
+const CLEAR =
+  /(?:SECRET|SESSION|OTP|MFA|2FA|WALLET|LOGIN|LICEN[CS]E|DEPLOY|CLIENT|SERVICE|AUTH|JWT)S?_[A-Z]+$/;
 /** Paths, addresses and variables. */
 const REFERENCE = /^(?:[~./\\$<{%]|[A-Za-z]:[\\/]|[a-z][a-z0-9+.-]*:\/\/)/;
 
-/** Whether the value of a vague name is a secret. `assigned`: the value follows an equals sign or is in quotes. */
-export function isVagueSecret(name: string, value: string, { assigned }: { readonly assigned: boolean }): boolean {
+/**
+ * Whether the value of a vague name is a secret. `assigned`: the value follows an equals sign or is
+ * in quotes.
+ */
+export function isVagueSecret(
+  name: string,
+  value: string,
+  { assigned }: { readonly assigned: boolean },
+): boolean {
   // The last word of the name: `DB_PASS` and `dbPass`, but not `compass`.
   const word = /(?:^|[^a-zA-Z])([a-zA-Z][a-z]*|[A-Z]+)$|[a-z]([A-Z][a-z]*)$/.exec(name);
   const last = (word?.[1] ?? word?.[2] ?? '').toLowerCase();
   if (last === 'pin' && /^\d{4,12}$/.test(value)) return true;
   if (last === '' || SETTING.test(value) || CODE.test(value)) return false;
-  if (CLEAR.test(name)) return !REFERENCE.test(value) && !/\.(?:pem|key|crt|cer|p12|pfx|jks|json|txt|ya?ml)$/.test(value);
-  // The numbers are minimum lengths. They are estimates, which the examples in rules/named.ts and in the test folder check.
+  if (CLEAR.test(name)) {
+    return (
+      !REFERENCE.test(value) && !/\.(?:pem|key|crt|cer|p12|pfx|jks|json|txt|ya?ml)$/.test(value)
+    );
+  }
+  // The numbers are minimum lengths. They are estimates, which the examples in rules/named.ts and
+  // in the test folder check.
   switch (last) {
     case 'pin':
       return false;
@@ -49,12 +84,20 @@ export function isVagueSecret(name: string, value: string, { assigned }: { reado
     case 'pw':
     case 'psk':
       // Neither a path nor a command of PowerShell: `$pw = Read-Host`.
-      return (assigned && !/^(?:[~.]{0,2}\/|[A-Z][a-zA-Z]+-[A-Z])/.test(value)) || looksSecret(value, 6);
+      return (
+        (assigned && !/^(?:[~.]{0,2}\/|[A-Z][a-zA-Z]+-[A-Z])/.test(value)) || looksSecret(value, 6)
+      );
     case 'pwd':
       // `PWD` is also the current folder of a shell.
       return !/^(?:[~./\\$<{%]|[A-Za-z]:)/.test(value) && (assigned || looksSecret(value, 4));
     case 'key':
-      if (/(?:foreign|primary|public|cache|sort|partition|object|dedupe|idempotency)[-_]?key$/i.test(name)) return false;
+      if (
+        /(?:foreign|primary|public|cache|sort|partition|object|dedupe|idempotency)[-_]?key$/i.test(
+          name,
+        )
+      ) {
+        return false;
+      }
       return looksSecret(value, /[A-Z0-9]_?KEY$/.test(name) ? 10 : 20);
     case 'auth':
       // Docker and npm store `name:password` in base64.
@@ -65,7 +108,10 @@ export function isVagueSecret(name: string, value: string, { assigned }: { reado
   }
 }
 
-/** Returns the first 300 characters that a word encodes in base64, if they are readable. That is enough for callers, which only check the form of the text. */
+/**
+ * Returns the first 300 characters that a word encodes in base64, if they are readable. That is
+ * enough for callers, which only check the form of the text.
+ */
 export function decodeBase64(word: string): string | undefined {
   if (word.length % 4 !== 0 || !/^[A-Za-z0-9+/]{8,}={0,2}$/.test(word)) return undefined;
   const text = atob(word.slice(0, 400));
@@ -79,8 +125,20 @@ export const hasBothCases = (value: string): boolean => /[a-z]/.test(value) && /
 export function looksSecret(value: string, minLength: number): boolean {
   if (value.length < minLength || /\s/.test(value) || REFERENCE.test(value)) return false;
   // A number, date or version, or else a UUID or ULID.
-  if (/^v?\d+(?:[.:,/_-]\d+)*[a-z]{0,3}$/i.test(value) || /^(?:[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|0[0-9A-HJKMNP-TV-Z]{25})$/i.test(value)) return false;
+  if (
+    /^v?\d+(?:[.:,/_-]\d+)*[a-z]{0,3}$/i.test(value) ||
+    /^(?:[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|0[0-9A-HJKMNP-TV-Z]{25})$/i.test(value)
+  ) {
+    return false;
+  }
   if (!/[a-zA-Z]/.test(value)) return false;
-  // A digit or one of these symbols is enough. A value of letters alone must be long, have both cases, and not look like a name in camel case.
-  return /[\d!@#$%^&*+=?~]/.test(value) || (value.length >= 24 && /^[a-zA-Z]+$/.test(value) && hasBothCases(value) && !/[a-z][A-Z][a-z]+[A-Z][a-z]/.test(value));
+  // A digit or one of these symbols is enough. A value of letters alone must be long, have both
+  // cases, and not look like a name in camel case.
+  return (
+    /[\d!@#$%^&*+=?~]/.test(value) ||
+    (value.length >= 24 &&
+      /^[a-zA-Z]+$/.test(value) &&
+      hasBothCases(value) &&
+      !/[a-z][A-Z][a-z]+[A-Z][a-z]/.test(value))
+  );
 }

@@ -17,14 +17,23 @@ export const RULES: readonly { readonly replacement: string; readonly rules: rea
   { replacement: PII, rules: PERSONAL },
 ];
 
-/** Strings that skip all rules: one word of up to 13 characters. It is too short for a token, and has no name such as `password` before it. */
+/**
+ * Strings that skip all rules: one word of up to 13 characters. It is too short for a token, and
+ * has no name such as `password` before it.
+ */
 const SHORT_WORD = /^(?=.{0,13}$)[A-Za-z_-]*\d{0,6}$/;
 
 /** Options of {@link createRedactor}. */
 export interface RedactorOptions {
-  /** The secrets themselves, such as the values of environment variables, not their names (AEP-0003 §9.4b). Values shorter than 4 characters are ignored. */
+  /**
+   * The secrets themselves, such as the values of environment variables, not their names (AEP-0003
+   * §9.4b). Values shorter than 4 characters are ignored.
+   */
   readonly names?: readonly string[];
-  /** Prefixes of your own tokens, such as `acme_`. A token has 16 or more letters, digits, `_` or `-` after its prefix. */
+  /**
+   * Prefixes of your own tokens, such as `acme_`. A token has 16 or more letters, digits, `_` or
+   * `-` after its prefix.
+   */
   readonly tokenPrefixes?: readonly string[];
   /** Home folders besides `/home/…`, `/Users/…` and `X:\Users\…`. */
   readonly homes?: readonly string[];
@@ -32,13 +41,16 @@ export interface RedactorOptions {
   readonly pii?: boolean;
 }
 
-/** Removes secrets, home folders and personal data (AEP-0003 §9.4). Placeholders such as `[REDACTED:secret]` stay if you redact again. */
+/**
+ * Removes secrets, home folders and personal data (AEP-0003 §9.4). Placeholders such as
+ * `[REDACTED:secret]` stay if you redact again.
+ */
 export interface Redactor {
   /** Redacts a string. JSON in it stays valid JSON. */
   text(text: string): string;
   /**
-   * Redacts the strings of a JSON value, and every value whose name is that of a credential.
-   * Throws TypeError if the value is not JSON, and RangeError if it is nested deeper than 500 levels.
+   * Redacts the strings of a JSON value, and every value whose name is that of a credential. Throws
+   * TypeError if the value is not JSON, and RangeError if it is nested deeper than 500 levels.
    */
   value(value: JsonValue): JsonValue;
 }
@@ -54,20 +66,41 @@ export function createRedactor(options: RedactorOptions = {}): Redactor {
   const { names = [], tokenPrefixes = [], homes = [], pii = true, ...unknown } = options;
   for (const name of Object.keys(unknown)) throw new TypeError(`unknown option: ${name}`);
   for (const list of [names, tokenPrefixes, homes] as unknown[]) {
-    if (!Array.isArray(list) || !list.every((item) => typeof item === 'string')) throw new TypeError('names, tokenPrefixes and homes must be lists of strings');
+    if (!Array.isArray(list) || !list.every((item) => typeof item === 'string')) {
+      throw new TypeError('names, tokenPrefixes and homes must be lists of strings');
+    }
   }
-  if (!tokenPrefixes.every((prefix) => /^[A-Za-z0-9][\w-]{2,63}$/.test(prefix))) throw new RangeError('a token prefix must have 3 to 64 letters, digits, hyphens and underscores');
-  const tokens = tokenRule([...tokenPrefixes.map((prefix) => String.raw`${prefix}[\w-]{16,}`), ...TOKENS.map(({ match }) => match?.source ?? '')]);
+  if (!tokenPrefixes.every((prefix) => /^[A-Za-z0-9][\w-]{2,63}$/.test(prefix))) {
+    throw new RangeError(
+      'a token prefix must have 3 to 64 letters, digits, hyphens and underscores',
+    );
+  }
+  const tokens = tokenRule([
+    ...tokenPrefixes.map((prefix) => String.raw`${prefix}[\w-]{16,}`),
+    ...TOKENS.map(({ match }) => match?.source ?? ''),
+  ]);
   const values = names.map((name) => name.trim()).filter((name) => name.length >= MIN_NAME_LENGTH);
-  const configured: Readonly<Record<string, readonly Rule[]>> = { [SECRET]: [tokens, ...rulesFor('configured values', values)], [HOME]: homeRules(homes) };
-  const steps = RULES.filter(({ replacement }) => pii || replacement !== PII).map(({ replacement, rules }): Step => {
-    // Leave out the rules of `TOKENS`, because `tokens` has joined them into one search.
-    const all = [...(configured[replacement] ?? []), ...rules.filter((rule) => !TOKENS.includes(rule))];
-    // Not Map.groupBy: hook commands also run on Node 20.
-    const keys = [...new Set(all.map(({ needs }) => needs))];
-    return { replacement, groups: new Map(keys.map((key) => [key, all.filter(({ needs }) => needs === key)])) };
-  });
-  // A configured secret can be any word of 4 characters or more. So with `names`, only shorter strings may skip the rules.
+  const configured: Readonly<Record<string, readonly Rule[]>> = {
+    [SECRET]: [tokens, ...rulesFor('configured values', values)],
+    [HOME]: homeRules(homes),
+  };
+  const steps = RULES.filter(({ replacement }) => pii || replacement !== PII).map(
+    ({ replacement, rules }): Step => {
+      // Leave out the rules of `TOKENS`, because `tokens` has joined them into one search.
+      const all = [
+        ...(configured[replacement] ?? []),
+        ...rules.filter((rule) => !TOKENS.includes(rule)),
+      ];
+      // Not Map.groupBy: hook commands also run on Node 20.
+      const keys = [...new Set(all.map(({ needs }) => needs))];
+      return {
+        replacement,
+        groups: new Map(keys.map((key) => [key, all.filter(({ needs }) => needs === key)])),
+      };
+    },
+  );
+  // A configured secret can be any word of 4 characters or more. So with `names`, only shorter
+  // strings may skip the rules.
   const pipeline: Pipeline = { steps, harmless: names.length === 0 ? SHORT_WORD : /^.{0,3}$/ };
   return {
     text: (text) => applyEdits(text, findEdits(text, pipeline)),
@@ -77,7 +110,9 @@ export function createRedactor(options: RedactorOptions = {}): Redactor {
       const reader = new JsonReader(source, (text) => findEdits(text, pipeline));
       // The source is valid JSON, so only its depth can stop the reader.
       if (reader.read(0) === undefined) throw new RangeError('the value is nested too deeply');
-      return reader.edits.length === 0 ? value : (JSON.parse(applyEdits(source, reader.edits)) as JsonValue);
+      return reader.edits.length === 0
+        ? value
+        : (JSON.parse(applyEdits(source, reader.edits)) as JsonValue);
     },
   };
 }
@@ -85,16 +120,43 @@ export function createRedactor(options: RedactorOptions = {}): Redactor {
 const MIN_NAME_LENGTH = 4;
 const MAX_LENGTH = 8192;
 
-/** Returns rules for home folders that the user lists. Ignores `/` and `C:`, with which every path starts. */
+/**
+ * Returns rules for home folders that the user lists. Ignores `/` and `C:`, with which every path
+ * starts.
+ */
 function homeRules(homes: readonly string[]): Rule[] {
-  const folders = homes.map((home) => home.replace(/[\\/]+$/, '')).filter((home) => home.length > 1 && !/^[A-Za-z]:$/.test(home));
-  return rulesFor('configured home folders', folders.flatMap((home) => [home, home.replaceAll('\\', '/')]), PATH_START, String.raw`(?![\w-]|\.\w)`);
+  const folders = homes
+    .map((home) => home.replace(/[\\/]+$/, ''))
+    .filter((home) => home.length > 1 && !/^[A-Za-z]:$/.test(home));
+  return rulesFor(
+    'configured home folders',
+    folders.flatMap((home) => [home, home.replaceAll('\\', '/')]),
+    PATH_START,
+    String.raw`(?![\w-]|\.\w)`,
+  );
 }
 
-/** Returns a rule for all strings, or none if the list is empty. `before` and `after` are patterns for the text around them. */
+/**
+ * Returns a rule for all strings, or none if the list is empty. `before` and `after` are patterns
+ * for the text around them.
+ */
 function rulesFor(finds: string, strings: readonly string[], before = '', after = ''): Rule[] {
-  if (strings.some((string) => string.length > MAX_LENGTH)) throw new RangeError(`names and homes must have at most ${MAX_LENGTH} characters`);
-  // The longest string comes first. Otherwise, a string that is the start of another would leave the rest of that one visible.
-  const sources = strings.toSorted((a, b) => b.length - a.length).map((string) => string.replace(/[\\^$.*+?()[\]{}|/-]/g, String.raw`\$&`));
-  return sources.length === 0 ? [] : [{ finds, match: new RegExp(`${before}(?:${sources.join('|')})${after}`, 'g'), secret: [], harmless: [] }];
+  if (strings.some((string) => string.length > MAX_LENGTH)) {
+    throw new RangeError(`names and homes must have at most ${MAX_LENGTH} characters`);
+  }
+  // The longest string comes first. Otherwise, a string that is the start of another would leave
+  // the rest of that one visible.
+  const sources = strings
+    .toSorted((a, b) => b.length - a.length)
+    .map((string) => string.replace(/[\\^$.*+?()[\]{}|/-]/g, String.raw`\$&`));
+  return sources.length === 0
+    ? []
+    : [
+        {
+          finds,
+          match: new RegExp(`${before}(?:${sources.join('|')})${after}`, 'g'),
+          secret: [],
+          harmless: [],
+        },
+      ];
 }

@@ -2,7 +2,10 @@
 export type Rule = RuleBase & (Matched | Followed);
 
 interface RuleBase {
-  /** Examples. `⟦…⟧` marks the secret. `{a20}` stands for 20 characters of a token, so that secret scanners ignore this file. */
+  /**
+   * Examples. `⟦…⟧` marks the secret. `{a20}` stands for 20 characters of a token, so that secret
+   * scanners ignore this file.
+   */
   readonly secret: readonly string[];
   /** Similar examples without a secret. They stay unchanged. */
   readonly harmless: readonly string[];
@@ -10,7 +13,10 @@ interface RuleBase {
   readonly finds: string;
   /** The rule is skipped for a string in which this pattern matches nowhere. */
   readonly needs?: RegExp;
-  /** A match counts only if this pattern occurs earlier in the same shell command, such as `curl` before its flags. */
+  /**
+   * A match counts only if this pattern occurs earlier in the same shell command, such as `curl`
+   * before its flags.
+   */
   readonly command?: RegExp;
   /** Decides about a value that was found. Default: every value is a secret. */
   readonly accepts?: (value: string, context: Context) => boolean;
@@ -23,7 +29,10 @@ interface Matched {
 }
 
 interface Followed {
-  /** Matches the text before the secret. Global or sticky. A sticky one is tried only where `needs` matches, so `needs` must then be global. */
+  /**
+   * Matches the text before the secret. Global or sticky. A sticky one is tried only where `needs`
+   * matches, so `needs` must then be global.
+   */
   readonly before: RegExp;
   /** Matches the secret. Sticky. Default: a value as shells, code and settings files write it. */
   readonly value?: RegExp;
@@ -52,31 +61,51 @@ interface Value extends Span {
 /** An opening quote, with the prefix of a string in Python or C#: `rb"`, `$@"`. */
 const OPENING = /(?:[bBrRuUfF@$]{1,2}(?=["'`]))?(["'`“‘«])/y;
 const CLOSING: Readonly<Record<string, string>> = { '“': '”', '‘': '’', '«': '»' };
-/** Ends a value without quotes: the next pair of a list (`&name=`), the closing quote of a surrounding string, an escape such as `\n`, or a tag. */
-const STOP = /(?:[&;,]\s?|\\[nrt])["']?[\w.$-]{1,40}["']?\s?[=:]|["'`](?=[\s,;)}\]:>]|$)|\\+[nrt](?![\w-])|\\+["'`]|<\/?\w/iy;
+/**
+ * Ends a value without quotes: the next pair of a list (`&name=`), the closing quote of a
+ * surrounding string, an escape such as `\n`, or a tag.
+ */
+const STOP =
+  /(?:[&;,]\s?|\\[nrt])["']?[\w.$-]{1,40}["']?\s?[=:]|["'`](?=[\s,;)}\]:>]|$)|\\+[nrt](?![\w-])|\\+["'`]|<\/?\w/iy;
 /** Characters that never end a value. U+E000 stands for JSON that find-edits.ts has masked. */
 const PLAIN = /[\w.+/=~\uE000-]+/y;
 const TRAILING = /[,;)}\]>.?:\\\r\n]+$/;
 const CONTINUED = /\\\r?\n/y;
 /** A block of YAML: all lines indented like the first one. */
 const BLOCK = /[|>][+-]?\d?[ \t]*\r?\n([ \t]+)(?=\S)[^\n]*(?:\r?\n\1[^\n]*|\r?\n[ \t]*(?=\r?\n))*/y;
-/** Joins a value to the next part: `"a" + "b"`. In `password: string = "b"`, the first part is the type, and `=` joins the real value. */
-const JOINT = /[ \t]*(?:(?:\+|\.{1,2}|->|\|\||\?\?|\bor\b|\\\r?\n)[ \t]*(?=["'`])|=[ \t]*(?![=>]))/y;
+/**
+ * Joins a value to the next part: `"a" + "b"`. In `password: string = "b"`, the first part is the
+ * type, and `=` joins the real value.
+ */
+const JOINT =
+  /[ \t]*(?:(?:\+|\.{1,2}|->|\|\||\?\?|\bor\b|\\\r?\n)[ \t]*(?=["'`])|=[ \t]*(?![=>]))/y;
 const MAX_PARTS = 16;
 
-/** Matches a sticky expression at a place, or a global one from there on. Its `lastIndex` is then the end of the match. */
+/**
+ * Matches a sticky expression at a place, or a global one from there on. Its `lastIndex` is then
+ * the end of the match.
+ */
 export function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | null {
   pattern.lastIndex = at;
   return pattern.exec(text);
 }
 
-/** Returns the value at `at` as shells, code and settings files write it, with all parts that are joined to it. Reads each character once. */
+/**
+ * Returns the value at `at` as shells, code and settings files write it, with all parts that are
+ * joined to it. Reads each character once.
+ */
 export function writtenValue(text: string, at: number): Span[] {
   const block = matchAt(BLOCK, text, at);
-  if (block !== null) return [{ start: text.indexOf('\n', at) + 1 + (block[1] ?? '').length, end: BLOCK.lastIndex }];
+  if (block !== null) {
+    return [{ start: text.indexOf('\n', at) + 1 + (block[1] ?? '').length, end: BLOCK.lastIndex }];
+  }
   let part = partAt(text, at);
   const parts = [part];
-  while (parts.length < MAX_PARTS && part.next > part.start && matchAt(JOINT, text, part.next) !== null) {
+  while (
+    parts.length < MAX_PARTS &&
+    part.next > part.start &&
+    matchAt(JOINT, text, part.next) !== null
+  ) {
     part = partAt(text, JOINT.lastIndex);
     parts.push(part);
   }
@@ -95,7 +124,9 @@ function partAt(text: string, at: number): Value {
   const end = closingAt(text, start, mark);
   const next = end + (text.startsWith(CLOSING[mark] ?? mark, end) ? mark.length : 0);
   // A shell reads `"a b"c` as one word.
-  return mark.length === 1 && next > end && /[\w$]/.test(text.charAt(next)) ? wordAt(text, at, next) : { start, end, next };
+  return mark.length === 1 && next > end && /[\w$]/.test(text.charAt(next))
+    ? wordAt(text, at, next)
+    : { start, end, next };
 }
 
 /** Returns the start of the closing mark. Without one, the value ends with its line. */
@@ -108,7 +139,10 @@ function closingAt(text: string, from: number, mark: string): number {
   return text.length;
 }
 
-/** Reads a value without quotes from `from` on. `start` is earlier if the value began with a quoted part. */
+/**
+ * Reads a value without quotes from `from` on. `start` is earlier if the value began with a quoted
+ * part.
+ */
 function wordAt(text: string, start: number, from: number): Value {
   let at = from;
   while (at < text.length && !/\s/.test(text.charAt(at))) {

@@ -1,4 +1,5 @@
 import { runInNewContext } from 'node:vm';
+
 import { build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 
@@ -24,7 +25,10 @@ describe('redaction works in a browser bundle without Node built-ins', () => {
     expect(imports.filter((found) => found.external)).toEqual([]);
     const page: { found?: unknown } = {};
     // A bare context has the language and TextEncoder and atob, and none of Node.
-    runInNewContext(result.outputFiles[0]!.text, Object.assign(page, { TextEncoder, TextDecoder, atob }));
+    runInNewContext(
+      result.outputFiles[0]!.text,
+      Object.assign(page, { TextEncoder, TextDecoder, atob }),
+    );
     expect([...(page.found as Iterable<unknown>)]).toEqual(['token=[REDACTED:secret]']);
   });
 });

@@ -8,7 +8,9 @@ const redactor = createRedactor();
 /** Ten characters of a secret in a row, or all of a short one. */
 function leak(secret: string, output: string): string | undefined {
   const length = Math.min(secret.length, 10);
-  return Array.from({ length: secret.length - length + 1 }, (_, at) => secret.slice(at, at + length)).find((part) => output.includes(part));
+  return Array.from({ length: secret.length - length + 1 }, (_, at) =>
+    secret.slice(at, at + length),
+  ).find((part) => output.includes(part));
 }
 
 it('removes the secrets from commands, files and messages that people write [B-203]', () => {
@@ -21,8 +23,12 @@ it('removes the secrets from commands, files and messages that people write [B-2
 
 it('removes the same secrets from strings in JSON', () => {
   for (const { text, secrets } of examplesOf('secret.txt')) {
-    const output = JSON.stringify(redactor.value({ a: [{ b: text }], c: JSON.stringify({ d: text }) }));
-    for (const secret of secrets) expect(leak(JSON.stringify(secret).slice(1, -1), output), output).toBeUndefined();
+    const output = JSON.stringify(
+      redactor.value({ a: [{ b: text }], c: JSON.stringify({ d: text }) }),
+    );
+    for (const secret of secrets) {
+      expect(leak(JSON.stringify(secret).slice(1, -1), output), output).toBeUndefined();
+    }
   }
 });
 

@@ -7,10 +7,48 @@ import { example } from './examples.js';
 const redactor = createRedactor({ names: ['aaaa', 'abab'] });
 
 const EXAMPLES = RULES.flatMap(({ rules }) => rules.map(({ secret }) => example(secret[0]!).text));
-/** The beginnings of secrets, which make a rule read on, and other strings that are costly when they are repeated. */
+/**
+ * The beginnings of secrets, which make a rule read on, and other strings that are costly when they
+ * are repeated.
+ */
 const PIECES = [
   ...EXAMPLES.map((text) => text.slice(0, Math.ceil(text.length * 0.6))),
-  ...['a', 'ab', '1-', '1 1 ', 'a@', 'a.a@', 'eyJ', 'eyJa.', '\\', '\\"', '"', '{', '[', '{"a":', '["-a",', '{"a":"{', '-----BEGIN A-----', '-----END A-----', 'password', 'password="', "password='", 'password=(', 'pass=', 'token:"a" + ', 'secret: |\n x\n', '--token ', 'mysql -p', '://a:', '%22', '&quot;', '+ ', '\u001b[1m', '[REDACTED:secret]', '\ud800'],
+  ...[
+    'a',
+    'ab',
+    '1-',
+    '1 1 ',
+    'a@',
+    'a.a@',
+    'eyJ',
+    'eyJa.',
+    '\\',
+    '\\"',
+    '"',
+    '{',
+    '[',
+    '{"a":',
+    '["-a",',
+    '{"a":"{',
+    '-----BEGIN A-----',
+    '-----END A-----',
+    'password',
+    'password="',
+    "password='",
+    'password=(',
+    'pass=',
+    'token:"a" + ',
+    'secret: |\n x\n',
+    '--token ',
+    'mysql -p',
+    '://a:',
+    '%22',
+    '&quot;',
+    '+ ',
+    '\u001b[1m',
+    '[REDACTED:secret]',
+    '\ud800',
+  ],
 ];
 
 it('costs at most 80 times as much as prose of the same length, whatever a string repeats', () => {
@@ -22,13 +60,29 @@ it('costs at most 80 times as much as prose of the same length, whatever a strin
     const { user, system } = process.threadCpuUsage(before);
     return (user + system) / rounds;
   };
-  // Linear rules cost up to 15 times as much as prose. Quadratic ones cost hundreds of times as much.
-  const prose = cost('The collector keeps each Event, and lowers it to the level that a consumer may see.\n', 30);
-  for (const piece of PIECES) expect(cost(piece, 1) / prose, JSON.stringify(piece)).toBeLessThan(80);
+  // Linear rules cost up to 15 times as much as prose. Quadratic ones cost hundreds of times as
+  // much.
+  const prose = cost(
+    'The collector keeps each Event, and lowers it to the level that a consumer may see.\n',
+    30,
+  );
+  for (const piece of PIECES) {
+    expect(cost(piece, 1) / prose, JSON.stringify(piece)).toBeLessThan(80);
+  }
 }, 60_000);
 
 it('redacts hostile and cut strings without an error', () => {
-  for (const piece of PIECES) for (const text of [piece.slice(0, -1), piece.slice(1), `${piece}\0`, piece + piece, JSON.stringify(piece).slice(0, -1)]) expect(typeof redactor.text(text)).toBe('string');
+  for (const piece of PIECES) {
+    for (const text of [
+      piece.slice(0, -1),
+      piece.slice(1),
+      `${piece}\0`,
+      piece + piece,
+      JSON.stringify(piece).slice(0, -1),
+    ]) {
+      expect(typeof redactor.text(text)).toBe('string');
+    }
+  }
   expect(redactor.text('['.repeat(100_000))).toHaveLength(100_000);
 });
 
@@ -42,12 +96,18 @@ it('redacts a string with 140,000 e-mail addresses', () => {
 }, 60_000);
 
 it('hides a string whose JSON is nested too deeply across several strings', () => {
-  const nest = (text: string, times: number): string => (times === 0 ? text : nest('['.repeat(499) + JSON.stringify(text) + ']'.repeat(499), times - 1));
+  const nest = (text: string, times: number): string =>
+    times === 0 ? text : nest('['.repeat(499) + JSON.stringify(text) + ']'.repeat(499), times - 1);
   expect(redactor.text(nest('token=hunter2', 13))).toBe(nest('[REDACTED:secret]', 2));
 });
 
 it('ignores members of Object.prototype', () => {
-  Object.defineProperty(Object.prototype, 'password', { value: 'x', configurable: true, enumerable: true, writable: true });
+  Object.defineProperty(Object.prototype, 'password', {
+    value: 'x',
+    configurable: true,
+    enumerable: true,
+    writable: true,
+  });
   try {
     expect(redactor.value({ a: 'token=x' })).toEqual({ a: 'token=[REDACTED:secret]' });
     expect(redactor.text('constructor: toString')).toBe('constructor: toString');

@@ -18,30 +18,69 @@ describe('a redacted string', () => {
   });
 
   it('has no PEM block of any label [B-194]', () => {
-    for (const label of ['RSA PRIVATE KEY', 'PRIVATE KEY', 'CERTIFICATE', 'OPENSSH PRIVATE KEY', 'PGP PRIVATE KEY BLOCK']) {
-      expect(text(`a\n-----BEGIN ${label}-----\nMIIEpAIBAAKCAQEA\n+/=x\n-----END ${label}-----\nb`)).toBe(`a\n${R}\nb`);
+    for (const label of [
+      'RSA PRIVATE KEY',
+      'PRIVATE KEY',
+      'CERTIFICATE',
+      'OPENSSH PRIVATE KEY',
+      'PGP PRIVATE KEY BLOCK',
+    ]) {
+      expect(
+        text(`a\n-----BEGIN ${label}-----\nMIIEpAIBAAKCAQEA\n+/=x\n-----END ${label}-----\nb`),
+      ).toBe(`a\n${R}\nb`);
     }
   });
 
   it('has no key id of AWS wherever it stands [B-195]', () => {
     const { text: key } = example('AKIA{u16}');
-    for (const [before, after] of [['', ''], ['x', '.'], ['FOO_', '_BAR'], ['7', ' ']]) expect(text(`${before}${key}${after}`)).toBe(`${before}${R}${after}`);
+    for (const [before, after] of [
+      ['', ''],
+      ['x', '.'],
+      ['FOO_', '_BAR'],
+      ['7', ' '],
+    ]) {
+      expect(text(`${before}${key}${after}`)).toBe(`${before}${R}${after}`);
+    }
     expect(text(key.slice(0, -1))).toBe(key.slice(0, -1));
   });
 
   it('has no token after `Bearer`, and after `bearer` none of eight or more characters [B-196, T-227]', () => {
     expect(text('Authorization: Bearer abc.def-ghi')).toBe(`Authorization: Bearer ${R}`);
-    expect(text("curl -H 'Authorization: Bearer a' x")).toBe(`curl -H 'Authorization: Bearer ${R}' x`);
+    expect(text("curl -H 'Authorization: Bearer a' x")).toBe(
+      `curl -H 'Authorization: Bearer ${R}' x`,
+    );
     expect(text('bearer abcdefgh, BEARER q7Gw2ZtK')).toBe(`bearer ${R}, BEARER ${R}`);
     expect(text('bearer abcdefg')).toBe('bearer abcdefg');
   });
 
   it('has no value after the key words of the specification and keeps the words [B-197, T-226]', () => {
-    for (const word of ['password', 'passwd', 'secret', 'api_key', 'api-key', 'apikey', 'token', 'DB_PASSWORD', 'Token']) {
-      for (const separator of ['=', ':', ' = ', ' : ', '=\t', ':\n  ']) expect(text(`${word}${separator}v`)).toBe(`${word}${separator}${R}`);
+    for (const word of [
+      'password',
+      'passwd',
+      'secret',
+      'api_key',
+      'api-key',
+      'apikey',
+      'token',
+      'DB_PASSWORD',
+      'Token',
+    ]) {
+      for (const separator of ['=', ':', ' = ', ' : ', '=\t', ':\n  ']) {
+        expect(text(`${word}${separator}v`)).toBe(`${word}${separator}${R}`);
+      }
     }
     const floor = /(?:password|passwd|secret|api[_-]?key|token)\s*[=:]\s*(\S+)/gi;
-    for (const input of ['token::new', 'secret=a,b', 'token:x)', 'a token: it is', 'api_key=(a', 'passwd: [x', 'secret:{"a":1}', 'token=}', 'password=.']) {
+    for (const input of [
+      'token::new',
+      'secret=a,b',
+      'token:x)',
+      'a token: it is',
+      'api_key=(a',
+      'passwd: [x',
+      'secret:{"a":1}',
+      'token=}',
+      'password=.',
+    ]) {
       for (const [, value] of text(input).matchAll(floor)) expect(value).toContain(R);
     }
   });
@@ -52,24 +91,48 @@ describe('a redacted string', () => {
   });
 
   it('has no configured value, however it is written [B-199]', () => {
-    const named = createRedactor({ names: ['pa"ss/w\\o&rd', 'two\nlines', 'hunter2x', 'hunter2xyz', 'abc', '', 'secret'] });
-    for (const form of ['pa"ss/w\\o&rd', 'pa\\"ss/w\\\\o&rd', 'pa%22ss%2Fw%5Co%26rd', 'pa&quot;ss/w\\o&amp;rd', 'two\nlines', 'two\\nlines', 'hunter2xyz']) expect(named.text(`x${form}y`)).toBe(`x${R}y`);
+    const named = createRedactor({
+      names: ['pa"ss/w\\o&rd', 'two\nlines', 'hunter2x', 'hunter2xyz', 'abc', '', 'secret'],
+    });
+    for (const form of [
+      'pa"ss/w\\o&rd',
+      'pa\\"ss/w\\\\o&rd',
+      'pa%22ss%2Fw%5Co%26rd',
+      'pa&quot;ss/w\\o&amp;rd',
+      'two\nlines',
+      'two\\nlines',
+      'hunter2xyz',
+    ]) {
+      expect(named.text(`x${form}y`)).toBe(`x${R}y`);
+    }
     expect(named.text(`abc ${R}`)).toBe(`abc ${R}`);
   });
 
   it('has ~ for home folders, but only for whole folder names [B-200, T-229]', () => {
     const own = createRedactor({ homes: ['/srv/people/al', '/root/'] });
-    expect(own.text('/srv/people/al/x /srv/people/alice /root/.ssh /rootfs x/root /srv/people/al.')).toBe('~/x /srv/people/alice ~/.ssh /rootfs x/root ~.');
+    expect(
+      own.text('/srv/people/al/x /srv/people/alice /root/.ssh /rootfs x/root /srv/people/al.'),
+    ).toBe('~/x /srv/people/alice ~/.ssh /rootfs x/root ~.');
     expect(text('/home/bob/x and /Users/Eve/y and C:\\Users\\Ann\\z')).toBe('~/x and ~/y and ~\\z');
   });
 
   it('has no e-mail address or telephone number unless `pii` is false [B-201, B-202]', () => {
     expect(text('<bob@example.com>, +1 415 555 2671')).toBe(`<${P}>, ${P}`);
-    expect(createRedactor({ pii: false }).text('bob@example.com +1 415 555 2671 token=x /home/bob')).toBe(`bob@example.com +1 415 555 2671 token=${R} ~`);
+    expect(
+      createRedactor({ pii: false }).text('bob@example.com +1 415 555 2671 token=x /home/bob'),
+    ).toBe(`bob@example.com +1 415 555 2671 token=${R} ~`);
   });
 
   it('keeps versions and counts, and labels secrets only once [T-231]', () => {
-    for (const input of ['1.2.3.4', '1787412345678', '512 256 1024', '2026-11-30 12:30:00', 'v2.10.3 of 2,000,000']) expect(text(input)).toBe(input);
+    for (const input of [
+      '1.2.3.4',
+      '1787412345678',
+      '512 256 1024',
+      '2026-11-30 12:30:00',
+      'v2.10.3 of 2,000,000',
+    ]) {
+      expect(text(input)).toBe(input);
+    }
     expect(text('password=+14155552671')).toBe(`password=${R}`);
   });
 
@@ -81,17 +144,29 @@ describe('a redacted string', () => {
   });
 
   it('keeps lone surrogates and pairs', () => {
-    expect(text('\ud800 password=\udc00x \ud83d \u{1F600}')).toBe(`\ud800 password=${R} \ud83d \u{1F600}`);
+    expect(text('\ud800 password=\udc00x \ud83d \u{1F600}')).toBe(
+      `\ud800 password=${R} \ud83d \u{1F600}`,
+    );
   });
 });
 
 describe('createRedactor', () => {
   it('removes tokens with configured prefixes', () => {
     const own = createRedactor({ tokenPrefixes: ['acme_'] });
-    expect(own.text('acme_0123456789abcdef0123, acme_0123, xacme_0123456789abcdef0123')).toBe(`${R}, acme_0123, xacme_0123456789abcdef0123`);
+    expect(own.text('acme_0123456789abcdef0123, acme_0123, xacme_0123456789abcdef0123')).toBe(
+      `${R}, acme_0123, xacme_0123456789abcdef0123`,
+    );
   });
 
-  it.each([{ nmaes: [] }, { names: 'x' }, { names: [1] }, { homes: [null] }, { tokenPrefixes: ['a'] }, { tokenPrefixes: ['a.*'] }, { names: ['x'.repeat(9000)] }])('rejects invalid options: %#', (options) => {
+  it.each([
+    { nmaes: [] },
+    { names: 'x' },
+    { names: [1] },
+    { homes: [null] },
+    { tokenPrefixes: ['a'] },
+    { tokenPrefixes: ['a.*'] },
+    { names: ['x'.repeat(9000)] },
+  ])('rejects invalid options: %#', (options) => {
     expect(() => createRedactor(options as never)).toThrow(/unknown option|must/);
   });
 });

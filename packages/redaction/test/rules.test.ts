@@ -6,7 +6,9 @@ import { example } from './examples.js';
 
 const redactor = createRedactor();
 
-describe.each(RULES.flatMap(({ replacement, rules }) => rules.map((rule) => ({ ...rule, replacement }))))('the rule for $finds', ({ match, before, secret, harmless, replacement }) => {
+describe.each(
+  RULES.flatMap(({ replacement, rules }) => rules.map((rule) => ({ ...rule, replacement }))),
+)('the rule for $finds', ({ match, before, secret, harmless, replacement }) => {
   it('redacts its secrets once and leaves similar strings [B-203, T-228]', () => {
     expect([secret.length, harmless.length]).not.toContain(0);
     for (const line of secret) {
@@ -25,5 +27,9 @@ describe.each(RULES.flatMap(({ replacement, rules }) => rules.map((rule) => ({ .
 it('finds tokens between all kinds of marks', () => {
   const { text } = example('ghp_{a36}');
   const marks = ['_', '-', '.', '/', '"', "'", '=', ':', ',', '\\n', '%3D'];
-  for (const left of marks) for (const right of marks) expect(redactor.text(`k${left}${text}${right}k`)).not.toContain(text);
+  for (const left of marks) {
+    for (const right of marks) {
+      expect(redactor.text(`k${left}${text}${right}k`)).not.toContain(text);
+    }
+  }
 });

@@ -1,8 +1,12 @@
-// Two indexes of the stored Events: by id, to find duplicates, and by offset, which counts Events as they arrive.
+// Two indexes of the stored Events: by id, to find duplicates, and by offset, which counts Events
+// as they arrive.
 import { detached, SOURCE_OVERHEAD_BYTES } from './memory.js';
 import { SortedList } from './sorted-list.js';
 
-/** `(source, id)` of the stored Events (AEP-0003 §5). Each source is stored once. Ids are shared with `StoredEvent`, which counts their memory. */
+/**
+ * `(source, id)` of the stored Events (AEP-0003 §5). Each source is stored once. Ids are shared
+ * with `StoredEvent`, which counts their memory.
+ */
 export class SeenIds {
   readonly #bySource = new Map<string, SourceIds>();
   /** Memory for the sources, in bytes. */
@@ -46,9 +50,10 @@ function costOf(source: string): number {
 }
 
 /**
- * Ids of the stored Events of one source. Emitters usually create ids in ascending order (ULID, UUIDv7, counters), and Events are evicted in
- * the order of arrival. Such ids are in a list that grows at one end and shrinks at the other. That takes a tenth of the time of a hash set
- * and a third of its memory. All other ids are in a set.
+ * Ids of the stored Events of one source. Emitters usually create ids in ascending order (ULID,
+ * UUIDv7, counters), and Events are evicted in the order of arrival. Such ids are in a list that
+ * grows at one end and shrinks at the other. That takes a tenth of the time of a hash set and a
+ * third of its memory. All other ids are in a set.
  */
 export class SourceIds {
   readonly #rising = new SortedList<string>(compareIds);
@@ -85,7 +90,10 @@ function compareIds(a: string, b: string): number {
 /** Offsets per chunk. Small, because a single remaining Event keeps its whole chunk in memory. */
 const CHUNK = 64;
 
-/** Stored Events by offset. Offsets increase by one, so the place of each Event is known and no search is needed. */
+/**
+ * Stored Events by offset. Offsets increase by one, so the place of each Event is known and no
+ * search is needed.
+ */
 export class AdmissionLog<T extends { readonly offset: number }> {
   readonly #chunks = new Map<number, { readonly items: (T | undefined)[]; count: number }>();
   size = 0;

@@ -1,9 +1,13 @@
-// Memory that is needed besides the JSON text, in bytes. Rounded up from the results of `bench/memory.bench.mjs`.
-// Callers add two bytes for each character of a source or session name, since a string may need that much.
+// Memory that is needed besides the JSON text, in bytes. Rounded up from the results of
+// `bench/memory.bench.mjs`. Callers add two bytes for each character of a source or session name,
+// since a string may need that much.
 
 /** Per Event. */
 export const EVENT_OVERHEAD_BYTES = 260;
-/** Per anchor. An anchor places an Event without a position, such as a command, after an Event of its session. */
+/**
+ * Per anchor. An anchor places an Event without a position, such as a command, after an Event of
+ * its session.
+ */
 export const ANCHOR_OVERHEAD_BYTES = 150;
 /** Per stored `(source, session)`. */
 export const SESSION_OVERHEAD_BYTES = 1100;
@@ -12,7 +16,10 @@ export const SOURCE_OVERHEAD_BYTES = 300;
 /** Per `(source, session)` that is remembered as evicted. */
 export const EVICTED_OVERHEAD_BYTES = 400;
 
-/** A JSON text in the form that needs less memory: as UTF-8 if a string would need two bytes per character. */
+/**
+ * A JSON text in the form that needs less memory: as UTF-8 if a string would need two bytes per
+ * character.
+ */
 export type StoredText = string | Uint8Array;
 
 /** Bytes that a `Uint8Array` needs besides its content. */
@@ -28,8 +35,9 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 const scratch = new Uint8Array(3 * SCRATCH_CHARS);
 
 /**
- * Returns a copy of a string that shares no memory with another. JavaScript engines store a part of a string as a reference to the whole. So
- * a line from a batch would keep the whole batch in memory.
+ * Returns a copy of a string that shares no memory with another. JavaScript engines store a part of
+ * a string as a reference to the whole. So a line from a batch would keep the whole batch in
+ * memory.
  */
 export function detached(text: string): string {
   const bytes = text.length <= SCRATCH_CHARS ? scratch : new Uint8Array(3 * text.length);
@@ -38,8 +46,14 @@ export function detached(text: string): string {
   return copy === text ? copy : text;
 }
 
-/** Returns a JSON text in its stored form, with its size. Pass `copy: false` if it shares no memory with another string. */
-export function storeText(json: string, copy: boolean): { readonly text: StoredText; readonly bytes: number } {
+/**
+ * Returns a JSON text in its stored form, with its size. Pass `copy: false` if it shares no memory
+ * with another string.
+ */
+export function storeText(
+  json: string,
+  copy: boolean,
+): { readonly text: StoredText; readonly bytes: number } {
   if (WIDE.test(json) && json.isWellFormed()) {
     const text = encoder.encode(json);
     return { text, bytes: text.length + ARRAY_OVERHEAD_BYTES };
@@ -52,18 +66,29 @@ export function restoreText(text: StoredText): string {
   return typeof text === 'string' ? text : decoder.decode(text);
 }
 
-/** Maximum number of stored type names. Usual are a few dozen. Events of further types are parsed during a replay. */
+/**
+ * Maximum number of stored type names. Usual are a few dozen. Events of further types are parsed
+ * during a replay.
+ */
 const MAX_TYPES = 1000;
 const MAX_TYPE_CHARS = 256;
 
-/** Types of the stored Events, each string once. They are never removed, which is why their number is limited. */
+/**
+ * Types of the stored Events, each string once. They are never removed, which is why their number
+ * is limited.
+ */
 export class TypeNames {
   readonly #names = new Map<string, string>();
 
-  /** Returns the stored string for a type, or `undefined` if there are too many types or this one is too long. */
+  /**
+   * Returns the stored string for a type, or `undefined` if there are too many types or this one is
+   * too long.
+   */
   of(type: string): string | undefined {
     const known = this.#names.get(type);
-    if (known !== undefined || this.#names.size >= MAX_TYPES || type.length > MAX_TYPE_CHARS) return known;
+    if (known !== undefined || this.#names.size >= MAX_TYPES || type.length > MAX_TYPE_CHARS) {
+      return known;
+    }
     const name = detached(type);
     this.#names.set(name, name);
     return name;

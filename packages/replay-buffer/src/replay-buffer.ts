@@ -1,11 +1,31 @@
-import { comparePositions, type Position, positionOf, type WireEvent, lowestPositions, type SeqPosition } from '@aepkit/envelope';
+import {
+  comparePositions,
+  lowestPositions,
+  type Position,
+  positionOf,
+  type SeqPosition,
+  type WireEvent,
+} from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
-import { type Admission, type ReplayBufferOptions, type Replayed, type ReplayFrom, type ReplayHint, type ResolvedOptions, resolveOptions } from './contracts.js';
+import {
+  type Admission,
+  type ReplayBufferOptions,
+  type Replayed,
+  type ReplayFrom,
+  type ReplayHint,
+  type ResolvedOptions,
+  resolveOptions,
+} from './contracts.js';
 import { AdmissionLog, SeenIds } from './event-indexes.js';
 import { ANCHOR_OVERHEAD_BYTES, detached, TypeNames } from './memory.js';
 import { Replay } from './replay.js';
-import { EvictedSessions, SessionBuffer, sessionBytes, type SessionGroup } from './session-buffer.js';
+import {
+  EvictedSessions,
+  SessionBuffer,
+  sessionBytes,
+  type SessionGroup,
+} from './session-buffer.js';
 import { ForeignEvent, type Owner, StoredEvent } from './stored-event.js';
 
 /** Stands for an unknown source. No Event has an empty one. */
@@ -29,8 +49,9 @@ export interface ReplayBufferStats {
 /**
  * Stores the latest Events of each session in memory, within limits (AEP-0003 §5).
  *
- * If a session has too many Events, the one with the lowest position is evicted. If there are too many sessions or bytes, the session without
- * new Events for longest is evicted completely. If only the session being written is left, it loses its lowest Events.
+ * If a session has too many Events, the one with the lowest position is evicted. If there are too
+ * many sessions or bytes, the session without new Events for longest is evicted completely. If only
+ * the session being written is left, it loses its lowest Events.
  *
  * @throws RangeError at construction, for an invalid limit.
  * @example
@@ -42,7 +63,10 @@ export class ReplayBuffer {
   /** Number of Events that each session can replay. Announce it as `replay.buffer`. */
   readonly perSession: number;
   readonly #options: ResolvedOptions;
-  /** All buffers, by the name of their session. Several sources can use the same name, so a group has one buffer for each source. */
+  /**
+   * All buffers, by the name of their session. Several sources can use the same name, so a group
+   * has one buffer for each source.
+   */
   readonly #groups = new Map<string, SessionGroup>();
   /** All buffers. The first one has had no new Event for longest. */
   readonly #recency = new BoundedMap<SessionBuffer>(Infinity);
@@ -59,7 +83,10 @@ export class ReplayBuffer {
   constructor(options: ReplayBufferOptions = {}) {
     this.#options = resolveOptions(options);
     this.perSession = this.#options.perSession;
-    this.#evicted = new EvictedSessions(this.#options.evictedSessions, this.#options.bytes * EVICTED_SHARE);
+    this.#evicted = new EvictedSessions(
+      this.#options.evictedSessions,
+      this.#options.bytes * EVICTED_SHARE,
+    );
   }
 
   /** The highest offset so far, 0 at the start. Each admitted Event gets the next one. */
@@ -67,36 +94,54 @@ export class ReplayBuffer {
     return this.#offset;
   }
 
-  /** Stores an Event, or returns why it did not. The Event has to come from `parseEvent` or `wireEvent`. */
+  /**
+   * Stores an Event, or returns why it did not. The Event has to come from `parseEvent` or
+   * `wireEvent`.
+   */
   admit(wire: WireEvent): Admission {
     const { event } = wire;
     const session = Object.hasOwn(event, 'session') ? event.session : undefined;
     if (session === undefined) return 'unbuffered';
     if (this.#ids.has(event.source, event.id)) return 'duplicate';
     const position = positionOf(event);
-    return position === undefined ? this.#admitForeign(session, wire) : this.#admitNumbered(session, position, wire);
+    return position === undefined
+      ? this.#admitForeign(session, wire)
+      : this.#admitNumbered(session, position, wire);
   }
 
   /**
-   * Reads stored Events in chunks, up to an offset. New Events may be admitted between two chunks. A replay from `positions` or of `all`
-   * ends each session with a `session-end`. A replay from an `offset` is in the order of arrival, and has only Events.
+   * Reads stored Events in chunks, up to an offset. New Events may be admitted between two chunks.
+   * A replay from `positions` or of `all` ends each session with a `session-end`. A replay from an
+   * `offset` is in the order of arrival, and has only Events.
    *
    * @param hint sessions to read. Others return neither Events nor markers.
    * @throws ReplayEvictedError from the iterator, if its next Event was evicted between two chunks
    */
-  replay(from: ReplayFrom, upTo: number, hint: ReplayHint = {}): Generator<readonly Replayed[], void, void> {
-    const contents = { groups: this.#groups, evicted: this.#evicted, log: this.#log, chunk: this.#options.chunk };
+  replay(
+    from: ReplayFrom,
+    upTo: number,
+    hint: ReplayHint = {},
+  ): Generator<readonly Replayed[], void, void> {
+    const contents = {
+      groups: this.#groups,
+      evicted: this.#evicted,
+      log: this.#log,
+      chunk: this.#options.chunk,
+    };
     const replay = new Replay(contents, Math.min(upTo, this.#offset), hint);
     if (from.type === 'offset') return replay.byArrival(from.offset);
     if (from.type === 'positions') return replay.bySession(lowestPositions(from.positions));
     // Sessions that will be evicted first come first, so that fewer are lost during the replay.
-    const names = Array.from(this.#recency.values(), ({ group }) => group.name).filter((name) => hint.sessions?.has(name) !== false);
+    const names = Array.from(this.#recency.values(), ({ group }) => group.name).filter(
+      (name) => hint.sessions?.has(name) !== false,
+    );
     return replay.bySession(new Map(names.map((name) => [name, undefined])));
   }
 
   /**
-   * Call this if the upstream of this buffer no longer has the Events of a session before a position (AEP-0003 §5). They count as
-   * evicted, stored or not, so a resume from before the position gets a gap marker.
+   * Call this if the upstream of this buffer no longer has the Events of a session before a
+   * position (AEP-0003 §5). They count as evicted, stored or not, so a resume from before the
+   * position gets a gap marker.
    */
   missed({ session, ...position }: Position): void {
     const evictedTo = previousPosition(position);
@@ -104,13 +149,19 @@ export class ReplayBuffer {
     const buffers = [...(this.#groups.get(session)?.buffers.values() ?? [])];
     // Otherwise a replay would return the stored Events, and skip the missing ones silently.
     for (const buffer of buffers) this.#evictBefore(buffer, position, evictedTo);
-    // The report names no source. Replays check the evicted positions of all sources, so they find this one.
+    // The report names no source. Replays check the evicted positions of all sources, so they find
+    // this one.
     if (buffers.length === 0) this.#evicted.remember(session, NO_SOURCE, evictedTo);
   }
 
   /** Returns the current size. */
   stats(): ReplayBufferStats {
-    return { sessions: this.#recency.size, events: this.#log.size, bytes: this.#totalBytes, evicted: this.#offset - this.#log.size };
+    return {
+      sessions: this.#recency.size,
+      events: this.#log.size,
+      bytes: this.#totalBytes,
+      evicted: this.#offset - this.#log.size,
+    };
   }
 
   get #totalBytes(): number {
@@ -121,17 +172,34 @@ export class ReplayBuffer {
     const { source } = wire.event;
     const known = this.#find(session, source);
     const evictedTo = known === undefined ? this.#evicted.get(session, source) : known.evictedTo;
-    // Events up to `evictedTo` are gone. If this one were stored, a replay would return it and skip the others silently (AEP-0003 §5).
+    // Events up to `evictedTo` are gone. If this one were stored, a replay would return it and skip
+    // the others silently (AEP-0003 §5).
     if (evictedTo !== undefined && comparePositions(position, evictedTo) <= 0) return 'late';
-    if (known !== undefined && known.events.size >= this.perSession && isBelow(position, known.events.first)) {
-      // The session is full, and this Event would be evicted first. It counts as evicted, so a resume from before it gets a gap marker.
+    if (
+      known !== undefined &&
+      known.events.size >= this.perSession &&
+      isBelow(position, known.events.first)
+    ) {
+      // The session is full, and this Event would be evicted first. It counts as evicted, so a
+      // resume from before it gets a gap marker.
       known.raiseEvicted(position);
       return 'late';
     }
-    const owner = known?.owner ?? { session: this.#groups.get(session)?.name ?? detached(session), source: detached(source) };
-    const event = new StoredEvent(owner, position, this.#offset + 1, wire, this.#options.copy, this.#types.of(wire.event.type));
+    const owner = known?.owner ?? {
+      session: this.#groups.get(session)?.name ?? detached(session),
+      source: detached(source),
+    };
+    const event = new StoredEvent(
+      owner,
+      position,
+      this.#offset + 1,
+      wire,
+      this.#options.copy,
+      this.#types.of(wire.event.type),
+    );
     if (event.bytes + sessionBytes(owner) > this.#options.bytes * (1 - EVICTED_SHARE)) {
-      // An Event that is too large counts as evicted, with all before it. Otherwise a replay would return those and skip it silently.
+      // An Event that is too large counts as evicted, with all before it. Otherwise a replay would
+      // return those and skip it silently.
       if (known === undefined) this.#evicted.remember(session, source, position);
       else this.#evictBefore(known, position, position);
       return 'unbuffered';
@@ -147,13 +215,22 @@ export class ReplayBuffer {
     return event.isStored ? this.#recordAdmitted(event) : 'late';
   }
 
-  /** Stores an Event without a position, such as a command. An anchor places it after the latest Event of the session. */
+  /**
+   * Stores an Event without a position, such as a command. An anchor places it after the latest
+   * Event of the session.
+   */
   #admitForeign(session: string, wire: WireEvent): Admission {
     const group = this.#groups.get(session);
     if (group === undefined) return 'unbuffered';
     const { source } = wire.event;
     // The position is a placeholder. Only those of its anchors are used.
-    const event = new ForeignEvent({ session: group.name, source: detached(source) }, { epoch: 0, seq: 0 }, this.#offset + 1, wire, this.#options.copy);
+    const event = new ForeignEvent(
+      { session: group.name, source: detached(source) },
+      { epoch: 0, seq: 0 },
+      this.#offset + 1,
+      wire,
+      this.#options.copy,
+    );
     const owners = [...group.buffers.values()];
     const cost = event.bytes + owners.length * ANCHOR_OVERHEAD_BYTES;
     if (cost > this.#options.bytes * (1 - EVICTED_SHARE)) return 'unbuffered';
@@ -184,10 +261,22 @@ export class ReplayBuffer {
   #createBuffer(owner: Owner, wire: WireEvent, position: SeqPosition): SessionBuffer {
     const { session, source } = owner;
     const [oldest] = this.#recency.values();
-    if (this.#recency.size >= this.#options.sessions && oldest !== undefined) this.#evictWhole(oldest);
+    if (this.#recency.size >= this.#options.sessions && oldest !== undefined) {
+      this.#evictWhole(oldest);
+    }
     const evictedOffset = this.#evicted.offset(session);
-    const group = this.#groups.get(session) ?? { name: session, buffers: new Map<string, SessionBuffer>(), evictedOffset };
-    const buffer = new SessionBuffer(group, owner, this.#evicted.take(session, source), wire.event, position);
+    const group = this.#groups.get(session) ?? {
+      name: session,
+      buffers: new Map<string, SessionBuffer>(),
+      evictedOffset,
+    };
+    const buffer = new SessionBuffer(
+      group,
+      owner,
+      this.#evicted.take(session, source),
+      wire.event,
+      position,
+    );
     this.#groups.set(group.name, group);
     group.buffers.set(source, buffer);
     this.#recency.set(buffer.key, buffer);
@@ -215,17 +304,25 @@ export class ReplayBuffer {
     }
   }
 
-  /** New commands about a session evict older commands about it, but never Events of the session itself. */
+  /**
+   * New commands about a session evict older commands about it, but never Events of the session
+   * itself.
+   */
   #makeRoomForForeign(group: SessionGroup): void {
     for (const buffer of this.#recency.values()) {
       if (this.#totalBytes <= this.#options.bytes) return;
       if (buffer.group !== group) this.#evictWhole(buffer);
     }
     while (this.#totalBytes > this.#options.bytes) {
-      const [oldest] = [...group.buffers.values()].flatMap(({ anchors }) => anchors.first?.event ?? []).sort((a, b) => a.offset - b.offset);
+      const [oldest] = [...group.buffers.values()]
+        .flatMap(({ anchors }) => anchors.first?.event ?? [])
+        .sort((a, b) => a.offset - b.offset);
       if (oldest === undefined) return;
-      // Anchors are in the order of arrival, so the oldest Event is the first in every session where it is anchored.
-      for (const buffer of group.buffers.values()) if (buffer.anchors.first?.event === oldest) this.#removeLowestAnchor(buffer);
+      // Anchors are in the order of arrival, so the oldest Event is the first in every session
+      // where it is anchored.
+      for (const buffer of group.buffers.values()) {
+        if (buffer.anchors.first?.event === oldest) this.#removeLowestAnchor(buffer);
+      }
     }
   }
 
@@ -234,7 +331,8 @@ export class ReplayBuffer {
     if (event === undefined) return;
     buffer.raiseEvicted(event);
     this.#release(event);
-    // An anchor is removed with the Event at its position, unless another stored Event has the same position.
+    // An anchor is removed with the Event at its position, unless another stored Event has the same
+    // position.
     while (isBelow(buffer.anchors.first, buffer.events.first)) this.#removeLowestAnchor(buffer);
   }
 
@@ -257,7 +355,9 @@ export class ReplayBuffer {
     this.#bytes -= sessionBytes(owner);
     group.buffers.delete(owner.source);
     if (group.buffers.size === 0) this.#groups.delete(group.name);
-    if (buffer.evictedTo !== undefined) this.#evicted.remember(group.name, owner.source, buffer.evictedTo, group.evictedOffset);
+    if (buffer.evictedTo !== undefined) {
+      this.#evicted.remember(group.name, owner.source, buffer.evictedTo, group.evictedOffset);
+    }
   }
 
   #release(event: StoredEvent): void {

@@ -1,4 +1,5 @@
-// An anchor is the place of an Event without a position, such as a command. A gap marker (`exhausted`) says that Events are missing.
+// An anchor is the place of an Event without a position, such as a command. A gap marker
+// (`exhausted`) says that Events are missing.
 import { comparePositions, compareStored, type SeqPosition } from '@aepkit/envelope';
 
 import { type Replayed, ReplayEvictedError, type ReplayHint } from './contracts.js';
@@ -15,7 +16,9 @@ interface Contents {
   readonly groups: ReadonlyMap<string, SessionGroup>;
   readonly evicted: EvictedSessions;
   readonly log: AdmissionLog<StoredEvent>;
-  /** Maximum number of steps in a chunk. A step is an Event, a gap marker or the end of a session. */
+  /**
+   * Maximum number of steps in a chunk. A step is an Event, a gap marker or the end of a session.
+   */
   readonly chunk: number;
 }
 
@@ -26,7 +29,10 @@ interface SortedRun {
   next: StoredEvent | Anchor | undefined;
 }
 
-/** Reads stored Events in chunks, up to an offset. Events can be admitted and evicted between two chunks, but not within one. */
+/**
+ * Reads stored Events in chunks, up to an offset. Events can be admitted and evicted between two
+ * chunks, but not within one.
+ */
 export class Replay {
   readonly #contents: Contents;
   readonly #upTo: number;
@@ -40,14 +46,19 @@ export class Replay {
     this.#sessions = sessions;
   }
 
-  /** Returns Events in the order of arrival. Admitted Events are numbered without gaps, so a missing number means an evicted Event. */
+  /**
+   * Returns Events in the order of arrival. Admitted Events are numbered without gaps, so a missing
+   * number means an evicted Event.
+   */
   *byArrival(after: number): Generator<readonly Replayed[], void, void> {
     let last = after;
     while (last < this.#upTo) {
       const event = this.#contents.log.after(last, this.#upTo);
       if (event?.offset !== last + 1 && this.#mayHaveLost(last)) break;
       last = event?.offset ?? this.#upTo;
-      if (event !== undefined && this.#sessions?.has(event.owner.session) !== false) this.#add(event);
+      if (event !== undefined && this.#sessions?.has(event.owner.session) !== false) {
+        this.#add(event);
+      }
       if (this.#isFull()) yield this.#take();
     }
     if (this.#steps.length > 0) yield this.#take();
@@ -55,57 +66,92 @@ export class Replay {
   }
 
   /**
-   * Returns Events session by session, each in the order of positions. It looks for a gap in a session only when it reaches that session. So the
-   * gap marker also covers Events that were evicted while other sessions were read.
+   * Returns Events session by session, each in the order of positions. It looks for a gap in a
+   * session only when it reaches that session. So the gap marker also covers Events that were
+   * evicted while other sessions were read.
    *
    * @param starts sessions, each with the position after which it is wanted. `undefined`: all of it
    */
-  *bySession(starts: ReadonlyMap<string, SeqPosition | undefined>): Generator<readonly Replayed[], void, void> {
+  *bySession(
+    starts: ReadonlyMap<string, SeqPosition | undefined>,
+  ): Generator<readonly Replayed[], void, void> {
     for (const [session, after] of starts) {
-      if (this.#sessions?.has(session) === false) this.#steps.push({ type: 'session-end', session });
-      else yield* this.#session(session, after);
+      if (this.#sessions?.has(session) === false) {
+        this.#steps.push({ type: 'session-end', session });
+      } else yield* this.#session(session, after);
       if (this.#isFull()) yield this.#take();
     }
     if (this.#steps.length > 0) yield this.#take();
   }
 
-  *#session(session: string, after: SeqPosition | undefined): Generator<readonly Replayed[], void, void> {
+  *#session(
+    session: string,
+    after: SeqPosition | undefined,
+  ): Generator<readonly Replayed[], void, void> {
     const buffers = [...(this.#contents.groups.get(session)?.buffers.values() ?? [])];
-    const compare = (item: SeqPosition): number => (after === undefined ? 1 : comparePositions(item, after));
-    const events = (upTo: number): SortedRun[] => buffers.map((buffer) => startRun(buffer.events, (event) => compare(event) <= 0, upTo));
+    const compare = (item: SeqPosition): number =>
+      after === undefined ? 1 : comparePositions(item, after);
+    const events = (upTo: number): SortedRun[] =>
+      buffers.map((buffer) => startRun(buffer.events, (event) => compare(event) <= 0, upTo));
     const evicted = this.#contents.evicted.positions(session);
-    const hasGap = after !== undefined && (buffers.some((buffer) => buffer.hasGapAfter(after)) || evicted.some((position) => compare(position) > 0));
-    // The gap marker names the first Event after the gap. If there is none up to the offset `#upTo`, it names one that arrived later.
-    const first = hasGap ? (lowestRun(events(this.#upTo)) ?? lowestRun(events(Infinity)))?.next : undefined;
-    if (first !== undefined) this.#steps.push({ type: 'exhausted', session, epoch: first.epoch, seq: first.seq });
-    // Skip Events up to and including `after`, but anchors only below it: an anchored Event comes after the Event at its position.
-    yield* this.#merge([...events(this.#upTo), ...buffers.map(({ anchors }) => startRun(anchors, (anchor) => compare(anchor) < 0, this.#upTo))]);
-    // Read again, since the buffer may have changed between the chunks. `Replayed` explains `gap` and `after` of a `session-end`.
-    const isKnown = this.#contents.groups.has(session) || this.#contents.evicted.positions(session).length > 0;
+    const hasGap =
+      after !== undefined &&
+      (buffers.some((buffer) => buffer.hasGapAfter(after)) ||
+        evicted.some((position) => compare(position) > 0));
+    // The gap marker names the first Event after the gap. If there is none up to the offset
+    // `#upTo`, it names one that arrived later.
+    const first = hasGap
+      ? (lowestRun(events(this.#upTo)) ?? lowestRun(events(Infinity)))?.next
+      : undefined;
+    if (first !== undefined) {
+      this.#steps.push({ type: 'exhausted', session, epoch: first.epoch, seq: first.seq });
+    }
+    // Skip Events up to and including `after`, but anchors only below it: an anchored Event comes
+    // after the Event at its position.
+    yield* this.#merge([
+      ...events(this.#upTo),
+      ...buffers.map(({ anchors }) =>
+        startRun(anchors, (anchor) => compare(anchor) < 0, this.#upTo),
+      ),
+    ]);
+    // Read again, since the buffer may have changed between the chunks. `Replayed` explains `gap`
+    // and `after` of a `session-end`.
+    const isKnown =
+      this.#contents.groups.has(session) || this.#contents.evicted.positions(session).length > 0;
     const end = { type: 'session-end', session } as const;
     if (hasGap && first === undefined) this.#steps.push({ ...end, gap: true });
     else if (after === undefined || isKnown) this.#steps.push(end);
     else this.#steps.push({ ...end, gap: true, after: { epoch: after.epoch, seq: after.seq } });
   }
 
-  /** Each source has its own buffer for a session. Merges them by position (AEP-0003 §5), with their anchors, which wrap an `event`. */
+  /**
+   * Each source has its own buffer for a session. Merges them by position (AEP-0003 §5), with their
+   * anchors, which wrap an `event`.
+   */
   *#merge(runs: SortedRun[]): Generator<readonly Replayed[], void, void> {
     for (let run = lowestRun(runs); run?.next !== undefined; run = lowestRun(runs)) {
       this.#add('event' in run.next ? run.next.event : run.next);
       run.next = nextWanted(run.items, this.#upTo);
       if (!this.#isFull()) continue;
       yield this.#take();
-      // Checking the next item of each run is enough: the lowest position is evicted first, and new Events are not part of this replay.
+      // Checking the next item of each run is enough: the lowest position is evicted first, and new
+      // Events are not part of this replay.
       if (runs.some(({ next }) => next?.isStored === false)) throw new ReplayEvictedError();
-      // The lists may have changed during the pause, so each iterator starts again after its next item.
-      runs = runs.flatMap(({ list, next }) => (next === undefined ? [] : { list, next, items: list.from((item) => compareStored(item, next) <= 0) }));
+      // The lists may have changed during the pause, so each iterator starts again after its next
+      // item.
+      runs = runs.flatMap(({ list, next }) =>
+        next === undefined
+          ? []
+          : { list, next, items: list.from((item) => compareStored(item, next) <= 0) },
+      );
     }
   }
 
   /** Whether a wanted session has lost an Event after an offset. If in doubt, it returns true. */
   #mayHaveLost(after: number): boolean {
     const { groups, evicted } = this.#contents;
-    const hasLost = (session: string): boolean => Math.max(groups.get(session)?.evictedOffset ?? 0, evicted.offset(session)) > after;
+    const hasLost = (session: string): boolean =>
+      Math.max(groups.get(session)?.evictedOffset ?? 0, evicted.offset(session)) > after;
     return this.#sessions === undefined || [...this.#sessions].some(hasLost);
   }
 
@@ -125,7 +171,11 @@ export class Replay {
   }
 }
 
-function startRun(list: SortedRun['list'], isBefore: (item: SeqPosition) => boolean, upTo: number): SortedRun {
+function startRun(
+  list: SortedRun['list'],
+  isBefore: (item: SeqPosition) => boolean,
+  upTo: number,
+): SortedRun {
   const items = list.from(isBefore);
   return { list, items, next: nextWanted(items, upTo) };
 }
@@ -133,12 +183,24 @@ function startRun(list: SortedRun['list'], isBefore: (item: SeqPosition) => bool
 /** An Event with several anchors is returned at the highest one. */
 function nextWanted(items: SortedRun['items'], upTo: number): SortedRun['next'] {
   let item = items.next().value;
-  while (item !== undefined && (item.offset > upTo || ('event' in item && item.event.last !== item))) item = items.next().value;
+  while (
+    item !== undefined &&
+    (item.offset > upTo || ('event' in item && item.event.last !== item))
+  ) {
+    item = items.next().value;
+  }
   return item;
 }
 
 function lowestRun(runs: readonly SortedRun[]): SortedRun | undefined {
   let lowest: SortedRun | undefined;
-  for (const run of runs) if (run.next !== undefined && (lowest?.next === undefined || compareStored(run.next, lowest.next) < 0)) lowest = run;
+  for (const run of runs) {
+    if (
+      run.next !== undefined &&
+      (lowest?.next === undefined || compareStored(run.next, lowest.next) < 0)
+    ) {
+      lowest = run;
+    }
+  }
   return lowest;
 }

@@ -1,11 +1,21 @@
-import { type AepEvent, comparePositions, sessionKey, compareStored, isNextPosition, type SeqPosition } from '@aepkit/envelope';
+import {
+  type AepEvent,
+  comparePositions,
+  compareStored,
+  isNextPosition,
+  type SeqPosition,
+  sessionKey,
+} from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
 import { detached, EVICTED_OVERHEAD_BYTES, SESSION_OVERHEAD_BYTES } from './memory.js';
 import { SortedList } from './sorted-list.js';
 import type { Anchor, Owner, StoredEvent } from './stored-event.js';
 
-/** All buffers of one session name. Sources that use the same name own different sessions (AEP-0001 §4.1). */
+/**
+ * All buffers of one session name. Sources that use the same name own different sessions (AEP-0001
+ * §4.1).
+ */
 export interface SessionGroup {
   readonly name: string;
   readonly buffers: Map<string, SessionBuffer>;
@@ -26,13 +36,21 @@ export class SessionBuffer {
   evictedTo: SeqPosition | undefined;
   readonly #isStartKnown: boolean;
 
-  constructor(group: SessionGroup, owner: Owner, evictedTo: SeqPosition | undefined, first: AepEvent, position: SeqPosition) {
+  constructor(
+    group: SessionGroup,
+    owner: Owner,
+    evictedTo: SeqPosition | undefined,
+    first: AepEvent,
+    position: SeqPosition,
+  ) {
     this.group = group;
     this.key = sessionKey(owner);
     this.owner = owner;
     this.evictedTo = evictedTo;
-    // Nothing can precede `session.started` or position (0, 0). If the buffer starts there, no earlier Event is missing (AEP-0003 §5).
-    this.#isStartKnown = first.type === 'session.started' || (position.epoch === 0 && position.seq === 0);
+    // Nothing can precede `session.started` or position (0, 0). If the buffer starts there, no
+    // earlier Event is missing (AEP-0003 §5).
+    this.#isStartKnown =
+      first.type === 'session.started' || (position.epoch === 0 && position.seq === 0);
   }
 
   /** Marks positions up to this one as evicted. The limit never decreases. */
@@ -43,13 +61,19 @@ export class SessionBuffer {
   }
 
   /**
-   * Whether Events after a position are missing. If nothing was evicted and the start of the session is unknown, that is the case unless
-   * the position directly precedes the earliest stored Event.
+   * Whether Events after a position are missing. If nothing was evicted and the start of the
+   * session is unknown, that is the case unless the position directly precedes the earliest stored
+   * Event.
    */
   hasGapAfter(position: SeqPosition): boolean {
     if (this.evictedTo !== undefined) return comparePositions(position, this.evictedTo) < 0;
     const { first } = this.events;
-    return !this.#isStartKnown && first !== undefined && comparePositions(position, first) < 0 && !isNextPosition(first, position);
+    return (
+      !this.#isStartKnown &&
+      first !== undefined &&
+      comparePositions(position, first) < 0 &&
+      !isNextPosition(first, position)
+    );
   }
 }
 
@@ -65,13 +89,17 @@ interface EvictedSession {
 }
 
 /**
- * The highest positions of sessions that were evicted completely. A resume into such a session gets a gap marker, and its late Events are
- * not admitted (AEP-0003 §5). Bounded: the session that was evicted first is forgotten first.
+ * The highest positions of sessions that were evicted completely. A resume into such a session gets
+ * a gap marker, and its late Events are not admitted (AEP-0003 §5). Bounded: the session that was
+ * evicted first is forgotten first.
  */
 export class EvictedSessions {
   readonly #maxSessions: number;
   readonly #maxBytes: number;
-  /** A BoundedMap only because it finds its oldest key quickly. `remember` applies the limits, since they count positions and not session names. */
+  /**
+   * A BoundedMap only because it finds its oldest key quickly. `remember` applies the limits, since
+   * they count positions and not session names.
+   */
   readonly #sessions = new BoundedMap<EvictedSession>(Infinity);
   /** Number of positions, one for each `(source, session)`. */
   #size = 0;
@@ -94,7 +122,10 @@ export class EvictedSessions {
     return [...(this.#sessions.get(session)?.bySource.values() ?? [])];
   }
 
-  /** Returns an offset that no evicted Event of the session exceeds. The session may have been dropped from this list, so `#forgottenOffset` counts too. */
+  /**
+   * Returns an offset that no evicted Event of the session exceeds. The session may have been
+   * dropped from this list, so `#forgottenOffset` counts too.
+   */
   offset(session: string): number {
     return Math.max(this.#sessions.get(session)?.offset ?? 0, this.#forgottenOffset);
   }
@@ -103,7 +134,10 @@ export class EvictedSessions {
   remember(session: string, source: string, position: SeqPosition, offset = 0): void {
     const before = this.get(session, source);
     if (before !== undefined && comparePositions(before, position) >= 0) return;
-    const known = this.#sessions.get(session) ?? { bySource: new Map<string, SeqPosition>(), offset: 0 };
+    const known = this.#sessions.get(session) ?? {
+      bySource: new Map<string, SeqPosition>(),
+      offset: 0,
+    };
     if (before === undefined) {
       this.#size += 1;
       this.bytes += costOf(session, source);
@@ -112,10 +146,15 @@ export class EvictedSessions {
     known.offset = Math.max(known.offset, offset);
     this.#sessions.set(detached(session), known);
     // The last position is kept even if it alone exceeds the byte limit.
-    while (this.#size > this.#maxSessions || (this.bytes > this.#maxBytes && this.#size > 1)) this.#forgetFirst();
+    while (this.#size > this.#maxSessions || (this.bytes > this.#maxBytes && this.#size > 1)) {
+      this.#forgetFirst();
+    }
   }
 
-  /** Removes and returns the position, because the session is stored again and its buffer has the position now. */
+  /**
+   * Removes and returns the position, because the session is stored again and its buffer has the
+   * position now.
+   */
   take(session: string, source: string): SeqPosition | undefined {
     const known = this.#sessions.get(session);
     const position = known?.bySource.get(source);

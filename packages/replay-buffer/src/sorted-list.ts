@@ -1,8 +1,9 @@
 const CHUNK_ITEMS = 512;
 
 /**
- * Items in ascending order, in chunks. Appending and removing the first are O(1). Everything else is a binary search and a move within one
- * chunk. No two items may compare as equal. `has` and `remove` need the very item that was added.
+ * Items in ascending order, in chunks. Appending and removing the first are O(1). Everything else
+ * is a binary search and a move within one chunk. No two items may compare as equal. `has` and
+ * `remove` need the very item that was added.
  */
 export class SortedList<T> {
   readonly #compare: (a: T, b: T) => number;
@@ -55,8 +56,8 @@ export class SortedList<T> {
   }
 
   /**
-   * Iterates from the first item for which `isBefore` is false. `isBefore` must be true for all earlier items, and false for all later ones.
-   * The list must not change meanwhile.
+   * Iterates from the first item for which `isBefore` is false. `isBefore` must be true for all
+   * earlier items, and false for all later ones. The list must not change meanwhile.
    */
   *from(isBefore: (item: T) => boolean): Generator<T, undefined> {
     let { number, index } = this.#locate(isBefore);
@@ -71,7 +72,10 @@ export class SortedList<T> {
     return chunk[index] === item;
   }
 
-  /** Finds the first item for which `isBefore` is false: the number of its chunk, that chunk, and its index there. */
+  /**
+   * Finds the first item for which `isBefore` is false: the number of its chunk, that chunk, and
+   * its index there.
+   */
   #locate(isBefore: (item: T) => boolean): { number: number; chunk: T[]; index: number } {
     const number = lowerBound(this.#chunks, (items) => isBefore(items.at(-1) as T));
     const chunk = this.#chunks[number] ?? [];
@@ -81,7 +85,9 @@ export class SortedList<T> {
   #insert(item: T): void {
     const { number, chunk, index } = this.#locate((other) => this.#compare(other, item) < 0);
     chunk.splice(index, 0, item);
-    if (chunk.length > CHUNK_ITEMS) this.#chunks.splice(number + 1, 0, chunk.splice(CHUNK_ITEMS / 2));
+    if (chunk.length > CHUNK_ITEMS) {
+      this.#chunks.splice(number + 1, 0, chunk.splice(CHUNK_ITEMS / 2));
+    }
   }
 
   /** Iterates in order. The list must not change meanwhile. */

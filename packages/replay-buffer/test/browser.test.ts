@@ -1,5 +1,6 @@
 import { builtinModules } from 'node:module';
 import { fileURLToPath } from 'node:url';
+
 import { build } from 'esbuild';
 import { expect, it } from 'vitest';
 
@@ -14,7 +15,11 @@ it('replay-buffer works in a browser bundle without Node built-ins', async () =>
     metafile: true,
   });
   expect(warnings).toEqual([]);
-  const reached = Object.values(metafile.inputs).flatMap(({ imports }) => imports.map(({ path }) => path));
-  expect(reached.filter((path) => path.startsWith('node:') || builtinModules.includes(path))).toEqual([]);
+  const reached = Object.values(metafile.inputs).flatMap(({ imports }) =>
+    imports.map(({ path }) => path),
+  );
+  expect(
+    reached.filter((path) => path.startsWith('node:') || builtinModules.includes(path)),
+  ).toEqual([]);
   expect(outputFiles[0]!.text).not.toMatch(/\b(?:Buffer|process|require|__dirname)\b/);
 });

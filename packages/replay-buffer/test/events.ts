@@ -14,17 +14,37 @@ export function wire(members: Members = {}): WireEvent {
   made += 1;
   const { session = 's' } = members;
   return parseEvent(
-    JSON.stringify({ aep: '0.1', id: `e${made}`, type: 'tool.completed', time: '2026-01-01T00:00:00Z', source: `aep://h/${session}`, agent: 'a', session: 's', seq: 0, ...members }),
+    JSON.stringify({
+      aep: '0.1',
+      id: `e${made}`,
+      type: 'tool.completed',
+      time: '2026-01-01T00:00:00Z',
+      source: `aep://h/${session}`,
+      agent: 'a',
+      session: 's',
+      seq: 0,
+      ...members,
+    }),
   );
 }
 
 /** A command about a session: without a position, and with a source of its own. */
 export function command(members: Members = {}): WireEvent {
-  return wire({ type: 'control.cancel', source: 'aep://h/console', seq: undefined, data: {}, ...members });
+  return wire({
+    type: 'control.cancel',
+    source: 'aep://h/console',
+    seq: undefined,
+    data: {},
+    ...members,
+  });
 }
 
 /** Admits Events of session `s` with these seqs. */
-export function fill(buffer: ReplayBuffer, seqs: Iterable<number>, members: Members = {}): WireEvent[] {
+export function fill(
+  buffer: ReplayBuffer,
+  seqs: Iterable<number>,
+  members: Members = {},
+): WireEvent[] {
   return [...seqs].map((seq) => {
     const event = wire({ seq, ...members });
     buffer.admit(event);
@@ -41,8 +61,8 @@ export function at(seq: number, session = 's', epoch = 0): ReplayFrom {
 }
 
 /**
- * One word per step: `id` or `epoch:seq` of an Event, `!session epoch:seq` of a marker, `.session` of an end. `?` stands for a pending marker,
- * `~` for one that depends on the next Event.
+ * One word per step: `id` or `epoch:seq` of an Event, `!session epoch:seq` of a marker, `.session`
+ * of an end. `?` stands for a pending marker, `~` for one that depends on the next Event.
  */
 export function word(step: Replayed): string {
   switch (step.type) {
@@ -57,16 +77,34 @@ export function word(step: Replayed): string {
   }
 }
 
-export function steps(buffer: ReplayBuffer, from: ReplayFrom, upTo: number = buffer.offset, hint?: ReplayHint): Replayed[] {
+export function steps(
+  buffer: ReplayBuffer,
+  from: ReplayFrom,
+  upTo: number = buffer.offset,
+  hint?: ReplayHint,
+): Replayed[] {
   // Stored Events are parsed when they are read, so compare plain objects.
-  return [...buffer.replay(from, upTo, hint)].flat().map((step) => (step.type === 'event' ? { ...step, event: { event: step.event.event, json: step.event.json } } : step));
+  return [...buffer.replay(from, upTo, hint)]
+    .flat()
+    .map((step) =>
+      step.type === 'event'
+        ? { ...step, event: { event: step.event.event, json: step.event.json } }
+        : step,
+    );
 }
 
-export function words(buffer: ReplayBuffer, from: ReplayFrom, upTo?: number, hint?: ReplayHint): string {
+export function words(
+  buffer: ReplayBuffer,
+  from: ReplayFrom,
+  upTo?: number,
+  hint?: ReplayHint,
+): string {
   return steps(buffer, from, upTo, hint).map(word).join(' ');
 }
 
 /** Like `words`, but with ids. */
 export function ids(buffer: ReplayBuffer, from: ReplayFrom, upTo?: number): string[] {
-  return steps(buffer, from, upTo).flatMap((step) => (step.type === 'event' ? step.event.event.id : []));
+  return steps(buffer, from, upTo).flatMap((step) =>
+    step.type === 'event' ? step.event.event.id : [],
+  );
 }

@@ -44,7 +44,14 @@ describe('a position older than the buffer', () => {
       fill(buffer, [seq]);
       seen.push(words(buffer, at(0)));
     }
-    expect(seen).toEqual(['.s', '0:1 .s', '0:1 0:2 .s', '!s 0:2 0:2 0:3 .s', '!s 0:3 0:3 0:4 .s', '!s 0:4 0:4 0:5 .s']);
+    expect(seen).toEqual([
+      '.s',
+      '0:1 .s',
+      '0:1 0:2 .s',
+      '!s 0:2 0:2 0:3 .s',
+      '!s 0:3 0:3 0:4 .s',
+      '!s 0:4 0:4 0:5 .s',
+    ]);
   });
 
   it('replay names the position itself if one of its two Events was evicted', () => {
@@ -185,7 +192,11 @@ describe('a session that was evicted whole', () => {
   it('buffer forgets evicted sessions in the order of their eviction', () => {
     const buffer = new ReplayBuffer({ sessions: 1, evictedSessions: 2 });
     for (const session of ['a', 'b', 'c', 'd']) fill(buffer, [0, 1], { session });
-    expect(['a', 'b', 'c'].map((session) => words(buffer, at(0, session)))).toEqual(['.a~', '.b?', '.c?']);
+    expect(['a', 'b', 'c'].map((session) => words(buffer, at(0, session)))).toEqual([
+      '.a~',
+      '.b?',
+      '.c?',
+    ]);
     expect(words(gone({ evictedSessions: 0 }), at(0))).toBe('.s~');
   });
 

@@ -5,14 +5,33 @@ import { ReplayBuffer } from '../src/index.js';
 import { ALL, at, command, fill, ids, range, steps, wire, words } from './events.js';
 
 describe('hostile names', () => {
-  const names = ['__proto__', 'constructor', 'toString', 'a:0:1', 'a\u0000b', 'a\nb', '../../x', ' ', '\ud83d\ude00', 'é', 'e\u0301', 'x'.repeat(5000)];
+  const names = [
+    '__proto__',
+    'constructor',
+    'toString',
+    'a:0:1',
+    'a\u0000b',
+    'a\nb',
+    '../../x',
+    ' ',
+    '\ud83d\ude00',
+    'é',
+    'e\u0301',
+    'x'.repeat(5000),
+  ];
 
   it('buffer treats unusual session and source names like any other', () => {
     const buffer = new ReplayBuffer();
-    for (const session of names) expect(buffer.admit(wire({ session, source: `aep://h/${encodeURIComponent(session)}` }))).toBe('admitted');
+    for (const session of names) {
+      expect(
+        buffer.admit(wire({ session, source: `aep://h/${encodeURIComponent(session)}` })),
+      ).toBe('admitted');
+    }
     for (const session of names) {
       expect(steps(buffer, at(5, session))).toEqual([{ type: 'session-end', session }]);
-      expect(buffer.admit(wire({ session, seq: 1, source: `aep://h/${encodeURIComponent(session)}` }))).toBe('admitted');
+      expect(
+        buffer.admit(wire({ session, seq: 1, source: `aep://h/${encodeURIComponent(session)}` })),
+      ).toBe('admitted');
       expect(words(buffer, at(0, session))).toBe(`0:1 .${session}`);
     }
     expect(words(buffer, at(0, 'hasOwnProperty'))).toBe('.hasOwnProperty~');
@@ -20,14 +39,19 @@ describe('hostile names', () => {
 
   it('buffer treats unusual Event ids like any other', () => {
     const buffer = new ReplayBuffer();
-    for (const [seq, id] of names.entries()) expect(buffer.admit(wire({ id, seq }))).toBe('admitted');
-    for (const [seq, id] of names.entries()) expect(buffer.admit(wire({ id, seq }))).toBe('duplicate');
+    for (const [seq, id] of names.entries()) {
+      expect(buffer.admit(wire({ id, seq }))).toBe('admitted');
+    }
+    for (const [seq, id] of names.entries()) {
+      expect(buffer.admit(wire({ id, seq }))).toBe('duplicate');
+    }
     expect(ids(buffer, ALL)).toEqual(names);
   });
 
   it('buffer treats names with JSON escapes as the same names', () => {
     const buffer = new ReplayBuffer();
-    const text = '{"aep":"0.1","id":"\\u0069d-\\u2026","type":"tool.completed","time":"2026-01-01T00:00:00Z","source":"aep://h/s","agent":"a","session":"\\u0073","seq":3}';
+    const text =
+      '{"aep":"0.1","id":"\\u0069d-\\u2026","type":"tool.completed","time":"2026-01-01T00:00:00Z","source":"aep://h/s","agent":"a","session":"\\u0073","seq":3}';
     expect(buffer.admit(parseEvent(text))).toBe('admitted');
     expect(buffer.admit(wire({ id: 'id-…', session: 's', source: 'aep://h/s' }))).toBe('duplicate');
     expect(steps(buffer, ALL)[0]).toEqual({ type: 'event', event: parseEvent(text) });
@@ -42,7 +66,9 @@ describe('content', () => {
     ['escapes and wide characters', '"data":{"s":"\\u0000\\ud83d\\ude00 😀 … \\"\\\\/\\/"}'],
     ['sixty levels', `"data":${'{"a":'.repeat(60)}1${'}'.repeat(60)}`],
   ])('buffer returns an Event with %s unchanged, as text and parsed', (_, members) => {
-    const came = parseEvent(`{"aep":"0.1","id":"x","type":"tool.completed","time":"2026-01-01T00:00:00Z","source":"aep://h/s","agent":"a","session":"s","seq":3,${members}}`);
+    const came = parseEvent(
+      `{"aep":"0.1","id":"x","type":"tool.completed","time":"2026-01-01T00:00:00Z","source":"aep://h/s","agent":"a","session":"s","seq":3,${members}}`,
+    );
     for (const copy of [true, false]) {
       const buffer = new ReplayBuffer({ copy });
       buffer.admit(came);
@@ -86,7 +112,10 @@ describe('bounds', () => {
     const bytes = 200_000;
     const buffer = new ReplayBuffer({ bytes });
     for (let index = 0; index < 200; index++) {
-      fill(buffer, [index], { session: `${index}-${'s'.repeat(5000)}`, source: `aep://h/${index}${'x'.repeat(2000)}` });
+      fill(buffer, [index], {
+        session: `${index}-${'s'.repeat(5000)}`,
+        source: `aep://h/${index}${'x'.repeat(2000)}`,
+      });
       expect(buffer.stats().bytes).toBeLessThanOrEqual(bytes);
     }
   });
@@ -103,7 +132,13 @@ describe('bounds', () => {
   });
 
   it('buffer works with the smallest limits', () => {
-    const buffer = new ReplayBuffer({ perSession: 1, sessions: 1, bytes: 1, chunk: 1, evictedSessions: 0 });
+    const buffer = new ReplayBuffer({
+      perSession: 1,
+      sessions: 1,
+      bytes: 1,
+      chunk: 1,
+      evictedSessions: 0,
+    });
     fill(buffer, range(0, 9));
     buffer.admit(command());
     expect(buffer.stats()).toEqual({ sessions: 0, events: 0, bytes: 0, evicted: 0 });
@@ -113,7 +148,9 @@ describe('bounds', () => {
   it('buffer limits the size of a chunk', () => {
     const buffer = new ReplayBuffer({ chunk: 16 });
     for (let index = 0; index < 50; index++) fill(buffer, [0], { session: `s${index}` });
-    for (const chunk of buffer.replay(ALL, buffer.offset)) expect(chunk.length).toBeLessThanOrEqual(18);
+    for (const chunk of buffer.replay(ALL, buffer.offset)) {
+      expect(chunk.length).toBeLessThanOrEqual(18);
+    }
   });
 
   it('replay throws if it refers to an evicted Event', () => {

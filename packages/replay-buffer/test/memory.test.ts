@@ -1,9 +1,15 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+
 import { detached, restoreText, storeText } from '../src/memory.js';
 
 it('storeText and detached keep every string as it is', () => {
-  const text = fc.oneof(fc.string({ unit: 'binary', maxLength: 300 }), fc.string({ unit: 'grapheme', maxLength: 300 }), fc.json(), fc.constantFrom('\ufeff{}', '\ud83d', 'x\ude00…', `"${'…x'.repeat(40_000)}"`));
+  const text = fc.oneof(
+    fc.string({ unit: 'binary', maxLength: 300 }),
+    fc.string({ unit: 'grapheme', maxLength: 300 }),
+    fc.json(),
+    fc.constantFrom('\ufeff{}', '\ud83d', 'x\ude00…', `"${'…x'.repeat(40_000)}"`),
+  );
   fc.assert(
     fc.property(text, fc.boolean(), (json, copy) => {
       expect(restoreText(storeText(json, copy).text)).toBe(json);

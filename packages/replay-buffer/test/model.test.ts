@@ -26,14 +26,54 @@ const run = fc.record({
   from: fc.nat(20),
   count: fc.integer({ min: 1, max: 8 }),
 });
-const foreign = fc.record({ kind: fc.constant('foreign' as const), session: fc.constantFrom(...SESSIONS, 'd'), source: fc.constantFrom('aep://h/x', SOURCES[0]!), id: fc.nat(60), pad: fc.constantFrom(0, 300) });
-const positions = fc.array(fc.record({ session: fc.constantFrom(...SESSIONS, 'd'), epoch: fc.nat(2), seq: fc.nat(14) }), { minLength: 1, maxLength: 3 });
-const from = fc.oneof(fc.constant(ALL), positions.map((list) => ({ type: 'positions' as const, positions: list })), fc.nat(30).map((offset) => ({ type: 'offset' as const, offset })));
-const start = fc.record({ kind: fc.constant('start' as const), from, upTo: fc.oneof(fc.constant(Infinity), fc.nat(40)) });
-const pull = fc.record({ kind: fc.constant('pull' as const), replay: fc.nat(3), steps: fc.integer({ min: 1, max: 6 }) });
-const missed = fc.record({ kind: fc.constant('missed' as const), session: fc.constantFrom(...SESSIONS, 'd'), epoch: fc.nat(1), seq: fc.nat(14) });
-const look = fc.record({ kind: fc.constant('look' as const), from: fc.oneof(fc.constant(ALL), positions.map((list) => ({ type: 'positions' as const, positions: list }))) });
-const action = fc.oneof({ weight: 5, arbitrary: sequenced }, { weight: 3, arbitrary: run }, { weight: 2, arbitrary: foreign }, { weight: 2, arbitrary: start }, { weight: 4, arbitrary: pull }, { weight: 2, arbitrary: look }, { weight: 1, arbitrary: missed });
+const foreign = fc.record({
+  kind: fc.constant('foreign' as const),
+  session: fc.constantFrom(...SESSIONS, 'd'),
+  source: fc.constantFrom('aep://h/x', SOURCES[0]!),
+  id: fc.nat(60),
+  pad: fc.constantFrom(0, 300),
+});
+const positions = fc.array(
+  fc.record({ session: fc.constantFrom(...SESSIONS, 'd'), epoch: fc.nat(2), seq: fc.nat(14) }),
+  { minLength: 1, maxLength: 3 },
+);
+const from = fc.oneof(
+  fc.constant(ALL),
+  positions.map((list) => ({ type: 'positions' as const, positions: list })),
+  fc.nat(30).map((offset) => ({ type: 'offset' as const, offset })),
+);
+const start = fc.record({
+  kind: fc.constant('start' as const),
+  from,
+  upTo: fc.oneof(fc.constant(Infinity), fc.nat(40)),
+});
+const pull = fc.record({
+  kind: fc.constant('pull' as const),
+  replay: fc.nat(3),
+  steps: fc.integer({ min: 1, max: 6 }),
+});
+const missed = fc.record({
+  kind: fc.constant('missed' as const),
+  session: fc.constantFrom(...SESSIONS, 'd'),
+  epoch: fc.nat(1),
+  seq: fc.nat(14),
+});
+const look = fc.record({
+  kind: fc.constant('look' as const),
+  from: fc.oneof(
+    fc.constant(ALL),
+    positions.map((list) => ({ type: 'positions' as const, positions: list })),
+  ),
+});
+const action = fc.oneof(
+  { weight: 5, arbitrary: sequenced },
+  { weight: 3, arbitrary: run },
+  { weight: 2, arbitrary: foreign },
+  { weight: 2, arbitrary: start },
+  { weight: 4, arbitrary: pull },
+  { weight: 2, arbitrary: look },
+  { weight: 1, arbitrary: missed },
+);
 
 const options = fc.record({
   perSession: fc.constantFrom(1, 2, 3, 5, Infinity),
@@ -50,7 +90,13 @@ function lowest(list: readonly Position[]): [string, Position][] {
   const found = new Map<string, Position>();
   for (const each of list) {
     const known = found.get(each.session);
-    if (known === undefined || each.epoch < known.epoch || (each.epoch === known.epoch && each.seq < known.seq)) found.set(each.session, each);
+    if (
+      known === undefined ||
+      each.epoch < known.epoch ||
+      (each.epoch === known.epoch && each.seq < known.seq)
+    ) {
+      found.set(each.session, each);
+    }
   }
   return [...found];
 }
@@ -96,7 +142,10 @@ describe('a replay buffer', () => {
       fc.property(options, fc.array(action, { maxLength: 120, size: 'max' }), (bounds, actions) => {
         const buffer = new ReplayBuffer({ ...bounds, chunk: 1 });
         const model = new Model(bounds);
-        const replays: { readonly real: Iterator<readonly Replayed[], void, void>; readonly expected: Expectation }[] = [];
+        const replays: {
+          readonly real: Iterator<readonly Replayed[], void, void>;
+          readonly expected: Expectation;
+        }[] = [];
         const admit = (members: Parameters<typeof wire>[0]) => {
           const event = wire(members);
           expect(buffer.admit(event)).toBe(model.admit(event));
@@ -104,13 +153,30 @@ describe('a replay buffer', () => {
         for (const each of actions) {
           switch (each.kind) {
             case 'sequenced':
-              admit({ session: each.session, source: each.source, epoch: each.epoch, seq: each.seq, id: `i${each.id}`, data: { pad: 'x'.repeat(each.pad) }, ...(each.started ? { type: 'session.started' } : {}) });
+              admit({
+                session: each.session,
+                source: each.source,
+                epoch: each.epoch,
+                seq: each.seq,
+                id: `i${each.id}`,
+                data: { pad: 'x'.repeat(each.pad) },
+                ...(each.started ? { type: 'session.started' } : {}),
+              });
               break;
             case 'run':
-              for (let seq = each.from; seq < each.from + each.count; seq++) admit({ session: each.session, source: each.source, seq });
+              for (let seq = each.from; seq < each.from + each.count; seq++) {
+                admit({ session: each.session, source: each.source, seq });
+              }
               break;
             case 'foreign':
-              admit({ type: 'control.cancel', seq: undefined, session: each.session, source: each.source, id: `i${each.id}`, data: { pad: 'x'.repeat(each.pad) } });
+              admit({
+                type: 'control.cancel',
+                seq: undefined,
+                session: each.session,
+                source: each.source,
+                id: `i${each.id}`,
+                data: { pad: 'x'.repeat(each.pad) },
+              });
               break;
             case 'missed':
               buffer.missed(each);
@@ -123,7 +189,10 @@ describe('a replay buffer', () => {
               const upTo = Math.min(each.upTo, buffer.offset);
               const expected =
                 each.from.type === 'all'
-                  ? bySession(model.sessions().map((session) => [session, undefined]), upTo)
+                  ? bySession(
+                      model.sessions().map((session) => [session, undefined]),
+                      upTo,
+                    )
                   : each.from.type === 'offset'
                     ? byOrder(each.from.offset, upTo)
                     : bySession(lowest(each.from.positions), upTo);
@@ -150,7 +219,12 @@ describe('a replay buffer', () => {
             }
           }
           expect(buffer.offset).toBe(model.order);
-          expect(buffer.stats()).toEqual({ sessions: model.buffers.length, events: model.held.length, bytes: model.bytes, evicted: model.evicted });
+          expect(buffer.stats()).toEqual({
+            sessions: model.buffers.length,
+            events: model.held.length,
+            bytes: model.bytes,
+            evicted: model.evicted,
+          });
         }
       }),
       { numRuns: 300, seed: 5 },
@@ -159,52 +233,81 @@ describe('a replay buffer', () => {
 
   it('replay in the order of arrival never skips an Event of the wanted sessions [B-218]', () => {
     fc.assert(
-      fc.property(options, fc.array(fc.oneof(sequenced, run, foreign, pull), { maxLength: 80, size: 'max' }), fc.nat(20), (bounds, actions, after) => {
-        const buffer = new ReplayBuffer({ ...bounds, chunk: 2 });
-        const model = new Model(bounds);
-        const hint = { sessions: new Set(['a', 'd']) };
-        let wanted: string[] | undefined;
-        let got: string[] = [];
-        let replay: Iterator<readonly Replayed[], void, void> | undefined;
-        for (const each of actions) {
-          if (each.kind === 'pull') {
-            if (replay === undefined) {
-              wanted = model.held.filter(({ order, wire: { event } }) => order > after && event.session === 'a').map(({ wire: { event } }) => event.id);
-              const complete = model.held.filter(({ order }) => order > after).length === Math.max(0, model.order - after);
-              replay = buffer.replay({ type: 'offset', offset: after }, buffer.offset, hint);
-              if (!complete) wanted = undefined;
-              got = [];
-            }
-            try {
-              const { done, value } = replay.next();
-              if (done === true) {
-                if (wanted !== undefined) expect(got).toEqual(wanted);
+      fc.property(
+        options,
+        fc.array(fc.oneof(sequenced, run, foreign, pull), { maxLength: 80, size: 'max' }),
+        fc.nat(20),
+        (bounds, actions, after) => {
+          const buffer = new ReplayBuffer({ ...bounds, chunk: 2 });
+          const model = new Model(bounds);
+          const hint = { sessions: new Set(['a', 'd']) };
+          let wanted: string[] | undefined;
+          let got: string[] = [];
+          let replay: Iterator<readonly Replayed[], void, void> | undefined;
+          for (const each of actions) {
+            if (each.kind === 'pull') {
+              if (replay === undefined) {
+                wanted = model.held
+                  .filter(({ order, wire: { event } }) => order > after && event.session === 'a')
+                  .map(({ wire: { event } }) => event.id);
+                const complete =
+                  model.held.filter(({ order }) => order > after).length ===
+                  Math.max(0, model.order - after);
+                replay = buffer.replay({ type: 'offset', offset: after }, buffer.offset, hint);
+                if (!complete) wanted = undefined;
+                got = [];
+              }
+              try {
+                const { done, value } = replay.next();
+                if (done === true) {
+                  if (wanted !== undefined) expect(got).toEqual(wanted);
+                  return;
+                }
+                got.push(
+                  ...value.flatMap((step) => (step.type === 'event' ? step.event.event.id : [])),
+                );
+              } catch (error) {
+                expect(error).toBeInstanceOf(ReplayEvictedError);
                 return;
               }
-              got.push(...value.flatMap((step) => (step.type === 'event' ? step.event.event.id : [])));
-            } catch (error) {
-              expect(error).toBeInstanceOf(ReplayEvictedError);
-              return;
-            }
-          } else {
-            const members =
-              each.kind === 'run'
-                ? Array.from({ length: each.count }, (_, index) => ({ session: each.session, source: each.source, seq: each.from + index }))
-                : [{ session: each.session, source: each.source, id: `i${each.id}`, ...(each.kind === 'foreign' ? { type: 'control.cancel', seq: undefined } : { seq: each.seq }) }];
-            for (const one of members) {
-              const event = wire(one);
-              expect(buffer.admit(event)).toBe(model.admit(event));
+            } else {
+              const members =
+                each.kind === 'run'
+                  ? Array.from({ length: each.count }, (_, index) => ({
+                      session: each.session,
+                      source: each.source,
+                      seq: each.from + index,
+                    }))
+                  : [
+                      {
+                        session: each.session,
+                        source: each.source,
+                        id: `i${each.id}`,
+                        ...(each.kind === 'foreign'
+                          ? { type: 'control.cancel', seq: undefined }
+                          : { seq: each.seq }),
+                      },
+                    ];
+              for (const one of members) {
+                const event = wire(one);
+                expect(buffer.admit(event)).toBe(model.admit(event));
+              }
             }
           }
-        }
-      }),
+        },
+      ),
       { numRuns: 300, seed: 6 },
     );
   }, 60_000);
 });
 
 function expectedWords(model: Model, from: Exclude<ReplayFrom, { type: 'offset' }>): string {
-  const expected = bySession(from.type === 'all' ? model.sessions().map((session) => [session, undefined]) : lowest(from.positions), Infinity);
+  const expected = bySession(
+    from.type === 'all'
+      ? model.sessions().map((session) => [session, undefined])
+      : lowest(from.positions),
+    Infinity,
+  );
   const all: string[] = [];
   for (;;) {
     const step = expected(model);

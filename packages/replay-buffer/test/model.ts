@@ -1,6 +1,13 @@
 import type { Position, WireEvent } from '@aepkit/envelope';
+
 import type { Admission, ReplayBufferOptions } from '../src/index.js';
-import { ANCHOR_OVERHEAD_BYTES, EVENT_OVERHEAD_BYTES, EVICTED_OVERHEAD_BYTES, SESSION_OVERHEAD_BYTES, SOURCE_OVERHEAD_BYTES } from '../src/memory.js';
+import {
+  ANCHOR_OVERHEAD_BYTES,
+  EVENT_OVERHEAD_BYTES,
+  EVICTED_OVERHEAD_BYTES,
+  SESSION_OVERHEAD_BYTES,
+  SOURCE_OVERHEAD_BYTES,
+} from '../src/memory.js';
 import { word } from './events.js';
 
 interface Held {
@@ -8,7 +15,10 @@ interface Held {
   readonly epoch: number;
   readonly seq: number;
   readonly order: number;
-  /** Buffers that contain it, with its position there. A command is in each buffer where it is anchored. */
+  /**
+   * Buffers that contain it, with its position there. A command is in each buffer where it is
+   * anchored.
+   */
   readonly places: Map<Buffer, { readonly epoch: number; readonly seq: number }>;
 }
 
@@ -30,9 +40,13 @@ export type Snapshot = readonly { readonly word: string; readonly held: () => bo
 const less = (a: Pair, b: Pair) => a.epoch < b.epoch || (a.epoch === b.epoch && a.seq < b.seq);
 const cmp = (a: Pair, b: Pair) => (less(a, b) ? -1 : less(b, a) ? 1 : 0);
 
-/** The rules of AEP-0003 §5 in their simplest form: one list that is searched and sorted each time. */
+/**
+ * The rules of AEP-0003 §5 in their simplest form: one list that is searched and sorted each time.
+ */
 export class Model {
-  readonly #options: Required<Pick<ReplayBufferOptions, 'perSession' | 'sessions' | 'bytes' | 'evictedSessions'>>;
+  readonly #options: Required<
+    Pick<ReplayBufferOptions, 'perSession' | 'sessions' | 'bytes' | 'evictedSessions'>
+  >;
   held: Held[] = [];
   /** The oldest write comes first. */
   buffers: Buffer[] = [];
@@ -41,7 +55,11 @@ export class Model {
   order = 0;
   evicted = 0;
 
-  constructor(options: Required<Pick<ReplayBufferOptions, 'perSession' | 'sessions' | 'bytes' | 'evictedSessions'>>) {
+  constructor(
+    options: Required<
+      Pick<ReplayBufferOptions, 'perSession' | 'sessions' | 'bytes' | 'evictedSessions'>
+    >,
+  ) {
     this.#options = options;
   }
 
@@ -49,34 +67,58 @@ export class Model {
     const names = (session: string, source: string) => 2 * (session.length + source.length);
     let sum = 0;
     for (const { wire, places } of this.held) {
-      sum += wire.json.length + EVENT_OVERHEAD_BYTES + (wire.event.seq === undefined ? places.size * ANCHOR_OVERHEAD_BYTES : 0);
+      sum +=
+        wire.json.length +
+        EVENT_OVERHEAD_BYTES +
+        (wire.event.seq === undefined ? places.size * ANCHOR_OVERHEAD_BYTES : 0);
     }
-    for (const { session, source } of this.buffers) sum += SESSION_OVERHEAD_BYTES + names(session, source);
-    for (const source of new Set(this.held.map(({ wire }) => wire.event.source))) sum += SOURCE_OVERHEAD_BYTES + 2 * source.length;
-    for (const { session, source } of this.gone) sum += EVICTED_OVERHEAD_BYTES + names(session, source);
+    for (const { session, source } of this.buffers) {
+      sum += SESSION_OVERHEAD_BYTES + names(session, source);
+    }
+    for (const source of new Set(this.held.map(({ wire }) => wire.event.source))) {
+      sum += SOURCE_OVERHEAD_BYTES + 2 * source.length;
+    }
+    for (const { session, source } of this.gone) {
+      sum += EVICTED_OVERHEAD_BYTES + names(session, source);
+    }
     return sum;
   }
 
   admit(wire: WireEvent): Admission {
     const { session, source, id, seq, epoch = 0, type } = wire.event;
     if (session === undefined) return 'unbuffered';
-    if (this.held.some(({ wire: { event } }) => event.source === source && event.id === id)) return 'duplicate';
+    if (this.held.some(({ wire: { event } }) => event.source === source && event.id === id)) {
+      return 'duplicate';
+    }
     const order = this.order + 1;
     if (seq === undefined) {
       const owners = this.buffers.filter((buffer) => buffer.session === session);
       if (owners.length === 0) return 'unbuffered';
-      const places = new Map(owners.map((buffer) => [buffer, this.sequenced(buffer).at(-1)!] as const));
+      const places = new Map(
+        owners.map((buffer) => [buffer, this.sequenced(buffer).at(-1)!] as const),
+      );
       const one: Held = { wire, epoch: 0, seq: 0, order, places };
-      if (wire.json.length + EVENT_OVERHEAD_BYTES + owners.length * ANCHOR_OVERHEAD_BYTES > this.#options.bytes * 0.875) return 'unbuffered';
+      if (
+        wire.json.length + EVENT_OVERHEAD_BYTES + owners.length * ANCHOR_OVERHEAD_BYTES >
+        this.#options.bytes * 0.875
+      ) {
+        return 'unbuffered';
+      }
       this.held.push(one);
-      for (const buffer of owners) if (this.#foreign(buffer).length > this.#options.perSession) this.#lift(this.#foreign(buffer)[0]!, buffer);
+      for (const buffer of owners) {
+        if (this.#foreign(buffer).length > this.#options.perSession) {
+          this.#lift(this.#foreign(buffer)[0]!, buffer);
+        }
+      }
       while (this.bytes > this.#options.bytes) {
         const other = this.buffers.find((buffer) => buffer.session !== session);
         if (other !== undefined) {
           this.#evictWhole(other);
           continue;
         }
-        const first = owners.flatMap((buffer) => this.#foreign(buffer)).sort((a, b) => a.order - b.order)[0];
+        const first = owners
+          .flatMap((buffer) => this.#foreign(buffer))
+          .sort((a, b) => a.order - b.order)[0];
         if (first === undefined) break;
         for (const buffer of [...first.places.keys()]) this.#lift(first, buffer);
       }
@@ -87,11 +129,21 @@ export class Model {
     const gone = this.gone.find((each) => each.session === session && each.source === source);
     const evictedTo = buffer === undefined ? gone?.place : buffer.evictedTo;
     if (evictedTo !== undefined && !less(evictedTo, place)) return 'late';
-    if (buffer !== undefined && this.sequenced(buffer).length >= this.#options.perSession && less(place, this.sequenced(buffer)[0]!)) {
+    if (
+      buffer !== undefined &&
+      this.sequenced(buffer).length >= this.#options.perSession &&
+      less(place, this.sequenced(buffer)[0]!)
+    ) {
       this.#raise(buffer, place);
       return 'late';
     }
-    if (wire.json.length + EVENT_OVERHEAD_BYTES + SESSION_OVERHEAD_BYTES + 2 * (session.length + source.length) > this.#options.bytes * 0.875) {
+    if (
+      wire.json.length +
+        EVENT_OVERHEAD_BYTES +
+        SESSION_OVERHEAD_BYTES +
+        2 * (session.length + source.length) >
+      this.#options.bytes * 0.875
+    ) {
       if (buffer === undefined) this.#remember(session, source, place);
       else {
         const own = buffer;
@@ -105,7 +157,13 @@ export class Model {
       if (this.buffers.length >= this.#options.sessions) this.#evictWhole(this.buffers[0]!);
       const known = this.gone.find((each) => each.session === session && each.source === source);
       this.gone = this.gone.filter((each) => each !== known);
-      buffer = { session, source, born: order, startKnown: type === 'session.started' || (epoch === 0 && seq === 0), evictedTo: known?.place };
+      buffer = {
+        session,
+        source,
+        born: order,
+        startKnown: type === 'session.started' || (epoch === 0 && seq === 0),
+        evictedTo: known?.place,
+      };
     }
     const own = buffer;
     this.buffers = [...this.buffers.filter((each) => each !== own), own];
@@ -125,15 +183,22 @@ export class Model {
 
   missed({ session, epoch, seq }: Position): void {
     if (epoch === 0 && seq === 0) return;
-    const place = seq > 0 ? { epoch, seq: seq - 1 } : { epoch: epoch - 1, seq: Number.MAX_SAFE_INTEGER };
-    const buffers = this.buffers.filter((buffer) => buffer.session === session).sort((a, b) => a.born - b.born);
+    const place =
+      seq > 0 ? { epoch, seq: seq - 1 } : { epoch: epoch - 1, seq: Number.MAX_SAFE_INTEGER };
+    const buffers = this.buffers
+      .filter((buffer) => buffer.session === session)
+      .sort((a, b) => a.born - b.born);
     for (const buffer of buffers) {
-      while (this.sequenced(buffer).some((each) => less(each, { epoch, seq }))) this.#evictLowest(buffer);
+      while (this.sequenced(buffer).some((each) => less(each, { epoch, seq }))) {
+        this.#evictLowest(buffer);
+      }
       this.#raise(buffer, place);
       if (this.sequenced(buffer).length === 0) this.#evictWhole(buffer);
     }
     const known = this.gone.find((each) => each.session === session && each.source === '');
-    if (buffers.length === 0 && (known === undefined || less(known.place, place))) this.#remember(session, '', place);
+    if (buffers.length === 0 && (known === undefined || less(known.place, place))) {
+      this.#remember(session, '', place);
+    }
   }
 
   /** Names of the stored sessions, oldest write first. */
@@ -142,27 +207,64 @@ export class Model {
   }
 
   /** Result of a replay of one session that starts now. */
-  replay(session: string, after: Position | undefined, upTo: number): { readonly marker: string | undefined; readonly gap: '' | '?' | '~'; readonly events: Snapshot } {
+  replay(
+    session: string,
+    after: Position | undefined,
+    upTo: number,
+  ): {
+    readonly marker: string | undefined;
+    readonly gap: '' | '?' | '~';
+    readonly events: Snapshot;
+  } {
     const buffers = this.buffers.filter((buffer) => buffer.session === session);
     const items = buffers.flatMap((buffer) =>
-      this.held.filter(({ places }) => places.has(buffer)).map((one) => {
-        const foreign = one.wire.event.seq === undefined;
-        const place = one.places.get(buffer)!;
-        const highest = [...one.places.values()].sort(cmp).at(-1)!;
-        return { one, foreign, place, twin: foreign && (less(place, highest) || [...one.places].findLast(([, other]) => cmp(other, highest) === 0)![0] !== buffer), buffer };
-      }),
+      this.held
+        .filter(({ places }) => places.has(buffer))
+        .map((one) => {
+          const foreign = one.wire.event.seq === undefined;
+          const place = one.places.get(buffer)!;
+          const highest = [...one.places.values()].sort(cmp).at(-1)!;
+          return {
+            one,
+            foreign,
+            place,
+            twin:
+              foreign &&
+              (less(place, highest) ||
+                [...one.places].findLast(([, other]) => cmp(other, highest) === 0)![0] !== buffer),
+            buffer,
+          };
+        }),
     );
     items.sort((a, b) => cmp(a.place, b.place) || a.one.order - b.one.order);
-    const follows = items.filter(({ foreign, place, twin }) => after === undefined || (foreign ? !less(place, after) && !twin : less(after, place))).filter(({ twin }) => !twin);
+    const follows = items
+      .filter(
+        ({ foreign, place, twin }) =>
+          after === undefined || (foreign ? !less(place, after) && !twin : less(after, place)),
+      )
+      .filter(({ twin }) => !twin);
     const events = follows.filter(({ one }) => one.order <= upTo);
     let marker: string | undefined;
-    let gap: '' | '?' | '~' = after !== undefined && buffers.length === 0 && !this.gone.some((each) => each.session === session) ? '~' : '';
+    let gap: '' | '?' | '~' =
+      after !== undefined &&
+      buffers.length === 0 &&
+      !this.gone.some((each) => each.session === session)
+        ? '~'
+        : '';
     if (after !== undefined && this.#predates(session, buffers, after)) {
-      const first = events.find(({ foreign }) => !foreign) ?? follows.find(({ foreign }) => !foreign);
+      const first =
+        events.find(({ foreign }) => !foreign) ?? follows.find(({ foreign }) => !foreign);
       gap = first === undefined ? '?' : '';
       if (first !== undefined) marker = `!${session} ${first.place.epoch}:${first.place.seq}`;
     }
-    return { marker, gap, events: events.map(({ one, buffer }) => ({ word: word({ type: 'event', event: one.wire }), held: () => this.held.includes(one) && one.places.has(buffer) })) };
+    return {
+      marker,
+      gap,
+      events: events.map(({ one, buffer }) => ({
+        word: word({ type: 'event', event: one.wire }),
+        held: () => this.held.includes(one) && one.places.has(buffer),
+      })),
+    };
   }
 
   isHeld(order: number): Held | undefined {
@@ -170,20 +272,31 @@ export class Model {
   }
 
   sequenced(buffer: Buffer): Held[] {
-    return this.held.filter(({ wire, places }) => wire.event.seq !== undefined && places.has(buffer)).sort((a, b) => cmp(a, b) || a.order - b.order);
+    return this.held
+      .filter(({ wire, places }) => wire.event.seq !== undefined && places.has(buffer))
+      .sort((a, b) => cmp(a, b) || a.order - b.order);
   }
 
   #predates(session: string, buffers: readonly Buffer[], after: Pair): boolean {
     const one = (buffer: Buffer): boolean => {
       if (buffer.evictedTo !== undefined) return less(after, buffer.evictedTo);
       const first = this.sequenced(buffer)[0]!;
-      return !buffer.startKnown && less(after, first) && !(after.epoch === first.epoch && after.seq === first.seq - 1);
+      return (
+        !buffer.startKnown &&
+        less(after, first) &&
+        !(after.epoch === first.epoch && after.seq === first.seq - 1)
+      );
     };
-    return buffers.some(one) || this.gone.some((each) => each.session === session && less(after, each.place));
+    return (
+      buffers.some(one) ||
+      this.gone.some((each) => each.session === session && less(after, each.place))
+    );
   }
 
   #foreign(buffer: Buffer): Held[] {
-    return this.held.filter(({ wire, places }) => wire.event.seq === undefined && places.has(buffer)).sort((a, b) => a.order - b.order);
+    return this.held
+      .filter(({ wire, places }) => wire.event.seq === undefined && places.has(buffer))
+      .sort((a, b) => a.order - b.order);
   }
 
   #close(one: Held, otherwise: Admission): Admission {
@@ -203,7 +316,9 @@ export class Model {
   }
 
   #raise(buffer: Buffer, { epoch, seq }: Pair): void {
-    if (buffer.evictedTo === undefined || less(buffer.evictedTo, { epoch, seq })) buffer.evictedTo = { epoch, seq };
+    if (buffer.evictedTo === undefined || less(buffer.evictedTo, { epoch, seq })) {
+      buffer.evictedTo = { epoch, seq };
+    }
   }
 
   #evictLowest(buffer: Buffer): void {
@@ -212,7 +327,9 @@ export class Model {
     this.#drop(lowest);
     const first = this.sequenced(buffer)[0];
     if (first === undefined) return;
-    for (const one of this.#foreign(buffer)) if (less(one.places.get(buffer)!, first)) this.#lift(one, buffer);
+    for (const one of this.#foreign(buffer)) {
+      if (less(one.places.get(buffer)!, first)) this.#lift(one, buffer);
+    }
   }
 
   #evictWhole(buffer: Buffer): void {
@@ -222,7 +339,9 @@ export class Model {
     }
     for (const one of this.#foreign(buffer)) this.#lift(one, buffer);
     this.buffers = this.buffers.filter((each) => each !== buffer);
-    if (buffer.evictedTo !== undefined) this.#remember(buffer.session, buffer.source, buffer.evictedTo);
+    if (buffer.evictedTo !== undefined) {
+      this.#remember(buffer.session, buffer.source, buffer.evictedTo);
+    }
   }
 
   #remember(session: string, source: string, place: Pair): void {
@@ -232,7 +351,17 @@ export class Model {
       ? known.map((each) => (each.source === source && less(each.place, place) ? entry : each))
       : [...known, entry];
     this.gone = [...this.gone.filter((each) => each.session !== session), ...own];
-    const cost = () => this.gone.reduce((sum, each) => sum + EVICTED_OVERHEAD_BYTES + 2 * (each.session.length + each.source.length), 0);
-    while (this.gone.length > this.#options.evictedSessions || (cost() > this.#options.bytes / 8 && this.gone.length > 1)) this.gone.shift();
+    const cost = () =>
+      this.gone.reduce(
+        (sum, each) =>
+          sum + EVICTED_OVERHEAD_BYTES + 2 * (each.session.length + each.source.length),
+        0,
+      );
+    while (
+      this.gone.length > this.#options.evictedSessions ||
+      (cost() > this.#options.bytes / 8 && this.gone.length > 1)
+    ) {
+      this.gone.shift();
+    }
   }
 }

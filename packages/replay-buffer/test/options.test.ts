@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+
 import { ReplayBuffer } from '../src/index.js';
 
 it.each([
@@ -8,7 +9,9 @@ it.each([
   ['chunk', 1],
   ['evictedSessions', 0],
 ] as const)('buffer accepts whole numbers from %2$i and Infinity for %1$s', (name, least) => {
-  for (const value of [least, least + 1, Infinity]) expect(() => new ReplayBuffer({ [name]: value })).not.toThrow();
+  for (const value of [least, least + 1, Infinity]) {
+    expect(() => new ReplayBuffer({ [name]: value })).not.toThrow();
+  }
   for (const value of [least - 1, -1, 1.5, NaN, -Infinity, '5' as unknown as number]) {
     expect(() => new ReplayBuffer({ [name]: value })).toThrow(RangeError);
   }

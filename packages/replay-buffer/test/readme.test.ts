@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
+
 import { expect, it } from 'vitest';
+
 import { resolveOptions } from '../src/contracts.js';
 import { wire } from './events.js';
 import { resume } from './example.js';

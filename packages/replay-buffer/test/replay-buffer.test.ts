@@ -13,9 +13,21 @@ describe('order', () => {
   it('buffer compares epoch before seq [B-165, E-081]', () => {
     const buffer = new ReplayBuffer();
     const big = Number.MAX_SAFE_INTEGER;
-    for (const [epoch, seq] of [[1_767_225_600_001, 0], [1_767_225_600_000, big], [1_767_225_600_000, big - 1], [0, big], [0, 0]] as const) buffer.admit(wire({ epoch, seq }));
-    expect(words(buffer, ALL)).toBe(`0:0 0:${big} 1767225600000:${big - 1} 1767225600000:${big} 1767225600001:0 .s`);
-    expect(words(buffer, at(big - 1, 's', 1_767_225_600_000))).toBe(`1767225600000:${big} 1767225600001:0 .s`);
+    for (const [epoch, seq] of [
+      [1_767_225_600_001, 0],
+      [1_767_225_600_000, big],
+      [1_767_225_600_000, big - 1],
+      [0, big],
+      [0, 0],
+    ] as const) {
+      buffer.admit(wire({ epoch, seq }));
+    }
+    expect(words(buffer, ALL)).toBe(
+      `0:0 0:${big} 1767225600000:${big - 1} 1767225600000:${big} 1767225600001:0 .s`,
+    );
+    expect(words(buffer, at(big - 1, 's', 1_767_225_600_000))).toBe(
+      `1767225600000:${big} 1767225600001:0 .s`,
+    );
   });
 
   it('buffer reads a missing epoch as 0, and ignores time [E-032, E-082]', () => {
@@ -65,7 +77,9 @@ describe('a resume', () => {
   it('replay of an unknown session returns no Events, and lets its next one decide about a gap', () => {
     const buffer = new ReplayBuffer();
     fill(buffer, range(0, 3));
-    expect(steps(buffer, at(7, 'other'))).toEqual([{ type: 'session-end', session: 'other', gap: true, after: { epoch: 0, seq: 7 } }]);
+    expect(steps(buffer, at(7, 'other'))).toEqual([
+      { type: 'session-end', session: 'other', gap: true, after: { epoch: 0, seq: 7 } },
+    ]);
     expect(words(buffer, { type: 'positions', positions: [] })).toBe('');
   });
 
@@ -73,7 +87,11 @@ describe('a resume', () => {
     const buffer = new ReplayBuffer();
     fill(buffer, range(0, 3), { session: 'a' });
     fill(buffer, range(0, 3), { session: 'b' });
-    const positions = [{ session: 'b', epoch: 0, seq: 2 }, { session: 'a', epoch: 0, seq: 2 }, { session: 'b', epoch: 0, seq: 1 }];
+    const positions = [
+      { session: 'b', epoch: 0, seq: 2 },
+      { session: 'a', epoch: 0, seq: 2 },
+      { session: 'b', epoch: 0, seq: 1 },
+    ];
     expect(words(buffer, { type: 'positions', positions })).toBe('0:2 0:3 .b 0:3 .a');
   });
 
@@ -117,10 +135,18 @@ describe('replay of all', () => {
 describe('returned Events', () => {
   it('replay returns Events as received, as text and parsed', () => {
     const buffer = new ReplayBuffer();
-    const members = { seq: 1, note: 'x', data: { text: 'é … 🚀 事件 \u0001', nested: { n: [1, 1e3, null, true] } } };
+    const members = {
+      seq: 1,
+      note: 'x',
+      data: { text: 'é … 🚀 事件 \u0001', nested: { n: [1, 1e3, null, true] } },
+    };
     const came = [wire(members), wire({ seq: 2 }), command({ id: 'c' })];
     for (const each of came) buffer.admit(each);
-    expect(steps(buffer, ALL).filter((step) => step.type === 'event').map((step) => step.event)).toEqual(came);
+    expect(
+      steps(buffer, ALL)
+        .filter((step) => step.type === 'event')
+        .map((step) => step.event),
+    ).toEqual(came);
   });
 
   it('replay ends at the requested offset', () => {
@@ -147,9 +173,14 @@ describe('returned Events', () => {
     const buffer = new ReplayBuffer({ perSession: 1 });
     fill(buffer, [4, 5], { session: 'a' });
     fill(buffer, [4, 5], { session: 'b' });
-    const positions = [{ session: 'a', epoch: 0, seq: 1 }, { session: 'b', epoch: 0, seq: 1 }];
+    const positions = [
+      { session: 'a', epoch: 0, seq: 1 },
+      { session: 'b', epoch: 0, seq: 1 },
+    ];
     const hint = { sessions: new Set(['b', 'c']) };
-    expect(words(buffer, { type: 'positions', positions }, buffer.offset, hint)).toBe('.a !b 0:5 0:5 .b');
+    expect(words(buffer, { type: 'positions', positions }, buffer.offset, hint)).toBe(
+      '.a !b 0:5 0:5 .b',
+    );
     expect(words(buffer, ALL, buffer.offset, hint)).toBe('0:5 .b');
     expect(words(buffer, { type: 'offset', offset: 3 }, buffer.offset, hint)).toBe('0:5');
     expect(words(buffer, { type: 'offset', offset: 1 }, 2, hint)).toBe('');
@@ -158,8 +189,14 @@ describe('returned Events', () => {
   it('replay limits the text of each chunk', () => {
     const buffer = new ReplayBuffer();
     for (let seq = 0; seq < 6; seq += 1) buffer.admit(wire({ seq, subject: 'x'.repeat(100_000) }));
-    expect([...buffer.replay(ALL, buffer.offset)].map((chunk) => chunk.filter(({ type }) => type === 'event').length)).toEqual([3, 3, 0]);
-    expect([...buffer.replay({ type: 'offset', offset: 0 }, buffer.offset)].map((chunk) => chunk.length)).toEqual([3, 3]);
+    expect(
+      [...buffer.replay(ALL, buffer.offset)].map(
+        (chunk) => chunk.filter(({ type }) => type === 'event').length,
+      ),
+    ).toEqual([3, 3, 0]);
+    expect(
+      [...buffer.replay({ type: 'offset', offset: 0 }, buffer.offset)].map((chunk) => chunk.length),
+    ).toEqual([3, 3]);
   });
 
   it('replay limits the steps of each chunk', () => {
@@ -167,7 +204,9 @@ describe('returned Events', () => {
     fill(buffer, range(0, 5), { session: 'a' });
     fill(buffer, range(0, 1), { session: 'b' });
     expect([...buffer.replay(ALL, buffer.offset)].map((chunk) => chunk.length)).toEqual([4, 4, 2]);
-    expect([...buffer.replay({ type: 'offset', offset: 0 }, buffer.offset)].map((chunk) => chunk.length)).toEqual([4, 4]);
+    expect(
+      [...buffer.replay({ type: 'offset', offset: 0 }, buffer.offset)].map((chunk) => chunk.length),
+    ).toEqual([4, 4]);
     expect([...new ReplayBuffer().replay(ALL, 0)]).toEqual([]);
   });
 
@@ -177,7 +216,12 @@ describe('returned Events', () => {
     fill(buffer, range(0, 4));
     buffer.admit(command());
     fill(buffer, [0], { session: 't' });
-    expect(buffer.stats()).toEqual({ sessions: 2, events: 5, bytes: expect.any(Number), evicted: 2 });
+    expect(buffer.stats()).toEqual({
+      sessions: 2,
+      events: 5,
+      bytes: expect.any(Number),
+      evicted: 2,
+    });
     expect(buffer.perSession).toBe(3);
     expect(buffer.offset).toBe(7);
   });

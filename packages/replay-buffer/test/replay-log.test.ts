@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ReplayBuffer, ReplayEvictedError, type Replayed } from '../src/index.js';
+
+import { ReplayBuffer, type Replayed, ReplayEvictedError } from '../src/index.js';
 import { command, fill, ids, range, wire, word, words } from './events.js';
 
 function next(replay: Iterator<readonly Replayed[], void, void>): string {
@@ -24,9 +25,23 @@ describe('a replay in order of admission', () => {
 
   it('replay returns each admitted Event once', () => {
     const buffer = new ReplayBuffer();
-    const came = [wire({ id: 'x' }), wire({ id: 'x' }), wire({ id: 'y', seq: 1 }), wire({ type: 'agent.started', session: undefined, seq: undefined }), command({ session: 'none' }), command({ id: 'c' })];
+    const came = [
+      wire({ id: 'x' }),
+      wire({ id: 'x' }),
+      wire({ id: 'y', seq: 1 }),
+      wire({ type: 'agent.started', session: undefined, seq: undefined }),
+      command({ session: 'none' }),
+      command({ id: 'c' }),
+    ];
     const orders = came.map((each) => [buffer.admit(each), buffer.offset]);
-    expect(orders).toEqual([['admitted', 1], ['duplicate', 1], ['admitted', 2], ['unbuffered', 2], ['unbuffered', 2], ['admitted', 3]]);
+    expect(orders).toEqual([
+      ['admitted', 1],
+      ['duplicate', 1],
+      ['admitted', 2],
+      ['unbuffered', 2],
+      ['unbuffered', 2],
+      ['admitted', 3],
+    ]);
     expect(ids(buffer, { type: 'offset', offset: 0 })).toEqual(['x', 'y', 'c']);
   });
 
@@ -64,7 +79,8 @@ describe('a replay in order of admission', () => {
     fill(buffer, range(0, 9), { session: 'b' });
     fill(buffer, [1], { session: 'a' });
     fill(buffer, [0], { session: 'c' });
-    const only = (session: string) => words(buffer, { type: 'offset', offset: 0 }, buffer.offset, { sessions: new Set([session]) });
+    const only = (session: string) =>
+      words(buffer, { type: 'offset', offset: 0 }, buffer.offset, { sessions: new Set([session]) });
     expect(only('a')).toBe('0:0 0:1');
     expect(() => only('b')).toThrow(ReplayEvictedError);
     // `a` has lost nothing, `d` never had Events, and later `b` is forgotten.
@@ -81,7 +97,9 @@ describe('a replay in order of admission', () => {
     fill(buffer, [0], { session: 'b' });
     fill(buffer, [1], { session: 'a' });
     const hint = { sessions: new Set(['a']) };
-    expect(() => words(buffer, { type: 'offset', offset: 0 }, buffer.offset, hint)).toThrow(ReplayEvictedError);
+    expect(() => words(buffer, { type: 'offset', offset: 0 }, buffer.offset, hint)).toThrow(
+      ReplayEvictedError,
+    );
     expect(words(buffer, { type: 'offset', offset: 1 }, buffer.offset, hint)).toBe('0:1');
   });
 });

@@ -51,7 +51,9 @@ describe('a replay under writers', () => {
       expect(next(replay)).toBe('0:0');
       fill(buffer, [0], { session: 'other' });
       if (back) fill(buffer, range(4, 9));
-      expect(() => next(replay)).toThrow(expect.objectContaining({ code: 'replay-evicted', name: 'ReplayEvictedError' }) as Error);
+      expect(() => next(replay)).toThrow(
+        expect.objectContaining({ code: 'replay-evicted', name: 'ReplayEvictedError' }) as Error,
+      );
     }
   });
 
@@ -95,13 +97,20 @@ describe('a replay under writers', () => {
     const replay = buffer.replay(ALL, buffer.offset);
     expect(next(replay)).toBe('0:0');
     fill(buffer, [2], { session: 'b' });
-    expect([next(replay), next(replay), next(replay), next(replay)]).toEqual(['0:1', '.a', '0:1', '.b']);
+    expect([next(replay), next(replay), next(replay), next(replay)]).toEqual([
+      '0:1',
+      '.a',
+      '0:1',
+      '.b',
+    ]);
   });
 
   it('a replay can be abandoned at any time', () => {
     const buffer = new ReplayBuffer({ chunk: 1 });
     fill(buffer, range(0, 9));
-    for (const chunk of buffer.replay(ALL, buffer.offset)) if (chunk.some((step) => word(step) === '0:3')) break;
+    for (const chunk of buffer.replay(ALL, buffer.offset)) {
+      if (chunk.some((step) => word(step) === '0:3')) break;
+    }
     expect(buffer.admit(wire({ seq: 10 }))).toBe('admitted');
   });
 });
@@ -116,6 +125,10 @@ describe('many readers', () => {
       for (const [index, replay] of replays.entries()) got[index]!.push(next(replay));
       fill(buffer, [100 + turn]);
     }
-    for (const [index, list] of got.entries()) expect(list.join(' ').replace(/( done)+$/, '')).toBe([...range(index + 1, 20).map((seq) => `0:${seq}`), '.s'].join(' '));
+    for (const [index, list] of got.entries()) {
+      expect(list.join(' ').replace(/( done)+$/, '')).toBe(
+        [...range(index + 1, 20).map((seq) => `0:${seq}`), '.s'].join(' '),
+      );
+    }
   });
 });

@@ -28,7 +28,9 @@ it('replayed Events have the head that their text says, parsed or not', () => {
             for (const step of chunk) {
               if (step.type !== 'event') continue;
               const { event, json } = step.event;
-              expect(headOf(step.event)).toEqual(headOf({ event: JSON.parse(json) as typeof event, json }));
+              expect(headOf(step.event)).toEqual(
+                headOf({ event: JSON.parse(json) as typeof event, json }),
+              );
               expect(event).toEqual(JSON.parse(json));
               events += 1;
             }
@@ -55,6 +57,8 @@ it('TypeNames stores one string per type, up to its limits', () => {
 it('buffer returns Events of more types than it stores', () => {
   const buffer = new ReplayBuffer({});
   for (let seq = 0; seq < 1_100; seq += 1) buffer.admit(wire({ seq, type: `x.acme.a.b${seq}` }));
-  const types = [...buffer.replay(ALL, buffer.offset)].flat().flatMap((step) => (step.type === 'event' ? headOf(step.event).type : []));
+  const types = [...buffer.replay(ALL, buffer.offset)]
+    .flat()
+    .flatMap((step) => (step.type === 'event' ? headOf(step.event).type : []));
   expect(types).toEqual(Array.from({ length: 1_100 }, (_, seq) => `x.acme.a.b${seq}`));
 });

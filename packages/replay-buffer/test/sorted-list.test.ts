@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+
 import { SortedList } from '../src/sorted-list.js';
 
 const byNumber = (a: number, b: number) => a - b;
@@ -33,7 +34,13 @@ describe('a sorted list', () => {
     list.remove(5000);
     expect([list.size, list.first, list.last]).toEqual([1995, 3, 1999]);
     const empty = listOf([]);
-    expect([empty.shift(), empty.first, empty.last, empty.size, empty.from(() => false).next().value]).toEqual([undefined, undefined, undefined, 0, undefined]);
+    expect([
+      empty.shift(),
+      empty.first,
+      empty.last,
+      empty.size,
+      empty.from(() => false).next().value,
+    ]).toEqual([undefined, undefined, undefined, 0, undefined]);
   });
 
   it('SortedList finds a place and continues from there', () => {
@@ -45,10 +52,37 @@ describe('a sorted list', () => {
 
   it('SortedList behaves like a sorted array', () => {
     const action = fc.oneof(
-      { weight: 6, arbitrary: fc.record({ kind: fc.constant('add' as const), from: fc.nat(5000), count: fc.integer({ min: 1, max: 700 }), step: fc.constantFrom(-3, -1, 1, 2) }) },
-      { weight: 2, arbitrary: fc.record({ kind: fc.constant('shift' as const), count: fc.integer({ min: 1, max: 900 }) }) },
-      { weight: 2, arbitrary: fc.record({ kind: fc.constant('remove' as const), every: fc.integer({ min: 1, max: 40 }), backwards: fc.boolean() }) },
-      { weight: 1, arbitrary: fc.record({ kind: fc.constant('seek' as const), to: fc.integer({ min: -10, max: 9000 }) }) },
+      {
+        weight: 6,
+        arbitrary: fc.record({
+          kind: fc.constant('add' as const),
+          from: fc.nat(5000),
+          count: fc.integer({ min: 1, max: 700 }),
+          step: fc.constantFrom(-3, -1, 1, 2),
+        }),
+      },
+      {
+        weight: 2,
+        arbitrary: fc.record({
+          kind: fc.constant('shift' as const),
+          count: fc.integer({ min: 1, max: 900 }),
+        }),
+      },
+      {
+        weight: 2,
+        arbitrary: fc.record({
+          kind: fc.constant('remove' as const),
+          every: fc.integer({ min: 1, max: 40 }),
+          backwards: fc.boolean(),
+        }),
+      },
+      {
+        weight: 1,
+        arbitrary: fc.record({
+          kind: fc.constant('seek' as const),
+          to: fc.integer({ min: -10, max: 9000 }),
+        }),
+      },
     );
     fc.assert(
       fc.property(fc.array(action, { maxLength: 20, size: 'max' }), (actions) => {
@@ -64,15 +98,23 @@ describe('a sorted list', () => {
             }
             plain.sort(byNumber);
           } else if (each.kind === 'shift') {
-            for (let index = 0; index < each.count; index++) expect(list.shift()).toBe(plain.shift());
+            for (let index = 0; index < each.count; index++) {
+              expect(list.shift()).toBe(plain.shift());
+            }
           } else if (each.kind === 'remove') {
             const gone = plain.filter((_, index) => index % each.every === 0);
             for (const item of each.backwards ? gone.reverse() : gone) list.remove(item);
             plain = plain.filter((_, index) => index % each.every !== 0);
           } else {
-            expect(list.from((item) => item < each.to).next().value).toBe(plain.find((item) => item >= each.to));
+            expect(list.from((item) => item < each.to).next().value).toBe(
+              plain.find((item) => item >= each.to),
+            );
           }
-          expect([list.size, list.first, list.last]).toEqual([plain.length, plain[0], plain.at(-1)]);
+          expect([list.size, list.first, list.last]).toEqual([
+            plain.length,
+            plain[0],
+            plain.at(-1),
+          ]);
         }
         expect([...list]).toEqual(plain);
       }),

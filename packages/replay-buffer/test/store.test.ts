@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest';
 
 import { ReplayBuffer } from '../src/index.js';
-import { EVENT_OVERHEAD_BYTES, SESSION_OVERHEAD_BYTES, SOURCE_OVERHEAD_BYTES } from '../src/memory.js';
+import {
+  EVENT_OVERHEAD_BYTES,
+  SESSION_OVERHEAD_BYTES,
+  SOURCE_OVERHEAD_BYTES,
+} from '../src/memory.js';
 import { ALL, at, command, fill, ids, range, wire, words } from './events.js';
 
 describe('dedupe', () => {
@@ -11,7 +15,9 @@ describe('dedupe', () => {
     expect(buffer.admit(first)).toBe('admitted');
     expect(buffer.admit(wire({ id: 'x', seq: 1, data: { copy: 2 } }))).toBe('duplicate');
     expect(buffer.admit(wire({ id: 'x', seq: 7 }))).toBe('duplicate');
-    expect(buffer.admit(wire({ id: 'x', seq: 1, session: 'other', source: 'aep://h/s' }))).toBe('duplicate');
+    expect(buffer.admit(wire({ id: 'x', seq: 1, session: 'other', source: 'aep://h/s' }))).toBe(
+      'duplicate',
+    );
     expect(words(buffer, ALL)).toBe('0:1 .s');
     expect(buffer.offset).toBe(1);
   });
@@ -25,7 +31,9 @@ describe('dedupe', () => {
 
   it('buffer stores equal content with a new id', () => {
     const buffer = new ReplayBuffer();
-    expect([wire({ id: 'x', seq: 1 }), wire({ id: 'y', seq: 2 })].map((each) => buffer.admit(each))).toEqual(['admitted', 'admitted']);
+    expect(
+      [wire({ id: 'x', seq: 1 }), wire({ id: 'y', seq: 2 })].map((each) => buffer.admit(each)),
+    ).toEqual(['admitted', 'admitted']);
   });
 
   it('buffer recognises duplicate commands', () => {
@@ -47,7 +55,9 @@ describe('dedupe', () => {
 describe('what has no place in a history', () => {
   it('buffer does not store agent-scoped Events [E-038]', () => {
     const buffer = new ReplayBuffer();
-    expect(buffer.admit(wire({ type: 'agent.started', session: undefined, seq: undefined }))).toBe('unbuffered');
+    expect(buffer.admit(wire({ type: 'agent.started', session: undefined, seq: undefined }))).toBe(
+      'unbuffered',
+    );
     expect(buffer.stats().events).toBe(0);
   });
 
@@ -61,17 +71,25 @@ describe('what has no place in a history', () => {
 });
 
 describe('the depth of a session', () => {
-  it.each([1, 2, 5])('buffer stores exactly the last %i Events of a session [B-213]', (perSession) => {
-    const buffer = new ReplayBuffer({ perSession });
-    fill(buffer, range(0, 9));
-    expect(words(buffer, ALL)).toBe([...range(10 - perSession, 9).map((seq) => `0:${seq}`), '.s'].join(' '));
-  });
+  it.each([1, 2, 5])(
+    'buffer stores exactly the last %i Events of a session [B-213]',
+    (perSession) => {
+      const buffer = new ReplayBuffer({ perSession });
+      fill(buffer, range(0, 9));
+      expect(words(buffer, ALL)).toBe(
+        [...range(10 - perSession, 9).map((seq) => `0:${seq}`), '.s'].join(' '),
+      );
+    },
+  );
 
   it('is not exceeded by one nor missed by one', () => {
     for (const count of [9, 10, 11]) {
       const buffer = new ReplayBuffer({ perSession: 10 });
       fill(buffer, range(1, count));
-      expect(buffer.stats()).toMatchObject({ events: Math.min(count, 10), evicted: Math.max(0, count - 10) });
+      expect(buffer.stats()).toMatchObject({
+        events: Math.min(count, 10),
+        evicted: Math.max(0, count - 10),
+      });
     }
   });
 
@@ -133,7 +151,9 @@ describe('the number of sessions', () => {
 
   it('buffer counts two sources of one session name as two sessions', () => {
     const buffer = new ReplayBuffer({ sessions: 2 });
-    for (const [seq, source] of ['aep://h/1', 'aep://h/2', 'aep://h/3'].entries()) fill(buffer, [seq], { source });
+    for (const [seq, source] of ['aep://h/1', 'aep://h/2', 'aep://h/3'].entries()) {
+      fill(buffer, [seq], { source });
+    }
     expect(words(buffer, ALL)).toBe('0:1 0:2 .s');
     expect(buffer.stats().sessions).toBe(2);
   });
@@ -141,7 +161,11 @@ describe('the number of sessions', () => {
 
 describe('bytes', () => {
   const cost = (text: string) => text.length + EVENT_OVERHEAD_BYTES;
-  const names = (session: string) => SESSION_OVERHEAD_BYTES + 2 * (session.length + `aep://h/${session}`.length) + SOURCE_OVERHEAD_BYTES + 2 * `aep://h/${session}`.length;
+  const names = (session: string) =>
+    SESSION_OVERHEAD_BYTES +
+    2 * (session.length + `aep://h/${session}`.length) +
+    SOURCE_OVERHEAD_BYTES +
+    2 * `aep://h/${session}`.length;
 
   it('buffer counts the text and everything stored with it', () => {
     const buffer = new ReplayBuffer();
@@ -163,7 +187,9 @@ describe('bytes', () => {
   });
 
   it('buffer evicts the session that was written longest ago if there are too many bytes', () => {
-    const each = 3 * (wire({ seq: 0, session: 'a', id: 'e000' }).json.length + EVENT_OVERHEAD_BYTES) + names('a');
+    const each =
+      3 * (wire({ seq: 0, session: 'a', id: 'e000' }).json.length + EVENT_OVERHEAD_BYTES) +
+      names('a');
     const buffer = new ReplayBuffer({ bytes: 3 * each });
     for (const session of ['a', 'b', 'c', 'd']) fill(buffer, range(0, 2), { session });
     expect(words(buffer, ALL)).toBe('0:0 0:1 0:2 .c 0:0 0:1 0:2 .d');
@@ -206,7 +232,9 @@ describe('bytes', () => {
     expect(buffer.stats().sessions).toBe(2);
     expect(buffer.admit(wire({ seq: 4, data: { pad: 'x'.repeat(20_000) } }))).toBe('unbuffered');
     expect(words(buffer, at(3))).toBe('.s?');
-    expect(buffer.admit(wire({ session: 'new', seq: 4, data: { pad: 'x'.repeat(20_000) } }))).toBe('unbuffered');
+    expect(buffer.admit(wire({ session: 'new', seq: 4, data: { pad: 'x'.repeat(20_000) } }))).toBe(
+      'unbuffered',
+    );
     expect(words(buffer, at(3, 'new'))).toBe('.new?');
     expect(words(buffer, at(4, 'new'))).toBe('.new');
   });
@@ -245,7 +273,9 @@ describe('a command', () => {
   it('buffer counts commands separately, and evicts only older commands for them', () => {
     const buffer = new ReplayBuffer({ perSession: 3 });
     fill(buffer, [0, 1, 2]);
-    for (const id of ['c1', 'c2', 'c3', 'c4', 'c5']) expect(buffer.admit(command({ id }))).toBe('admitted');
+    for (const id of ['c1', 'c2', 'c3', 'c4', 'c5']) {
+      expect(buffer.admit(command({ id }))).toBe('admitted');
+    }
     expect(words(buffer, ALL)).toBe('0:0 0:1 0:2 c3 c4 c5 .s');
     expect(words(buffer, at(0))).toBe('0:1 0:2 c3 c4 c5 .s');
   });
@@ -280,7 +310,9 @@ describe('a command', () => {
     const buffer = new ReplayBuffer({ bytes: 15_000 });
     fill(buffer, [0], { session: 'other', data: pad });
     fill(buffer, [0, 1, 2], { data: pad });
-    for (let index = 0; index < 30; index++) expect(buffer.admit(command({ id: `c${index}`, data: pad }))).toBe('admitted');
+    for (let index = 0; index < 30; index++) {
+      expect(buffer.admit(command({ id: `c${index}`, data: pad }))).toBe('admitted');
+    }
     expect(buffer.stats().bytes).toBeLessThanOrEqual(15_000);
     const held = words(buffer, ALL);
     expect(held).toMatch(/^0:0 0:1 0:2 c\d\d .* c28 c29 \.s$/);

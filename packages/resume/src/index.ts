@@ -5,7 +5,15 @@ export { resumePlan } from './resume-plan.js';
 export { Subscription } from './subscription.js';
 
 export type { SubscriptionErrorCode } from './errors.js';
-export type { Closed, EventItem, ExhaustedItem, GapItem, GapReason, Rejected, ResumeItem } from './items.js';
+export type {
+  Closed,
+  EventItem,
+  ExhaustedItem,
+  GapItem,
+  GapReason,
+  Rejected,
+  ResumeItem,
+} from './items.js';
 export type { MemoryOptions, Missing, SavedPosition, Verdict } from './memory.js';
 export type { PositionStore } from './positions.js';
 export type { ReconnectOptions } from './reconnector.js';

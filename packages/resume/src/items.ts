@@ -8,7 +8,8 @@ import type { ResumeMode } from './resume-plan.js';
  *
  * - `exhausted`: the endpoint reported that it no longer has the Events after `after`.
  * - `not-stored`: a replay of everything contained neither the Event at `after` nor the next one.
- * - `not-listed`: the request could not name every session, and the endpoint rejected `all`. Events of other sessions may be missing.
+ * - `not-listed`: the request could not name every session, and the endpoint rejected `all`. Events
+ *   of other sessions may be missing.
  */
 export type GapReason = 'exhausted' | 'not-stored' | 'not-listed';
 
@@ -16,7 +17,8 @@ export type GapReason = 'exhausted' | 'not-stored' | 'not-listed';
  * An Event. `position` is absent if the Event has none.
  *
  * - `replaces`: the Event was received before, with a lower `capture`.
- * - `redelivered`: the Event was received before, and its emitter has sent it again. Occurs only with the option `redeliveries`.
+ * - `redelivered`: the Event was received before, and its emitter has sent it again. Occurs only
+ *   with the option `redeliveries`.
  */
 export interface EventItem {
   readonly type: 'event';
@@ -37,7 +39,10 @@ export interface GapItem extends Partial<Missing> {
   readonly reason: GapReason;
 }
 
-/** The endpoint has rejected the client permanently. `code` and `detail` come from the endpoint, so do not trust them. */
+/**
+ * The endpoint has rejected the client permanently. `code` and `detail` come from the endpoint, so
+ * do not trust them.
+ */
 export interface Rejected {
   readonly type: 'rejected';
   readonly code: string;
@@ -46,7 +51,10 @@ export interface Rejected {
   readonly status?: number;
 }
 
-/** The end of a connection. The next attempt starts after `retryInMs` milliseconds. Without `retryInMs`, there is no further attempt. */
+/**
+ * The end of a connection. The next attempt starts after `retryInMs` milliseconds. Without
+ * `retryInMs`, there is no further attempt.
+ */
 export interface Closed<Reason extends string = string> {
   readonly type: 'closed';
   readonly reason: Reason;
@@ -74,12 +82,21 @@ export type ResumeItem<Reason extends string = string> =
 export function eventItem(event: WireEvent, verdict: Exclude<Verdict, 'duplicate'>): EventItem {
   const position = positionOf(event.event);
   const replaces = verdict === 'replaces';
-  const item: EventItem = position === undefined ? { type: 'event', event, replaces } : { type: 'event', event, replaces, position };
+  const item: EventItem =
+    position === undefined
+      ? { type: 'event', event, replaces }
+      : { type: 'event', event, replaces, position };
   return verdict === 'redelivered' ? { ...item, redelivered: true } : item;
 }
 
-/** Returns the items for a gap marker of the endpoint (AEP-0003 §5): the marker itself, then the gap. `asked` are the positions of the request. */
-export function exhaustedItems({ session, epoch, seq }: Position, asked: readonly Position[]): [ExhaustedItem, GapItem] {
+/**
+ * Returns the items for a gap marker of the endpoint (AEP-0003 §5): the marker itself, then the
+ * gap. `asked` are the positions of the request.
+ */
+export function exhaustedItems(
+  { session, epoch, seq }: Position,
+  asked: readonly Position[],
+): [ExhaustedItem, GapItem] {
   const from = asked.find((position) => position.session === session);
   const after = from === undefined ? {} : { after: { epoch: from.epoch, seq: from.seq } };
   return [

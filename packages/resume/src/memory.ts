@@ -1,4 +1,16 @@
-import { captureOf, captureRank, comparePositions, dedupeKey, type Position, positionOf, sessionKey, type WireEvent, isNextPosition, lowestPositions, type SeqPosition } from '@aepkit/envelope';
+import {
+  captureOf,
+  captureRank,
+  comparePositions,
+  dedupeKey,
+  isNextPosition,
+  lowestPositions,
+  type Position,
+  positionOf,
+  type SeqPosition,
+  sessionKey,
+  type WireEvent,
+} from '@aepkit/envelope';
 import { BoundedMap, resolveLimits } from '@aepkit/utils';
 
 import type { ResumeMode } from './resume-plan.js';
@@ -10,7 +22,10 @@ export interface SavedPosition extends Position {
 
 /** Default limits of {@link Memory}. */
 export const MEMORY_LIMITS = {
-  /** Number of remembered `(source, id)` pairs. The limit applies separately to Events with and without a position. Default: 50,000. */
+  /**
+   * Number of remembered `(source, id)` pairs. The limit applies separately to Events with and
+   * without a position. Default: 50,000.
+   */
   maxSeen: 50_000,
   /** Number of `(source, session)` pairs with a remembered position. Default: 10,000. */
   maxSessions: 10_000,
@@ -43,20 +58,31 @@ interface SessionProgress {
   readonly session: string;
   /** The highest position that was received. */
   high: SeqPosition;
-  /** The consumer wants only Events from here on, because it started live. Absent if it also asked for earlier ones. */
+  /**
+   * The consumer wants only Events from here on, because it started live. Absent if it also asked
+   * for earlier ones.
+   */
   low: SeqPosition | undefined;
-  /** Up to here, ids have been forgotten or were never known. Only the position can show that an Event is a duplicate. */
+  /**
+   * Up to here, ids have been forgotten or were never known. Only the position can show that an
+   * Event is a duplicate.
+   */
   forgotten: SeqPosition | undefined;
   /**
-   * How far this connection has come, compared with `resumed`: it has sent `nothing`, only Events `before` that position, or the Event `at` it.
-   * The replay is `over` when an Event after `resumed` arrives, or an earlier one follows `at`. From then on, an Event before `resumed` is live.
+   * How far this connection has come, compared with `resumed`: it has sent `nothing`, only Events
+   * `before` that position, or the Event `at` it. The replay is `over` when an Event after
+   * `resumed` arrives, or an earlier one follows `at`. From then on, an Event before `resumed` is
+   * live.
    */
   replay: 'nothing' | 'before' | 'at' | 'over';
   /** `high` at the start of this connection. Absent if the session was new. */
   resumed: SeqPosition | undefined;
 }
 
-/** A received Event, with the rank of its highest capture level, the progress of its session, and its position (`reached`). */
+/**
+ * A received Event, with the rank of its highest capture level, the progress of its session, and
+ * its position (`reached`).
+ */
 interface SeenEvent {
   readonly rank: number;
   /** The connection that sent it last. */
@@ -66,12 +92,15 @@ interface SeenEvent {
 }
 
 /**
- * Remembers received Events: recent `(source, id)` pairs, and a position per `(source, session)`. Both are limited.
+ * Remembers received Events: recent `(source, id)` pairs, and a position per `(source, session)`.
+ * Both are limited.
  *
- * A known id shows that an Event is a duplicate. If its id was forgotten, the position decides, but only during a replay of everything. Live, an
- * Event before the highest position is new, and was only delivered late (AEP-0003 §7).
+ * A known id shows that an Event is a duplicate. If its id was forgotten, the position decides, but
+ * only during a replay of everything. Live, an Event before the highest position is new, and was
+ * only delivered late (AEP-0003 §7).
  *
- * Call {@link Memory.connected} for each connection, {@link Memory.judge} for each Event, and {@link Memory.taken} after it was handled.
+ * Call {@link Memory.connected} for each connection, {@link Memory.judge} for each Event, and
+ * {@link Memory.taken} after it was handled.
  *
  * @example
  * const { verdict, missing } = memory.judge(event);
@@ -84,12 +113,16 @@ interface SeenEvent {
 export class Memory {
   /** The least recently used session is dropped first. */
   readonly #sessions: BoundedMap<SessionProgress>;
-  // Events without a position have a map of their own, because only their id shows a duplicate. Events with a position must not evict them.
+  // Events without a position have a map of their own, because only their id shows a duplicate.
+  // Events with a position must not evict them.
   readonly #seen: BoundedMap<SeenEvent>;
   readonly #seenWithoutPosition: BoundedMap<SeenEvent>;
   /** Positions from {@link Memory.startAfter}, by session. Their sources are unknown. */
   #given = new Map<string, Position>();
-  /** The replay that this connection asked for: none (`live`), the Events after given `positions`, or `all` stored Events. */
+  /**
+   * The replay that this connection asked for: none (`live`), the Events after given `positions`,
+   * or `all` stored Events.
+   */
   #resume: ResumeMode = 'live';
   /** Start of this connection's replay, for each session that it named. */
   #asked: ReadonlyMap<string, SeqPosition> = new Map();
@@ -110,11 +143,16 @@ export class Memory {
     for (const { source, session, epoch, seq } of saved) {
       const reached = { epoch, seq };
       const known = this.#sessions.get(sessionKey({ source, session }));
-      if (known === undefined || comparePositions(known.high, reached) < 0) this.#addSession(source, session, reached).forgotten = reached;
+      if (known === undefined || comparePositions(known.high, reached) < 0) {
+        this.#addSession(source, session, reached).forgotten = reached;
+      }
     }
   }
 
-  /** Starts after these positions, and live for all other sessions. Events before these starting points are not wanted, even if a later replay has them. */
+  /**
+   * Starts after these positions, and live for all other sessions. Events before these starting
+   * points are not wanted, even if a later replay has them.
+   */
   startAfter(positions: readonly Position[]): void {
     this.#beganLive = true;
     this.#given = lowestPositions([...this.#given.values(), ...positions]);
@@ -131,11 +169,20 @@ export class Memory {
     }
   }
 
-  /** Returns whether an Event is new, and whether Events before it are missing. Call it once per Event, because it tracks the replay. */
+  /**
+   * Returns whether an Event is new, and whether Events before it are missing. Call it once per
+   * Event, because it tracks the replay.
+   */
   judge(wire: WireEvent): { readonly verdict: Verdict; readonly missing?: Missing } {
     const position = positionOf(wire.event);
-    const progress = position === undefined ? undefined : this.#sessions.get(sessionKey({ source: wire.event.source, session: position.session }));
-    const missing = position === undefined || progress === undefined ? undefined : this.#checkForGap(progress, position);
+    const progress =
+      position === undefined
+        ? undefined
+        : this.#sessions.get(sessionKey({ source: wire.event.source, session: position.session }));
+    const missing =
+      position === undefined || progress === undefined
+        ? undefined
+        : this.#checkForGap(progress, position);
     const verdict = this.#verdict(wire, position, progress);
     return missing === undefined ? { verdict } : { verdict, missing };
   }
@@ -148,27 +195,45 @@ export class Memory {
     const rank = Math.max(captureRank(captureOf(event)), seen.get(key)?.rank ?? 0);
     // Copy only the numbers, so that the name of the session is not stored once per Event.
     const reached = position && { epoch: position.epoch, seq: position.seq };
-    seen.set(key, { rank, connection: this.#connection, progress: position && this.#advance(event.source, position), reached });
+    seen.set(key, {
+      rank,
+      connection: this.#connection,
+      progress: position && this.#advance(event.source, position),
+      reached,
+    });
   }
 
   /** Returns the position of each session of each source. */
   positions(): SavedPosition[] {
-    return Array.from(this.#sessions.values(), ({ source, session, high }) => ({ source, session, ...high }));
+    return Array.from(this.#sessions.values(), ({ source, session, high }) => ({
+      source,
+      session,
+      ...high,
+    }));
   }
 
   /**
-   * Returns where to resume, one position per session, latest session first. If a session has several sources, it is the lowest of their
-   * positions, because the protocol has no positions per source (AEP-0003 §5).
+   * Returns where to resume, one position per session, latest session first. If a session has
+   * several sources, it is the lowest of their positions, because the protocol has no positions per
+   * source (AEP-0003 §5).
    */
   resumePositions(): Position[] {
     const lowest = lowestPositions(this.positions().reverse());
-    for (const [session, given] of this.#given) if (!lowest.has(session)) lowest.set(session, given);
+    for (const [session, given] of this.#given) {
+      if (!lowest.has(session)) lowest.set(session, given);
+    }
     return Array.from(lowest.values(), ({ session, epoch, seq }) => ({ session, epoch, seq }));
   }
 
-  #verdict(wire: WireEvent, position: Position | undefined, progress: SessionProgress | undefined): Verdict {
+  #verdict(
+    wire: WireEvent,
+    position: Position | undefined,
+    progress: SessionProgress | undefined,
+  ): Verdict {
     const { event } = wire;
-    const seen = (position === undefined ? this.#seenWithoutPosition : this.#seen).get(dedupeKey(event));
+    const seen = (position === undefined ? this.#seenWithoutPosition : this.#seen).get(
+      dedupeKey(event),
+    );
     if (seen !== undefined) {
       if (captureRank(captureOf(event)) > seen.rank) return 'replaces';
       const isRedelivery = seen.connection === this.#connection || this.#isLive(position, progress);
@@ -181,8 +246,12 @@ export class Memory {
       return given !== undefined && comparePositions(position, given) <= 0 ? 'duplicate' : 'new';
     }
     if (progress.replay === 'over') return 'new';
-    if (progress.forgotten !== undefined && comparePositions(position, progress.forgotten) <= 0) return 'duplicate';
-    return progress.low !== undefined && comparePositions(position, progress.low) < 0 ? 'duplicate' : 'new';
+    if (progress.forgotten !== undefined && comparePositions(position, progress.forgotten) <= 0) {
+      return 'duplicate';
+    }
+    return progress.low !== undefined && comparePositions(position, progress.low) < 0
+      ? 'duplicate'
+      : 'new';
   }
 
   /** Whether a known Event cannot come from the replay of this connection. */
@@ -193,7 +262,10 @@ export class Memory {
     return asked === undefined || comparePositions(position, asked) <= 0;
   }
 
-  /** Finds missing Events. A replay of everything has no gap markers (AEP-0003 §5), so the client has to check how far back it reached. */
+  /**
+   * Finds missing Events. A replay of everything has no gap markers (AEP-0003 §5), so the client
+   * has to check how far back it reached.
+   */
   #checkForGap(progress: SessionProgress, position: Position): Missing | undefined {
     const { resumed, replay } = progress;
     if (resumed === undefined || replay === 'over') return undefined;
@@ -203,11 +275,24 @@ export class Memory {
     else progress.replay = order === 0 ? 'at' : 'before';
     const startsLate = replay === 'nothing' && order > 0 && !isNextPosition(position, resumed);
     if (!startsLate || this.#resume !== 'all') return undefined;
-    return { source: progress.source, session: progress.session, after: resumed, earliest: { epoch: position.epoch, seq: position.seq } };
+    return {
+      source: progress.source,
+      session: progress.session,
+      after: resumed,
+      earliest: { epoch: position.epoch, seq: position.seq },
+    };
   }
 
   #addSession(source: string, session: string, high: SeqPosition): SessionProgress {
-    const progress: SessionProgress = { source, session, high, low: undefined, forgotten: this.#given.get(session), replay: 'nothing', resumed: undefined };
+    const progress: SessionProgress = {
+      source,
+      session,
+      high,
+      low: undefined,
+      forgotten: this.#given.get(session),
+      replay: 'nothing',
+      resumed: undefined,
+    };
     this.#sessions.set(sessionKey({ source, session }), progress);
     return progress;
   }
@@ -218,14 +303,21 @@ export class Memory {
     const known = this.#sessions.touch(sessionKey({ source, session }));
     const progress = known ?? this.#addSession(source, session, reached);
     if (known === undefined && this.#beganLive && !this.#given.has(session)) progress.low = reached;
-    if (progress.low !== undefined && comparePositions(reached, progress.low) < 0) progress.low = reached;
+    if (progress.low !== undefined && comparePositions(reached, progress.low) < 0) {
+      progress.low = reached;
+    }
     if (comparePositions(reached, progress.high) > 0) progress.high = reached;
     return progress;
   }
 }
 
-/** Called when the id of an Event is evicted. From now on, only the position can show that this Event is a duplicate. */
+/**
+ * Called when the id of an Event is evicted. From now on, only the position can show that this
+ * Event is a duplicate.
+ */
 function forget({ progress, reached }: SeenEvent): void {
   if (progress === undefined || reached === undefined) return;
-  if (progress.forgotten === undefined || comparePositions(progress.forgotten, reached) < 0) progress.forgotten = reached;
+  if (progress.forgotten === undefined || comparePositions(progress.forgotten, reached) < 0) {
+    progress.forgotten = reached;
+  }
 }

@@ -4,7 +4,10 @@ import { BoundedMap, resolveLimits } from '@aepkit/utils';
 import { SubscriptionError } from './errors.js';
 import { MEMORY_LIMITS, type MemoryOptions, type SavedPosition } from './memory.js';
 
-/** Storage for positions across restarts. There is one record per `(source, session)`. A later one replaces it. */
+/**
+ * Storage for positions across restarts. There is one record per `(source, session)`. A later one
+ * replaces it.
+ */
 export interface PositionStore {
   /** Called once, at the start of a subscription. */
   load(): Promise<readonly SavedPosition[]> | readonly SavedPosition[];
@@ -13,8 +16,9 @@ export interface PositionStore {
 }
 
 /**
- * Positions of processed Events, for a client with a queue. {@link Memory} has the positions of received Events. Only processed ones are saved, so
- * that queued Events are sent again after a restart. Above `maxSessions`, the session that changed longest ago is dropped.
+ * Positions of processed Events, for a client with a queue. {@link Memory} has the positions of
+ * received Events. Only processed ones are saved, so that queued Events are sent again after a
+ * restart. Above `maxSessions`, the session that changed longest ago is dropped.
  */
 export class ProcessedPositions {
   readonly #positions: BoundedMap<SavedPosition>;
@@ -25,7 +29,9 @@ export class ProcessedPositions {
   #failure: Error | undefined;
 
   constructor(options: MemoryOptions & { readonly positions?: PositionStore }) {
-    this.#positions = new BoundedMap(resolveLimits(options, MEMORY_LIMITS).maxSessions, { onEvict: (_, key) => void this.#changed.delete(key) });
+    this.#positions = new BoundedMap(resolveLimits(options, MEMORY_LIMITS).maxSessions, {
+      onEvict: (_, key) => void this.#changed.delete(key),
+    });
     this.#store = options.positions;
   }
 
@@ -34,15 +40,24 @@ export class ProcessedPositions {
     try {
       // The store may be empty, or contain data of another program.
       const saved: unknown = (await this.#store?.load()) ?? [];
-      if (!Array.isArray(saved) || !saved.every(isSaved)) throw new TypeError('load must return a list of saved positions');
+      if (!Array.isArray(saved) || !saved.every(isSaved)) {
+        throw new TypeError('load must return a list of saved positions');
+      }
       for (const position of saved) this.#positions.set(sessionKey(position), position);
       return saved;
     } catch (cause) {
-      throw new SubscriptionError('store-failed', 'cannot load positions. Repair or empty their store', { cause });
+      throw new SubscriptionError(
+        'store-failed',
+        'cannot load positions. Repair or empty their store',
+        { cause },
+      );
     }
   }
 
-  /** Records that the Event was processed, and starts to save its position. Throws if an earlier one could not be saved. */
+  /**
+   * Records that the Event was processed, and starts to save its position. Throws if an earlier one
+   * could not be saved.
+   */
   processed({ event }: WireEvent): void {
     if (this.#failure !== undefined) throw this.#failure;
     const position = positionOf(event);
@@ -71,7 +86,8 @@ export class ProcessedPositions {
 
   /** Makes one call at a time. Changes during a call are part of the next one. */
   async #save(store: PositionStore): Promise<void> {
-    // Wait for all changes of this tick. This also lets the caller assign `#saving` first, even if `store.save` throws immediately and the last line clears it.
+    // Wait for all changes of this tick. This also lets the caller assign `#saving` first, even if
+    // `store.save` throws immediately and the last line clears it.
     await Promise.resolve();
     try {
       while (this.#changed.size > 0) {
@@ -80,13 +96,24 @@ export class ProcessedPositions {
         await store.save(changed);
       }
     } catch (cause) {
-      this.#failure = new SubscriptionError('store-failed', 'cannot save positions. Check their store, and subscribe again', { cause });
+      this.#failure = new SubscriptionError(
+        'store-failed',
+        'cannot save positions. Check their store, and subscribe again',
+        { cause },
+      );
     }
     this.#saving = undefined;
   }
 }
 
 function isSaved(value: unknown): value is SavedPosition {
-  const { source, session, epoch, seq } = (value ?? {}) as Partial<Record<keyof SavedPosition, unknown>>;
-  return typeof source === 'string' && typeof session === 'string' && typeof epoch === 'number' && typeof seq === 'number';
+  const { source, session, epoch, seq } = (value ?? {}) as Partial<
+    Record<keyof SavedPosition, unknown>
+  >;
+  return (
+    typeof source === 'string' &&
+    typeof session === 'string' &&
+    typeof epoch === 'number' &&
+    typeof seq === 'number'
+  );
 }

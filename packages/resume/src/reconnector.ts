@@ -3,7 +3,10 @@ import { backoffMs } from '@aepkit/utils/http';
 
 /** Default delays of a {@link Reconnector}. */
 const BACKOFF = {
-  /** Maximum delay before the second attempt, in milliseconds. It doubles each time. Default: 500 ms. */
+  /**
+   * Maximum delay before the second attempt, in milliseconds. It doubles each time. Default: 500
+   * ms.
+   */
   minBackoffMs: 500,
   /** Maximum delay before an attempt, in milliseconds. Default: 30 s. */
   maxBackoffMs: 30_000,
@@ -17,7 +20,10 @@ export type ReconnectOptions = Partial<Readonly<typeof BACKOFF>>;
 
 /** Connects again after each break. The delay doubles until a connection was useful. */
 export class Reconnector {
-  /** The `retry` field of an event stream, in milliseconds. It raises `minBackoffMs` for all later attempts. */
+  /**
+   * The `retry` field of an event stream, in milliseconds. It raises `minBackoffMs` for all later
+   * attempts.
+   */
   retryMs = 0;
   readonly #options: Required<ReconnectOptions>;
   readonly #connect: () => void;
@@ -28,20 +34,31 @@ export class Reconnector {
   constructor(options: ReconnectOptions, connect: () => void) {
     this.#options = resolveLimits(options, BACKOFF);
     this.#connect = connect;
-    if (this.#options.minBackoffMs > this.#options.maxBackoffMs) throw new RangeError('minBackoffMs must not exceed maxBackoffMs');
+    if (this.#options.minBackoffMs > this.#options.maxBackoffMs) {
+      throw new RangeError('minBackoffMs must not exceed maxBackoffMs');
+    }
   }
 
-  /** Call this if a connection was useful, for example if it delivered an Event. The next delay is then short again. */
+  /**
+   * Call this if a connection was useful, for example if it delivered an Event. The next delay is
+   * then short again.
+   */
   reset(): void {
     this.#failures = 0;
   }
 
-  /** Plans the next attempt, and returns its delay in milliseconds. `retryAfterMs` is the `Retry-After` of the endpoint. */
+  /**
+   * Plans the next attempt, and returns its delay in milliseconds. `retryAfterMs` is the
+   * `Retry-After` of the endpoint.
+   */
   schedule(retryAfterMs?: number): number {
     const { minBackoffMs, maxBackoffMs: maxMs } = this.#options;
     const minMs = Math.min(maxMs, Math.max(minBackoffMs, this.retryMs));
     // Add a random delay. Otherwise all rejected clients would return at the same time.
-    const requestedMs = retryAfterMs === undefined ? 0 : Math.min(retryAfterMs, MAX_RETRY_AFTER_MS) + Math.round(minMs * Math.random());
+    const requestedMs =
+      retryAfterMs === undefined
+        ? 0
+        : Math.min(retryAfterMs, MAX_RETRY_AFTER_MS) + Math.round(minMs * Math.random());
     const delayMs = Math.max(requestedMs, backoffMs(this.#failures++, { minMs, maxMs }));
     this.#cancel = after(systemTimers, delayMs, this.#connect);
     return delayMs;

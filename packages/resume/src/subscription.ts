@@ -5,7 +5,12 @@ import { SubscriptionError } from './errors.js';
 import { eventItem, exhaustedItems, type ResumeItem } from './items.js';
 import { Memory, type MemoryOptions, type SavedPosition } from './memory.js';
 import { type PositionStore, ProcessedPositions } from './positions.js';
-import { namedSessions, type ResumeOptions, resumePlan, type ResumeRequest } from './resume-plan.js';
+import {
+  namedSessions,
+  type ResumeOptions,
+  resumePlan,
+  type ResumeRequest,
+} from './resume-plan.js';
 
 /** Additional memory for a queued item in bytes. */
 const ITEM_OVERHEAD_BYTES = 512;
@@ -14,17 +19,24 @@ const ITEM_OVERHEAD_BYTES = 512;
 export interface SubscribeOptions {
   /** An attr-match filter. A string must be JSON and is sent unchanged. Default: all Events. */
   readonly filter?: JsonObject | string;
-  /** Where to start without saved positions: with all stored Events, or after certain positions. Default: only new Events. */
+  /**
+   * Where to start without saved positions: with all stored Events, or after certain positions.
+   * Default: only new Events.
+   */
   readonly from?: 'all' | readonly Position[];
   /** Maximum capture level of received Events. Default: as stored. */
   readonly capture?: Capture;
   /**
-   * How to resume if the filter does not name the sessions. `all` requests all stored Events and drops known ones. This misses nothing, but
-   * a subscription that started with only new Events then also gets older Events of sessions that it has not seen.
-   * `positions` only requests known sessions, and reports a `gap`. Default: `all`.
+   * How to resume if the filter does not name the sessions. `all` requests all stored Events and
+   * drops known ones. This misses nothing, but a subscription that started with only new Events
+   * then also gets older Events of sessions that it has not seen. `positions` only requests known
+   * sessions, and reports a `gap`. Default: `all`.
    */
   readonly resume?: 'all' | 'positions';
-  /** Also deliver Events that their emitter has sent again, but not those that a replay repeats. A relay needs this (AEP-0003 §5). Default: `false`. */
+  /**
+   * Also deliver Events that their emitter has sent again, but not those that a replay repeats. A
+   * relay needs this (AEP-0003 §5). Default: `false`.
+   */
   readonly redeliveries?: boolean;
   /** Stores positions, to resume after a restart. Default: none. */
   readonly positions?: PositionStore;
@@ -34,7 +46,9 @@ export interface SubscribeOptions {
 export interface SubscriptionStats {
   /** Received Events without duplicates. Includes replacements. */
   events: number;
-  /** Dropped duplicates, and dropped Events from before the point at which the subscription started. */
+  /**
+   * Dropped duplicates, and dropped Events from before the point at which the subscription started.
+   */
   duplicates: number;
   /** Events that were received again with more content. */
   replaced: number;
@@ -47,12 +61,16 @@ export interface SubscriptionStats {
 type Options = SubscribeOptions & MemoryOptions & Pick<ResumeOptions, 'live'>;
 
 /**
- * A subscription that continues where it was after each break, or reports what is missing. A subclass adds the transport.
+ * A subscription that continues where it was after each break, or reports what is missing. A
+ * subclass adds the transport.
  *
- * Iterate over it once. An item counts as processed when you ask for the next one. Only then its position is saved. Leaving the loop ends the
- * subscription. A reconnect continues after the last received Event, because unread items stay in the queue.
+ * Iterate over it once. An item counts as processed when you ask for the next one. Only then its
+ * position is saved. Leaving the loop ends the subscription. A reconnect continues after the last
+ * received Event, because unread items stay in the queue.
  */
-export abstract class Subscription<Reason extends string> implements AsyncIterable<ResumeItem<Reason>> {
+export abstract class Subscription<Reason extends string> implements AsyncIterable<
+  ResumeItem<Reason>
+> {
   protected readonly counts: SubscriptionStats;
   /** JSON text of the filter. */
   protected readonly filter: string | undefined;
@@ -68,18 +86,31 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
   #failure: { readonly error: unknown } | undefined;
   /** The current request, then its alternatives. */
   #requests: ResumeRequest[] = [];
-  /** The sessions in `from`, if `live` is false and no positions were saved. Only these sessions are requested. */
+  /**
+   * The sessions in `from`, if `live` is false and no positions were saved. Only these sessions are
+   * requested.
+   */
   #replayed: ReadonlySet<string> | undefined;
   #isResuming = false;
   /** Whether the endpoint has rejected a request for `all` on this connection. */
   #isAllRejected = false;
-  /** False for all later connections, once the endpoint has rejected `all` but accepted an alternative. */
+  /**
+   * False for all later connections, once the endpoint has rejected `all` but accepted an
+   * alternative.
+   */
   #isAllSupported = true;
   #isBeingRead = false;
 
-  /** Throws `RangeError` or `TypeError` for invalid options. Several subscriptions can share their `counts`. */
-  constructor(options: Options, counts: SubscriptionStats = { events: 0, duplicates: 0, replaced: 0, invalid: 0, opened: 0 }) {
-    this.filter = typeof options.filter === 'object' ? JSON.stringify(options.filter) : options.filter;
+  /**
+   * Throws `RangeError` or `TypeError` for invalid options. Several subscriptions can share their
+   * `counts`.
+   */
+  constructor(
+    options: Options,
+    counts: SubscriptionStats = { events: 0, duplicates: 0, replaced: 0, invalid: 0, opened: 0 },
+  ) {
+    this.filter =
+      typeof options.filter === 'object' ? JSON.stringify(options.filter) : options.filter;
     this.#sessions = namedSessions(options.filter);
     this.counts = counts;
     this.#options = options;
@@ -99,7 +130,12 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<ResumeItem<Reason>, void, undefined> {
-    if (this.#isBeingRead) throw new SubscriptionError('already-running', 'a subscription can be read only once. Create a new one');
+    if (this.#isBeingRead) {
+      throw new SubscriptionError(
+        'already-running',
+        'a subscription can be read only once. Create a new one',
+      );
+    }
     this.#isBeingRead = true;
     try {
       while (this.#items.length > 0 || !this.ended.aborted) {
@@ -139,7 +175,12 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
   /** Loads the saved positions, if there is a store, and connects. */
   protected start(): void {
     if (this.#options.positions === undefined) this.#startAt([]);
-    else this.#processed.load().then((saved) => this.#startAt(saved), (error: unknown) => this.end({ error }));
+    else {
+      this.#processed.load().then(
+        (saved) => this.#startAt(saved),
+        (error: unknown) => this.end({ error }),
+      );
+    }
   }
 
   /** Returns the best request for a new connection. */
@@ -160,7 +201,9 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
     return this.#beginRequest();
   }
 
-  /** Returns an alternative for a request that the endpoint has rejected as malformed or too long. */
+  /**
+   * Returns an alternative for a request that the endpoint has rejected as malformed or too long.
+   */
   protected nextRequest(): ResumeRequest | undefined {
     if (this.#requests.shift()?.resume === 'all') this.#isAllRejected = true;
     return this.#beginRequest();
@@ -183,13 +226,17 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
     if (verdict === 'replaces') this.counts.replaced += 1;
     if (isNew) this.#memory.taken(event);
     if (missing !== undefined) this.push({ type: 'gap', reason: 'not-stored', ...missing });
-    if (isNew || (verdict === 'redelivered' && this.#options.redeliveries === true)) this.push(eventItem(event, verdict));
+    if (isNew || (verdict === 'redelivered' && this.#options.redeliveries === true)) {
+      this.push(eventItem(event, verdict));
+    }
     return isNew;
   }
 
   /** Queues the items for a gap marker of the endpoint (AEP-0003 §5). */
   protected receiveGapMarker(earliest: Position): void {
-    for (const item of exhaustedItems(earliest, this.#requests[0]?.positions ?? [])) this.push(item);
+    for (const item of exhaustedItems(earliest, this.#requests[0]?.positions ?? [])) {
+      this.push(item);
+    }
   }
 
   /** Queues an item. After `rejected`, the subscription ends. */
@@ -203,7 +250,10 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
     else this.onQueueChange?.();
   }
 
-  /** Ends the subscription. The reader still gets the queued items, and then the error, if there is one. */
+  /**
+   * Ends the subscription. The reader still gets the queued items, and then the error, if there is
+   * one.
+   */
   protected end(failure?: { readonly error: unknown }): void {
     this.#failure ??= failure;
     this.#stop.abort();
@@ -216,7 +266,9 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
     this.#isResuming = saved.length > 0;
     if (!this.#isResuming && from !== 'all') {
       this.#memory.startAfter(from ?? []);
-      if (live === false && from !== undefined) this.#replayed = new Set(from.map(({ session }) => session));
+      if (live === false && from !== undefined) {
+        this.#replayed = new Set(from.map(({ session }) => session));
+      }
     }
     if (!this.ended.aborted) this.connect();
   }

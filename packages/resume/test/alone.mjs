@@ -2,7 +2,9 @@
 import { parseEvent } from '@aepkit/envelope';
 
 const event = (seq) =>
-  parseEvent(`{"aep":"0.1","id":"e${seq}","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a","agent":"a","session":"s","seq":${seq}}`);
+  parseEvent(
+    `{"aep":"0.1","id":"e${seq}","type":"tool.requested","time":"2026-01-01T00:00:00Z","source":"aep://h/agent/a","agent":"a","session":"s","seq":${seq}}`,
+  );
 
 export const expected = ['live', 'e0', 'e1', 'all', 'e2'];
 

@@ -17,7 +17,9 @@ describe('bounds', () => {
   it('Memory keeps its limits if a peer opens one session after another and no client saves', () => {
     const memory = new Memory({ maxSeen: 10, maxSessions: 10 });
     memory.connected('all', []);
-    for (let i = 0; i < 1_000; i += 1) memory.taken(wire({ id: `e${i}`, session: `s${i}`, seq: 0 }));
+    for (let i = 0; i < 1_000; i += 1) {
+      memory.taken(wire({ id: `e${i}`, session: `s${i}`, seq: 0 }));
+    }
     expect(memory.positions()).toHaveLength(10);
     expect(memory.resumePositions()).toHaveLength(10);
   });
@@ -29,7 +31,10 @@ describe('bounds', () => {
       memory.taken(wire({ id: `busy${i}`, session: 'busy', seq: i }));
       memory.taken(wire({ id: `other${i}`, session: `other${i}`, seq: 0 }));
     }
-    expect(memory.positions().map(({ session, seq }) => [session, seq])).toEqual([['busy', 99], ['other99', 0]]);
+    expect(memory.positions().map(({ session, seq }) => [session, seq])).toEqual([
+      ['busy', 99],
+      ['other99', 0],
+    ]);
   });
 });
 
@@ -53,13 +58,20 @@ describe('names that a peer chose', () => {
     const memory = new Memory();
     memory.connected('live', []);
     memory.taken(wire({ source: 'a:b', id: 'c', session: 's', seq: 1 }));
-    expect(memory.judge(wire({ source: 'a:', id: 'bc', session: 's', seq: 1 })).verdict).toBe('new');
+    expect(memory.judge(wire({ source: 'a:', id: 'bc', session: 's', seq: 1 })).verdict).toBe(
+      'new',
+    );
   });
 });
 
 describe('random Events in any order', () => {
   it('Memory never throws, and never returns an Event twice while it knows the id', () => {
-    const step = fc.record({ seq: fc.nat({ max: 8 }), epoch: fc.nat({ max: 2 }), session: fc.constantFrom('a', 'b'), how: fc.constantFrom('receive', 'all', 'live', 'positions') });
+    const step = fc.record({
+      seq: fc.nat({ max: 8 }),
+      epoch: fc.nat({ max: 2 }),
+      session: fc.constantFrom('a', 'b'),
+      how: fc.constantFrom('receive', 'all', 'live', 'positions'),
+    });
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const memory = new Memory();

@@ -5,7 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { Memory } from '../src/index.js';
 
 const SOURCE = 'aep://test/agent/a1/session/s1';
-const at = (seq: number, overrides: EventOverrides = {}) => buildWire({ id: `e${(overrides.epoch as number | undefined) ?? 0}-${seq}`, seq, ...overrides });
+const at = (seq: number, overrides: EventOverrides = {}) =>
+  buildWire({ id: `e${(overrides.epoch as number | undefined) ?? 0}-${seq}`, seq, ...overrides });
 
 /** Judges and handles Events like a client, and returns the verdicts. */
 function take(memory: Memory, ...events: ReturnType<typeof at>[]): string[] {
@@ -26,13 +27,27 @@ describe('Memory', () => {
   it('Memory drops a duplicate of (source, id), but not an Event of another source with the same id [B-111]', () => {
     const memory = fresh();
     const other = buildWire({ id: 'e0-1', seq: 1, source: 'aep://test/agent/a2/session/s1' });
-    expect(take(memory, at(1), at(1), other, at(1))).toEqual(['new', 'redelivered', 'new', 'redelivered']);
+    expect(take(memory, at(1), at(1), other, at(1))).toEqual([
+      'new',
+      'redelivered',
+      'new',
+      'redelivered',
+    ]);
   });
 
   it('Memory reports a copy with a higher capture as a replacement, but not one with a lower or equal capture', () => {
     const memory = fresh();
-    const copies = ['metadata', 'none', undefined, 'full', 'redacted', 'full'].map((capture) => at(1, { capture, data: undefined }));
-    expect(take(memory, ...copies)).toEqual(['new', 'redelivered', 'redelivered', 'replaces', 'redelivered', 'redelivered']);
+    const copies = ['metadata', 'none', undefined, 'full', 'redacted', 'full'].map((capture) =>
+      at(1, { capture, data: undefined }),
+    );
+    expect(take(memory, ...copies)).toEqual([
+      'new',
+      'redelivered',
+      'redelivered',
+      'replaces',
+      'redelivered',
+      'redelivered',
+    ]);
   });
 
   it('Memory treats an Event before the highest position as late backfill, and does not move the position [B-168, B-169]', () => {
@@ -56,7 +71,12 @@ describe('Memory', () => {
       memory.connected('all', []);
       expect(take(memory, at(1), at(2), command)).toEqual(['duplicate', 'duplicate', 'duplicate']);
       expect(take(memory, at(1), command)).toEqual(['redelivered', 'redelivered']);
-      expect(take(memory, at(3), at(4), at(3), at(2))).toEqual(['duplicate', 'new', 'redelivered', 'redelivered']);
+      expect(take(memory, at(3), at(4), at(3), at(2))).toEqual([
+        'duplicate',
+        'new',
+        'redelivered',
+        'redelivered',
+      ]);
       memory.connected('all', []);
       expect(take(memory, at(5), at(1), at(4))).toEqual(['new', 'redelivered', 'redelivered']);
     });
@@ -65,8 +85,17 @@ describe('Memory', () => {
       const memory = before();
       take(memory, at(1, { session: 's2', id: 'x' }));
       memory.connected('positions', [{ session: 's1', epoch: 0, seq: 2 }]);
-      expect(take(memory, at(2), at(3), at(1, { session: 's2', id: 'x' }))).toEqual(['redelivered', 'duplicate', 'redelivered']);
-      expect(take(memory, command, command, at(4), at(3))).toEqual(['duplicate', 'redelivered', 'new', 'redelivered']);
+      expect(take(memory, at(2), at(3), at(1, { session: 's2', id: 'x' }))).toEqual([
+        'redelivered',
+        'duplicate',
+        'redelivered',
+      ]);
+      expect(take(memory, command, command, at(4), at(3))).toEqual([
+        'duplicate',
+        'redelivered',
+        'new',
+        'redelivered',
+      ]);
     });
 
     it('Memory reports every duplicate as a redelivery if there is no replay', () => {
@@ -95,7 +124,13 @@ describe('Memory', () => {
 
   it('Memory resumes a session with several sources at their lowest position, latest session first', () => {
     const memory = fresh();
-    take(memory, at(5), at(9, { source: 'x:', id: 'x' }), at(2, { session: 's2', id: 'y' }), at(7, { source: 'x:', id: 'z' }));
+    take(
+      memory,
+      at(5),
+      at(9, { source: 'x:', id: 'x' }),
+      at(2, { session: 's2', id: 'y' }),
+      at(7, { source: 'x:', id: 'z' }),
+    );
     expect(memory.resumePositions()).toEqual([
       { session: 's1', epoch: 0, seq: 5 },
       { session: 's2', epoch: 0, seq: 2 },
@@ -108,7 +143,13 @@ describe('Memory', () => {
       memory.connected('all', []);
       take(memory, at(1), at(2), at(4));
       memory.connected('all', []);
-      expect(take(memory, at(1), at(2), at(3), at(4), at(5))).toEqual(['duplicate', 'duplicate', 'new', 'duplicate', 'new']);
+      expect(take(memory, at(1), at(2), at(3), at(4), at(5))).toEqual([
+        'duplicate',
+        'duplicate',
+        'new',
+        'duplicate',
+        'new',
+      ]);
     });
 
     it('Memory recognises a duplicate by its position if the id was forgotten', () => {
@@ -116,7 +157,13 @@ describe('Memory', () => {
       memory.connected('all', []);
       take(memory, at(1), at(2), at(3), at(4));
       memory.connected('all', []);
-      expect(take(memory, at(1), at(2), at(3), at(4), at(5))).toEqual(['duplicate', 'duplicate', 'duplicate', 'duplicate', 'new']);
+      expect(take(memory, at(1), at(2), at(3), at(4), at(5))).toEqual([
+        'duplicate',
+        'duplicate',
+        'duplicate',
+        'duplicate',
+        'new',
+      ]);
     });
 
     it('Memory treats earlier Events after the end of a replay as backfill', () => {
@@ -133,7 +180,13 @@ describe('Memory', () => {
       const memory = new Memory();
       memory.restore([{ source: SOURCE, session: 's1', epoch: 1, seq: 2 }]);
       memory.connected('all', []);
-      const next = [at(9), at(2, { epoch: 1 }), at(3, { epoch: 1 }), at(0, { epoch: 2 }), at(1, { session: 's2', id: 'q' })];
+      const next = [
+        at(9),
+        at(2, { epoch: 1 }),
+        at(3, { epoch: 1 }),
+        at(0, { epoch: 2 }),
+        at(1, { session: 's2', id: 'q' }),
+      ];
       expect(take(memory, ...next)).toEqual(['duplicate', 'duplicate', 'new', 'new', 'new']);
     });
 
@@ -143,7 +196,13 @@ describe('Memory', () => {
       memory.connected('live', []);
       take(memory, at(5), at(4), at(6));
       memory.connected('all', []);
-      expect(take(memory, at(3), at(4), at(6), at(7), at(0, { session: 's2', id: 'q' }))).toEqual(['duplicate', 'duplicate', 'duplicate', 'new', 'new']);
+      expect(take(memory, at(3), at(4), at(6), at(7), at(0, { session: 's2', id: 'q' }))).toEqual([
+        'duplicate',
+        'duplicate',
+        'duplicate',
+        'new',
+        'new',
+      ]);
     });
 
     it('Memory drops Events up to the positions of the caller, also in later replays', () => {
@@ -152,7 +211,12 @@ describe('Memory', () => {
       memory.connected('all', []);
       expect(take(memory, at(5), at(6))).toEqual(['duplicate', 'new']);
       memory.connected('all', []);
-      expect(take(memory, at(4), at(5), at(6), at(7))).toEqual(['duplicate', 'duplicate', 'duplicate', 'new']);
+      expect(take(memory, at(4), at(5), at(6), at(7))).toEqual([
+        'duplicate',
+        'duplicate',
+        'duplicate',
+        'new',
+      ]);
     });
 
     it('Memory keeps ids of Events without a position separately, so that other Events do not evict them', () => {
@@ -176,9 +240,20 @@ describe('Memory', () => {
         const memory = fresh();
         take(memory, at(4), at(5));
         memory.connected('all', []);
-        const missing = held.map((seq) => memory.judge(at(seq)).missing).filter((found) => found !== undefined);
+        const missing = held
+          .map((seq) => memory.judge(at(seq)).missing)
+          .filter((found) => found !== undefined);
         expect(missing, held.join()).toEqual(
-          hole ? [{ source: SOURCE, session: 's1', after: { epoch: 0, seq: 5 }, earliest: { epoch: 0, seq: held[0] } }] : [],
+          hole
+            ? [
+                {
+                  source: SOURCE,
+                  session: 's1',
+                  after: { epoch: 0, seq: 5 },
+                  earliest: { epoch: 0, seq: held[0] },
+                },
+              ]
+            : [],
         );
       }
     });
@@ -187,7 +262,10 @@ describe('Memory', () => {
       const memory = fresh();
       take(memory, at(5));
       memory.connected('all', []);
-      expect(memory.judge(at(6, { epoch: 1 })).missing).toMatchObject({ after: { epoch: 0, seq: 5 }, earliest: { epoch: 1, seq: 6 } });
+      expect(memory.judge(at(6, { epoch: 1 })).missing).toMatchObject({
+        after: { epoch: 0, seq: 5 },
+        earliest: { epoch: 1, seq: 6 },
+      });
     });
   });
 
@@ -200,9 +278,17 @@ describe('Memory', () => {
 
   it('Memory keeps as many ids and sessions as its options allow', () => {
     const memory = fresh(3, 2);
-    take(memory, at(1, { session: 'a', id: '1' }), at(1, { session: 'b', id: '2' }), at(2, { session: 'a', id: '3' }), at(1, { session: 'c', id: '4' }));
+    take(
+      memory,
+      at(1, { session: 'a', id: '1' }),
+      at(1, { session: 'b', id: '2' }),
+      at(2, { session: 'a', id: '3' }),
+      at(1, { session: 'c', id: '4' }),
+    );
     expect(memory.positions().map(({ session }) => session)).toEqual(['a', 'c']);
-    expect(take(memory, at(1, { session: 'a', id: '1' }), at(1, { session: 'b', id: '2' }))).toEqual(['new', 'new']);
+    expect(
+      take(memory, at(1, { session: 'a', id: '1' }), at(1, { session: 'b', id: '2' })),
+    ).toEqual(['new', 'new']);
   });
 
   it('Memory keeps the higher capture of two copies', () => {
@@ -231,10 +317,38 @@ describe('Memory', () => {
       evicted: number;
     }
     const step: fc.Arbitrary<Step> = fc.oneof(
-      { weight: 6, arbitrary: fc.record({ do: fc.constant('emit' as const), session: fc.nat({ max: 2 }), skip: fc.nat({ max: 2 }) }) },
-      { weight: 2, arbitrary: fc.record({ do: fc.constant('backfill' as const), session: fc.nat({ max: 2 }), skip: fc.nat({ max: 5 }) }) },
-      { weight: 2, arbitrary: fc.record({ do: fc.constant('leave' as const), session: fc.constant(0), skip: fc.constant(0) }) },
-      { weight: 2, arbitrary: fc.record({ do: fc.constant('return' as const), session: fc.constant(0), skip: fc.constant(0) }) },
+      {
+        weight: 6,
+        arbitrary: fc.record({
+          do: fc.constant('emit' as const),
+          session: fc.nat({ max: 2 }),
+          skip: fc.nat({ max: 2 }),
+        }),
+      },
+      {
+        weight: 2,
+        arbitrary: fc.record({
+          do: fc.constant('backfill' as const),
+          session: fc.nat({ max: 2 }),
+          skip: fc.nat({ max: 5 }),
+        }),
+      },
+      {
+        weight: 2,
+        arbitrary: fc.record({
+          do: fc.constant('leave' as const),
+          session: fc.constant(0),
+          skip: fc.constant(0),
+        }),
+      },
+      {
+        weight: 2,
+        arbitrary: fc.record({
+          do: fc.constant('return' as const),
+          session: fc.constant(0),
+          skip: fc.constant(0),
+        }),
+      },
     );
 
     /** Runs steps. `sent` has every Event, with whether the buffer stored it. */
@@ -248,7 +362,13 @@ describe('Memory', () => {
       memory.connected('all', []);
       const receive = (event: Wire): void => {
         const { verdict, missing } = memory.judge(event);
-        if (missing !== undefined) gaps.push({ session: missing.session, after: missing.after.seq, earliest: missing.earliest.seq });
+        if (missing !== undefined) {
+          gaps.push({
+            session: missing.session,
+            after: missing.after.seq,
+            earliest: missing.earliest.seq,
+          });
+        }
         if (verdict === 'duplicate') return;
         given.push(event.event.id);
         memory.taken(event);
@@ -267,7 +387,11 @@ describe('Memory', () => {
       };
       const next = new Map<string, number>();
       const skipped = new Map<string, number[]>();
-      for (const { do: what, session: index, skip } of [...steps, { do: 'leave' as const, session: 0, skip: 0 }, { do: 'return' as const, session: 0, skip: 0 }]) {
+      for (const { do: what, session: index, skip } of [
+        ...steps,
+        { do: 'leave' as const, session: 0, skip: 0 },
+        { do: 'return' as const, session: 0, skip: 0 },
+      ]) {
         const session = `s${index}`;
         if (what === 'leave') connected = false;
         else if (what === 'return') {
@@ -277,7 +401,9 @@ describe('Memory', () => {
           for (const { events } of held.values()) for (const event of events) receive(event);
         } else if (what === 'emit') {
           const seq = (next.get(session) ?? 0) + skip;
-          for (let hole = seq - skip; hole < seq; hole += 1) skipped.set(session, [...(skipped.get(session) ?? []), hole]);
+          for (let hole = seq - skip; hole < seq; hole += 1) {
+            skipped.set(session, [...(skipped.get(session) ?? []), hole]);
+          }
           next.set(session, seq + 1);
           emit(session, seq);
         } else {
@@ -292,41 +418,61 @@ describe('Memory', () => {
     const lost = ({ sent, given, gaps }: ReturnType<typeof play>): string[] =>
       sent
         .filter(({ event, admitted }) => admitted && !given.includes(event.event.id))
-        .filter(({ event }) => !gaps.some(({ session, after, earliest }) => session === event.event.session && after < event.event.seq! && event.event.seq! < earliest))
+        .filter(
+          ({ event }) =>
+            !gaps.some(
+              ({ session, after, earliest }) =>
+                session === event.event.session &&
+                after < event.event.seq! &&
+                event.event.seq! < earliest,
+            ),
+        )
         .map(({ event }) => event.event.id);
 
     it('Memory delivers every Event once, or reports a gap if it was evicted', () => {
       fc.assert(
-        fc.property(fc.array(step, { maxLength: 60 }), fc.integer({ min: 1, max: 8 }), (steps, buffer) => {
-          const played = play(steps, buffer, 1_000);
-          expect(new Set(played.given).size).toBe(played.given.length);
-          // Late backfill that was evicted before it was sent is before the position of the consumer.
-          const late = new Set<string>();
-          const highest = new Map<string, number>();
-          for (const { event } of played.sent.map(({ event: wire }) => wire)) {
-            const { id, seq = 0, session = '' } = event;
-            if (seq < (highest.get(session) ?? 0)) late.add(id);
-            highest.set(session, Math.max(seq, highest.get(session) ?? 0));
-          }
-          const first = new Map<string, number>();
-          for (const id of played.given) {
-            const [session, seq] = id.split('-') as [string, string];
-            if (!first.has(session)) first.set(session, Number(seq));
-          }
-          // A session that the consumer has never seen gets no gap marker for evicted Events (AEP-0003 §5).
-          const unseen = (id: string): boolean => Number(id.split('-')[1]) < (first.get(id.split('-')[0]!) ?? Infinity);
-          expect(lost(played).filter((id) => !late.has(id) && !unseen(id))).toEqual([]);
-        }),
+        fc.property(
+          fc.array(step, { maxLength: 60 }),
+          fc.integer({ min: 1, max: 8 }),
+          (steps, buffer) => {
+            const played = play(steps, buffer, 1_000);
+            expect(new Set(played.given).size).toBe(played.given.length);
+            // Late backfill that was evicted before it was sent is before the position of the
+            // consumer.
+            const late = new Set<string>();
+            const highest = new Map<string, number>();
+            for (const { event } of played.sent.map(({ event: wire }) => wire)) {
+              const { id, seq = 0, session = '' } = event;
+              if (seq < (highest.get(session) ?? 0)) late.add(id);
+              highest.set(session, Math.max(seq, highest.get(session) ?? 0));
+            }
+            const first = new Map<string, number>();
+            for (const id of played.given) {
+              const [session, seq] = id.split('-') as [string, string];
+              if (!first.has(session)) first.set(session, Number(seq));
+            }
+            // A session that the consumer has never seen gets no gap marker for evicted Events
+            // (AEP-0003 §5).
+            const unseen = (id: string): boolean =>
+              Number(id.split('-')[1]) < (first.get(id.split('-')[0]!) ?? Infinity);
+            expect(lost(played).filter((id) => !late.has(id) && !unseen(id))).toEqual([]);
+          },
+        ),
         { numRuns: 300 },
       );
     });
 
     it('Memory delivers no Event twice, however small its limits are', () => {
       fc.assert(
-        fc.property(fc.array(step, { maxLength: 60 }), fc.integer({ min: 1, max: 8 }), fc.integer({ min: 1, max: 5 }), (steps, buffer, maxSeen) => {
-          const { given } = play(steps, buffer, maxSeen);
-          expect(new Set(given).size).toBe(given.length);
-        }),
+        fc.property(
+          fc.array(step, { maxLength: 60 }),
+          fc.integer({ min: 1, max: 8 }),
+          fc.integer({ min: 1, max: 5 }),
+          (steps, buffer, maxSeen) => {
+            const { given } = play(steps, buffer, maxSeen);
+            expect(new Set(given).size).toBe(given.length);
+          },
+        ),
         { numRuns: 300 },
       );
     });

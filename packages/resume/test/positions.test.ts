@@ -4,15 +4,29 @@ import { expect, it } from 'vitest';
 import type { SavedPosition } from '../src/index.js';
 import { ProcessedPositions } from '../src/positions.js';
 
-const saved = (session: string, seq: number): SavedPosition => ({ source: 'aep://test/agent/a1/session/s1', session, epoch: 0, seq });
+const saved = (session: string, seq: number): SavedPosition => ({
+  source: 'aep://test/agent/a1/session/s1',
+  session,
+  epoch: 0,
+  seq,
+});
 const at = (session: string, seq: number) => buildWire({ id: `${session}-${seq}`, session, seq });
 
 /** Returns positions with a store whose calls the test ends. */
 function setup(stored: unknown = [], maxSessions = 10) {
   const calls: { readonly changed: readonly SavedPosition[]; end(error?: Error): void }[] = [];
   const save = (changed: readonly SavedPosition[]) =>
-    new Promise<void>((resolve, reject) => void calls.push({ changed, end: (error) => (error === undefined ? resolve() : reject(error)) }));
-  const positions = new ProcessedPositions({ maxSessions, positions: { load: () => stored as SavedPosition[], save } });
+    new Promise<void>(
+      (resolve, reject) =>
+        void calls.push({
+          changed,
+          end: (error) => (error === undefined ? resolve() : reject(error)),
+        }),
+    );
+  const positions = new ProcessedPositions({
+    maxSessions,
+    positions: { load: () => stored as SavedPosition[], save },
+  });
   return { positions, calls, saves: () => tick().then(() => calls.map(({ changed }) => changed)) };
 }
 
@@ -64,8 +78,16 @@ it('load returns saved positions, none for an empty store, and rejects other dat
   const load = (value: unknown) => setup(value).positions.load();
   expect(await load([saved('a', 1)])).toEqual([saved('a', 1)]);
   expect([await load(null), await load(Promise.resolve())]).toEqual([[], []]);
-  for (const junk of ['text', {}, [null], [{ ...saved('a', 1), source: 1 }], [{ ...saved('a', 1), seq: '1' }]]) {
+  for (const junk of [
+    'text',
+    {},
+    [null],
+    [{ ...saved('a', 1), source: 1 }],
+    [{ ...saved('a', 1), seq: '1' }],
+  ]) {
     await expect(load(junk)).rejects.toThrow('cannot load positions');
   }
-  await expect(load(Promise.reject(new Error('gone')))).rejects.toMatchObject({ cause: { message: 'gone' } });
+  await expect(load(Promise.reject(new Error('gone')))).rejects.toMatchObject({
+    cause: { message: 'gone' },
+  });
 });

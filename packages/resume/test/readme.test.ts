@@ -13,7 +13,9 @@ describe('the README', () => {
     expect(readme).toContain(`\`\`\`ts\n${program}\`\`\``);
     const handled: string[] = [];
     const take = (...seqs: number[]): void => {
-      for (const seq of seqs) receive(buildWire({ id: `e${seq}`, seq }), ({ event }) => handled.push(event.id));
+      for (const seq of seqs) {
+        receive(buildWire({ id: `e${seq}`, seq }), ({ event }) => handled.push(event.id));
+      }
     };
     const ask = (resuming: boolean): string[] => {
       connected(requests(resuming)[0]!);

@@ -7,7 +7,9 @@ it('Reconnector doubles its delay from 500 ms to 30 s, until a connection was us
   fakeClock();
   fakeRandom(1);
   const reconnector = new Reconnector({}, vi.fn());
-  expect(Array.from({ length: 8 }, () => reconnector.schedule())).toEqual([500, 1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000]);
+  expect(Array.from({ length: 8 }, () => reconnector.schedule())).toEqual([
+    500, 1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000,
+  ]);
   reconnector.reset();
   expect(reconnector.schedule()).toBe(500);
 });

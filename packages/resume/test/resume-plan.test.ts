@@ -1,15 +1,17 @@
 import { describe, expect, it } from 'vitest';
 
-import { resumePlan, type ResumeOptions } from '../src/index.js';
+import { type ResumeOptions, resumePlan } from '../src/index.js';
 
 const position = (session: string, seq = 1) => ({ session, epoch: 0, seq });
 
 /** The requests as `resume`, the positions, and whether sessions may be missing. */
 const plan = (options: Partial<ResumeOptions>) =>
-  resumePlan({ resuming: false, positions: [], ...options }).map(({ resume, positions, unlisted }) => {
-    const named = positions.map(({ session, seq }) => `${session}:${seq}`).join();
-    return `${resume}(${named})${unlisted ? ' unlisted' : ''}`;
-  });
+  resumePlan({ resuming: false, positions: [], ...options }).map(
+    ({ resume, positions, unlisted }) => {
+      const named = positions.map(({ session, seq }) => `${session}:${seq}`).join();
+      return `${resume}(${named})${unlisted ? ' unlisted' : ''}`;
+    },
+  );
 
 describe('resumePlan', () => {
   it('resumePlan starts as the caller wants', () => {
@@ -21,18 +23,36 @@ describe('resumePlan', () => {
 
   it('resumePlan names positions if it has one for each wanted session, and otherwise asks for everything [B-043]', () => {
     const state = { resuming: true, positions: [position('b'), position('a'), position('c')] };
-    expect(plan({ ...state, sessions: new Set(['a', 'b']) })).toEqual(['positions(a:1,b:1)', 'all()', 'live() unlisted']);
-    expect(plan({ ...state, sessions: new Set(['a', 'new']) })).toEqual(['all()', 'positions(a:1) unlisted', 'live() unlisted']);
+    expect(plan({ ...state, sessions: new Set(['a', 'b']) })).toEqual([
+      'positions(a:1,b:1)',
+      'all()',
+      'live() unlisted',
+    ]);
+    expect(plan({ ...state, sessions: new Set(['a', 'new']) })).toEqual([
+      'all()',
+      'positions(a:1) unlisted',
+      'live() unlisted',
+    ]);
   });
 
   it('resumePlan asks for everything if all sessions are wanted, because one may have started meanwhile [B-217]', () => {
-    expect(plan({ resuming: true, positions: [position('a')] })).toEqual(['all()', 'positions(a:1) unlisted', 'live() unlisted']);
+    expect(plan({ resuming: true, positions: [position('a')] })).toEqual([
+      'all()',
+      'positions(a:1) unlisted',
+      'live() unlisted',
+    ]);
     expect(plan({ resuming: true })).toEqual(['all()', 'live() unlisted']);
-    expect(plan({ resuming: true, positions: [position('a')], prefer: 'positions' })).toEqual(['positions(a:1) unlisted', 'live() unlisted']);
+    expect(plan({ resuming: true, positions: [position('a')], prefer: 'positions' })).toEqual([
+      'positions(a:1) unlisted',
+      'live() unlisted',
+    ]);
   });
 
   it('resumePlan leaves out requests that the endpoint rejects or that are not useful [B-108]', () => {
-    expect(plan({ resuming: true, positions: [position('a')], all: false })).toEqual(['positions(a:1) unlisted', 'live() unlisted']);
+    expect(plan({ resuming: true, positions: [position('a')], all: false })).toEqual([
+      'positions(a:1) unlisted',
+      'live() unlisted',
+    ]);
     expect(plan({ from: 'all', live: false })).toEqual(['all()']);
     expect(plan({ from: [position('a')], live: false, all: false })).toEqual(['positions(a:1)']);
   });
@@ -48,7 +68,12 @@ describe('resumePlan', () => {
   it('resumePlan copies only session, epoch and seq of a position', () => {
     const saved = { source: 'aep://secret', ...position('a') };
     const asked: unknown[] = [];
-    const [way] = resumePlan({ resuming: false, positions: [], from: [saved], fit: (some) => asked.push(...some) });
+    const [way] = resumePlan({
+      resuming: false,
+      positions: [],
+      from: [saved],
+      fit: (some) => asked.push(...some),
+    });
     expect([way!.positions, asked]).toEqual([[position('a')], [position('a')]]);
   });
 });

@@ -1,6 +1,7 @@
-import { SpoolError } from './errors.js';
 import { replaceFile, syncFolder } from '@aepkit/utils/files';
-import { BLOCK_BYTES, entryName, firstThatFit, type Folder, diskBytes, totalOf } from './folder.js';
+
+import { SpoolError } from './errors.js';
+import { BLOCK_BYTES, diskBytes, entryName, firstThatFit, type Folder, totalOf } from './folder.js';
 
 /** Maximum size of a file in bytes. A single line may be larger. */
 const ENTRY_BYTES = 262_144;
@@ -19,26 +20,46 @@ export interface SpoolLine {
 export interface AppendOutcome {
   /** Number of stored lines of this call. */
   readonly kept: number;
-  /** Number of lines dropped by this call: stored expendable ones, and lines of this call without room. */
+  /**
+   * Number of lines dropped by this call: stored expendable ones, and lines of this call without
+   * room.
+   */
   readonly dropped: number;
 }
 
 /**
- * Appends lines. Each group of lines is written to a temporary file and gets its place in the queue by one `rename`. So a process that dies leaves
- * whole groups or none, and no append waits for another.
+ * Appends lines. Each group of lines is written to a temporary file and gets its place in the queue
+ * by one `rename`. So a process that dies leaves whole groups or none, and no append waits for
+ * another.
  *
- * A new file gets the highest number in the folder plus one. That keeps the order, because the files of a finished append are either in the folder
- * or already delivered. Concurrent appends may get the same number, and any order is right for them. Each of them counts the free space alone, so
- * together they can exceed `maxBytes`.
+ * A new file gets the highest number in the folder plus one. That keeps the order, because the
+ * files of a finished append are either in the folder or already delivered. Concurrent appends may
+ * get the same number, and any order is right for them. Each of them counts the free space alone,
+ * so together they can exceed `maxBytes`.
  *
- * @param label becomes a part of the file names, so that `Spool.linesByLabel` can count without reading
+ * @param label becomes a part of the file names, so that `Spool.linesByLabel` can count without
+ *   reading
  */
-export async function appendLines(folder: Folder, lines: readonly SpoolLine[], label: string): Promise<AppendOutcome> {
+export async function appendLines(
+  folder: Folder,
+  lines: readonly SpoolLine[],
+  label: string,
+): Promise<AppendOutcome> {
   const { maxBytes, maxLineBytes, fsync } = folder.options;
   for (const { text } of lines) {
     // A line must not be empty or contain a line break, because it would be read as none or as two.
-    if (typeof text !== 'string' || text === '' || /[\n\r]/.test(text)) throw new SpoolError('invalid-line', 'a line must be a string that is not empty and has no line breaks');
-    if (Buffer.byteLength(text) > maxLineBytes) throw new SpoolError('line-too-long', `a line has more than ${maxLineBytes} bytes. Raise maxLineBytes`);
+    if (typeof text !== 'string' || text === '' || /[\n\r]/.test(text)) {
+      throw new SpoolError(
+        'invalid-line',
+        'a line must be a string that is not empty and has no line breaks',
+      );
+    }
+    if (Buffer.byteLength(text) > maxLineBytes) {
+      throw new SpoolError(
+        'line-too-long',
+        `a line has more than ${maxLineBytes} bytes. Raise maxLineBytes`,
+      );
+    }
   }
   const { entries } = await folder.list();
   const expendables = entries.filter(({ expendable }) => expendable);
@@ -55,13 +76,20 @@ export async function appendLines(folder: Folder, lines: readonly SpoolLine[], l
       outcome.dropped += group.length - kept.length;
       if (kept.length === 0) continue;
       const content = Buffer.from(kept.map(({ text }) => `${text}\n`).join(''));
-      const name = entryName({ seq: (seq += 1), expendable, lines: kept.length, bytes: content.length, label });
+      const name = entryName({
+        seq: (seq += 1),
+        expendable,
+        lines: kept.length,
+        bytes: content.length,
+        label,
+      });
       freeBytes -= diskBytes(content.length);
       while (freeBytes < 0) {
         const oldest = expendables.shift();
         if (oldest === undefined) break;
         freeBytes += diskBytes(oldest.bytes);
-        // If the file is gone, another process has delivered or counted its lines. Its room is free in both cases.
+        // If the file is gone, another process has delivered or counted its lines. Its room is free
+        // in both cases.
         if (await folder.remove(oldest.name)) outcome.dropped += totalOf([oldest]).lines;
       }
       await replaceFile(folder.pathOf(name), content, { sync: fsync });
@@ -74,12 +102,15 @@ export async function appendLines(folder: Folder, lines: readonly SpoolLine[], l
   return outcome;
 }
 
-/** Splits lines into groups for one file each. The lines of a group are all expendable, or none is. */
+/**
+ * Splits lines into groups for one file each. The lines of a group are all expendable, or none is.
+ */
 function* groupsOf(lines: readonly SpoolLine[]): Generator<readonly SpoolLine[]> {
-  for (let start = 0; start < lines.length; ) {
+  for (let start = 0; start < lines.length;) {
     const next = lines.slice(start, start + ENTRY_LINES);
     // A line of the other kind never fits, so it ends the group.
-    const sizeOf = (line: SpoolLine): number => (Boolean(line.expendable) === Boolean(next[0]?.expendable) ? bytesOf(line) : Infinity);
+    const sizeOf = (line: SpoolLine): number =>
+      Boolean(line.expendable) === Boolean(next[0]?.expendable) ? bytesOf(line) : Infinity;
     const count = Math.max(1, firstThatFit(next, ENTRY_BYTES, sizeOf).length);
     yield next.slice(0, count);
     start += count;

@@ -3,39 +3,57 @@ import { readFile, readlink } from 'node:fs/promises';
 import { hostname } from 'node:os';
 
 import { errorCode } from '@aepkit/utils/files';
+
 import { type Folder, nonce } from './folder.js';
 
-/** Time without a sign of life after which the holder of the lock counts as dead if we cannot check its process, in milliseconds. */
+/**
+ * Time without a sign of life after which the holder of the lock counts as dead if we cannot check
+ * its process, in milliseconds.
+ */
 const LOCK_TIMEOUT_MS = 60_000;
 
 /** Holder names in the locks that this process failed to release. */
 const unreleased = new Set<string>();
 
 /**
- * Runs a task with the lock, or returns undefined if another process has the lock. The task gets the name of its lock file. If a newer lock file
- * appears, another process has taken over, and the task must stop.
+ * Runs a task with the lock, or returns undefined if another process has the lock. The task gets
+ * the name of its lock file. If a newer lock file appears, another process has taken over, and the
+ * task must stop.
  *
- * The state of the lock is the name of a file: `lock-{number}-{subject}`. The subject is the holder or `free`. Taking and releasing each add 1 to the number.
- * Every change is a `rename` of the name that was read, and only one process can succeed. So the lock of
- * a dead process can be taken over safely: a slower process finds that the name no longer exists.
+ * The state of the lock is the name of a file: `lock-{number}-{subject}`. The subject is the holder
+ * or `free`. Taking and releasing each add 1 to the number. Every change is a `rename` of the name
+ * that was read, and only one process can succeed. So the lock of a dead process can be taken over
+ * safely: a slower process finds that the name no longer exists.
  */
-export async function withDrainLock<T>(folder: Folder, task: (lock: string) => Promise<T>): Promise<T | undefined> {
+export async function withDrainLock<T>(
+  folder: Folder,
+  task: (lock: string) => Promise<T>,
+): Promise<T | undefined> {
   let [lock] = (await folder.list()).locks;
   if (lock === undefined) {
     // The file was removed, or is being renamed.
     await folder.create('lock-0-free');
     [lock] = (await folder.list()).locks;
   }
-  // A listing can miss a file while another process renames it. Then that process is using the lock.
+  // A listing can miss a file while another process renames it. Then that process is using the
+  // lock.
   if (lock === undefined) return undefined;
   const isReleased = lock.subject === 'free' || unreleased.has(lock.subject);
   // If its process cannot be checked, the age of the lock decides.
-  if (!isReleased && ((await isAlive(lock.subject)) ?? !(await folder.isOlder(lock.name, LOCK_TIMEOUT_MS)))) return undefined;
+  if (
+    !isReleased &&
+    ((await isAlive(lock.subject)) ?? !(await folder.isOlder(lock.name, LOCK_TIMEOUT_MS)))
+  ) {
+    return undefined;
+  }
   const holder = await holderName();
   const mine = `lock-${lock.number + 1}-${holder}`;
   if (!(await folder.rename(lock.name, mine))) return undefined;
   // Show processes on other machines that this one is alive.
-  const heartbeat = setInterval(() => void folder.touch(mine).catch(() => undefined), LOCK_TIMEOUT_MS / 4).unref();
+  const heartbeat = setInterval(
+    () => void folder.touch(mine).catch(() => undefined),
+    LOCK_TIMEOUT_MS / 4,
+  ).unref();
   try {
     await folder.touch(mine);
     // A process that saw no lock may have created one while ours was being renamed.
@@ -44,14 +62,15 @@ export async function withDrainLock<T>(folder: Folder, task: (lock: string) => P
     return newest?.name === mine ? await task(mine) : undefined;
   } finally {
     clearInterval(heartbeat);
-    // If the release fails, the lock still names a living process. Remember it, so that this process can take it again.
+    // If the release fails, the lock still names a living process. Remember it, so that this
+    // process can take it again.
     await folder.rename(mine, `lock-${lock.number + 2}-free`).catch(() => unreleased.add(holder));
   }
 }
 
 /**
- * Returns a name that no other process has, on any machine and at any time: machine and boot, process id, start time and random digits.
- * Process ids alone are used again.
+ * Returns a name that no other process has, on any machine and at any time: machine and boot,
+ * process id, start time and random digits. Process ids alone are used again.
  */
 async function holderName(): Promise<string> {
   const [machine, start] = await Promise.all([machineName(), startOf(process.pid)]);
@@ -76,15 +95,22 @@ async function isAlive(holder: string): Promise<boolean | undefined> {
 // Process ids are unique only within one boot and one process namespace.
 async function machineName(): Promise<string> {
   try {
-    const [boot, space] = await Promise.all([readFile('/proc/sys/kernel/random/boot_id', 'utf8'), readlink('/proc/self/ns/pid')]);
+    const [boot, space] = await Promise.all([
+      readFile('/proc/sys/kernel/random/boot_id', 'utf8'),
+      readlink('/proc/self/ns/pid'),
+    ]);
     return `${boot.replace(/[^0-9a-f]/g, '').slice(0, 16)}_${space.replace(/\D/g, '')}`;
   } catch {
-    // Only Linux has these files. Elsewhere, the start time is unknown too, so `isAlive` never trusts a process id alone.
+    // Only Linux has these files. Elsewhere, the start time is unknown too, so `isAlive` never
+    // trusts a process id alone.
     return hostname().replace(/[^A-Za-z0-9-]/g, '_') || 'localhost';
   }
 }
 
-/** Returns the start time of a process in ticks since the boot, or undefined if it has ended or the system does not say. */
+/**
+ * Returns the start time of a process in ticks since the boot, or undefined if it has ended or the
+ * system does not say.
+ */
 async function startOf(pid: number): Promise<string | undefined> {
   const text = await readFile(`/proc/${pid}/stat`, 'latin1').catch(() => '');
   // The second field is the name of the program. It may contain anything, including parentheses.

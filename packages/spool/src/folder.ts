@@ -1,18 +1,23 @@
-// The layout of a spool on disk. All state is in file names, so that one `rename` changes it atomically.
+// The layout of a spool on disk. All state is in file names, so that one `rename` changes it
+// atomically.
 import { readdirSync } from 'node:fs';
 import { chmod, open, readdir, rename, stat, unlink, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { SpoolError } from './errors.js';
 import { errorCode, isPrivate, makeFolder } from '@aepkit/utils/files';
+
+import { SpoolError } from './errors.js';
 
 /** Options of {@link openSpool}. */
 export interface SpoolOptions {
-  /** Folder of the spool. It is created if necessary, with its parents, readable by their owner only. */
+  /**
+   * Folder of the spool. It is created if necessary, with its parents, readable by their owner
+   * only.
+   */
   readonly path: string;
   /**
-   * Maximum size on disk, in bytes. Each append takes whole blocks of 4,096 bytes. Appends at the same time may exceed the limit together.
-   * Default 64 MiB. `Infinity` turns it off.
+   * Maximum size on disk, in bytes. Each append takes whole blocks of 4,096 bytes. Appends at the
+   * same time may exceed the limit together. Default 64 MiB. `Infinity` turns it off.
    */
   readonly maxBytes?: number;
   /** Maximum size of a line, in bytes. Default 1 MiB. `Infinity` turns it off. */
@@ -22,8 +27,10 @@ export interface SpoolOptions {
 }
 
 /**
- * One append as a file. Its name contains everything that a listing needs, so there is no index that could be wrong.
- * `{seq}-{nonce}-{k|x}-{lines}-{bytes}-{label}.lines`. `x` means expendable, `k` means keep, and the label is optional.
+ * One append as a file. Its name contains everything that a listing needs, so there is no index
+ * that could be wrong.
+ * `{seq}-{nonce}-{k|x}-{lines}-{bytes}-{label}.lines`. `x` means expendable, `k` means keep, and
+ * the label is optional.
  */
 export interface Entry {
   readonly name: string;
@@ -38,14 +45,31 @@ export interface Entry {
 
 const ENTRY_NAME = /^(\d{13})-[0-9a-f]{12}-([kx])-(\d{1,9})-(\d{1,13})(?:-([\w-]+))?\.lines$/;
 
-/** Returns a new name for an entry. Throws {@link SpoolError} `unavailable` if no listing would recognise it: its lines would be lost silently. */
-export function entryName({ seq, expendable, lines, bytes, label }: Omit<Entry, 'name' | 'skipped'>): string {
+/**
+ * Returns a new name for an entry. Throws {@link SpoolError} `unavailable` if no listing would
+ * recognise it: its lines would be lost silently.
+ */
+export function entryName({
+  seq,
+  expendable,
+  lines,
+  bytes,
+  label,
+}: Omit<Entry, 'name' | 'skipped'>): string {
   const name = `${String(seq).padStart(13, '0')}-${nonce()}-${expendable ? 'x' : 'k'}-${lines}-${bytes}${label && `-${label}`}.lines`;
-  if (!ENTRY_NAME.test(name)) throw new SpoolError('unavailable', `cannot write ${name}: the label is invalid, or there is no place after the last entry`);
+  if (!ENTRY_NAME.test(name)) {
+    throw new SpoolError(
+      'unavailable',
+      `cannot write ${name}: the label is invalid, or there is no place after the last entry`,
+    );
+  }
   return name;
 }
 
-/** Returns whether a folder has lines to deliver, without opening it as a spool. False if the folder is missing or unreadable. */
+/**
+ * Returns whether a folder has lines to deliver, without opening it as a spool. False if the folder
+ * is missing or unreadable.
+ */
 export function hasLines(path: string): boolean {
   try {
     return readdirSync(path).some((name) => ENTRY_NAME.test(name));
@@ -62,9 +86,14 @@ export function diskBytes(bytes: number): number {
   return Math.ceil(bytes / BLOCK_BYTES) * BLOCK_BYTES;
 }
 
-/** Returns twelve random hexadecimal digits. They are not secret, and `node:crypto` takes too long to load for a hook command. */
+/**
+ * Returns twelve random hexadecimal digits. They are not secret, and `node:crypto` takes too long
+ * to load for a hook command.
+ */
 export function nonce(): string {
-  return Math.floor(Math.random() * 2 ** 48).toString(16).padStart(12, '0');
+  return Math.floor(Math.random() * 2 ** 48)
+    .toString(16)
+    .padStart(12, '0');
 }
 
 /** An empty file whose name stores state: `{kind}-{number}-{subject}`. */
@@ -82,14 +111,20 @@ export interface Listing {
   readonly skips: readonly StateFile[];
   /** `dropped-{lines}-{nonce}`: the dropped lines. */
   readonly counters: readonly StateFile[];
-  /** `lock-{generation}-{holder or free}`, newest first. Only the newest counts. There can be several, because a process that sees no lock creates one. */
+  /**
+   * `lock-{generation}-{holder or free}`, newest first. Only the newest counts. There can be
+   * several, because a process that sees no lock creates one.
+   */
   readonly locks: readonly StateFile[];
   /** Entries that are being written. Earlier versions named them `tmp-…`. */
   readonly drafts: readonly string[];
   readonly hasOtherFiles: boolean;
 }
 
-/** The files of a spool. Several processes change them, so every change expects that a file has just been renamed or removed. */
+/**
+ * The files of a spool. Several processes change them, so every change expects that a file has just
+ * been renamed or removed.
+ */
 export class Folder {
   readonly options: Required<SpoolOptions>;
 
@@ -103,14 +138,24 @@ export class Folder {
     try {
       makeFolder(path);
     } catch (cause) {
-      throw errorCode(cause) === 'EEXIST' || errorCode(cause) === 'ENOTDIR' ? new SpoolError('not-a-spool', `${path} is not a folder. Choose another path`, { cause }) : cause;
+      throw errorCode(cause) === 'EEXIST' || errorCode(cause) === 'ENOTDIR'
+        ? new SpoolError('not-a-spool', `${path} is not a folder. Choose another path`, { cause })
+        : cause;
     }
     const { uid, mode } = await stat(path);
     const { locks, counters, hasOtherFiles } = await this.list();
-    // Every spool has a lock file. With one, stray files are harmless. Without one, this folder has another purpose.
-    if (locks.length === 0 && hasOtherFiles) throw new SpoolError('not-a-spool', `${path} contains other files. Choose an empty folder`);
+    // Every spool has a lock file. With one, stray files are harmless. Without one, this folder has
+    // another purpose.
+    if (locks.length === 0 && hasOtherFiles) {
+      throw new SpoolError('not-a-spool', `${path} contains other files. Choose an empty folder`);
+    }
     // Windows has no user ids.
-    if (uid !== (process.getuid?.() ?? uid)) throw new SpoolError('not-a-spool', `${path} belongs to another user. Choose a folder of your own`);
+    if (uid !== (process.getuid?.() ?? uid)) {
+      throw new SpoolError(
+        'not-a-spool',
+        `${path} belongs to another user. Choose a folder of your own`,
+      );
+    }
     if (!isPrivate({ uid, mode })) await chmod(path, 0o700);
     // Create the counter now, so that it also works when the disk is full.
     if (counters.length === 0) await this.create(`dropped-0-${nonce()}`);
@@ -118,13 +163,24 @@ export class Folder {
   }
 
   async list(): Promise<Listing> {
-    // Appends at the same time can get the same `seq`. Their order does not matter, as long as it stays the same.
+    // Appends at the same time can get the same `seq`. Their order does not matter, as long as it
+    // stays the same.
     const names = (await readdir(this.options.path)).toSorted();
     const skips = stateFiles(names, /^skip-(\d{1,9})-(.+\.lines)$/);
-    const entries = matchesOf(names, ENTRY_NAME).map(([name, seq, kind, lines, bytes, label = '']) => {
-      const skipped = skips.find(({ subject }) => subject === name)?.number ?? 0;
-      return { name, seq: Number(seq), expendable: kind === 'x', lines: Number(lines), bytes: Number(bytes), label, skipped };
-    });
+    const entries = matchesOf(names, ENTRY_NAME).map(
+      ([name, seq, kind, lines, bytes, label = '']) => {
+        const skipped = skips.find(({ subject }) => subject === name)?.number ?? 0;
+        return {
+          name,
+          seq: Number(seq),
+          expendable: kind === 'x',
+          lines: Number(lines),
+          bytes: Number(bytes),
+          label,
+          skipped,
+        };
+      },
+    );
     const counters = stateFiles(names, /^dropped-(\d{1,15})-([0-9a-f]{12})$/);
     const locks = stateFiles(names, /^lock-(\d{1,15})-(.+)$/);
     const drafts = names.filter((name) => /^tmp-|\.lines\..+\.tmp$/.test(name));
@@ -138,7 +194,10 @@ export class Folder {
 
   /** Creates an empty file, unless it exists. */
   async create(name: string): Promise<void> {
-    await succeeds(open(this.pathOf(name), 'wx', 0o600).then((file) => file.close()), 'EEXIST');
+    await succeeds(
+      open(this.pathOf(name), 'wx', 0o600).then((file) => file.close()),
+      'EEXIST',
+    );
   }
 
   /** Returns false if another process was faster. Only one can win. */
@@ -156,18 +215,32 @@ export class Folder {
     return succeeds(utimes(this.pathOf(name), new Date(), new Date()));
   }
 
-  /** Returns whether a file exists and is older than `ms` milliseconds. A time in the future counts as well: the clock was set back. */
+  /**
+   * Returns whether a file exists and is older than `ms` milliseconds. A time in the future counts
+   * as well: the clock was set back.
+   */
   isOlder(name: string, ms: number): Promise<boolean> {
-    return stat(this.pathOf(name)).then(({ mtimeMs }) => Math.abs(Date.now() - mtimeMs) > ms, () => false);
+    return stat(this.pathOf(name)).then(
+      ({ mtimeMs }) => Math.abs(Date.now() - mtimeMs) > ms,
+      () => false,
+    );
   }
 
-  /** Adds to the number of dropped lines. A negative number corrects the count for lines that were delivered after all. */
+  /**
+   * Adds to the number of dropped lines. A negative number corrects the count for lines that were
+   * delivered after all.
+   */
   async countDropped(lines: number): Promise<void> {
     // If another process renames the counter first, try again.
     while (lines !== 0) {
       const counter = (await this.list()).counters.find(({ number }) => number + lines >= 0);
       if (counter === undefined && lines > 0) await this.create(`dropped-${lines}-${nonce()}`);
-      if (counter === undefined || (await this.rename(counter.name, `dropped-${counter.number + lines}-${nonce()}`))) return;
+      if (
+        counter === undefined ||
+        (await this.rename(counter.name, `dropped-${counter.number + lines}-${nonce()}`))
+      ) {
+        return;
+      }
     }
   }
 
@@ -183,7 +256,11 @@ export class Folder {
 
 /** Returns the files of one kind, highest number first. */
 function stateFiles(names: readonly string[], pattern: RegExp): StateFile[] {
-  const files = matchesOf(names, pattern).map(([name, number, subject = '']) => ({ name, number: Number(number), subject }));
+  const files = matchesOf(names, pattern).map(([name, number, subject = '']) => ({
+    name,
+    number: Number(number),
+    subject,
+  }));
   return files.sort((a, b) => b.number - a.number);
 }
 
@@ -203,7 +280,10 @@ async function succeeds(change: Promise<unknown>, expected = 'ENOENT'): Promise<
 }
 
 /** Returns the number of waiting lines in entries, and their size on disk. */
-export function totalOf(entries: readonly Entry[]): { readonly lines: number; readonly bytes: number } {
+export function totalOf(entries: readonly Entry[]): {
+  readonly lines: number;
+  readonly bytes: number;
+} {
   return {
     lines: entries.reduce((sum, { lines, skipped }) => sum + Math.max(0, lines - skipped), 0),
     bytes: entries.reduce((sum, { bytes }) => sum + diskBytes(bytes), 0),
@@ -211,7 +291,11 @@ export function totalOf(entries: readonly Entry[]): { readonly lines: number; re
 }
 
 /** Returns the first items, as many as fit into the room together. */
-export function firstThatFit<T>(items: readonly T[], room: number, sizeOf: (item: T) => number): readonly T[] {
+export function firstThatFit<T>(
+  items: readonly T[],
+  room: number,
+  sizeOf: (item: T) => number,
+): readonly T[] {
   let total = 0;
   const end = items.findIndex((item) => (total += sizeOf(item)) > room);
   return end < 0 ? items : items.slice(0, end);

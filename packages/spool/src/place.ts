@@ -1,16 +1,24 @@
 /**
- * Returns the folder name for the hook calls that wait for a collector at this URL. The hook command and the collector both compute it.
- * All URLs of this machine with the same port and path have the same name, such as `local-8787`.
- * Other names contain scheme, host, port and path. Credentials and queries are left out.
+ * Returns the folder name for the hook calls that wait for a collector at this URL. The hook
+ * command and the collector both compute it. All URLs of this machine with the same port and path
+ * have the same name, such as `local-8787`. Other names contain scheme, host, port and path.
+ * Credentials and queries are left out.
  */
 export function targetName(url: URL): string {
   const port = url.port || (url.protocol === 'https:' ? '443' : '80');
   const path = url.pathname.replace(/\/+$/, '');
-  const host = isLoopback(url.hostname) ? `local-${port}` : `${url.protocol.slice(0, -1)}-${url.hostname}-${port}`;
-  const name = `${host}${path}`.replace(/[^A-Za-z0-9.-]/g, (character) => `_${character.charCodeAt(0).toString(16).padStart(2, '0')}`);
-  // If a long name were only shortened, two endpoints could have the same one, and calls would go to the wrong endpoint.
-  // So its last 17 characters are `_` and a hash.
-  return name.length <= MAX_NAME_LENGTH ? name : `${name.slice(0, MAX_NAME_LENGTH - 17)}_${fnv(name)}`;
+  const host = isLoopback(url.hostname)
+    ? `local-${port}`
+    : `${url.protocol.slice(0, -1)}-${url.hostname}-${port}`;
+  const name = `${host}${path}`.replace(
+    /[^A-Za-z0-9.-]/g,
+    (character) => `_${character.charCodeAt(0).toString(16).padStart(2, '0')}`,
+  );
+  // If a long name were only shortened, two endpoints could have the same one, and calls would go
+  // to the wrong endpoint. So its last 17 characters are `_` and a hash.
+  return name.length <= MAX_NAME_LENGTH
+    ? name
+    : `${name.slice(0, MAX_NAME_LENGTH - 17)}_${fnv(name)}`;
 }
 
 /** Maximum length of a name. File systems allow 255 bytes. */
@@ -19,7 +27,9 @@ const MAX_NAME_LENGTH = 240;
 /** FNV-1a with 64 bits. `node:crypto` takes too long to load for a hook command. */
 function fnv(text: string): string {
   let hash = 0xcbf29ce484222325n;
-  for (let at = 0; at < text.length; at += 1) hash = BigInt.asUintN(64, (hash ^ BigInt(text.charCodeAt(at))) * 0x100000001b3n);
+  for (let at = 0; at < text.length; at += 1) {
+    hash = BigInt.asUintN(64, (hash ^ BigInt(text.charCodeAt(at))) * 0x100000001b3n);
+  }
   return hash.toString(16).padStart(16, '0');
 }
 

@@ -1,8 +1,9 @@
+import { errorCode } from '@aepkit/utils/files';
+
 import { appendLines, type AppendOutcome, type SpoolLine } from './append-lines.js';
 import { drainLines, type DrainOptions, type DrainOutcome } from './drain-lines.js';
 import { withDrainLock } from './drain-lock.js';
 import { SpoolError, toSpoolError } from './errors.js';
-import { errorCode } from '@aepkit/utils/files';
 import { Folder, type SpoolOptions, totalOf } from './folder.js';
 
 /** Current size of a spool. */
@@ -28,15 +29,16 @@ export class Spool {
   }
 
   /**
-   * Adds lines at the end. After the promise resolves, they survive the death of any process, and with `fsync` a power cut. If one append
-   * resolves before another starts, its lines are delivered first.
+   * Adds lines at the end. After the promise resolves, they survive the death of any process, and
+   * with `fsync` a power cut. If one append resolves before another starts, its lines are delivered
+   * first.
    *
-   * If the spool is full, the oldest lines marked `expendable` make room for new lines without that mark. New lines that still do not fit are dropped
-   * and counted.
+   * If the spool is full, the oldest lines marked `expendable` make room for new lines without that
+   * mark. New lines that still do not fit are dropped and counted.
    *
    * @param label name for {@link Spool.linesByLabel}: letters, digits, `_` and `-`. Default: none
-   * @throws {@link SpoolError} After `line-too-long` or `invalid-line`, no line is stored. After `no-space`, `unavailable` or `closed`, the first
-   * lines may be stored.
+   * @throws {@link SpoolError} After `line-too-long` or `invalid-line`, no line is stored. After
+   *   `no-space`, `unavailable` or `closed`, the first lines may be stored.
    */
   append(lines: readonly SpoolLine[], label = ''): Promise<AppendOutcome> {
     // The caller may change its list while this append waits.
@@ -47,23 +49,35 @@ export class Spool {
   }
 
   /**
-   * Delivers all lines in order, batch by batch. Removes each batch after its delivery resolves. If a delivery rejects, the drain rejects with the
-   * same error, and the batch stays. If the process dies during a delivery, that batch is delivered again. So receivers have to recognise
+   * Delivers all lines in order, batch by batch. Removes each batch after its delivery resolves. If
+   * a delivery rejects, the drain rejects with the same error, and the batch stays. If the process
+   * dies during a delivery, that batch is delivered again. So receivers have to recognise
    * duplicates.
    */
-  async drain(deliver: (lines: readonly string[]) => Promise<void>, { maxLines = 500, maxBytes = 1_048_576, signal }: DrainOptions = {}): Promise<DrainOutcome> {
+  async drain(
+    deliver: (lines: readonly string[]) => Promise<void>,
+    { maxLines = 500, maxBytes = 1_048_576, signal }: DrainOptions = {},
+  ): Promise<DrainOutcome> {
     checkLimits({ maxLines, maxBytes });
     const busy = { delivered: 0, left: true, busy: true };
     // A closed spool continues to `#use`, which throws.
     if (this.#draining !== undefined && !this.#isClosed) return busy;
-    const bounds = { maxLines, maxBytes, isStopped: () => this.#isClosed || signal?.aborted === true };
+    const bounds = {
+      maxLines,
+      maxBytes,
+      isStopped: () => this.#isClosed || signal?.aborted === true,
+    };
     let delivery: Promise<void> | undefined;
-    const track = (lines: readonly string[]): Promise<void> => (delivery = Promise.resolve(lines).then(deliver));
+    const track = (lines: readonly string[]): Promise<void> =>
+      (delivery = Promise.resolve(lines).then(deliver));
     try {
-      this.#draining = this.#use(() => withDrainLock(this.#folder, (lock) => drainLines(this.#folder, lock, track, bounds)));
+      this.#draining = this.#use(() =>
+        withDrainLock(this.#folder, (lock) => drainLines(this.#folder, lock, track, bounds)),
+      );
       return (await this.#draining) ?? busy;
     } catch (error) {
-      // `#use` has wrapped the error as one of the file system. If `deliver` failed, awaiting its promise throws the original error instead.
+      // `#use` has wrapped the error as one of the file system. If `deliver` failed, awaiting its
+      // promise throws the original error instead.
       await delivery;
       throw error;
     } finally {
@@ -77,10 +91,18 @@ export class Spool {
     return { ...totalOf(entries), dropped: counters.reduce((sum, { number }) => sum + number, 0) };
   }
 
-  /** Returns how many lines wait with each label. It does not read them. Lines without a label count for the empty string. */
+  /**
+   * Returns how many lines wait with each label. It does not read them. Lines without a label count
+   * for the empty string.
+   */
   async linesByLabel(): Promise<ReadonlyMap<string, number>> {
     const { entries } = await this.#use(() => this.#folder.list());
-    return new Map(Array.from(Map.groupBy(entries, ({ label }) => label), ([label, group]) => [label, totalOf(group).lines]));
+    return new Map(
+      Array.from(
+        Map.groupBy(entries, ({ label }) => label),
+        ([label, group]) => [label, totalOf(group).lines],
+      ),
+    );
   }
 
   /** Returns the number of dropped lines and resets it to 0. */
@@ -89,8 +111,9 @@ export class Spool {
   }
 
   /**
-   * Ends a running drain after its current delivery. A spool keeps no file open, so you only need this call to stop a drain.
-   * Appends that have not started reject with `closed`, so await yours first.
+   * Ends a running drain after its current delivery. A spool keeps no file open, so you only need
+   * this call to stop a drain. Appends that have not started reject with `closed`, so await yours
+   * first.
    */
   async close(): Promise<void> {
     this.#isClosed = true;
@@ -102,7 +125,8 @@ export class Spool {
       return await appendLines(this.#folder, lines, label);
     } catch (error) {
       if (errorCode(error) !== 'ENOENT') throw error;
-      // The folder was removed, with any lines that this call had written. So write all of them again.
+      // The folder was removed, with any lines that this call had written. So write all of them
+      // again.
       await this.#folder.prepare();
       return appendLines(this.#folder, lines, label);
     }
@@ -111,7 +135,9 @@ export class Spool {
   /** Runs a task if the spool is open, and wraps errors of the file system. */
   async #use<T>(task: () => Promise<T>): Promise<T> {
     const { path } = this.#folder.options;
-    if (this.#isClosed) throw new SpoolError('closed', `the spool ${path} is closed. Open it again`);
+    if (this.#isClosed) {
+      throw new SpoolError('closed', `the spool ${path} is closed. Open it again`);
+    }
     return task().catch((error: unknown) => Promise.reject(toSpoolError(path, error)));
   }
 }
@@ -119,7 +145,8 @@ export class Spool {
 /**
  * Opens a spool, and creates it if necessary.
  *
- * @throws {@link SpoolError} `not-a-spool`, `no-space` or `unavailable`; RangeError for an invalid option.
+ * @throws {@link SpoolError} `not-a-spool`, `no-space` or `unavailable`; RangeError for an invalid
+ *   option.
  *
  * @example
  * ```ts
@@ -128,7 +155,12 @@ export class Spool {
  * await spool.drain(async (lines) => { await send(lines); });
  * ```
  */
-export async function openSpool({ path, maxBytes = 67_108_864, maxLineBytes = 1_048_576, fsync = false }: SpoolOptions): Promise<Spool> {
+export async function openSpool({
+  path,
+  maxBytes = 67_108_864,
+  maxLineBytes = 1_048_576,
+  fsync = false,
+}: SpoolOptions): Promise<Spool> {
   if (path === '') throw new RangeError('path must not be empty');
   checkLimits({ maxBytes, maxLineBytes });
   const folder = new Folder({ path, maxBytes, maxLineBytes, fsync });
@@ -138,5 +170,7 @@ export async function openSpool({ path, maxBytes = 67_108_864, maxLineBytes = 1_
 
 /** Throws RangeError unless each value is at least 1. */
 function checkLimits(limits: Readonly<Record<string, number>>): void {
-  for (const [name, value] of Object.entries(limits)) if (!(value >= 1)) throw new RangeError(`${name} must be at least 1`);
+  for (const [name, value] of Object.entries(limits)) {
+    if (!(value >= 1)) throw new RangeError(`${name} must be at least 1`);
+  }
 }

@@ -23,7 +23,10 @@ async function ownHolder(): Promise<string> {
   await spool.append(lines('1'));
   let holder = '';
   await spool.drain(async () => {
-    holder = (await readdir(dir.file('s'))).find((name) => name.startsWith('lock-'))?.replace(/^lock-\d+-/, '') ?? '';
+    holder =
+      (await readdir(dir.file('s')))
+        .find((name) => name.startsWith('lock-'))
+        ?.replace(/^lock-\d+-/, '') ?? '';
   });
   return holder;
 }
@@ -55,7 +58,11 @@ it('spool creates the lock again if it was removed', async () => {
   const spool = await openSpool({ path });
   await spool.append(lines('1'));
   await unlink(`${path}/lock-0-free`);
-  expect(await spool.drain(() => Promise.resolve())).toEqual({ delivered: 1, left: false, busy: false });
+  expect(await spool.drain(() => Promise.resolve())).toEqual({
+    delivered: 1,
+    left: false,
+    busy: false,
+  });
 });
 
 it('spool ends a drain that has lost its lock', async () => {
@@ -86,8 +93,16 @@ it('spool gets its lock back if it could not be released, or if taking it failed
   failing = 'utimes';
   await expect(spool.drain(() => Promise.resolve())).rejects.toMatchObject({ code: 'unavailable' });
   failing = 'rename';
-  expect(await spool.drain(() => Promise.resolve())).toEqual({ delivered: 1, left: false, busy: false });
+  expect(await spool.drain(() => Promise.resolve())).toEqual({
+    delivered: 1,
+    left: false,
+    busy: false,
+  });
   failing = undefined;
   await spool.append(lines('2'));
-  expect(await spool.drain(() => Promise.resolve())).toEqual({ delivered: 1, left: false, busy: false });
+  expect(await spool.drain(() => Promise.resolve())).toEqual({
+    delivered: 1,
+    left: false,
+    busy: false,
+  });
 });

@@ -1,4 +1,5 @@
-// Drains in a loop and prints each delivered line. A delivery takes a few ticks, so that a signal can interrupt it.
+// Drains in a loop and prints each delivered line. A delivery takes a few ticks, so that a signal
+// can interrupt it.
 import { setImmediate } from 'node:timers/promises';
 
 import { openSpool } from '../src/index.js';

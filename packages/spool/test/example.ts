@@ -5,6 +5,9 @@ export async function keep(folder: string, line: string): Promise<void> {
   await spool.append([{ text: line }]);
 }
 
-export async function deliver(folder: string, send: (lines: readonly string[]) => Promise<void>): Promise<void> {
+export async function deliver(
+  folder: string,
+  send: (lines: readonly string[]) => Promise<void>,
+): Promise<void> {
   await (await openSpool({ path: folder })).drain(send);
 }

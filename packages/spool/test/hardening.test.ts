@@ -21,17 +21,22 @@ it('spool rejects a line that is too long in bytes', async () => {
   expect(await spool.append(lines('äö'))).toEqual({ kept: 1, dropped: 0 });
 });
 
-it.each([{ maxBytes: 0 }, { maxLineBytes: 0 }, { maxBytes: NaN }, { path: '' }])('spool rejects the options %j', async (options) => {
-  await using dir = await tempDir();
-  await expect(openSpool({ path: dir.file('s'), ...options })).rejects.toThrow(RangeError);
-});
+it.each([{ maxBytes: 0 }, { maxLineBytes: 0 }, { maxBytes: NaN }, { path: '' }])(
+  'spool rejects the options %j',
+  async (options) => {
+    await using dir = await tempDir();
+    await expect(openSpool({ path: dir.file('s'), ...options })).rejects.toThrow(RangeError);
+  },
+);
 
 it('spool splits a large append, so that memory and lost lines stay limited', async () => {
   await using dir = await tempDir();
   const spool = await openSpool({ path: dir.file('s') });
   const texts = Array.from({ length: 2500 }, (_, n) => `${n}:${'x'.repeat(200)}`);
   await spool.append(lines(...texts));
-  expect((await readdir(dir.file('s'))).filter((name) => name.endsWith('.lines')).length).toBeGreaterThanOrEqual(3);
+  expect(
+    (await readdir(dir.file('s'))).filter((name) => name.endsWith('.lines')).length,
+  ).toBeGreaterThanOrEqual(3);
   expect(await drainAll(spool)).toEqual(texts);
 });
 
@@ -50,7 +55,10 @@ it('spool reports a full disk, keeps stored lines, and continues when there is r
     let refusal: unknown;
     for (let n = 0; refusal === undefined && n < 100; n += 1) {
       const text = `${n}:${'x'.repeat(5000)}`;
-      await spool.append(lines(text)).then(() => kept.push(text), (error: unknown) => (refusal = error));
+      await spool.append(lines(text)).then(
+        () => kept.push(text),
+        (error: unknown) => (refusal = error),
+      );
     }
     expect(refusal).toMatchObject({ code: 'no-space' });
     expect(kept.length).toBeGreaterThan(5);
@@ -126,6 +134,11 @@ it('spool ignores a name that only ends like an entry', async () => {
   expect(hasLines(path)).toBe(true);
 });
 
-it.runIf(process.platform === 'linux')('spool fails immediately if no folder can be created', async () => {
-  await expect(openSpool({ path: '/proc/aepkit/deep' })).rejects.toMatchObject({ code: 'unavailable' });
-});
+it.runIf(process.platform === 'linux')(
+  'spool fails immediately if no folder can be created',
+  async () => {
+    await expect(openSpool({ path: '/proc/aepkit/deep' })).rejects.toMatchObject({
+      code: 'unavailable',
+    });
+  },
+);

@@ -1,4 +1,13 @@
-import { chmod, type FileHandle, mkdir, readdir, rm, stat, utimes, writeFile } from 'node:fs/promises';
+import {
+  chmod,
+  type FileHandle,
+  mkdir,
+  readdir,
+  rm,
+  stat,
+  utimes,
+  writeFile,
+} from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { tempDir } from '@aepkit/testkit';
@@ -20,17 +29,32 @@ describe('append and drain', () => {
     expect(await second.stats()).toEqual({ lines: 5, bytes: 4 * 4096, dropped: 0 });
     expect(hasLines(path)).toBe(true);
     expect(await drainAll(second)).toEqual(['1', '2', '3', '4', '5']);
-    expect([(await first.stats()).lines, hasLines(path), await drainAll(first)]).toEqual([0, false, []]);
+    expect([(await first.stats()).lines, hasLines(path), await drainAll(first)]).toEqual([
+      0,
+      false,
+      [],
+    ]);
   });
 
   it('spool counts the waiting lines of each label, and rejects a label that leads out of its folder', async () => {
     await using dir = await tempDir();
     const spool = await openSpool({ path: dir.file('s'), fsync: true });
-    for (const label of ['claude-code', 'pi', undefined, 'claude-code']) await spool.append(lines('häß', '2'), label);
+    for (const label of ['claude-code', 'pi', undefined, 'claude-code']) {
+      await spool.append(lines('häß', '2'), label);
+    }
     const stop = new AbortController();
-    await spool.drain(() => (stop.abort(), Promise.resolve()), { maxLines: 1, signal: stop.signal });
-    await expect(spool.append(lines('x'), '/../../x')).rejects.toMatchObject({ code: 'unavailable' });
-    expect(Object.fromEntries(await spool.linesByLabel())).toEqual({ 'claude-code': 3, pi: 2, '': 2 });
+    await spool.drain(() => (stop.abort(), Promise.resolve()), {
+      maxLines: 1,
+      signal: stop.signal,
+    });
+    await expect(spool.append(lines('x'), '/../../x')).rejects.toMatchObject({
+      code: 'unavailable',
+    });
+    expect(Object.fromEntries(await spool.linesByLabel())).toEqual({
+      'claude-code': 3,
+      pi: 2,
+      '': 2,
+    });
     expect(await drainAll(spool)).toEqual(['2', 'häß', '2', 'häß', '2', 'häß', '2']);
   });
 
@@ -94,7 +118,10 @@ describe('append and drain', () => {
       got.push(...batch);
       if (got.length < 4) await spool.append(lines(String(got.length + 1)));
     });
-    expect([got, outcome]).toEqual([['1', '2', '3', '4'], { delivered: 4, left: false, busy: false }]);
+    expect([got, outcome]).toEqual([
+      ['1', '2', '3', '4'],
+      { delivered: 4, left: false, busy: false },
+    ]);
   });
 
   it('spool ends a drain after the current delivery, by signal and by close', async () => {
@@ -102,7 +129,10 @@ describe('append and drain', () => {
     const spool = await openSpool({ path: dir.file('s') });
     await spool.append(lines('1', '2', '3'));
     const abort = new AbortController();
-    const outcome = await spool.drain(() => (abort.abort(), Promise.resolve()), { maxLines: 1, signal: abort.signal });
+    const outcome = await spool.drain(() => (abort.abort(), Promise.resolve()), {
+      maxLines: 1,
+      signal: abort.signal,
+    });
     expect(outcome).toEqual({ delivered: 1, left: true, busy: false });
     const begun = Promise.withResolvers<undefined>();
     const go = Promise.withResolvers<undefined>();
@@ -119,13 +149,21 @@ describe('append and drain', () => {
 
   it('spool allows one drain at a time', async () => {
     await using dir = await tempDir();
-    const [a, b] = [await openSpool({ path: dir.file('s') }), await openSpool({ path: dir.file('s') })];
+    const [a, b] = [
+      await openSpool({ path: dir.file('s') }),
+      await openSpool({ path: dir.file('s') }),
+    ];
     await a.append(lines('1'));
     const outcomes: unknown[] = [];
     await a.drain(async () => {
-      for (const spool of [a, b]) outcomes.push(await spool.drain(() => Promise.reject(new Error('never'))));
+      for (const spool of [a, b]) {
+        outcomes.push(await spool.drain(() => Promise.reject(new Error('never'))));
+      }
     });
-    expect(outcomes).toEqual([{ delivered: 0, left: true, busy: true }, { delivered: 0, left: true, busy: true }]);
+    expect(outcomes).toEqual([
+      { delivered: 0, left: true, busy: true },
+      { delivered: 0, left: true, busy: true },
+    ]);
     expect((await b.drain(() => Promise.resolve())).busy).toBe(false);
   });
 
@@ -167,7 +205,9 @@ describe('a spool that is full', () => {
   it('a full spool stores the lines of an append that fit', async () => {
     await using dir = await tempDir();
     const spool = await openSpool({ path: dir.file('s'), maxBytes: 4096 });
-    expect(await spool.append(lines('a'.repeat(2000), 'b'.repeat(2000), 'c'.repeat(2000)))).toEqual({ kept: 2, dropped: 1 });
+    expect(await spool.append(lines('a'.repeat(2000), 'b'.repeat(2000), 'c'.repeat(2000)))).toEqual(
+      { kept: 2, dropped: 1 },
+    );
     expect((await drainAll(spool)).map((text) => text[0])).toEqual(['a', 'b']);
   });
 
@@ -180,7 +220,10 @@ describe('a spool that is full', () => {
       got.push(...batch);
       if (got.length === 2) expect(await spool.append(lines('3'))).toEqual({ kept: 1, dropped: 2 });
     });
-    expect([got, await spool.stats()]).toEqual([['1', '2', '3'], { lines: 0, bytes: 0, dropped: 0 }]);
+    expect([got, await spool.stats()]).toEqual([
+      ['1', '2', '3'],
+      { lines: 0, bytes: 0, dropped: 0 },
+    ]);
   });
 });
 
@@ -193,19 +236,27 @@ describe('the folder', () => {
     const spool = await openSpool({ path });
     await spool.append(lines('1'));
     expect((await stat(path)).mode & 0o777).toBe(0o700);
-    for (const name of await readdir(path)) expect((await stat(join(path, name))).mode & 0o777).toBe(0o600);
+    for (const name of await readdir(path)) {
+      expect((await stat(join(path, name))).mode & 0o777).toBe(0o600);
+    }
   });
 
   it.each([
     ['a file', (path: string) => writeFile(path, '')],
-    ['a folder of something else', async (path: string) => {
-      await mkdir(path);
-      await writeFile(join(path, 'notes.txt'), '');
-    }],
+    [
+      'a folder of something else',
+      async (path: string) => {
+        await mkdir(path);
+        await writeFile(join(path, 'notes.txt'), '');
+      },
+    ],
   ])('spool rejects a folder if it is %s', async (_, make) => {
     await using dir = await tempDir();
     await make(dir.file('s'));
-    await expect(openSpool({ path: dir.file('s') })).rejects.toMatchObject({ name: 'SpoolError', code: 'not-a-spool' });
+    await expect(openSpool({ path: dir.file('s') })).rejects.toMatchObject({
+      name: 'SpoolError',
+      code: 'not-a-spool',
+    });
   });
 });
 
@@ -214,8 +265,11 @@ describe('faults', () => {
     await using dir = await tempDir();
     const spool = await openSpool({ path: dir.file('s') });
     using _full = replaceFileSystem(async (name, args, real) => {
-      const writeFile = () => Promise.reject(Object.assign(new Error('ENOSPC: no space'), { code: 'ENOSPC' }));
-      return name === 'open' ? Object.assign((await real(...args)) as object, { writeFile }) : await real(...args);
+      const writeFile = () =>
+        Promise.reject(Object.assign(new Error('ENOSPC: no space'), { code: 'ENOSPC' }));
+      return name === 'open'
+        ? Object.assign((await real(...args)) as object, { writeFile })
+        : await real(...args);
     });
     await expect(spool.append(lines('1'))).rejects.toMatchObject({ code: 'no-space' });
     expect((await readdir(dir.file('s'))).filter((name) => name.includes('.lines'))).toEqual([]);
@@ -226,7 +280,10 @@ describe('faults', () => {
     const spool = await openSpool({ path: dir.path });
     for (const name of ['old', 'new']) await writeFile(dir.file(`1.lines.${name}.tmp`), 'half');
     await utimes(dir.file('1.lines.old.tmp'), 1, 1);
-    expect([await drainAll(spool), (await readdir(dir.path)).filter((name) => name.endsWith('.tmp'))]).toEqual([[], ['1.lines.new.tmp']]);
+    expect([
+      await drainAll(spool),
+      (await readdir(dir.path)).filter((name) => name.endsWith('.tmp')),
+    ]).toEqual([[], ['1.lines.new.tmp']]);
   });
 
   it('spool returns the complete lines of a damaged file, and counts the others', async () => {
@@ -242,68 +299,91 @@ describe('faults', () => {
     expect([await drainAll(spool), (await spool.stats()).dropped]).toEqual([['one'], 3]);
   });
 
-  it.each([false, true])('spool loses no stored line and repeats at most one batch if a process dies at any step (done: %s)', async (done) => {
-    for (let at = 1; ; at += 1) {
-      await using dir = await tempDir();
-      const path = dir.file('s');
-      let steps = 0;
-      const acknowledged: string[] = [];
-      const delivered: string[] = [];
-      let inDelivery: readonly string[] = [];
-      const mortal = async (): Promise<void> => {
-        using _dying = replaceFileSystem(async (name, args, real) => {
-          if ((steps += 1) < at) return await real(...args);
-          const result = steps === at && done ? await real(...args) : undefined;
-          // A process that dies closes its files.
-          if (name === 'open') await (result as FileHandle | undefined)?.close();
-          throw new Error('dead');
-        });
-        const spool = await openSpool({ path });
-        for (const texts of [['1', '2', '3'], ['4'], ['5', '6']]) {
-          await spool.append(lines(...texts));
-          acknowledged.push(...texts);
-        }
-        const deliver = (batch: readonly string[]): Promise<void> => {
-          // The previous delivery has ended.
+  it.each([false, true])(
+    'spool loses no stored line and repeats at most one batch if a process dies at any step (done: %s)',
+    async (done) => {
+      for (let at = 1; ; at += 1) {
+        await using dir = await tempDir();
+        const path = dir.file('s');
+        let steps = 0;
+        const acknowledged: string[] = [];
+        const delivered: string[] = [];
+        let inDelivery: readonly string[] = [];
+        const mortal = async (): Promise<void> => {
+          using _dying = replaceFileSystem(async (name, args, real) => {
+            if ((steps += 1) < at) return await real(...args);
+            const result = steps === at && done ? await real(...args) : undefined;
+            // A process that dies closes its files.
+            if (name === 'open') await (result as FileHandle | undefined)?.close();
+            throw new Error('dead');
+          });
+          const spool = await openSpool({ path });
+          for (const texts of [['1', '2', '3'], ['4'], ['5', '6']]) {
+            await spool.append(lines(...texts));
+            acknowledged.push(...texts);
+          }
+          const deliver = (batch: readonly string[]): Promise<void> => {
+            // The previous delivery has ended.
+            delivered.push(...inDelivery);
+            inDelivery = batch;
+            return Promise.resolve();
+          };
+          await spool.drain(deliver, { maxLines: 2 });
           delivered.push(...inDelivery);
-          inDelivery = batch;
-          return Promise.resolve();
+          inDelivery = [];
         };
-        await spool.drain(deliver, { maxLines: 2 });
-        delivered.push(...inDelivery);
-        inDelivery = [];
-      };
-      await mortal().catch(() => undefined);
-      const spool = await openSpool({ path });
-      // This process has the lock and is alive. Tests with real processes check the case of a dead one.
-      for (const name of await readdir(path)) if (name.startsWith('lock-')) await rm(join(path, name));
-      const rest = await drainAll(spool);
-      const all = ['1', '2', '3', '4', '5', '6'];
-      const from = rest.length === 0 ? all.length : all.indexOf(rest[0] ?? '');
-      // The remaining lines are the end of the appended ones. They start at the latest with the batch that was being delivered.
-      expect(rest).toEqual(all.slice(from, from + rest.length));
-      expect([...acknowledged].every((text) => rest.includes(text) || delivered.includes(text) || inDelivery.includes(text))).toBe(true);
-      expect(rest.filter((text) => delivered.includes(text))).toEqual([]);
-      if (steps >= at) continue;
-      expect(steps).toBeGreaterThan(20);
-      return;
-    }
-  });
+        await mortal().catch(() => undefined);
+        const spool = await openSpool({ path });
+        // This process has the lock and is alive. Tests with real processes check the case of a
+        // dead one.
+        for (const name of await readdir(path)) {
+          if (name.startsWith('lock-')) await rm(join(path, name));
+        }
+        const rest = await drainAll(spool);
+        const all = ['1', '2', '3', '4', '5', '6'];
+        const from = rest.length === 0 ? all.length : all.indexOf(rest[0] ?? '');
+        // The remaining lines are the end of the appended ones. They start at the latest with the
+        // batch that was being delivered.
+        expect(rest).toEqual(all.slice(from, from + rest.length));
+        expect(
+          [...acknowledged].every(
+            (text) => rest.includes(text) || delivered.includes(text) || inDelivery.includes(text),
+          ),
+        ).toBe(true);
+        expect(rest.filter((text) => delivered.includes(text))).toEqual([]);
+        if (steps >= at) continue;
+        expect(steps).toBeGreaterThan(20);
+        return;
+      }
+    },
+  );
 });
 
 it('spool behaves like a list (model)', async () => {
   type Step = { append: { text: string; expendable: boolean }[] } | { drain: number; fail: number };
-  const line = fc.record({ text: fc.string({ minLength: 1, unit: 'binary-ascii' }).filter((text) => !/[\r\n]/.test(text)), expendable: fc.boolean() });
-  const step: fc.Arbitrary<Step> = fc.oneof(fc.record({ append: fc.array(line, { maxLength: 6 }) }), fc.record({ drain: fc.integer({ min: 1, max: 5 }), fail: fc.integer({ min: 0, max: 4 }) }));
+  const line = fc.record({
+    text: fc.string({ minLength: 1, unit: 'binary-ascii' }).filter((text) => !/[\r\n]/.test(text)),
+    expendable: fc.boolean(),
+  });
+  const step: fc.Arbitrary<Step> = fc.oneof(
+    fc.record({ append: fc.array(line, { maxLength: 6 }) }),
+    fc.record({ drain: fc.integer({ min: 1, max: 5 }), fail: fc.integer({ min: 0, max: 4 }) }),
+  );
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 14 }), async (steps) => {
       await using dir = await tempDir();
-      const spools: Spool[] = [await openSpool({ path: dir.file('s') }), await openSpool({ path: dir.file('s') })];
+      const spools: Spool[] = [
+        await openSpool({ path: dir.file('s') }),
+        await openSpool({ path: dir.file('s') }),
+      ];
       let model: string[] = [];
       for (const [index, current] of steps.entries()) {
         const spool = spools[index % 2]!;
         if ('append' in current) {
-          expect(await spool.append(current.append)).toEqual({ kept: current.append.length, dropped: 0 });
+          expect(await spool.append(current.append)).toEqual({
+            kept: current.append.length,
+            dropped: 0,
+          });
           model.push(...current.append.map(({ text }) => text));
         } else {
           let calls = 0;

@@ -9,7 +9,9 @@ import { deliver, keep } from './example.js';
 const read = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
 
 it('README shows the program that this test runs', async () => {
-  expect(read('../README.md')).toContain(read('./example.ts').replace("'../src/index.js'", "'@aepkit/spool'").trim());
+  expect(read('../README.md')).toContain(
+    read('./example.ts').replace("'../src/index.js'", "'@aepkit/spool'").trim(),
+  );
   await using dir = await tempDir();
   await keep(dir.file('s'), 'line');
   const got: string[] = [];
@@ -21,6 +23,13 @@ it('README shows the program that this test runs', async () => {
 });
 
 it('README explains every error code and has at most 8 KB', () => {
-  const codes: Record<SpoolErrorCode, true> = { 'line-too-long': true, 'invalid-line': true, 'not-a-spool': true, 'no-space': true, unavailable: true, closed: true };
+  const codes: Record<SpoolErrorCode, true> = {
+    'line-too-long': true,
+    'invalid-line': true,
+    'not-a-spool': true,
+    'no-space': true,
+    unavailable: true,
+    closed: true,
+  };
   for (const code of Object.keys(codes)) expect(read('../README.md')).toContain(`\`${code}\``);
 });

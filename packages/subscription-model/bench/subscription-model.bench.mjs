@@ -1,6 +1,12 @@
-// Prints ratios and checks nothing. Run after a build: node bench/subscription-model.bench.mjs [--json] [--smoke]
+// Prints ratios and checks nothing. Run after a build: node bench/subscription-model.bench.mjs
+// [--json] [--smoke]
 import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
-import { SubscriptionIndex, SubscriptionProducer, compileFilter, memoryStream } from '../dist/index.js';
+import {
+  compileFilter,
+  memoryStream,
+  SubscriptionIndex,
+  SubscriptionProducer,
+} from '../dist/index.js';
 
 const [FEW, MANY] = [size(100, 10), size(10_000, 100)];
 const EVENTS = size(20_000, 200);
@@ -14,7 +20,11 @@ function random(below) {
 }
 
 const DOMAINS = ['memory', 'task', 'tool', 'context', 'agent', 'environment'];
-const TYPES = DOMAINS.flatMap((domain) => ['fact', 'call', 'state', 'goal'].flatMap((noun) => ['added', 'progress', 'closed'].map((verb) => `${domain}.${noun}.${verb}`)));
+const TYPES = DOMAINS.flatMap((domain) =>
+  ['fact', 'call', 'state', 'goal'].flatMap((noun) =>
+    ['added', 'progress', 'closed'].map((verb) => `${domain}.${noun}.${verb}`),
+  ),
+);
 
 function makeEvent(i) {
   const session = random(2000);
@@ -32,7 +42,10 @@ function makeEvent(i) {
   };
 }
 
-/** A mixture of typical filters: a task, a session with a type, a target, a topic, and a pattern with a source. */
+/**
+ * A mixture of typical filters: a task, a session with a type, a target, a topic, and a pattern
+ * with a source.
+ */
 function mixed(i) {
   switch (i % 6) {
     case 0:
@@ -44,13 +57,20 @@ function mixed(i) {
     case 3:
       return { topic: [`tasks.task_${random(500)}`, `tasks.task_${random(500)}`] };
     case 4:
-      return { types: `*.${['fact', 'call', 'state', 'goal'][random(4)]}.progress`, source: `agent:a${random(20)}`, session_id: `sess_${random(2000)}` };
+      return {
+        types: `*.${['fact', 'call', 'state', 'goal'][random(4)]}.progress`,
+        source: `agent:a${random(20)}`,
+        session_id: `sess_${random(2000)}`,
+      };
     default:
       return { types: [TYPES[random(TYPES.length)], `tool.*.s${i}`], conversation_id: `conv_${i}` };
   }
 }
 
-/** Each event matches the same few subscriptions, whatever their number. The others wait for something else. */
+/**
+ * Each event matches the same few subscriptions, whatever their number. The others wait for
+ * something else.
+ */
 const quiet = {
   'a session each': (i) => ({ types: '*', session_id: `silent_${i}` }),
   'a type each': (i) => ({ types: `memory.fact.silent${i}` }),
@@ -79,7 +99,9 @@ function setUp(filters) {
   return { byIndex: (event) => index.match(event).length, scan };
 }
 
-/** Returns the best of several alternating rounds, because other load can only make a run slower. */
+/**
+ * Returns the best of several alternating rounds, because other load can only make a run slower.
+ */
 function race(a, b, of = events) {
   let [na, nb] = [Infinity, Infinity];
   let found = [0, 0];
@@ -93,10 +115,15 @@ function race(a, b, of = events) {
 }
 
 for (const [name, make] of Object.entries(quiet)) {
-  const [few, many] = [FEW, MANY].map((count) => setUp(Array.from({ length: count }, (_, i) => (i < 5 ? { types: '*' } : make(i)))));
+  const [few, many] = [FEW, MANY].map((count) =>
+    setUp(Array.from({ length: count }, (_, i) => (i < 5 ? { types: '*' } : make(i)))),
+  );
   const { na, nb, found } = race(few.byIndex, many.byIndex);
   if (found[0] !== found[1]) throw new Error(`unequal matches: ${found}`);
-  bench.row(`${MANY} against ${FEW} subscriptions, ${name}`, nb / na, { atMost: 1.5, note: `${na.toFixed(0)} to ${nb.toFixed(0)} ns an event` });
+  bench.row(`${MANY} against ${FEW} subscriptions, ${name}`, nb / na, {
+    atMost: 1.5,
+    note: `${na.toFixed(0)} to ${nb.toFixed(0)} ns an event`,
+  });
 }
 
 for (const count of [FEW, MANY]) {
@@ -111,14 +138,30 @@ for (const count of [FEW, MANY]) {
 
 /** Measures the whole path of an event through a producer: publish, match, encode and send. */
 function producerOf(count) {
-  const producer = new SubscriptionProducer({ source: 'agent:p', stream: memoryStream({ maxEvents: 1_000 }) });
+  const producer = new SubscriptionProducer({
+    source: 'agent:p',
+    stream: memoryStream({ maxEvents: 1_000 }),
+  });
   let sent = 0;
   for (let i = 0; i < count; i += 1) {
     const connection = producer.connect({ transport: 'bench', send: () => ((sent += 1), true) });
     const say = (type, payload) =>
-      connection.receive(JSON.stringify({ aep_version: '0.1', id: `${type}${i}`, type, source: 'agent:c', session_id: 's', created_at: '2026-07-09T10:00:00Z', payload }));
+      connection.receive(
+        JSON.stringify({
+          aep_version: '0.1',
+          id: `${type}${i}`,
+          type,
+          source: 'agent:c',
+          session_id: 's',
+          created_at: '2026-07-09T10:00:00Z',
+          payload,
+        }),
+      );
     say('session.opened', { session_id: 's', version: '0.1' });
-    say('subscription.requested', i < 5 ? { types: '*' } : { types: '*', session_id: `silent_${i}` });
+    say(
+      'subscription.requested',
+      i < 5 ? { types: '*' } : { types: '*', session_id: `silent_${i}` },
+    );
   }
   return (event) => {
     const before = sent;
@@ -127,7 +170,11 @@ function producerOf(count) {
   };
 }
 {
-  const { na, nb, found } = race(producerOf(FEW), producerOf(MANY), events.slice(0, Math.max(50, EVENTS / 10)));
+  const { na, nb, found } = race(
+    producerOf(FEW),
+    producerOf(MANY),
+    events.slice(0, Math.max(50, EVENTS / 10)),
+  );
   if (found[0] !== found[1]) throw new Error(`unequal deliveries: ${found}`);
   bench.row(`${MANY} against ${FEW} consumers of a producer`, nb / na, {
     atMost: 1.5,

@@ -1,5 +1,6 @@
-// A producer of memory events. `--port 0` serves WebSocket. `--spawn PROGRAM ARGUMENT…` starts a child and serves its pipes instead. Reads
-// commands, one per line: `publish COUNT`, `task COUNT`, `end-session`, `spawn`, `stats`, `quit`.
+// A producer of memory events. `--port 0` serves WebSocket. `--spawn PROGRAM ARGUMENT…` starts a
+// child and serves its pipes instead. Reads commands, one per line: `publish COUNT`, `task COUNT`,
+// `end-session`, `spawn`, `stats`, `quit`.
 import { spawn } from 'node:child_process';
 import type { AddressInfo } from 'node:net';
 import { createInterface } from 'node:readline';
@@ -37,7 +38,11 @@ let published = 0;
 const publish = (type: string, count: number): void => {
   for (let left = count; left > 0; left -= 1) {
     published += 1;
-    producer.publish({ id: `evt_${String(published)}`, type, payload: { number: published, padding } });
+    producer.publish({
+      id: `evt_${String(published)}`,
+      type,
+      payload: { number: published, padding },
+    });
   }
   print(`published ${String(published)}`);
 };
@@ -52,15 +57,22 @@ producer.connect = (options) => {
 };
 
 const start = (): void => {
-  const child = spawn(process.execPath, [values.spawn ?? '', ...positionals], { stdio: ['pipe', 'pipe', 'inherit'] });
+  const child = spawn(process.execPath, [values.spawn ?? '', ...positionals], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
   print(`consumer ${String(child.pid)}`);
-  void runProducer(producer, stdioDuplex(child.stdout, child.stdin), { transport: 'stdio', replay: values['pipe-cursors'] });
+  void runProducer(producer, stdioDuplex(child.stdout, child.stdin), {
+    transport: 'stdio',
+    replay: values['pipe-cursors'],
+  });
   child.on('close', (code, signal) => print(`gone ${String(signal ?? code)}`));
 };
 
 if (values.port !== undefined) {
   const server = await serveWebSocket(Number(values.port), (duplex) => {
-    void runProducer(producer, duplex, { transport: 'websocket' }).then(() => print('disconnected'));
+    void runProducer(producer, duplex, { transport: 'websocket' }).then(() =>
+      print('disconnected'),
+    );
   });
   print(`port ${String((server.address() as AddressInfo).port)}`);
 } else {
@@ -72,9 +84,12 @@ for await (const line of createInterface({ input: process.stdin })) {
   if (command === 'publish') publish('memory.fact.added', Number(count));
   else if (command === 'task') publish('task.progress', Number(count));
   else if (command === 'spawn') start();
-  else if (command === 'stats') print(`stats ${JSON.stringify({ ...producer.stats(), heap: process.memoryUsage().heapUsed })}`);
-  else if (command === 'end-session') {
-    for (const { sessionId } of producer.subscriptions()) for (const connection of connections) connection.endSession(sessionId, 'asked to');
+  else if (command === 'stats') {
+    print(`stats ${JSON.stringify({ ...producer.stats(), heap: process.memoryUsage().heapUsed })}`);
+  } else if (command === 'end-session') {
+    for (const { sessionId } of producer.subscriptions()) {
+      for (const connection of connections) connection.endSession(sessionId, 'asked to');
+    }
   } else if (command === 'quit') break;
 }
 producer.close();

@@ -3,7 +3,10 @@ import type { Readable, Writable } from 'node:stream';
 import { LineReader } from '@aepkit/binding-jsonl/reader';
 import type { Incoming, TextDuplex } from '@aepkit/subscription-model';
 
-/** A pair of pipes as a transport, with one message per line (C6). Pipes have no cursors, so connect with `replay: false`. */
+/**
+ * A pair of pipes as a transport, with one message per line (C6). Pipes have no cursors, so connect
+ * with `replay: false`.
+ */
 export function stdioDuplex(input: Readable, output: Writable): TextDuplex {
   let closed = false;
   const close = (): void => {
@@ -36,7 +39,9 @@ async function* lines(input: Readable): AsyncGenerator<Incoming, void, void> {
   const reader = new LineReader();
   try {
     for await (const chunk of input as AsyncIterable<Uint8Array>) {
-      for (const item of reader.push(chunk)) yield item.type === 'line' ? item.text : { bad: item.code };
+      for (const item of reader.push(chunk)) {
+        yield item.type === 'line' ? item.text : { bad: item.code };
+      }
     }
   } catch {
     // Treat a broken pipe like a closed one.

@@ -11,7 +11,10 @@ const MAX_DELIVERY_BYTES = MAX_MESSAGE_BYTES + 65_536;
 const FULL_BYTES = 1_048_576;
 
 /** Starts a server that only accepts this subprotocol. */
-export function serveWebSocket(port: number, accept: (duplex: TextDuplex) => void): Promise<WebSocketServer> {
+export function serveWebSocket(
+  port: number,
+  accept: (duplex: TextDuplex) => void,
+): Promise<WebSocketServer> {
   const server = new WebSocketServer({
     port,
     host: '127.0.0.1',
@@ -30,7 +33,10 @@ export function serveWebSocket(port: number, accept: (duplex: TextDuplex) => voi
 
 /** Connects with this subprotocol. */
 export function openWebSocket(url: string): Promise<TextDuplex> {
-  const socket = new WebSocket(url, SUBPROTOCOL, { maxPayload: MAX_DELIVERY_BYTES, perMessageDeflate: false });
+  const socket = new WebSocket(url, SUBPROTOCOL, {
+    maxPayload: MAX_DELIVERY_BYTES,
+    perMessageDeflate: false,
+  });
   const duplex = webSocketDuplex(socket);
   return new Promise((resolve, reject) => {
     socket.once('open', () => resolve(duplex)).once('error', reject);

@@ -1,9 +1,25 @@
-// Marks such as §2.2 and S-O3 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
+// Marks such as §2.2 and S-O3 refer to spec/subscription-model.md, a separate AEP draft with its
+// own message format.
 import { EnvelopeError, type JsonValue, parseJson } from '@aepkit/envelope';
-import { deepFreeze, ignoreErrors, isObject, isPlainObject, own, resolveLimits } from '@aepkit/utils';
+import {
+  deepFreeze,
+  ignoreErrors,
+  isObject,
+  isPlainObject,
+  own,
+  resolveLimits,
+} from '@aepkit/utils';
 
 import { FilterError } from './errors.js';
-import { clauseMatches, CRITERIA, explainClauses, type Filter, FILTER_FIELDS, type FilterClause, type FilterField } from './filter.js';
+import {
+  clauseMatches,
+  CRITERIA,
+  explainClauses,
+  type Filter,
+  FILTER_FIELDS,
+  type FilterClause,
+  type FilterField,
+} from './filter.js';
 import { isDeliveryMode, MAX_DEPTH, type Routable } from './message.js';
 import { compilePattern, patternIssue, type TypePattern } from './type-pattern.js';
 
@@ -24,7 +40,10 @@ export function resolveFilterLimits(limits: FilterLimits): Required<FilterLimits
 
 /** Options of {@link compileFilter}. */
 export interface CompileOptions extends FilterLimits {
-  /** Accepts a filter without a criterion, and invalid type patterns (§2.2, S-O3). `{}` and an invalid pattern then match nothing. Default: false. */
+  /**
+   * Accepts a filter without a criterion, and invalid type patterns (§2.2, S-O3). `{}` and an
+   * invalid pattern then match nothing. Default: false.
+   */
   readonly lenient?: boolean;
 }
 
@@ -38,17 +57,27 @@ export interface CompileOptions extends FilterLimits {
  * filter.matches(message);
  */
 export function compileFilter(value: unknown, options: CompileOptions = {}): Filter {
-  // JSON text omits inherited fields, so a filter that has some would match more than its author wants.
-  if (!isPlainObject(value)) throw new FilterError('not-an-object', '$', 'a filter must be an object');
+  // JSON text omits inherited fields, so a filter that has some would match more than its author
+  // wants.
+  if (!isPlainObject(value)) {
+    throw new FilterError('not-an-object', '$', 'a filter must be an object');
+  }
   // The text is a copy, so later changes by the caller have no effect.
   const text = ignoreErrors(() => JSON.stringify(value));
   // A cycle or a bigint also makes JSON.stringify fail, and gets the same code.
-  if (text === undefined) throw new FilterError('too-deep', '$', `a filter must be JSON with at most ${MAX_DEPTH} levels`);
+  if (text === undefined) {
+    throw new FilterError(
+      'too-deep',
+      '$',
+      `a filter must be JSON with at most ${MAX_DEPTH} levels`,
+    );
+  }
   return parseFilter(text, options);
 }
 
 /**
- * Like {@link compileFilter} for JSON text. Rejects duplicate members, half surrogate pairs and invalid UTF-8.
+ * Like {@link compileFilter} for JSON text. Rejects duplicate members, half surrogate pairs and
+ * invalid UTF-8.
  *
  * @throws {@link FilterError}; RangeError for an invalid limit
  */
@@ -56,18 +85,32 @@ export function parseFilter(text: string | Uint8Array, options: CompileOptions =
   const budget = { ...resolveFilterLimits(options), lenient: options.lenient ?? false, values: 0 };
   const source = deepFreeze(readJson(text, budget.maxFilterBytes));
   if (!isObject(source)) throw new FilterError('not-an-object', '$', 'a filter must be an object');
-  const clauses = FILTER_FIELDS.filter((field) => Object.hasOwn(source, field)).map((field) => clauseOf(field, source[field], budget));
+  const clauses = FILTER_FIELDS.filter((field) => Object.hasOwn(source, field)).map((field) =>
+    clauseOf(field, source[field], budget),
+  );
   const fromCursor = optionalString(source, 'from_cursor');
   const mode = optionalString(source, 'delivery_mode') ?? 'best_effort';
-  if (!isDeliveryMode(mode)) throw new FilterError('unknown-mode', '$.delivery_mode', 'delivery_mode must be best_effort, at_least_once or replayable');
-  // A filter needs `types`, `source`, `target` or `topic`. The id of a session, conversation or task is not enough (§2.2).
+  if (!isDeliveryMode(mode)) {
+    throw new FilterError(
+      'unknown-mode',
+      '$.delivery_mode',
+      'delivery_mode must be best_effort, at_least_once or replayable',
+    );
+  }
+  // A filter needs `types`, `source`, `target` or `topic`. The id of a session, conversation or
+  // task is not enough (§2.2).
   if (!budget.lenient && !clauses.some(({ field }) => CRITERIA.includes(field))) {
-    throw new FilterError('no-criterion', '$', 'subscription must include at least one filter criterion');
+    throw new FilterError(
+      'no-criterion',
+      '$',
+      'subscription must include at least one filter criterion',
+    );
   }
   // `types` is the first field. Check it last, because patterns cost more than equality.
   const cheapestFirst = clauses.toReversed();
   return Object.freeze({
-    matches: (event: Routable) => cheapestFirst.length > 0 && cheapestFirst.every((clause) => clauseMatches(clause, event)),
+    matches: (event: Routable) =>
+      cheapestFirst.length > 0 && cheapestFirst.every((clause) => clauseMatches(clause, event)),
     explain: (event: Routable) => explainClauses(clauses, event),
     clauses: Object.freeze(clauses),
     source,
@@ -83,24 +126,48 @@ function readJson(text: string | Uint8Array, maxBytes: number): JsonValue {
     return parseJson(text, { maxBytes, maxDepth: MAX_DEPTH });
   } catch (cause) {
     if (!(cause instanceof EnvelopeError)) throw cause;
-    if (cause.code === 'too-large') throw new FilterError(cause.code, '$', `a filter has more than ${maxBytes} bytes`, { cause });
-    if (cause.code === 'too-deep') throw new FilterError(cause.code, '$', `a filter has more than ${MAX_DEPTH} levels`, { cause });
+    if (cause.code === 'too-large') {
+      throw new FilterError(cause.code, '$', `a filter has more than ${maxBytes} bytes`, { cause });
+    }
+    if (cause.code === 'too-deep') {
+      throw new FilterError(cause.code, '$', `a filter has more than ${MAX_DEPTH} levels`, {
+        cause,
+      });
+    }
     throw new FilterError('invalid-json', cause.path, 'the filter is not valid JSON', { cause });
   }
 }
 
 /** Compiles one field. `budget.values` counts the values of all fields so far. */
-function clauseOf(field: FilterField, given: unknown, budget: Required<CompileOptions> & { values: number }): FilterClause {
+function clauseOf(
+  field: FilterField,
+  given: unknown,
+  budget: Required<CompileOptions> & { values: number },
+): FilterClause {
   const { maxValues, maxSegments, lenient } = budget;
   const list = [given].flat();
-  if (list.length === 0) throw new FilterError('empty-list', `$.${field}`, `${field} is an empty array`);
+  if (list.length === 0) {
+    throw new FilterError('empty-list', `$.${field}`, `${field} is an empty array`);
+  }
   budget.values += list.length;
-  if (budget.values > maxValues) throw new FilterError('too-many-values', `$.${field}`, `a filter has more than ${maxValues} values`);
+  if (budget.values > maxValues) {
+    throw new FilterError(
+      'too-many-values',
+      `$.${field}`,
+      `a filter has more than ${maxValues} values`,
+    );
+  }
   const values = new Set<string>();
   const patterns = new Map<string, TypePattern>();
   for (const [at, item] of list.entries()) {
     const path = Array.isArray(given) ? `$.${field}[${at}]` : `$.${field}`;
-    if (typeof item !== 'string') throw new FilterError('invalid-value', path, `${field} takes a string or an array of strings`);
+    if (typeof item !== 'string') {
+      throw new FilterError(
+        'invalid-value',
+        path,
+        `${field} takes a string or an array of strings`,
+      );
+    }
     if (field === 'types' && lenient && patternIssue(item) !== undefined) continue;
     const pattern = field === 'types' ? compilePattern(item, { maxSegments, path }) : undefined;
     if (pattern !== undefined && item.includes('*')) patterns.set(item, pattern);
@@ -109,8 +176,13 @@ function clauseOf(field: FilterField, given: unknown, budget: Required<CompileOp
   return { field, values, patterns: Object.freeze([...patterns.values()]) };
 }
 
-function optionalString(source: Readonly<Record<string, JsonValue>>, name: string): string | undefined {
+function optionalString(
+  source: Readonly<Record<string, JsonValue>>,
+  name: string,
+): string | undefined {
   const value = own(source, name);
-  if (value !== undefined && typeof value !== 'string') throw new FilterError('invalid-value', `$.${name}`, `${name} takes a string`);
+  if (value !== undefined && typeof value !== 'string') {
+    throw new FilterError('invalid-value', `$.${name}`, `${name} takes a string`);
+  }
   return value;
 }

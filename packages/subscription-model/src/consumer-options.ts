@@ -1,4 +1,5 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
+// own message format.
 import type { JsonValue } from '@aepkit/envelope';
 import { resolveLimits } from '@aepkit/utils';
 
@@ -7,12 +8,18 @@ import type { MessageError, WireError } from './errors.js';
 import type { DeliveryMode, Message } from './message.js';
 import { type PeerOptions, resolvePeerOptions } from './peer.js';
 
-/** Added to the default of `maxMessageBytes`: a producer adds `delivery` to an event that may already have the maximum size. */
+/**
+ * Added to the default of `maxMessageBytes`: a producer adds `delivery` to an event that may
+ * already have the maximum size.
+ */
 const ADDED_BYTES = 65_536;
 
 /** Options of a {@link SubscriptionConsumer}. Limits are positive integers or `Infinity`. */
 export interface ConsumerOptions extends PeerOptions {
-  /** The `target` member of the messages that the consumer sends, for example `memory:main`. Default: none. */
+  /**
+   * The `target` member of the messages that the consumer sends, for example `memory:main`.
+   * Default: none.
+   */
   readonly target?: string;
   /** Sends the text of one message. */
   readonly send: (text: string) => unknown;
@@ -20,7 +27,10 @@ export interface ConsumerOptions extends PeerOptions {
   readonly onItem: (item: ConsumerItem) => void;
   /** Maximum number of event ids that are remembered to detect duplicates. Default: 10,000. */
   readonly maxRemembered?: number;
-  /** Maximum number of events that are not processed yet. Further ones are reported as `postponed`. Default: 1,024. */
+  /**
+   * Maximum number of events that are not processed yet. Further ones are reported as `postponed`.
+   * Default: 1,024.
+   */
   readonly maxPending?: number;
 }
 
@@ -29,14 +39,21 @@ export type ConsumerSettings = ConsumerOptions & Required<Omit<ConsumerOptions, 
 
 /** Adds defaults. Throws RangeError or TypeError. */
 export function resolveConsumerOptions(options: ConsumerOptions): ConsumerSettings {
-  return { ...options, ...resolvePeerOptions(options, ADDED_BYTES), ...resolveLimits(options, { maxRemembered: 10_000, maxPending: 1_024 }) };
+  return {
+    ...options,
+    ...resolvePeerOptions(options, ADDED_BYTES),
+    ...resolveLimits(options, { maxRemembered: 10_000, maxPending: 1_024 }),
+  };
 }
 
 /** An event to process. In modes above `best_effort`, call `processed` afterwards. */
 export interface EventItem {
   readonly type: 'event';
   readonly message: Message;
-  /** The message as received. Contains exact numbers above 2^53: use `parseJson` of `@aepkit/envelope` to read them. */
+  /**
+   * The message as received. Contains exact numbers above 2^53: use `parseJson` of
+   * `@aepkit/envelope` to read them.
+   */
   readonly text: string;
   /** The active subscriptions that match the event. The message does not name them (S-O25). */
   readonly subscriptions: readonly ConsumerSubscription[];
@@ -51,29 +68,68 @@ export type ConsumerItem =
   | EventItem
   /** The session is ready (C2). */
   | { readonly type: 'ready'; readonly sessionId: string; readonly capabilities: JsonValue }
-  /** The subscription is active. `resumed`: it existed in an earlier session. `gap`: there was no cursor, so events may be missing. */
-  | { readonly type: 'created'; readonly subscription: ConsumerSubscription; readonly resumed: boolean; readonly gap: boolean }
-  | { readonly type: 'rejected'; readonly subscription: ConsumerSubscription; readonly error: WireError; readonly resumed: boolean }
+  /**
+   * The subscription is active. `resumed`: it existed in an earlier session. `gap`: there was no
+   * cursor, so events may be missing.
+   */
+  | {
+      readonly type: 'created';
+      readonly subscription: ConsumerSubscription;
+      readonly resumed: boolean;
+      readonly gap: boolean;
+    }
+  | {
+      readonly type: 'rejected';
+      readonly subscription: ConsumerSubscription;
+      readonly error: WireError;
+      readonly resumed: boolean;
+    }
   /** The producer has confirmed a cancellation. */
   | { readonly type: 'cancelled'; readonly subscription: ConsumerSubscription }
   /** The subscription has expired. `reason` is set if that was not because of its lifetime. */
-  | { readonly type: 'expired'; readonly subscription: ConsumerSubscription; readonly reason: string | undefined }
+  | {
+      readonly type: 'expired';
+      readonly subscription: ConsumerSubscription;
+      readonly reason: string | undefined;
+    }
   /** An event that was delivered before. It is acknowledged again if it was processed (C4). */
   | { readonly type: 'duplicate'; readonly message: Message }
-  /** An event without an active subscription, sent before the subscription ended (§3.4, §3.5). It is acknowledged. */
+  /**
+   * An event without an active subscription, sent before the subscription ended (§3.4, §3.5). It is
+   * acknowledged.
+   */
   | { readonly type: 'late'; readonly message: Message }
   /** An event above `maxPending`. It is not acknowledged, so the producer sends it again. */
   | { readonly type: 'postponed'; readonly message: Message }
   /** The replay is complete (C4). */
-  | { readonly type: 'replayed'; readonly fromCursor: string | undefined; readonly toCursor: string | undefined; readonly count: number | undefined }
+  | {
+      readonly type: 'replayed';
+      readonly fromCursor: string | undefined;
+      readonly toCursor: string | undefined;
+      readonly count: number | undefined;
+    }
   /** An event will be sent again (C4). */
   | { readonly type: 'redelivered'; readonly eventId: string; readonly attempt: number | undefined }
   /** The producer has given up on an event (C5). */
-  | { readonly type: 'dead-letter'; readonly eventId: string; readonly subscription: ConsumerSubscription | undefined; readonly error: WireError }
+  | {
+      readonly type: 'dead-letter';
+      readonly eventId: string;
+      readonly subscription: ConsumerSubscription | undefined;
+      readonly error: WireError;
+    }
   /** The producer has rejected one of our messages. */
-  | { readonly type: 'message-rejected'; readonly messageId: string | undefined; readonly error: WireError }
+  | {
+      readonly type: 'message-rejected';
+      readonly messageId: string | undefined;
+      readonly error: WireError;
+    }
   /** The session and all its subscriptions have ended (§6). `open` requests them again. */
-  | { readonly type: 'session-ended'; readonly state: 'closed' | 'error'; readonly reason: string | undefined; readonly error: WireError | undefined }
+  | {
+      readonly type: 'session-ended';
+      readonly state: 'closed' | 'error';
+      readonly reason: string | undefined;
+      readonly error: WireError | undefined;
+    }
   /** A control message that is not valid here or now. */
   | { readonly type: 'ignored'; readonly message: Message }
   /** The received data is not a message. */

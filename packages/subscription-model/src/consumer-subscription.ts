@@ -1,14 +1,17 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
+// own message format.
 import { defined } from '@aepkit/utils';
 
 import type { Filter } from './filter.js';
 import type { DeliveryMode, Message } from './message.js';
 
 /**
- * State of a subscription at its consumer (§3). `waiting`: not requested yet, because the session is not ready. `ended`: its session has
- * ended, and the next one requests it again. `rejected`, `cancelled` and `expired` are final.
+ * State of a subscription at its consumer (§3). `waiting`: not requested yet, because the session
+ * is not ready. `ended`: its session has ended, and the next one requests it again. `rejected`,
+ * `cancelled` and `expired` are final.
  */
-export type ConsumerSubscriptionState = 'waiting' | 'requested' | 'active' | 'rejected' | 'cancelled' | 'expired' | 'ended';
+export type ConsumerSubscriptionState =
+  'waiting' | 'requested' | 'active' | 'rejected' | 'cancelled' | 'expired' | 'ended';
 
 /** A subscription of a consumer. Created by `SubscriptionConsumer.subscribe`. */
 export interface ConsumerSubscription {
@@ -19,8 +22,8 @@ export interface ConsumerSubscription {
   /** Delivery mode that the producer announced. Each event states its own mode (§4). */
   readonly mode: DeliveryMode | undefined;
   /**
-   * Where to resume after a restart (§5, C6): after the last event that was processed together with all earlier ones. `undefined` if the
-   * transport has no cursors, or no position is known yet.
+   * Where to resume after a restart (§5, C6): after the last event that was processed together with
+   * all earlier ones. `undefined` if the transport has no cursors, or no position is known yet.
    */
   readonly cursor: string | undefined;
 }
@@ -37,15 +40,27 @@ export class TrackedSubscription implements ConsumerSubscription {
   resumed = false;
   /** Whether it has been active. */
   wasActive = false;
-  /** Whether it was requested with a cursor, and the producer has not reported the end of that replay. */
+  /**
+   * Whether it was requested with a cursor, and the producer has not reported the end of that
+   * replay.
+   */
   isReplaying = false;
-  /** Events after `cursor` by their ids, oldest first. An ambiguous event has no cursor here: see `track`. */
-  readonly #tracked = new Map<string, { readonly cursor: string | undefined; isSettled: boolean }>();
+  /**
+   * Events after `cursor` by their ids, oldest first. An ambiguous event has no cursor here: see
+   * `track`.
+   */
+  readonly #tracked = new Map<
+    string,
+    { readonly cursor: string | undefined; isSettled: boolean }
+  >();
   cursor: string | undefined;
   /** Highest `delivery.sequence` so far. */
   #sequence = -1;
   readonly #maxTracked: number;
-  /** Whether events arrived that could not be tracked. The cursor then stays before the first of them until the subscription is requested again. */
+  /**
+   * Whether events arrived that could not be tracked. The cursor then stays before the first of
+   * them until the subscription is requested again.
+   */
   #hasOverflowed = false;
 
   constructor(filter: Filter, maxTracked: number) {
@@ -58,13 +73,19 @@ export class TrackedSubscription implements ConsumerSubscription {
     return this.state === 'rejected' || this.state === 'cancelled' || this.state === 'expired';
   }
 
-  /** Call this when the producer confirms the subscription. A cursor that we already have stays, because the producer's could skip unprocessed events. */
+  /**
+   * Call this when the producer confirms the subscription. A cursor that we already have stays,
+   * because the producer's could skip unprocessed events.
+   */
   startAt(cursor: string | undefined): void {
     this.#hasOverflowed = false;
     this.cursor ??= cursor;
   }
 
-  /** Call this when the producer reports the end of the replay. That report counts as a settled event at the end of the replay. */
+  /**
+   * Call this when the producer reports the end of the replay. That report counts as a settled
+   * event at the end of the replay.
+   */
   endReplay(reportId: string, cursor: string | undefined): void {
     this.isReplaying = false;
     this.track({ id: reportId, delivery: defined({ cursor }) });
@@ -72,15 +93,18 @@ export class TrackedSubscription implements ConsumerSubscription {
   }
 
   /**
-   * Records a delivered event. Skips events older than the newest one, because they belong to the replay of another subscription.
+   * Records a delivered event. Skips events older than the newest one, because they belong to the
+   * replay of another subscription.
    *
-   * @param isAmbiguous whether the event may have been sent for another subscription. Older events of this one may then still follow. So the cursor
-   * never moves to this event, and passes it only after it is settled
+   * @param isAmbiguous whether the event may have been sent for another subscription. Older events
+   *   of this one may then still follow. So the cursor never moves to this event, and passes it
+   *   only after it is settled
    */
   track({ id, delivery }: Pick<Message, 'id' | 'delivery'>, isAmbiguous = false): void {
     if (this.#tracked.has(id)) return;
     const { sequence, cursor } = delivery ?? {};
-    // An event without a cursor cannot be requested again. It may also have overtaken events that have a cursor, so it must not raise `#sequence`.
+    // An event without a cursor cannot be requested again. It may also have overtaken events that
+    // have a cursor, so it must not raise `#sequence`.
     if (cursor === undefined) return;
     this.#hasOverflowed ||= this.#tracked.size >= this.#maxTracked;
     if (this.#hasOverflowed) return;
@@ -89,7 +113,10 @@ export class TrackedSubscription implements ConsumerSubscription {
     this.#tracked.set(id, { cursor: isAmbiguous ? undefined : cursor, isSettled: false });
   }
 
-  /** Records that an event was processed, or never will be. Moves the cursor past all such events before the oldest open one. */
+  /**
+   * Records that an event was processed, or never will be. Moves the cursor past all such events
+   * before the oldest open one.
+   */
   settle(eventId: string): void {
     const tracked = this.#tracked.get(eventId);
     if (tracked !== undefined) tracked.isSettled = true;

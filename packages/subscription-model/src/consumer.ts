@@ -1,21 +1,48 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
+// own message format.
 import { createId, decodeUtf8, type JsonValue } from '@aepkit/envelope';
 import { BoundedMap, defined, own, ownString, Wakeup } from '@aepkit/utils';
 
 import { compileFilter } from './compile-filter.js';
-import { type ConsumerItem, type ConsumerOptions, type ConsumerSettings, type EventItem, resolveConsumerOptions } from './consumer-options.js';
-import { type ConsumerSubscription, type ConsumerSubscriptionState, TrackedSubscription } from './consumer-subscription.js';
-import { ConsumerError, MessageError, readWireError, wireError, type WireError } from './errors.js';
+import {
+  type ConsumerItem,
+  type ConsumerOptions,
+  type ConsumerSettings,
+  type EventItem,
+  resolveConsumerOptions,
+} from './consumer-options.js';
+import {
+  type ConsumerSubscription,
+  type ConsumerSubscriptionState,
+  TrackedSubscription,
+} from './consumer-subscription.js';
+import { ConsumerError, MessageError, readWireError, type WireError, wireError } from './errors.js';
 import type { FilterSource } from './filter.js';
 import { isControlType, isDeliveryMode, type Message, MESSAGE_VERSION } from './message.js';
-import { agreedHeartbeat, createMessage, createMessageId, type Heartbeat, type Incoming, isFinal, type Outgoing, parseIncoming, rejectionMessage, type SessionState, startHeartbeat } from './peer.js';
+import {
+  agreedHeartbeat,
+  createMessage,
+  createMessageId,
+  type Heartbeat,
+  type Incoming,
+  isFinal,
+  type Outgoing,
+  parseIncoming,
+  rejectionMessage,
+  type SessionState,
+  startHeartbeat,
+} from './peer.js';
 
-/** Result of a control message: an item to report, `handled` if none is left to report, or `undefined` if it is not valid here and now. */
+/**
+ * Result of a control message: an item to report, `handled` if none is left to report, or
+ * `undefined` if it is not valid here and now.
+ */
 type Outcome = ConsumerItem | 'handled' | undefined;
 
 /**
- * The consumer side of the protocol: a session with its subscriptions, duplicates, acknowledgements and cursors (§3 to §5, C2 to C6).
- * It has no I/O: pass received messages to {@link SubscriptionConsumer.receive}, and send the strings that `send` gets.
+ * The consumer side of the protocol: a session with its subscriptions, duplicates, acknowledgements
+ * and cursors (§3 to §5, C2 to C6). It has no I/O: pass received messages to
+ * {@link SubscriptionConsumer.receive}, and send the strings that `send` gets.
  *
  * @throws RangeError or TypeError for invalid options
  *
@@ -41,7 +68,9 @@ export class SubscriptionConsumer {
 
   constructor(options: ConsumerOptions) {
     this.#settings = resolveConsumerOptions(options);
-    this.#seen = new BoundedMap(this.#settings.maxRemembered, { onEvict: (_, id) => this.#pending.delete(id) });
+    this.#seen = new BoundedMap(this.#settings.maxRemembered, {
+      onEvict: (_, id) => this.#pending.delete(id),
+    });
   }
 
   /** State of the session. `closed` before the first one. */
@@ -60,42 +89,66 @@ export class SubscriptionConsumer {
   }
 
   /**
-   * Opens a session (C2). When the producer is ready, the consumer requests all its subscriptions. Those of an earlier session resume at
-   * their cursors (C6). Throws {@link ConsumerError} `already-open`.
+   * Opens a session (C2). When the producer is ready, the consumer requests all its subscriptions.
+   * Those of an earlier session resume at their cursors (C6). Throws {@link ConsumerError}
+   * `already-open`.
    */
   open(): void {
-    if (!isFinal(this.#state)) throw new ConsumerError('already-open', 'the session is still open. Call close() first');
+    if (!isFinal(this.#state)) {
+      throw new ConsumerError('already-open', 'the session is still open. Call close() first');
+    }
     const { heartbeatIntervalMs } = this.#settings;
     this.#sessionId = `sess_${createId()}`;
     this.#state = 'opened';
-    const capabilities = heartbeatIntervalMs > 0 ? { capabilities: { heartbeat_interval_ms: heartbeatIntervalMs } } : {};
-    this.#send({ type: 'session.opened', payload: { session_id: this.#sessionId, version: MESSAGE_VERSION, ...capabilities } });
+    const capabilities =
+      heartbeatIntervalMs > 0
+        ? { capabilities: { heartbeat_interval_ms: heartbeatIntervalMs } }
+        : {};
+    this.#send({
+      type: 'session.opened',
+      payload: { session_id: this.#sessionId, version: MESSAGE_VERSION, ...capabilities },
+    });
   }
 
   /**
-   * Requests a subscription as soon as the session is ready. To resume after a restart, pass the stored cursor as `from_cursor`. Throws
-   * `FilterError` for an invalid filter.
+   * Requests a subscription as soon as the session is ready. To resume after a restart, pass the
+   * stored cursor as `from_cursor`. Throws `FilterError` for an invalid filter.
    */
   subscribe(filter: FilterSource): ConsumerSubscription {
-    const subscription = new TrackedSubscription(compileFilter(filter), this.#settings.maxRemembered);
+    const subscription = new TrackedSubscription(
+      compileFilter(filter),
+      this.#settings.maxRemembered,
+    );
     this.#subscriptions.add(subscription);
     if (this.#state === 'ready') this.#request(subscription);
     return subscription;
   }
 
-  /** Cancels a subscription (§3.4). Events that were already sent arrive as `late`. Throws {@link ConsumerError} `unknown-subscription`. */
+  /**
+   * Cancels a subscription (§3.4). Events that were already sent arrive as `late`. Throws
+   * {@link ConsumerError} `unknown-subscription`.
+   */
   cancel(handle: ConsumerSubscription): void {
     const subscription = this.#find((one) => one === handle);
-    if (subscription === undefined) throw new ConsumerError('unknown-subscription', 'the subscription has ended or belongs to another consumer. Pass one of consumer.subscriptions');
+    if (subscription === undefined) {
+      throw new ConsumerError(
+        'unknown-subscription',
+        'the subscription has ended or belongs to another consumer. Pass one of consumer.subscriptions',
+      );
+    }
     const { state } = subscription;
     subscription.state = 'cancelled';
-    // A requested subscription has no id yet. `#handleCreated` sends the cancellation when the id arrives.
+    // A requested subscription has no id yet. `#handleCreated` sends the cancellation when the id
+    // arrives.
     if (state === 'requested' || state === 'cancelled') return;
     if (state === 'active') this.#sendCancel(subscription);
     else this.#subscriptions.delete(subscription);
   }
 
-  /** Call this after you processed an event. Acknowledges it if its mode requires that (C4), and moves the cursors. */
+  /**
+   * Call this after you processed an event. Acknowledges it if its mode requires that (C4), and
+   * moves the cursors.
+   */
   processed({ message, mode }: EventItem): void {
     if (mode === 'best_effort') return;
     this.#pending.delete(message.id);
@@ -106,8 +159,8 @@ export class SubscriptionConsumer {
   }
 
   /**
-   * Call this if you cannot process an event. The producer sends it again if the error is retryable (C4, C5). The cursor stays before the
-   * event until it is processed or the producer gives up.
+   * Call this if you cannot process an event. The producer sends it again if the error is retryable
+   * (C4, C5). The cursor stays before the event until it is processed or the producer gives up.
    */
   reject({ message, mode }: EventItem, error: WireError): void {
     if (mode === 'best_effort') return;
@@ -117,7 +170,10 @@ export class SubscriptionConsumer {
     this.#send(rejectionMessage(message.id, error));
   }
 
-  /** Handles a message of the producer. Errors in it are answered and passed to `onItem`, never thrown. */
+  /**
+   * Handles a message of the producer. Errors in it are answered and passed to `onItem`, never
+   * thrown.
+   */
   receive(input: Incoming): void {
     const item = this.#read(input);
     if (item !== undefined) this.#settings.onItem(item);
@@ -142,54 +198,81 @@ export class SubscriptionConsumer {
 
   /** Handles received data. Returns the item that is still to be reported, if there is one. */
   #read(input: Incoming): ConsumerItem | undefined {
-    if (typeof input === 'object' && 'bad' in input) return { type: 'bad', error: undefined, detail: input.bad };
+    if (typeof input === 'object' && 'bad' in input) {
+      return { type: 'bad', error: undefined, detail: input.bad };
+    }
     const parsed = parseIncoming(input, this.#settings);
     if (parsed instanceof MessageError) {
       const { id, type } = parsed.parts;
       // Rejecting a rejection would never end.
-      if (type?.startsWith('event.') !== true) this.#send(rejectionMessage(id, wireError(parsed.wireCode, parsed.message, { reason: parsed.code })));
+      if (type?.startsWith('event.') !== true) {
+        this.#send(
+          rejectionMessage(id, wireError(parsed.wireCode, parsed.message, { reason: parsed.code })),
+        );
+      }
       return { type: 'bad', error: parsed, detail: parsed.message };
     }
     this.#heartbeat?.heard();
     // An event can name the session in which it occurred, so its session id is not checked (S-O27).
     if (!isControlType(parsed.type)) return this.#handleEvent(parsed, input);
-    const isForThisSession = parsed.session_id === undefined || parsed.session_id === this.#sessionId;
+    const isForThisSession =
+      parsed.session_id === undefined || parsed.session_id === this.#sessionId;
     const outcome = isForThisSession ? this.#handleControl(parsed) : undefined;
     return outcome === 'handled' ? undefined : (outcome ?? { type: 'ignored', message: parsed });
   }
 
-  /** Passes an event on once, only for active subscriptions, and at most `maxPending` at a time (C4). */
+  /**
+   * Passes an event on once, only for active subscriptions, and at most `maxPending` at a time
+   * (C4).
+   */
   #handleEvent(message: Message, input: string | Uint8Array): ConsumerItem {
     const { mode = 'best_effort', cursor } = message.delivery ?? {};
     const needsAck = mode !== 'best_effort';
     const isDuplicate = this.#seen.has(message.id);
     const isPending = this.#pending.has(message.id);
-    // `matching` includes a cancelled subscription until the producer confirms the cancellation, because its events may be in flight.
-    const matching = [...this.#subscriptions].filter(({ id, filter }) => id !== undefined && filter.matches(message));
+    // `matching` includes a cancelled subscription until the producer confirms the cancellation,
+    // because its events may be in flight.
+    const matching = [...this.#subscriptions].filter(
+      ({ id, filter }) => id !== undefined && filter.matches(message),
+    );
     const subscriptions = matching.filter(({ state }) => state === 'active');
-    // During a replay, subscriptions are at different places of the stream, and an event does not say for which one it was sent (S-O25).
+    // During a replay, subscriptions are at different places of the stream, and an event does not
+    // say for which one it was sent (S-O25).
     const isAmbiguous = matching.length > 1 && matching.some(({ isReplaying }) => isReplaying);
     // A `best_effort` event is settled on arrival. Any other is settled once it was processed.
     const isSettled = isDuplicate ? !isPending : !needsAck;
-    // A duplicate may be new for one of these subscriptions, whose cursor must then move past the event too.
+    // A duplicate may be new for one of these subscriptions, whose cursor must then move past the
+    // event too.
     for (const subscription of subscriptions) {
       subscription.track(message, isAmbiguous);
       if (isSettled) subscription.settle(message.id);
     }
     if (isDuplicate || subscriptions.length === 0) {
-      // Without an acknowledgement, the producer would send the event again. `processed` acknowledges a pending event.
+      // Without an acknowledgement, the producer would send the event again. `processed`
+      // acknowledges a pending event.
       if (needsAck && !isPending) this.#acknowledge(message);
       return { type: isDuplicate ? 'duplicate' : 'late', message };
     }
-    if (needsAck && this.#pending.size >= this.#settings.maxPending) return { type: 'postponed', message };
+    if (needsAck && this.#pending.size >= this.#settings.maxPending) {
+      return { type: 'postponed', message };
+    }
     this.#seen.set(message.id, true);
     if (needsAck) this.#pending.add(message.id);
-    return { type: 'event', message, text: typeof input === 'string' ? input : decodeUtf8(input), subscriptions, mode, cursor };
+    return {
+      type: 'event',
+      message,
+      text: typeof input === 'string' ? input : decodeUtf8(input),
+      subscriptions,
+      mode,
+      cursor,
+    };
   }
 
   #handleControl(message: Message): Outcome {
     const { payload } = message;
-    const subscription = this.#find(({ id }) => id !== undefined && id === own(payload, 'subscription_id'));
+    const subscription = this.#find(
+      ({ id }) => id !== undefined && id === own(payload, 'subscription_id'),
+    );
     const error = readWireError(own(payload, 'error'));
     const eventId = ownString(payload, 'original_event_id') ?? '';
     switch (message.type) {
@@ -208,11 +291,22 @@ export class SubscriptionConsumer {
       case 'subscription.cancelled':
         return subscription && this.#finish({ type: 'cancelled', subscription });
       case 'subscription.expired':
-        return subscription && this.#finish({ type: 'expired', subscription, reason: ownString(payload, 'reason') });
+        return (
+          subscription &&
+          this.#finish({ type: 'expired', subscription, reason: ownString(payload, 'reason') })
+        );
       case 'event.replayed':
-        // Our producer names the subscription. The draft does not require that, so the fallback is the oldest subscription that is replaying.
-        (subscription ?? this.#find(({ id, isReplaying }) => id !== undefined && isReplaying))?.endReplay(message.id, ownString(payload, 'to_cursor'));
-        return { type: 'replayed', fromCursor: ownString(payload, 'from_cursor'), toCursor: ownString(payload, 'to_cursor'), count: ownNumber(payload, 'events_replayed') };
+        // Our producer names the subscription. The draft does not require that, so the fallback is
+        // the oldest subscription that is replaying.
+        (
+          subscription ?? this.#find(({ id, isReplaying }) => id !== undefined && isReplaying)
+        )?.endReplay(message.id, ownString(payload, 'to_cursor'));
+        return {
+          type: 'replayed',
+          fromCursor: ownString(payload, 'from_cursor'),
+          toCursor: ownString(payload, 'to_cursor'),
+          count: ownNumber(payload, 'events_replayed'),
+        };
       case 'event.redelivered':
         return { type: 'redelivered', eventId, attempt: ownNumber(payload, 'attempt') };
       case 'event.dead_lettered':
@@ -220,8 +314,12 @@ export class SubscriptionConsumer {
         return { type: 'dead-letter', eventId, subscription, error };
       case 'event.rejected': {
         const messageId = ownString(payload, 'acknowledged_event_id');
-        const request = this.#find(({ requestId, state }) => requestId === messageId && state === 'requested');
-        return this.#handleRejected(request, error) ?? { type: 'message-rejected', messageId, error };
+        const request = this.#find(
+          ({ requestId, state }) => requestId === messageId && state === 'requested',
+        );
+        return (
+          this.#handleRejected(request, error) ?? { type: 'message-rejected', messageId, error }
+        );
       }
       default:
         return undefined;
@@ -229,16 +327,25 @@ export class SubscriptionConsumer {
   }
 
   #handleReady(payload: Message['payload']): Outcome {
-    if (ownString(payload, 'session_id') !== this.#sessionId || this.#state !== 'opened') return undefined;
+    if (ownString(payload, 'session_id') !== this.#sessionId || this.#state !== 'opened') {
+      return undefined;
+    }
     this.#state = 'ready';
     const { heartbeatIntervalMs, onItem } = this.#settings;
     const sessionId = this.#sessionId ?? '';
     const intervalMs = agreedHeartbeat(heartbeatIntervalMs, payload);
-    const beat = (): void => this.#send({ type: 'session.heartbeat', payload: { session_id: sessionId } });
-    if (intervalMs > 0) this.#heartbeat = startHeartbeat(intervalMs, beat, (error) => this.#endSession('error', { error }));
+    const beat = (): void =>
+      this.#send({ type: 'session.heartbeat', payload: { session_id: sessionId } });
+    if (intervalMs > 0) {
+      this.#heartbeat = startHeartbeat(intervalMs, beat, (error) =>
+        this.#endSession('error', { error }),
+      );
+    }
     onItem({ type: 'ready', sessionId, capabilities: own(payload, 'capabilities') ?? null });
     for (const subscription of this.#subscriptions) {
-      if (subscription.state === 'waiting' || subscription.state === 'ended') this.#request(subscription);
+      if (subscription.state === 'waiting' || subscription.state === 'ended') {
+        this.#request(subscription);
+      }
     }
     return 'handled';
   }
@@ -263,7 +370,8 @@ export class SubscriptionConsumer {
     subscription.id = id;
     if (subscription.state === 'cancelled') this.#sendCancel(subscription);
     if (subscription.state !== 'requested') return 'handled';
-    // If the subscription was active before and was requested again without a cursor, events may be missing.
+    // If the subscription was active before and was requested again without a cursor, events may be
+    // missing.
     const gap = subscription.wasActive && !subscription.isReplaying;
     subscription.state = 'active';
     subscription.wasActive = true;
@@ -274,11 +382,21 @@ export class SubscriptionConsumer {
   }
 
   #handleRejected(subscription: TrackedSubscription | undefined, error: WireError): Outcome {
-    return subscription && this.#finish({ type: 'rejected', subscription, error, resumed: subscription.resumed });
+    return (
+      subscription &&
+      this.#finish({ type: 'rejected', subscription, error, resumed: subscription.resumed })
+    );
   }
 
-  /** Ends a subscription in the state that its item names. A cancelled subscription stays cancelled. */
-  #finish(item: ConsumerItem & { readonly type: ConsumerSubscriptionState; readonly subscription: TrackedSubscription }): Outcome {
+  /**
+   * Ends a subscription in the state that its item names. A cancelled subscription stays cancelled.
+   */
+  #finish(
+    item: ConsumerItem & {
+      readonly type: ConsumerSubscriptionState;
+      readonly subscription: TrackedSubscription;
+    },
+  ): Outcome {
     const subscription: TrackedSubscription = item.subscription;
     if (!subscription.isFinal) subscription.state = item.type;
     this.#subscriptions.delete(subscription);
@@ -287,19 +405,25 @@ export class SubscriptionConsumer {
 
   /** Returns the subscription whose request a message answers (S-O20). */
   #findRequester({ causation_id: cause }: Message): TrackedSubscription | undefined {
-    return this.#find(({ id, requestId }) => cause !== undefined && requestId === cause && id === undefined);
+    return this.#find(
+      ({ id, requestId }) => cause !== undefined && requestId === cause && id === undefined,
+    );
   }
 
   #find(test: (subscription: TrackedSubscription) => boolean): TrackedSubscription | undefined {
     return [...this.#subscriptions].find(test);
   }
 
-  #endSession(state: 'closed' | 'error', { reason, error }: { reason?: string | undefined; error?: WireError } = {}): Outcome {
+  #endSession(
+    state: 'closed' | 'error',
+    { reason, error }: { reason?: string | undefined; error?: WireError } = {},
+  ): Outcome {
     if (isFinal(this.#state)) return 'handled';
     this.#state = state;
     this.#heartbeat?.stop();
     this.#heartbeat = undefined;
-    // All subscriptions end with the session (§6). Those without a final state wait for the next one.
+    // All subscriptions end with the session (§6). Those without a final state wait for the next
+    // one.
     for (const subscription of this.#subscriptions) {
       subscription.id = subscription.requestId = undefined;
       if (subscription.isFinal) this.#subscriptions.delete(subscription);
@@ -315,13 +439,21 @@ export class SubscriptionConsumer {
   }
 
   #acknowledge({ id, delivery }: Message): void {
-    this.#send({ type: 'event.acknowledged', payload: defined({ acknowledged_event_id: id, cursor: delivery?.cursor }), causation_id: id });
+    this.#send({
+      type: 'event.acknowledged',
+      payload: defined({ acknowledged_event_id: id, cursor: delivery?.cursor }),
+      causation_id: id,
+    });
   }
 
   /** Sends a message in the session, unless it has ended. */
   #send(outgoing: Outgoing): void {
     if (isFinal(this.#state)) return;
-    const message = createMessage(this.#settings, { target: this.#settings.target, session_id: this.#sessionId, ...outgoing });
+    const message = createMessage(this.#settings, {
+      target: this.#settings.target,
+      session_id: this.#sessionId,
+      ...outgoing,
+    });
     this.#settings.send(JSON.stringify(message));
   }
 }

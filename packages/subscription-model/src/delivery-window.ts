@@ -1,5 +1,6 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
-import { wireError, type WireError } from './errors.js';
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
+// own message format.
+import { type WireError, wireError } from './errors.js';
 import type { StreamEntry } from './event-stream.js';
 import { type DeliveryMode, strongestMode } from './message.js';
 import { schedule } from './peer.js';
@@ -21,8 +22,9 @@ interface Pending {
 }
 
 /**
- * The events of a session from the oldest unacknowledged one to the newest (C4, C5). An acknowledged event stays until all earlier ones are
- * settled, that is, acknowledged or given up. So the acknowledged cursor never skips an event, and memory is limited.
+ * The events of a session from the oldest unacknowledged one to the newest (C4, C5). An
+ * acknowledged event stays until all earlier ones are settled, that is, acknowledged or given up.
+ * So the acknowledged cursor never skips an event, and memory is limited.
  */
 export class DeliveryWindow {
   readonly #session: Session;
@@ -45,16 +47,30 @@ export class DeliveryWindow {
 
   /** Returns the number of events that a subscription has not acknowledged. */
   pendingOf(subscription: ActiveSubscription): number {
-    return [...this.#entries.values()].filter(({ state, subscriptions }) => state === 'waiting' && subscriptions.has(subscription)).length;
+    return [...this.#entries.values()].filter(
+      ({ state, subscriptions }) => state === 'waiting' && subscriptions.has(subscription),
+    ).length;
   }
 
-  /** Records a delivery. A replay may deliver a known event for another subscription. One acknowledgement is then enough for both. */
+  /**
+   * Records a delivery. A replay may deliver a known event for another subscription. One
+   * acknowledgement is then enough for both.
+   */
   add(entry: StreamEntry, mode: DeliveryMode, subscriptions: readonly ActiveSubscription[]): void {
     const known = this.#entries.get(entry.message.id);
-    const pending: Pending = known ?? { entry, mode, subscriptions: new Set(), acknowledgedBy: new Set(), attempts: 1, state: 'waiting' };
+    const pending: Pending = known ?? {
+      entry,
+      mode,
+      subscriptions: new Set(),
+      acknowledgedBy: new Set(),
+      attempts: 1,
+      state: 'waiting',
+    };
     if (known === undefined) this.#bytes += entry.bytes;
     this.#entries.set(entry.message.id, pending);
-    if (pending.state === 'acknowledged') for (const subscription of pending.subscriptions) pending.acknowledgedBy.add(subscription);
+    if (pending.state === 'acknowledged') {
+      for (const subscription of pending.subscriptions) pending.acknowledgedBy.add(subscription);
+    }
     for (const subscription of subscriptions) pending.subscriptions.add(subscription);
     pending.mode = strongestMode([pending, ...subscriptions]);
     if (known?.state === 'waiting') return;
@@ -63,18 +79,25 @@ export class DeliveryWindow {
     this.#retryAfter(pending, this.#session.core.settings.retry.ackTimeoutMs);
   }
 
-  /** Handles `event.acknowledged` (C4). Unknown ids are late or duplicate acknowledgements, and are ignored. */
+  /**
+   * Handles `event.acknowledged` (C4). Unknown ids are late or duplicate acknowledgements, and are
+   * ignored.
+   */
   acknowledge(id: string): void {
     const pending = this.#entries.get(id);
     if (pending?.state === 'waiting') this.#settle(pending, 'acknowledged');
   }
 
-  /** Handles `event.rejected`: delivers the event again later if the error is retryable, otherwise gives up. */
+  /**
+   * Handles `event.rejected`: delivers the event again later if the error is retryable, otherwise
+   * gives up.
+   */
   reject(id: string, error: WireError): void {
     const pending = this.#entries.get(id);
     if (pending?.state !== 'waiting') return;
-    if (error.retryable && pending.attempts < this.#session.core.settings.retry.maxAttempts) this.#retryAfter(pending, 0);
-    else this.#giveUp(pending, error);
+    if (error.retryable && pending.attempts < this.#session.core.settings.retry.maxAttempts) {
+      this.#retryAfter(pending, 0);
+    } else this.#giveUp(pending, error);
   }
 
   /** Removes a subscription that has ended. */
@@ -94,7 +117,10 @@ export class DeliveryWindow {
     for (const pending of this.#overdue) this.#redeliver(pending);
   }
 
-  /** Plans the next delivery after `waitMs` and the backoff. After the last attempt, it gives up after `waitMs`. */
+  /**
+   * Plans the next delivery after `waitMs` and the backoff. After the last attempt, it gives up
+   * after `waitMs`.
+   */
   #retryAfter(pending: Pending, waitMs: number): void {
     const { retry } = this.#session.core.settings;
     this.#overdue.delete(pending);
@@ -103,7 +129,9 @@ export class DeliveryWindow {
     pending.cancelTimer =
       pending.attempts < retry.maxAttempts
         ? schedule(waitMs + retryDelayMs(retry, pending.attempts), () => this.#redeliver(pending))
-        : schedule(waitMs, () => this.#giveUp(pending, wireError('internal_error', 'not acknowledged in time')));
+        : schedule(waitMs, () =>
+            this.#giveUp(pending, wireError('internal_error', 'not acknowledged in time')),
+          );
   }
 
   #redeliver(pending: Pending): void {
@@ -116,7 +144,10 @@ export class DeliveryWindow {
     pending.attempts += 1;
     this.#retryAfter(pending, session.core.settings.retry.ackTimeoutMs);
     // `attempt` counts redeliveries from 1, while `attempts` includes the first delivery.
-    session.send({ type: 'event.redelivered', payload: { original_event_id: pending.entry.message.id, attempt: pending.attempts - 1 } });
+    session.send({
+      type: 'event.redelivered',
+      payload: { original_event_id: pending.entry.message.id, attempt: pending.attempts - 1 },
+    });
     session.sendEvent(pending.entry, pending.mode);
   }
 
@@ -126,8 +157,20 @@ export class DeliveryWindow {
     for (const subscription of subscriptions) {
       if (acknowledgedBy.has(subscription)) continue;
       core.counts.deadLettered += 1;
-      core.settings.onIncident({ type: 'dead-letter', sessionId, subscriptionId: subscription.id, message: entry.message, attempts, error });
-      const payload = { original_event_id: entry.message.id, subscription_id: subscription.id, attempts, error: { ...error } };
+      core.settings.onIncident({
+        type: 'dead-letter',
+        sessionId,
+        subscriptionId: subscription.id,
+        message: entry.message,
+        attempts,
+        error,
+      });
+      const payload = {
+        original_event_id: entry.message.id,
+        subscription_id: subscription.id,
+        attempts,
+        error: { ...error },
+      };
       this.#session.send({ type: 'event.dead_lettered', payload });
     }
     this.#settle(pending, 'given-up');
@@ -145,14 +188,20 @@ export class DeliveryWindow {
     this.#overdue.delete(pending);
   }
 
-  /** Removes the settled events before the oldest waiting one, and moves the cursors of the subscriptions that acknowledged them. */
+  /**
+   * Removes the settled events before the oldest waiting one, and moves the cursors of the
+   * subscriptions that acknowledged them.
+   */
   #removeSettled(): void {
     for (const [id, pending] of this.#entries) {
       if (pending.state === 'waiting') return;
       this.#entries.delete(id);
       this.#bytes -= pending.entry.bytes;
-      const acknowledgedBy = pending.state === 'acknowledged' ? pending.subscriptions : pending.acknowledgedBy;
-      for (const subscription of acknowledgedBy) subscription.acknowledgedCursor = pending.entry.cursor;
+      const acknowledgedBy =
+        pending.state === 'acknowledged' ? pending.subscriptions : pending.acknowledgedBy;
+      for (const subscription of acknowledgedBy) {
+        subscription.acknowledgedCursor = pending.entry.cursor;
+      }
     }
   }
 }

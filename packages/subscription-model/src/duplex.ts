@@ -1,12 +1,18 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
+// own message format.
 import type { SubscriptionConsumer } from './consumer.js';
 import type { Incoming } from './peer.js';
-import type { ConnectOptions } from './producer-connection.js';
 import type { SubscriptionProducer } from './producer.js';
+import type { ConnectOptions } from './producer-connection.js';
 
-/** A transport that carries each message as one string (C6), for example a socket, a pipe or a worker port. */
+/**
+ * A transport that carries each message as one string (C6), for example a socket, a pipe or a
+ * worker port.
+ */
 export interface TextDuplex {
-  /** Sends a string. Returns `false` if the transport is full now. The string was still accepted. */
+  /**
+   * Sends a string. Returns `false` if the transport is full now. The string was still accepted.
+   */
   send(text: string): boolean;
   /** Resolves when a full transport accepts more data, or has closed. */
   drained(): Promise<void>;
@@ -17,8 +23,9 @@ export interface TextDuplex {
 }
 
 /**
- * Serves a consumer over a transport until it closes. Does not read while the transport is full, so answers cannot pile up for a peer that only sends.
- * Errors of the transport are passed on after its sessions have ended.
+ * Serves a consumer over a transport until it closes. Does not read while the transport is full, so
+ * answers cannot pile up for a peer that only sends. Errors of the transport are passed on after
+ * its sessions have ended.
  *
  * @example
  * server.on('connection', (socket) => runProducer(producer, webSocketDuplex(socket), { transport: 'websocket' }));
@@ -62,13 +69,17 @@ export async function runProducer<I>(
 }
 
 /**
- * Opens a session over a transport, and runs until the transport closes or the session ends. You can then run the consumer again over another
- * transport. `send` of the consumer must use the same transport. Errors of the transport are passed on after the session has ended.
+ * Opens a session over a transport, and runs until the transport closes or the session ends. You
+ * can then run the consumer again over another transport. `send` of the consumer must use the same
+ * transport. Errors of the transport are passed on after the session has ended.
  *
  * @example
  * for (;;) await runConsumer(consumer, (duplex = await connect()));
  */
-export async function runConsumer(consumer: SubscriptionConsumer, duplex: TextDuplex): Promise<void> {
+export async function runConsumer(
+  consumer: SubscriptionConsumer,
+  duplex: TextDuplex,
+): Promise<void> {
   consumer.open();
   let hasEnded = false;
   const read = async (): Promise<void> => {

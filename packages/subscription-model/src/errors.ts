@@ -1,16 +1,20 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
+// own message format.
 import type { JsonObject } from '@aepkit/envelope';
 import { CodedError, defined, isObject } from '@aepkit/utils';
 
 /**
- * Why a filter is invalid. On the wire, all of them are `subscription_rejected` with this code in `details.reason` (§2, §3.3).
+ * Why a filter is invalid. On the wire, all of them are `subscription_rejected` with this code in
+ * `details.reason` (§2, §3.3).
  *
  * - `invalid-json`: the text is not valid JSON, or has duplicate members or half a surrogate pair.
  * - `not-an-object`: the filter is not a plain JSON object.
  * - `no-criterion`: `types`, `source`, `target` and `topic` are all missing.
- * - `invalid-value`: a field is neither a string nor an array of strings, or an option is not a string.
+ * - `invalid-value`: a field is neither a string nor an array of strings, or an option is not a
+ *   string.
  * - `empty-list`: a field is an empty array.
- * - `invalid-pattern`: a type pattern is empty, has an empty segment, or combines `*` with other characters in a segment.
+ * - `invalid-pattern`: a type pattern is empty, has an empty segment, or combines `*` with other
+ *   characters in a segment.
  * - `unknown-mode`: `delivery_mode` is not a delivery mode.
  * - `too-deep`: arrays and objects are nested more than 64 levels deep.
  * - `too-large`: the filter exceeds `maxFilterBytes`.
@@ -49,17 +53,24 @@ export class FilterError extends CodedError<FilterErrorCode> {
  * Why a string or value is not a valid message (C1).
  *
  * - `too-large`: the message exceeds `maxMessageBytes`.
- * - `invalid-json`: the text is not valid JSON or UTF-8, is nested too deeply, or has duplicate members or half a surrogate pair.
+ * - `invalid-json`: the text is not valid JSON or UTF-8, is nested too deeply, or has duplicate
+ *   members or half a surrogate pair.
  * - `not-an-object`: the JSON value is not an object.
  * - `unsupported-version`: `aep_version` is another version.
  * - `missing-field`: a required field is missing.
  * - `invalid-field`: the value of a field is not allowed.
- * - `invalid-type`: `type` does not consist of at least two lower-case segments with dots between them.
+ * - `invalid-type`: `type` does not consist of at least two lower-case segments with dots between
+ *   them.
  */
 export type MessageErrorCode = keyof typeof MESSAGE_WIRE_CODES;
 
-/** Fields that could still be read from an invalid message. The rejection uses them to refer to the message. */
-export type MessageParts = Readonly<Partial<Record<'id' | 'type' | 'session_id' | 'correlation_id', string>>>;
+/**
+ * Fields that could still be read from an invalid message. The rejection uses them to refer to the
+ * message.
+ */
+export type MessageParts = Readonly<
+  Partial<Record<'id' | 'type' | 'session_id' | 'correlation_id', string>>
+>;
 
 /** Thrown if a string or value is not a message of this draft. */
 export class MessageError extends CodedError<MessageErrorCode> {
@@ -71,7 +82,13 @@ export class MessageError extends CodedError<MessageErrorCode> {
   /** The readable parts of the message. */
   readonly parts: MessageParts;
 
-  constructor(code: MessageErrorCode, path: string, detail: string, parts: MessageParts = {}, options?: ErrorOptions) {
+  constructor(
+    code: MessageErrorCode,
+    path: string,
+    detail: string,
+    parts: MessageParts = {},
+    options?: ErrorOptions,
+  ) {
     super(code, `${path}: ${detail}`, options);
     this.path = path;
     this.wireCode = MESSAGE_WIRE_CODES[code];
@@ -94,7 +111,8 @@ const MESSAGE_WIRE_CODES = {
  *
  * - `evicted`: the stream has dropped the next event.
  * - `not-appendable`: the stream reads from an event log. Append to that log instead.
- * - `reserved-type`: control events (`session`, `subscription`, `capabilities`, `event`) cannot be published.
+ * - `reserved-type`: control events (`session`, `subscription`, `capabilities`, `event`) cannot be
+ *   published.
  */
 export type StreamErrorCode = 'evicted' | 'not-appendable' | 'reserved-type';
 
@@ -111,7 +129,10 @@ export class StreamError extends CodedError<StreamErrorCode> {
  */
 export type ConsumerErrorCode = 'already-open' | 'unknown-subscription';
 
-/** Thrown if the state of a consumer does not allow a call. Errors of the producer go to the consumer's option `onItem` instead. */
+/**
+ * Thrown if the state of a consumer does not allow a call. Errors of the producer go to the
+ * consumer's option `onItem` instead.
+ */
 export class ConsumerError extends CodedError<ConsumerErrorCode> {
   override readonly name = 'ConsumerError';
 }
@@ -140,7 +161,9 @@ const RETRYABLE = {
 export type WireErrorCode = keyof typeof RETRYABLE;
 
 /** All error codes on the wire. */
-export const WIRE_ERROR_CODES: readonly WireErrorCode[] = Object.freeze(Object.keys(RETRYABLE) as WireErrorCode[]);
+export const WIRE_ERROR_CODES: readonly WireErrorCode[] = Object.freeze(
+  Object.keys(RETRYABLE) as WireErrorCode[],
+);
 
 /** `payload.error` of a message (C3). */
 export interface WireError {
@@ -157,14 +180,18 @@ export function wireError(code: WireErrorCode, message: string, details?: JsonOb
 }
 
 /**
- * Reads the error of a peer (C3). Unknown codes and invalid errors become `protocol_error`. `retryable` is the value of the peer if the code
- * is known and the peer has sent a boolean.
+ * Reads the error of a peer (C3). Unknown codes and invalid errors become `protocol_error`.
+ * `retryable` is the value of the peer if the code is known and the peer has sent a boolean.
  */
 export function readWireError(value: unknown): WireError {
   if (!isObject(value)) return wireError('protocol_error', 'no error object');
   const { code, message, retryable, details } = value;
   const known = WIRE_ERROR_CODES.find((each) => each === code) ?? 'protocol_error';
-  const error = wireError(known, typeof message === 'string' ? message : '', isObject(details) ? details : undefined);
+  const error = wireError(
+    known,
+    typeof message === 'string' ? message : '',
+    isObject(details) ? details : undefined,
+  );
   return known === code && typeof retryable === 'boolean' ? { ...error, retryable } : error;
 }
 

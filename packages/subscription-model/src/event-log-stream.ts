@@ -1,13 +1,17 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
+// own message format.
 import type { WireEvent } from '@aepkit/envelope';
 import { isObject } from '@aepkit/utils';
 
 import { isEvicted, StreamError } from './errors.js';
 import type { EventStream, StreamEntry, StreamPosition, StreamReader } from './event-stream.js';
-import { memberText, withMember } from './message-text.js';
 import { type Message, messageOfEvent } from './message.js';
+import { memberText, withMember } from './message-text.js';
 
-/** Result of storing an Event. Only `admitted` Events are replayed. `late` and `unbuffered` ones are new, but only delivered live. */
+/**
+ * Result of storing an Event. Only `admitted` Events are replayed. `late` and `unbuffered` ones are
+ * new, but only delivered live.
+ */
 export type LogAdmission = 'admitted' | 'duplicate' | 'late' | 'unbuffered';
 
 /** Events that were committed together. */
@@ -20,32 +24,46 @@ export interface LogBatch {
 }
 
 /** A step of a replay. Only Events matter here. */
-export type LogStep = { readonly type: 'event'; readonly event: WireEvent } | { readonly type: 'exhausted' | 'session-end' };
+export type LogStep =
+  | { readonly type: 'event'; readonly event: WireEvent }
+  | { readonly type: 'exhausted' | 'session-end' };
 
 /**
- * The functions of an event log that cursors need. The `EventLog` of `@aepkit/hub` has them, in memory and on disk, but this package does
- * not depend on it.
+ * The functions of an event log that cursors need. The `EventLog` of `@aepkit/hub` has them, in
+ * memory and on disk, but this package does not depend on it.
  */
 export interface EventLogLike {
   /** Offset after the last committed batch. Offsets only increase. */
   offset(): number;
   /** Calls the listener for each committed batch, in order. Returns a function that stops it. */
   onCommit(listener: (batch: LogBatch) => void): () => void;
-  /** Returns all admitted Events between two offsets in log order. Throws `replay-evicted` if one was dropped. */
-  replay(from: { readonly type: 'offset'; readonly offset: number }, upTo: number): AsyncIterable<readonly LogStep[]>;
+  /**
+   * Returns all admitted Events between two offsets in log order. Throws `replay-evicted` if one
+   * was dropped.
+   */
+  replay(
+    from: { readonly type: 'offset'; readonly offset: number },
+    upTo: number,
+  ): AsyncIterable<readonly LogStep[]>;
 }
 
 /** Options of {@link eventLogStream}. */
 export interface EventLogStreamOptions {
-  /** Name of the stream in cursors. Keep it for as long as the log exists, because consumers return with old cursors. */
+  /**
+   * Name of the stream in cursors. Keep it for as long as the log exists, because consumers return
+   * with old cursors.
+   */
   readonly id: string;
-  /** Converts an Event to a message, or returns `undefined` to omit it. Default: `messageOfEvent`. */
+  /**
+   * Converts an Event to a message, or returns `undefined` to omit it. Default: `messageOfEvent`.
+   */
   readonly toMessage?: (event: WireEvent['event']) => Message | undefined;
 }
 
 /**
- * Maximum number of remembered commit offsets. The cursor of a replayed Event counts from the nearest known offset before that Event.
- * A cursor expires when the log drops the first Event after its offset, so a nearer offset keeps it valid for longer.
+ * Maximum number of remembered commit offsets. The cursor of a replayed Event counts from the
+ * nearest known offset before that Event. A cursor expires when the log drops the first Event after
+ * its offset, so a nearer offset keeps it valid for longer.
  */
 const MAX_OFFSETS = 1_024;
 
@@ -56,11 +74,12 @@ interface LogPosition {
 }
 
 /**
- * Creates an {@link EventStream} from an event log, so that consumers can resume from the stored history (§5). A cursor is
- * `<id>:<offset>+<n>`: the n-th admitted Event after an offset. It stays valid while the log stores the Events after that offset, even after
- * a restart.
+ * Creates an {@link EventStream} from an event log, so that consumers can resume from the stored
+ * history (§5). A cursor is `<id>:<offset>+<n>`: the n-th admitted Event after an offset. It stays
+ * valid while the log stores the Events after that offset, even after a restart.
  *
- * Duplicates are omitted. Events that the log does not replay are delivered once, in `best_effort` mode.
+ * Duplicates are omitted. Events that the log does not replay are delivered once, in `best_effort`
+ * mode.
  *
  * @example
  * const producer = new SubscriptionProducer({ source: 'harness:relay', stream: eventLogStream(history, { id: 'history_1' }) });
@@ -105,23 +124,41 @@ class LogStream implements EventStream {
 
   async open(cursor: string): Promise<StreamReader | undefined> {
     const position = parseCursor(cursor, this.#options.id);
-    if (position === undefined || position.offset > this.#offset || (position.offset === this.#offset && position.count > 0)) return undefined;
-    // The cursor may be from an earlier process, so its order is unknown: NaN. A replay does not use it.
+    if (
+      position === undefined ||
+      position.offset > this.#offset ||
+      (position.offset === this.#offset && position.count > 0)
+    ) {
+      return undefined;
+    }
+    // The cursor may be from an earlier process, so its order is unknown: NaN. A replay does not
+    // use it.
     try {
       // Check that the log still contains the position and the next Event.
-      for await (const entries of this.#readEntries(position, NaN, this.#offset)) if (entries.length > 0) break;
+      for await (const entries of this.#readEntries(position, NaN, this.#offset)) {
+        if (entries.length > 0) break;
+      }
     } catch (error) {
       if (isEvicted(error)) return undefined;
       throw error;
     }
-    // The entries of the check are not reused, because a waiting replay must not keep events in memory.
+    // The entries of the check are not reused, because a waiting replay must not keep events in
+    // memory.
     return this.read({ cursor, order: NaN });
   }
 
   read({ cursor, order }: StreamPosition): StreamReader {
     // Only cursors of this stream get here, so parsing succeeds. `open` checks those of consumers.
-    const chunks = this.#readEntries(parseCursor(cursor, this.#options.id) ?? { offset: this.#offset, count: 0 }, order, this.#offset);
-    return { upTo: this.head(), next: async () => (await chunks.next()).value, close: () => void chunks.return(undefined).catch(() => undefined) };
+    const chunks = this.#readEntries(
+      parseCursor(cursor, this.#options.id) ?? { offset: this.#offset, count: 0 },
+      order,
+      this.#offset,
+    );
+    return {
+      upTo: this.head(),
+      next: async () => (await chunks.next()).value,
+      close: () => void chunks.return(undefined).catch(() => undefined),
+    };
   }
 
   #committed({ events, admissions, offset }: LogBatch): void {
@@ -140,38 +177,79 @@ class LogStream implements EventStream {
     if (entries.length > 0) for (const listener of [...this.#listeners]) listener(entries);
   }
 
-  /** Reads up to the offset `upTo`, one commit at a time, so that each cursor has the newest possible offset. `order` is that of `from`. */
-  async *#readEntries(from: LogPosition, order: number, upTo: number): AsyncGenerator<StreamEntry[], undefined> {
+  /**
+   * Reads up to the offset `upTo`, one commit at a time, so that each cursor has the newest
+   * possible offset. `order` is that of `from`.
+   */
+  async *#readEntries(
+    from: LogPosition,
+    order: number,
+    upTo: number,
+  ): AsyncGenerator<StreamEntry[], undefined> {
     let position = { offset: from.offset, count: 0 };
-    // The log can only start at an offset. The Events between it and the cursor are counted, but skipped.
+    // The log can only start at an offset. The Events between it and the cursor are counted, but
+    // skipped.
     let sinceCursor = -from.count;
     try {
-      for (const stop of [...this.#offsets.filter((known) => known > from.offset && known < upTo), upTo]) {
-        for await (const steps of this.#log.replay({ type: 'offset', offset: position.offset }, stop)) {
+      for (const stop of [
+        ...this.#offsets.filter((known) => known > from.offset && known < upTo),
+        upTo,
+      ]) {
+        for await (const steps of this.#log.replay(
+          { type: 'offset', offset: position.offset },
+          stop,
+        )) {
           yield steps.flatMap((step) => {
             if (step.type !== 'event') return [];
             position.count += 1;
             sinceCursor += 1;
-            return sinceCursor > 0 ? (this.#createEntry(step.event, order + sinceCursor, position, stop) ?? []) : [];
+            return sinceCursor > 0
+              ? (this.#createEntry(step.event, order + sinceCursor, position, stop) ?? [])
+              : [];
           });
         }
         position = { offset: stop, count: 0 };
       }
     } catch (cause) {
-      throw isObject(cause) && cause.code === 'replay-evicted' ? new StreamError('evicted', 'the stream has dropped the next event', { cause }) : cause;
+      throw isObject(cause) && cause.code === 'replay-evicted'
+        ? new StreamError('evicted', 'the stream has dropped the next event', { cause })
+        : cause;
     }
-    if (sinceCursor < 0) throw new StreamError('evicted', 'the log does not contain the position of the cursor');
+    if (sinceCursor < 0) {
+      throw new StreamError('evicted', 'the log does not contain the position of the cursor');
+    }
   }
 
-  #createEntry({ event, json }: WireEvent, order: number, { offset, count }: LogPosition, nextOffset: number): StreamEntry | undefined {
+  #createEntry(
+    { event, json }: WireEvent,
+    order: number,
+    { offset, count }: LogPosition,
+    nextOffset: number,
+  ): StreamEntry | undefined {
     const { id, toMessage = messageOfEvent } = this.#options;
     const message = toMessage(event);
     if (message === undefined) return undefined;
-    // Offsets need not grow by one per Event. `sequence` must never decrease, so it is limited to the offset from which later Events count.
-    const entry = { order, cursor: `${id}:${offset}+${count}`, message, sequence: Math.min(offset + count, nextOffset), bytes: json.length, stored: true };
+    // Offsets need not grow by one per Event. `sequence` must never decrease, so it is limited to
+    // the offset from which later Events count.
+    const entry = {
+      order,
+      cursor: `${id}:${offset}+${count}`,
+      message,
+      sequence: Math.min(offset + count, nextOffset),
+      bytes: json.length,
+      stored: true,
+    };
     if (event.data === undefined || message.payload !== event.data) return entry;
     // Use the original text of `data`, so that numbers above 2^53 stay exact.
-    return { ...entry, text: () => withMember(JSON.stringify({ ...message, payload: null }), 'payload', memberText(json, 'data') ?? 'null') };
+    return {
+      ...entry,
+      text: () =>
+        withMember(
+          JSON.stringify({ ...message, payload: null }),
+          'payload',
+          memberText(json, 'data') ?? 'null',
+        ),
+    };
   }
 }
 

@@ -1,22 +1,44 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
+// own message format.
 import type { JsonValue } from '@aepkit/envelope';
 
 import type { DeliveryMode, Routable } from './message.js';
 import type { TypePattern } from './type-pattern.js';
 
-const FIELDS = ['types', 'source', 'target', 'topic', 'session_id', 'conversation_id', 'task_id'] as const;
+const FIELDS = [
+  'types',
+  'source',
+  'target',
+  'topic',
+  'session_id',
+  'conversation_id',
+  'task_id',
+] as const;
 
-/** Fields of a filter. Each is compared with the message field of the same name, `types` with `type` (§2). */
+/**
+ * Fields of a filter. Each is compared with the message field of the same name, `types` with `type`
+ * (§2).
+ */
 export type FilterField = (typeof FIELDS)[number];
 
 /** All filter fields, in the order of §2. */
 export const FILTER_FIELDS: readonly FilterField[] = Object.freeze(FIELDS);
 
-/** A request needs at least one of these fields. The draft does not accept a session, conversation or task id alone (§2.2). */
-export const CRITERIA: readonly FilterField[] = Object.freeze(['types', 'source', 'target', 'topic'] as const);
+/**
+ * A request needs at least one of these fields. The draft does not accept a session, conversation
+ * or task id alone (§2.2).
+ */
+export const CRITERIA: readonly FilterField[] = Object.freeze([
+  'types',
+  'source',
+  'target',
+  'topic',
+] as const);
 
 /** A filter as written: the payload of `subscription.requested` (§2, §3.1). */
-export interface FilterSource extends Readonly<Partial<Record<FilterField, string | readonly string[]>>> {
+export interface FilterSource extends Readonly<
+  Partial<Record<FilterField, string | readonly string[]>>
+> {
   /** Opaque position after which the replay starts (§5, S-O15). */
   readonly from_cursor?: string;
   /** Requested delivery mode (§4). */
@@ -57,16 +79,21 @@ export function fieldOf(event: Routable, field: FilterField): string | undefined
   return field === 'types' ? event.type : event[field];
 }
 
-/** Returns whether one of the values matches (§2). A field that is missing in the event never matches (S-O8). */
+/**
+ * Returns whether one of the values matches (§2). A field that is missing in the event never
+ * matches (S-O8).
+ */
 export function clauseMatches({ field, values, patterns }: FilterClause, event: Routable): boolean {
   const value = fieldOf(event, field);
   if (value === undefined) return false;
-  return values.has(value) || (patterns.length > 0 && patterns.some((pattern) => pattern.matches(value)));
+  return (
+    values.has(value) || (patterns.length > 0 && patterns.some((pattern) => pattern.matches(value)))
+  );
 }
 
 /**
- * Why a field of a filter matches or not. It is `equal` to a value, matches a `pattern`, is `absent` in the event, or is `different` from
- * all values.
+ * Why a field of a filter matches or not. It is `equal` to a value, matches a `pattern`, is
+ * `absent` in the event, or is `different` from all values.
  */
 export type ClauseReason = 'equal' | 'pattern' | 'absent' | 'different';
 
@@ -84,20 +111,36 @@ export interface ClauseExplanation {
 /** Why a filter matches an event or not. */
 export interface Explanation {
   readonly matches: boolean;
-  /** One result per field of the filter. Empty if the filter is empty and so matches nothing (§2.2). */
+  /**
+   * One result per field of the filter. Empty if the filter is empty and so matches nothing (§2.2).
+   */
   readonly clauses: readonly ClauseExplanation[];
 }
 
 /** Returns the results of all fields. */
 export function explainClauses(clauses: readonly FilterClause[], event: Routable): Explanation {
   const explained = clauses.map((clause) => explainClause(clause, event));
-  return { matches: explained.length > 0 && explained.every(({ matches }) => matches), clauses: explained };
+  return {
+    matches: explained.length > 0 && explained.every(({ matches }) => matches),
+    clauses: explained,
+  };
 }
 
-function explainClause({ field, values, patterns }: FilterClause, event: Routable): ClauseExplanation {
+function explainClause(
+  { field, values, patterns }: FilterClause,
+  event: Routable,
+): ClauseExplanation {
   const actual = fieldOf(event, field);
-  if (actual === undefined) return { field, matches: false, reason: 'absent', actual, by: undefined };
+  if (actual === undefined) {
+    return { field, matches: false, reason: 'absent', actual, by: undefined };
+  }
   if (values.has(actual)) return { field, matches: true, reason: 'equal', actual, by: actual };
   const by = patterns.find((pattern) => pattern.matches(actual))?.text;
-  return { field, matches: by !== undefined, reason: by === undefined ? 'different' : 'pattern', actual, by };
+  return {
+    field,
+    matches: by !== undefined,
+    reason: by === undefined ? 'different' : 'pattern',
+    actual,
+    by,
+  };
 }

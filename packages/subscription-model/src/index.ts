@@ -1,11 +1,25 @@
 export { compileFilter, parseFilter } from './compile-filter.js';
 export { SubscriptionConsumer } from './consumer.js';
 export { runConsumer, runProducer } from './duplex.js';
-export { ConsumerError, FilterError, MessageError, readWireError, StreamError, WIRE_ERROR_CODES, wireError } from './errors.js';
+export {
+  ConsumerError,
+  FilterError,
+  MessageError,
+  readWireError,
+  StreamError,
+  WIRE_ERROR_CODES,
+  wireError,
+} from './errors.js';
 export { eventLogStream } from './event-log-stream.js';
 export { memoryStream } from './event-stream.js';
 export { CRITERIA, FILTER_FIELDS } from './filter.js';
-export { checkMessage, DELIVERY_MODES, MESSAGE_VERSION, messageOfEvent, parseMessage } from './message.js';
+export {
+  checkMessage,
+  DELIVERY_MODES,
+  MESSAGE_VERSION,
+  messageOfEvent,
+  parseMessage,
+} from './message.js';
 export { SubscriptionProducer } from './producer.js';
 export { SubscriptionIndex } from './subscription-index.js';
 export { compilePattern } from './type-pattern.js';
@@ -14,14 +28,47 @@ export type { CompileOptions, FilterLimits } from './compile-filter.js';
 export type { ConsumerItem, ConsumerOptions, EventItem } from './consumer-options.js';
 export type { ConsumerSubscription, ConsumerSubscriptionState } from './consumer-subscription.js';
 export type { TextDuplex } from './duplex.js';
-export type { ConsumerErrorCode, FilterErrorCode, MessageErrorCode, MessageParts, StreamErrorCode, WireError, WireErrorCode } from './errors.js';
-export type { EventLogLike, EventLogStreamOptions, LogAdmission, LogBatch, LogStep } from './event-log-stream.js';
-export type { EventStream, MemoryStreamOptions, StreamEntry, StreamPosition, StreamReader } from './event-stream.js';
-export type { ClauseExplanation, ClauseReason, Explanation, Filter, FilterClause, FilterField, FilterSource } from './filter.js';
+export type {
+  ConsumerErrorCode,
+  FilterErrorCode,
+  MessageErrorCode,
+  MessageParts,
+  StreamErrorCode,
+  WireError,
+  WireErrorCode,
+} from './errors.js';
+export type {
+  EventLogLike,
+  EventLogStreamOptions,
+  LogAdmission,
+  LogBatch,
+  LogStep,
+} from './event-log-stream.js';
+export type {
+  EventStream,
+  MemoryStreamOptions,
+  StreamEntry,
+  StreamPosition,
+  StreamReader,
+} from './event-stream.js';
+export type {
+  ClauseExplanation,
+  ClauseReason,
+  Explanation,
+  Filter,
+  FilterClause,
+  FilterField,
+  FilterSource,
+} from './filter.js';
 export type { Delivery, DeliveryMode, Message, ParseMessageOptions, Routable } from './message.js';
 export type { Incoming, PeerOptions, SessionState } from './peer.js';
 export type { ConnectOptions, ProducerConnection } from './producer-connection.js';
-export type { ProducerIncident, ProducerOptions, RetryPolicy, Subscriber } from './producer-options.js';
+export type {
+  ProducerIncident,
+  ProducerOptions,
+  RetryPolicy,
+  Subscriber,
+} from './producer-options.js';
 export type { SubscriptionInfo } from './producer-state.js';
 export type { ProducerStats, Publication } from './producer.js';
 export type { IndexEntry } from './subscription-index.js';

@@ -1,16 +1,23 @@
-// Edits messages as JSON text, because parsing and writing them again would round numbers above 2^53.
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
+// Edits messages as JSON text, because parsing and writing them again would round numbers above
+// 2^53. Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft
+// with its own message format.
 import { JsonEditor } from '@aepkit/utils';
 
 import type { StreamEntry } from './event-stream.js';
 import type { DeliveryMode } from './message.js';
 
-/** Encodes deliveries. It caches the results for the latest event, because all its consumers get it one after the other. */
+/**
+ * Encodes deliveries. It caches the results for the latest event, because all its consumers get it
+ * one after the other.
+ */
 export class DeliveryEncoder {
   #entry: StreamEntry | undefined;
   readonly #texts = new Map<string, string>();
 
-  /** Returns the text of an event with `mode`, `sequence` and `cursor` of this delivery. Other members of a published `delivery` stay (S-O36). */
+  /**
+   * Returns the text of an event with `mode`, `sequence` and `cursor` of this delivery. Other
+   * members of a published `delivery` stay (S-O36).
+   */
   encode(entry: StreamEntry, mode: DeliveryMode, cursor: string | undefined): string {
     if (this.#entry !== entry) this.#texts.clear();
     this.#entry = entry;
@@ -21,13 +28,19 @@ export class DeliveryEncoder {
     const { message, text, sequence } = entry;
     const { mode: _mode, sequence: _sequence, cursor: _cursor, ...others } = message.delivery ?? {};
     const delivery = { ...others, mode, sequence, cursor };
-    const encoded = text === undefined ? JSON.stringify({ ...message, delivery }) : withMember(text(), 'delivery', JSON.stringify(delivery));
+    const encoded =
+      text === undefined
+        ? JSON.stringify({ ...message, delivery })
+        : withMember(text(), 'delivery', JSON.stringify(delivery));
     this.#texts.set(key, encoded);
     return encoded;
   }
 }
 
-/** Returns the original text of an object's member. A strict parser must have accepted the text, so that each name occurs once. */
+/**
+ * Returns the original text of an object's member. A strict parser must have accepted the text, so
+ * that each name occurs once.
+ */
 export function memberText(text: string, name: string): string | undefined {
   const editor = new JsonEditor(text);
   let value: string | undefined;
@@ -39,7 +52,10 @@ export function memberText(text: string, name: string): string | undefined {
   return value;
 }
 
-/** Returns the text with the value of one member replaced or added at the end. The object must not be empty. */
+/**
+ * Returns the text with the value of one member replaced or added at the end. The object must not
+ * be empty.
+ */
 export function withMember(text: string, name: string, value: string): string {
   const editor = new JsonEditor(text);
   const names = new Set<string>();
@@ -52,7 +68,10 @@ export function withMember(text: string, name: string, value: string): string {
   return editor.result();
 }
 
-/** Returns the same JSON on one line. Line breaks can only be white space, because strings cannot contain them. */
+/**
+ * Returns the same JSON on one line. Line breaks can only be white space, because strings cannot
+ * contain them.
+ */
 export function onOneLine(text: string): string {
   return text.trim().replaceAll(/[\r\n]+/g, ' ');
 }

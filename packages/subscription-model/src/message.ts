@@ -1,5 +1,14 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
-import { type AepEvent, dedupeKey, EnvelopeError, isRfc3339, type JsonObject, type JsonValue, parseJson } from '@aepkit/envelope';
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
+// own message format.
+import {
+  type AepEvent,
+  dedupeKey,
+  EnvelopeError,
+  isRfc3339,
+  type JsonObject,
+  type JsonValue,
+  parseJson,
+} from '@aepkit/envelope';
 import { checkLimit, defined, isObject, own, ownString } from '@aepkit/utils';
 
 import { MessageError, type MessageParts } from './errors.js';
@@ -8,7 +17,11 @@ import { MessageError, type MessageParts } from './errors.js';
 export type DeliveryMode = 'best_effort' | 'at_least_once' | 'replayable';
 
 /** All delivery modes, weakest first. */
-export const DELIVERY_MODES: readonly DeliveryMode[] = Object.freeze(['best_effort', 'at_least_once', 'replayable'] as const);
+export const DELIVERY_MODES: readonly DeliveryMode[] = Object.freeze([
+  'best_effort',
+  'at_least_once',
+  'replayable',
+] as const);
 
 /** Returns whether a value is a delivery mode. Case matters. */
 export function isDeliveryMode(value: unknown): value is DeliveryMode {
@@ -16,13 +29,26 @@ export function isDeliveryMode(value: unknown): value is DeliveryMode {
 }
 
 /** Returns the strongest supported mode that is not stronger than the requested one (§4). */
-export function effectiveMode(requested: DeliveryMode, supported: readonly DeliveryMode[]): DeliveryMode {
-  return DELIVERY_MODES.slice(0, DELIVERY_MODES.indexOf(requested) + 1).findLast((mode) => supported.includes(mode)) ?? 'best_effort';
+export function effectiveMode(
+  requested: DeliveryMode,
+  supported: readonly DeliveryMode[],
+): DeliveryMode {
+  return (
+    DELIVERY_MODES.slice(0, DELIVERY_MODES.indexOf(requested) + 1).findLast((mode) =>
+      supported.includes(mode),
+    ) ?? 'best_effort'
+  );
 }
 
 /** Returns the strongest mode of several subscriptions. */
-export function strongestMode(subscriptions: readonly { readonly mode: DeliveryMode }[]): DeliveryMode {
-  return DELIVERY_MODES.findLast((mode) => subscriptions.some((subscription) => subscription.mode === mode)) ?? 'best_effort';
+export function strongestMode(
+  subscriptions: readonly { readonly mode: DeliveryMode }[],
+): DeliveryMode {
+  return (
+    DELIVERY_MODES.findLast((mode) =>
+      subscriptions.some((subscription) => subscription.mode === mode),
+    ) ?? 'best_effort'
+  );
 }
 
 /** Value of `aep_version` in all messages of this draft (C1). */
@@ -63,7 +89,10 @@ export interface Message {
 }
 
 /** The message fields that filters use (§2). */
-export type Routable = Pick<Message, 'type' | 'source' | 'target' | 'topic' | 'session_id' | 'conversation_id' | 'task_id'>;
+export type Routable = Pick<
+  Message,
+  'type' | 'source' | 'target' | 'topic' | 'session_id' | 'conversation_id' | 'task_id'
+>;
 
 /** Default for the maximum size of a message in bytes. */
 export const DEFAULT_MAX_MESSAGE_BYTES = 1_048_576;
@@ -72,8 +101,9 @@ export const DEFAULT_MAX_MESSAGE_BYTES = 1_048_576;
 export const MAX_DEPTH = 64;
 
 /**
- * Returns whether a type belongs to the protocol itself (`session.*`, `subscription.*`, `capabilities.*`, `event.*`). Such messages are
- * never routed to subscriptions, because subscriptions would then produce events for themselves (S-O29).
+ * Returns whether a type belongs to the protocol itself (`session.*`, `subscription.*`,
+ * `capabilities.*`, `event.*`). Such messages are never routed to subscriptions, because
+ * subscriptions would then produce events for themselves (S-O29).
  */
 export function isControlType(type: string): boolean {
   return /^(?:session|subscription|capabilities|event)(?:\.|$)/.test(type);
@@ -87,24 +117,49 @@ export interface ParseMessageOptions {
 
 /** At least two segments (C1). The expression is unambiguous, so it takes linear time. */
 const TYPE = /^[a-z][a-z0-9]*(?:\.[a-z][a-z0-9_]*)+$/;
-const OPTIONAL_STRINGS = ['target', 'topic', 'session_id', 'conversation_id', 'task_id', 'correlation_id', 'causation_id', 'payload_schema'] as const;
+const OPTIONAL_STRINGS = [
+  'target',
+  'topic',
+  'session_id',
+  'conversation_id',
+  'task_id',
+  'correlation_id',
+  'causation_id',
+  'payload_schema',
+] as const;
 
 /**
- * Parses a message (C1). Rejects duplicate members, half surrogate pairs, invalid UTF-8, and more than 64 levels. Keeps unknown fields.
+ * Parses a message (C1). Rejects duplicate members, half surrogate pairs, invalid UTF-8, and more
+ * than 64 levels. Keeps unknown fields.
  *
- * @throws {@link MessageError}, with the readable parts of the message; RangeError for an invalid limit
+ * @throws {@link MessageError}, with the readable parts of the message; RangeError for an invalid
+ *   limit
  *
  * @example
  * const { type, payload } = parseMessage(line);
  */
-export function parseMessage(input: string | Uint8Array, options: ParseMessageOptions = {}): Message {
-  const maxBytes = checkLimit('maxMessageBytes', options.maxMessageBytes ?? DEFAULT_MAX_MESSAGE_BYTES);
+export function parseMessage(
+  input: string | Uint8Array,
+  options: ParseMessageOptions = {},
+): Message {
+  const maxBytes = checkLimit(
+    'maxMessageBytes',
+    options.maxMessageBytes ?? DEFAULT_MAX_MESSAGE_BYTES,
+  );
   try {
     return checkMessage(parseJson(input, { maxBytes, maxDepth: MAX_DEPTH }));
   } catch (cause) {
     if (!(cause instanceof EnvelopeError)) throw cause;
-    if (cause.code === 'too-large') throw new MessageError('too-large', cause.path, `more than ${maxBytes} bytes`, {}, { cause });
-    throw new MessageError('invalid-json', cause.path, `not valid JSON (${cause.code})`, {}, { cause });
+    if (cause.code === 'too-large') {
+      throw new MessageError('too-large', cause.path, `more than ${maxBytes} bytes`, {}, { cause });
+    }
+    throw new MessageError(
+      'invalid-json',
+      cause.path,
+      `not valid JSON (${cause.code})`,
+      {},
+      { cause },
+    );
   }
 }
 
@@ -117,48 +172,87 @@ export function checkMessage(value: unknown): Message {
   const requireString = (name: string): string => {
     const field = own(value, name);
     if (field === undefined) reject('missing-field', name, `${name} is missing`);
-    if (typeof field !== 'string' || field === '') reject('invalid-field', name, `${name} must be a string that is not empty`);
+    if (typeof field !== 'string' || field === '') {
+      reject('invalid-field', name, `${name} must be a string that is not empty`);
+    }
     return field as string;
   };
-  const checkOptional = (name: string, field: unknown, isValid: (field: unknown) => boolean, expected: string): void => {
-    if (field !== undefined && !isValid(field)) reject('invalid-field', name, `${name} must be ${expected}`);
+  const checkOptional = (
+    name: string,
+    field: unknown,
+    isValid: (field: unknown) => boolean,
+    expected: string,
+  ): void => {
+    if (field !== undefined && !isValid(field)) {
+      reject('invalid-field', name, `${name} must be ${expected}`);
+    }
   };
 
   // Check the version first, because another one can have other fields.
-  if (requireString('aep_version') !== MESSAGE_VERSION) reject('unsupported-version', 'aep_version', `aep_version must be ${MESSAGE_VERSION}`);
+  if (requireString('aep_version') !== MESSAGE_VERSION) {
+    reject('unsupported-version', 'aep_version', `aep_version must be ${MESSAGE_VERSION}`);
+  }
   requireString('id');
-  if (!TYPE.test(requireString('type'))) reject('invalid-type', 'type', 'type must have at least two lower-case segments with dots between them');
+  if (!TYPE.test(requireString('type'))) {
+    reject(
+      'invalid-type',
+      'type',
+      'type must have at least two lower-case segments with dots between them',
+    );
+  }
   requireString('source');
-  if (!isRfc3339(requireString('created_at'))) reject('invalid-field', 'created_at', 'created_at must be a date and time in RFC 3339 format');
+  if (!isRfc3339(requireString('created_at'))) {
+    reject('invalid-field', 'created_at', 'created_at must be a date and time in RFC 3339 format');
+  }
   if (own(value, 'payload') === undefined) reject('missing-field', 'payload', 'payload is missing');
   const delivery = own(value, 'delivery');
   for (const name of OPTIONAL_STRINGS) checkOptional(name, own(value, name), isString, 'a string');
-  checkOptional('expires_at', own(value, 'expires_at'), isExpiry, 'null or a date and time in RFC 3339 format');
+  checkOptional(
+    'expires_at',
+    own(value, 'expires_at'),
+    isExpiry,
+    'null or a date and time in RFC 3339 format',
+  );
   checkOptional('delivery', delivery, isObject, 'an object');
-  checkOptional('delivery.mode', own(delivery, 'mode'), isDeliveryMode, 'best_effort, at_least_once or replayable');
-  checkOptional('delivery.sequence', own(delivery, 'sequence'), isCount, 'a whole number, 0 or more');
+  checkOptional(
+    'delivery.mode',
+    own(delivery, 'mode'),
+    isDeliveryMode,
+    'best_effort, at_least_once or replayable',
+  );
+  checkOptional(
+    'delivery.sequence',
+    own(delivery, 'sequence'),
+    isCount,
+    'a whole number, 0 or more',
+  );
   checkOptional('delivery.cursor', own(delivery, 'cursor'), isString, 'a string');
   return value as Message;
 }
 
 const isString = (value: unknown): value is string => typeof value === 'string';
-const isExpiry = (value: unknown): boolean => value === null || (isString(value) && isRfc3339(value));
-// The draft sets no upper limit for `sequence`. So unlike `isCount` of envelope, this accepts integers above 2^53.
+const isExpiry = (value: unknown): boolean =>
+  value === null || (isString(value) && isRfc3339(value));
+// The draft sets no upper limit for `sequence`. So unlike `isCount` of envelope, this accepts
+// integers above 2^53.
 const isCount = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= 0;
 
 /** Returns the parts of a message that an answer needs. The message may be invalid. */
 function readableParts(value: JsonObject): MessageParts {
-  const names = ['id', 'type', 'session_id', 'correlation_id'].filter((name) => (ownString(value, name) ?? '') !== '');
+  const names = ['id', 'type', 'session_id', 'correlation_id'].filter(
+    (name) => (ownString(value, name) ?? '') !== '',
+  );
   return Object.fromEntries(names.map((name) => [name, value[name]]));
 }
 
 /**
- * Converts an Event of AEP-0001 to a message of this draft. Returns `undefined` if its type is not valid here, for example because it
- * contains a hyphen.
+ * Converts an Event of AEP-0001 to a message of this draft. Returns `undefined` if its type is not
+ * valid here, for example because it contains a hyphen.
  *
- * Renames `data` to `payload`, `time` to `created_at`, `session` to `session_id`, `run` to `task_id`, and `cause` to `causation_id`.
- * The new `id` includes the source, because Event ids are only unique within a source (C4).
- * Control types get the prefix `agent.`: `session.started` becomes `agent.session.started` (S-O29).
+ * Renames `data` to `payload`, `time` to `created_at`, `session` to `session_id`, `run` to
+ * `task_id`, and `cause` to `causation_id`. The new `id` includes the source, because Event ids are
+ * only unique within a source (C4). Control types get the prefix `agent.`: `session.started`
+ * becomes `agent.session.started` (S-O29).
  */
 export function messageOfEvent(event: AepEvent): Message | undefined {
   const type = isControlType(event.type) ? `agent.${event.type}` : event.type;

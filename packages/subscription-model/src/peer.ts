@@ -1,27 +1,55 @@
-// Shared parts of producers and consumers: options, states of a session, the envelope of their messages, and heartbeats.
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
+// Shared parts of producers and consumers: options, states of a session, the envelope of their
+// messages, and heartbeats. Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a
+// separate AEP draft with its own message format.
 import { createId, type JsonValue } from '@aepkit/envelope';
-import { after, backgroundTimers, checkInteger, checkLimit, defined, MAX_TIMER_MS, own } from '@aepkit/utils';
+import {
+  after,
+  backgroundTimers,
+  checkInteger,
+  checkLimit,
+  defined,
+  MAX_TIMER_MS,
+  own,
+} from '@aepkit/utils';
 
 import { MessageError, type WireError, wireError } from './errors.js';
-import { DEFAULT_MAX_MESSAGE_BYTES, type Message, MESSAGE_VERSION, parseMessage } from './message.js';
+import {
+  DEFAULT_MAX_MESSAGE_BYTES,
+  type Message,
+  MESSAGE_VERSION,
+  parseMessage,
+} from './message.js';
 
 /** Options of both producers and consumers. */
 export interface PeerOptions {
   /** `source` of the messages of this side, for example `memory:main`. */
   readonly source: string;
-  /** Time between heartbeats in milliseconds. They are only sent if the other side wants them too. Default: 0, which turns them off. */
+  /**
+   * Time between heartbeats in milliseconds. They are only sent if the other side wants them too.
+   * Default: 0, which turns them off.
+   */
   readonly heartbeatIntervalMs?: number;
-  /** Maximum size of a message in bytes. Default: 1 MiB. The default of a consumer is 64 KiB more, for fields that a producer adds. */
+  /**
+   * Maximum size of a message in bytes. Default: 1 MiB. The default of a consumer is 64 KiB more,
+   * for fields that a producer adds.
+   */
   readonly maxMessageBytes?: number;
 }
 
-/** Adds defaults. `addedBytes` raises the default of `maxMessageBytes`. Throws RangeError or TypeError. */
+/**
+ * Adds defaults. `addedBytes` raises the default of `maxMessageBytes`. Throws RangeError or
+ * TypeError.
+ */
 export function resolvePeerOptions(options: PeerOptions, addedBytes = 0): Required<PeerOptions> {
   const { source } = options;
-  if (typeof source !== 'string' || source === '') throw new TypeError('source must be a string that is not empty');
+  if (typeof source !== 'string' || source === '') {
+    throw new TypeError('source must be a string that is not empty');
+  }
   const heartbeatIntervalMs = checkInteger('heartbeatIntervalMs', options.heartbeatIntervalMs ?? 0);
-  const maxMessageBytes = checkLimit('maxMessageBytes', options.maxMessageBytes ?? DEFAULT_MAX_MESSAGE_BYTES + addedBytes);
+  const maxMessageBytes = checkLimit(
+    'maxMessageBytes',
+    options.maxMessageBytes ?? DEFAULT_MAX_MESSAGE_BYTES + addedBytes,
+  );
   return { source, heartbeatIntervalMs, maxMessageBytes };
 }
 
@@ -48,21 +76,46 @@ export interface Outgoing {
 /** Creates an id for a message. */
 export const createMessageId = (): string => `evt_${createId()}`;
 
-/** Creates a message with a new id and the current time (C1), for `JSON.stringify`, which omits undefined fields. */
-export function createMessage({ source }: PeerOptions, outgoing: Outgoing): Pick<Message, 'aep_version' | 'id' | 'source' | 'created_at'> & Outgoing {
-  return { aep_version: MESSAGE_VERSION, id: createMessageId(), source, created_at: new Date().toISOString(), ...outgoing };
+/**
+ * Creates a message with a new id and the current time (C1), for `JSON.stringify`, which omits
+ * undefined fields.
+ */
+export function createMessage(
+  { source }: PeerOptions,
+  outgoing: Outgoing,
+): Pick<Message, 'aep_version' | 'id' | 'source' | 'created_at'> & Outgoing {
+  return {
+    aep_version: MESSAGE_VERSION,
+    id: createMessageId(),
+    source,
+    created_at: new Date().toISOString(),
+    ...outgoing,
+  };
 }
 
-/** Returns an `event.rejected` (C4). `id` names the rejected message, if it was readable. Even in a rejection, the draft calls it `acknowledged_event_id`. */
+/**
+ * Returns an `event.rejected` (C4). `id` names the rejected message, if it was readable. Even in a
+ * rejection, the draft calls it `acknowledged_event_id`.
+ */
 export function rejectionMessage(id: string | undefined, error: WireError): Outgoing {
-  return { type: 'event.rejected', payload: defined({ acknowledged_event_id: id, error: { ...error } }), causation_id: id };
+  return {
+    type: 'event.rejected',
+    payload: defined({ acknowledged_event_id: id, error: { ...error } }),
+    causation_id: id,
+  };
 }
 
 /** Received data: the text or bytes of one message, or a description of a transport error. */
 export type Incoming = string | Uint8Array | { readonly bad: string };
 
-/** Parses what the peer has sent. Returns the error of an invalid message, because it must be answered and not thrown. */
-export function parseIncoming(input: string | Uint8Array, options: PeerOptions): Message | MessageError {
+/**
+ * Parses what the peer has sent. Returns the error of an invalid message, because it must be
+ * answered and not thrown.
+ */
+export function parseIncoming(
+  input: string | Uint8Array,
+  options: PeerOptions,
+): Message | MessageError {
   try {
     return parseMessage(input, options);
   } catch (error) {
@@ -75,19 +128,28 @@ export function parseIncoming(input: string | Uint8Array, options: PeerOptions):
 const MISSED_HEARTBEATS = 3;
 
 /**
- * Calls back after a delay, which may be longer than one timer can count. Returns a function that cancels. Does not keep the process alive:
- * the transport decides that.
+ * Calls back after a delay, which may be longer than one timer can count. Returns a function that
+ * cancels. Does not keep the process alive: the transport decides that.
  */
 export function schedule(ms: number, callback: () => void): () => void {
   if (ms <= MAX_TIMER_MS || ms === Infinity) return after(backgroundTimers, ms, callback);
-  let cancel = after(backgroundTimers, MAX_TIMER_MS, () => (cancel = schedule(ms - MAX_TIMER_MS, callback)));
+  let cancel = after(
+    backgroundTimers,
+    MAX_TIMER_MS,
+    () => (cancel = schedule(ms - MAX_TIMER_MS, callback)),
+  );
   return () => cancel();
 }
 
-/** Returns the slower of our heartbeat interval and the one in the payload of a peer, or 0 if one side has none (C2). */
+/**
+ * Returns the slower of our heartbeat interval and the one in the payload of a peer, or 0 if one
+ * side has none (C2).
+ */
 export function agreedHeartbeat(ours: number, payload: JsonValue): number {
   const theirs = own(own(payload, 'capabilities'), 'heartbeat_interval_ms');
-  return ours > 0 && typeof theirs === 'number' && Number.isFinite(theirs) && theirs > 0 ? Math.max(ours, theirs) : 0;
+  return ours > 0 && typeof theirs === 'number' && Number.isFinite(theirs) && theirs > 0
+    ? Math.max(ours, theirs)
+    : 0;
 }
 
 /** The heartbeats of a session. */
@@ -97,9 +159,18 @@ export interface Heartbeat {
   stop(): void;
 }
 
-/** Calls `send` after each interval, and `onSilence` if the peer was silent for three of them (C2). */
-export function startHeartbeat(intervalMs: number, send: () => void, onSilence: (error: WireError) => void): Heartbeat {
-  const watch = (): (() => void) => schedule(intervalMs * MISSED_HEARTBEATS, () => onSilence(wireError('session_timeout', 'three heartbeats are missing')));
+/**
+ * Calls `send` after each interval, and `onSilence` if the peer was silent for three of them (C2).
+ */
+export function startHeartbeat(
+  intervalMs: number,
+  send: () => void,
+  onSilence: (error: WireError) => void,
+): Heartbeat {
+  const watch = (): (() => void) =>
+    schedule(intervalMs * MISSED_HEARTBEATS, () =>
+      onSilence(wireError('session_timeout', 'three heartbeats are missing')),
+    );
   const beat = (): void => {
     stopBeating = schedule(intervalMs, beat);
     send();

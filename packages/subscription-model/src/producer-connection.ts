@@ -1,23 +1,36 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
+// own message format.
 import { decodeUtf8 } from '@aepkit/envelope';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 
-import { MessageError, type MessageParts, wireError, type WireError } from './errors.js';
+import { MessageError, type MessageParts, type WireError, wireError } from './errors.js';
 import { isControlType, type Message, MESSAGE_VERSION } from './message.js';
-import { createMessage, type Incoming, type Outgoing, parseIncoming, rejectionMessage } from './peer.js';
+import {
+  createMessage,
+  type Incoming,
+  type Outgoing,
+  parseIncoming,
+  rejectionMessage,
+} from './peer.js';
 import type { ProducerIncident } from './producer-options.js';
 import { ProducerSession } from './producer-session.js';
 import type { Link, ProducerCore } from './producer-state.js';
 
 /** Options for connecting a consumer to a producer. */
 export interface ConnectOptions<I = unknown> {
-  /** Sends the text of one message. Return `false` if the transport is full now, and call `drained` later. If it throws, the connection is closed. */
+  /**
+   * Sends the text of one message. Return `false` if the transport is full now, and call `drained`
+   * later. If it throws, the connection is closed.
+   */
   readonly send: (text: string) => boolean;
   /** Called when the producer closes the connection. */
   readonly close?: () => void;
   /** Name of the transport in the capabilities. */
   readonly transport: string;
-  /** Whether the transport supports cursors, and so replay (C6). Default: true, but false for `stdio`, where the draft has no cursors. */
+  /**
+   * Whether the transport supports cursors, and so replay (C6). Default: true, but false for
+   * `stdio`, where the draft has no cursors.
+   */
   readonly replay?: boolean;
   /** Identity of the consumer, for callbacks. */
   readonly identity?: I;
@@ -27,8 +40,8 @@ export interface ConnectOptions<I = unknown> {
 export interface ProducerConnection {
   readonly closed: boolean;
   /**
-   * Handles a received message. Errors in it are answered, never thrown. Pass `{ bad }` with a description if the transport could not read
-   * the message.
+   * Handles a received message. Errors in it are answered, never thrown. Pass `{ bad }` with a
+   * description if the transport could not read the message.
    */
   receive(input: Incoming): void;
   /** Call this when the transport accepts more data again. */
@@ -75,10 +88,14 @@ export class ConnectionCore implements ProducerConnection, Link {
     }
     const parsed = parseIncoming(input, this.#core.settings);
     if (parsed instanceof MessageError) {
-      const details = parsed.wireCode === 'unsupported_version' ? { supported: [MESSAGE_VERSION] } : { reason: parsed.code, path: parsed.path };
+      const details =
+        parsed.wireCode === 'unsupported_version'
+          ? { supported: [MESSAGE_VERSION] }
+          : { reason: parsed.code, path: parsed.path };
       this.reject(parsed.parts, wireError(parsed.wireCode, parsed.message, details));
     } else {
-      const error = parsed.type === 'session.opened' ? this.#open(parsed) : this.#dispatch(parsed, input);
+      const error =
+        parsed.type === 'session.opened' ? this.#open(parsed) : this.#dispatch(parsed, input);
       if (error !== undefined) this.reject(parsed, error);
     }
   }
@@ -87,14 +104,21 @@ export class ConnectionCore implements ProducerConnection, Link {
     if (this.closed) return;
     this.#isFull = false;
     this.#backlog = 0;
-    // Start with another session each time, so that one with many missed events does not delay the others.
+    // Start with another session each time, so that one with many missed events does not delay the
+    // others.
     const sessions = [...this.sessions.values()];
     this.#first = (this.#first + 1) % Math.max(1, sessions.length);
-    for (const session of [...sessions.slice(this.#first), ...sessions.slice(0, this.#first)]) session.delivery.drained();
+    for (const session of [...sessions.slice(this.#first), ...sessions.slice(0, this.#first)]) {
+      session.delivery.drained();
+    }
   }
 
   endSession(sessionId: string, reason = 'ended by the producer'): boolean {
-    return this.sessions.get(sessionId)?.end({ type: 'session.closed', payload: { session_id: sessionId, reason } }) ?? false;
+    return (
+      this.sessions
+        .get(sessionId)
+        ?.end({ type: 'session.closed', payload: { session_id: sessionId, reason } }) ?? false
+    );
   }
 
   close(): void {
@@ -119,9 +143,11 @@ export class ConnectionCore implements ProducerConnection, Link {
   }
 
   reject({ id, type, session_id, correlation_id }: MessageParts, error: WireError): void {
-    // Do not answer errors and delivery messages, such as `event.acknowledged` and `event.rejected`. Two peers could reject each other's rejections forever.
-    if (type === 'session.error' || type?.startsWith('event.') === true) this.#core.counts.ignored += 1;
-    else this.send({ ...rejectionMessage(id, error), session_id, correlation_id });
+    // Do not answer errors and delivery messages, such as `event.acknowledged` and
+    // `event.rejected`. Two peers could reject each other's rejections forever.
+    if (type === 'session.error' || type?.startsWith('event.') === true) {
+      this.#core.counts.ignored += 1;
+    } else this.send({ ...rejectionMessage(id, error), session_id, correlation_id });
   }
 
   fail(incident: ProducerIncident): void {
@@ -133,14 +159,23 @@ export class ConnectionCore implements ProducerConnection, Link {
 
   /** Passes a message to its session or to `onMessage`, or returns why it cannot. */
   #dispatch(message: Message, input: string | Uint8Array): WireError | undefined {
-    const id = message.session_id ?? (message.type.startsWith('session.') ? ownString(message.payload, 'session_id') : undefined);
+    const id =
+      message.session_id ??
+      (message.type.startsWith('session.') ? ownString(message.payload, 'session_id') : undefined);
     const session = id === undefined ? undefined : this.sessions.get(id);
     // An event may come without a session. A control message needs one.
     const isControl = isControlType(message.type);
-    if (session === undefined && (isControl || id !== undefined)) return wireError('session_error', 'no such session');
+    if (session === undefined && (isControl || id !== undefined)) {
+      return wireError('session_error', 'no such session');
+    }
     if (session?.ended === true) return wireError('session_error', 'the session has ended');
     if (isControl) session?.receive(message);
-    else this.#core.settings.onMessage(message, { identity: this.options.identity, text: typeof input === 'string' ? input : decodeUtf8(input) });
+    else {
+      this.#core.settings.onMessage(message, {
+        identity: this.options.identity,
+        text: typeof input === 'string' ? input : decodeUtf8(input),
+      });
+    }
     return undefined;
   }
 
@@ -149,13 +184,28 @@ export class ConnectionCore implements ProducerConnection, Link {
     const id = ownString(message.payload, 'session_id') ?? '';
     const version = ownString(message.payload, 'version');
     const { maxIdLength, maxSessions } = this.#core.settings;
-    if (id === '' || version === undefined || (message.session_id ?? id) !== id) return wireError('invalid_envelope', 'the payload must have version and the session_id of the message');
-    if (version !== MESSAGE_VERSION) return wireError('unsupported_version', `version must be ${MESSAGE_VERSION}`, { supported: [MESSAGE_VERSION] });
+    if (id === '' || version === undefined || (message.session_id ?? id) !== id) {
+      return wireError(
+        'invalid_envelope',
+        'the payload must have version and the session_id of the message',
+      );
+    }
+    if (version !== MESSAGE_VERSION) {
+      return wireError('unsupported_version', `version must be ${MESSAGE_VERSION}`, {
+        supported: [MESSAGE_VERSION],
+      });
+    }
     // The id and the source are stored for as long as the connection exists.
     if (id.length > maxIdLength) return wireError('session_error', 'the session id is too long');
-    if (message.source.length > maxIdLength) return wireError('session_error', 'the source is too long');
-    if (this.sessions.has(id)) return wireError('session_error', 'the session already exists or has ended');
-    if (this.sessions.size >= maxSessions) return wireError('session_error', 'too many sessions on one connection', { reason: 'limit' });
+    if (message.source.length > maxIdLength) {
+      return wireError('session_error', 'the source is too long');
+    }
+    if (this.sessions.has(id)) {
+      return wireError('session_error', 'the session already exists or has ended');
+    }
+    if (this.sessions.size >= maxSessions) {
+      return wireError('session_error', 'too many sessions on one connection', { reason: 'limit' });
+    }
     const session = new ProducerSession(this.#core, this, id, message.source);
     this.sessions.set(id, session);
     session.open(message);

@@ -1,14 +1,27 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
+// own message format.
 import type { JsonObject } from '@aepkit/envelope';
 import { defined, own, ownString } from '@aepkit/utils';
 
 import { compileFilter } from './compile-filter.js';
-import { FilterError, readWireError, wireError, type WireError } from './errors.js';
+import { FilterError, readWireError, type WireError, wireError } from './errors.js';
 import type { StreamEntry, StreamPosition, StreamReader } from './event-stream.js';
 import type { Filter } from './filter.js';
 import { type DeliveryMode, effectiveMode, type Message, MESSAGE_VERSION } from './message.js';
-import { agreedHeartbeat, type Heartbeat, type Outgoing, schedule, startHeartbeat } from './peer.js';
-import type { ActiveSubscription, Link, ProducerCore, Session, SubscriptionInfo } from './producer-state.js';
+import {
+  agreedHeartbeat,
+  type Heartbeat,
+  type Outgoing,
+  schedule,
+  startHeartbeat,
+} from './peer.js';
+import type {
+  ActiveSubscription,
+  Link,
+  ProducerCore,
+  Session,
+  SubscriptionInfo,
+} from './producer-state.js';
 import { SessionDelivery } from './session-delivery.js';
 
 /** The latest time that a Date can have. */
@@ -28,11 +41,17 @@ export class ProducerSession implements Session {
   readonly delivery: SessionDelivery;
   /** `source` of the peer. Our messages use it as their target. */
   readonly #peer: string;
-  /** No other state is needed: a producer answers `session.opened` immediately, so the session is ready until it ends. */
+  /**
+   * No other state is needed: a producer answers `session.opened` immediately, so the session is
+   * ready until it ends.
+   */
   ended = false;
   /** Number of subscriptions so far, including ended ones. */
   #issued = 0;
-  /** Number of subscription requests that wait for the stream to open their cursor. They count against the limits. */
+  /**
+   * Number of subscription requests that wait for the stream to open their cursor. They count
+   * against the limits.
+   */
   #opening = 0;
   #heartbeat: Heartbeat | undefined;
 
@@ -58,15 +77,24 @@ export class ProducerSession implements Session {
   }
 
   isVisible(message: Message): boolean {
-    return this.core.settings.visible(message, { identity: this.link.options.identity, sessionId: this.id });
+    return this.core.settings.visible(message, {
+      identity: this.link.options.identity,
+      sessionId: this.id,
+    });
   }
 
-  offer(entry: StreamEntry, before: StreamPosition, subscriptions: readonly ActiveSubscription[]): void {
+  offer(
+    entry: StreamEntry,
+    before: StreamPosition,
+    subscriptions: readonly ActiveSubscription[],
+  ): void {
     try {
       this.#expireDue();
       const live = subscriptions.filter(({ id }) => this.subscriptions.has(id));
       // Check `ended` last, because the `visible` callback may end the session.
-      if (live.length > 0 && this.isVisible(entry.message) && !this.ended) this.delivery.offer(entry, before, live);
+      if (live.length > 0 && this.isVisible(entry.message) && !this.ended) {
+        this.delivery.offer(entry, before, live);
+      }
     } catch (error) {
       // The other connections still get the event.
       this.link.fail({ type: 'connection-failed', error });
@@ -78,9 +106,19 @@ export class ProducerSession implements Session {
     const { heartbeatIntervalMs } = this.core.settings;
     const intervalMs = agreedHeartbeat(heartbeatIntervalMs, request.payload);
     const payload = { session_id: this.id };
-    const onSilence = (error: WireError): boolean => this.end({ type: 'session.error', payload: { ...payload, error: { ...error } } });
-    if (intervalMs > 0) this.#heartbeat = startHeartbeat(intervalMs, () => this.send({ type: 'session.heartbeat', payload }), onSilence);
-    this.#answer(request, 'session.ready', { ...payload, capabilities: this.#capabilities(intervalMs) });
+    const onSilence = (error: WireError): boolean =>
+      this.end({ type: 'session.error', payload: { ...payload, error: { ...error } } });
+    if (intervalMs > 0) {
+      this.#heartbeat = startHeartbeat(
+        intervalMs,
+        () => this.send({ type: 'session.heartbeat', payload }),
+        onSilence,
+      );
+    }
+    this.#answer(request, 'session.ready', {
+      ...payload,
+      capabilities: this.#capabilities(intervalMs),
+    });
   }
 
   /** Handles a message of the peer in this session, which has not ended. */
@@ -96,18 +134,35 @@ export class ProducerSession implements Session {
       else if (type === 'event.acknowledged') this.delivery.window.acknowledge(id);
       else this.delivery.window.reject(id, readWireError(own(payload, 'error')));
     } else if (type === 'session.ready') {
-      // The session is ready already. If the consumer sends this too, we check it, but use none of its capabilities.
-      const isValid = ownString(payload, 'session_id') === this.id && typeof own(payload, 'capabilities') === 'object';
-      if (!isValid) this.link.reject(message, wireError('invalid_envelope', 'session.ready must have session_id and capabilities'));
+      // The session is ready already. If the consumer sends this too, we check it, but use none of
+      // its capabilities.
+      const isValid =
+        ownString(payload, 'session_id') === this.id &&
+        typeof own(payload, 'capabilities') === 'object';
+      if (!isValid) {
+        this.link.reject(
+          message,
+          wireError('invalid_envelope', 'session.ready must have session_id and capabilities'),
+        );
+      }
     } else if (type === 'capabilities.requested') {
-      this.send({ type: 'capabilities.declared', payload: this.#capabilities(this.core.settings.heartbeatIntervalMs), causation_id: message.id });
+      this.send({
+        type: 'capabilities.declared',
+        payload: this.#capabilities(this.core.settings.heartbeatIntervalMs),
+        causation_id: message.id,
+      });
     } else if (type === 'subscription.requested') this.#request(message);
     else if (type === 'subscription.cancelled') this.#cancel(message);
     else if (type === 'session.closed' || type === 'session.error') this.end();
-    else if (type !== 'session.heartbeat') this.link.reject(message, wireError('protocol_error', `${type} is not for a producer`));
+    else if (type !== 'session.heartbeat') {
+      this.link.reject(message, wireError('protocol_error', `${type} is not for a producer`));
+    }
   }
 
-  /** Ends the session and its subscriptions, without a message for each (§6, S-O31, S-O32). Returns `false` if it had ended before. */
+  /**
+   * Ends the session and its subscriptions, without a message for each (§6, S-O31, S-O32). Returns
+   * `false` if it had ended before.
+   */
   end(lastMessage?: Outgoing): boolean {
     if (this.ended) return false;
     this.ended = true;
@@ -134,7 +189,13 @@ export class ProducerSession implements Session {
   }
 
   sendEvent(entry: StreamEntry, mode: DeliveryMode): void {
-    this.link.sendText(this.core.encoder.encode(entry, mode, this.link.replay && entry.stored ? entry.cursor : undefined));
+    this.link.sendText(
+      this.core.encoder.encode(
+        entry,
+        mode,
+        this.link.replay && entry.stored ? entry.cursor : undefined,
+      ),
+    );
   }
 
   send(outgoing: Outgoing): void {
@@ -150,7 +211,10 @@ export class ProducerSession implements Session {
       const { code, path, detail } = error;
       // Do not send back a filter that was too large to check.
       const echoed = code === 'too-large' || code === 'too-deep' ? {} : { filter: request.payload };
-      this.#answer(request, 'subscription.rejected', { ...echoed, error: { ...wireError('subscription_rejected', detail, { reason: code, path }) } });
+      this.#answer(request, 'subscription.rejected', {
+        ...echoed,
+        error: { ...wireError('subscription_rejected', detail, { reason: code, path }) },
+      });
       return;
     }
     const error = this.#check(filter);
@@ -159,38 +223,81 @@ export class ProducerSession implements Session {
     else this.#openCursor(request, filter, filter.fromCursor);
   }
 
-  /** Returns why a valid filter gets no subscription: a limit (S-O33), missing permission (C7), or a cursor without replay support (§5). */
+  /**
+   * Returns why a valid filter gets no subscription: a limit (S-O33), missing permission (C7), or a
+   * cursor without replay support (§5).
+   */
   #check(filter: Filter): WireError | undefined {
     const { settings, index, opening } = this.core;
     const isFull =
       this.subscriptions.size + this.#opening >= settings.maxSubscriptionsPerSession ||
       index.size + opening >= settings.maxSubscriptions ||
       this.link.filterBytes + filter.bytes > settings.maxFilterBytesPerConnection;
-    if (isFull) return wireError('subscription_rejected', 'too many subscriptions, or their filters are too large together', { reason: 'limit' });
-    const allowed = settings.authorize(filter, { identity: this.link.options.identity, sessionId: this.id });
-    if (allowed !== true) return wireError('unauthorized', allowed === false ? 'you are not allowed to use this filter' : allowed);
+    if (isFull) {
+      return wireError(
+        'subscription_rejected',
+        'too many subscriptions, or their filters are too large together',
+        { reason: 'limit' },
+      );
+    }
+    const allowed = settings.authorize(filter, {
+      identity: this.link.options.identity,
+      sessionId: this.id,
+    });
+    if (allowed !== true) {
+      return wireError(
+        'unauthorized',
+        allowed === false ? 'you are not allowed to use this filter' : allowed,
+      );
+    }
     if (filter.fromCursor === undefined || this.link.replay) return undefined;
-    return wireError('subscription_rejected', 'replay not supported', { reason: 'replay not supported' });
+    return wireError('subscription_rejected', 'replay not supported', {
+      reason: 'replay not supported',
+    });
   }
 
-  /** Opens a cursor, synchronously if the stream can. Meanwhile the request counts against the limits. */
-  #openCursor({ id, source, correlation_id, payload }: Message, filter: Filter, cursor: string): void {
+  /**
+   * Opens a cursor, synchronously if the stream can. Meanwhile the request counts against the
+   * limits.
+   */
+  #openCursor(
+    { id, source, correlation_id, payload }: Message,
+    filter: Filter,
+    cursor: string,
+  ): void {
     const { stream, onIncident } = this.core.settings;
-    // Keep only the fields that `count` adds to `filterBytes`. The other fields of the message would use memory that no limit counts.
+    // Keep only the fields that `count` adds to `filterBytes`. The other fields of the message
+    // would use memory that no limit counts.
     const request = defined({ id, source, payload, correlation_id });
     const count = (change: 1 | -1): void => {
       this.#opening += change;
       this.core.opening += change;
-      this.link.filterBytes += change * (filter.bytes + id.length + source.length + (correlation_id?.length ?? 0));
+      this.link.filterBytes +=
+        change * (filter.bytes + id.length + source.length + (correlation_id?.length ?? 0));
     };
     const opened = (reader: StreamReader | undefined | 'failed'): void => {
       count(-1);
       if (this.ended && typeof reader === 'object') reader.close();
       if (this.ended) return;
-      if (reader === 'failed') this.#reject(request, wireError('internal_error', 'the stream cannot be read'));
-      else if (reader === undefined) this.#reject(request, wireError('subscription_rejected', 'cursor not available', { reason: 'cursor not available' }));
-      // Also read events that arrived in the meantime, because live delivery only starts with the subscription.
-      else this.#create(request, filter, stream.head().order > reader.upTo.order ? [reader, stream.read(reader.upTo)] : [reader]);
+      if (reader === 'failed') {
+        this.#reject(request, wireError('internal_error', 'the stream cannot be read'));
+      } else if (reader === undefined) {
+        this.#reject(
+          request,
+          wireError('subscription_rejected', 'cursor not available', {
+            reason: 'cursor not available',
+          }),
+        );
+      }
+      // Also read events that arrived in the meantime, because live delivery only starts with the
+      // subscription.
+      else {
+        this.#create(
+          request,
+          filter,
+          stream.head().order > reader.upTo.order ? [reader, stream.read(reader.upTo)] : [reader],
+        );
+      }
     };
     const reportFailure = (error: unknown): 'failed' => {
       onIncident({ type: 'stream-failed', sessionId: this.id, error });
@@ -203,12 +310,16 @@ export class ProducerSession implements Session {
     } catch (error) {
       reader = reportFailure(error);
     }
-    if (reader instanceof Promise) reader.then(opened, (error: unknown) => opened(reportFailure(error)));
-    else opened(reader);
+    if (reader instanceof Promise) {
+      reader.then(opened, (error: unknown) => opened(reportFailure(error)));
+    } else opened(reader);
   }
 
   #reject(request: Request, error: WireError): void {
-    this.#answer(request, 'subscription.rejected', { filter: request.payload, error: { ...error } });
+    this.#answer(request, 'subscription.rejected', {
+      filter: request.payload,
+      error: { ...error },
+    });
   }
 
   /** Creates a subscription. `readers` return the events of its replay, if it has one. */
@@ -229,7 +340,8 @@ export class ProducerSession implements Session {
     };
     this.subscriptions.set(subscription.id, subscription);
     this.link.filterBytes += filter.bytes;
-    // Start before the answer: a consumer in the same process can publish or cancel as soon as it has the answer.
+    // Start before the answer: a consumer in the same process can publish or cancel as soon as it
+    // has the answer.
     subscription.indexed = index.add(filter, subscription);
     if (readers.length > 0) this.delivery.addReplay(subscription, readers);
     this.#answer(request, 'subscription.created', {
@@ -238,21 +350,36 @@ export class ProducerSession implements Session {
       created_at: new Date(now).toISOString(),
       expires_at: expiresAt === Infinity ? null : new Date(expiresAt).toISOString(),
       delivery_mode: subscription.mode,
-      // The position at which live delivery starts, so that a consumer can resume there before it has received any event.
-      ...(this.link.replay && readers.length === 0 ? { cursor: settings.stream.head().cursor } : {}),
+      // The position at which live delivery starts, so that a consumer can resume there before it
+      // has received any event.
+      ...(this.link.replay && readers.length === 0
+        ? { cursor: settings.stream.head().cursor }
+        : {}),
     });
     this.delivery.catchUp();
   }
 
   #answer(request: Request, type: string, payload: JsonObject): void {
-    this.send({ type, payload, target: request.source, causation_id: request.id, correlation_id: request.correlation_id });
+    this.send({
+      type,
+      payload,
+      target: request.source,
+      causation_id: request.id,
+      correlation_id: request.correlation_id,
+    });
   }
 
   #cancel(request: Message): void {
     const id = ownString(request.payload, 'subscription_id') ?? '';
     const subscription = this.subscriptions.get(id);
-    // A cancellation can cross with the end of the subscription. That is harmless, so only ids that never existed are rejected (S-O22).
-    if (!wasIssued(id, this.#issued)) this.link.reject(request, wireError('subscription_error', 'no such subscription in this session'));
+    // A cancellation can cross with the end of the subscription. That is harmless, so only ids that
+    // never existed are rejected (S-O22).
+    if (!wasIssued(id, this.#issued)) {
+      this.link.reject(
+        request,
+        wireError('subscription_error', 'no such subscription in this session'),
+      );
+    }
     if (subscription === undefined) return;
     this.#remove(subscription);
     this.#answer(request, 'subscription.cancelled', { subscription_id: id });
@@ -260,10 +387,16 @@ export class ProducerSession implements Session {
 
   expire(subscription: ActiveSubscription, reason?: string): void {
     this.#remove(subscription);
-    this.send({ type: 'subscription.expired', payload: defined({ subscription_id: subscription.id, reason }) });
+    this.send({
+      type: 'subscription.expired',
+      payload: defined({ subscription_id: subscription.id, reason }),
+    });
   }
 
-  /** Timers can be late, but an expired subscription must not receive another event (S-O24). All have the same lifetime, so the oldest expires first. */
+  /**
+   * Timers can be late, but an expired subscription must not receive another event (S-O24). All
+   * have the same lifetime, so the oldest expires first.
+   */
   #expireDue(): void {
     for (const subscription of this.subscriptions.values()) {
       if (subscription.expiresAt === Infinity || subscription.expiresAt > Date.now()) return;
@@ -285,7 +418,10 @@ function subscriptionId(number: number): string {
   return `sub_${String(number).padStart(4, '0')}`;
 }
 
-/** Returns whether an id was issued. The number is enough for that, so ended subscriptions need no memory. */
+/**
+ * Returns whether an id was issued. The number is enough for that, so ended subscriptions need no
+ * memory.
+ */
 function wasIssued(id: string, issued: number): boolean {
   const number = Number.parseInt(id.slice('sub_'.length), 10);
   return number >= 1 && number <= issued && subscriptionId(number) === id;

@@ -1,10 +1,11 @@
-// A producer has connections, a connection has sessions, and a session has subscriptions. Each refers to its owner through an interface of this file.
-// Marks such as §3 and C4 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
+// A producer has connections, a connection has sessions, and a session has subscriptions. Each
+// refers to its owner through an interface of this file. Marks such as §3 and C4 refer to
+// spec/subscription-model.md, a separate AEP draft with its own message format.
 import type { MessageParts, WireError } from './errors.js';
 import type { StreamEntry, StreamPosition } from './event-stream.js';
 import type { Filter } from './filter.js';
-import type { DeliveryEncoder } from './message-text.js';
 import type { DeliveryMode, Message } from './message.js';
+import type { DeliveryEncoder } from './message-text.js';
 import type { Outgoing } from './peer.js';
 import type { ProducerIncident, ProducerSettings } from './producer-options.js';
 import type { IndexEntry, SubscriptionIndex } from './subscription-index.js';
@@ -14,7 +15,10 @@ export interface ProducerCore {
   readonly settings: ProducerSettings;
   readonly index: SubscriptionIndex<ActiveSubscription>;
   readonly encoder: DeliveryEncoder;
-  /** Number of requests for a subscription that wait until the stream can read from their cursor. They already count against `maxSubscriptions`. */
+  /**
+   * Number of requests for a subscription that wait until the stream can read from their cursor.
+   * They already count against `maxSubscriptions`.
+   */
   opening: number;
   readonly counts: { dropped: number; deadLettered: number; ignored: number };
 }
@@ -46,7 +50,11 @@ export interface Session {
   readonly ended: boolean;
   readonly subscriptions: ReadonlyMap<string, ActiveSubscription>;
   /** Handles a new event that matches these subscriptions. `before` is the position before it. */
-  offer(entry: StreamEntry, before: StreamPosition, subscriptions: readonly ActiveSubscription[]): void;
+  offer(
+    entry: StreamEntry,
+    before: StreamPosition,
+    subscriptions: readonly ActiveSubscription[],
+  ): void;
   /** Returns the decision of the `visible` option for this consumer. */
   isVisible(message: Message): boolean;
   send(outgoing: Outgoing): void;
@@ -63,9 +71,15 @@ export interface ActiveSubscription {
   readonly session: Session;
   /** Time in milliseconds since 1970, or `Infinity`. */
   readonly expiresAt: number;
-  /** Events up to this `order` of the stream are not delivered live. They are older, or part of a replay. */
+  /**
+   * Events up to this `order` of the stream are not delivered live. They are older, or part of a
+   * replay.
+   */
   liveAfter: number;
-  /** Whether the subscription has not reached the end of the stream yet. Until then, `best_effort` events wait instead of being dropped. */
+  /**
+   * Whether the subscription has not reached the end of the stream yet. Until then, `best_effort`
+   * events wait instead of being dropped.
+   */
   catchingUp: boolean;
   /** Its entry in the index of the producer. */
   indexed?: IndexEntry<ActiveSubscription>;
@@ -77,7 +91,9 @@ export interface ActiveSubscription {
 }
 
 /** Information about a subscription of a producer. */
-export interface SubscriptionInfo extends Readonly<Pick<ActiveSubscription, 'mode' | 'expiresAt' | 'lastSequence' | 'acknowledgedCursor'>> {
+export interface SubscriptionInfo extends Readonly<
+  Pick<ActiveSubscription, 'mode' | 'expiresAt' | 'lastSequence' | 'acknowledgedCursor'>
+> {
   readonly sessionId: string;
   readonly subscriptionId: string;
   readonly filter: Filter['source'];

@@ -1,4 +1,5 @@
-// Marks such as S-O16 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
+// Marks such as S-O16 refer to spec/subscription-model.md, a separate AEP draft with its own
+// message format.
 import { DeliveryWindow } from './delivery-window.js';
 import { isEvicted } from './errors.js';
 import type { StreamEntry, StreamPosition, StreamReader } from './event-stream.js';
@@ -7,21 +8,29 @@ import type { ActiveSubscription, Session } from './producer-state.js';
 
 /** A part of the stream that the session must still receive. */
 interface Backlog {
-  /** The subscription whose replay this is. Missing for events that the session could not take when they were new. */
+  /**
+   * The subscription whose replay this is. Missing for events that the session could not take when
+   * they were new.
+   */
   readonly replayOf?: ActiveSubscription;
   /** A replay has a second reader for the events that arrived while its cursor was being opened. */
   readonly readers: StreamReader[];
-  /** Events that were read, but not delivered yet. In reverse order, so that `pop` returns the next one. */
+  /**
+   * Events that were read, but not delivered yet. In reverse order, so that `pop` returns the next
+   * one.
+   */
   rest: StreamEntry[];
   /** Number of events replayed so far. */
   count: number;
 }
 
 /**
- * Delivers events to one session in stream order. It has no queue: if the connection or the window is full, or a replay is running, it only
- * stores the position and reads from the stream later. So memory does not depend on how slow a consumer is.
+ * Delivers events to one session in stream order. It has no queue: if the connection or the window
+ * is full, or a replay is running, it only stores the position and reads from the stream later. So
+ * memory does not depend on how slow a consumer is.
  *
- * `best_effort` events are delivered immediately or dropped, unless the subscription is still catching up (S-O16).
+ * `best_effort` events are delivered immediately or dropped, unless the subscription is still
+ * catching up (S-O16).
  */
 export class SessionDelivery {
   readonly #session: Session;
@@ -40,8 +49,15 @@ export class SessionDelivery {
     this.window = new DeliveryWindow(session, () => this.catchUp());
   }
 
-  /** Handles a new matching event; `before` is the position before it. Sends one copy, in the strongest mode (S-O25). */
-  offer(entry: StreamEntry, before: StreamPosition, subscriptions: readonly ActiveSubscription[]): void {
+  /**
+   * Handles a new matching event; `before` is the position before it. Sends one copy, in the
+   * strongest mode (S-O25).
+   */
+  offer(
+    entry: StreamEntry,
+    before: StreamPosition,
+    subscriptions: readonly ActiveSubscription[],
+  ): void {
     const lossless = subscriptions.filter(isLossless);
     if (lossless.length === 0 || !entry.stored) {
       if (this.#session.link.canSend) this.#deliver(entry, subscriptions, 'best_effort');
@@ -58,7 +74,10 @@ export class SessionDelivery {
     }
   }
 
-  /** Adds the replay of a new subscription. It comes before missed events, unless those are already being read. Call `catchUp` to start it. */
+  /**
+   * Adds the replay of a new subscription. It comes before missed events, unless those are already
+   * being read. Call `catchUp` to start it.
+   */
   addReplay(subscription: ActiveSubscription, readers: StreamReader[]): void {
     this.#backlogs.add({ replayOf: subscription, readers, rest: [], count: 0 });
   }
@@ -74,11 +93,16 @@ export class SessionDelivery {
     // Only lossless subscriptions read from the stream. Without one, no backlog is needed.
     const wasLast = this.#lossless().length === 0;
     if (wasLast) this.#catchUpFrom = undefined;
-    for (const backlog of this.#backlogs) if (wasLast || backlog.replayOf === subscription) this.#discard(backlog);
+    for (const backlog of this.#backlogs) {
+      if (wasLast || backlog.replayOf === subscription) this.#discard(backlog);
+    }
     this.catchUp();
   }
 
-  /** Delivers replays and missed events while there is room. With a synchronous stream, that happens before it returns. */
+  /**
+   * Delivers replays and missed events while there is room. With a synchronous stream, that happens
+   * before it returns.
+   */
   catchUp(): void {
     if (!this.#isReading && !this.#isUpToDate()) void this.#read();
   }
@@ -112,8 +136,14 @@ export class SessionDelivery {
   /** Delivers an event that was read from the stream, if a subscription needs it. */
   #take(backlog: Backlog, entry: StreamEntry): void {
     const { replayOf } = backlog;
-    // `order` is the place of an event in the stream. A subscription gets events up to its `liveAfter` only in a replay.
-    const candidates = replayOf === undefined ? this.#lossless().filter(({ liveAfter }) => entry.order > Math.max(liveAfter, this.#handledUpTo)) : [replayOf];
+    // `order` is the place of an event in the stream. A subscription gets events up to its
+    // `liveAfter` only in a replay.
+    const candidates =
+      replayOf === undefined
+        ? this.#lossless().filter(
+            ({ liveAfter }) => entry.order > Math.max(liveAfter, this.#handledUpTo),
+          )
+        : [replayOf];
     const matching = candidates.filter(({ filter }) => filter.matches(entry.message));
     if (replayOf === undefined) this.#handledUpTo = Math.max(this.#handledUpTo, entry.order);
     if (matching.length === 0 || !this.#session.isVisible(entry.message)) return;
@@ -128,30 +158,49 @@ export class SessionDelivery {
     if (readers.length > 0) return;
     this.#backlogs.delete(backlog);
     if (replayOf !== undefined) {
-      const payload = { subscription_id: replayOf.id, from_cursor: replayOf.filter.fromCursor ?? '', to_cursor: upTo.cursor, events_replayed: count };
+      const payload = {
+        subscription_id: replayOf.id,
+        from_cursor: replayOf.filter.fromCursor ?? '',
+        to_cursor: upTo.cursor,
+        events_replayed: count,
+      };
       this.#session.send({ type: 'event.replayed', payload });
     } else {
       this.#handledUpTo = Math.max(this.#handledUpTo, upTo.order);
-      this.#catchUpFrom = this.#session.core.settings.stream.head().order > upTo.order ? upTo : undefined;
+      this.#catchUpFrom =
+        this.#session.core.settings.stream.head().order > upTo.order ? upTo : undefined;
     }
     if (!this.#isUpToDate()) return;
     for (const subscription of this.#lossless().filter(({ catchingUp }) => catchingUp)) {
       subscription.catchingUp = false;
-      // The producer may still offer events that a backlog has already delivered. This keeps the subscription from getting them twice.
+      // The producer may still offer events that a backlog has already delivered. This keeps the
+      // subscription from getting them twice.
       subscription.liveAfter = Math.max(subscription.liveAfter, this.#handledUpTo);
     }
   }
 
-  /** Ends the subscriptions whose events cannot be read, so that the consumer knows about the gap and can subscribe again (S-O18). */
+  /**
+   * Ends the subscriptions whose events cannot be read, so that the consumer knows about the gap
+   * and can subscribe again (S-O18).
+   */
   #fail(backlog: Backlog, error: unknown): void {
     const { core, id: sessionId, subscriptions } = this.#session;
     this.#discard(backlog);
     if (backlog.replayOf === undefined) this.#catchUpFrom = undefined;
     if (!isEvicted(error)) core.settings.onIncident({ type: 'stream-failed', sessionId, error });
-    for (const subscription of backlog.replayOf === undefined ? this.#lossless() : [backlog.replayOf]) {
-      // `expire` sends a message. A consumer in the same process can react immediately, and end a later subscription of this loop.
+    for (const subscription of backlog.replayOf === undefined
+      ? this.#lossless()
+      : [backlog.replayOf]) {
+      // `expire` sends a message. A consumer in the same process can react immediately, and end a
+      // later subscription of this loop.
       if (!subscriptions.has(subscription.id)) continue;
-      if (isEvicted(error)) core.settings.onIncident({ type: 'events-lost', sessionId, subscriptionId: subscription.id });
+      if (isEvicted(error)) {
+        core.settings.onIncident({
+          type: 'events-lost',
+          sessionId,
+          subscriptionId: subscription.id,
+        });
+      }
       this.#session.expire(subscription, isEvicted(error) ? 'events_lost' : 'stream_failed');
     }
   }
@@ -165,9 +214,19 @@ export class SessionDelivery {
     return this.#backlogs.size === 0 && this.#catchUpFrom === undefined;
   }
 
-  #deliver(entry: StreamEntry, subscriptions: readonly ActiveSubscription[], mode = strongestMode(subscriptions)): void {
+  #deliver(
+    entry: StreamEntry,
+    subscriptions: readonly ActiveSubscription[],
+    mode = strongestMode(subscriptions),
+  ): void {
     // Store it first: a transport in the same process can acknowledge before `sendEvent` returns.
-    if (mode !== 'best_effort') this.window.add(entry, mode, subscriptions.filter((subscription) => subscription.mode !== 'best_effort'));
+    if (mode !== 'best_effort') {
+      this.window.add(
+        entry,
+        mode,
+        subscriptions.filter((subscription) => subscription.mode !== 'best_effort'),
+      );
+    }
     for (const subscription of subscriptions) subscription.lastSequence = entry.sequence;
     this.#session.sendEvent(entry, mode);
   }

@@ -1,4 +1,5 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
+// own message format.
 import { FilterError } from './errors.js';
 
 const WILDCARD = '*';
@@ -24,11 +25,12 @@ export interface PatternOptions {
 }
 
 /**
- * Compiles a type pattern (§2.1). The pattern `*` matches every type. Otherwise a `*` segment matches exactly one segment, and a final `.*`
- * matches one or more (S-O1). All other segments must be equal, including case.
+ * Compiles a type pattern (§2.1). The pattern `*` matches every type. Otherwise a `*` segment
+ * matches exactly one segment, and a final `.*` matches one or more (S-O1). All other segments must
+ * be equal, including case.
  *
- * @throws {@link FilterError} `invalid-pattern` for an empty pattern or segment, and for `*` next to other characters (S-O3);
- * `too-many-segments` above `maxSegments`
+ * @throws {@link FilterError} `invalid-pattern` for an empty pattern or segment, and for `*` next
+ *   to other characters (S-O3); `too-many-segments` above `maxSegments`
  *
  * @example
  * compilePattern('tool.*.progress').matches('tool.call.progress') // true
@@ -39,7 +41,11 @@ export function compilePattern(text: string, options: PatternOptions = {}): Type
   if (issue !== undefined) throw new FilterError('invalid-pattern', path, issue);
   const segments = text.split('.');
   if (segments.length > maxSegments) {
-    throw new FilterError('too-many-segments', path, `a type pattern has more than ${maxSegments} segments`);
+    throw new FilterError(
+      'too-many-segments',
+      path,
+      `a type pattern has more than ${maxSegments} segments`,
+    );
   }
   const open = segments.at(-1) === WILDCARD;
   if (open) segments.pop();
@@ -50,11 +56,17 @@ export function compilePattern(text: string, options: PatternOptions = {}): Type
 /** Returns why a pattern is invalid, or `undefined`. */
 export function patternIssue(text: string): string | undefined {
   if (text === '') return 'the type pattern is empty';
-  if (text.startsWith('.') || text.endsWith('.') || text.includes('..')) return 'the type pattern has an empty segment';
+  if (text.startsWith('.') || text.endsWith('.') || text.includes('..')) {
+    return 'the type pattern has an empty segment';
+  }
   return /[^.]\*|\*[^.]/.test(text) ? 'a * in a type pattern must be a whole segment' : undefined;
 }
 
-function createMatcher({ text, segments, open }: Omit<TypePattern, 'matches'>): TypePattern['matches'] {
+function createMatcher({
+  text,
+  segments,
+  open,
+}: Omit<TypePattern, 'matches'>): TypePattern['matches'] {
   // The usual patterns, `*`, `tool.call` and `tool.*`, are faster without the loop.
   if (text === WILDCARD) return () => true;
   if (!segments.includes(WILDCARD)) {
@@ -68,7 +80,9 @@ function createMatcher({ text, segments, open }: Omit<TypePattern, 'matches'>): 
     for (const segment of segments) {
       const dot = type.indexOf('.', start);
       const end = dot < 0 ? type.length : dot;
-      if (start > type.length || (segment !== WILDCARD && segment !== type.slice(start, end))) return false;
+      if (start > type.length || (segment !== WILDCARD && segment !== type.slice(start, end))) {
+        return false;
+      }
       start = end + 1;
     }
     // After the last segment of the type, `start` is beyond its end.

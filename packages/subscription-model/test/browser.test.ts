@@ -37,7 +37,16 @@ describe('the root entry', () => {
     expect(imports.filter((found) => found.external)).toEqual([]);
     const page: { found?: unknown } = {};
     // This context has only the language and the globals passed in.
-    runInNewContext(result.outputFiles[0]!.text, Object.assign(page, { TextEncoder, TextDecoder, crypto: globalThis.crypto, setTimeout: () => 0, clearTimeout: () => undefined }));
+    runInNewContext(
+      result.outputFiles[0]!.text,
+      Object.assign(page, {
+        TextEncoder,
+        TextDecoder,
+        crypto: globalThis.crypto,
+        setTimeout: () => 0,
+        clearTimeout: () => undefined,
+      }),
+    );
     expect([...(page.found as Iterable<unknown>)]).toEqual(['it']);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { compileFilter, parseFilter, type FilterErrorCode } from '../src/index.js';
+import { compileFilter, type FilterErrorCode, parseFilter } from '../src/index.js';
 import { message } from './support.js';
 
 /** The table of §2.2: filter, and why it is invalid. */
@@ -21,7 +21,15 @@ const REQUESTS: readonly (readonly [unknown, FilterErrorCode | 'valid'])[] = [
   [{ types: ['*'], color: 'red' }, 'valid'],
 ];
 
-const FIELDS = ['types', 'source', 'target', 'topic', 'session_id', 'conversation_id', 'task_id'] as const;
+const FIELDS = [
+  'types',
+  'source',
+  'target',
+  'topic',
+  'session_id',
+  'conversation_id',
+  'task_id',
+] as const;
 
 function codeOf(filter: unknown): string {
   try {
@@ -38,32 +46,66 @@ describe('a request', () => {
   });
 
   it('filter must be an object [S-002]', () => {
-    for (const filter of [null, [], 'types', 7, [{ types: '*' }], new Map([['types', '*']]), undefined]) {
+    for (const filter of [
+      null,
+      [],
+      'types',
+      7,
+      [{ types: '*' }],
+      new Map([['types', '*']]),
+      undefined,
+    ]) {
       expect(codeOf(filter)).toBe('not-an-object');
     }
   });
 
-  it.each(FIELDS)('filter accepts only a string or an array of strings in %s [S-003, S-020, S-021]', (field) => {
-    const rest = field === 'types' ? {} : { types: 'a.b' };
-    expect(codeOf({ ...rest, [field]: 'a.b' })).toBe('valid');
-    expect(codeOf({ ...rest, [field]: ['a.b', 'c.d'] })).toBe('valid');
-    for (const value of [7, null, true, { a: 'b' }, [7], ['a.b', null], [['a.b']], ['a.b', { a: 1 }]]) {
-      expect(codeOf({ ...rest, [field]: value })).toBe('invalid-value');
-    }
-    expect(() => compileFilter({ ...rest, [field]: ['a.b', 7] })).toThrow(expect.objectContaining({ path: `$.${field}[1]` }));
-    expect(() => compileFilter({ ...rest, [field]: 7 })).toThrow(expect.objectContaining({ path: `$.${field}` }));
-  });
+  it.each(FIELDS)(
+    'filter accepts only a string or an array of strings in %s [S-003, S-020, S-021]',
+    (field) => {
+      const rest = field === 'types' ? {} : { types: 'a.b' };
+      expect(codeOf({ ...rest, [field]: 'a.b' })).toBe('valid');
+      expect(codeOf({ ...rest, [field]: ['a.b', 'c.d'] })).toBe('valid');
+      for (const value of [
+        7,
+        null,
+        true,
+        { a: 'b' },
+        [7],
+        ['a.b', null],
+        [['a.b']],
+        ['a.b', { a: 1 }],
+      ]) {
+        expect(codeOf({ ...rest, [field]: value })).toBe('invalid-value');
+      }
+      expect(() => compileFilter({ ...rest, [field]: ['a.b', 7] })).toThrow(
+        expect.objectContaining({ path: `$.${field}[1]` }),
+      );
+      expect(() => compileFilter({ ...rest, [field]: 7 })).toThrow(
+        expect.objectContaining({ path: `$.${field}` }),
+      );
+    },
+  );
 
   it('filter accepts any string as from_cursor [S-004, S-093]', () => {
     expect(compileFilter({ types: '*', from_cursor: '' }).fromCursor).toBe('');
-    expect(compileFilter({ types: '*', from_cursor: ' 42:x\u0000 ' }).fromCursor).toBe(' 42:x\u0000 ');
-    for (const value of [42, null, ['a'], {}, true]) expect(codeOf({ types: '*', from_cursor: value })).toBe('invalid-value');
+    expect(compileFilter({ types: '*', from_cursor: ' 42:x\u0000 ' }).fromCursor).toBe(
+      ' 42:x\u0000 ',
+    );
+    for (const value of [42, null, ['a'], {}, true]) {
+      expect(codeOf({ types: '*', from_cursor: value })).toBe('invalid-value');
+    }
   });
 
   it('filter accepts only the three modes as delivery_mode [S-005, S-078, S-082]', () => {
-    for (const mode of ['best_effort', 'at_least_once', 'replayable']) expect(compileFilter({ types: '*', delivery_mode: mode }).mode).toBe(mode);
-    for (const value of [1, null, ['replayable'], {}]) expect(codeOf({ types: '*', delivery_mode: value })).toBe('invalid-value');
-    for (const value of ['', 'Replayable', 'exactly_once', 'best-effort']) expect(codeOf({ types: '*', delivery_mode: value })).toBe('unknown-mode');
+    for (const mode of ['best_effort', 'at_least_once', 'replayable']) {
+      expect(compileFilter({ types: '*', delivery_mode: mode }).mode).toBe(mode);
+    }
+    for (const value of [1, null, ['replayable'], {}]) {
+      expect(codeOf({ types: '*', delivery_mode: value })).toBe('invalid-value');
+    }
+    for (const value of ['', 'Replayable', 'exactly_once', 'best-effort']) {
+      expect(codeOf({ types: '*', delivery_mode: value })).toBe('unknown-mode');
+    }
   });
 
   it('filter without delivery_mode requests best_effort [S-088]', () => {
@@ -77,20 +119,27 @@ describe('a request', () => {
     expect(codeOf({ color: 'red' })).toBe('no-criterion');
   });
 
-  it.each(['types', 'source', 'target', 'topic'])('filter with only %s is valid [S-044, S-047]', (field) => {
-    expect(codeOf({ [field]: 'a.b' })).toBe('valid');
-  });
-
-  it.each(['session_id', 'conversation_id', 'task_id'])('filter with only %s is rejected [S-045]', (field) => {
-    expect(codeOf({ [field]: ['a'] })).toBe('no-criterion');
-  });
-
-  it.each([{ from_cursor: 'a' }, { delivery_mode: 'best_effort' }, { from_cursor: 'a', delivery_mode: 'replayable', task_id: 't' }])(
-    'filter with only %j is rejected [S-046]',
-    (filter) => {
-      expect(codeOf(filter)).toBe('no-criterion');
+  it.each(['types', 'source', 'target', 'topic'])(
+    'filter with only %s is valid [S-044, S-047]',
+    (field) => {
+      expect(codeOf({ [field]: 'a.b' })).toBe('valid');
     },
   );
+
+  it.each(['session_id', 'conversation_id', 'task_id'])(
+    'filter with only %s is rejected [S-045]',
+    (field) => {
+      expect(codeOf({ [field]: ['a'] })).toBe('no-criterion');
+    },
+  );
+
+  it.each([
+    { from_cursor: 'a' },
+    { delivery_mode: 'best_effort' },
+    { from_cursor: 'a', delivery_mode: 'replayable', task_id: 't' },
+  ])('filter with only %j is rejected [S-046]', (filter) => {
+    expect(codeOf(filter)).toBe('no-criterion');
+  });
 
   it('filter with an empty array has no criterion [S-048]', () => {
     expect(codeOf({ types: [], source: 'memory:main' })).toBe('empty-list');
@@ -117,7 +166,9 @@ describe('a request', () => {
 
   it('parseFilter rejects JSON that is not strict', () => {
     expect(parseFilter('{"types":"memory.*"}').matches(message())).toBe(true);
-    expect(parseFilter(new TextEncoder().encode('{"types":"memory.*"}')).matches(message())).toBe(true);
+    expect(parseFilter(new TextEncoder().encode('{"types":"memory.*"}')).matches(message())).toBe(
+      true,
+    );
     const codes: [string, FilterErrorCode][] = [
       ['', 'invalid-json'],
       ['{"types":"a.b"', 'invalid-json'],
@@ -125,12 +176,17 @@ describe('a request', () => {
       ['{"source":"\\ud800"}', 'invalid-json'],
       ['[]', 'not-an-object'],
     ];
-    for (const [text, code] of codes) expect(() => parseFilter(text)).toThrow(expect.objectContaining({ name: 'FilterError', code }));
+    for (const [text, code] of codes) {
+      expect(() => parseFilter(text)).toThrow(
+        expect.objectContaining({ name: 'FilterError', code }),
+      );
+    }
   });
 });
 
 describe('a lenient filter', () => {
-  const matches = (filter: unknown, event: ReturnType<typeof message>): boolean => compileFilter(filter, { lenient: true }).matches(event);
+  const matches = (filter: unknown, event: ReturnType<typeof message>): boolean =>
+    compileFilter(filter, { lenient: true }).matches(event);
 
   it('lenient empty filter matches nothing [S-043]', () => {
     expect(matches({}, message())).toBe(false);
@@ -141,6 +197,8 @@ describe('a lenient filter', () => {
     expect(matches({ task_id: 't' }, message({ task_id: 't' }))).toBe(true);
     expect(matches({ types: 'mem*' }, message())).toBe(false);
     expect(matches({ types: ['mem*', 'memory.*'] }, message())).toBe(true);
-    expect(() => matches({ types: 7 as never }, message())).toThrow(expect.objectContaining({ code: 'invalid-value' }));
+    expect(() => matches({ types: 7 as never }, message())).toThrow(
+      expect.objectContaining({ code: 'invalid-value' }),
+    );
   });
 });

@@ -1,7 +1,14 @@
-import { fakeClock, type FakeClock } from '@aepkit/testkit/fake-clock';
+import { type FakeClock, fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
-import { type ConsumerItem, type ConsumerOptions, type EventItem, type Message, SubscriptionConsumer, wireError } from '../src/index.js';
+import {
+  type ConsumerItem,
+  type ConsumerOptions,
+  type EventItem,
+  type Message,
+  SubscriptionConsumer,
+  wireError,
+} from '../src/index.js';
 import { errorOf, ids, message } from './support.js';
 
 interface Bench {
@@ -35,7 +42,11 @@ function bench(options: Partial<ConsumerOptions> = {}): Bench {
   });
   const producerId = ids('p');
   const say: Bench['say'] = (type, payload, overrides) =>
-    consumer.receive(JSON.stringify(message({ id: producerId(), type, payload, session_id: consumer.sessionId, ...overrides })));
+    consumer.receive(
+      JSON.stringify(
+        message({ id: producerId(), type, payload, session_id: consumer.sessionId, ...overrides }),
+      ),
+    );
   return {
     consumer,
     clock,
@@ -48,19 +59,40 @@ function bench(options: Partial<ConsumerOptions> = {}): Bench {
     },
     say,
     event: (id, sequence, overrides) =>
-      say('memory.fact.added', { id }, { id, session_id: undefined, delivery: { mode: 'at_least_once', sequence, cursor: `s:${String(sequence)}` }, ...overrides }),
-    ready: () => say('session.ready', { session_id: consumer.sessionId, capabilities: { protocol: 'aep', aep_version: '0.1', transports: ['test'] } }),
+      say(
+        'memory.fact.added',
+        { id },
+        {
+          id,
+          session_id: undefined,
+          delivery: { mode: 'at_least_once', sequence, cursor: `s:${String(sequence)}` },
+          ...overrides,
+        },
+      ),
+    ready: () =>
+      say('session.ready', {
+        session_id: consumer.sessionId,
+        capabilities: { protocol: 'aep', aep_version: '0.1', transports: ['test'] },
+      }),
     created(id, extra = {}) {
       const waiting = texts.slice(read).map((text) => JSON.parse(text) as Message);
-      const request = [...requests, ...waiting].filter(({ type }) => type === 'subscription.requested').at(-1);
-      say('subscription.created', { subscription_id: id, filter: request?.payload, ...extra }, { causation_id: request?.id });
+      const request = [...requests, ...waiting]
+        .filter(({ type }) => type === 'subscription.requested')
+        .at(-1);
+      say(
+        'subscription.created',
+        { subscription_id: id, filter: request?.payload, ...extra },
+        { causation_id: request?.id },
+      );
     },
     events: () => items.filter((item) => item.type === 'event'),
   };
 }
 
 /** A consumer with an active subscription to `memory.*`. */
-function active(options: Partial<ConsumerOptions> = {}): Bench & { readonly memory: ReturnType<SubscriptionConsumer['subscribe']> } {
+function active(
+  options: Partial<ConsumerOptions> = {},
+): Bench & { readonly memory: ReturnType<SubscriptionConsumer['subscribe']> } {
   const one = bench(options);
   one.consumer.open();
   one.ready();
@@ -76,12 +108,23 @@ describe('a consumer', () => {
     one.consumer.subscribe({ types: 'a.b' });
     one.consumer.open();
     one.consumer.subscribe({ types: 'c.d' });
-    expect(one.sent()).toMatchObject([{ type: 'session.opened', session_id: one.consumer.sessionId, target: 'memory:main', payload: { session_id: one.consumer.sessionId, version: '0.1' } }]);
+    expect(one.sent()).toMatchObject([
+      {
+        type: 'session.opened',
+        session_id: one.consumer.sessionId,
+        target: 'memory:main',
+        payload: { session_id: one.consumer.sessionId, version: '0.1' },
+      },
+    ]);
     expect(one.consumer.state).toBe('opened');
     one.ready();
     expect(one.sent().map(({ payload }) => payload)).toEqual([{ types: 'a.b' }, { types: 'c.d' }]);
-    expect(one.items).toMatchObject([{ type: 'ready', sessionId: one.consumer.sessionId, capabilities: { protocol: 'aep' } }]);
-    expect(() => one.consumer.open()).toThrow(expect.objectContaining({ name: 'ConsumerError', code: 'already-open' }));
+    expect(one.items).toMatchObject([
+      { type: 'ready', sessionId: one.consumer.sessionId, capabilities: { protocol: 'aep' } },
+    ]);
+    expect(() => one.consumer.open()).toThrow(
+      expect.objectContaining({ name: 'ConsumerError', code: 'already-open' }),
+    );
   });
 
   it('consumer sends the filter with mode and cursor as the payload [S-053, S-054, S-082, S-089]', () => {
@@ -89,19 +132,43 @@ describe('a consumer', () => {
     one.consumer.open();
     one.ready();
     one.sent();
-    const filter = { types: ['memory.*'], target: 'agent:researcher', delivery_mode: 'replayable', from_cursor: ' opaque 7', color: 'red' } as const;
+    const filter = {
+      types: ['memory.*'],
+      target: 'agent:researcher',
+      delivery_mode: 'replayable',
+      from_cursor: ' opaque 7',
+      color: 'red',
+    } as const;
     one.consumer.subscribe(filter);
-    expect(one.sent()).toMatchObject([{ type: 'subscription.requested', source: 'agent:researcher', session_id: one.consumer.sessionId, payload: filter }]);
-    expect(() => one.consumer.subscribe({ session_id: 's' })).toThrow(expect.objectContaining({ code: 'no-criterion' }));
+    expect(one.sent()).toMatchObject([
+      {
+        type: 'subscription.requested',
+        source: 'agent:researcher',
+        session_id: one.consumer.sessionId,
+        payload: filter,
+      },
+    ]);
+    expect(() => one.consumer.subscribe({ session_id: 's' })).toThrow(
+      expect.objectContaining({ code: 'no-criterion' }),
+    );
     expect(one.sent()).toEqual([]);
   });
 
   it('consumer finds its subscription by the answer to the request', () => {
     const { items, memory, say, consumer } = active();
-    expect(memory).toMatchObject({ state: 'active', id: 'sub_0001', mode: 'replayable', cursor: 's:0' });
+    expect(memory).toMatchObject({
+      state: 'active',
+      id: 'sub_0001',
+      mode: 'replayable',
+      cursor: 's:0',
+    });
     expect(items.at(-1)).toMatchObject({ type: 'created', resumed: false, gap: false });
     const other = consumer.subscribe({ types: '*' });
-    say('subscription.created', { subscription_id: 'sub_0002', filter: {} }, { causation_id: 'somebody else' });
+    say(
+      'subscription.created',
+      { subscription_id: 'sub_0002', filter: {} },
+      { causation_id: 'somebody else' },
+    );
     say('subscription.created', { subscription_id: 'sub_0002', filter: {} });
     expect([other.state, items.at(-1)?.type]).toEqual(['requested', 'ignored']);
   });
@@ -112,10 +179,23 @@ describe('a consumer', () => {
     one.ready();
     const memory = one.consumer.subscribe({ types: 'memory.*' });
     const request = one.sent().at(-1);
-    one.say('subscription.rejected', { subscription_id: 'sub_0001', error: { code: 'subscription_rejected', message: 'no', retryable: false } }, { causation_id: request?.id });
-    expect(one.items.at(-1)).toMatchObject({ type: 'rejected', resumed: false, error: { code: 'subscription_rejected', message: 'no' } });
+    one.say(
+      'subscription.rejected',
+      {
+        subscription_id: 'sub_0001',
+        error: { code: 'subscription_rejected', message: 'no', retryable: false },
+      },
+      { causation_id: request?.id },
+    );
+    expect(one.items.at(-1)).toMatchObject({
+      type: 'rejected',
+      resumed: false,
+      error: { code: 'subscription_rejected', message: 'no' },
+    });
     expect(memory).toMatchObject({ state: 'rejected', id: undefined });
-    expect(() => one.consumer.cancel(memory)).toThrow(expect.objectContaining({ code: 'unknown-subscription' }));
+    expect(() => one.consumer.cancel(memory)).toThrow(
+      expect.objectContaining({ code: 'unknown-subscription' }),
+    );
     expect(one.sent()).toEqual([]);
     expect(one.consumer.subscriptions).toEqual([]);
   });
@@ -126,16 +206,36 @@ describe('a consumer', () => {
     one.ready();
     const memory = one.consumer.subscribe({ types: 'memory.*' });
     const request = one.sent().at(-1);
-    one.say('event.rejected', { acknowledged_event_id: 'x', error: { code: 'teapot', message: 'm', retryable: true } });
-    expect(one.items.at(-1)).toMatchObject({ type: 'message-rejected', messageId: 'x', error: { code: 'protocol_error' } });
-    one.say('event.rejected', { acknowledged_event_id: request?.id, error: wireError('session_error', 'no') });
-    expect(one.items.at(-1)).toMatchObject({ type: 'rejected', subscription: memory, error: { code: 'session_error' } });
+    one.say('event.rejected', {
+      acknowledged_event_id: 'x',
+      error: { code: 'teapot', message: 'm', retryable: true },
+    });
+    expect(one.items.at(-1)).toMatchObject({
+      type: 'message-rejected',
+      messageId: 'x',
+      error: { code: 'protocol_error' },
+    });
+    one.say('event.rejected', {
+      acknowledged_event_id: request?.id,
+      error: wireError('session_error', 'no'),
+    });
+    expect(one.items.at(-1)).toMatchObject({
+      type: 'rejected',
+      subscription: memory,
+      error: { code: 'session_error' },
+    });
   });
 
   it('consumer cancels with the id of the subscription [S-067]', () => {
     const { consumer, memory, sent, say, items } = active();
     consumer.cancel(memory);
-    expect(sent()).toMatchObject([{ type: 'subscription.cancelled', session_id: consumer.sessionId, payload: { subscription_id: 'sub_0001' } }]);
+    expect(sent()).toMatchObject([
+      {
+        type: 'subscription.cancelled',
+        session_id: consumer.sessionId,
+        payload: { subscription_id: 'sub_0001' },
+      },
+    ]);
     expect(memory.state).toBe('cancelled');
     say('subscription.cancelled', { subscription_id: 'sub_0001' });
     expect(items.at(-1)).toMatchObject({ type: 'cancelled', subscription: memory });
@@ -151,26 +251,47 @@ describe('a consumer', () => {
     const memory = one.consumer.subscribe({ types: 'memory.*' });
     one.consumer.cancel(memory);
     one.consumer.cancel(memory);
-    expect(one.sent().map(({ type }) => type)).toEqual(['session.opened', 'subscription.requested']);
+    expect(one.sent().map(({ type }) => type)).toEqual([
+      'session.opened',
+      'subscription.requested',
+    ]);
     one.created('sub_0007');
-    expect(one.sent()).toMatchObject([{ type: 'subscription.cancelled', payload: { subscription_id: 'sub_0007' } }]);
-    expect([memory.state, one.items.some(({ type }) => type === 'created')]).toEqual(['cancelled', false]);
+    expect(one.sent()).toMatchObject([
+      { type: 'subscription.cancelled', payload: { subscription_id: 'sub_0007' } },
+    ]);
+    expect([memory.state, one.items.some(({ type }) => type === 'created')]).toEqual([
+      'cancelled',
+      false,
+    ]);
   });
 
-  it.each(['cancelled', 'expired'] as const)('consumer acknowledges events that arrive after the subscription was %s [S-070, S-077]', (how) => {
-    const { consumer, memory, event, say, items, sent, events } = active();
-    event('e1', 1);
-    if (how === 'cancelled') consumer.cancel(memory);
-    else say('subscription.expired', { subscription_id: 'sub_0001', reason: 'events_lost' });
-    expect(memory.state).toBe(how);
-    sent();
-    event('e2', 2);
-    event('e3', 3, { delivery: { mode: 'best_effort', sequence: 3 } });
-    expect(items.slice(-2)).toMatchObject([{ type: 'late', message: { id: 'e2' } }, { type: 'late', message: { id: 'e3' } }]);
-    expect(events().map((item) => item.message.id)).toEqual(['e1']);
-    expect(sent()).toMatchObject([{ type: 'event.acknowledged', payload: { acknowledged_event_id: 'e2' } }]);
-    if (how === 'expired') expect(items.find(({ type }) => type === 'expired')).toMatchObject({ subscription: memory, reason: 'events_lost' });
-  });
+  it.each(['cancelled', 'expired'] as const)(
+    'consumer acknowledges events that arrive after the subscription was %s [S-070, S-077]',
+    (how) => {
+      const { consumer, memory, event, say, items, sent, events } = active();
+      event('e1', 1);
+      if (how === 'cancelled') consumer.cancel(memory);
+      else say('subscription.expired', { subscription_id: 'sub_0001', reason: 'events_lost' });
+      expect(memory.state).toBe(how);
+      sent();
+      event('e2', 2);
+      event('e3', 3, { delivery: { mode: 'best_effort', sequence: 3 } });
+      expect(items.slice(-2)).toMatchObject([
+        { type: 'late', message: { id: 'e2' } },
+        { type: 'late', message: { id: 'e3' } },
+      ]);
+      expect(events().map((item) => item.message.id)).toEqual(['e1']);
+      expect(sent()).toMatchObject([
+        { type: 'event.acknowledged', payload: { acknowledged_event_id: 'e2' } },
+      ]);
+      if (how === 'expired') {
+        expect(items.find(({ type }) => type === 'expired')).toMatchObject({
+          subscription: memory,
+          reason: 'events_lost',
+        });
+      }
+    },
+  );
 
   it('consumer passes on an event once, and acknowledges it by its id after processing [S-135, S-137, S-139]', () => {
     const { consumer, memory, event, events, items, sent } = active();
@@ -181,12 +302,25 @@ describe('a consumer', () => {
     expect([sent(), items.at(-1)?.type]).toEqual([[], 'duplicate']);
     expect(memory.cursor).toBe('s:0');
     consumer.processed(events()[0]!);
-    expect(sent()).toMatchObject([{ type: 'event.acknowledged', session_id: consumer.sessionId, causation_id: 'e1', payload: { acknowledged_event_id: 'e1', cursor: 's:1' } }]);
+    expect(sent()).toMatchObject([
+      {
+        type: 'event.acknowledged',
+        session_id: consumer.sessionId,
+        causation_id: 'e1',
+        payload: { acknowledged_event_id: 'e1', cursor: 's:1' },
+      },
+    ]);
     expect(memory.cursor).toBe('s:1');
     event('e1', 1);
     expect(events()).toHaveLength(1);
-    expect(sent()).toMatchObject([{ type: 'event.acknowledged', payload: { acknowledged_event_id: 'e1' } }]);
-    expect(events()[0]).toMatchObject({ mode: 'at_least_once', cursor: 's:1', subscriptions: [memory] });
+    expect(sent()).toMatchObject([
+      { type: 'event.acknowledged', payload: { acknowledged_event_id: 'e1' } },
+    ]);
+    expect(events()[0]).toMatchObject({
+      mode: 'at_least_once',
+      cursor: 's:1',
+      subscriptions: [memory],
+    });
   });
 
   it('consumer does not acknowledge best_effort events [S-136]', () => {
@@ -197,7 +331,10 @@ describe('a consumer', () => {
     consumer.reject(events()[0]!, wireError('internal_error', 'no'));
     event('e1', 1, { delivery: { mode: 'best_effort', sequence: 1, cursor: 's:1' } });
     expect(sent()).toEqual([]);
-    expect(events().map(({ mode, cursor }) => [mode, cursor])).toEqual([['best_effort', 's:1'], ['best_effort', undefined]]);
+    expect(events().map(({ mode, cursor }) => [mode, cursor])).toEqual([
+      ['best_effort', 's:1'],
+      ['best_effort', undefined],
+    ]);
     expect(memory.cursor).toBe('s:1');
   });
 
@@ -223,7 +360,11 @@ describe('a consumer', () => {
     event('e2', 2);
     consumer.processed(events()[1]!);
     consumer.reject(events()[0]!, wireError('internal_error', 'later'));
-    expect(sent().at(-1)).toMatchObject({ type: 'event.rejected', causation_id: 'e1', payload: { acknowledged_event_id: 'e1', error: { code: 'internal_error', retryable: true } } });
+    expect(sent().at(-1)).toMatchObject({
+      type: 'event.rejected',
+      causation_id: 'e1',
+      payload: { acknowledged_event_id: 'e1', error: { code: 'internal_error', retryable: true } },
+    });
     say('event.redelivered', { original_event_id: 'e1', attempt: 1 });
     expect(items.at(-1)).toEqual({ type: 'redelivered', eventId: 'e1', attempt: 1 });
     event('e1', 1);
@@ -248,8 +389,18 @@ describe('a consumer', () => {
     event('e1', 1);
     event('e2', 2);
     consumer.processed(events()[1]!);
-    say('event.dead_lettered', { original_event_id: 'e1', subscription_id: 'sub_0001', attempts: 3, error: wireError('internal_error', 'x') });
-    expect(items.at(-1)).toMatchObject({ type: 'dead-letter', eventId: 'e1', subscription: memory, error: { code: 'internal_error' } });
+    say('event.dead_lettered', {
+      original_event_id: 'e1',
+      subscription_id: 'sub_0001',
+      attempts: 3,
+      error: wireError('internal_error', 'x'),
+    });
+    expect(items.at(-1)).toMatchObject({
+      type: 'dead-letter',
+      eventId: 'e1',
+      subscription: memory,
+      error: { code: 'internal_error' },
+    });
     expect(memory.cursor).toBe('s:2');
   });
 
@@ -288,7 +439,10 @@ describe('a consumer', () => {
   it('consumer postpones events above maxPending, and keeps the cursor before them', () => {
     const { consumer, memory, event, events, items, sent } = active({ maxPending: 2 });
     for (const sequence of [1, 2, 3]) event(`e${String(sequence)}`, sequence);
-    expect([events().length, items.at(-1)]).toMatchObject([2, { type: 'postponed', message: { id: 'e3' } }]);
+    expect([events().length, items.at(-1)]).toMatchObject([
+      2,
+      { type: 'postponed', message: { id: 'e3' } },
+    ]);
     for (const item of events()) consumer.processed(item);
     expect([sent().length, memory.cursor]).toEqual([2, 's:2']);
     event('e4', 4);
@@ -325,12 +479,21 @@ describe('a consumer', () => {
     const before = consumer.sessionId;
     consumer.disconnected();
     expect(items.at(-1)).toMatchObject({ type: 'session-ended', state: 'closed' });
-    expect([memory.state, memory.id, fresh.state, dropped.state]).toEqual(['ended', undefined, 'ended', 'cancelled']);
+    expect([memory.state, memory.id, fresh.state, dropped.state]).toEqual([
+      'ended',
+      undefined,
+      'ended',
+      'cancelled',
+    ]);
     sent();
     consumer.open();
     expect(consumer.sessionId).not.toBe(before);
     ready();
-    expect(sent().slice(1).map(({ payload }) => payload)).toEqual([
+    expect(
+      sent()
+        .slice(1)
+        .map(({ payload }) => payload),
+    ).toEqual([
       { types: 'memory.*', delivery_mode: 'replayable', from_cursor: 's:2' },
       { types: 'task.*', from_cursor: 's:0' },
     ]);
@@ -359,14 +522,31 @@ describe('a consumer', () => {
     consumer.disconnected();
     consumer.open();
     ready();
-    say('subscription.rejected', { error: wireError('subscription_rejected', 'cursor not available') }, { causation_id: sent().at(-1)?.id });
-    expect(items.at(-1)).toMatchObject({ type: 'rejected', subscription: memory, resumed: true, error: { message: 'cursor not available' } });
+    say(
+      'subscription.rejected',
+      { error: wireError('subscription_rejected', 'cursor not available') },
+      { causation_id: sent().at(-1)?.id },
+    );
+    expect(items.at(-1)).toMatchObject({
+      type: 'rejected',
+      subscription: memory,
+      resumed: true,
+      error: { message: 'cursor not available' },
+    });
   });
 
   it('consumer ends all subscriptions with the session, whichever side ends it [S-101, S-102, S-103]', () => {
     for (const [type, payload, ended] of [
-      ['session.closed', { reason: 'moved' }, { type: 'session-ended', state: 'closed', reason: 'moved' }],
-      ['session.error', { error: wireError('session_timeout', 'x') }, { type: 'session-ended', state: 'error', error: { code: 'session_timeout' } }],
+      [
+        'session.closed',
+        { reason: 'moved' },
+        { type: 'session-ended', state: 'closed', reason: 'moved' },
+      ],
+      [
+        'session.error',
+        { error: wireError('session_timeout', 'x') },
+        { type: 'session-ended', state: 'error', error: { code: 'session_timeout' } },
+      ],
     ] as const) {
       const { consumer, memory, say, items, event, events, sent } = active();
       say(type, payload);
@@ -379,15 +559,24 @@ describe('a consumer', () => {
     }
     const { consumer, memory, sent, items } = active();
     consumer.close('done here');
-    expect(sent()).toMatchObject([{ type: 'session.closed', payload: { session_id: consumer.sessionId, reason: 'done here' } }]);
-    expect([items.at(-1)?.type, memory.state, consumer.state]).toEqual(['session-ended', 'ended', 'closed']);
+    expect(sent()).toMatchObject([
+      { type: 'session.closed', payload: { session_id: consumer.sessionId, reason: 'done here' } },
+    ]);
+    expect([items.at(-1)?.type, memory.state, consumer.state]).toEqual([
+      'session-ended',
+      'ended',
+      'closed',
+    ]);
   });
 
   it('consumer sends heartbeats if both sides want them, and ends the session after three missing ones [S-127, S-128]', async () => {
     const one = bench({ heartbeatIntervalMs: 100 });
     one.consumer.open();
     expect(one.sent()[0]?.payload).toMatchObject({ capabilities: { heartbeat_interval_ms: 100 } });
-    one.say('session.ready', { session_id: one.consumer.sessionId, capabilities: { heartbeat_interval_ms: 200 } });
+    one.say('session.ready', {
+      session_id: one.consumer.sessionId,
+      capabilities: { heartbeat_interval_ms: 200 },
+    });
     await one.clock.advance(550);
     expect(one.sent().map(({ type }) => type)).toEqual(['session.heartbeat', 'session.heartbeat']);
     one.say('session.heartbeat', { session_id: one.consumer.sessionId });
@@ -395,11 +584,18 @@ describe('a consumer', () => {
     expect(one.consumer.state).toBe('ready');
     await one.clock.advance(1);
     expect(one.consumer.state).toBe('error');
-    expect(one.items.at(-1)).toMatchObject({ type: 'session-ended', state: 'error', error: { code: 'session_timeout' } });
+    expect(one.items.at(-1)).toMatchObject({
+      type: 'session-ended',
+      state: 'error',
+      error: { code: 'session_timeout' },
+    });
     expect(one.clock.pending()).toBe(0);
     const quiet = bench();
     quiet.consumer.open();
-    quiet.say('session.ready', { session_id: quiet.consumer.sessionId, capabilities: { heartbeat_interval_ms: 100 } });
+    quiet.say('session.ready', {
+      session_id: quiet.consumer.sessionId,
+      capabilities: { heartbeat_interval_ms: 100 },
+    });
     await quiet.clock.advance(1e6);
     expect(quiet.sent().map(({ type }) => type)).toEqual(['session.opened']);
   });
@@ -407,9 +603,19 @@ describe('a consumer', () => {
   it('consumer reports the progress of a replay', () => {
     const { say, items } = active();
     say('event.replayed', { from_cursor: 's:42', to_cursor: 's:99', events_replayed: 57 });
-    expect(items.at(-1)).toEqual({ type: 'replayed', fromCursor: 's:42', toCursor: 's:99', count: 57 });
+    expect(items.at(-1)).toEqual({
+      type: 'replayed',
+      fromCursor: 's:42',
+      toCursor: 's:99',
+      count: 57,
+    });
     say('event.replayed', { events_replayed: 'x' });
-    expect(items.at(-1)).toEqual({ type: 'replayed', fromCursor: undefined, toCursor: undefined, count: undefined });
+    expect(items.at(-1)).toEqual({
+      type: 'replayed',
+      fromCursor: undefined,
+      toCursor: undefined,
+      count: undefined,
+    });
   });
 
   it('consumer rejects invalid messages, except rejections', () => {
@@ -419,7 +625,10 @@ describe('a consumer', () => {
     say('memory.fact.added', {}, { created_at: 'never' });
     say('event.rejected', {}, { created_at: 'never' });
     expect(items.slice(-4).map((item) => item.type)).toEqual(['bad', 'bad', 'bad', 'bad']);
-    expect(sent().map((answer) => [answer.type, errorOf(answer).code])).toEqual([['event.rejected', 'protocol_error'], ['event.rejected', 'invalid_envelope']]);
+    expect(sent().map((answer) => [answer.type, errorOf(answer).code])).toEqual([
+      ['event.rejected', 'protocol_error'],
+      ['event.rejected', 'invalid_envelope'],
+    ]);
   });
 
   it('consumer ignores messages of other sessions and unexpected messages', () => {
@@ -429,12 +638,26 @@ describe('a consumer', () => {
     say('subscription.expired', { subscription_id: 'sub_0009' });
     say('subscription.requested', {});
     say('session.ready', { session_id: consumer.sessionId, capabilities: {} });
-    expect(items.slice(-5).map(({ type }) => type)).toEqual(['ignored', 'ignored', 'ignored', 'ignored', 'ignored']);
+    expect(items.slice(-5).map(({ type }) => type)).toEqual([
+      'ignored',
+      'ignored',
+      'ignored',
+      'ignored',
+      'ignored',
+    ]);
     expect(memory.state).toBe('active');
   });
 
   it('consumer rejects invalid options', () => {
-    for (const options of [{ source: '' }, { heartbeatIntervalMs: -1 }, { maxPending: 0 }, { maxRemembered: 1.5 }, { maxMessageBytes: -1 }]) expect(() => bench(options)).toThrow();
+    for (const options of [
+      { source: '' },
+      { heartbeatIntervalMs: -1 },
+      { maxPending: 0 },
+      { maxRemembered: 1.5 },
+      { maxMessageBytes: -1 },
+    ]) {
+      expect(() => bench(options)).toThrow();
+    }
   });
 });
 

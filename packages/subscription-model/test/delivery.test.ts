@@ -1,13 +1,17 @@
 import { describe, expect, it } from 'vitest';
 
-import { memoryStream, type DeliveryMode } from '../src/index.js';
+import { type DeliveryMode, memoryStream } from '../src/index.js';
 import { events, message, modes, part, rig } from './support.js';
 
 const MODES = ['best_effort', 'at_least_once', 'replayable'] as const;
 
 describe('delivery mode', () => {
   it('producer uses the requested mode if it is supported, otherwise a weaker one [S-078, S-083, S-084, S-085, S-086]', () => {
-    const expected: readonly (readonly [readonly DeliveryMode[], boolean, readonly DeliveryMode[]])[] = [
+    const expected: readonly (readonly [
+      readonly DeliveryMode[],
+      boolean,
+      readonly DeliveryMode[],
+    ])[] = [
       [MODES, true, ['best_effort', 'at_least_once', 'replayable']],
       [['best_effort', 'at_least_once'], true, ['best_effort', 'at_least_once', 'at_least_once']],
       [['best_effort', 'replayable'], true, ['best_effort', 'best_effort', 'replayable']],
@@ -39,10 +43,22 @@ describe('delivery mode', () => {
     const { peer, publish, stream } = rig();
     const one = peer().open();
     one.subscribe({ types: '*', delivery_mode: 'at_least_once' });
-    const own = { mode: 'replayable', sequence: 999, cursor: 'elsewhere:1', retry: { max_attempts: 9 } } as const;
+    const own = {
+      mode: 'replayable',
+      sequence: 999,
+      cursor: 'elsewhere:1',
+      retry: { max_attempts: 9 },
+    } as const;
     publish('e1', { delivery: own });
-    expect(one.take()[0]?.delivery).toEqual({ mode: 'at_least_once', sequence: 1, cursor: 'stream_01:1', retry: { max_attempts: 9 } });
-    const kept = stream.read({ order: 0, cursor: 'stream_01:0' }).next() as readonly { message: { delivery: unknown } }[];
+    expect(one.take()[0]?.delivery).toEqual({
+      mode: 'at_least_once',
+      sequence: 1,
+      cursor: 'stream_01:1',
+      retry: { max_attempts: 9 },
+    });
+    const kept = stream.read({ order: 0, cursor: 'stream_01:0' }).next() as readonly {
+      message: { delivery: unknown };
+    }[];
     expect(kept[0]?.message.delivery).toEqual(own);
   });
 
@@ -64,7 +80,10 @@ describe('delivery mode', () => {
     one.subscribe({ source: 'memory:main', delivery_mode: 'at_least_once' });
     publish('e1');
     publish('e2', { type: 'task.progress', source: 'x' });
-    expect(one.take().map(({ id, delivery }) => [id, delivery?.mode])).toEqual([['e1', 'replayable'], ['e2', 'replayable']]);
+    expect(one.take().map(({ id, delivery }) => [id, delivery?.mode])).toEqual([
+      ['e1', 'replayable'],
+      ['e2', 'replayable'],
+    ]);
     one.say('subscription.cancelled', { subscription_id: 'sub_0002' });
     one.take();
     publish('e3');
@@ -90,7 +109,10 @@ describe('best effort', () => {
     await clock.advance(1e7);
     expect(events(one.take())).toEqual(['e1', 'e2', 'e5']);
     expect(producer.stats().dropped).toBe(2);
-    expect(incidents).toMatchObject([{ type: 'dropped', message: { id: 'e3' } }, { type: 'dropped', message: { id: 'e4' } }]);
+    expect(incidents).toMatchObject([
+      { type: 'dropped', message: { id: 'e3' } },
+      { type: 'dropped', message: { id: 'e4' } },
+    ]);
     // The consumer notices the gap in the sequence.
     expect(one.all.flatMap(({ delivery }) => delivery?.sequence ?? [])).toEqual([1, 2, 5]);
     expect(clock.pending()).toBe(0);
@@ -114,7 +136,9 @@ describe.each(['at_least_once', 'replayable'] as const)('%s', (mode) => {
     const one = peer().open();
     one.subscribe({ types: 'memory.*', delivery_mode: mode });
     one.free = false;
-    for (let at = 1; at <= 50; at += 1) publish(`e${String(at)}`, at % 5 === 0 ? { type: 'task.progress' } : {});
+    for (let at = 1; at <= 50; at += 1) {
+      publish(`e${String(at)}`, at % 5 === 0 ? { type: 'task.progress' } : {});
+    }
     expect(events(one.take())).toEqual(['e1']);
     one.free = true;
     one.connection.drained();
@@ -132,7 +156,11 @@ describe.each(['at_least_once', 'replayable'] as const)('%s', (mode) => {
     await clock.advance(30_999);
     expect(one.take()).toEqual([]);
     await clock.advance(1);
-    expect(one.take().map((seen) => [seen.type, seen.id === 'e1' ? seen.delivery?.sequence : seen.payload])).toEqual([
+    expect(
+      one
+        .take()
+        .map((seen) => [seen.type, seen.id === 'e1' ? seen.delivery?.sequence : seen.payload]),
+    ).toEqual([
       ['event.redelivered', { original_event_id: 'e1', attempt: 1 }],
       ['memory.fact.added', 1],
     ]);
@@ -141,8 +169,15 @@ describe.each(['at_least_once', 'replayable'] as const)('%s', (mode) => {
     await clock.advance(1);
     expect(one.take()[0]?.payload).toEqual({ original_event_id: 'e1', attempt: 2 });
     await clock.advance(30_000);
-    expect(one.take()).toMatchObject([{ type: 'event.dead_lettered', payload: { original_event_id: 'e1', subscription_id: id, attempts: 3 } }]);
-    expect(incidents).toMatchObject([{ type: 'dead-letter', subscriptionId: id, attempts: 3, message: { id: 'e1' } }]);
+    expect(one.take()).toMatchObject([
+      {
+        type: 'event.dead_lettered',
+        payload: { original_event_id: 'e1', subscription_id: id, attempts: 3 },
+      },
+    ]);
+    expect(incidents).toMatchObject([
+      { type: 'dead-letter', subscriptionId: id, attempts: 3, message: { id: 'e1' } },
+    ]);
     await clock.advance(1e7);
     expect(one.take()).toEqual([]);
     expect(clock.pending()).toBe(0);
@@ -185,10 +220,17 @@ describe.each(['at_least_once', 'replayable'] as const)('%s', (mode) => {
     one.acknowledge('e2');
     one.acknowledge('e3');
     expect(events(one.take())).toEqual([]);
-    expect(producer.subscriptions()[0]).toMatchObject({ acknowledgedCursor: undefined, pending: 1 });
+    expect(producer.subscriptions()[0]).toMatchObject({
+      acknowledgedCursor: undefined,
+      pending: 1,
+    });
     one.acknowledge('e1');
     expect(events(one.take())).toEqual(['e4', 'e5', 'e6']);
-    expect(producer.subscriptions()[0]).toMatchObject({ acknowledgedCursor: 'stream_01:3', pending: 3, lastSequence: 6 });
+    expect(producer.subscriptions()[0]).toMatchObject({
+      acknowledgedCursor: 'stream_01:3',
+      pending: 3,
+      lastSequence: 6,
+    });
   });
 
   it('producer keeps at most maxUnacknowledgedBytes in flight, except for a single larger event', () => {
@@ -209,7 +251,8 @@ describe.each(['at_least_once', 'replayable'] as const)('%s', (mode) => {
     publish('e1');
     publish('e2', { type: 'task.progress' });
     publish('e3');
-    const cursors = (): unknown => producer.subscriptions().map(({ acknowledgedCursor }) => acknowledgedCursor);
+    const cursors = (): unknown =>
+      producer.subscriptions().map(({ acknowledgedCursor }) => acknowledgedCursor);
     expect(cursors()).toEqual([undefined, undefined]);
     one.acknowledge('e1');
     expect(cursors()).toEqual(['stream_01:1', undefined]);
@@ -226,19 +269,39 @@ describe.each(['at_least_once', 'replayable'] as const)('%s', (mode) => {
     publish('e1');
     publish('e2');
     one.take();
-    one.say('event.rejected', { acknowledged_event_id: 'e1', error: { code: 'internal_error', message: 'later', retryable: true } });
-    one.say('event.rejected', { acknowledged_event_id: 'e2', error: { code: 'tool_error', message: 'never', retryable: false } });
+    one.say('event.rejected', {
+      acknowledged_event_id: 'e1',
+      error: { code: 'internal_error', message: 'later', retryable: true },
+    });
+    one.say('event.rejected', {
+      acknowledged_event_id: 'e2',
+      error: { code: 'tool_error', message: 'never', retryable: false },
+    });
     expect(one.take()).toMatchObject([
-      { type: 'event.dead_lettered', payload: { original_event_id: 'e2', subscription_id: id, attempts: 1, error: { code: 'tool_error', message: 'never', retryable: false } } },
+      {
+        type: 'event.dead_lettered',
+        payload: {
+          original_event_id: 'e2',
+          subscription_id: id,
+          attempts: 1,
+          error: { code: 'tool_error', message: 'never', retryable: false },
+        },
+      },
     ]);
     await clock.advance(1_000);
     expect(events(one.take())).toEqual(['e1']);
-    one.say('event.rejected', { acknowledged_event_id: 'e1', error: { code: 'internal_error', message: 'later', retryable: true } });
+    one.say('event.rejected', {
+      acknowledged_event_id: 'e1',
+      error: { code: 'internal_error', message: 'later', retryable: true },
+    });
     await clock.advance(1_999);
     expect(one.take()).toEqual([]);
     await clock.advance(1);
     expect(events(one.take())).toEqual(['e1']);
-    one.say('event.rejected', { acknowledged_event_id: 'e1', error: { code: 'internal_error', message: 'later', retryable: true } });
+    one.say('event.rejected', {
+      acknowledged_event_id: 'e1',
+      error: { code: 'internal_error', message: 'later', retryable: true },
+    });
     expect(one.take()).toMatchObject([{ type: 'event.dead_lettered', payload: { attempts: 3 } }]);
     expect(producer.stats().deadLettered).toBe(2);
     // An event that was given up does not count as acknowledged.
@@ -267,7 +330,9 @@ describe.each(['at_least_once', 'replayable'] as const)('%s', (mode) => {
   });
 
   it('producer ends a subscription with a reason if the stream has dropped its next event', () => {
-    const { peer, publish, incidents, producer } = rig({ stream: memoryStream({ id: 'stream_01', maxEvents: 5 }) });
+    const { peer, publish, incidents, producer } = rig({
+      stream: memoryStream({ id: 'stream_01', maxEvents: 5 }),
+    });
     const one = peer().open();
     const id = one.subscribe({ types: '*', delivery_mode: mode });
     const other = one.subscribe({ types: '*' });
@@ -276,7 +341,9 @@ describe.each(['at_least_once', 'replayable'] as const)('%s', (mode) => {
     one.free = true;
     one.take();
     one.connection.drained();
-    expect(one.take()).toMatchObject([{ type: 'subscription.expired', payload: { subscription_id: id, reason: 'events_lost' } }]);
+    expect(one.take()).toMatchObject([
+      { type: 'subscription.expired', payload: { subscription_id: id, reason: 'events_lost' } },
+    ]);
     expect(incidents).toMatchObject([{ type: 'events-lost', subscriptionId: id }]);
     expect(producer.subscriptions().map(({ subscriptionId }) => subscriptionId)).toEqual([other]);
     publish('e8');
@@ -327,7 +394,10 @@ describe('replayed event that is not acknowledged yet', () => {
     await clock.advance(31_000);
     expect(modes(one.take())).toEqual(['replayable']);
     one.acknowledge('e1');
-    expect(producer.subscriptions().map(({ acknowledgedCursor }) => acknowledgedCursor)).toEqual(['stream_01:1', 'stream_01:1']);
+    expect(producer.subscriptions().map(({ acknowledgedCursor }) => acknowledgedCursor)).toEqual([
+      'stream_01:1',
+      'stream_01:1',
+    ]);
   });
 
   it('producer waits again for an event that was acknowledged after an unacknowledged one', async () => {
@@ -352,10 +422,24 @@ describe('the place of an event', () => {
     const [one, two] = [peer().open(), peer().open()];
     one.subscribe({ types: 'memory.*' });
     two.subscribe({ types: '*', delivery_mode: 'replayable' });
-    for (const [id, type] of [['e1', 'memory.updated'], ['e2', 'task.progress'], ['e3', 'memory.updated']] as const) publish(id, { type });
-    const places = (from: typeof one): unknown => from.take().map(({ delivery }) => [delivery?.sequence, delivery?.cursor]);
-    expect(places(one)).toEqual([[1, 'stream_01:1'], [3, 'stream_01:3']]);
-    expect(places(two)).toEqual([[1, 'stream_01:1'], [2, 'stream_01:2'], [3, 'stream_01:3']]);
+    for (const [id, type] of [
+      ['e1', 'memory.updated'],
+      ['e2', 'task.progress'],
+      ['e3', 'memory.updated'],
+    ] as const) {
+      publish(id, { type });
+    }
+    const places = (from: typeof one): unknown =>
+      from.take().map(({ delivery }) => [delivery?.sequence, delivery?.cursor]);
+    expect(places(one)).toEqual([
+      [1, 'stream_01:1'],
+      [3, 'stream_01:3'],
+    ]);
+    expect(places(two)).toEqual([
+      [1, 'stream_01:1'],
+      [2, 'stream_01:2'],
+      [3, 'stream_01:3'],
+    ]);
   });
 
   it('events have no cursor on a transport without cursors [S-094, S-146]', () => {
@@ -372,8 +456,15 @@ describe('a control event', () => {
     const { peer, producer } = rig();
     const one = peer().open();
     one.subscribe({ types: '*' });
-    for (const type of ['session.closed', 'subscription.created', 'capabilities.changed', 'event.replayed']) {
-      expect(() => producer.publish({ type, payload: {} })).toThrow(expect.objectContaining({ name: 'StreamError', code: 'reserved-type' }));
+    for (const type of [
+      'session.closed',
+      'subscription.created',
+      'capabilities.changed',
+      'event.replayed',
+    ]) {
+      expect(() => producer.publish({ type, payload: {} })).toThrow(
+        expect.objectContaining({ name: 'StreamError', code: 'reserved-type' }),
+      );
     }
     peer().open('sess_2').subscribe({ types: '*' }, 'sess_2');
     expect(one.take()).toEqual([]);
@@ -381,8 +472,12 @@ describe('a control event', () => {
 
   it('publish rejects an invalid message', () => {
     const { producer } = rig();
-    expect(() => producer.publish({ type: 'nonsense', payload: 1 })).toThrow(expect.objectContaining({ name: 'MessageError' }));
-    expect(() => producer.publish({ ...message(), type: 'a.b', payload: '\ud800' })).toThrow(expect.objectContaining({ name: 'MessageError' }));
+    expect(() => producer.publish({ type: 'nonsense', payload: 1 })).toThrow(
+      expect.objectContaining({ name: 'MessageError' }),
+    );
+    expect(() => producer.publish({ ...message(), type: 'a.b', payload: '\ud800' })).toThrow(
+      expect.objectContaining({ name: 'MessageError' }),
+    );
   });
 });
 
@@ -398,10 +493,13 @@ describe('tenants', () => {
       peer.subscribe({ topic: ['red', 'blue'], delivery_mode: 'at_least_once' });
     }
     one.free = false;
-    for (const color of ['red', 'blue', 'red', 'blue']) publish(`${color}-live`, { id: `${color}${String(Math.random())}`, topic: color });
+    for (const color of ['red', 'blue', 'red', 'blue']) {
+      publish(`${color}-live`, { id: `${color}${String(Math.random())}`, topic: color });
+    }
     one.free = true;
     one.connection.drained();
-    const topics = (peer: typeof one): Set<string | undefined> => new Set(peer.all.filter(({ delivery }) => delivery !== undefined).map(({ topic }) => topic));
+    const topics = (peer: typeof one): Set<string | undefined> =>
+      new Set(peer.all.filter(({ delivery }) => delivery !== undefined).map(({ topic }) => topic));
     expect([topics(one), topics(two)]).toEqual([new Set(['red']), new Set(['blue'])]);
     expect(events(one.all)).toHaveLength(3);
   });
@@ -440,12 +538,18 @@ describe('close', () => {
   it('close ends all sessions and releases stream and timer', () => {
     const { peer, producer, publish, clock } = rig({ lifetimeMs: 1_000, heartbeatIntervalMs: 50 });
     const one = peer();
-    one.say('session.opened', { session_id: 'sess_1', version: '0.1', capabilities: { heartbeat_interval_ms: 50 } });
+    one.say('session.opened', {
+      session_id: 'sess_1',
+      version: '0.1',
+      capabilities: { heartbeat_interval_ms: 50 },
+    });
     one.subscribe({ types: '*', delivery_mode: 'at_least_once' });
     publish('e1');
     one.take();
     producer.close();
-    expect(one.take()).toMatchObject([{ type: 'session.closed', payload: { session_id: 'sess_1', reason: 'shutdown' } }]);
+    expect(one.take()).toMatchObject([
+      { type: 'session.closed', payload: { session_id: 'sess_1', reason: 'shutdown' } },
+    ]);
     expect(clock.pending()).toBe(0);
     publish('e2');
     expect(one.take()).toEqual([]);

@@ -3,7 +3,16 @@ import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildEvent, buildSession, buildWire, tick } from '@aepkit/testkit';
 import { describe, expect, expectTypeOf, it } from 'vitest';
 
-import { eventLogStream, messageOfEvent, parseMessage, SubscriptionConsumer, SubscriptionProducer, type ConsumerItem, type EventLogLike, type ProducerConnection } from '../src/index.js';
+import {
+  type ConsumerItem,
+  type EventLogLike,
+  eventLogStream,
+  messageOfEvent,
+  parseMessage,
+  type ProducerConnection,
+  SubscriptionConsumer,
+  SubscriptionProducer,
+} from '../src/index.js';
 import { errorOf, events, part, rig } from './support.js';
 
 const logOf = (perSession = 100): EventLog => memoryLog(new ReplayBuffer({ perSession }));
@@ -22,17 +31,28 @@ function jumpy(step = 10): EventLogLike & { add(...ids: string[]): void; listene
     },
     async *replay(from, upTo) {
       await tick();
-      for (const { offset: at, id } of held) if (at > from.offset && at <= upTo) yield [{ type: 'event', event: buildWire({ id }) }, { type: 'session-end' }];
+      for (const { offset: at, id } of held) {
+        if (at > from.offset && at <= upTo) {
+          yield [{ type: 'event', event: buildWire({ id }) }, { type: 'session-end' }];
+        }
+      }
     },
     add(...ids) {
       offset += step;
       for (const id of ids) held.push({ offset, id });
-      for (const listener of listeners) listener({ events: ids.map((id) => buildWire({ id })), admissions: ids.map(() => 'admitted'), offset });
+      for (const listener of listeners) {
+        listener({
+          events: ids.map((id) => buildWire({ id })),
+          admissions: ids.map(() => 'admitted'),
+          offset,
+        });
+      }
     },
   };
 }
 
-const seen = (messages: readonly { readonly id: string }[]): string[] => messages.map(({ id }) => id.slice(id.lastIndexOf('e-')));
+const seen = (messages: readonly { readonly id: string }[]): string[] =>
+  messages.map(({ id }) => id.slice(id.lastIndexOf('e-')));
 
 describe('the stream of an event log', () => {
   it('eventLogStream accepts the EventLog of the hub', () => {
@@ -57,13 +77,18 @@ describe('the stream of an event log', () => {
       expect(events(two.all)).toEqual(live.slice(at + 1).map(({ id }) => id));
       two.connection.close();
     }
-    expect(() => producer.publish({ type: 'a.b', payload: 1 })).toThrow(expect.objectContaining({ code: 'not-appendable' }));
+    expect(() => producer.publish({ type: 'a.b', payload: 1 })).toThrow(
+      expect.objectContaining({ code: 'not-appendable' }),
+    );
   });
 
   it('eventLogStream continues with live Events without gaps or duplicates while others are written [S-097]', async () => {
     const log = logOf(10_000);
     await log.append(buildSession(500));
-    const { peer } = rig({ stream: eventLogStream(log, { id: 'log' }), maxUnacknowledged: Infinity });
+    const { peer } = rig({
+      stream: eventLogStream(log, { id: 'log' }),
+      maxUnacknowledged: Infinity,
+    });
     const one = peer().open();
     let next = 500;
     let last: Promise<unknown> = Promise.resolve();
@@ -72,7 +97,11 @@ describe('the stream of an event log', () => {
       next += count;
     };
     write(3);
-    one.say('subscription.requested', { types: '*', delivery_mode: 'at_least_once', from_cursor: 'log:0+250' });
+    one.say('subscription.requested', {
+      types: '*',
+      delivery_mode: 'at_least_once',
+      from_cursor: 'log:0+250',
+    });
     one.say('subscription.requested', { types: 'tool.*' });
     for (let round = 0; round < 40; round += 1) {
       write(1 + (round % 5));
@@ -104,7 +133,9 @@ describe('the stream of an event log', () => {
       ['log:1020+1', 1021],
     ]);
     // A new process does not know any offsets.
-    const again = rig({ stream: eventLogStream(log, { id: 'log' }) }).peer().open();
+    const again = rig({ stream: eventLogStream(log, { id: 'log' }) })
+      .peer()
+      .open();
     again.say('subscription.requested', { types: '*', from_cursor: 'log:1010+2' });
     while (!again.all.some(({ type }) => type === 'event.replayed')) await tick();
     const replayed = again.all.filter(({ delivery }) => delivery !== undefined);
@@ -116,10 +147,27 @@ describe('the stream of an event log', () => {
     const two = peer().open();
     two.say('subscription.requested', { types: '*', from_cursor: 'log:1000+0' });
     while (!two.all.some(({ type }) => type === 'event.replayed')) await tick();
-    expect(two.all.flatMap(({ delivery }) => delivery?.cursor ?? [])).toEqual(['log:1000+1', 'log:1010+1', 'log:1010+2', 'log:1010+3', 'log:1020+1', 'log:1030+1']);
+    expect(two.all.flatMap(({ delivery }) => delivery?.cursor ?? [])).toEqual([
+      'log:1000+1',
+      'log:1010+1',
+      'log:1010+2',
+      'log:1010+3',
+      'log:1020+1',
+      'log:1030+1',
+    ]);
   });
 
-  it.each(['log:6+0', 'log:5+1', 'log:4+2', 'log:x', 'log:1', 'log:01+0', 'other:1+0', 'log:1+-1', ''])('eventLogStream rejects the invalid cursor %j [S-098]', async (cursor) => {
+  it.each([
+    'log:6+0',
+    'log:5+1',
+    'log:4+2',
+    'log:x',
+    'log:1',
+    'log:01+0',
+    'other:1+0',
+    'log:1+-1',
+    '',
+  ])('eventLogStream rejects the invalid cursor %j [S-098]', async (cursor) => {
     const log = logOf();
     await log.append(buildSession(5));
     const { peer, producer } = rig({ stream: eventLogStream(log, { id: 'log' }) });
@@ -128,7 +176,9 @@ describe('the stream of an event log', () => {
     for (let at = 0; at < 10; at += 1) await tick();
     const rejection = one.take().at(-1);
     expect(['subscription.rejected', 'subscription.expired']).toContain(rejection?.type);
-    if (rejection?.type === 'subscription.rejected') expect(errorOf(rejection).message).toBe('cursor not available');
+    if (rejection?.type === 'subscription.rejected') {
+      expect(errorOf(rejection).message).toBe('cursor not available');
+    }
     expect([events(one.all), producer.stats().subscriptions]).toEqual([[], 0]);
   });
 
@@ -140,8 +190,15 @@ describe('the stream of an event log', () => {
     one.say('subscription.requested', { types: '*', from_cursor: 'log:1+0' });
     one.say('subscription.requested', { types: '*', from_cursor: 'log:2+0' });
     while (!one.all.some(({ type }) => type === 'event.replayed')) await tick();
-    expect(one.all.map(({ type }) => type).filter((type) => type.startsWith('subscription.')).toSorted()).toEqual(['subscription.created', 'subscription.rejected']);
-    expect(errorOf(one.all.find(({ type }) => type === 'subscription.rejected')).message).toBe('cursor not available');
+    expect(
+      one.all
+        .map(({ type }) => type)
+        .filter((type) => type.startsWith('subscription.'))
+        .toSorted(),
+    ).toEqual(['subscription.created', 'subscription.rejected']);
+    expect(errorOf(one.all.find(({ type }) => type === 'subscription.rejected')).message).toBe(
+      'cursor not available',
+    );
     expect(events(one.all)).toHaveLength(3);
   });
 
@@ -151,7 +208,11 @@ describe('the stream of an event log', () => {
     const one = peer().open();
     one.subscribe({ types: '*', delivery_mode: 'at_least_once' });
     const [first] = buildSession(1);
-    await log.append([first!, first!, buildWire({ type: 'agent.registered', session: undefined, seq: undefined, data: {} })]);
+    await log.append([
+      first!,
+      first!,
+      buildWire({ type: 'agent.registered', session: undefined, seq: undefined, data: {} }),
+    ]);
     expect(one.take().map(({ type, delivery }) => [type, delivery?.mode])).toEqual([
       ['tool.requested', 'at_least_once'],
       ['agent.registered', 'best_effort'],
@@ -160,7 +221,9 @@ describe('the stream of an event log', () => {
 
   it('eventLogStream never decreases the sequence, even if offsets count commits [S-140]', () => {
     const log = jumpy(1);
-    const one = rig({ stream: eventLogStream(log, { id: 'log' }) }).peer().open();
+    const one = rig({ stream: eventLogStream(log, { id: 'log' }) })
+      .peer()
+      .open();
     one.subscribe({ types: '*' });
     log.add('e-1', 'e-2', 'e-3');
     log.add('e-4', 'e-5');
@@ -208,9 +271,16 @@ describe('the stream of an event log', () => {
 
   it('eventLogStream serves a consumer from start to end', async () => {
     const log = logOf();
-    const producer = new SubscriptionProducer({ source: 'harness:relay', stream: eventLogStream(log, { id: 'log' }) });
+    const producer = new SubscriptionProducer({
+      source: 'harness:relay',
+      stream: eventLogStream(log, { id: 'log' }),
+    });
     const items: ConsumerItem[] = [];
-    const consumer: SubscriptionConsumer = new SubscriptionConsumer({ source: 'agent:a', send: (text) => connection.receive(text), onItem: (item) => items.push(item) });
+    const consumer: SubscriptionConsumer = new SubscriptionConsumer({
+      source: 'agent:a',
+      send: (text) => connection.receive(text),
+      onItem: (item) => items.push(item),
+    });
     const connection: ProducerConnection = producer.connect({
       transport: 'test',
       send(text) {
@@ -224,7 +294,10 @@ describe('the stream of an event log', () => {
     expect(all.cursor).toBe('log:0+0');
     for (const item of items) if (item.type === 'event') consumer.processed(item);
     expect(all.cursor).toBe('log:0+2');
-    expect(producer.subscriptions()[0]).toMatchObject({ acknowledgedCursor: 'log:0+2', pending: 0 });
+    expect(producer.subscriptions()[0]).toMatchObject({
+      acknowledgedCursor: 'log:0+2',
+      pending: 0,
+    });
     producer.close();
     consumer.disconnected();
   });
@@ -249,13 +322,19 @@ describe('an Event as a message', () => {
   });
 
   it('messageOfEvent returns an id that no other source can have', () => {
-    const [one, two] = ['aep://a', 'aep://b'].map((source) => messageOfEvent(buildEvent({ id: 'same', source }))?.id);
+    const [one, two] = ['aep://a', 'aep://b'].map(
+      (source) => messageOfEvent(buildEvent({ id: 'same', source }))?.id,
+    );
     expect(one).not.toBe(two);
   });
 
   it('messageOfEvent never returns a control message, and omits types that are not valid here', () => {
-    expect(messageOfEvent(buildEvent({ type: 'session.started' }))?.type).toBe('agent.session.started');
+    expect(messageOfEvent(buildEvent({ type: 'session.started' }))?.type).toBe(
+      'agent.session.started',
+    );
     expect(messageOfEvent(buildEvent({ type: 'x.acme-corp.build.done' }))).toBeUndefined();
-    expect(messageOfEvent(buildEvent({ type: 'x.acme.build.done' }))?.type).toBe('x.acme.build.done');
+    expect(messageOfEvent(buildEvent({ type: 'x.acme.build.done' }))?.type).toBe(
+      'x.acme.build.done',
+    );
   });
 });

@@ -1,7 +1,15 @@
 import { tick } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
-import { runConsumer, runProducer, SubscriptionConsumer, SubscriptionProducer, type EventStream, type StreamEntry, type TextDuplex } from '../src/index.js';
+import {
+  type EventStream,
+  runConsumer,
+  runProducer,
+  type StreamEntry,
+  SubscriptionConsumer,
+  SubscriptionProducer,
+  type TextDuplex,
+} from '../src/index.js';
 import { errorOf, events, message, Peer, rig } from './support.js';
 
 const DURABLE = { types: '*', delivery_mode: 'at_least_once' };
@@ -28,7 +36,10 @@ describe('a transport that throws', () => {
     publish('e2');
     expect(events(good.all)).toEqual(['e1', 'e2']);
     expect(incidents).toEqual([{ type: 'connection-failed', error: expect.any(Error) }]);
-    expect([bad.connection.closed, producer.stats()]).toEqual([true, expect.objectContaining({ connections: 1, subscriptions: 1 })]);
+    expect([bad.connection.closed, producer.stats()]).toEqual([
+      true,
+      expect.objectContaining({ connections: 1, subscriptions: 1 }),
+    ]);
   });
 
   it('producer closes a connection that throws during a replay, a repetition or an answer', async () => {
@@ -49,7 +60,11 @@ describe('a transport that throws', () => {
       peer.say('subscription.requested', { ...DURABLE, from_cursor: 'stream_01:0' });
       await clock.advance(100_000);
       expect(incidents.map(({ type }) => type)).toEqual(['connection-failed']);
-      expect([producer.stats().connections, producer.stats().subscriptions, clock.pending()]).toEqual([0, 0, 0]);
+      expect([
+        producer.stats().connections,
+        producer.stats().subscriptions,
+        clock.pending(),
+      ]).toEqual([0, 0, 0]);
     }
   });
 
@@ -75,7 +90,14 @@ describe('a transport that throws', () => {
       send: () => false,
       drained: () => Promise.reject(new Error('broken')),
       incoming: (async function* () {
-        yield JSON.stringify({ aep_version: '0.1', id: 'm1', type: 'session.opened', source: 'a', created_at: '2026-01-01T00:00:00Z', payload: { session_id: 's', version: '0.1' } });
+        yield JSON.stringify({
+          aep_version: '0.1',
+          id: 'm1',
+          type: 'session.opened',
+          source: 'a',
+          created_at: '2026-01-01T00:00:00Z',
+          payload: { session_id: 's', version: '0.1' },
+        });
         while (!state.closed) await tick();
       })(),
       close: () => void (state.closed = true),
@@ -94,7 +116,11 @@ describe('a transport that closes while it takes a message', () => {
         return true;
       },
     });
-    peer.say('session.opened', { session_id: 'sess_1', version: '0.1', capabilities: { heartbeat_interval_ms: 1_000 } });
+    peer.say('session.opened', {
+      session_id: 'sess_1',
+      version: '0.1',
+      capabilities: { heartbeat_interval_ms: 1_000 },
+    });
     await clock.advance(10_000);
     expect(clock.pending()).toBe(0);
   });
@@ -114,18 +140,29 @@ describe('a transport that closes while it takes a message', () => {
     const peer: Peer = new Peer(producer, {
       send(text) {
         peer.texts.push(text);
-        if (text.includes('subscription.expired')) peer.say('subscription.cancelled', { subscription_id: 'sub_0002' });
+        if (text.includes('subscription.expired')) {
+          peer.say('subscription.cancelled', { subscription_id: 'sub_0002' });
+        }
         return true;
       },
     });
     peer.open();
     peer.subscribe(DURABLE);
     peer.subscribe(DURABLE);
-    for (const id of ['e1', 'e2']) base.producer.publish({ id, type: 'memory.fact.added', payload: 1 });
+    for (const id of ['e1', 'e2']) {
+      base.producer.publish({ id, type: 'memory.fact.added', payload: 1 });
+    }
     gone = true;
     peer.take();
     peer.acknowledge('e1');
-    expect(peer.take().map(({ type, payload }) => [type, (payload as { subscription_id: string }).subscription_id])).toEqual([
+    expect(
+      peer
+        .take()
+        .map(({ type, payload }) => [
+          type,
+          (payload as { subscription_id: string }).subscription_id,
+        ]),
+    ).toEqual([
       ['subscription.expired', 'sub_0001'],
       ['subscription.cancelled', 'sub_0002'],
     ]);
@@ -134,9 +171,17 @@ describe('a transport that closes while it takes a message', () => {
 
 describe('a clock that is set back', () => {
   it('setting the clock back delays heartbeats, repetitions and expiry by at most one timer [S-074, S-127, S-138]', async () => {
-    const { producer, publish, clock } = rig({ heartbeatIntervalMs: 10_000, retry: { maxAttempts: Infinity }, lifetimeMs: 120_000 });
+    const { producer, publish, clock } = rig({
+      heartbeatIntervalMs: 10_000,
+      retry: { maxAttempts: Infinity },
+      lifetimeMs: 120_000,
+    });
     const peer = new Peer(producer);
-    peer.say('session.opened', { session_id: 'sess_1', version: '0.1', capabilities: { heartbeat_interval_ms: 10_000 } });
+    peer.say('session.opened', {
+      session_id: 'sess_1',
+      version: '0.1',
+      capabilities: { heartbeat_interval_ms: 10_000 },
+    });
     peer.subscribe(DURABLE);
     publish('e1');
     peer.take();
@@ -148,7 +193,12 @@ describe('a clock that is set back', () => {
       peer.say('session.heartbeat', { session_id: 'sess_1' });
       for (const { type } of peer.take()) types.add(type);
     }
-    expect([...types].toSorted()).toEqual(['event.redelivered', 'memory.fact.added', 'session.heartbeat', 'subscription.expired']);
+    expect([...types].toSorted()).toEqual([
+      'event.redelivered',
+      'memory.fact.added',
+      'session.heartbeat',
+      'subscription.expired',
+    ]);
     producer.close();
     expect(clock.pending()).toBe(0);
   });
@@ -159,7 +209,10 @@ describe('what a peer chooses', () => {
     const { peer } = rig({ maxIdLength: 20 });
     const one = peer();
     one.say('session.opened', { session_id: 'sess_1', version: '0.1' }, { source: 'x'.repeat(21) });
-    expect(errorOf(one.take()[0])).toMatchObject({ code: 'session_error', message: 'the source is too long' });
+    expect(errorOf(one.take()[0])).toMatchObject({
+      code: 'session_error',
+      message: 'the source is too long',
+    });
     one.say('session.opened', { session_id: 'sess_1', version: '0.1' }, { source: 'x'.repeat(20) });
     expect(one.take()[0]?.type).toBe('session.ready');
   });
@@ -176,10 +229,15 @@ describe('what a peer chooses', () => {
     expect(ask({ correlation_id: 'c'.repeat(10_000) })).toEqual([]);
     expect(ask({})).toEqual(['limit']);
     const [two, three] = [peer().open(), peer().open()];
-    for (const each of [two, two, three, three]) each.say('subscription.requested', { types: '*', from_cursor: 'a' });
+    for (const each of [two, two, three, three]) {
+      each.say('subscription.requested', { types: '*', from_cursor: 'a' });
+    }
     expect([...two.take(), ...three.take()]).toEqual([]);
     three.say('subscription.requested', { types: '*' });
-    expect(errorOf(three.take()[0])).toMatchObject({ code: 'subscription_rejected', details: { reason: 'limit' } });
+    expect(errorOf(three.take()[0])).toMatchObject({
+      code: 'subscription_rejected',
+      details: { reason: 'limit' },
+    });
   });
 });
 
@@ -205,14 +263,28 @@ describe('a window', () => {
     await clock.advance(31_000);
     // An older event keeps it in the window.
     one.acknowledge('e2');
-    const late = one.subscribe({ types: 'memory.*', delivery_mode: 'at_least_once', from_cursor: 'stream_01:0' });
+    const late = one.subscribe({
+      types: 'memory.*',
+      delivery_mode: 'at_least_once',
+      from_cursor: 'stream_01:0',
+    });
     one.take();
     one.acknowledge('e1');
     await clock.advance(31_000);
     expect(one.take().map(({ type }) => type)).toEqual(['event.redelivered', 'memory.fact.added']);
     await clock.advance(31_000);
-    expect(one.take().map(({ type, payload }) => [type, (payload as { subscription_id?: string }).subscription_id])).toEqual([['event.dead_lettered', late]]);
-    expect(producer.subscriptions().map(({ acknowledgedCursor }) => acknowledgedCursor)).toEqual(['stream_01:2', undefined]);
+    expect(
+      one
+        .take()
+        .map(({ type, payload }) => [
+          type,
+          (payload as { subscription_id?: string }).subscription_id,
+        ]),
+    ).toEqual([['event.dead_lettered', late]]);
+    expect(producer.subscriptions().map(({ acknowledgedCursor }) => acknowledgedCursor)).toEqual([
+      'stream_01:2',
+      undefined,
+    ]);
   });
 
   it('window repeats immediately if backoffMs is 0', async () => {
@@ -221,7 +293,10 @@ describe('a window', () => {
     one.subscribe(DURABLE);
     publish('e1');
     for (let attempt = 0; attempt < 1_100; attempt += 1) {
-      one.say('event.rejected', { acknowledged_event_id: 'e1', error: { code: 'internal_error', message: '', retryable: true } });
+      one.say('event.rejected', {
+        acknowledged_event_id: 'e1',
+        error: { code: 'internal_error', message: '', retryable: true },
+      });
       await clock.advance(1);
     }
     expect(events(one.all)).toHaveLength(1_101);
@@ -235,7 +310,13 @@ describe('a slow session', () => {
     const one = peer();
     one.open('sess_1').open('sess_2');
     one.free = false;
-    for (const session of ['sess_1', 'sess_2']) one.say('subscription.requested', { ...DURABLE, from_cursor: 'stream_01:0' }, { session_id: session });
+    for (const session of ['sess_1', 'sess_2']) {
+      one.say(
+        'subscription.requested',
+        { ...DURABLE, from_cursor: 'stream_01:0' },
+        { session_id: session },
+      );
+    }
     one.take();
     for (let at = 0; at < 6; at += 1) one.connection.drained();
     const counts = events(one.take()).toSorted();
@@ -276,13 +357,14 @@ describe('events that the stream does not replay', () => {
     });
     consumer.open();
     const all = consumer.subscribe(DURABLE as { types: string; delivery_mode: 'at_least_once' });
-    const say = (id: string): void => void producer.publish({ id, type: 'memory.fact.added', payload: 1 });
+    const say = (id: string): void =>
+      void producer.publish({ id, type: 'memory.fact.added', payload: 1 });
     say('e1');
     say('e2');
     say('e3');
     const head = stream.head();
     const ahead = { ...head, sequence: head.order, bytes: 1, stored: false };
-        for (const listener of listeners) listener([{ ...ahead, message: message({ id: 'x' }) }]);
+    for (const listener of listeners) listener([{ ...ahead, message: message({ id: 'x' }) }]);
     expect(given).toEqual(['e1', 'x']);
     if (first !== undefined) consumer.processed(first);
     // e2 was sent but not processed, so a restart from here receives it.
@@ -293,18 +375,41 @@ describe('events that the stream does not replay', () => {
 describe('a producer that does not accept acknowledgements', () => {
   it('consumer limits its memory if acknowledgements are ignored, and moves no cursor past untracked events', () => {
     let texts: string[] = [];
-    const consumer = new SubscriptionConsumer({ source: 'a', send: (text) => texts.push(text), onItem: () => undefined, maxRemembered: 3, maxPending: 2 });
+    const consumer = new SubscriptionConsumer({
+      source: 'a',
+      send: (text) => texts.push(text),
+      onItem: () => undefined,
+      maxRemembered: 3,
+      maxPending: 2,
+    });
     const send = (type: string, payload: unknown, more: object = {}): void =>
-      consumer.receive(JSON.stringify({ aep_version: '0.1', id: `p${String(Math.random())}`, type, source: 'm', created_at: '2026-01-01T00:00:00Z', payload, ...more }));
+      consumer.receive(
+        JSON.stringify({
+          aep_version: '0.1',
+          id: `p${String(Math.random())}`,
+          type,
+          source: 'm',
+          created_at: '2026-01-01T00:00:00Z',
+          payload,
+          ...more,
+        }),
+      );
     const begin = (): void => {
       texts = [];
       consumer.open();
       send('session.ready', { session_id: consumer.sessionId, capabilities: {} });
       const request = JSON.parse(texts.at(-1) ?? '') as { id: string };
-      send('subscription.created', { subscription_id: 'sub_1', filter: {}, delivery_mode: 'replayable' }, { causation_id: request.id });
+      send(
+        'subscription.created',
+        { subscription_id: 'sub_1', filter: {}, delivery_mode: 'replayable' },
+        { causation_id: request.id },
+      );
     };
     const event = (at: number, mode: string): void =>
-      send('memory.x', 1, { id: `e${String(at)}`, delivery: { mode, sequence: at, cursor: `s:${String(at)}` } });
+      send('memory.x', 1, {
+        id: `e${String(at)}`,
+        delivery: { mode, sequence: at, cursor: `s:${String(at)}` },
+      });
     const all = consumer.subscribe({ types: '*', delivery_mode: 'replayable' });
     begin();
     event(1, 'replayable');
@@ -323,7 +428,11 @@ describe('a producer that does not accept acknowledgements', () => {
 
 describe('serving a consumer', () => {
   it('runConsumer does not leak memory per message', async () => {
-    const consumer = new SubscriptionConsumer({ source: 'a', send: () => true, onItem: () => undefined });
+    const consumer = new SubscriptionConsumer({
+      source: 'a',
+      send: () => true,
+      onItem: () => undefined,
+    });
     let reactions = 0;
     const over = consumer.whenEnded.bind(consumer);
     consumer.whenEnded = () => {
@@ -362,7 +471,11 @@ describe('an event that just fits into its producer', () => {
   it('consumer accepts the largest event of a producer, which would otherwise be repeated forever [S-080]', () => {
     const producer = new SubscriptionProducer({ source: 'm' });
     const types: string[] = [];
-    const consumer: SubscriptionConsumer = new SubscriptionConsumer({ source: 'a', send: (text) => connection.receive(text), onItem: ({ type }) => types.push(type) });
+    const consumer: SubscriptionConsumer = new SubscriptionConsumer({
+      source: 'a',
+      send: (text) => connection.receive(text),
+      onItem: ({ type }) => types.push(type),
+    });
     const connection = producer.connect({
       transport: 't',
       send(text) {
@@ -374,7 +487,9 @@ describe('an event that just fits into its producer', () => {
     consumer.subscribe({ types: '*', delivery_mode: 'at_least_once' });
     const text = (padding: string): string => JSON.stringify(message({ payload: padding }));
     const room = 1_048_576 - text('').length;
-    expect(() => producer.publish(text('x'.repeat(room + 1)))).toThrow(expect.objectContaining({ code: 'too-large' }));
+    expect(() => producer.publish(text('x'.repeat(room + 1)))).toThrow(
+      expect.objectContaining({ code: 'too-large' }),
+    );
     producer.publish(text('x'.repeat(room)));
     expect(types).toEqual(['ready', 'created', 'event']);
     producer.close();

@@ -1,22 +1,45 @@
 import { describe, expect, it } from 'vitest';
 
-import { compileFilter, compilePattern, memoryStream, parseFilter, parseMessage, SubscriptionIndex } from '../src/index.js';
+import {
+  compileFilter,
+  compilePattern,
+  memoryStream,
+  parseFilter,
+  parseMessage,
+  SubscriptionIndex,
+} from '../src/index.js';
 import { errorOf, events, message, part, rig } from './support.js';
 
 const nested = (depth: number): string => `${'['.repeat(depth)}${']'.repeat(depth)}`;
 
 describe('a hostile filter', () => {
   it('filter is rejected exactly above its limits', () => {
-    const values = (count: number): object => ({ types: Array.from({ length: count }, () => 'a.b') });
+    const values = (count: number): object => ({
+      types: Array.from({ length: count }, () => 'a.b'),
+    });
     expect(compileFilter(values(5), { maxValues: 5 }).clauses).toHaveLength(1);
-    expect(() => compileFilter(values(6), { maxValues: 5 })).toThrow(expect.objectContaining({ code: 'too-many-values' }));
-    expect(() => compileFilter({ types: ['a.b', 'c.d'], source: ['x', 'y'] }, { maxValues: 3 })).toThrow(expect.objectContaining({ code: 'too-many-values', path: '$.source' }));
-    expect(compileFilter(values(100_000), { maxValues: Infinity, maxFilterBytes: Infinity }).matches(message({ type: 'a.b' }))).toBe(true);
+    expect(() => compileFilter(values(6), { maxValues: 5 })).toThrow(
+      expect.objectContaining({ code: 'too-many-values' }),
+    );
+    expect(() =>
+      compileFilter({ types: ['a.b', 'c.d'], source: ['x', 'y'] }, { maxValues: 3 }),
+    ).toThrow(expect.objectContaining({ code: 'too-many-values', path: '$.source' }));
+    expect(
+      compileFilter(values(100_000), { maxValues: Infinity, maxFilterBytes: Infinity }).matches(
+        message({ type: 'a.b' }),
+      ),
+    ).toBe(true);
     const exact = { types: 'a.b', note: 'x'.repeat(100) };
     const bytes = JSON.stringify(exact).length;
     expect(compileFilter(exact, { maxFilterBytes: bytes }).bytes).toBe(bytes);
-    expect(() => compileFilter(exact, { maxFilterBytes: bytes - 1 })).toThrow(expect.objectContaining({ code: 'too-large' }));
-    for (const bad of [0, -1, 1.5, NaN]) for (const name of ['maxFilterBytes', 'maxValues', 'maxSegments']) expect(() => compileFilter(exact, { [name]: bad })).toThrow(RangeError);
+    expect(() => compileFilter(exact, { maxFilterBytes: bytes - 1 })).toThrow(
+      expect.objectContaining({ code: 'too-large' }),
+    );
+    for (const bad of [0, -1, 1.5, NaN]) {
+      for (const name of ['maxFilterBytes', 'maxValues', 'maxSegments']) {
+        expect(() => compileFilter(exact, { [name]: bad })).toThrow(RangeError);
+      }
+    }
   });
 
   it('rejecting a huge filter takes little time', () => {
@@ -29,19 +52,29 @@ describe('a hostile filter', () => {
 
   it('filter may have 64 levels', () => {
     expect(parseFilter(`{"types":"*","deep":${nested(63)}}`).matches(message())).toBe(true);
-    expect(() => parseFilter(`{"types":"*","deep":${nested(64)}}`)).toThrow(expect.objectContaining({ code: 'too-deep' }));
+    expect(() => parseFilter(`{"types":"*","deep":${nested(64)}}`)).toThrow(
+      expect.objectContaining({ code: 'too-deep' }),
+    );
     const deep = (levels: number): unknown => (levels === 0 ? 1 : [deep(levels - 1)]);
-    expect(() => compileFilter({ types: '*', deep: deep(64) })).toThrow(expect.objectContaining({ code: 'too-deep' }));
+    expect(() => compileFilter({ types: '*', deep: deep(64) })).toThrow(
+      expect.objectContaining({ code: 'too-deep' }),
+    );
     expect(compileFilter({ types: '*', deep: deep(63) }).source.types).toBe('*');
   });
 
   it('filter accepts names such as __proto__ as ordinary text', () => {
-    const filter = parseFilter('{"types":["__proto__","constructor.x"],"__proto__":{"source":"x"},"topic":"__proto__"}');
+    const filter = parseFilter(
+      '{"types":["__proto__","constructor.x"],"__proto__":{"source":"x"},"topic":"__proto__"}',
+    );
     expect(filter.matches(message({ type: 'constructor.x', topic: '__proto__' }))).toBe(true);
     expect(filter.matches(message({ type: 'constructor.x' }))).toBe(false);
     expect(Object.keys(filter.source)).toContain('__proto__');
-    expect(() => parseFilter('{"__proto__":{"types":"*"}}')).toThrow(expect.objectContaining({ code: 'no-criterion' }));
-    expect(() => compileFilter(Object.create({ types: '*' }))).toThrow(expect.objectContaining({ code: 'not-an-object' }));
+    expect(() => parseFilter('{"__proto__":{"types":"*"}}')).toThrow(
+      expect.objectContaining({ code: 'no-criterion' }),
+    );
+    expect(() => compileFilter(Object.create({ types: '*' }))).toThrow(
+      expect.objectContaining({ code: 'not-an-object' }),
+    );
     const index = new SubscriptionIndex<number>();
     index.add(parseFilter('{"source":"__proto__"}'), 1);
     index.add(parseFilter('{"types":"__proto__.*"}'), 2);
@@ -51,13 +84,20 @@ describe('a hostile filter', () => {
 
   it('matching many wildcards never costs more than the number of patterns', () => {
     const index = new SubscriptionIndex<number>();
-    // All combinations of `a` and `*`: a type with as many segments visits each node once, not each path.
+    // All combinations of `a` and `*`: a type with as many segments visits each node once, not each
+    // path.
     for (let bits = 0; bits < 1_024; bits += 1) {
-      const pattern = Array.from({ length: 10 }, (_, at) => ((bits >> at) & 1 ? 'a' : '*')).join('.');
+      const pattern = Array.from({ length: 10 }, (_, at) => ((bits >> at) & 1 ? 'a' : '*')).join(
+        '.',
+      );
       index.add(compileFilter({ types: `${pattern}.z` }), bits);
     }
-    expect(index.match(message({ type: `${Array.from({ length: 10 }, () => 'a').join('.')}.z` }))).toHaveLength(1_024);
-    expect(index.match(message({ type: Array.from({ length: 10_000 }, () => 'a').join('.') }))).toEqual([]);
+    expect(
+      index.match(message({ type: `${Array.from({ length: 10 }, () => 'a').join('.')}.z` })),
+    ).toHaveLength(1_024);
+    expect(
+      index.match(message({ type: Array.from({ length: 10_000 }, () => 'a').join('.') })),
+    ).toEqual([]);
     expect(compilePattern(`${'*.'.repeat(1_000)}x`).matches('a.'.repeat(100_000))).toBe(false);
   });
 });
@@ -77,15 +117,36 @@ describe('a hostile peer', () => {
     ];
     for (const [filter, reason] of cases) {
       const answer = one.request(filter);
-      expect([answer.type, errorOf(answer).code, errorOf(answer).details?.reason]).toEqual(['subscription.rejected', 'subscription_rejected', reason]);
+      expect([answer.type, errorOf(answer).code, errorOf(answer).details?.reason]).toEqual([
+        'subscription.rejected',
+        'subscription_rejected',
+        reason,
+      ]);
       // A filter that is too large is not sent back.
       if (reason === 'too-large') expect(JSON.stringify(answer).length).toBeLessThan(1_000);
     }
-    one.connection.receive(JSON.stringify(message({ type: 'subscription.requested', session_id: 'sess_1' })).replace('"payload":{}', `"payload":{"types":"*","deep":${nested(100)}}`));
-    one.connection.receive(JSON.stringify(message({ type: 'subscription.requested', session_id: 'sess_1' })).replace('"payload":{}', '"payload":{"source":"\\ud800"}'));
-    one.connection.receive(JSON.stringify(message({ type: 'subscription.requested', session_id: 'sess_1' })).replace('"payload":{}', '"payload":{"types":"a.b","types":"*"}'));
+    one.connection.receive(
+      JSON.stringify(message({ type: 'subscription.requested', session_id: 'sess_1' })).replace(
+        '"payload":{}',
+        `"payload":{"types":"*","deep":${nested(100)}}`,
+      ),
+    );
+    one.connection.receive(
+      JSON.stringify(message({ type: 'subscription.requested', session_id: 'sess_1' })).replace(
+        '"payload":{}',
+        '"payload":{"source":"\\ud800"}',
+      ),
+    );
+    one.connection.receive(
+      JSON.stringify(message({ type: 'subscription.requested', session_id: 'sess_1' })).replace(
+        '"payload":{}',
+        '"payload":{"types":"a.b","types":"*"}',
+      ),
+    );
     one.connection.receive('x'.repeat(1_048_577));
-    expect(one.take().map((answer) => [answer.type, errorOf(answer).code])).toEqual(Array.from({ length: 4 }, () => ['event.rejected', 'protocol_error']));
+    expect(one.take().map((answer) => [answer.type, errorOf(answer).code])).toEqual(
+      Array.from({ length: 4 }, () => ['event.rejected', 'protocol_error']),
+    );
     expect(producer.stats().subscriptions).toBe(0);
     publish('e1');
     expect(one.take()).toEqual([]);
@@ -94,10 +155,17 @@ describe('a hostile peer', () => {
   it('producer limits the number of subscriptions', () => {
     const { peer, producer } = rig();
     const one = peer().open();
-    for (let at = 0; at < 5_000; at += 1) one.say('subscription.requested', { types: `a.b${String(at)}` });
+    for (let at = 0; at < 5_000; at += 1) {
+      one.say('subscription.requested', { types: `a.b${String(at)}` });
+    }
     const answers = one.take();
     expect(answers.filter(({ type }) => type === 'subscription.created')).toHaveLength(100);
-    expect(answers.filter((answer) => answer.type === 'subscription.rejected' && errorOf(answer).details?.reason === 'limit')).toHaveLength(4_900);
+    expect(
+      answers.filter(
+        (answer) =>
+          answer.type === 'subscription.rejected' && errorOf(answer).details?.reason === 'limit',
+      ),
+    ).toHaveLength(4_900);
     expect(producer.stats().subscriptions).toBe(100);
   });
 
@@ -105,8 +173,14 @@ describe('a hostile peer', () => {
     const { peer, producer, clock } = rig({ lifetimeMs: 1e9 });
     const one = peer().open();
     for (let at = 0; at < 2_000; at += 1) {
-      one.say('subscription.requested', { types: [`a.b${String(at)}`, `c.${String(at)}.*`], source: `s${String(at)}`, from_cursor: 'stream_01:0' });
-      one.say('subscription.cancelled', { subscription_id: `sub_${String(at + 1).padStart(4, '0')}` });
+      one.say('subscription.requested', {
+        types: [`a.b${String(at)}`, `c.${String(at)}.*`],
+        source: `s${String(at)}`,
+        from_cursor: 'stream_01:0',
+      });
+      one.say('subscription.cancelled', {
+        subscription_id: `sub_${String(at + 1).padStart(4, '0')}`,
+      });
     }
     expect(producer.stats().subscriptions).toBe(0);
     expect(producer.subscriptions()).toEqual([]);
@@ -117,16 +191,30 @@ describe('a hostile peer', () => {
     const { peer, producer } = rig({ maxSessions: 3 });
     const one = peer();
     for (let at = 0; at < 5; at += 1) {
-      one.say('session.opened', { session_id: `s${String(at)}`, version: '0.1' }, { session_id: `s${String(at)}` });
+      one.say(
+        'session.opened',
+        { session_id: `s${String(at)}`, version: '0.1' },
+        { session_id: `s${String(at)}` },
+      );
       one.say('session.closed', { session_id: `s${String(at)}` }, { session_id: `s${String(at)}` });
     }
     const rejection = one.take().filter(({ type }) => type === 'event.rejected');
-    expect(rejection.filter((answer) => errorOf(answer).details?.reason === 'limit')).toHaveLength(2);
+    expect(rejection.filter((answer) => errorOf(answer).details?.reason === 'limit')).toHaveLength(
+      2,
+    );
     expect(producer.stats().sessions).toBe(0);
     const two = peer();
-    two.say('session.opened', { session_id: 'x'.repeat(257), version: '0.1' }, { session_id: undefined });
+    two.say(
+      'session.opened',
+      { session_id: 'x'.repeat(257), version: '0.1' },
+      { session_id: undefined },
+    );
     expect(errorOf(two.take()[0]).code).toBe('session_error');
-    two.say('session.opened', { session_id: 'x'.repeat(256), version: '0.1' }, { session_id: undefined });
+    two.say(
+      'session.opened',
+      { session_id: 'x'.repeat(256), version: '0.1' },
+      { session_id: undefined },
+    );
     expect(two.take()[0]?.type).toBe('session.ready');
   });
 
@@ -138,7 +226,10 @@ describe('a hostile peer', () => {
     theirs.say('subscription.cancelled', { subscription_id: id });
     expect(errorOf(theirs.take()[0]).code).toBe('subscription_error');
     theirs.acknowledge('e1');
-    theirs.say('event.rejected', { acknowledged_event_id: 'e1', error: { code: 'tool_error', message: '', retryable: false } });
+    theirs.say('event.rejected', {
+      acknowledged_event_id: 'e1',
+      error: { code: 'tool_error', message: '', retryable: false },
+    });
     theirs.say('session.closed', { session_id: 'sess_1' });
     expect(producer.subscriptions()).toMatchObject([{ subscriptionId: id, pending: 1 }]);
   });
@@ -156,11 +247,15 @@ describe('a hostile peer', () => {
     for (const payload of [null, [], 'e1', 7]) one.say('event.acknowledged', payload);
     expect([one.take(), producer.subscriptions()[0]?.pending]).toEqual([[], 1]);
     one.say('event.rejected', { acknowledged_event_id: 'e1', error: '__proto__' });
-    expect(one.take()).toMatchObject([{ type: 'event.dead_lettered', payload: { error: { code: 'protocol_error' } } }]);
+    expect(one.take()).toMatchObject([
+      { type: 'event.dead_lettered', payload: { error: { code: 'protocol_error' } } },
+    ]);
   });
 
   it('peer that never acknowledges or reads costs limited memory', () => {
-    const { peer, publish } = rig({ stream: memoryStream({ id: 'stream_01', maxEvents: Infinity, maxBytes: Infinity }) });
+    const { peer, publish } = rig({
+      stream: memoryStream({ id: 'stream_01', maxEvents: Infinity, maxBytes: Infinity }),
+    });
     const [deaf, slow] = [peer().open(), peer().open()];
     for (const one of [deaf, slow]) one.subscribe({ types: '*', delivery_mode: 'at_least_once' });
     slow.free = false;
@@ -186,9 +281,13 @@ describe('the memory stream', () => {
   it('memory stream stores at most maxEvents and maxBytes', () => {
     const count = (options: object, published: number): number => {
       const stream = memoryStream({ id: 's', ...options });
-      for (let at = 1; at <= published; at += 1) stream.append(message({ id: `e${String(at)}`, payload: 'x'.repeat(1_000) }));
+      for (let at = 1; at <= published; at += 1) {
+        stream.append(message({ id: `e${String(at)}`, payload: 'x'.repeat(1_000) }));
+      }
       let held = 0;
-      while (stream.open(`s:${String(published - held - 1)}`) !== undefined && held < published) held += 1;
+      while (stream.open(`s:${String(published - held - 1)}`) !== undefined && held < published) {
+        held += 1;
+      }
       return held;
     };
     expect(count({}, 50)).toBe(50);
@@ -256,7 +355,9 @@ describe('options', () => {
       retry: { maxAttempts: Infinity, ackTimeoutMs: Infinity, maxBackoffMs: Infinity },
     });
     const one = peer().open('x'.repeat(1_000));
-    for (let at = 0; at < 200; at += 1) one.subscribe({ types: '*', delivery_mode: 'at_least_once' }, 'x'.repeat(1_000));
+    for (let at = 0; at < 200; at += 1) {
+      one.subscribe({ types: '*', delivery_mode: 'at_least_once' }, 'x'.repeat(1_000));
+    }
     for (let at = 0; at < 300; at += 1) publish(`e${String(at)}`);
     expect(events(one.take())).toHaveLength(300);
     await clock.advance(1e9);
@@ -269,16 +370,19 @@ it('producer accepts null for the backoff multiplier, as for the other retry opt
   expect(() => rig({ retry: { backoffMultiplier: null as never } })).not.toThrow();
 });
 
-it.each(['throws', 'rejects'])('producer reports the error of a stream that %s when it opens a cursor', async (how) => {
-  const error = new Error('disk');
-  const open = (): Promise<never> => {
-    if (how === 'throws') throw error;
-    return Promise.reject(error);
-  };
-  const { peer, incidents } = rig({ stream: { ...memoryStream(), open } });
-  const one = peer().open();
-  one.say('subscription.requested', { types: '*', from_cursor: 's:0' });
-  await Promise.resolve();
-  expect(errorOf(one.take()[0]).code).toBe('internal_error');
-  expect(incidents).toEqual([{ type: 'stream-failed', sessionId: 'sess_1', error }]);
-});
+it.each(['throws', 'rejects'])(
+  'producer reports the error of a stream that %s when it opens a cursor',
+  async (how) => {
+    const error = new Error('disk');
+    const open = (): Promise<never> => {
+      if (how === 'throws') throw error;
+      return Promise.reject(error);
+    };
+    const { peer, incidents } = rig({ stream: { ...memoryStream(), open } });
+    const one = peer().open();
+    one.say('subscription.requested', { types: '*', from_cursor: 's:0' });
+    await Promise.resolve();
+    expect(errorOf(one.take()[0]).code).toBe('internal_error');
+    expect(incidents).toEqual([{ type: 'stream-failed', sessionId: 'sess_1', error }]);
+  },
+);

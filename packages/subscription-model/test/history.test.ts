@@ -2,12 +2,12 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { openHistory, type History } from '@aepkit/history';
+import { type History, openHistory } from '@aepkit/history';
 import { buildSession, tick } from '@aepkit/testkit';
 import { afterEach, describe, expect, it } from 'vitest';
 
 import { eventLogStream, type Message } from '../src/index.js';
-import { errorOf, events, rig, type Peer } from './support.js';
+import { errorOf, events, type Peer, rig } from './support.js';
 
 const folders: string[] = [];
 const open: History[] = [];
@@ -22,7 +22,11 @@ afterEach(async () => {
 });
 
 async function settled(peer: Peer): Promise<Message[]> {
-  while (!peer.all.some(({ type }) => type === 'event.replayed' || type === 'subscription.rejected')) await tick();
+  while (
+    !peer.all.some(({ type }) => type === 'event.replayed' || type === 'subscription.rejected')
+  ) {
+    await tick();
+  }
   return peer.take();
 }
 
@@ -45,20 +49,38 @@ describe('a history on disk', () => {
     const { peer, producer } = rig({ stream: eventLogStream(after, { id: 'disk' }) });
     for (const [at, { delivery }] of live.entries()) {
       const two = peer().open();
-      two.say('subscription.requested', { types: '*', delivery_mode: 'replayable', from_cursor: delivery?.cursor });
+      two.say('subscription.requested', {
+        types: '*',
+        delivery_mode: 'replayable',
+        from_cursor: delivery?.cursor,
+      });
       expect(events(await settled(two))).toEqual(live.slice(at + 1).map(({ id }) => id));
     }
     const last = peer().open();
-    last.say('subscription.requested', { types: '*', delivery_mode: 'replayable', from_cursor: live.at(-1)?.delivery?.cursor });
+    last.say('subscription.requested', {
+      types: '*',
+      delivery_mode: 'replayable',
+      from_cursor: live.at(-1)?.delivery?.cursor,
+    });
     await settled(last);
     await after.append(buildSession(1, { first: 7 }));
     const [fresh] = last.take();
     expect(fresh?.delivery?.sequence).toBeGreaterThan(live.at(-1)?.delivery?.sequence ?? Infinity);
     // A position after the end, a cursor of another stream, and an invalid cursor.
-    for (const cursor of ['disk:999999+0', 'disk:0+-1', 'disc:0+0', `${fresh?.delivery?.cursor ?? ''}0000000`, '__proto__', '']) {
+    for (const cursor of [
+      'disk:999999+0',
+      'disk:0+-1',
+      'disc:0+0',
+      `${fresh?.delivery?.cursor ?? ''}0000000`,
+      '__proto__',
+      '',
+    ]) {
       const odd = peer().open();
       odd.say('subscription.requested', { types: '*', from_cursor: cursor });
-      expect([cursor, errorOf((await settled(odd))[0]).message]).toEqual([cursor, 'cursor not available']);
+      expect([cursor, errorOf((await settled(odd))[0]).message]).toEqual([
+        cursor,
+        'cursor not available',
+      ]);
     }
     producer.close();
   });

@@ -26,16 +26,38 @@ describe('@aepkit/subscription-model', () => {
       'invalid-field': 'invalid_envelope',
       'invalid-type': 'invalid_event_type',
     };
-    const stream: Record<model.StreamErrorCode, true> = { evicted: true, 'not-appendable': true, 'reserved-type': true };
-    const consumer: Record<model.ConsumerErrorCode, true> = { 'already-open': true, 'unknown-subscription': true };
+    const stream: Record<model.StreamErrorCode, true> = {
+      evicted: true,
+      'not-appendable': true,
+      'reserved-type': true,
+    };
+    const consumer: Record<model.ConsumerErrorCode, true> = {
+      'already-open': true,
+      'unknown-subscription': true,
+    };
     for (const code of Object.keys(filter) as model.FilterErrorCode[]) {
-      expect(new model.FilterError(code, '$.types', 'why')).toMatchObject({ name: 'FilterError', code, path: '$.types', detail: 'why', message: '$.types: why' });
+      expect(new model.FilterError(code, '$.types', 'why')).toMatchObject({
+        name: 'FilterError',
+        code,
+        path: '$.types',
+        detail: 'why',
+        message: '$.types: why',
+      });
     }
     for (const [code, wireCode] of Object.entries(message)) {
-      expect(new model.MessageError(code as model.MessageErrorCode, '$', 'why')).toMatchObject({ name: 'MessageError', code, wireCode, parts: {} });
+      expect(new model.MessageError(code as model.MessageErrorCode, '$', 'why')).toMatchObject({
+        name: 'MessageError',
+        code,
+        wireCode,
+        parts: {},
+      });
     }
-    for (const code of Object.keys(stream) as model.StreamErrorCode[]) expect(new model.StreamError(code, 'why')).toMatchObject({ name: 'StreamError', code });
-    for (const code of Object.keys(consumer) as model.ConsumerErrorCode[]) expect(new model.ConsumerError(code, 'why')).toMatchObject({ name: 'ConsumerError', code });
+    for (const code of Object.keys(stream) as model.StreamErrorCode[]) {
+      expect(new model.StreamError(code, 'why')).toMatchObject({ name: 'StreamError', code });
+    }
+    for (const code of Object.keys(consumer) as model.ConsumerErrorCode[]) {
+      expect(new model.ConsumerError(code, 'why')).toMatchObject({ name: 'ConsumerError', code });
+    }
     expect(model.WIRE_ERROR_CODES).toEqual([
       'protocol_error',
       'invalid_envelope',

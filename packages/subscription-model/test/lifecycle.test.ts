@@ -11,34 +11,78 @@ describe('subscription.requested', () => {
     const id = one.say('subscription.requested', filter, { correlation_id: 'corr_1' });
     const answers = one.take();
     expect(answers).toMatchObject([
-      { type: 'subscription.created', source: 'memory:main', target: 'agent:researcher', session_id: 'sess_1', causation_id: id, correlation_id: 'corr_1' },
+      {
+        type: 'subscription.created',
+        source: 'memory:main',
+        target: 'agent:researcher',
+        session_id: 'sess_1',
+        causation_id: id,
+        correlation_id: 'corr_1',
+      },
     ]);
     expect(part(answers[0], 'subscription_id')).toBe('sub_0001');
   });
 
   it('answer contains the unchanged filter [S-061, S-054]', () => {
-    const filter = { types: 'memory.*', source: ['a', 'a'], delivery_mode: 'replayable', extra: { deep: [null, 1.5] } };
-    expect(part(rig({ modes: ['best_effort'] }).peer().open().request(filter), 'filter')).toEqual(filter);
+    const filter = {
+      types: 'memory.*',
+      source: ['a', 'a'],
+      delivery_mode: 'replayable',
+      extra: { deep: [null, 1.5] },
+    };
+    expect(
+      part(
+        rig({ modes: ['best_effort'] })
+          .peer()
+          .open()
+          .request(filter),
+        'filter',
+      ),
+    ).toEqual(filter);
     // The payload must be the filter itself, not an object that contains it.
-    expect(errorOf(rig().peer().open().request({ filter: { types: '*' } })).details?.reason).toBe('no-criterion');
+    expect(
+      errorOf(
+        rig()
+          .peer()
+          .open()
+          .request({ filter: { types: '*' } }),
+      ).details?.reason,
+    ).toBe('no-criterion');
   });
 
   it('answer states when the subscription was created and when it expires [S-059, S-060]', () => {
     const forever = rig().peer().open().request({ types: '*' });
-    expect(forever.payload).toMatchObject({ created_at: '2026-01-01T00:00:00.000Z', expires_at: null });
+    expect(forever.payload).toMatchObject({
+      created_at: '2026-01-01T00:00:00.000Z',
+      expires_at: null,
+    });
     const limited = rig({ lifetimeMs: 60_000 }).peer().open().request({ types: '*' });
     expect(part(limited, 'expires_at')).toBe('2026-01-01T00:01:00.000Z');
     // A lifetime beyond the last possible date means that it never expires.
-    expect(part(rig({ lifetimeMs: 8.64e15 }).peer().open().request({ types: '*' }), 'expires_at')).toBeNull();
+    expect(
+      part(rig({ lifetimeMs: 8.64e15 }).peer().open().request({ types: '*' }), 'expires_at'),
+    ).toBeNull();
   });
 
-  it.each([{}, { session_id: 's' }, { delivery_mode: 'replayable' }, { from_cursor: 'stream_01:0' }, { conversation_id: 'c', task_id: 't' }])(
+  it.each([
+    {},
+    { session_id: 's' },
+    { delivery_mode: 'replayable' },
+    { from_cursor: 'stream_01:0' },
+    { conversation_id: 'c', task_id: 't' },
+  ])(
     'producer rejects the request %j without criterion [S-044, S-049, S-055, S-062, S-063, S-064, S-117, S-118]',
     (filter) => {
       const { peer, producer } = rig();
       const one = peer().open();
       const answer = one.request(filter, { correlation_id: 'corr_1' });
-      expect(answer).toMatchObject({ type: 'subscription.rejected', source: 'memory:main', session_id: 'sess_1', causation_id: 'req_2', correlation_id: 'corr_1' });
+      expect(answer).toMatchObject({
+        type: 'subscription.rejected',
+        source: 'memory:main',
+        session_id: 'sess_1',
+        causation_id: 'req_2',
+        correlation_id: 'corr_1',
+      });
       expect(errorOf(answer)).toMatchObject({
         code: 'subscription_rejected',
         message: 'subscription must include at least one filter criterion',
@@ -56,16 +100,23 @@ describe('subscription.requested', () => {
     [null, 'not-an-object'],
     ['*', 'not-an-object'],
     [['types'], 'not-an-object'],
-  ])('producer rejects the invalid filter %j before it creates a subscription [S-039, S-062, S-063, S-087, S-099]', (filter, reason) => {
-    const { peer, producer, publish } = rig();
-    const one = peer().open();
-    const answer = one.request(filter);
-    expect(answer.type).toBe('subscription.rejected');
-    expect(errorOf(answer)).toMatchObject({ code: 'subscription_rejected', retryable: false, details: { reason } });
-    expect(typeof errorOf(answer).message).toBe('string');
-    publish('e1');
-    expect([one.take(), producer.stats().subscriptions]).toEqual([[], 0]);
-  });
+  ])(
+    'producer rejects the invalid filter %j before it creates a subscription [S-039, S-062, S-063, S-087, S-099]',
+    (filter, reason) => {
+      const { peer, producer, publish } = rig();
+      const one = peer().open();
+      const answer = one.request(filter);
+      expect(answer.type).toBe('subscription.rejected');
+      expect(errorOf(answer)).toMatchObject({
+        code: 'subscription_rejected',
+        retryable: false,
+        details: { reason },
+      });
+      expect(typeof errorOf(answer).message).toBe('string');
+      publish('e1');
+      expect([one.take(), producer.stats().subscriptions]).toEqual([[], 0]);
+    },
+  );
 
   it('rejection contains the filter, but no subscription id [S-065]', () => {
     const answer = rig().peer().open().request({ types: 7, extra: 1 });
@@ -81,7 +132,9 @@ describe('subscription.requested', () => {
     publish('e2');
     publish('e3', { type: 'task.progress' });
     publish('e4');
-    expect(one.take().map(({ type, id }) => (type === 'subscription.created' ? type : id))).toEqual(['subscription.created', 'e2', 'e4']);
+    expect(one.take().map(({ type, id }) => (type === 'subscription.created' ? type : id))).toEqual(
+      ['subscription.created', 'e2', 'e4'],
+    );
   });
 
   it('subscription receives no event before its answer, even if the transport answers immediately [S-052]', () => {
@@ -92,16 +145,33 @@ describe('subscription.requested', () => {
       send: (text) => {
         const { type } = JSON.parse(text) as { type: string };
         seen.push(type);
-        if (type === 'subscription.created') producer.publish({ type: 'memory.updated', payload: 1 });
+        if (type === 'subscription.created') {
+          producer.publish({ type: 'memory.updated', payload: 1 });
+        }
         return true;
       },
     });
     const say = (type: string, payload: unknown): void =>
-      connection.receive(JSON.stringify({ aep_version: '0.1', id: type, type, source: 'a', session_id: 's', created_at: '2026-01-01T00:00:00Z', payload }));
+      connection.receive(
+        JSON.stringify({
+          aep_version: '0.1',
+          id: type,
+          type,
+          source: 'a',
+          session_id: 's',
+          created_at: '2026-01-01T00:00:00Z',
+          payload,
+        }),
+      );
     say('session.opened', { session_id: 's', version: '0.1' });
     say('subscription.requested', { types: '*' });
     producer.publish({ type: 'memory.updated', payload: 2 });
-    expect(seen).toEqual(['session.ready', 'subscription.created', 'memory.updated', 'memory.updated']);
+    expect(seen).toEqual([
+      'session.ready',
+      'subscription.created',
+      'memory.updated',
+      'memory.updated',
+    ]);
   });
 
   it('producer limits subscriptions per session, per connection and in total [S-062]', () => {
@@ -117,7 +187,11 @@ describe('subscription.requested', () => {
       for (let count = 0; count < most; count += 1) one.subscribe(filter);
       const rejection = one.request(filter);
       expect(rejection.type).toBe('subscription.rejected');
-      expect(errorOf(rejection)).toMatchObject({ code: 'subscription_rejected', retryable: false, details: { reason: 'limit' } });
+      expect(errorOf(rejection)).toMatchObject({
+        code: 'subscription_rejected',
+        retryable: false,
+        details: { reason: 'limit' },
+      });
       one.say('subscription.cancelled', { subscription_id: 'sub_0001' });
       one.take();
       expect(one.subscribe(filter)).toBe(`sub_000${String(most + 1)}`);
@@ -143,16 +217,32 @@ describe('subscription.requested', () => {
     const { peer } = rig({
       authorize: ({ source: { types = '*' } }, { identity }) => {
         const allowed = (scopes[identity as string] ?? []).map((scope) => compilePattern(scope));
-        return [types].flat().every((type) => allowed.some((scope) => scope.text === type || scope.matches(type))) || 'not in your scopes';
+        return (
+          [types]
+            .flat()
+            .every((type) => allowed.some((scope) => scope.text === type || scope.matches(type))) ||
+          'not in your scopes'
+        );
       },
     });
     const reader = peer({ identity: 'reader' }).open();
     expect(reader.subscribe({ types: ['memory.fact.*'] })).toBe('sub_0001');
     const answer = reader.request({ types: ['memory.*', 'task.*'] });
     expect(answer.type).toBe('subscription.rejected');
-    expect(errorOf(answer)).toMatchObject({ code: 'unauthorized', retryable: false, message: 'not in your scopes' });
+    expect(errorOf(answer)).toMatchObject({
+      code: 'unauthorized',
+      retryable: false,
+      message: 'not in your scopes',
+    });
     expect(peer({ identity: 'admin' }).open().subscribe({ types: '*' })).toBe('sub_0001');
-    expect(errorOf(rig({ authorize: () => false }).peer().open().request({ types: '*' })).code).toBe('unauthorized');
+    expect(
+      errorOf(
+        rig({ authorize: () => false })
+          .peer()
+          .open()
+          .request({ types: '*' }),
+      ).code,
+    ).toBe('unauthorized');
   });
 });
 
@@ -167,7 +257,11 @@ describe('subscription.cancelled', () => {
     publish('e2');
     const seen = one.take();
     expect(seen.map(({ type }) => type)).toEqual(['memory.fact.added', 'subscription.cancelled']);
-    expect(seen[1]).toMatchObject({ session_id: 'sess_1', causation_id: request, payload: { subscription_id: id } });
+    expect(seen[1]).toMatchObject({
+      session_id: 'sess_1',
+      causation_id: request,
+      payload: { subscription_id: id },
+    });
     expect(producer.subscriptions().map(({ subscriptionId }) => subscriptionId)).toEqual([kept]);
   });
 
@@ -178,10 +272,27 @@ describe('subscription.cancelled', () => {
     one.subscribe({ types: '*' });
     const sub = one.subscribe({ types: '*' });
     two.subscribe({ types: '*' });
-    for (const id of [sub, 'sub_0003', 'sub_1', 'sub_01', 'sub_0000', 'sub_-001', 'sub_00001', 'nonsense', '', '__proto__', 7, undefined, 'sub_1e0']) {
+    for (const id of [
+      sub,
+      'sub_0003',
+      'sub_1',
+      'sub_01',
+      'sub_0000',
+      'sub_-001',
+      'sub_00001',
+      'nonsense',
+      '',
+      '__proto__',
+      7,
+      undefined,
+      'sub_1e0',
+    ]) {
       const request = two.say('subscription.cancelled', { subscription_id: id });
       const [answer, ...more] = two.take();
-      expect(answer).toMatchObject({ type: 'event.rejected', payload: { acknowledged_event_id: request } });
+      expect(answer).toMatchObject({
+        type: 'event.rejected',
+        payload: { acknowledged_event_id: request },
+      });
       expect(errorOf(answer)).toMatchObject({ code: 'subscription_error', retryable: false });
       expect(more).toEqual([]);
     }
@@ -196,7 +307,9 @@ describe('subscription.cancelled', () => {
     one.say('subscription.cancelled', { subscription_id: cancelled });
     await clock.advance(1_000);
     one.take();
-    for (const id of [cancelled, cancelled, expired]) one.say('subscription.cancelled', { subscription_id: id });
+    for (const id of [cancelled, cancelled, expired]) {
+      one.say('subscription.cancelled', { subscription_id: id });
+    }
     expect(one.take()).toEqual([]);
   });
 
@@ -222,7 +335,14 @@ describe('subscription.expired', () => {
     publish('e1');
     expect(events(one.take())).toEqual(['e1']);
     await clock.advance(1);
-    expect(one.take()).toMatchObject([{ type: 'subscription.expired', source: 'memory:main', session_id: 'sess_1', payload: { subscription_id: id } }]);
+    expect(one.take()).toMatchObject([
+      {
+        type: 'subscription.expired',
+        source: 'memory:main',
+        session_id: 'sess_1',
+        payload: { subscription_id: id },
+      },
+    ]);
     publish('e2');
     await clock.advance(1e6);
     expect(one.take()).toEqual([]);

@@ -2,18 +2,34 @@ import { fakeClock } from '@aepkit/testkit/fake-clock';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { type ConsumerItem, type ConsumerSubscription, type DeliveryMode, type EventItem, memoryStream, type Message, type ProducerConnection, SubscriptionConsumer, SubscriptionProducer } from '../src/index.js';
+import {
+  type ConsumerItem,
+  type ConsumerSubscription,
+  type DeliveryMode,
+  type EventItem,
+  memoryStream,
+  type Message,
+  type ProducerConnection,
+  SubscriptionConsumer,
+  SubscriptionProducer,
+} from '../src/index.js';
 
 /**
- * The model: the published events in order, and the events that each subscription has processed. It knows nothing about windows or
- * repetitions, and checks at the end that each mode kept its promise.
+ * The model: the published events in order, and the events that each subscription has processed. It
+ * knows nothing about windows or repetitions, and checks at the end that each mode kept its
+ * promise.
  */
 const KINDS = ['memory.added', 'memory.fact.added', 'task.progress'] as const;
 const FILTERS = ['*', 'memory.*', 'task.*', 'memory.fact.added'] as const;
 
 type Step =
   | { readonly do: 'publish'; readonly kind: (typeof KINDS)[number] }
-  | { readonly do: 'subscribe'; readonly types: (typeof FILTERS)[number]; readonly mode: DeliveryMode; readonly fromStart: boolean }
+  | {
+      readonly do: 'subscribe';
+      readonly types: (typeof FILTERS)[number];
+      readonly mode: DeliveryMode;
+      readonly fromStart: boolean;
+    }
   | { readonly do: 'cancel'; readonly which: number }
   | { readonly do: 'down'; readonly count: number }
   | { readonly do: 'up'; readonly count: number }
@@ -26,22 +42,44 @@ type Step =
   | { readonly do: 'drain' };
 
 const step: fc.Arbitrary<Step> = fc.oneof(
-  { weight: 6, arbitrary: fc.record({ do: fc.constant('publish' as const), kind: fc.constantFrom(...KINDS) }) },
+  {
+    weight: 6,
+    arbitrary: fc.record({ do: fc.constant('publish' as const), kind: fc.constantFrom(...KINDS) }),
+  },
   {
     weight: 2,
     arbitrary: fc.record({
       do: fc.constant('subscribe' as const),
       types: fc.constantFrom(...FILTERS),
-      mode: fc.constantFrom('best_effort' as const, 'at_least_once' as const, 'replayable' as const),
+      mode: fc.constantFrom(
+        'best_effort' as const,
+        'at_least_once' as const,
+        'replayable' as const,
+      ),
       fromStart: fc.boolean(),
     }),
   },
   { weight: 1, arbitrary: fc.record({ do: fc.constant('cancel' as const), which: fc.nat(5) }) },
-  { weight: 6, arbitrary: fc.record({ do: fc.constant('down' as const), count: fc.integer({ min: 1, max: 6 }) }) },
-  { weight: 6, arbitrary: fc.record({ do: fc.constant('up' as const), count: fc.integer({ min: 1, max: 6 }) }) },
+  {
+    weight: 6,
+    arbitrary: fc.record({
+      do: fc.constant('down' as const),
+      count: fc.integer({ min: 1, max: 6 }),
+    }),
+  },
+  {
+    weight: 6,
+    arbitrary: fc.record({ do: fc.constant('up' as const), count: fc.integer({ min: 1, max: 6 }) }),
+  },
   { weight: 4, arbitrary: fc.record({ do: fc.constant('process' as const), which: fc.nat(5) }) },
   { weight: 1, arbitrary: fc.record({ do: fc.constant('refuse' as const), which: fc.nat(5) }) },
-  { weight: 1, arbitrary: fc.record({ do: fc.constant('wait' as const), ms: fc.constantFrom(500, 3_000, 40_000) }) },
+  {
+    weight: 1,
+    arbitrary: fc.record({
+      do: fc.constant('wait' as const),
+      ms: fc.constantFrom(500, 3_000, 40_000),
+    }),
+  },
   { weight: 1, arbitrary: fc.constant({ do: 'cut' as const }) },
   { weight: 1, arbitrary: fc.constant({ do: 'restart' as const }) },
   { weight: 1, arbitrary: fc.constant({ do: 'fill' as const }) },
@@ -90,10 +128,19 @@ async function play(steps: readonly Step[], window: number): Promise<void> {
       else given.push(item);
     } else {
       // Without limits, nothing may be lost, rejected or given up.
-      expect(['rejected', 'expired', 'message-rejected', 'dead-letter', 'bad', 'postponed', 'ignored']).not.toContain(item.type);
+      expect([
+        'rejected',
+        'expired',
+        'message-rejected',
+        'dead-letter',
+        'bad',
+        'postponed',
+        'ignored',
+      ]).not.toContain(item.type);
     }
   };
-  const begin = (): SubscriptionConsumer => new SubscriptionConsumer({ source: 'agent:a', send: (text) => up.push(text), onItem });
+  const begin = (): SubscriptionConsumer =>
+    new SubscriptionConsumer({ source: 'agent:a', send: (text) => up.push(text), onItem });
   let consumer = begin();
   const connect = (): void => {
     up = [];
@@ -134,13 +181,19 @@ async function play(steps: readonly Step[], window: number): Promise<void> {
         break;
       case 'subscribe': {
         const { types, mode } = now;
-        const subscription = consumer.subscribe({ types, delivery_mode: mode, ...(now.fromStart ? { from_cursor: 's:0' } : {}) });
+        const subscription = consumer.subscribe({
+          types,
+          delivery_mode: mode,
+          ...(now.fromStart ? { from_cursor: 's:0' } : {}),
+        });
         watched.push({ subscription, mode, skipped: 0, created: false });
         break;
       }
       case 'cancel': {
         const one = watched[now.which % Math.max(1, watched.length)];
-        if (one !== undefined && consumer.subscriptions.includes(one.subscription)) consumer.cancel(one.subscription);
+        if (one !== undefined && consumer.subscriptions.includes(one.subscription)) {
+          consumer.cancel(one.subscription);
+        }
         break;
       }
       case 'up':
@@ -169,7 +222,8 @@ async function play(steps: readonly Step[], window: number): Promise<void> {
         connect();
         break;
       case 'restart':
-        // The process ends with its unprocessed events. The next one starts with the stored cursors.
+        // The process ends with its unprocessed events. The next one starts with the stored
+        // cursors.
         connection?.close();
         consumer.disconnected();
         given.length = 0;
@@ -195,7 +249,7 @@ async function play(steps: readonly Step[], window: number): Promise<void> {
   }
 
   // From here on nothing is lost, everything is processed, and time passes for rejected events.
-  for (let quiet = 0; quiet < 4; ) {
+  for (let quiet = 0; quiet < 4;) {
     drain();
     const busy = up.length + down.length + given.length > 0;
     carry(Infinity, 'up');
@@ -206,27 +260,37 @@ async function play(steps: readonly Step[], window: number): Promise<void> {
     }
     if (!busy) {
       quiet += 1;
-      // A cursor can stay before events that were ambiguous during a replay. The next event must move it.
+      // A cursor can stay before events that were ambiguous during a replay. The next event must
+      // move it.
       if (quiet === 2) KINDS.forEach(publish);
       await clock.advance(40_000);
     }
   }
 
   // A process handles an id once, whatever the mode and the number of subscriptions (C4).
-  for (const of of processes) expect(of.map(({ message }) => message.id).toSorted()).toEqual([...new Set(of.map(({ message }) => message.id))].toSorted());
+  for (const of of processes) {
+    expect(of.map(({ message }) => message.id).toSorted()).toEqual(
+      [...new Set(of.map(({ message }) => message.id))].toSorted(),
+    );
+  }
   const all = processes.flat();
   const done = new Set(all.map(({ message }) => message.id));
   for (const { subscription, mode, skipped, created } of watched) {
     const mine = published.slice(skipped).filter((event) => subscription.filter.matches(event));
     // Only requested events may arrive.
     for (const { message, subscriptions } of all) {
-      if (subscriptions.includes(subscription)) expect(subscription.filter.matches(message)).toBe(true);
+      if (subscriptions.includes(subscription)) {
+        expect(subscription.filter.matches(message)).toBe(true);
+      }
     }
     if (subscription.state !== 'active' || mode === 'best_effort' || !created) continue;
-    // In durable modes, all events since the subscription was created, or since the start if requested, were processed.
+    // In durable modes, all events since the subscription was created, or since the start if
+    // requested, were processed.
     expect(mine.filter(({ id }) => !done.has(id))).toEqual([]);
     // The cursor is after the last event.
-    expect(subscription.cursor).toBe(mine.length === 0 ? subscription.cursor : `s:${mine.at(-1)?.id.slice(1) ?? ''}`);
+    expect(subscription.cursor).toBe(
+      mine.length === 0 ? subscription.cursor : `s:${mine.at(-1)?.id.slice(1) ?? ''}`,
+    );
   }
   for (const { mode, message } of all) expect(message.delivery?.mode).toBe(mode);
   // The producer waits for no acknowledgement.
@@ -238,10 +302,18 @@ async function play(steps: readonly Step[], window: number): Promise<void> {
 }
 
 describe('any course of events', () => {
-  it('all delivery modes keep their promises for random sequences of actions [S-079, S-080, S-081, S-097, S-139]', { timeout: 120_000 }, async () => {
-    await fc.assert(
-      fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 120 }), fc.constantFrom(1, 2, 5, 256), (steps, window) => play(steps, window)),
-      { numRuns: Number(process.env.MODEL_RUNS ?? 150) },
-    );
-  });
+  it(
+    'all delivery modes keep their promises for random sequences of actions [S-079, S-080, S-081, S-097, S-139]',
+    { timeout: 120_000 },
+    async () => {
+      await fc.assert(
+        fc.asyncProperty(
+          fc.array(step, { minLength: 10, maxLength: 120 }),
+          fc.constantFrom(1, 2, 5, 256),
+          (steps, window) => play(steps, window),
+        ),
+        { numRuns: Number(process.env.MODEL_RUNS ?? 150) },
+      );
+    },
+  );
 });

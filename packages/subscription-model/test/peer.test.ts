@@ -19,7 +19,16 @@ it.each([
   consumer.open();
   for (const step of steps.split(' ')) {
     if (step === 'disconnected') consumer.disconnected();
-    else consumer.receive(JSON.stringify(createMessage(producer, { type: `session.${step}`, payload: { session_id: consumer.sessionId! } })));
+    else {
+      consumer.receive(
+        JSON.stringify(
+          createMessage(producer, {
+            type: `session.${step}`,
+            payload: { session_id: consumer.sessionId! },
+          }),
+        ),
+      );
+    }
   }
   expect(consumer.state).toBe(state);
 });
@@ -30,7 +39,9 @@ describe('timers', () => {
     // Like the real ones, fake timers run immediately if their delay is too long.
     const start = Date.now();
     const ran: number[] = [];
-    const [, cancel] = [5e9, 5e9, Infinity].map((ms) => schedule(ms, () => ran.push(Date.now() - start)));
+    const [, cancel] = [5e9, 5e9, Infinity].map((ms) =>
+      schedule(ms, () => ran.push(Date.now() - start)),
+    );
     await clock.advance(4.9e9);
     cancel!();
     await clock.advance(1e9);

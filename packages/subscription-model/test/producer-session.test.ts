@@ -16,11 +16,21 @@ describe('a session', () => {
         causation_id: request,
         payload: {
           session_id: 'sess_1',
-          capabilities: { protocol: 'aep', aep_version: '0.1', transports: ['websocket'], delivery_modes: ['best_effort', 'at_least_once', 'replayable'], features: ['replay'], heartbeat_interval_ms: 0 },
+          capabilities: {
+            protocol: 'aep',
+            aep_version: '0.1',
+            transports: ['websocket'],
+            delivery_modes: ['best_effort', 'at_least_once', 'replayable'],
+            features: ['replay'],
+            heartbeat_interval_ms: 0,
+          },
         },
       },
     ]);
-    peer.say('session.ready', { session_id: 'sess_1', capabilities: { protocol: 'aep', aep_version: '0.1', transports: ['x'] } });
+    peer.say('session.ready', {
+      session_id: 'sess_1',
+      capabilities: { protocol: 'aep', aep_version: '0.1', transports: ['x'] },
+    });
     expect(peer.take()).toEqual([]);
   });
 
@@ -37,14 +47,22 @@ describe('a session', () => {
     const one = peer();
     const id = one.say('session.opened', payload, { session_id: 'sess_1' });
     const [answer] = one.take();
-    expect(answer).toMatchObject({ type: 'event.rejected', payload: { acknowledged_event_id: id } });
+    expect(answer).toMatchObject({
+      type: 'event.rejected',
+      payload: { acknowledged_event_id: id },
+    });
     expect(errorOf(answer).code).toBe(code);
     expect(producer.stats().sessions).toBe(0);
   });
 
   it('producer rejects session.ready without id or capabilities [S-123]', () => {
     const peer = rig().peer().open();
-    for (const payload of [{}, { session_id: 'sess_1' }, { session_id: 'sess_2', capabilities: {} }, { capabilities: {} }]) {
+    for (const payload of [
+      {},
+      { session_id: 'sess_1' },
+      { session_id: 'sess_2', capabilities: {} },
+      { capabilities: {} },
+    ]) {
       peer.say('session.ready', payload);
       expect(errorOf(peer.take()[0]).code).toBe('invalid_envelope');
     }
@@ -55,12 +73,22 @@ describe('a session', () => {
     const one = peer();
     const id = one.say('subscription.requested', { types: '*' });
     const [unknown] = one.take();
-    expect(unknown).toMatchObject({ type: 'event.rejected', session_id: 'sess_1', payload: { acknowledged_event_id: id } });
+    expect(unknown).toMatchObject({
+      type: 'event.rejected',
+      session_id: 'sess_1',
+      payload: { acknowledged_event_id: id },
+    });
     expect(errorOf(unknown)).toMatchObject({ code: 'session_error', retryable: false });
     one.open();
     one.subscribe({ types: '*' });
     one.say('session.closed', { session_id: 'sess_1', reason: 'done' });
-    for (const [type, payload] of [['subscription.requested', { types: '*' }], ['subscription.cancelled', { subscription_id: 'sub_0001' }], ['session.heartbeat', { session_id: 'sess_1' }], ['task.progress', {}], ['session.opened', { session_id: 'sess_1', version: '0.1' }]] as const) {
+    for (const [type, payload] of [
+      ['subscription.requested', { types: '*' }],
+      ['subscription.cancelled', { subscription_id: 'sub_0001' }],
+      ['session.heartbeat', { session_id: 'sess_1' }],
+      ['task.progress', {}],
+      ['session.opened', { session_id: 'sess_1', version: '0.1' }],
+    ] as const) {
       one.say(type, payload);
       const [answer] = one.take();
       expect([answer?.type, errorOf(answer).code]).toEqual(['event.rejected', 'session_error']);
@@ -117,7 +145,13 @@ describe('a session', () => {
     expect(one.connection.endSession('sess_1', 'moved')).toBe(true);
     expect(one.connection.endSession('sess_1')).toBe(false);
     expect(one.connection.endSession('sess_9')).toBe(false);
-    expect(one.take()).toMatchObject([{ type: 'session.closed', session_id: 'sess_1', payload: { session_id: 'sess_1', reason: 'moved' } }]);
+    expect(one.take()).toMatchObject([
+      {
+        type: 'session.closed',
+        session_id: 'sess_1',
+        payload: { session_id: 'sess_1', reason: 'moved' },
+      },
+    ]);
     expect(producer.stats()).toMatchObject({ sessions: 0, subscriptions: 0 });
     publish('e2');
     expect(one.take()).toEqual([]);
@@ -145,11 +179,26 @@ describe('a session', () => {
   });
 
   it('heartbeats need both sides, and use the longer interval [S-128]', async () => {
-    for (const [ours, theirs, agreed] of [[0, 50, 0], [50, 0, 0], [50, -1, 0], [50, 'x', 0], [50, undefined, 0], [50, 80, 80], [90, 80, 90]] as const) {
+    for (const [ours, theirs, agreed] of [
+      [0, 50, 0],
+      [50, 0, 0],
+      [50, -1, 0],
+      [50, 'x', 0],
+      [50, undefined, 0],
+      [50, 80, 80],
+      [90, 80, 90],
+    ] as const) {
       const { peer, clock } = rig({ heartbeatIntervalMs: ours });
       const one = peer();
-      one.say('session.opened', { session_id: 'sess_1', version: '0.1', capabilities: { heartbeat_interval_ms: theirs } });
-      expect((part(one.take()[0], 'capabilities') as { heartbeat_interval_ms: number }).heartbeat_interval_ms).toBe(agreed);
+      one.say('session.opened', {
+        session_id: 'sess_1',
+        version: '0.1',
+        capabilities: { heartbeat_interval_ms: theirs },
+      });
+      expect(
+        (part(one.take()[0], 'capabilities') as { heartbeat_interval_ms: number })
+          .heartbeat_interval_ms,
+      ).toBe(agreed);
       await clock.advance(agreed === 0 ? 1e7 : agreed);
       expect(one.take().map(({ type }) => type)).toEqual(agreed === 0 ? [] : ['session.heartbeat']);
     }
@@ -158,7 +207,11 @@ describe('a session', () => {
   it('session fails after three missing heartbeats in a row [S-127, S-103]', async () => {
     const { peer, producer, clock } = rig({ heartbeatIntervalMs: 100 });
     const one = peer();
-    one.say('session.opened', { session_id: 'sess_1', version: '0.1', capabilities: { heartbeat_interval_ms: 100 } });
+    one.say('session.opened', {
+      session_id: 'sess_1',
+      version: '0.1',
+      capabilities: { heartbeat_interval_ms: 100 },
+    });
     one.subscribe({ types: '*' });
     await clock.advance(50);
     one.say('session.heartbeat', { session_id: 'sess_1' });
@@ -171,23 +224,45 @@ describe('a session', () => {
     await clock.advance(1);
     expect(producer.stats()).toMatchObject({ sessions: 0, subscriptions: 0 });
     const last = one.take();
-    expect(last).toMatchObject([{ type: 'session.error', payload: { session_id: 'sess_1', error: { code: 'session_timeout', retryable: true } } }]);
+    expect(last).toMatchObject([
+      {
+        type: 'session.error',
+        payload: { session_id: 'sess_1', error: { code: 'session_timeout', retryable: true } },
+      },
+    ]);
     expect(clock.pending()).toBe(0);
   });
 
   it('producer answers a request for its capabilities', () => {
-    const peer = rig({ modes: ['best_effort', 'replayable'] }).peer({ replay: false }).open();
+    const peer = rig({ modes: ['best_effort', 'replayable'] })
+      .peer({ replay: false })
+      .open();
     const id = peer.say('capabilities.requested', {});
-    expect(peer.take()).toMatchObject([{ type: 'capabilities.declared', causation_id: id, payload: { delivery_modes: ['best_effort'], features: [] } }]);
+    expect(peer.take()).toMatchObject([
+      {
+        type: 'capabilities.declared',
+        causation_id: id,
+        payload: { delivery_modes: ['best_effort'], features: [] },
+      },
+    ]);
   });
 
   it('producer rejects messages for consumers, but never a rejection', () => {
     const { peer, producer } = rig();
     const one = peer().open();
-    for (const type of ['subscription.created', 'subscription.expired', 'subscription.rejected', 'capabilities.declared', 'event.replayed', 'event.unheard']) {
+    for (const type of [
+      'subscription.created',
+      'subscription.expired',
+      'subscription.rejected',
+      'capabilities.declared',
+      'event.replayed',
+      'event.unheard',
+    ]) {
       one.say(type, {});
       const answers = one.take();
-      expect(answers.map((answer) => errorOf(answer).code)).toEqual(type.startsWith('event.') ? [] : ['protocol_error']);
+      expect(answers.map((answer) => errorOf(answer).code)).toEqual(
+        type.startsWith('event.') ? [] : ['protocol_error'],
+      );
     }
     one.say('event.rejected', {}, { session_id: 'nobody' });
     one.say('event.acknowledged', {});
@@ -203,7 +278,10 @@ describe('a session', () => {
     const one = peer({ identity: 'me' }).open();
     const first = one.say('task.requested', {});
     const second = one.say('task.requested', {}, { session_id: undefined });
-    expect(seen).toEqual([[first, 'me'], [second, 'me']]);
+    expect(seen).toEqual([
+      [first, 'me'],
+      [second, 'me'],
+    ]);
     expect(one.take()).toEqual([]);
   });
 });
@@ -216,7 +294,11 @@ describe('a connection', () => {
     one.connection.receive({ bad: 'a line is too long' });
     one.say('subscription.requested', { types: '*' }, { source: '' });
     one.say('subscription.requested', { types: '*' }, { type: 'Nonsense' });
-    const version = one.say('subscription.requested', { types: '*' }, { aep_version: '0.2', correlation_id: 'c1' });
+    const version = one.say(
+      'subscription.requested',
+      { types: '*' },
+      { aep_version: '0.2', correlation_id: 'c1' },
+    );
     const answers = one.take();
     expect(answers.map((answer) => [answer.type, errorOf(answer).code])).toEqual([
       ['event.rejected', 'protocol_error'],
@@ -228,6 +310,11 @@ describe('a connection', () => {
     ]);
     expect(answers[0]?.payload).not.toHaveProperty('acknowledged_event_id');
     expect(errorOf(answers[2]).message).toBe('a line is too long');
-    expect(answers[5]).toMatchObject({ session_id: 'sess_1', causation_id: version, correlation_id: 'c1', payload: { acknowledged_event_id: version, error: { details: { supported: ['0.1'] } } } });
+    expect(answers[5]).toMatchObject({
+      session_id: 'sess_1',
+      causation_id: version,
+      correlation_id: 'c1',
+      payload: { acknowledged_event_id: version, error: { details: { supported: ['0.1'] } } },
+    });
   });
 });

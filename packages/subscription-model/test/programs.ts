@@ -14,7 +14,9 @@ export async function program(name: string, folder: string): Promise<string> {
     target: 'node22',
     alias: { '@aepkit/subscription-model': new URL('../src/index.ts', import.meta.url).pathname },
     // `ws` is a CommonJS package that requires Node modules.
-    banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" },
+    banner: {
+      js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);",
+    },
     logLevel: 'silent',
   });
   return outfile;

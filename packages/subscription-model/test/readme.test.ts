@@ -11,19 +11,28 @@ const readme = read('../README.md');
 describe('the README', () => {
   it('README starts with a program that works as described', () => {
     const program = read('./example.ts');
-    expect(program.trimEnd().split('\n').filter((line) => line !== '').length).toBeLessThanOrEqual(10);
+    expect(
+      program
+        .trimEnd()
+        .split('\n')
+        .filter((line) => line !== '').length,
+    ).toBeLessThanOrEqual(10);
     expect(readme).toContain(`\`\`\`ts\n${program}\`\`\``);
     const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
     producer.publish({ type: 'task.progress', payload: 1 });
     producer.publish({ type: 'memory.fact.added', payload: 2 });
-    expect(log.mock.calls).toEqual([['memory.fact.added', 'replayable', expect.stringMatching(/^stream_.*:2$/)]]);
+    expect(log.mock.calls).toEqual([
+      ['memory.fact.added', 'replayable', expect.stringMatching(/^stream_.*:2$/)],
+    ]);
     log.mockRestore();
     producer.close();
   });
 
   it('README names every error code', () => {
     const source = read('../src/errors.ts');
-    for (const [, code = ''] of source.matchAll(/^ \* - `([a-z-]+)`:/gm)) expect(readme).toContain(`\`${code}\``);
+    for (const [, code = ''] of source.matchAll(/^ \* - `([a-z-]+)`:/gm)) {
+      expect(readme).toContain(`\`${code}\``);
+    }
   });
 
   it('README describes patterns correctly', () => {

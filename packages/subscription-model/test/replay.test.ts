@@ -6,24 +6,44 @@ import { errorOf, events, message, modes, part, rig } from './support.js';
 describe('from_cursor', () => {
   it('producer replays events after the cursor, followed by live events [S-081, S-089, S-095, S-097]', () => {
     const { peer, publish } = rig();
-    for (const id of ['e1', 'e2', 'e3', 'e4']) publish(id, id === 'e3' ? { type: 'task.progress' } : {});
+    for (const id of ['e1', 'e2', 'e3', 'e4']) {
+      publish(id, id === 'e3' ? { type: 'task.progress' } : {});
+    }
     const one = peer().open();
     one.subscribe({ types: 'memory.*', delivery_mode: 'replayable', from_cursor: 'stream_01:1' });
     publish('e5');
     expect(events(one.all)).toEqual(['e2', 'e4', 'e5']);
     expect(modes(one.all)).toEqual(['replayable', 'replayable', 'replayable']);
-    expect(one.all.map(({ type }) => type).slice(1, 5)).toEqual(['subscription.created', 'memory.fact.added', 'memory.fact.added', 'event.replayed']);
+    expect(one.all.map(({ type }) => type).slice(1, 5)).toEqual([
+      'subscription.created',
+      'memory.fact.added',
+      'memory.fact.added',
+      'event.replayed',
+    ]);
   });
 
   it('producer reports the end of a replay [S-142]', () => {
     const { peer, publish } = rig();
     for (let at = 1; at <= 99; at += 1) publish(`e${String(at)}`);
     const one = peer().open();
-    const answers = (): unknown[] => one.all.filter(({ type }) => type === 'event.replayed').map(({ payload }) => payload);
+    const answers = (): unknown[] =>
+      one.all.filter(({ type }) => type === 'event.replayed').map(({ payload }) => payload);
     one.subscribe({ types: 'memory.*', from_cursor: 'stream_01:42' });
-    expect(answers()).toEqual([{ subscription_id: 'sub_0001', from_cursor: 'stream_01:42', to_cursor: 'stream_01:99', events_replayed: 57 }]);
+    expect(answers()).toEqual([
+      {
+        subscription_id: 'sub_0001',
+        from_cursor: 'stream_01:42',
+        to_cursor: 'stream_01:99',
+        events_replayed: 57,
+      },
+    ]);
     one.subscribe({ types: 'memory.*', from_cursor: 'stream_01:99' });
-    expect(answers()[1]).toEqual({ subscription_id: 'sub_0002', from_cursor: 'stream_01:99', to_cursor: 'stream_01:99', events_replayed: 0 });
+    expect(answers()[1]).toEqual({
+      subscription_id: 'sub_0002',
+      from_cursor: 'stream_01:99',
+      to_cursor: 'stream_01:99',
+      events_replayed: 0,
+    });
   });
 
   it('producer without replay rejects a cursor [S-090, S-091, S-092]', () => {
@@ -33,40 +53,67 @@ describe('from_cursor', () => {
     for (const delivery_mode of ['best_effort', 'at_least_once', 'replayable']) {
       const answer = one.request({ types: '*', from_cursor: 'stream_01:0', delivery_mode });
       expect(answer.type).toBe('subscription.rejected');
-      expect(errorOf(answer)).toMatchObject({ code: 'subscription_rejected', message: 'replay not supported', retryable: false, details: { reason: 'replay not supported' } });
+      expect(errorOf(answer)).toMatchObject({
+        code: 'subscription_rejected',
+        message: 'replay not supported',
+        retryable: false,
+        details: { reason: 'replay not supported' },
+      });
     }
     expect(producer.stats().subscriptions).toBe(0);
     publish('e2');
     expect(one.take()).toEqual([]);
   });
 
-  it.each(['stream_01:100', 'stream_01:01', 'stream_01:-1', 'stream_01:', 'stream_01:1e0', 'stream_02:1', 'e1', '', 'stream_01:1 ', 'stream_01:9007199254740993'])(
-    'producer rejects the invalid cursor %j [S-098, S-092]',
-    (cursor) => {
-      const { peer, publish, producer } = rig();
-      publish('e1');
-      const one = peer().open();
-      const answer = one.request({ types: '*', from_cursor: cursor });
-      expect(answer.type).toBe('subscription.rejected');
-      expect(errorOf(answer)).toMatchObject({ code: 'subscription_rejected', message: 'cursor not available', retryable: false });
-      expect(producer.stats().subscriptions).toBe(0);
-    },
-  );
+  it.each([
+    'stream_01:100',
+    'stream_01:01',
+    'stream_01:-1',
+    'stream_01:',
+    'stream_01:1e0',
+    'stream_02:1',
+    'e1',
+    '',
+    'stream_01:1 ',
+    'stream_01:9007199254740993',
+  ])('producer rejects the invalid cursor %j [S-098, S-092]', (cursor) => {
+    const { peer, publish, producer } = rig();
+    publish('e1');
+    const one = peer().open();
+    const answer = one.request({ types: '*', from_cursor: cursor });
+    expect(answer.type).toBe('subscription.rejected');
+    expect(errorOf(answer)).toMatchObject({
+      code: 'subscription_rejected',
+      message: 'cursor not available',
+      retryable: false,
+    });
+    expect(producer.stats().subscriptions).toBe(0);
+  });
 
   it('producer rejects cursors on stdio unless replay is enabled [S-146]', () => {
     const { peer } = rig();
-    expect(errorOf(peer({ transport: 'stdio' }).open().request({ types: '*', from_cursor: 'stream_01:0' }))).toMatchObject({
+    expect(
+      errorOf(
+        peer({ transport: 'stdio' }).open().request({ types: '*', from_cursor: 'stream_01:0' }),
+      ),
+    ).toMatchObject({
       code: 'subscription_rejected',
       message: 'replay not supported',
     });
-    expect(peer({ transport: 'stdio', replay: true }).open().request({ types: '*', from_cursor: 'stream_01:0' }).type).toBe('subscription.created');
+    expect(
+      peer({ transport: 'stdio', replay: true })
+        .open()
+        .request({ types: '*', from_cursor: 'stream_01:0' }).type,
+    ).toBe('subscription.created');
   });
 
   it('producer rejects a cursor if an event after it was dropped [S-098]', () => {
     const { peer, publish } = rig({ stream: memoryStream({ id: 'stream_01', maxEvents: 2 }) });
     for (const id of ['e1', 'e2', 'e3', 'e4']) publish(id);
     const one = peer().open();
-    expect(errorOf(one.request({ types: '*', from_cursor: 'stream_01:1' })).message).toBe('cursor not available');
+    expect(errorOf(one.request({ types: '*', from_cursor: 'stream_01:1' })).message).toBe(
+      'cursor not available',
+    );
     one.subscribe({ types: '*', from_cursor: 'stream_01:2' });
     expect(events(one.all)).toEqual(['e3', 'e4']);
   });
@@ -110,12 +157,20 @@ describe('from_cursor', () => {
     publish('e3');
     one.acknowledge('e3');
     one.free = false;
-    one.say('subscription.requested', { types: '*', delivery_mode: 'replayable', from_cursor: 'stream_01:1' });
+    one.say('subscription.requested', {
+      types: '*',
+      delivery_mode: 'replayable',
+      from_cursor: 'stream_01:1',
+    });
     one.say('subscription.requested', { types: '*', from_cursor: 'stream_01:2' });
     publish('e4');
     one.free = true;
     one.connection.drained();
-    expect(one.all.filter(({ delivery }) => delivery !== undefined).map(({ id, delivery }) => `${id} ${delivery?.mode ?? ''}`)).toEqual([
+    expect(
+      one.all
+        .filter(({ delivery }) => delivery !== undefined)
+        .map(({ id, delivery }) => `${id} ${delivery?.mode ?? ''}`),
+    ).toEqual([
       'e3 at_least_once',
       'e2 replayable',
       'e3 replayable',
@@ -131,11 +186,19 @@ describe('from_cursor', () => {
     for (const id of ['t1', 't2', 't3', 't4']) publish(id, { type: 'task.progress' });
     one.acknowledge('t1');
     publish('e5');
-    one.say('subscription.requested', { types: '*', delivery_mode: 'replayable', from_cursor: 'stream_01:2' });
+    one.say('subscription.requested', {
+      types: '*',
+      delivery_mode: 'replayable',
+      from_cursor: 'stream_01:2',
+    });
     publish('t6', { type: 'task.progress' });
     for (const id of ['t2', 't3', 't4', 't3', 't4', 'e5', 't6']) one.acknowledge(id);
     expect(events(one.all)).toEqual(['t1', 't2', 't3', 't4', 't3', 't4', 'e5', 't6']);
-    expect(one.all.filter(({ type }) => type === 'event.replayed').map(({ payload }) => (payload as { events_replayed: number }).events_replayed)).toEqual([3]);
+    expect(
+      one.all
+        .filter(({ type }) => type === 'event.replayed')
+        .map(({ payload }) => (payload as { events_replayed: number }).events_replayed),
+    ).toEqual([3]);
   });
 
   it('replay ends with its subscription, session and transport', () => {
@@ -173,12 +236,18 @@ describe('from_cursor', () => {
     const { peer, publish } = rig();
     publish('e1');
     expect(part(peer().open().request({ types: '*' }), 'cursor')).toBe('stream_01:1');
-    expect(peer({ replay: false }).open().request({ types: '*' }).payload).not.toHaveProperty('cursor');
+    expect(peer({ replay: false }).open().request({ types: '*' }).payload).not.toHaveProperty(
+      'cursor',
+    );
   });
 });
 
 /** A memory stream that reads and opens asynchronously and can fail, controlled by the test. */
-function slowStream(): { readonly stream: EventStream; readonly go: (failure?: Error) => Promise<void>; readonly waiting: () => number } {
+function slowStream(): {
+  readonly stream: EventStream;
+  readonly go: (failure?: Error) => Promise<void>;
+  readonly waiting: () => number;
+} {
   const inner = memoryStream({ id: 'stream_01' });
   const gates: { readonly pass: () => void; readonly fail: (error: Error) => void }[] = [];
   const gate = (): Promise<void> => new Promise((pass, fail) => gates.push({ pass, fail }));
@@ -219,7 +288,11 @@ describe('a stream that takes its time', () => {
     publish('e2');
     const one = peer().open();
     one.subscribe({ types: 'task.*', delivery_mode: 'at_least_once' });
-    one.say('subscription.requested', { types: 'memory.*', delivery_mode: 'replayable', from_cursor: 'stream_01:1' });
+    one.say('subscription.requested', {
+      types: 'memory.*',
+      delivery_mode: 'replayable',
+      from_cursor: 'stream_01:1',
+    });
     publish('e3');
     publish('t1', { type: 'task.progress' });
     expect(events(one.take())).toEqual(['t1']);
@@ -236,7 +309,9 @@ describe('a stream that takes its time', () => {
     const { stream, go } = slowStream();
     const { peer, producer } = rig({ stream, maxSubscriptionsPerSession: 2 });
     const one = peer().open();
-    for (let at = 0; at < 3; at += 1) one.say('subscription.requested', { types: '*', from_cursor: 'stream_01:0' });
+    for (let at = 0; at < 3; at += 1) {
+      one.say('subscription.requested', { types: '*', from_cursor: 'stream_01:0' });
+    }
     expect(one.take().map((answer) => errorOf(answer).details?.reason)).toEqual(['limit']);
     one.say('session.closed', { session_id: 'sess_1' });
     await go();
@@ -253,16 +328,28 @@ describe('a stream that takes its time', () => {
     one.say('subscription.requested', { types: '*', from_cursor: 'stream_01:0' });
     await go(new Error('disk'));
     const [answer] = one.take();
-    expect([answer?.type, errorOf(answer)]).toMatchObject(['subscription.rejected', { code: 'internal_error', retryable: true }]);
+    expect([answer?.type, errorOf(answer)]).toMatchObject([
+      'subscription.rejected',
+      { code: 'internal_error', retryable: true },
+    ]);
     one.say('subscription.requested', { types: '*', from_cursor: 'stream_01:0' });
     await go();
     await go(new Error('disk'));
-    expect(one.take()).toMatchObject([{ type: 'subscription.created' }, { type: 'subscription.expired', payload: { reason: 'stream_failed' } }]);
-    expect(incidents).toMatchObject([{ type: 'stream-failed', sessionId: 'sess_1' }, { type: 'stream-failed', sessionId: 'sess_1' }]);
+    expect(one.take()).toMatchObject([
+      { type: 'subscription.created' },
+      { type: 'subscription.expired', payload: { reason: 'stream_failed' } },
+    ]);
+    expect(incidents).toMatchObject([
+      { type: 'stream-failed', sessionId: 'sess_1' },
+      { type: 'stream-failed', sessionId: 'sess_1' },
+    ]);
     one.say('subscription.requested', { types: '*', from_cursor: 'stream_01:0' });
     await go();
     await go(new StreamError('evicted', 'gone'));
-    expect(one.take().at(-1)).toMatchObject({ type: 'subscription.expired', payload: { reason: 'events_lost' } });
+    expect(one.take().at(-1)).toMatchObject({
+      type: 'subscription.expired',
+      payload: { reason: 'events_lost' },
+    });
     expect(producer.stats().subscriptions).toBe(0);
   });
 
@@ -275,7 +362,9 @@ describe('a stream that takes its time', () => {
         },
       },
     });
-    expect(errorOf(peer().open().request({ types: '*', from_cursor: 'stream_01:0' })).code).toBe('internal_error');
+    expect(errorOf(peer().open().request({ types: '*', from_cursor: 'stream_01:0' })).code).toBe(
+      'internal_error',
+    );
   });
 
   it('other replays continue if the current one is cancelled', async () => {
@@ -311,22 +400,33 @@ it('replay starts when the replay before it has lost its events', () => {
 it.each([
   [{}, ['new']],
   [{ from_cursor: 'stream_01:0' }, ['old', 'new']],
-])('subscription with %j gets an event that is published while its consumer handles subscription.created', (options, expected) => {
-  const { peer, publish } = rig();
-  const one = peer({
-    send(text) {
-      one.texts.push(text);
-      if (text.includes('subscription.created')) publish('new');
-      return true;
-    },
-  });
-  publish('old');
-  one.open().subscribe({ types: '*', delivery_mode: 'replayable', ...options });
-  expect(events(one.all)).toEqual(expected);
-});
+])(
+  'subscription with %j gets an event that is published while its consumer handles subscription.created',
+  (options, expected) => {
+    const { peer, publish } = rig();
+    const one = peer({
+      send(text) {
+        one.texts.push(text);
+        if (text.includes('subscription.created')) publish('new');
+        return true;
+      },
+    });
+    publish('old');
+    one.open().subscribe({ types: '*', delivery_mode: 'replayable', ...options });
+    expect(events(one.all)).toEqual(expected);
+  },
+);
 
 it('memoryStream rejects all cursors before an event that was too large to store', () => {
   const stream = memoryStream({ maxBytes: 2_000 });
-  const positions = [stream.head(), stream.append(message()), stream.append(message({ payload: 'x'.repeat(2_000) }))];
-  expect(positions.map(({ cursor }) => stream.open(cursor) !== undefined)).toEqual([false, false, true]);
+  const positions = [
+    stream.head(),
+    stream.append(message()),
+    stream.append(message({ payload: 'x'.repeat(2_000) })),
+  ];
+  expect(positions.map(({ cursor }) => stream.open(cursor) !== undefined)).toEqual([
+    false,
+    false,
+    true,
+  ]);
 });

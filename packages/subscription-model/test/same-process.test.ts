@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { memoryStream, type EventStream, type StreamEntry } from '../src/index.js';
+import { type EventStream, memoryStream, type StreamEntry } from '../src/index.js';
 import { events, type message, Peer, rig } from './support.js';
 
 /** A memory stream that reports several events together. */
@@ -43,7 +43,10 @@ describe('a transport in the same process', () => {
     const two = new Peer(producer).open();
     two.subscribe({ types: '*', delivery_mode: 'at_least_once' });
     publish('e1');
-    expect([events(one.all), events(two.all)]).toEqual([['e1', 'e2'], ['e1', 'e2']]);
+    expect([events(one.all), events(two.all)]).toEqual([
+      ['e1', 'e2'],
+      ['e1', 'e2'],
+    ]);
   });
 
   it('consumer can end the subscription of the next receiver of the same event', () => {
@@ -52,7 +55,9 @@ describe('a transport in the same process', () => {
     const cancelOthers = (self: number) => (text: string) => {
       peers[self]?.texts.push(text);
       if (!text.includes('"id":"e1"')) return true;
-      for (const [at, other] of peers.entries()) if (at !== self) other.say('subscription.cancelled', { subscription_id: 'sub_0001' });
+      for (const [at, other] of peers.entries()) {
+        if (at !== self) other.say('subscription.cancelled', { subscription_id: 'sub_0001' });
+      }
       return true;
     };
     for (const self of [0, 1]) {
@@ -73,7 +78,9 @@ describe('a transport in the same process', () => {
       const one: Peer = new Peer(producer, {
         send: (text) => {
           one.texts.push(text);
-          if (text.includes('subscription.created')) one.say('subscription.cancelled', { subscription_id: 'sub_0001' });
+          if (text.includes('subscription.created')) {
+            one.say('subscription.cancelled', { subscription_id: 'sub_0001' });
+          }
           return true;
         },
       });
@@ -81,7 +88,10 @@ describe('a transport in the same process', () => {
       one.say('subscription.requested', { types: '*', from_cursor });
       publish('e2');
       expect([events(one.all), producer.stats().subscriptions]).toEqual([[], 0]);
-      expect(one.take().map(({ type }) => type)).toEqual(['subscription.created', 'subscription.cancelled']);
+      expect(one.take().map(({ type }) => type)).toEqual([
+        'subscription.created',
+        'subscription.cancelled',
+      ]);
     }
   });
 
@@ -98,7 +108,10 @@ describe('a transport in the same process', () => {
     one.open().subscribe({ types: '*', delivery_mode: 'at_least_once' });
     for (const id of ['e1', 'e2', 'e3']) publish(id);
     expect(events(one.all)).toEqual(['e1', 'e2', 'e3']);
-    expect(producer.subscriptions()[0]).toMatchObject({ pending: 0, acknowledgedCursor: 'stream_01:3' });
+    expect(producer.subscriptions()[0]).toMatchObject({
+      pending: 0,
+      acknowledgedCursor: 'stream_01:3',
+    });
     expect(clock.pending()).toBe(0);
   });
 
@@ -114,7 +127,9 @@ describe('a transport in the same process', () => {
           if (delivery === undefined) return true;
           if (how === 'acknowledge' && again) one.acknowledge(id);
           if (how === 'close' && id === 'e2') one.say('session.closed', { session_id: 'sess_1' });
-          if (how === 'cancel' && id === 'e2') one.say('subscription.cancelled', { subscription_id: 'sub_0001' });
+          if (how === 'cancel' && id === 'e2') {
+            one.say('subscription.cancelled', { subscription_id: 'sub_0001' });
+          }
           return true;
         },
       });
@@ -130,37 +145,40 @@ describe('a transport in the same process', () => {
     }
   });
 
-  it.each(['at_least_once', 'best_effort'])('slow session with %s can catch up during the delivery of a batch', (mode) => {
-    const { stream, flush } = batches();
-    const { producer, publish } = rig({ stream, maxUnacknowledged: 3 });
-    const slow = new Peer(producer).open();
-    if (mode === 'best_effort') {
-      slow.free = false;
-      slow.say('subscription.requested', { types: '*', from_cursor: 'stream_01:0' });
-    } else {
-      slow.subscribe({ types: '*', delivery_mode: mode });
-      publish('a');
-      publish('b');
-      publish('c');
+  it.each(['at_least_once', 'best_effort'])(
+    'slow session with %s can catch up during the delivery of a batch',
+    (mode) => {
+      const { stream, flush } = batches();
+      const { producer, publish } = rig({ stream, maxUnacknowledged: 3 });
+      const slow = new Peer(producer).open();
+      if (mode === 'best_effort') {
+        slow.free = false;
+        slow.say('subscription.requested', { types: '*', from_cursor: 'stream_01:0' });
+      } else {
+        slow.subscribe({ types: '*', delivery_mode: mode });
+        publish('a');
+        publish('b');
+        publish('c');
+        flush();
+      }
+      const other = new Peer(producer, {
+        send: (text) => {
+          if (!text.includes('"id":"e1"')) return true;
+          for (const id of ['a', 'b', 'c']) slow.acknowledge(id);
+          slow.free = true;
+          slow.connection.drained();
+          return true;
+        },
+      });
+      other.say('session.opened', { session_id: 'sess_1', version: '0.1' });
+      other.say('subscription.requested', { types: '*' });
+      publish('e1');
+      publish('e2');
       flush();
-    }
-    const other = new Peer(producer, {
-      send: (text) => {
-        if (!text.includes('"id":"e1"')) return true;
-        for (const id of ['a', 'b', 'c']) slow.acknowledge(id);
-        slow.free = true;
-        slow.connection.drained();
-        return true;
-      },
-    });
-    other.say('session.opened', { session_id: 'sess_1', version: '0.1' });
-    other.say('subscription.requested', { types: '*' });
-    publish('e1');
-    publish('e2');
-    flush();
-    for (const id of ['e1', 'e2']) slow.acknowledge(id);
-    publish('e3');
-    flush();
-    expect(events(slow.all).slice(mode === 'best_effort' ? 0 : 3)).toEqual(['e1', 'e2', 'e3']);
-  });
+      for (const id of ['e1', 'e2']) slow.acknowledge(id);
+      publish('e3');
+      flush();
+      expect(events(slow.all).slice(mode === 'best_effort' ? 0 : 3)).toEqual(['e1', 'e2', 'e3']);
+    },
+  );
 });

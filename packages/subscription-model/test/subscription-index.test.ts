@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { compileFilter, SubscriptionIndex, type Message } from '../src/index.js';
+import { compileFilter, type Message, SubscriptionIndex } from '../src/index.js';
 import { message } from './support.js';
 
 const segment = fc.constantFrom('a', 'b', 'c');
@@ -9,39 +9,70 @@ const type = fc.array(segment, { minLength: 2, maxLength: 4 }).map((parts) => pa
 const pattern = fc.oneof(
   fc.constant('*'),
   type,
-  fc.array(fc.constantFrom('a', 'b', '*'), { minLength: 1, maxLength: 4 }).map((parts) => parts.join('.')),
+  fc
+    .array(fc.constantFrom('a', 'b', '*'), { minLength: 1, maxLength: 4 })
+    .map((parts) => parts.join('.')),
 );
 const value = fc.constantFrom('x', 'y', 'z');
-const some = <T>(of: fc.Arbitrary<T>): fc.Arbitrary<T | T[]> => fc.oneof(of, fc.array(of, { minLength: 1, maxLength: 3 }));
+const some = <T>(of: fc.Arbitrary<T>): fc.Arbitrary<T | T[]> =>
+  fc.oneof(of, fc.array(of, { minLength: 1, maxLength: 3 }));
 const filters = fc.record(
-  { types: some(pattern), source: some(value), target: some(value), topic: some(value), session_id: some(value), conversation_id: some(value), task_id: some(value) },
+  {
+    types: some(pattern),
+    source: some(value),
+    target: some(value),
+    topic: some(value),
+    session_id: some(value),
+    conversation_id: some(value),
+    task_id: some(value),
+  },
   { requiredKeys: ['types'] },
 );
 const routable = fc
-  .record({ type, source: value, target: value, topic: value, session_id: value, conversation_id: value, task_id: value }, { requiredKeys: ['type', 'source'] })
+  .record(
+    {
+      type,
+      source: value,
+      target: value,
+      topic: value,
+      session_id: value,
+      conversation_id: value,
+      task_id: value,
+    },
+    { requiredKeys: ['type', 'source'] },
+  )
   .map((fields): Message => message(fields));
 
 describe('the index', () => {
   it('index finds each matching entry once, while entries are added and removed', () => {
     fc.assert(
-      fc.property(fc.array(filters, { maxLength: 30 }), fc.array(routable, { minLength: 1, maxLength: 5 }), fc.array(fc.nat(), { maxLength: 20 }), (given, events, gone) => {
-        const index = new SubscriptionIndex<number>();
-        const held = new Map(given.map((filter, at) => [at, index.add(compileFilter(filter), at)] as const));
-        for (const draw of gone) {
-          const at = draw % Math.max(1, given.length);
-          const entry = held.get(at);
-          if (entry !== undefined) expect(index.delete(entry)).toBe(true);
-          if (entry !== undefined) expect(index.delete(entry)).toBe(false);
-          held.delete(at);
-        }
-        expect(index.size).toBe(held.size);
-        for (const event of events) {
-          const expected = [...held].filter(([, { filter }]) => filter.matches(event)).map(([at]) => at);
-          expect(index.match(event).toSorted((a, b) => a - b)).toEqual(expected);
-        }
-        for (const entry of held.values()) index.delete(entry);
-        expect([index.size, index.fields]).toEqual([0, 0]);
-      }),
+      fc.property(
+        fc.array(filters, { maxLength: 30 }),
+        fc.array(routable, { minLength: 1, maxLength: 5 }),
+        fc.array(fc.nat(), { maxLength: 20 }),
+        (given, events, gone) => {
+          const index = new SubscriptionIndex<number>();
+          const held = new Map(
+            given.map((filter, at) => [at, index.add(compileFilter(filter), at)] as const),
+          );
+          for (const draw of gone) {
+            const at = draw % Math.max(1, given.length);
+            const entry = held.get(at);
+            if (entry !== undefined) expect(index.delete(entry)).toBe(true);
+            if (entry !== undefined) expect(index.delete(entry)).toBe(false);
+            held.delete(at);
+          }
+          expect(index.size).toBe(held.size);
+          for (const event of events) {
+            const expected = [...held]
+              .filter(([, { filter }]) => filter.matches(event))
+              .map(([at]) => at);
+            expect(index.match(event).toSorted((a, b) => a - b)).toEqual(expected);
+          }
+          for (const entry of held.values()) index.delete(entry);
+          expect([index.size, index.fields]).toEqual([0, 0]);
+        },
+      ),
       { numRuns: 300 },
     );
   });

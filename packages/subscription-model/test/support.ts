@@ -1,15 +1,15 @@
-import { fakeClock, type FakeClock } from '@aepkit/testkit/fake-clock';
+import { type FakeClock, fakeClock } from '@aepkit/testkit/fake-clock';
 
 import {
-  memoryStream,
-  SubscriptionProducer,
   type ConnectOptions,
   type EventStream,
+  memoryStream,
   type Message,
   type ProducerConnection,
   type ProducerIncident,
   type ProducerOptions,
   type Publication,
+  SubscriptionProducer,
 } from '../src/index.js';
 
 /** Creates ids `x1`, `x2` and so on. */
@@ -29,7 +29,9 @@ export function message(overrides: Readonly<Record<string, unknown>> = {}): Mess
     payload: {},
     ...overrides,
   };
-  for (const name of Object.keys(fields)) if (fields[name] === undefined) Reflect.deleteProperty(fields, name);
+  for (const name of Object.keys(fields)) {
+    if (fields[name] === undefined) Reflect.deleteProperty(fields, name);
+  }
   return fields as Message;
 }
 
@@ -69,14 +71,25 @@ export class Peer {
 
   /** Sends a message and returns its id. */
   say(type: string, payload: unknown, overrides: Readonly<Record<string, unknown>> = {}): string {
-    const sent = message({ id: this.#createId(), type, payload, source: 'agent:researcher', session_id: 'sess_1', ...overrides });
+    const sent = message({
+      id: this.#createId(),
+      type,
+      payload,
+      source: 'agent:researcher',
+      session_id: 'sess_1',
+      ...overrides,
+    });
     this.connection.receive(JSON.stringify(sent));
     return sent.id;
   }
 
   /** Opens a session and drops the answer. */
   open(sessionId = 'sess_1'): this {
-    this.say('session.opened', { session_id: sessionId, version: '0.1' }, { session_id: sessionId });
+    this.say(
+      'session.opened',
+      { session_id: sessionId, version: '0.1' },
+      { session_id: sessionId },
+    );
     const answer = this.take().at(-1);
     if (answer?.type !== 'session.ready') throw new Error(`not ready: ${JSON.stringify(answer)}`);
     return this;
@@ -85,9 +98,13 @@ export class Peer {
   /** Subscribes and returns the id. */
   subscribe(filter: unknown, sessionId = 'sess_1'): string {
     this.say('subscription.requested', filter, { session_id: sessionId });
-    const answer = this.take().find(({ type }) => type === 'subscription.created' || type === 'subscription.rejected');
+    const answer = this.take().find(
+      ({ type }) => type === 'subscription.created' || type === 'subscription.rejected',
+    );
     const id = (answer?.payload as { subscription_id?: string } | undefined)?.subscription_id;
-    if (answer?.type !== 'subscription.created' || id === undefined) throw new Error(`not created: ${JSON.stringify(answer)}`);
+    if (answer?.type !== 'subscription.created' || id === undefined) {
+      throw new Error(`not created: ${JSON.stringify(answer)}`);
+    }
     return id;
   }
 
@@ -131,7 +148,8 @@ export function rig(options: Partial<ProducerOptions> = {}): Rig {
     stream,
     incidents,
     peer: (connect) => new Peer(producer, connect),
-    publish: (id, fields = {}) => void producer.publish({ id, type: 'memory.fact.added', payload: { id }, ...fields }),
+    publish: (id, fields = {}) =>
+      void producer.publish({ id, type: 'memory.fact.added', payload: { id }, ...fields }),
   };
 }
 
@@ -142,12 +160,20 @@ export function events(messages: readonly Message[]): string[] {
 
 /** Returns the delivery modes of the domain events among messages. */
 export function modes(messages: readonly Message[]): (string | undefined)[] {
-  return messages.filter(({ delivery }) => delivery !== undefined).map(({ delivery }) => delivery?.mode);
+  return messages
+    .filter(({ delivery }) => delivery !== undefined)
+    .map(({ delivery }) => delivery?.mode);
 }
 
 /** Returns `payload.error` of an answer. */
-export function errorOf(answer: Message | undefined): { code: string; message: string; retryable: boolean; details?: { reason?: string } } {
-  return (answer?.payload as { error: { code: string; message: string; retryable: boolean } }).error;
+export function errorOf(answer: Message | undefined): {
+  code: string;
+  message: string;
+  retryable: boolean;
+  details?: { reason?: string };
+} {
+  return (answer?.payload as { error: { code: string; message: string; retryable: boolean } })
+    .error;
 }
 
 /** Returns a member of a payload. */

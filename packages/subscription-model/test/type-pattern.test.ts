@@ -5,7 +5,8 @@ import { compileFilter, compilePattern, FilterError } from '../src/index.js';
 import { message } from './support.js';
 
 /** In a lenient filter, an invalid pattern matches nothing. */
-const matchesType = (pattern: string, type: string): boolean => compileFilter({ types: [pattern] }, { lenient: true }).matches({ ...message(), type });
+const matchesType = (pattern: string, type: string): boolean =>
+  compileFilter({ types: [pattern] }, { lenient: true }).matches({ ...message(), type });
 
 /** The table of §2.1: pattern, type, result. */
 const TABLE: readonly (readonly [string, string, boolean])[] = [
@@ -59,13 +60,18 @@ function byTheRules(pattern: string, type: string): boolean {
   if (pattern === '*') return true;
   const wanted = pattern.split('.');
   const given = type.split('.');
-  if (wanted.some((segment) => segment === '' || (segment.includes('*') && segment !== '*'))) return false;
+  if (wanted.some((segment) => segment === '' || (segment.includes('*') && segment !== '*'))) {
+    return false;
+  }
   if (wanted.at(-1) === '*') {
     wanted.pop();
     if (given.length <= wanted.length) return false;
     given.length = wanted.length;
   }
-  return wanted.length === given.length && wanted.every((segment, at) => segment === '*' || segment === given[at]);
+  return (
+    wanted.length === given.length &&
+    wanted.every((segment, at) => segment === '*' || segment === given[at])
+  );
 }
 
 describe('a type pattern', () => {
@@ -118,12 +124,24 @@ describe('a type pattern', () => {
     expect(matchesType('tool.*.Progress', 'tool.call.progress')).toBe(false);
   });
 
-  it.each(['', '.', 'memory.', '.memory', 'a..b', 'mem*', 'task.timed_*', '**', 'a.**', 'a.*b.c', '*a.b', '*.'])(
-    'compilePattern rejects %j [S-039]',
-    (text) => {
-      expect(() => compilePattern(text)).toThrow(expect.objectContaining({ name: 'FilterError', code: 'invalid-pattern' }));
-    },
-  );
+  it.each([
+    '',
+    '.',
+    'memory.',
+    '.memory',
+    'a..b',
+    'mem*',
+    'task.timed_*',
+    '**',
+    'a.**',
+    'a.*b.c',
+    '*a.b',
+    '*.',
+  ])('compilePattern rejects %j [S-039]', (text) => {
+    expect(() => compilePattern(text)).toThrow(
+      expect.objectContaining({ name: 'FilterError', code: 'invalid-pattern' }),
+    );
+  });
 
   it('pattern has a maximum number of segments', () => {
     expect(compilePattern('a.b.*', { maxSegments: 3 }).open).toBe(true);
@@ -134,8 +152,12 @@ describe('a type pattern', () => {
 
   it('pattern gives the same results as the rules for random patterns and types', () => {
     const segment = fc.constantFrom('a', 'b', 'aa', '*', 'A', '', 'a*');
-    const pattern = fc.array(segment, { minLength: 1, maxLength: 5 }).map((parts) => parts.join('.'));
-    const type = fc.array(fc.constantFrom('a', 'b', 'aa', 'A'), { minLength: 1, maxLength: 6 }).map((parts) => parts.join('.'));
+    const pattern = fc
+      .array(segment, { minLength: 1, maxLength: 5 })
+      .map((parts) => parts.join('.'));
+    const type = fc
+      .array(fc.constantFrom('a', 'b', 'aa', 'A'), { minLength: 1, maxLength: 6 })
+      .map((parts) => parts.join('.'));
     fc.assert(
       fc.property(pattern, type, (text, of) => {
         expect(matchesType(text, of)).toBe(byTheRules(text, of));

@@ -14,7 +14,9 @@ interface Served extends AsyncDisposable {
   readonly connections: number[];
 }
 
-async function serve(options: Parameters<typeof rig>[0] = {}): Promise<Served & ReturnType<typeof rig>> {
+async function serve(
+  options: Parameters<typeof rig>[0] = {},
+): Promise<Served & ReturnType<typeof rig>> {
   const one = rig(options);
   const connections: number[] = [];
   const server = await serveWebSocket(0, (duplex) => {
@@ -35,7 +37,14 @@ async function serve(options: Parameters<typeof rig>[0] = {}): Promise<Served & 
 }
 
 const opened = (): string =>
-  JSON.stringify(message({ type: 'session.opened', source: 'agent:a', session_id: 's', payload: { session_id: 's', version: '0.1' } }));
+  JSON.stringify(
+    message({
+      type: 'session.opened',
+      source: 'agent:a',
+      session_id: 's',
+      payload: { session_id: 's', version: '0.1' },
+    }),
+  );
 
 describe('a WebSocket', () => {
   it('WebSocket uses the subprotocol aep-0.1, with one message per text frame [S-147]', async () => {
@@ -43,15 +52,32 @@ describe('a WebSocket', () => {
     await using one = await serve();
     const socket = new WebSocket(one.url, 'aep-0.1');
     const frames: unknown[] = [];
-    socket.on('message', (data, isBinary) => frames.push([isBinary, (JSON.parse((data as Buffer).toString()) as { type: string }).type]));
+    socket.on('message', (data, isBinary) =>
+      frames.push([isBinary, (JSON.parse((data as Buffer).toString()) as { type: string }).type]),
+    );
     await once(socket, 'open');
     expect(socket.protocol).toBe('aep-0.1');
     socket.send(opened());
-    socket.send(JSON.stringify(message({ id: 'r', type: 'subscription.requested', source: 'agent:a', session_id: 's', payload: { types: '*' } })));
+    socket.send(
+      JSON.stringify(
+        message({
+          id: 'r',
+          type: 'subscription.requested',
+          source: 'agent:a',
+          session_id: 's',
+          payload: { types: '*' },
+        }),
+      ),
+    );
     while (frames.length < 2) await once(socket, 'message');
     for (const id of ['e1', 'e2']) one.publish(id);
     while (frames.length < 4) await once(socket, 'message');
-    expect(frames).toEqual([[false, 'session.ready'], [false, 'subscription.created'], [false, 'memory.fact.added'], [false, 'memory.fact.added']]);
+    expect(frames).toEqual([
+      [false, 'session.ready'],
+      [false, 'subscription.created'],
+      [false, 'memory.fact.added'],
+      [false, 'memory.fact.added'],
+    ]);
     // Two messages in one frame are invalid.
     socket.send(opened() + opened());
     while (frames.length < 5) await once(socket, 'message');
@@ -84,7 +110,10 @@ describe('a WebSocket', () => {
         duplex.close();
       })();
     });
-    const socket = new WebSocket(`ws://127.0.0.1:${String((server.address() as AddressInfo).port)}`, 'aep-0.1');
+    const socket = new WebSocket(
+      `ws://127.0.0.1:${String((server.address() as AddressInfo).port)}`,
+      'aep-0.1',
+    );
     await once(socket, 'open');
     for (const text of ['a', 'stop', 'b', 'c']) socket.send(text);
     expect((await once(socket, 'close'))[0]).toBe(1005);
@@ -100,7 +129,9 @@ describe('a WebSocket', () => {
       await once(socket, 'message');
       expect(one.producer.stats()).toMatchObject({ connections: 1, sessions: 1 });
       socket[end]();
-      while (one.producer.stats().connections > 0) await new Promise((resolve) => setImmediate(resolve));
+      while (one.producer.stats().connections > 0) {
+        await new Promise((resolve) => setImmediate(resolve));
+      }
     }
   });
 });

@@ -1,4 +1,5 @@
-// Writes src/generated from the compiled src/table/payloads.ts. Use `pnpm run generate`, which compiles first. A test fails if a generated file is out of date.
+// Writes src/generated from the compiled src/table/payloads.ts. Use `pnpm run generate`, which
+// compiles first. A test fails if a generated file is out of date.
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
@@ -19,5 +20,7 @@ export function generate(schemas, registry) {
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const { payloadSchemas } = await import('../dist/table/payloads.js');
   const { registry } = await import('../dist/registry.js');
-  for (const [name, text] of Object.entries(generate(payloadSchemas, registry))) writeFileSync(new URL(`../src/generated/${name}`, import.meta.url), text);
+  for (const [name, text] of Object.entries(generate(payloadSchemas, registry))) {
+    writeFileSync(new URL(`../src/generated/${name}`, import.meta.url), text);
+  }
 }

@@ -7,7 +7,10 @@ export function payloadsSource(schemas, registry) {
     const { summary } = registry.find((entry) => entry.type === type);
     return `  /** ${summary} */\n  readonly '${type}': ${objectType(schema, shared, '  ')};\n`;
   });
-  const objects = [...shared].map(([title, text]) => `/** A common payload object (AEP-0002 §5.2). */\nexport type ${title} = ${text};\n`);
+  const objects = [...shared].map(
+    ([title, text]) =>
+      `/** A common payload object (AEP-0002 §5.2). */\nexport type ${title} = ${text};\n`,
+  );
   const reserved = registry.filter((entry) => !entry.hasSchema).map((entry) => `'${entry.type}'`);
   return `import type { JsonObject } from '@aepkit/envelope';
 
@@ -32,7 +35,10 @@ export type PayloadOf<Type extends PayloadType> = Payloads[Type];
 `;
 }
 
-/** Returns the source of an object type. Objects with a title are added to `shared`, and declared once. */
+/**
+ * Returns the source of an object type. Objects with a title are added to `shared`, and declared
+ * once.
+ */
 function objectType(schema, shared, indent) {
   const members = Object.entries(schema.properties ?? {});
   if (members.length === 0) return 'JsonObject';
@@ -53,12 +59,17 @@ function typeOf(schema, shared, indent) {
   }
   if (schema.type === 'object') return objectType(schema, shared, indent);
   if (schema.type === 'integer') return 'number';
-  if (schema.type !== 'array') return [schema.type].flat().join(' | ').replace('object', 'JsonObject');
+  if (schema.type !== 'array') {
+    return [schema.type].flat().join(' | ').replace('object', 'JsonObject');
+  }
   const item = typeOf(schema.items, shared, indent);
   return `readonly ${item.includes('|') ? `(${item})` : item}[]`;
 }
 
-/** Returns the comment of a member: its capture level unless that is `metadata`, its description and its bounds. */
+/**
+ * Returns the comment of a member: its capture level unless that is `metadata`, its description and
+ * its bounds.
+ */
 function comment(schema, indent) {
   const parts = [];
   const level = schema['x-aep-capture'];

@@ -8,7 +8,10 @@ import { CodedError } from '@aepkit/utils';
  */
 export type GateErrorCode = 'unknown-level' | 'text-mismatch';
 
-/** Thrown by {@link gate} and {@link gateData} instead of returning content that might be above the level. */
+/**
+ * Thrown by {@link gate} and {@link gateData} instead of returning content that might be above the
+ * level.
+ */
 export class GateError extends CodedError<GateErrorCode> {
   override readonly name = 'GateError';
 }

@@ -1,4 +1,5 @@
-// A form is a request to a person that has several fields. These helpers read its fields, and decide which answers contain free text.
+// A form is a request to a person that has several fields. These helpers read its fields, and
+// decide which answers contain free text.
 import type { JsonValue } from '@aepkit/envelope';
 import { elementsOf, own, ownString } from '@aepkit/utils';
 
@@ -19,7 +20,10 @@ export interface FormField {
   readonly max?: number;
 }
 
-/** Returns the `options` of a request, or the `choices` of a field, without other members. Skips items without an id. The id stands in for a missing label. */
+/**
+ * Returns the `options` of a request, or the `choices` of a field, without other members. Skips
+ * items without an id. The id stands in for a missing label.
+ */
 export function choicesOf(list: unknown): Choice[] {
   return elementsOf(list).flatMap((choice) => {
     const id = ownString(choice, 'id');
@@ -33,7 +37,12 @@ export function formOf(fields: unknown): ReadonlyMap<string, FormField> {
   for (const field of elementsOf(fields)) {
     const id = own(field, 'id');
     const type = own(field, 'type');
-    if (typeof id !== 'string' || !(type === 'string' || type === 'number' || type === 'boolean' || type === 'select')) continue;
+    if (
+      typeof id !== 'string' ||
+      !(type === 'string' || type === 'number' || type === 'boolean' || type === 'select')
+    ) {
+      continue;
+    }
     const [min, max] = [own(field, 'min'), own(field, 'max')];
     form.set(id, {
       type,
@@ -48,7 +57,10 @@ export function formOf(fields: unknown): ReadonlyMap<string, FormField> {
   return form;
 }
 
-/** Whether an answer contains no free text. Depends on the value and on the type of its field (AEP-0006). */
+/**
+ * Whether an answer contains no free text. Depends on the value and on the type of its field
+ * (AEP-0006).
+ */
 export function isStructuralAnswer(field: FormField, value: JsonValue): boolean {
   if (field.type === 'select') return [value].flat().every((element) => isChoice(field, element));
   return field.type !== 'string' && isStructural(value);
@@ -59,7 +71,10 @@ export function isChoice(field: FormField, value: JsonValue): boolean {
   return typeof value === 'string' && field.choices.has(value);
 }
 
-/** Whether a value cannot be free text, whatever its field. The specification calls such values structural. */
+/**
+ * Whether a value cannot be free text, whatever its field. The specification calls such values
+ * structural.
+ */
 export function isStructural(value: JsonValue): boolean {
   return typeof value === 'number' || typeof value === 'boolean';
 }

@@ -1,9 +1,21 @@
-// To gate means to remove the content above a capture level. A rank is a level as a number, in the order `none`, `metadata`, `redacted`, `full`.
+// To gate means to remove the content above a capture level. A rank is a level as a number, in the
+// order `none`, `metadata`, `redacted`, `full`.
 import type { Capture, JsonObject, JsonValue } from '@aepkit/envelope';
 import { isObject } from '@aepkit/utils';
 
 import { formOf, isStructural, isStructuralAnswer } from './form.js';
-import { FULL, type GateNode, type GateTree, labelOf, levelRank, METADATA, nodeOf, NONE, promptOf, REDACTED } from './gate-tree.js';
+import {
+  FULL,
+  type GateNode,
+  type GateTree,
+  labelOf,
+  levelRank,
+  METADATA,
+  nodeOf,
+  NONE,
+  promptOf,
+  REDACTED,
+} from './gate-tree.js';
 import { gates } from './generated/gates.js';
 import type { FieldSpec } from './generated/payloads.js';
 
@@ -16,25 +28,33 @@ export interface GateContext {
   /** Prompt for `metadata`, without content. Default: `{agent} requests {kind}: {subject}`. */
   readonly prompt?: string | undefined;
   /**
-   * Fields of the form that is answered. With them, choices stay at `metadata`, and answers to unknown fields are dropped at every level.
-   * Without them, only numbers and booleans stay at `metadata`.
+   * Fields of the form that is answered. With them, choices stay at `metadata`, and answers to
+   * unknown fields are dropped at every level. Without them, only numbers and booleans stay at
+   * `metadata`.
    */
   readonly fields?: readonly FieldSpec[] | undefined;
 }
 
 /**
- * Lowers a payload to a level, before it becomes part of an Event (AEP-0002 §5.1, AEP-0003 §9). Removes members above the level at any depth. At
- * `metadata`, prompts and labels are replaced by text made from structure. Members that the schema does not list stay, and so does everything in
- * a vendor type: the emitter has to know their level. To lower an existing Event, use {@link gate}.
+ * Lowers a payload to a level, before it becomes part of an Event (AEP-0002 §5.1, AEP-0003 §9).
+ * Removes members above the level at any depth. At `metadata`, prompts and labels are replaced by
+ * text made from structure. Members that the schema does not list stay, and so does everything in a
+ * vendor type: the emitter has to know their level. To lower an existing Event, use {@link gate}.
  *
  * It does not redact. For `redacted`, the payload has to be redacted before (AEP-0003 §9.4).
  *
- * Returns the same object if nothing changes, and `undefined` at `none`. Throws {@link GateError} `unknown-level`.
+ * Returns the same object if nothing changes, and `undefined` at `none`. Throws {@link GateError}
+ * `unknown-level`.
  *
  * @example
  * gateData('run.started', { trigger: 'user', prompt: 'Fix it' }, 'metadata', { agent: 'my-agent' }); // { trigger: 'user' }
  */
-export function gateData(type: string, data: JsonObject, level: Capture, context: GateContext): JsonObject | undefined {
+export function gateData(
+  type: string,
+  data: JsonObject,
+  level: Capture,
+  context: GateContext,
+): JsonObject | undefined {
   const rank = levelRank(level);
   if (rank === NONE) return undefined;
   const tree = gates.get(type);
@@ -46,7 +66,10 @@ interface Pruning {
   readonly context: GateContext;
 }
 
-/** Lowers one object to the level. `index` is its place in a list. If its label is replaced and it has no `id`, `index + 1` becomes the label. */
+/**
+ * Lowers one object to the level. `index` is its place in a list. If its label is replaced and it
+ * has no `id`, `index + 1` becomes the label.
+ */
 function prune(tree: GateTree, data: JsonObject, index: number, pruning: Pruning): JsonObject {
   let changed = false;
   const kept: [string, JsonValue][] = [];
@@ -60,9 +83,16 @@ function prune(tree: GateTree, data: JsonObject, index: number, pruning: Pruning
 }
 
 /** Returns the value at the level, or `undefined` if it is removed. */
-function pruneNode(node: GateNode, value: JsonValue, owner: JsonObject, index: number, pruning: Pruning): JsonValue | undefined {
+function pruneNode(
+  node: GateNode,
+  value: JsonValue,
+  owner: JsonObject,
+  index: number,
+  pruning: Pruning,
+): JsonValue | undefined {
   const { rank, context } = pruning;
-  // A number is the lowest rank at which the member may appear. A string names a member that is reduced or replaced instead of removed.
+  // A number is the lowest rank at which the member may appear. A string names a member that is
+  // reduced or replaced instead of removed.
   if (typeof node === 'number') return node > rank ? undefined : value;
   if (typeof node === 'string') {
     if (node === 'values') return pruneValues(value, pruning);
@@ -72,15 +102,24 @@ function pruneNode(node: GateNode, value: JsonValue, owner: JsonObject, index: n
   if ('elements' in node) {
     if (!Array.isArray(value)) return pruneUnexpected(value, rank);
     const elements = value as readonly JsonValue[];
-    const kept = elements.map((element, at) => (isObject(element) ? prune(node.elements, element, at, pruning) : pruneUnexpected(element, rank)));
-    return kept.every((element, at) => element === elements[at]) ? elements : kept.filter((element) => element !== undefined);
+    const kept = elements.map((element, at) =>
+      isObject(element)
+        ? prune(node.elements, element, at, pruning)
+        : pruneUnexpected(element, rank),
+    );
+    return kept.every((element, at) => element === elements[at])
+      ? elements
+      : kept.filter((element) => element !== undefined);
   }
-  return isObject(value) ? prune(node.members, value, index, pruning) : pruneUnexpected(value, rank);
+  return isObject(value)
+    ? prune(node.members, value, index, pruning)
+    : pruneUnexpected(value, rank);
 }
 
 /**
- * Returns the answers to a form at a level (AEP-0002 §5.3, AEP-0006). If the fields are known, answers to unknown fields are dropped, and
- * below `redacted` only numbers, booleans and choices stay. If they are unknown, as in a relay, only numbers and booleans stay.
+ * Returns the answers to a form at a level (AEP-0002 §5.3, AEP-0006). If the fields are known,
+ * answers to unknown fields are dropped, and below `redacted` only numbers, booleans and choices
+ * stay. If they are unknown, as in a relay, only numbers and booleans stay.
  */
 function pruneValues(values: JsonValue, { rank, context }: Pruning): JsonValue | undefined {
   if (!isObject(values)) return pruneUnexpected(values, rank);
@@ -93,7 +132,10 @@ function pruneValues(values: JsonValue, { rank, context }: Pruning): JsonValue |
   return kept.length === Object.keys(values).length ? values : Object.fromEntries(kept);
 }
 
-/** Removes a value whose type differs from the schema, unless it cannot contain text or the level is `full`. */
+/**
+ * Removes a value whose type differs from the schema, unless it cannot contain text or the level is
+ * `full`.
+ */
 function pruneUnexpected(value: JsonValue, rank: number): JsonValue | undefined {
   return rank === FULL || isStructural(value) || value === null ? value : undefined;
 }

@@ -1,5 +1,5 @@
-// To gate a payload means to remove what a capture level does not allow.
-// A gate tree says which capture level each member of a payload needs. generated/gates.ts has the trees of the core types.
+// To gate a payload means to remove what a capture level does not allow. A gate tree says which
+// capture level each member of a payload needs. generated/gates.ts has the trees of the core types.
 import { type Capture, captureRank, type JsonValue } from '@aepkit/envelope';
 import { own, ownString } from '@aepkit/utils';
 
@@ -12,35 +12,59 @@ export const METADATA = 1;
 export const REDACTED = 2;
 export const FULL = 3;
 
-/** Returns the rank of a level, 0 to 3. Throws for an unknown level, because guessing could reveal content. */
+/**
+ * Returns the rank of a level, 0 to 3. Throws for an unknown level, because guessing could reveal
+ * content.
+ */
 export function levelRank(level: Capture): number {
   const rank = captureRank(level);
-  if (rank < 0) throw new GateError('unknown-level', 'the capture level must be none, metadata, redacted or full');
+  if (rank < 0) {
+    throw new GateError(
+      'unknown-level',
+      'the capture level must be none, metadata, redacted or full',
+    );
+  }
   return rank;
 }
 
 /** Lowest level at which a member may appear, as a rank: 2 `redacted`, 3 `full`. */
 type GateRank = 2 | 3;
 
-/** Rule for one member: its level, the kind of text that replaces it below `redacted` (`Degraded`), or rules for the members or elements in it. */
-export type GateNode = GateRank | Degraded | { readonly members: GateTree } | { readonly elements: GateTree };
+/**
+ * Rule for one member: its level, the kind of text that replaces it below `redacted` (`Degraded`),
+ * or rules for the members or elements in it.
+ */
+export type GateNode =
+  GateRank | Degraded | { readonly members: GateTree } | { readonly elements: GateTree };
 
 /** Members of an object that have a rule. All others are at `metadata` (AEP-0002 §5.1.4). */
 export type GateTree = readonly (readonly [name: string, node: GateNode])[];
 
-/** Returns the rule for a member. A tree is a list, so a name from the sender such as `constructor` finds nothing inherited. */
+/**
+ * Returns the rule for a member. A tree is a list, so a name from the sender such as `constructor`
+ * finds nothing inherited.
+ */
 export function nodeOf(tree: GateTree, name: string): GateNode | undefined {
   for (const entry of tree) if (entry[0] === name) return entry[1];
   return undefined;
 }
 
-/** Returns the prompt of `attention.requested` below `redacted`: only structure, no content (AEP-0002 §5.3, AEP-0003 §9.2). */
-export function promptOf({ agent, subject }: { readonly agent: string; readonly subject?: string | undefined }, request: JsonValue | undefined): string {
+/**
+ * Returns the prompt of `attention.requested` below `redacted`: only structure, no content
+ * (AEP-0002 §5.3, AEP-0003 §9.2).
+ */
+export function promptOf(
+  { agent, subject }: { readonly agent: string; readonly subject?: string | undefined },
+  request: JsonValue | undefined,
+): string {
   const asks = `${agent} requests ${ownString(request, 'kind') ?? 'attention'}`;
   return subject === undefined ? asks : `${asks}: ${subject}`;
 }
 
-/** Returns the label of an option, field or choice below `redacted`: its `id`, otherwise its number in the list, from 1. */
+/**
+ * Returns the label of an option, field or choice below `redacted`: its `id`, otherwise its number
+ * in the list, from 1.
+ */
 export function labelOf(owner: JsonValue | undefined, index: number): string {
   const id = own(owner, 'id');
   return String(typeof id === 'string' || typeof id === 'number' ? id : index + 1);

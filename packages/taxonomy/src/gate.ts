@@ -1,23 +1,46 @@
-// A gate tree says which capture level each member of a payload needs. A rank is a level as a number, from 0 for `none` to 3 for `full`.
-import { type AepEvent, type Capture, captureOf, type JsonObject, type JsonValue, type WireEvent } from '@aepkit/envelope';
+// A gate tree says which capture level each member of a payload needs. A rank is a level as a
+// number, from 0 for `none` to 3 for `full`.
+import {
+  type AepEvent,
+  type Capture,
+  captureOf,
+  type JsonObject,
+  type JsonValue,
+  type WireEvent,
+} from '@aepkit/envelope';
 import { elementsOf, isObject, JsonEditor, own } from '@aepkit/utils';
 
 import { GateError } from './errors.js';
-import { FULL, type GateNode, type GateTree, labelOf, levelRank, METADATA, nodeOf, NONE, promptOf } from './gate-tree.js';
+import {
+  FULL,
+  type GateNode,
+  type GateTree,
+  labelOf,
+  levelRank,
+  METADATA,
+  nodeOf,
+  NONE,
+  promptOf,
+} from './gate-tree.js';
 import { gates } from './generated/gates.js';
 
 /**
- * Lowers an Event to a ceiling, the highest capture level that its receiver may see. Does not redact (AEP-0001 §8.2, AEP-0002 §5.1).
+ * Lowers an Event to a ceiling, the highest capture level that its receiver may see. Does not
+ * redact (AEP-0001 §8.2, AEP-0002 §5.1).
  *
- * - An Event at or below the ceiling is returned unchanged, as the same object. If it contains a member that its schema allows only above the
- *   ceiling, that member is removed anyway.
- * - From an Event above the ceiling, members above it are removed at any depth, and `capture` is changed. Below `redacted`, prompts and labels are
- *   replaced: prompts by `{agent} requests {kind}: {subject}`, labels by the id next to them. Answers keep only numbers and booleans. Types
- *   without a schema, such as vendor types, or whose schema lists no members, lose their `data`.
- * - `full` becomes `metadata` if the ceiling is `redacted`, because removing members does not redact text.
+ * - An Event at or below the ceiling is returned unchanged, as the same object. If it contains a
+ *   member that its schema allows only above the ceiling, that member is removed anyway.
+ * - From an Event above the ceiling, members above it are removed at any depth, and `capture` is
+ *   changed. Below `redacted`, prompts and labels are replaced: prompts by
+ *   `{agent} requests {kind}: {subject}`, labels by the id next to them. Answers keep only numbers
+ *   and booleans. Types without a schema, such as vendor types, or whose schema lists no members,
+ *   lose their `data`.
+ * - `full` becomes `metadata` if the ceiling is `redacted`, because removing members does not
+ *   redact text.
  *
- * Everything else keeps its text exactly: large numbers, escapes and the order of members. Lowering twice gives the same result as lowering once.
- * Text or structure that does not fit the schema is removed where the schema expects content.
+ * Everything else keeps its text exactly: large numbers, escapes and the order of members. Lowering
+ * twice gives the same result as lowering once. Text or structure that does not fit the schema is
+ * removed where the schema expects content.
  *
  * Throws {@link GateError}: `unknown-level` or `text-mismatch`.
  *
@@ -30,23 +53,36 @@ export function gate(wire: WireEvent, ceiling: Capture): WireEvent {
   const { event } = wire;
   const tree = gates.get(event.type);
   // We cannot redact here, so an Event is only ever lowered to `metadata` or `none`.
-  if (levelRank(captureOf(event)) > limit) return limit === NONE ? lower(wire, undefined, NONE, 'none') : lower(wire, tree, METADATA, 'metadata');
+  if (levelRank(captureOf(event)) > limit) {
+    return limit === NONE
+      ? lower(wire, undefined, NONE, 'none')
+      : lower(wire, tree, METADATA, 'metadata');
+  }
   // The Event claims an allowed level, but its payload may contain more than that.
   if (event.data === undefined) return wire;
   if (limit === NONE) return lower(wire, undefined, NONE);
   return tree !== undefined && hasAbove(tree, event.data, limit) ? lower(wire, tree, limit) : wire;
 }
 
-/** Whether an object contains a member that its schema allows only above a rank. Recursion follows the schema, not the data. */
+/**
+ * Whether an object contains a member that its schema allows only above a rank. Recursion follows
+ * the schema, not the data.
+ */
 function hasAbove(tree: GateTree, data: JsonValue, rank: number): boolean {
-  return isObject(data) && tree.some(([name, node]) => Object.hasOwn(data, name) && isAbove(node, data[name], rank));
+  return (
+    isObject(data) &&
+    tree.some(([name, node]) => Object.hasOwn(data, name) && isAbove(node, data[name], rank))
+  );
 }
 
 function isAbove(node: GateNode, value: JsonValue | undefined, rank: number): boolean {
-  // A string node marks a prompt, a label or answers. Their text does not show its level, so we trust `capture`.
+  // A string node marks a prompt, a label or answers. Their text does not show its level, so we
+  // trust `capture`.
   if (value === undefined || typeof node === 'string') return false;
   if (typeof node === 'number') return node > rank;
-  return 'members' in node ? hasAbove(node.members, value, rank) : elementsOf(value).some((element) => hasAbove(node.elements, element, rank));
+  return 'members' in node
+    ? hasAbove(node.members, value, rank)
+    : elementsOf(value).some((element) => hasAbove(node.elements, element, rank));
 }
 
 interface Lowering {
@@ -54,12 +90,23 @@ interface Lowering {
   readonly event: AepEvent;
   /** Members above this rank are removed. */
   readonly rank: number;
-  /** Whether `capture` changes. Then prompts, labels and answers are replaced, and content that cannot be classified is removed. */
+  /**
+   * Whether `capture` changes. Then prompts, labels and answers are replaced, and content that
+   * cannot be classified is removed.
+   */
   readonly isLevelLowered: boolean;
 }
 
-/** Edits the text of an Event. If `tree` is undefined, all of `data` is removed. If `capture` is undefined, the Event keeps its level. */
-function lower({ event, json }: WireEvent, tree: GateTree | undefined, rank: number, capture?: Capture): WireEvent {
+/**
+ * Edits the text of an Event. If `tree` is undefined, all of `data` is removed. If `capture` is
+ * undefined, the Event keeps its level.
+ */
+function lower(
+  { event, json }: WireEvent,
+  tree: GateTree | undefined,
+  rank: number,
+  capture?: Capture,
+): WireEvent {
   const editor = new JsonEditor(json);
   let data: JsonObject | undefined;
   try {
@@ -68,17 +115,22 @@ function lower({ event, json }: WireEvent, tree: GateTree | undefined, rank: num
       if (name !== 'data') return true;
       if (tree === undefined) return false;
       const lowering = { editor, event, rank, isLevelLowered: capture !== undefined };
-      data = JSON.parse(editor.edited(() => lowerMembers(lowering, tree, event.data, 0))) as JsonObject;
+      data = JSON.parse(
+        editor.edited(() => lowerMembers(lowering, tree, event.data, 0)),
+      ) as JsonObject;
       return true;
     });
   } catch {
     throw new GateError('text-mismatch', 'json must be the text of one JSON object');
   }
-  // An Event without the attribute `capture` counts as `metadata`, so `none` has to be added to its text.
+  // An Event without the attribute `capture` counts as `metadata`, so `none` has to be added to its
+  // text.
   if (capture === 'none' && own(event, 'capture') === undefined) editor.append('capture', '"none"');
-  const lowered: AepEvent & { capture?: Capture } = data === undefined ? withoutData(event) : { ...event, data };
+  const lowered: AepEvent & { capture?: Capture } =
+    data === undefined ? withoutData(event) : { ...event, data };
   if (capture !== undefined) lowered.capture = capture;
-  // `WireEvent.received`, the original text of a command, is left out because it may contain content above the ceiling.
+  // `WireEvent.received`, the original text of a command, is left out because it may contain
+  // content above the ceiling.
   return { event: lowered, json: editor.result() };
 }
 
@@ -86,8 +138,16 @@ function withoutData({ data: _, ...attributes }: AepEvent): AepEvent {
   return attributes;
 }
 
-/** Lowers the next object of the text. `parsed` is its value, and `index` its place in a list, which `labelOf` needs if the object has no id. */
-function lowerMembers(lowering: Lowering, tree: GateTree, parsed: JsonValue | undefined, index: number): void {
+/**
+ * Lowers the next object of the text. `parsed` is its value, and `index` its place in a list, which
+ * `labelOf` needs if the object has no id.
+ */
+function lowerMembers(
+  lowering: Lowering,
+  tree: GateTree,
+  parsed: JsonValue | undefined,
+  index: number,
+): void {
   const { editor, event, rank, isLevelLowered } = lowering;
   editor.filter('{', (name) => {
     const node = nodeOf(tree, name);
@@ -95,21 +155,36 @@ function lowerMembers(lowering: Lowering, tree: GateTree, parsed: JsonValue | un
     if (typeof node === 'object') return lowerContainer(lowering, node, own(parsed, name), 0);
     if (node === undefined || !isLevelLowered) return true;
     if (node === 'values') return lowerContainer(lowering, node, undefined, 0);
-    editor.replace(JSON.stringify(node === 'label' ? labelOf(parsed, index) : promptOf(event, parsed)));
+    editor.replace(
+      JSON.stringify(node === 'label' ? labelOf(parsed, index) : promptOf(event, parsed)),
+    );
     return true;
   });
 }
 
-/** Lowers the next value, which the schema expects to be an object or a list. Returns whether it stays. */
-function lowerContainer(lowering: Lowering, node: Extract<GateNode, object | 'values'>, parsed: JsonValue | undefined, index: number): boolean {
+/**
+ * Lowers the next value, which the schema expects to be an object or a list. Returns whether it
+ * stays.
+ */
+function lowerContainer(
+  lowering: Lowering,
+  node: Extract<GateNode, object | 'values'>,
+  parsed: JsonValue | undefined,
+  index: number,
+): boolean {
   const { editor, isLevelLowered } = lowering;
   const open = node !== 'values' && 'elements' in node ? '[' : '{';
   // Text or structure of another type cannot be classified. Numbers, booleans and null stay.
   if (editor.peek() !== open) return !isLevelLowered || !'"{['.includes(editor.peek());
-  // `values` are the answers to a form. We do not have that form here, so any string could be free text (AEP-0006).
-  // Only numbers and booleans stay. Their JSON starts with a minus sign, a digit, `t` or `f`.
+  // `values` are the answers to a form. We do not have that form here, so any string could be free
+  // text (AEP-0006). Only numbers and booleans stay. Their JSON starts with a minus sign, a digit,
+  // `t` or `f`.
   if (node === 'values') editor.filter(open, () => /[-\dtf]/.test(editor.peek()));
   else if ('members' in node) lowerMembers(lowering, node.members, parsed, index);
-  else editor.filter(open, (_, at) => lowerContainer(lowering, { members: node.elements }, elementsOf(parsed)[at], at));
+  else {
+    editor.filter(open, (_, at) =>
+      lowerContainer(lowering, { members: node.elements }, elementsOf(parsed)[at], at),
+    );
+  }
   return true;
 }

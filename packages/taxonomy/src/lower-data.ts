@@ -1,4 +1,5 @@
-// The capture levels, from least to most content: `none` (no payload), `metadata` (names and numbers), `redacted` (text without secrets), `full`.
+// The capture levels, from least to most content: `none` (no payload), `metadata` (names and
+// numbers), `redacted` (text without secrets), `full`.
 import { type Capture, digest, type JsonObject } from '@aepkit/envelope';
 import { elementsOf, isObject, own } from '@aepkit/utils';
 
@@ -8,9 +9,15 @@ import { fitContent, redactContent, type Redactor } from './redactor.js';
 
 /** Options of {@link lowerData}. */
 export interface LowerContext extends GateContext {
-  /** Redaction pipeline. Without one, `redacted` becomes `metadata`, because removing members does not redact text (AEP-0001 §8.2(e)). */
+  /**
+   * Redaction pipeline. Without one, `redacted` becomes `metadata`, because removing members does
+   * not redact text (AEP-0001 §8.2(e)).
+   */
   readonly redactor?: Redactor | undefined;
-  /** Maximum size of the payload in bytes of JSON. Long strings that `metadata` would not show are cut to fit. Default: no limit. */
+  /**
+   * Maximum size of the payload in bytes of JSON. Long strings that `metadata` would not show are
+   * cut to fit. Default: no limit.
+   */
   readonly maxBytes?: number | undefined;
 }
 
@@ -24,8 +31,10 @@ export interface LoweredData {
 }
 
 /**
- * Lowers a full payload to a capture level, for emitters (AEP-0003 §9.1 to §9.5). Adds digests of the original content and removes members above
- * the level. At `redacted`, the rest of the content goes through the redaction pipeline. At `metadata`, prompts and labels are built from names and ids.
+ * Lowers a full payload to a capture level, for emitters (AEP-0003 §9.1 to §9.5). Adds digests of
+ * the original content and removes members above the level. At `redacted`, the rest of the content
+ * goes through the redaction pipeline. At `metadata`, prompts and labels are built from names and
+ * ids.
  *
  * Throws {@link GateError} `unknown-level`.
  *
@@ -33,21 +42,35 @@ export interface LoweredData {
  * lowerData('tool.requested', { tool: { name: 'Bash' }, args: { command: 'ls' } }, 'metadata', { agent: 'my-agent' });
  * // { capture: 'metadata', data: { tool: { name: 'Bash' }, args_digest: '…' } }
  */
-export function lowerData(type: string, original: JsonObject, level: Capture, context: LowerContext): LoweredData {
+export function lowerData(
+  type: string,
+  original: JsonObject,
+  level: Capture,
+  context: LowerContext,
+): LoweredData {
   if (level === 'none') return { capture: 'none', data: undefined };
   const { redactor, maxBytes } = context;
   const data = withDerived(type, original, context);
-  const fallback: LoweredData = { capture: 'metadata', data: gateData(type, data, 'metadata', context) };
+  const fallback: LoweredData = {
+    capture: 'metadata',
+    data: gateData(type, data, 'metadata', context),
+  };
   if (level === 'metadata' || (level === 'redacted' && redactor === undefined)) return fallback;
-  const content = gateData(type, level === 'full' ? data : withRedactedCopies(type, data), level, context) ?? {};
+  const content =
+    gateData(type, level === 'full' ? data : withRedactedCopies(type, data), level, context) ?? {};
   // Only values that are missing or different in `atMetadata` have to be redacted or cut.
   // If there are none, `gateData` returns the same object, and `metadata` shows everything.
   const atMetadata = gateData(type, content, 'metadata', context);
   if (atMetadata === undefined || atMetadata === content) return fallback;
   const pipeline = level === 'full' ? undefined : redactor;
   try {
-    const lowered = maxBytes === undefined ? redactContent(content, atMetadata, pipeline) : fitContent(content, atMetadata, pipeline, maxBytes);
-    return lowered === undefined ? fallback : { capture: level, data: withValidResult(type, lowered) };
+    const lowered =
+      maxBytes === undefined
+        ? redactContent(content, atMetadata, pipeline)
+        : fitContent(content, atMetadata, pipeline, maxBytes);
+    return lowered === undefined
+      ? fallback
+      : { capture: level, data: withValidResult(type, lowered) };
   } catch (failure) {
     // Content that cannot be redacted is not shown (AEP-0003 §9).
     return { ...fallback, failure };
@@ -63,26 +86,39 @@ const DIGESTS: ReadonlyMap<string, readonly [content: string, digest: string]> =
 ]);
 
 /** Adds what follows from the original: its digest, and the prompt of a request that has none. */
-function withDerived(type: string, data: JsonObject, { agent, subject, prompt }: GateContext): JsonObject {
-  if (type === 'attention.requested' && !Object.hasOwn(data, 'prompt')) return { ...data, prompt: prompt ?? promptOf({ agent, subject }, data) };
+function withDerived(
+  type: string,
+  data: JsonObject,
+  { agent, subject, prompt }: GateContext,
+): JsonObject {
+  if (type === 'attention.requested' && !Object.hasOwn(data, 'prompt')) {
+    return { ...data, prompt: prompt ?? promptOf({ agent, subject }, data) };
+  }
   const names = DIGESTS.get(type);
   if (names === undefined || !Object.hasOwn(data, names[0])) return data;
   const [name, digestName] = names;
   const { [name]: content = null, ...others } = data;
   const derived = { ...others, [digestName]: digest(content) };
-  // `args` must be an object, and `result` an object or a string (AEP-0002 §8). Agents may send other types.
-  // If the content is `null`, or `args` is not an object, only the digest stays. `withValidResult` converts other invalid results after redaction.
-  return content === null || (name === 'args' && !isObject(content)) ? derived : { ...derived, [name]: content };
+  // `args` must be an object, and `result` an object or a string (AEP-0002 §8). Agents may send
+  // other types. If the content is `null`, or `args` is not an object, only the digest stays.
+  // `withValidResult` converts other invalid results after redaction.
+  return content === null || (name === 'args' && !isObject(content))
+    ? derived
+    : { ...derived, [name]: content };
 }
 
-/** Members that exist verbatim for `full`, and with the suffix `_redacted` for `redacted` (AEP-0002 §6). Some are in the elements of lists. */
-const VERBATIM_MEMBERS: ReadonlyMap<string, readonly [member: string, ...lists: string[]]> = new Map([
-  ['tool.requested', ['args']],
-  ['tool.completed', ['result']],
-  ['resource.retrieval.returned', ['content', 'documents']],
-  ['resource.retrieval.reranked', ['content', 'input_documents', 'output_documents']],
-  ['resource.citation.recorded', ['cited_text', 'citations']],
-]);
+/**
+ * Members that exist verbatim for `full`, and with the suffix `_redacted` for `redacted` (AEP-0002
+ * §6). Some are in the elements of lists.
+ */
+const VERBATIM_MEMBERS: ReadonlyMap<string, readonly [member: string, ...lists: string[]]> =
+  new Map([
+    ['tool.requested', ['args']],
+    ['tool.completed', ['result']],
+    ['resource.retrieval.returned', ['content', 'documents']],
+    ['resource.retrieval.reranked', ['content', 'input_documents', 'output_documents']],
+    ['resource.citation.recorded', ['cited_text', 'citations']],
+  ]);
 
 /** Copies each verbatim member to the name that it has at `redacted`. */
 function withRedactedCopies(type: string, data: JsonObject): JsonObject {
@@ -91,20 +127,31 @@ function withRedactedCopies(type: string, data: JsonObject): JsonObject {
   if (lists.length === 0) return withRedactedCopy(data, member);
   const result = { ...data };
   for (const list of lists) {
-    if (Array.isArray(own(data, list))) result[list] = elementsOf(data[list]).map((item) => (isObject(item) ? withRedactedCopy(item, member) : item));
+    if (Array.isArray(own(data, list))) {
+      result[list] = elementsOf(data[list]).map((item) =>
+        isObject(item) ? withRedactedCopy(item, member) : item,
+      );
+    }
   }
   return result;
 }
 
 function withRedactedCopy(data: JsonObject, member: string): JsonObject {
   const content = own(data, member);
-  return content === undefined || Object.hasOwn(data, `${member}_redacted`) ? data : { ...data, [`${member}_redacted`]: content };
+  return content === undefined || Object.hasOwn(data, `${member}_redacted`)
+    ? data
+    : { ...data, [`${member}_redacted`]: content };
 }
 
-/** A result must be an object or a string. Other values become JSON text, but only after redaction, which works better on structure. */
+/**
+ * A result must be an object or a string. Other values become JSON text, but only after redaction,
+ * which works better on structure.
+ */
 function withValidResult(type: string, data: JsonObject): JsonObject {
   if (type !== 'tool.completed') return data;
   const name = Object.hasOwn(data, 'result') ? 'result' : 'result_redacted';
   const result = own(data, name);
-  return result === undefined || typeof result === 'string' || isObject(result) ? data : { ...data, [name]: JSON.stringify(result) };
+  return result === undefined || typeof result === 'string' || isObject(result)
+    ? data
+    : { ...data, [name]: JSON.stringify(result) };
 }

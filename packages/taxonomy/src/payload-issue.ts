@@ -17,7 +17,8 @@ import { checkLimit } from '@aepkit/utils';
  * - `data-at-none`: the Event has `data`, but its `capture` is `none`.
  * - `missing-data` (warning): `data` is missing, although its schema has required members.
  * - `missing-step`: a `run.step.*` Event has no `step`.
- * - `low-severity` (warning): a request to people is below `notice`, so it may be dropped if a consumer is slow.
+ * - `low-severity` (warning): a request to people is below `notice`, so it may be dropped if a
+ *   consumer is slow.
  * - `misplaced-member`: a member is not allowed here. A warning if it only has no effect.
  * - `missing-fields`: a form has no fields.
  * - `duplicate-id` (warning): a list contains the same id twice.
@@ -28,7 +29,8 @@ import { checkLimit } from '@aepkit/utils';
  * - `several-offsets`: a citation has more than one kind of offset.
  * - `empty-token` (warning): a name is the empty string.
  *
- * From both: `more`: there are more issues than `maxIssues`. It is always an error, because the omitted issues may be errors.
+ * From both: `more`: there are more issues than `maxIssues`. It is always an error, because the
+ * omitted issues may be errors.
  */
 export type PayloadIssueCode =
   | 'missing-member'
@@ -58,7 +60,10 @@ export interface PayloadIssue {
   readonly code: PayloadIssueCode;
   /** `error` if the specification requires the rule, `warning` if it recommends it. */
   readonly severity: 'error' | 'warning';
-  /** Place in the Event: `$.data.tool.name`, `$.data.fields[0].choices`, `$.data["gen_ai.usage.input_tokens"]`. */
+  /**
+   * Place in the Event: `$.data.tool.name`, `$.data.fields[0].choices`,
+   * `$.data["gen_ai.usage.input_tokens"]`.
+   */
   readonly path: string;
   /** Explanation for people. Starts with the path. Contains names of members, but no values. */
   readonly message: string;
@@ -67,8 +72,8 @@ export interface PayloadIssue {
 /** Options of {@link validatePayload} and {@link checkEmission}. */
 export interface IssueOptions {
   /**
-   * Maximum number of issues. If there are more, one with the code `more` follows. Default: 100. `Infinity` turns the
-   * limit off.
+   * Maximum number of issues. If there are more, one with the code `more` follows. Default: 100.
+   * `Infinity` turns the limit off.
    */
   readonly maxIssues?: number;
 }
@@ -85,8 +90,21 @@ export function issueList(options: IssueOptions | undefined): IssueList {
 }
 
 /** Adds an issue. The first one above the limit becomes `more`, and later ones are dropped. */
-export function report(list: IssueList, code: PayloadIssueCode, path: string, detail: string, severity: 'error' | 'warning' = 'error'): void {
+export function report(
+  list: IssueList,
+  code: PayloadIssueCode,
+  path: string,
+  detail: string,
+  severity: 'error' | 'warning' = 'error',
+): void {
   const { issues, max } = list;
   if (issues.length < max) issues.push({ code, severity, path, message: `${path}: ${detail}` });
-  else if (issues.length === max) issues.push({ code: 'more', severity: 'error', path: '$', message: '$: there are more issues' });
+  else if (issues.length === max) {
+    issues.push({
+      code: 'more',
+      severity: 'error',
+      path: '$',
+      message: '$: there are more issues',
+    });
+  }
 }

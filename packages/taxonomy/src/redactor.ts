@@ -1,85 +1,147 @@
-// Redacts and shortens the content of a payload. Content is every value that differs from the same payload at the level `metadata`.
+// Redacts and shortens the content of a payload. Content is every value that differs from the same
+// payload at the level `metadata`.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import { isObject, utf8Length } from '@aepkit/utils';
 
-/** A redaction pipeline (AEP-0003 §9.4), such as `createRedactor` of `@aepkit/redaction` returns. */
+/**
+ * A redaction pipeline (AEP-0003 §9.4), such as `createRedactor` of `@aepkit/redaction` returns.
+ */
 export interface Redactor {
   /** Returns a string without secrets, home folders and personal data. */
   text(text: string): string;
-  /** Redacts every string of a JSON value, and the values of members with names such as `password`. The value keeps its shape. */
+  /**
+   * Redacts every string of a JSON value, and the values of members with names such as `password`.
+   * The value keeps its shape.
+   */
   value(value: JsonValue): JsonValue;
 }
 
 /**
- * Calls `transform` for every value that differs from its form at `metadata`, and for everything that cannot be compared.
+ * Calls `transform` for every value that differs from its form at `metadata`, and for everything
+ * that cannot be compared.
  *
  * @param transform receives a value and the name of its member, if it has one
  */
-function mapContent(value: JsonValue, atMetadata: JsonValue | undefined, transform: (value: JsonValue, name?: string) => JsonValue): JsonValue {
+function mapContent(
+  value: JsonValue,
+  atMetadata: JsonValue | undefined,
+  transform: (value: JsonValue, name?: string) => JsonValue,
+): JsonValue {
   if (value === atMetadata) return value;
   if (Array.isArray(value) && Array.isArray(atMetadata) && value.length === atMetadata.length) {
-    return value.map((item: JsonValue, index) => mapContent(item, atMetadata[index] as JsonValue, transform));
+    return value.map((item: JsonValue, index) =>
+      mapContent(item, atMetadata[index] as JsonValue, transform),
+    );
   }
   if (!isObject(value) || !isObject(atMetadata)) return transform(value);
-  return mapMembers(value, (item, name) => (Object.hasOwn(atMetadata, name) ? mapContent(item, atMetadata[name], transform) : transform(item, name)));
+  return mapMembers(value, (item, name) =>
+    Object.hasOwn(atMetadata, name)
+      ? mapContent(item, atMetadata[name], transform)
+      : transform(item, name),
+  );
 }
 
 /** Uses `fromEntries`, because assigning a key such as `__proto__` would set the prototype. */
-function mapMembers(object: JsonObject, transform: (value: JsonValue, name: string) => JsonValue): JsonObject {
-  return Object.fromEntries(Object.entries(object).map(([name, value]) => [name, transform(value, name)]));
+function mapMembers(
+  object: JsonObject,
+  transform: (value: JsonValue, name: string) => JsonValue,
+): JsonObject {
+  return Object.fromEntries(
+    Object.entries(object).map(([name, value]) => [name, transform(value, name)]),
+  );
 }
 
-/** Redacts the content of a payload, if there is a pipeline. Throws its errors, and TypeError if it changes the shape of a value. */
-export function redactContent(content: JsonObject, atMetadata: JsonObject, redactor: Redactor | undefined): JsonObject {
-  return redactor === undefined ? content : (mapContent(content, atMetadata, (value, name) => redactMember(value, name, redactor)) as JsonObject);
+/**
+ * Redacts the content of a payload, if there is a pipeline. Throws its errors, and TypeError if it
+ * changes the shape of a value.
+ */
+export function redactContent(
+  content: JsonObject,
+  atMetadata: JsonObject,
+  redactor: Redactor | undefined,
+): JsonObject {
+  return redactor === undefined
+    ? content
+    : (mapContent(content, atMetadata, (value, name) =>
+        redactMember(value, name, redactor),
+      ) as JsonObject);
 }
 
 function redactMember(value: JsonValue, name: string | undefined, redactor: Redactor): JsonValue {
   const redacted = runPipeline(value, name, redactor);
-  if (redacted !== undefined && (typeof value !== 'string' || typeof redacted === 'string')) return redacted;
+  if (redacted !== undefined && (typeof value !== 'string' || typeof redacted === 'string')) {
+    return redacted;
+  }
   throw new TypeError('the redaction pipeline changed the shape of a value');
 }
 
 /** Passes the name along, because everything in a member named like a credential is a secret. */
-function runPipeline(value: JsonValue, name: string | undefined, redactor: Redactor): JsonValue | undefined {
-  if (name === undefined) return typeof value === 'string' ? redactor.text(value) : redactor.value(value);
+function runPipeline(
+  value: JsonValue,
+  name: string | undefined,
+  redactor: Redactor,
+): JsonValue | undefined {
+  if (name === undefined) {
+    return typeof value === 'string' ? redactor.text(value) : redactor.value(value);
+  }
   const wrapped = redactor.value({ [name]: value });
   // Do not look the member up by its name. The pipeline changes a name that contains a secret.
-  return isObject(wrapped) && Object.keys(wrapped).length === 1 ? Object.values(wrapped)[0] : undefined;
+  return isObject(wrapped) && Object.keys(wrapped).length === 1
+    ? Object.values(wrapped)[0]
+    : undefined;
 }
 
-/** Maximum depth of content. An Event may have 64 levels, which leaves 8 for the envelope and the payload around the content. */
+/**
+ * Maximum depth of content. An Event may have 64 levels, which leaves 8 for the envelope and the
+ * payload around the content.
+ */
 const MAX_DEPTH = 56;
 /** Lengths that strings may keep, in UTF-16 units, tried one after the other. */
 const LENGTHS = [Infinity, 65_536, 16_384, 4096, 1024, 256];
-/** Number of UTF-16 units removed from the end of a cut string after redaction: they may be half of a secret, which no pipeline recognises. */
+/**
+ * Number of UTF-16 units removed from the end of a cut string after redaction: they may be half of
+ * a secret, which no pipeline recognises.
+ */
 const SAFETY_MARGIN = 16_384;
 const ELLIPSIS = '…';
 
 /**
- * Redacts and shortens the content of a payload until it fits: the longest strings are cut first, all to one length. Returns undefined if that is
- * not enough. Strings are cut before they are redacted, so that the work is bounded.
+ * Redacts and shortens the content of a payload until it fits: the longest strings are cut first,
+ * all to one length. Returns undefined if that is not enough. Strings are cut before they are
+ * redacted, so that the work is bounded.
  */
-export function fitContent(content: JsonObject, atMetadata: JsonObject, redactor: Redactor | undefined, maxBytes: number): JsonObject | undefined {
+export function fitContent(
+  content: JsonObject,
+  atMetadata: JsonObject,
+  redactor: Redactor | undefined,
+  maxBytes: number,
+): JsonObject | undefined {
   for (const length of LENGTHS) {
-    const cutAll = (value: JsonValue): JsonValue => mapStrings(value, (text) => cutString(text, length));
+    const cutAll = (value: JsonValue): JsonValue =>
+      mapStrings(value, (text) => cutString(text, length));
     const cut = mapContent(content, atMetadata, cutAll) as JsonObject;
     if (utf8Length(JSON.stringify(cut)) > maxBytes) continue;
     if (redactor === undefined) return cut;
-    // `cut` only showed that this length can fit. Redact the original instead, because the cut may have split a secret.
+    // `cut` only showed that this length can fit. Redact the original instead, because the cut may
+    // have split a secret.
     const cutWithMargin = (text: string): string => {
       if (text.length <= length + SAFETY_MARGIN) return text;
       const redacted = redactor.text(cutString(text, length + SAFETY_MARGIN, ''));
       return cutString(redacted, Math.max(0, redacted.length - SAFETY_MARGIN));
     };
-    const redacted = mapContent(content, atMetadata, (value, name) => cutAll(redactMember(mapStrings(value, cutWithMargin), name, redactor))) as JsonObject;
+    const redacted = mapContent(content, atMetadata, (value, name) =>
+      cutAll(redactMember(mapStrings(value, cutWithMargin), name, redactor)),
+    ) as JsonObject;
     // Measure again, because a replacement can be longer than its secret.
     if (utf8Length(JSON.stringify(redacted)) <= maxBytes) return redacted;
   }
   return undefined;
 }
 
-/** Changes every string in a value, and replaces arrays and objects deeper than {@link MAX_DEPTH} by an ellipsis. */
+/**
+ * Changes every string in a value, and replaces arrays and objects deeper than {@link MAX_DEPTH} by
+ * an ellipsis.
+ */
 function mapStrings(value: JsonValue, change: (text: string) => string, depth = 0): JsonValue {
   if (typeof value === 'string') return change(value);
   if (typeof value !== 'object' || value === null) return value;

@@ -5,7 +5,10 @@ import type { CoreType } from './generated/payloads.js';
 /** How far consumers and emitters have to support a type (AEP-0002 §1). */
 export type TypeStatus = 'mandatory' | 'optional' | 'reserved';
 
-/** Scope of the Events of a type: a session, the agent as a whole, or a command to a session (AEP-0002 §3). */
+/**
+ * Scope of the Events of a type: a session, the agent as a whole, or a command to a session
+ * (AEP-0002 §3).
+ */
 export type TypeScope = 'session' | 'agent' | 'command';
 
 /** One row of the {@link registry}. */
@@ -15,7 +18,10 @@ export interface TypeEntry {
   readonly category: string;
   readonly status: TypeStatus;
   readonly scope: TypeScope;
-  /** Whether the type may still change. Endpoints announce such types in `capabilities.experimental` (AEP-0003 §4). */
+  /**
+   * Whether the type may still change. Endpoints announce such types in `capabilities.experimental`
+   * (AEP-0003 §4).
+   */
   readonly experimental: boolean;
   /** Meaning of an Event of this type, in a few words. */
   readonly summary: string;
@@ -23,7 +29,10 @@ export interface TypeEntry {
   readonly hasSchema: boolean;
 }
 
-/** In a summary, "terminal" means that the Event ends its session, run or request. An "ack" is the answer to a command. */
+/**
+ * In a summary, "terminal" means that the Event ends its session, run or request. An "ack" is the
+ * answer to a command.
+ */
 type Row = readonly [type: CoreType, summary: string];
 
 const MANDATORY: readonly Row[] = [
@@ -88,20 +97,34 @@ function entryOf([type, summary]: Row, status: TypeStatus): TypeEntry {
   const category = type.slice(0, type.indexOf('.'));
   const experimental = EXPERIMENTAL_CATEGORIES.includes(category);
   const eventScope = category === 'agent' ? 'agent' : 'session';
-  return { type, category, status, scope: isCommand(type) ? 'command' : eventScope, experimental, summary, hasSchema: status !== 'reserved' };
+  return {
+    type,
+    category,
+    status,
+    scope: isCommand(type) ? 'command' : eventScope,
+    experimental,
+    summary,
+    hasSchema: status !== 'reserved',
+  };
 }
 
-/** The 46 types of AEP 0.1: 14 mandatory, 30 optional, 2 reserved (AEP-0002 §6). `typeEntry` finds one by name. */
+/**
+ * The 46 types of AEP 0.1: 14 mandatory, 30 optional, 2 reserved (AEP-0002 §6). `typeEntry` finds
+ * one by name.
+ */
 export const registry: readonly TypeEntry[] = /* @__PURE__ */ Object.freeze([
   ...MANDATORY.map((row) => entryOf(row, 'mandatory')),
   ...OPTIONAL.map((row) => entryOf(row, 'optional')),
   ...RESERVED.map((row) => entryOf(row, 'reserved')),
 ]);
 
-const byType: ReadonlyMap<string, TypeEntry> = /* @__PURE__ */ new Map(registry.map((entry) => [entry.type, entry]));
+const byType: ReadonlyMap<string, TypeEntry> = /* @__PURE__ */ new Map(
+  registry.map((entry) => [entry.type, entry]),
+);
 
 /**
- * Returns the entry of a registered type, or `undefined` for vendor types and unknown names. Consumers have to accept those as well (AEP-0002 §1).
+ * Returns the entry of a registered type, or `undefined` for vendor types and unknown names.
+ * Consumers have to accept those as well (AEP-0002 §1).
  *
  * @example
  * typeEntry('tool.denied')?.status; // 'mandatory'

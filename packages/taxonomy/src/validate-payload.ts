@@ -6,8 +6,9 @@ import { validators } from './generated/validators.js';
 import { issueList, type IssueOptions, type PayloadIssue } from './payload-issue.js';
 
 /**
- * Checks `data` against the schema of its type (AEP-0002 §5). Returns an empty list if it is valid, if there is no `data`, or if the type has no
- * schema, such as vendor types. Members that the schema does not list are valid. Only own properties count.
+ * Checks `data` against the schema of its type (AEP-0002 §5). Returns an empty list if it is valid,
+ * if there is no `data`, or if the type has no schema, such as vendor types. Members that the
+ * schema does not list are valid. Only own properties count.
  *
  * Endpoints must not reject Events because of this check (AEP-0003 §3.2).
  *
@@ -22,13 +23,23 @@ export function validatePayload(event: AepEvent, options?: IssueOptions): readon
 }
 
 /**
- * Returns the payload of an Event with its TypeScript type. Returns `undefined` if the Event has another type or no `data`, or if `data` does not
- * match its schema. Members that a vendor added are in the result, too, but without a type.
+ * Returns the payload of an Event with its TypeScript type. Returns `undefined` if the Event has
+ * another type or no `data`, or if `data` does not match its schema. Members that a vendor added
+ * are in the result, too, but without a type.
  *
  * @example
  * const tool = payloadOf(event, 'tool.failed')?.tool.name;
  */
-export function payloadOf<Type extends PayloadType>(event: AepEvent, type: Type): PayloadOf<Type> | undefined {
-  if (event.type !== type || !Object.hasOwn(event, 'data') || validatePayload(event, { maxIssues: 1 }).length > 0) return undefined;
+export function payloadOf<Type extends PayloadType>(
+  event: AepEvent,
+  type: Type,
+): PayloadOf<Type> | undefined {
+  if (
+    event.type !== type ||
+    !Object.hasOwn(event, 'data') ||
+    validatePayload(event, { maxIssues: 1 }).length > 0
+  ) {
+    return undefined;
+  }
   return event.data as PayloadOf<Type> | undefined;
 }

@@ -1,4 +1,4 @@
-import { parseEvent, type Capture, type WireEvent } from '@aepkit/envelope';
+import { type Capture, parseEvent, type WireEvent } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
@@ -11,18 +11,39 @@ import { rawScalars, spelled } from './spelled.js';
 const LEVELS = ['none', 'metadata', 'redacted', 'full'] as const;
 const RUNS = { numRuns: 600 };
 
-const vendor = fc.dictionary(fc.constantFrom('x_note', 'capture', 'data', 'label', '__proto__'), fc.constantFrom<unknown>(1, 'text', { a: ['b'] }, [], null), { maxKeys: 2 });
+const vendor = fc.dictionary(
+  fc.constantFrom('x_note', 'capture', 'data', 'label', '__proto__'),
+  fc.constantFrom<unknown>(1, 'text', { a: ['b'] }, [], null),
+  { maxKeys: 2 },
+);
 
 /** Events of every kind in any JSON form. `member` creates the members of payloads. */
 function wires(member: typeof likeSchema): fc.Arbitrary<WireEvent> {
   const payload = (type: string): fc.Arbitrary<unknown> => {
-    const schema = Object.hasOwn(payloadSchemas, type) ? payloadSchemas[type as keyof typeof payloadSchemas] : undefined;
-    const known = schema === undefined ? fc.constant({ any: 'thing' }) : followsSchema(schema, member);
-    return fc.tuple(known, vendor, fc.boolean()).map(([data, extra, first]) => Object.fromEntries(first ? [...Object.entries(extra), ...Object.entries(data as object)] : [...Object.entries(data as object), ...Object.entries(extra)]));
+    const schema = Object.hasOwn(payloadSchemas, type)
+      ? payloadSchemas[type as keyof typeof payloadSchemas]
+      : undefined;
+    const known =
+      schema === undefined ? fc.constant({ any: 'thing' }) : followsSchema(schema, member);
+    return fc
+      .tuple(known, vendor, fc.boolean())
+      .map(([data, extra, first]) =>
+        Object.fromEntries(
+          first
+            ? [...Object.entries(extra), ...Object.entries(data as object)]
+            : [...Object.entries(data as object), ...Object.entries(extra)],
+        ),
+      );
   };
   return fc
     .record({
-      type: fc.constantFrom(...TYPES, 'x.acme.session.synced', 'tool.exploded', 'attention.requested', 'attention.answered'),
+      type: fc.constantFrom(
+        ...TYPES,
+        'x.acme.session.synced',
+        'tool.exploded',
+        'attention.requested',
+        'attention.answered',
+      ),
       capture: fc.constantFrom<Capture | undefined>(...LEVELS, undefined, 'full', 'redacted'),
       subject: fc.option(fc.string({ minLength: 1 }), { nil: undefined }),
       note: fc.constantFrom<string | undefined>('x', undefined),
@@ -69,7 +90,10 @@ describe('gate, on any Event', () => {
         const before = rawScalars(wire.json);
         const after = rawScalars(gate(wire, level).json);
         for (const [path, raw] of after) {
-          const replaced = path === '/capture' || /\/data\/(prompt|(options|fields)\/.*label)$/.test(path) || (path === '/capture name' && !before.has(path));
+          const replaced =
+            path === '/capture' ||
+            /\/data\/(prompt|(options|fields)\/.*label)$/.test(path) ||
+            (path === '/capture name' && !before.has(path));
           if (!replaced) expect([path, raw]).toEqual([path, before.get(path)]);
         }
       }),
@@ -98,7 +122,9 @@ describe('gate, on any Event', () => {
     for (const [wire, first, second] of CASES) {
       const low = LEVELS.indexOf(first) < LEVELS.indexOf(second) ? first : second;
       const landsLower = wire.event.capture === 'full' && low === 'redacted';
-      expect(gate(gate(wire, first), second).json).toBe(gate(wire, landsLower ? 'metadata' : low).json);
+      expect(gate(gate(wire, first), second).json).toBe(
+        gate(wire, landsLower ? 'metadata' : low).json,
+      );
     }
   });
 });

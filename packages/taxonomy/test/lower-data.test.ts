@@ -11,7 +11,8 @@ function testRedactor(secret = 'hunter2'): Redactor & { longest: number } {
       redactor.longest = Math.max(redactor.longest, text.length);
       return text.replaceAll(secret, '[R]');
     },
-    value: (value: JsonValue) => JSON.parse(JSON.stringify(value).replaceAll(secret, '[R]')) as JsonValue,
+    value: (value: JsonValue) =>
+      JSON.parse(JSON.stringify(value).replaceAll(secret, '[R]')) as JsonValue,
   };
   return redactor;
 }
@@ -23,11 +24,22 @@ describe('a payload that is lowered', () => {
   it.each([
     ['none', undefined],
     ['metadata', { tool, args_digest: digest({ command: 'hunter2' }) }],
-    ['redacted', { tool, args_digest: digest({ command: 'hunter2' }), args_redacted: { command: '[R]' } }],
+    [
+      'redacted',
+      { tool, args_digest: digest({ command: 'hunter2' }), args_redacted: { command: '[R]' } },
+    ],
     ['full', { tool, args_digest: digest({ command: 'hunter2' }), args: { command: 'hunter2' } }],
-  ] as const)('shows at %s what belongs to that level, with the digest of the original [B-191, B-192]', (level, data) => {
-    expect(lowerData('tool.requested', { tool, args: { command: 'hunter2' } }, level, { agent, redactor: testRedactor() })).toEqual({ capture: level, data });
-  });
+  ] as const)(
+    'shows at %s what belongs to that level, with the digest of the original [B-191, B-192]',
+    (level, data) => {
+      expect(
+        lowerData('tool.requested', { tool, args: { command: 'hunter2' } }, level, {
+          agent,
+          redactor: testRedactor(),
+        }),
+      ).toEqual({ capture: level, data });
+    },
+  );
 
   it.each<[string, JsonValue, unknown, unknown]>([
     ['args', ['hunter2'], undefined, undefined],
@@ -37,42 +49,95 @@ describe('a payload that is lowered', () => {
     ['result', 5, '5', '5'],
     ['result', 'hunter2', 'hunter2', '[R]'],
     ['result', null, undefined, undefined],
-  ])('lowerData returns %s as the schema allows it for any value of the source: %j [T-189]', (name, given, full, redacted) => {
-    const lower = (level: 'full' | 'redacted'): JsonObject => lowerData(name === 'args' ? 'tool.requested' : 'tool.completed', { tool, [name]: given }, level, { agent, redactor: testRedactor() }).data!;
-    expect(lower('full')).toEqual({ tool, [`${name}_digest`]: digest(given), ...(full === undefined ? {} : { [name]: full }) });
-    expect(lower('redacted')).toEqual({ tool, [`${name}_digest`]: digest(given), ...(redacted === undefined ? {} : { [`${name}_redacted`]: redacted }) });
-  });
+  ])(
+    'lowerData returns %s as the schema allows it for any value of the source: %j [T-189]',
+    (name, given, full, redacted) => {
+      const lower = (level: 'full' | 'redacted'): JsonObject =>
+        lowerData(
+          name === 'args' ? 'tool.requested' : 'tool.completed',
+          { tool, [name]: given },
+          level,
+          { agent, redactor: testRedactor() },
+        ).data!;
+      expect(lower('full')).toEqual({
+        tool,
+        [`${name}_digest`]: digest(given),
+        ...(full === undefined ? {} : { [name]: full }),
+      });
+      expect(lower('redacted')).toEqual({
+        tool,
+        [`${name}_digest`]: digest(given),
+        ...(redacted === undefined ? {} : { [`${name}_redacted`]: redacted }),
+      });
+    },
+  );
 
   it('lowerData creates a prompt if a request has none, or only one with content [B-189]', () => {
-    const lower = (data: JsonObject, prompt?: string): unknown => lowerData('attention.requested', { kind: 'permission', ...data }, 'metadata', { agent, subject: 'Bash', prompt }).data?.prompt;
+    const lower = (data: JsonObject, prompt?: string): unknown =>
+      lowerData('attention.requested', { kind: 'permission', ...data }, 'metadata', {
+        agent,
+        subject: 'Bash',
+        prompt,
+      }).data?.prompt;
     expect(lower({})).toBe('my-agent requests permission: Bash');
     expect(lower({ prompt: 'rm -rf?' })).toBe('my-agent requests permission: Bash');
-    expect(lower({ prompt: 'rm -rf?' }, 'my-agent asks 2 questions')).toBe('my-agent asks 2 questions');
+    expect(lower({ prompt: 'rm -rf?' }, 'my-agent asks 2 questions')).toBe(
+      'my-agent asks 2 questions',
+    );
   });
 
   it('lowerData returns metadata and the error if the pipeline fails', () => {
     const failure = new Error('broken');
-    const redactor = { text: () => { throw failure; }, value: () => { throw failure; } };
+    const redactor = {
+      text: () => {
+        throw failure;
+      },
+      value: () => {
+        throw failure;
+      },
+    };
     const data = { trigger: 'user', prompt: 'x' };
-    expect(lowerData('run.started', data, 'redacted', { agent })).toEqual({ capture: 'metadata', data: { trigger: 'user' } });
-    expect(lowerData('run.started', data, 'redacted', { agent, redactor })).toEqual({ capture: 'metadata', data: { trigger: 'user' }, failure });
+    expect(lowerData('run.started', data, 'redacted', { agent })).toEqual({
+      capture: 'metadata',
+      data: { trigger: 'user' },
+    });
+    expect(lowerData('run.started', data, 'redacted', { agent, redactor })).toEqual({
+      capture: 'metadata',
+      data: { trigger: 'user' },
+      failure,
+    });
   });
 });
 
 describe('a payload that is too large', () => {
-  const fit = (data: JsonObject, level: 'full' | 'redacted' = 'full', redactor = testRedactor()): JsonObject => lowerData('tool.completed', { tool, result: data }, level, { agent, redactor, maxBytes: 262_144 }).data!;
+  const fit = (
+    data: JsonObject,
+    level: 'full' | 'redacted' = 'full',
+    redactor = testRedactor(),
+  ): JsonObject =>
+    lowerData('tool.completed', { tool, result: data }, level, {
+      agent,
+      redactor,
+      maxBytes: 262_144,
+    }).data!;
 
   it('lowerData shortens the longest strings to the same length, and keeps short ones', () => {
-    expect(fit({ long: 'x'.repeat(200_000), list: ['y'.repeat(100_000), 'short'], n: 5 }).result).toEqual({ long: `${'x'.repeat(65_536)}…`, list: [`${'y'.repeat(65_536)}…`, 'short'], n: 5 });
+    expect(
+      fit({ long: 'x'.repeat(200_000), list: ['y'.repeat(100_000), 'short'], n: 5 }).result,
+    ).toEqual({ long: `${'x'.repeat(65_536)}…`, list: [`${'y'.repeat(65_536)}…`, 'short'], n: 5 });
     expect(fit({ long: 'x'.repeat(200_000) }).result).toEqual({ long: 'x'.repeat(200_000) });
   });
 
   it('lowerData measures bytes of JSON', () => {
-    for (const text of ['\u0001'.repeat(60_000), '€'.repeat(100_000)]) expect(Buffer.byteLength(JSON.stringify(fit({ text })))).toBeLessThan(262_144);
+    for (const text of ['\u0001'.repeat(60_000), '€'.repeat(100_000)]) {
+      expect(Buffer.byteLength(JSON.stringify(fit({ text })))).toBeLessThan(262_144);
+    }
   });
 
   it('lowerData never cuts a character in half', () => {
-    expect(fit({ text: `${'x'.repeat(65_535)}😀${'y'.repeat(300_000)}` }).result).toEqual({ text: `${'x'.repeat(65_535)}…` });
+    expect(fit({ text: `${'x'.repeat(65_535)}😀${'y'.repeat(300_000)}` }).result).toEqual({
+      text: `${'x'.repeat(65_535)}…`,
+    });
   });
 
   it('lowerData removes content that is too deep for an Event', () => {
@@ -83,14 +148,20 @@ describe('a payload that is too large', () => {
   });
 
   it('lowerData returns metadata if shortening is not enough', () => {
-    expect(Object.keys(fit({ numbers: Array.from({ length: 100_000 }, (_, n) => n) }))).toEqual(['tool', 'result_digest']);
+    expect(Object.keys(fit({ numbers: Array.from({ length: 100_000 }, (_, n) => n) }))).toEqual([
+      'tool',
+      'result_digest',
+    ]);
   });
 
   it('lowerData shortens before it redacts, and keeps no half of a secret at the end', () => {
     const secret = 'S3CRET'.repeat(100);
     const redactor = testRedactor(secret);
     for (const at of [-599, -300, -1, 0].map((offset) => 65_536 + 16_384 + offset)) {
-      const text = JSON.stringify(fit({ stdout: `${'x'.repeat(at)}${secret}${'y'.repeat(200_000)}` }, 'redacted', redactor).result_redacted);
+      const text = JSON.stringify(
+        fit({ stdout: `${'x'.repeat(at)}${secret}${'y'.repeat(200_000)}` }, 'redacted', redactor)
+          .result_redacted,
+      );
       expect(text.length).toBeGreaterThan(60_000);
       expect(text).not.toContain('S3');
     }

@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 
 import { describe, expect, it, vi } from 'vitest';
 
-
 const read = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
 
 describe('README', () => {
@@ -18,6 +17,8 @@ describe('README', () => {
     log.mockRestore();
     expect(issues).toEqual([]);
     expect(message).toBe('rm: /home/kim: denied');
-    expect(json).toMatch(/"capture":"metadata","data":\{"tool":\{"name":"Bash"\},"error":\{"type":"exit"\}\}\}$/);
+    expect(json).toMatch(
+      /"capture":"metadata","data":\{"tool":\{"name":"Bash"\},"error":\{"type":"exit"\}\}\}$/,
+    );
   });
 });

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 
 import { describe, expect, it } from 'vitest';
 
-import { payloadSchemas, registry, type PayloadSchema } from '../src/index.js';
 import { requiredMembers } from '../src/generated/gates.js';
+import { type PayloadSchema, payloadSchemas, registry } from '../src/index.js';
 
 // These tests compare the code with the tables in our copy of AEP-0002, in both directions.
 const spec = readFileSync(new URL('../../../spec/aep-0002-taxonomy.md', import.meta.url), 'utf8');
@@ -24,14 +24,23 @@ interface Row {
 
 function specRows(): Map<string, Row[]> {
   const tables = new Map<string, Row[]>();
-  const part = spec.slice(spec.indexOf('## 8. Payload tables'), spec.indexOf('### 8.5 Reserved types'));
+  const part = spec.slice(
+    spec.indexOf('## 8. Payload tables'),
+    spec.indexOf('### 8.5 Reserved types'),
+  );
   for (const section of part.split('\n#### ').slice(1)) {
     const rows = section
       .split('\n')
       .filter((line) => line.startsWith('| `'))
       .map((line) => {
         const [path, kind, required, level] = cells(line) as [string, string, string, string];
-        return { path: code(path), kind: kind.replaceAll('`', '').replaceAll('\\', ''), required: required.includes('yes'), level: level.replace(/[*]/g, ''), degraded: level === 'metadata*' };
+        return {
+          path: code(path),
+          kind: kind.replaceAll('`', '').replaceAll('\\', ''),
+          required: required.includes('yes'),
+          level: level.replace(/[*]/g, ''),
+          degraded: level === 'metadata*',
+        };
       });
     tables.set(code(section), rows);
   }
@@ -42,15 +51,28 @@ function kindOf(schema: PayloadSchema): string {
   if (schema.enum !== undefined) return `enum: ${schema.enum.join(' | ')}`;
   if (schema.type === 'array') return `array of ${kindOf(schema.items!)}`;
   if (Array.isArray(schema.type)) return schema.type.join(' or ');
-  const bounds = schema.minimum === undefined ? '' : ` ≥ ${schema.minimum}${schema.maximum === undefined ? '' : `, ≤ ${schema.maximum}`}`;
+  const bounds =
+    schema.minimum === undefined
+      ? ''
+      : ` ≥ ${schema.minimum}${schema.maximum === undefined ? '' : `, ≤ ${schema.maximum}`}`;
   return `${schema.type as string}${bounds}${schema.format === undefined ? '' : ` (${schema.format})`}`;
 }
 
 function ourRows(schema: PayloadSchema, prefix = ''): Row[] {
   return Object.entries(schema.properties ?? {}).flatMap(([name, member]) => {
     const path = prefix + name;
-    const row = { path, kind: kindOf(member), required: schema.required?.includes(name) ?? false, level: member['x-aep-capture']!, degraded: member.$comment !== undefined };
-    return [row, ...ourRows(member, `${path}.`), ...(member.items === undefined ? [] : ourRows(member.items, `${path}[].`))];
+    const row = {
+      path,
+      kind: kindOf(member),
+      required: schema.required?.includes(name) ?? false,
+      level: member['x-aep-capture']!,
+      degraded: member.$comment !== undefined,
+    };
+    return [
+      row,
+      ...ourRows(member, `${path}.`),
+      ...(member.items === undefined ? [] : ourRows(member.items, `${path}[].`)),
+    ];
   });
 }
 
@@ -70,7 +92,13 @@ describe('the registry', () => {
       scope,
       hasSchema: schema === 'yes',
     }));
-    const ours = registry.map(({ type, status, experimental, scope, hasSchema }) => ({ type, status, experimental, scope, hasSchema }));
+    const ours = registry.map(({ type, status, experimental, scope, hasSchema }) => ({
+      type,
+      status,
+      experimental,
+      scope,
+      hasSchema,
+    }));
     expect(ours).toEqual(expect.arrayContaining(stated));
     expect(ours).toHaveLength(stated.length);
   });
@@ -84,14 +112,19 @@ describe('the payload schemas', () => {
     expect(tables.size).toBe(44);
   });
 
-  it.each([...tables])('the schema of %s has every member with its type, level, and whether it is required', (type, stated) => {
-    const ours = ourRows(payloadSchemas[type as keyof typeof payloadSchemas]);
-    const byPath = (a: Row, b: Row): number => (a.path < b.path ? -1 : 1);
-    expect([...ours].sort(byPath)).toEqual([...stated].sort(byPath));
-  });
+  it.each([...tables])(
+    'the schema of %s has every member with its type, level, and whether it is required',
+    (type, stated) => {
+      const ours = ourRows(payloadSchemas[type as keyof typeof payloadSchemas]);
+      const byPath = (a: Row, b: Row): number => (a.path < b.path ? -1 : 1);
+      expect([...ours].sort(byPath)).toEqual([...stated].sort(byPath));
+    },
+  );
 
   it('schemas allow further members [T-126]', () => {
-    expect(JSON.stringify(payloadSchemas)).not.toMatch(/additionalProperties|unevaluated|propertyNames/);
+    expect(JSON.stringify(payloadSchemas)).not.toMatch(
+      /additionalProperties|unevaluated|propertyNames/,
+    );
   });
 
   it('schemas of assessments do not repeat the subject of the Event [T-160]', () => {
@@ -99,7 +132,11 @@ describe('the payload schemas', () => {
       .filter(([type]) => type.startsWith('assessment.'))
       .flatMap(([, schema]) => ourRows(schema).map(({ path }) => path));
     expect(names.length).toBeGreaterThan(10);
-    expect(names.filter((name) => /target|session|run|step|subject|cause|(?:event|call|message|response)_?id/.test(name))).toEqual([]);
+    expect(
+      names.filter((name) =>
+        /target|session|run|step|subject|cause|(?:event|call|message|response)_?id/.test(name),
+      ),
+    ).toEqual([]);
   });
 
   it('every required member is at metadata, so that gate keeps payloads valid', () => {
@@ -108,7 +145,9 @@ describe('the payload schemas', () => {
   });
 
   it('requiredMembers agrees with the schemas', () => {
-    const required = Object.entries(payloadSchemas).filter(([, schema]) => schema.required !== undefined).map(([type]) => type);
+    const required = Object.entries(payloadSchemas)
+      .filter(([, schema]) => schema.required !== undefined)
+      .map(([type]) => type);
     expect([...requiredMembers].sort()).toEqual(required.sort());
   });
 });

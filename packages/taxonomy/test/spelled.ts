@@ -2,18 +2,40 @@ import fc from 'fast-check';
 
 /** One of many JSON texts of a value, with other blanks, escapes and number formats. */
 export function spelled(value: unknown): fc.Arbitrary<string> {
-  return fc.infiniteStream(fc.nat(0xffff)).map((stream) => spell(value, () => stream.next().value as number));
+  return fc
+    .infiniteStream(fc.nat(0xffff))
+    .map((stream) => spell(value, () => stream.next().value as number));
 }
 
 function spell(value: unknown, random: () => number): string {
   const blank = (): string => (random() % 4 === 0 ? [' ', '\t', '  '][random() % 3]! : '');
-  const join = (parts: string[], open: string, close: string): string => `${open}${parts.length === 0 ? blank() : parts.map((part) => blank() + part + blank()).join(',')}${close}`;
-  if (Array.isArray(value)) return join(value.map((element) => spell(element, random)), '[', ']');
+  const join = (parts: string[], open: string, close: string): string =>
+    `${open}${parts.length === 0 ? blank() : parts.map((part) => blank() + part + blank()).join(',')}${close}`;
+  if (Array.isArray(value)) {
+    return join(
+      value.map((element) => spell(element, random)),
+      '[',
+      ']',
+    );
+  }
   if (typeof value === 'object' && value !== null) {
-    return join(Object.entries(value).map(([name, member]) => `${string(name, random)}${blank()}:${blank()}${spell(member, random)}`), '{', '}');
+    return join(
+      Object.entries(value).map(
+        ([name, member]) => `${string(name, random)}${blank()}:${blank()}${spell(member, random)}`,
+      ),
+      '{',
+      '}',
+    );
   }
   if (typeof value === 'string') return string(value, random);
-  if (typeof value === 'number' && Number.isInteger(value) && Math.abs(value) < 1e6 && !Object.is(value, -0)) return random() % 3 === 0 ? `${value}.0e0` : String(value);
+  if (
+    typeof value === 'number' &&
+    Number.isInteger(value) &&
+    Math.abs(value) < 1e6 &&
+    !Object.is(value, -0)
+  ) {
+    return random() % 3 === 0 ? `${value}.0e0` : String(value);
+  }
   return JSON.stringify(value);
 }
 
@@ -21,13 +43,18 @@ function string(text: string, random: () => number): string {
   const rare = random() % 3 === 0;
   const units = [...Array(text.length).keys()].map((at) => {
     const escaped = `\\u${text.charCodeAt(at).toString(16).padStart(4, '0')}`;
-    if (rare && random() % 3 === 0) return random() % 2 === 0 ? escaped : escaped.toUpperCase().replace('\\U', '\\u');
+    if (rare && random() % 3 === 0) {
+      return random() % 2 === 0 ? escaped : escaped.toUpperCase().replace('\\U', '\\u');
+    }
     return JSON.stringify(text[at]).slice(1, -1);
   });
   return `"${units.join('')}"`;
 }
 
-/** Returns the raw text of every scalar and every name of a JSON text by its path. Independent of `src`. */
+/**
+ * Returns the raw text of every scalar and every name of a JSON text by its path. Independent of
+ * `src`.
+ */
 export function rawScalars(text: string): Map<string, string> {
   const found = new Map<string, string>();
   let at = 0;

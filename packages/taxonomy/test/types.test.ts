@@ -1,17 +1,37 @@
 import type { JsonObject } from '@aepkit/envelope';
 import { describe, expect, expectTypeOf, it } from 'vitest';
 
-import { payloadOf, registry, type CoreType, type FieldSpec, type PayloadOf, type Payloads, type PayloadType } from '../src/index.js';
+import {
+  type CoreType,
+  type FieldSpec,
+  type PayloadOf,
+  payloadOf,
+  type Payloads,
+  type PayloadType,
+  registry,
+} from '../src/index.js';
 import { event } from './events.js';
 
 describe('the types of payloads', () => {
   it('payload types know members, required members and allowed values', () => {
-    const completed: PayloadOf<'tool.completed'> = { tool: { name: 'Bash', call_id: 'c' }, duration_ms: 5, result: 'text', cost: { currency: 'EUR', total: 1 }, 'gen_ai.usage.input_tokens': 1 };
+    const completed: PayloadOf<'tool.completed'> = {
+      tool: { name: 'Bash', call_id: 'c' },
+      duration_ms: 5,
+      result: 'text',
+      cost: { currency: 'EUR', total: 1 },
+      'gen_ai.usage.input_tokens': 1,
+    };
     expectTypeOf(completed.tool.name).toEqualTypeOf<string>();
     expectTypeOf(completed.result).toEqualTypeOf<JsonObject | string | undefined>();
-    expectTypeOf<PayloadOf<'run.cancelled'>['by']>().toEqualTypeOf<'user' | 'control' | 'policy' | 'shutdown' | undefined>();
-    expectTypeOf<PayloadOf<'attention.requested'>['fields']>().toEqualTypeOf<readonly FieldSpec[] | undefined>();
-    expectTypeOf<PayloadOf<'attention.requested'>['respond_via']>().toEqualTypeOf<readonly ('control' | 'oob')[] | undefined>();
+    expectTypeOf<PayloadOf<'run.cancelled'>['by']>().toEqualTypeOf<
+      'user' | 'control' | 'policy' | 'shutdown' | undefined
+    >();
+    expectTypeOf<PayloadOf<'attention.requested'>['fields']>().toEqualTypeOf<
+      readonly FieldSpec[] | undefined
+    >();
+    expectTypeOf<PayloadOf<'attention.requested'>['respond_via']>().toEqualTypeOf<
+      readonly ('control' | 'oob')[] | undefined
+    >();
     expectTypeOf<PayloadOf<'control.pause'>>().toEqualTypeOf<JsonObject>();
 
     // @ts-expect-error A misspelt type.
@@ -43,17 +63,23 @@ describe('the types of payloads', () => {
 
   it('payload types cover the registry', () => {
     expectTypeOf(registry[0]!.type).toEqualTypeOf<CoreType>();
-    expectTypeOf<Exclude<CoreType, PayloadType>>().toEqualTypeOf<'message.user.submitted' | 'message.agent.replied'>();
+    expectTypeOf<Exclude<CoreType, PayloadType>>().toEqualTypeOf<
+      'message.user.submitted' | 'message.agent.replied'
+    >();
   });
 });
 
 describe('payloadOf', () => {
   it('payloadOf returns data of the requested type if it matches its schema', () => {
     const failed = event('tool.failed', { data: { tool: { name: 'Bash' }, error: {}, x_note: 1 } });
-    expectTypeOf(payloadOf(failed, 'tool.failed')).toEqualTypeOf<PayloadOf<'tool.failed'> | undefined>();
+    expectTypeOf(payloadOf(failed, 'tool.failed')).toEqualTypeOf<
+      PayloadOf<'tool.failed'> | undefined
+    >();
     expect(payloadOf(failed, 'tool.failed')).toBe(failed.data);
     expect(payloadOf(failed, 'tool.completed')).toBeUndefined();
     expect(payloadOf(event('tool.failed'), 'tool.failed')).toBeUndefined();
-    expect(payloadOf(event('tool.failed', { data: { tool: { name: 'Bash' } } }), 'tool.failed')).toBeUndefined();
+    expect(
+      payloadOf(event('tool.failed', { data: { tool: { name: 'Bash' } } }), 'tool.failed'),
+    ).toBeUndefined();
   });
 });

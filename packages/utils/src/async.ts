@@ -1,6 +1,9 @@
 // Helpers for tasks that wait: queues, order, deadlines and timers.
 
-/** A first-in, first-out queue. Its `shift` takes constant time on average. `shift` of a long array does not. */
+/**
+ * A first-in, first-out queue. Its `shift` takes constant time on average. `shift` of a long array
+ * does not.
+ */
 export class Fifo<T> {
   #newer: T[] = [];
   /** The oldest items, in reverse order. */
@@ -42,23 +45,33 @@ export class Wakeup {
   }
 }
 
-/** Returns a function that runs tasks one after the other. A task that fails does not stop later ones. */
+/**
+ * Returns a function that runs tasks one after the other. A task that fails does not stop later
+ * ones.
+ */
 export function serial(): <T>(task: () => T | Promise<T>) => Promise<T> {
   let last: Promise<unknown> = Promise.resolve();
   return (task) => {
     const result = last.then(task);
     // Do not keep the result, which may be large.
-    last = result.then(() => undefined, () => undefined);
+    last = result.then(
+      () => undefined,
+      () => undefined,
+    );
     return result;
   };
 }
 
 /**
- * Returns a function that runs `task`. If `task` is running, the next run waits for its end. Callers share a run that has not started yet.
+ * Returns a function that runs `task`. If `task` is running, the next run waits for its end.
+ * Callers share a run that has not started yet.
  *
  * @param inOrder result of {@link serial}, if other tasks must not run at the same time either
  */
-export function coalesced<T>(task: () => Promise<T>, inOrder: ReturnType<typeof serial> = serial()): () => Promise<T> {
+export function coalesced<T>(
+  task: () => Promise<T>,
+  inOrder: ReturnType<typeof serial> = serial(),
+): () => Promise<T> {
   let next: Promise<T> | undefined;
   const start = (): Promise<T> => {
     next = undefined;
@@ -67,17 +80,39 @@ export function coalesced<T>(task: () => Promise<T>, inOrder: ReturnType<typeof 
   return () => (next ??= inOrder(start));
 }
 
-/** Waits for a promise. Resolves to `undefined` instead after `ms` milliseconds, or if the signal aborts. The work of the promise continues then. */
-export function within<T>(timers: Timers, ms: number, promise: Promise<T>, signal?: AbortSignal): Promise<T | undefined> {
-  return withDeadline(timers, ms, signal, (deadline) => new Promise((resolve, reject) => {
-    if (deadline.aborted) resolve(undefined);
-    deadline.addEventListener('abort', () => resolve(undefined));
-    promise.then(resolve, reject);
-  }));
+/**
+ * Waits for a promise. Resolves to `undefined` instead after `ms` milliseconds, or if the signal
+ * aborts. The work of the promise continues then.
+ */
+export function within<T>(
+  timers: Timers,
+  ms: number,
+  promise: Promise<T>,
+  signal?: AbortSignal,
+): Promise<T | undefined> {
+  return withDeadline(
+    timers,
+    ms,
+    signal,
+    (deadline) =>
+      new Promise((resolve, reject) => {
+        if (deadline.aborted) resolve(undefined);
+        deadline.addEventListener('abort', () => resolve(undefined));
+        promise.then(resolve, reject);
+      }),
+  );
 }
 
-/** Runs a task with a signal that aborts after `ms` milliseconds, or when the caller's signal aborts. The task itself must stop then. */
-export async function withDeadline<T>(timers: Timers, ms: number, signal: AbortSignal | undefined, task: (deadline: AbortSignal) => Promise<T>): Promise<T> {
+/**
+ * Runs a task with a signal that aborts after `ms` milliseconds, or when the caller's signal
+ * aborts. The task itself must stop then.
+ */
+export async function withDeadline<T>(
+  timers: Timers,
+  ms: number,
+  signal: AbortSignal | undefined,
+  task: (deadline: AbortSignal) => Promise<T>,
+): Promise<T> {
   const controller = new AbortController();
   const abort = (): void => controller.abort();
   if (signal?.aborted === true) abort();
@@ -91,7 +126,10 @@ export async function withDeadline<T>(timers: Timers, ms: number, signal: AbortS
   }
 }
 
-/** Longest delay of a timer, in milliseconds: 24.8 days. A timer with a longer delay fires immediately. */
+/**
+ * Longest delay of a timer, in milliseconds: 24.8 days. A timer with a longer delay fires
+ * immediately.
+ */
 export const MAX_TIMER_MS = 2_147_483_647;
 
 /** A kind of timers: {@link systemTimers} or {@link backgroundTimers}. */
@@ -114,7 +152,10 @@ export const backgroundTimers: Timers = {
   },
 };
 
-/** Calls back after a delay, or never if it exceeds {@link MAX_TIMER_MS}. Returns a function that cancels. */
+/**
+ * Calls back after a delay, or never if it exceeds {@link MAX_TIMER_MS}. Returns a function that
+ * cancels.
+ */
 export function after(timers: Timers, ms: number, callback: () => void): () => void {
   if (ms > MAX_TIMER_MS) return () => undefined;
   const timer = timers.setTimeout(callback, ms);

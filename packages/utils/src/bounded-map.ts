@@ -4,7 +4,10 @@ export interface BoundedMapOptions<V> {
   readonly maxSize?: number;
   /** Called with each value that the map drops to make room. */
   readonly onEvict?: (value: V, key: string) => void;
-  /** Whether a value may be dropped. If the oldest one may not, `set` rejects new keys. Default: every value may. */
+  /**
+   * Whether a value may be dropped. If the oldest one may not, `set` rejects new keys. Default:
+   * every value may.
+   */
   readonly canEvict?: (value: V) => boolean;
 }
 
@@ -17,9 +20,11 @@ interface Entry<V> {
 }
 
 /**
- * A map that drops its oldest entries at a limit. `set` makes an entry the newest; call `touch` on each read for an LRU cache.
+ * A map that drops its oldest entries at a limit. `set` makes an entry the newest; call `touch` on
+ * each read for an LRU cache.
  *
- * The entries form a linked list, because a plain `Map` finds its first key slowly after many deletions.
+ * The entries form a linked list, because a plain `Map` finds its first key slowly after many
+ * deletions.
  */
 export class BoundedMap<V> {
   readonly #maxEntries: number;
@@ -66,7 +71,10 @@ export class BoundedMap<V> {
     return entry?.value;
   }
 
-  /** Stores a value as the newest. Returns false if evicting cannot make room for a new key. A known key is always stored, even above `maxSize`. */
+  /**
+   * Stores a value as the newest. Returns false if evicting cannot make room for a new key. A known
+   * key is always stored, even above `maxSize`.
+   */
   set(key: string, value: V, size = 0): boolean {
     const known = this.#entries.get(key);
     if (known !== undefined) {
@@ -111,14 +119,23 @@ export class BoundedMap<V> {
     for (let entry = this.#oldest; entry !== undefined; entry = entry.newer) yield entry.value;
   }
 
-  /** Evicts until a number of further entries with this total size fits. Returns whether it does. */
+  /**
+   * Evicts until a number of further entries with this total size fits. Returns whether it does.
+   */
   #makeRoom(entries: number, size: number): boolean {
     const { maxSize = Infinity, canEvict, onEvict } = this.#options;
     if (size > maxSize || entries > this.#maxEntries) return false;
     while (this.#entries.size + entries > this.#maxEntries || this.#totalSize + size > maxSize) {
       const oldest = this.#oldest;
-      // If `entries` is 0, `set` has just replaced the value of the newest entry. That entry must stay.
-      if (oldest === undefined || (entries === 0 && oldest === this.#newest) || canEvict?.(oldest.value) === false) return false;
+      // If `entries` is 0, `set` has just replaced the value of the newest entry. That entry must
+      // stay.
+      if (
+        oldest === undefined ||
+        (entries === 0 && oldest === this.#newest) ||
+        canEvict?.(oldest.value) === false
+      ) {
+        return false;
+      }
       this.delete(oldest.key);
       this.#evicted += 1;
       onEvict?.(oldest.value, oldest.key);

@@ -10,9 +10,15 @@ export class CodedError<Code extends string> extends Error {
 }
 
 /**
- * Whether a value is an error with this name and an HTTP status. Our error classes use this for `instanceof`. An app may have two
- * copies of a package, and so two different classes for the same error.
+ * Whether a value is an error with this name and an HTTP status. Our error classes use this for
+ * `instanceof`. An app may have two copies of a package, and so two different classes for the same
+ * error.
  */
 export function isStatusError(value: unknown, name: string): boolean {
-  return value instanceof Error && value.name === name && 'status' in value && typeof value.status === 'number';
+  return (
+    value instanceof Error &&
+    value.name === name &&
+    'status' in value &&
+    typeof value.status === 'number'
+  );
 }

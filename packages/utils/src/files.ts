@@ -1,14 +1,28 @@
 // Entry `@aepkit/utils/files`: private folders and files. It needs Node.
-import { closeSync, constants, fstatSync, mkdirSync, openSync, readFileSync, type Stats, statSync } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  type Stats,
+  statSync,
+} from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 
 /** Returns the code of a system error, such as `ENOENT`. */
 export function errorCode(error: unknown): string | undefined {
-  return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : undefined;
+  return error instanceof Error && 'code' in error && typeof error.code === 'string'
+    ? error.code
+    : undefined;
 }
 
-/** Waits for a file operation. Resolves to `undefined` if its path does not exist, and rejects with other errors. */
+/**
+ * Waits for a file operation. Resolves to `undefined` if its path does not exist, and rejects with
+ * other errors.
+ */
 export function orMissing<T>(operation: Promise<T>): Promise<T | undefined> {
   return operation.catch((error: unknown): undefined => {
     if (errorCode(error) !== 'ENOENT' && errorCode(error) !== 'ENOTDIR') throw error;
@@ -16,10 +30,11 @@ export function orMissing<T>(operation: Promise<T>): Promise<T | undefined> {
 }
 
 /**
- * Creates a folder and its missing parents, by default readable by their owner only. Returns the outermost folder that it created. Throws
- * the error of the file system.
+ * Creates a folder and its missing parents, by default readable by their owner only. Returns the
+ * outermost folder that it created. Throws the error of the file system.
  *
- * It avoids `mkdir` with `recursive`, which never returns if the parent exists but cannot contain folders, as in `/proc`.
+ * It avoids `mkdir` with `recursive`, which never returns if the parent exists but cannot contain
+ * folders, as in `/proc`.
  */
 export function makeFolder(path: string, mode = 0o700): string | undefined {
   const folder = resolve(path);
@@ -44,16 +59,25 @@ export interface ReplaceFileOptions {
   readonly mode?: number;
   /** Waits until the content is on the disk, so that it survives a power cut. Default false. */
   readonly sync?: boolean;
-  /** Called right before the new content takes the place of the old. If it rejects, the file stays as it is. */
+  /**
+   * Called right before the new content takes the place of the old. If it rejects, the file stays
+   * as it is.
+   */
   readonly check?: () => Promise<void>;
 }
 
 /**
- * Writes a file in one step: a crash leaves either the old content or the new one. Rejects with the error of the file system.
+ * Writes a file in one step: a crash leaves either the old content or the new one. Rejects with the
+ * error of the file system.
  *
- * It replaces a symbolic link, and does not follow it. The README says why no library does this job.
+ * It replaces a symbolic link, and does not follow it. The README says why no library does this
+ * job.
  */
-export async function replaceFile(path: string, content: string | Uint8Array, { mode = 0o600, sync = false, check }: ReplaceFileOptions = {}): Promise<void> {
+export async function replaceFile(
+  path: string,
+  content: string | Uint8Array,
+  { mode = 0o600, sync = false, check }: ReplaceFileOptions = {},
+): Promise<void> {
   // `Math.random` is enough: the name is not a secret, and `wx` fails if the file exists.
   const draft = `${path}.${String(process.pid)}-${Math.random().toString(36).slice(2)}.tmp`;
   const file = await open(draft, 'wx', mode);
@@ -74,25 +98,33 @@ export async function replaceFile(path: string, content: string | Uint8Array, { 
   }
 }
 
-/** Returns whether only this user, and the administrator, can read and change a file. Windows has no such permissions: always true. */
+/**
+ * Returns whether only this user, and the administrator, can read and change a file. Windows has no
+ * such permissions: always true.
+ */
 export function isPrivate({ mode, uid }: Pick<Stats, 'mode' | 'uid'>): boolean {
   const user = process.getuid?.();
   return user === undefined || ((mode & 0o077) === 0 && (uid === user || uid === 0));
 }
 
 /**
- * Reads a file with secrets. Rejects if another user owns it or can read it, if it is too large, or if it is not a file.
- * Also rejects with the errors of the file system.
+ * Reads a file with secrets. Rejects if another user owns it or can read it, if it is too large, or
+ * if it is not a file. Also rejects with the errors of the file system.
  */
 // eslint-disable-next-line @typescript-eslint/require-await -- to start the threads for asynchronous reading would cost each hook command 4 ms
 export async function readPrivateFile(path: string, maxBytes = 1_048_576): Promise<string> {
-  // Without `O_NONBLOCK`, opening a pipe would wait for its other end. On Windows that flag is undefined, which counts as 0.
+  // Without `O_NONBLOCK`, opening a pipe would wait for its other end. On Windows that flag is
+  // undefined, which counts as 0.
   const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
     const stats = fstatSync(file);
     if (!stats.isFile()) throw new Error(`${path} is not a file`);
     // With the fixed mode 0o600, `isPrivate` checks only the owner.
-    if (!isPrivate({ mode: 0o600, uid: stats.uid })) throw new Error(`${path} belongs to another user. Run as that user, or use a file of your own`);
+    if (!isPrivate({ mode: 0o600, uid: stats.uid })) {
+      throw new Error(
+        `${path} belongs to another user. Run as that user, or use a file of your own`,
+      );
+    }
     if (!isPrivate(stats)) throw new Error(`other users can read ${path}. Run: chmod 600 ${path}`);
     if (stats.size > maxBytes) throw new Error(`${path} is larger than ${String(maxBytes)} bytes`);
     return readFileSync(file, 'utf8');
@@ -101,7 +133,10 @@ export async function readPrivateFile(path: string, maxBytes = 1_048_576): Promi
   }
 }
 
-/** Flushes the names in a folder to the disk, if the system supports that. Rejects with other errors of the file system. */
+/**
+ * Flushes the names in a folder to the disk, if the system supports that. Rejects with other errors
+ * of the file system.
+ */
 export async function syncFolder(path: string): Promise<void> {
   try {
     const folder = await open(path, 'r');

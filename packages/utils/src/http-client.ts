@@ -1,28 +1,47 @@
-// Helpers for HTTP clients: URLs, tokens, responses within a size limit, and the delay before a retry.
+// Helpers for HTTP clients: URLs, tokens, responses within a size limit, and the delay before a
+// retry.
 import { isObject } from './json.js';
 import { ignoreErrors } from './values.js';
 
 /** The part of `fetch` that clients use. */
 export type FetchLike = (url: string, init: RequestInit) => Promise<Response>;
 
-/** Returns the URL of an endpoint without its fragment. Throws TypeError. The message never contains the URL, which may contain secrets. */
-export function endpointUrl(given: string | URL, schemes: readonly string[] = ['http', 'https']): URL {
+/**
+ * Returns the URL of an endpoint without its fragment. Throws TypeError. The message never contains
+ * the URL, which may contain secrets.
+ */
+export function endpointUrl(
+  given: string | URL,
+  schemes: readonly string[] = ['http', 'https'],
+): URL {
   const url = URL.canParse(String(given)) ? new URL(given) : undefined;
-  if (url === undefined || !schemes.includes(url.protocol.slice(0, -1))) throw new TypeError(`url must be a full URL that starts with ${schemes.join(' or ')}`);
-  if (url.username !== '' || url.password !== '') throw new TypeError('url must not contain a user name or password. Use token instead');
+  if (url === undefined || !schemes.includes(url.protocol.slice(0, -1))) {
+    throw new TypeError(`url must be a full URL that starts with ${schemes.join(' or ')}`);
+  }
+  if (url.username !== '' || url.password !== '') {
+    throw new TypeError('url must not contain a user name or password. Use token instead');
+  }
   url.hash = '';
   return url;
 }
 
-/** Returns the header for a token. Throws TypeError for characters other than visible ASCII, because the error of `fetch` could quote the token. */
+/**
+ * Returns the header for a token. Throws TypeError for characters other than visible ASCII, because
+ * the error of `fetch` could quote the token.
+ */
 export function bearer(token: string | undefined): Record<string, string> {
   if (token === undefined) return {};
-  if (!/^[\x21-\x7e]+$/.test(token)) throw new TypeError('token must be visible ASCII characters, without spaces');
+  if (!/^[\x21-\x7e]+$/.test(token)) {
+    throw new TypeError('token must be visible ASCII characters, without spaces');
+  }
   return { authorization: `Bearer ${token}` };
 }
 
 /** Returns the body of a response as text, or undefined if it is longer than this many bytes. */
-export async function responseText(response: Response, maxBytes: number): Promise<string | undefined> {
+export async function responseText(
+  response: Response,
+  maxBytes: number,
+): Promise<string | undefined> {
   if (response.body === null) return '';
   const reader = (response.body as ReadableStream<Uint8Array>).getReader();
   const decoder = new TextDecoder();
@@ -41,28 +60,40 @@ export async function responseText(response: Response, maxBytes: number): Promis
 
 const MAX_ERROR_BYTES = 65_536;
 
-/** Returns the JSON object in the body of an error response. Without one that can be read, returns an empty object. */
-export async function responseObject(response: Response): Promise<Readonly<Record<string, unknown>>> {
+/**
+ * Returns the JSON object in the body of an error response. Without one that can be read, returns
+ * an empty object.
+ */
+export async function responseObject(
+  response: Response,
+): Promise<Readonly<Record<string, unknown>>> {
   const body = await responseText(response, MAX_ERROR_BYTES).catch(() => undefined);
   const value = ignoreErrors((): unknown => JSON.parse(body ?? ''));
   return isObject(value) ? value : {};
 }
 
 /**
- * Returns the delay before a retry, in milliseconds: a random time in the upper half of a span that doubles with each failure. So clients
- * that failed together do not retry together.
+ * Returns the delay before a retry, in milliseconds: a random time in the upper half of a span that
+ * doubles with each failure. So clients that failed together do not retry together.
  *
  * @param failures failures in a row before this one, from 0
  */
-export function backoffMs(failures: number, { minMs, maxMs }: { readonly minMs: number; readonly maxMs: number }): number {
-  // Limit the exponent, because a `minMs` of 0 times Infinity would be NaN. 2^52 ms is above any useful `maxMs`.
+export function backoffMs(
+  failures: number,
+  { minMs, maxMs }: { readonly minMs: number; readonly maxMs: number },
+): number {
+  // Limit the exponent, because a `minMs` of 0 times Infinity would be NaN. 2^52 ms is above any
+  // useful `maxMs`.
   const span = Math.min(maxMs, minMs * 2 ** Math.min(failures, 52));
   return Math.round((span / 2) * (1 + Math.random()));
 }
 
 const HTTP_DATE = /^(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)[a-z]{0,6}, .{1,40} GMT$/;
 
-/** Returns the delay that a `Retry-After` header asks for, in milliseconds, or undefined if it is neither seconds nor a date. */
+/**
+ * Returns the delay that a `Retry-After` header asks for, in milliseconds, or undefined if it is
+ * neither seconds nor a date.
+ */
 export function parseRetryAfter(header: string | null): number | undefined {
   const value = header?.trim() ?? '';
   if (/^\d{1,12}$/.test(value)) return Number(value) * 1_000;
@@ -71,7 +102,10 @@ export function parseRetryAfter(header: string | null): number | undefined {
   return Number.isNaN(date) ? undefined : Math.max(0, date - Date.now());
 }
 
-/** Returns whether a request with this HTTP status may succeed later: it was too slow, too early or one too many, or the server has failed. */
+/**
+ * Returns whether a request with this HTTP status may succeed later: it was too slow, too early or
+ * one too many, or the server has failed.
+ */
 export function isTemporaryStatus(status: number): boolean {
   return status === 408 || status === 425 || status === 429 || status >= 500;
 }

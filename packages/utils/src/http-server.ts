@@ -14,7 +14,10 @@ export interface RejectedRequest<Code extends string = string> {
   readonly cause?: unknown;
 }
 
-/** Thrown to answer a request with an error response. The client sees the message, and the code as the member `error`. */
+/**
+ * Thrown to answer a request with an error response. The client sees the message, and the code as
+ * the member `error`.
+ */
 export class RouteError<Code extends string = string> extends CodedError<Code> {
   override readonly name = 'RouteError';
   /** HTTP status of the response. */
@@ -23,7 +26,13 @@ export class RouteError<Code extends string = string> extends CodedError<Code> {
   /** Further members of the response. */
   readonly members: Readonly<Record<string, unknown>>;
 
-  constructor(status: number, code: Code, message: string, headers: Readonly<Record<string, string>> = {}, members: Readonly<Record<string, unknown>> = {}) {
+  constructor(
+    status: number,
+    code: Code,
+    message: string,
+    headers: Readonly<Record<string, string>> = {},
+    members: Readonly<Record<string, unknown>> = {},
+  ) {
     super(code, message);
     this.status = status;
     this.headers = headers;
@@ -34,28 +43,45 @@ export class RouteError<Code extends string = string> extends CodedError<Code> {
     return isStatusError(value, 'RouteError');
   }
 
-  /** Returns the information that bindings pass to their `onRejection` callback. `cause` is what was thrown. */
+  /**
+   * Returns the information that bindings pass to their `onRejection` callback. `cause` is what was
+   * thrown.
+   */
   describe(cause: unknown): RejectedRequest<Code> {
     const { status, code: error, members } = this;
-    return { status, error, ...(typeof members.code === 'string' ? { code: members.code } : {}), ...(status >= 500 ? { cause } : {}) };
+    return {
+      status,
+      error,
+      ...(typeof members.code === 'string' ? { code: members.code } : {}),
+      ...(status >= 500 ? { cause } : {}),
+    };
   }
 }
 
 /**
- * Returns the parameters of a URL that have one of these names. Throws RouteError 400 with the given code if one comes twice or is not
- * percent-encoded UTF-8. `URLSearchParams` would accept both. But the values are tokens and filters, so a wrong guess could let in the wrong caller
- * or send too much.
+ * Returns the parameters of a URL that have one of these names. Throws RouteError 400 with the
+ * given code if one comes twice or is not percent-encoded UTF-8. `URLSearchParams` would accept
+ * both. But the values are tokens and filters, so a wrong guess could let in the wrong caller or
+ * send too much.
  */
-export function queryParameters<Name extends string>(url: string, names: readonly Name[], code: string): ReadonlyMap<Name, string> {
+export function queryParameters<Name extends string>(
+  url: string,
+  names: readonly Name[],
+  code: string,
+): ReadonlyMap<Name, string> {
   const values = new Map<Name, string>();
   for (const pair of /\?([^#]*)/.exec(url)?.[1]?.split('&') ?? []) {
     const [given = '', ...valueParts] = pair.split('=');
     const decoded = decode(given);
     const name = names.find((each) => each === decoded);
     if (name === undefined) continue;
-    if (values.has(name)) throw new RouteError(400, code, `the parameter ${name} must be given only once`);
+    if (values.has(name)) {
+      throw new RouteError(400, code, `the parameter ${name} must be given only once`);
+    }
     const value = decode(valueParts.join('='));
-    if (value === undefined) throw new RouteError(400, code, `the parameter ${name} must be percent-encoded UTF-8`);
+    if (value === undefined) {
+      throw new RouteError(400, code, `the parameter ${name} must be percent-encoded UTF-8`);
+    }
     values.set(name, value);
   }
   return values;

@@ -1,2 +1,11 @@
-export { backoffMs, bearer, endpointUrl, type FetchLike, isTemporaryStatus, parseRetryAfter, responseObject, responseText } from './http-client.js';
+export {
+  backoffMs,
+  bearer,
+  endpointUrl,
+  type FetchLike,
+  isTemporaryStatus,
+  parseRetryAfter,
+  responseObject,
+  responseText,
+} from './http-client.js';
 export { queryParameters, type RejectedRequest, RouteError } from './http-server.js';

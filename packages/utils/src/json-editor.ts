@@ -7,9 +7,11 @@ const COMMA = 0x2c;
 const SCALAR = /[-+.\w]+/y;
 
 /**
- * Removes and replaces values in a JSON text. Every other character stays as it is: large numbers, escapes, order and blanks.
+ * Removes and replaces values in a JSON text. Every other character stays as it is: large numbers,
+ * escapes, order and blanks.
  *
- * Reads the text once, from its start, in linear time. Pass valid JSON: it throws SyntaxError for a broken structure, but does not check values.
+ * Reads the text once, from its start, in linear time. Pass valid JSON: it throws SyntaxError for a
+ * broken structure, but does not check values.
  */
 export class JsonEditor {
   readonly #text: string;
@@ -31,8 +33,8 @@ export class JsonEditor {
   }
 
   /**
-   * Calls `keep` before each value in the next object or array, and removes the value if it returns `false`. A value that `keep` does not
-   * read is skipped. Elements of an array have an empty name.
+   * Calls `keep` before each value in the next object or array, and removes the value if it returns
+   * `false`. A value that `keep` does not read is skipped. Elements of an array have an empty name.
    */
   filter(open: '{' | '[', keep: (name: string, index: number) => boolean): void {
     const close = open === '{' ? '}' : ']';
@@ -46,8 +48,15 @@ export class JsonEditor {
       const isKept = keep(name, index);
       if (this.#at === valueStart) this.#skip();
       hasMore = this.#peekCode() === COMMA;
-      // Remove the comma before the value, too. If no earlier value was kept, remove the comma after it instead.
-      if (!isKept) this.#splice(hasKept ? start - 1 : start, !hasKept && hasMore ? this.#at + 1 : this.#at, '');
+      // Remove the comma before the value, too. If no earlier value was kept, remove the comma
+      // after it instead.
+      if (!isKept) {
+        this.#splice(
+          hasKept ? start - 1 : start,
+          !hasKept && hasMore ? this.#at + 1 : this.#at,
+          '',
+        );
+      }
       hasKept ||= isKept;
       if (hasMore) this.#at += 1;
       start = this.#at;
@@ -98,7 +107,9 @@ export class JsonEditor {
   }
 
   #expect(char: string): void {
-    if (this.#peekCode() !== char.charCodeAt(0)) throw new SyntaxError(`expected ${char} in the JSON text`);
+    if (this.#peekCode() !== char.charCodeAt(0)) {
+      throw new SyntaxError(`expected ${char} in the JSON text`);
+    }
     this.#at += 1;
   }
 
@@ -110,7 +121,10 @@ export class JsonEditor {
     return this.#hasEscapes && name.includes('\\') ? (JSON.parse(`"${name}"`) as string) : name;
   }
 
-  /** Skips a value and returns its end. Works without recursion, because the sender chooses the depth. */
+  /**
+   * Skips a value and returns its end. Works without recursion, because the sender chooses the
+   * depth.
+   */
   #skip(): number {
     const text = this.#text;
     if (text.charCodeAt(this.#at) === QUOTE) return (this.#at = endOfString(text, this.#at) + 1);

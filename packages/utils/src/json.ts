@@ -6,8 +6,12 @@ export interface JsonObject {
   readonly [name: string]: JsonValue;
 }
 
-/** A JSON value with exact `bigint`s for integers beyond ±(2^53−1). `parseJson` returns it with `bigints: true`. */
-export type ExactJsonValue = string | number | bigint | boolean | null | readonly ExactJsonValue[] | ExactJsonObject;
+/**
+ * A JSON value with exact `bigint`s for integers beyond ±(2^53−1). `parseJson` returns it with
+ * `bigints: true`.
+ */
+export type ExactJsonValue =
+  string | number | bigint | boolean | null | readonly ExactJsonValue[] | ExactJsonObject;
 
 /** A JSON object of {@link ExactJsonValue}s. */
 export interface ExactJsonObject {
@@ -19,11 +23,15 @@ export function isObject(value: unknown): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Whether a value is an object literal, parsed JSON, or an object without a prototype. Other objects can inherit members. */
+/**
+ * Whether a value is an object literal, parsed JSON, or an object without a prototype. Other
+ * objects can inherit members.
+ */
 export function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
   if (!isObject(value)) return false;
   const prototype = Object.getPrototypeOf(value) as object | null;
-  // Recognise `Object.prototype` by one of its methods, because each realm, such as an iframe, has its own.
+  // Recognise `Object.prototype` by one of its methods, because each realm, such as an iframe, has
+  // its own.
   return prototype === null || Object.hasOwn(prototype, 'isPrototypeOf');
 }
 
@@ -61,8 +69,8 @@ const MAX_NAME_CHARS = 64;
 const IDENTIFIER = /^[A-Za-z_$][\w$]*$/;
 
 /**
- * Returns a path as a string. Names come from the sender. They are shortened, quoted unless they are identifiers, and made well-formed. So a path
- * never contains a line break or half a character.
+ * Returns a path as a string. Names come from the sender. They are shortened, quoted unless they
+ * are identifiers, and made well-formed. So a path never contains a line break or half a character.
  */
 export function formatPath(segments: readonly PathSegment[]): string {
   let path = '$';
@@ -93,7 +101,10 @@ export function isEscaped(text: string, at: number): boolean {
   return (at - first) % 2 === 1;
 }
 
-/** Returns the index of the quote that ends the string starting at `from`, or the end of the text if there is none. */
+/**
+ * Returns the index of the quote that ends the string starting at `from`, or the end of the text if
+ * there is none.
+ */
 export function endOfString(text: string, from: number): number {
   let at = text.indexOf('"', from + 1);
   while (at !== -1 && isEscaped(text, at)) at = text.indexOf('"', at + 1);

@@ -1,4 +1,7 @@
-/** A complete line with its size in bytes. If `size` is above the limit of the buffer, `bytes` may be only the start of the line. */
+/**
+ * A complete line with its size in bytes. If `size` is above the limit of the buffer, `bytes` may
+ * be only the start of the line.
+ */
 export interface BufferedLine {
   readonly bytes: Uint8Array;
   readonly size: number;
@@ -28,7 +31,10 @@ export class LineBuffer {
     this.#bytes.set(part.subarray(0, this.#bytes.length - start), start);
   }
 
-  /** Returns the line that ends with these bytes, and empties the buffer. A line from a single chunk is not copied, so read it before the chunk is reused. */
+  /**
+   * Returns the line that ends with these bytes, and empties the buffer. A line from a single chunk
+   * is not copied, so read it before the chunk is reused.
+   */
   finish(last: Uint8Array): BufferedLine {
     if (this.size === 0) return { bytes: last, size: last.length };
     this.append(last);

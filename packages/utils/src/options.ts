@@ -1,25 +1,39 @@
 import { MAX_TIMER_MS } from './async.js';
 
-/** Returns a limit. Throws RangeError unless it is a whole number of at least `least`, or `Infinity` for "no limit". */
+/**
+ * Returns a limit. Throws RangeError unless it is a whole number of at least `least`, or `Infinity`
+ * for "no limit".
+ */
 export function checkLimit(name: string, value: number, least = 1): number {
   if (value === Infinity || (Number.isSafeInteger(value) && value >= least)) return value;
   throw new RangeError(`${name} must be a whole number of at least ${String(least)}, or Infinity`);
 }
 
-/** Returns the value. Throws RangeError unless it is a whole number in the range. Unlike `checkLimit`, it rejects `Infinity`. */
-export function checkInteger(name: string, value: number, least = 0, most: number = Number.MAX_SAFE_INTEGER): number {
+/**
+ * Returns the value. Throws RangeError unless it is a whole number in the range. Unlike
+ * `checkLimit`, it rejects `Infinity`.
+ */
+export function checkInteger(
+  name: string,
+  value: number,
+  least = 0,
+  most: number = Number.MAX_SAFE_INTEGER,
+): number {
   if (Number.isSafeInteger(value) && value >= least && value <= most) return value;
   throw new RangeError(`${name} must be a whole number from ${String(least)} to ${String(most)}`);
 }
 
-/** Returns a time in milliseconds. Throws RangeError unless it is a whole number from `least` to {@link MAX_TIMER_MS}, or `Infinity` for "never". */
+/**
+ * Returns a time in milliseconds. Throws RangeError unless it is a whole number from `least` to
+ * {@link MAX_TIMER_MS}, or `Infinity` for "never".
+ */
 export function checkDuration(name: string, value: number, least = 1): number {
   return value === Infinity ? value : checkInteger(name, value, least, MAX_TIMER_MS);
 }
 
 /**
- * Returns the numeric options of a component with their defaults filled in. Each takes a whole number above 0 or `Infinity`. Names that
- * end in `Ms` are durations. Throws RangeError.
+ * Returns the numeric options of a component with their defaults filled in. Each takes a whole
+ * number above 0 or `Infinity`. Names that end in `Ms` are durations. Throws RangeError.
  */
 export function resolveLimits<Name extends string>(
   options: Readonly<Partial<Record<NoInfer<Name>, number | undefined>>>,
@@ -28,7 +42,9 @@ export function resolveLimits<Name extends string>(
   const resolved: Record<Name, number> = { ...defaults };
   for (const name of Object.keys(defaults) as Name[]) {
     const value = options[name];
-    if (value !== undefined) resolved[name] = name.endsWith('Ms') ? checkDuration(name, value) : checkLimit(name, value);
+    if (value !== undefined) {
+      resolved[name] = name.endsWith('Ms') ? checkDuration(name, value) : checkLimit(name, value);
+    }
   }
   return resolved;
 }

@@ -1,12 +1,19 @@
 /** An object type without `undefined` values: members that could be `undefined` are optional. */
-type Defined<T> = { [K in keyof T as undefined extends T[K] ? never : K]: T[K] } & { [K in keyof T as undefined extends T[K] ? K : never]?: Exclude<T[K], undefined> };
+type Defined<T> = { [K in keyof T as undefined extends T[K] ? never : K]: T[K] } & {
+  [K in keyof T as undefined extends T[K] ? K : never]?: Exclude<T[K], undefined>;
+};
 
 /** Returns a copy of an object literal without the members that are `undefined`. */
 export function defined<const T extends object>(members: T): Defined<T> {
-  return Object.fromEntries(Object.entries(members).filter(([, value]) => value !== undefined)) as Defined<T>;
+  return Object.fromEntries(
+    Object.entries(members).filter(([, value]) => value !== undefined),
+  ) as Defined<T>;
 }
 
-/** Returns the result of a call, or `undefined` if it throws. For example, an error in a callback of the user must not stop our work. */
+/**
+ * Returns the result of a call, or `undefined` if it throws. For example, an error in a callback of
+ * the user must not stop our work.
+ */
 export function ignoreErrors<T>(call: () => T): T | undefined {
   try {
     return call();
@@ -15,7 +22,9 @@ export function ignoreErrors<T>(call: () => T): T | undefined {
   }
 }
 
-/** Freezes a value and everything in it. Uses recursion, so the depth of the value must be limited. */
+/**
+ * Freezes a value and everything in it. Uses recursion, so the depth of the value must be limited.
+ */
 export function deepFreeze<T>(value: T): T {
   if (typeof value === 'object' && value !== null) Object.values(value).forEach(deepFreeze);
   return Object.freeze(value);
@@ -28,14 +37,18 @@ export function utf8Length(text: string): number {
   let bytes = text.length;
   for (let index = 0; index < text.length; index += 1) {
     const unit = text.charCodeAt(index);
-    // One byte per unit is counted already. Units below 0x800 and halves of surrogate pairs need two bytes, all others three.
+    // One byte per unit is counted already. Units below 0x800 and halves of surrogate pairs need
+    // two bytes, all others three.
     if (unit >= 0x80) bytes += unit < 0x800 || (unit >= 0xd800 && unit <= 0xdfff) ? 1 : 2;
   }
   return bytes;
 }
 
 /** Splits items into groups of neighbours that belong together, and keeps their order. */
-export function groupAdjacent<T>(items: readonly T[], belongsTo: (first: T, item: T) => boolean): [T, ...T[]][] {
+export function groupAdjacent<T>(
+  items: readonly T[],
+  belongsTo: (first: T, item: T) => boolean,
+): [T, ...T[]][] {
   const groups: [T, ...T[]][] = [];
   for (const item of items) {
     const group = groups.at(-1);

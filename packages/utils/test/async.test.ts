@@ -12,12 +12,21 @@ it('Fifo returns items in order while others are added', () => {
   for (const item of [1, 2]) queue.push(item);
   expect([queue.first, queue.shift()]).toEqual([1, 1]);
   queue.push(3);
-  expect([queue.length, queue.first, queue.shift(), queue.shift(), queue.shift()]).toEqual([2, 2, 2, 3, undefined]);
+  expect([queue.length, queue.first, queue.shift(), queue.shift(), queue.shift()]).toEqual([
+    2,
+    2,
+    2,
+    3,
+    undefined,
+  ]);
 });
 
 it('serial starts a task after the one before has ended, even with an error', async () => {
   const [run, wakeup, second] = [serial(), new Wakeup(), vi.fn()];
-  const results = Promise.allSettled([run(() => wakeup.wait().then(() => Promise.reject(new Error('first')))), run(second)]);
+  const results = Promise.allSettled([
+    run(() => wakeup.wait().then(() => Promise.reject(new Error('first')))),
+    run(second),
+  ]);
   await vi.runAllTimersAsync();
   expect(second).not.toHaveBeenCalled();
   wakeup.wake();

@@ -1,13 +1,31 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
-import { after, backgroundTimers, checkDuration, checkInteger, checkLimit, delay, MAX_TIMER_MS, resolveLimits, systemTimers, utf8Length } from '../src/index.js';
 import { backoffMs, parseRetryAfter } from '../src/http.js';
+import {
+  after,
+  backgroundTimers,
+  checkDuration,
+  checkInteger,
+  checkLimit,
+  delay,
+  MAX_TIMER_MS,
+  resolveLimits,
+  systemTimers,
+  utf8Length,
+} from '../src/index.js';
 
 describe('numeric options', () => {
   it('checkLimit and checkInteger accept whole numbers, and Infinity if the limit can be turned off', () => {
-    expect([checkLimit('n', 1), checkLimit('n', 0, 0), checkLimit('n', Infinity)]).toEqual([1, 0, Infinity]);
-    expect([checkDuration('n', MAX_TIMER_MS), checkDuration('n', Infinity)]).toEqual([MAX_TIMER_MS, Infinity]);
+    expect([checkLimit('n', 1), checkLimit('n', 0, 0), checkLimit('n', Infinity)]).toEqual([
+      1,
+      0,
+      Infinity,
+    ]);
+    expect([checkDuration('n', MAX_TIMER_MS), checkDuration('n', Infinity)]).toEqual([
+      MAX_TIMER_MS,
+      Infinity,
+    ]);
     expect([checkInteger('n', 0), checkInteger('n', 5, 5, 5)]).toEqual([0, 5]);
   });
 
@@ -29,7 +47,10 @@ describe('numeric options', () => {
   it('resolveLimits fills in defaults, and treats names with Ms as durations', () => {
     const defaults = { maxBytes: 10, waitMs: 20 };
     expect(resolveLimits({}, defaults)).toEqual(defaults);
-    expect(resolveLimits({ maxBytes: 2 ** 40, waitMs: undefined }, defaults)).toEqual({ maxBytes: 2 ** 40, waitMs: 20 });
+    expect(resolveLimits({ maxBytes: 2 ** 40, waitMs: undefined }, defaults)).toEqual({
+      maxBytes: 2 ** 40,
+      waitMs: 20,
+    });
     expect(() => resolveLimits({ waitMs: 2 ** 40 }, defaults)).toThrow(RangeError);
   });
 });
@@ -64,18 +85,30 @@ describe('timers', () => {
     const controller = new AbortController();
     const aborted = delay(systemTimers, 7, controller.signal);
     controller.abort();
-    expect([await aborted, await delay(systemTimers, 9, controller.signal)]).toEqual([false, false]);
+    expect([await aborted, await delay(systemTimers, 9, controller.signal)]).toEqual([
+      false,
+      false,
+    ]);
     expect(vi.getTimerCount()).toBe(0);
   });
 });
 
 describe('retries', () => {
   it('backoffMs doubles the delay up to the maximum, and randomises its upper half', () => {
-    const range = (failures: number): number[] => [0, 1].map((random) => {
-      using _random = vi.spyOn(Math, 'random').mockReturnValue(random);
-      return backoffMs(failures, { minMs: 500, maxMs: 30_000 });
-    });
-    expect([0, 1, 2, 5, 6, 7, 5_000].map(range)).toEqual([[250, 500], [500, 1_000], [1_000, 2_000], [8_000, 16_000], [15_000, 30_000], [15_000, 30_000], [15_000, 30_000]]);
+    const range = (failures: number): number[] =>
+      [0, 1].map((random) => {
+        using _random = vi.spyOn(Math, 'random').mockReturnValue(random);
+        return backoffMs(failures, { minMs: 500, maxMs: 30_000 });
+      });
+    expect([0, 1, 2, 5, 6, 7, 5_000].map(range)).toEqual([
+      [250, 500],
+      [500, 1_000],
+      [1_000, 2_000],
+      [8_000, 16_000],
+      [15_000, 30_000],
+      [15_000, 30_000],
+      [15_000, 30_000],
+    ]);
   });
 
   const NOW = Date.parse('2026-01-01T00:00:00Z');
@@ -90,11 +123,26 @@ describe('retries', () => {
     expect(parseRetryAfter(header)).toBe(ms);
   });
 
-  it.each([[null], [''], ['-1'], ['1.5'], ['1e3'], ['soon'], ['Soon, 99'], ['2026-01-01'], ['9'.repeat(13)]])('parseRetryAfter ignores %s', (header) => {
+  it.each([
+    [null],
+    [''],
+    ['-1'],
+    ['1.5'],
+    ['1e3'],
+    ['soon'],
+    ['Soon, 99'],
+    ['2026-01-01'],
+    ['9'.repeat(13)],
+  ])('parseRetryAfter ignores %s', (header) => {
     expect(parseRetryAfter(header)).toBeUndefined();
   });
 });
 
 it('utf8Length counts the bytes that TextEncoder writes', () => {
-  fc.assert(fc.property(fc.string({ unit: 'binary' }), (text) => utf8Length(text) === new TextEncoder().encode(text).length));
+  fc.assert(
+    fc.property(
+      fc.string({ unit: 'binary' }),
+      (text) => utf8Length(text) === new TextEncoder().encode(text).length,
+    ),
+  );
 });

@@ -11,13 +11,18 @@ describe('endpointUrl', () => {
     expect(endpointUrl(new URL(url)).href).toBe(target);
   });
 
-  it.each([['/events'], [''], ['ftp://h/SECRET'], ['ws://h/SECRET'], ['http://user:SECRET@h/'], ['http://SECRET@h/'], ['javascript:SECRET']])(
-    'endpointUrl rejects %s without repeating it',
-    (url) => {
-      expect(() => endpointUrl(url)).toThrow(TypeError);
-      expect(() => endpointUrl(url)).not.toThrow(/SECRET/);
-    },
-  );
+  it.each([
+    ['/events'],
+    [''],
+    ['ftp://h/SECRET'],
+    ['ws://h/SECRET'],
+    ['http://user:SECRET@h/'],
+    ['http://SECRET@h/'],
+    ['javascript:SECRET'],
+  ])('endpointUrl rejects %s without repeating it', (url) => {
+    expect(() => endpointUrl(url)).toThrow(TypeError);
+    expect(() => endpointUrl(url)).not.toThrow(/SECRET/);
+  });
 });
 
 describe('bearer', () => {
@@ -26,8 +31,11 @@ describe('bearer', () => {
     expect(bearer(undefined)).toEqual({});
   });
 
-  it.each([[''], ['SECRET x'], ['SECRET\r\nx: y'], ['SECRET\u00e9'], ['SECRET\u0000']])('bearer rejects %j without repeating it', (token) => {
-    expect(() => bearer(token)).toThrow(TypeError);
-    expect(() => bearer(token)).not.toThrow(/SECRET/);
-  });
+  it.each([[''], ['SECRET x'], ['SECRET\r\nx: y'], ['SECRET\u00e9'], ['SECRET\u0000']])(
+    'bearer rejects %j without repeating it',
+    (token) => {
+      expect(() => bearer(token)).toThrow(TypeError);
+      expect(() => bearer(token)).not.toThrow(/SECRET/);
+    },
+  );
 });

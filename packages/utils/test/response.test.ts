@@ -28,6 +28,14 @@ it('responseText returns nothing for a body above the limit', async () => {
 
 it('responseObject reads a JSON object, and returns an empty one for anything else', async () => {
   expect(await responseObject(slowly('{"error":"x"}'))).toEqual({ error: 'x' });
-  for (const text of ['', 'hello', 'null', '"x"', `{"a":"${'x'.repeat(70_000)}"}`]) expect(await responseObject(new Response(text))).toEqual({});
-  expect(await responseObject(new Response(new ReadableStream({ start: (controller) => controller.error(new Error('cut')) })))).toEqual({});
+  for (const text of ['', 'hello', 'null', '"x"', `{"a":"${'x'.repeat(70_000)}"}`]) {
+    expect(await responseObject(new Response(text))).toEqual({});
+  }
+  expect(
+    await responseObject(
+      new Response(
+        new ReadableStream({ start: (controller) => controller.error(new Error('cut')) }),
+      ),
+    ),
+  ).toEqual({});
 });

@@ -2,7 +2,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Creates a folder for one test. The test kit depends on this package, so its helper is out of reach. */
+/**
+ * Creates a folder for one test. The test kit depends on this package, so its helper is out of
+ * reach.
+ */
 export async function tempDir() {
   const path = await mkdtemp(join(tmpdir(), 'aepkit-'));
   return {

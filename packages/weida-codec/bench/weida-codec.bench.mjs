@@ -1,8 +1,9 @@
-// Compares decoding and encoding of the golden DATA and SUBSCRIBE headers (14 bytes each) with cborg and cbor-x, which check less, and with
-// copying the bytes. Compares filters with splitting both sides at their dots. Prints ratios. Run after a build: node
-// bench/weida-codec.bench.mjs [--json] [--smoke]
-import { decode as cborgDecode, encode as cborgEncode } from 'cborg';
+// Compares decoding and encoding of the golden DATA and SUBSCRIBE headers (14 bytes each) with
+// cborg and cbor-x, which check less, and with copying the bytes. Compares filters with splitting
+// both sides at their dots. Prints ratios. Run after a build: node bench/weida-codec.bench.mjs
+// [--json] [--smoke]
 import { Decoder, Encoder } from 'cbor-x';
+import { decode as cborgDecode, encode as cborgEncode } from 'cborg';
 
 import { openBench, size } from '../../../tools/bench/lib/bench.mjs';
 import { decodeHeader, encodeHeader, TopicFilter, TopicFilterIndex } from '../dist/index.js';
@@ -13,7 +14,10 @@ const CALLS = size(20_000, 2000);
 
 let sink;
 
-/** Returns the best time per call of several alternating rounds in nanoseconds, because other load can only make a run slower. */
+/**
+ * Returns the best time per call of several alternating rounds in nanoseconds, because other load
+ * can only make a run slower.
+ */
 function measure(calls) {
   const best = Object.fromEntries(Object.keys(calls).map((name) => [name, Infinity]));
   for (let round = 0; round < ROUNDS; round++) {
@@ -31,17 +35,38 @@ const objects = new Decoder({ mapsAsObjects: true, useRecords: false });
 const maps = new Decoder({ mapsAsObjects: false, useRecords: false });
 const encoder = new Encoder({ mapsAsObjects: false, useRecords: false });
 const lenient = { useMaps: true };
-const strict = { useMaps: true, strict: true, allowIndefinite: false, rejectDuplicateMapKeys: true };
+const strict = {
+  useMaps: true,
+  strict: true,
+  allowIndefinite: false,
+  rejectDuplicateMapKeys: true,
+};
 
 const HEADERS = {
-  DATA: [octets('a200632f6d64056670782e657572'), { kind: 'DATA', endpoint: '/md', topic: 'px.eur' }, new Map([[0, '/md'], [5, 'px.eur']])],
-  SUBSCRIBE: [octets('a200632f6d64016670782e657572'), { kind: 'SUBSCRIBE', endpoint: '/md', filter: 'px.eur' }, new Map([[0, '/md'], [1, 'px.eur']])],
+  DATA: [
+    octets('a200632f6d64056670782e657572'),
+    { kind: 'DATA', endpoint: '/md', topic: 'px.eur' },
+    new Map([
+      [0, '/md'],
+      [5, 'px.eur'],
+    ]),
+  ],
+  SUBSCRIBE: [
+    octets('a200632f6d64016670782e657572'),
+    { kind: 'SUBSCRIBE', endpoint: '/md', filter: 'px.eur' },
+    new Map([
+      [0, '/md'],
+      [1, 'px.eur'],
+    ]),
+  ],
 };
 
 /** Prints the times for people. */
 function show(title, best) {
   bench.say(title);
-  for (const [name, ns] of Object.entries(best)) bench.say(`  ${name.padEnd(20)} ${ns.toFixed(1).padStart(8)} ns`);
+  for (const [name, ns] of Object.entries(best)) {
+    bench.say(`  ${name.padEnd(20)} ${ns.toFixed(1).padStart(8)} ns`);
+  }
 }
 
 for (const [kind, [header, frame, map]] of Object.entries(HEADERS)) {
@@ -59,10 +84,17 @@ for (const [kind, [header, frame, map]] of Object.entries(HEADERS)) {
     cborg: () => cborgEncode(map),
     'bare copy': () => header.slice(),
   });
-  const fastest = (best) => Math.min(...Object.entries(best).filter(([name]) => name.startsWith('cbor')).map(([, ns]) => ns));
+  const fastest = (best) =>
+    Math.min(
+      ...Object.entries(best)
+        .filter(([name]) => name.startsWith('cbor'))
+        .map(([, ns]) => ns),
+    );
   show(`decode ${kind}`, decode);
   show(`encode ${kind}`, encode);
-  bench.row(`decode ${kind}: speed against the fastest library`, fastest(decode) / decode.ours, { atLeast: 1 });
+  bench.row(`decode ${kind}: speed against the fastest library`, fastest(decode) / decode.ours, {
+    atLeast: 1,
+  });
   bench.row(`decode ${kind}: time against a bare copy`, decode.ours / decode['bare copy']);
   bench.row(`encode ${kind}: speed against the fastest library`, fastest(encode) / encode.ours);
   bench.row(`encode ${kind}: time against a bare copy`, encode.ours / encode['bare copy']);
@@ -79,10 +111,23 @@ function cut(filter, topic) {
   return wanted.length === given.length;
 }
 
-const TOPICS = ['px.eur', 'px.usd.spot', 'sensors.1.temp', 'sensors.a.b.temp', 'ctl.stop.now', 'orders.eu.42.filled'];
+const TOPICS = [
+  'px.eur',
+  'px.usd.spot',
+  'sensors.1.temp',
+  'sensors.a.b.temp',
+  'ctl.stop.now',
+  'orders.eu.42.filled',
+];
 for (const text of ['sensors.*.temp', 'ctl.#', 'px.eur']) {
   const filter = TopicFilter.parse(text);
-  const pattern = new RegExp(`^${text.replaceAll('.', '\\.').replaceAll('*', '[^.]*').replace(/\\\.#$/, '(?:\\..*)?')}$`, 's');
+  const pattern = new RegExp(
+    `^${text
+      .replaceAll('.', '\\.')
+      .replaceAll('*', '[^.]*')
+      .replace(/\\\.#$/, '(?:\\..*)?')}$`,
+    's',
+  );
   const best = measure({
     ours: (i) => filter.matches(TOPICS[i % TOPICS.length]),
     'cut at dots': (i) => cut(text, TOPICS[i % TOPICS.length]),
@@ -90,7 +135,10 @@ for (const text of ['sensors.*.temp', 'ctl.#', 'px.eur']) {
     'bare comparison': (i) => TOPICS[i % TOPICS.length] === text,
   });
   show(`match ${text}`, best);
-  bench.row(`match ${text}: speed against a regular expression`, best['regular expression'] / best.ours);
+  bench.row(
+    `match ${text}: speed against a regular expression`,
+    best['regular expression'] / best.ours,
+  );
   bench.row(`match ${text}: time against a bare comparison`, best.ours / best['bare comparison']);
 }
 
@@ -101,9 +149,16 @@ const indexOf = (count) => {
   return index;
 };
 const [few, many] = [indexOf(20), indexOf(size(10_000, 200))];
-const index = measure({ '20 filters': (i) => few.match(TOPICS[i % TOPICS.length]), '10,000 filters': (i) => many.match(TOPICS[i % TOPICS.length]) });
+const index = measure({
+  '20 filters': (i) => few.match(TOPICS[i % TOPICS.length]),
+  '10,000 filters': (i) => many.match(TOPICS[i % TOPICS.length]),
+});
 show('index', index);
-bench.row('index: time with 10,000 filters against 20, equal matches', index['10,000 filters'] / index['20 filters'], { atMost: 1.5 });
+bench.row(
+  'index: time with 10,000 filters against 20, equal matches',
+  index['10,000 filters'] / index['20 filters'],
+  { atMost: 1.5 },
+);
 bench.done();
 
 // Use the results, so that the engine cannot skip the work.

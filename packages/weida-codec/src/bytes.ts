@@ -2,8 +2,9 @@
 const REPLACEMENT_LEAD = 0xef;
 
 /**
- * Throws `TypeError` if a value is not a `Uint8Array`. Without this check, an `ArrayBuffer` would look empty, and a string would look like invalid data of the peer.
- * It accepts arrays of other realms, such as an iframe or `node:vm`.
+ * Throws `TypeError` if a value is not a `Uint8Array`. Without this check, an `ArrayBuffer` would
+ * look empty, and a string would look like invalid data of the peer. It accepts arrays of other
+ * realms, such as an iframe or `node:vm`.
  */
 export function checkBytes(value: unknown): asserts value is Uint8Array {
   if (!isBytes(value)) throw new TypeError('the data must be a Uint8Array');
@@ -11,13 +12,19 @@ export function checkBytes(value: unknown): asserts value is Uint8Array {
 
 /** Returns whether a value is a `Uint8Array` of any realm. `instanceof` only knows our own. */
 export function isBytes(value: unknown): value is Uint8Array {
-  return value instanceof Uint8Array || (ArrayBuffer.isView(value) && Object.prototype.toString.call(value) === '[object Uint8Array]');
+  return (
+    value instanceof Uint8Array ||
+    (ArrayBuffer.isView(value) && Object.prototype.toString.call(value) === '[object Uint8Array]')
+  );
 }
 
 /** Returns the index of the first invalid character in bytes that are not valid UTF-8. */
 export function invalidUtf8At(bytes: Uint8Array): number {
-  // Decoding replaces the invalid character with U+FFFD. So the first difference is within the three bytes of that U+FFFD.
-  const repaired = new TextEncoder().encode(new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes));
+  // Decoding replaces the invalid character with U+FFFD. So the first difference is within the
+  // three bytes of that U+FFFD.
+  const repaired = new TextEncoder().encode(
+    new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes),
+  );
   const difference = repaired.findIndex((byte, at) => byte !== bytes[at]);
   return repaired.lastIndexOf(REPLACEMENT_LEAD, difference);
 }
@@ -38,7 +45,8 @@ let decoder: { decode(bytes: Uint8Array): string } | undefined;
 export function readText(bytes: Uint8Array, from: number, to: number): string | undefined {
   const text = to - from <= MAX_SHORT_BYTES ? shortAscii(bytes, from, to) : undefined;
   if (text !== undefined) return text;
-  // Despite its name, `ignoreBOM` keeps a byte-order mark. The mark must stay, because strings such as topics are compared exactly.
+  // Despite its name, `ignoreBOM` keeps a byte-order mark. The mark must stay, because strings such
+  // as topics are compared exactly.
   decoder ??= new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   try {
     return decoder.decode(bytes.subarray(from, to));
@@ -47,7 +55,10 @@ export function readText(bytes: Uint8Array, from: number, to: number): string | 
   }
 }
 
-/** Returns the string in `bytes[from..to)`, or `undefined` if it is not ASCII. Builds it from parts of eight bytes. */
+/**
+ * Returns the string in `bytes[from..to)`, or `undefined` if it is not ASCII. Builds it from parts
+ * of eight bytes.
+ */
 function shortAscii(bytes: Uint8Array, from: number, to: number): string | undefined {
   let text = '';
   for (let at = from; at < to; at += 8) {
@@ -59,8 +70,9 @@ function shortAscii(bytes: Uint8Array, from: number, to: number): string | undef
 }
 
 /**
- * Returns the string of the first `left` bytes from `at`, but at most eight. Returns `undefined` if one is above 0x7f, and so not ASCII.
- * Each length has its own call, because a loop makes decoding a header 10 % slower.
+ * Returns the string of the first `left` bytes from `at`, but at most eight. Returns `undefined` if
+ * one is above 0x7f, and so not ASCII. Each length has its own call, because a loop makes decoding
+ * a header 10 % slower.
  */
 function asciiPart(bytes: Uint8Array, at: number, left: number): string | undefined {
   const a = bytes[at] ?? 0;
@@ -77,7 +89,9 @@ function asciiPart(bytes: Uint8Array, at: number, left: number): string | undefi
   const f = bytes[at + 5] ?? 0;
   if (left === 6) return (firstFive | f) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f);
   const g = bytes[at + 6] ?? 0;
-  if (left === 7) return (firstFive | f | g) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f, g);
+  if (left === 7) {
+    return (firstFive | f | g) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f, g);
+  }
   const h = bytes[at + 7] ?? 0;
   return (firstFive | f | g | h) > 0x7f ? undefined : String.fromCharCode(a, b, c, d, e, f, g, h);
 }

@@ -1,8 +1,11 @@
-// Headers are CBOR (RFC 8949), a binary relative of JSON. Each item starts with a head. In its first byte, the high three bits are the major
-// type, and the low five bits are the "info". The head has one number, the argument: the value of an integer, or the length of anything else.
-// An info below 24 is that argument. An info of 24, 25, 26 or 27 means that the argument follows in 1, 2, 4 or 8 bytes.
+// Headers are CBOR (RFC 8949), a binary relative of JSON. Each item starts with a head. In its
+// first byte, the high three bits are the major type, and the low five bits are the "info". The
+// head has one number, the argument: the value of an integer, or the length of anything else. An
+// info below 24 is that argument. An info of 24, 25, 26 or 27 means that the argument follows in 1,
+// 2, 4 or 8 bytes.
 //
-// Each error names the rule that the data breaks, such as W-121 of spec/clauses/weida.tsv, or OPEN-1 of spec/weida-wire-v0.md.
+// Each error names the rule that the data breaks, such as W-121 of spec/clauses/weida.tsv, or
+// OPEN-1 of spec/weida-wire-v0.md.
 import { invalidUtf8At, readText } from './bytes.js';
 import { WeidaDecodeError, type WeidaDecodeErrorCode } from './errors.js';
 import { joinUint, type Uint } from './integers.js';
@@ -11,8 +14,19 @@ import { MAX_LIST_ITEMS } from './limits.js';
 /** Maximum nesting of containers with content in a skipped value (weida §5 D3). */
 const MAX_DEPTH = 8;
 
-/** The major types, as the high three bits of a byte. `simple` has floats, booleans, null and undefined. */
-const MAJOR = { uint: 0x00, bytes: 0x40, text: 0x60, array: 0x80, map: 0xa0, tag: 0xc0, simple: 0xe0 } as const;
+/**
+ * The major types, as the high three bits of a byte. `simple` has floats, booleans, null and
+ * undefined.
+ */
+const MAJOR = {
+  uint: 0x00,
+  bytes: 0x40,
+  text: 0x60,
+  array: 0x80,
+  map: 0xa0,
+  tag: 0xc0,
+  simple: 0xe0,
+} as const;
 const INFO_BITS = 0x1f;
 /** The highest info that stands for an argument. */
 const MAX_INFO = 27;
@@ -28,7 +42,9 @@ export class CborReader {
   /** Position in the stream of the byte at index 0. */
   #base = 0;
 
-  /** Starts to read `bytes[start..end)`. `offset` is the position of its first byte in the stream. */
+  /**
+   * Starts to read `bytes[start..end)`. `offset` is the position of its first byte in the stream.
+   */
   open(bytes: Uint8Array, start: number, end: number, offset: number): void {
     this.#bytes = bytes;
     this.#at = start;
@@ -55,15 +71,21 @@ export class CborReader {
   headerMap(): number {
     const info = this.#peek() - MAJOR.map;
     if (info >= 0 && info <= MAX_INFO) return info < 24 ? this.#short(info) : this.map();
-    if (info === INDEFINITE) this.failAt(this.#at, 'indefinite-length', 'W-149', 'a map has indefinite length');
+    if (info === INDEFINITE) {
+      this.failAt(this.#at, 'indefinite-length', 'W-149', 'a map has indefinite length');
+    }
     return this.failAt(this.#at, 'not-a-map', 'W-121', 'the header is not a map');
   }
 
-  /** Reads the head of a map, and returns its number of entries. Each entry has two items, its key and its value. */
+  /**
+   * Reads the head of a map, and returns its number of entries. Each entry has two items, its key
+   * and its value.
+   */
   map(): number {
     const at = this.#at;
     const entries = Number(this.#head(MAJOR.map, 'a map'));
-    // A head of one byte announces at most 23 entries, so it needs no check that they fit. Reading the entries finds the exact place of an error.
+    // A head of one byte announces at most 23 entries, so it needs no check that they fit. Reading
+    // the entries finds the exact place of an error.
     if (this.#at > at + 1) this.#checkItems(at, 2 * entries);
     return entries;
   }
@@ -90,23 +112,41 @@ export class CborReader {
   choice(name: string, max: number, clause: string): Uint {
     const at = this.#at;
     const value = this.uint();
-    return value <= max ? value : this.failAt(at, 'undefined-value', clause, `${name} ${value} is not defined`);
+    return value <= max
+      ? value
+      : this.failAt(at, 'undefined-value', clause, `${name} ${value} is not defined`);
   }
 
   /** Reads a string of at most `maxBytes` bytes. */
   text(maxBytes: number): string {
     const at = this.#at;
     const length = this.#head(MAJOR.text, 'a text string');
-    if (length > maxBytes) return this.failAt(at, 'too-long', 'W-126', `a string has ${length} bytes, but at most ${maxBytes} are allowed`);
+    if (length > maxBytes) {
+      return this.failAt(
+        at,
+        'too-long',
+        'W-126',
+        `a string has ${length} bytes, but at most ${maxBytes} are allowed`,
+      );
+    }
     const from = this.#advance(at, length);
     return readText(this.#bytes, from, this.#at) ?? this.#invalidUtf8(from, this.#at);
   }
 
-  /** Returns a copy of a byte string with exactly `length` bytes. The only such field is `producer`. */
+  /**
+   * Returns a copy of a byte string with exactly `length` bytes. The only such field is `producer`.
+   */
   bytes(length: number): Uint8Array {
     const at = this.#at;
     const found = this.#head(MAJOR.bytes, 'a byte string');
-    if (found !== length) return this.failAt(at, 'producer-length', 'W-201', `the value has ${found} bytes instead of ${length}`);
+    if (found !== length) {
+      return this.failAt(
+        at,
+        'producer-length',
+        'W-201',
+        `the value has ${found} bytes instead of ${length}`,
+      );
+    }
     const from = this.#advance(at, length);
     // `slice` of a Node Buffer would return a view instead of a copy.
     return Uint8Array.from(this.#bytes.subarray(from, this.#at));
@@ -117,7 +157,14 @@ export class CborReader {
     const at = this.#at;
     const count = this.#head(MAJOR.array, 'an array');
     // Check the length before allocating memory (weida §5 D10).
-    if (count > max) return this.failAt(at, 'too-many-items', clause, `a list has ${count} items, but at most ${max} are allowed`);
+    if (count > max) {
+      return this.failAt(
+        at,
+        'too-many-items',
+        clause,
+        `a list has ${count} items, but at most ${max} are allowed`,
+      );
+    }
     return Array.from({ length: Number(count) }, () => this.uint());
   }
 
@@ -129,17 +176,29 @@ export class CborReader {
       if (left === 0) continue;
       const at = this.#at;
       const inside = this.#skipHead();
-      if (inside > 0 && levels.length === MAX_DEPTH) this.failAt(at, 'too-deep', 'W-158', `containers are nested more than ${MAX_DEPTH} levels deep`);
+      if (inside > 0 && levels.length === MAX_DEPTH) {
+        this.failAt(
+          at,
+          'too-deep',
+          'W-158',
+          `containers are nested more than ${MAX_DEPTH} levels deep`,
+        );
+      }
       levels.push(left - 1, inside);
     }
   }
 
   /** Throws if anything follows the map. */
   finish(): void {
-    if (this.#at < this.#end) this.failAt(this.#at, 'trailing-bytes', 'W-172', 'there are bytes after the map');
+    if (this.#at < this.#end) {
+      this.failAt(this.#at, 'trailing-bytes', 'W-172', 'there are bytes after the map');
+    }
   }
 
-  /** Skips the head of an item and, unless it is a container, its content. Returns the number of items inside. */
+  /**
+   * Skips the head of an item and, unless it is a container, its content. Returns the number of
+   * items inside.
+   */
   #skipHead(): number {
     const at = this.#at;
     const byte = this.#peek();
@@ -150,7 +209,9 @@ export class CborReader {
     if (major === MAJOR.map) return this.#checkItems(at, 2 * argument);
     if (major !== MAJOR.bytes && major !== MAJOR.text) return 0;
     const from = this.#advance(at, argument);
-    if (major === MAJOR.text && readText(this.#bytes, from, this.#at) === undefined) this.#invalidUtf8(from, this.#at);
+    if (major === MAJOR.text && readText(this.#bytes, from, this.#at) === undefined) {
+      this.#invalidUtf8(from, this.#at);
+    }
     return 0;
   }
 
@@ -162,10 +223,15 @@ export class CborReader {
   #head(major: number, expected: string): Uint {
     const info = this.#peek() - major;
     if (info >= 0 && info < 24) return this.#short(info);
-    return info >= 0 && info <= MAX_INFO ? this.#argument(info) : this.#unexpected('wrong-type', 'W-125', `the value must be ${expected}`);
+    return info >= 0 && info <= MAX_INFO
+      ? this.#argument(info)
+      : this.#unexpected('wrong-type', 'W-125', `the value must be ${expected}`);
   }
 
-  /** Moves past a head of one byte, which contains its value. Nearly all heads do, and this is faster than `#argument`. */
+  /**
+   * Moves past a head of one byte, which contains its value. Nearly all heads do, and this is
+   * faster than `#argument`.
+   */
   #short(value: number): number {
     this.#at++;
     return value;
@@ -174,12 +240,16 @@ export class CborReader {
   /** Moves past `length` bytes of the item at `at`, and returns the index of the first one. */
   #advance(at: number, length: Uint): number {
     const from = this.#at;
-    // A length that needs a `bigint` exceeds any header. Adding `#end` instead also moves past the end, so the next line throws.
+    // A length that needs a `bigint` exceeds any header. Adding `#end` instead also moves past the
+    // end, so the next line throws.
     this.#at += typeof length === 'number' ? length : this.#end;
     return this.#at > this.#end ? this.#truncated(at) : from;
   }
 
-  /** Returns the announced number of items of the container at `at`. Throws if they cannot fit, because each takes at least one byte. */
+  /**
+   * Returns the announced number of items of the container at `at`. Throws if they cannot fit,
+   * because each takes at least one byte.
+   */
   #checkItems(at: number, items: number): number {
     return items > this.#end - this.#at ? this.#truncated(at) : items;
   }
@@ -188,16 +258,23 @@ export class CborReader {
   #argument(info: number): Uint {
     const at = this.#at++;
     if (info < 24) return info;
-    return info < MAX_INFO ? this.#bigEndian(at, 1 << (info - 24)) : joinUint(this.#bigEndian(at, 4), this.#bigEndian(at, 4));
+    return info < MAX_INFO
+      ? this.#bigEndian(at, 1 << (info - 24))
+      : joinUint(this.#bigEndian(at, 4), this.#bigEndian(at, 4));
   }
 
   #bigEndian(at: number, size: number): number {
     let value = 0;
-    for (let i = this.#advance(at, size); i < this.#at; i++) value = value * 256 + (this.#bytes[i] ?? 0);
+    for (let i = this.#advance(at, size); i < this.#at; i++) {
+      value = value * 256 + (this.#bytes[i] ?? 0);
+    }
     return value;
   }
 
-  /** Throws because the next item has the wrong type. If the item is forbidden everywhere, such as a tag, the error names that rule instead. */
+  /**
+   * Throws because the next item has the wrong type. If the item is forbidden everywhere, such as a
+   * tag, the error names that rule instead.
+   */
   #unexpected(code: WeidaDecodeErrorCode, clause: string, detail: string): never {
     this.#rejectForbidden();
     return this.failAt(this.#at, code, clause, detail);
@@ -210,17 +287,32 @@ export class CborReader {
     const info = this.#peek() & INFO_BITS;
     if (info === INDEFINITE && major >= MAJOR.bytes && major <= MAJOR.map) {
       // Bytes, text, array and map are the major types 2 to 5. Their rules are W-164 to W-167.
-      this.failAt(at, 'indefinite-length', `W-${162 + (major >> 5)}`, 'an item has indefinite length');
+      this.failAt(
+        at,
+        'indefinite-length',
+        `W-${162 + (major >> 5)}`,
+        'an item has indefinite length',
+      );
     }
     if (major === MAJOR.tag) this.failAt(at, 'tag', 'W-168', 'tags are not allowed');
     if (info > MAX_INFO) this.failAt(at, 'malformed', 'W-121', 'a byte does not start an item');
-    // For `simple`, the allowed infos are 20 to 23 (false, true, null, undefined), and 26 and 27 (floats of 32 and 64 bits).
-    if (major === MAJOR.simple && info === 25) this.failAt(at, 'half-float', 'W-169', 'half-precision floats are not allowed');
-    if (major === MAJOR.simple && (info < 20 || info === 24)) this.failAt(at, 'simple-value', 'W-170', 'a simple value is not allowed here');
+    // For `simple`, the allowed infos are 20 to 23 (false, true, null, undefined), and 26 and 27
+    // (floats of 32 and 64 bits).
+    if (major === MAJOR.simple && info === 25) {
+      this.failAt(at, 'half-float', 'W-169', 'half-precision floats are not allowed');
+    }
+    if (major === MAJOR.simple && (info < 20 || info === 24)) {
+      this.failAt(at, 'simple-value', 'W-170', 'a simple value is not allowed here');
+    }
   }
 
   #invalidUtf8(from: number, to: number): never {
-    return this.failAt(from + invalidUtf8At(this.#bytes.subarray(from, to)), 'invalid-utf8', 'OPEN-1', 'a string is not valid UTF-8');
+    return this.failAt(
+      from + invalidUtf8At(this.#bytes.subarray(from, to)),
+      'invalid-utf8',
+      'OPEN-1',
+      'a string is not valid UTF-8',
+    );
   }
 
   #truncated(at: number): never {

@@ -1,18 +1,31 @@
-// A header is a CBOR map with small numbers as keys. This file turns it into a frame with named members, which frames.ts describes.
-// Each error names a rule: W-122 is in spec/clauses/weida.tsv, and OPEN-4 is an open question in spec/weida-wire-v0.md.
+// A header is a CBOR map with small numbers as keys. This file turns it into a frame with named
+// members, which frames.ts describes. Each error names a rule: W-122 is in spec/clauses/weida.tsv,
+// and OPEN-4 is an open question in spec/weida-wire-v0.md.
 import { checkBytes, utf8Length } from './bytes.js';
 import { CborReader } from './cbor-reader.js';
-import { type DataFrame, type Frame, FRAME_KINDS, type FrameKind, type HelloFrame } from './frames.js';
+import {
+  type DataFrame,
+  type Frame,
+  FRAME_KINDS,
+  type FrameKind,
+  type HelloFrame,
+} from './frames.js';
 import { DIMENSIONS, firstUnmet, guaranteeIssue, type GuaranteeSet } from './guarantees.js';
 import type { Uint } from './integers.js';
 import { MAX_REPORT_LEVELS, MAX_TEXT_BYTES, PRODUCER_BYTES } from './limits.js';
 import { type CompletionLevel, isLevel, LEVEL } from './reports.js';
 import { filterIssue } from './topic-filter.js';
 
-/** One reader for all headers, which saves an allocation for each. Reading is synchronous and runs no code of the caller. */
+/**
+ * One reader for all headers, which saves an allocation for each. Reading is synchronous and runs
+ * no code of the caller.
+ */
 const reader = new CborReader();
 
-/** A member of a frame and the function that reads its value. Its index in a list of fields is its key. */
+/**
+ * A member of a frame and the function that reads its value. Its index in a list of fields is its
+ * key.
+ */
 type Field = readonly [name: string, read: () => unknown, presence?: 'optional'];
 
 const readUint = (): Uint => reader.uint();
@@ -28,16 +41,30 @@ const HELLO: readonly Field[] = [
   ['guaranteesOffered', readGuarantees, 'optional'],
   ['guaranteesRequired', readGuarantees, 'optional'],
 ];
-const ERROR: readonly Field[] = [['code', readUint], ['message', () => reader.text(MAX_TEXT_BYTES.message), 'optional']];
-const CREDIT: readonly Field[] = [['endpoint', readEndpoint], ['filter', readFilter], ['limit', readUint]];
+const ERROR: readonly Field[] = [
+  ['code', readUint],
+  ['message', () => reader.text(MAX_TEXT_BYTES.message), 'optional'],
+];
+const CREDIT: readonly Field[] = [
+  ['endpoint', readEndpoint],
+  ['filter', readFilter],
+  ['limit', readUint],
+];
 const CURSOR: readonly Field[] = [['reportId', readUint]];
-const GUARANTEES = DIMENSIONS.map(({ name, max, clause }): Field => [name, () => reader.choice(name, max, clause), 'optional']);
+const GUARANTEES = DIMENSIONS.map(({ name, max, clause }): Field => [
+  name,
+  () => reader.choice(name, max, clause),
+  'optional',
+]);
 
 /**
- * Decodes the CBOR header of a frame of a known kind. Pass exactly the bytes of the header. The result does not refer to them.
+ * Decodes the CBOR header of a frame of a known kind. Pass exactly the bytes of the header. The
+ * result does not refer to them.
  *
- * @param offset position of the header in the stream, for {@link WeidaDecodeError.offset}. Default: 0
- * @throws {@link WeidaDecodeError} for an invalid header; `TypeError` if an argument has the wrong type
+ * @param offset position of the header in the stream, for {@link WeidaDecodeError.offset}. Default:
+ *   0
+ * @throws {@link WeidaDecodeError} for an invalid header; `TypeError` if an argument has the wrong
+ *   type
  */
 export function decodeHeader(kind: FrameKind, header: Uint8Array, offset = 0): Frame {
   checkBytes(header);
@@ -45,20 +72,35 @@ export function decodeHeader(kind: FrameKind, header: Uint8Array, offset = 0): F
 }
 
 /** Decodes the header in `bytes[start..end)`. `offset` is its position in the stream. */
-export function readHeader(kind: FrameKind, bytes: Uint8Array, start: number, end: number, offset: number): Frame {
+export function readHeader(
+  kind: FrameKind,
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  offset: number,
+): Frame {
   reader.open(bytes, start, end, offset);
   try {
     if (kind === 'DATA') return readData();
     if (kind === 'SUBSCRIBE' || kind === 'UNSUBSCRIBE') return readSubscription(kind);
-    if (!FRAME_KINDS.includes(kind)) throw new TypeError(`the frame kind must be one of ${FRAME_KINDS.join(', ')}`);
+    if (!FRAME_KINDS.includes(kind)) {
+      throw new TypeError(`the frame kind must be one of ${FRAME_KINDS.join(', ')}`);
+    }
     return kind === 'HELLO' ? readHello() : readFields(kind, { CREDIT, CURSOR, ERROR }[kind]);
   } finally {
     reader.close();
   }
 }
 
-/** Reads `count` entries of a map and skips unknown keys, which later versions may add. Stores the byte offset of each value in `offsets`, for errors. */
-function readEntries(count: number, fields: readonly Field[], offsets: Record<string, number>): Record<string, unknown> {
+/**
+ * Reads `count` entries of a map and skips unknown keys, which later versions may add. Stores the
+ * byte offset of each value in `offsets`, for errors.
+ */
+function readEntries(
+  count: number,
+  fields: readonly Field[],
+  offsets: Record<string, number>,
+): Record<string, unknown> {
   const values: Record<string, unknown> = {};
   let key: Uint = -1;
   for (let left = count; left > 0; left--) {
@@ -75,22 +117,36 @@ function readEntries(count: number, fields: readonly Field[], offsets: Record<st
 }
 
 /** Reads a whole header. Throws if a field is missing that is not optional. */
-function readFields(kind: FrameKind, fields: readonly Field[], offsets: Record<string, number> = {}): Frame {
+function readFields(
+  kind: FrameKind,
+  fields: readonly Field[],
+  offsets: Record<string, number> = {},
+): Frame {
   const start = reader.at;
   const values = readEntries(reader.headerMap(), fields, offsets);
   reader.finish();
-  const missing = fields.findIndex(([name, , presence]) => presence !== 'optional' && !(name in values));
-  return missing < 0 ? ({ kind, ...values } as Frame) : reader.failAt(start, 'missing-key', 'W-122', `${kind} without key ${missing}`);
+  const missing = fields.findIndex(
+    ([name, , presence]) => presence !== 'optional' && !(name in values),
+  );
+  return missing < 0
+    ? ({ kind, ...values } as Frame)
+    : reader.failAt(start, 'missing-key', 'W-122', `${kind} without key ${missing}`);
 }
 
 function readHello(): HelloFrame {
-  // A HELLO without `guaranteesRequired` requires the default guarantees, so it can still require too much. That error points to the start of the header.
-  // If the member exists, `readFields` overwrites this offset.
+  // A HELLO without `guaranteesRequired` requires the default guarantees, so it can still require
+  // too much. That error points to the start of the header. If the member exists, `readFields`
+  // overwrites this offset.
   const offsets = { guaranteesRequired: reader.at };
   const frame = readFields('HELLO', HELLO, offsets) as HelloFrame;
   const excess = firstUnmet(frame.guaranteesOffered ?? {}, frame.guaranteesRequired ?? {});
   if (excess === undefined) return frame;
-  return reader.failAt(offsets.guaranteesRequired, 'requires-more-than-offered', 'W-190', `HELLO requires more ${excess} than it offers`);
+  return reader.failAt(
+    offsets.guaranteesRequired,
+    'requires-more-than-offered',
+    'W-190',
+    `HELLO requires more ${excess} than it offers`,
+  );
 }
 
 function readGuarantees(): GuaranteeSet {
@@ -99,10 +155,16 @@ function readGuarantees(): GuaranteeSet {
   const set = readEntries(reader.map(), GUARANTEES, offsets);
   const issue = guaranteeIssue(set);
   if (issue === undefined) return set;
-  return reader.failAt(offsets[issue.dimension] ?? start, 'guarantee-combination', issue.clause, `${issue.dimension} ${issue.detail}`);
+  return reader.failAt(
+    offsets[issue.dimension] ?? start,
+    'guarantee-combination',
+    issue.clause,
+    `${issue.dimension} ${issue.detail}`,
+  );
 }
 
-// SUBSCRIBE and DATA do not use a list of fields, because assigning to fixed names is faster than `values[name]`.
+// SUBSCRIBE and DATA do not use a list of fields, because assigning to fixed names is faster than
+// `values[name]`.
 function readSubscription(kind: 'SUBSCRIBE' | 'UNSUBSCRIBE'): Frame {
   const start = reader.at;
   let endpoint: string | undefined;
@@ -116,7 +178,12 @@ function readSubscription(kind: 'SUBSCRIBE' | 'UNSUBSCRIBE'): Frame {
   }
   reader.finish();
   if (endpoint !== undefined && filter !== undefined) return { kind, endpoint, filter };
-  return reader.failAt(start, 'missing-key', 'W-122', `${kind} without key ${endpoint === undefined ? 0 : 1}`);
+  return reader.failAt(
+    start,
+    'missing-key',
+    'W-122',
+    `${kind} without key ${endpoint === undefined ? 0 : 1}`,
+  );
 }
 
 function readFilter(): string {
@@ -124,12 +191,18 @@ function readFilter(): string {
   const issue = filterIssue(filter);
   if (issue === undefined) return filter;
   // The reader is at the end of the filter, so count back to the wrong character.
-  return reader.failAt(reader.at - utf8Length(filter.slice(issue.index)), issue.code, issue.clause, issue.detail);
+  return reader.failAt(
+    reader.at - utf8Length(filter.slice(issue.index)),
+    issue.code,
+    issue.clause,
+    issue.detail,
+  );
 }
 
 function readData(): DataFrame {
   const frame: { -readonly [K in keyof DataFrame]: DataFrame[K] } = { kind: 'DATA' };
-  // Byte offset of `reportId` (key 9) or `report` (key 10), for errors. Each requires the other. 0 means neither, because no value starts at byte 0.
+  // Byte offset of `reportId` (key 9) or `report` (key 10), for errors. Each requires the other. 0
+  // means neither, because no value starts at byte 0.
   let reportAt = 0;
   let key: Uint = -1;
   for (let left = reader.headerMap(); left > 0; left--) {
@@ -143,8 +216,9 @@ function readData(): DataFrame {
     else if (key === 5) frame.topic = reader.text(MAX_TEXT_BYTES.topic);
     else if (key === 6) frame.sequence = reader.uint();
     else if (key === 7) frame.producer = reader.bytes(PRODUCER_BYTES);
-    else if (key === 8) frame.achieved = reader.choice('achieved', LEVEL.processed, 'W-232') as CompletionLevel;
-    else if (key === 9) frame.reportId = reader.uint();
+    else if (key === 8) {
+      frame.achieved = reader.choice('achieved', LEVEL.processed, 'W-232') as CompletionLevel;
+    } else if (key === 9) frame.reportId = reader.uint();
     else if (key === 10) frame.report = readReport();
     else if (key === 11) frame.reportMode = reader.choice('report_mode', 1, 'W-205') as 0 | 1;
     // 0 is not a valid number of deliveries and is read as the first one (OPEN-6).
@@ -152,8 +226,12 @@ function readData(): DataFrame {
     else reader.skip();
   }
   reader.finish();
-  if (reportAt > 0 && frame.reportId === undefined) return reader.failAt(reportAt, 'report-pairing', 'W-233', 'report without report_id');
-  if (reportAt > 0 && frame.report === undefined) return reader.failAt(reportAt, 'report-pairing', 'W-234', 'report_id without report');
+  if (reportAt > 0 && frame.reportId === undefined) {
+    return reader.failAt(reportAt, 'report-pairing', 'W-233', 'report without report_id');
+  }
+  if (reportAt > 0 && frame.report === undefined) {
+    return reader.failAt(reportAt, 'report-pairing', 'W-234', 'report_id without report');
+  }
   return frame;
 }
 
@@ -164,8 +242,12 @@ function readReport(): readonly Uint[] {
   if (report.length === 0) return reader.failAt(at, 'report-empty', 'OPEN-4', 'report is empty');
   for (const [i, level] of report.entries()) {
     const previous = report[i - 1] ?? -1;
-    if (!isLevel(level)) return reader.failAt(at, 'undefined-value', 'W-237', `report level ${level} is not defined`);
-    if (level <= previous) return reader.failAt(at, 'report-order', 'W-235', `report level ${level} after ${previous}`);
+    if (!isLevel(level)) {
+      return reader.failAt(at, 'undefined-value', 'W-237', `report level ${level} is not defined`);
+    }
+    if (level <= previous) {
+      return reader.failAt(at, 'report-order', 'W-235', `report level ${level} after ${previous}`);
+    }
   }
   return report;
 }

@@ -1,5 +1,5 @@
-// A transfer is one message on a stream of its own. Its header names a path, and the receiver has registered a pattern there.
-// Marks such as weida §9.4 and OPEN-27 refer to spec/weida-wire-v0.md.
+// A transfer is one message on a stream of its own. Its header names a path, and the receiver has
+// registered a pattern there. Marks such as weida §9.4 and OPEN-27 refer to spec/weida-wire-v0.md.
 import { APPLICATION_CODE, type ApplicationCode, ERROR_CODE } from './errors.js';
 import type { DataFrame, ErrorFrame } from './frames.js';
 import { LEVEL } from './reports.js';
@@ -11,31 +11,48 @@ import { LEVEL } from './reports.js';
  * - `acceptor` takes both. So does `queue`, which stores them for consumers.
  * - `publisher` only sends.
  */
-export type Registration = 'puller' | 'subscriber' | 'acceptor' | 'queue' | 'replier' | 'publisher' | undefined;
+export type Registration =
+  'puller' | 'subscriber' | 'acceptor' | 'queue' | 'replier' | 'publisher' | undefined;
 
-/** How a transfer arrived. Over QUIC, `uni` is a one-way message and `bidi` is a request. A `local` connection can be either. */
+/**
+ * How a transfer arrived. Over QUIC, `uni` is a one-way message and `bidi` is a request. A `local`
+ * connection can be either.
+ */
 export type TransferKind = 'uni' | 'bidi' | 'local';
 
-/** Decision of the application about the peer. `hidden`: the peer must not learn that the path exists. */
+/**
+ * Decision of the application about the peer. `hidden`: the peer must not learn that the path
+ * exists.
+ */
 export type Authorization = 'allowed' | 'rejected' | 'hidden';
 
 /** Options of {@link dispatch}. */
 export interface DispatchOptions {
   /** Whether the queue is full. Default: false. */
   readonly queueFull?: boolean | undefined;
-  /** Decision of the application, based on the verified identity and the path. Default: `allowed`. */
+  /**
+   * Decision of the application, based on the verified identity and the path. Default: `allowed`.
+   */
   readonly authorization?: Authorization | undefined;
 }
 
 /** Action for a transfer. It never affects the connection. */
 export type Dispatch =
-  /** Pass it to the pattern. `confirm` is the whole reply that a queue sends after it has stored the message. */
+  /**
+   * Pass it to the pattern. `confirm` is the whole reply that a queue sends after it has stored the
+   * message.
+   */
   | { readonly action: 'accept'; readonly expectsReply: boolean; readonly confirm?: DataFrame }
   /**
-   * If `stop` is set, ask the sender to stop with this code (`STOP_SENDING` in QUIC). If `reply` is set, send it and end the stream.
-   * `code` is the reason for statistics.
+   * If `stop` is set, ask the sender to stop with this code (`STOP_SENDING` in QUIC). If `reply` is
+   * set, send it and end the stream. `code` is the reason for statistics.
    */
-  | { readonly action: 'reject'; readonly code: ApplicationCode; readonly stop?: ApplicationCode; readonly reply?: ErrorFrame };
+  | {
+      readonly action: 'reject';
+      readonly code: ApplicationCode;
+      readonly stop?: ApplicationCode;
+      readonly reply?: ErrorFrame;
+    };
 
 type Rejection = 'rejected' | 'unsupported' | 'unknownEndpoint';
 
@@ -52,32 +69,61 @@ const SERVES: Readonly<Record<NonNullable<Registration>, readonly TransferKind[]
 };
 
 /**
- * Decides what to do with a transfer (weida §9.4; §2.1 for local transports). On a local connection, the path determines whether an answer is
- * expected.
+ * Decides what to do with a transfer (weida §9.4; §2.1 for local transports). On a local
+ * connection, the path determines whether an answer is expected.
  *
- * @throws `TypeError` for an unknown transfer, registration or authorization, so that a typing error never grants access
+ * @throws `TypeError` for an unknown transfer, registration or authorization, so that a typing
+ *   error never grants access
  */
-export function dispatch(transfer: TransferKind, registration: Registration, options: DispatchOptions = {}): Dispatch {
+export function dispatch(
+  transfer: TransferKind,
+  registration: Registration,
+  options: DispatchOptions = {},
+): Dispatch {
   if (!TRANSFERS.includes(transfer)) throw new TypeError('transfer must be uni, bidi or local');
-  if (![undefined, 'allowed', 'rejected', 'hidden'].includes(options.authorization)) throw new TypeError('authorization must be allowed, rejected or hidden');
-  if (registration !== undefined && !Object.hasOwn(SERVES, registration)) throw new TypeError(`registration must be one of ${Object.keys(SERVES).join(', ')}`);
+  if (![undefined, 'allowed', 'rejected', 'hidden'].includes(options.authorization)) {
+    throw new TypeError('authorization must be allowed, rejected or hidden');
+  }
+  if (registration !== undefined && !Object.hasOwn(SERVES, registration)) {
+    throw new TypeError(`registration must be one of ${Object.keys(SERVES).join(', ')}`);
+  }
   // A hidden path must look exactly like one that does not exist.
-  if (registration === undefined || options.authorization === 'hidden') return reject(transfer, undefined, 'unknownEndpoint');
-  if (!SERVES[registration].includes(transfer)) return reject(transfer, registration, 'unsupported');
+  if (registration === undefined || options.authorization === 'hidden') {
+    return reject(transfer, undefined, 'unknownEndpoint');
+  }
+  if (!SERVES[registration].includes(transfer)) {
+    return reject(transfer, registration, 'unsupported');
+  }
   const isQueue = registration === 'queue';
-  if (options.authorization === 'rejected' || (isQueue && options.queueFull === true)) return reject(transfer, registration, 'rejected');
-  // A pattern that takes requests answers every local transfer, because it cannot tell them from one-way messages.
-  const accepted = { action: 'accept', expectsReply: transfer !== 'uni' && SERVES[registration].includes('bidi') } as const;
-  return isQueue && accepted.expectsReply ? { ...accepted, confirm: { kind: 'DATA', achieved: LEVEL.accepted } } : accepted;
+  if (options.authorization === 'rejected' || (isQueue && options.queueFull === true)) {
+    return reject(transfer, registration, 'rejected');
+  }
+  // A pattern that takes requests answers every local transfer, because it cannot tell them from
+  // one-way messages.
+  const accepted = {
+    action: 'accept',
+    expectsReply: transfer !== 'uni' && SERVES[registration].includes('bidi'),
+  } as const;
+  return isQueue && accepted.expectsReply
+    ? { ...accepted, confirm: { kind: 'DATA', achieved: LEVEL.accepted } }
+    : accepted;
 }
 
-function reject(transfer: TransferKind, registration: Registration, rejection: Rejection): Dispatch {
+function reject(
+  transfer: TransferKind,
+  registration: Registration,
+  rejection: Rejection,
+): Dispatch {
   const code = APPLICATION_CODE[rejection];
   const reply: ErrorFrame = { kind: 'ERROR', code: ERROR_CODE[rejection] };
   if (transfer === 'uni') return { action: 'reject', code, stop: code };
-  // weida §9.4 adds a stop for a wrong path or pattern. A request without permission or space gets only the ERROR.
-  if (transfer === 'bidi' && rejection !== 'rejected') return { action: 'reject', code, stop: code, reply };
-  // A local connection cannot carry a stop code. If the path is also one-way, it writes no ERROR either, so the sender gets no code (OPEN-27).
+  // weida §9.4 adds a stop for a wrong path or pattern. A request without permission or space gets
+  // only the ERROR.
+  if (transfer === 'bidi' && rejection !== 'rejected') {
+    return { action: 'reject', code, stop: code, reply };
+  }
+  // A local connection cannot carry a stop code. If the path is also one-way, it writes no ERROR
+  // either, so the sender gets no code (OPEN-27).
   const isOneWayPath = registration !== undefined && !SERVES[registration].includes('bidi');
   return isOneWayPath ? { action: 'reject', code } : { action: 'reject', code, reply };
 }

@@ -1,10 +1,27 @@
-// A header is a CBOR map. The number in each call of the writer is the key of that member (weida §6). frames.ts describes the members.
-// Each error names the rule that the frame would break, such as W-090 of spec/clauses/weida.tsv.
+// A header is a CBOR map. The number in each call of the writer is the key of that member (weida
+// §6). frames.ts describes the members. Each error names the rule that the frame would break, such
+// as W-090 of spec/clauses/weida.tsv.
 import { isBytes } from './bytes.js';
 import { CborWriter } from './cbor-writer.js';
 import { forbiddenCombination, invalidField, WeidaEncodeError } from './errors.js';
-import { allowedFrames, type CreditFrame, type DataFrame, type Frame, FRAME_KINDS, type HelloFrame, type StreamRole, type SubscriptionFrame } from './frames.js';
-import { DIMENSIONS, firstUnmet, guaranteeIssue, type GuaranteeSet, ORDERING, withoutDefaults } from './guarantees.js';
+import {
+  allowedFrames,
+  type CreditFrame,
+  type DataFrame,
+  type Frame,
+  FRAME_KINDS,
+  type HelloFrame,
+  type StreamRole,
+  type SubscriptionFrame,
+} from './frames.js';
+import {
+  DIMENSIONS,
+  firstUnmet,
+  guaranteeIssue,
+  type GuaranteeSet,
+  ORDERING,
+  withoutDefaults,
+} from './guarantees.js';
 import { normalizeUint, type Uint } from './integers.js';
 import { DEFAULT_MAX_HEADER_BYTES, MAX_REPORT_LEVELS, PRODUCER_BYTES } from './limits.js';
 import type { Agreed } from './negotiation.js';
@@ -14,20 +31,25 @@ import { filterIssue } from './topic-filter.js';
 /** Options of {@link encodeFrame}. */
 export interface EncodeOptions {
   /**
-   * Result of {@link negotiate}: the maximum header size of the peer, and whether messages are numbered. Without it, the limit is {@link
-   * DEFAULT_MAX_HEADER_BYTES}, and `sequence` is not checked.
+   * Result of {@link negotiate}: the maximum header size of the peer, and whether messages are
+   * numbered. Without it, the limit is {@link DEFAULT_MAX_HEADER_BYTES}, and `sequence` is not
+   * checked.
    */
   readonly agreed?: Agreed | undefined;
   /** Where the frame will be written. Throws if it is not allowed there. Default: no check. */
   readonly stream?: StreamRole | undefined;
 }
 
-/** A writer to reuse. It is `undefined` while in use, because a getter of the frame could encode another frame. */
+/**
+ * A writer to reuse. It is `undefined` while in use, because a getter of the frame could encode
+ * another frame.
+ */
 let spareWriter: CborWriter | undefined = new CborWriter();
 
 /**
- * Encodes the start of a stream: the kind of the frame, the length of its header, and the header (weida §3, §5). After DATA, write the
- * payload. After CURSOR, write the records. After all other kinds, end the stream ({@link isHeaderOnly}).
+ * Encodes the start of a stream: the kind of the frame, the length of its header, and the header
+ * (weida §3, §5). After DATA, write the payload. After CURSOR, write the records. After all other
+ * kinds, end the stream ({@link isHeaderOnly}).
  *
  * @throws {@link WeidaEncodeError} if the frame is not allowed
  * @example
@@ -52,7 +74,14 @@ function encode(frame: Frame, options: EncodeOptions | undefined, kind?: number)
   if (options?.stream !== undefined) checkStream(options.stream, frame);
   const agreed = options?.agreed;
   const max = agreed?.sendMaxHeaderBytes ?? DEFAULT_MAX_HEADER_BYTES;
-  if (writer.length > max) throw new WeidaEncodeError('too-long', 'header', 'W-090', `the header has ${writer.length} bytes, but the peer accepts at most ${max}`);
+  if (writer.length > max) {
+    throw new WeidaEncodeError(
+      'too-long',
+      'header',
+      'W-090',
+      `the header has ${writer.length} bytes, but the peer accepts at most ${max}`,
+    );
+  }
   if (agreed !== undefined && frame.kind === 'DATA') checkAgreed(agreed.guarantees, frame);
   // After an error, we do not get here. The next call then creates a new writer.
   spareWriter = writer;
@@ -89,26 +118,58 @@ function writeHello(writer: CborWriter, frame: HelloFrame): void {
   const offered = writeGuarantees(writer, 5, 'guaranteesOffered', frame.guaranteesOffered);
   const required = writeGuarantees(writer, 6, 'guaranteesRequired', frame.guaranteesRequired);
   const excess = firstUnmet(offered, required);
-  if (excess !== undefined) throw forbiddenCombination(`guaranteesRequired.${excess}`, 'W-190', 'a HELLO must offer all that it requires');
+  if (excess !== undefined) {
+    throw forbiddenCombination(
+      `guaranteesRequired.${excess}`,
+      'W-190',
+      'a HELLO must offer all that it requires',
+    );
+  }
 }
 
-/** Writes and returns the guarantees that differ from their defaults. So a missing set and a set of defaults have the same encoding. */
-function writeGuarantees(writer: CborWriter, key: number, field: string, set: GuaranteeSet = {}): GuaranteeSet {
+/**
+ * Writes and returns the guarantees that differ from their defaults. So a missing set and a set of
+ * defaults have the same encoding.
+ */
+function writeGuarantees(
+  writer: CborWriter,
+  key: number,
+  field: string,
+  set: GuaranteeSet = {},
+): GuaranteeSet {
   const issue = guaranteeIssue(set);
   if (issue !== undefined) {
-    throw new WeidaEncodeError(issue.isCombination ? 'forbidden-combination' : 'invalid-field', `${field}.${issue.dimension}`, issue.clause, issue.detail);
+    throw new WeidaEncodeError(
+      issue.isCombination ? 'forbidden-combination' : 'invalid-field',
+      `${field}.${issue.dimension}`,
+      issue.clause,
+      issue.detail,
+    );
   }
   const written = withoutDefaults(set);
-  writer.map(key, DIMENSIONS.flatMap(({ name }, index) => (written[name] === undefined ? [] : [[index, written[name]] as const])));
+  writer.map(
+    key,
+    DIMENSIONS.flatMap(({ name }, index) =>
+      written[name] === undefined ? [] : [[index, written[name]] as const],
+    ),
+  );
   return written;
 }
 
 function writeData(writer: CborWriter, frame: DataFrame): void {
   const { producer, achieved, reportMode, deliveryAttempt = 1 } = frame;
-  if (producer !== undefined && !(isBytes(producer) && producer.length === PRODUCER_BYTES)) throw invalidField('producer', 'W-200', 'the value must have 32 bytes');
-  if (achieved !== undefined && !Object.values(LEVEL).includes(achieved)) throw invalidField('achieved', 'W-202', 'the level must be from 0 to 5');
-  if (reportMode !== undefined && ![0, 1].includes(reportMode)) throw invalidField('reportMode', 'W-205', 'the mode must be 0 or 1');
-  if (normalizeUint(deliveryAttempt) === 0) throw invalidField('deliveryAttempt', 'W-244', 'the number must be at least 1');
+  if (producer !== undefined && !(isBytes(producer) && producer.length === PRODUCER_BYTES)) {
+    throw invalidField('producer', 'W-200', 'the value must have 32 bytes');
+  }
+  if (achieved !== undefined && !Object.values(LEVEL).includes(achieved)) {
+    throw invalidField('achieved', 'W-202', 'the level must be from 0 to 5');
+  }
+  if (reportMode !== undefined && ![0, 1].includes(reportMode)) {
+    throw invalidField('reportMode', 'W-205', 'the mode must be 0 or 1');
+  }
+  if (normalizeUint(deliveryAttempt) === 0) {
+    throw invalidField('deliveryAttempt', 'W-244', 'the number must be at least 1');
+  }
   if (frame.endpoint !== undefined) writer.text(0, 'endpoint', frame.endpoint);
   if (frame.contentLen !== undefined) writer.uint(1, 'contentLen', frame.contentLen);
   if (frame.contentType !== undefined) writer.text(2, 'contentType', frame.contentType);
@@ -131,8 +192,12 @@ function writeReport(writer: CborWriter, { reportId, report }: DataFrame): void 
   const levels = writer.uints(10, 'report', report, MAX_REPORT_LEVELS, 'W-236');
   if (levels.length === 0) throw invalidField('report', 'OPEN-4', 'at least one level is required');
   for (const [i, level] of levels.entries()) {
-    if (!isLevel(level)) throw invalidField(`report[${i}]`, 'W-237', 'levels from 6 to 15 are not defined');
-    if (level <= (levels[i - 1] ?? -1)) throw invalidField(`report[${i}]`, 'W-235', 'the levels must ascend');
+    if (!isLevel(level)) {
+      throw invalidField(`report[${i}]`, 'W-237', 'levels from 6 to 15 are not defined');
+    }
+    if (level <= (levels[i - 1] ?? -1)) {
+      throw invalidField(`report[${i}]`, 'W-235', 'the levels must ascend');
+    }
   }
 }
 
@@ -143,20 +208,49 @@ function writeReportId(writer: CborWriter, key: number, id: Uint): void {
 
 /** Rejects members that were not negotiated (weida §6.2). */
 function checkAgreed({ ordering, acknowledgement }: GuaranteeSet, frame: DataFrame): void {
-  if (frame.sequence !== undefined && ordering !== ORDERING.perProducerDetect && ordering !== ORDERING.perProducerReassemble) {
-    throw forbiddenCombination('sequence', 'W-220', 'an order per producer was not negotiated. Leave sequence out');
+  if (
+    frame.sequence !== undefined &&
+    ordering !== ORDERING.perProducerDetect &&
+    ordering !== ORDERING.perProducerReassemble
+  ) {
+    throw forbiddenCombination(
+      'sequence',
+      'W-220',
+      'an order per producer was not negotiated. Leave sequence out',
+    );
   }
-  // Unlike a missing value, `none` states that no level was reached. The default acknowledgement does not allow that statement.
-  if (frame.achieved === LEVEL.none && (acknowledgement ?? LEVEL.transportReceipt) === LEVEL.transportReceipt) {
-    throw forbiddenCombination('achieved', 'W-231', '0 is only allowed with a negotiated acknowledgement');
+  // Unlike a missing value, `none` states that no level was reached. The default acknowledgement
+  // does not allow that statement.
+  if (
+    frame.achieved === LEVEL.none &&
+    (acknowledgement ?? LEVEL.transportReceipt) === LEVEL.transportReceipt
+  ) {
+    throw forbiddenCombination(
+      'achieved',
+      'W-231',
+      '0 is only allowed with a negotiated acknowledgement',
+    );
   }
 }
 
-/** Rejects frames that a receiver would reject, and members that are only allowed in replies (weida §4.1, §6.2). */
+/**
+ * Rejects frames that a receiver would reject, and members that are only allowed in replies (weida
+ * §4.1, §6.2).
+ */
 function checkStream(role: StreamRole, frame: Frame): void {
   const { kinds, clause } = allowedFrames(role);
-  if (!kinds.includes(frame.kind)) throw forbiddenCombination('kind', clause, `${frame.kind} is not allowed on a stream of kind ${role}`);
+  if (!kinds.includes(frame.kind)) {
+    throw forbiddenCombination(
+      'kind',
+      clause,
+      `${frame.kind} is not allowed on a stream of kind ${role}`,
+    );
+  }
   if (frame.kind !== 'DATA' || role === 'reply') return;
-  if (frame.endpoint === undefined) throw invalidField('endpoint', 'W-350', 'a frame that starts a transfer needs an endpoint');
-  if (frame.achieved !== undefined) throw forbiddenCombination('achieved', 'W-227', 'only allowed in a reply');
+  if (frame.endpoint === undefined) {
+    throw invalidField('endpoint', 'W-350', 'a frame that starts a transfer needs an endpoint');
+  }
+  if (frame.achieved !== undefined) {
+    throw forbiddenCombination('achieved', 'W-227', 'only allowed in a reply');
+  }
 }

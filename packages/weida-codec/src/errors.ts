@@ -1,8 +1,10 @@
-// The errors of this package, and the numbers with which peers report errors. "weida §3.2" and OPEN-14 refer to spec/weida-wire-v0.md.
+// The errors of this package, and the numbers with which peers report errors. "weida §3.2" and
+// OPEN-14 refer to spec/weida-wire-v0.md.
 
 /**
- * Why data of a peer, or a topic filter, is invalid. For data of a peer, close the connection with `PROTOCOL_VIOLATION` (weida §3.2), except after
- * `truncated-header`, which only affects its stream (OPEN-14).
+ * Why data of a peer, or a topic filter, is invalid. For data of a peer, close the connection with
+ * `PROTOCOL_VIOLATION` (weida §3.2), except after `truncated-header`, which only affects its stream
+ * (OPEN-14).
  *
  * - `bad-magic`: the first byte is not `0x57`.
  * - `unknown-kind`: the frame kind is above 6.
@@ -12,7 +14,8 @@
  * - `truncated-record`: the stream ended inside a record of a progress report.
  * - `malformed`: the header is not valid CBOR.
  * - `not-a-map`: the header is not a CBOR map.
- * - `indefinite-length`, `tag`, `half-float`, `simple-value`: the header contains CBOR that is not allowed, at any level.
+ * - `indefinite-length`, `tag`, `half-float`, `simple-value`: the header contains CBOR that is not
+ *   allowed, at any level.
  * - `invalid-utf8`: a string is not valid UTF-8 (OPEN-1).
  * - `too-deep`: a skipped value has more than eight nested containers.
  * - `key-type`: a key of the header or of a guarantee set is not an unsigned integer.
@@ -23,11 +26,15 @@
  * - `too-long`: a string exceeds its maximum length.
  * - `too-many-items`: a list has more than 64 items, or a report more than 16.
  * - `producer-length`: `producer` does not have 32 bytes.
- * - `undefined-value`: the value of `achieved`, `report`, `report_mode`, a level or a guarantee is not defined.
- * - `report-pairing`, `report-empty`, `report-order`: `report` without `report_id` or vice versa, empty, or not ascending.
- * - `guarantee-combination`: two guarantees exclude each other, or one requires another that is missing.
+ * - `undefined-value`: the value of `achieved`, `report`, `report_mode`, a level or a guarantee is
+ *   not defined.
+ * - `report-pairing`, `report-empty`, `report-order`: `report` without `report_id` or vice versa,
+ *   empty, or not ascending.
+ * - `guarantee-combination`: two guarantees exclude each other, or one requires another that is
+ *   missing.
  * - `requires-more-than-offered`: a HELLO requires more than it offers (OPEN-11).
- * - `filter-wildcard`, `filter-rest`: `*` or `#` is not a whole segment, or `#` is not the last one.
+ * - `filter-wildcard`, `filter-rest`: `*` or `#` is not a whole segment, or `#` is not the last
+ *   one.
  * - `frame-not-allowed`: a frame of this kind must not start this stream.
  * - `missing-endpoint`: a DATA that starts a transfer has no endpoint.
  * - `local-preamble`: a local connection starts with an unknown byte.
@@ -76,7 +83,10 @@ export class WeidaDecodeError extends Error {
   readonly code: WeidaDecodeErrorCode;
   /** Position of the problem in bytes, from the start of the stream or filter. */
   readonly offset: number;
-  /** The violated rule, for example `W-161` of `spec/clauses/weida.tsv`, or `OPEN-1` if the specification leaves the answer open. */
+  /**
+   * The violated rule, for example `W-161` of `spec/clauses/weida.tsv`, or `OPEN-1` if the
+   * specification leaves the answer open.
+   */
   readonly clause: string;
   /** The explanation, without the position and rule that `message` adds. */
   readonly detail: string;
@@ -97,7 +107,8 @@ export class WeidaDecodeError extends Error {
  * Why a value cannot be encoded.
  *
  * - `invalid-field`: a member is missing or has an invalid type or value.
- * - `too-long`: a string or list exceeds its maximum length, or the header exceeds the limit of the peer.
+ * - `too-long`: a string or list exceeds its maximum length, or the header exceeds the limit of the
+ *   peer.
  * - `forbidden-combination`: the members contradict each other or the negotiated guarantees.
  */
 export type WeidaEncodeErrorCode = 'invalid-field' | 'too-long' | 'forbidden-combination';
@@ -124,8 +135,15 @@ export function invalidField(field: string, clause: string, detail: string): Wei
   return new WeidaEncodeError('invalid-field', field, clause, detail);
 }
 
-/** Creates an error for a member that contradicts another one, its stream, or the negotiated guarantees. */
-export function forbiddenCombination(field: string, clause: string, detail: string): WeidaEncodeError {
+/**
+ * Creates an error for a member that contradicts another one, its stream, or the negotiated
+ * guarantees.
+ */
+export function forbiddenCombination(
+  field: string,
+  clause: string,
+  detail: string,
+): WeidaEncodeError {
   return new WeidaEncodeError('forbidden-combination', field, clause, detail);
 }
 
@@ -144,8 +162,9 @@ const APPLICATION_CODES = {
 } as const;
 
 /**
- * Why a side closes a connection, gives up its own payload (reset) or declines that of the other side (stop). See weida §7. QUIC calls
- * these "application error codes". Their numbers differ from those of {@link ERROR_CODE}.
+ * Why a side closes a connection, gives up its own payload (reset) or declines that of the other
+ * side (stop). See weida §7. QUIC calls these "application error codes". Their numbers differ from
+ * those of {@link ERROR_CODE}.
  */
 export const APPLICATION_CODE: typeof APPLICATION_CODES = Object.freeze(APPLICATION_CODES);
 
@@ -153,5 +172,10 @@ export const APPLICATION_CODE: typeof APPLICATION_CODES = Object.freeze(APPLICAT
 export type ApplicationCode = (typeof APPLICATION_CODE)[keyof typeof APPLICATION_CODE];
 
 /** Codes of ERROR frames (weida §6.3). Not the same as {@link APPLICATION_CODE}. */
-export const ERROR_CODE: { readonly unknownEndpoint: 1; readonly rejected: 2; readonly unsupported: 3; readonly internal: 4; readonly noReply: 5 } =
-  Object.freeze({ unknownEndpoint: 1, rejected: 2, unsupported: 3, internal: 4, noReply: 5 });
+export const ERROR_CODE: {
+  readonly unknownEndpoint: 1;
+  readonly rejected: 2;
+  readonly unsupported: 3;
+  readonly internal: 4;
+  readonly noReply: 5;
+} = Object.freeze({ unknownEndpoint: 1, rejected: 2, unsupported: 3, internal: 4, noReply: 5 });

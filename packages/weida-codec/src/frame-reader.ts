@@ -1,10 +1,19 @@
-// Each stream carries one frame. It starts with a preamble: the byte `MAGIC`, the frame kind, and the length of the header as a varint, an
-// integer of 1 to 8 bytes. Then comes the header. DATA continues with its payload, and CURSOR with records of two varints each.
-// Each error names a rule: W-119 is in spec/clauses/weida.tsv, and OPEN-14 is an open question in spec/weida-wire-v0.md.
+// Each stream carries one frame. It starts with a preamble: the byte `MAGIC`, the frame kind, and
+// the length of the header as a varint, an integer of 1 to 8 bytes. Then comes the header. DATA
+// continues with its payload, and CURSOR with records of two varints each. Each error names a rule:
+// W-119 is in spec/clauses/weida.tsv, and OPEN-14 is an open question in spec/weida-wire-v0.md.
 import { checkBytes } from './bytes.js';
 import { readHeader } from './decode-header.js';
 import { WeidaDecodeError } from './errors.js';
-import { allowedFrames, type Frame, FRAME_KINDS, type FrameKind, isHeaderOnly, MAGIC, type StreamRole } from './frames.js';
+import {
+  allowedFrames,
+  type Frame,
+  FRAME_KINDS,
+  type FrameKind,
+  isHeaderOnly,
+  MAGIC,
+  type StreamRole,
+} from './frames.js';
 import { type Uint, VarintReader } from './integers.js';
 import { DEFAULT_MAX_HEADER_BYTES, resolveLimit } from './limits.js';
 import { type CursorRecord, isLevel } from './reports.js';
@@ -20,17 +29,24 @@ export type FrameEvent =
 
 /** Options of {@link FrameReader}. */
 export interface FrameReaderOptions {
-  /** Where the data comes from. This determines which frames are allowed and whether DATA needs an endpoint. Default: no check. */
+  /**
+   * Where the data comes from. This determines which frames are allowed and whether DATA needs an
+   * endpoint. Default: no check.
+   */
   readonly stream?: StreamRole | undefined;
-  /** Maximum size of a header in bytes, up to 2^30. It cannot be turned off. Default: {@link DEFAULT_MAX_HEADER_BYTES}. */
+  /**
+   * Maximum size of a header in bytes, up to 2^30. It cannot be turned off. Default:
+   * {@link DEFAULT_MAX_HEADER_BYTES}.
+   */
   readonly maxHeaderBytes?: number | undefined;
 }
 
 /**
- * Reads a stream from chunks of any size: preamble, header, then payload or records (weida §3). It stores at most one header, and checks its
- * length before it allocates memory.
+ * Reads a stream from chunks of any size: preamble, header, then payload or records (weida §3). It
+ * stores at most one header, and checks its length before it allocates memory.
  *
- * After the first {@link WeidaDecodeError}, every call throws the same error. Earlier events of the same chunk are lost.
+ * After the first {@link WeidaDecodeError}, every call throws the same error. Earlier events of the
+ * same chunk are lost.
  *
  * @example
  * ```ts
@@ -67,7 +83,10 @@ export class FrameReader {
     if (this.#maxHeaderBytes > 2 ** 30) throw new RangeError('maxHeaderBytes must be at most 2^30');
   }
 
-  /** Whether the frame is complete and all further data is ignored. The transport can stop reading (OPEN-13). */
+  /**
+   * Whether the frame is complete and all further data is ignored. The transport can stop reading
+   * (OPEN-13).
+   */
   get finished(): boolean {
     return this.#hasFrame && this.#kind !== undefined && isHeaderOnly(this.#kind);
   }
@@ -75,7 +94,8 @@ export class FrameReader {
   /**
    * Reads the next bytes.
    *
-   * @throws {@link WeidaDecodeError} for invalid data; `TypeError` if the chunk is not a `Uint8Array`
+   * @throws {@link WeidaDecodeError} for invalid data; `TypeError` if the chunk is not a
+   *   `Uint8Array`
    */
   push(chunk: Uint8Array): readonly FrameEvent[] {
     if (this.#failure !== undefined) throw this.#failure;
@@ -91,7 +111,8 @@ export class FrameReader {
   /**
    * Call this when the sender has finished the stream, but not if it has aborted it.
    *
-   * @throws {@link WeidaDecodeError} `truncated-preamble`, `truncated-header` or `truncated-record` if data is missing
+   * @throws {@link WeidaDecodeError} `truncated-preamble`, `truncated-header` or `truncated-record`
+   *   if data is missing
    */
   end(): void {
     this.#failure ??= this.#truncation();
@@ -100,40 +121,87 @@ export class FrameReader {
 
   #truncation(): WeidaDecodeError | undefined {
     const at = this.#position;
-    if (this.#headerAt === 0) return new WeidaDecodeError('truncated-preamble', at, 'OPEN-14', 'the stream ends inside its preamble');
-    if (!this.#hasFrame) return new WeidaDecodeError('truncated-header', at, 'OPEN-14', 'the stream ends inside its header');
-    if (this.#level !== undefined || this.#varint.partial) return new WeidaDecodeError('truncated-record', at, 'W-341', 'the stream ends inside a record');
+    if (this.#headerAt === 0) {
+      return new WeidaDecodeError(
+        'truncated-preamble',
+        at,
+        'OPEN-14',
+        'the stream ends inside its preamble',
+      );
+    }
+    if (!this.#hasFrame) {
+      return new WeidaDecodeError(
+        'truncated-header',
+        at,
+        'OPEN-14',
+        'the stream ends inside its header',
+      );
+    }
+    if (this.#level !== undefined || this.#varint.partial) {
+      return new WeidaDecodeError(
+        'truncated-record',
+        at,
+        'W-341',
+        'the stream ends inside a record',
+      );
+    }
     return undefined;
   }
 
   #read(chunk: Uint8Array): readonly FrameEvent[] {
     const events: FrameEvent[] = [];
-    // Each part of the stream takes its bytes from index `i`, and leaves the others to the next part.
+    // Each part of the stream takes its bytes from index `i`, and leaves the others to the next
+    // part.
     let i = 0;
-    for (; i < chunk.length && this.#headerAt === 0; i++) this.#readPreamble(chunk[i] ?? 0, this.#position + i);
-    if (i < chunk.length && this.#kind !== undefined && !this.#hasFrame) i = this.#readHeader(this.#kind, chunk, i, events);
-    if (i < chunk.length && this.#kind === 'DATA') events.push({ type: 'payload', bytes: i === 0 ? chunk : chunk.subarray(i), at: this.#position + i });
-    for (; i < chunk.length && this.#kind === 'CURSOR'; i++) this.#readRecord(chunk[i] ?? 0, this.#position + i, events);
+    for (; i < chunk.length && this.#headerAt === 0; i++) {
+      this.#readPreamble(chunk[i] ?? 0, this.#position + i);
+    }
+    if (i < chunk.length && this.#kind !== undefined && !this.#hasFrame) {
+      i = this.#readHeader(this.#kind, chunk, i, events);
+    }
+    if (i < chunk.length && this.#kind === 'DATA') {
+      events.push({
+        type: 'payload',
+        bytes: i === 0 ? chunk : chunk.subarray(i),
+        at: this.#position + i,
+      });
+    }
+    for (; i < chunk.length && this.#kind === 'CURSOR'; i++) {
+      this.#readRecord(chunk[i] ?? 0, this.#position + i, events);
+    }
     this.#position += chunk.length;
     return events;
   }
 
   #readPreamble(byte: number, at: number): void {
-    if (at === 0 && byte !== MAGIC) throw new WeidaDecodeError('bad-magic', 0, 'W-119', 'the first byte is not 0x57');
+    if (at === 0 && byte !== MAGIC) {
+      throw new WeidaDecodeError('bad-magic', 0, 'W-119', 'the first byte is not 0x57');
+    }
     if (at === 1) this.#kind = kindOf(byte, this.#role);
     const length = at > 1 ? this.#varint.push(byte) : undefined;
     if (length === undefined) return;
     // Check the length first, so that a peer cannot make us allocate memory (weida §3.1).
     if (length > this.#maxHeaderBytes) {
-      throw new WeidaDecodeError('header-too-long', 2, 'W-115', `the header has ${length} bytes, but at most ${this.#maxHeaderBytes} are allowed`);
+      throw new WeidaDecodeError(
+        'header-too-long',
+        2,
+        'W-115',
+        `the header has ${length} bytes, but at most ${this.#maxHeaderBytes} are allowed`,
+      );
     }
     this.#headerAt = at + 1;
     this.#headerLength = Number(length);
-    // A header must be a map, so it cannot be empty. Check here, because `#readHeader` runs only if another byte arrives.
-    if (length === 0) throw new WeidaDecodeError('malformed', this.#headerAt, 'W-121', 'the header is empty');
+    // A header must be a map, so it cannot be empty. Check here, because `#readHeader` runs only if
+    // another byte arrives.
+    if (length === 0) {
+      throw new WeidaDecodeError('malformed', this.#headerAt, 'W-121', 'the header is empty');
+    }
   }
 
-  /** Reads the header, or a part of it. Returns the index after the header, which can be beyond the chunk. */
+  /**
+   * Reads the header, or a part of it. Returns the index after the header, which can be beyond the
+   * chunk.
+   */
   #readHeader(kind: FrameKind, chunk: Uint8Array, start: number, events: FrameEvent[]): number {
     const at = this.#headerAt;
     const length = this.#headerLength;
@@ -142,9 +210,22 @@ export class FrameReader {
     if (end > chunk.length) this.#header ??= new Uint8Array(length);
     this.#header?.set(chunk.subarray(start, end), this.#position + start - at);
     if (end > chunk.length) return end;
-    const frame = this.#header === undefined ? readHeader(kind, chunk, start, end, at) : readHeader(kind, this.#header, 0, length, at);
-    if (frame.kind === 'DATA' && frame.endpoint === undefined && this.#role !== undefined && this.#role !== 'reply') {
-      throw new WeidaDecodeError('missing-endpoint', at, this.#role === 'initiating' ? 'W-208' : 'W-207', 'DATA has no endpoint');
+    const frame =
+      this.#header === undefined
+        ? readHeader(kind, chunk, start, end, at)
+        : readHeader(kind, this.#header, 0, length, at);
+    if (
+      frame.kind === 'DATA' &&
+      frame.endpoint === undefined &&
+      this.#role !== undefined &&
+      this.#role !== 'reply'
+    ) {
+      throw new WeidaDecodeError(
+        'missing-endpoint',
+        at,
+        this.#role === 'initiating' ? 'W-208' : 'W-207',
+        'DATA has no endpoint',
+      );
     }
     this.#header = undefined;
     this.#hasFrame = true;
@@ -158,8 +239,16 @@ export class FrameReader {
     if (level === undefined && !this.#varint.partial) this.#recordAt = at;
     const value = this.#varint.push(byte);
     if (value === undefined) return;
-    if (level !== undefined) events.push({ type: 'record', record: { level, offset: value }, at: this.#recordAt });
-    else if (!isLevel(value)) throw new WeidaDecodeError('undefined-value', this.#recordAt, 'W-343', `undefined record level ${value}`);
+    if (level !== undefined) {
+      events.push({ type: 'record', record: { level, offset: value }, at: this.#recordAt });
+    } else if (!isLevel(value)) {
+      throw new WeidaDecodeError(
+        'undefined-value',
+        this.#recordAt,
+        'W-343',
+        `undefined record level ${value}`,
+      );
+    }
     this.#level = level === undefined ? value : undefined;
   }
 }
@@ -167,9 +256,16 @@ export class FrameReader {
 /** Returns the kind that a byte stands for. Throws unless it can start a stream of this role. */
 function kindOf(byte: number, role: StreamRole | undefined): FrameKind {
   const kind = FRAME_KINDS[byte];
-  if (kind === undefined) throw new WeidaDecodeError('unknown-kind', 1, 'W-120', `unknown frame kind ${byte}`);
+  if (kind === undefined) {
+    throw new WeidaDecodeError('unknown-kind', 1, 'W-120', `unknown frame kind ${byte}`);
+  }
   if (role === undefined || allowedFrames(role).kinds.includes(kind)) return kind;
-  throw new WeidaDecodeError('frame-not-allowed', 1, allowedFrames(role).clause, `${kind} is not allowed on a stream of kind ${role}`);
+  throw new WeidaDecodeError(
+    'frame-not-allowed',
+    1,
+    allowedFrames(role).clause,
+    `${kind} is not allowed on a stream of kind ${role}`,
+  );
 }
 
 /** A decoded stream. */
@@ -184,7 +280,8 @@ export interface DecodedFrame {
 /**
  * Decodes a complete stream.
  *
- * @throws {@link WeidaDecodeError} like {@link FrameReader}; `TypeError` if the argument is not a `Uint8Array`
+ * @throws {@link WeidaDecodeError} like {@link FrameReader}; `TypeError` if the argument is not a
+ *   `Uint8Array`
  */
 export function decodeFrame(stream: Uint8Array, options?: FrameReaderOptions): DecodedFrame {
   const reader = new FrameReader(options);
@@ -198,11 +295,15 @@ export function decodeFrame(stream: Uint8Array, options?: FrameReaderOptions): D
 }
 
 /**
- * Reads a stream of chunks with a {@link FrameReader} and yields its events. Leaving the loop closes the source.
+ * Reads a stream of chunks with a {@link FrameReader} and yields its events. Leaving the loop
+ * closes the source.
  *
  * @throws {@link WeidaDecodeError} like {@link FrameReader.push} and {@link FrameReader.end}
  */
-export async function* readFrame(source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>, options?: FrameReaderOptions): AsyncGenerator<FrameEvent, void, undefined> {
+export async function* readFrame(
+  source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  options?: FrameReaderOptions,
+): AsyncGenerator<FrameEvent, void, undefined> {
   const reader = new FrameReader(options);
   for await (const chunk of source) {
     yield* reader.push(chunk);

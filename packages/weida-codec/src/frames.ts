@@ -1,4 +1,5 @@
-// A weida connection carries many streams, and each stream starts with one frame. "weida §4" refers to spec/weida-wire-v0.md.
+// A weida connection carries many streams, and each stream starts with one frame. "weida §4" refers
+// to spec/weida-wire-v0.md.
 import type { GuaranteeSet } from './guarantees.js';
 import type { Uint } from './integers.js';
 import type { CompletionLevel } from './reports.js';
@@ -7,12 +8,24 @@ import type { CompletionLevel } from './reports.js';
 export const MAGIC = 0x57;
 
 /** Frame kinds by their names in the specification. */
-export type FrameKind = 'HELLO' | 'DATA' | 'ERROR' | 'SUBSCRIBE' | 'UNSUBSCRIBE' | 'CREDIT' | 'CURSOR';
+export type FrameKind =
+  'HELLO' | 'DATA' | 'ERROR' | 'SUBSCRIBE' | 'UNSUBSCRIBE' | 'CREDIT' | 'CURSOR';
 
 /** Frame kinds by number. All other numbers are invalid (weida §4). */
-export const FRAME_KINDS: readonly FrameKind[] = Object.freeze(['HELLO', 'DATA', 'ERROR', 'SUBSCRIBE', 'UNSUBSCRIBE', 'CREDIT', 'CURSOR']);
+export const FRAME_KINDS: readonly FrameKind[] = Object.freeze([
+  'HELLO',
+  'DATA',
+  'ERROR',
+  'SUBSCRIBE',
+  'UNSUBSCRIBE',
+  'CREDIT',
+  'CURSOR',
+]);
 
-/** Returns whether the stream ends after the header, which is true for all kinds except DATA and CURSOR (weida §4). */
+/**
+ * Returns whether the stream ends after the header, which is true for all kinds except DATA and
+ * CURSOR (weida §4).
+ */
 export function isHeaderOnly(kind: FrameKind): boolean {
   return kind !== 'DATA' && kind !== 'CURSOR';
 }
@@ -30,15 +43,18 @@ export interface HelloFrame {
   readonly capabilities: readonly Uint[];
   /** Capability codes that the peer must support, at most 64. */
   readonly requiredCapabilities: readonly Uint[];
-  /** The strongest guarantees that the sender can give. A missing or empty set means the defaults. */
+  /**
+   * The strongest guarantees that the sender can give. A missing or empty set means the defaults.
+   */
   readonly guaranteesOffered?: GuaranteeSet | undefined;
   /** The weakest guarantees that the sender accepts. None may exceed `guaranteesOffered`. */
   readonly guaranteesRequired?: GuaranteeSet | undefined;
 }
 
 /**
- * DATA, kind 1: the header before a payload (weida §6.2). All members are optional, but every message except a reply needs `endpoint`.
- * {@link FrameReader} checks that if it has the option `stream`. Decoded frames only have the members that were sent.
+ * DATA, kind 1: the header before a payload (weida §6.2). All members are optional, but every
+ * message except a reply needs `endpoint`. {@link FrameReader} checks that if it has the option
+ * `stream`. Decoded frames only have the members that were sent.
  */
 export interface DataFrame {
   readonly kind: 'DATA';
@@ -48,25 +64,42 @@ export interface DataFrame {
   readonly contentLen?: Uint | undefined;
   /** Media type of the payload, at most 256 bytes. */
   readonly contentType?: string | undefined;
-  /** W3C trace context, at most 128 bytes. It can be invalid, so read it with {@link traceContext}. */
+  /**
+   * W3C trace context, at most 128 bytes. It can be invalid, so read it with {@link traceContext}.
+   */
   readonly traceparent?: string | undefined;
   /** Vendor data of the trace context, at most 512 bytes. */
   readonly tracestate?: string | undefined;
-  /** The name that subscribers filter by, such as `px.eur`, at most 256 bytes. `*` and `#` are ordinary characters here. */
+  /**
+   * The name that subscribers filter by, such as `px.eur`, at most 256 bytes. `*` and `#` are
+   * ordinary characters here.
+   */
   readonly topic?: string | undefined;
   /** Number of the message, if the connection negotiated an order per producer. */
   readonly sequence?: Uint | undefined;
-  /** Hash that identifies the original sender, exactly 32 bytes. Only set if the peer forwards the message. */
+  /**
+   * Hash that identifies the original sender, exactly 32 bytes. Only set if the peer forwards the
+   * message.
+   */
   readonly producer?: Uint8Array | undefined;
-  /** In a reply: how far the receiver got with the request, as a {@link LEVEL}. If it is missing, that is unknown. */
+  /**
+   * In a reply: how far the receiver got with the request, as a {@link LEVEL}. If it is missing,
+   * that is unknown.
+   */
   readonly achieved?: CompletionLevel | undefined;
-  /** Asks the receiver for a progress report, which it sends as a CURSOR stream with this id. From 1. Requires `report`. */
+  /**
+   * Asks the receiver for a progress report, which it sends as a CURSOR stream with this id. From 1.
+   * Requires `report`.
+   */
   readonly reportId?: Uint | undefined;
   /** The levels of progress to report (see {@link LEVEL}), ascending, at most 16. */
   readonly report?: readonly Uint[] | undefined;
   /** 0 reports progress, 1 only the end. 0 is the default and never written. */
   readonly reportMode?: 0 | 1 | undefined;
-  /** How often a queue has delivered the message, including this time. 1 is the default and never written. */
+  /**
+   * How often a queue has delivered the message, including this time. 1 is the default and never
+   * written.
+   */
   readonly deliveryAttempt?: Uint | undefined;
 }
 
@@ -80,7 +113,9 @@ export interface ErrorFrame {
 }
 
 /** SUBSCRIBE, kind 3, and UNSUBSCRIBE, kind 4. Both have the same header (weida §6.4). */
-export interface SubscriptionFrame<K extends 'SUBSCRIBE' | 'UNSUBSCRIBE' = 'SUBSCRIBE' | 'UNSUBSCRIBE'> {
+export interface SubscriptionFrame<
+  K extends 'SUBSCRIBE' | 'UNSUBSCRIBE' = 'SUBSCRIBE' | 'UNSUBSCRIBE',
+> {
   readonly kind: K;
   /** Path of the publisher or queue, at most 512 bytes. */
   readonly endpoint: string;
@@ -99,7 +134,10 @@ export interface CreditFrame {
   readonly limit: Uint;
 }
 
-/** CURSOR, kind 6: the start of a progress report about one payload. {@link CursorRecord}s follow (weida §6.7). */
+/**
+ * CURSOR, kind 6: the start of a progress report about one payload. {@link CursorRecord}s follow
+ * (weida §6.7).
+ */
 export interface CursorFrame {
   readonly kind: 'CURSOR';
   /** The id from the DATA header. */
@@ -107,14 +145,22 @@ export interface CursorFrame {
 }
 
 /** A frame of weida 0. */
-export type Frame = HelloFrame | DataFrame | ErrorFrame | SubscriptionFrame<'SUBSCRIBE'> | SubscriptionFrame<'UNSUBSCRIBE'> | CreditFrame | CursorFrame;
+export type Frame =
+  | HelloFrame
+  | DataFrame
+  | ErrorFrame
+  | SubscriptionFrame<'SUBSCRIBE'>
+  | SubscriptionFrame<'UNSUBSCRIBE'>
+  | CreditFrame
+  | CursorFrame;
 
 /**
  * Where a frame arrives.
  *
  * - On QUIC: a one-way stream (`uni`), or the `initiating` or `reply` half of a two-way stream.
- * - On a local transport: the `control` connection for HELLO, a `transfer` connection from the client, or a `reverse` connection. The client
- *   opens that one in advance, so that the server can start a stream on it. On the last two, the direction of the answer is `reply`.
+ * - On a local transport: the `control` connection for HELLO, a `transfer` connection from the
+ *   client, or a `reverse` connection. The client opens that one in advance, so that the server can
+ *   start a stream on it. On the last two, the direction of the answer is `reply`.
  */
 export type StreamRole = 'uni' | 'initiating' | 'reply' | 'control' | 'transfer' | 'reverse';
 
@@ -122,7 +168,9 @@ export type StreamRole = 'uni' | 'initiating' | 'reply' | 'control' | 'transfer'
 const UNI: readonly FrameKind[] = ['HELLO', 'DATA', 'SUBSCRIBE', 'UNSUBSCRIBE', 'CREDIT', 'CURSOR'];
 
 /** Frame kinds that can start each stream, with the rule in spec/clauses/weida.tsv. */
-const ALLOWED_FRAMES: Readonly<Record<StreamRole, { readonly kinds: readonly FrameKind[]; readonly clause: string }>> = {
+const ALLOWED_FRAMES: Readonly<
+  Record<StreamRole, { readonly kinds: readonly FrameKind[]; readonly clause: string }>
+> = {
   uni: { kinds: UNI, clause: 'W-143' },
   initiating: { kinds: ['DATA'], clause: 'W-144' },
   reply: { kinds: ['DATA', 'ERROR'], clause: 'W-145' },
@@ -131,9 +179,19 @@ const ALLOWED_FRAMES: Readonly<Record<StreamRole, { readonly kinds: readonly Fra
   reverse: { kinds: ['DATA'], clause: 'W-044' },
 };
 
-/** Returns the frame kinds that can start a stream of this role. Throws `TypeError` for an unknown role. */
-export function allowedFrames(role: StreamRole): { readonly kinds: readonly FrameKind[]; readonly clause: string } {
-  if (!Object.hasOwn(ALLOWED_FRAMES, role)) throw new TypeError(`unknown stream role: ${role}. Use one of ${Object.keys(ALLOWED_FRAMES).join(', ')}`);
+/**
+ * Returns the frame kinds that can start a stream of this role. Throws `TypeError` for an unknown
+ * role.
+ */
+export function allowedFrames(role: StreamRole): {
+  readonly kinds: readonly FrameKind[];
+  readonly clause: string;
+} {
+  if (!Object.hasOwn(ALLOWED_FRAMES, role)) {
+    throw new TypeError(
+      `unknown stream role: ${role}. Use one of ${Object.keys(ALLOWED_FRAMES).join(', ')}`,
+    );
+  }
   return ALLOWED_FRAMES[role];
 }
 
@@ -144,14 +202,20 @@ export interface TraceContext {
   readonly tracestate?: string;
 }
 
-/** Version, trace id, parent id and flags. The version must not be ff, and the ids must not be all zeros. */
-const TRACEPARENT = /^(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}(?:$|-)/;
+/**
+ * Version, trace id, parent id and flags. The version must not be ff, and the ids must not be all
+ * zeros.
+ */
+const TRACEPARENT =
+  /^(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}(?:$|-)/;
 
 /**
- * Returns the trace context of a frame, or `undefined` if it is missing or invalid (weida §6.2). This package never creates one. To send a
- * context, set the members of the DATA frame.
+ * Returns the trace context of a frame, or `undefined` if it is missing or invalid (weida §6.2).
+ * This package never creates one. To send a context, set the members of the DATA frame.
  */
-export function traceContext(frame: Pick<DataFrame, 'traceparent' | 'tracestate'>): TraceContext | undefined {
+export function traceContext(
+  frame: Pick<DataFrame, 'traceparent' | 'tracestate'>,
+): TraceContext | undefined {
   const { traceparent, tracestate } = frame;
   if (traceparent === undefined || !TRACEPARENT.test(traceparent)) return undefined;
   // Version 00 has exactly four fields, which take 55 characters. Later versions can add more.
@@ -160,8 +224,8 @@ export function traceContext(frame: Pick<DataFrame, 'traceparent' | 'tracestate'
 }
 
 /**
- * Returns whether a queue has delivered the message before, so that it may be a duplicate (weida §6.2). This does not mean that an earlier
- * delivery failed.
+ * Returns whether a queue has delivered the message before, so that it may be a duplicate (weida
+ * §6.2). This does not mean that an earlier delivery failed.
  */
 export function mayBeDuplicate(frame: Pick<DataFrame, 'deliveryAttempt'>): boolean {
   return (frame.deliveryAttempt ?? 1) > 1;

@@ -1,38 +1,70 @@
-// When a connection starts, both sides offer and require guarantees, such as an order of messages. Each kind of guarantee is a "dimension"
-// with numbered levels. The specification calls the default levels "core".
+// When a connection starts, both sides offer and require guarantees, such as an order of messages.
+// Each kind of guarantee is a "dimension" with numbered levels. The specification calls the default
+// levels "core".
 import { isUint, normalizeUint, type Uint } from './integers.js';
 import { LEVEL } from './reports.js';
 
 /** Levels of `delivery`, weakest first (weida §6.5). */
-export const DELIVERY: { readonly bestEffort: 0; readonly atMostOnce: 1; readonly atLeastOnce: 2 } = Object.freeze({ bestEffort: 0, atMostOnce: 1, atLeastOnce: 2 });
+export const DELIVERY: { readonly bestEffort: 0; readonly atMostOnce: 1; readonly atLeastOnce: 2 } =
+  Object.freeze({ bestEffort: 0, atMostOnce: 1, atLeastOnce: 2 });
 /** Levels of `ordering`, weakest first (weida §6.5). */
-export const ORDERING: { readonly none: 0; readonly perProducerDetect: 1; readonly perProducerReassemble: 2; readonly perKey: 3; readonly total: 4 } =
-  Object.freeze({ none: 0, perProducerDetect: 1, perProducerReassemble: 2, perKey: 3, total: 4 });
+export const ORDERING: {
+  readonly none: 0;
+  readonly perProducerDetect: 1;
+  readonly perProducerReassemble: 2;
+  readonly perKey: 3;
+  readonly total: 4;
+} = Object.freeze({ none: 0, perProducerDetect: 1, perProducerReassemble: 2, perKey: 3, total: 4 });
 /** Levels of `deduplication`, weakest first (weida §6.5). */
-export const DEDUPLICATION: { readonly none: 0; readonly bounded: 1; readonly durable: 2 } = Object.freeze({ none: 0, bounded: 1, durable: 2 });
+export const DEDUPLICATION: { readonly none: 0; readonly bounded: 1; readonly durable: 2 } =
+  Object.freeze({ none: 0, bounded: 1, durable: 2 });
 /** Values of `backpressure`, which have no order (weida §6.5). */
-export const BACKPRESSURE: { readonly block: 0; readonly reject: 1; readonly drop: 2; readonly spill: 3; readonly coalesce: 4 } =
-  Object.freeze({ block: 0, reject: 1, drop: 2, spill: 3, coalesce: 4 });
+export const BACKPRESSURE: {
+  readonly block: 0;
+  readonly reject: 1;
+  readonly drop: 2;
+  readonly spill: 3;
+  readonly coalesce: 4;
+} = Object.freeze({ block: 0, reject: 1, drop: 2, spill: 3, coalesce: 4 });
 
-/** The guarantees of a connection (weida §6.5). A missing dimension has its default level, and encoders leave defaults out. */
+/**
+ * The guarantees of a connection (weida §6.5). A missing dimension has its default level, and
+ * encoders leave defaults out.
+ */
 export interface GuaranteeSet {
   /** Whether messages can be lost or repeated: one of {@link DELIVERY}. Default: `bestEffort`. */
   readonly delivery?: 0 | 1 | 2 | undefined;
-  /** How far a message must get before the receiver confirms it: one of {@link LEVEL}. Default: `transportReceipt`. */
+  /**
+   * How far a message must get before the receiver confirms it: one of {@link LEVEL}. Default:
+   * `transportReceipt`.
+   */
   readonly acknowledgement?: 0 | 1 | 2 | 3 | 4 | 5 | undefined;
-  /** 0 means written, 1 flushed to disk. Requires the `acknowledgement` `stored` or `replicated`. */
+  /**
+   * 0 means written, 1 flushed to disk. Requires the `acknowledgement` `stored` or `replicated`.
+   */
   readonly durability?: 0 | 1 | undefined;
-  /** Number of stored copies including the first, at least 2. Requires the `acknowledgement` `replicated`. */
+  /**
+   * Number of stored copies including the first, at least 2. Requires the `acknowledgement`
+   * `replicated`.
+   */
   readonly replicas?: Uint | undefined;
-  /** One of {@link ORDERING}. "Detect" finds gaps in numbered messages, and "reassemble" also restores their order. Default: `none`. */
+  /**
+   * One of {@link ORDERING}. "Detect" finds gaps in numbered messages, and "reassemble" also
+   * restores their order. Default: `none`.
+   */
   readonly ordering?: 0 | 1 | 2 | 3 | 4 | undefined;
   /** Whether the receiver drops duplicates: one of {@link DEDUPLICATION}. Default: `none`. */
   readonly deduplication?: 0 | 1 | 2 | undefined;
-  /** How long the receiver remembers a message, in milliseconds. Required with `bounded` deduplication, and only allowed then. */
+  /**
+   * How long the receiver remembers a message, in milliseconds. Required with `bounded`
+   * deduplication, and only allowed then.
+   */
   readonly dedupWindowMs?: Uint | undefined;
   /** The treatment of a slow receiver: one of {@link BACKPRESSURE}. Default: `block`. */
   readonly backpressure?: 0 | 1 | 2 | 3 | 4 | undefined;
-  /** How senders are identified: 0 by the fingerprint of their key, 1 by a stable name. Default: 0. */
+  /**
+   * How senders are identified: 0 by the fingerprint of their key, 1 by a stable name. Default: 0.
+   */
   readonly producerNaming?: 0 | 1 | undefined;
   /** 1 means that large transfers cannot delay control traffic. Default: 0. */
   readonly controlIsolated?: 0 | 1 | undefined;
@@ -79,24 +111,53 @@ export function guaranteeIssue(set: GuaranteeSet): GuaranteeIssue | undefined {
   for (const { name, max, clause } of DIMENSIONS) {
     const value: unknown = set[name];
     if (value === undefined) continue;
-    if (!isUint(value) || value > max) return { dimension: name, clause, isCombination: false, detail: 'the value is not defined' };
+    if (!isUint(value) || value > max) {
+      return { dimension: name, clause, isCombination: false, detail: 'the value is not defined' };
+    }
   }
-  const combination = (dimension: GuaranteeDimension, clause: string, detail: string): GuaranteeIssue => ({ dimension, clause, isCombination: true, detail });
-  const { acknowledgement, durability, replicas, deduplication, dedupWindowMs, backpressure, ordering } = withoutDefaults(set);
-  if (durability !== undefined && acknowledgement !== LEVEL.stored && acknowledgement !== LEVEL.replicated) {
+  const combination = (
+    dimension: GuaranteeDimension,
+    clause: string,
+    detail: string,
+  ): GuaranteeIssue => ({ dimension, clause, isCombination: true, detail });
+  const {
+    acknowledgement,
+    durability,
+    replicas,
+    deduplication,
+    dedupWindowMs,
+    backpressure,
+    ordering,
+  } = withoutDefaults(set);
+  if (
+    durability !== undefined &&
+    acknowledgement !== LEVEL.stored &&
+    acknowledgement !== LEVEL.replicated
+  ) {
     return combination('durability', 'W-300', 'requires acknowledgement 3 or 4');
   }
-  if (replicas !== undefined && acknowledgement !== LEVEL.replicated) return combination('replicas', 'W-301', 'requires acknowledgement 4');
-  if (replicas !== undefined && replicas < 2) return combination('replicas', 'W-302', 'must be at least 2');
-  if (deduplication === DEDUPLICATION.bounded && dedupWindowMs === undefined) return combination('dedupWindowMs', 'W-303', 'required with deduplication 1');
-  if (dedupWindowMs !== undefined && deduplication !== DEDUPLICATION.bounded) return combination('dedupWindowMs', 'W-304', 'requires deduplication 1');
+  if (replicas !== undefined && acknowledgement !== LEVEL.replicated) {
+    return combination('replicas', 'W-301', 'requires acknowledgement 4');
+  }
+  if (replicas !== undefined && replicas < 2) {
+    return combination('replicas', 'W-302', 'must be at least 2');
+  }
+  if (deduplication === DEDUPLICATION.bounded && dedupWindowMs === undefined) {
+    return combination('dedupWindowMs', 'W-303', 'required with deduplication 1');
+  }
+  if (dedupWindowMs !== undefined && deduplication !== DEDUPLICATION.bounded) {
+    return combination('dedupWindowMs', 'W-304', 'requires deduplication 1');
+  }
   if (backpressure === BACKPRESSURE.coalesce && ordering === ORDERING.perProducerReassemble) {
     return combination('backpressure', 'W-305', '4 is not allowed with ordering 2');
   }
   return undefined;
 }
 
-/** Returns the dimensions that differ from their defaults (weida §6.5). Converts each `bigint` to a `number` if it fits. */
+/**
+ * Returns the dimensions that differ from their defaults (weida §6.5). Converts each `bigint` to a
+ * `number` if it fits.
+ */
 export function withoutDefaults(set: GuaranteeSet): GuaranteeSet {
   const kept: Record<string, Uint> = {};
   for (const { name, core } of DIMENSIONS) {
@@ -106,14 +167,21 @@ export function withoutDefaults(set: GuaranteeSet): GuaranteeSet {
   return kept;
 }
 
-/** Returns the first dimension in which `effective` does not reach `required` (weida §2.3 step 6). */
-export function firstUnmet(effective: GuaranteeSet, required: GuaranteeSet): GuaranteeDimension | undefined {
+/**
+ * Returns the first dimension in which `effective` does not reach `required` (weida §2.3 step 6).
+ */
+export function firstUnmet(
+  effective: GuaranteeSet,
+  required: GuaranteeSet,
+): GuaranteeDimension | undefined {
   return DIMENSIONS.find(({ name, core }) => {
     const wanted = required[name] ?? core;
-    // Durable deduplication has no window, which is better than any window. Other missing values reach no requirement: -1.
+    // Durable deduplication has no window, which is better than any window. Other missing values
+    // reach no requirement: -1.
     const reached = effective[name] ?? core ?? (name === 'dedupWindowMs' ? Infinity : -1);
     // `backpressure` and `producerNaming` have no weaker or stronger levels, so they must be equal.
-    // `durability` and `replicas` must be equal only between two offers. Here, a higher value meets a lower requirement (OPEN-10 in spec/weida-wire-v0.md).
+    // `durability` and `replicas` must be equal only between two offers. Here, a higher value meets
+    // a lower requirement (OPEN-10 in spec/weida-wire-v0.md).
     if (name === 'backpressure' || name === 'producerNaming') return reached !== wanted;
     return wanted !== undefined && reached < wanted;
   })?.name;

@@ -1,4 +1,7 @@
-/** An exact unsigned 64-bit integer: `number` up to 2^53−1, `bigint` above. Encoders accept both for all values. */
+/**
+ * An exact unsigned 64-bit integer: `number` up to 2^53−1, `bigint` above. Encoders accept both for
+ * all values.
+ */
 export type Uint = number | bigint;
 
 /** The largest {@link Uint}: 2^64−1. */
@@ -27,8 +30,8 @@ export function joinUint(high: number, low: number): Uint {
 export const MAX_VARINT = 0x3fff_ffff_ffff_ffffn;
 
 /**
- * Reads a QUIC varint (RFC 9000 §16) byte by byte. That is an integer of 1, 2, 4 or 8 bytes, whose two highest bits state the size. It can
- * be longer than its value needs (weida §3).
+ * Reads a QUIC varint (RFC 9000 §16) byte by byte. That is an integer of 1, 2, 4 or 8 bytes, whose
+ * two highest bits state the size. It can be longer than its value needs (weida §3).
  */
 export class VarintReader {
   /** The two 32-bit halves of the value so far. */
@@ -57,10 +60,14 @@ export class VarintReader {
   }
 }
 
-/** Returns the bytes of a varint in its shortest form. The value must not exceed {@link MAX_VARINT}. */
+/**
+ * Returns the bytes of a varint in its shortest form. The value must not exceed {@link MAX_VARINT}.
+ */
 export function encodeVarint(value: Uint): number[] {
   const size = [1, 2, 4].find((bytes) => value < 2 ** (8 * bytes - 2)) ?? 8;
   // The two highest bits state the size.
   const bits = BigInt(value) | (BigInt(Math.log2(size)) << BigInt(8 * size - 2));
-  return Array.from({ length: size }, (_, i) => Number((bits >> BigInt(8 * (size - 1 - i))) & 0xffn));
+  return Array.from({ length: size }, (_, i) =>
+    Number((bits >> BigInt(8 * (size - 1 - i))) & 0xffn),
+  );
 }

@@ -1,4 +1,5 @@
-// The limits of spec/weida-wire-v0.md §10. This package enforces those for headers, subscriptions and ordering. The others are for transports.
+// The limits of spec/weida-wire-v0.md §10. This package enforces those for headers, subscriptions
+// and ordering. The others are for transports.
 
 const CONNECTION = {
   maxHeaderBytes: 16_384,
@@ -32,11 +33,17 @@ const CONNECTION = {
   maxDedupEntries: 4096,
   /** Simultaneous transfers on a local transport. */
   maxLocalStreams: 255,
-  /** Local sockets that a subscriber opens in advance, each for one message from the server. 0 disables subscriptions over sockets. */
+  /**
+   * Local sockets that a subscriber opens in advance, each for one message from the server. 0
+   * disables subscriptions over sockets.
+   */
   maxParkedReverse: 8,
 };
 
-/** Limits of a connection (weida §10). Times are in milliseconds. `Infinity` turns most limits off, but not `maxHeaderBytes`. */
+/**
+ * Limits of a connection (weida §10). Times are in milliseconds. `Infinity` turns most limits off,
+ * but not `maxHeaderBytes`.
+ */
 export type ConnectionLimits = Readonly<typeof CONNECTION>;
 
 /** Defaults of weida §10. */
@@ -44,7 +51,10 @@ export const DEFAULT_CONNECTION_LIMITS: ConnectionLimits = Object.freeze(CONNECT
 
 const RUNTIME = {
   maxConnections: 1024,
-  /** Connections of one peer, which is identified by the key that it has proved. Without such a key, only `maxConnections` applies. */
+  /**
+   * Connections of one peer, which is identified by the key that it has proved. Without such a key,
+   * only `maxConnections` applies.
+   */
   maxConnectionsPerPeer: 64,
   /** QUIC handshakes in progress. */
   maxHandshakes: 256,
@@ -86,7 +96,9 @@ export const DEFAULT_MAX_HEADER_BYTES: number = CONNECTION.maxHeaderBytes;
 /** Returns a limit. Throws `RangeError` unless it is a positive integer or `Infinity`. */
 export function resolveLimit(name: string, value: number | undefined, fallback: number): number {
   const limit = value ?? fallback;
-  if (!(limit === Infinity || (Number.isSafeInteger(limit) && limit > 0))) throw new RangeError(`${name} must be a positive integer`);
+  if (!(limit === Infinity || (Number.isSafeInteger(limit) && limit > 0))) {
+    throw new RangeError(`${name} must be a positive integer`);
+  }
   return limit;
 }
 
@@ -94,9 +106,20 @@ export function resolveLimit(name: string, value: number | undefined, fallback: 
 export const MAX_LIST_ITEMS = 64;
 
 /** Maximum length of strings in bytes (weida §6). */
-export const MAX_TEXT_BYTES = { endpoint: 512, contentType: 256, traceparent: 128, tracestate: 512, topic: 256, filter: 256, message: 1024 } as const;
+export const MAX_TEXT_BYTES = {
+  endpoint: 512,
+  contentType: 256,
+  traceparent: 128,
+  tracestate: 512,
+  topic: 256,
+  filter: 256,
+  message: 1024,
+} as const;
 
-/** Maximum number of levels of progress that a sender can ask for in the header field `report` (weida §6.2 R3). */
+/**
+ * Maximum number of levels of progress that a sender can ask for in the header field `report`
+ * (weida §6.2 R3).
+ */
 export const MAX_REPORT_LEVELS = 16;
 
 /** Size of `producer` in bytes (weida §6.2). */

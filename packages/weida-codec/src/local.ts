@@ -1,5 +1,6 @@
-// A local socket or named pipe has no streams, so a client opens one connection for each stream (weida §2.1). All connections of a client
-// form a group. The server sends a secret group token on the first one, and the client repeats it on the others.
+// A local socket or named pipe has no streams, so a client opens one connection for each stream
+// (weida §2.1). All connections of a client form a group. The server sends a secret group token on
+// the first one, and the client repeats it on the others.
 import { checkBytes } from './bytes.js';
 import { WeidaDecodeError } from './errors.js';
 import { joinUint, MAX_UINT, type Uint } from './integers.js';
@@ -14,7 +15,9 @@ export const GROUP_TOKEN_BYTES = 16;
  * - `transfer` carries one stream from the client.
  * - `reverse` stays open until the server uses it for one stream to the client.
  */
-export type LocalPreamble = { readonly role: 'control' } | { readonly role: 'transfer' | 'reverse'; readonly token: Uint8Array };
+export type LocalPreamble =
+  | { readonly role: 'control' }
+  | { readonly role: 'transfer' | 'reverse'; readonly token: Uint8Array };
 
 /** Roles by their first byte, from 1. */
 const ROLES = ['control', 'transfer', 'reverse'] as const;
@@ -26,33 +29,54 @@ const ROLES = ['control', 'transfer', 'reverse'] as const;
  */
 export function encodeLocalPreamble(preamble: LocalPreamble): Uint8Array {
   if (preamble.role === 'control') return Uint8Array.of(1);
-  if (preamble.token.length !== GROUP_TOKEN_BYTES) throw new RangeError(`a group token must have ${GROUP_TOKEN_BYTES} bytes`);
+  if (preamble.token.length !== GROUP_TOKEN_BYTES) {
+    throw new RangeError(`a group token must have ${GROUP_TOKEN_BYTES} bytes`);
+  }
   const byte = ROLES.indexOf(preamble.role) + 1;
   if (byte === 0) throw new TypeError('the role must be control, transfer or reverse');
   return Uint8Array.of(byte, ...preamble.token);
 }
 
 /**
- * Decodes the start of a local connection, and returns views of its token and of the bytes after the preamble. If the preamble is incomplete, it returns
- * `undefined`. Then call it again with all bytes so far.
+ * Decodes the start of a local connection, and returns views of its token and of the bytes after
+ * the preamble. If the preamble is incomplete, it returns `undefined`. Then call it again with all
+ * bytes so far.
  *
- * @throws {@link WeidaDecodeError} `local-preamble` for an unknown first byte. Close the connection and ignore its data.
+ * @throws {@link WeidaDecodeError} `local-preamble` for an unknown first byte. Close the connection
+ *   and ignore its data.
  */
-export function decodeLocalPreamble(bytes: Uint8Array): { readonly preamble: LocalPreamble; readonly rest: Uint8Array } | undefined {
+export function decodeLocalPreamble(
+  bytes: Uint8Array,
+): { readonly preamble: LocalPreamble; readonly rest: Uint8Array } | undefined {
   checkBytes(bytes);
   if (bytes[0] === undefined) return undefined;
   const role = ROLES[bytes[0] - 1];
-  if (role === undefined) throw new WeidaDecodeError('local-preamble', 0, 'W-028', `a local connection starts with the unknown byte ${bytes[0]}`);
+  if (role === undefined) {
+    throw new WeidaDecodeError(
+      'local-preamble',
+      0,
+      'W-028',
+      `a local connection starts with the unknown byte ${bytes[0]}`,
+    );
+  }
   if (role === 'control') return { preamble: { role }, rest: bytes.subarray(1) };
   const end = 1 + GROUP_TOKEN_BYTES;
-  return bytes.length < end ? undefined : { preamble: { role, token: bytes.subarray(1, end) }, rest: bytes.subarray(end) };
+  return bytes.length < end
+    ? undefined
+    : { preamble: { role, token: bytes.subarray(1, end) }, rest: bytes.subarray(end) };
 }
 
-/** Information of the operating system about the peer of a local connection. Not available for peers in the same process. */
+/**
+ * Information of the operating system about the peer of a local connection. Not available for peers
+ * in the same process.
+ */
 export interface LocalCredentials {
   /** User id, or the security identifier (SID) on Windows. */
   readonly user: string | number;
-  /** Process id, if the platform reports it. It keeps other processes out of a group, but never grants access. */
+  /**
+   * Process id, if the platform reports it. It keeps other processes out of a group, but never
+   * grants access.
+   */
   readonly pid?: number | undefined;
 }
 
@@ -65,20 +89,33 @@ export interface LocalGroup {
 }
 
 /**
- * Returns whether a transfer or reverse connection belongs to a group (weida §2.1). It must have the token of an open control connection,
- * and the same user and process id. Otherwise, ignore everything it sends. Compares tokens in constant time.
+ * Returns whether a transfer or reverse connection belongs to a group (weida §2.1). It must have
+ * the token of an open control connection, and the same user and process id. Otherwise, ignore
+ * everything it sends. Compares tokens in constant time.
  */
-export function belongsToGroup(token: Uint8Array, credentials: LocalCredentials, group: LocalGroup | undefined): boolean {
+export function belongsToGroup(
+  token: Uint8Array,
+  credentials: LocalCredentials,
+  group: LocalGroup | undefined,
+): boolean {
   if (token.length !== GROUP_TOKEN_BYTES || group?.token.length !== GROUP_TOKEN_BYTES) return false;
   // Two peers without a known user are not the same.
   const user: unknown = credentials.user;
   if (user === undefined) return false;
   let difference = 0;
   for (let i = 0; i < token.length; i++) difference |= (token[i] ?? 0) ^ (group.token[i] ?? 0);
-  return difference === 0 && group.live && user === group.credentials.user && credentials.pid === group.credentials.pid;
+  return (
+    difference === 0 &&
+    group.live &&
+    user === group.credentials.user &&
+    credentials.pid === group.credentials.pid
+  );
 }
 
-/** A chunk of a socket or named pipe. After the preamble, a stream is sent in chunks, so that its end differs from a broken connection. */
+/**
+ * A chunk of a socket or named pipe. After the preamble, a stream is sent in chunks, so that its
+ * end differs from a broken connection.
+ */
 export type PipeEvent =
   /** Bytes of the stream, as a view of the pushed data. Chunk boundaries have no meaning. */
   | { readonly type: 'payload'; readonly bytes: Uint8Array }
@@ -87,20 +124,26 @@ export type PipeEvent =
   /** The stream was aborted. `code` is an {@link ApplicationCode} or a code of a later version. */
   | { readonly type: 'reset'; readonly code: Uint };
 
-/** The first byte of each chunk. A payload continues with a length of four bytes, and a reset with a code of eight, both little-endian. */
+/**
+ * The first byte of each chunk. A payload continues with a length of four bytes, and a reset with a
+ * code of eight, both little-endian.
+ */
 const CHUNK = { payload: 0, fin: 1, reset: 2 };
 
 /**
  * Encodes a complete chunk. FIN and RESET are only possible between payload chunks.
  *
- * @throws `RangeError` for a payload of 2^32 bytes or more, and for a code above 2^64−1; `TypeError` for an unknown chunk
+ * @throws `RangeError` for a payload of 2^32 bytes or more, and for a code above 2^64−1;
+ *   `TypeError` for an unknown chunk
  */
 export function encodePipeChunk(chunk: PipeEvent): Uint8Array {
   if (chunk.type === 'fin') return Uint8Array.of(CHUNK.fin);
   if (chunk.type === 'reset') {
     const bytes = new Uint8Array(9);
     const code = BigInt(chunk.code);
-    if (code < 0n || code > MAX_UINT) throw new RangeError('the code must be an unsigned 64-bit integer');
+    if (code < 0n || code > MAX_UINT) {
+      throw new RangeError('the code must be an unsigned 64-bit integer');
+    }
     bytes[0] = CHUNK.reset;
     new DataView(bytes.buffer).setBigUint64(1, code, true);
     return bytes;
@@ -115,7 +158,10 @@ export function encodePipeChunk(chunk: PipeEvent): Uint8Array {
   return bytes;
 }
 
-/** Reads one direction of a socket or named pipe from chunks of any size. Allocates no memory for announced lengths. */
+/**
+ * Reads one direction of a socket or named pipe from chunks of any size. Allocates no memory for
+ * announced lengths.
+ */
 export class PipeReader {
   /** The start of the current chunk: its kind, then its length or code. */
   #head: number[] = [];
@@ -128,13 +174,14 @@ export class PipeReader {
   /**
    * Reads the next bytes. Ignores everything after a FIN or RESET.
    *
-   * @throws {@link WeidaDecodeError} `pipe-chunk` for an unknown kind of chunk, and at every later call, because the next chunk cannot be found
+   * @throws {@link WeidaDecodeError} `pipe-chunk` for an unknown kind of chunk, and at every later
+   *   call, because the next chunk cannot be found
    */
   push(input: Uint8Array): readonly PipeEvent[] {
     if (this.#failure !== undefined) throw this.#failure;
     checkBytes(input);
     const events: PipeEvent[] = [];
-    for (let i = 0; i < input.length && this.#end === undefined; ) {
+    for (let i = 0; i < input.length && this.#end === undefined;) {
       if (this.#left > 0) {
         const bytes = input.subarray(i, i + this.#left);
         events.push({ type: 'payload', bytes });
@@ -154,9 +201,18 @@ export class PipeReader {
   #readHead(byte: number, at: number): Exclude<PipeEvent, { type: 'payload' }> | undefined {
     const length = this.#head.push(byte);
     const kind = this.#head[0] ?? 0;
-    if (kind > CHUNK.reset) throw (this.#failure = new WeidaDecodeError('pipe-chunk', at, 'W-054', `unknown chunk kind ${kind}`));
+    if (kind > CHUNK.reset) {
+      throw (this.#failure = new WeidaDecodeError(
+        'pipe-chunk',
+        at,
+        'W-054',
+        `unknown chunk kind ${kind}`,
+      ));
+    }
     if (kind === CHUNK.fin) return { type: 'fin' };
-    if (kind === CHUNK.reset && length === 1 + 8) return { type: 'reset', code: joinUint(this.#uint32At(5), this.#uint32At(1)) };
+    if (kind === CHUNK.reset && length === 1 + 8) {
+      return { type: 'reset', code: joinUint(this.#uint32At(5), this.#uint32At(1)) };
+    }
     if (kind === CHUNK.payload && length === 1 + 4) {
       this.#left = this.#uint32At(1);
       this.#head = [];

@@ -1,8 +1,16 @@
-// A connection starts with a HELLO frame from each side. It lists versions, protocol extensions ("capabilities") and guarantees. Each kind of
-// guarantee is a "dimension", and its default level is called "core". "weida §2.3" and OPEN-11 refer to spec/weida-wire-v0.md.
+// A connection starts with a HELLO frame from each side. It lists versions, protocol extensions
+// ("capabilities") and guarantees. Each kind of guarantee is a "dimension", and its default level
+// is called "core". "weida §2.3" and OPEN-11 refer to spec/weida-wire-v0.md.
 import { APPLICATION_CODE } from './errors.js';
 import type { HelloFrame } from './frames.js';
-import { DEDUPLICATION, DIMENSIONS, firstUnmet, type GuaranteeDimension, type GuaranteeSet, withoutDefaults } from './guarantees.js';
+import {
+  DEDUPLICATION,
+  DIMENSIONS,
+  firstUnmet,
+  type GuaranteeDimension,
+  type GuaranteeSet,
+  withoutDefaults,
+} from './guarantees.js';
 import { ascending, normalizeUint, type Uint } from './integers.js';
 import { DEFAULT_CONNECTION_LIMITS, DEFAULT_MAX_HEADER_BYTES } from './limits.js';
 import { LEVEL } from './reports.js';
@@ -22,8 +30,8 @@ export interface HelloOptions {
   /** The strongest guarantees that this side can give. Default: the default of each dimension. */
   readonly offered?: GuaranteeSet | undefined;
   /**
-   * The weakest guarantees that this side accepts. Default: the default of each dimension, or the offered value if that does not meet the
-   * default (OPEN-11).
+   * The weakest guarantees that this side accepts. Default: the default of each dimension, or the
+   * offered value if that does not meet the default (OPEN-11).
    */
   readonly required?: GuaranteeSet | undefined;
 }
@@ -32,9 +40,17 @@ export interface HelloOptions {
 export function hello(options: HelloOptions = {}): HelloFrame {
   const { offered } = options;
   const { acknowledgement, backpressure, producerNaming } = offered ?? {};
-  // A HELLO must offer all that it requires, and a missing requirement means the default. Only these offers can fail to meet a default.
-  const least = withoutDefaults({ acknowledgement: acknowledgement === LEVEL.none ? LEVEL.none : undefined, backpressure, producerNaming });
-  const required: GuaranteeSet | undefined = options.required === undefined && Object.keys(least).length === 0 ? undefined : { ...least, ...options.required };
+  // A HELLO must offer all that it requires, and a missing requirement means the default. Only
+  // these offers can fail to meet a default.
+  const least = withoutDefaults({
+    acknowledgement: acknowledgement === LEVEL.none ? LEVEL.none : undefined,
+    backpressure,
+    producerNaming,
+  });
+  const required: GuaranteeSet | undefined =
+    options.required === undefined && Object.keys(least).length === 0
+      ? undefined
+      : { ...least, ...options.required };
   return {
     kind: 'HELLO',
     versions: [WIRE_VERSION],
@@ -50,9 +66,14 @@ export function hello(options: HelloOptions = {}): HelloFrame {
 /** The negotiated properties of a connection. */
 export interface Agreed {
   readonly version: Uint;
-  /** Maximum size of a header that this side may send. For received headers, our own limit applies. */
+  /**
+   * Maximum size of a header that this side may send. For received headers, our own limit applies.
+   */
   readonly sendMaxHeaderBytes: Uint;
-  /** Contains all dimensions that have a default. The others are present only if they apply to the agreed levels and have a common value. */
+  /**
+   * Contains all dimensions that have a default. The others are present only if they apply to the
+   * agreed levels and have a common value.
+   */
   readonly guarantees: GuaranteeSet;
 }
 
@@ -63,7 +84,8 @@ export type Negotiation =
       readonly ok: false;
       readonly applicationCode: typeof APPLICATION_CODE.negotiationFailed;
       /** `incomparable`: the offers differ in a dimension that has no weaker or stronger levels. */
-      readonly reason: 'no-common-version' | 'required-capability' | 'incomparable' | 'requirement-not-reached';
+      readonly reason:
+        'no-common-version' | 'required-capability' | 'incomparable' | 'requirement-not-reached';
       /** For `incomparable` and `requirement-not-reached`. */
       readonly dimension?: GuaranteeDimension;
       /** For `required-capability`: the first unsupported code. */
@@ -73,30 +95,47 @@ export type Negotiation =
 const FAILED = { ok: false, applicationCode: APPLICATION_CODE.negotiationFailed } as const;
 
 /**
- * Negotiates a connection from both HELLOs (weida §2.3). Both sides run it, and the connection continues if both succeed. All requirements
- * of `theirs` must be met; the peer checks ours.
+ * Negotiates a connection from both HELLOs (weida §2.3). Both sides run it, and the connection
+ * continues if both succeed. All requirements of `theirs` must be met; the peer checks ours.
  */
 export function negotiate(ours: HelloFrame, theirs: HelloFrame): Negotiation {
   const known = new Set(ours.versions.map(normalizeUint));
-  const version = theirs.versions.map(normalizeUint).filter((each) => known.has(each)).sort(ascending).at(-1);
+  const version = theirs.versions
+    .map(normalizeUint)
+    .filter((each) => known.has(each))
+    .sort(ascending)
+    .at(-1);
   if (version === undefined) return { ...FAILED, reason: 'no-common-version' };
   // No capabilities are defined, so none can be supported.
   const [capability] = theirs.requiredCapabilities;
   if (capability !== undefined) return { ...FAILED, reason: 'required-capability', capability };
-  const combined = combine(withoutDefaults(ours.guaranteesOffered ?? {}), withoutDefaults(theirs.guaranteesOffered ?? {}));
-  if (typeof combined === 'string') return { ...FAILED, reason: 'incomparable', dimension: combined };
+  const combined = combine(
+    withoutDefaults(ours.guaranteesOffered ?? {}),
+    withoutDefaults(theirs.guaranteesOffered ?? {}),
+  );
+  if (typeof combined === 'string') {
+    return { ...FAILED, reason: 'incomparable', dimension: combined };
+  }
   const unmet = firstUnmet(combined, withoutDefaults(theirs.guaranteesRequired ?? {}));
-  if (unmet !== undefined) return { ...FAILED, reason: 'requirement-not-reached', dimension: unmet };
+  if (unmet !== undefined) {
+    return { ...FAILED, reason: 'requirement-not-reached', dimension: unmet };
+  }
   return { ok: true, version, sendMaxHeaderBytes: theirs.maxHeaderBytes, guarantees: combined };
 }
 
-/** Returns the weaker of both offers in each dimension, or the first dimension that cannot be compared (OPEN-10). */
+/**
+ * Returns the weaker of both offers in each dimension, or the first dimension that cannot be
+ * compared (OPEN-10).
+ */
 function combine(ours: GuaranteeSet, theirs: GuaranteeSet): GuaranteeSet | GuaranteeDimension {
   const effective: Record<string, Uint> = {};
   for (const { name, core } of DIMENSIONS) {
     if (!applies(name, effective)) continue;
-    // If only one side has a value, that is `weaker`. It then counts for `dedupWindowMs`, but not for the unordered dimensions.
-    const [weaker, stronger] = [ours[name] ?? core, theirs[name] ?? core].filter((value) => value !== undefined).sort(ascending);
+    // If only one side has a value, that is `weaker`. It then counts for `dedupWindowMs`, but not
+    // for the unordered dimensions.
+    const [weaker, stronger] = [ours[name] ?? core, theirs[name] ?? core]
+      .filter((value) => value !== undefined)
+      .sort(ascending);
     if (weaker === undefined) continue;
     if (!UNORDERED.includes(name) || weaker === stronger) effective[name] = weaker;
     else if (stronger !== undefined) return name;
@@ -104,12 +143,28 @@ function combine(ours: GuaranteeSet, theirs: GuaranteeSet): GuaranteeSet | Guara
   return effective;
 }
 
-/** Dimensions that only have a value if both sides offer the same one. `firstUnmet` has a shorter list, because it compares with a requirement. */
-const UNORDERED: readonly GuaranteeDimension[] = ['durability', 'replicas', 'backpressure', 'producerNaming'];
+/**
+ * Dimensions that only have a value if both sides offer the same one. `firstUnmet` has a shorter
+ * list, because it compares with a requirement.
+ */
+const UNORDERED: readonly GuaranteeDimension[] = [
+  'durability',
+  'replicas',
+  'backpressure',
+  'producerNaming',
+];
 
-/** Returns whether a dimension matters with the levels agreed so far. For example, `replicas` only matters if messages are replicated. */
-function applies(name: GuaranteeDimension, { acknowledgement, deduplication }: GuaranteeSet): boolean {
-  if (name === 'durability') return acknowledgement === LEVEL.stored || acknowledgement === LEVEL.replicated;
+/**
+ * Returns whether a dimension matters with the levels agreed so far. For example, `replicas` only
+ * matters if messages are replicated.
+ */
+function applies(
+  name: GuaranteeDimension,
+  { acknowledgement, deduplication }: GuaranteeSet,
+): boolean {
+  if (name === 'durability') {
+    return acknowledgement === LEVEL.stored || acknowledgement === LEVEL.replicated;
+  }
   if (name === 'replicas') return acknowledgement === LEVEL.replicated;
   return name !== 'dedupWindowMs' || deduplication === DEDUPLICATION.bounded;
 }

@@ -1,15 +1,22 @@
-// Each message has its own stream, so messages can overtake each other. If both sides agree, the sender numbers them. It counts separately
-// for each "scope", which is an endpoint with a topic. "weida §6.2" and OPEN-15 refer to spec/weida-wire-v0.md.
+// Each message has its own stream, so messages can overtake each other. If both sides agree, the
+// sender numbers them. It counts separately for each "scope", which is an endpoint with a topic.
+// "weida §6.2" and OPEN-15 refer to spec/weida-wire-v0.md.
 import type { DataFrame } from './frames.js';
 import { ascending, MAX_UINT, normalizeUint, type Uint } from './integers.js';
 import { DEFAULT_CONNECTION_LIMITS, resolveLimit } from './limits.js';
 
-/** Returns the scope in which a producer numbers a message: its endpoint, and its topic if it has one (weida §6.2). */
+/**
+ * Returns the scope in which a producer numbers a message: its endpoint, and its topic if it has
+ * one (weida §6.2).
+ */
 export function sequenceScope({ endpoint, topic }: Pick<DataFrame, 'endpoint' | 'topic'>): string {
   return JSON.stringify([endpoint, topic]);
 }
 
-/** Stores a value as the newest of a map. If the map then has more than `max` values, removes and returns the oldest (weida §10). */
+/**
+ * Stores a value as the newest of a map. If the map then has more than `max` values, removes and
+ * returns the oldest (weida §10).
+ */
 function remember<T>(map: Map<string, T>, max: number, key: string, value: T): T | undefined {
   map.delete(key);
   map.set(key, value);
@@ -19,13 +26,17 @@ function remember<T>(map: Map<string, T>, max: number, key: string, value: T): T
 }
 
 /**
- * Numbers the messages of each scope from 0 (OPEN-15). If a message goes to several subscribers, all copies have the same number (weida §6.2).
- * Above 1024 scopes, it forgets the one that was idle for longest, which then starts at 0 again (weida §10).
+ * Numbers the messages of each scope from 0 (OPEN-15). If a message goes to several subscribers,
+ * all copies have the same number (weida §6.2). Above 1024 scopes, it forgets the one that was idle
+ * for longest, which then starts at 0 again (weida §10).
  */
 export class SequenceCounter {
   readonly #next = new Map<string, number>();
 
-  /** Calls `start` with the next number of a scope, and returns its result. If it throws, the number is not used up. */
+  /**
+   * Calls `start` with the next number of a scope, and returns its result. If it throws, the number
+   * is not used up.
+   */
   use<T>(scope: string, start: (sequence: number) => T): T {
     const sequence = this.#next.get(scope) ?? 0;
     const result = start(sequence);
@@ -39,13 +50,18 @@ export interface Released<T> {
   readonly value: T;
   readonly scope: string;
   readonly sequence: Uint;
-  /** Number of messages of its scope that were skipped directly before it. They may still arrive. */
+  /**
+   * Number of messages of its scope that were skipped directly before it. They may still arrive.
+   */
   readonly missed: Uint;
 }
 
 /** Options of {@link ReorderBuffer}. */
 export interface ReorderBufferOptions {
-  /** Maximum number of waiting messages in all scopes. With 0, it only detects gaps. `Infinity` turns the limit off. Default: 256. */
+  /**
+   * Maximum number of waiting messages in all scopes. With 0, it only detects gaps. `Infinity`
+   * turns the limit off. Default: 256.
+   */
   readonly maxWaiting?: number | undefined;
 }
 
@@ -64,8 +80,9 @@ interface Scope<T> {
 }
 
 /**
- * Restores the order of messages in each scope (weida §9.5). Early messages wait for missing ones. If there is no space, it releases the
- * longest waiting message and reports the gap. Above 1024 scopes, it releases and forgets the one that was idle for longest.
+ * Restores the order of messages in each scope (weida §9.5). Early messages wait for missing ones.
+ * If there is no space, it releases the longest waiting message and reports the gap. Above 1024
+ * scopes, it releases and forgets the one that was idle for longest.
  */
 export class ReorderBuffer<T> {
   readonly #maxWaiting: number;
@@ -74,7 +91,10 @@ export class ReorderBuffer<T> {
   readonly #waiting = new Set<Waiting<T>>();
 
   constructor(options: ReorderBufferOptions = {}) {
-    this.#maxWaiting = options.maxWaiting === 0 ? 0 : resolveLimit('maxWaiting', options.maxWaiting, DEFAULT_CONNECTION_LIMITS.maxReorderHold);
+    this.#maxWaiting =
+      options.maxWaiting === 0
+        ? 0
+        : resolveLimit('maxWaiting', options.maxWaiting, DEFAULT_CONNECTION_LIMITS.maxReorderHold);
   }
 
   /** Number of waiting messages. */
@@ -83,22 +103,40 @@ export class ReorderBuffer<T> {
   }
 
   /**
-   * Adds a message and returns those that continue now, in order. The first number of a scope is its start (OPEN-15). Late messages
-   * continue immediately.
+   * Adds a message and returns those that continue now, in order. The first number of a scope is
+   * its start (OPEN-15). Late messages continue immediately.
    */
   push(scope: string, sequence: Uint, value: T): Released<T>[] {
     const number = BigInt(sequence);
-    const state: Scope<T> = this.#scopes.get(scope) ?? { name: scope, next: number, waiting: new Map() };
-    const forgotten = remember(this.#scopes, DEFAULT_CONNECTION_LIMITS.maxSequenceScopes, scope, state);
+    const state: Scope<T> = this.#scopes.get(scope) ?? {
+      name: scope,
+      next: number,
+      waiting: new Map(),
+    };
+    const forgotten = remember(
+      this.#scopes,
+      DEFAULT_CONNECTION_LIMITS.maxSequenceScopes,
+      scope,
+      state,
+    );
     const released = forgotten === undefined ? [] : this.#skipGaps(forgotten, MAX_UINT);
     if (number === state.next) state.next++;
-    // The message is the expected one, or late. Only a new scope can fill `released`, and its first message always returns here.
-    if (number < state.next) return [...released, { value, scope, sequence: normalizeUint(sequence), missed: 0 }, ...this.#releaseFrom(state, state.next)];
+    // The message is the expected one, or late. Only a new scope can fill `released`, and its first
+    // message always returns here.
+    if (number < state.next) {
+      return [
+        ...released,
+        { value, scope, sequence: normalizeUint(sequence), missed: 0 },
+        ...this.#releaseFrom(state, state.next),
+      ];
+    }
     const item: Waiting<T> = { value, scope: state, sequence: number };
     this.#waiting.add(item);
     state.waiting.set(number, [...(state.waiting.get(number) ?? []), item]);
     const [oldest = item] = this.#waiting;
-    return this.#waiting.size > this.#maxWaiting ? this.#skipGaps(oldest.scope, oldest.sequence) : [];
+    return this.#waiting.size > this.#maxWaiting
+      ? this.#skipGaps(oldest.scope, oldest.sequence)
+      : [];
   }
 
   /** Returns all waiting messages, in order within each scope. */
@@ -118,7 +156,12 @@ export class ReorderBuffer<T> {
     for (let number = first; scope.waiting.has(number); number++) {
       for (const item of scope.waiting.get(number) ?? []) {
         this.#waiting.delete(item);
-        released.push({ value: item.value, scope: scope.name, sequence: normalizeUint(number), missed: normalizeUint(number - scope.next) });
+        released.push({
+          value: item.value,
+          scope: scope.name,
+          sequence: normalizeUint(number),
+          missed: normalizeUint(number - scope.next),
+        });
         // Only the first message with this number reports the gap.
         scope.next = number;
       }
@@ -129,7 +172,10 @@ export class ReorderBuffer<T> {
   }
 }
 
-/** Finds duplicates among recent messages (weida §10). The caller chooses a string as the identity of each message. */
+/**
+ * Finds duplicates among recent messages (weida §10). The caller chooses a string as the identity
+ * of each message.
+ */
 export class DedupWindow {
   readonly #windowMs: number;
   readonly #maxEntries: number;
@@ -138,12 +184,17 @@ export class DedupWindow {
 
   /**
    * @param windowMs how long to remember an identity: the negotiated `dedupWindowMs`
-   * @param options `maxEntries` is the maximum number of identities. The oldest is dropped first. `Infinity` turns the limit off. Default: 4096.
+   * @param options `maxEntries` is the maximum number of identities. The oldest is dropped first.
+   *   `Infinity` turns the limit off. Default: 4096.
    */
   constructor(windowMs: number, options: { readonly maxEntries?: number | undefined } = {}) {
     if (!(windowMs >= 0)) throw new RangeError('windowMs must not be negative');
     this.#windowMs = windowMs;
-    this.#maxEntries = resolveLimit('maxEntries', options.maxEntries, DEFAULT_CONNECTION_LIMITS.maxDedupEntries);
+    this.#maxEntries = resolveLimit(
+      'maxEntries',
+      options.maxEntries,
+      DEFAULT_CONNECTION_LIMITS.maxDedupEntries,
+    );
   }
 
   /** Number of remembered identities. */

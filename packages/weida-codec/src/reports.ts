@@ -1,11 +1,28 @@
-// The sender of a message can ask for a report on its progress. The receiver then opens a CURSOR stream, and writes records such as
-// "the first 4096 bytes are stored". Each stage of progress is a "level".
+// The sender of a message can ask for a report on its progress. The receiver then opens a CURSOR
+// stream, and writes records such as "the first 4096 bytes are stored". Each stage of progress is a
+// "level".
 import { invalidField } from './errors.js';
 import { encodeVarint, isUint, MAX_VARINT, normalizeUint, type Uint } from './integers.js';
 
-/** The levels that weida defines (weida §6.2). `transportReceipt` only means that the bytes have arrived. */
-export const LEVEL: { readonly none: 0; readonly transportReceipt: 1; readonly accepted: 2; readonly stored: 3; readonly replicated: 4; readonly processed: 5 } =
-  Object.freeze({ none: 0, transportReceipt: 1, accepted: 2, stored: 3, replicated: 4, processed: 5 });
+/**
+ * The levels that weida defines (weida §6.2). `transportReceipt` only means that the bytes have
+ * arrived.
+ */
+export const LEVEL: {
+  readonly none: 0;
+  readonly transportReceipt: 1;
+  readonly accepted: 2;
+  readonly stored: 3;
+  readonly replicated: 4;
+  readonly processed: 5;
+} = Object.freeze({
+  none: 0,
+  transportReceipt: 1,
+  accepted: 2,
+  stored: 3,
+  replicated: 4,
+  processed: 5,
+});
 
 /** One of {@link LEVEL}. */
 export type CompletionLevel = (typeof LEVEL)[keyof typeof LEVEL];
@@ -13,12 +30,17 @@ export type CompletionLevel = (typeof LEVEL)[keyof typeof LEVEL];
 /** The lowest level whose meaning an application can define. */
 export const APPLICATION_LEVEL_FLOOR = 16;
 
-/** Returns whether a report can be requested for this level: 0 to 5, or from 16. Levels from 6 to 15 are reserved. */
+/**
+ * Returns whether a report can be requested for this level: 0 to 5, or from 16. Levels from 6 to 15
+ * are reserved.
+ */
 export function isLevel(level: Uint): boolean {
   return level <= LEVEL.processed || level >= APPLICATION_LEVEL_FLOOR;
 }
 
-/** A record of a CURSOR stream: a level, and how much of the payload has reached it (weida §6.7). */
+/**
+ * A record of a CURSOR stream: a level, and how much of the payload has reached it (weida §6.7).
+ */
 export interface CursorRecord {
   /** 0 to 5, or 16 and above. */
   readonly level: Uint;
@@ -29,17 +51,23 @@ export interface CursorRecord {
 /**
  * Encodes a record as two integers of 1 to 8 bytes each (QUIC varints).
  *
- * @throws {@link WeidaEncodeError} `invalid-field` for a level from 6 to 15 and for values above 2^62−1
+ * @throws {@link WeidaEncodeError} `invalid-field` for a level from 6 to 15 and for values above
+ *   2^62−1
  */
 export function encodeRecord({ level, offset }: CursorRecord): Uint8Array {
-  if (!isUint(level) || level > MAX_VARINT || !isLevel(level)) throw invalidField('level', 'W-343', 'the level must be from 0 to 5, or from 16 to 2^62-1');
-  if (!isUint(offset) || offset > MAX_VARINT) throw invalidField('offset', 'W-333', 'the offset must be an integer up to 2^62-1');
+  if (!isUint(level) || level > MAX_VARINT || !isLevel(level)) {
+    throw invalidField('level', 'W-343', 'the level must be from 0 to 5, or from 16 to 2^62-1');
+  }
+  if (!isUint(offset) || offset > MAX_VARINT) {
+    throw invalidField('offset', 'W-333', 'the offset must be an integer up to 2^62-1');
+  }
   return Uint8Array.of(...encodeVarint(level), ...encodeVarint(offset));
 }
 
 /**
- * The progress of a payload as reported by its receiver (weida §6.7): the largest offset of each requested level. Repeated or smaller
- * offsets and other levels are ignored. The receiver does not have to report every requested level.
+ * The progress of a payload as reported by its receiver (weida §6.7): the largest offset of each
+ * requested level. Repeated or smaller offsets and other levels are ignored. The receiver does not
+ * have to report every requested level.
  */
 export class Cursor {
   /** Has a key for each requested level. Its value is `undefined` until the first record. */
@@ -60,7 +88,9 @@ export class Cursor {
     return true;
   }
 
-  /** Returns the number of bytes that have reached a level, or `undefined` if nothing was reported. */
+  /**
+   * Returns the number of bytes that have reached a level, or `undefined` if nothing was reported.
+   */
   at(level: Uint): Uint | undefined {
     return this.#offsets.get(normalizeUint(level));
   }

@@ -1,13 +1,15 @@
-// A client subscribes with a path (`endpoint`) and a topic filter. If the path has a queue, the client also grants "credit": the number of
-// messages that it takes. A delivered message is "unsettled" until the client has processed or returned it.
-// Marks such as §6.6 and OPEN-17 refer to spec/weida-wire-v0.md.
+// A client subscribes with a path (`endpoint`) and a topic filter. If the path has a queue, the
+// client also grants "credit": the number of messages that it takes. A delivered message is
+// "unsettled" until the client has processed or returned it. Marks such as §6.6 and OPEN-17 refer
+// to spec/weida-wire-v0.md.
 import { isUint, type Uint } from './integers.js';
 import { DEFAULT_BROKER_LIMITS, DEFAULT_CONNECTION_LIMITS, resolveLimit } from './limits.js';
 import { TopicFilter, type TopicFilterEntry, TopicFilterIndex } from './topic-filter.js';
 
 /**
- * The credit of a subscription (weida §6.6): a total that can only increase, and at most 256 unsettled deliveries. A repeated, late or lower
- * grant has no effect. It starts at 0, so nothing is delivered.
+ * The credit of a subscription (weida §6.6): a total that can only increase, and at most 256
+ * unsettled deliveries. A repeated, late or lower grant has no effect. It starts at 0, so nothing
+ * is delivered.
  */
 export class Credit {
   #limit: Uint = 0;
@@ -24,7 +26,10 @@ export class Credit {
     return this.#delivered < this.#limit && this.#unsettled < DEFAULT_BROKER_LIMITS.maxUnsettled;
   }
 
-  /** Handles a CREDIT frame. Returns whether it raised the limit. Throws `RangeError` if the limit is not a {@link Uint}. */
+  /**
+   * Handles a CREDIT frame. Returns whether it raised the limit. Throws `RangeError` if the limit
+   * is not a {@link Uint}.
+   */
   grant(limit: Uint): boolean {
     if (!isUint(limit)) throw new RangeError('the limit must be an unsigned 64-bit integer');
     if (limit <= this.#limit) return false;
@@ -40,7 +45,10 @@ export class Credit {
     return true;
   }
 
-  /** Counts a delivery as settled. Returns false if none was unsettled. The delivery still counts against the total. */
+  /**
+   * Counts a delivery as settled. Returns false if none was unsettled. The delivery still counts
+   * against the total.
+   */
   settle(): boolean {
     if (this.#unsettled === 0) return false;
     this.#unsettled--;
@@ -65,18 +73,26 @@ export interface SubscriptionTableOptions {
 const keyOf = (endpoint: string, filter: string): string => JSON.stringify([endpoint, filter]);
 
 /**
- * The subscriptions of a connection (weida §6.4, §6.6). They do not depend on what is registered at a path, and end with the connection. A
- * CREDIT that arrives before its SUBSCRIBE is kept, for up to `maxSubscriptions` filters (OPEN-17).
+ * The subscriptions of a connection (weida §6.4, §6.6). They do not depend on what is registered at
+ * a path, and end with the connection. A CREDIT that arrives before its SUBSCRIBE is kept, for up
+ * to `maxSubscriptions` filters (OPEN-17).
  */
 export class SubscriptionTable {
   readonly #max: number;
   readonly #index = new TopicFilterIndex<StoredSubscription>();
   readonly #entries = new Map<string, TopicFilterEntry<StoredSubscription>>();
-  /** Credit whose SUBSCRIBE has not arrived yet, oldest first. Each frame has its own stream, so one can overtake another. */
+  /**
+   * Credit whose SUBSCRIBE has not arrived yet, oldest first. Each frame has its own stream, so one
+   * can overtake another.
+   */
   readonly #earlyCredit = new Map<string, Uint>();
 
   constructor(options: SubscriptionTableOptions = {}) {
-    this.#max = resolveLimit('maxSubscriptions', options.maxSubscriptions, DEFAULT_CONNECTION_LIMITS.maxSubscriptions);
+    this.#max = resolveLimit(
+      'maxSubscriptions',
+      options.maxSubscriptions,
+      DEFAULT_CONNECTION_LIMITS.maxSubscriptions,
+    );
   }
 
   /** Number of filters on all paths. */
@@ -84,7 +100,10 @@ export class SubscriptionTable {
     return this.#entries.size;
   }
 
-  /** Handles a SUBSCRIBE. After `limit-exceeded`, close the connection with `APPLICATION_CODE.limitExceeded`. */
+  /**
+   * Handles a SUBSCRIBE. After `limit-exceeded`, close the connection with
+   * `APPLICATION_CODE.limitExceeded`.
+   */
   subscribe(endpoint: string, filter: string): 'added' | 'unchanged' | 'limit-exceeded' {
     const key = keyOf(endpoint, filter);
     if (this.#entries.has(key)) return 'unchanged';
@@ -96,7 +115,9 @@ export class SubscriptionTable {
     return 'added';
   }
 
-  /** Handles an UNSUBSCRIBE. Returns false if there was no such subscription, which is not an error. */
+  /**
+   * Handles an UNSUBSCRIBE. Returns false if there was no such subscription, which is not an error.
+   */
   unsubscribe(endpoint: string, filter: string): boolean {
     const key = keyOf(endpoint, filter);
     const entry = this.#entries.get(key);
@@ -105,24 +126,34 @@ export class SubscriptionTable {
     return this.#entries.delete(key);
   }
 
-  /** Handles a CREDIT for a path with a queue. Returns whether it raised the limit of a subscription. */
+  /**
+   * Handles a CREDIT for a path with a queue. Returns whether it raised the limit of a
+   * subscription.
+   */
   grant(endpoint: string, filter: string, limit: Uint): boolean {
     const key = keyOf(endpoint, filter);
     const entry = this.#entries.get(key);
     if (entry !== undefined) return entry.value.credit.grant(limit);
     if (limit > (this.#earlyCredit.get(key) ?? 0)) this.#earlyCredit.set(key, limit);
     const [oldest] = this.#earlyCredit.keys();
-    if (this.#earlyCredit.size > this.#max && oldest !== undefined) this.#earlyCredit.delete(oldest);
+    if (this.#earlyCredit.size > this.#max && oldest !== undefined) {
+      this.#earlyCredit.delete(oldest);
+    }
     return false;
   }
 
-  /** Returns the subscriptions at a path that match a topic. Publishers send one copy if there is any (OPEN-16). */
+  /**
+   * Returns the subscriptions at a path that match a topic. Publishers send one copy if there is
+   * any (OPEN-16).
+   */
   match(endpoint: string, topic: string): StoredSubscription[] {
     return this.#index.match(topic).filter((each) => each.endpoint === endpoint);
   }
 
   /** Returns all subscriptions at a path. */
   at(endpoint: string): StoredSubscription[] {
-    return Array.from(this.#entries.values(), ({ value }) => value).filter((each) => each.endpoint === endpoint);
+    return Array.from(this.#entries.values(), ({ value }) => value).filter(
+      (each) => each.endpoint === endpoint,
+    );
   }
 }

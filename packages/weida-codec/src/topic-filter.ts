@@ -21,16 +21,27 @@ export function filterIssue(filter: string): FilterIssue | undefined {
     const unit = filter.charCodeAt(index);
     if (unit !== STAR && unit !== HASH) continue;
     const isLast = index === filter.length - 1;
-    const isAlone = (index === 0 || filter[index - 1] === '.') && (isLast || filter[index + 1] === '.');
-    if (!isAlone) return { code: 'filter-wildcard', index, clause: unit === STAR ? 'W-275' : 'W-276', detail: `${filter.charAt(index)} must be a whole segment` };
-    if (unit === HASH && !isLast) return { code: 'filter-rest', index, clause: 'W-277', detail: '# must be the last segment' };
+    const isAlone =
+      (index === 0 || filter[index - 1] === '.') && (isLast || filter[index + 1] === '.');
+    if (!isAlone) {
+      return {
+        code: 'filter-wildcard',
+        index,
+        clause: unit === STAR ? 'W-275' : 'W-276',
+        detail: `${filter.charAt(index)} must be a whole segment`,
+      };
+    }
+    if (unit === HASH && !isLast) {
+      return { code: 'filter-rest', index, clause: 'W-277', detail: '# must be the last segment' };
+    }
   }
   return undefined;
 }
 
 /**
- * A topic filter (weida §6.4). Segments are separated by dots. `*` matches exactly one segment, and a final `#` any number of segments, including
- * none. All other segments must be equal. The empty filter matches every topic. There is no escape character.
+ * A topic filter (weida §6.4). Segments are separated by dots. `*` matches exactly one segment, and
+ * a final `#` any number of segments, including none. All other segments must be equal. The empty
+ * filter matches every topic. There is no escape character.
  *
  * @example
  * ```ts
@@ -40,7 +51,10 @@ export function filterIssue(filter: string): FilterIssue | undefined {
 export class TopicFilter {
   /** The filter as it is sent. */
   readonly text: string;
-  /** Characters before a final `#`, without the dot. Without a `*`, every matching topic starts with them. */
+  /**
+   * Characters before a final `#`, without the dot. Without a `*`, every matching topic starts with
+   * them.
+   */
   readonly #stem: string;
   /** The fastest way to compare a topic with this filter. */
   readonly #method: 'all' | 'exact' | 'prefix' | 'segments';
@@ -57,14 +71,36 @@ export class TopicFilter {
   /**
    * Parses a filter.
    *
-   * @throws {@link WeidaDecodeError} `filter-wildcard`, `filter-rest`, `too-long` (more than 256 bytes) or `invalid-utf8`
+   * @throws {@link WeidaDecodeError} `filter-wildcard`, `filter-rest`, `too-long` (more than 256
+   *   bytes) or `invalid-utf8`
    */
   static parse(text: string): TopicFilter {
-    if (!text.isWellFormed()) throw new WeidaDecodeError('invalid-utf8', 0, 'OPEN-1', 'the filter contains half of a surrogate pair');
+    if (!text.isWellFormed()) {
+      throw new WeidaDecodeError(
+        'invalid-utf8',
+        0,
+        'OPEN-1',
+        'the filter contains half of a surrogate pair',
+      );
+    }
     const size = utf8Length(text);
-    if (size > MAX_TEXT_BYTES.filter) throw new WeidaDecodeError('too-long', MAX_TEXT_BYTES.filter, 'W-258', `the filter has ${size} bytes, but at most ${MAX_TEXT_BYTES.filter} are allowed`);
+    if (size > MAX_TEXT_BYTES.filter) {
+      throw new WeidaDecodeError(
+        'too-long',
+        MAX_TEXT_BYTES.filter,
+        'W-258',
+        `the filter has ${size} bytes, but at most ${MAX_TEXT_BYTES.filter} are allowed`,
+      );
+    }
     const issue = filterIssue(text);
-    if (issue !== undefined) throw new WeidaDecodeError(issue.code, utf8Length(text.slice(0, issue.index)), issue.clause, issue.detail);
+    if (issue !== undefined) {
+      throw new WeidaDecodeError(
+        issue.code,
+        utf8Length(text.slice(0, issue.index)),
+        issue.clause,
+        issue.detail,
+      );
+    }
     return new TopicFilter(text);
   }
 
@@ -72,10 +108,16 @@ export class TopicFilter {
   matches(topic: string): boolean {
     if (this.#method === 'exact') return topic === this.text;
     if (this.#method === 'segments') return this.#matchesSegments(topic);
-    return this.#method === 'all' || (topic.startsWith(this.#stem) && isSegmentEnd(topic, this.#stem.length));
+    return (
+      this.#method === 'all' ||
+      (topic.startsWith(this.#stem) && isSegmentEnd(topic, this.#stem.length))
+    );
   }
 
-  /** Compares a topic with a filter that contains `*`. If the stem is shorter than the filter, a final `#` allows more segments. */
+  /**
+   * Compares a topic with a filter that contains `*`. If the stem is shorter than the filter, a
+   * final `#` allows more segments.
+   */
   #matchesSegments(topic: string): boolean {
     const stem = this.#stem;
     let at = 0;
@@ -88,9 +130,13 @@ export class TopicFilter {
   }
 }
 
-const isSegmentEnd = (topic: string, at: number): boolean => at === topic.length || topic.charCodeAt(at) === DOT;
+const isSegmentEnd = (topic: string, at: number): boolean =>
+  at === topic.length || topic.charCodeAt(at) === DOT;
 
-/** A node in the tree of a {@link TopicFilterIndex}. Its path consists of the segments of a filter, including `*` and `#`. */
+/**
+ * A node in the tree of a {@link TopicFilterIndex}. Its path consists of the segments of a filter,
+ * including `*` and `#`.
+ */
 interface Node<T> {
   readonly parent: Node<T> | undefined;
   readonly segment: string;
@@ -105,11 +151,17 @@ export interface TopicFilterEntry<T> {
 }
 
 /**
- * Finds matching topic filters without checking all of them, with a tree of segments. At each segment, it follows both the name and `*`.
- * It visits each node at most once, so the worst case equals checking each filter.
+ * Finds matching topic filters without checking all of them, with a tree of segments. At each
+ * segment, it follows both the name and `*`. It visits each node at most once, so the worst case
+ * equals checking each filter.
  */
 export class TopicFilterIndex<T> {
-  readonly #root: Node<T> = { parent: undefined, segment: '', children: new Map(), entries: new Set() };
+  readonly #root: Node<T> = {
+    parent: undefined,
+    segment: '',
+    children: new Map(),
+    entries: new Set(),
+  };
   readonly #nodes = new Map<TopicFilterEntry<T>, Node<T>>();
 
   /** Number of entries. */
@@ -132,7 +184,9 @@ export class TopicFilterIndex<T> {
     let node = this.#nodes.get(entry);
     node?.entries.delete(entry);
     // Remove the nodes that have become empty, towards the root.
-    for (; node?.entries.size === 0 && node.children.size === 0; node = node.parent) node.parent?.children.delete(node.segment);
+    for (; node?.entries.size === 0 && node.children.size === 0; node = node.parent) {
+      node.parent?.children.delete(node.segment);
+    }
     return this.#nodes.delete(entry);
   }
 
@@ -146,15 +200,24 @@ export class TopicFilterIndex<T> {
 
 /** Returns a child of a node, and creates it if it is missing. */
 function childOf<T>(parent: Node<T>, segment: string): Node<T> {
-  const child: Node<T> = parent.children.get(segment) ?? { parent, segment, children: new Map(), entries: new Set() };
+  const child: Node<T> = parent.children.get(segment) ?? {
+    parent,
+    segment,
+    children: new Map(),
+    entries: new Set(),
+  };
   parent.children.set(segment, child);
   return child;
 }
 
-/** Adds the values below a node that match a topic from the index `start`. The maximum length of a filter limits the recursion. */
+/**
+ * Adds the values below a node that match a topic from the index `start`. The maximum length of a
+ * filter limits the recursion.
+ */
 function collect<T>(node: Node<T> | undefined, topic: string, start: number, found: T[]): void {
   if (node === undefined) return;
-  // A start beyond the end means that all segments have matched. `#` matches all remaining segments, so its node gets such a start.
+  // A start beyond the end means that all segments have matched. `#` matches all remaining
+  // segments, so its node gets such a start.
   if (start > topic.length) for (const { value } of node.entries) found.push(value);
   if (node.children.size === 0) return;
   collect(node.children.get('#'), topic, topic.length + 1, found);
@@ -162,7 +225,10 @@ function collect<T>(node: Node<T> | undefined, topic: string, start: number, fou
   const dot = topic.indexOf('.', start);
   const end = dot < 0 ? topic.length : dot;
   const segment = topic.slice(start, end);
-  // In a topic, `*` and `#` are ordinary segments. Looking them up by name would visit the node of a wildcard a second time.
-  if (segment !== '*' && segment !== '#') collect(node.children.get(segment), topic, end + 1, found);
+  // In a topic, `*` and `#` are ordinary segments. Looking them up by name would visit the node of
+  // a wildcard a second time.
+  if (segment !== '*' && segment !== '#') {
+    collect(node.children.get(segment), topic, end + 1, found);
+  }
   collect(node.children.get('*'), topic, end + 1, found);
 }

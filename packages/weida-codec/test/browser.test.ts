@@ -18,7 +18,9 @@ async function bundle(): Promise<{ code: string; imports: readonly string[] }> {
     external: ['node:*', 'fs', 'crypto', 'util', 'buffer', 'path', 'os', 'module'],
     logLevel: 'silent',
   });
-  const imports = Object.values(result.metafile.inputs).flatMap((input) => input.imports.map(({ path }) => path));
+  const imports = Object.values(result.metafile.inputs).flatMap((input) =>
+    input.imports.map(({ path }) => path),
+  );
   return { code: result.outputFiles[0]?.text ?? '', imports };
 }
 
@@ -42,6 +44,11 @@ describe('the root entry', () => {
       try { weida.decodeFrame(Uint8Array.of(0)) } catch (error) { out.code = error.code }`,
       context,
     );
-    expect(context.out).toEqual({ frame: '{"kind":"DATA","endpoint":"/md","topic":"px.eur","sequence":"18446744073709551615"}', matches: true, ok: true, code: 'bad-magic' });
+    expect(context.out).toEqual({
+      frame: '{"kind":"DATA","endpoint":"/md","topic":"px.eur","sequence":"18446744073709551615"}',
+      matches: true,
+      ok: true,
+      code: 'bad-magic',
+    });
   });
 });

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
-import { decodeFrame, decodeHeader } from '../src/index.js';
 import { CborReader } from '../src/cbor-reader.js';
+import { decodeFrame, decodeHeader } from '../src/index.js';
 import { errorOf, header, hex, rejection, stream, toHex } from './support.js';
 
 afterEach(() => void vi.restoreAllMocks());
@@ -15,9 +15,12 @@ describe('the header map', () => {
     expect(rejection('DATA', 'bf00622f74ff')).toBe('indefinite-length W-149');
   });
 
-  it.each([['00'], ['80'], ['60'], ['f6'], ['40'], ['20'], ['c0a0'], ['9fff'], ['']])('header %s is rejected, because it is not a map [W-121]', (octets) => {
-    expect(rejection('DATA', octets)).toMatch(/^(not-a-map|malformed) W-121$/);
-  });
+  it.each([['00'], ['80'], ['60'], ['f6'], ['40'], ['20'], ['c0a0'], ['9fff'], ['']])(
+    'header %s is rejected, because it is not a map [W-121]',
+    (octets) => {
+      expect(rejection('DATA', octets)).toMatch(/^(not-a-map|malformed) W-121$/);
+    },
+  );
 
   it.each([
     ['a1'],
@@ -48,9 +51,12 @@ describe('the header map', () => {
     expect(rejection('DATA', octets)).toBe('malformed W-121');
   });
 
-  it.each([['a000'], ['a100622f7400'], ['a0a0'], ['a0f6']])('header %s is rejected, because bytes follow the map [W-172]', (octets) => {
-    expect(rejection('DATA', octets)).toBe('trailing-bytes W-172');
-  });
+  it.each([['a000'], ['a100622f7400'], ['a0a0'], ['a0f6']])(
+    'header %s is rejected, because bytes follow the map [W-172]',
+    (octets) => {
+      expect(rejection('DATA', octets)).toBe('trailing-bytes W-172');
+    },
+  );
 
   it('map with more entries than bytes is rejected immediately [W-121]', () => {
     expect(rejection('DATA', 'bbffffffffffffffff')).toBe('malformed W-121');
@@ -59,7 +65,9 @@ describe('the header map', () => {
   });
 
   it('number of entries can have any width', () => {
-    for (const head of ['a1', 'b801', 'b90001', 'ba00000001', 'bb0000000000000001']) expect(header('DATA', `${head}0105`)).toEqual({ kind: 'DATA', contentLen: 5 });
+    for (const head of ['a1', 'b801', 'b90001', 'ba00000001', 'bb0000000000000001']) {
+      expect(header('DATA', `${head}0105`)).toEqual({ kind: 'DATA', contentLen: 5 });
+    }
   });
 });
 
@@ -92,7 +100,9 @@ describe('keys', () => {
     expect(rejection('DATA', 'a2182800182800')).toBe('duplicate-key W-123');
     expect(rejection('DATA', 'a2184000184000')).toBe('duplicate-key W-123');
     expect(rejection('DATA', 'a2184000190040f6')).toBe('duplicate-key W-123');
-    expect(rejection('DATA', 'a21bffffffffffffffff001bffffffffffffffff00')).toBe('duplicate-key W-123');
+    expect(rejection('DATA', 'a21bffffffffffffffff001bffffffffffffffff00')).toBe(
+      'duplicate-key W-123',
+    );
   });
 
   it('keys must ascend, up to 64 bits [W-161]', () => {
@@ -104,7 +114,10 @@ describe('keys', () => {
   });
 
   it('duplicate keys are found by their order, without storing earlier keys [W-162]', () => {
-    const keys = Array.from({ length: 4000 }, (_, i) => `19${(i + 256).toString(16).padStart(4, '0')}00`);
+    const keys = Array.from(
+      { length: 4000 },
+      (_, i) => `19${(i + 256).toString(16).padStart(4, '0')}00`,
+    );
     const octets = hex(`b90fa1${keys.join('')}19010000`);
     expect(errorOf(() => decodeHeader('DATA', octets)).code).toBe('key-order');
   });
@@ -112,11 +125,16 @@ describe('keys', () => {
   it('unknown keys are skipped, below and above 64 [W-155, W-156, W-179]', () => {
     expect(header('DATA', 'a200622f740d05')).toEqual({ kind: 'DATA', endpoint: '/t' });
     expect(header('DATA', 'a3183f6161184001197fffa0')).toEqual({ kind: 'DATA' });
-    expect(header('DATA', 'a200622f741bffffffffffffffff00')).toEqual({ kind: 'DATA', endpoint: '/t' });
+    expect(header('DATA', 'a200622f741bffffffffffffffff00')).toEqual({
+      kind: 'DATA',
+      endpoint: '/t',
+    });
   });
 
   it('keys can have any width (OPEN-2)', () => {
-    for (const key of ['01', '1801', '190001', '1a00000001', '1b0000000000000001']) expect(header('DATA', `a1${key}07`)).toEqual({ kind: 'DATA', contentLen: 7 });
+    for (const key of ['01', '1801', '190001', '1a00000001', '1b0000000000000001']) {
+      expect(header('DATA', `a1${key}07`)).toEqual({ kind: 'DATA', contentLen: 7 });
+    }
   });
 });
 
@@ -143,7 +161,18 @@ describe('skipped values', () => {
   });
 
   it('key after a skipped value is read', () => {
-    for (const value of ['00', '3903e8', '4201ff', '6161', '820102', 'a1820102a0', 'f4', 'fa00000000', 'fb0000000000000000', '83808081a0']) {
+    for (const value of [
+      '00',
+      '3903e8',
+      '4201ff',
+      '6161',
+      '820102',
+      'a1820102a0',
+      'f4',
+      'fa00000000',
+      'fb0000000000000000',
+      '83808081a0',
+    ]) {
       expect(header('DATA', `a20d${value}184005`)).toEqual({ kind: 'DATA' });
       expect(rejection('DATA', `a20d${value}0005`)).toBe('key-order W-161');
     }
@@ -153,13 +182,17 @@ describe('skipped values', () => {
     expect(header('DATA', skipped(nested('81', 8)))).toEqual({ kind: 'DATA' });
     expect(header('DATA', skipped(nested('a100', 8)))).toEqual({ kind: 'DATA' });
     expect(header('DATA', skipped(nested('81', 8, '80')))).toEqual({ kind: 'DATA' });
-    expect(header('DATA', skipped(`82${nested('81', 7)}${nested('a100', 7)}`))).toEqual({ kind: 'DATA' });
+    expect(header('DATA', skipped(`82${nested('81', 7)}${nested('a100', 7)}`))).toEqual({
+      kind: 'DATA',
+    });
   });
 
   it('skipped value with nine nested containers is rejected [W-158]', () => {
     expect(rejection('DATA', skipped(nested('81', 9)))).toBe('too-deep W-158');
     expect(rejection('DATA', skipped(nested('a100', 9)))).toBe('too-deep W-158');
-    expect(rejection('DATA', skipped(`82${nested('81', 7)}${nested('a100', 8)}`))).toBe('too-deep W-158');
+    expect(rejection('DATA', skipped(`82${nested('81', 7)}${nested('a100', 8)}`))).toBe(
+      'too-deep W-158',
+    );
     expect(rejection('DATA', skipped(`a1${nested('81', 8)}00`))).toBe('too-deep W-158');
   });
 
@@ -174,23 +207,41 @@ describe('skipped values', () => {
 });
 
 describe('CBOR that is never allowed, at any level', () => {
-  const places = (value: string): string[] => [`a100${value}`, `a101${value}`, `a10a${value}`, skipped(value), skipped(`81${value}`), skipped(`a100${value}`), skipped(`a1${value}00`)];
+  const places = (value: string): string[] => [
+    `a100${value}`,
+    `a101${value}`,
+    `a10a${value}`,
+    skipped(value),
+    skipped(`81${value}`),
+    skipped(`a100${value}`),
+    skipped(`a1${value}00`),
+  ];
 
   it('byte string with indefinite length is rejected [W-164]', () => {
-    for (const place of [...places('5f4101ff'), 'a1075f4101ff']) expect(rejection('DATA', place)).toBe('indefinite-length W-164');
+    for (const place of [...places('5f4101ff'), 'a1075f4101ff']) {
+      expect(rejection('DATA', place)).toBe('indefinite-length W-164');
+    }
   });
 
   it('text with indefinite length is rejected [W-165]', () => {
-    for (const place of places('7f6161ff')) expect(rejection('DATA', place)).toBe('indefinite-length W-165');
+    for (const place of places('7f6161ff')) {
+      expect(rejection('DATA', place)).toBe('indefinite-length W-165');
+    }
   });
 
   it('array with indefinite length is rejected [W-166]', () => {
-    for (const place of places('9f00ff')) expect(rejection('DATA', place)).toBe('indefinite-length W-166');
+    for (const place of places('9f00ff')) {
+      expect(rejection('DATA', place)).toBe('indefinite-length W-166');
+    }
   });
 
   it('map with indefinite length is rejected [W-167]', () => {
-    for (const place of places('bf0000ff')) expect(rejection('DATA', place)).toBe('indefinite-length W-167');
-    expect(rejection('HELLO', 'a600810001194000021904000380048005bf0401ff')).toBe('indefinite-length W-167');
+    for (const place of places('bf0000ff')) {
+      expect(rejection('DATA', place)).toBe('indefinite-length W-167');
+    }
+    expect(rejection('HELLO', 'a600810001194000021904000380048005bf0401ff')).toBe(
+      'indefinite-length W-167',
+    );
   });
 
   it('tag is rejected [W-168]', () => {
@@ -205,23 +256,55 @@ describe('CBOR that is never allowed, at any level', () => {
 
   it('simple value is rejected unless it is false, true, null or undefined [W-170]', () => {
     for (const simple of ['e0', 'e1', 'f0', 'f3', 'f800', 'f814', 'f8ff']) {
-      for (const place of places(simple)) expect(rejection('DATA', place)).toBe('simple-value W-170');
+      for (const place of places(simple)) {
+        expect(rejection('DATA', place)).toBe('simple-value W-170');
+      }
     }
   });
 });
 
 describe('values of known keys', () => {
   it('known keys reject values of other types [W-125]', () => {
-    const others = ['00', '20', '4100', '6161', '80', 'a0', 'f4', 'f6', 'f7', 'fa00000000', 'fb0000000000000000'];
-    const wanted: Record<number, string[]> = { 0: ['6161'], 1: ['00'], 2: ['6161'], 3: ['6161'], 4: ['6161'], 5: ['6161'], 6: ['00'], 7: ['4100'], 8: ['00'], 9: ['00'], 10: ['80'], 11: ['00'], 12: ['00'] };
+    const others = [
+      '00',
+      '20',
+      '4100',
+      '6161',
+      '80',
+      'a0',
+      'f4',
+      'f6',
+      'f7',
+      'fa00000000',
+      'fb0000000000000000',
+    ];
+    const wanted: Record<number, string[]> = {
+      0: ['6161'],
+      1: ['00'],
+      2: ['6161'],
+      3: ['6161'],
+      4: ['6161'],
+      5: ['6161'],
+      6: ['00'],
+      7: ['4100'],
+      8: ['00'],
+      9: ['00'],
+      10: ['80'],
+      11: ['00'],
+      12: ['00'],
+    };
     for (const [key, right] of Object.entries(wanted)) {
       const octet = Number(key).toString(16).padStart(2, '0');
-      for (const value of others.filter((other) => !right.includes(other))) expect(rejection('DATA', `a1${octet}${value}`)).toBe('wrong-type W-125');
+      for (const value of others.filter((other) => !right.includes(other))) {
+        expect(rejection('DATA', `a1${octet}${value}`)).toBe('wrong-type W-125');
+      }
     }
   });
 
   it('maps are only accepted in a HELLO [W-176, W-287]', () => {
-    for (const key of ['00', '01', '05', '06', '07', '0a']) expect(rejection('DATA', `a1${key}a10401`)).toBe('wrong-type W-125');
+    for (const key of ['00', '01', '05', '06', '07', '0a']) {
+      expect(rejection('DATA', `a1${key}a10401`)).toBe('wrong-type W-125');
+    }
     expect(rejection('SUBSCRIBE', 'a200a1040101a10401')).toBe('wrong-type W-125');
     expect(rejection('HELLO', 'a500a10401011940000219040003800480')).toBe('wrong-type W-125');
   });
@@ -242,11 +325,33 @@ describe('values of known keys', () => {
       ['1b8000000080000000', 0x8000_0000_8000_0000n],
       ['1bffffffffffffffff', 18_446_744_073_709_551_615n],
     ];
-    for (const [octets, value] of values) expect(header('DATA', `a101${octets}`)).toEqual({ kind: 'DATA', contentLen: value });
+    for (const [octets, value] of values) {
+      expect(header('DATA', `a101${octets}`)).toEqual({ kind: 'DATA', contentLen: value });
+    }
   });
 
   it('strings must be valid UTF-8, even if they are skipped (OPEN-1)', () => {
-    for (const text of ['62c328', '61ff', '61c2', '62c0af', '63eda080', '64f4908080', '64f5808080', '64f7bfbfbf', '65f888808080', '62c180', '63edbfbf', '64f48fbf7f', '63e28200', '62df7f', '63e08080', '64f0808080', '6180', '61f8', '63e28228']) {
+    for (const text of [
+      '62c328',
+      '61ff',
+      '61c2',
+      '62c0af',
+      '63eda080',
+      '64f4908080',
+      '64f5808080',
+      '64f7bfbfbf',
+      '65f888808080',
+      '62c180',
+      '63edbfbf',
+      '64f48fbf7f',
+      '63e28200',
+      '62df7f',
+      '63e08080',
+      '64f0808080',
+      '6180',
+      '61f8',
+      '63e28228',
+    ]) {
       expect(rejection('DATA', `a100${text}`)).toBe('invalid-utf8 OPEN-1');
       expect(rejection('DATA', skipped(text))).toBe('invalid-utf8 OPEN-1');
     }
@@ -254,11 +359,35 @@ describe('values of known keys', () => {
   });
 
   it('strings keep all characters, including byte-order marks and emoji', () => {
-    for (const text of ['', '\uFEFFa', 'é', '日本.東京', '𝄞', '\u{10FFFF}', '\u0000', 'a'.repeat(23), 'a'.repeat(24), 'a'.repeat(25), 'é'.repeat(30)]) {
+    for (const text of [
+      '',
+      '\uFEFFa',
+      'é',
+      '日本.東京',
+      '𝄞',
+      '\u{10FFFF}',
+      '\u0000',
+      'a'.repeat(23),
+      'a'.repeat(24),
+      'a'.repeat(25),
+      'é'.repeat(30),
+    ]) {
       const octets = toHex(new TextEncoder().encode(text));
       const length = octets.length / 2;
-      expect(header('DATA', `a100${length < 24 ? (0x60 + length).toString(16) : `78${length.toString(16)}`}${octets}`)).toEqual({ kind: 'DATA', endpoint: text });
-      expect(header('DATA', skipped(`${length < 24 ? (0x60 + length).toString(16) : `78${length.toString(16)}`}${octets}`))).toEqual({ kind: 'DATA' });
+      expect(
+        header(
+          'DATA',
+          `a100${length < 24 ? (0x60 + length).toString(16) : `78${length.toString(16)}`}${octets}`,
+        ),
+      ).toEqual({ kind: 'DATA', endpoint: text });
+      expect(
+        header(
+          'DATA',
+          skipped(
+            `${length < 24 ? (0x60 + length).toString(16) : `78${length.toString(16)}`}${octets}`,
+          ),
+        ),
+      ).toEqual({ kind: 'DATA' });
     }
   });
 
@@ -267,9 +396,13 @@ describe('values of known keys', () => {
       for (let place = 0; place < length; place++) {
         const text = `${'a'.repeat(place)}é${'b'.repeat(length - place - 1)}`;
         const octets = new TextEncoder().encode(text);
-        expect(header('DATA', `a10078${octets.length.toString(16).padStart(2, '0')}${toHex(octets)}`)).toEqual({ kind: 'DATA', endpoint: text });
+        expect(
+          header('DATA', `a10078${octets.length.toString(16).padStart(2, '0')}${toHex(octets)}`),
+        ).toEqual({ kind: 'DATA', endpoint: text });
         octets[place] = 0xff;
-        expect(rejection('DATA', `a10078${octets.length.toString(16).padStart(2, '0')}${toHex(octets)}`)).toBe('invalid-utf8 OPEN-1');
+        expect(
+          rejection('DATA', `a10078${octets.length.toString(16).padStart(2, '0')}${toHex(octets)}`),
+        ).toBe('invalid-utf8 OPEN-1');
       }
     }
   });
@@ -279,17 +412,25 @@ describe('values of known keys', () => {
       for (let place = 0; place < length; place++) {
         const octets = new Uint8Array(length).fill(0x61);
         octets[place] = 0xc3;
-        expect(rejection('DATA', `a10078${length.toString(16).padStart(2, '0')}${toHex(octets)}`)).toBe('invalid-utf8 OPEN-1');
+        expect(
+          rejection('DATA', `a10078${length.toString(16).padStart(2, '0')}${toHex(octets)}`),
+        ).toBe('invalid-utf8 OPEN-1');
       }
     }
   });
 
   it('lists can have 64 items, but not 65 [W-173, W-175]', () => {
     const hello = (list: string): string => `a500${list}011940000219040003800480`;
-    expect(header('HELLO', hello(`9840${'00'.repeat(64)}`))).toMatchObject({ versions: Array.from({ length: 64 }, () => 0) });
+    expect(header('HELLO', hello(`9840${'00'.repeat(64)}`))).toMatchObject({
+      versions: Array.from({ length: 64 }, () => 0),
+    });
     expect(rejection('HELLO', hello(`9841${'00'.repeat(65)}`))).toBe('too-many-items W-173');
-    expect(rejection('HELLO', `a50081000119400002190400039841${'00'.repeat(65)}0480`)).toBe('too-many-items W-173');
-    expect(rejection('HELLO', `a500810001194000021904000380049841${'00'.repeat(65)}`)).toBe('too-many-items W-173');
+    expect(rejection('HELLO', `a50081000119400002190400039841${'00'.repeat(65)}0480`)).toBe(
+      'too-many-items W-173',
+    );
+    expect(rejection('HELLO', `a500810001194000021904000380049841${'00'.repeat(65)}`)).toBe(
+      'too-many-items W-173',
+    );
   });
 
   it('lists that are too long are rejected before their items are read [W-174]', () => {

@@ -31,7 +31,14 @@ describe('credit', () => {
 
   it('credit has the highest granted value, in any order of grants [W-322, W-323, W-324, W-325]', () => {
     const credit = new Credit();
-    expect([5, 3, 5, 0, 9, 8].map((limit) => credit.grant(limit))).toEqual([true, false, false, false, true, false]);
+    expect([5, 3, 5, 0, 9, 8].map((limit) => credit.grant(limit))).toEqual([
+      true,
+      false,
+      false,
+      false,
+      true,
+      false,
+    ]);
     expect(credit.limit).toBe(9);
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 50 }), { maxLength: 20 }), (grants) => {
@@ -78,7 +85,11 @@ describe('a cursor', () => {
   it('cursor keeps the largest offset of each level [W-336, W-337, W-338]', () => {
     const cursor = new Cursor([2, 17]);
     expect(cursor.record({ level: 2, offset: 64 })).toBe(true);
-    expect([64, 10, 0].map((offset) => cursor.record({ level: 2, offset }))).toEqual([false, false, false]);
+    expect([64, 10, 0].map((offset) => cursor.record({ level: 2, offset }))).toEqual([
+      false,
+      false,
+      false,
+    ]);
     expect(cursor.record({ level: 2, offset: 2n ** 61n })).toBe(true);
     expect(cursor.record({ level: 17, offset: 0 })).toBe(true);
     expect([cursor.at(2), cursor.at(17), cursor.at(3)]).toEqual([2n ** 61n, 0, undefined]);
@@ -117,7 +128,13 @@ describe('the subscriptions of a connection', () => {
   it('UNSUBSCRIBE for an unknown subscription has no effect [W-280]', () => {
     const table = new SubscriptionTable();
     table.subscribe('/md', 'a');
-    for (const [path, filter] of [['/md', 'b'], ['/other', 'a'], ['', '']] as const) expect(table.unsubscribe(path, filter)).toBe(false);
+    for (const [path, filter] of [
+      ['/md', 'b'],
+      ['/other', 'a'],
+      ['', ''],
+    ] as const) {
+      expect(table.unsubscribe(path, filter)).toBe(false);
+    }
     expect(table.size).toBe(1);
     expect(table.unsubscribe('/md', 'a')).toBe(true);
     expect(table.unsubscribe('/md', 'a')).toBe(false);
@@ -143,14 +160,27 @@ describe('the subscriptions of a connection', () => {
   it('paths are compared as a whole [W-390]', () => {
     const table = new SubscriptionTable();
     table.subscribe('/md', '');
-    for (const path of ['/md/', '/MD', '/md/x', '/', '/m', '/md?x', '/x/../md', '*', '#']) expect(table.match(path, 'a')).toEqual([]);
+    for (const path of ['/md/', '/MD', '/md/x', '/', '/m', '/md?x', '/x/../md', '*', '#']) {
+      expect(table.match(path, 'a')).toEqual([]);
+    }
   });
 
   it('credit is granted per path and filter [W-319]', () => {
     const table = new SubscriptionTable();
-    for (const [path, filter] of [['/q', ''], ['/q', 'a'], ['/r', 'a']] as const) table.subscribe(path, filter);
+    for (const [path, filter] of [
+      ['/q', ''],
+      ['/q', 'a'],
+      ['/r', 'a'],
+    ] as const) {
+      table.subscribe(path, filter);
+    }
     expect(table.grant('/q', 'a', 5)).toBe(true);
-    expect(table.match('/q', 'a').map(({ filter, credit }) => [filter.text, credit.limit])).toEqual(expect.arrayContaining([['', 0], ['a', 5]]));
+    expect(table.match('/q', 'a').map(({ filter, credit }) => [filter.text, credit.limit])).toEqual(
+      expect.arrayContaining([
+        ['', 0],
+        ['a', 5],
+      ]),
+    );
     expect(table.match('/r', 'a').map(({ credit }) => credit.limit)).toEqual([0]);
   });
 
@@ -158,7 +188,11 @@ describe('the subscriptions of a connection', () => {
     const table = new SubscriptionTable();
     table.subscribe('/md', 'px.eur');
     expect(table.grant('/jobs', 'px.eur', 5)).toBe(false);
-    expect([table.size, table.match('/jobs', 'px.eur'), table.match('/md', 'px.eur')[0]!.credit.limit]).toEqual([1, [], 0]);
+    expect([
+      table.size,
+      table.match('/jobs', 'px.eur'),
+      table.match('/md', 'px.eur')[0]!.credit.limit,
+    ]).toEqual([1, [], 0]);
   });
 
   it('CREDIT that arrives before its SUBSCRIBE is kept, within the same limit (OPEN-17)', () => {
@@ -187,7 +221,11 @@ describe('the subscriptions of a connection', () => {
       table.subscribe('/md', filter);
       return table;
     });
-    expect(tables.map((table) => table.match('/md', 'a.x').length > 0)).toEqual([true, true, false]);
+    expect(tables.map((table) => table.match('/md', 'a.x').length > 0)).toEqual([
+      true,
+      true,
+      false,
+    ]);
   });
 
   it('invalid filter is rejected', () => {

@@ -1,7 +1,29 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
-import { belongsToGroup, decodeFrame, decodeHeader, dispatch, encodeFrame, encodeLocalPreamble, encodePipeChunk, type Frame, FRAME_KINDS, FrameReader, type GuaranteeSet, hello, decodeLocalPreamble, negotiate, PipeReader, ReorderBuffer, type StreamRole, TopicFilter, TopicFilterIndex, WeidaDecodeError, WeidaEncodeError } from '../src/index.js';
+import {
+  belongsToGroup,
+  decodeFrame,
+  decodeHeader,
+  decodeLocalPreamble,
+  dispatch,
+  encodeFrame,
+  encodeLocalPreamble,
+  encodePipeChunk,
+  type Frame,
+  FRAME_KINDS,
+  FrameReader,
+  type GuaranteeSet,
+  hello,
+  negotiate,
+  PipeReader,
+  ReorderBuffer,
+  type StreamRole,
+  TopicFilter,
+  TopicFilterIndex,
+  WeidaDecodeError,
+  WeidaEncodeError,
+} from '../src/index.js';
 import { arbitraryFrame } from './arbitraries.js';
 import { errorOf, hex, toHex, VECTORS, watchedReader } from './support.js';
 
@@ -23,7 +45,9 @@ function counted(octets: Uint8Array): { readonly bytes: Uint8Array; readonly loo
         return target[Number(key)];
       }
       const member: unknown = Reflect.get(target, key, target);
-      return typeof member === 'function' ? (member as (...args: unknown[]) => unknown).bind(target) : member;
+      return typeof member === 'function'
+        ? (member as (...args: unknown[]) => unknown).bind(target)
+        : member;
     },
   });
   return { bytes, looks: () => looks };
@@ -32,13 +56,19 @@ function counted(octets: Uint8Array): { readonly bytes: Uint8Array; readonly loo
 const repeat = (piece: string, times: number): string => piece.repeat(times);
 /** DATA with an extension of this shape that fills `length` bytes. */
 const SHAPES: Record<string, (items: number) => string> = {
-  'many extension keys': (items) => `b9${items.toString(16).padStart(4, '0')}${Array.from({ length: items }, (_, i) => `19${(i + 256).toString(16).padStart(4, '0')}00`).join('')}`,
+  'many extension keys': (items) =>
+    `b9${items.toString(16).padStart(4, '0')}${Array.from({ length: items }, (_, i) => `19${(i + 256).toString(16).padStart(4, '0')}00`).join('')}`,
   'a wide array': (items) => `a1184099${items.toString(16).padStart(4, '0')}${repeat('00', items)}`,
-  'a wide array of empty maps': (items) => `a1184099${items.toString(16).padStart(4, '0')}${repeat('a0', items)}`,
-  'a map of many entries': (items) => `a11840b9${items.toString(16).padStart(4, '0')}${repeat('0000', items)}`,
-  'many deep arrays': (items) => `a1184099${items.toString(16).padStart(4, '0')}${repeat('8181818181818100', items)}`,
-  'a long text of long characters': (items) => `a118407a${(items * 3).toString(16).padStart(8, '0')}${repeat('e697a5', items)}`,
-  'a long byte string': (items) => `a118405a${items.toString(16).padStart(8, '0')}${repeat('ff', items)}`,
+  'a wide array of empty maps': (items) =>
+    `a1184099${items.toString(16).padStart(4, '0')}${repeat('a0', items)}`,
+  'a map of many entries': (items) =>
+    `a11840b9${items.toString(16).padStart(4, '0')}${repeat('0000', items)}`,
+  'many deep arrays': (items) =>
+    `a1184099${items.toString(16).padStart(4, '0')}${repeat('8181818181818100', items)}`,
+  'a long text of long characters': (items) =>
+    `a118407a${(items * 3).toString(16).padStart(8, '0')}${repeat('e697a5', items)}`,
+  'a long byte string': (items) =>
+    `a118405a${items.toString(16).padStart(8, '0')}${repeat('ff', items)}`,
 };
 
 describe('time', () => {
@@ -89,44 +119,78 @@ describe('time', () => {
 
 describe('memory', () => {
   it('reader allocates memory once and within the limit, for any data', { timeout }, () => {
-    const seeds = [...VECTORS.vectors, ...VECTORS.accept, ...VECTORS.reject].map(({ hex: octets }) => octets).filter((octets) => octets.length > 0);
+    const seeds = [...VECTORS.vectors, ...VECTORS.accept, ...VECTORS.reject]
+      .map(({ hex: octets }) => octets)
+      .filter((octets) => octets.length > 0);
     const base = fc.oneof(
       fc.constantFrom(...seeds).map(hex),
       arbitraryFrame.map((frame) => encodeFrame(frame)),
-      fc.uint8Array({ maxLength: 60 }).map((tail) => Uint8Array.of(0x57, (tail[0] ?? 0) % 8, ...tail)),
+      fc
+        .uint8Array({ maxLength: 60 })
+        .map((tail) => Uint8Array.of(0x57, (tail[0] ?? 0) % 8, ...tail)),
     );
-    const change = fc.tuple(fc.nat(), fc.oneof(fc.nat(255), fc.constantFrom(0x1b, 0x40, 0x5b, 0x7f, 0x80, 0x9b, 0xbb, 0xbf, 0xc0, 0xff)), fc.constantFrom('set', 'insert', 'cut', 'end'));
-    const roles = fc.constantFrom<StreamRole | undefined>(undefined, 'uni', 'initiating', 'reply', 'control', 'transfer', 'reverse');
+    const change = fc.tuple(
+      fc.nat(),
+      fc.oneof(
+        fc.nat(255),
+        fc.constantFrom(0x1b, 0x40, 0x5b, 0x7f, 0x80, 0x9b, 0xbb, 0xbf, 0xc0, 0xff),
+      ),
+      fc.constantFrom('set', 'insert', 'cut', 'end'),
+    );
+    const roles = fc.constantFrom<StreamRole | undefined>(
+      undefined,
+      'uni',
+      'initiating',
+      'reply',
+      'control',
+      'transfer',
+      'reverse',
+    );
     let accepted = 0;
     fc.assert(
-      fc.property(base, fc.array(change, { maxLength: 4 }), fc.integer({ min: 1, max: 30 }), roles, fc.integer({ min: 1, max: 400 }), (octets, changes, size, stream, maxHeaderBytes) => {
-        const mutated = [...octets];
-        for (const [place, value, way] of changes) {
-          const at = place % (mutated.length + 1);
-          if (way === 'set') mutated[at] = value;
-          else if (way === 'insert') mutated.splice(at, 0, value);
-          else if (way === 'cut') mutated.splice(at, 1);
-          else mutated.length = at;
-        }
-        const asked: number[] = [];
-        const reader = watchedReader({ stream, maxHeaderBytes, allocate: (length) => (asked.push(length), new Uint8Array(length)) });
-        let frame: Frame | undefined;
-        try {
-          for (let i = 0; i < mutated.length; i += size) {
-            for (const event of reader.push(Uint8Array.from(mutated.slice(i, i + size)))) if (event.type === 'frame') frame = event.frame;
+      fc.property(
+        base,
+        fc.array(change, { maxLength: 4 }),
+        fc.integer({ min: 1, max: 30 }),
+        roles,
+        fc.integer({ min: 1, max: 400 }),
+        (octets, changes, size, stream, maxHeaderBytes) => {
+          const mutated = [...octets];
+          for (const [place, value, way] of changes) {
+            const at = place % (mutated.length + 1);
+            if (way === 'set') mutated[at] = value;
+            else if (way === 'insert') mutated.splice(at, 0, value);
+            else if (way === 'cut') mutated.splice(at, 1);
+            else mutated.length = at;
           }
-          reader.end();
-          accepted++;
-        } catch (error) {
-          // The only possible error is that of this package, with a position in the stream.
-          if (!(error instanceof WeidaDecodeError)) throw error;
-          expect(error.offset).toBeLessThanOrEqual(mutated.length);
-          expect(error.clause).toMatch(/^(W-\d{3}|OPEN-\d+)$/);
-        }
-        expect(asked.length).toBeLessThanOrEqual(1);
-        for (const length of asked) expect(length).toBeLessThanOrEqual(Math.min(maxHeaderBytes, 16_384));
-        if (frame !== undefined) expect(FRAME_KINDS).toContain(frame.kind);
-      }),
+          const asked: number[] = [];
+          const reader = watchedReader({
+            stream,
+            maxHeaderBytes,
+            allocate: (length) => (asked.push(length), new Uint8Array(length)),
+          });
+          let frame: Frame | undefined;
+          try {
+            for (let i = 0; i < mutated.length; i += size) {
+              for (const event of reader.push(Uint8Array.from(mutated.slice(i, i + size)))) {
+                if (event.type === 'frame') frame = event.frame;
+              }
+            }
+            reader.end();
+            accepted++;
+          } catch (error) {
+            // The only possible error is that of this package, with a position in the stream.
+            if (!(error instanceof WeidaDecodeError)) throw error;
+            expect(error.offset).toBeLessThanOrEqual(mutated.length);
+            expect(error.clause).toMatch(/^(W-\d{3}|OPEN-\d+)$/);
+          }
+          expect(asked.length).toBeLessThanOrEqual(1);
+          for (const length of asked) {
+            expect(length).toBeLessThanOrEqual(Math.min(maxHeaderBytes, 16_384));
+          }
+          if (frame !== undefined) expect(FRAME_KINDS).toContain(frame.kind);
+        },
+      ),
       { numRuns: numRuns * 2 },
     );
     expect(accepted).toBeGreaterThan(numRuns / 20);
@@ -144,7 +208,19 @@ describe('memory', () => {
         }
       },
     );
-    const bombs = ['a1005bffffffffffffffff', 'a1007bffffffffffffffff', 'a1075bffffffffffffffff', 'a1075a7fffffff', 'a209010a9bffffffffffffffff', 'a118409bffffffffffffffff', 'a11840bbffffffffffffffff', 'a118405bffffffffffffffff', 'a118407bffffffffffffffff', 'bbffffffffffffffff', 'a1011bffffffffffffffff'];
+    const bombs = [
+      'a1005bffffffffffffffff',
+      'a1007bffffffffffffffff',
+      'a1075bffffffffffffffff',
+      'a1075a7fffffff',
+      'a209010a9bffffffffffffffff',
+      'a118409bffffffffffffffff',
+      'a11840bbffffffffffffffff',
+      'a118405bffffffffffffffff',
+      'a118407bffffffffffffffff',
+      'bbffffffffffffffff',
+      'a1011bffffffffffffffff',
+    ];
     const octets = bombs.map((bomb) => Buffer.from(bomb, 'hex'));
     for (const bomb of octets) for (const kind of FRAME_KINDS) errorOfOrFrame(kind, bomb);
     expect(sizes).toEqual([]);
@@ -164,7 +240,14 @@ function errorOfOrFrame(kind: Frame['kind'], octets: Uint8Array): void {
 describe('hostile names', () => {
   it('topics and paths like __proto__ have no side effects', () => {
     const index = new TopicFilterIndex<number>();
-    for (const [i, filter] of ['__proto__', 'constructor.prototype', 'toString', 'hasOwnProperty.#'].entries()) index.add(TopicFilter.parse(filter), i);
+    for (const [i, filter] of [
+      '__proto__',
+      'constructor.prototype',
+      'toString',
+      'hasOwnProperty.#',
+    ].entries()) {
+      index.add(TopicFilter.parse(filter), i);
+    }
     expect(index.match('__proto__')).toEqual([0]);
     expect(index.match('constructor.prototype')).toEqual([1]);
     expect(index.match('valueOf')).toEqual([]);
@@ -198,16 +281,23 @@ describe('the index of filters', () => {
 describe('the codecs of local transports', () => {
   it('readers for local transports only throw errors of this package', () => {
     fc.assert(
-      fc.property(fc.uint8Array({ maxLength: 60 }), fc.integer({ min: 1, max: 9 }), (octets, size) => {
-        const reader = new PipeReader();
-        for (const read of [(i: number) => reader.push(octets.subarray(i, i + size)), (i: number) => decodeLocalPreamble(octets.subarray(0, i + size))]) {
-          try {
-            for (let i = 0; i < octets.length; i += size) read(i);
-          } catch (error) {
-            expect(error).toBeInstanceOf(WeidaDecodeError);
+      fc.property(
+        fc.uint8Array({ maxLength: 60 }),
+        fc.integer({ min: 1, max: 9 }),
+        (octets, size) => {
+          const reader = new PipeReader();
+          for (const read of [
+            (i: number) => reader.push(octets.subarray(i, i + size)),
+            (i: number) => decodeLocalPreamble(octets.subarray(0, i + size)),
+          ]) {
+            try {
+              for (let i = 0; i < octets.length; i += size) read(i);
+            } catch (error) {
+              expect(error).toBeInstanceOf(WeidaDecodeError);
+            }
           }
-        }
-      }),
+        },
+      ),
       { numRuns: 3000 },
     );
   });
@@ -221,13 +311,27 @@ describe('the codecs of local transports', () => {
 });
 
 it('invalid header does not affect the next one', () => {
-  for (const { hex: octets, frame } of VECTORS.reject) if (frame !== 'RECORD') errorOf(() => (new FrameReader().push(hex(octets)), new FrameReader().push(hex('00'))));
-  expect(decodeHeader('SUBSCRIBE', hex('a200632f6d64016370782e'))).toEqual({ kind: 'SUBSCRIBE', endpoint: '/md', filter: 'px.' });
+  for (const { hex: octets, frame } of VECTORS.reject) {
+    if (frame !== 'RECORD') {
+      errorOf(() => (new FrameReader().push(hex(octets)), new FrameReader().push(hex('00'))));
+    }
+  }
+  expect(decodeHeader('SUBSCRIBE', hex('a200632f6d64016370782e'))).toEqual({
+    kind: 'SUBSCRIBE',
+    endpoint: '/md',
+    filter: 'px.',
+  });
   expect(encodeFrame({ kind: 'DATA' })).toEqual(hex('570101a0'));
 });
 
 it('failed encoding does not affect the next one', () => {
-  for (const bad of [{ kind: 'DATA', endpoint: 'a', topic: 5 }, { kind: 'HELLO', versions: [0], maxHeaderBytes: -1 }, { kind: 'CREDIT', endpoint: 'a', filter: '*a' }]) expect(() => encodeFrame(bad as unknown as Frame)).toThrow();
+  for (const bad of [
+    { kind: 'DATA', endpoint: 'a', topic: 5 },
+    { kind: 'HELLO', versions: [0], maxHeaderBytes: -1 },
+    { kind: 'CREDIT', endpoint: 'a', filter: '*a' },
+  ]) {
+    expect(() => encodeFrame(bad as unknown as Frame)).toThrow();
+  }
   expect(encodeFrame({ kind: 'ERROR', code: 5 })).toEqual(hex('570203a10005'));
 });
 
@@ -244,7 +348,16 @@ describe('a mistake of the caller', () => {
   const frame = encodeFrame({ kind: 'DATA', endpoint: '/t' });
 
   it('data that is not a Uint8Array throws TypeError', () => {
-    const others = [frame.slice().buffer, new DataView(frame.slice().buffer), new Uint16Array(frame), new Int8Array(frame), [...frame], 'W', null, undefined];
+    const others = [
+      frame.slice().buffer,
+      new DataView(frame.slice().buffer),
+      new Uint16Array(frame),
+      new Int8Array(frame),
+      [...frame],
+      'W',
+      null,
+      undefined,
+    ];
     for (const other of others as unknown as Uint8Array[]) {
       for (const call of [
         () => new FrameReader().push(other),
@@ -264,12 +377,27 @@ describe('a mistake of the caller', () => {
     shared.set(frame);
     const larger = new Uint8Array(frame.length + 9);
     larger.set(frame, 4);
-    const foreign: unknown = Object.setPrototypeOf(frame.slice(), Object.create(Object.getPrototypeOf(Uint8Array.prototype) as object) as object);
-    for (const octets of [shared, Buffer.from(frame), larger.subarray(4, 4 + frame.length), foreign as Uint8Array]) {
-      expect(new FrameReader().push(octets)).toMatchObject([{ type: 'frame', frame: { endpoint: '/t' } }]);
+    const foreign: unknown = Object.setPrototypeOf(
+      frame.slice(),
+      Object.create(Object.getPrototypeOf(Uint8Array.prototype) as object) as object,
+    );
+    for (const octets of [
+      shared,
+      Buffer.from(frame),
+      larger.subarray(4, 4 + frame.length),
+      foreign as Uint8Array,
+    ]) {
+      expect(new FrameReader().push(octets)).toMatchObject([
+        { type: 'frame', frame: { endpoint: '/t' } },
+      ]);
     }
-    const producer: unknown = Object.setPrototypeOf(new Uint8Array(32), Object.create(Object.getPrototypeOf(Uint8Array.prototype) as object) as object);
-    expect(toHex(encodeFrame({ kind: 'DATA', producer: producer as Uint8Array }))).toContain('075820');
+    const producer: unknown = Object.setPrototypeOf(
+      new Uint8Array(32),
+      Object.create(Object.getPrototypeOf(Uint8Array.prototype) as object) as object,
+    );
+    expect(toHex(encodeFrame({ kind: 'DATA', producer: producer as Uint8Array }))).toContain(
+      '075820',
+    );
   });
 
   it('unknown kinds, roles, transfers and authorizations throw TypeError', () => {
@@ -277,7 +405,9 @@ describe('a mistake of the caller', () => {
       expect(rejected(() => decodeHeader(name, frame.subarray(3)))).toBe('TypeError');
       expect(rejected(() => new FrameReader({ stream: name }))).toBe('TypeError');
       expect(rejected(() => encodeFrame({ kind: 'DATA' }, { stream: name }))).toBe('TypeError');
-      expect(rejected(() => encodeLocalPreamble({ role: name, token: new Uint8Array(16) }))).toBe('TypeError');
+      expect(rejected(() => encodeLocalPreamble({ role: name, token: new Uint8Array(16) }))).toBe(
+        'TypeError',
+      );
       expect(rejected(() => dispatch(name, 'puller'))).toBe('TypeError');
       expect(rejected(() => dispatch('uni', name))).toBe('TypeError');
       expect(rejected(() => dispatch('uni', 'puller', { authorization: name }))).toBe('TypeError');
@@ -293,21 +423,41 @@ describe('a mistake of the caller', () => {
         return 'x';
       },
     };
-    expect(toHex(encodeFrame(outer))).toBe(toHex(encodeFrame({ kind: 'DATA', endpoint: '/a', topic: 'x' })));
+    expect(toHex(encodeFrame(outer))).toBe(
+      toHex(encodeFrame({ kind: 'DATA', endpoint: '/a', topic: 'x' })),
+    );
     let reads = 0;
     const report = Object.defineProperty([2, 3], 1, { get: () => (reads++ === 0 ? 3 : 'zz') });
     expect(toHex(encodeFrame({ kind: 'DATA', reportId: 1, report }))).toBe('570107a209010a820203');
-    expect(rejected(() => encodeFrame({ kind: 'DATA', reportId: Symbol('1') as never, report: [2] }))).toBe('invalid-field reportId W-125');
+    expect(
+      rejected(() => encodeFrame({ kind: 'DATA', reportId: Symbol('1') as never, report: [2] })),
+    ).toBe('invalid-field reportId W-125');
   });
 
   it('guarantee sets accept bigints like numbers [W-299, W-303, W-305]', () => {
-    const offering = (offered: object, required?: object): Frame => ({ ...hello(), guaranteesOffered: offered, guaranteesRequired: required as GuaranteeSet });
-    expect(toHex(encodeFrame(offering({ delivery: 0n, acknowledgement: 1n })))).toBe(toHex(encodeFrame(hello())));
-    expect(toHex(encodeFrame(offering({ ordering: 1n }, { ordering: 1n })))).toBe(toHex(encodeFrame(offering({ ordering: 1 }, { ordering: 1 }))));
-    expect(rejected(() => encodeFrame(offering({ backpressure: 4n, ordering: 2n }, { backpressure: 4n })))).toBe('forbidden-combination guaranteesOffered.backpressure W-305');
-    expect(rejected(() => encodeFrame(offering({ deduplication: 1n })))).toBe('forbidden-combination guaranteesOffered.dedupWindowMs W-303');
+    const offering = (offered: object, required?: object): Frame => ({
+      ...hello(),
+      guaranteesOffered: offered,
+      guaranteesRequired: required as GuaranteeSet,
+    });
+    expect(toHex(encodeFrame(offering({ delivery: 0n, acknowledgement: 1n })))).toBe(
+      toHex(encodeFrame(hello())),
+    );
+    expect(toHex(encodeFrame(offering({ ordering: 1n }, { ordering: 1n })))).toBe(
+      toHex(encodeFrame(offering({ ordering: 1 }, { ordering: 1 }))),
+    );
+    expect(
+      rejected(() =>
+        encodeFrame(offering({ backpressure: 4n, ordering: 2n }, { backpressure: 4n })),
+      ),
+    ).toBe('forbidden-combination guaranteesOffered.backpressure W-305');
+    expect(rejected(() => encodeFrame(offering({ deduplication: 1n })))).toBe(
+      'forbidden-combination guaranteesOffered.dedupWindowMs W-303',
+    );
     const plain = hello({ offered: { deduplication: 1, dedupWindowMs: 5, backpressure: 2 } });
-    const big = hello({ offered: { deduplication: 1n, dedupWindowMs: 5n, backpressure: 2n } as never });
+    const big = hello({
+      offered: { deduplication: 1n, dedupWindowMs: 5n, backpressure: 2n } as never,
+    });
     expect(negotiate(big, plain)).toEqual(negotiate(plain, plain));
     expect(negotiate(plain, big)).toEqual(negotiate(plain, plain));
   });
@@ -318,15 +468,21 @@ describe('an error of a local layer', () => {
     const reader = new PipeReader();
     const first = errorOf(() => reader.push(hex('09')));
     expect(errorOf(() => reader.push(hex('01')))).toBe(first);
-    expect(errorOf(() => decodeLocalPreamble(hex('0901')))).toEqual(errorOf(() => decodeLocalPreamble(hex('09'))));
+    expect(errorOf(() => decodeLocalPreamble(hex('0901')))).toEqual(
+      errorOf(() => decodeLocalPreamble(hex('09'))),
+    );
   });
 
   it('invalid tokens and peers without a user belong to no group [W-034, W-035]', () => {
     const group = { token: new Uint8Array(16), credentials: { user: 1 }, live: true };
     expect(belongsToGroup(new Uint8Array(16), { user: 1 }, group)).toBe(true);
-    expect(belongsToGroup(new Uint8Array(0), { user: 1 }, { ...group, token: new Uint8Array(0) })).toBe(false);
+    expect(
+      belongsToGroup(new Uint8Array(0), { user: 1 }, { ...group, token: new Uint8Array(0) }),
+    ).toBe(false);
     const nobody = {} as { user: number };
-    expect(belongsToGroup(new Uint8Array(16), nobody, { ...group, credentials: nobody })).toBe(false);
+    expect(belongsToGroup(new Uint8Array(16), nobody, { ...group, credentials: nobody })).toBe(
+      false,
+    );
   });
 });
 
@@ -336,17 +492,22 @@ it('reorder buffer without limit releases many messages quickly, in order per sc
   for (let i = 2; i < 200_000; i++) buffer.push('s', i, i);
   expect(buffer.flush().length).toBe(199_998);
   fc.assert(
-    fc.property(fc.array(fc.tuple(fc.constantFrom('a', 'b'), fc.nat({ max: 12 })), { maxLength: 30 }), (messages) => {
-      const held = new ReorderBuffer<number>();
-      for (const [i, [scope, sequence]] of messages.entries()) held.push(scope, sequence, i);
-      const { size } = held;
-      const released = held.flush();
-      expect([released.length, held.size]).toEqual([size, 0]);
-      for (const scope of ['a', 'b']) {
-        const row = released.filter((each) => each.scope === scope).map(({ sequence }) => Number(sequence));
-        expect(row).toEqual(row.toSorted((x, y) => x - y));
-      }
-    }),
+    fc.property(
+      fc.array(fc.tuple(fc.constantFrom('a', 'b'), fc.nat({ max: 12 })), { maxLength: 30 }),
+      (messages) => {
+        const held = new ReorderBuffer<number>();
+        for (const [i, [scope, sequence]] of messages.entries()) held.push(scope, sequence, i);
+        const { size } = held;
+        const released = held.flush();
+        expect([released.length, held.size]).toEqual([size, 0]);
+        for (const scope of ['a', 'b']) {
+          const row = released
+            .filter((each) => each.scope === scope)
+            .map(({ sequence }) => Number(sequence));
+          expect(row).toEqual(row.toSorted((x, y) => x - y));
+        }
+      },
+    ),
     { numRuns: 1000 },
   );
 });

@@ -11,22 +11,67 @@ describe('the package', () => {
   it('package has no dependencies', () => {
     const manifest = JSON.parse(read('../package.json')) as Record<string, unknown>;
     expect(Object.keys(manifest.exports as object)).toEqual(['.', './package.json']);
-    for (const kind of ['dependencies', 'peerDependencies', 'optionalDependencies']) expect(manifest[kind]).toBeUndefined();
+    for (const kind of ['dependencies', 'peerDependencies', 'optionalDependencies']) {
+      expect(manifest[kind]).toBeUndefined();
+    }
   });
 
   it('package uses version 0 and the token weida/0 [W-001, W-007]', () => {
-    expect([weida.WIRE_VERSION, weida.ALPN, weida.MAX_UINT, weida.APPLICATION_LEVEL_FLOOR]).toEqual([0, 'weida/0', 2n ** 64n - 1n, 16]);
+    expect([weida.WIRE_VERSION, weida.ALPN, weida.MAX_UINT, weida.APPLICATION_LEVEL_FLOOR]).toEqual(
+      [0, 'weida/0', 2n ** 64n - 1n, 16],
+    );
   });
 
   it('errors have these codes, all described in the source and the README', () => {
     const codes = [
-      'bad-magic', 'unknown-kind', 'header-too-long', 'truncated-preamble', 'truncated-header', 'truncated-record', 'malformed', 'not-a-map', 'indefinite-length', 'tag', 'half-float', 'simple-value',
-      'invalid-utf8', 'too-deep', 'key-type', 'duplicate-key', 'key-order', 'trailing-bytes', 'missing-key', 'wrong-type', 'too-long', 'too-many-items', 'producer-length', 'undefined-value', 'report-pairing',
-      'report-empty', 'report-order', 'guarantee-combination', 'requires-more-than-offered', 'filter-wildcard', 'filter-rest', 'frame-not-allowed', 'missing-endpoint', 'local-preamble', 'pipe-chunk',
+      'bad-magic',
+      'unknown-kind',
+      'header-too-long',
+      'truncated-preamble',
+      'truncated-header',
+      'truncated-record',
+      'malformed',
+      'not-a-map',
+      'indefinite-length',
+      'tag',
+      'half-float',
+      'simple-value',
+      'invalid-utf8',
+      'too-deep',
+      'key-type',
+      'duplicate-key',
+      'key-order',
+      'trailing-bytes',
+      'missing-key',
+      'wrong-type',
+      'too-long',
+      'too-many-items',
+      'producer-length',
+      'undefined-value',
+      'report-pairing',
+      'report-empty',
+      'report-order',
+      'guarantee-combination',
+      'requires-more-than-offered',
+      'filter-wildcard',
+      'filter-rest',
+      'frame-not-allowed',
+      'missing-endpoint',
+      'local-preamble',
+      'pipe-chunk',
     ] satisfies weida.WeidaDecodeErrorCode[];
-    const encodeCodes = ['invalid-field', 'too-long', 'forbidden-combination'] satisfies weida.WeidaEncodeErrorCode[];
+    const encodeCodes = [
+      'invalid-field',
+      'too-long',
+      'forbidden-combination',
+    ] satisfies weida.WeidaEncodeErrorCode[];
     const source = read('../src/errors.ts');
-    const union = (name: string): string[] => [...(new RegExp(`export type ${name} =([^;]+);`).exec(source)?.[1] ?? '').matchAll(/'([\w-]+)'/g)].map(([, code]) => code!);
+    const union = (name: string): string[] =>
+      [
+        ...(new RegExp(`export type ${name} =([^;]+);`).exec(source)?.[1] ?? '').matchAll(
+          /'([\w-]+)'/g,
+        ),
+      ].map(([, code]) => code!);
     expect(union('WeidaDecodeErrorCode')).toEqual(codes);
     expect(union('WeidaEncodeErrorCode')).toEqual(encodeCodes);
     for (const code of [...codes, ...encodeCodes]) {
@@ -36,7 +81,20 @@ describe('the package', () => {
   });
 
   it('exported tables are frozen', () => {
-    for (const table of [weida.FRAME_KINDS, weida.DEFAULT_CONNECTION_LIMITS, weida.DEFAULT_RUNTIME_LIMITS, weida.DEFAULT_BROKER_LIMITS, weida.APPLICATION_CODE, weida.ERROR_CODE, weida.LEVEL, weida.ORDERING, weida.DELIVERY, weida.DEDUPLICATION, weida.BACKPRESSURE, weida.NO_REPLY]) {
+    for (const table of [
+      weida.FRAME_KINDS,
+      weida.DEFAULT_CONNECTION_LIMITS,
+      weida.DEFAULT_RUNTIME_LIMITS,
+      weida.DEFAULT_BROKER_LIMITS,
+      weida.APPLICATION_CODE,
+      weida.ERROR_CODE,
+      weida.LEVEL,
+      weida.ORDERING,
+      weida.DELIVERY,
+      weida.DEDUPLICATION,
+      weida.BACKPRESSURE,
+      weida.NO_REPLY,
+    ]) {
       expect(Object.isFrozen(table)).toBe(true);
     }
   });
@@ -67,14 +125,32 @@ describe('the limits', () => {
   });
 
   it('limits of a process and a broker have these defaults [W-421]', () => {
-    expect(weida.DEFAULT_RUNTIME_LIMITS).toEqual({ maxConnections: 1024, maxConnectionsPerPeer: 64, maxHandshakes: 256, retryAboveHandshakes: 64, endpointQueue: 256, maxResolvedAddresses: 8, connectAttemptTimeoutMs: 250, shutdownTimeoutMs: 1000 });
-    expect(weida.DEFAULT_BROKER_LIMITS).toEqual({ queueBytes: 8 * 1024 ** 2, maxQueues: 64, maxUnsettled: 256 });
+    expect(weida.DEFAULT_RUNTIME_LIMITS).toEqual({
+      maxConnections: 1024,
+      maxConnectionsPerPeer: 64,
+      maxHandshakes: 256,
+      retryAboveHandshakes: 64,
+      endpointQueue: 256,
+      maxResolvedAddresses: 8,
+      connectAttemptTimeoutMs: 250,
+      shutdownTimeoutMs: 1000,
+    });
+    expect(weida.DEFAULT_BROKER_LIMITS).toEqual({
+      queueBytes: 8 * 1024 ** 2,
+      maxQueues: 64,
+      maxUnsettled: 256,
+    });
   });
 
   it('default limits keep the headers of a hostile connection within 1 MiB [W-422]', () => {
     const asked: number[] = [];
     // A stream that announces the longest header and sends one byte of it.
-    for (let i = 0; i < weida.DEFAULT_CONNECTION_LIMITS.maxHeaderStreams; i++) readPieces([Uint8Array.of(0x57, 1, 0x80, 0, 0x40, 0, 0xa1)], { fin: false, allocate: (length) => (asked.push(length), new Uint8Array(1)) });
+    for (let i = 0; i < weida.DEFAULT_CONNECTION_LIMITS.maxHeaderStreams; i++) {
+      readPieces([Uint8Array.of(0x57, 1, 0x80, 0, 0x40, 0, 0xa1)], {
+        fin: false,
+        allocate: (length) => (asked.push(length), new Uint8Array(1)),
+      });
+    }
     expect(asked.reduce((sum, length) => sum + length, 0)).toBe(1024 ** 2);
   });
 

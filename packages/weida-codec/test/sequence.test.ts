@@ -1,7 +1,21 @@
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { type Agreed, DedupWindow, encodeFrame, type GuaranteeSet, hello, mayBeDuplicate, negotiate, ReorderBuffer, SequenceCounter, sequenceScope, traceContext, type Uint, type WeidaEncodeError } from '../src/index.js';
+import {
+  type Agreed,
+  DedupWindow,
+  encodeFrame,
+  type GuaranteeSet,
+  hello,
+  mayBeDuplicate,
+  negotiate,
+  ReorderBuffer,
+  SequenceCounter,
+  sequenceScope,
+  traceContext,
+  type Uint,
+  type WeidaEncodeError,
+} from '../src/index.js';
 import { header } from './support.js';
 
 function agreedOn(set: GuaranteeSet): Agreed {
@@ -12,31 +26,65 @@ function agreedOn(set: GuaranteeSet): Agreed {
 
 describe('sequence', () => {
   it('sequence is only written if an order per producer was negotiated [W-220]', () => {
-    for (const ordering of [1, 2] as const) expect(encodeFrame({ kind: 'DATA', sequence: 1 }, { agreed: agreedOn({ ordering }) })).toHaveLength(6);
+    for (const ordering of [1, 2] as const) {
+      expect(
+        encodeFrame({ kind: 'DATA', sequence: 1 }, { agreed: agreedOn({ ordering }) }),
+      ).toHaveLength(6);
+    }
     for (const set of [{}, { ordering: 3 }, { ordering: 4 }] as const) {
-      expect(() => encodeFrame({ kind: 'DATA', sequence: 1 }, { agreed: agreedOn(set) })).toThrow(expect.objectContaining({ code: 'forbidden-combination', field: 'sequence' }) as WeidaEncodeError);
+      expect(() => encodeFrame({ kind: 'DATA', sequence: 1 }, { agreed: agreedOn(set) })).toThrow(
+        expect.objectContaining({
+          code: 'forbidden-combination',
+          field: 'sequence',
+        }) as WeidaEncodeError,
+      );
       expect(encodeFrame({ kind: 'DATA', topic: 'a' }, { agreed: agreedOn(set) })).toHaveLength(7);
     }
   });
 
   it('achieved 0 is only written with a negotiated acknowledgement [W-231]', () => {
     const zero = { kind: 'DATA', achieved: 0 } as const;
-    expect(() => encodeFrame(zero, { agreed: agreedOn({}) })).toThrow(expect.objectContaining({ code: 'forbidden-combination', field: 'achieved' }) as WeidaEncodeError);
+    expect(() => encodeFrame(zero, { agreed: agreedOn({}) })).toThrow(
+      expect.objectContaining({
+        code: 'forbidden-combination',
+        field: 'achieved',
+      }) as WeidaEncodeError,
+    );
     expect(encodeFrame(zero, { agreed: agreedOn({ acknowledgement: 2 }) })).toHaveLength(6);
     expect(encodeFrame({ kind: 'DATA' }, { agreed: agreedOn({}) })).toHaveLength(4);
   });
 
   it('sequence counts per endpoint and topic, and a failed start uses no number [W-222]', () => {
     const counter = new SequenceCounter();
-    const scopes = [{ endpoint: '/a' }, { endpoint: '/a', topic: '' }, { endpoint: '/a', topic: 'x' }, { endpoint: '/b', topic: 'x' }].map(sequenceScope);
-    expect(() => counter.use(scopes[0]!, () => encodeFrame({ kind: 'DATA', reportId: 1 }))).toThrow();
-    expect([...scopes, ...scopes].map((scope) => counter.use(scope, Number))).toEqual([0, 0, 0, 0, 1, 1, 1, 1]);
+    const scopes = [
+      { endpoint: '/a' },
+      { endpoint: '/a', topic: '' },
+      { endpoint: '/a', topic: 'x' },
+      { endpoint: '/b', topic: 'x' },
+    ].map(sequenceScope);
+    expect(() =>
+      counter.use(scopes[0]!, () => encodeFrame({ kind: 'DATA', reportId: 1 })),
+    ).toThrow();
+    expect([...scopes, ...scopes].map((scope) => counter.use(scope, Number))).toEqual([
+      0, 0, 0, 0, 1, 1, 1, 1,
+    ]);
   });
 
   it('gaps are found per scope, starting at the first number (OPEN-15) [W-222, W-400]', () => {
     const buffer = new ReorderBuffer<null>({ maxWaiting: 0 });
-    const messages: [string, Uint][] = [['a', 7], ['a', 8], ['b', 0], ['a', 12], ['a', 10], ['a', 12], ['b', 1], ['b', 2n ** 60n]];
-    expect(messages.map(([scope, sequence]) => buffer.push(scope, sequence, null)[0]!.missed)).toEqual([0, 0, 0, 3, 0, 0, 0, 2n ** 60n - 2n]);
+    const messages: [string, Uint][] = [
+      ['a', 7],
+      ['a', 8],
+      ['b', 0],
+      ['a', 12],
+      ['a', 10],
+      ['a', 12],
+      ['b', 1],
+      ['b', 2n ** 60n],
+    ];
+    expect(
+      messages.map(([scope, sequence]) => buffer.push(scope, sequence, null)[0]!.missed),
+    ).toEqual([0, 0, 0, 3, 0, 0, 0, 2n ** 60n - 2n]);
   });
 
   it('receiver keeps 1024 scopes and forgets the one that was idle for longest [W-407]', () => {
@@ -44,12 +92,15 @@ describe('sequence', () => {
     for (let i = 0; i < 1024; i++) buffer.push(`/${i}`, 0, null);
     buffer.push('/0', 1, null);
     buffer.push('/more', 0, null);
-    expect(['/0', '/more', '/2', '/1'].map((scope) => buffer.push(scope, 9, null)[0]!.missed)).toEqual([7, 8, 8, 0]);
+    expect(
+      ['/0', '/more', '/2', '/1'].map((scope) => buffer.push(scope, 9, null)[0]!.missed),
+    ).toEqual([7, 8, 8, 0]);
   });
 });
 
 describe('reassembly', () => {
-  const order = (released: readonly { value: unknown; missed: Uint }[]): unknown[] => released.map(({ value, missed }) => (missed > 0 ? [value, 'gap'] : value));
+  const order = (released: readonly { value: unknown; missed: Uint }[]): unknown[] =>
+    released.map(({ value, missed }) => (missed > 0 ? [value, 'gap'] : value));
 
   it('reorder buffer keeps early messages until missing ones arrive', () => {
     const buffer = new ReorderBuffer<string>();
@@ -66,9 +117,13 @@ describe('reassembly', () => {
   it('reorder buffer keeps 256 messages in total, and then releases the oldest with a gap [W-408]', () => {
     const buffer = new ReorderBuffer<number>();
     for (const scope of ['s', 't']) buffer.push(scope, 0, 0);
-    for (let i = 0; i < 256; i++) expect(buffer.push(i % 2 === 0 ? 's' : 't', i + 10, i)).toEqual([]);
+    for (let i = 0; i < 256; i++) {
+      expect(buffer.push(i % 2 === 0 ? 's' : 't', i + 10, i)).toEqual([]);
+    }
     expect(buffer.size).toBe(256);
-    expect(buffer.push('t', 1000, 999)).toEqual([{ value: 0, scope: 's', sequence: 10, missed: 9 }]);
+    expect(buffer.push('t', 1000, 999)).toEqual([
+      { value: 0, scope: 's', sequence: 10, missed: 9 },
+    ]);
     expect(buffer.size).toBe(256);
   });
 
@@ -83,17 +138,27 @@ describe('reassembly', () => {
 
   it('reorder buffer neither loses nor repeats messages, and keeps their order except for gaps', () => {
     fc.assert(
-      fc.property(fc.array(fc.tuple(fc.constantFrom('a', 'b'), fc.integer({ min: 0, max: 30 })), { maxLength: 60 }), fc.integer({ min: 1, max: 8 }), (messages, maxWaiting) => {
-        const buffer = new ReorderBuffer<number>({ maxWaiting });
-        const out = messages.flatMap(([scope, sequence], i) => {
-          const released = buffer.push(scope, sequence, i);
-          expect(buffer.size).toBeLessThanOrEqual(maxWaiting);
-          return released;
-        });
-        out.push(...buffer.flush());
-        expect(out.map(({ value }) => value).sort((a, b) => a - b)).toEqual(messages.map((_, i) => i));
-        for (const { value, scope, sequence } of out) expect([scope, sequence]).toEqual(messages[value]);
-      }),
+      fc.property(
+        fc.array(fc.tuple(fc.constantFrom('a', 'b'), fc.integer({ min: 0, max: 30 })), {
+          maxLength: 60,
+        }),
+        fc.integer({ min: 1, max: 8 }),
+        (messages, maxWaiting) => {
+          const buffer = new ReorderBuffer<number>({ maxWaiting });
+          const out = messages.flatMap(([scope, sequence], i) => {
+            const released = buffer.push(scope, sequence, i);
+            expect(buffer.size).toBeLessThanOrEqual(maxWaiting);
+            return released;
+          });
+          out.push(...buffer.flush());
+          expect(out.map(({ value }) => value).sort((a, b) => a - b)).toEqual(
+            messages.map((_, i) => i),
+          );
+          for (const { value, scope, sequence } of out) {
+            expect([scope, sequence]).toEqual(messages[value]);
+          }
+        },
+      ),
     );
   });
 
@@ -136,7 +201,9 @@ describe('deduplication', () => {
   });
 
   it('repeated delivery only means a possible duplicate [W-245, W-246]', () => {
-    expect([undefined, 1, 2, 2n ** 60n].map((deliveryAttempt) => mayBeDuplicate({ deliveryAttempt }))).toEqual([false, false, true, true]);
+    expect(
+      [undefined, 1, 2, 2n ** 60n].map((deliveryAttempt) => mayBeDuplicate({ deliveryAttempt })),
+    ).toEqual([false, false, true, true]);
   });
 });
 
@@ -163,7 +230,11 @@ describe('trace context', () => {
 
   it('trace context is returned unchanged [W-219]', () => {
     expect(traceContext({ traceparent })).toEqual({ traceparent });
-    expect(traceContext({ traceparent: `01${traceparent.slice(2)}-extra` })).toEqual({ traceparent: `01${traceparent.slice(2)}-extra` });
-    for (const tracestate of ['', ' a=1 , b=2', 'é', 'not valid at all']) expect(traceContext({ traceparent, tracestate })).toEqual({ traceparent, tracestate });
+    expect(traceContext({ traceparent: `01${traceparent.slice(2)}-extra` })).toEqual({
+      traceparent: `01${traceparent.slice(2)}-extra`,
+    });
+    for (const tracestate of ['', ' a=1 , b=2', 'é', 'not valid at all']) {
+      expect(traceContext({ traceparent, tracestate })).toEqual({ traceparent, tracestate });
+    }
   });
 });

@@ -1,9 +1,19 @@
 import { readFileSync } from 'node:fs';
 
-import { decodeFrame, FrameReader, FRAME_KINDS, WeidaDecodeError, type CursorRecord, type Frame, type FrameReaderOptions } from '../src/index.js';
+import {
+  type CursorRecord,
+  decodeFrame,
+  type Frame,
+  FRAME_KINDS,
+  FrameReader,
+  type FrameReaderOptions,
+  WeidaDecodeError,
+} from '../src/index.js';
 
 export function hex(text: string): Uint8Array {
-  return Uint8Array.from(text.replaceAll(' ', '').match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
+  return Uint8Array.from(text.replaceAll(' ', '').match(/../g) ?? [], (pair) =>
+    Number.parseInt(pair, 16),
+  );
 }
 
 export function toHex(bytes: Uint8Array): string {
@@ -13,7 +23,8 @@ export function toHex(bytes: Uint8Array): string {
 /** Returns the bytes of a stream with one frame, from its kind and its header in hex. */
 export function stream(kind: Frame['kind'], header: string): Uint8Array {
   const octets = hex(header);
-  const length = octets.length < 64 ? [octets.length] : [0x40 | (octets.length >> 8), octets.length & 0xff];
+  const length =
+    octets.length < 64 ? [octets.length] : [0x40 | (octets.length >> 8), octets.length & 0xff];
   return Uint8Array.of(0x57, FRAME_KINDS.indexOf(kind), ...length, ...octets);
 }
 
@@ -72,7 +83,10 @@ function withUint8Array<T>(replacement: Uint8ArrayConstructor, call: () => T): T
 }
 
 /** Reads a stream from these chunks, and ends it unless `fin` is false. */
-export function readPieces(pieces: Iterable<Uint8Array>, options: WatchOptions & { fin?: boolean } = {}): Read {
+export function readPieces(
+  pieces: Iterable<Uint8Array>,
+  options: WatchOptions & { fin?: boolean } = {},
+): Read {
   const reader = watchedReader(options);
   let frame: Frame | undefined;
   let payload = '';
@@ -97,7 +111,9 @@ export function readPieces(pieces: Iterable<Uint8Array>, options: WatchOptions &
 /** All ways to split a stream: in one chunk, in two at each position, and byte by byte. */
 export function* allSplits(octets: Uint8Array): Generator<Uint8Array[]> {
   yield [octets];
-  for (let cut = 0; cut <= octets.length; cut++) yield [octets.subarray(0, cut), octets.subarray(cut)];
+  for (let cut = 0; cut <= octets.length; cut++) {
+    yield [octets.subarray(0, cut), octets.subarray(cut)];
+  }
   yield Array.from(octets, (_, i) => octets.subarray(i, i + 1));
 }
 
@@ -105,12 +121,23 @@ export interface Vectors {
   readonly vectors: readonly Vector[];
   readonly reject: readonly (Vector & { rule: string; fin?: boolean })[];
   readonly accept: readonly (Vector & { payload_hex?: string })[];
-  readonly context: readonly { name: string; stream: 'uni' | 'bidi-initiating' | 'bidi-reply'; hex: string; outcome: string }[];
+  readonly context: readonly {
+    name: string;
+    stream: 'uni' | 'bidi-initiating' | 'bidi-reply';
+    hex: string;
+    outcome: string;
+  }[];
   readonly open: readonly (Vector & { recommend: string })[];
   readonly match: readonly { filter: string; topic: string; match: boolean }[];
   readonly invalid_filters: readonly string[];
   readonly negotiation: readonly NegotiationVector[];
-  readonly local: readonly { name: string; layer: string; hex: string; parsed?: Record<string, unknown>; verdict: string }[];
+  readonly local: readonly {
+    name: string;
+    layer: string;
+    hex: string;
+    parsed?: Record<string, unknown>;
+    verdict: string;
+  }[];
 }
 
 export interface Vector {
@@ -137,24 +164,37 @@ export interface NegotiationResult {
   readonly guarantees?: Record<string, unknown>;
 }
 
-export const VECTORS = JSON.parse(readFileSync(new URL('../../../conformance/weida/vectors.json', import.meta.url), 'utf8')) as Vectors;
+export const VECTORS = JSON.parse(
+  readFileSync(new URL('../../../conformance/weida/vectors.json', import.meta.url), 'utf8'),
+) as Vectors;
 
-const camel = (name: string): string => name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
+const camel = (name: string): string =>
+  name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
 
 /** Converts the fields of a test vector to the names of this package. */
 export function fieldsOf(fields: unknown): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(fields as Record<string, unknown>).map(([name, value]) => {
       if (name === 'producer') return [name, hex(value as string)];
-      if (name === 'guarantees_offered' || name === 'guarantees_required') return [camel(name), fieldsOf(value)];
+      if (name === 'guarantees_offered' || name === 'guarantees_required') {
+        return [camel(name), fieldsOf(value)];
+      }
       if (Array.isArray(value)) return [camel(name), value.map((item) => uintOf(item))];
       return [camel(name), TEXTS.has(name) ? value : uintOf(value)];
     }),
   );
 }
 
-const TEXTS = new Set(['endpoint', 'content_type', 'traceparent', 'tracestate', 'topic', 'filter', 'message']);
+const TEXTS = new Set([
+  'endpoint',
+  'content_type',
+  'traceparent',
+  'tracestate',
+  'topic',
+  'filter',
+  'message',
+]);
 
 function uintOf(value: unknown): unknown {
-  return typeof value === 'string' ? (BigInt(value)) : value;
+  return typeof value === 'string' ? BigInt(value) : value;
 }

@@ -5,9 +5,12 @@ import { TopicFilter, TopicFilterIndex } from '../src/index.js';
 import { arbitraryFilter, arbitraryTopic } from './arbitraries.js';
 import { errorOf } from './support.js';
 
-const matches = (filter: string, ...topics: string[]): boolean[] => topics.map((topic) => TopicFilter.parse(filter).matches(topic));
-const all = (filter: string, ...topics: string[]): void => expect(matches(filter, ...topics)).toEqual(topics.map(() => true));
-const none = (filter: string, ...topics: string[]): void => expect(matches(filter, ...topics)).toEqual(topics.map(() => false));
+const matches = (filter: string, ...topics: string[]): boolean[] =>
+  topics.map((topic) => TopicFilter.parse(filter).matches(topic));
+const all = (filter: string, ...topics: string[]): void =>
+  expect(matches(filter, ...topics)).toEqual(topics.map(() => true));
+const none = (filter: string, ...topics: string[]): void =>
+  expect(matches(filter, ...topics)).toEqual(topics.map(() => false));
 const rejected = (filter: string): string => {
   const { code, clause, offset } = errorOf(() => TopicFilter.parse(filter));
   return `${code} ${offset} ${clause}`;
@@ -71,7 +74,9 @@ describe('a topic filter', () => {
   });
 
   it('filter has no escape character [W-267]', () => {
-    for (const filter of ['\\*', '\\#', 'a.\\*', '%*']) expect(rejected(filter)).toMatch(/^filter-wildcard/);
+    for (const filter of ['\\*', '\\#', 'a.\\*', '%*']) {
+      expect(rejected(filter)).toMatch(/^filter-wildcard/);
+    }
     all('\\', '\\');
     none('%2a', '*');
   });
@@ -97,13 +102,21 @@ describe('a topic filter', () => {
   });
 
   it('filter px.* matches px.eur and px.*, but neither px nor px.eur.spot [W-272]', () => {
-    expect(matches('px.*', 'px.eur', 'px.*', 'px', 'px.eur.spot', 'px.')).toEqual([true, true, false, false, true]);
+    expect(matches('px.*', 'px.eur', 'px.*', 'px', 'px.eur.spot', 'px.')).toEqual([
+      true,
+      true,
+      false,
+      false,
+      true,
+    ]);
   });
 
   it('filter without # matches topics with the same number of segments [W-273]', () => {
     fc.assert(
       fc.property(arbitraryFilter, arbitraryTopic, (filter, topic) => {
-        if (filter === '' || filter.endsWith('#') || !TopicFilter.parse(filter).matches(topic)) return;
+        if (filter === '' || filter.endsWith('#') || !TopicFilter.parse(filter).matches(topic)) {
+          return;
+        }
         expect(topic.split('.')).toHaveLength(filter.split('.').length);
       }),
       { numRuns: 3000 },
@@ -121,8 +134,12 @@ describe('a topic filter', () => {
       'filter-wildcard 3 W-275',
       'filter-wildcard 2 W-275',
     ]);
-    expect(['a#', '#a', 'a.#b', '##', '#*', 'a.##'].map(rejected)).toEqual(['1', '0', '2', '0', '0', '2'].map((at) => `filter-wildcard ${at} W-276`));
-    expect(['#.a', 'a.#.b', '#.#', '#.', 'a.#.'].map(rejected)).toEqual(['0', '2', '0', '0', '2'].map((at) => `filter-rest ${at} W-277`));
+    expect(['a#', '#a', 'a.#b', '##', '#*', 'a.##'].map(rejected)).toEqual(
+      ['1', '0', '2', '0', '0', '2'].map((at) => `filter-wildcard ${at} W-276`),
+    );
+    expect(['#.a', 'a.#.b', '#.#', '#.', 'a.#.'].map(rejected)).toEqual(
+      ['0', '2', '0', '0', '2'].map((at) => `filter-rest ${at} W-277`),
+    );
   });
 
   it('filter must be valid Unicode with at most 256 bytes', () => {
@@ -147,7 +164,14 @@ describe('a topic filter', () => {
     for (const segments of [100, 200, 400]) {
       const text = 'a.'.repeat(segments);
       let looks = 0;
-      const counting = { length: text.length, charCodeAt: (i: number) => (looks++, text.charCodeAt(i)), startsWith: () => false, split: undefined, slice: undefined, substring: undefined };
+      const counting = {
+        length: text.length,
+        charCodeAt: (i: number) => (looks++, text.charCodeAt(i)),
+        startsWith: () => false,
+        split: undefined,
+        slice: undefined,
+        substring: undefined,
+      };
       expect(filter.matches(counting as unknown as string)).toBe(specified(filter.text, text));
       // The first eight segments decide. A segment is read at most twice, at its end.
       expect(looks).toBeLessThan(64);
@@ -156,7 +180,10 @@ describe('a topic filter', () => {
     const looksFor = (segments: number): number => {
       const text = Array.from({ length: segments }, () => 'abcdefgh').join('.');
       let looks = 0;
-      long.matches({ length: text.length, charCodeAt: (i: number) => (looks++, text.charCodeAt(i)) } as unknown as string);
+      long.matches({
+        length: text.length,
+        charCodeAt: (i: number) => (looks++, text.charCodeAt(i)),
+      } as unknown as string);
       return looks;
     };
     expect(looksFor(100)).toBeLessThanOrEqual(2.1 * looksFor(50));
@@ -166,16 +193,23 @@ describe('a topic filter', () => {
 describe('an index of topic filters', () => {
   it('filter index finds the same filters as individual checks', () => {
     fc.assert(
-      fc.property(fc.array(arbitraryFilter, { maxLength: 30 }), fc.array(arbitraryTopic, { minLength: 1, maxLength: 10 }), fc.infiniteStream(fc.boolean()), (filters, topics, keep) => {
-        const index = new TopicFilterIndex<number>();
-        const entries = filters.map((filter, i) => index.add(TopicFilter.parse(filter), i));
-        const kept = entries.map((entry) => (keep.next().value ? true : !index.delete(entry)));
-        expect(index.size).toBe(kept.filter(Boolean).length);
-        for (const topic of topics) {
-          const expected = filters.flatMap((filter, i) => (kept[i]! && specified(filter, topic) ? [i] : []));
-          expect(index.match(topic).sort((a, b) => a - b)).toEqual(expected);
-        }
-      }),
+      fc.property(
+        fc.array(arbitraryFilter, { maxLength: 30 }),
+        fc.array(arbitraryTopic, { minLength: 1, maxLength: 10 }),
+        fc.infiniteStream(fc.boolean()),
+        (filters, topics, keep) => {
+          const index = new TopicFilterIndex<number>();
+          const entries = filters.map((filter, i) => index.add(TopicFilter.parse(filter), i));
+          const kept = entries.map((entry) => (keep.next().value ? true : !index.delete(entry)));
+          expect(index.size).toBe(kept.filter(Boolean).length);
+          for (const topic of topics) {
+            const expected = filters.flatMap((filter, i) =>
+              kept[i]! && specified(filter, topic) ? [i] : [],
+            );
+            expect(index.match(topic).sort((a, b) => a - b)).toEqual(expected);
+          }
+        },
+      ),
       { numRuns: 1000 },
     );
   });
@@ -194,12 +228,18 @@ describe('an index of topic filters', () => {
 
   it('filter index removes deleted entries completely', () => {
     const index = new TopicFilterIndex<number>();
-    const entries = ['a.b.c', 'a.*.c', 'a.b', '', '#', '__proto__', 'constructor.#'].map((filter, i) => index.add(TopicFilter.parse(filter), i));
+    const entries = ['a.b.c', 'a.*.c', 'a.b', '', '#', '__proto__', 'constructor.#'].map(
+      (filter, i) => index.add(TopicFilter.parse(filter), i),
+    );
     expect(index.match('__proto__')).toEqual(expect.arrayContaining([5]));
     for (const entry of entries) index.delete(entry);
     expect(index.size).toBe(0);
-    for (const topic of ['a.b.c', '', '__proto__', 'constructor']) expect(index.match(topic)).toEqual([]);
-    for (const filter of ['*.*.*.*', 'a.*.c.d', 'a.b.*.#']) index.delete(index.add(TopicFilter.parse(filter), 8));
+    for (const topic of ['a.b.c', '', '__proto__', 'constructor']) {
+      expect(index.match(topic)).toEqual([]);
+    }
+    for (const filter of ['*.*.*.*', 'a.*.c.d', 'a.b.*.#']) {
+      index.delete(index.add(TopicFilter.parse(filter), 8));
+    }
     // Only the root is checked, because no branch is left.
     const get = vi.spyOn(Map.prototype, 'get');
     expect(index.match('a.b.c.d')).toEqual([]);

@@ -1,35 +1,49 @@
 import { describe, expect, it } from 'vitest';
 
 import {
-  withoutDefaults,
+  type CursorRecord,
   decodeFrame,
+  decodeLocalPreamble,
   encodeFrame,
   encodeRecord,
-  decodeLocalPreamble,
+  type Frame,
+  type HelloFrame,
   negotiate,
+  type Negotiation,
+  type PipeEvent,
   PipeReader,
+  type StreamRole,
   TopicFilter,
   TopicFilterIndex,
   WeidaDecodeError,
-  type CursorRecord,
-  type Frame,
-  type HelloFrame,
-  type Negotiation,
-  type PipeEvent,
-  type StreamRole,
+  withoutDefaults,
 } from '../src/index.js';
-import { errorOf, allSplits, fieldsOf, hex, readPieces, toHex, VECTORS, type NegotiationResult, type Vector } from './support.js';
+import {
+  allSplits,
+  errorOf,
+  fieldsOf,
+  hex,
+  type NegotiationResult,
+  readPieces,
+  toHex,
+  type Vector,
+  VECTORS,
+} from './support.js';
 
 /** The start of a stream, for records without one. */
 const HEAD = '570603a10001';
 const ofRecords = (vector: Vector): boolean => vector.frame === 'RECORD';
-const octetsOf = (vector: Vector): Uint8Array => hex(ofRecords(vector) ? HEAD + vector.hex : vector.hex);
-const frameOf = (vector: Vector): Frame => ({ kind: vector.frame, ...fieldsOf(vector.fields) }) as Frame;
+const octetsOf = (vector: Vector): Uint8Array =>
+  hex(ofRecords(vector) ? HEAD + vector.hex : vector.hex);
+const frameOf = (vector: Vector): Frame =>
+  ({ kind: vector.frame, ...fieldsOf(vector.fields) }) as Frame;
 
 function expectRead(vector: Vector, payload = ''): void {
   const records = ofRecords(vector) ? ([vector.fields].flat() as CursorRecord[]) : [];
   const frame = ofRecords(vector) ? { kind: 'CURSOR', reportId: 1 } : frameOf(vector);
-  for (const pieces of allSplits(octetsOf(vector))) expect(readPieces(pieces)).toStrictEqual({ frame, payload, records });
+  for (const pieces of allSplits(octetsOf(vector))) {
+    expect(readPieces(pieces)).toStrictEqual({ frame, payload, records });
+  }
 }
 
 describe('golden vectors', () => {
@@ -42,7 +56,9 @@ describe('golden vectors', () => {
   });
 
   it.each(VECTORS.vectors)('$name: encoded bytes are correct [W-348]', (vector) => {
-    const octets = ofRecords(vector) ? encodeRecord(vector.fields as CursorRecord) : encodeFrame(frameOf(vector));
+    const octets = ofRecords(vector)
+      ? encodeRecord(vector.fields as CursorRecord)
+      : encodeFrame(frameOf(vector));
     expect(toHex(octets)).toBe(vector.hex);
   });
 });
@@ -52,15 +68,25 @@ it.each(VECTORS.accept)('decoder accepts $name for any chunks', (vector) => {
 });
 
 describe('invalid vectors', () => {
-  it.each(VECTORS.reject)('decoder rejects $name with the same error for any chunks: $rule', (vector) => {
-    const octets = octetsOf(vector);
-    const whole = readPieces([octets], { fin: vector.fin ?? false });
-    expect(whole.error).toBeDefined();
-    for (const pieces of allSplits(octets)) expect(readPieces(pieces, { fin: vector.fin ?? false }).error).toBe(whole.error);
-  });
+  it.each(VECTORS.reject)(
+    'decoder rejects $name with the same error for any chunks: $rule',
+    (vector) => {
+      const octets = octetsOf(vector);
+      const whole = readPieces([octets], { fin: vector.fin ?? false });
+      expect(whole.error).toBeDefined();
+      for (const pieces of allSplits(octets)) {
+        expect(readPieces(pieces, { fin: vector.fin ?? false }).error).toBe(whole.error);
+      }
+    },
+  );
 
   it('decoder reports the violated clause', () => {
-    const clauses = Object.fromEntries(VECTORS.reject.map((vector) => [vector.name, readPieces([octetsOf(vector)], { fin: vector.fin ?? false }).error]));
+    const clauses = Object.fromEntries(
+      VECTORS.reject.map((vector) => [
+        vector.name,
+        readPieces([octetsOf(vector)], { fin: vector.fin ?? false }).error,
+      ]),
+    );
     expect(clauses).toMatchObject({
       'bad-magic-58': 'bad-magic 0 W-119',
       'unknown-kind-7': 'unknown-kind 1 W-120',
@@ -93,21 +119,32 @@ describe('answers that the specification leaves open', () => {
     const octets = hex(vector.hex);
     const whole = readPieces([octets]);
     for (const pieces of allSplits(octets)) expect(readPieces(pieces)).toStrictEqual(whole);
-    expect(whole.error === undefined ? 'accept' : 'reject').toBe(vector.recommend.startsWith('reject') ? 'reject' : 'accept');
+    expect(whole.error === undefined ? 'accept' : 'reject').toBe(
+      vector.recommend.startsWith('reject') ? 'reject' : 'accept',
+    );
     expect(whole.payload).toBe('');
-    if (vector.name === 'delivery-attempt-0') expect(whole.frame).toStrictEqual({ kind: 'DATA', endpoint: '/t', deliveryAttempt: 1 });
-    if (vector.name.startsWith('non-minimal')) expect(whole.frame).toMatchObject({ endpoint: '/t' });
+    if (vector.name === 'delivery-attempt-0') {
+      expect(whole.frame).toStrictEqual({ kind: 'DATA', endpoint: '/t', deliveryAttempt: 1 });
+    }
+    if (vector.name.startsWith('non-minimal')) {
+      expect(whole.frame).toMatchObject({ endpoint: '/t' });
+    }
   });
 });
 
 describe('the stream decides', () => {
-  const ROLES: Record<string, StreamRole> = { uni: 'uni', 'bidi-initiating': 'initiating', 'bidi-reply': 'reply' };
+  const ROLES: Record<string, StreamRole> = {
+    uni: 'uni',
+    'bidi-initiating': 'initiating',
+    'bidi-reply': 'reply',
+  };
 
   it.each(VECTORS.context)('$name: $outcome', ({ stream, hex: octets, outcome }) => {
     for (const pieces of allSplits(hex(octets))) {
       const { error, frame } = readPieces(pieces, { stream: ROLES[stream]! });
-      if (outcome === 'PROTOCOL_VIOLATION') expect(error).toMatch(/^(frame-not-allowed|missing-endpoint) /);
-      else expect([error, frame]).toEqual([undefined, expect.anything()]);
+      if (outcome === 'PROTOCOL_VIOLATION') {
+        expect(error).toMatch(/^(frame-not-allowed|missing-endpoint) /);
+      } else expect([error, frame]).toEqual([undefined, expect.anything()]);
     }
   });
 });
@@ -127,17 +164,28 @@ describe('topic filters', () => {
 });
 
 describe('negotiation', () => {
-  const REASONS: Record<string, string> = { 'no common version': 'no-common-version', 'required capability': 'required-capability' };
-  const camel = (name: string): string => name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
+  const REASONS: Record<string, string> = {
+    'no common version': 'no-common-version',
+    'required capability': 'required-capability',
+  };
+  const camel = (name: string): string =>
+    name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
 
   function expectOutcome(outcome: Negotiation, wanted: NegotiationResult): void {
     if (outcome.ok) {
-      expect([outcome.version, outcome.sendMaxHeaderBytes, withoutDefaults(outcome.guarantees)]).toEqual([wanted.version, wanted.send_max_header_bytes, fieldsOf(wanted.guarantees)]);
+      expect([
+        outcome.version,
+        outcome.sendMaxHeaderBytes,
+        withoutDefaults(outcome.guarantees),
+      ]).toEqual([wanted.version, wanted.send_max_header_bytes, fieldsOf(wanted.guarantees)]);
       return;
     }
-    const [, kind, dimension] = /^(incomparable|requirement not reached):? (\w+)$/.exec(wanted.reason ?? '') ?? [];
+    const [, kind, dimension] =
+      /^(incomparable|requirement not reached):? (\w+)$/.exec(wanted.reason ?? '') ?? [];
     expect([outcome.reason, outcome.dimension]).toEqual(
-      kind === undefined ? [REASONS[wanted.reason!], undefined] : [kind.replaceAll(' ', '-'), camel(dimension!)],
+      kind === undefined
+        ? [REASONS[wanted.reason!], undefined]
+        : [kind.replaceAll(' ', '-'), camel(dimension!)],
     );
   }
 
@@ -164,7 +212,10 @@ describe('local transports', () => {
         received += toHex(piece);
         const found = decodeLocalPreamble(hex(received));
         if (found === undefined) continue;
-        preamble = { ...found.preamble, ...('token' in found.preamble && { token: toHex(found.preamble.token) }) };
+        preamble = {
+          ...found.preamble,
+          ...('token' in found.preamble && { token: toHex(found.preamble.token) }),
+        };
         rest += toHex(found.rest);
       }
     }
@@ -185,17 +236,28 @@ describe('local transports', () => {
     } catch (error) {
       return error instanceof WeidaDecodeError ? error.code : error;
     }
-    return { bytes, end: end?.type.toUpperCase(), ...(end?.type === 'reset' && { code: end.code }) };
+    return {
+      bytes,
+      end: end?.type.toUpperCase(),
+      ...(end?.type === 'reset' && { code: end.code }),
+    };
   }
 
   it.each(VECTORS.local)('$layer $name: $verdict', ({ layer, hex: octets, parsed, verdict }) => {
     for (const pieces of allSplits(hex(octets))) {
-      if (layer === 'local-preamble') expect(readPreamble(pieces)).toEqual(verdict === 'incomplete' ? 'incomplete' : [parsed, '']);
-      else expect(readPipe(pieces)).toEqual(verdict === 'reject' ? 'pipe-chunk' : parsed);
+      if (layer === 'local-preamble') {
+        expect(readPreamble(pieces)).toEqual(
+          verdict === 'incomplete' ? 'incomplete' : [parsed, ''],
+        );
+      } else expect(readPipe(pieces)).toEqual(verdict === 'reject' ? 'pipe-chunk' : parsed);
     }
   });
 });
 
 it('decoder returns the same result for a whole stream and for chunks', () => {
-  expect(decodeFrame(hex('570108a200622f740118646869'))).toEqual({ frame: { kind: 'DATA', endpoint: '/t', contentLen: 100 }, payload: hex('6869'), records: [] });
+  expect(decodeFrame(hex('570108a200622f740118646869'))).toEqual({
+    frame: { kind: 'DATA', endpoint: '/t', contentLen: 100 },
+    payload: hex('6869'),
+    records: [],
+  });
 });

@@ -1,5 +1,6 @@
-// Compares two processes on a Unix socket with zeromq.js (ipc), with nats.js and a local server, and with bare sockets. Run after a build:
-// node bench/weida.bench.mjs [--json] [--smoke] [words of a case]. With `node --cpu-prof`, each process writes a profile.
+// Compares two processes on a Unix socket with zeromq.js (ipc), with nats.js and a local server,
+// and with bare sockets. Run after a build: node bench/weida.bench.mjs [--json] [--smoke] [words of
+// a case]. With `node --cpu-prof`, each process writes a profile.
 import { fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -18,7 +19,10 @@ const [SMALL, KIB] = [Buffer.alloc(64), Buffer.alloc(1024)];
 
 async function runServer({ name, place }) {
   let pushes = 0;
-  const publish = await LIBRARIES[name].serve(place, () => ++pushes % CALLS === 0 && process.send('pulled'));
+  const publish = await LIBRARIES[name].serve(
+    place,
+    () => ++pushes % CALLS === 0 && process.send('pulled'),
+  );
   process.on('message', async (count) => {
     for (let i = 0; i < count; i++) await publish(SMALL, SUBSCRIBERS);
   });
@@ -41,7 +45,11 @@ function startNats() {
 
 /** Starts both sides of a library. Returns a function for each case. */
 async function start(name, place) {
-  const server = fork(import.meta.filename, ['--serve', JSON.stringify({ name, place }), ...(smoke ? ['--smoke'] : [])]);
+  const server = fork(import.meta.filename, [
+    '--serve',
+    JSON.stringify({ name, place }),
+    ...(smoke ? ['--smoke'] : []),
+  ]);
   await once(server, 'message');
   const client = await LIBRARIES[name].connect(place);
   let missing = 0;
@@ -65,9 +73,29 @@ async function start(name, place) {
 }
 
 const CASES = [
-  { title: 'requests of 1 KiB, one at a time', count: CALLS, warmUp: 12, atLeast: 1, run: (side) => side.request() },
-  { title: 'fan-out to 256, sustained', count: BURST * SUBSCRIBERS, warmUp: 1, rounds: 3, pauseMs: 400, atLeast: 1, run: (side) => side.publish(BURST) },
-  { title: 'fan-out to 256, one publication until all have it', count: SUBSCRIBERS, rounds: 21, atLeast: 1, run: (side) => side.publish(1) },
+  {
+    title: 'requests of 1 KiB, one at a time',
+    count: CALLS,
+    warmUp: 12,
+    atLeast: 1,
+    run: (side) => side.request(),
+  },
+  {
+    title: 'fan-out to 256, sustained',
+    count: BURST * SUBSCRIBERS,
+    warmUp: 1,
+    rounds: 3,
+    pauseMs: 400,
+    atLeast: 1,
+    run: (side) => side.publish(BURST),
+  },
+  {
+    title: 'fan-out to 256, one publication until all have it',
+    count: SUBSCRIBERS,
+    rounds: 21,
+    atLeast: 1,
+    run: (side) => side.publish(1),
+  },
   { title: 'pushes of 64 bytes', count: CALLS, run: (side) => side.push() },
 ];
 
@@ -88,12 +116,23 @@ async function measure(sides, { count, run, warmUp = 2, rounds = 7, pauseMs = 10
 
 async function compare() {
   const bench = openBench('weida');
-  const place = { folder: mkdtempSync(join(tmpdir(), 'weida-')), port: smoke ? undefined : await startNats() };
+  const place = {
+    folder: mkdtempSync(join(tmpdir(), 'weida-')),
+    port: smoke ? undefined : await startNats(),
+  };
   process.on('exit', () => rmSync(place.folder, { recursive: true }));
-  const peers = smoke ? [] : ['zeromq.js', 'nats.js'].filter((name) => LIBRARIES[name] && (name !== 'nats.js' || place.port));
+  const peers = smoke
+    ? []
+    : ['zeromq.js', 'nats.js'].filter(
+        (name) => LIBRARIES[name] && (name !== 'nats.js' || place.port),
+      );
   const missing = ['zeromq.js', 'nats.js'].filter((name) => !peers.includes(name)).join(' and ');
   const note = missing ? `not compared with ${missing}` : undefined;
-  if (note) bench.say(`${note}. Run npm install --prefix packages/weida/bench/peers, and put nats-server (Debian or conda-forge) on the PATH`);
+  if (note) {
+    bench.say(
+      `${note}. Run npm install --prefix packages/weida/bench/peers, and put nats-server (Debian or conda-forge) on the PATH`,
+    );
+  }
   const names = ['ours', 'bare', ...peers];
   const sides = [];
   for (const name of names) sides.push(await start(name, place));
@@ -102,9 +141,16 @@ async function compare() {
   for (const each of CASES.filter(({ title }) => args.every((word) => title.includes(word)))) {
     const times = await measure(sides, each);
     const [ours, bare, ...others] = times;
-    bench.say(`µs per message: ${names.map((name, index) => `${name} ${times[index].toFixed(1)}`).join(', ')}`);
+    bench.say(
+      `µs per message: ${names.map((name, index) => `${name} ${times[index].toFixed(1)}`).join(', ')}`,
+    );
     bench.row(`${each.title}: speed against bare sockets`, bare / ours, { note });
-    if (peers.length > 0) bench.row(`${each.title}: speed against the slower library`, Math.max(...others) / ours, { atLeast: each.atLeast, note });
+    if (peers.length > 0) {
+      bench.row(`${each.title}: speed against the slower library`, Math.max(...others) / ours, {
+        atLeast: each.atLeast,
+        note,
+      });
+    }
   }
   bench.done();
   process.stdout.write('', () => process.exit());

@@ -11,14 +11,29 @@ import type { Cancellation } from './waiting.js';
 const BACKOFF = { minMs: 100, maxMs: 5000 };
 /** A connection that has lasted this long resets the delay between attempts, in milliseconds. */
 const STABLE_MS = 1000;
-/** Delay before the next try to open a stream, in milliseconds. If the link is gone, `BACKOFF` adds to it. */
+/**
+ * Delay before the next try to open a stream, in milliseconds. If the link is gone, `BACKOFF` adds
+ * to it.
+ */
 const OPEN_RETRY_MS = 20;
-/** Errors after which another attempt can succeed. `rejected` is one, because a restarted server rejects the token of the old link. */
-const TEMPORARY: readonly WeidaErrorCode[] = ['unreachable', 'connection-lost', 'shutdown', 'restarting', 'limit-exceeded', 'timeout', 'rejected'];
+/**
+ * Errors after which another attempt can succeed. `rejected` is one, because a restarted server
+ * rejects the token of the old link.
+ */
+const TEMPORARY: readonly WeidaErrorCode[] = [
+  'unreachable',
+  'connection-lost',
+  'shutdown',
+  'restarting',
+  'limit-exceeded',
+  'timeout',
+  'rejected',
+];
 
 /**
- * Keeps a client connected for one path. Each path has a connection of its own (weida §2.5), called a link. A session speaks the protocol on a link.
- * The dialer connects on demand, with growing delays after failures.
+ * Keeps a client connected for one path. Each path has a connection of its own (weida §2.5), called
+ * a link. A session speaks the protocol on a link. The dialer connects on demand, with growing
+ * delays after failures.
  */
 export class Dialer {
   /** Why there is no connection. */
@@ -33,7 +48,10 @@ export class Dialer {
   #attempt: Promise<Session> | undefined;
   #failures = 0;
 
-  /** @param onTransfer called with each message that the server sends for this path. Default: reject them */
+  /**
+   * @param onTransfer called with each message that the server sends for this path. Default: reject
+   *   them
+   */
   constructor(transport: Transport, path: string, onTransfer?: (transfer: Transfer) => void) {
     this.#transport = transport;
     this.#path = path;
@@ -44,9 +62,16 @@ export class Dialer {
     return this.#closed.signal.aborted;
   }
 
-  /** Returns whether to try again after an error. The cause `timeout` means that the server sent no HELLO in time. It may only be full. */
+  /**
+   * Returns whether to try again after an error. The cause `timeout` means that the server sent no
+   * HELLO in time. It may only be full.
+   */
   shouldRetry(error: WeidaError): boolean {
-    return !this.isClosed && this.#transport.settings.options.reconnect !== false && (TEMPORARY.includes(error.code) || error.cause === 'timeout');
+    return (
+      !this.isClosed &&
+      this.#transport.settings.options.reconnect !== false &&
+      (TEMPORARY.includes(error.code) || error.cause === 'timeout')
+    );
   }
 
   /** Returns the session, after one attempt to connect if there is none. */
@@ -54,7 +79,9 @@ export class Dialer {
     return (this.#attempt ??= this.#connect());
   }
 
-  /** Opens a stream. Tries until the call is canceled, which is safe because nothing was sent yet. */
+  /**
+   * Opens a stream. Tries until the call is canceled, which is safe because nothing was sent yet.
+   */
   async open(cancellation: Cancellation): Promise<{ session: Session; stream: Stream }> {
     for (;;) {
       try {
@@ -67,7 +94,10 @@ export class Dialer {
     }
   }
 
-  /** Stops connecting, and closes when the open streams have ended or the time has passed. Resolves to false if it aborted a stream. */
+  /**
+   * Stops connecting, and closes when the open streams have ended or the time has passed. Resolves
+   * to false if it aborted a stream.
+   */
   async drain(timeoutMs: number): Promise<boolean> {
     this.#closed.abort();
     const results = await Promise.all([...this.#links].map((link) => link.drain(timeoutMs)));
@@ -77,10 +107,16 @@ export class Dialer {
   async #connect(): Promise<Session> {
     const { options } = this.#transport.settings;
     try {
-      // If the server said that it restarts, skip the delay. Do so only once, so that it cannot cause a busy loop.
-      const mustWait = this.#failures > (this.lastError?.code === 'restarting' ? 1 : 0) && options.reconnect !== false;
-      // This timer keeps the process alive, which a subscriber needs while its server is not running.
-      if (mustWait) await delay(systemTimers, backoffMs(this.#failures - 1, BACKOFF), this.#closed.signal);
+      // If the server said that it restarts, skip the delay. Do so only once, so that it cannot
+      // cause a busy loop.
+      const mustWait =
+        this.#failures > (this.lastError?.code === 'restarting' ? 1 : 0) &&
+        options.reconnect !== false;
+      // This timer keeps the process alive, which a subscriber needs while its server is not
+      // running.
+      if (mustWait) {
+        await delay(systemTimers, backoffMs(this.#failures - 1, BACKOFF), this.#closed.signal);
+      }
       const session = await this.#start(await this.#transport.connect());
       const startedAt = performance.now();
       void session.ended.then((reason) => {
@@ -100,15 +136,22 @@ export class Dialer {
     this.#links.add(link);
     void link.closed().then(() => this.#links.delete(link));
     const onTransfer = (transfer: Transfer): void => {
-      if (this.#onTransfer !== undefined && transfer.header.endpoint === this.#path) this.#onTransfer(transfer);
-      else answer(transfer, undefined, APPLICATION_CODE.unknownEndpoint);
+      if (this.#onTransfer !== undefined && transfer.header.endpoint === this.#path) {
+        this.#onTransfer(transfer);
+      } else answer(transfer, undefined, APPLICATION_CODE.unknownEndpoint);
     };
     const session = new Session(link, { onTransfer });
     if (this.isClosed) link.close(new WeidaError('shutdown'));
     await session.ready;
-    // The server also checks the ordering that we require, but it can only close the socket without a reason.
+    // The server also checks the ordering that we require, but it can only close the socket without
+    // a reason.
     if (session.agreed?.guarantees.ordering !== link.settings.guarantees.required?.ordering) {
-      link.close(new WeidaError('negotiation-failed', 'the server does not offer this ordering. Connect without the option'));
+      link.close(
+        new WeidaError(
+          'negotiation-failed',
+          'the server does not offer this ordering. Connect without the option',
+        ),
+      );
     }
     if (link.endReason !== undefined) throw link.endReason;
     return session;
@@ -118,6 +161,12 @@ export class Dialer {
     this.#attempt = undefined;
     this.#failures++;
     this.lastError = error;
-    if (!this.isClosed) this.#transport.settings.options.onStatus?.({ type: 'disconnected', path: this.#path, error });
+    if (!this.isClosed) {
+      this.#transport.settings.options.onStatus?.({
+        type: 'disconnected',
+        path: this.#path,
+        error,
+      });
+    }
   }
 }

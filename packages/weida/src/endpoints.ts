@@ -1,12 +1,22 @@
 // Marks such as weida §9.4 and OPEN-27 refer to spec/weida-wire-v0.md.
-import { type Authorization, type CreditFrame, dispatch, type Registration, type SubscriptionFrame, SubscriptionTable } from '@aepkit/weida-codec';
+import {
+  type Authorization,
+  type CreditFrame,
+  dispatch,
+  type Registration,
+  type SubscriptionFrame,
+  SubscriptionTable,
+} from '@aepkit/weida-codec';
 
 import { fromWire, toWeidaError, WeidaError } from './errors.js';
 import type { Settings } from './options.js';
 import { checkPath } from './payload.js';
 import { answer, type Session, type SessionHandler, type Transfer } from './session.js';
 
-/** A stored message counts as this many bytes more than it has, so that tiny ones cannot fill the memory (weida §10). */
+/**
+ * A stored message counts as this many bytes more than it has, so that tiny ones cannot fill the
+ * memory (weida §10).
+ */
 export const MESSAGE_OVERHEAD_BYTES = 1024;
 
 /** Limits the bytes that a queue or a subscriber keeps in memory. */
@@ -30,7 +40,10 @@ export class ByteBudget {
   }
 }
 
-/** The handler at a path of a server. Its pattern says what it does: reply to requests, pull messages, publish, or act as a queue. */
+/**
+ * The handler at a path of a server. Its pattern says what it does: reply to requests, pull
+ * messages, publish, or act as a queue.
+ */
 export interface Endpoint {
   readonly pattern: NonNullable<Registration>;
   /** A message for this path has started to arrive. */
@@ -51,7 +64,10 @@ export interface Client {
   readonly paths: Set<string>;
 }
 
-/** The paths of a server and their subscribers. Passes each frame to its endpoint (weida §6.4, §9.4). */
+/**
+ * The paths of a server and their subscribers. Passes each frame to its endpoint (weida §6.4,
+ * §9.4).
+ */
 export class Endpoints implements SessionHandler {
   readonly settings: Settings;
   readonly #endpoints = new Map<string, Endpoint>();
@@ -66,8 +82,15 @@ export class Endpoints implements SessionHandler {
   /** Throws unless a path is valid and free. */
   checkFree(path: string): void {
     checkPath(path);
-    if (this.#isClosed) throw new WeidaError('shutdown', 'the server is closed. Call serve() again');
-    if (this.#endpoints.has(path)) throw new WeidaError('invalid-argument', `the path ${path} is already in use. Choose another one`);
+    if (this.#isClosed) {
+      throw new WeidaError('shutdown', 'the server is closed. Call serve() again');
+    }
+    if (this.#endpoints.has(path)) {
+      throw new WeidaError(
+        'invalid-argument',
+        `the path ${path} is already in use. Choose another one`,
+      );
+    }
   }
 
   /** Registers an endpoint. Returns a function that removes it. */
@@ -93,26 +116,42 @@ export class Endpoints implements SessionHandler {
     const path = transfer.header.endpoint ?? '';
     const endpoint = this.#endpoints.get(path);
     // Both of our transports are `local`. The other kinds are streams of QUIC.
-    const decision = dispatch('local', endpoint?.pattern, { authorization: this.#authorization(transfer.session, path) });
+    const decision = dispatch('local', endpoint?.pattern, {
+      authorization: this.#authorization(transfer.session, path),
+    });
     if (decision.action === 'accept') endpoint?.onTransfer?.(transfer);
     else {
       answer(transfer, decision.reply, decision.code);
-      // If the pattern of the path has no replies, a socket cannot carry the error to the sender. So report the loss on this side (OPEN-27).
+      // If the pattern of the path has no replies, a socket cannot carry the error to the sender.
+      // So report the loss on this side (OPEN-27).
       const message = `dropped a message for ${path}: the path does not take it from this sender. Check its pattern and the option authorize`;
-      if (decision.reply === undefined) this.settings.options.onError?.(fromWire('application', decision.code, message));
+      if (decision.reply === undefined) {
+        this.settings.options.onError?.(fromWire('application', decision.code, message));
+      }
     }
   }
 
   onSubscription(session: Session, frame: SubscriptionFrame | CreditFrame): void {
     const { endpoint: path, filter } = frame;
-    // These frames have no reply, so a client without permission is not told. It just gets no messages.
+    // These frames have no reply, so a client without permission is not told. It just gets no
+    // messages.
     if (frame.kind !== 'UNSUBSCRIBE' && this.#authorization(session, path) !== 'allowed') return;
-    const client = this.#clients.get(session) ?? { session, subscriptions: new SubscriptionTable(this.settings), buffer: new ByteBudget(this.settings.subscriberBufferBytes), paths: new Set() };
+    const client = this.#clients.get(session) ?? {
+      session,
+      subscriptions: new SubscriptionTable(this.settings),
+      buffer: new ByteBudget(this.settings.subscriberBufferBytes),
+      paths: new Set(),
+    };
     this.#clients.set(session, client);
     if (frame.kind === 'CREDIT') client.subscriptions.grant(path, filter, frame.limit);
     else if (frame.kind === 'UNSUBSCRIBE') client.subscriptions.unsubscribe(path, filter);
     else if (client.subscriptions.subscribe(path, filter) === 'limit-exceeded') {
-      session.link.close(new WeidaError('limit-exceeded', `closed a connection with more than ${this.settings.maxSubscriptions} filters. Use fewer, or raise maxSubscriptions`));
+      session.link.close(
+        new WeidaError(
+          'limit-exceeded',
+          `closed a connection with more than ${this.settings.maxSubscriptions} filters. Use fewer, or raise maxSubscriptions`,
+        ),
+      );
     }
     this.#update(client, path);
   }
@@ -145,7 +184,10 @@ export class Endpoints implements SessionHandler {
     this.#endpoints.get(path)?.onChange?.(client);
   }
 
-  /** If `authorize` throws or returns an unknown value, access is rejected. It gets no process id, because the system reuses those (weida §9.4). */
+  /**
+   * If `authorize` throws or returns an unknown value, access is rejected. It gets no process id,
+   * because the system reuses those (weida §9.4).
+   */
   #authorization({ link: { identity } }: Session, path: string): Authorization {
     const { authorize } = this.settings.options;
     if (authorize === undefined) return 'allowed';

@@ -1,7 +1,16 @@
 import { CodedError } from '@aepkit/utils';
-import { APPLICATION_CODE, ERROR_CODE, type Uint, WeidaDecodeError, WeidaEncodeError } from '@aepkit/weida-codec';
+import {
+  APPLICATION_CODE,
+  ERROR_CODE,
+  type Uint,
+  WeidaDecodeError,
+  WeidaEncodeError,
+} from '@aepkit/weida-codec';
 
-/** Why an operation failed. The README explains each code. The first eleven are codes of the protocol (weida §6.3, §7). */
+/**
+ * Why an operation failed. The README explains each code. The first eleven are codes of the
+ * protocol (weida §6.3, §7).
+ */
 export type WeidaErrorCode = keyof typeof MESSAGES;
 
 /** The default message of each code. */
@@ -14,7 +23,8 @@ const MESSAGES = {
   shutdown: 'the connection was closed. Connect again',
   rejected: 'the other side rejected the message. Check your permission, or try later',
   'unknown-endpoint': 'the server has nothing at this path. Check the path',
-  unsupported: 'this path serves another pattern. Check whether it takes requests, pushes or subscribers',
+  unsupported:
+    'this path serves another pattern. Check whether it takes requests, pushes or subscribers',
   restarting: 'the server restarts. Try again',
   'no-reply': 'the server took the request but sent no reply. Check its handler',
   'connection-lost': 'the connection ended early. Check that the other side still runs',
@@ -26,52 +36,94 @@ const MESSAGES = {
   'invalid-argument': 'an argument is invalid',
 };
 
-/** The error of this package. A handler can throw `new WeidaError('rejected', reason)` to reject a request. */
+/**
+ * The error of this package. A handler can throw `new WeidaError('rejected', reason)` to reject a
+ * request.
+ */
 export class WeidaError extends CodedError<WeidaErrorCode> {
   override readonly name = 'WeidaError';
   /** The number that the other side sent for this error, if it sent one. */
   readonly wireCode: Uint | undefined;
-  /** True if the message was sent but no complete answer came. The server may have processed it, so a retry can repeat its effect. */
+  /**
+   * True if the message was sent but no complete answer came. The server may have processed it, so
+   * a retry can repeat its effect.
+   */
   readonly indeterminate: boolean;
 
-  constructor(code: WeidaErrorCode, message?: string, options: { cause?: unknown; wireCode?: Uint | undefined; indeterminate?: boolean } = {}) {
+  constructor(
+    code: WeidaErrorCode,
+    message?: string,
+    options: { cause?: unknown; wireCode?: Uint | undefined; indeterminate?: boolean } = {},
+  ) {
     super(code, message ?? MESSAGES[code], options);
     this.wireCode = options.wireCode;
     this.indeterminate = options.indeterminate ?? false;
   }
 }
 
-/** An error, or only its code. Streams store the code, because creating an error takes time and most are never thrown. */
+/**
+ * An error, or only its code. Streams store the code, because creating an error takes time and most
+ * are never thrown.
+ */
 export type Failure = WeidaError | WeidaErrorCode;
 
 /** Returns the error of a failure. */
-export const errorOf = (failure: Failure): WeidaError => (typeof failure === 'string' ? new WeidaError(failure) : failure);
+export const errorOf = (failure: Failure): WeidaError =>
+  typeof failure === 'string' ? new WeidaError(failure) : failure;
 
-/** The protocol has two sets of numbers: `application` to abort a stream or a connection, and `frame` for an ERROR in place of a reply. */
-const WIRE_CODES: Readonly<Record<'application' | 'frame', Readonly<Record<string, number>>>> = { application: APPLICATION_CODE, frame: ERROR_CODE };
+/**
+ * The protocol has two sets of numbers: `application` to abort a stream or a connection, and
+ * `frame` for an ERROR in place of a reply.
+ */
+const WIRE_CODES: Readonly<Record<'application' | 'frame', Readonly<Record<string, number>>>> = {
+  application: APPLICATION_CODE,
+  frame: ERROR_CODE,
+};
 
 /** Returns the name that the codec has for a code: `noReply` for `no-reply`. */
-const codecName = (code: WeidaErrorCode): string => code.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+const codecName = (code: WeidaErrorCode): string =>
+  code.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 
-/** Returns the number to send when this error aborts a stream or a connection. Codes without a number, such as `timeout`, become `canceled`. */
-export const applicationCodeOf = (error: WeidaError): number => WIRE_CODES.application[codecName(error.code)] ?? APPLICATION_CODE.canceled;
+/**
+ * Returns the number to send when this error aborts a stream or a connection. Codes without a
+ * number, such as `timeout`, become `canceled`.
+ */
+export const applicationCodeOf = (error: WeidaError): number =>
+  WIRE_CODES.application[codecName(error.code)] ?? APPLICATION_CODE.canceled;
 
-/** Creates the error for a number from the other side. An unknown number is a general failure (weida §6.3). */
-export function fromWire(set: 'application' | 'frame', wireCode: Uint, message?: string): WeidaError {
-  const code = (Object.keys(MESSAGES) as WeidaErrorCode[]).find((each) => WIRE_CODES[set][codecName(each)] === wireCode);
+/**
+ * Creates the error for a number from the other side. An unknown number is a general failure (weida
+ * §6.3).
+ */
+export function fromWire(
+  set: 'application' | 'frame',
+  wireCode: Uint,
+  message?: string,
+): WeidaError {
+  const code = (Object.keys(MESSAGES) as WeidaErrorCode[]).find(
+    (each) => WIRE_CODES[set][codecName(each)] === wireCode,
+  );
   return new WeidaError(code ?? 'internal', message, { wireCode });
 }
 
 /** Converts an error of the codec or the application. */
 export function toWeidaError(cause: unknown): WeidaError {
   if (cause instanceof WeidaError) return cause;
-  if (cause instanceof WeidaEncodeError) return new WeidaError('invalid-argument', cause.message, { cause });
+  if (cause instanceof WeidaEncodeError) {
+    return new WeidaError('invalid-argument', cause.message, { cause });
+  }
   if (cause instanceof WeidaDecodeError) {
     // The only decode error with the scope `stream` is `truncated-header`: the data ended early.
     const code = cause.scope === 'connection' ? 'protocol-violation' : 'connection-lost';
-    return new WeidaError(code, `the other side sent invalid data: ${cause.message}. Check that it speaks weida 0`, { cause });
+    return new WeidaError(
+      code,
+      `the other side sent invalid data: ${cause.message}. Check that it speaks weida 0`,
+      { cause },
+    );
   }
-  return new WeidaError('internal', cause instanceof Error ? cause.message : String(cause), { cause });
+  return new WeidaError('internal', cause instanceof Error ? cause.message : String(cause), {
+    cause,
+  });
 }
 
 /** Returns a copy of an error that is marked as `indeterminate`. */

@@ -14,8 +14,8 @@ export interface Messages<M = Message> extends AsyncIterableIterator<M, undefine
 }
 
 /**
- * Messages that wait for the application. The option `endpointQueue` limits their number. The streams of further messages stay open, which
- * slows their senders down (weida §10).
+ * Messages that wait for the application. The option `endpointQueue` limits their number. The
+ * streams of further messages stay open, which slows their senders down (weida §10).
  */
 export class Inbox<M> implements Messages<M> {
   readonly #slots: Semaphore;
@@ -35,7 +35,10 @@ export class Inbox<M> implements Messages<M> {
     this.#onClose = onClose;
   }
 
-  /** Queues an incoming message as soon as there is space. Only its header has been read: the payload follows on its stream. */
+  /**
+   * Queues an incoming message as soon as there is space. Only its header has been read: the
+   * payload follows on its stream.
+   */
   add(transfer: Transfer): void {
     const { stream, session } = transfer;
     if (this.#isClosed) {
@@ -53,7 +56,14 @@ export class Inbox<M> implements Messages<M> {
     stream.onClose(() => {
       if (isQueued) return;
       stopWaiting();
-      if (!this.#isClosed) session.warn(new WeidaError('connection-lost', 'dropped a message that found no space before its connection ended. Read faster, or raise endpointQueue'));
+      if (!this.#isClosed) {
+        session.warn(
+          new WeidaError(
+            'connection-lost',
+            'dropped a message that found no space before its connection ended. Read faster, or raise endpointQueue',
+          ),
+        );
+      }
     });
   }
 
@@ -70,7 +80,9 @@ export class Inbox<M> implements Messages<M> {
     this.end();
     this.#onClose();
     // Each `#take` lets a waiting message into the queue, so this loop rejects those too.
-    for (let transfer = this.#take(); transfer !== undefined; transfer = this.#take()) transfer.stream.stop(APPLICATION_CODE.rejected);
+    for (let transfer = this.#take(); transfer !== undefined; transfer = this.#take()) {
+      transfer.stream.stop(APPLICATION_CODE.rejected);
+    }
   }
 
   async next(): Promise<IteratorResult<M, undefined>> {

@@ -1,5 +1,6 @@
-// In this package, "weida §3" and OPEN-1 refer to spec/weida-wire-v0.md. From the bottom up: a transport makes links (connections), a link
-// carries streams, and a session speaks the protocol on a link. Each message has a stream of its own, and is then called a transfer.
+// In this package, "weida §3" and OPEN-1 refer to spec/weida-wire-v0.md. From the bottom up: a
+// transport makes links (connections), a link carries streams, and a session speaks the protocol on
+// a link. Each message has a stream of its own, and is then called a transfer.
 export { WeidaError } from './errors.js';
 export { connect } from './peer.js';
 export { serve } from './server.js';
@@ -8,7 +9,14 @@ export { unixAddress } from './transport/address.js';
 export type { WeidaErrorCode } from './errors.js';
 export type { Messages } from './inbox.js';
 export type { Message, ReadOptions } from './message.js';
-export type { Authorize, CommonOptions, ConnectOptions, Limits, ServeOptions, Status } from './options.js';
+export type {
+  Authorize,
+  CommonOptions,
+  ConnectOptions,
+  Limits,
+  ServeOptions,
+  Status,
+} from './options.js';
 export type { Metadata, Payload } from './payload.js';
 export type { CallOptions, Peer, PushOptions } from './peer.js';
 export type { Publisher } from './publisher.js';

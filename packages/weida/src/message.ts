@@ -1,5 +1,10 @@
 import { after, checkLimit, systemTimers } from '@aepkit/utils';
-import { APPLICATION_CODE, type DataFrame, type TraceContext, traceContext } from '@aepkit/weida-codec';
+import {
+  APPLICATION_CODE,
+  type DataFrame,
+  type TraceContext,
+  traceContext,
+} from '@aepkit/weida-codec';
 
 import { asIndeterminate, WeidaError } from './errors.js';
 import type { Transfer } from './session.js';
@@ -14,8 +19,8 @@ export interface ReadOptions {
 }
 
 /**
- * An incoming message. Read its payload once: as a whole, or with `for await` in chunks. If the sender gives up or dies before the end,
- * reading throws a {@link WeidaError}.
+ * An incoming message. Read its payload once: as a whole, or with `for await` in chunks. If the
+ * sender gives up or dies before the end, reading throws a {@link WeidaError}.
  */
 export class Message implements AsyncIterable<Uint8Array> {
   /** All header fields, such as `contentType`. The sender has set them, so they can be untrue. */
@@ -24,7 +29,10 @@ export class Message implements AsyncIterable<Uint8Array> {
   readonly topic: string;
   /** The sending process, or `undefined` for `weida+inproc://`. */
   readonly peer: PeerIdentity | undefined;
-  /** With the option `ordering`: the number of messages of this topic that were skipped directly before this one. Otherwise 0. */
+  /**
+   * With the option `ordering`: the number of messages of this topic that were skipped directly
+   * before this one. Otherwise 0.
+   */
   readonly missed: number;
   protected readonly transfer: Transfer;
   protected bytesRead = 0;
@@ -42,11 +50,16 @@ export class Message implements AsyncIterable<Uint8Array> {
         if (!this.#hasReader) this.discard();
       };
       // `after` starts the timer now, and returns a function that stops the timer.
-      transfer.stream.onClose(after(systemTimers, transfer.session.link.settings.idleTimeoutMs, discardIfUnused));
+      transfer.stream.onClose(
+        after(systemTimers, transfer.session.link.settings.idleTimeoutMs, discardIfUnused),
+      );
     }
   }
 
-  /** The W3C trace context, if the sender gave a valid one. To pass it on, spread it into the options of a call. */
+  /**
+   * The W3C trace context, if the sender gave a valid one. To pass it on, spread it into the
+   * options of a call.
+   */
   get trace(): TraceContext | undefined {
     return traceContext(this.header);
   }
@@ -55,7 +68,12 @@ export class Message implements AsyncIterable<Uint8Array> {
   async bytes(options: ReadOptions = {}): Promise<Uint8Array> {
     const maxBytes = checkLimit('maxBytes', options.maxBytes ?? DEFAULT_MAX_BYTES, 0);
     return await this.collect((length) => {
-      if (length > maxBytes) throw new WeidaError('too-large', `the payload has more than ${maxBytes} bytes. Send less, or read it with a larger maxBytes`);
+      if (length > maxBytes) {
+        throw new WeidaError(
+          'too-large',
+          `the payload has more than ${maxBytes} bytes. Send less, or read it with a larger maxBytes`,
+        );
+      }
     });
   }
 
@@ -74,7 +92,10 @@ export class Message implements AsyncIterable<Uint8Array> {
     }
   }
 
-  /** Drops the rest of the payload. This happens automatically if you do not start to read a large payload within `idleTimeoutMs`. */
+  /**
+   * Drops the rest of the payload. This happens automatically if you do not start to read a large
+   * payload within `idleTimeoutMs`.
+   */
   discard(): void {
     const { stream } = this.transfer;
     // A requester that drops the reply gives up the whole call, including its upload (weida §9.3).
@@ -101,14 +122,19 @@ export class Message implements AsyncIterable<Uint8Array> {
     this.#startReading();
     let whole = stream.readNow() ?? Buffer.alloc(0);
     this.bytesRead = whole.length;
-    const cancelTimer = stream.isReadEnded ? undefined : stream.abortAfter(session.link.settings.idleTimeoutMs);
+    const cancelTimer = stream.isReadEnded
+      ? undefined
+      : stream.abortAfter(session.link.settings.idleTimeoutMs);
     try {
       checkLength(this.bytesRead);
       if (stream.isFullyRead) return whole;
       for (let chunk = await this.#next(); chunk !== undefined; chunk = await this.#next()) {
         checkLength(this.bytesRead);
-        // One growing buffer, because a list of tiny chunks would take far more memory than their bytes.
-        if (this.bytesRead > whole.length) whole = Buffer.concat([whole], Math.max(this.bytesRead, 2 * whole.length));
+        // One growing buffer, because a list of tiny chunks would take far more memory than their
+        // bytes.
+        if (this.bytesRead > whole.length) {
+          whole = Buffer.concat([whole], Math.max(this.bytesRead, 2 * whole.length));
+        }
         whole.set(chunk, this.bytesRead - chunk.length);
       }
       return whole.subarray(0, this.bytesRead);
@@ -121,7 +147,12 @@ export class Message implements AsyncIterable<Uint8Array> {
   }
 
   #startReading(): void {
-    if (this.#hasReader) throw new WeidaError('invalid-argument', 'a payload can be read only once. Keep the first result');
+    if (this.#hasReader) {
+      throw new WeidaError(
+        'invalid-argument',
+        'a payload can be read only once. Keep the first result',
+      );
+    }
     this.#hasReader = true;
   }
 
@@ -130,8 +161,15 @@ export class Message implements AsyncIterable<Uint8Array> {
     try {
       const chunk = await stream.read();
       this.bytesRead += chunk?.length ?? 0;
-      // The announced length is only a hint (weida §6.2). But `plain` framing has no end marker, so missing bytes are its only sign of a dead sender.
-      if (chunk === undefined && stream.isEndUncertain && this.bytesRead < (this.header.contentLen ?? 0)) throw new WeidaError('connection-lost');
+      // The announced length is only a hint (weida §6.2). But `plain` framing has no end marker, so
+      // missing bytes are its only sign of a dead sender.
+      if (
+        chunk === undefined &&
+        stream.isEndUncertain &&
+        this.bytesRead < (this.header.contentLen ?? 0)
+      ) {
+        throw new WeidaError('connection-lost');
+      }
       return chunk;
     } catch (cause) {
       const error = session.handleReadError(cause);

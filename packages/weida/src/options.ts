@@ -1,24 +1,56 @@
 import { checkInteger, resolveLimits } from '@aepkit/utils';
-import { BACKPRESSURE, DEFAULT_CONNECTION_LIMITS, DEFAULT_RUNTIME_LIMITS, ORDERING, type Authorization, type ConnectionLimits, type GuaranteeSet, type HelloOptions, type RuntimeLimits } from '@aepkit/weida-codec';
+import {
+  type Authorization,
+  BACKPRESSURE,
+  type ConnectionLimits,
+  DEFAULT_CONNECTION_LIMITS,
+  DEFAULT_RUNTIME_LIMITS,
+  type GuaranteeSet,
+  type HelloOptions,
+  ORDERING,
+  type RuntimeLimits,
+} from '@aepkit/weida-codec';
 
 import type { WeidaError } from './errors.js';
 
-type ConnectionLimit = 'maxHeaderBytes' | 'maxHeaderStreams' | 'headerTimeoutMs' | 'helloTimeoutMs' | 'idleTimeoutMs' | 'maxLocalStreams';
-type PatternLimit = 'maxSubscriptions' | 'subscriberBufferBytes' | 'maxParkedReverse' | 'endpointQueue';
+type ConnectionLimit =
+  | 'maxHeaderBytes'
+  | 'maxHeaderStreams'
+  | 'headerTimeoutMs'
+  | 'helloTimeoutMs'
+  | 'idleTimeoutMs'
+  | 'maxLocalStreams';
+type PatternLimit =
+  'maxSubscriptions' | 'subscriberBufferBytes' | 'maxParkedReverse' | 'endpointQueue';
 
 /** The limits of weida §10 that apply to local transports. The README lists their defaults. */
-export type Limits = Pick<ConnectionLimits & RuntimeLimits, ConnectionLimit | PatternLimit | 'maxConnections' | 'shutdownTimeoutMs'>;
+export type Limits = Pick<
+  ConnectionLimits & RuntimeLimits,
+  ConnectionLimit | PatternLimit | 'maxConnections' | 'shutdownTimeoutMs'
+>;
 
 /** Options of both `serve` and `connect`. */
 export interface CommonOptions extends Partial<Limits> {
-  /** Keeps the newest publication of each topic for a subscriber that cannot take it yet (weida §6.5). Both sides must set it. Default: false. */
+  /**
+   * Keeps the newest publication of each topic for a subscriber that cannot take it yet (weida
+   * §6.5). Both sides must set it. Default: false.
+   */
   readonly coalesce?: boolean | undefined;
-  /** Called for errors that no call can throw, such as a failed handler, a hostile peer or a lost push. It must not throw. */
+  /**
+   * Called for errors that no call can throw, such as a failed handler, a hostile peer or a lost
+   * push. It must not throw.
+   */
   readonly onError?: ((error: WeidaError) => void) | undefined;
 }
 
-/** Decides whether a user may use a path. `hidden` answers as if the path did not exist. `user` is `undefined` for `weida+inproc://`. */
-export type Authorize = (user: { readonly uid: number; readonly gid: number } | undefined, path: string) => Authorization;
+/**
+ * Decides whether a user may use a path. `hidden` answers as if the path did not exist. `user` is
+ * `undefined` for `weida+inproc://`.
+ */
+export type Authorize = (
+  user: { readonly uid: number; readonly gid: number } | undefined,
+  path: string,
+) => Authorization;
 
 /** Options of `serve`. */
 export interface ServeOptions extends CommonOptions {
@@ -28,51 +60,97 @@ export interface ServeOptions extends CommonOptions {
   readonly socketMode?: number | undefined;
 }
 
-/** A change of the connection for one path or subscription. `disconnected` also reports each failed attempt. */
-export type Status = { readonly type: 'connected'; readonly path: string } | { readonly type: 'disconnected'; readonly path: string; readonly error: WeidaError };
+/**
+ * A change of the connection for one path or subscription. `disconnected` also reports each failed
+ * attempt.
+ */
+export type Status =
+  | { readonly type: 'connected'; readonly path: string }
+  | { readonly type: 'disconnected'; readonly path: string; readonly error: WeidaError };
 
 /** Options of `connect`. */
 export interface ConnectOptions extends CommonOptions {
-  /** If false, calls fail instead of waiting for the server, and a subscription ends with its connection. Default: true. */
+  /**
+   * If false, calls fail instead of waiting for the server, and a subscription ends with its
+   * connection. Default: true.
+   */
   readonly reconnect?: boolean | undefined;
-  /** Numbers pushes and publications. `detect` sets `message.missed`. `reassemble` also restores their order. Default: no numbers. */
+  /**
+   * Numbers pushes and publications. `detect` sets `message.missed`. `reassemble` also restores
+   * their order. Default: no numbers.
+   */
   readonly ordering?: 'detect' | 'reassemble' | undefined;
   /** The user that the server of a Unix socket must run as. Default: any user. */
   readonly serverUid?: number | undefined;
-  /** `plain` is for old servers that do not mark the end of a payload. It cannot always tell a cut payload from a whole one. Default: `chunks`. */
+  /**
+   * `plain` is for old servers that do not mark the end of a payload. It cannot always tell a cut
+   * payload from a whole one. Default: `chunks`.
+   */
   readonly framing?: 'chunks' | 'plain' | undefined;
   /** Called when a connection starts or ends. It must not throw. */
   readonly onStatus?: ((status: Status) => void) | undefined;
 }
 
-/** Everything that a server or client was started with: its checked limits, its guarantees, and the other options. */
+/**
+ * Everything that a server or client was started with: its checked limits, its guarantees, and the
+ * other options.
+ */
 export interface Settings extends Limits {
   /** The guarantees that this side announces when a connection starts. */
   readonly guarantees: Pick<HelloOptions, 'offered' | 'required'>;
   readonly options: ServeOptions & ConnectOptions;
 }
 
-const ORDERINGS = { none: ORDERING.none, detect: ORDERING.perProducerDetect, reassemble: ORDERING.perProducerReassemble };
+const ORDERINGS = {
+  none: ORDERING.none,
+  detect: ORDERING.perProducerDetect,
+  reassemble: ORDERING.perProducerReassemble,
+};
 
 /** Default time for a call and for `drain`, in milliseconds. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
 
-/** Returns the settings, with a default for each missing limit. Throws `RangeError` for an invalid limit. */
-export function settingsOf(options: Settings['options'], guarantees: Settings['guarantees']): Settings {
+/**
+ * Returns the settings, with a default for each missing limit. Throws `RangeError` for an invalid
+ * limit.
+ */
+export function settingsOf(
+  options: Settings['options'],
+  guarantees: Settings['guarantees'],
+): Settings {
   // `maxParkedReverse` is the only limit that can be 0, so it has its own check below.
   const { maxParkedReverse: wanted, ...others } = options;
   const limits = resolveLimits(others, { ...DEFAULT_CONNECTION_LIMITS, ...DEFAULT_RUNTIME_LIMITS });
-  // `FrameReader` accepts at most 2^30. Without this check, a larger value would throw only when a peer connects.
+  // `FrameReader` accepts at most 2^30. Without this check, a larger value would throw only when a
+  // peer connects.
   checkInteger('maxHeaderBytes', limits.maxHeaderBytes, 1, 2 ** 30);
-  // The sockets that a subscriber opens in advance ("parks") count as streams. One stream must remain for SUBSCRIBE.
+  // The sockets that a subscriber opens in advance ("parks") count as streams. One stream must
+  // remain for SUBSCRIBE.
   const most = checkInteger('maxLocalStreams', limits.maxLocalStreams, 1) - 1;
-  const maxParkedReverse = checkInteger('maxParkedReverse', wanted ?? Math.min(limits.maxParkedReverse, most), 0, most);
+  const maxParkedReverse = checkInteger(
+    'maxParkedReverse',
+    wanted ?? Math.min(limits.maxParkedReverse, most),
+    0,
+    most,
+  );
   return { ...limits, maxParkedReverse, guarantees, options };
 }
 
 /** Returns the guarantees that a side offers. Throws `RangeError` for an invalid ordering. */
-export function guaranteesOf({ coalesce }: CommonOptions, ordering: 'none' | 'detect' | 'reassemble' = 'none'): GuaranteeSet {
-  if (!Object.hasOwn(ORDERINGS, ordering)) throw new RangeError('ordering must be detect or reassemble');
-  if (coalesce && ordering === 'reassemble') throw new RangeError('coalesce drops messages that reassemble would wait for. Set ordering to detect');
-  return { ordering: ORDERINGS[ordering], backpressure: coalesce ? BACKPRESSURE.coalesce : BACKPRESSURE.block };
+export function guaranteesOf(
+  { coalesce }: CommonOptions,
+  ordering: 'none' | 'detect' | 'reassemble' = 'none',
+): GuaranteeSet {
+  if (!Object.hasOwn(ORDERINGS, ordering)) {
+    throw new RangeError('ordering must be detect or reassemble');
+  }
+  if (coalesce && ordering === 'reassemble') {
+    throw new RangeError(
+      'coalesce drops messages that reassemble would wait for. Set ordering to detect',
+    );
+  }
+  return {
+    ordering: ORDERINGS[ordering],
+    backpressure: coalesce ? BACKPRESSURE.coalesce : BACKPRESSURE.block,
+  };
 }

@@ -5,14 +5,22 @@ import { type Agreed, type DataFrame, encodeFrame, type Frame } from '@aepkit/we
 import { ignoreError, toWeidaError, WeidaError } from './errors.js';
 import type { Stream } from './transport/stream.js';
 
-/** Large payloads are written in pieces of this size, so that the idle timeout sees their progress. */
+/**
+ * Large payloads are written in pieces of this size, so that the idle timeout sees their progress.
+ */
 const PIECE_BYTES = 65_536;
 
-/** Data to send. A string is sent as UTF-8, bytes are sent unchanged, and an async iterable of those is streamed. Anything else becomes JSON. */
-export type Payload = string | Uint8Array | AsyncIterable<string | Uint8Array> | number | boolean | object | null;
+/**
+ * Data to send. A string is sent as UTF-8, bytes are sent unchanged, and an async iterable of those
+ * is streamed. Anything else becomes JSON.
+ */
+export type Payload =
+  string | Uint8Array | AsyncIterable<string | Uint8Array> | number | boolean | object | null;
 
 /** Header fields that an application can set (weida §6.2). */
-export type Metadata = Partial<Record<'topic' | 'contentType' | 'traceparent' | 'tracestate', string | undefined>>;
+export type Metadata = Partial<
+  Record<'topic' | 'contentType' | 'traceparent' | 'tracestate', string | undefined>
+>;
 
 /** A header with its payload. */
 export interface Outgoing {
@@ -21,14 +29,27 @@ export interface Outgoing {
 }
 
 /** Returns the header and body for a payload. Throws `invalid-argument` if it cannot be sent. */
-export function toOutgoing(endpoint: string | undefined, payload: Payload, metadata: Metadata): Outgoing {
-  // Without a listener, an error before we start to read, such as a missing file, would end the process. The error is not lost: reading throws it.
+export function toOutgoing(
+  endpoint: string | undefined,
+  payload: Payload,
+  metadata: Metadata,
+): Outgoing {
+  // Without a listener, an error before we start to read, such as a missing file, would end the
+  // process. The error is not lost: reading throws it.
   if (payload instanceof Readable) payload.on('error', ignoreError);
   const raw = isStreamed(payload) ? payload : asBytes(payload);
   const body = raw ?? toJson(payload);
-  const { topic, traceparent, tracestate, contentType = raw === undefined ? 'application/json' : undefined } = metadata;
+  const {
+    topic,
+    traceparent,
+    tracestate,
+    contentType = raw === undefined ? 'application/json' : undefined,
+  } = metadata;
   const contentLen = isStreamed(body) ? undefined : body.length;
-  return { header: { kind: 'DATA', endpoint, contentLen, contentType, traceparent, tracestate, topic }, body };
+  return {
+    header: { kind: 'DATA', endpoint, contentLen, contentType, traceparent, tracestate, topic },
+    body,
+  };
 }
 
 /** Returns whether a payload is an async iterable. */
@@ -39,7 +60,9 @@ export function isStreamed(payload: unknown): payload is AsyncIterable<unknown> 
 function asBytes(value: unknown): Uint8Array | undefined {
   if (typeof value === 'string') return Buffer.from(value);
   if (value instanceof ArrayBuffer) return new Uint8Array(value);
-  return ArrayBuffer.isView(value) ? new Uint8Array(value.buffer, value.byteOffset, value.byteLength) : undefined;
+  return ArrayBuffer.isView(value)
+    ? new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
+    : undefined;
 }
 
 function toJson(value: unknown): Uint8Array {
@@ -47,13 +70,17 @@ function toJson(value: unknown): Uint8Array {
     // For a function or `undefined`, `stringify` returns `undefined`, and `Buffer.from` throws.
     return Buffer.from(JSON.stringify(value));
   } catch (cause) {
-    throw new WeidaError('invalid-argument', 'the payload must be a string, bytes, an async iterable or a JSON value', { cause });
+    throw new WeidaError(
+      'invalid-argument',
+      'the payload must be a string, bytes, an async iterable or a JSON value',
+      { cause },
+    );
   }
 }
 
 /**
- * Encodes a frame as the "head" of a stream: all bytes before the payload. Throws `invalid-argument` if a field is invalid, or too large
- * for the limit `agreed` with the peer.
+ * Encodes a frame as the "head" of a stream: all bytes before the payload. Throws
+ * `invalid-argument` if a field is invalid, or too large for the limit `agreed` with the peer.
  */
 export function encodeHead(frame: Frame, agreed?: Agreed): Uint8Array {
   try {
@@ -73,29 +100,51 @@ export function checkPath(path: string): void {
 export async function* piecesOf(body: Outgoing['body']): AsyncGenerator<Uint8Array> {
   for await (const chunk of isStreamed(body) ? body : [body]) {
     const bytes = asBytes(chunk);
-    if (bytes === undefined) throw new WeidaError('invalid-argument', 'a streamed payload must yield strings or bytes');
-    for (let at = 0; at < bytes.length; at += PIECE_BYTES) yield bytes.subarray(at, at + PIECE_BYTES);
+    if (bytes === undefined) {
+      throw new WeidaError('invalid-argument', 'a streamed payload must yield strings or bytes');
+    }
+    for (let at = 0; at < bytes.length; at += PIECE_BYTES) {
+      yield bytes.subarray(at, at + PIECE_BYTES);
+    }
   }
 }
 
-/** Writes a whole message and ends the stream. If that fails, it aborts the stream, so that a part is never read as the whole. */
-export async function writeTransfer(stream: Stream, head: Uint8Array, body: Outgoing['body']): Promise<void> {
+/**
+ * Writes a whole message and ends the stream. If that fails, it aborts the stream, so that a part
+ * is never read as the whole.
+ */
+export async function writeTransfer(
+  stream: Stream,
+  head: Uint8Array,
+  body: Outgoing['body'],
+): Promise<void> {
   try {
     if (!isStreamed(body) && body.length <= PIECE_BYTES) await stream.write([head, body], 'fin');
     // Also watch the stream, because it can fail while we wait for the next piece of the source.
-    else await Promise.race([writePieces(stream, head, body), stream.failed().then((error) => Promise.reject(error))]);
+    else {
+      await Promise.race([
+        writePieces(stream, head, body),
+        stream.failed().then((error) => Promise.reject(error)),
+      ]);
+    }
   } catch (cause) {
     const error = toWeidaError(cause);
     if (body instanceof Readable) body.destroy();
-    // `cancel` gives up both directions, `reset` only ours. If the other side has declined the payload (`failure` is set), its answer may still arrive.
+    // `cancel` gives up both directions, `reset` only ours. If the other side has declined the
+    // payload (`failure` is set), its answer may still arrive.
     if (stream.failure === undefined) stream.cancel(error);
     else stream.reset();
     throw error;
   }
 }
 
-async function writePieces(stream: Stream, head: Uint8Array, body: Outgoing['body']): Promise<void> {
-  // The loop must start even if this write fails, because only leaving a `for await` closes the source. The next write then throws the error.
+async function writePieces(
+  stream: Stream,
+  head: Uint8Array,
+  body: Outgoing['body'],
+): Promise<void> {
+  // The loop must start even if this write fails, because only leaving a `for await` closes the
+  // source. The next write then throws the error.
   await stream.write([head], 'more').catch(ignoreError);
   for await (const piece of piecesOf(body)) await stream.write([piece], 'more');
   await stream.write([], 'fin');

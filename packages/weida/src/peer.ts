@@ -5,7 +5,15 @@ import { Dialer } from './dialer.js';
 import { asIndeterminate, errorOf, ignoreError, toWeidaError, WeidaError } from './errors.js';
 import { Message } from './message.js';
 import { type ConnectOptions, DEFAULT_TIMEOUT_MS, guaranteesOf, settingsOf } from './options.js';
-import { checkPath, encodeHead, isStreamed, type Metadata, type Payload, toOutgoing, writeTransfer } from './payload.js';
+import {
+  checkPath,
+  encodeHead,
+  isStreamed,
+  type Metadata,
+  type Payload,
+  toOutgoing,
+  writeTransfer,
+} from './payload.js';
 import type { Session } from './session.js';
 import { Subscriber, type SubscriberOptions, type Subscription } from './subscription.js';
 import { transportOf } from './transport/address.js';
@@ -21,8 +29,8 @@ export interface CallOptions extends Readonly<Metadata> {
   /** Cancels the call, and also the reading of its reply. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Time until the reply starts or the push is sent, in milliseconds. It includes the wait for a connection. Default: 30,000, not counting
-   * the upload of an async iterable.
+   * Time until the reply starts or the push is sent, in milliseconds. It includes the wait for a
+   * connection. Default: 30,000, not counting the upload of an async iterable.
    */
   readonly timeoutMs?: number | undefined;
 }
@@ -30,10 +38,13 @@ export interface CallOptions extends Readonly<Metadata> {
 /** Options of a push. */
 export interface PushOptions extends CallOptions {
   /**
-   * Asks a queue to report when the message reaches these levels: 2 is accepted, and 5 is processed (weida §6.7). The push then lasts until
-   * the report ends, and `timeoutMs` includes that wait. Unix sockets cannot carry such a report.
+   * Asks a queue to report when the message reaches these levels: 2 is accepted, and 5 is processed
+   * (weida §6.7). The push then lasts until the report ends, and `timeoutMs` includes that wait.
+   * Unix sockets cannot carry such a report.
    */
-  readonly report?: { readonly levels: readonly number[]; readonly onRecord: (record: CursorRecord) => void } | undefined;
+  readonly report?:
+    | { readonly levels: readonly number[]; readonly onRecord: (record: CursorRecord) => void }
+    | undefined;
 }
 
 /** The connection for the calls to one path. */
@@ -57,12 +68,17 @@ interface Call {
 /**
  * Creates a client. It connects at the first call, so the server can start later.
  *
- * @throws {@link WeidaError} `invalid-argument` or `unavailable` for the address; `RangeError` for an invalid option
+ * @throws {@link WeidaError} `invalid-argument` or `unavailable` for the address; `RangeError` for
+ *   an invalid option
  */
 export function connect(address: string, options: ConnectOptions = {}): Peer {
-  if (![undefined, 'chunks', 'plain'].includes(options.framing)) throw new RangeError('framing must be chunks or plain');
+  if (![undefined, 'chunks', 'plain'].includes(options.framing)) {
+    throw new RangeError('framing must be chunks or plain');
+  }
   const guarantees = guaranteesOf(options, options.ordering);
-  return new Peer(transportOf(address, settingsOf(options, { offered: guarantees, required: guarantees })));
+  return new Peer(
+    transportOf(address, settingsOf(options, { offered: guarantees, required: guarantees })),
+  );
 }
 
 /** A client of one server. It never sends a message twice. Its calls throw {@link WeidaError}. */
@@ -77,7 +93,10 @@ export class Peer implements AsyncDisposable {
     this.#transport = transport;
   }
 
-  /** Sends a request. Resolves when the reply starts, which can be before a streamed request has ended (weida §9.1). */
+  /**
+   * Sends a request. Resolves when the reply starts, which can be before a streamed request has
+   * ended (weida §9.1).
+   */
   request(path: string, payload: Payload = '', options: CallOptions = {}): Promise<Message> {
     return this.#call(path, payload, options, async ({ session, stream, header, upload }) => {
       // If the upload fails, reading the reply reports the reason.
@@ -90,24 +109,41 @@ export class Peer implements AsyncDisposable {
   }
 
   /**
-   * Sends a one-way message. Resolves when the transport of the server has all bytes, which does not mean that they were processed (weida §9.2).
-   * A later rejection goes to `onError`. Waits while the server is not reading.
+   * Sends a one-way message. Resolves when the transport of the server has all bytes, which does
+   * not mean that they were processed (weida §9.2). A later rejection goes to `onError`. Waits
+   * while the server is not reading.
    */
   push(path: string, payload: Payload, options: PushOptions = {}): Promise<void> {
     return this.#call(path, payload, options, async (call) => {
       if (options.report !== undefined) return pushWithReport(call, options.report);
       const { session, stream, header, upload } = call;
       await upload(session.encodeNumbered(header));
-      session.untilTaken(stream).catch((error: unknown) => this.#transport.settings.options.onError?.(toWeidaError(error)));
+      session
+        .untilTaken(stream)
+        .catch((error: unknown) => this.#transport.settings.options.onError?.(toWeidaError(error)));
     });
   }
 
-  /** Subscribes to topics at a path. In a filter, `*` is one segment and a final `#` is the rest. Default: all topics. */
-  subscribe(path: string, filter: string | readonly string[] = '', options: Pick<CallOptions, 'signal'> = {}): Subscription {
-    return this.addSubscriber({ path, filters: [filter].flat(), signal: options.signal, toMessage: (transfer) => new Message(transfer) });
+  /**
+   * Subscribes to topics at a path. In a filter, `*` is one segment and a final `#` is the rest.
+   * Default: all topics.
+   */
+  subscribe(
+    path: string,
+    filter: string | readonly string[] = '',
+    options: Pick<CallOptions, 'signal'> = {},
+  ): Subscription {
+    return this.addSubscriber({
+      path,
+      filters: [filter].flat(),
+      signal: options.signal,
+      toMessage: (transfer) => new Message(transfer),
+    });
   }
 
-  /** @internal Not private, because `consume` in broker/consume.ts subscribes with its own options. */
+  /**
+   * @internal Not private, because `consume` in broker/consume.ts subscribes with its own options.
+   */
   addSubscriber<M>(options: SubscriberOptions<M>): Subscription<M> {
     this.#checkOpen();
     const subscriber = new Subscriber(this.#transport, options);
@@ -117,8 +153,9 @@ export class Peer implements AsyncDisposable {
   }
 
   /**
-   * Rejects new calls, waits until all requests have their replies and the server has taken all pushes, and closes. Subscriptions end after
-   * the messages that have arrived. Resolves to false if it had to abort a transfer.
+   * Rejects new calls, waits until all requests have their replies and the server has taken all
+   * pushes, and closes. Subscriptions end after the messages that have arrived. Resolves to false
+   * if it had to abort a transfer.
    *
    * @param timeoutMs maximum wait. Default: 30,000
    */
@@ -128,7 +165,14 @@ export class Peer implements AsyncDisposable {
     const drainRoute = async ({ dialer, calls, idleTimer }: Route): Promise<boolean> => {
       clearTimeout(idleTimer);
       const isDone = await this.#changed.until(() => calls.size === 0, timeoutMs);
-      for (const call of calls) call.cancel(new WeidaError('shutdown', 'the client closed before the call was finished. Use drain() to wait longer'));
+      for (const call of calls) {
+        call.cancel(
+          new WeidaError(
+            'shutdown',
+            'the client closed before the call was finished. Use drain() to wait longer',
+          ),
+        );
+      }
       await dialer.drain(0);
       return isDone;
     };
@@ -147,21 +191,40 @@ export class Peer implements AsyncDisposable {
   }
 
   /** Opens a stream and runs a call on it, with its timeout and signal. */
-  async #call<T>(path: string, payload: Payload, options: CallOptions, run: (call: Call) => Promise<T>): Promise<T> {
+  async #call<T>(
+    path: string,
+    payload: Payload,
+    options: CallOptions,
+    run: (call: Call) => Promise<T>,
+  ): Promise<T> {
     const timeoutMs = checkDuration('timeoutMs', options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
     const { header, body } = toOutgoing(path, payload, options);
     this.#checkOpen();
     const { dialer, calls, idleTimer } = this.#routes.get(path) ?? this.#addRoute(path);
-    if (calls.size >= MAX_CALLS) throw new WeidaError('limit-exceeded', `${MAX_CALLS} calls to ${path} are unfinished. Await some before you start more`);
+    if (calls.size >= MAX_CALLS) {
+      throw new WeidaError(
+        'limit-exceeded',
+        `${MAX_CALLS} calls to ${path} are unfinished. Await some before you start more`,
+      );
+    }
     const cancellation = new Cancellation();
     // The default timeout does not count a streamed upload, and starts again after it.
     let isTimerPaused = false;
     // The timer also runs without a timeout: it keeps the process alive while the call waits.
-    const timer = setTimeout(() => {
-      if (isTimerPaused || timeoutMs === Infinity) return;
-      const advice = dialer.lastError?.message ?? 'check the server, or allow more time';
-      cancellation.cancel(new WeidaError('timeout', `the call to ${path} took more than ${timeoutMs} ms: ${advice}`, { cause: dialer.lastError }));
-    }, Math.min(timeoutMs, MAX_TIMER_MS));
+    const timer = setTimeout(
+      () => {
+        if (isTimerPaused || timeoutMs === Infinity) return;
+        const advice = dialer.lastError?.message ?? 'check the server, or allow more time';
+        cancellation.cancel(
+          new WeidaError(
+            'timeout',
+            `the call to ${path} took more than ${timeoutMs} ms: ${advice}`,
+            { cause: dialer.lastError },
+          ),
+        );
+      },
+      Math.min(timeoutMs, MAX_TIMER_MS),
+    );
     const stopListening = onAbort(options.signal, (error) => cancellation.cancel(error));
     const forget = (): void => {
       stopListening();
@@ -202,19 +265,32 @@ export class Peer implements AsyncDisposable {
       this.#routes.delete(path);
       void route.dialer.drain(0);
     };
-    const idleTimer = setTimeout(closeIfUnused, Math.min(this.#transport.settings.idleTimeoutMs, MAX_TIMER_MS)).unref();
+    const idleTimer = setTimeout(
+      closeIfUnused,
+      Math.min(this.#transport.settings.idleTimeoutMs, MAX_TIMER_MS),
+    ).unref();
     const route: Route = { dialer: new Dialer(this.#transport, path), calls: new Set(), idleTimer };
     this.#routes.set(path, route);
     return route;
   }
 
   #checkOpen(): void {
-    if (this.#isClosing) throw new WeidaError('shutdown', 'the client is closed. Call connect() again');
+    if (this.#isClosing) {
+      throw new WeidaError('shutdown', 'the client is closed. Call connect() again');
+    }
   }
 }
 
-async function pushWithReport({ session, stream, header, cancellation, upload }: Call, { levels, onRecord }: NonNullable<PushOptions['report']>): Promise<void> {
-  if (!session.link.canServerReport) throw new WeidaError('unsupported', 'a Unix socket cannot carry a report to the client. Use request() to get a confirmation');
+async function pushWithReport(
+  { session, stream, header, cancellation, upload }: Call,
+  { levels, onRecord }: NonNullable<PushOptions['report']>,
+): Promise<void> {
+  if (!session.link.canServerReport) {
+    throw new WeidaError(
+      'unsupported',
+      'a Unix socket cannot carry a report to the client. Use request() to get a confirmation',
+    );
+  }
   const ended = Promise.withResolvers<WeidaError | undefined>();
   const reportFields = session.requestReport(levels, { onRecord, onEnd: ended.resolve });
   try {

@@ -5,13 +5,23 @@ import { BACKPRESSURE, type DataFrame, SequenceCounter, sequenceScope } from '@a
 
 import { type Client, type Endpoints, MESSAGE_OVERHEAD_BYTES } from './endpoints.js';
 import { ignoreError, toWeidaError, WeidaError } from './errors.js';
-import { encodeHead, isStreamed, type Metadata, type Payload, piecesOf, toOutgoing, writeTransfer } from './payload.js';
+import {
+  encodeHead,
+  isStreamed,
+  type Metadata,
+  type Payload,
+  piecesOf,
+  toOutgoing,
+  writeTransfer,
+} from './payload.js';
 import type { Session } from './session.js';
 import type { Next, Stream } from './transport/stream.js';
 import { Condition } from './waiting.js';
 
 const DEFAULT_READY_TIMEOUT_MS = 1000;
-/** A streamed piece counts as at least this many bytes, so that tiny pieces cannot fill the memory. */
+/**
+ * A streamed piece counts as at least this many bytes, so that tiny pieces cannot fill the memory.
+ */
 const MIN_PIECE_BYTES = 256;
 
 /** One subscriber's copy of a message. */
@@ -23,11 +33,12 @@ interface Copy {
 }
 
 /** Returns the part of `subscriberBufferBytes` that an unsent copy takes. */
-const bytesOf = ({ head, body }: Copy): number => MESSAGE_OVERHEAD_BYTES + head.length + body.length;
+const bytesOf = ({ head, body }: Copy): number =>
+  MESSAGE_OVERHEAD_BYTES + head.length + body.length;
 
 /**
- * Sends each message to all subscribers whose filter matches. Each copy needs a free stream of its subscriber, and space in its buffer.
- * Otherwise, that subscriber loses the copy (weida §9.5).
+ * Sends each message to all subscribers whose filter matches. Each copy needs a free stream of its
+ * subscriber, and space in its buffer. Otherwise, that subscriber loses the copy (weida §9.5).
  */
 export class Publisher {
   readonly #endpoints: Endpoints;
@@ -43,7 +54,11 @@ export class Publisher {
   constructor(endpoints: Endpoints, path: string) {
     this.#endpoints = endpoints;
     this.#path = path;
-    this.#remove = endpoints.add(path, { pattern: 'publisher', onChange: (client) => this.#sendUnsent(client), onClose: () => this.close() });
+    this.#remove = endpoints.add(path, {
+      pattern: 'publisher',
+      onChange: (client) => this.#sendUnsent(client),
+      onClose: () => this.close(),
+    });
   }
 
   /** Number of subscribed connections. */
@@ -57,15 +72,27 @@ export class Publisher {
   }
 
   /**
-   * Publishes a message without waiting. Returns the number of subscribers that it is sent to, or kept for with `coalesce`.
+   * Publishes a message without waiting. Returns the number of subscribers that it is sent to, or
+   * kept for with `coalesce`.
    *
-   * @throws {@link WeidaError} `too-large` above `subscriberBufferBytes`, `invalid-argument`, or `shutdown` after `close`
+   * @throws {@link WeidaError} `too-large` above `subscriberBufferBytes`, `invalid-argument`, or
+   *   `shutdown` after `close`
    */
   publish(topic: string, payload: Payload, metadata?: Omit<Metadata, 'topic'>): number {
     const { header, body } = toOutgoing(this.#path, payload, { ...metadata, topic });
-    if (isStreamed(body)) throw new WeidaError('invalid-argument', 'publish() takes a whole payload. Use stream() for an async iterable');
+    if (isStreamed(body)) {
+      throw new WeidaError(
+        'invalid-argument',
+        'publish() takes a whole payload. Use stream() for an async iterable',
+      );
+    }
     const max = this.#endpoints.settings.subscriberBufferBytes;
-    if (body.length > max) throw new WeidaError('too-large', `the payload has more than ${max} bytes. Use stream(), or raise subscriberBufferBytes`);
+    if (body.length > max) {
+      throw new WeidaError(
+        'too-large',
+        `the payload has more than ${max} bytes. Use stream(), or raise subscriberBufferBytes`,
+      );
+    }
     // The caller may reuse its memory when we return.
     const copies = this.#copiesOf(header, Buffer.from(body));
     const taken = copies.filter((copy) => this.#send(copy) || this.#keep(copy, topic)).length;
@@ -73,8 +100,15 @@ export class Publisher {
     return taken;
   }
 
-  /** Publishes one message of any size as fast as its source yields. A subscriber that lags by `subscriberBufferBytes` loses it. */
-  async stream(topic: string, source: AsyncIterable<string | Uint8Array>, metadata?: Omit<Metadata, 'topic'>): Promise<void> {
+  /**
+   * Publishes one message of any size as fast as its source yields. A subscriber that lags by
+   * `subscriberBufferBytes` loses it.
+   */
+  async stream(
+    topic: string,
+    source: AsyncIterable<string | Uint8Array>,
+    metadata?: Omit<Metadata, 'topic'>,
+  ): Promise<void> {
     const { header, body } = toOutgoing(this.#path, source, { ...metadata, topic });
     const copies = this.#copiesOf(header).flatMap(({ client, head }) => {
       const stream = this.#open(client, 0);
@@ -82,7 +116,12 @@ export class Publisher {
       return stream === undefined ? [] : { stream, head, buffer: client.buffer, inOrder: serial() };
     });
     // Queues a write, which takes `size` bytes of the subscriber's buffer until it is done.
-    const append = ({ stream, buffer, inOrder }: (typeof copies)[number], parts: Uint8Array[], size: number, next: Next): void => {
+    const append = (
+      { stream, buffer, inOrder }: (typeof copies)[number],
+      parts: Uint8Array[],
+      size: number,
+      next: Next,
+    ): void => {
       const write = (): Promise<void> => stream.write(parts, next).catch(() => stream.cancel());
       if (stream.isClosed || !buffer.tryTake(size)) stream.cancel();
       else void inOrder(write).then(() => buffer.release(size));
@@ -91,7 +130,9 @@ export class Publisher {
       for (const copy of copies) append(copy, [copy.head], 0, 'more');
       for await (const piece of piecesOf(body)) {
         const bytes = Buffer.from(piece);
-        for (const copy of copies) append(copy, [bytes], Math.max(bytes.length, MIN_PIECE_BYTES), 'more');
+        for (const copy of copies) {
+          append(copy, [bytes], Math.max(bytes.length, MIN_PIECE_BYTES), 'more');
+        }
         // Let the sockets work, even if the source never waits.
         await setImmediate();
       }
@@ -103,14 +144,17 @@ export class Publisher {
   }
 
   /**
-   * Resolves to true when every subscriber has a free stream for the next message. Await it before each `publish` of a burst.
+   * Resolves to true when every subscriber has a free stream for the next message. Await it before
+   * each `publish` of a burst.
    *
    * @param timeoutMs resolves to false after this time. Default: 1000
    */
   ready(timeoutMs: number = DEFAULT_READY_TIMEOUT_MS): Promise<boolean> {
-    const isFull = (client: Client | undefined): boolean => client?.paths.has(this.#path) === true && !client.session.link.canOpen;
+    const isFull = (client: Client | undefined): boolean =>
+      client?.paths.has(this.#path) === true && !client.session.link.canOpen;
     let full: Client[] = [];
-    // This runs at each change. To save time, it searches all subscribers only after each one in `full` has got a free stream.
+    // This runs at each change. To save time, it searches all subscribers only after each one in
+    // `full` has got a free stream.
     const isReady = (): boolean => {
       while (full.length > 0 && !isFull(full.at(-1))) full.pop();
       if (full.length === 0) full = [...this.#endpoints.subscribersOf(this.#path)].filter(isFull);
@@ -126,12 +170,20 @@ export class Publisher {
     for (const client of this.#unsent.keys()) this.#sendUnsent(client);
   }
 
-  /** Returns a copy for each matching subscriber that accepts its header. A streamed message has no `body` yet. */
+  /**
+   * Returns a copy for each matching subscriber that accepts its header. A streamed message has no
+   * `body` yet.
+   */
   #copiesOf(header: DataFrame, body: Uint8Array = new Uint8Array()): Copy[] {
-    if (this.#isClosed) throw new WeidaError('shutdown', 'the publisher is closed. Create a new one');
-    // Each subscriber has chosen whether it wants sequence numbers. A dropped copy uses up its number too, so that the subscriber sees the gap.
+    if (this.#isClosed) {
+      throw new WeidaError('shutdown', 'the publisher is closed. Create a new one');
+    }
+    // Each subscriber has chosen whether it wants sequence numbers. A dropped copy uses up its
+    // number too, so that the subscriber sees the gap.
     const plain = encodeHead(header);
-    const numbered = this.#counter.use(sequenceScope(header), (sequence) => encodeHead({ ...header, sequence }));
+    const numbered = this.#counter.use(sequenceScope(header), (sequence) =>
+      encodeHead({ ...header, sequence }),
+    );
     const copies: Copy[] = [];
     for (const client of this.#endpoints.subscribersOf(this.#path)) {
       if (client.subscriptions.match(this.#path, header.topic ?? '').length === 0) continue;
@@ -162,20 +214,28 @@ export class Publisher {
     return stream !== undefined;
   }
 
-  /** Keeps a copy for later, if both sides have set `coalesce` and it fits. Returns whether it did. */
+  /**
+   * Keeps a copy for later, if both sides have set `coalesce` and it fits. Returns whether it did.
+   */
   #keep(copy: Copy, topic: string): boolean {
     const { client } = copy;
     if (client.session.agreed?.guarantees.backpressure !== BACKPRESSURE.coalesce) return false;
     const unsent = this.#unsent.get(client) ?? new Map<string, Copy>();
     const older = unsent.get(topic);
-    if (!client.buffer.tryTake(bytesOf(copy) - (older === undefined ? 0 : bytesOf(older)))) return false;
+    if (!client.buffer.tryTake(bytesOf(copy) - (older === undefined ? 0 : bytesOf(older)))) {
+      return false;
+    }
     if (older !== undefined) this.#dropped++;
-    // `set` keeps the place of the topic in the order of sending. Otherwise, a busy topic would move to the end again and again.
+    // `set` keeps the place of the topic in the order of sending. Otherwise, a busy topic would
+    // move to the end again and again.
     this.#unsent.set(client, unsent.set(topic, copy));
     return true;
   }
 
-  /** Sends the unsent messages that a subscriber can take now. Drops them if the publisher is closed or the subscriber has left. */
+  /**
+   * Sends the unsent messages that a subscriber can take now. Drops them if the publisher is closed
+   * or the subscriber has left.
+   */
   #sendUnsent(client: Client): void {
     const isGone = this.#isClosed || !client.paths.has(this.#path);
     for (const [topic, copy] of this.#unsent.get(client) ?? []) {
@@ -190,8 +250,10 @@ export class Publisher {
 }
 
 /**
- * Returns whether the header in `head` is within the size limit of a peer. Before the header come the magic byte, the kind and the length of the header.
- * These take 3 bytes for a header below 64 bytes, and 4 for a longer one. From 16 KiB on they take 6, so the result errs on the safe side by 2 bytes.
+ * Returns whether the header in `head` is within the size limit of a peer. Before the header come
+ * the magic byte, the kind and the length of the header. These take 3 bytes for a header below 64
+ * bytes, and 4 for a longer one. From 16 KiB on they take 6, so the result errs on the safe side by
+ * 2 bytes.
  */
 function fitsPeer(head: Uint8Array, { agreed }: Session): boolean {
   return head.length - (head.length < 3 + 64 ? 3 : 4) <= (agreed?.sendMaxHeaderBytes ?? 0);

@@ -5,13 +5,18 @@ import { Message } from './message.js';
 import { encodeHead, type Metadata, type Payload, toOutgoing, writeTransfer } from './payload.js';
 import { answer, type Transfer } from './session.js';
 
-/** Maximum length of the reason for a rejection. Each UTF-16 unit takes up to 3 bytes in UTF-8, and an ERROR frame allows 1024 bytes. */
+/**
+ * Maximum length of the reason for a rejection. Each UTF-16 unit takes up to 3 bytes in UTF-8, and
+ * an ERROR frame allows 1024 bytes.
+ */
 const MAX_REASON_LENGTH = 300;
 /** Errors that the requester has caused, so it learns the reason. */
 const REJECTIONS: readonly WeidaErrorCode[] = ['rejected', 'too-large', 'invalid-payload'];
 
 /** Returns the reply to a request. If it returns `undefined`, the requester gets `no-reply`. */
-export type RequestHandler = (request: IncomingRequest) => Payload | undefined | Promise<Payload | undefined>;
+export type RequestHandler = (
+  request: IncomingRequest,
+) => Payload | undefined | Promise<Payload | undefined>;
 
 /** A message that expects a reply. */
 export class IncomingRequest extends Message {
@@ -31,7 +36,10 @@ export class IncomingRequest extends Message {
   }
 }
 
-/** Runs a handler and sends exactly one reply or ERROR (weida §9.1). The stream counts against `maxLocalStreams` until then. */
+/**
+ * Runs a handler and sends exactly one reply or ERROR (weida §9.1). The stream counts against
+ * `maxLocalStreams` until then.
+ */
 export async function handleRequest(transfer: Transfer, handler: RequestHandler): Promise<void> {
   const { session, stream } = transfer;
   const request = new IncomingRequest(transfer);
@@ -51,11 +59,18 @@ export async function handleRequest(transfer: Transfer, handler: RequestHandler)
   }
 }
 
-/** Answers a request with the ERROR frame for a thrown value. The requester gets the message of a rejection, but of no other error. */
+/**
+ * Answers a request with the ERROR frame for a thrown value. The requester gets the message of a
+ * rejection, but of no other error.
+ */
 export function answerError(transfer: Transfer, cause: unknown): void {
   const error = toWeidaError(cause);
   if (REJECTIONS.includes(error.code)) {
-    answer(transfer, { kind: 'ERROR', code: ERROR_CODE.rejected, message: error.message.slice(0, MAX_REASON_LENGTH).toWellFormed() });
+    answer(transfer, {
+      kind: 'ERROR',
+      code: ERROR_CODE.rejected,
+      message: error.message.slice(0, MAX_REASON_LENGTH).toWellFormed(),
+    });
   } else {
     answer(transfer, { kind: 'ERROR', code: ERROR_CODE.internal });
     transfer.session.warn(error);

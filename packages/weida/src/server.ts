@@ -13,16 +13,26 @@ import type { Link, StopListening } from './transport/link.js';
 import { onAbort } from './waiting.js';
 
 /**
- * Starts a server at one or more addresses. Register its paths directly afterwards, before the next `await`.
+ * Starts a server at one or more addresses. Register its paths directly afterwards, before the next
+ * `await`.
  *
- * @throws {@link WeidaError} `invalid-argument` or `unavailable` for an address; `RangeError` for an invalid limit
+ * @throws {@link WeidaError} `invalid-argument` or `unavailable` for an address; `RangeError` for
+ *   an invalid limit
  */
-export async function serve(addresses: string | readonly string[], options: ServeOptions = {}): Promise<Server> {
-  // Offer the strongest ordering that we can. A connection uses the weaker of the two offers, so the client's offer decides.
-  // `detect` counts missed messages. `reassemble` also restores their order, so it would wait for the messages that `coalesce` drops.
-  const settings = settingsOf(options, { offered: guaranteesOf(options, options.coalesce ? 'detect' : 'reassemble') });
+export async function serve(
+  addresses: string | readonly string[],
+  options: ServeOptions = {},
+): Promise<Server> {
+  // Offer the strongest ordering that we can. A connection uses the weaker of the two offers, so
+  // the client's offer decides. `detect` counts missed messages. `reassemble` also restores their
+  // order, so it would wait for the messages that `coalesce` drops.
+  const settings = settingsOf(options, {
+    offered: guaranteesOf(options, options.coalesce ? 'detect' : 'reassemble'),
+  });
   const transports = [addresses].flat().map((address) => transportOf(address, settings));
-  if (transports.length === 0) throw new WeidaError('invalid-argument', 'serve() needs at least one address');
+  if (transports.length === 0) {
+    throw new WeidaError('invalid-argument', 'serve() needs at least one address');
+  }
   const endpoints = new Endpoints(settings);
   const links = new Set<Link>();
   const stopFunctions: StopListening[] = [];
@@ -40,12 +50,16 @@ export async function serve(addresses: string | readonly string[], options: Serv
     await server.close();
     throw error;
   }
-  // Start the sessions a tick later, so that the caller can register its paths before the first message is handled.
+  // Start the sessions a tick later, so that the caller can register its paths before the first
+  // message is handled.
   setImmediate(() => started.resolve(undefined));
   return server;
 }
 
-/** The listening side. Each path does one thing: it replies, pulls, publishes or is a queue. Registering a path twice throws `invalid-argument`. */
+/**
+ * The listening side. Each path does one thing: it replies, pulls, publishes or is a queue.
+ * Registering a path twice throws `invalid-argument`.
+ */
 export class Server implements AsyncDisposable {
   /** @internal For the broker. */
   readonly endpoints: Endpoints;
@@ -53,22 +67,47 @@ export class Server implements AsyncDisposable {
   readonly #links: ReadonlySet<Link>;
   #stopping: Promise<unknown> | undefined;
 
-  constructor(endpoints: Endpoints, stopFunctions: readonly StopListening[], links: ReadonlySet<Link>) {
+  constructor(
+    endpoints: Endpoints,
+    stopFunctions: readonly StopListening[],
+    links: ReadonlySet<Link>,
+  ) {
     this.endpoints = endpoints;
     this.#stopFunctions = stopFunctions;
     this.#links = links;
   }
 
-  /** Answers the requests for a path. Handlers run concurrently. `close` of the result frees the path. */
+  /**
+   * Answers the requests for a path. Handlers run concurrently. `close` of the result frees the
+   * path.
+   */
   reply(path: string, handler: RequestHandler): { close(): void } {
-    return { close: this.endpoints.add(path, { pattern: 'replier', onTransfer: (transfer) => void handleRequest(transfer, handler) }) };
+    return {
+      close: this.endpoints.add(path, {
+        pattern: 'replier',
+        onTransfer: (transfer) => void handleRequest(transfer, handler),
+      }),
+    };
   }
 
-  /** Returns the messages that clients push to a path. The loop ends when the server closes or the signal is aborted. */
+  /**
+   * Returns the messages that clients push to a path. The loop ends when the server closes or the
+   * signal is aborted.
+   */
   pull(path: string, options: { readonly signal?: AbortSignal | undefined } = {}): Messages {
     const cleanups: (() => void)[] = [];
-    const inbox = new Inbox(this.endpoints.settings, (transfer) => new Message(transfer), () => cleanups.forEach((cleanup) => cleanup()));
-    cleanups.push(this.endpoints.add(path, { pattern: 'puller', onTransfer: (transfer) => inbox.add(transfer), onClose: () => inbox.end() }));
+    const inbox = new Inbox(
+      this.endpoints.settings,
+      (transfer) => new Message(transfer),
+      () => cleanups.forEach((cleanup) => cleanup()),
+    );
+    cleanups.push(
+      this.endpoints.add(path, {
+        pattern: 'puller',
+        onTransfer: (transfer) => inbox.add(transfer),
+        onClose: () => inbox.end(),
+      }),
+    );
     cleanups.push(onAbort(options.signal, () => inbox.close()));
     return inbox;
   }
@@ -79,7 +118,8 @@ export class Server implements AsyncDisposable {
   }
 
   /**
-   * Frees the addresses, waits for the transfers in flight, and closes. Resolves to false if it had to abort a transfer.
+   * Frees the addresses, waits for the transfers in flight, and closes. Resolves to false if it had
+   * to abort a transfer.
    *
    * @param timeoutMs maximum wait. Default: 30,000
    */

@@ -1,16 +1,49 @@
-// Each stream starts with a frame. HELLO starts the connection, and both sides then agree on limits and guarantees. DATA is a message.
-// SUBSCRIBE, UNSUBSCRIBE and CREDIT say which messages a client wants, and how many. CURSOR is a report: a series of records that say which
-// "levels" a message has reached at its receiver, such as accepted or processed.
+// Each stream starts with a frame. HELLO starts the connection, and both sides then agree on limits
+// and guarantees. DATA is a message. SUBSCRIBE, UNSUBSCRIBE and CREDIT say which messages a client
+// wants, and how many. CURSOR is a report: a series of records that say which "levels" a message
+// has reached at its receiver, such as accepted or processed.
 import { after, systemTimers } from '@aepkit/utils';
-import { APPLICATION_CODE, Cursor, encodeFrame, FrameReader, hello, negotiate, ORDERING, ReorderBuffer, SequenceCounter, sequenceScope, type Agreed, type CreditFrame, type CursorRecord, type DataFrame, type ErrorFrame, type Frame, type FrameEvent, type HelloFrame, type Released, type SubscriptionFrame, type Uint } from '@aepkit/weida-codec';
+import {
+  type Agreed,
+  APPLICATION_CODE,
+  type CreditFrame,
+  Cursor,
+  type CursorRecord,
+  type DataFrame,
+  encodeFrame,
+  type ErrorFrame,
+  type Frame,
+  type FrameEvent,
+  FrameReader,
+  hello,
+  type HelloFrame,
+  negotiate,
+  ORDERING,
+  type Released,
+  ReorderBuffer,
+  SequenceCounter,
+  sequenceScope,
+  type SubscriptionFrame,
+  type Uint,
+} from '@aepkit/weida-codec';
 
-import { asIndeterminate, errorOf, fromWire, ignoreError, toWeidaError, WeidaError } from './errors.js';
+import {
+  asIndeterminate,
+  errorOf,
+  fromWire,
+  ignoreError,
+  toWeidaError,
+  WeidaError,
+} from './errors.js';
 import { encodeHead } from './payload.js';
 import type { Link } from './transport/link.js';
 import type { Stream } from './transport/stream.js';
 import { Semaphore } from './waiting.js';
 
-/** A message waits at most this long for missing earlier ones, in milliseconds. The limit is needed because a dropped publication never arrives. */
+/**
+ * A message waits at most this long for missing earlier ones, in milliseconds. The limit is needed
+ * because a dropped publication never arrives.
+ */
 const REORDER_WAIT_MS = 1000;
 
 /** An incoming message whose header was read. Its payload follows on the stream. */
@@ -76,9 +109,22 @@ export class Session {
     this.#handler = handler;
     this.#headerSlots = new Semaphore(settings.maxHeaderStreams);
     this.#cancelHelloTimer = after(systemTimers, settings.helloTimeoutMs, () => {
-      link.close(new WeidaError('negotiation-failed', 'the other side sent no HELLO within helloTimeoutMs. Check that it speaks weida and is not full', { cause: 'timeout' }));
+      link.close(
+        new WeidaError(
+          'negotiation-failed',
+          'the other side sent no HELLO within helloTimeoutMs. Check that it speaks weida and is not full',
+          { cause: 'timeout' },
+        ),
+      );
     });
-    link.start({ onStream: (stream) => void this.#accept(stream), onCapacity: () => handler.onCapacity?.(this), onEnd: (reason) => this.#end(reason) }, encodeFrame(this.#ourHello));
+    link.start(
+      {
+        onStream: (stream) => void this.#accept(stream),
+        onCapacity: () => handler.onCapacity?.(this),
+        onEnd: (reason) => this.#end(reason),
+      },
+      encodeFrame(this.#ourHello),
+    );
   }
 
   /** Whether one-way transfers carry sequence numbers. */
@@ -86,13 +132,21 @@ export class Session {
     return (this.agreed?.guarantees.ordering ?? ORDERING.none) !== ORDERING.none;
   }
 
-  /** Encodes the header of a one-way transfer that starts now, with the next number if that was negotiated. */
+  /**
+   * Encodes the header of a one-way transfer that starts now, with the next number if that was
+   * negotiated.
+   */
   encodeNumbered(header: DataFrame): Uint8Array {
     if (!this.isNumbered) return encodeHead(header, this.agreed);
-    return this.#counter.use(sequenceScope(header), (sequence) => encodeHead({ ...header, sequence }, this.agreed));
+    return this.#counter.use(sequenceScope(header), (sequence) =>
+      encodeHead({ ...header, sequence }, this.agreed),
+    );
   }
 
-  /** Sends a frame without payload. Resolves when the other side has closed the stream, so it has read the frame. */
+  /**
+   * Sends a frame without payload. Resolves when the other side has closed the stream, so it has
+   * read the frame.
+   */
   async send(frame: SubscriptionFrame | CreditFrame): Promise<void> {
     const head = encodeHead(frame, this.agreed);
     await this.finish(await this.link.open(), [head]);
@@ -106,7 +160,10 @@ export class Session {
     await this.untilTaken(stream);
   }
 
-  /** Waits until the other side closes a one-way stream. Throws if it is known to have rejected or lost the transfer. */
+  /**
+   * Waits until the other side closes a one-way stream. Throws if it is known to have rejected or
+   * lost the transfer.
+   */
   async untilTaken(stream: Stream): Promise<void> {
     try {
       if (await stream.hasAnswer()) await this.readReply(stream);
@@ -127,8 +184,14 @@ export class Session {
     return { session: this, stream, header: head.frame as DataFrame };
   }
 
-  /** Requests a report of levels in any order. Returns the fields for the DATA header, whose encoder checks them. */
-  requestReport(levels: readonly Uint[], handler: ReportHandler): { reportId: number; report: readonly Uint[] } {
+  /**
+   * Requests a report of levels in any order. Returns the fields for the DATA header, whose encoder
+   * checks them.
+   */
+  requestReport(
+    levels: readonly Uint[],
+    handler: ReportHandler,
+  ): { reportId: number; report: readonly Uint[] } {
     const report = [...new Set(levels)].sort((a, b) => (a < b ? -1 : 1));
     const reportId = ++this.#lastReportId;
     this.#reports.set(reportId, { ...handler, cursor: new Cursor(report) });
@@ -142,14 +205,20 @@ export class Session {
     handler?.onEnd(error);
   }
 
-  /** Converts an error from reading a stream. Closes the link if the other side broke the protocol (weida §3.2). */
+  /**
+   * Converts an error from reading a stream. Closes the link if the other side broke the protocol
+   * (weida §3.2).
+   */
   handleReadError(cause: unknown): WeidaError {
     const error = toWeidaError(cause);
     if (error.code === 'protocol-violation') this.link.close(error);
     return error;
   }
 
-  /** Reports an error that no call can throw. Skips the error that ended the link, because all its streams fail with that. */
+  /**
+   * Reports an error that no call can throw. Skips the error that ended the link, because all its
+   * streams fail with that.
+   */
   warn(error: WeidaError): void {
     if (error !== this.link.endReason) this.link.settings.options.onError?.(error);
   }
@@ -157,7 +226,9 @@ export class Session {
   /** Handles a stream that the other side has opened. The `control` stream carries its HELLO. */
   async #accept(stream: Stream): Promise<void> {
     try {
-      const head = await (stream.role === 'control' ? this.#readHead(stream) : this.#readHeadWhenAllowed(stream));
+      const head = await (stream.role === 'control'
+        ? this.#readHead(stream)
+        : this.#readHeadWhenAllowed(stream));
       const { frame } = head;
       if (frame.kind === 'DATA') {
         this.#deliverInOrder({ session: this, stream, header: frame });
@@ -165,19 +236,26 @@ export class Session {
       }
       if (frame.kind === 'HELLO') this.#negotiate(frame);
       else if (frame.kind === 'CURSOR') await this.#readReport(stream, frame.reportId, head);
-      // The reader allows ERROR only in a reply, so it cannot arrive here. The comparison only narrows the type.
-      else if (frame.kind !== 'ERROR' && this.link.endReason === undefined) this.#handler.onSubscription?.(this, frame);
+      // The reader allows ERROR only in a reply, so it cannot arrive here. The comparison only
+      // narrows the type.
+      else if (frame.kind !== 'ERROR' && this.link.endReason === undefined) {
+        this.#handler.onSubscription?.(this, frame);
+      }
       stream.stop();
       stream.endWriting();
     } catch (cause) {
       const error = this.handleReadError(cause);
       stream.abort(error);
-      // No warning if the sender has canceled its stream, which is allowed. None for a failed HELLO either: it ends the link, and that end is reported.
+      // No warning if the sender has canceled its stream, which is allowed. None for a failed HELLO
+      // either: it ends the link, and that end is reported.
       if (error.code !== 'canceled' && stream.role !== 'control') this.warn(error);
     }
   }
 
-  /** Reads a header after HELLO has arrived (weida §2.2). Waits while `maxHeaderStreams` other headers are being read. */
+  /**
+   * Reads a header after HELLO has arrived (weida §2.2). Waits while `maxHeaderStreams` other
+   * headers are being read.
+   */
   async #readHeadWhenAllowed(stream: Stream): Promise<Head> {
     if (this.agreed === undefined) await this.ready;
     if (!this.#headerSlots.tryAcquire()) await this.#headerSlots.wait();
@@ -192,10 +270,20 @@ export class Session {
   }
 
   async #readHead(stream: Stream): Promise<Head> {
-    const reader = new FrameReader({ stream: stream.role, maxHeaderBytes: this.link.settings.maxHeaderBytes });
-    const tooSlow = (): WeidaError => new WeidaError('timeout', 'the other side did not complete a header in time. Check its load, or raise headerTimeoutMs');
+    const reader = new FrameReader({
+      stream: stream.role,
+      maxHeaderBytes: this.link.settings.maxHeaderBytes,
+    });
+    const tooSlow = (): WeidaError =>
+      new WeidaError(
+        'timeout',
+        'the other side did not complete a header in time. Check its load, or raise headerTimeoutMs',
+      );
     // An ended stream cannot make us wait, and HELLO has its own timer.
-    const cancelTimer = stream.isReadEnded || stream.role === 'control' ? undefined : stream.abortAfter(this.link.settings.headerTimeoutMs, tooSlow);
+    const cancelTimer =
+      stream.isReadEnded || stream.role === 'control'
+        ? undefined
+        : stream.abortAfter(this.link.settings.headerTimeoutMs, tooSlow);
     for (;;) {
       const chunk = stream.readNow() ?? (await stream.read(Infinity));
       // Without a complete header, `end` throws.
@@ -215,15 +303,25 @@ export class Session {
     if (outcome.ok) {
       this.agreed = outcome;
       // With `maxWaiting: 0`, the buffer only detects gaps. No message waits for an earlier one.
-      if (outcome.guarantees.ordering === ORDERING.perProducerDetect) this.#reorder = new ReorderBuffer({ maxWaiting: 0 });
+      if (outcome.guarantees.ordering === ORDERING.perProducerDetect) {
+        this.#reorder = new ReorderBuffer({ maxWaiting: 0 });
+      }
       this.#negotiated.resolve(outcome);
     } else {
       const reason = `${outcome.reason} ${outcome.dimension ?? ''}`.trim();
-      this.link.close(new WeidaError('negotiation-failed', `the two sides did not agree (${reason}). Check their versions, and the options coalesce and ordering`));
+      this.link.close(
+        new WeidaError(
+          'negotiation-failed',
+          `the two sides did not agree (${reason}). Check their versions, and the options coalesce and ordering`,
+        ),
+      );
     }
   }
 
-  /** Passes the records of a report to its handler. Declines a report that this side has not requested. */
+  /**
+   * Passes the records of a report to its handler. Declines a report that this side has not
+   * requested.
+   */
   async #readReport(stream: Stream, reportId: Uint, { reader, events }: Head): Promise<void> {
     const cursor = this.#reports.get(reportId)?.cursor;
     if (cursor === undefined) {
@@ -234,7 +332,9 @@ export class Session {
       for (;;) {
         for (const event of events) {
           // `cursor.record` returns false unless the level has progressed.
-          if (event.type === 'record' && cursor.record(event.record)) this.#reports.get(reportId)?.onRecord(event.record);
+          if (event.type === 'record' && cursor.record(event.record)) {
+            this.#reports.get(reportId)?.onRecord(event.record);
+          }
         }
         // No timeout here: the other side may need any time to process the message.
         const chunk = await stream.read(Infinity);
@@ -257,9 +357,14 @@ export class Session {
   }
 
   #release(released: readonly Released<Transfer>[]): void {
-    for (const { value, missed } of released) this.#handler.onTransfer({ ...value, missed: Number(missed) });
-    if (this.#reorder.size > 0) this.#cancelReorderTimer ??= after(systemTimers, REORDER_WAIT_MS, () => this.#release(this.#reorder.flush()));
-    else {
+    for (const { value, missed } of released) {
+      this.#handler.onTransfer({ ...value, missed: Number(missed) });
+    }
+    if (this.#reorder.size > 0) {
+      this.#cancelReorderTimer ??= after(systemTimers, REORDER_WAIT_MS, () =>
+        this.#release(this.#reorder.flush()),
+      );
+    } else {
       this.#cancelReorderTimer?.();
       this.#cancelReorderTimer = undefined;
     }
@@ -275,11 +380,20 @@ export class Session {
   }
 }
 
-/** Ends our side of an incoming transfer, with a frame if one is given. Discards any unread payload, with `stopCode` as the reason. */
-export function answer({ session, stream }: Transfer, frame?: DataFrame | ErrorFrame, stopCode?: number): void {
+/**
+ * Ends our side of an incoming transfer, with a frame if one is given. Discards any unread payload,
+ * with `stopCode` as the reason.
+ */
+export function answer(
+  { session, stream }: Transfer,
+  frame?: DataFrame | ErrorFrame,
+  stopCode?: number,
+): void {
   stream.stop(stopCode);
-  // `async` turns an error of the encoder into a rejection. The frame can be too large for the other side.
-  const write = async (reply: Frame): Promise<void> => stream.write([encodeHead(reply, session.agreed)], 'fin');
+  // `async` turns an error of the encoder into a rejection. The frame can be too large for the
+  // other side.
+  const write = async (reply: Frame): Promise<void> =>
+    stream.write([encodeHead(reply, session.agreed)], 'fin');
   if (frame === undefined) stream.endWriting();
   else write(frame).catch(() => stream.cancel());
 }

@@ -9,7 +9,10 @@ import { onAbort } from './waiting.js';
 
 /** The messages of a subscription. It subscribes again after each reconnect. */
 export interface Subscription<M = Message> extends Messages<M> {
-  /** Resolves when the server has read the filters for the first time. Publications from then on are sent to this subscriber. */
+  /**
+   * Resolves when the server has read the filters for the first time. Publications from then on are
+   * sent to this subscriber.
+   */
   readonly ready: Promise<void>;
 }
 
@@ -24,7 +27,10 @@ export interface SubscriberOptions<M> {
   readonly onSubscribed?: (session: Session) => Promise<void>;
 }
 
-/** A subscription with a connection of its own. So a slow one delays no other, and closing it needs no UNSUBSCRIBE. */
+/**
+ * A subscription with a connection of its own. So a slow one delays no other, and closing it needs
+ * no UNSUBSCRIBE.
+ */
 export class Subscriber<M> extends Inbox<M> implements Subscription<M> {
   readonly #subscribed = Promise.withResolvers<undefined>();
   readonly ready: Promise<void> = this.#subscribed.promise;
@@ -36,7 +42,10 @@ export class Subscriber<M> extends Inbox<M> implements Subscription<M> {
     const { path, filters } = options;
     const { settings } = transport;
     if (filters.length === 0 || filters.length > settings.maxSubscriptions) {
-      throw new WeidaError('invalid-argument', `a subscription needs 1 to ${settings.maxSubscriptions} filters`);
+      throw new WeidaError(
+        'invalid-argument',
+        `a subscription needs 1 to ${settings.maxSubscriptions} filters`,
+      );
     }
     // Encoding throws for an invalid path or filter.
     for (const filter of filters) encodeHead({ kind: 'SUBSCRIBE', endpoint: path, filter });
@@ -50,7 +59,9 @@ export class Subscriber<M> extends Inbox<M> implements Subscription<M> {
   async #keepSubscribed(options: SubscriberOptions<M>): Promise<void> {
     let error = await this.#runConnection(options).catch(toWeidaError);
     // The dialer waits between attempts, so this is not a busy loop.
-    while (this.dialer.shouldRetry(error)) error = await this.#runConnection(options).catch(toWeidaError);
+    while (this.dialer.shouldRetry(error)) {
+      error = await this.#runConnection(options).catch(toWeidaError);
+    }
     // This does nothing if `ready` has resolved before.
     this.#subscribed.reject(error);
     this.end(this.dialer.isClosed ? undefined : error);
@@ -59,11 +70,16 @@ export class Subscriber<M> extends Inbox<M> implements Subscription<M> {
   /** Connects and subscribes. Resolves to the error that ends this connection. */
   async #runConnection(options: SubscriberOptions<M>): Promise<WeidaError> {
     const session = await this.dialer.session();
-    this.#subscribe(session, options).catch((cause: unknown) => session.link.close(toWeidaError(cause)));
+    this.#subscribe(session, options).catch((cause: unknown) =>
+      session.link.close(toWeidaError(cause)),
+    );
     return session.ended;
   }
 
-  async #subscribe(session: Session, { path, filters, onSubscribed }: SubscriberOptions<M>): Promise<void> {
+  async #subscribe(
+    session: Session,
+    { path, filters, onSubscribed }: SubscriberOptions<M>,
+  ): Promise<void> {
     await session.link.expectStreams?.();
     for (const filter of filters) await session.send({ kind: 'SUBSCRIBE', endpoint: path, filter });
     await onSubscribed?.(session);

@@ -15,7 +15,10 @@ export class Semaphore {
     return this.#free > 0;
   }
 
-  /** Takes a slot and then calls back, immediately if one is free. Returns a function that stops the wait. */
+  /**
+   * Takes a slot and then calls back, immediately if one is free. Returns a function that stops the
+   * wait.
+   */
   acquire(callback: () => void): () => void {
     if (this.tryAcquire()) callback();
     else this.#waiting.add(callback);
@@ -61,7 +64,10 @@ export class Condition {
     if (this.#checks.length > 0) this.#checks = this.#checks.filter((check) => check());
   }
 
-  /** Resolves to true when the test passes, or to false after the time. The test runs now and at each `notify`. Default: no time limit. */
+  /**
+   * Resolves to true when the test passes, or to false after the time. The test runs now and at
+   * each `notify`. Default: no time limit.
+   */
   until(test: () => boolean, timeoutMs?: number): Promise<boolean> {
     if (test() || timeoutMs === 0) return Promise.resolve(test());
     return new Promise((resolve) => {
@@ -80,7 +86,10 @@ export class Condition {
   }
 }
 
-/** Cancels a call that waits in several steps, one after the other. Unlike an `AbortSignal`, it has one listener and costs almost nothing. */
+/**
+ * Cancels a call that waits in several steps, one after the other. Unlike an `AbortSignal`, it has
+ * one listener and costs almost nothing.
+ */
 export class Cancellation {
   #error: WeidaError | undefined;
   #listener: ((error: WeidaError) => void) | undefined;
@@ -90,7 +99,10 @@ export class Cancellation {
     this.#listener?.(this.#error);
   }
 
-  /** Sets the listener of the current step, in place of that of the previous step. If the call is already canceled, the listener runs immediately. */
+  /**
+   * Sets the listener of the current step, in place of that of the previous step. If the call is
+   * already canceled, the listener runs immediately.
+   */
   onCancel(listener: (error: WeidaError) => void): void {
     this.#listener = listener;
     if (this.#error !== undefined) listener(this.#error);
@@ -105,14 +117,26 @@ export class Cancellation {
   }
 }
 
-/** Calls back when a signal is aborted, immediately if it already is. Returns a function that stops listening. */
-export function onAbort(signal: AbortSignal | undefined, callback: (error: WeidaError) => void): () => void {
+/**
+ * Calls back when a signal is aborted, immediately if it already is. Returns a function that stops
+ * listening.
+ */
+export function onAbort(
+  signal: AbortSignal | undefined,
+  callback: (error: WeidaError) => void,
+): () => void {
   // Many calls can share a signal. A derived one avoids Node's warning about too many listeners.
   const derived = signal && AbortSignal.any([signal]);
   const listener = (): void => {
     const cause: unknown = signal?.reason;
     const isTimeout = cause instanceof Error && cause.name === 'TimeoutError';
-    callback(isTimeout ? new WeidaError('timeout', 'the signal timed out. Check the server, or allow more time', { cause }) : new WeidaError('canceled', undefined, { cause }));
+    callback(
+      isTimeout
+        ? new WeidaError('timeout', 'the signal timed out. Check the server, or allow more time', {
+            cause,
+          })
+        : new WeidaError('canceled', undefined, { cause }),
+    );
   };
   if (derived?.aborted === true) listener();
   else derived?.addEventListener('abort', listener, { once: true });

@@ -2,7 +2,20 @@ import { type CursorRecord, encodeRecord, hello, MAX_UINT, type Uint } from '@ae
 import { describe, expect, it } from 'vitest';
 
 import { Broker, consume } from '../src/broker/index.js';
-import { chunk, codeOf, collect, data, pair, rawClient, settle, take, textOf, TRANSPORTS, until, whole } from './support.js';
+import {
+  chunk,
+  codeOf,
+  collect,
+  data,
+  pair,
+  rawClient,
+  settle,
+  take,
+  textOf,
+  TRANSPORTS,
+  until,
+  whole,
+} from './support.js';
 
 async function withQueue(transport?: (typeof TRANSPORTS)[number], queueBytes?: number) {
   const both = await pair(transport);
@@ -14,16 +27,30 @@ async function rawConsumer(path: string, greeting?: Uint8Array) {
   const raw = await rawClient(path, greeting);
   const parked = Array.from({ length: 4 }, raw.park);
   await raw.send({ kind: 'SUBSCRIBE', endpoint: '/q', filter: '' });
-  return { ...raw, parked, grant: (limit: Uint) => raw.send({ kind: 'CREDIT', endpoint: '/q', filter: '', limit }) };
+  return {
+    ...raw,
+    parked,
+    grant: (limit: Uint) => raw.send({ kind: 'CREDIT', endpoint: '/q', filter: '', limit }),
+  };
 }
 
 describe.each(TRANSPORTS)('queues over %s', (transport) => {
   it('full queue rejects messages until one is processed [W-331, W-377, W-378, W-418, W-419]', async () => {
     const { peer, stats } = await withQueue(transport, 2000);
-    expect((await peer.request('/q', 'abc', { topic: 'é', contentType: 'x' })).header.achieved).toBe(2);
+    expect(
+      (await peer.request('/q', 'abc', { topic: 'é', contentType: 'x' })).header.achieved,
+    ).toBe(2);
     const delivery = await take(consume(peer, '/q'));
-    expect([await codeOf(peer.request('/q')), stats()]).toEqual(['rejected', { waiting: 0, unsettled: 1, bytes: 1030 }]);
-    expect([await delivery.text(), await delivery.processed(), stats().bytes, await codeOf(peer.request('/q'))]).toEqual(['abc', true, 0, 'ok']);
+    expect([await codeOf(peer.request('/q')), stats()]).toEqual([
+      'rejected',
+      { waiting: 0, unsettled: 1, bytes: 1030 },
+    ]);
+    expect([
+      await delivery.text(),
+      await delivery.processed(),
+      stats().bytes,
+      await codeOf(peer.request('/q')),
+    ]).toEqual(['abc', true, 0, 'ok']);
   });
 
   it('queue gives each message to one matching consumer, in turn [W-371, W-383]', async () => {
@@ -42,11 +69,20 @@ describe.each(TRANSPORTS)('queues over %s', (transport) => {
     const consumer = consume(peer, '/q', { credit: 1 });
     await (await take(consumer)).release();
     const second = await take(consumer);
-    expect([await second.text(), second.header.deliveryAttempt, await second.processed()]).toEqual(['b', undefined, true]);
+    expect([await second.text(), second.header.deliveryAttempt, await second.processed()]).toEqual([
+      'b',
+      undefined,
+      true,
+    ]);
     const abandoned = await take(consumer);
     consumer.close();
     const again = await take(consume(peer, '/q'));
-    expect([abandoned.attempt, again.attempt, await again.text(), await abandoned.processed()]).toEqual([2, 3, 'a', false]);
+    expect([
+      abandoned.attempt,
+      again.attempt,
+      await again.text(),
+      await abandoned.processed(),
+    ]).toEqual([2, 3, 'a', false]);
   });
 
   it('consumer settles large messages, read or not, with more credit than streams', async () => {
@@ -71,8 +107,12 @@ describe('rules of queues', () => {
     await settle();
     half.socket.end();
     expect([(await half.decoded()).frame.kind, stats().bytes]).toEqual(['ERROR', 0]);
-    expect(await raw.send(data('/q', { achieved: 4, deliveryAttempt: 9 }), 'b')).toEqual(whole({ kind: 'DATA', achieved: 2 }));
-    expect((await take(consume(peer, '/q'))).header).toEqual(data('/q', { contentLen: 1, reportId: 1, report: [5] }));
+    expect(await raw.send(data('/q', { achieved: 4, deliveryAttempt: 9 }), 'b')).toEqual(
+      whole({ kind: 'DATA', achieved: 2 }),
+    );
+    expect((await take(consume(peer, '/q'))).header).toEqual(
+      data('/q', { contentLen: 1, reportId: 1, report: [5] }),
+    );
   });
 
   it('unfinished messages of a queue share one byte budget', async () => {
@@ -89,7 +129,14 @@ describe('rules of queues', () => {
     const { path, peer, stats } = await withQueue();
     for (let i = 0; i < 6; i++) await peer.request('/q');
     const raw = await rawConsumer(path);
-    for (const [limit, unsettled] of [[0, 0], [2, 2], [2, 2], [1, 2], [3, 3], [MAX_UINT, 4]] as const) {
+    for (const [limit, unsettled] of [
+      [0, 0],
+      [2, 2],
+      [2, 2],
+      [1, 2],
+      [3, 3],
+      [MAX_UINT, 4],
+    ] as const) {
       await raw.grant(limit);
       expect(stats()).toMatchObject({ unsettled, waiting: 6 - unsettled });
     }
@@ -100,7 +147,12 @@ describe('rules of queues', () => {
     await peer.request('/q', 'abc');
     const raw = await rawConsumer(path);
     await raw.grant(9);
-    for (const [sender, reportId, level, offset] of [[await rawClient(path), 1, 5, 3], [raw, 1, 2, 3], [raw, 2, 5, 2], [raw, 1, 5, 3]] as const) {
+    for (const [sender, reportId, level, offset] of [
+      [await rawClient(path), 1, 5, 3],
+      [raw, 1, 2, 3],
+      [raw, 2, 5, 2],
+      [raw, 1, 5, 3],
+    ] as const) {
       await sender.send({ kind: 'CURSOR', reportId }, encodeRecord({ level, offset }));
       expect(stats().unsettled).toBe(1);
     }
@@ -120,32 +172,54 @@ describe('rules of queues', () => {
     const records: CursorRecord[] = [];
     // After this message, the ids of producer and consumer differ.
     await peer.request('/q');
-    const pushed = peer.push('/q', 'abc', { report: { levels: [5, 2, 3, 4, 2], onRecord: (record) => records.push(record) } });
+    const pushed = peer.push('/q', 'abc', {
+      report: { levels: [5, 2, 3, 4, 2], onRecord: (record) => records.push(record) },
+    });
     await until(() => records.length);
     const consumer = consume(peer, '/q');
     await take(consumer);
     const delivery = await take(consumer);
-    expect([await delivery.text(), records.length, await delivery.processed()]).toEqual(['abc', 1, true]);
+    expect([await delivery.text(), records.length, await delivery.processed()]).toEqual([
+      'abc',
+      1,
+      true,
+    ]);
     await pushed;
-    expect(records).toEqual([{ level: 2, offset: 3 }, { level: 5, offset: 3 }]);
+    expect(records).toEqual([
+      { level: 2, offset: 3 },
+      { level: 5, offset: 3 },
+    ]);
   });
 
   it('push with invalid report levels fails unsent [W-236, W-237]', async () => {
     const { peer, stats } = await withQueue('inproc');
     for (const levels of [[], [6], [0.5], Array.from({ length: 17 }, (_, i) => 16 + i)]) {
-      expect([await codeOf(peer.push('/q', '', { report: { levels, onRecord() {} } })), stats().bytes]).toEqual(['invalid-argument', 0]);
+      expect([
+        await codeOf(peer.push('/q', '', { report: { levels, onRecord() {} } })),
+        stats().bytes,
+      ]).toEqual(['invalid-argument', 0]);
     }
   });
 
   it('push with a report fails unsent on a socket', async () => {
     const { peer, stats } = await withQueue();
-    expect([await codeOf(peer.push('/q', '', { report: { levels: [2], onRecord() {} } })), stats().bytes]).toEqual(['unsupported', 0]);
+    expect([
+      await codeOf(peer.push('/q', '', { report: { levels: [2], onRecord() {} } })),
+      stats().bytes,
+    ]).toEqual(['unsupported', 0]);
   });
 
   it('only a valid configuration creates queues [W-385, W-386, W-420]', async () => {
     const { server, peer } = await withQueue();
-    const queues = (length: number) => Object.fromEntries(Array.from({ length }, (_, i) => [`/${i}`, {}]));
-    for (const bad of [queues(65), { '/0': {}, '/echo': {} }, { '/0': {}, '/1': { queueBytes: 0 } }]) expect(() => new Broker(server, bad)).toThrow();
+    const queues = (length: number) =>
+      Object.fromEntries(Array.from({ length }, (_, i) => [`/${i}`, {}]));
+    for (const bad of [
+      queues(65),
+      { '/0': {}, '/echo': {} },
+      { '/0': {}, '/1': { queueBytes: 0 } },
+    ]) {
+      expect(() => new Broker(server, bad)).toThrow();
+    }
     await consume(peer, '/0').ready;
     expect(await codeOf(peer.request('/0'))).toBe('unknown-endpoint');
     new Broker(server, queues(64));

@@ -6,10 +6,30 @@ import { WeidaError } from '../src/index.js';
 import { settingsOf } from '../src/options.js';
 import { Session } from '../src/session.js';
 import { transportOf } from '../src/transport/address.js';
-import { chunk, codeOf, collect, data, FIN, pair, place, plain, Raw, rawClient, rawServer, reset, settle, stopTimers, take, textOf, until, whole } from './support.js';
+import {
+  chunk,
+  codeOf,
+  collect,
+  data,
+  FIN,
+  pair,
+  place,
+  plain,
+  Raw,
+  rawClient,
+  rawServer,
+  reset,
+  settle,
+  stopTimers,
+  take,
+  textOf,
+  until,
+  whole,
+} from './support.js';
 
 const hex = (digits: string): Buffer => Buffer.from(digits, 'hex');
-const subscribe = (filter = '', endpoint = '/p') => ({ kind: 'SUBSCRIBE', endpoint, filter }) as const;
+const subscribe = (filter = '', endpoint = '/p') =>
+  ({ kind: 'SUBSCRIBE', endpoint, filter }) as const;
 
 describe('hostile clients before HELLO', () => {
   it('server closes connections with a missing or slow preamble or HELLO after ten seconds [W-068, W-097, W-435]', async () => {
@@ -20,7 +40,10 @@ describe('hostile clients before HELLO', () => {
     for (const raw of [raws[1]!, raws[3]!]) raw.socket.write(hex('a5'));
     expect(raws.some(({ isEnded }) => isEnded)).toBe(false);
     await advance(1);
-    expect([raws.every(({ isEnded }) => isEnded), errors]).toEqual([true, raws.map(() => 'negotiation-failed')]);
+    expect([raws.every(({ isEnded }) => isEnded), errors]).toEqual([
+      true,
+      raws.map(() => 'negotiation-failed'),
+    ]);
   });
 
   it('server parks streams unread until HELLO has arrived [W-062, W-063, W-064, W-065, W-066, W-067]', async () => {
@@ -30,7 +53,11 @@ describe('hostile clients before HELLO', () => {
     const large = raw.open(whole(data('/j'), Buffer.alloc(1_000_000)));
     raw.open(whole(subscribe()));
     await settle();
-    expect([seen.length, publisher.subscribers, large.socket.writableLength > 0]).toEqual([0, 0, true]);
+    expect([seen.length, publisher.subscribers, large.socket.writableLength > 0]).toEqual([
+      0,
+      0,
+      true,
+    ]);
     raw.control.socket.write(whole(hello()));
     await until(() => seen[0]?.length === 1_000_000 && publisher.subscribers === 1);
     expect(errors).toEqual([]);
@@ -42,7 +69,9 @@ describe('hostile clients before HELLO', () => {
     const early = raw.open(whole(data('/echo')));
     await settle();
     raw.control.socket.write(whole({ ...hello(), versions: [7] }));
-    expect(await raw.control.ended()).toEqual(plain(raw.token, whole(hello({ offered: { ordering: 2 } }))));
+    expect(await raw.control.ended()).toEqual(
+      plain(raw.token, whole(hello({ offered: { ordering: 2 } }))),
+    );
     expect([(await early.ended()).length, errors]).toEqual([0, ['negotiation-failed']]);
   });
 
@@ -51,12 +80,21 @@ describe('hostile clients before HELLO', () => {
     const seen = collect(server.pull('/j'));
     const raw = await rawClient(path);
     await Raw.open(path, data('/j')).ended();
-    await Raw.open(path, hex('02'), raw.token.map((byte, i) => byte ^ Number(i === 15)), whole(data('/j'))).ended();
+    await Raw.open(
+      path,
+      hex('02'),
+      raw.token.map((byte, i) => byte ^ Number(i === 15)),
+      whole(data('/j')),
+    ).ended();
     raw.open(chunk(data('/echo')));
     await settle();
     raw.control.socket.end();
     await raw.control.ended();
-    expect([await raw.send(data('/j')), seen, errors]).toEqual([plain(reset(7)), [], ['protocol-violation', 'rejected', 'rejected']]);
+    expect([await raw.send(data('/j')), seen, errors]).toEqual([
+      plain(reset(7)),
+      [],
+      ['protocol-violation', 'rejected', 'rejected'],
+    ]);
   });
 
   it('client beyond maxConnections waits unanswered for a free place [W-412]', async () => {
@@ -68,7 +106,12 @@ describe('hostile clients before HELLO', () => {
     expect([second!.bytes.length, second!.isEnded]).toEqual([0, false]);
     first.control.socket.destroy();
     await advance(10_000);
-    expect([second!.bytes.length > 16, second!.isEnded, (await third!.ended()).length, errors]).toEqual([true, false, 0, ['limit-exceeded']]);
+    expect([
+      second!.bytes.length > 16,
+      second!.isEnded,
+      (await third!.ended()).length,
+      errors,
+    ]).toEqual([true, false, 0, ['limit-exceeded']]);
   });
 
   it('server keeps 256 of 2000 silent connections and still serves a new client', async () => {
@@ -103,7 +146,10 @@ describe('hostile clients after HELLO', () => {
     await settle();
     raw.open(bytes);
     for (const each of others) await each.ended();
-    expect([errors, await textOf(peer.request('/echo', 'x'))]).toEqual([['protocol-violation'], 'x']);
+    expect([errors, await textOf(peer.request('/echo', 'x'))]).toEqual([
+      ['protocol-violation'],
+      'x',
+    ]);
   });
 
   it('server reads 64 headers at a time and allows each ten seconds [W-422, W-433]', async () => {
@@ -134,25 +180,36 @@ describe('hostile clients after HELLO', () => {
   it('server closes with LIMIT_EXCEEDED at one filter too many, and answers no SUBSCRIBE [W-279, W-283, W-284, W-438]', async () => {
     const { path, errors } = await pair('unix', { maxSubscriptions: 2 });
     const raw = await rawClient(path);
-    for (const frame of [subscribe('a'), { ...subscribe('a'), kind: 'UNSUBSCRIBE' } as const, subscribe('b'), subscribe('b'), subscribe('c', '/q')]) expect((await raw.send(frame)).length).toBe(0);
+    for (const frame of [
+      subscribe('a'),
+      { ...subscribe('a'), kind: 'UNSUBSCRIBE' } as const,
+      subscribe('b'),
+      subscribe('b'),
+      subscribe('c', '/q'),
+    ]) {
+      expect((await raw.send(frame)).length).toBe(0);
+    }
     expect(errors).toEqual([]);
     await raw.send(subscribe('d', '/r'));
     expect(errors).toEqual(['limit-exceeded']);
     await raw.control.ended();
   });
 
-  it.each(['chunks', 'plain'])('message in %s form that is cut at any byte is never read as whole [W-368]', async (form) => {
-    const { path, server } = await pair();
-    const seen = collect(server.pull('/j'));
-    const bytes = (form === 'plain' ? plain : whole)(data('/j', { contentLen: 5 }), 'hello');
-    for (let length = 0; length <= bytes.length; length++) {
-      const { socket } = (await rawClient(path)).open(bytes.subarray(0, length));
+  it.each(['chunks', 'plain'])(
+    'message in %s form that is cut at any byte is never read as whole [W-368]',
+    async (form) => {
+      const { path, server } = await pair();
+      const seen = collect(server.pull('/j'));
+      const bytes = (form === 'plain' ? plain : whole)(data('/j', { contentLen: 5 }), 'hello');
+      for (let length = 0; length <= bytes.length; length++) {
+        const { socket } = (await rawClient(path)).open(bytes.subarray(0, length));
+        await settle();
+        socket.destroy();
+      }
       await settle();
-      socket.destroy();
-    }
-    await settle();
-    expect(seen.filter((text) => text !== '!connection-lost')).toEqual(['hello']);
-  });
+      expect(seen.filter((text) => text !== '!connection-lost')).toEqual(['hello']);
+    },
+  );
 
   it('payload that stops or trickles fails after the idle timeout', async () => {
     const { path, server } = await pair();
@@ -200,7 +257,9 @@ describe('bytes of the server', () => {
     const { path, client } = await pair();
     const reply = { kind: 'DATA', contentLen: 1 } as const;
     const request = data('/echo', { contentLen: 2n ** 60n });
-    expect(await (await rawClient(path)).open(whole(request, 'a'), whole(request, 'b')).ended()).toEqual(whole(reply, 'a'));
+    expect(
+      await (await rawClient(path)).open(whole(request, 'a'), whole(request, 'b')).ended(),
+    ).toEqual(whole(reply, 'a'));
     const old = await rawClient(path, hello());
     const transfer = old.open(request, 'a');
     transfer.socket.end();
@@ -213,7 +272,9 @@ describe('bytes of the server', () => {
     server.pull('/j');
     server.publisher('/p');
     const raw = await rawClient(path);
-    const [patient, impatient] = [1, 2].map(() => raw.open(chunk(data('/p'), Buffer.alloc(1_000_000))));
+    const [patient, impatient] = [1, 2].map(() =>
+      raw.open(chunk(data('/p'), Buffer.alloc(1_000_000))),
+    );
     await settle();
     expect([patient!.socket.writableLength, patient!.isEnded]).toEqual([0, false]);
     patient!.socket.write(FIN);
@@ -236,7 +297,10 @@ describe('bytes of the server', () => {
     const raw = await rawClient(path, whole(hello({ maxHeaderBytes: 10 })));
     const parked = raw.park();
     await raw.send(subscribe());
-    expect([['tt', 't', 't'].map((topic) => publisher.publish(topic, 'a')), publisher.dropped]).toEqual([[0, 1, 0], 2]);
+    expect([
+      ['tt', 't', 't'].map((topic) => publisher.publish(topic, 'a')),
+      publisher.dropped,
+    ]).toEqual([[0, 1, 0], 2]);
     expect(await parked.ended()).toEqual(whole(data('/p', { contentLen: 1, topic: 't' }), 'a'));
   });
 
@@ -278,7 +342,9 @@ describe('bytes of the server', () => {
     const advance = stopTimers();
     const seen = collect(server.pull('/j'));
     const raw = await rawClient(path, whole(hello({ offered: { ordering: 2 } })));
-    for (const sequence of [0, 2, 1, 4]) raw.open(whole(data('/j', { sequence }), String(sequence)));
+    for (const sequence of [0, 2, 1, 4]) {
+      raw.open(whole(data('/j', { sequence }), String(sequence)));
+    }
     await advance(999);
     expect(seen.join('')).toBe('012');
     await advance(1);
@@ -293,8 +359,12 @@ describe('hostile servers', () => {
     const peer = client();
     for (const index of [0, 1]) {
       await peer.push('/j', 'x');
-      expect((await raw.transfer(index)).bytes).toEqual(plain(hex('02'), Buffer.alloc(16, 1), whole(data('/j', { contentLen: 1 }), 'x')));
-      expect(raw.controls).toMatchObject([{ bytes: plain(hex('01'), whole(hello())), isEnded: false }]);
+      expect((await raw.transfer(index)).bytes).toEqual(
+        plain(hex('02'), Buffer.alloc(16, 1), whole(data('/j', { contentLen: 1 }), 'x')),
+      );
+      expect(raw.controls).toMatchObject([
+        { bytes: plain(hex('01'), whole(hello())), isEnded: false },
+      ]);
     }
   });
 
@@ -305,7 +375,10 @@ describe('hostile servers', () => {
     await peer.push('/other', '');
     const seen = collect(peer.subscribe('/p'));
     await settle();
-    expect([raw.parked.length, raw.transfers[1]?.bytes]).toEqual([8, plain(hex('02'), Buffer.alloc(16, 2), whole(subscribe()))]);
+    expect([raw.parked.length, raw.transfers[1]?.bytes]).toEqual([
+      8,
+      plain(hex('02'), Buffer.alloc(16, 2), whole(subscribe())),
+    ]);
     raw.parked[0]!.socket.end(whole(data('/other'), 'a'));
     raw.parked[1]!.socket.end(whole(data('/p'), 'b'));
     await until(() => raw.parked.length >= 10);
@@ -321,7 +394,11 @@ describe('hostile servers', () => {
     await settle();
     for (const { socket } of raw.parked.slice(0, 7)) socket.end(whole(data('/p')));
     raw.parked[7]!.socket.destroy();
-    for (const [ms, replaced] of [[0, 6], [5, 7], [50, 8]] as const) {
+    for (const [ms, replaced] of [
+      [0, 6],
+      [5, 7],
+      [50, 8],
+    ] as const) {
       await advance(ms);
       expect(raw.parked).toHaveLength(8 + replaced);
     }
@@ -330,7 +407,9 @@ describe('hostile servers', () => {
   it('client counts parked connections against maxLocalStreams, and cannot subscribe without any [W-043, W-047]', async () => {
     const { path, client } = await place();
     const raw = await rawServer(path);
-    expect(await codeOf(client({ maxParkedReverse: 0 }).subscribe('/p').next())).toBe('invalid-argument');
+    expect(await codeOf(client({ maxParkedReverse: 0 }).subscribe('/p').next())).toBe(
+      'invalid-argument',
+    );
     const consumer = consume(client({ maxLocalStreams: 3 }), '/q');
     await settle();
     raw.parked[0]!.socket.write(chunk(data('/q', { reportId: 1, report: [5] })));
@@ -344,42 +423,68 @@ describe('hostile servers', () => {
     ['no HELLO', '', { reconnect: false }],
     ['another version', whole({ ...hello(), versions: [1] }), {}],
     ['less than the required ordering', whole(hello()), { ordering: 'detect' }],
-  ] as const)('waiting calls fail unsent if the server offers %s [W-087, W-093, W-097]', async (_, greeting, options) => {
-    const { path, client } = await place();
-    const raw = await rawServer(path, greeting);
-    const advance = stopTimers();
-    const peer = client(options);
-    const codes = Promise.all([peer.request('/r'), peer.push('/r', ''), peer.subscribe('/p').ready].map(codeOf));
-    await until(() => raw.controls.length === 2);
-    await advance(10_000);
-    expect([await codes, raw.transfers]).toEqual([Array(3).fill('negotiation-failed'), []]);
-  });
+  ] as const)(
+    'waiting calls fail unsent if the server offers %s [W-087, W-093, W-097]',
+    async (_, greeting, options) => {
+      const { path, client } = await place();
+      const raw = await rawServer(path, greeting);
+      const advance = stopTimers();
+      const peer = client(options);
+      const codes = Promise.all(
+        [peer.request('/r'), peer.push('/r', ''), peer.subscribe('/p').ready].map(codeOf),
+      );
+      await until(() => raw.controls.length === 2);
+      await advance(10_000);
+      expect([await codes, raw.transfers]).toEqual([Array(3).fill('negotiation-failed'), []]);
+    },
+  );
 
   it.each([
     ['nothing', plain(), 'connection-lost', false],
     ['half a payload', chunk({ kind: 'DATA' }, 'ha'), 'connection-lost', false],
-    ['an unknown ERROR code after it took the request [W-251, W-254, W-255, W-360]', whole({ kind: 'ERROR', code: 99, message: 'rejected' }), 'internal', false],
+    [
+      'an unknown ERROR code after it took the request [W-251, W-254, W-255, W-360]',
+      whole({ kind: 'ERROR', code: 99, message: 'rejected' }),
+      'internal',
+      false,
+    ],
     ['an endless header [W-130]', chunk(hex('5701ffffffffffffffff')), 'protocol-violation', true],
     ['a SUBSCRIBE [W-146]', whole(subscribe()), 'protocol-violation', true],
-  ])('request fails and is not repeated if the server answers with %s', async (_, bytes, code, isClosed) => {
-    const { path, client } = await place();
-    const raw = await rawServer(path);
-    const result = codeOf(textOf(client().request('/r')));
-    (await raw.transfer(0)).socket.end(bytes);
-    await settle();
-    expect([await result, raw.controls[0]!.isEnded, raw.transfers.length]).toEqual([code, isClosed, 1]);
-  });
+  ])(
+    'request fails and is not repeated if the server answers with %s',
+    async (_, bytes, code, isClosed) => {
+      const { path, client } = await place();
+      const raw = await rawServer(path);
+      const result = codeOf(textOf(client().request('/r')));
+      (await raw.transfer(0)).socket.end(bytes);
+      await settle();
+      expect([await result, raw.controls[0]!.isEnded, raw.transfers.length]).toEqual([
+        code,
+        isClosed,
+        1,
+      ]);
+    },
+  );
 
-  it.each([['restarting', 2], ['shutdown', 1]] as const)('client that is closed with %s makes %i connections before its first delay [W-432]', async (code, expected) => {
-    const { address, client } = await place('inproc');
-    stopTimers();
-    let count = 0;
-    await transportOf(address, settingsOf({}, {})).listen((link) => {
-      count++;
-      new Session(link, { onTransfer() {}, onSubscription: () => link.close(new WeidaError(code)) });
-    });
-    client().subscribe('/p');
-    await settle();
-    expect(count).toBe(expected);
-  });
+  it.each([
+    ['restarting', 2],
+    ['shutdown', 1],
+  ] as const)(
+    'client that is closed with %s makes %i connections before its first delay [W-432]',
+    async (code, expected) => {
+      const { address, client } = await place('inproc');
+      stopTimers();
+      let count = 0;
+      await transportOf(address, settingsOf({}, {})).listen((link) => {
+        count++;
+        new Session(link, {
+          onTransfer() {},
+          onSubscription: () => link.close(new WeidaError(code)),
+        });
+      });
+      client().subscribe('/p');
+      await settle();
+      expect(count).toBe(expected);
+    },
+  );
 });

@@ -4,7 +4,18 @@ import { PassThrough, Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 
 import { type IncomingRequest, WeidaError } from '../src/index.js';
-import { codeOf, collect, pair, place, settle, stopTimers, take, textOf, TRANSPORTS, until } from './support.js';
+import {
+  codeOf,
+  collect,
+  pair,
+  place,
+  settle,
+  stopTimers,
+  take,
+  textOf,
+  TRANSPORTS,
+  until,
+} from './support.js';
 
 const never = new Promise<never>(() => {});
 
@@ -30,7 +41,9 @@ describe.each(TRANSPORTS)('requests over %s', (transport) => {
     source.end();
     expect((await chunks.next()).done).toBe(true);
     const large = randomBytes(3_000_000);
-    expect(large.equals(await (await peer.request('/r', large)).bytes({ maxBytes: large.length }))).toBe(true);
+    expect(
+      large.equals(await (await peer.request('/r', large)).bytes({ maxBytes: large.length })),
+    ).toBe(true);
   });
 
   it('messages carry JSON, metadata and the identity that the kernel reports [W-020, W-024, W-219]', async () => {
@@ -41,8 +54,20 @@ describe.each(TRANSPORTS)('requests over %s', (transport) => {
       return { got: await request.json(), peer: request.peer };
     });
     const reply = await peer.request('/r', [1], trace);
-    const identity = transport === 'unix' ? { uid: process.getuid!(), gid: process.getgid!(), pid: process.platform === 'linux' ? process.pid : undefined } : undefined;
-    expect([await reply.json(), reply.peer, reply.trace, reply.header.contentType]).toEqual([{ got: [1], peer: identity }, identity, trace, 'application/json']);
+    const identity =
+      transport === 'unix'
+        ? {
+            uid: process.getuid!(),
+            gid: process.getgid!(),
+            pid: process.platform === 'linux' ? process.pid : undefined,
+          }
+        : undefined;
+    expect([await reply.json(), reply.peer, reply.trace, reply.header.contentType]).toEqual([
+      { got: [1], peer: identity },
+      identity,
+      trace,
+      'application/json',
+    ]);
     expect(await codeOf(reply.text())).toBe('invalid-argument');
   });
 
@@ -54,12 +79,27 @@ describe.each(TRANSPORTS)('requests over %s', (transport) => {
     server.reply('/broken', () => Promise.reject(new Error('secret')));
     server.reply('/no', () => Promise.reject(new WeidaError('rejected', '😀'.repeat(900))));
     server.reply('/json', async (request) => [await request.json()]);
-    for (const [path, code, wireCode] of [['/echo/', 'unknown-endpoint', 1], ['/silent', 'no-reply', 5], ['/broken', 'internal', 4], ['/no', 'rejected', 2], ['/json', 'rejected', 2]] as const) {
+    for (const [path, code, wireCode] of [
+      ['/echo/', 'unknown-endpoint', 1],
+      ['/silent', 'no-reply', 5],
+      ['/broken', 'internal', 4],
+      ['/no', 'rejected', 2],
+      ['/json', 'rejected', 2],
+    ] as const) {
       for (const payload of ['{', Buffer.alloc(2_000_000)]) {
-        await expect(peer.request(path, payload)).rejects.toMatchObject({ code, wireCode, indeterminate: false, message: expect.not.stringContaining('secret') });
+        await expect(peer.request(path, payload)).rejects.toMatchObject({
+          code,
+          wireCode,
+          indeterminate: false,
+          message: expect.not.stringContaining('secret'),
+        });
       }
     }
-    expect([errors, changes.includes('disconnected'), await peer.drain()]).toEqual([['internal', 'internal'], false, true]);
+    expect([errors, changes.includes('disconnected'), await peer.drain()]).toEqual([
+      ['internal', 'internal'],
+      false,
+      true,
+    ]);
   });
 
   it('canceled request aborts the signal of its handler and is indeterminate [W-366]', async () => {
@@ -73,7 +113,10 @@ describe.each(TRANSPORTS)('requests over %s', (transport) => {
     await expect(call).rejects.toMatchObject({ code: 'canceled', indeterminate: true });
     await until(() => request?.signal.aborted);
     if (transport === 'inproc') expect(request?.signal.reason).toMatchObject({ wireCode: 3 });
-    await expect(peer.request('/r', 'x', { signal: controller.signal })).rejects.toMatchObject({ code: 'canceled', indeterminate: false });
+    await expect(peer.request('/r', 'x', { signal: controller.signal })).rejects.toMatchObject({
+      code: 'canceled',
+      indeterminate: false,
+    });
   });
 
   it('request beyond maxLocalStreams waits unsent, and other paths continue [W-098, W-100, W-410]', async () => {
@@ -81,10 +124,16 @@ describe.each(TRANSPORTS)('requests over %s', (transport) => {
     const advance = stopTimers();
     const peer = client({ maxLocalStreams: 2 });
     server.reply('/r', () => never);
-    const calls = Promise.allSettled([peer.request('/r'), peer.request('/r'), peer.request('/r', '', { timeoutMs: 5 })]);
+    const calls = Promise.allSettled([
+      peer.request('/r'),
+      peer.request('/r'),
+      peer.request('/r', '', { timeoutMs: 5 }),
+    ]);
     expect(await textOf(peer.request('/echo', 'x'))).toBe('x');
     await advance(30_000);
-    expect(await calls).toMatchObject([true, true, false].map((indeterminate) => ({ reason: { code: 'timeout', indeterminate } })));
+    expect(await calls).toMatchObject(
+      [true, true, false].map((indeterminate) => ({ reason: { code: 'timeout', indeterminate } })),
+    );
   });
 
   it('reply whose source fails is never read as whole [W-368]', async () => {
@@ -94,7 +143,11 @@ describe.each(TRANSPORTS)('requests over %s', (transport) => {
     server.reply('/r', () => source);
     const reply = await peer.request('/r');
     source.destroy(new Error('disk'));
-    await expect(reply.text()).rejects.toMatchObject({ code: 'canceled', wireCode: 3, indeterminate: true });
+    await expect(reply.text()).rejects.toMatchObject({
+      code: 'canceled',
+      wireCode: 3,
+      indeterminate: true,
+    });
   });
 
   it('silent source of a reply is closed when the requester leaves', async () => {
@@ -108,15 +161,24 @@ describe.each(TRANSPORTS)('requests over %s', (transport) => {
 
   it('source that fails before the connection is open fails only its call', async () => {
     const { peer } = await pair(transport);
-    await expect(peer.request('/echo', new PassThrough().destroy(new Error('no such file')))).rejects.toThrow('no such file');
+    await expect(
+      peer.request('/echo', new PassThrough().destroy(new Error('no such file'))),
+    ).rejects.toThrow('no such file');
   });
 
   it('authorize sees only user and path, and every unclear answer denies access [W-025, W-387, W-388, W-389, W-438]', async () => {
     const seen: unknown[] = [];
     const answers = ['allowed', 'rejected', 'hidden', undefined, true, Promise.resolve('allowed')];
-    const { server, peer } = await pair(transport, { authorize: (...args) => answers[seen.push(args) - 1] as never });
-    for (const code of ['ok', 'rejected', 'unknown-endpoint', 'rejected', 'rejected', 'rejected']) expect(await codeOf(peer.request('/echo'))).toBe(code);
-    expect(seen[0]).toEqual([transport === 'unix' ? { uid: process.getuid!(), gid: process.getgid!() } : undefined, '/echo']);
+    const { server, peer } = await pair(transport, {
+      authorize: (...args) => answers[seen.push(args) - 1] as never,
+    });
+    for (const code of ['ok', 'rejected', 'unknown-endpoint', 'rejected', 'rejected', 'rejected']) {
+      expect(await codeOf(peer.request('/echo'))).toBe(code);
+    }
+    expect(seen[0]).toEqual([
+      transport === 'unix' ? { uid: process.getuid!(), gid: process.getgid!() } : undefined,
+      '/echo',
+    ]);
     await peer.subscribe('/p').ready;
     expect(server.publisher('/p').publish('t', 'secret')).toBe(0);
   });
@@ -168,15 +230,25 @@ describe.each(TRANSPORTS)('pushes over %s', (transport) => {
     await advance(99);
     expect(result).toBeUndefined();
     await advance(1);
-    expect([result, await codeOf(job.text())]).toEqual([transport === 'unix' ? 'ok' : 'rejected', 'canceled']);
+    expect([result, await codeOf(job.text())]).toEqual([
+      transport === 'unix' ? 'ok' : 'rejected',
+      'canceled',
+    ]);
   });
 
   it('pushes are numbered per topic, and an invalid one uses no number [W-220, W-222]', async () => {
     const { server, peer, client } = await pair(transport);
     const jobs = server.pull('/j');
     const ordered = client({ ordering: 'detect' });
-    expect(await codeOf(ordered.push('/j', '', { topic: 'a', contentType: 'x'.repeat(300) }))).toBe('invalid-argument');
-    for (const [sender, topic, sequence] of [[ordered, 'a', 0], [ordered, 'b', 0], [ordered, 'a', 1], [peer, 'a', undefined]] as const) {
+    expect(await codeOf(ordered.push('/j', '', { topic: 'a', contentType: 'x'.repeat(300) }))).toBe(
+      'invalid-argument',
+    );
+    for (const [sender, topic, sequence] of [
+      [ordered, 'a', 0],
+      [ordered, 'b', 0],
+      [ordered, 'a', 1],
+      [peer, 'a', undefined],
+    ] as const) {
       await sender.push('/j', '', { topic });
       expect((await take(jobs)).header.sequence).toBe(sequence);
     }
@@ -196,7 +268,9 @@ describe.each(TRANSPORTS)('pushes over %s', (transport) => {
 describe.each(TRANSPORTS)('publications over %s', (transport) => {
   it('each matching subscriber gets one copy, even if it came before the publisher [W-101, W-102, W-282, W-285, W-384, W-396]', async () => {
     const { server, peer } = await pair(transport);
-    const subscriptions = [['px.*', 'px.#'], 'fx.#', ''].map((filter) => peer.subscribe('/p', filter));
+    const subscriptions = [['px.*', 'px.#'], 'fx.#', ''].map((filter) =>
+      peer.subscribe('/p', filter),
+    );
     for (const { ready } of subscriptions) await ready;
     const publisher = server.publisher('/p');
     expect(publisher.publish('px.eur', 'a')).toBe(2);
@@ -214,31 +288,54 @@ describe.each(TRANSPORTS)('publications over %s', (transport) => {
     const [slow, fast] = [peer.subscribe('/p'), peer.subscribe('/p')];
     await Promise.all([slow.ready, fast.ready]);
     const publisher = server.publisher('/p');
-    expect(() => publisher.publish('t', Buffer.alloc(1_000_001))).toThrow(expect.objectContaining({ code: 'too-large' }));
+    expect(() => publisher.publish('t', Buffer.alloc(1_000_001))).toThrow(
+      expect.objectContaining({ code: 'too-large' }),
+    );
     for (const receivers of [2, 1, 1]) {
       expect(publisher.publish('t', Buffer.alloc(1_000_000))).toBe(receivers);
       await textOf(take(fast));
       await settle();
     }
     publisher.publish('t', '');
-    expect([(await take(slow)).missed, (await take(slow)).missed, (await take(fast)).missed, publisher.dropped]).toEqual([0, 2, 0, 2]);
+    expect([
+      (await take(slow)).missed,
+      (await take(slow)).missed,
+      (await take(fast)).missed,
+      publisher.dropped,
+    ]).toEqual([0, 2, 0, 2]);
   });
 
   it('coalescing publisher keeps the newest message of each topic, within its buffer [W-315]', async () => {
-    const { server, peer, client } = await pair(transport, { coalesce: true, subscriberBufferBytes: 2500, maxLocalStreams: transport === 'unix' ? 2 : 1 });
-    const subscription = client({ coalesce: true, ordering: 'detect', maxParkedReverse: 1 }).subscribe('/p');
+    const { server, peer, client } = await pair(transport, {
+      coalesce: true,
+      subscriberBufferBytes: 2500,
+      maxLocalStreams: transport === 'unix' ? 2 : 1,
+    });
+    const subscription = client({
+      coalesce: true,
+      ordering: 'detect',
+      maxParkedReverse: 1,
+    }).subscribe('/p');
     await subscription.ready;
     const publisher = server.publisher('/p');
-    const publish = (texts: string[]) => texts.map((text) => publisher.publish(text[0]!, text, { contentType: text }));
+    const publish = (texts: string[]) =>
+      texts.map((text) => publisher.publish(text[0]!, text, { contentType: text }));
     expect(publish(['a0', 'a1', 'b0', 'b1', 'a2', 'c0', 'a3'])).toEqual([1, 1, 1, 1, 1, 0, 1]);
-    for (const expected of [['a0', 0], ['a3', 2], ['b1', 0]]) {
+    for (const expected of [
+      ['a0', 0],
+      ['a3', 2],
+      ['b1', 0],
+    ]) {
       const message = await take(subscription);
       expect([await message.text(), message.missed]).toEqual(expected);
     }
     await publisher.ready(Infinity);
     expect([publish(['a4', 'b2', 'c1']), publisher.dropped]).toEqual([[1, 1, 1], 4]);
     publisher.close();
-    expect([publisher.dropped, await codeOf(peer.subscribe('/p').ready)]).toEqual([6, 'negotiation-failed']);
+    expect([publisher.dropped, await codeOf(peer.subscribe('/p').ready)]).toEqual([
+      6,
+      'negotiation-failed',
+    ]);
     expect(() => client({ coalesce: true, ordering: 'reassemble' })).toThrow(RangeError);
   });
 
@@ -248,10 +345,17 @@ describe.each(TRANSPORTS)('publications over %s', (transport) => {
     await Promise.all([slow.ready, fast.ready]);
     const seen = collect(fast);
     const publisher = server.publisher('/p');
-    await publisher.stream('t', Readable.from(Array.from({ length: 200 }, () => Buffer.alloc(10_000))));
+    await publisher.stream(
+      't',
+      Readable.from(Array.from({ length: 200 }, () => Buffer.alloc(10_000))),
+    );
     await until(() => seen.length);
     // A full socket has no space for the RESET chunk.
-    expect([seen[0]!.length, publisher.dropped, await codeOf(textOf(take(slow)))]).toEqual([2_000_000, 1, transport === 'unix' ? 'connection-lost' : 'canceled']);
+    expect([seen[0]!.length, publisher.dropped, await codeOf(textOf(take(slow)))]).toEqual([
+      2_000_000,
+      1,
+      transport === 'unix' ? 'connection-lost' : 'canceled',
+    ]);
   });
 
   it('publisher that awaits ready loses no message of a burst, even if it closes directly afterwards', async () => {
@@ -299,23 +403,33 @@ describe.each(TRANSPORTS)('connections over %s', (transport) => {
     await until(() => finish);
     const drained = server.drain();
     await settle();
-    await expect(peer.request('/r')).rejects.toMatchObject({ code: 'unreachable', indeterminate: false });
+    await expect(peer.request('/r')).rejects.toMatchObject({
+      code: 'unreachable',
+      indeterminate: false,
+    });
     finish!('done');
-    expect([await reply, await drained, await codeOf(subscription.next())]).toEqual(['done', true, transport === 'unix' ? 'connection-lost' : 'shutdown']);
+    expect([await reply, await drained, await codeOf(subscription.next())]).toEqual([
+      'done',
+      true,
+      transport === 'unix' ? 'connection-lost' : 'shutdown',
+    ]);
   });
 
-  it.each(['server', 'peer'] as const)('%s waits one second at close, and then aborts a stuck request [W-417]', async (side) => {
-    const both = await pair(transport);
-    const advance = stopTimers();
-    both.server.reply('/r', () => never);
-    let error: unknown;
-    both.peer.request('/r').catch((each: unknown) => (error = each));
-    await settle();
-    const closed = both[side].close();
-    await advance(999);
-    expect(error).toBeUndefined();
-    await advance(1);
-    expect(error).toMatchObject({ indeterminate: true });
-    await closed;
-  });
+  it.each(['server', 'peer'] as const)(
+    '%s waits one second at close, and then aborts a stuck request [W-417]',
+    async (side) => {
+      const both = await pair(transport);
+      const advance = stopTimers();
+      both.server.reply('/r', () => never);
+      let error: unknown;
+      both.peer.request('/r').catch((each: unknown) => (error = each));
+      await settle();
+      const closed = both[side].close();
+      await advance(999);
+      expect(error).toBeUndefined();
+      await advance(1);
+      expect(error).toMatchObject({ indeterminate: true });
+      await closed;
+    },
+  );
 });

@@ -5,12 +5,26 @@ import { describe, expect, it } from 'vitest';
 
 import { Broker, consume } from '../src/broker/index.js';
 import { connect, serve, unixAddress } from '../src/index.js';
-import { codeOf, collect, data, pair, place, plain, rawClient, take, textOf, whole } from './support.js';
+import {
+  codeOf,
+  collect,
+  data,
+  pair,
+  place,
+  plain,
+  rawClient,
+  take,
+  textOf,
+  whole,
+} from './support.js';
 
 /** Runs a program with the built package. */
 function run(address: string, program: string, ...flags: string[]): Launched {
   const start = `import { connect, serve } from '@aepkit/weida'; import { consume } from '@aepkit/weida/broker'; const address = '${address}';`;
-  return launch(process.execPath, { args: [...flags, '--input-type=module', '-e', start + program], cwd: import.meta.dirname });
+  return launch(process.execPath, {
+    args: [...flags, '--input-type=module', '-e', start + program],
+    cwd: import.meta.dirname,
+  });
 }
 
 describe('other processes', () => {
@@ -18,7 +32,10 @@ describe('other processes', () => {
     const { server, peer, address } = await pair();
     new Broker(server, { '/q': {} });
     await peer.request('/q', 'job');
-    const child = run(address, `for await (const each of consume(connect(address), '/q')) console.log(await each.text());`);
+    const child = run(
+      address,
+      `for await (const each of consume(connect(address), '/q')) console.log(await each.text());`,
+    );
     await child.output(/job/);
     await child.stop('SIGKILL');
     const again = await take(consume(peer, '/q'));
@@ -27,32 +44,55 @@ describe('other processes', () => {
 
   it('half reply of a killed server is an error, and the next server replaces its socket [W-368]', async () => {
     const { address, client, start } = await place();
-    const child = run(address, `(await serve(address)).reply('/echo', async function* () { yield 'half'; await new Promise(() => {}); }); console.log('up');`);
+    const child = run(
+      address,
+      `(await serve(address)).reply('/echo', async function* () { yield 'half'; await new Promise(() => {}); }); console.log('up');`,
+    );
     await child.output(/^up/);
     const peer = client();
     const reply = await peer.request('/echo');
     await child.stop('SIGKILL');
-    await expect(reply.text()).rejects.toMatchObject({ code: 'connection-lost', indeterminate: true });
+    await expect(reply.text()).rejects.toMatchObject({
+      code: 'connection-lost',
+      indeterminate: true,
+    });
     await start();
     expect(await textOf(peer.request('/echo', 'x'))).toBe('x');
   });
 
-  it.runIf(process.platform === 'linux')('server rejects a token that another process has stolen [W-036, W-040]', async () => {
-    const { path, server, errors } = await pair();
-    const seen = collect(server.pull('/j'));
-    const { token } = await rawClient(path);
-    const attempts = [plain('\x02', token, whole(data('/j'))), plain('\x03', token)];
-    await run('', attempts.map((bytes) => `(await import('node:net')).connect('${path}').end(Buffer.from([${bytes.join()}])).resume();`).join('')).exit;
-    expect([errors, seen]).toEqual([['rejected', 'rejected'], []]);
-  });
+  it.runIf(process.platform === 'linux')(
+    'server rejects a token that another process has stolen [W-036, W-040]',
+    async () => {
+      const { path, server, errors } = await pair();
+      const seen = collect(server.pull('/j'));
+      const { token } = await rawClient(path);
+      const attempts = [plain('\x02', token, whole(data('/j'))), plain('\x03', token)];
+      await run(
+        '',
+        attempts
+          .map(
+            (bytes) =>
+              `(await import('node:net')).connect('${path}').end(Buffer.from([${bytes.join()}])).resume();`,
+          )
+          .join(''),
+      ).exit;
+      expect([errors, seen]).toEqual([['rejected', 'rejected'], []]);
+    },
+  );
 
-  it.runIf(process.getuid?.() === 0)('server rejects the right token from the same process under another uid [W-035]', async () => {
-    const { dir, address, errors } = await pair('unix', { socketMode: 0o666 });
-    chmodSync(dir.path, 0o755);
-    const program = `const peer = connect(address); await peer.request('/echo'); process.seteuid(65534);
+  it.runIf(process.getuid?.() === 0)(
+    'server rejects the right token from the same process under another uid [W-035]',
+    async () => {
+      const { dir, address, errors } = await pair('unix', { socketMode: 0o666 });
+      chmodSync(dir.path, 0o755);
+      const program = `const peer = connect(address); await peer.request('/echo'); process.seteuid(65534);
       await peer.request('/echo').catch((error) => console.log(error.code)); await peer.close();`;
-    expect([(await run(address, program).exit).stdout, errors]).toEqual(['rejected\n', ['rejected']]);
-  });
+      expect([(await run(address, program).exit).stdout, errors]).toEqual([
+        'rejected\n',
+        ['rejected'],
+      ]);
+    },
+  );
 
   it('serve reports a missing permission for an existing socket', async () => {
     const { dir, address } = await pair('unix', { socketMode: 0 });
@@ -63,13 +103,19 @@ describe('other processes', () => {
     expect((await run(address, program).exit).stdout).toContain('you have no permission');
   });
 
-  it.runIf(process.platform === 'linux')('serve names the folder if only its temporary path is too long', async () => {
-    const folder = `/${'a'.repeat(100)}`;
-    await expect(serve(unixAddress(`${folder}/s`))).rejects.toThrow(`the path ${folder} has more than 97 bytes`);
-  });
+  it.runIf(process.platform === 'linux')(
+    'serve names the folder if only its temporary path is too long',
+    async () => {
+      const folder = `/${'a'.repeat(100)}`;
+      await expect(serve(unixAddress(`${folder}/s`))).rejects.toThrow(
+        `the path ${folder} has more than 97 bytes`,
+      );
+    },
+  );
 
   it('peer has user and group from LOCAL_PEERCRED, and no pid, with a simulated macOS kernel [W-021]', async () => {
-    // Only SOL_LOCAL (0) with LOCAL_PEERCRED (1) succeeds. A `struct xucred` has 76 bytes: version, uid, number of groups, groups.
+    // Only SOL_LOCAL (0) with LOCAL_PEERCRED (1) succeeds. A `struct xucred` has 76 bytes: version,
+    // uid, number of groups, groups.
     const program = `const { default: koffi } = await import('koffi');
       function getsockopt(fd, level, name, value, length) {
         value.set([0, 501, 2, 20, 12]);
@@ -80,7 +126,9 @@ describe('other processes', () => {
       (await serve(address)).reply('/r', (request) => request.peer);
       console.log(await (await connect(address).request('/r')).text());
       process.exit();`;
-    expect((await run((await place()).address, program).exit).stdout).toBe('{"uid":501,"gid":20}\n');
+    expect((await run((await place()).address, program).exit).stdout).toBe(
+      '{"uid":501,"gid":20}\n',
+    );
   });
 
   it('nothing keeps a process alive after close', async () => {
@@ -94,14 +142,20 @@ describe('other processes', () => {
       for (const each of [...peers, server]) await each.close();
       await new Promise(setImmediate);
       console.log(process.getActiveResourcesInfo().includes('Timeout'));`;
-    expect(await run((await place()).address, program).exit).toMatchObject({ code: 0, stdout: 'false\n', stderr: '' });
+    expect(await run((await place()).address, program).exit).toMatchObject({
+      code: 0,
+      stdout: 'false\n',
+      stderr: '',
+    });
   });
 
   it('Unix sockets say what is missing if koffi cannot load, and the other transport still works', async () => {
     const program = `for (const call of [() => serve(address), () => connect(address).request('/r')]) await call().catch((error) => console.log(error.code, error.message));
       (await serve('weida+inproc://a')).reply('/r', () => 'fine');
       console.log(await (await connect('weida+inproc://a').request('/r')).text());`;
-    expect((await run((await place()).address, program, '--no-addons').exit).stdout).toMatch(/^(unavailable .*npm install koffi\n){2}fine\n$/);
+    expect((await run((await place()).address, program, '--no-addons').exit).stdout).toMatch(
+      /^(unavailable .*npm install koffi\n){2}fine\n$/,
+    );
   });
 });
 
@@ -110,26 +164,58 @@ describe('addresses and options', () => {
     const { address } = await pair('inproc');
     expect(() => connect(address.replace('+inproc', ''))).toThrow(/needs QUIC.*node:quic/);
     expect(() => connect(address.replace('inproc', 'pipe'))).toThrow('Windows pipe');
-    expect(await codeOf(connect(address.replace('+inproc', '+unix'), { reconnect: false }).request('/echo'))).toBe('unreachable');
+    expect(
+      await codeOf(
+        connect(address.replace('+inproc', '+unix'), { reconnect: false }).request('/echo'),
+      ),
+    ).toBe('unreachable');
   });
 
   it('socket file is private, replaces nothing that is in use, and is removed at close', async () => {
     const { dir, path, address, server, client } = await pair();
-    expect([statSync(path).mode & 0o777, await codeOf(serve([unixAddress(dir.file('b')), address]))]).toEqual([0o600, 'unavailable']);
-    expect(await codeOf(client({ serverUid: process.getuid!() + 1 }).request('/echo'))).toBe('unavailable');
+    expect([
+      statSync(path).mode & 0o777,
+      await codeOf(serve([unixAddress(dir.file('b')), address])),
+    ]).toEqual([0o600, 'unavailable']);
+    expect(await codeOf(client({ serverUid: process.getuid!() + 1 }).request('/echo'))).toBe(
+      'unavailable',
+    );
     await server.close();
     expect(readdirSync(dir.path)).toEqual([]);
     writeFileSync(path, 'mine');
-    expect([await codeOf(serve(address)), readFileSync(path, 'utf8'), await codeOf(serve(unixAddress(dir.file('no', 'a'))))]).toEqual(['unavailable', 'mine', 'unavailable']);
+    expect([
+      await codeOf(serve(address)),
+      readFileSync(path, 'utf8'),
+      await codeOf(serve(unixAddress(dir.file('no', 'a')))),
+    ]).toEqual(['unavailable', 'mine', 'unavailable']);
   });
 
   it('invalid addresses, limits, filters and payloads are rejected', async () => {
     const { peer, address } = await pair('inproc');
     const invalid = expect.objectContaining({ code: 'invalid-argument' });
-    for (const bad of ['', '/a.sock', 'weida+unix:///a', 'weida+unix://%00a', unixAddress('a'.repeat(108))]) expect(() => connect(bad)).toThrow(invalid);
-    for (const bad of [{ endpointQueue: 0 }, { maxParkedReverse: 255 }, { maxHeaderBytes: Infinity }, { ordering: 'x' as never }]) expect(() => connect(address, bad)).toThrow(RangeError);
-    for (const bad of ['a*', 'a'.repeat(257), []]) expect(() => peer.subscribe('/p', bad)).toThrow(invalid);
-    for (const bad of [undefined as never, { n: 1n }, () => 1]) await expect(peer.push('/j', bad)).rejects.toThrow(invalid);
+    for (const bad of [
+      '',
+      '/a.sock',
+      'weida+unix:///a',
+      'weida+unix://%00a',
+      unixAddress('a'.repeat(108)),
+    ]) {
+      expect(() => connect(bad)).toThrow(invalid);
+    }
+    for (const bad of [
+      { endpointQueue: 0 },
+      { maxParkedReverse: 255 },
+      { maxHeaderBytes: Infinity },
+      { ordering: 'x' as never },
+    ]) {
+      expect(() => connect(address, bad)).toThrow(RangeError);
+    }
+    for (const bad of ['a*', 'a'.repeat(257), []]) {
+      expect(() => peer.subscribe('/p', bad)).toThrow(invalid);
+    }
+    for (const bad of [undefined as never, { n: 1n }, () => 1]) {
+      await expect(peer.push('/j', bad)).rejects.toThrow(invalid);
+    }
   });
 
   it('client closes the connection of a path that it no longer uses', async () => {

@@ -3,10 +3,26 @@ import { createConnection, createServer, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 
 import { tempDir } from '@aepkit/testkit';
-import { type DecodedFrame, decodeFrame, encodeFrame, encodePipeChunk, type Frame, hello, PipeReader } from '@aepkit/weida-codec';
+import {
+  type DecodedFrame,
+  decodeFrame,
+  encodeFrame,
+  encodePipeChunk,
+  type Frame,
+  hello,
+  PipeReader,
+} from '@aepkit/weida-codec';
 import { onTestFinished, vi } from 'vitest';
 
-import { connect, type ConnectOptions, type Message, type Messages, serve, type ServeOptions, unixAddress } from '../src/index.js';
+import {
+  connect,
+  type ConnectOptions,
+  type Message,
+  type Messages,
+  serve,
+  type ServeOptions,
+  unixAddress,
+} from '../src/index.js';
 import { loadIdentify } from '../src/transport/system-calls.js';
 
 // Loading takes time, which `settle` does not wait for.
@@ -19,11 +35,21 @@ export const reset = (code: number): Uint8Array => encodePipeChunk({ type: 'rese
 type Part = Frame | Uint8Array | string;
 
 /** Returns the bytes of frames, strings and bytes. */
-export const plain = (...parts: Part[]): Buffer => Buffer.concat(parts.map((part) => (typeof part === 'object' && 'kind' in part ? encodeFrame(part) : Buffer.from(part))));
-export const chunk = (...parts: Part[]): Uint8Array => encodePipeChunk({ type: 'payload', bytes: plain(...parts) });
+export const plain = (...parts: Part[]): Buffer =>
+  Buffer.concat(
+    parts.map((part) =>
+      typeof part === 'object' && 'kind' in part ? encodeFrame(part) : Buffer.from(part),
+    ),
+  );
+export const chunk = (...parts: Part[]): Uint8Array =>
+  encodePipeChunk({ type: 'payload', bytes: plain(...parts) });
 /** Returns a complete stream in chunks. */
 export const whole = (...parts: Part[]): Buffer => plain(chunk(...parts), FIN);
-export const data = (endpoint: string, fields: object = {}): Frame => ({ kind: 'DATA', endpoint, ...fields });
+export const data = (endpoint: string, fields: object = {}): Frame => ({
+  kind: 'DATA',
+  endpoint,
+  ...fields,
+});
 
 /** Waits for a state. Works with stopped timers too. */
 export async function until(test: () => unknown): Promise<void> {
@@ -34,7 +60,10 @@ export async function until(test: () => unknown): Promise<void> {
   }
 }
 
-/** Lets both ends do all they can. They share the event loop, so this takes ticks and does not depend on time. */
+/**
+ * Lets both ends do all they can. They share the event loop, so this takes ticks and does not
+ * depend on time.
+ */
 export async function settle(): Promise<void> {
   for (let i = 0; i < 200; i++) await setImmediate();
 }
@@ -52,22 +81,32 @@ export function stopTimers(): (ms: number) => Promise<void> {
 
 export const take = async <M>(messages: Messages<M>): Promise<M> => (await messages.next()).value!;
 export const textOf = async (message: Promise<Message>): Promise<string> => (await message).text();
-export const codeOf = (promise: Promise<unknown>): Promise<string> => promise.then(() => 'ok').catch((error: unknown) => (error as { code: string }).code);
+export const codeOf = (promise: Promise<unknown>): Promise<string> =>
+  promise.then(() => 'ok').catch((error: unknown) => (error as { code: string }).code);
 
 /** Returns a growing list with the payload of each message, or the code of its error. */
 export function collect(messages: Messages): string[] {
   const seen: string[] = [];
   void (async () => {
-    for await (const message of messages) seen.push(await message.text({ maxBytes: Infinity }).catch((error: unknown) => `!${(error as { code: string }).code}`));
+    for await (const message of messages) {
+      seen.push(
+        await message
+          .text({ maxBytes: Infinity })
+          .catch((error: unknown) => `!${(error as { code: string }).code}`),
+      );
+    }
   })();
   return seen;
 }
 
-/** Returns a free address, with functions that start servers and clients there until the test ends. */
+/**
+ * Returns a free address, with functions that start servers and clients there until the test ends.
+ */
 export async function place(transport: (typeof TRANSPORTS)[number] = 'unix') {
   const dir = await tempDir();
   const path = dir.file('w.sock');
-  const address = transport === 'unix' ? unixAddress(path) : `weida+inproc://${encodeURIComponent(path)}`;
+  const address =
+    transport === 'unix' ? unixAddress(path) : `weida+inproc://${encodeURIComponent(path)}`;
   const errors: string[] = [];
   const started: { drain(ms: number): Promise<boolean> }[] = [];
   onTestFinished(async () => {
@@ -75,7 +114,10 @@ export async function place(transport: (typeof TRANSPORTS)[number] = 'unix') {
     await dir.remove();
   });
   const start = async (options: ServeOptions = {}) => {
-    const server = await serve(address, { onError: (error) => errors.push(error.code), ...options });
+    const server = await serve(address, {
+      onError: (error) => errors.push(error.code),
+      ...options,
+    });
     server.reply('/echo', (request) => request.bytes());
     started.push(server);
     return server;
@@ -88,7 +130,10 @@ export async function place(transport: (typeof TRANSPORTS)[number] = 'unix') {
   return { dir, path, address, errors, start, client };
 }
 
-/** Starts a server with the path `/echo`, and a client. `errors` has the codes that the server reports. */
+/**
+ * Starts a server with the path `/echo`, and a client. `errors` has the codes that the server
+ * reports.
+ */
 export async function pair(transport?: (typeof TRANSPORTS)[number], options?: ServeOptions) {
   const at = await place(transport);
   return { ...at, server: await at.start(options), peer: at.client() };
@@ -123,7 +168,9 @@ export class Raw {
   async decoded(offset = 0): Promise<DecodedFrame> {
     const events = () => new PipeReader().push(this.bytes.subarray(offset));
     await until(() => events().at(-1)?.type === 'fin');
-    return decodeFrame(Buffer.concat(events().flatMap((event) => (event.type === 'payload' ? [event.bytes] : []))));
+    return decodeFrame(
+      Buffer.concat(events().flatMap((event) => (event.type === 'payload' ? [event.bytes] : []))),
+    );
   }
 }
 
@@ -142,7 +189,10 @@ export async function rawClient(path: string, greeting: Part = whole(hello())) {
   };
 }
 
-/** Listens as a server that answers control connections and does nothing else. Lists its connections by role. */
+/**
+ * Listens as a server that answers control connections and does nothing else. Lists its connections
+ * by role.
+ */
 export async function rawServer(path: string, greeting: Part = whole(hello())) {
   const roles: [Raw[], Raw[], Raw[]] = [[], [], []];
   const server = createServer({ allowHalfOpen: true }, (socket) => {

@@ -16,8 +16,9 @@ export const args = process.argv.slice(2).filter((arg) => arg !== '--smoke' && a
 export const size = (full, tiny) => (smoke ? tiny : full);
 
 /**
- * Creates a benchmark report. `say` prints text. `row` records a size, or the ratio of two measurements from this run; `atLeast` and
- * `atMost` are the targets of DESIGN.md. `done` prints the rows if `--json` is set.
+ * Creates a benchmark report. `say` prints text. `row` records a size, or the ratio of two
+ * measurements from this run; `atLeast` and `atMost` are the targets of DESIGN.md. `done` prints
+ * the rows if `--json` is set.
  */
 export function openBench(name) {
   const rows = [];
@@ -28,22 +29,47 @@ export function openBench(name) {
       // With tiny sizes, the clock may measure no time at all.
       if (!smoke && !Number.isFinite(measured)) throw new Error(`${title}: no figure`);
       const value = Number.isFinite(measured) ? measured : 0;
-      const met = atLeast !== undefined ? value >= atLeast : atMost !== undefined ? value <= atMost : undefined;
-      const row = { bench: name, row: title, value: Number(value.toPrecision(4)), unit, atLeast, atMost, met, note, load: Number(loadavg()[0].toFixed(1)) };
+      const met =
+        atLeast !== undefined
+          ? value >= atLeast
+          : atMost !== undefined
+            ? value <= atMost
+            : undefined;
+      const row = {
+        bench: name,
+        row: title,
+        value: Number(value.toPrecision(4)),
+        unit,
+        atLeast,
+        atMost,
+        met,
+        note,
+        load: Number(loadavg()[0].toFixed(1)),
+      };
       rows.push(row);
-      print(`${title}: ${show(row)}${target(row) === '' ? '' : `, target ${target(row)}: ${met ? 'met' : 'missed'}`}${note === undefined ? '' : ` (${note})`}`);
+      print(
+        `${title}: ${show(row)}${target(row) === '' ? '' : `, target ${target(row)}: ${met ? 'met' : 'missed'}`}${note === undefined ? '' : ` (${note})`}`,
+      );
     },
     done() {
-      if (json) process.stdout.write(`${JSON.stringify({ bench: name, node: process.version, smoke, rows })}\n`);
+      if (json) {
+        process.stdout.write(
+          `${JSON.stringify({ bench: name, node: process.version, smoke, rows })}\n`,
+        );
+      }
     },
   };
 }
 
 /** Returns the value of a row with its unit. */
-export const show = ({ value, unit }) => (unit === '×' ? `${value.toFixed(2)}×` : `${value >= 100 ? Math.round(value) : value.toFixed(2)} ${unit}`);
+export const show = ({ value, unit }) =>
+  unit === '×'
+    ? `${value.toFixed(2)}×`
+    : `${value >= 100 ? Math.round(value) : value.toFixed(2)} ${unit}`;
 
 /** Returns the target of a row as text, or an empty string without a target. */
-export const target = ({ atLeast, atMost }) => (atLeast !== undefined ? `≥ ${atLeast}` : atMost !== undefined ? `≤ ${atMost}` : '');
+export const target = ({ atLeast, atMost }) =>
+  atLeast !== undefined ? `≥ ${atLeast}` : atMost !== undefined ? `≤ ${atMost}` : '';
 
 export const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
 
@@ -54,8 +80,9 @@ export function cpuSince(from) {
 }
 
 /**
- * Runs the functions alternately in many short rounds. Returns the median wall time and processor time per item of each, in nanoseconds.
- * Other load on the machine affects all functions alike, and the median ignores short peaks.
+ * Runs the functions alternately in many short rounds. Returns the median wall time and processor
+ * time per item of each, in nanoseconds. Other load on the machine affects all functions alike, and
+ * the median ignores short peaks.
  */
 export async function inTurns(rounds, count, sides) {
   const wall = sides.map(() => []);

@@ -1,5 +1,5 @@
-// Creates load on an HTTP server with plain sockets. They cost less than a client library, which matters because the generator runs on the
-// same machine.
+// Creates load on an HTTP server with plain sockets. They cost less than a client library, which
+// matters because the generator runs on the same machine.
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
@@ -10,20 +10,30 @@ const CONNECTIONS = 16;
 const FIRST = 100_000_000;
 let counter = FIRST;
 
-/** Each connection is an emitter with its own session, because Events of a session must arrive in order. */
+/**
+ * Each connection is an emitter with its own session, because Events of a session must arrive in
+ * order.
+ */
 function prepare(perBatch, session) {
-  const body = Array.from({ length: perBatch }, () => eventText(FIRST, { session, id: `01J9ZK3V5M0000000${FIRST}` })).join('\n');
+  const body = Array.from({ length: perBatch }, () =>
+    eventText(FIRST, { session, id: `01J9ZK3V5M0000000${FIRST}` }),
+  ).join('\n');
   const type = perBatch === 1 ? 'application/json' : 'application/x-ndjson';
   const head = `POST /events HTTP/1.1\r\nhost: 127.0.0.1\r\ncontent-type: ${type}\r\naep-version: 0.1\r\ncontent-length: ${Buffer.byteLength(body)}\r\n\r\n`;
   const bytes = Buffer.from(head + body);
   const places = [];
   const mark = String(FIRST);
   // Id and position. The third field is a call id.
-  for (let at = bytes.indexOf(mark), nth = 0; at >= 0; at = bytes.indexOf(mark, at + 1), nth += 1) if (nth % 3 < 2) places.push(at);
+  for (let at = bytes.indexOf(mark), nth = 0; at >= 0; at = bytes.indexOf(mark, at + 1), nth += 1) {
+    if (nth % 3 < 2) places.push(at);
+  }
   return { bytes, places, perBatch };
 }
 
-/** Replaces ids and positions in an earlier request. Repeated ids would measure the detection of duplicates, and new bodies the generator. */
+/**
+ * Replaces ids and positions in an earlier request. Repeated ids would measure the detection of
+ * duplicates, and new bodies the generator.
+ */
 function renew({ bytes, places, perBatch }) {
   for (let at = 0; at < places.length; at += 2) {
     const text = String(counter + 1 + (at >> 1));
@@ -42,7 +52,10 @@ export async function startServer(mode, execArgv = []) {
     mode,
     port,
     stop: () => child.disconnect(),
-    /** Returns the processor time of all server threads so far, in seconds: in total, and of its own code. */
+    /**
+     * Returns the processor time of all server threads so far, in seconds: in total, and of its own
+     * code.
+     */
     async used() {
       child.send('cpu');
       const [{ user, system }] = await once(child, 'message');
@@ -52,17 +65,20 @@ export async function startServer(mode, execArgv = []) {
 }
 
 /**
- * Fills the buffers of a server and lets its heap grow to its final size. New memory can cost a hundred times more than reused memory, so
- * the first thousands of Events are not representative.
+ * Fills the buffers of a server and lets its heap grow to its final size. New memory can cost a
+ * hundred times more than reused memory, so the first thousands of Events are not representative.
  */
 export async function warmUp(server, perBatch, { events, ms }) {
   const end = performance.now() + ms;
-  for (let done = 0; done < events && performance.now() < end; ) done += (await load(server, perBatch, Math.min(ms, 300))).events;
+  for (let done = 0; done < events && performance.now() < end;) {
+    done += (await load(server, perBatch, Math.min(ms, 300))).events;
+  }
 }
 
 /**
- * Posts for the given time, with one request at a time per connection. Returns Events per second, per second of processor time of the
- * server, and per second of that time without the system's part.
+ * Posts for the given time, with one request at a time per connection. Returns Events per second,
+ * per second of processor time of the server, and per second of that time without the system's
+ * part.
  */
 export async function load(server, perBatch, ms) {
   const before = await server.used();
@@ -92,5 +108,10 @@ export async function load(server, perBatch, ms) {
   const events = done * perBatch;
   const seconds = (performance.now() - start) / 1000;
   const after = await server.used();
-  return { events, wall: events / seconds, cpu: events / (after.cpu - before.cpu), user: events / (after.user - before.user) };
+  return {
+    events,
+    wall: events / seconds,
+    cpu: events / (after.cpu - before.cpu),
+    user: events / (after.user - before.user),
+  };
 }

@@ -31,7 +31,11 @@ function bare(request, response) {
     for (const line of text.split('\n')) {
       if (line === '') continue;
       const event = JSON.parse(line);
-      for (const stream of streams) stream.write(`event: ${event.type}\ndata: ${line}\nid: ${event.session}:0:${event.seq}\n\n`);
+      for (const stream of streams) {
+        stream.write(
+          `event: ${event.type}\ndata: ${line}\nid: ${event.session}:0:${event.seq}\n\n`,
+        );
+      }
       count += 1;
     }
     const body = `{"accepted":${count}}`;
@@ -44,17 +48,32 @@ async function binding() {
   const { Access } = await import('@aepkit/access');
   const { httpBinding } = await import('@aepkit/binding-http/server');
   const { serve } = await import('@hono/node-server');
-  let hub = { ingest: async (events) => ({ admissions: events.map(() => 'admitted') }), facts: () => ({ versions: ['0.1'], role: 'relay', capabilities: {} }) };
+  let hub = {
+    ingest: async (events) => ({ admissions: events.map(() => 'admitted') }),
+    facts: () => ({ versions: ['0.1'], role: 'relay', capabilities: {} }),
+  };
   if (mode !== 'stub') {
     const { Hub, memoryLog } = await import('@aepkit/hub');
     const { ReplayBuffer } = await import('@aepkit/replay-buffer');
-    // Each line is decoded separately, so the buffer needs no copy. Its size is reached during the warm-up, because the measurement
-    // concerns a relay that has been running for a while.
-    hub = new Hub({ id: 'bench', role: 'relay', log: memoryLog(new ReplayBuffer({ perSession: 1_000, copy: false })) });
+    // Each line is decoded separately, so the buffer needs no copy. Its size is reached during the
+    // warm-up, because the measurement concerns a relay that has been running for a while.
+    hub = new Hub({
+      id: 'bench',
+      role: 'relay',
+      log: memoryLog(new ReplayBuffer({ perSession: 1_000, copy: false })),
+    });
     if (mode === 'filtered') {
-      const sink = { write: () => true, drained: () => Promise.resolve(), exhausted: () => undefined, close: () => undefined };
+      const sink = {
+        write: () => true,
+        drained: () => Promise.resolve(),
+        exhausted: () => undefined,
+        close: () => undefined,
+      };
       const principal = { name: 'bench', scopes: new Set(['observe']), authenticated: true };
-      hub.connect({ sink, principal }).subscribe({ id: 's', filter: { value: { type: 'attention.*', severity: { gte: 'warning' } } } });
+      hub.connect({ sink, principal }).subscribe({
+        id: 's',
+        filter: { value: { type: 'attention.*', severity: { gte: 'warning' } } },
+      });
     }
   }
   const access = new Access({ host: HOST });
@@ -63,7 +82,9 @@ async function binding() {
     const { sseBinding } = await import('@aepkit/binding-sse/server');
     app.route('/', sseBinding({ hub, access }));
   }
-  return new Promise((resolve) => serve({ fetch: app.fetch, port: 0, hostname: HOST }, ({ port }) => resolve(port)));
+  return new Promise((resolve) =>
+    serve({ fetch: app.fetch, port: 0, hostname: HOST }, ({ port }) => resolve(port)),
+  );
 }
 
 async function collector() {
@@ -83,7 +104,9 @@ function bareServer() {
   });
 }
 
-process.send(await (mode === 'bare' ? bareServer() : mode === 'collector' ? collector() : binding()));
+process.send(
+  await (mode === 'bare' ? bareServer() : mode === 'collector' ? collector() : binding()),
+);
 process.on('message', () => process.send(process.cpuUsage()));
 process.on('disconnect', async () => {
   await end();

@@ -1,6 +1,7 @@
-// Reads SSE streams with plain sockets in a separate process: sse-reader.mjs PORT READERS BYTES [PATH]
-// Tells its parent 'ready' when all sockets are connected, and requests the streams after 'go'. Reports 'open' when all streams have
-// started, and 'done' when each has received this many bytes.
+// Reads SSE streams with plain sockets in a separate process: sse-reader.mjs PORT READERS BYTES
+// [PATH] Tells its parent 'ready' when all sockets are connected, and requests the streams after
+// 'go'. Reports 'open' when all streams have started, and 'done' when each has received this many
+// bytes.
 import { connect } from 'node:net';
 
 const [port, readers, target] = process.argv.slice(2, 5).map(Number);
@@ -16,7 +17,8 @@ const sockets = Array.from({ length: readers }, () => {
   socket.once('data', () => count('open'));
   socket.on('data', (chunk) => {
     bytes += chunk.length;
-    // Headers and chunk sizes are counted too, so this number is reached with the last message at the latest.
+    // Headers and chunk sizes are counted too, so this number is reached with the last message at
+    // the latest.
     if (bytes < target) return;
     bytes = -Infinity;
     socket.destroy();

@@ -8,7 +8,8 @@ import { afterAll, describe, expect, it } from 'vitest';
 
 const RUN = join(import.meta.dirname, '../run.mjs');
 const folder = mkdtempSync(join(tmpdir(), 'aepkit-bench-'));
-const run = (...args) => promisify(execFile)(process.execPath, [RUN, ...args], { maxBuffer: 16 * 1024 * 1024 });
+const run = (...args) =>
+  promisify(execFile)(process.execPath, [RUN, ...args], { maxBuffer: 16 * 1024 * 1024 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe('npm run bench', () => {
@@ -20,7 +21,12 @@ describe('npm run bench', () => {
     const { rows, failed, smoke } = JSON.parse(readFileSync(file, 'utf8'));
     expect([failed, smoke]).toEqual([[], true]);
     expect(names.length).toBeGreaterThan(10);
-    for (const name of names) expect(rows.filter(({ bench }) => bench === name), name).not.toEqual([]);
+    for (const name of names) {
+      expect(
+        rows.filter(({ bench }) => bench === name),
+        name,
+      ).not.toEqual([]);
+    }
     for (const { row, value, load } of rows) {
       expect(stdout).toContain(row);
       expect([value, load].every(Number.isFinite), row).toBe(true);
@@ -28,13 +34,32 @@ describe('npm run bench', () => {
   });
 
   it('npm run bench has a row for every target of the design', async () => {
-    const rows = JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8')).rows.filter(({ met }) => met !== undefined).map(({ row }) => row);
-    for (const part of ['relay', 'collector', 'one Event per POST', 'SSE fan-out', 'selective', 'replay of', 'stored Event', 'latency', 'aep --version', 'hook command']) {
-      expect(rows.filter((row) => row.includes(part)), part).not.toEqual([]);
+    const rows = JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8'))
+      .rows.filter(({ met }) => met !== undefined)
+      .map(({ row }) => row);
+    for (const part of [
+      'relay',
+      'collector',
+      'one Event per POST',
+      'SSE fan-out',
+      'selective',
+      'replay of',
+      'stored Event',
+      'latency',
+      'aep --version',
+      'hook command',
+    ]) {
+      expect(
+        rows.filter((row) => row.includes(part)),
+        part,
+      ).not.toEqual([]);
     }
   });
 
   it('npm run bench lists the benchmarks if no name matches', async () => {
-    await expect(run('nothing-of-this-name')).rejects.toMatchObject({ code: 2, stderr: expect.stringContaining('hub/fanout') });
+    await expect(run('nothing-of-this-name')).rejects.toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('hub/fanout'),
+    });
   });
 });

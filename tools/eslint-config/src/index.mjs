@@ -58,13 +58,31 @@ export const config = defineConfig(
       'no-sequences': ['warn', { allowInParentheses: false }],
       'simple-import-sort/imports': 'error',
       // Prettier does not wrap comments.
-      '@stylistic/max-len': ['warn', { code: Number.MAX_SAFE_INTEGER, comments: 100, ignoreUrls: true }],
+      '@stylistic/max-len': [
+        'warn',
+        { code: Number.MAX_SAFE_INTEGER, comments: 100, ignoreUrls: true },
+      ],
       '@typescript-eslint/consistent-type-imports': ['error', { fixStyle: 'inline-type-imports' }],
-      '@typescript-eslint/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true, ignoreVoidOperator: true }],
-      '@typescript-eslint/no-unnecessary-condition': ['error', { allowConstantLoopConditions: 'only-allowed-literals' }],
-      '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
-      '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true, allowBoolean: true }],
-      '@typescript-eslint/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
+      '@typescript-eslint/no-confusing-void-expression': [
+        'error',
+        { ignoreArrowShorthand: true, ignoreVoidOperator: true },
+      ],
+      '@typescript-eslint/no-unnecessary-condition': [
+        'error',
+        { allowConstantLoopConditions: 'only-allowed-literals' },
+      ],
+      '@typescript-eslint/no-unused-vars': [
+        'error',
+        { argsIgnorePattern: '^_', varsIgnorePattern: '^_' },
+      ],
+      '@typescript-eslint/restrict-template-expressions': [
+        'error',
+        { allowNumber: true, allowBoolean: true },
+      ],
+      '@typescript-eslint/switch-exhaustiveness-check': [
+        'error',
+        { considerDefaultExhaustiveForUnions: true },
+      ],
     },
   },
   {
@@ -76,7 +94,8 @@ export const config = defineConfig(
     },
   },
   {
-    // Tests build wrong values on purpose, and a failed assertion about `undefined` is a fine result.
+    // Tests build wrong values on purpose, and a failed assertion about `undefined` is a fine
+    // result.
     files: TESTS,
     rules: {
       'no-loss-of-precision': 'off',

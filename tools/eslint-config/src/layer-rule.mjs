@@ -6,7 +6,9 @@ import { mayImport } from './layers.mjs';
 
 const IMPORTS = 'ImportDeclaration, ImportExpression, ExportNamedDeclaration, TSImportType';
 
-/** The rule `aepkit/layers`: imports point down the list in `layers.mjs`, and go by package name. */
+/**
+ * The rule `aepkit/layers`: imports point down the list in `layers.mjs`, and go by package name.
+ */
 export const layerRule = {
   meta: {
     type: 'problem',

@@ -16,7 +16,17 @@ export const LAYERS = [
   { pure: true, packages: ['envelope'] },
   {
     pure: true,
-    packages: ['taxonomy', 'activity', 'prices', 'attr-match', 'redaction', 'replay-buffer', 'resume', 'weida-codec', 'subscription-model'],
+    packages: [
+      'taxonomy',
+      'activity',
+      'prices',
+      'attr-match',
+      'redaction',
+      'replay-buffer',
+      'resume',
+      'weida-codec',
+      'subscription-model',
+    ],
   },
   { packages: ['access', 'config', 'spool', 'weida'] },
   { packages: ['hub'] },

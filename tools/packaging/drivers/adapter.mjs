@@ -1,4 +1,5 @@
-// The `alone.mjs` of every adapter. Runs where the package is installed alone: see tools/packaging/README.md.
+// The `alone.mjs` of every adapter. Runs where the package is installed alone: see
+// tools/packaging/README.md.
 export const expected = ['session.started', 'session.ended'];
 
 export function run({ programs: [{ onHook }] }) {

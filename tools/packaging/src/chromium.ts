@@ -4,7 +4,10 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
-const ELSEWHERE = ['/Applications/Chromium.app/Contents/MacOS/Chromium', '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome'];
+const ELSEWHERE = [
+  '/Applications/Chromium.app/Contents/MacOS/Chromium',
+  '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
+];
 
 const FLAGS = [
   '--headless',
@@ -33,7 +36,10 @@ export function findChromium(): string | undefined {
   const named = process.env.AEPKIT_CHROMIUM;
   if (named !== undefined && named !== '') return runs(named) ? named : undefined;
   const folders = (process.env.PATH ?? '').split(delimiter);
-  return [...folders.flatMap((folder) => NAMES.map((name) => join(folder, name))), ...ELSEWHERE].find(runs);
+  return [
+    ...folders.flatMap((folder) => NAMES.map((name) => join(folder, name))),
+    ...ELSEWHERE,
+  ].find(runs);
 }
 
 /** An open browser and its error output. */
@@ -47,13 +53,19 @@ export interface OpenBrowser {
 export function openChromium(path: string, url: string): OpenBrowser {
   const profile = mkdtempSync(join(tmpdir(), 'aepkit-chromium-'));
   // The pipe keeps the browser open: without one, a headless browser can exit immediately.
-  const child = spawn(path, [...FLAGS, '--remote-debugging-pipe', `--user-data-dir=${profile}`, url], {
-    stdio: ['ignore', 'ignore', 'pipe', 'pipe', 'pipe'],
-    detached: process.platform !== 'win32',
-    env: { ...process.env, HOME: profile },
-  });
+  const child = spawn(
+    path,
+    [...FLAGS, '--remote-debugging-pipe', `--user-data-dir=${profile}`, url],
+    {
+      stdio: ['ignore', 'ignore', 'pipe', 'pipe', 'pipe'],
+      detached: process.platform !== 'win32',
+      env: { ...process.env, HOME: profile },
+    },
+  );
   let complaints = '';
-  child.stderr?.setEncoding('utf8').on('data', (text: string) => (complaints = (complaints + text).slice(-4_000)));
+  child.stderr
+    ?.setEncoding('utf8')
+    .on('data', (text: string) => (complaints = (complaints + text).slice(-4_000)));
   const ended = new Promise<string>((resolve) => {
     child.on('error', (error) => resolve(error.message));
     child.on('close', (code) => resolve(`${path} ended with ${code ?? 'a signal'}\n${complaints}`));

@@ -15,7 +15,11 @@ export interface CommandOptions {
 }
 
 /** Runs a program and returns its output. Does not reject for an exit code. */
-export function command(program: string, args: readonly string[], options: CommandOptions): Promise<Outcome> {
+export function command(
+  program: string,
+  args: readonly string[],
+  options: CommandOptions,
+): Promise<Outcome> {
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, {
       cwd: options.cwd,
@@ -35,14 +39,29 @@ export function command(program: string, args: readonly string[], options: Comma
 }
 
 /** Runs a program and rejects if it fails. */
-export async function succeed(program: string, args: readonly string[], options: CommandOptions): Promise<string> {
+export async function succeed(
+  program: string,
+  args: readonly string[],
+  options: CommandOptions,
+): Promise<string> {
   const { code, stdout, stderr } = await command(program, args, options);
-  if (code !== 0) throw new Error(`${program} ${args.join(' ')} ended with ${code ?? 'a signal'}:\n${stdout}${stderr}`);
+  if (code !== 0) {
+    throw new Error(
+      `${program} ${args.join(' ')} ended with ${code ?? 'a signal'}:\n${stdout}${stderr}`,
+    );
+  }
   return stdout;
 }
 
-/** Runs a program and tries again if it fails, because a registry may be unavailable for a moment. */
-export async function insist(program: string, args: readonly string[], options: CommandOptions, attempts = 3): Promise<string> {
+/**
+ * Runs a program and tries again if it fails, because a registry may be unavailable for a moment.
+ */
+export async function insist(
+  program: string,
+  args: readonly string[],
+  options: CommandOptions,
+  attempts = 3,
+): Promise<string> {
   for (let attempt = 1; ; attempt++) {
     try {
       return await succeed(program, args, options);

@@ -13,7 +13,13 @@ export interface NodeBinary {
 const here = fileURLToPath(new URL('../', import.meta.url));
 
 function installed(major: number): string | undefined {
-  const path = join(here, 'node_modules', `node${major}-${process.platform}-${process.arch}`, 'bin', 'node');
+  const path = join(
+    here,
+    'node_modules',
+    `node${major}-${process.platform}-${process.arch}`,
+    'bin',
+    'node',
+  );
   // Node 26 needs libatomic, which small Linux systems do not have.
   return spawnSync(path, ['--version']).status === 0 ? realpathSync(path) : undefined;
 }
@@ -25,9 +31,23 @@ export const NODES: readonly NodeBinary[] = [
   { major: 26, path: installed(26) },
 ];
 
-/** Returns the environment for a tested program: its own `node` comes first in PATH, and no variables of ours are passed on. */
+/**
+ * Returns the environment for a tested program: its own `node` comes first in PATH, and no
+ * variables of ours are passed on.
+ */
 export function plainEnvironment(node: string, home: string): NodeJS.ProcessEnv {
   const names = ['SystemRoot', 'TEMP', 'TMP', 'TMPDIR', 'LANG'];
-  const kept = Object.fromEntries(names.filter((name) => process.env[name] !== undefined).map((name) => [name, process.env[name]]));
-  return { ...kept, HOME: home, USERPROFILE: home, PATH: [dirname(node), '/usr/local/bin', '/usr/bin', '/bin'].join(process.platform === 'win32' ? ';' : ':') };
+  const kept = Object.fromEntries(
+    names
+      .filter((name) => process.env[name] !== undefined)
+      .map((name) => [name, process.env[name]]),
+  );
+  return {
+    ...kept,
+    HOME: home,
+    USERPROFILE: home,
+    PATH: [dirname(node), '/usr/local/bin', '/usr/bin', '/bin'].join(
+      process.platform === 'win32' ? ';' : ':',
+    ),
+  };
 }

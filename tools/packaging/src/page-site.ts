@@ -24,7 +24,8 @@ export interface PageSite {
   close(): void;
 }
 
-const html = (script: string): string => `<!doctype html><meta charset="utf-8"><link rel="icon" href="data:,"><script type="module">${script}</script>`;
+const html = (script: string): string =>
+  `<!doctype html><meta charset="utf-8"><link rel="icon" href="data:,"><script type="module">${script}</script>`;
 
 const PAGE = `
 const answer = (body) => parent.postMessage(JSON.stringify(body), location.origin);
@@ -69,7 +70,9 @@ export async function openPageSite(): Promise<PageSite> {
     const program = programs.get(name);
     if (program === undefined) return undefined;
     if (extension === '.js') return ['text/javascript', program.code];
-    return extension === '.json' ? ['application/json', JSON.stringify(program.context)] : ['text/html', html(PAGE)];
+    return extension === '.json'
+      ? ['application/json', JSON.stringify(program.context)]
+      : ['text/html', html(PAGE)];
   };
 
   const server = createServer((request, response) => {

@@ -5,7 +5,8 @@ import { projectFolder } from './lab.js';
 import { type Manifest, type Published, readManifest } from './workspace.js';
 
 /** Returns the folder of the package in its project. */
-export const installedFolder = (lab: string, each: Pick<Published, 'short' | 'name'>): string => realpathSync(join(projectFolder(lab, each), 'node_modules', each.name));
+export const installedFolder = (lab: string, each: Pick<Published, 'short' | 'name'>): string =>
+  realpathSync(join(projectFolder(lab, each), 'node_modules', each.name));
 
 /** Returns the files of an installed package, relative to its folder. */
 export function filesOf(folder: string): string[] {
@@ -16,7 +17,8 @@ export function filesOf(folder: string): string[] {
     .toSorted();
 }
 
-export const bytesOf = (folder: string): number => filesOf(folder).reduce((sum, path) => sum + statSync(join(folder, path)).size, 0);
+export const bytesOf = (folder: string): number =>
+  filesOf(folder).reduce((sum, path) => sum + statSync(join(folder, path)).size, 0);
 
 export interface Dependency {
   readonly folder: string;
@@ -24,11 +26,18 @@ export interface Dependency {
 }
 
 /** Returns all runtime dependencies as `name@version`, including installed optional ones. */
-export function dependenciesOf(folder: string, found: Map<string, Dependency> = new Map<string, Dependency>()): Map<string, Dependency> {
+export function dependenciesOf(
+  folder: string,
+  found: Map<string, Dependency> = new Map<string, Dependency>(),
+): Map<string, Dependency> {
   const manifest = readManifest(folder);
   // The dependencies of a package are installed next to it.
   const beside = join(folder, ...manifest.name.split('/').map(() => '..'));
-  for (const name of Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies, ...manifest.peerDependencies })) {
+  for (const name of Object.keys({
+    ...manifest.dependencies,
+    ...manifest.optionalDependencies,
+    ...manifest.peerDependencies,
+  })) {
     const path = join(beside, name);
     if (!existsSync(path)) continue;
     const target = realpathSync(path);
@@ -41,18 +50,29 @@ export function dependenciesOf(folder: string, found: Map<string, Dependency> = 
   return found;
 }
 
-/** Matches imports as the compiler writes them: statements at the start of a line, and calls anywhere. `aep` also uses `resolveUrl` and `load`. */
+/**
+ * Matches imports as the compiler writes them: statements at the start of a line, and calls
+ * anywhere. `aep` also uses `resolveUrl` and `load`.
+ */
 const STATEMENTS = /^(?:import|export)\b(?:[^'"`;]*?\bfrom)?\s*(['"])([^'"\n]+)\1/gm;
-const CALLS = /\b(?:import|require|require\.resolve|import\.meta\.resolve|resolveUrl|load)\(\s*(['"])([^'"\s]+)\1/g;
+const CALLS =
+  /\b(?:import|require|require\.resolve|import\.meta\.resolve|resolveUrl|load)\(\s*(['"])([^'"\s]+)\1/g;
 const REFERENCES = /^\/\/\/\s*<reference\s+types=(['"])([^'"\n]+)\1/gm;
 
-/** Returns every package that code or declarations in a folder import, with one of the importing files. */
+/**
+ * Returns every package that code or declarations in a folder import, with one of the importing
+ * files.
+ */
 export function importsOf(folder: string): Map<string, string> {
   const found = new Map<string, string>();
   for (const path of filesOf(folder).filter((name) => /\.([cm]?js|d\.[cm]?ts)$/.test(name))) {
     const text = readFileSync(join(folder, path), 'utf8');
     const code = text.replace(/^\s*(?:\/\/|\/?\*).*$/gm, '');
-    const named = [...code.matchAll(STATEMENTS), ...code.matchAll(CALLS), ...text.matchAll(REFERENCES)].map(([, , name = '']) => name);
+    const named = [
+      ...code.matchAll(STATEMENTS),
+      ...code.matchAll(CALLS),
+      ...text.matchAll(REFERENCES),
+    ].map(([, , name = '']) => name);
     for (const name of named) {
       if (/^[.#]|^node:/.test(name)) continue;
       const [scope = '', rest] = name.split('/');
@@ -61,4 +81,3 @@ export function importsOf(folder: string): Map<string, string> {
   }
   return found;
 }
-

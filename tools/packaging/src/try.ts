@@ -8,7 +8,9 @@ import type { Published } from './workspace.js';
 
 /** Result of testing a package. */
 export interface Tried {
-  /** Exports of each entry by name: the value of a constant as JSON, and the kind of anything else. */
+  /**
+   * Exports of each entry by name: the value of a constant as JSON, and the kind of anything else.
+   */
   readonly entries: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** Output of the programs in the README. */
   readonly logged: readonly (readonly unknown[])[];
@@ -18,13 +20,27 @@ export interface Tried {
 }
 
 /** Runs an installed package with a given Node version in a new folder. */
-export async function tryOn(node: string, lab: string, each: Published, program: 'run.js' | 'run.browser.js' = 'run.js', context: unknown = {}): Promise<Tried> {
+export async function tryOn(
+  node: string,
+  lab: string,
+  each: Published,
+  program: 'run.js' | 'run.browser.js' = 'run.js',
+  context: unknown = {},
+): Promise<Tried> {
   mkdirSync(join(lab, 'runs'), { recursive: true });
   const cwd = mkdtempSync(join(lab, 'runs', `${each.short}-`));
   try {
     const args = [join(projectFolder(lab, each), program), JSON.stringify(context)];
-    const { code, stdout, stderr } = await command(node, args, { cwd, env: plainEnvironment(node, cwd), timeoutMs: 60_000 });
-    if (code !== 0) throw new Error(`${program} of ${each.name} on ${node} ended with ${code ?? 'a signal'}:\n${stderr}${stdout}`);
+    const { code, stdout, stderr } = await command(node, args, {
+      cwd,
+      env: plainEnvironment(node, cwd),
+      timeoutMs: 60_000,
+    });
+    if (code !== 0) {
+      throw new Error(
+        `${program} of ${each.name} on ${node} ended with ${code ?? 'a signal'}:\n${stderr}${stdout}`,
+      );
+    }
     return JSON.parse(stdout) as Tried;
   } finally {
     rmSync(cwd, { recursive: true, force: true, maxRetries: 5 });

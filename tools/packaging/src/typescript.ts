@@ -9,23 +9,38 @@ interface Config {
 }
 
 /** Settings for all consumers. They also check our declarations. */
-const STRICT = { strict: true, noEmit: true, skipLibCheck: false, noUncheckedIndexedAccess: true, verbatimModuleSyntax: true } as const;
+const STRICT = {
+  strict: true,
+  noEmit: true,
+  skipLibCheck: false,
+  noUncheckedIndexedAccess: true,
+  verbatimModuleSyntax: true,
+} as const;
 
-/** Finding a module and checking optional members do not affect each other, so two consumers cover both choices of each. */
+/**
+ * Finding a module and checking optional members do not affect each other, so two consumers cover
+ * both choices of each.
+ */
 const CONSUMERS = [
   { module: 'nodenext', moduleResolution: 'nodenext', exactOptionalPropertyTypes: true },
   { module: 'preserve', moduleResolution: 'bundler', exactOptionalPropertyTypes: false },
 ] as const;
 
 /**
- * Returns one settings file for each kind of consumer, by file name. All packages are compiled together, but each resolves modules from its
- * own folder. Pure packages are also compiled without the types of Node.
+ * Returns one settings file for each kind of consumer, by file name. All packages are compiled
+ * together, but each resolves modules from its own folder. Pure packages are also compiled without
+ * the types of Node.
  */
-export function typeScriptConfigs(packages: readonly Published[], lab: string): Record<string, Config> {
+export function typeScriptConfigs(
+  packages: readonly Published[],
+  lab: string,
+): Record<string, Config> {
   const configs: Record<string, Config> = {};
   for (const pure of [true, false]) {
     const group = packages.filter((each) => each.pure === pure);
-    const environment = pure ? { types: [] } : { types: ['node'], typeRoots: [join(lab, 'types/node_modules/@types')] };
+    const environment = pure
+      ? { types: [] }
+      : { types: ['node'], typeRoots: [join(lab, 'types/node_modules/@types')] };
     const filesOf = (pattern: RegExp): string[] =>
       group.flatMap(({ short }) => {
         const folder = join(lab, 'projects', short);
@@ -37,10 +52,20 @@ export function typeScriptConfigs(packages: readonly Published[], lab: string): 
     const name = pure ? 'pure' : 'node';
     for (const consumer of CONSUMERS) {
       const compilerOptions = { ...STRICT, ...consumer, target: 'esnext', ...environment };
-      configs[`tsconfig.${name}.${consumer.moduleResolution}.json`] = { compilerOptions, files: filesOf(/^(readme-\d+|entries)\.ts$/) };
+      configs[`tsconfig.${name}.${consumer.moduleResolution}.json`] = {
+        compilerOptions,
+        files: filesOf(/^(readme-\d+|entries)\.ts$/),
+      };
     }
     // The oldest library that a consumer may use.
-    const compilerOptions = { ...STRICT, ...CONSUMERS[0], exactOptionalPropertyTypes: false, target: 'es2022', lib: pure ? ['es2022', 'dom'] : ['es2022'], ...environment };
+    const compilerOptions = {
+      ...STRICT,
+      ...CONSUMERS[0],
+      exactOptionalPropertyTypes: false,
+      target: 'es2022',
+      lib: pure ? ['es2022', 'dom'] : ['es2022'],
+      ...environment,
+    };
     configs[`tsconfig.${name}.es2022.json`] = { compilerOptions, files: filesOf(/^entries\.ts$/) };
   }
   return configs;

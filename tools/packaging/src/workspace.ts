@@ -14,7 +14,10 @@ export interface Manifest {
   readonly optionalDependencies?: Readonly<Record<string, string>>;
   readonly peerDependencies?: Readonly<Record<string, string>>;
   readonly bin?: Readonly<Record<string, string>>;
-  /** Our own setting. `browser` lists the entries that run in browsers, if the package also has others. */
+  /**
+   * Our own setting. `browser` lists the entries that run in browsers, if the package also has
+   * others.
+   */
   readonly aepkit?: { readonly browser?: readonly string[] };
 }
 
@@ -35,11 +38,14 @@ export interface Published {
 
 export const ROOT: string = fileURLToPath(new URL('../../../', import.meta.url));
 
-export const readManifest = (folder: string): Manifest => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
+export const readManifest = (folder: string): Manifest =>
+  JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
 
 /** Returns the folders named by pnpm-workspace.yaml: plain paths, and paths that end in `/*`. */
 function workspaceFolders(): string[] {
-  const [, list = ''] = /^packages:\n((?: +- .*\n)+)/m.exec(readFileSync(join(ROOT, 'pnpm-workspace.yaml'), 'utf8')) ?? [];
+  const [, list = ''] =
+    /^packages:\n((?: +- .*\n)+)/m.exec(readFileSync(join(ROOT, 'pnpm-workspace.yaml'), 'utf8')) ??
+    [];
   return [...list.matchAll(/- ['"]?([^'"\n]+)/g)]
     .flatMap(([, glob = '']) => {
       if (!glob.endsWith('/*')) return [glob];
@@ -53,10 +59,14 @@ function workspaceFolders(): string[] {
 
 /** Returns every published package of the workspace, sorted by name. */
 export async function publishedPackages(): Promise<Published[]> {
-  const layers = (await import(pathToFileURL(join(ROOT, 'tools/eslint-config/src/layers.mjs')).href)) as {
+  const layers = (await import(
+    pathToFileURL(join(ROOT, 'tools/eslint-config/src/layers.mjs')).href
+  )) as {
     LAYERS: readonly { pure?: boolean; packages: readonly string[] }[];
   };
-  const pureNames = new Set(layers.LAYERS.filter((layer) => layer.pure).flatMap((layer) => layer.packages));
+  const pureNames = new Set(
+    layers.LAYERS.filter((layer) => layer.pure).flatMap((layer) => layer.packages),
+  );
   return workspaceFolders()
     .map((folder) => ({ folder, manifest: readManifest(folder) }))
     .filter(({ manifest }) => manifest.private !== true)

@@ -1,7 +1,7 @@
 import { describe, expect, inject, it } from 'vitest';
 
 import { NODES } from '../src/nodes.js';
-import { tryOn, type Tried } from '../src/try.js';
+import { type Tried, tryOn } from '../src/try.js';
 import { specifier } from '../src/workspace.js';
 
 const lab = inject('lab');
@@ -16,8 +16,12 @@ describe.each(NODES)('packages on Node $major', ({ major, path }) => {
   it.each(packages)('$name works if it is installed alone', async (each) => {
     const run = tryOn(path, lab, each);
     const tried = await run;
-    expect(Object.keys(tried.entries)).toEqual(each.entries.map((entry) => specifier(each.name, entry)));
-    for (const names of Object.values(tried.entries)) expect(Object.keys(names).length).toBeGreaterThan(0);
+    expect(Object.keys(tried.entries)).toEqual(
+      each.entries.map((entry) => specifier(each.name, entry)),
+    );
+    for (const names of Object.values(tried.entries)) {
+      expect(Object.keys(names).length).toBeGreaterThan(0);
+    }
     if (tried.expected !== undefined) expect(tried.result).toEqual(tried.expected);
     // The result must be the same on each Node version.
     const before = await (first.get(each.name) ?? run);

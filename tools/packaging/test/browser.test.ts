@@ -11,7 +11,7 @@ import { findChromium, openChromium } from '../src/chromium.js';
 import { projectFolder } from '../src/lab.js';
 import { plainEnvironment } from '../src/nodes.js';
 import { openPageSite, type PageProgram } from '../src/page-site.js';
-import { tryOn, type Tried } from '../src/try.js';
+import { type Tried, tryOn } from '../src/try.js';
 import { type Published, specifier } from '../src/workspace.js';
 
 const lab = inject('lab');
@@ -19,17 +19,31 @@ const inBrowsers = inject('packages').filter(({ browserEntries }) => browserEntr
 const chromium = findChromium();
 
 /** Starts the server that the page of this package needs, if any. */
-async function serverFor(each: Published, origin: string): Promise<{ context: object; stop: () => void }> {
+async function serverFor(
+  each: Published,
+  origin: string,
+): Promise<{ context: object; stop: () => void }> {
   const folder = projectFolder(lab, each);
   if (!existsSync(join(folder, 'serve.js'))) return { context: {}, stop: () => undefined };
-  const child = spawn(process.execPath, ['serve.js', origin], { cwd: folder, env: plainEnvironment(process.execPath, folder), stdio: ['pipe', 'pipe', 'inherit'] });
+  const child = spawn(process.execPath, ['serve.js', origin], {
+    cwd: folder,
+    env: plainEnvironment(process.execPath, folder),
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
   const lines = createInterface({ input: child.stdout });
-  const [line] = (await Promise.race([once(lines, 'line'), once(child, 'exit').then(([code]) => Promise.reject(new Error(`serve.js of ${each.name} ended with ${String(code)}`)))])) as [string];
+  const [line] = (await Promise.race([
+    once(lines, 'line'),
+    once(child, 'exit').then(([code]) =>
+      Promise.reject(new Error(`serve.js of ${each.name} ended with ${String(code)}`)),
+    ),
+  ])) as [string];
   return { context: JSON.parse(line) as object, stop: () => child.stdin.end() };
 }
 
 /** Results of all packages in one browser. */
-async function inChromium(path: string): Promise<ReadonlyMap<string, { value?: unknown; error?: string; node: Tried }>> {
+async function inChromium(
+  path: string,
+): Promise<ReadonlyMap<string, { value?: unknown; error?: string; node: Tried }>> {
   const site = await openPageSite();
   const servers = await Promise.all(inBrowsers.map((each) => serverFor(each, site.origin)));
   try {
@@ -37,20 +51,34 @@ async function inChromium(path: string): Promise<ReadonlyMap<string, { value?: u
       inBrowsers.map(async (each, index) => ({
         name: each.short,
         // If a program cannot be bundled, only its own page fails.
-        code: await bundleForBrowser(join(projectFolder(lab, each), 'main.browser.js')).catch((error: unknown) => `throw new Error(${JSON.stringify(String(error))});`),
+        code: await bundleForBrowser(join(projectFolder(lab, each), 'main.browser.js')).catch(
+          (error: unknown) => `throw new Error(${JSON.stringify(String(error))});`,
+        ),
         context: servers[index]?.context ?? {},
       })),
     );
     site.offer(programs);
     const browser = openChromium(path, site.url);
     let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<never>((_, reject) => (timer = setTimeout(() => reject(new Error('the browser gave no results within 120 s')), 120_000)));
+    const late = new Promise<never>(
+      (_, reject) =>
+        (timer = setTimeout(
+          () => reject(new Error('the browser gave no results within 120 s')),
+          120_000,
+        )),
+    );
     try {
       const early = browser.ended.then((reason) => Promise.reject(new Error(reason)));
       const results = await Promise.race([site.results, early, late]);
       const answers = new Map<string, { value?: unknown; error?: string; node: Tried }>();
       for (const [index, each] of inBrowsers.entries()) {
-        const node = await tryOn(process.execPath, lab, each, 'run.browser.js', servers[index]?.context);
+        const node = await tryOn(
+          process.execPath,
+          lab,
+          each,
+          'run.browser.js',
+          servers[index]?.context,
+        );
         answers.set(each.name, { ...results.get(each.short), node });
       }
       return answers;
@@ -76,7 +104,9 @@ describe('packages in headless Chromium', () => {
     const { value, error, node } = (await answers).get(each.name) ?? {};
     expect(error).toBeUndefined();
     const tried = value as Tried;
-    expect(Object.keys(tried.entries)).toEqual(each.browserEntries.map((entry) => specifier(each.name, entry)));
+    expect(Object.keys(tried.entries)).toEqual(
+      each.browserEntries.map((entry) => specifier(each.name, entry)),
+    );
     expect(tried).toEqual(node);
     if (tried.expected !== undefined) expect(tried.result).toEqual(tried.expected);
   });

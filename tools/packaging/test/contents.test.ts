@@ -20,8 +20,12 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
   const manifest = readManifest(folder);
 
   it('tarball contains every file of its export map and its commands', () => {
-    const targets = Object.values(manifest.exports ?? {}).flatMap((target) => (typeof target === 'string' ? [target] : Object.values(target)));
-    const missing = [...targets, ...Object.values(manifest.bin ?? {})].filter((path) => !existsSync(join(folder, path)));
+    const targets = Object.values(manifest.exports ?? {}).flatMap((target) =>
+      typeof target === 'string' ? [target] : Object.values(target),
+    );
+    const missing = [...targets, ...Object.values(manifest.bin ?? {})].filter(
+      (path) => !existsSync(join(folder, path)),
+    );
     expect(missing).toEqual([]);
     expect(targets.length).toBeGreaterThan(0);
   });
@@ -29,59 +33,126 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
   it('tarball has the exports of the package.json in the repository, types first', () => {
     expect(manifest.exports).toEqual(each.manifest.exports);
     expect(manifest.bin).toEqual(each.manifest.bin);
-    for (const target of Object.values(manifest.exports ?? {})) if (typeof target !== 'string') expect(Object.keys(target).filter((condition) => condition !== 'node')).toEqual(['types', 'default']);
+    for (const target of Object.values(manifest.exports ?? {})) {
+      if (typeof target !== 'string') {
+        expect(Object.keys(target).filter((condition) => condition !== 'node')).toEqual([
+          'types',
+          'default',
+        ]);
+      }
+    }
   });
 
   it('tarball contains only code, declarations, sources and documentation', () => {
     const files = filesOf(folder);
     expect(files).toContain('README.md');
-    const foreign = files.filter((path) => !/^(dist|src|bin|docs|recordings)\//.test(path) && !['README.md', 'LICENSE', 'package.json'].includes(path));
+    const foreign = files.filter(
+      (path) =>
+        !/^(dist|src|bin|docs|recordings)\//.test(path) &&
+        !['README.md', 'LICENSE', 'package.json'].includes(path),
+    );
     expect(foreign).toEqual([]);
-    expect(files.filter((path) => /\.tsbuildinfo$|\.test\.|^dist\/(test|bench)\//.test(path))).toEqual([]);
+    expect(
+      files.filter((path) => /\.tsbuildinfo$|\.test\.|^dist\/(test|bench)\//.test(path)),
+    ).toEqual([]);
     // Each module needs its declarations, and each source map its source.
     const modules = files.filter((path) => path.startsWith('dist/') && path.endsWith('.js'));
-    expect(modules.filter((path) => !files.includes(path.replace(/\.js$/, '.d.ts')) && !/\/(?:generated|program)\//.test(path))).toEqual([]);
+    expect(
+      modules.filter(
+        (path) =>
+          !files.includes(path.replace(/\.js$/, '.d.ts')) &&
+          !/\/(?:generated|program)\//.test(path),
+      ),
+    ).toEqual([]);
     for (const path of files.filter((name) => name.endsWith('.js.map'))) {
-      const { sources } = JSON.parse(readFileSync(join(folder, path), 'utf8')) as { sources: readonly string[] };
-      for (const source of sources) expect(existsSync(join(folder, path, '..', source)), `${source} of ${path}`).toBe(true);
+      const { sources } = JSON.parse(readFileSync(join(folder, path), 'utf8')) as {
+        sources: readonly string[];
+      };
+      for (const source of sources) {
+        expect(existsSync(join(folder, path, '..', source)), `${source} of ${path}`).toBe(true);
+      }
     }
   });
 
   it('tarball states exact versions, engines and licence, and has no install script', () => {
-    const { dependencies, devDependencies: _ours, ...rest } = manifest as typeof manifest & { scripts?: Record<string, string>; license?: string };
-    for (const [name, range] of Object.entries(dependencies ?? {})) expect(semver.validRange(range), `${name}: ${range}`).not.toBeNull();
-    expect(JSON.stringify({ ...rest, dependencies })).not.toMatch(/workspace:|file:|link:|catalog:/);
+    const {
+      dependencies,
+      devDependencies: _ours,
+      ...rest
+    } = manifest as typeof manifest & { scripts?: Record<string, string>; license?: string };
+    for (const [name, range] of Object.entries(dependencies ?? {})) {
+      expect(semver.validRange(range), `${name}: ${range}`).not.toBeNull();
+    }
+    expect(JSON.stringify({ ...rest, dependencies })).not.toMatch(
+      /workspace:|file:|link:|catalog:/,
+    );
     expect(semver.validRange(manifest.engines?.node)).not.toBeNull();
     expect(rest.license).toBe('Apache-2.0');
-    expect(Object.keys(rest.scripts ?? {}).filter((name) => /^(pre|post)?(install|prepare)$/.test(name))).toEqual([]);
+    expect(
+      Object.keys(rest.scripts ?? {}).filter((name) => /^(pre|post)?(install|prepare)$/.test(name)),
+    ).toEqual([]);
     // Read the package.json in the tarball, because an installer may change its copy.
-    const packed = execFileSync('tar', ['-xOzf', tarballOf(lab, each), 'package/package.json'], { encoding: 'utf8' });
+    const packed = execFileSync('tar', ['-xOzf', tarballOf(lab, each), 'package/package.json'], {
+      encoding: 'utf8',
+    });
     expect(packed).not.toContain('"workspace:');
   });
 
   it('publint finds no problem in the tarball', async () => {
-    const { messages } = await publint({ pack: { tarball: new Uint8Array(readFileSync(tarballOf(lab, each))).buffer }, strict: true });
+    const { messages } = await publint({
+      pack: { tarball: new Uint8Array(readFileSync(tarballOf(lab, each))).buffer },
+      strict: true,
+    });
     expect(messages).toEqual([]);
   });
 
   it('every entry resolves to types and code in an ES module', async () => {
-    const types = await checkPackage(createPackageFromTarballData(new Uint8Array(readFileSync(tarballOf(lab, each)))), { entrypoints: [...each.entries] });
+    const types = await checkPackage(
+      createPackageFromTarballData(new Uint8Array(readFileSync(tarballOf(lab, each)))),
+      { entrypoints: [...each.entries] },
+    );
     if (types.types === false) expect.fail('the tarball has no types');
     // The packages are for ES modules only.
-    expect(types.problems.filter((problem) => !('resolutionKind' in problem && ['node10', 'node16-cjs'].includes(problem.resolutionKind)))).toEqual([]);
+    expect(
+      types.problems.filter(
+        (problem) =>
+          !(
+            'resolutionKind' in problem && ['node10', 'node16-cjs'].includes(problem.resolutionKind)
+          ),
+      ),
+    ).toEqual([]);
   });
 
   it('package imports only declared dependencies', () => {
-    const declared = new Set([each.name, ...Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies, ...manifest.peerDependencies })]);
-    const undeclared = [...importsOf(folder)].filter(([name]) => !declared.has(name) && !isBuiltin(name));
+    const declared = new Set([
+      each.name,
+      ...Object.keys({
+        ...manifest.dependencies,
+        ...manifest.optionalDependencies,
+        ...manifest.peerDependencies,
+      }),
+    ]);
+    const undeclared = [...importsOf(folder)].filter(
+      ([name]) => !declared.has(name) && !isBuiltin(name),
+    );
     expect(undeclared).toEqual([]);
   });
 
   it('package imports all its dependencies', () => {
     const imported = importsOf(folder);
-    for (const path of filesOf(folder).filter((name) => name.startsWith('bin/'))) expect(readFileSync(join(folder, path), 'utf8').startsWith('#!/usr/bin/env node\n')).toBe(true);
-    const peers = [...dependenciesOf(folder).values()].filter(({ manifest: { name } }) => imported.has(name)).flatMap((dependency) => Object.keys(dependency.manifest.peerDependencies ?? {}));
-    expect(Object.keys(manifest.dependencies ?? {}).filter((name) => !imported.has(name) && !peers.includes(name))).toEqual([]);
+    for (const path of filesOf(folder).filter((name) => name.startsWith('bin/'))) {
+      expect(readFileSync(join(folder, path), 'utf8').startsWith('#!/usr/bin/env node\n')).toBe(
+        true,
+      );
+    }
+    const peers = [...dependenciesOf(folder).values()]
+      .filter(({ manifest: { name } }) => imported.has(name))
+      .flatMap((dependency) => Object.keys(dependency.manifest.peerDependencies ?? {}));
+    expect(
+      Object.keys(manifest.dependencies ?? {}).filter(
+        (name) => !imported.has(name) && !peers.includes(name),
+      ),
+    ).toEqual([]);
   });
 
   it('dependencies do not need a newer Node than the package', () => {

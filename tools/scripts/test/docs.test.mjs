@@ -4,7 +4,14 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 
 const ROOT = join(import.meta.dirname, '../../..');
-const pages = globSync(['*.md', '{docs,spec,conformance}/*.md', '{packages,packages/adapters,packages/plugins,apps,tools}/*/{.,docs}/*.md'], { cwd: ROOT });
+const pages = globSync(
+  [
+    '*.md',
+    '{docs,spec,conformance}/*.md',
+    '{packages,packages/adapters,packages/plugins,apps,tools}/*/{.,docs}/*.md',
+  ],
+  { cwd: ROOT },
+);
 
 const prose = (page) => readFileSync(join(ROOT, page), 'utf8').replace(/```[^]*?```/g, '');
 const filesIn = (text) => [...new Set(text.match(/(?<=`)(?:apps|packages|tools)\/[\w./-]+(?=`)/g))];
@@ -14,14 +21,31 @@ function leadsSomewhere(page, link) {
   const target = path === '' ? page : join(page, '..', path);
   if (!existsSync(join(ROOT, target))) return false;
   if (anchor === undefined) return true;
-  const headings = prose(target.endsWith('.md') ? target : join(target, 'README.md')).match(/(?<=^#+ ).*/gm);
-  return headings.some((heading) => heading.toLowerCase().replace(/[^\w -]/g, '').replaceAll(' ', '-') === anchor);
+  const headings = prose(target.endsWith('.md') ? target : join(target, 'README.md')).match(
+    /(?<=^#+ ).*/gm,
+  );
+  return headings.some(
+    (heading) =>
+      heading
+        .toLowerCase()
+        .replace(/[^\w -]/g, '')
+        .replaceAll(' ', '-') === anchor,
+  );
 }
 
 it('every link in the documentation leads to a file and a heading that exist', () => {
-  const linksOf = (page) => prose(page).replace(/`[^`\n]*`/g, '').match(/(?<=\]\(|src="|srcset=")(?![a-z]+:)[^)"\s]+/g) ?? [];
+  const linksOf = (page) =>
+    prose(page)
+      .replace(/`[^`\n]*`/g, '')
+      .match(/(?<=\]\(|src="|srcset=")(?![a-z]+:)[^)"\s]+/g) ?? [];
   expect(pages).toContain(join('packages', 'hub', 'README.md'));
-  expect(pages.flatMap((page) => linksOf(page).filter((link) => !leadsSomewhere(page, link)).map((link) => `${page}: ${link}`))).toEqual([]);
+  expect(
+    pages.flatMap((page) =>
+      linksOf(page)
+        .filter((link) => !leadsSomewhere(page, link))
+        .map((link) => `${page}: ${link}`),
+    ),
+  ).toEqual([]);
 });
 
 it.each(['docs/architecture.md', 'CONTRIBUTING.md'])('%s names files that exist', (page) => {

@@ -1,4 +1,4 @@
-import { type AepEvent, wireEvent, type WireEvent } from '@aepkit/envelope';
+import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
 /** Members that differ from the default Event. `undefined` removes a member. */
@@ -6,7 +6,10 @@ export type EventOverrides = Readonly<Record<string, unknown>>;
 
 let counter = 0;
 
-/** Creates a valid Event, by default `tool.requested` of session `s1`. Ids are unique within the process, and `seq` rises with each call. */
+/**
+ * Creates a valid Event, by default `tool.requested` of session `s1`. Ids are unique within the
+ * process, and `seq` rises with each call.
+ */
 export function buildEvent(overrides: EventOverrides = {}): AepEvent {
   counter += 1;
   return defined({
@@ -29,9 +32,17 @@ export function buildWire(overrides: EventOverrides = {}): WireEvent {
 }
 
 /** Creates `count` Events of one session. Their `seq` starts at `first`. */
-export function buildSession(count: number, overrides: EventOverrides & { first?: number; session?: string } = {}): WireEvent[] {
+export function buildSession(
+  count: number,
+  overrides: EventOverrides & { first?: number; session?: string } = {},
+): WireEvent[] {
   const { first = 0, session = 's1', ...rest } = overrides;
   return Array.from({ length: count }, (_, index) =>
-    buildWire({ source: `aep://test/agent/a1/session/${encodeURIComponent(session)}`, session, ...rest, seq: first + index }),
+    buildWire({
+      source: `aep://test/agent/a1/session/${encodeURIComponent(session)}`,
+      session,
+      ...rest,
+      seq: first + index,
+    }),
   );
 }

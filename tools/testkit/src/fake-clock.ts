@@ -6,14 +6,24 @@ import { tick } from './waiting.js';
 export type FakeClock = ReturnType<typeof fakeClock>;
 
 /**
- * Replaces `setTimeout`, `Date` and `performance` until the end of the test. The date is 2026-01-01. A second `fakeClock()` in a test uses the same clock.
- * `advance` moves the time and runs the timers that are due. `pending` returns the number of timers that wait.
- * `now` is the time of `performance`, not the date. `setImmediate` and `setInterval` stay real.
+ * Replaces `setTimeout`, `Date` and `performance` until the end of the test. The date is
+ * 2026-01-01. A second `fakeClock()` in a test uses the same clock. `advance` moves the time and
+ * runs the timers that are due. `pending` returns the number of timers that wait. `now` is the time
+ * of `performance`, not the date. `setImmediate` and `setInterval` stay real.
  */
 export function fakeClock() {
-  if (!vi.isFakeTimers()) vi.useFakeTimers({ now: Date.UTC(2026, 0, 1), toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] });
+  if (!vi.isFakeTimers()) {
+    vi.useFakeTimers({
+      now: Date.UTC(2026, 0, 1),
+      toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'],
+    });
+  }
   onTestFinished(() => void vi.useRealTimers());
-  return { now: () => performance.now(), advance: (ms: number) => vi.advanceTimersByTimeAsync(ms).then(tick), pending: () => vi.getTimerCount() };
+  return {
+    now: () => performance.now(),
+    advance: (ms: number) => vi.advanceTimersByTimeAsync(ms).then(tick),
+    pending: () => vi.getTimerCount(),
+  };
 }
 
 /** Makes `Math.random` return one value until the end of the test. */

@@ -1,4 +1,10 @@
-import { type AepEvent, canonicalJson, type Capture, type JsonValue, type WireEvent } from '@aepkit/envelope';
+import {
+  type AepEvent,
+  canonicalJson,
+  type Capture,
+  type JsonValue,
+  type WireEvent,
+} from '@aepkit/envelope';
 
 /** One hook call of an agent. */
 export interface RecordedCall {
@@ -9,7 +15,10 @@ export interface RecordedCall {
   readonly expiresAt?: number;
 }
 
-/** Methods of a `HookAdapter` that the tests use. This package cannot import `@aepkit/emitter`, whose tests depend on it. */
+/**
+ * Methods of a `HookAdapter` that the tests use. This package cannot import `@aepkit/emitter`,
+ * whose tests depend on it.
+ */
 interface TestedAdapter<Stored> {
   read(payload: unknown, options?: object): Stored;
   parse(record: unknown): Stored;
@@ -25,21 +34,31 @@ interface CreateOptions {
   readonly createId: () => string;
 }
 
-/** Every capture level, and the default: `redacted` for `attention.*` Events, and `metadata` for the rest. */
+/**
+ * Every capture level, and the default: `redacted` for `attention.*` Events, and `metadata` for the
+ * rest.
+ */
 const LEVELS = ['none', 'metadata', 'redacted', 'full', 'default'] as const;
 type Level = (typeof LEVELS)[number];
 
 /** Marks each string that it gets, with `_` in place of spaces. */
 const redactor: CreateOptions['redactor'] = {
   text: (text) => text.replaceAll(' ', '_'),
-  value: (value) => JSON.parse(JSON.stringify(value), (_, item) => (typeof item === 'string' ? redactor.text(item) : item)),
+  value: (value) =>
+    JSON.parse(JSON.stringify(value), (_, item) =>
+      typeof item === 'string' ? redactor.text(item) : item,
+    ),
 };
 
 /**
- * Returns the Events of hook calls as text, to compare with a file: for each call its Events, and for each Event its payload at each capture
- * level. Redacted strings have `_` instead of spaces. The Events have to be the same whether the adapter handles the call or a stored record of it.
+ * Returns the Events of hook calls as text, to compare with a file: for each call its Events, and
+ * for each Event its payload at each capture level. Redacted strings have `_` instead of spaces.
+ * The Events have to be the same whether the adapter handles the call or a stored record of it.
  */
-export function describeHookEvents<Stored>(create: (options: CreateOptions) => TestedAdapter<Stored>, calls: readonly RecordedCall[]): string {
+export function describeHookEvents<Stored>(
+  create: (options: CreateOptions) => TestedAdapter<Stored>,
+  calls: readonly RecordedCall[],
+): string {
   const eventsByLevel = LEVELS.map((level) => ({ level, ofCalls: eventsAt(level, create, calls) }));
   const lines = calls.flatMap(({ payload }, index) => {
     const title = `${index + 1} ${String(payload.session_id)} ${String(payload.hook_event_name)}`;
@@ -51,18 +70,37 @@ export function describeHookEvents<Stored>(create: (options: CreateOptions) => T
 }
 
 /** Returns the Events of stored records, the lines of a spool, as text to compare with a file. */
-export function describeRecordEvents<Stored>(create: (options: CreateOptions) => TestedAdapter<Stored>, lines: readonly string[]): string {
+export function describeRecordEvents<Stored>(
+  create: (options: CreateOptions) => TestedAdapter<Stored>,
+  lines: readonly string[],
+): string {
   let ids = 0;
-  const adapter = create({ host: 'box', ceiling: 'full', redactor, now: () => Date.UTC(2026, 0, 1), createId: () => `id-${(ids += 1)}` });
+  const adapter = create({
+    host: 'box',
+    ceiling: 'full',
+    redactor,
+    now: () => Date.UTC(2026, 0, 1),
+    createId: () => `id-${(ids += 1)}`,
+  });
   const described = lines.flatMap((line, index) => {
     const record = JSON.parse(line) as { readonly session: string; readonly hook: string };
-    return [`${index + 1} ${record.session} ${record.hook}`, ...adapter.place(adapter.parse(record)).map(({ event }) => `  ${canonical(event)}`)];
+    return [
+      `${index + 1} ${record.session} ${record.hook}`,
+      ...adapter.place(adapter.parse(record)).map(({ event }) => `  ${canonical(event)}`),
+    ];
   });
   return `${described.join('\n')}\n`;
 }
 
-/** Returns the Events of each call at one level. Throws if a stored record of the call gives other Events. */
-function eventsAt<Stored>(level: Level, create: (options: CreateOptions) => TestedAdapter<Stored>, calls: readonly RecordedCall[]): AepEvent[][] {
+/**
+ * Returns the Events of each call at one level. Throws if a stored record of the call gives other
+ * Events.
+ */
+function eventsAt<Stored>(
+  level: Level,
+  create: (options: CreateOptions) => TestedAdapter<Stored>,
+  calls: readonly RecordedCall[],
+): AepEvent[][] {
   let call = 0;
   let ids = 0;
   const options: CreateOptions = {
@@ -72,7 +110,8 @@ function eventsAt<Stored>(level: Level, create: (options: CreateOptions) => Test
     now: () => Date.UTC(2026, 0, 1) + call * 1000,
     createId: () => `${call}-${(ids += 1)}`,
   };
-  // Adapters have state, so `handle`, `read` and `place` each get their own. `ids` is reset before `handle` and before `read`, so that both create the same ids.
+  // Adapters have state, so `handle`, `read` and `place` each get their own. `ids` is reset before
+  // `handle` and before `read`, so that both create the same ids.
   const [direct, reader, placer] = [create(options), create(options), create(options)];
   return calls.map(({ payload, ...reading }) => {
     call += 1;
@@ -81,18 +120,27 @@ function eventsAt<Stored>(level: Level, create: (options: CreateOptions) => Test
     ids = 0;
     const stored: unknown = JSON.parse(JSON.stringify(reader.read(payload, reading)));
     const placed = placer.place(placer.parse(stored)).map(({ event }) => event);
-    if (canonical(placed) !== canonical(events)) throw new Error(`call ${call} gives other Events by way of its record: ${canonical(placed)} instead of ${canonical(events)}`);
+    if (canonical(placed) !== canonical(events)) {
+      throw new Error(
+        `call ${call} gives other Events by way of its record: ${canonical(placed)} instead of ${canonical(events)}`,
+      );
+    }
     return events;
   });
 }
 
 /** Describes the Events of one call, for levels at which only their payloads differ. */
-function describeCall(results: readonly { readonly level: Level; readonly events: readonly AepEvent[] }[]): string[] {
+function describeCall(
+  results: readonly { readonly level: Level; readonly events: readonly AepEvent[] }[],
+): string[] {
   const levelsOf = (some: typeof results): string => some.map(({ level }) => level).join(', ');
   const heading = results.length < LEVELS.length ? [`  only at ${levelsOf(results)}:`] : [];
   const lines = results[0]!.events.flatMap((event, index) => {
     const payloads = Map.groupBy(results, ({ events }) => describePayload(events[index]!));
-    return [`  ${withoutPayload(event)}`, ...Array.from(payloads, ([payload, same]) => `    ${levelsOf(same)}: ${payload}`)];
+    return [
+      `  ${withoutPayload(event)}`,
+      ...Array.from(payloads, ([payload, same]) => `    ${levelsOf(same)}: ${payload}`),
+    ];
   });
   return [...heading, ...(lines.length === 0 ? ['  no Event'] : lines)];
 }

@@ -1,7 +1,14 @@
 export { buildEvent, buildSession, buildWire } from './events.js';
 export { describeHookEvents, describeRecordEvents } from './hook-events.js';
 export { launch, launchNode, tempDir } from './process.js';
-export { clientFrame, ENDPOINT_REQUESTS, ENDPOINT_VARYING, httpRequest, recordAnswers, upgradeRequest } from './record-answers.js';
+export {
+  clientFrame,
+  ENDPOINT_REQUESTS,
+  ENDPOINT_VARYING,
+  httpRequest,
+  recordAnswers,
+  upgradeRequest,
+} from './record-answers.js';
 export { copyTranscripts, readRecording, testHost } from './recordings.js';
 export { selfSigned } from './self-signed.js';
 export { cuttingProxy, rawClient } from './sockets.js';

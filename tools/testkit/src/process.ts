@@ -66,8 +66,12 @@ export function launch(command: string, { args = [], env, cwd, input }: LaunchOp
     /** Returns all output so far. */
     stdout: () => output.stdout,
     stderr: () => output.stderr,
-    /** Waits until standard output or standard error matches. Rejects with the output if the program ends first. */
-    output: (pattern: RegExp) => watcher.until(pattern, () => pattern.exec(output.stdout) ?? pattern.exec(output.stderr)),
+    /**
+     * Waits until standard output or standard error matches. Rejects with the output if the program
+     * ends first.
+     */
+    output: (pattern: RegExp) =>
+      watcher.until(pattern, () => pattern.exec(output.stdout) ?? pattern.exec(output.stderr)),
     /** Sends a signal and waits for the end. */
     stop(signal: NodeJS.Signals = 'SIGTERM') {
       child.kill(signal);
@@ -83,5 +87,10 @@ export type TempDir = Awaited<ReturnType<typeof tempDir>>;
 export async function tempDir() {
   const path = await mkdtemp(join(tmpdir(), 'aepkit-'));
   const remove = (): Promise<void> => rm(path, { recursive: true, force: true });
-  return { path, file: (...parts: string[]) => join(path, ...parts), remove, [Symbol.asyncDispose]: remove };
+  return {
+    path,
+    file: (...parts: string[]) => join(path, ...parts),
+    remove,
+    [Symbol.asyncDispose]: remove,
+  };
 }

@@ -17,40 +17,59 @@ export interface RecordedLine {
 
 /** Returns the lines of a file in the folder `recordings` of an adapter. */
 export function readRecording(file: URL): RecordedLine[] {
-  return readFileSync(file, 'utf8').trim().split('\n').map((line) => JSON.parse(line) as RecordedLine);
+  return readFileSync(file, 'utf8')
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as RecordedLine);
 }
 
 /**
- * Copies recorded transcripts to the folder in which an agent keeps them. A file `NAME.sql` becomes the database `NAME`.
- * The copies get a date in 1970, because an import leaves the last turn of a recent file open.
+ * Copies recorded transcripts to the folder in which an agent keeps them. A file `NAME.sql` becomes
+ * the database `NAME`. The copies get a date in 1970, because an import leaves the last turn of a
+ * recent file open.
  */
 export function copyTranscripts(from: URL, to: string): void {
   cpSync(from, to, { recursive: true });
   for (const name of readdirSync(to, { recursive: true, encoding: 'utf8' })) {
     utimesSync(join(to, name), 1, 1);
     if (!name.endsWith('.sql')) continue;
-    const database = new (process.getBuiltinModule('node:sqlite').DatabaseSync)(join(to, name.slice(0, -'.sql'.length)));
+    const database = new (process.getBuiltinModule('node:sqlite').DatabaseSync)(
+      join(to, name.slice(0, -'.sql'.length)),
+    );
     database.exec(readFileSync(join(to, name), 'utf8'));
     database.close();
   }
 }
 
 /**
- * Creates a `PluginHost` that collects the calls of a plugin. Unlike the real one, it lets errors through.
+ * Creates a `PluginHost` that collects the calls of a plugin. Unlike the real one, it lets errors
+ * through.
  *
- * @param SessionCalls the class of `@aepkit/emitter`. This package cannot import it, since the tests of the emitter depend on this package
+ * @param SessionCalls the class of `@aepkit/emitter`. This package cannot import it, since the
+ *   tests of the emitter depend on this package
  */
-export function testHost<Calls>(SessionCalls: new (id: string, send: (step: { readonly payload: JsonObject }) => void) => Calls) {
+export function testHost<Calls>(
+  SessionCalls: new (id: string, send: (step: { readonly payload: JsonObject }) => void) => Calls,
+) {
   const sent: RecordedLine[] = [];
   let current: RecordedLine | undefined;
   let onReply: ((reply: JsonValue) => unknown) | undefined;
   return {
     sent,
     now: () => current?.time ?? 1,
-    session: (id: string) => new SessionCalls(id, ({ payload }) => sent.push({ scenario: current?.scenario, hook: payload.hook_event_name as string, payload })),
-    guard: <Args extends unknown[]>(handler: (...args: Args) => unknown) => async (...args: Args) => {
-      await handler(...args);
-    },
+    session: (id: string) =>
+      new SessionCalls(id, ({ payload }) =>
+        sent.push({
+          scenario: current?.scenario,
+          hook: payload.hook_event_name as string,
+          payload,
+        }),
+      ),
+    guard:
+      <Args extends unknown[]>(handler: (...args: Args) => unknown) =>
+      async (...args: Args) => {
+        await handler(...args);
+      },
     onReply(listener: typeof onReply) {
       onReply = listener;
       return () => undefined;
@@ -58,7 +77,10 @@ export function testHost<Calls>(SessionCalls: new (id: string, send: (step: { re
     flush: () => Promise.resolve(),
     /** Passes an answer from aepkit to the plugin. */
     reply: (reply: JsonValue) => onReply?.(reply),
-    /** Passes each line to `call` at its recorded time. Returns all calls of the plugin as a recording. */
+    /**
+     * Passes each line to `call` at its recorded time. Returns all calls of the plugin as a
+     * recording.
+     */
     async play(lines: readonly RecordedLine[], call: (line: RecordedLine) => unknown) {
       for (current of lines) await call(current);
       return sent.map((line) => `${JSON.stringify(line)}\n`).join('');

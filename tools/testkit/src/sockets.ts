@@ -25,8 +25,12 @@ export async function rawClient(port: number) {
     write: (bytes: string | Uint8Array) => void socket.write(bytes),
     /** Stops sending, and continues to read. */
     end: () => void socket.end(),
-    /** Waits until the received bytes match. Rejects if the connection closes first. `exec` returns null to keep waiting. */
-    until: <T = RegExpExecArray>(pattern: { exec(text: string): T | null }) => watcher.until(pattern, () => pattern.exec(received)),
+    /**
+     * Waits until the received bytes match. Rejects if the connection closes first. `exec` returns
+     * null to keep waiting.
+     */
+    until: <T = RegExpExecArray>(pattern: { exec(text: string): T | null }) =>
+      watcher.until(pattern, () => pattern.exec(received)),
     /** Waits for the end of the connection. Resolves to everything received. */
     closed: () => watcher.until('close', () => (socket.closed ? received : undefined)),
     /** Stops reading. The buffers of the kernel fill up, and then those of the server. */
@@ -37,7 +41,10 @@ export async function rawClient(port: number) {
   };
 }
 
-/** Starts a TCP proxy for the port `target`. It cuts each connection as soon as the server has sent `marker` on it `times` times. */
+/**
+ * Starts a TCP proxy for the port `target`. It cuts each connection as soon as the server has sent
+ * `marker` on it `times` times.
+ */
 export async function cuttingProxy(target: number, marker: string, times: number) {
   let cuts = 0;
   let isHealed = false;

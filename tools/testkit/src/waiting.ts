@@ -6,16 +6,24 @@ import { Wakeup } from '@aepkit/utils';
 /** Lets everything run that is already queued: microtasks, I/O callbacks and immediates. */
 export const tick = (): Promise<void> => setImmediate();
 
-/** Lets tests wait for something in a growing output, without timers. Call `wake` after each addition. The timeout of the test limits a wait. */
+/**
+ * Lets tests wait for something in a growing output, without timers. Call `wake` after each
+ * addition. The timeout of the test limits a wait.
+ */
 export class Watcher extends Wakeup {
   #finalOutput: string | undefined;
 
-  /** Resolves to the first result of `find` that is not null or undefined. Rejects if the output ends first. `awaited` is only for the error message. */
+  /**
+   * Resolves to the first result of `find` that is not null or undefined. Rejects if the output
+   * ends first. `awaited` is only for the error message.
+   */
   async until<T>(awaited: unknown, find: () => T): Promise<NonNullable<T>> {
     for (;;) {
       const found = find();
       if (found !== undefined && found !== null) return found;
-      if (this.#finalOutput !== undefined) throw new Error(`the output ended without ${inspect(awaited)}:\n${this.#finalOutput}`);
+      if (this.#finalOutput !== undefined) {
+        throw new Error(`the output ended without ${inspect(awaited)}:\n${this.#finalOutput}`);
+      }
       await this.wait();
     }
   }
@@ -43,6 +51,10 @@ export function watchLog() {
     /** All messages except those of `debug`, with their data. */
     messages,
     /** Waits until `times` messages match. Resolves to the data of the last one. */
-    until: (pattern: RegExp, times = 1) => watcher.until(pattern, () => messages.filter(([message]) => pattern.test(message))[times - 1]?.[1]),
+    until: (pattern: RegExp, times = 1) =>
+      watcher.until(
+        pattern,
+        () => messages.filter(([message]) => pattern.test(message))[times - 1]?.[1],
+      ),
   };
 }

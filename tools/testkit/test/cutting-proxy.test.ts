@@ -18,14 +18,17 @@ async function sender(text: string, pieces: number): Promise<{ port: number; clo
 }
 
 describe('cuttingProxy', () => {
-  it.each([1, 7, 24])('cuts right after the marker that is due, sent in %i pieces', async (pieces) => {
-    const server = await sender('one;;two;;three;;four;;', pieces);
-    const proxy = await cuttingProxy(server.port, ';;', 2);
-    expect(await (await rawClient(proxy.port)).closed()).toBe('one;;two;;');
-    expect(proxy.cuts()).toBe(1);
-    proxy.heal();
-    expect(await (await rawClient(proxy.port)).closed()).toBe('one;;two;;three;;four;;');
-    await proxy.close();
-    server.close();
-  });
+  it.each([1, 7, 24])(
+    'cuts right after the marker that is due, sent in %i pieces',
+    async (pieces) => {
+      const server = await sender('one;;two;;three;;four;;', pieces);
+      const proxy = await cuttingProxy(server.port, ';;', 2);
+      expect(await (await rawClient(proxy.port)).closed()).toBe('one;;two;;');
+      expect(proxy.cuts()).toBe(1);
+      proxy.heal();
+      expect(await (await rawClient(proxy.port)).closed()).toBe('one;;two;;three;;four;;');
+      await proxy.close();
+      server.close();
+    },
+  );
 });

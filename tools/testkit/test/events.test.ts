@@ -11,7 +11,11 @@ describe('builders', () => {
   });
 
   it('remove a member that is overridden with undefined', () => {
-    expect(Object.keys(buildEvent({ type: 'agent.idle', session: undefined, seq: undefined, data: undefined }))).toEqual(['aep', 'id', 'type', 'time', 'source', 'agent']);
+    expect(
+      Object.keys(
+        buildEvent({ type: 'agent.idle', session: undefined, seq: undefined, data: undefined }),
+      ),
+    ).toEqual(['aep', 'id', 'type', 'time', 'source', 'agent']);
   });
 
   it('builders return JSON text that parses to the Event', () => {
@@ -20,6 +24,12 @@ describe('builders', () => {
   });
 
   it('builders number the Events of a session from a given position', () => {
-    expect(buildSession(3, { first: 5, session: 'a b' }).map(({ event }) => [event.session, event.seq, event.source])).toEqual([5, 6, 7].map((seq) => ['a b', seq, 'aep://test/agent/a1/session/a%20b']));
+    expect(
+      buildSession(3, { first: 5, session: 'a b' }).map(({ event }) => [
+        event.session,
+        event.seq,
+        event.source,
+      ]),
+    ).toEqual([5, 6, 7].map((seq) => ['a b', seq, 'aep://test/agent/a1/session/a%20b']));
   });
 });

@@ -12,9 +12,17 @@ async function run(source: string, use: (script: string) => Promise<void>): Prom
 
 describe('launchNode', () => {
   it('returns output, code and what was written to standard input', () =>
-    run('for await (const chunk of process.stdin) process.stdout.write(chunk); console.error("done"); process.exitCode = 3;', async (script) => {
-      expect(await launchNode(script, { input: 'hello' }).exit).toEqual({ code: 3, signal: null, stdout: 'hello', stderr: 'done\n' });
-    }));
+    run(
+      'for await (const chunk of process.stdin) process.stdout.write(chunk); console.error("done"); process.exitCode = 3;',
+      async (script) => {
+        expect(await launchNode(script, { input: 'hello' }).exit).toEqual({
+          code: 3,
+          signal: null,
+          stdout: 'hello',
+          stderr: 'done\n',
+        });
+      },
+    ));
 
   it('waits for output and stops by signal', () =>
     run('console.log("ready at 42"); setInterval(() => {}, 1000);', async (script) => {
@@ -25,7 +33,9 @@ describe('launchNode', () => {
 
   it('rejects with the pattern and the output when the program ends without the words', () =>
     run('console.log("something else");', async (script) => {
-      await expect(launchNode(script).output(/ready/)).rejects.toThrow(/\/ready\/.*something else/s);
+      await expect(launchNode(script).output(/ready/)).rejects.toThrow(
+        /\/ready\/.*something else/s,
+      );
     }));
 });
 

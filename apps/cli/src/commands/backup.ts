@@ -5,16 +5,22 @@ import { CliError, DATA_FLAG, EXIT } from '../command.js';
 import { userSettings } from '../installation.js';
 import { print, say } from '../terminal.js';
 
-const dataCommand = (name: string) => new Command(name).option(...DATA_FLAG).option('--json', 'Print the result as a JSON object');
+const dataCommand = (name: string) =>
+  new Command(name).option(...DATA_FLAG).option('--json', 'Print the result as a JSON object');
 
 /** The history is slow to load, and `aep --help` does not need it. */
 const loadHistory = () => import('@aepkit/collector/stored-events');
 
-/** Warns that the old file may not last: `aep delete` removes it, because it would still contain the deleted text. */
+/**
+ * Warns that the old file may not last: `aep delete` removes it, because it would still contain the
+ * deleted text.
+ */
 function reportOldFile(kind: 'replaced' | 'damaged', path: string): void {
   say(`The ${kind} history is in ${path}.`);
   say('To keep it, move it to another folder now, with its -wal file if it has one.');
-  say('Deleting a session removes it. So does the next start of the collector, if a deletion was unfinished.');
+  say(
+    'Deleting a session removes it. So does the next start of the collector, if a deletion was unfinished.',
+  );
 }
 
 /** `aep backup`. */
@@ -50,9 +56,17 @@ export const rescueCommand = dataCommand('rescue')
     say('When you are ready, start the collector again.');
   });
 
-/** Returns the data folder of your collector. Throws if the collector uses PostgreSQL, because a history in that folder would be outdated. */
+/**
+ * Returns the data folder of your collector. Throws if the collector uses PostgreSQL, because a
+ * history in that folder would be outdated.
+ */
 function ownData(): string {
   const { data, store } = userSettings();
-  if (store !== undefined) throw new CliError('the history is in PostgreSQL. Use pg_dump and pg_restore, or name a folder with --data', EXIT.usage);
+  if (store !== undefined) {
+    throw new CliError(
+      'the history is in PostgreSQL. Use pg_dump and pg_restore, or name a folder with --data',
+      EXIT.usage,
+    );
+  }
   return data;
 }

@@ -1,12 +1,20 @@
 import { STATE_NAMES } from '@aepkit/activity';
 import type { SessionList } from '@aepkit/console/schemas';
-import { Argument, Command, type CommandUnknownOpts, type Option } from '@commander-js/extra-typings';
+import {
+  Argument,
+  Command,
+  type CommandUnknownOpts,
+  type Option,
+} from '@commander-js/extra-typings';
 
 import { fetchJson, findEndpoint } from '../endpoint.js';
 import { escapeText, print } from '../terminal.js';
 import { helpWords } from './help.js';
 
-/** Each script asks `aep` at every Tab, so the suggestions are current after an upgrade. Without a suggestion, the shell offers files. */
+/**
+ * Each script asks `aep` at every Tab, so the suggestions are current after an upgrade. Without a
+ * suggestion, the shell offers files.
+ */
 const SCRIPTS = {
   bash: `_aep() {
   local line
@@ -43,7 +51,9 @@ Register-ArgumentCompleter -Native -CommandName aep -ScriptBlock {
 /** `aep completion`. */
 export const completionCommand = new Command('completion')
   .description('Print a script that completes commands, flags and session ids when you press Tab.')
-  .addArgument(new Argument('<shell>', 'Your shell').choices(['bash', 'zsh', 'fish', 'powershell'] as const))
+  .addArgument(
+    new Argument('<shell>', 'Your shell').choices(['bash', 'zsh', 'fish', 'powershell'] as const),
+  )
   .argument('[before...]', 'For the script: the words before the cursor')
   .option('--word <text>', 'For the script: print suggestions for this word')
   .addHelpText(
@@ -61,9 +71,11 @@ Add one line to the profile of your shell.
     if (word === undefined) return print(SCRIPTS[shell]);
     for (const [value, about] of await suggest(self.parent ?? self, before, word)) {
       const firstSentence = about.replace(/\.(?: .*)?$/s, '');
-      // Other programs choose the ids of sessions, and bash puts a suggestion into the command line without quotes.
-      // So a value with special characters could run a command, and is left out.
-      if (value.startsWith(word) && /^[\w.-]+$/.test(value)) await print(`${value}\t${escapeText(firstSentence)}`);
+      // Other programs choose the ids of sessions, and bash puts a suggestion into the command line
+      // without quotes. So a value with special characters could run a command, and is left out.
+      if (value.startsWith(word) && /^[\w.-]+$/.test(value)) {
+        await print(`${value}\t${escapeText(firstSentence)}`);
+      }
     }
   });
 
@@ -72,19 +84,40 @@ const TIMEOUT_MS = 3000;
 
 type Suggestion = readonly [value: string, about: string];
 
-async function suggest(program: CommandUnknownOpts, before: readonly string[], word: string): Promise<readonly Suggestion[]> {
+async function suggest(
+  program: CommandUnknownOpts,
+  before: readonly string[],
+  word: string,
+): Promise<readonly Suggestion[]> {
   const { command, option, position } = parseWords(program, before);
   const help = command.createHelp();
-  if (word.startsWith('-')) return help.visibleOptions(command).map(({ long = '', description }) => [long, description]);
+  if (word.startsWith('-')) {
+    return help.visibleOptions(command).map(({ long = '', description }) => [long, description]);
+  }
   if (option === undefined && command.commands.length > 0) return commandsOf(command);
-  if (command.name() === 'help') return [...commandsOf(program), ...helpWords().map((name): Suggestion => [name, ''])];
-  const wanted = option ?? command.registeredArguments[position] ?? command.registeredArguments.find(({ variadic }) => variadic);
-  if (wanted?.name() === 'session') return await suggestSessions(before.find((_, index) => before[index - 1] === '--url')).catch(() => []);
+  if (command.name() === 'help') {
+    return [...commandsOf(program), ...helpWords().map((name): Suggestion => [name, ''])];
+  }
+  const wanted =
+    option ??
+    command.registeredArguments[position] ??
+    command.registeredArguments.find(({ variadic }) => variadic);
+  if (wanted?.name() === 'session') {
+    return await suggestSessions(before.find((_, index) => before[index - 1] === '--url')).catch(
+      () => [],
+    );
+  }
   return (wanted?.argChoices ?? []).map((choice) => [choice, '']);
 }
 
-/** Returns the command that the words name, the flag that waits for a value, and the number of arguments so far. */
-function parseWords(program: CommandUnknownOpts, words: readonly string[]): { command: CommandUnknownOpts; option: Option | undefined; position: number } {
+/**
+ * Returns the command that the words name, the flag that waits for a value, and the number of
+ * arguments so far.
+ */
+function parseWords(
+  program: CommandUnknownOpts,
+  words: readonly string[],
+): { command: CommandUnknownOpts; option: Option | undefined; position: number } {
   let command = program;
   let option: Option | undefined;
   let position = 0;
@@ -92,8 +125,11 @@ function parseWords(program: CommandUnknownOpts, words: readonly string[]): { co
   for (const word of words.filter((each) => each !== '=')) {
     const inner = command.commands.find((each) => each.name() === word);
     // In Commander, `required` means that the flag needs a value.
-    if (/^-./.test(word)) option = command.options.find(({ long, short, required }) => required && (word === long || word === short));
-    else if (option !== undefined) option = option.variadic ? option : undefined;
+    if (/^-./.test(word)) {
+      option = command.options.find(
+        ({ long, short, required }) => required && (word === long || word === short),
+      );
+    } else if (option !== undefined) option = option.variadic ? option : undefined;
     else if (inner === undefined) position += 1;
     else command = inner;
   }
@@ -106,7 +142,14 @@ function commandsOf({ commands }: CommandUnknownOpts): readonly Suggestion[] {
 
 async function suggestSessions(url: string | undefined): Promise<readonly Suggestion[]> {
   const endpoint = await findEndpoint({ url });
-  const page = await fetchJson<SessionList>(endpoint, 'api/sessions?limit=100', { timeoutMs: TIMEOUT_MS });
+  const page = await fetchJson<SessionList>(endpoint, 'api/sessions?limit=100', {
+    timeoutMs: TIMEOUT_MS,
+  });
   // An id that starts with a dash would be read as a flag.
-  return page.sessions.filter(({ session }) => !session.startsWith('-')).map(({ session, name, agent, state }) => [session, `${name}, ${agent}, ${STATE_NAMES[state]}`]);
+  return page.sessions
+    .filter(({ session }) => !session.startsWith('-'))
+    .map(({ session, name, agent, state }) => [
+      session,
+      `${name}, ${agent}, ${STATE_NAMES[state]}`,
+    ]);
 }

@@ -13,19 +13,37 @@ export const consoleCommand = new Command('console')
   .option(...URL_FLAG)
   .action(printConsoleAddress);
 
-/** Prints the address of the page. The address contains a code that lets one browser read text and answer agents. */
-export async function printConsoleAddress({ phone, ...flags }: EndpointFlags & { readonly phone?: boolean }): Promise<void> {
+/**
+ * Prints the address of the page. The address contains a code that lets one browser read text and
+ * answer agents.
+ */
+export async function printConsoleAddress({
+  phone,
+  ...flags
+}: EndpointFlags & { readonly phone?: boolean }): Promise<void> {
   const { url, token } = await findEndpoint(flags);
   if (token === undefined) {
-    // This request only checks that a collector answers at `url`. If the endpoint lacks the route, `missing` goes into the error message.
+    // This request only checks that a collector answers at `url`. If the endpoint lacks the route,
+    // `missing` goes into the error message.
     await fetchJson({ url, token }, 'api/sessions?limit=1', { missing: 'has no page' });
-    if (phone === true) throw new CliError('--phone needs a token. Set AEP_TOKEN to a token of this collector');
-    say('without a token, the page shows names and numbers only: set AEP_TOKEN to a token of this collector');
+    if (phone === true) {
+      throw new CliError('--phone needs a token. Set AEP_TOKEN to a token of this collector');
+    }
+    say(
+      'without a token, the page shows names and numbers only: set AEP_TOKEN to a token of this collector',
+    );
     return print(url);
   }
-  const { path, publicUrl } = await fetchJson<{ readonly path: string; readonly publicUrl?: string | null }>({ url, token }, 'api/keys/codes', { method: 'POST', missing: 'has no page' });
+  const { path, publicUrl } = await fetchJson<{
+    readonly path: string;
+    readonly publicUrl?: string | null;
+  }>({ url, token }, 'api/keys/codes', { method: 'POST', missing: 'has no page' });
   const base = phone === true ? publicUrl : url;
-  if (typeof base !== 'string') throw new CliError('a phone cannot reach this collector: it has no public-url. docs/answer-from-elsewhere.md shows the steps');
+  if (typeof base !== 'string') {
+    throw new CliError(
+      'a phone cannot reach this collector: it has no public-url. docs/answer-from-elsewhere.md shows the steps',
+    );
+  }
   const { href } = new URL(path, base);
   if (phone === true) await printQrCode(href);
   await print(href);
@@ -33,7 +51,10 @@ export async function printConsoleAddress({ phone, ...flags }: EndpointFlags & {
 
 async function printQrCode(address: string): Promise<void> {
   const { renderUnicodeCompact } = await import('uqr');
-  // The blocks are the light part of the code. So they have to be white on black, also in a light terminal.
-  for (const line of renderUnicodeCompact(address, { border: 3 }).split('\n')) console.error(styleText(['whiteBright', 'bgBlack'], line, { stream: process.stderr }));
+  // The blocks are the light part of the code. So they have to be white on black, also in a light
+  // terminal.
+  for (const line of renderUnicodeCompact(address, { border: 3 }).split('\n')) {
+    console.error(styleText(['whiteBright', 'bgBlack'], line, { stream: process.stderr }));
+  }
   say('Scan this with your phone. It lets one browser read and answer, so keep it private.');
 }

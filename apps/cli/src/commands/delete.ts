@@ -9,11 +9,17 @@ import { sessionLines } from './sessions.js';
 
 /** `aep delete`. */
 export const deleteCommand = clientCommand('delete')
-  .description('Delete sessions, with all that aepkit has stored about them. The transcripts of your agents stay.')
+  .description(
+    'Delete sessions, with all that aepkit has stored about them. The transcripts of your agents stay.',
+  )
   .argument('[session...]', 'Ids of sessions, or their first characters')
   .option('--folder <path>', 'All sessions in this folder and below it')
   .option('--agent <agent>', 'All sessions of this agent, such as codex')
-  .option('--since <time>', 'All sessions that began at this time or later: 2026-01-31, or 2h', pastTime)
+  .option(
+    '--since <time>',
+    'All sessions that began at this time or later: 2026-01-31, or 2h',
+    pastTime,
+  )
   .option('--before <time>', 'All sessions whose last Event is older: 2026-01-31, or 90d', pastTime)
   .option('--yes', 'Delete without a question')
   .addHelpText('after', '\nExample: aep delete --folder ~/code/shop --before 30d');
@@ -23,7 +29,9 @@ type DeleteFlags = FlagsOf<typeof deleteCommand>;
 
 /** `aep prune`. */
 export const pruneCommand = clientCommand('prune')
-  .description('Delete old sessions now, by the settings keep-days and keep-mb. The collector also does this every hour.')
+  .description(
+    'Delete old sessions now, by the settings keep-days and keep-mb. The collector also does this every hour.',
+  )
   .action(async (flags) => sendDeletions(await findEndpoint(flags), 'api/prune', [{}], flags));
 
 const SESSIONS_PER_REQUEST = 10_000;
@@ -31,40 +39,77 @@ const SESSIONS_PER_REQUEST = 10_000;
 const MAX_SHOWN = 10;
 /** Time limit of one request, with a wide margin: deleting takes about a second per GB. */
 const TIMEOUT_MS = 30 * 60_000;
-const TRANSCRIPTS_STAY = "The agent's own transcript is not deleted. To remove that text too, delete the session in the agent or in its folder, such as ~/.claude/projects.";
+const TRANSCRIPTS_STAY =
+  "The agent's own transcript is not deleted. To remove that text too, delete the session in the agent or in its folder, such as ~/.claude/projects.";
 
 /** Deletes sessions with all that is stored about them. Asks first. */
 async function deleteSessions(ids: readonly string[], flags: DeleteFlags): Promise<void> {
   const { folder, agent, since, before, yes = false } = flags;
   const hasIds = ids.length > 0;
   const hasFilter = (folder ?? agent ?? since ?? before) !== undefined;
-  if (hasIds === hasFilter) throw new CliError('name the sessions to delete, or use --folder, --agent, --since or --before, but not both', EXIT.usage);
+  if (hasIds === hasFilter) {
+    throw new CliError(
+      'name the sessions to delete, or use --folder, --agent, --since or --before, but not both',
+      EXIT.usage,
+    );
+  }
   // An unset variable in a script would otherwise mean the current folder.
   if (folder === '') throw new CliError('--folder must not be empty', EXIT.usage);
   const endpoint = await findEndpoint(flags);
-  // With a URL, the client needs a running collector, and never reads the data folder instead. That folder lacks the hook calls that still wait in the spool.
+  // With a URL, the client needs a running collector, and never reads the data folder instead. That
+  // folder lacks the hook calls that still wait in the spool.
   const history = new HistoryClient({ url: endpoint.url });
-  const found = hasIds ? await Promise.all(ids.map((id) => history.find(id))) : [await history.sessions({ since, until: before, folder: folderNames(folder) })];
+  const found = hasIds
+    ? await Promise.all(ids.map((id) => history.find(id)))
+    : [await history.sessions({ since, until: before, folder: folderNames(folder) })];
   // Two ids can mean the same session.
-  const sessions = [...new Map(found.flat().map((session) => [session.key, session])).values()].filter((session) => agent === undefined || session.agent === agent);
+  const sessions = [
+    ...new Map(found.flat().map((session) => [session.key, session])).values(),
+  ].filter((session) => agent === undefined || session.agent === agent);
   if (!yes && sessions.length > 0) {
-    for (const line of sessionLines(sessions.slice(0, MAX_SHOWN), history.now)) process.stderr.write(`${line}\n`);
+    for (const line of sessionLines(sessions.slice(0, MAX_SHOWN), history.now)) {
+      process.stderr.write(`${line}\n`);
+    }
     if (sessions.length > MAX_SHOWN) say(`… and ${sessions.length - MAX_SHOWN} more`);
-    if (!(await confirm(`Delete ${formatCount(sessions.length, 'session')} for good?`))) throw new CliError('nothing was deleted');
+    if (!(await confirm(`Delete ${formatCount(sessions.length, 'session')} for good?`))) {
+      throw new CliError('nothing was deleted');
+    }
   }
-  const parts = Map.groupBy(sessions.map(({ key }) => key), (_key, index) => Math.floor(index / SESSIONS_PER_REQUEST));
-  await sendDeletions(endpoint, 'api/delete', Array.from(parts.values(), (keys) => ({ sessions: keys })), flags);
+  const parts = Map.groupBy(
+    sessions.map(({ key }) => key),
+    (_key, index) => Math.floor(index / SESSIONS_PER_REQUEST),
+  );
+  await sendDeletions(
+    endpoint,
+    'api/delete',
+    Array.from(parts.values(), (keys) => ({ sessions: keys })),
+    flags,
+  );
   if (sessions.length > 0) say(TRANSCRIPTS_STAY);
 }
 
 /** Posts each body of `requests`, and prints the numbers of deleted sessions and Events. */
-async function sendDeletions(endpoint: Endpoint, path: string, requests: readonly object[], { json }: DeleteFlags): Promise<void> {
+async function sendDeletions(
+  endpoint: Endpoint,
+  path: string,
+  requests: readonly object[],
+  { json }: DeleteFlags,
+): Promise<void> {
   const deleted = { sessions: 0, events: 0 };
   for (const body of requests) {
-    const init = { method: 'POST', json: body, timeoutMs: TIMEOUT_MS, missing: 'cannot delete sessions' };
+    const init = {
+      method: 'POST',
+      json: body,
+      timeoutMs: TIMEOUT_MS,
+      missing: 'cannot delete sessions',
+    };
     const { sessions, events } = await fetchJson<typeof deleted>(endpoint, path, init);
     deleted.sessions += sessions;
     deleted.events += events;
   }
-  await print(json === true ? JSON.stringify(deleted) : `Deleted ${formatCount(deleted.sessions, 'session')} with ${formatCount(deleted.events, 'Event')}.`);
+  await print(
+    json === true
+      ? JSON.stringify(deleted)
+      : `Deleted ${formatCount(deleted.sessions, 'session')} with ${formatCount(deleted.events, 'Event')}.`,
+  );
 }

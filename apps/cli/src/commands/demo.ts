@@ -20,25 +20,50 @@ const SCENARIOS = ['success', 'failure', 'approved', 'denied'];
 /** `aep demo`. */
 export const demoCommand = new Command('demo')
   .description('Play recorded sessions of an agent, to try aepkit.')
-  .addOption(new Option('--scenario <name>', 'Recording to play').choices([...SCENARIOS, 'all']).default('all'))
+  .addOption(
+    new Option('--scenario <name>', 'Recording to play')
+      .choices([...SCENARIOS, 'all'])
+      .default('all'),
+  )
   .option('--pace <ms>', 'Time between hook calls in milliseconds', whole, 300)
-  .option('--accepts', 'Play an agent that asks questions and obeys commands instead, to try aep inbox, respond, cancel, pause and resume')
-  .option('--token-file <file>', 'With --accepts: file with a token that has the scope control (default: AEP_TOKEN, or the key of your own collector)')
+  .option(
+    '--accepts',
+    'Play an agent that asks questions and obeys commands instead, to try aep inbox, respond, cancel, pause and resume',
+  )
+  .option(
+    '--token-file <file>',
+    'With --accepts: file with a token that has the scope control (default: AEP_TOKEN, or the key of your own collector)',
+  )
   .option(...URL_FLAG)
-  .addHelpText('after', '\nExamples: aep demo --scenario approved --pace 1000\n          aep demo --accepts');
-demoCommand.action((flags) => (flags.accepts === true ? playInteractiveAgent(flags) : playRecordings(flags)));
+  .addHelpText(
+    'after',
+    '\nExamples: aep demo --scenario approved --pace 1000\n          aep demo --accepts',
+  );
+demoCommand.action((flags) =>
+  flags.accepts === true ? playInteractiveAgent(flags) : playRecordings(flags),
+);
 
 /** Plays recorded hook calls of Claude Code. Each session gets a new id. */
 async function playRecordings({ scenario, pace, url }: FlagsOf<typeof demoCommand>): Promise<void> {
   const endpoint = await findEndpoint({ url });
-  const recording = await readFile(new URL(import.meta.resolve('@aepkit/adapter-claude-code/recordings/sessions.jsonl')), 'utf8');
-  const payloads = recording.trim().split('\n').map((line) => (JSON.parse(line) as { payload: { session_id: string } }).payload);
+  const recording = await readFile(
+    new URL(import.meta.resolve('@aepkit/adapter-claude-code/recordings/sessions.jsonl')),
+    'utf8',
+  );
+  const payloads = recording
+    .trim()
+    .split('\n')
+    .map((line) => (JSON.parse(line) as { payload: { session_id: string } }).payload);
   const sessions = [...Map.groupBy(payloads, (payload) => payload.session_id).values()];
   for (const name of scenario === 'all' ? SCENARIOS : [scenario]) {
     const session = randomUUID();
     say(`playing ${name}: session ${session}`);
     for (const payload of sessions[SCENARIOS.indexOf(name)] ?? []) {
-      await request(endpoint, 'hooks/claude-code', { method: 'POST', json: { ...payload, session_id: session }, missing: 'does not accept hook calls' });
+      await request(endpoint, 'hooks/claude-code', {
+        method: 'POST',
+        json: { ...payload, session_id: session },
+        missing: 'does not accept hook calls',
+      });
       await sleep(pace);
     }
   }
@@ -48,13 +73,28 @@ const AGENT = 'aep-demo';
 const ACCEPTS = ['control.attention.respond', 'control.cancel', 'control.pause', 'control.resume'];
 
 /** Questions of the demo agent, in this order. */
-const QUESTIONS: readonly { readonly subject: string; readonly hint: string; readonly data: PayloadOf<'attention.requested'> }[] = [
+const QUESTIONS: readonly {
+  readonly subject: string;
+  readonly hint: string;
+  readonly data: PayloadOf<'attention.requested'>;
+}[] = [
   {
     subject: 'Bash',
     hint: '--option allow',
-    data: { kind: 'permission', prompt: 'Permission requested: Bash — rm -r build (clear old output)', options: [{ id: 'allow', label: 'Allow' }, { id: 'deny', label: 'Deny' }] },
+    data: {
+      kind: 'permission',
+      prompt: 'Permission requested: Bash — rm -r build (clear old output)',
+      options: [
+        { id: 'allow', label: 'Allow' },
+        { id: 'deny', label: 'Deny' },
+      ],
+    },
   },
-  { subject: 'name', hint: '--text Ada', data: { kind: 'input', prompt: 'Which name should the branch have?' } },
+  {
+    subject: 'name',
+    hint: '--text Ada',
+    data: { kind: 'input', prompt: 'Which name should the branch have?' },
+  },
   {
     subject: 'release',
     hint: `--values '{"target":"beta"}'`,
@@ -62,7 +102,16 @@ const QUESTIONS: readonly { readonly subject: string; readonly hint: string; rea
       kind: 'form',
       prompt: 'Where should the release go?',
       fields: [
-        { id: 'target', type: 'select', label: 'Target', required: true, choices: [{ id: 'beta', label: 'Beta' }, { id: 'stable', label: 'Stable' }] },
+        {
+          id: 'target',
+          type: 'select',
+          label: 'Target',
+          required: true,
+          choices: [
+            { id: 'beta', label: 'Beta' },
+            { id: 'stable', label: 'Stable' },
+          ],
+        },
         { id: 'notify', type: 'boolean', label: 'Tell everybody?' },
         { id: 'note', type: 'string', label: 'Note' },
       ],
@@ -73,7 +122,10 @@ const QUESTIONS: readonly { readonly subject: string; readonly hint: string; rea
 /** Maximum time to send the last Events, in milliseconds. */
 const CLOSE_TIMEOUT_MS = 3000;
 
-/** Plays an agent that asks questions and obeys commands, to try `aep inbox`, `respond`, `cancel`, `pause` and `resume`. It has one turn. */
+/**
+ * Plays an agent that asks questions and obeys commands, to try `aep inbox`, `respond`, `cancel`,
+ * `pause` and `resume`. It has one turn.
+ */
 async function playInteractiveAgent(flags: EndpointFlags): Promise<void> {
   const endpoint = await findEndpoint(flags);
   const status = Promise.withResolvers<SocketStatus>();
@@ -89,7 +141,12 @@ async function playInteractiveAgent(flags: EndpointFlags): Promise<void> {
       session.emit('run.finished', { run });
       end(session, 'normal');
     } else {
-      asked = session.emit('attention.requested', { subject: question.subject, run, severity: 'notice', data: { ...question.data, respond_via: ['control'] } });
+      asked = session.emit('attention.requested', {
+        subject: question.subject,
+        run,
+        severity: 'notice',
+        data: { ...question.data, respond_via: ['control'] },
+      });
       say(`${question.subject}: aep respond ${asked} ${question.hint}`);
     }
   }
@@ -97,7 +154,12 @@ async function playInteractiveAgent(flags: EndpointFlags): Promise<void> {
   function cancel(session: Session, by: 'control' | 'user'): void {
     if (asked === undefined) return;
     // After a command, the emitter names that as the cause. After Ctrl-C there is no command.
-    session.emit('attention.resolved', { subject: asked, run, ...(by === 'user' && { cause: asked }), data: { resolution: 'dismissed' } });
+    session.emit('attention.resolved', {
+      subject: asked,
+      run,
+      ...(by === 'user' && { cause: asked }),
+      data: { resolution: 'dismissed' },
+    });
     session.emit('run.cancelled', { run, data: { by } });
     end(session, 'killed');
   }
@@ -110,11 +172,20 @@ async function playInteractiveAgent(flags: EndpointFlags): Promise<void> {
 
   const onCommand: CommandHandler = ({ type, id }, session, respond) => {
     say(`${type} ${id}`);
-    if (type === 'control.cancel') return { type: 'accepted', execute: (result) => cancel(result, 'control') };
+    if (type === 'control.cancel') {
+      return { type: 'accepted', execute: (result) => cancel(result, 'control') };
+    }
     // Pause and resume only report a phase: this agent has no work to interrupt.
     const phase = type === 'control.pause' ? 'paused' : 'working';
-    if (type !== 'control.attention.respond') return { type: 'accepted', execute: (result) => void result.emit('progress.status', { run, data: { phase } }) };
-    if (respond === undefined || respond.request.id !== asked) return { type: 'rejected', reason: 'invalid', detail: 'this question is not open' };
+    if (type !== 'control.attention.respond') {
+      return {
+        type: 'accepted',
+        execute: (result) => void result.emit('progress.status', { run, data: { phase } }),
+      };
+    }
+    if (respond === undefined || respond.request.id !== asked) {
+      return { type: 'rejected', reason: 'invalid', detail: 'this question is not open' };
+    }
     return {
       type: 'accepted',
       execute(result) {
@@ -125,15 +196,26 @@ async function playInteractiveAgent(flags: EndpointFlags): Promise<void> {
     };
   };
 
-  const transport = webSocketTransport({ ...routeOf(endpoint, 'socket'), onStatus: status.resolve });
+  const transport = webSocketTransport({
+    ...routeOf(endpoint, 'socket'),
+    onStatus: status.resolve,
+  });
   // The questions are invented, so they need no protection.
-  const emitter = createEmitter({ agent: AGENT, ceiling: 'full', transport, accepts: ACCEPTS, onCommand });
+  const emitter = createEmitter({
+    agent: AGENT,
+    ceiling: 'full',
+    transport,
+    accepts: ACCEPTS,
+    onCommand,
+  });
   try {
     checkOpen(endpoint, await status.promise);
     const session = await emitter.session();
     interruptSignal().addEventListener('abort', () => cancel(session, 'user'));
     say(`session ${session.name} accepts commands. Press Ctrl-C to end it`);
-    if (endpoint.token === undefined) say('without a token, no command can reach it. See --token-file in: aep demo --help');
+    if (endpoint.token === undefined) {
+      say('without a token, no command can reach it. See --token-file in: aep demo --help');
+    }
     session.emit('session.started', { data: { client: { name: AGENT } } });
     session.emit('run.started', { run });
     askNext(session);

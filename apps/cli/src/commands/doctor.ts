@@ -11,16 +11,29 @@ const COLOURS = { ok: paint.green, warning: paint.yellow, problem: paint.red };
 export const doctorCommand = new Command('doctor')
   .description('Check agents, collector and machine, and say what to do about each problem.')
   .option('--json', 'Print one JSON object')
-  .addHelpText('after', '\nIf there is a problem, the exit code is 1. Warnings do not count.\nExample: aep doctor')
+  .addHelpText(
+    'after',
+    '\nIf there is a problem, the exit code is 1. Warnings do not count.\nExample: aep doctor',
+  )
   .action(async ({ json }) => {
     const findings: (Finding & { readonly topic: string })[] = [];
     for await (const [topic, finding] of checkAll()) {
       findings.push({ topic, ...finding });
       if (json === true) continue;
-      await print(`${COLOURS[finding.level](finding.level.padEnd(9))}${topic.padEnd(11)}${escapeText(finding.text)}`);
-      if (finding.remedy !== undefined) await print(`${' '.repeat(20)}${paint.bold(escapeText(finding.remedy))}`);
+      await print(
+        `${COLOURS[finding.level](finding.level.padEnd(9))}${topic.padEnd(11)}${escapeText(finding.text)}`,
+      );
+      if (finding.remedy !== undefined) {
+        await print(`${' '.repeat(20)}${paint.bold(escapeText(finding.remedy))}`);
+      }
     }
-    const [problems = 0, warnings = 0] = ['problem', 'warning'].map((wanted) => findings.filter(({ level }) => level === wanted).length);
-    await print(json === true ? JSON.stringify({ problems, warnings, findings }) : `\n${formatCount(problems, 'problem')}, ${formatCount(warnings, 'warning')}`);
+    const [problems = 0, warnings = 0] = ['problem', 'warning'].map(
+      (wanted) => findings.filter(({ level }) => level === wanted).length,
+    );
+    await print(
+      json === true
+        ? JSON.stringify({ problems, warnings, findings })
+        : `\n${formatCount(problems, 'problem')}, ${formatCount(warnings, 'warning')}`,
+    );
     if (problems > 0) process.exitCode = EXIT.failure;
   });

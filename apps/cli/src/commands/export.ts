@@ -4,7 +4,16 @@ import { JsonlWriteError } from '@aepkit/binding-jsonl/writer';
 import type { WireEvent } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
-import { CliError, EXIT, filterCommand, filterOf, type FlagsOf, interruptSignal, SINCE_FLAG, UNTIL_FLAG } from '../command.js';
+import {
+  CliError,
+  EXIT,
+  filterCommand,
+  filterOf,
+  type FlagsOf,
+  interruptSignal,
+  SINCE_FLAG,
+  UNTIL_FLAG,
+} from '../command.js';
 import { type Endpoint, findEndpoint, request, withQuery } from '../endpoint.js';
 import { withWholeIds } from '../history.js';
 import { writeExport } from '../logs/export-folder.js';
@@ -13,25 +22,48 @@ import { print, say, showProgress } from '../terminal.js';
 
 /** `aep export`. */
 export const exportCommand = filterCommand('export')
-  .description('Write stored Events as JSON lines: a folder with one file per session, or one stream.')
+  .description(
+    'Write stored Events as JSON lines: a folder with one file per session, or one stream.',
+  )
   .argument('[target]', 'Folder, or - for standard output', '-')
-  .option('--data <folder>', 'Read this data folder instead of asking a collector. A collector can use it at the same time')
+  .option(
+    '--data <folder>',
+    'Read this data folder instead of asking a collector. A collector can use it at the same time',
+  )
   .option(...SINCE_FLAG)
   .option(...UNTIL_FLAG)
   .option('--force', 'Replace an earlier export in this folder')
-  .addHelpText('after', '\nExamples: aep export backup\n          aep export - --session s1 --since 7d > s1.jsonl\n          aep export backup --data ./history');
+  .addHelpText(
+    'after',
+    '\nExamples: aep export backup\n          aep export - --session s1 --since 7d > s1.jsonl\n          aep export backup --data ./history',
+  );
 exportCommand.action((target, flags) => exportEvents(target, flags, interruptSignal()));
 
-/** Size of a batch in characters. Batches are large, because writing one may open the file of every session. */
+/**
+ * Size of a batch in characters. Batches are large, because writing one may open the file of every
+ * session.
+ */
 const BATCH_CHARS = 4_194_304;
 
-/** Writes the Events of a collector or a data folder as JSONL, to a folder of logs or to standard output. */
-async function exportEvents(target: string, flags: FlagsOf<typeof exportCommand>, signal: AbortSignal): Promise<void> {
+/**
+ * Writes the Events of a collector or a data folder as JSONL, to a folder of logs or to standard
+ * output.
+ */
+async function exportEvents(
+  target: string,
+  flags: FlagsOf<typeof exportCommand>,
+  signal: AbortSignal,
+): Promise<void> {
   const { data, since, until, force = false } = flags;
-  if (data !== undefined && flags.url !== undefined) throw new CliError('use --url or --data, not both', EXIT.usage);
+  if (data !== undefined && flags.url !== undefined) {
+    throw new CliError('use --url or --data, not both', EXIT.usage);
+  }
   if (force && target === '-') throw new CliError('--force needs a folder to replace', EXIT.usage);
   const selection = { filter: filterOf(await withWholeIds(flags)), since, until };
-  const events = data === undefined ? collectorEvents(await findEndpoint(flags), selection, signal) : folderEvents(data, selection);
+  const events =
+    data === undefined
+      ? collectorEvents(await findEndpoint(flags), selection, signal)
+      : folderEvents(data, selection);
   let count = 0;
   async function* batches(): AsyncGenerator<WireEvent[]> {
     for await (const batch of inBatches(events, BATCH_CHARS, ({ json }) => json.length)) {
@@ -43,14 +75,28 @@ async function exportEvents(target: string, flags: FlagsOf<typeof exportCommand>
   }
   try {
     if (target === '-') {
-      for await (const batch of batches()) await print(batch.map(({ json }) => json), signal);
+      for await (const batch of batches()) {
+        await print(
+          batch.map(({ json }) => json),
+          signal,
+        );
+      }
     } else {
       const files = await writeExport(target, force, batches());
       say(`${formatCount(count, 'Event')} in ${formatCount(files, 'file')}`);
     }
   } catch (error) {
-    if (signal.aborted) throw new CliError('interrupted. To get a complete export, run the command again', EXIT.interrupted);
-    throw error instanceof JsonlWriteError ? new CliError(`cannot write the export: ${error.message}. Free some space, or name another folder`) : error;
+    if (signal.aborted) {
+      throw new CliError(
+        'interrupted. To get a complete export, run the command again',
+        EXIT.interrupted,
+      );
+    }
+    throw error instanceof JsonlWriteError
+      ? new CliError(
+          `cannot write the export: ${error.message}. Free some space, or name another folder`,
+        )
+      : error;
   }
 }
 
@@ -66,22 +112,43 @@ interface Selection {
 
 const PAGE_TIMEOUT_MS = 120_000;
 
-/** Yields all Events that the collector has when the first page is requested. Throws CliError if a page is invalid or incomplete. */
-async function* collectorEvents(endpoint: Endpoint, selection: Selection, signal: AbortSignal): AsyncGenerator<WireEvent> {
-  const invalid = (reason: string): CliError => new CliError(`cannot export ${endpoint.url}: ${reason}. Check --url, and any proxy on the way`);
-  // Both are offsets in the history. The first page says where the export ends, so that new Events cannot make it endless.
+/**
+ * Yields all Events that the collector has when the first page is requested. Throws CliError if a
+ * page is invalid or incomplete.
+ */
+async function* collectorEvents(
+  endpoint: Endpoint,
+  selection: Selection,
+  signal: AbortSignal,
+): AsyncGenerator<WireEvent> {
+  const invalid = (reason: string): CliError =>
+    new CliError(`cannot export ${endpoint.url}: ${reason}. Check --url, and any proxy on the way`);
+  // Both are offsets in the history. The first page says where the export ends, so that new Events
+  // cannot make it endless.
   let after = 0;
   let through: number | undefined;
   for (;;) {
     const path = withQuery('api/export', { ...selection, after, through });
-    const { status, headers, body } = await request(endpoint, path, { missing: 'has no export', timeoutMs: PAGE_TIMEOUT_MS, signal });
-    if (status !== 200 || headers['content-type'] !== 'application/x-ndjson') throw invalid('the answer is not a list of Events');
+    const { status, headers, body } = await request(endpoint, path, {
+      missing: 'has no export',
+      timeoutMs: PAGE_TIMEOUT_MS,
+      signal,
+    });
+    if (status !== 200 || headers['content-type'] !== 'application/x-ndjson') {
+      throw invalid('the answer is not a list of Events');
+    }
     through ??= numberOf(headers['aep-through']);
-    if (numberOf(headers['aep-through']) !== through) throw invalid('aep-through changes or is missing');
+    if (numberOf(headers['aep-through']) !== through) {
+      throw invalid('aep-through changes or is missing');
+    }
     let count = 0;
     // Lines need no limit here, since `request` limits the whole page.
     for await (const item of readJsonl([body], { maxLineBytes: Infinity })) {
-      if (item.type !== 'event') throw invalid(`the answer has an invalid Event (${item.type === 'bad' ? item.message : item.type})`);
+      if (item.type !== 'event') {
+        throw invalid(
+          `the answer has an invalid Event (${item.type === 'bad' ? item.message : item.type})`,
+        );
+      }
       count += 1;
       yield item.event;
     }
@@ -100,7 +167,10 @@ function numberOf(header: unknown): number {
 }
 
 /** Yields all Events of a data folder. A collector can use it at the same time. */
-async function* folderEvents(folder: string, { filter, ...range }: Selection): AsyncGenerator<WireEvent> {
+async function* folderEvents(
+  folder: string,
+  { filter, ...range }: Selection,
+): AsyncGenerator<WireEvent> {
   const matches = localFilter(filter);
   const { openData } = await import('@aepkit/collector/stored-events');
   const stored = openData(folder);

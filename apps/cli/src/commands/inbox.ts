@@ -12,7 +12,10 @@ import { paint, print, say } from '../terminal.js';
 /** `aep inbox`. */
 export const inboxCommand = clientCommand('inbox')
   .description('Answer the questions of your agents. In a script, it only lists them.')
-  .option('--session <session...>', 'Only these sessions: their ids, or at least four first characters')
+  .option(
+    '--session <session...>',
+    'Only these sessions: their ids, or at least four first characters',
+  )
   .option('--list', 'Only list the questions, also in a terminal')
   .option('-i, --interactive', 'Take answers from standard input, also in a script')
   .option('--watch', 'Wait for more questions after the last answer. Has no effect on a list')
@@ -22,20 +25,33 @@ inboxCommand.action(async (flags) => inbox(await withWholeIds(flags)));
 
 type InboxFlags = FlagsOf<typeof inboxCommand>;
 
-const DISPUTED = '  two questions have this id, so your answer could go to the wrong one: answer in the terminal of the agent';
+const DISPUTED =
+  '  two questions have this id, so your answer could go to the wrong one: answer in the terminal of the agent';
 /** Why a question has ended, by the type of the Event that ended it. */
-const ENDS: Readonly<Record<string, string>> = { 'attention.timeout': 'the question has expired', 'session.ended': 'the session has ended' };
+const ENDS: Readonly<Record<string, string>> = {
+  'attention.timeout': 'the question has expired',
+  'session.ended': 'the session has ended',
+};
 
 const isTerminal = (): boolean => process.stdin.isTTY && process.stdout.isTTY;
 
 async function inbox(flags: InboxFlags): Promise<void> {
   const onlyLists = flags.json ?? flags.list ?? false;
-  if (flags.interactive === true && onlyLists) throw new CliError('use --interactive without --json and --list', EXIT.usage);
+  if (flags.interactive === true && onlyLists) {
+    throw new CliError('use --interactive without --json and --list', EXIT.usage);
+  }
   const endpoint = await findEndpoint(flags);
   if (flags.interactive ?? (isTerminal() && !onlyLists)) return answerAll(endpoint, flags);
   const requests = new OpenRequests();
-  for await (const wire of storedEvents(endpoint, { type: REQUEST_TYPES, session: flags.session })) requests.push(wire);
-  for (const { json, event } of requests.list()) await (flags.json === true ? print(json) : show(event, requests));
+  for await (const wire of storedEvents(endpoint, {
+    type: REQUEST_TYPES,
+    session: flags.session,
+  })) {
+    requests.push(wire);
+  }
+  for (const { json, event } of requests.list()) {
+    await (flags.json === true ? print(json) : show(event, requests));
+  }
   if (requests.list().length === 0) say('no agent waits for an answer');
 }
 
@@ -54,44 +70,68 @@ async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Pr
     changed.wake();
   };
   // Subscribe before reading the stored Events, so that none is missed in between.
-  await using link = await openLink(endpoint, { filter: defined({ type: [...REQUEST_TYPES, 'control.accepted', 'control.rejected'], session }), onEvent });
+  await using link = await openLink(endpoint, {
+    filter: defined({ type: [...REQUEST_TYPES, 'control.accepted', 'control.rejected'], session }),
+    onEvent,
+  });
   using input = openInput(isTerminal(), changed);
-  for await (const wire of storedEvents(endpoint, { type: REQUEST_TYPES, session })) requests.push(wire);
+  for await (const wire of storedEvents(endpoint, { type: REQUEST_TYPES, session })) {
+    requests.push(wire);
+  }
 
   /** Returns false if the person quits. */
   async function answerOne(event: AepEvent): Promise<boolean> {
     // Another person may answer first, or the question may expire.
     const isOver = (): boolean => !requests.has(event) || requests.isDisputed(event);
-    const dialogue: Dialogue = { ask: (question) => input.ask(question, isOver), tell: (line) => void print(line) };
+    const dialogue: Dialogue = {
+      ask: (question) => input.ask(question, isOver),
+      tell: (line) => void print(line),
+    };
     while (!isOver()) {
       const answer = await askAnswer(event, dialogue);
       if (isOver()) break;
       // The only strings are `skip` and `quit`.
       if (typeof answer === 'string') return answer === 'skip';
-      const { outcome } = await link.send(event.session ?? '', (sender, window) => sender.respond(event, answer, window));
+      const { outcome } = await link.send(event.session ?? '', (sender, window) =>
+        sender.respond(event, answer, window),
+      );
       await print(outcomeText(outcome));
       // After an invalid answer, the question stays open.
       if (outcome.type !== 'rejected' || outcome.reason !== 'invalid') return true;
     }
-    await print(['', requests.isDisputed(event) ? DISPUTED : (ENDS[requests.endOf(event)?.type ?? ''] ?? 'the question was answered elsewhere')]);
+    await print([
+      '',
+      requests.isDisputed(event)
+        ? DISPUTED
+        : (ENDS[requests.endOf(event)?.type ?? ''] ?? 'the question was answered elsewhere'),
+    ]);
     // Input for this question must not answer the next one.
     if (isTerminal()) await input.ask('Press Enter to continue: ');
     return true;
   }
 
   const seen = new Set<string>();
-  const unseen = (): AepEvent | undefined => requests.list().find(({ event }) => !seen.has(dedupeKey(event)))?.event;
+  const unseen = (): AepEvent | undefined =>
+    requests.list().find(({ event }) => !seen.has(dedupeKey(event)))?.event;
   while (!input.hasEnded()) {
     const event = unseen();
     if (event === undefined) {
-      say(`${seen.size === 0 ? 'no agent waits' : 'no other agent waits'} for an answer${watch === true ? '. Press Ctrl-C to end' : ''}`);
+      say(
+        `${seen.size === 0 ? 'no agent waits' : 'no other agent waits'} for an answer${watch === true ? '. Press Ctrl-C to end' : ''}`,
+      );
       if (watch !== true) return;
       while (!input.hasEnded() && unseen() === undefined) await changed.wait();
     } else {
       seen.add(dedupeKey(event));
       await show(event, requests);
       // If a question does not say whether it takes commands, try it.
-      if (isAnswerable(event) !== false && !requests.isDisputed(event) && !(await answerOne(event))) return;
+      if (
+        isAnswerable(event) !== false &&
+        !requests.isDisputed(event) &&
+        !(await answerOne(event))
+      ) {
+        return;
+      }
     }
   }
 }

@@ -6,7 +6,9 @@ import { type EndpointFlags, fetchJson, findEndpoint, request } from '../endpoin
 import { column, escapeText, formatTime, print, say } from '../terminal.js';
 
 /** `aep keys`. */
-export const keysCommand = new Command('keys').description('List or remove the browsers that can read text and answer agents.');
+export const keysCommand = new Command('keys').description(
+  'List or remove the browsers that can read text and answer agents.',
+);
 
 keysCommand
   .command('list', { isDefault: true })
@@ -15,8 +17,16 @@ keysCommand
   .option('--json', 'Print each key as a JSON object')
   .action(async ({ json, ...flags }) => {
     const keys = await loadKeys(flags);
-    if (keys.length === 0 && json !== true) say('no browser has a key. To let one in, open the address from: aep console');
-    for (const key of keys) await print(json === true ? JSON.stringify(key) : `${escapeText(key.id)}  ${column(escapeText(key.name), 20)}  last used ${formatTime(key.usedAt)}`);
+    if (keys.length === 0 && json !== true) {
+      say('no browser has a key. To let one in, open the address from: aep console');
+    }
+    for (const key of keys) {
+      await print(
+        json === true
+          ? JSON.stringify(key)
+          : `${escapeText(key.id)}  ${column(escapeText(key.name), 20)}  last used ${formatTime(key.usedAt)}`,
+      );
+    }
   });
 
 keysCommand
@@ -28,7 +38,9 @@ keysCommand
   .addHelpText('after', '\nExample: aep keys remove --all')
   .action(async (ids, { all = false, ...flags }) => {
     const hasIds = ids.length > 0;
-    if (hasIds === all) throw new CliError('name the keys to remove, or use --all (aep keys lists them)', EXIT.usage);
+    if (hasIds === all) {
+      throw new CliError('name the keys to remove, or use --all (aep keys lists them)', EXIT.usage);
+    }
     const endpoint = await findEndpoint(flags);
     for (const id of all ? (await loadKeys(flags)).map((key) => key.id) : ids) {
       await request(endpoint, `api/keys/${encodeURIComponent(id)}`, { method: 'DELETE' });
@@ -38,6 +50,8 @@ keysCommand
 
 async function loadKeys(flags: EndpointFlags): Promise<Browsers['keys']> {
   // `missing` goes into the error message if the endpoint lacks this route.
-  const { keys } = await fetchJson<Browsers>(await findEndpoint(flags), 'api/keys', { missing: 'has no keys of browsers' });
+  const { keys } = await fetchJson<Browsers>(await findEndpoint(flags), 'api/keys', {
+    missing: 'has no keys of browsers',
+  });
   return keys;
 }

@@ -15,17 +15,30 @@ Turn notifications on in your settings file, with any of these lines:
 For webhooks, quiet hours and buttons that answer, see: aep config reference`;
 
 /** `aep notify`. */
-export const notifyCommand = new Command('notify').description('Try the notifications that you get when an agent needs you.').addHelpText('afterAll', AFTER_HELP);
+export const notifyCommand = new Command('notify')
+  .description('Try the notifications that you get when an agent needs you.')
+  .addHelpText('afterAll', AFTER_HELP);
 
 notifyCommand
   .command('test')
   .description('Send a notification in each way that you have turned on, also in quiet hours.')
   .option(...URL_FLAG)
   .action(async (flags) => {
-    // The collector sends the notifications, since it may have another environment than this terminal.
+    // The collector sends the notifications, since it may have another environment than this
+    // terminal.
     const endpoint = await findEndpoint(flags);
-    const { results } = await fetchJson<{ results: { channel: string; error: string | null }[] }>(endpoint, 'api/notifications/test', { method: 'POST', missing: 'cannot notify' });
-    if (results.length === 0) throw new CliError(`notifications are off. Add the line "notify-desktop = true" to ${SETTINGS_FILE}. For other ways, see: aep notify --help`);
-    for (const { channel, error } of results) await print(escapeText(`${channel}: ${error ?? 'sent'}`));
+    const { results } = await fetchJson<{ results: { channel: string; error: string | null }[] }>(
+      endpoint,
+      'api/notifications/test',
+      { method: 'POST', missing: 'cannot notify' },
+    );
+    if (results.length === 0) {
+      throw new CliError(
+        `notifications are off. Add the line "notify-desktop = true" to ${SETTINGS_FILE}. For other ways, see: aep notify --help`,
+      );
+    }
+    for (const { channel, error } of results) {
+      await print(escapeText(`${channel}: ${error ?? 'sent'}`));
+    }
     if (results.some(({ error }) => error !== null)) process.exitCode = EXIT.failure;
   });

@@ -1,64 +1,128 @@
 import type { Hit, Hits, Session } from '@aepkit/console/schemas';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 
-import { filterCommand, filterOf, type FlagsOf, positive, SINCE_FLAG, UNTIL_FLAG } from '../command.js';
+import {
+  filterCommand,
+  filterOf,
+  type FlagsOf,
+  positive,
+  SINCE_FLAG,
+  UNTIL_FLAG,
+} from '../command.js';
 import { folderNames, HistoryClient } from '../history.js';
 import { clip, column, escapeText, formatTime, paint, print, say, shortId } from '../terminal.js';
 
 /** `aep search`. */
 export const searchCommand = filterCommand('search')
-  .description('Find words in prompts, commands, output, answers, errors and questions. The latest results come first.')
-  .argument('<words...>', 'Words, or parts of words. Put quotes around words that follow each other')
+  .description(
+    'Find words in prompts, commands, output, answers, errors and questions. The latest results come first.',
+  )
+  .argument(
+    '<words...>',
+    'Words, or parts of words. Put quotes around words that follow each other',
+  )
   .option('--folder <path>', 'Only sessions in this folder and below it')
   .option('--tool <name>', 'Only calls of this tool, such as Bash')
-  .option('--outcome <outcomes>', 'Only calls and turns with these outcomes, such as failed,denied', checkOutcomes)
-  .addOption(new Option('--place <place>', 'Only words in this part').choices(['prompt', 'command', 'path', 'output', 'answer', 'error', 'question']))
+  .option(
+    '--outcome <outcomes>',
+    'Only calls and turns with these outcomes, such as failed,denied',
+    checkOutcomes,
+  )
+  .addOption(
+    new Option('--place <place>', 'Only words in this part').choices([
+      'prompt',
+      'command',
+      'path',
+      'output',
+      'answer',
+      'error',
+      'question',
+    ]),
+  )
   .option(...SINCE_FLAG)
   .option(...UNTIL_FLAG)
   .option('--limit <n>', 'Maximum number of results', positive, 20)
   .option('--json', 'Print each result as a JSON object')
-  .addHelpText('after', '\nExamples: aep search migration --since 7d\n          aep search "no such file" --tool Bash --outcome failed');
+  .addHelpText(
+    'after',
+    '\nExamples: aep search migration --since 7d\n          aep search "no such file" --tool Bash --outcome failed',
+  );
 searchCommand.action(search);
 
 /** Maximum number of results that one request returns. */
 const MAX_PAGE = 200;
 /** Outcomes of calls and of turns. */
-const OUTCOMES = ['running', 'completed', 'failed', 'denied', 'working', 'finished', 'cancelled', 'unfinished'];
+const OUTCOMES = [
+  'running',
+  'completed',
+  'failed',
+  'denied',
+  'working',
+  'finished',
+  'cancelled',
+  'unfinished',
+];
 
 function checkOutcomes(text: string): string {
-  if (!text.split(',').every((word) => OUTCOMES.includes(word))) throw new InvalidArgumentError(`Use one or more of ${OUTCOMES.join(',')}.`);
+  if (!text.split(',').every((word) => OUTCOMES.includes(word))) {
+    throw new InvalidArgumentError(`Use one or more of ${OUTCOMES.join(',')}.`);
+  }
   return text;
 }
 
-/** Prints where words occur in prompts, commands, output, answers, errors and questions, the newest first. */
-async function search(words: readonly string[], flags: FlagsOf<typeof searchCommand>): Promise<void> {
+/**
+ * Prints where words occur in prompts, commands, output, answers, errors and questions, the newest
+ * first.
+ */
+async function search(
+  words: readonly string[],
+  flags: FlagsOf<typeof searchCommand>,
+): Promise<void> {
   const { tool, outcome, place, since, until } = flags;
   const history = new HistoryClient(flags);
   // `find` throws for an unknown id, which would otherwise look like a search without results.
-  const session = flags.session && (await Promise.all(flags.session.map(async (id) => (await history.find(id))[0].session)));
+  const session =
+    flags.session &&
+    (await Promise.all(flags.session.map(async (id) => (await history.find(id))[0].session)));
   const query = {
     // The shell has removed the quotes around words that belong together.
-    text: words.map((word) => (/\s/.test(word) && !word.includes('"') ? `"${word}"` : word)).join(' '),
+    text: words
+      .map((word) => (/\s/.test(word) && !word.includes('"') ? `"${word}"` : word))
+      .join(' '),
     filter: filterOf(session === undefined ? flags : { ...flags, session }),
     folder: folderNames(flags.folder),
   };
   let left = flags.limit;
   let before: number | undefined;
   do {
-    const { hits, sessions, next } = await history.get<Hits>('find', { ...query, tool, outcome, place, since, until, before, limit: Math.min(MAX_PAGE, left) });
+    const { hits, sessions, next } = await history.get<Hits>('find', {
+      ...query,
+      tool,
+      outcome,
+      place,
+      since,
+      until,
+      before,
+      limit: Math.min(MAX_PAGE, left),
+    });
     for (const hit of hits) {
       const session = sessions.find(({ key }) => key === hit.session);
-      await print(flags.json === true ? JSON.stringify({ ...hit, session }) : hitLine(hit, session));
+      await print(
+        flags.json === true ? JSON.stringify({ ...hit, session }) : hitLine(hit, session),
+      );
     }
     left -= hits.length;
     before = next;
   } while (before !== undefined && left > 0);
-  if (left === flags.limit && flags.json !== true) say(`aep: found nothing. ${await adviceOf(history)}`);
+  if (left === flags.limit && flags.json !== true) {
+    say(`aep: found nothing. ${await adviceOf(history)}`);
+  }
 }
 
 /**
- * Returns what to do after a search without results. It looks at the latest sessions to learn whether prompts are stored.
- * That also works for a collector on another machine, and without a running collector.
+ * Returns what to do after a search without results. It looks at the latest sessions to learn
+ * whether prompts are stored. That also works for a collector on another machine, and without a
+ * running collector.
  */
 async function adviceOf(history: HistoryClient): Promise<string> {
   const turns = (await history.sessions({}, MAX_PAGE)).flatMap(({ turn }) => turn ?? []);
@@ -68,7 +132,10 @@ async function adviceOf(history: HistoryClient): Promise<string> {
 }
 
 /** Returns a result as a line: time, session, place, and the text around the words. */
-function hitLine({ time, call, place, text = '', matches = [] }: Hit, session: Session | undefined): string {
+function hitLine(
+  { time, call, place, text = '', matches = [] }: Hit,
+  session: Session | undefined,
+): string {
   let end = 0;
   const parts = matches.map(([start, matchEnd]) => {
     const part = `${escapeText(text.slice(end, start))}${paint.bold(escapeText(text.slice(start, matchEnd)))}`;
@@ -76,6 +143,11 @@ function hitLine({ time, call, place, text = '', matches = [] }: Hit, session: S
     return part;
   });
   const where = [call?.tool, place].filter(Boolean).join(' ');
-  const cells = [formatTime(time), column(escapeText(session?.name ?? ''), 18), paint.dim(column(shortId(session?.session ?? ''), 13)), clip(escapeText(where), 24)];
+  const cells = [
+    formatTime(time),
+    column(escapeText(session?.name ?? ''), 18),
+    paint.dim(column(shortId(session?.session ?? ''), 13)),
+    clip(escapeText(where), 24),
+  ];
   return `${cells.join('  ')}: ${parts.join('')}${escapeText(text.slice(end))}`;
 }

@@ -8,7 +8,17 @@ import { clientCommand, CliError, type FlagsOf, interruptSignal, positive } from
 import { findEndpoint, request } from '../endpoint.js';
 import { folderNames, HistoryClient, MAX_PAGE, NO_COLLECTOR } from '../history.js';
 import { userSettings, variable } from '../installation.js';
-import { clip, column, exactJson, oneLine, paint, print, say, shortId, stringWidth } from '../terminal.js';
+import {
+  clip,
+  column,
+  exactJson,
+  oneLine,
+  paint,
+  print,
+  say,
+  shortId,
+  stringWidth,
+} from '../terminal.js';
 
 /** `aep status`. */
 export const statusCommand = clientCommand('status')
@@ -26,7 +36,9 @@ export const sessionsCommand = clientCommand('sessions')
   .action(async (flags) => {
     const history = new HistoryClient(flags);
     const found = await history.sessions({ folder: folderNames(flags.folder) }, flags.limit);
-    if (found.length === 0 && flags.json !== true) say('found no sessions. To add past ones, run: aep import --from all');
+    if (found.length === 0 && flags.json !== true) {
+      say('found no sessions. To add past ones, run: aep import --from all');
+    }
     await print(flags.json === true ? found.map(exactJson) : sessionLines(found, history.now));
   });
 
@@ -34,8 +46,22 @@ const REFRESH_MS = 2000;
 /** Time for which `status` shows finished sessions. */
 const RECENT_MS = 12 * 3_600_000;
 /** Sessions that need you come first. */
-const ORDER: readonly Session['state'][] = ['asks-you', 'working', 'failed', 'your-turn', 'ended', 'quiet'];
-const COLOURS = { 'asks-you': 'yellow', failed: 'red', working: 'cyan', 'your-turn': 'bold', quiet: 'dim', ended: 'dim' } as const;
+const ORDER: readonly Session['state'][] = [
+  'asks-you',
+  'working',
+  'failed',
+  'your-turn',
+  'ended',
+  'quiet',
+];
+const COLOURS = {
+  'asks-you': 'yellow',
+  failed: 'red',
+  working: 'cyan',
+  'your-turn': 'bold',
+  quiet: 'dim',
+  ended: 'dim',
+} as const;
 /** Lines of the screen that `status` keeps free for its notes and the prompt. */
 const SPARE_ROWS = 8;
 /** Width of a line if the output is not a terminal. */
@@ -45,12 +71,29 @@ const CLEAR_SCREEN = '\u001b[H\u001b[2J';
 async function status(flags: FlagsOf<typeof statusCommand>): Promise<void> {
   const history = new HistoryClient(flags);
   const isRedrawn = flags.watch === true && flags.json !== true && process.stdout.isTTY;
-  if (flags.seen === true) await request(await findEndpoint(flags), 'api/seen', { method: 'PUT', json: { at: Date.now() } });
+  if (flags.seen === true) {
+    await request(await findEndpoint(flags), 'api/seen', {
+      method: 'PUT',
+      json: { at: Date.now() },
+    });
+  }
   const show = async (): Promise<void> => {
-    const [all, seen] = await Promise.all([history.sessions({}, MAX_PAGE), history.get<Seen>('seen')]);
+    const [all, seen] = await Promise.all([
+      history.sessions({}, MAX_PAGE),
+      history.get<Seen>('seen'),
+    ]);
     const current = all.filter((session) => isCurrent(session, history.now, seen)).sort(byUrgency);
-    const lines = flags.json === true ? current.map(exactJson) : [...statusLines(current, history.now, seen), ...lostLines(flags.url, seen), ...(await uplinkLines(history))];
-    if (isRedrawn) process.stdout.write(history.isOffline ? `${CLEAR_SCREEN}${NO_COLLECTOR}\n` : CLEAR_SCREEN);
+    const lines =
+      flags.json === true
+        ? current.map(exactJson)
+        : [
+            ...statusLines(current, history.now, seen),
+            ...lostLines(flags.url, seen),
+            ...(await uplinkLines(history)),
+          ];
+    if (isRedrawn) {
+      process.stdout.write(history.isOffline ? `${CLEAR_SCREEN}${NO_COLLECTOR}\n` : CLEAR_SCREEN);
+    }
     await print(lines);
   };
   if (flags.watch !== true) return show();
@@ -64,15 +107,24 @@ async function status(flags: FlagsOf<typeof statusCommand>): Promise<void> {
   } while (await delay(systemTimers, REFRESH_MS, signal));
 }
 
-/** Returns whether `status` shows a session. An ended one stays until you have seen it, since agents in scripts end right after their turn. */
+/**
+ * Returns whether `status` shows a session. An ended one stays until you have seen it, since agents
+ * in scripts end right after their turn.
+ */
 function isCurrent({ state, lastAt, turns }: Session, now: number, { seenAt }: Seen): boolean {
   if (state === 'asks-you') return true;
   return now - lastAt < RECENT_MS && (state !== 'ended' || (turns > 0 && lastAt > seenAt));
 }
 
-/** Sorts by state. Among those that ask you, the one that has waited longest comes first. In other states, the latest one does. */
+/**
+ * Sorts by state. Among those that ask you, the one that has waited longest comes first. In other
+ * states, the latest one does.
+ */
 function byUrgency(a: Session, b: Session): number {
-  return ORDER.indexOf(shownState(a)) - ORDER.indexOf(shownState(b)) || (a.state === 'asks-you' ? a.since - b.since : b.since - a.since);
+  return (
+    ORDER.indexOf(shownState(a)) - ORDER.indexOf(shownState(b)) ||
+    (a.state === 'asks-you' ? a.since - b.since : b.since - a.since)
+  );
 }
 
 /** An agent in a script ends right after its turn, and `ended` would hide that the turn failed. */
@@ -80,20 +132,37 @@ function shownState({ state, turn }: Session): Session['state'] {
   return state === 'ended' && turn?.outcome === 'failed' ? 'failed' : state;
 }
 
-function statusLines(current: readonly Session[], now: number, { seenAt, finished, failed }: Seen): string[] {
+function statusLines(
+  current: readonly Session[],
+  now: number,
+  { seenAt, finished, failed }: Seen,
+): string[] {
   const room = Math.max(1, (process.stdout.rows || Infinity) - SPARE_ROWS);
   const lines = sessionLines(current.slice(0, room), now);
   if (current.length === 0) lines.push('No agent needs you, and none works.');
   if (current.length > room) lines.push(`… and ${current.length - room} more: aep sessions`);
   const failures = failed === 0 ? '' : `, ${failed} failed`;
-  if (finished > 0) lines.push('', `New in the last ${formatDuration(now - seenAt)}: ${formatCount(finished, 'turn')}${failures}. Clear it with --seen.`);
+  if (finished > 0) {
+    lines.push(
+      '',
+      `New in the last ${formatDuration(now - seenAt)}: ${formatCount(finished, 'turn')}${failures}. Clear it with --seen.`,
+    );
+  }
   return lines;
 }
 
-/** Returns a warning if your own collector has lost hook calls since the last `--seen`. The listed sessions may then be out of date. */
+/**
+ * Returns a warning if your own collector has lost hook calls since the last `--seen`. The listed
+ * sessions may then be out of date.
+ */
 function lostLines(url: string | undefined, { seenAt }: Seen): string[] {
-  const lost = (url ?? variable('AEP_URL')) === undefined ? lostCalls(hookFolder(userSettings().data)) : undefined;
-  return lost === undefined || lost.time <= seenAt ? [] : [`${formatCount(lost.count, 'hook call')} got lost lately. For details, run: aep doctor`];
+  const lost =
+    (url ?? variable('AEP_URL')) === undefined
+      ? lostCalls(hookFolder(userSettings().data))
+      : undefined;
+  return lost === undefined || lost.time <= seenAt
+    ? []
+    : [`${formatCount(lost.count, 'hook call')} got lost lately. For details, run: aep doctor`];
 }
 
 async function uplinkLines(history: HistoryClient): Promise<string[]> {
@@ -101,10 +170,17 @@ async function uplinkLines(history: HistoryClient): Promise<string[]> {
   if (uplink === null) return [];
   const { url, capture, waiting, error } = uplink;
   const state = waiting === 0 ? 'all sent' : `${formatCount(waiting, 'Event')} to send`;
-  return [oneLine(`Uplink to ${url} (${capture}): ${state}${error === null ? '' : `. Problem: ${error}`}`)];
+  return [
+    oneLine(
+      `Uplink to ${url} (${capture}): ${state}${error === null ? '' : `. Problem: ${error}`}`,
+    ),
+  ];
 }
 
-/** Returns a line per session: state and since when, name, agent, id, and what it is about. With several machines, it names the machine. */
+/**
+ * Returns a line per session: state and since when, name, agent, id, and what it is about. With
+ * several machines, it names the machine.
+ */
 export function sessionLines(found: readonly Session[], now: number): string[] {
   const hasMachines = new Set(found.map(machineOf).filter((name) => name !== '')).size > 1;
   const columns = [
@@ -116,8 +192,18 @@ export function sessionLines(found: readonly Session[], now: number): string[] {
   ].map(aligned);
   return found.map((session, index) => {
     const state = shownState(session);
-    const start = [paint[COLOURS[state]](column(STATE_NAMES[state], 9)), ...columns.map((cells) => cells[index]), ''].join('  ');
-    return start + clip(oneLine(subjectOf(session)), Math.max(10, (process.stdout.columns || PIPE_COLUMNS) - stringWidth(start)));
+    const start = [
+      paint[COLOURS[state]](column(STATE_NAMES[state], 9)),
+      ...columns.map((cells) => cells[index]),
+      '',
+    ].join('  ');
+    return (
+      start +
+      clip(
+        oneLine(subjectOf(session)),
+        Math.max(10, (process.stdout.columns || PIPE_COLUMNS) - stringWidth(start)),
+      )
+    );
   });
 }
 
@@ -128,7 +214,10 @@ function aligned(texts: readonly string[]): string[] {
   return cells.map((cell) => column(cell, width));
 }
 
-/** `aep emit` and emitters without a `host` have `localhost` in their source. That can be any machine, so the result is empty for them. */
+/**
+ * `aep emit` and emitters without a `host` have `localhost` in their source. That can be any
+ * machine, so the result is empty for them.
+ */
 function machineOf({ source }: Session): string {
   const host = URL.parse(source)?.hostname ?? '';
   return host === 'localhost' ? '' : host;
@@ -136,8 +225,15 @@ function machineOf({ source }: Session): string {
 
 function subjectOf({ state, turn, asks, doing, turns, calls }: Session): string {
   const action = state === 'asks-you' ? asks : doing;
-  if (action !== null && (state === 'asks-you' || state === 'working')) return `${action.tool ?? ''} ${action.text ?? ''}`;
+  if (action !== null && (state === 'asks-you' || state === 'working')) {
+    return `${action.tool ?? ''} ${action.text ?? ''}`;
+  }
   if (turn?.outcome === 'failed' && turn.error !== null) return turn.error;
-  const failures = turn === null || turn.failedCalls === 0 ? '' : `(${formatCount(turn.failedCalls, 'call')} failed) `;
-  return failures + (turn?.prompt ?? `${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')}`);
+  const failures =
+    turn === null || turn.failedCalls === 0
+      ? ''
+      : `(${formatCount(turn.failedCalls, 'call')} failed) `;
+  return (
+    failures + (turn?.prompt ?? `${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')}`)
+  );
 }

@@ -22,29 +22,53 @@ export const setupCommand = new Command('setup')
 
 const YES_OR_NO = { y: 'Yes', n: 'No' };
 
-/** Asks which agents to connect, what to store, whether agents start the collector, and which past to import. Each answer applies immediately. */
+/**
+ * Asks which agents to connect, what to store, whether agents start the collector, and which past
+ * to import. Each answer applies immediately.
+ */
 async function setup(): Promise<void> {
   const { saveSettings } = await import('@aepkit/collector');
   const { values, origins } = loadSettings(collectorSettings, USER_SOURCES);
   await connectAgents(values.data);
 
   // If the user has not chosen a capture level yet, readable text is preselected.
-  const wasReadable = origins.capture === 'default' || values.capture === 'redacted' || values.capture === 'full';
-  const levels = { 1: 'Readable prompts, commands and answers (recommended)', 2: 'Names and numbers only' };
-  const isReadable = (await choose('What should aepkit store? It removes the keys, tokens and passwords that it recognises.', levels, wasReadable ? '1' : '2')) === '1';
-  // Answer 2 keeps a stricter level, such as `none`. Answer 1 turns `full` into `redacted`, since the question promises to remove secrets.
-  if (isReadable || wasReadable) await saveSettings(SETTINGS_FILE, { capture: isReadable ? 'redacted' : 'default' });
+  const wasReadable =
+    origins.capture === 'default' || values.capture === 'redacted' || values.capture === 'full';
+  const levels = {
+    1: 'Readable prompts, commands and answers (recommended)',
+    2: 'Names and numbers only',
+  };
+  const isReadable =
+    (await choose(
+      'What should aepkit store? It removes the keys, tokens and passwords that it recognises.',
+      levels,
+      wasReadable ? '1' : '2',
+    )) === '1';
+  // Answer 2 keeps a stricter level, such as `none`. Answer 1 turns `full` into `redacted`, since
+  // the question promises to remove secrets.
+  if (isReadable || wasReadable) {
+    await saveSettings(SETTINGS_FILE, { capture: isReadable ? 'redacted' : 'default' });
+  }
 
-  const autostart = (await choose('Should your agents start aepkit in the background if it does not run?', YES_OR_NO, values.autostart ? 'y' : 'n')) === 'y';
+  const autostart =
+    (await choose(
+      'Should your agents start aepkit in the background if it does not run?',
+      YES_OR_NO,
+      values.autostart ? 'y' : 'n',
+    )) === 'y';
   await saveSettings(SETTINGS_FILE, { autostart });
   await print(`\nYour settings are in ${escapeText(SETTINGS_FILE)}`);
   if ((await findCollector(values.data)) === undefined) {
     if (!autostart) {
-      await print('Now start aepkit: npm start in its folder, or aep collector. To start it whenever you log in: aep service install');
+      await print(
+        'Now start aepkit: npm start in its folder, or aep collector. To start it whenever you log in: aep service install',
+      );
       return print('Then bring in your past sessions: aep import --from all');
     }
     await launchCollector([process.execPath, MAIN_PROGRAM, 'collector'], process.env);
-    if (!(await waitForCollector(values.data))) throw new CliError(`the collector did not start. Its log says why: ${collectorLog()}`);
+    if (!(await waitForCollector(values.data))) {
+      throw new CliError(`the collector did not start. Its log says why: ${collectorLog()}`);
+    }
   }
   await offerImport();
   await print('aepkit runs. Open this address to see your agents:');
@@ -53,18 +77,27 @@ async function setup(): Promise<void> {
 
 async function connectAgents(data: string): Promise<void> {
   const found = await foundAgents();
-  if (found.length === 0) await print('No agent was found on this machine. Install one, and run this command again.');
+  if (found.length === 0) {
+    await print('No agent was found on this machine. Install one, and run this command again.');
+  }
   for (const { agent, title, file, hooks, outdated, problems } of found) {
-    if (hooks.length > 0 && !outdated && problems.length === 0) await print(`${title} is connected`);
-    else await offerHooks(agent, `Connect ${title}? This adds hooks to ${file}`, data);
+    if (hooks.length > 0 && !outdated && problems.length === 0) {
+      await print(`${title} is connected`);
+    } else await offerHooks(agent, `Connect ${title}? This adds hooks to ${file}`, data);
   }
 }
 
 async function offerHooks(agent: string, question: string, data: string): Promise<void> {
   const answer = await choose(question, { ...YES_OR_NO, s: 'Show the change first' }, 'y');
   if (answer === 'n') return;
-  // `holdS` is how long a permission prompt waits for an answer in aepkit. Keep the value of the installed hooks.
-  const change = await installHooks(agent, { program: HOOK_PROGRAM, data, holdS: (await hookStatus(agent)).holdS, dryRun: answer === 's' });
+  // `holdS` is how long a permission prompt waits for an answer in aepkit. Keep the value of the
+  // installed hooks.
+  const change = await installHooks(agent, {
+    program: HOOK_PROGRAM,
+    data,
+    holdS: (await hookStatus(agent)).holdS,
+    dryRun: answer === 's',
+  });
   if (answer === 's') {
     await print(paintedDiff(change));
     return offerHooks(agent, question, data);
@@ -77,6 +110,10 @@ async function offerHooks(agent: string, question: string, data: string): Promis
 async function offerImport(): Promise<void> {
   const { agents } = await fetchJson<Transcripts>(await findEndpoint({}), 'api/transcripts');
   if (agents.every(({ newFiles }) => newFiles === 0)) return;
-  const period = await choose('Which past sessions should aepkit bring in?', { 1: 'Those of the last 30 days', 2: 'All', 3: 'None' }, '1');
+  const period = await choose(
+    'Which past sessions should aepkit bring in?',
+    { 1: 'Those of the last 30 days', 2: 'All', 3: 'None' },
+    '1',
+  );
   if (period !== '3') await importPast(period === '1' ? { since: pastTime('30d') } : {});
 }

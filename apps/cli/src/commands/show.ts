@@ -1,4 +1,10 @@
-import { type Call, formatCallDuration, formatCost, formatCount, type Turn } from '@aepkit/activity';
+import {
+  type Call,
+  formatCallDuration,
+  formatCost,
+  formatCount,
+  type Turn,
+} from '@aepkit/activity';
 import type { Cost, Session, UsageReport } from '@aepkit/console/schemas';
 
 import { clientCommand, CliError, EXIT, type FlagsOf, positive } from '../command.js';
@@ -23,42 +29,87 @@ async function show(id: string, flags: FlagsOf<typeof showCommand>): Promise<voi
   const [session] = await history.find(id);
   const route = `sessions/${session.key}`;
   const all = await allRows<Turn>(history, `${route}/turns`);
-  // Sort by time, because turns are numbered in order of arrival, and an import can add old turns after newer ones.
-  const turns = all.filter(({ number }) => number === (flags.turn ?? number)).sort((a, b) => a.startedAt - b.startedAt);
+  // Sort by time, because turns are numbered in order of arrival, and an import can add old turns
+  // after newer ones.
+  const turns = all
+    .filter(({ number }) => number === (flags.turn ?? number))
+    .sort((a, b) => a.startedAt - b.startedAt);
   const latest = turns.at(-1);
-  if (latest === undefined && flags.turn !== undefined) throw new CliError(`the session has ${formatCount(all.length, 'turn')}. Leave out --turn to list them`, EXIT.usage);
+  if (latest === undefined && flags.turn !== undefined) {
+    throw new CliError(
+      `the session has ${formatCount(all.length, 'turn')}. Leave out --turn to list them`,
+      EXIT.usage,
+    );
+  }
   const calls = await allRows<Call>(history, `${route}/calls`, { turn: latest?.number });
-  const failures = await allRows<Call>(history, `${route}/calls`, { turn: flags.turn, outcome: 'failed' });
+  const failures = await allRows<Call>(history, `${route}/calls`, {
+    turn: flags.turn,
+    outcome: 'failed',
+  });
   // The route returns at most 1,000 rows. Turns beyond that are shown without a cost.
-  const { rows: usage } = await history.get<UsageReport>('usage', { by: 'turn', session: session.key, limit: 1000 });
+  const { rows: usage } = await history.get<UsageReport>('usage', {
+    by: 'turn',
+    session: session.key,
+    limit: 1000,
+  });
   if (flags.json === true) return print(JSON.stringify({ session, turns, calls, failures, usage }));
-  const about = [session.session, session.folder, session.branch, session.model].filter((part) => part !== null);
+  const about = [session.session, session.folder, session.branch, session.model].filter(
+    (part) => part !== null,
+  );
   await print([...sessionLines([session], history.now), paint.dim(about.map(oneLine).join('  '))]);
   if (latest === undefined) for (const call of calls) await print(callText(call));
   for (const turn of turns) {
-    await print(`\n${turnLine(turn, session, usage.find((row) => row.turn === turn.number)?.cost)}`);
+    await print(
+      `\n${turnLine(turn, session, usage.find((row) => row.turn === turn.number)?.cost)}`,
+    );
     if (turn.prompt !== null) await print(`  > ${clip(oneLine(turn.prompt), MAX_TEXT_COLUMNS)}`);
-    for (const call of turn === latest ? calls : failures.filter((each) => each.turn === turn.number)) await print(callText(call));
+    for (const call of turn === latest
+      ? calls
+      : failures.filter((each) => each.turn === turn.number)) {
+      await print(callText(call));
+    }
     if (turn.error !== null) await print(paint.red(`  Error: ${oneLine(turn.error)}`));
     if (turn.answer !== null) await print(`  ${clip(oneLine(turn.answer), MAX_TEXT_COLUMNS)}`);
   }
-  const lacksReason = [...failures, ...turns].some(({ outcome, error }) => outcome === 'failed' && error === null);
-  const hasTexts = turns.some(({ prompt }) => prompt !== null) || failures.some(({ text }) => text !== null);
-  if (lacksReason && !hasTexts) await print(paint.dim('\nThe reasons of failures were not stored. To read them in new sessions, run: aep setup'));
+  const lacksReason = [...failures, ...turns].some(
+    ({ outcome, error }) => outcome === 'failed' && error === null,
+  );
+  const hasTexts =
+    turns.some(({ prompt }) => prompt !== null) || failures.some(({ text }) => text !== null);
+  if (lacksReason && !hasTexts) {
+    await print(
+      paint.dim(
+        '\nThe reasons of failures were not stored. To read them in new sessions, run: aep setup',
+      ),
+    );
+  }
 }
 
-async function allRows<Row extends Turn | Call>(history: HistoryClient, route: string, query = {}): Promise<Row[]> {
+async function allRows<Row extends Turn | Call>(
+  history: HistoryClient,
+  route: string,
+  query = {},
+): Promise<Row[]> {
   const all: Row[] = [];
   for (;;) {
-    const { rows } = await history.get<{ rows: Row[] }>(route, { ...query, after: all.at(-1)?.number, limit: MAX_PAGE });
+    const { rows } = await history.get<{ rows: Row[] }>(route, {
+      ...query,
+      after: all.at(-1)?.number,
+      limit: MAX_PAGE,
+    });
     all.push(...rows);
     if (rows.length < MAX_PAGE) return all;
   }
 }
 
-function turnLine({ startedAt, outcome, number, calls, failedCalls }: Turn, session: Session, cost: Cost | undefined): string {
+function turnLine(
+  { startedAt, outcome, number, calls, failedCalls }: Turn,
+  session: Session,
+  cost: Cost | undefined,
+): string {
   const failed = failedCalls === 0 ? '' : paint.red(`, ${failedCalls} failed`);
-  // `estimatedUsd` is the part of the cost that comes from list prices and not from the agent. Print "about" only if that part is at least a cent.
+  // `estimatedUsd` is the part of the cost that comes from list prices and not from the agent.
+  // Print "about" only if that part is at least a cent.
   const about = (cost?.estimatedUsd ?? 0) >= 0.01 ? 'about ' : '';
   const price = typeof cost?.usd === 'number' ? `, ${about}${formatCost(cost.usd)}` : '';
   const state = session.state === 'quiet' && outcome === 'working' ? 'no end reported' : outcome;
@@ -69,7 +120,10 @@ function callText({ startedAt, tool, text, outcome, ms, error, exitCode }: Call)
   const length = ms === null ? '' : formatCallDuration(ms);
   const mark = paint[outcome === 'failed' ? 'red' : 'dim'](column(outcome, 10));
   // The Swedish format is 08:00:00.
-  const line = `  ${new Date(startedAt).toLocaleTimeString('sv-SE')}  ${mark}  ${column(length, 10)}  ${oneLine(tool)}  ${clip(oneLine(text ?? ''), 80)}`.trimEnd();
+  const line =
+    `  ${new Date(startedAt).toLocaleTimeString('sv-SE')}  ${mark}  ${column(length, 10)}  ${oneLine(tool)}  ${clip(oneLine(text ?? ''), 80)}`.trimEnd();
   const reason = error ?? (exitCode === null ? null : `Exit code ${exitCode}`);
-  return reason === null ? line : `${line}\n            ${paint.red(clip(oneLine(reason), MAX_TEXT_COLUMNS))}`;
+  return reason === null
+    ? line
+    : `${line}\n            ${paint.red(clip(oneLine(reason), MAX_TEXT_COLUMNS))}`;
 }

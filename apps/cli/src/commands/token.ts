@@ -25,28 +25,45 @@ const RETRY_MS = 50;
 const NOTICE_MS = 1500;
 
 /** `aep token`. */
-export const tokenCommand = new Command('token').description('Create, list or revoke the tokens that let other programs and machines in.');
+export const tokenCommand = new Command('token').description(
+  'Create, list or revoke the tokens that let other programs and machines in.',
+);
 
 function fileCommand(name: string) {
   return tokenCommand
     .command(name, { isDefault: name === 'list' })
     .option(...DATA_FLAG)
     .option('--config <file>', 'Settings file of the collector (default: yours)')
-    .option('--token-file <file>', 'File with the tokens (default: the setting token-file, or "tokens" in the data folder)');
+    .option(
+      '--token-file <file>',
+      'File with the tokens (default: the setting token-file, or "tokens" in the data folder)',
+    );
 }
 
 const createCommand = fileCommand('create')
   .description('Create a token and print it. Only its hash is stored.')
   .argument('<name>', 'Name for lists and logs, such as build-server')
-  .addOption(new Option('--scope <scope...>', 'Rights: send Events, read them, answer agents, read /metrics').choices(['emit', 'observe', 'control', 'metrics'] as const))
+  .addOption(
+    new Option(
+      '--scope <scope...>',
+      'Rights: send Events, read them, answer agents, read /metrics',
+    ).choices(['emit', 'observe', 'control', 'metrics'] as const),
+  )
   .option('--agent <agent...>', 'Only for these agents, such as claude-code')
   .option('--session <session...>', 'Only for these sessions (full ids)')
-  .option('--expires <time>', 'When it stops working: 12h, 90d or 2030-01-31 (default: never)', futureTime)
+  .option(
+    '--expires <time>',
+    'When it stops working: 12h, 90d or 2030-01-31 (default: never)',
+    futureTime,
+  )
   .option('--rate <n>', 'Events or requests per second (default: the setting rate-limit)', positive)
   .addHelpText('after', '\nExample: aep token create build-server --scope emit --expires 90d');
 createCommand.action(createToken);
 
-fileCommand('list').description('List the tokens with their rights.').option('--json', 'Print each token as a JSON object').action(listTokens);
+fileCommand('list')
+  .description('List the tokens with their rights.')
+  .option('--json', 'Print each token as a JSON object')
+  .action(listTokens);
 
 fileCommand('revoke')
   .description('Revoke a token. Its open streams end, too.')
@@ -56,56 +73,109 @@ fileCommand('revoke')
 
 type FileFlags = FlagsOf<ReturnType<typeof fileCommand>>;
 
-async function createToken(name: string, { scope, agent, session, expires: expiresAt, rate, ...flags }: FlagsOf<typeof createCommand>): Promise<void> {
-  if (scope === undefined) throw new CliError('say what the token may do: --scope with one or more of emit, observe, control and metrics', EXIT.usage);
+async function createToken(
+  name: string,
+  { scope, agent, session, expires: expiresAt, rate, ...flags }: FlagsOf<typeof createCommand>,
+): Promise<void> {
+  if (scope === undefined) {
+    throw new CliError(
+      'say what the token may do: --scope with one or more of emit, observe, control and metrics',
+      EXIT.usage,
+    );
+  }
   // The prefix lets redaction recognise the token as a secret.
   const token = `aep_${randomBytes(32).toString('hex')}`;
-  const line = tokenLine({ name, token, scopes: scope, only: { ...(agent && { agent }), ...(session && { session }) }, expiresAt, rate });
+  const line = tokenLine({
+    name,
+    token,
+    scopes: scope,
+    only: { ...(agent && { agent }), ...(session && { session }) },
+    expiresAt,
+    rate,
+  });
   const { file, count } = await changeTokens(flags, (text, names) => {
-    if (name === 'default') throw new CliError('the name default belongs to the token in AEP_TOKEN. Choose another name', EXIT.usage);
-    if (names.includes(name)) throw new CliError(`a token is named ${name} already. Choose another name, or run: aep token revoke ${name}`);
+    if (name === 'default') {
+      throw new CliError(
+        'the name default belongs to the token in AEP_TOKEN. Choose another name',
+        EXIT.usage,
+      );
+    }
+    if (names.includes(name)) {
+      throw new CliError(
+        `a token is named ${name} already. Choose another name, or run: aep token revoke ${name}`,
+      );
+    }
     return `${text.trimEnd()}\n${line}\n`.trimStart();
   });
   await print(token);
   say(`Copy this token now: ${file} has only its hash. Use it as AEP_TOKEN.`);
-  if (count === 1) say('From now on every program needs a token. Your own hooks, commands and browsers still work.');
+  if (count === 1) {
+    say(
+      'From now on every program needs a token. Your own hooks, commands and browsers still work.',
+    );
+  }
 }
 
 async function revokeToken(name: string, flags: FileFlags): Promise<void> {
   const { count } = await changeTokens(flags, (text, names) => {
-    if (!names.includes(name)) throw new CliError('no token has this name. To see the names, run: aep token list');
+    if (!names.includes(name)) {
+      throw new CliError('no token has this name. To see the names, run: aep token list');
+    }
     const others = text.split('\n').filter((line) => parseTokenFile(line)[0]?.name !== name);
     return others.join('\n');
   });
   say(`Revoked ${name}.`);
-  if (count === 0) say('That was the last token in the file. After a restart, a collector without any token lets programs on this machine in again.');
+  if (count === 0) {
+    say(
+      'That was the last token in the file. After a restart, a collector without any token lets programs on this machine in again.',
+    );
+  }
 }
 
 async function listTokens({ json, ...flags }: FileFlags & { readonly json?: true }): Promise<void> {
   const { file } = findFiles(flags);
   const { entries } = await readTokens(file);
-  if (entries.length === 0 && json !== true) say(`${file} has no tokens. Create one with: aep token create NAME --scope emit`);
+  if (entries.length === 0 && json !== true) {
+    say(`${file} has no tokens. Create one with: aep token create NAME --scope emit`);
+  }
   const width = Math.max(...entries.map(({ name }) => name.length));
   for (const entry of entries) {
     if (json === true) await print(JSON.stringify({ ...entry, token: undefined }));
-    else await print(`${column(entry.name, width)}  ${entry.scopes.join(',').padEnd(20)}  ${escapeText(describeLimits(entry))}`);
+    else {
+      await print(
+        `${column(entry.name, width)}  ${entry.scopes.join(',').padEnd(20)}  ${escapeText(describeLimits(entry))}`,
+      );
+    }
   }
 }
 
 function describeLimits({ only = {}, expiresAt, rate }: TokenEntry): string {
-  const limits = [expiresAt === undefined ? 'never expires' : `${expiresAt > Date.now() ? 'expires' : 'EXPIRED'} ${formatTime(expiresAt)}`];
+  const limits = [
+    expiresAt === undefined
+      ? 'never expires'
+      : `${expiresAt > Date.now() ? 'expires' : 'EXPIRED'} ${formatTime(expiresAt)}`,
+  ];
   if (only.agent) limits.push(`only agent ${only.agent.join(' or ')}`);
   if (only.session) limits.push(`only session ${only.session.join(' or ')}`);
   if (rate !== undefined) limits.push(`${rate} per second`);
   return limits.join(', ');
 }
 
-function findFiles({ data, config, tokenFile: named }: FileFlags): { readonly file: string; readonly data: string } {
-  const { values } = loadSettings(collectorSettings, { flags: { data, 'token-file': named }, config, ...USER_SOURCES });
+function findFiles({ data, config, tokenFile: named }: FileFlags): {
+  readonly file: string;
+  readonly data: string;
+} {
+  const { values } = loadSettings(collectorSettings, {
+    flags: { data, 'token-file': named },
+    config,
+    ...USER_SOURCES,
+  });
   return { file: values['token-file'] ?? tokenFile(values.data), data: values.data };
 }
 
-async function readTokens(file: string): Promise<{ readonly text: string; readonly entries: readonly TokenEntry[] }> {
+async function readTokens(
+  file: string,
+): Promise<{ readonly text: string; readonly entries: readonly TokenEntry[] }> {
   try {
     const text = await readPrivateFile(file);
     return { text, entries: parseTokenFile(text) };
@@ -116,29 +186,51 @@ async function readTokens(file: string): Promise<{ readonly text: string; readon
 }
 
 /** Replaces the text of the token file. Returns its path and the new number of tokens. */
-async function changeTokens(flags: FileFlags, change: (text: string, names: readonly string[]) => string): Promise<{ readonly file: string; readonly count: number }> {
+async function changeTokens(
+  flags: FileFlags,
+  change: (text: string, names: readonly string[]) => string,
+): Promise<{ readonly file: string; readonly count: number }> {
   const found = findFiles(flags);
   // If the file is a link, replace its target and keep the link.
   const file = await realpath(found.file).catch(() => found.file);
   makeFolder(dirname(file));
-  // The new file is private to this user. A collector of another user could not read it, and would keep its old tokens.
-  // The token file may belong to root, so also check the file `owner-token`. It belongs to the user of the running collector.
-  const isForOtherUser = [existsSync(file) ? file : dirname(file), ownerTokenFile(found.data)].some(belongsToOtherUser);
-  if (isForOtherUser) throw new CliError(`${file} is for another user. Run this command as the user of the collector, who has to own the file`, EXIT.usage);
+  // The new file is private to this user. A collector of another user could not read it, and would
+  // keep its old tokens. The token file may belong to root, so also check the file `owner-token`.
+  // It belongs to the user of the running collector.
+  const isForOtherUser = [existsSync(file) ? file : dirname(file), ownerTokenFile(found.data)].some(
+    belongsToOtherUser,
+  );
+  if (isForOtherUser) {
+    throw new CliError(
+      `${file} is for another user. Run this command as the user of the collector, who has to own the file`,
+      EXIT.usage,
+    );
+  }
   const count = await withLock(`${file}.lock`, async () => {
     const before = await readTokens(file);
-    const text = change(before.text, before.entries.map(({ name }) => name));
+    const text = change(
+      before.text,
+      before.entries.map(({ name }) => name),
+    );
     const { length } = parseTokenFile(text);
     await replaceFile(file, text, { sync: true });
     return length;
   });
-  // A script may use the token in its next line, so the collector has to know it before this command ends.
+  // A script may use the token in its next line, so the collector has to know it before this
+  // command ends.
   const owner = await readOwnerToken(ownerTokenFile(found.data));
-  if (owner !== undefined) await request(owner, 'reload', { method: 'POST', timeoutMs: WAIT_MS }).catch(() => sleep(NOTICE_MS));
+  if (owner !== undefined) {
+    await request(owner, 'reload', { method: 'POST', timeoutMs: WAIT_MS }).catch(() =>
+      sleep(NOTICE_MS),
+    );
+  }
   return { file, count };
 }
 
-/** User id 0 never counts as another user: a collector that runs as root can read any file, and Windows reports 0 for all files. */
+/**
+ * User id 0 never counts as another user: a collector that runs as root can read any file, and
+ * Windows reports 0 for all files.
+ */
 function belongsToOtherUser(path: string): boolean {
   const uid = ignoreErrors(() => statSync(path).uid) ?? 0;
   return uid !== 0 && uid !== process.getuid?.();
@@ -152,7 +244,9 @@ async function withLock<T>(lock: string, work: () => Promise<T>): Promise<T> {
       break;
     } catch (error) {
       if (errorCode(error) !== 'EEXIST') throw error;
-      if (waited >= WAIT_MS) throw new CliError(`another command is changing the tokens. If none runs, delete ${lock}`);
+      if (waited >= WAIT_MS) {
+        throw new CliError(`another command is changing the tokens. If none runs, delete ${lock}`);
+      }
       await sleep(RETRY_MS);
     }
   }

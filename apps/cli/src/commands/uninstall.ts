@@ -7,7 +7,13 @@ import { AGENTS } from '@aepkit/agents';
 import { hookedProjects, removeFolders, uninstallHooks } from '@aepkit/agents/hooks';
 import { isDataFile } from '@aepkit/collector/data-folder';
 import { stopCollector } from '@aepkit/collector/running';
-import { dataFolder, hookFolder, isInFolder, settingsFile, stateFolder } from '@aepkit/config/folders';
+import {
+  dataFolder,
+  hookFolder,
+  isInFolder,
+  settingsFile,
+  stateFolder,
+} from '@aepkit/config/folders';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf } from '../command.js';
@@ -16,13 +22,18 @@ import { confirm } from '../prompts.js';
 import { serviceStatus, uninstallService } from '../service/service.js';
 import { say } from '../terminal.js';
 
-/** Names that aepkit uses in a hook folder. Only these are deleted, because `hook` in a data folder that a person has chosen can have other files, too. */
+/**
+ * Names that aepkit uses in a hook folder. Only these are deleted, because `hook` in a data folder
+ * that a person has chosen can have other files, too.
+ */
 const HOOK_PROGRAMS = ['launch', 'node', ...['aep', ...AGENTS.keys()].map((name) => `${name}.mjs`)];
 const HOOK_DATA = ['socket', 'spool', 'started', 'settings.json', 'lost.json'];
 
 /** `aep uninstall`. */
 export const uninstallCommand = new Command('uninstall')
-  .description('Remove the hooks of all agents and the service, and stop aepkit. It asks before it deletes your history.')
+  .description(
+    'Remove the hooks of all agents and the service, and stop aepkit. It asks before it deletes your history.',
+  )
   .option('--yes', 'Do not ask. History and settings stay, unless you add --delete-data')
   .option('--delete-data', 'Delete history and settings as well')
   .addHelpText('after', '\nExample: aep uninstall --yes --delete-data');
@@ -30,37 +41,54 @@ uninstallCommand.action(uninstall);
 
 async function uninstall({ yes, deleteData }: FlagsOf<typeof uninstallCommand>): Promise<void> {
   const data = resolve(userSettings().data);
-  if (yes !== true && !(await confirm('Disconnect all agents and stop aepkit?'))) throw new CliError('nothing was changed');
+  if (yes !== true && !(await confirm('Disconnect all agents and stop aepkit?'))) {
+    throw new CliError('nothing was changed');
+  }
   const failures = await removeHooks();
-  // A running agent still calls the removed hooks. Without their programs, the hooks do nothing and cannot start the collector again.
+  // A running agent still calls the removed hooks. Without their programs, the hooks do nothing and
+  // cannot start the collector again.
   for (const folder of new Set([hookFolder(data), hookFolder()])) {
-    for (const name of await readdir(folder).catch(() => [])) if (HOOK_PROGRAMS.includes(name)) await rm(join(folder, name), { force: true });
+    for (const name of await readdir(folder).catch(() => [])) {
+      if (HOOK_PROGRAMS.includes(name)) await rm(join(folder, name), { force: true });
+    }
   }
   if (await uninstallService(data)) say('Removed the service.');
   if (await stopCollector(data)) say('Stopped the collector.');
 
   const places = await dataPlaces(data);
-  const isDeleting = places.length > 0 && (deleteData === true || (yes !== true && (await confirmDeletion(places))));
+  const isDeleting =
+    places.length > 0 && (deleteData === true || (yes !== true && (await confirmDeletion(places))));
   if (isDeleting) {
-    // The default data folder is deleted too. If `data` is another folder, a second collector may run on the default one.
+    // The default data folder is deleted too. If `data` is another folder, a second collector may
+    // run on the default one.
     await stopCollector(dataFolder());
     for (const place of places) if (existsSync(place)) await deletePlace(place, data);
     say('Deleted history and settings.');
   }
 
-  const chosen = [process.env.AEP_CONFIG, process.env.AEP_STATE, process.env.AEP_SPOOL].filter((path) => path !== undefined && isAbsolute(path) && existsSync(path));
-  const reason = isDeleting ? 'has files that may not belong to aepkit' : 'history or settings. To delete them, run: aep uninstall --delete-data';
+  const chosen = [process.env.AEP_CONFIG, process.env.AEP_STATE, process.env.AEP_SPOOL].filter(
+    (path) => path !== undefined && isAbsolute(path) && existsSync(path),
+  );
+  const reason = isDeleting
+    ? 'has files that may not belong to aepkit'
+    : 'history or settings. To delete them, run: aep uninstall --delete-data';
   sayList('Left on this machine:', [
     ...failures,
     ...places.filter((place) => existsSync(place)).map((place) => `${place}: ${reason}`),
-    ...chosen.map((path = '') => `${path}: named by a variable of your shell. Delete it if you no longer need it`),
+    ...chosen.map(
+      (path = '') =>
+        `${path}: named by a variable of your shell. Delete it if you no longer need it`,
+    ),
     programLeft(),
     'lines about aep in the profile of your shell, if you have added any',
   ]);
   if (failures.length > 0) process.exitCode = EXIT.failure;
 }
 
-/** Removes the hooks of the user, and those that were installed in projects on this machine. Returns what went wrong, for people. */
+/**
+ * Removes the hooks of the user, and those that were installed in projects on this machine. Returns
+ * what went wrong, for people.
+ */
 async function removeHooks(): Promise<readonly string[]> {
   const failures: string[] = [];
   for (const agent of AGENTS.keys()) {
@@ -69,7 +97,9 @@ async function removeHooks(): Promise<readonly string[]> {
         const { file, before, after } = await uninstallHooks(agent, { project });
         if (before !== after) say(`Removed the hooks from ${file}.`);
       } catch (error) {
-        failures.push(`any hooks of ${agent}: ${(error as Error).message}. Correct that, and run this command again`);
+        failures.push(
+          `any hooks of ${agent}: ${(error as Error).message}. Correct that, and run this command again`,
+        );
       }
     }
   }
@@ -79,12 +109,22 @@ async function removeHooks(): Promise<readonly string[]> {
 /** Returns the folders and files in which aepkit keeps something. */
 async function dataPlaces(data: string): Promise<readonly string[]> {
   const { log } = await serviceStatus();
-  return [...new Set([data, ...defaultFolders(), log])].filter((path) => isAbsolute(path) && existsSync(path));
+  return [...new Set([data, ...defaultFolders(), log])].filter(
+    (path) => isAbsolute(path) && existsSync(path),
+  );
 }
 
-/** Returns the folders that only aepkit uses. AEP_STATE is ignored, because it can name a folder with other files. */
+/**
+ * Returns the folders that only aepkit uses. AEP_STATE is ignored, because it can name a folder
+ * with other files.
+ */
 function defaultFolders(): readonly string[] {
-  return [dataFolder(), dirname(hookFolder()), dirname(settingsFile()), stateFolder({ home: homedir(), env: { ...process.env, AEP_STATE: '' } })];
+  return [
+    dataFolder(),
+    dirname(hookFolder()),
+    dirname(settingsFile()),
+    stateFolder({ home: homedir(), env: { ...process.env, AEP_STATE: '' } }),
+  ];
 }
 
 async function confirmDeletion(places: readonly string[]): Promise<boolean> {
@@ -92,11 +132,18 @@ async function confirmDeletion(places: readonly string[]): Promise<boolean> {
   return await confirm('Delete them for good?');
 }
 
-/** Deletes a folder or file of aepkit. If a folder can have other files too, only those of aepkit are deleted. */
+/**
+ * Deletes a folder or file of aepkit. If a folder can have other files too, only those of aepkit
+ * are deleted.
+ */
 async function deletePlace(place: string, data: string): Promise<void> {
-  // A person can choose any folder, even the home folder, by a setting or by a link. Removing only the link would leave the history.
+  // A person can choose any folder, even the home folder, by a setting or by a link. Removing only
+  // the link would leave the history.
   const isLinked = (await lstat(place)).isSymbolicLink() && (await stat(place)).isDirectory();
-  const isShared = isLinked || (place === data && !defaultFolders().includes(place)) || isInFolder(MAIN_PROGRAM, place);
+  const isShared =
+    isLinked ||
+    (place === data && !defaultFolders().includes(place)) ||
+    isInFolder(MAIN_PROGRAM, place);
   if (isShared) {
     for (const path of await ownFiles(place)) await rm(path, { recursive: true, force: true });
     // `rmdir` removes only empty folders.
@@ -104,22 +151,34 @@ async function deletePlace(place: string, data: string): Promise<void> {
     return;
   }
   await rm(place, { recursive: true, force: true });
-  // aepkit may have created the parents too, such as ~/.local/state. Remove those that are empty now.
+  // aepkit may have created the parents too, such as ~/.local/state. Remove those that are empty
+  // now.
   const [top = ''] = relative(homedir(), place).split(sep);
-  if (isInFolder(place, homedir()) && top.startsWith('.')) await removeFolders(place, join(homedir(), top));
+  if (isInFolder(place, homedir()) && top.startsWith('.')) {
+    await removeFolders(place, join(homedir(), top));
+  }
 }
 
-/** Returns what aepkit has written into a folder. aepkit writes `tokens` as a file, so a folder of that name is left out. */
+/**
+ * Returns what aepkit has written into a folder. aepkit writes `tokens` as a file, so a folder of
+ * that name is left out.
+ */
 async function ownFiles(folder: string): Promise<readonly string[]> {
   const entries = await readdir(folder, { withFileTypes: true });
-  const names = entries.filter((entry) => isDataFile(entry.name) && (entry.name !== 'tokens' || !entry.isDirectory())).map(({ name }) => name);
-  const paths = names.flatMap((name) => (name === 'hook' ? HOOK_DATA.map((file) => join(folder, name, file)) : [join(folder, name)]));
+  const names = entries
+    .filter((entry) => isDataFile(entry.name) && (entry.name !== 'tokens' || !entry.isDirectory()))
+    .map(({ name }) => name);
+  const paths = names.flatMap((name) =>
+    name === 'hook' ? HOOK_DATA.map((file) => join(folder, name, file)) : [join(folder, name)],
+  );
   return paths.filter((path) => existsSync(path));
 }
 
 /** Returns how to remove the program itself, which is an installed package or a clone. */
 function programLeft(): string {
-  if (MAIN_PROGRAM.includes(`${sep}node_modules${sep}`)) return 'the aep command. To remove it, run: npm uninstall -g @aepkit/cli';
+  if (MAIN_PROGRAM.includes(`${sep}node_modules${sep}`)) {
+    return 'the aep command. To remove it, run: npm uninstall -g @aepkit/cli';
+  }
   return `${resolve(MAIN_PROGRAM, '../../../..')}: aepkit itself. You can delete this folder. npm and pnpm keep its downloads in their caches`;
 }
 

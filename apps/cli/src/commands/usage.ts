@@ -9,14 +9,25 @@ import { column, oneLine, paint, print, shortId, stringWidth } from '../terminal
 /** `aep usage`. */
 export const usageCommand = clientCommand('usage')
   .description('Show how many tokens your agents used, and what they cost.')
-  .addOption(new Option('--by <group>', 'Print one line for each of these. A project is a folder').choices(['day', 'model', 'agent', 'project', 'folder', 'session', 'turn']).default('day'))
-  .option('--since <time>', 'First day: a date, today, yesterday, or 7d for today and the six days before (default: 7d)', firstDay)
+  .addOption(
+    new Option('--by <group>', 'Print one line for each of these. A project is a folder')
+      .choices(['day', 'model', 'agent', 'project', 'folder', 'session', 'turn'])
+      .default('day'),
+  )
+  .option(
+    '--since <time>',
+    'First day: a date, today, yesterday, or 7d for today and the six days before (default: 7d)',
+    firstDay,
+  )
   .option(...UNTIL_FLAG)
   .option('--agent <name>', 'Only this agent, such as claude-code')
   .option('--folder <path>', 'Only sessions in exactly this folder')
   .option('--limit <n>', 'Maximum number of lines, except by day', positive, 20)
   .option('--explain', 'Explain what was counted, what is an estimate, and what is missing')
-  .addHelpText('after', '\nExamples: aep usage --by model --since 30d\n          aep usage --by turn --limit 5');
+  .addHelpText(
+    'after',
+    '\nExamples: aep usage --by model --since 30d\n          aep usage --by turn --limit 5',
+  );
 usageCommand.action(usage);
 
 const MAX_NAME_COLUMNS = 40;
@@ -33,7 +44,11 @@ async function usage(flags: FlagsOf<typeof usageCommand>): Promise<void> {
     since: flags.since ?? firstDay('7d'),
     until: flags.until,
   });
-  await print(flags.json === true ? JSON.stringify(answer) : usageLines(answer, flags.explain ? explanation : summary));
+  await print(
+    flags.json === true
+      ? JSON.stringify(answer)
+      : usageLines(answer, flags.explain ? explanation : summary),
+  );
 }
 
 /** Returns the start of the first day. `7d` is today and the six days before it, as on the page. */
@@ -53,18 +68,33 @@ export function usageLines(usage: UsageReport, notesOf = summary): string[] {
   // By day, the collector returns every day of the period, also empty ones, and ignores the limit.
   const rows = by === 'day' ? usage.rows.filter((row) => !isEmpty(row)) : usage.rows;
   const names = rows.map((row) => oneLine(nameOf(row, usage)));
-  const width = Math.min(MAX_NAME_COLUMNS, Math.max('Total'.length, ...names.map((name) => stringWidth(name))));
-  // Each cell is 10 characters wide. The last cell, the cost, has one more character for the + that marks unknown prices.
-  const line = (name: string, cells: readonly string[]): string => `${column(name, width)}  ${cells.map((cell, index) => cell.padStart(index === cells.length - 1 ? 11 : 10)).join('')}`.trimEnd();
+  const width = Math.min(
+    MAX_NAME_COLUMNS,
+    Math.max('Total'.length, ...names.map((name) => stringWidth(name))),
+  );
+  // Each cell is 10 characters wide. The last cell, the cost, has one more character for the + that
+  // marks unknown prices.
+  const line = (name: string, cells: readonly string[]): string =>
+    `${column(name, width)}  ${cells.map((cell, index) => cell.padStart(index === cells.length - 1 ? 11 : 10)).join('')}`.trimEnd();
   // `groups` is the number of rows without the limit.
-  const more = groups > usage.rows.length ? [paint.dim(`${formatCount(groups - rows.length, by)} more: use --limit`)] : [];
+  const more =
+    groups > usage.rows.length
+      ? [paint.dim(`${formatCount(groups - rows.length, by)} more: use --limit`)]
+      : [];
   return [
-    paint.dim(line(by.replace(/^./, (letter) => letter.toUpperCase()), ['tokens', 'cached', 'turns', 'calls', 'cost '])),
+    paint.dim(
+      line(
+        by.replace(/^./, (letter) => letter.toUpperCase()),
+        ['tokens', 'cached', 'turns', 'calls', 'cost '],
+      ),
+    ),
     ...rows.map((row, index) => line(names[index] ?? '', cellsOf(row))),
     ...more,
     paint.bold(line('Total', cellsOf(total))),
     '',
-    ...(rows.reduce((sum, { turns }) => sum + turns, 0) > total.turns ? [`A turn with several ${by}s counts in each of their lines, and once in the total.`] : []),
+    ...(rows.reduce((sum, { turns }) => sum + turns, 0) > total.turns
+      ? [`A turn with several ${by}s counts in each of their lines, and once in the total.`]
+      : []),
     ...notesOf(total),
   ];
 }
@@ -73,18 +103,41 @@ function isEmpty({ turns, inputTokens }: UsageSums): boolean {
   return turns === 0 && inputTokens === 0;
 }
 
-function nameOf({ key, since, name, session, turn, prompt }: UsageRow, { by, zone }: UsageReport): string {
-  if (by === 'day' && since !== undefined) return new Date(since).toLocaleDateString('en-GB', { timeZone: zone, weekday: 'short', day: 'numeric', month: 'short' });
+function nameOf(
+  { key, since, name, session, turn, prompt }: UsageRow,
+  { by, zone }: UsageReport,
+): string {
+  if (by === 'day' && since !== undefined) {
+    return new Date(since).toLocaleDateString('en-GB', {
+      timeZone: zone,
+      weekday: 'short',
+      day: 'numeric',
+      month: 'short',
+    });
+  }
   if (by === 'turn') return prompt ?? `${name ?? ''}, turn ${turn ?? ''}`;
   if (by === 'session') return `${shortId(session ?? '')} ${name ?? ''}`;
   return String(key ?? 'unknown');
 }
 
-function cellsOf({ inputTokens, outputTokens, cacheReadTokens, turns, calls, cost }: UsageSums): string[] {
+function cellsOf({
+  inputTokens,
+  outputTokens,
+  cacheReadTokens,
+  turns,
+  calls,
+  cost,
+}: UsageSums): string[] {
   const tokens = inputTokens + outputTokens;
   const cached = inputTokens === 0 ? '–' : `${Math.round((100 * cacheReadTokens) / inputTokens)} %`;
   const unpricedMark = cost.usd !== null && cost.unpricedTokens > 0 ? '+' : ' ';
-  return [tokens === 0 ? '–' : formatTokens(tokens), cached, turns.toLocaleString('en'), calls.toLocaleString('en'), formatCost(cost.usd) + unpricedMark];
+  return [
+    tokens === 0 ? '–' : formatTokens(tokens),
+    cached,
+    turns.toLocaleString('en'),
+    calls.toLocaleString('en'),
+    formatCost(cost.usd) + unpricedMark,
+  ];
 }
 
 /** Returns a number of tokens with three digits: `5.71M`. */
@@ -94,9 +147,17 @@ function formatTokens(count: number): string {
 
 function summary({ turnsWithoutTokens, cost }: UsageSums): string[] {
   const lines: string[] = [];
-  if (cost.estimatedUsd > 0) lines.push('Cost is an estimate at list prices. Subscriptions with a flat rate are not billed like this.');
-  if (cost.unpricedTokens > 0) lines.push(`The price of ${formatTokens(cost.unpricedTokens)} tokens is unknown.`);
-  if (turnsWithoutTokens > 0) lines.push(`Nobody reported the tokens of ${formatCount(turnsWithoutTokens, 'turn')}.`);
+  if (cost.estimatedUsd > 0) {
+    lines.push(
+      'Cost is an estimate at list prices. Subscriptions with a flat rate are not billed like this.',
+    );
+  }
+  if (cost.unpricedTokens > 0) {
+    lines.push(`The price of ${formatTokens(cost.unpricedTokens)} tokens is unknown.`);
+  }
+  if (turnsWithoutTokens > 0) {
+    lines.push(`Nobody reported the tokens of ${formatCount(turnsWithoutTokens, 'turn')}.`);
+  }
   return lines;
 }
 

@@ -17,9 +17,15 @@ export const validateCommand = new Command('validate')
   .addHelpText('after', '\nExample: aep tail --json --no-follow --no-resume | aep validate -');
 validateCommand.action(validate);
 
-type Issue = Pick<PayloadIssue, 'severity' | 'message'> & { readonly code: string; readonly path?: string };
+type Issue = Pick<PayloadIssue, 'severity' | 'message'> & {
+  readonly code: string;
+  readonly path?: string;
+};
 
-/** Maximum size of `questionLines`. A question that is never closed shows only at the end of the file, but is reported with its own line. */
+/**
+ * Maximum size of `questionLines`. A question that is never closed shows only at the end of the
+ * file, but is reported with its own line.
+ */
 const MAX_REMEMBERED = 1_000_000;
 
 /** Prints each problem. The exit code is 1 if there is an error. Warnings do not count. */
@@ -28,25 +34,53 @@ async function validate(file: string, flags: FlagsOf<typeof validateCommand>): P
   const questionLines = new Map<string, number>();
   const counts = { event: 0, error: 0, warning: 0 };
   let currentLine = 0;
-  const report = async ({ severity, code, path = '$', message }: Issue, line = currentLine): Promise<void> => {
+  const report = async (
+    { severity, code, path = '$', message }: Issue,
+    line = currentLine,
+  ): Promise<void> => {
     counts[severity] += 1;
     const finding = { line, severity, code, path, message };
-    await print(flags.json === true ? JSON.stringify(finding) : escapeText(`${file === '-' ? 'stdin' : file}:${line}: ${severity}: ${issueText(finding)}`));
+    await print(
+      flags.json === true
+        ? JSON.stringify(finding)
+        : escapeText(
+            `${file === '-' ? 'stdin' : file}:${line}: ${severity}: ${issueText(finding)}`,
+          ),
+    );
   };
   for await (const item of readLines([file], flags.maxLineBytes)) {
     currentLine = item.line;
-    if (item.type === 'blank') await report({ severity: 'warning', code: 'blank-line', message: 'a log must not have blank lines' });
-    if (item.type === 'note' && item.code === 'byte-order-mark') await report({ ...item, severity: 'warning', message: 'the file begins with a byte-order mark' });
+    if (item.type === 'blank') {
+      await report({
+        severity: 'warning',
+        code: 'blank-line',
+        message: 'a log must not have blank lines',
+      });
+    }
+    if (item.type === 'note' && item.code === 'byte-order-mark') {
+      await report({
+        ...item,
+        severity: 'warning',
+        message: 'the file begins with a byte-order mark',
+      });
+    }
     if (item.type === 'bad') await report({ ...item, severity: 'error' });
-    // For an unknown protocol version, only the first line is printed as an error. The other lines are only counted.
+    // For an unknown protocol version, only the first line is printed as an error. The other lines
+    // are only counted.
     if (item.type === 'skipped') counts.error += item.count;
     if (item.type !== 'event') continue;
     counts.event += 1;
     const { event } = item.event;
-    if (event.type === 'attention.requested' && questionLines.size < MAX_REMEMBERED) questionLines.set(event.id, currentLine);
-    for (const issue of [...eventIssues(event), ...(stream?.push(event) ?? [])]) await report(issue);
+    if (event.type === 'attention.requested' && questionLines.size < MAX_REMEMBERED) {
+      questionLines.set(event.id, currentLine);
+    }
+    for (const issue of [...eventIssues(event), ...(stream?.push(event) ?? [])]) {
+      await report(issue);
+    }
   }
   for (const issue of stream?.end() ?? []) await report(issue, questionLines.get(issue.eventId));
-  say(`${formatCount(counts.event, 'Event')}, ${formatCount(counts.error, 'error')}, ${formatCount(counts.warning, 'warning')}`);
+  say(
+    `${formatCount(counts.event, 'Event')}, ${formatCount(counts.error, 'error')}, ${formatCount(counts.warning, 'warning')}`,
+  );
   if (counts.error > 0) process.exitCode = EXIT.failure;
 }

@@ -3,16 +3,30 @@ import { createInterface } from 'node:readline';
 import { StringDecoder } from 'node:string_decoder';
 
 import { MAX_TIMER_MS } from '@aepkit/utils';
-import { connect, type Message, type Messages, type Peer, type Publisher, serve, type Status, unixAddress, WeidaError, type WeidaErrorCode } from '@aepkit/weida';
-import { LEVEL } from '@aepkit/weida-codec';
+import {
+  connect,
+  type Message,
+  type Messages,
+  type Peer,
+  type Publisher,
+  serve,
+  type Status,
+  unixAddress,
+  WeidaError,
+  type WeidaErrorCode,
+} from '@aepkit/weida';
 import { Broker, consume, type Delivery } from '@aepkit/weida/broker';
+import { LEVEL } from '@aepkit/weida-codec';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf, interruptSignal, positive } from '../command.js';
 import { escapeText, print, say } from '../terminal.js';
 import { inspectCommand } from './weida-inspect.js';
 
-const ADDRESS = ['<address>', 'Socket file, or an address such as weida+unix://%2Frun%2Fapp.sock'] as const;
+const ADDRESS = [
+  '<address>',
+  'Socket file, or an address such as weida+unix://%2Frun%2Fapp.sock',
+] as const;
 const PATH = ['<path>', 'Path on the server, such as /jobs'] as const;
 const JSON_FLAG = ['--json', 'Print each message as a JSON object'] as const;
 /** The largest message that a publisher or queue sends by default. */
@@ -43,12 +57,17 @@ const serveCommand = new Command('serve')
   .argument(...ADDRESS)
   .option('--echo <path...>', 'Answer requests with their own payload')
   .option('--pull <path...>', 'Print pushed messages')
-  .option('--publish <path>', 'Publish each line of standard input: a topic, a space, and the payload')
+  .option(
+    '--publish <path>',
+    'Publish each line of standard input: a topic, a space, and the payload',
+  )
   .option('--queue <path...>', 'Keep messages in memory until a consumer has processed them')
   .option(...JSON_FLAG);
 
 const subCommand = new Command('sub')
-  .description('Print publications, or the messages of a queue. Reconnects if the server is not running.')
+  .description(
+    'Print publications, or the messages of a queue. Reconnects if the server is not running.',
+  )
   .argument(...ADDRESS)
   .argument(...PATH)
   .argument('[filter]', 'Topics: * is one segment, a final # is the rest (default: all)')
@@ -60,19 +79,37 @@ const subCommand = new Command('sub')
 export const weidaCommand = new Command('weida')
   .description('Send, receive and inspect messages of the weida wire protocol.')
   .addCommand(serveCommand.action(withAddress(runServer)))
-  .addCommand(sendCommand('request').description('Send a request and print its reply.').action(withAddress(request)))
-  .addCommand(sendCommand('push').description('Send a message that has no reply.').action(withAddress(push)))
+  .addCommand(
+    sendCommand('request')
+      .description('Send a request and print its reply.')
+      .action(withAddress(request)),
+  )
+  .addCommand(
+    sendCommand('push').description('Send a message that has no reply.').action(withAddress(push)),
+  )
   .addCommand(subCommand.action(withAddress(subscribe)))
   .addCommand(inspectCommand)
-  .addHelpText('after', '\nExample, in two terminals:\n  aep weida serve app.sock --echo /echo\n  aep weida request app.sock /echo hello');
+  .addHelpText(
+    'after',
+    '\nExample, in two terminals:\n  aep weida serve app.sock --echo /echo\n  aep weida request app.sock /echo hello',
+  );
 
-const warn = (error: unknown): void => say(`aep: ${error instanceof Error ? error.message : String(error)}`);
+const warn = (error: unknown): void =>
+  say(`aep: ${error instanceof Error ? error.message : String(error)}`);
 
-/** Returns the action of a command. It passes the full address to `run`, and maps errors to exit codes. */
-function withAddress<Args extends unknown[]>(run: (address: string, ...args: Args) => Promise<void>) {
+/**
+ * Returns the action of a command. It passes the full address to `run`, and maps errors to exit
+ * codes.
+ */
+function withAddress<Args extends unknown[]>(
+  run: (address: string, ...args: Args) => Promise<void>,
+) {
   return async (fileOrAddress: string, ...args: Args): Promise<void> => {
     try {
-      await run(fileOrAddress.includes('://') ? fileOrAddress : unixAddress(fileOrAddress), ...args);
+      await run(
+        fileOrAddress.includes('://') ? fileOrAddress : unixAddress(fileOrAddress),
+        ...args,
+      );
     } catch (error) {
       if (!(error instanceof WeidaError)) throw error;
       const warning = error.indeterminate ? '. The server may have processed the message' : '';
@@ -82,23 +119,41 @@ function withAddress<Args extends unknown[]>(run: (address: string, ...args: Arg
 }
 
 /** Connects for one message. */
-async function send(address: string, flags: SendFlags, run: (peer: Peer, timeoutMs: number) => Promise<void>): Promise<void> {
+async function send(
+  address: string,
+  flags: SendFlags,
+  run: (peer: Peer, timeoutMs: number) => Promise<void>,
+): Promise<void> {
   const timeoutMs = Math.min(flags.timeout * 1000, MAX_TIMER_MS);
   // The server can reject a pushed message after `push` has returned.
   const lateErrors: Error[] = [];
-  await using peer = connect(address, { reconnect: false, idleTimeoutMs: timeoutMs, onError: (error) => lateErrors.push(error) });
+  await using peer = connect(address, {
+    reconnect: false,
+    idleTimeoutMs: timeoutMs,
+    onError: (error) => lateErrors.push(error),
+  });
   await run(peer, timeoutMs).finally(() => process.stdin.destroy());
   if (lateErrors[0] !== undefined) throw lateErrors[0];
 }
 
-function request(address: string, path: string, data: string | undefined, flags: SendFlags): Promise<void> {
+function request(
+  address: string,
+  path: string,
+  data: string | undefined,
+  flags: SendFlags,
+): Promise<void> {
   return send(address, flags, async (peer, timeoutMs) => {
-    const reply = await peer.request(path, data === '-' ? process.stdin : data, { ...flags, timeoutMs });
+    const reply = await peer.request(path, data === '-' ? process.stdin : data, {
+      ...flags,
+      timeoutMs,
+    });
     const decoder = new StringDecoder();
     let isLineOpen = false;
     for await (const chunk of reply) {
       // A file or pipe gets the exact bytes. A terminal would obey control characters.
-      const output = process.stdout.isTTY ? decoder.write(chunk).replace(/[^\n\t]+/g, escapeText) : chunk;
+      const output = process.stdout.isTTY
+        ? decoder.write(chunk).replace(/[^\n\t]+/g, escapeText)
+        : chunk;
       isLineOpen = typeof output === 'string' && !output.endsWith('\n');
       if (!process.stdout.write(output)) await once(process.stdout, 'drain');
     }
@@ -108,24 +163,43 @@ function request(address: string, path: string, data: string | undefined, flags:
   });
 }
 
-function push(address: string, path: string, data: string | undefined, flags: SendFlags): Promise<void> {
+function push(
+  address: string,
+  path: string,
+  data: string | undefined,
+  flags: SendFlags,
+): Promise<void> {
   return send(address, flags, async (peer, timeoutMs) => {
     await peer.push(path, data === '-' ? process.stdin : (data ?? ''), { ...flags, timeoutMs });
-    if (!(await peer.drain(timeoutMs))) throw new CliError('the server did not take the message in time. Check that it reads this path', EXIT.timeout);
+    if (!(await peer.drain(timeoutMs))) {
+      throw new CliError(
+        'the server did not take the message in time. Check that it reads this path',
+        EXIT.timeout,
+      );
+    }
   });
 }
 
-async function subscribe(address: string, path: string, filter: string | undefined, flags: FlagsOf<typeof subCommand>): Promise<void> {
+async function subscribe(
+  address: string,
+  path: string,
+  filter: string | undefined,
+  flags: FlagsOf<typeof subCommand>,
+): Promise<void> {
   // Starting with `connected` keeps a first attempt silent if it works.
   let last: Status['type'] = 'connected';
   const onStatus = (status: Status): void => {
-    if (status.type !== last) say(status.type === 'connected' ? 'connected' : `not connected: ${status.error.message}`);
+    if (status.type !== last) {
+      say(status.type === 'connected' ? 'connected' : `not connected: ${status.error.message}`);
+    }
     last = status.type;
   };
   const signal = interruptSignal();
   await using peer = connect(address, { onStatus, onError: warn });
   // Take one message at a time from a queue, so that the others stay available to other consumers.
-  const messages = flags.queue ? consume(peer, path, { filter, signal, credit: 1 }) : peer.subscribe(path, filter, { signal });
+  const messages = flags.queue
+    ? consume(peer, path, { filter, signal, credit: 1 })
+    : peer.subscribe(path, filter, { signal });
   // If subscribing fails, `printMessages` throws the same error.
   messages.ready.then(() => say(`subscribed to ${path}`)).catch(() => undefined);
   await printMessages(messages, flags);
@@ -134,7 +208,10 @@ async function subscribe(address: string, path: string, filter: string | undefin
 async function runServer(address: string, flags: FlagsOf<typeof serveCommand>): Promise<void> {
   const { echo = [], pull = [], queue = [], publish } = flags;
   if (echo.length + pull.length + queue.length === 0 && publish === undefined) {
-    throw new CliError('the server needs a path. Add --echo, --pull, --publish or --queue, for example --echo /echo', EXIT.usage);
+    throw new CliError(
+      'the server needs a path. Add --echo, --pull, --publish or --queue, for example --echo /echo',
+      EXIT.usage,
+    );
   }
   const signal = interruptSignal();
   const stopped = once(signal, 'abort');
@@ -164,19 +241,30 @@ async function publishLines(publisher: Publisher, signal: AbortSignal): Promise<
   process.stdin.destroy();
 }
 
-/** Prints one line for each complete message, and then removes the message from its queue, if it has one. */
-async function printMessages(messages: Messages<Message | Delivery>, flags: { readonly json?: boolean; readonly count?: number }): Promise<void> {
+/**
+ * Prints one line for each complete message, and then removes the message from its queue, if it has
+ * one.
+ */
+async function printMessages(
+  messages: Messages<Message | Delivery>,
+  flags: { readonly json?: boolean; readonly count?: number },
+): Promise<void> {
   let printed = 0;
   for await (const message of messages) {
     const { topic, header } = message;
     const payload = await message.text({ maxBytes: MAX_PRINTED_BYTES }).catch((error: unknown) => {
-      // Only a message from a queue has `processed`. If we skipped it, the queue would deliver it again and again.
+      // Only a message from a queue has `processed`. If we skipped it, the queue would deliver it
+      // again and again.
       if ('processed' in message) throw error;
       warn(error);
     });
     if (payload === undefined) continue;
     const line = topic === '' ? payload : `${topic} ${payload}`;
-    await print(flags.json ? JSON.stringify({ path: header.endpoint, topic, contentType: header.contentType, payload }) : escapeText(line));
+    await print(
+      flags.json
+        ? JSON.stringify({ path: header.endpoint, topic, contentType: header.contentType, payload })
+        : escapeText(line),
+    );
     if ('processed' in message) await message.processed();
     if (++printed === flags.count) return;
   }

@@ -2,14 +2,15 @@ import { on, once } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
 
 import { createId } from '@aepkit/envelope';
-import { bearer, responseObject } from '@aepkit/utils/http';
 import { own, systemTimers, within } from '@aepkit/utils';
+import { bearer, responseObject } from '@aepkit/utils/http';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
 import { WebSocket } from 'ws';
 
 import type { Endpoint } from '../endpoint.js';
 
-// This file has its own clients. Those of our bindings retry, remove duplicates and forgive mistakes, which would hide what the checks look for.
+// This file has its own clients. Those of our bindings retry, remove duplicates and forgive
+// mistakes, which would hide what the checks look for.
 
 /** `agent` of the Events that the checks send. */
 export const AGENT = 'aep-conformance';
@@ -23,7 +24,10 @@ export type Message = Readonly<Record<string, unknown>>;
 export interface Target extends Endpoint {
   /** Longest wait for one answer. */
   readonly timeoutMs: number;
-  /** Whether a check may overfill the replay buffer of the endpoint (`--exhaust`). That can evict other Events. */
+  /**
+   * Whether a check may overfill the replay buffer of the endpoint (`--exhaust`). That can evict
+   * other Events.
+   */
   readonly exhaust: boolean;
 }
 
@@ -40,18 +44,27 @@ export class Skipped extends Error {}
 
 /** Throws unless the values are equal. */
 export function expectEqual(subject: string, actual: unknown, expected: unknown): void {
-  const show = (value: unknown): string => (value === undefined ? 'nothing' : JSON.stringify(value));
-  if (!isDeepStrictEqual(actual, expected)) throw new Error(`${subject}: expected ${show(expected)}, got ${show(actual)}`);
+  const show = (value: unknown): string =>
+    value === undefined ? 'nothing' : JSON.stringify(value);
+  if (!isDeepStrictEqual(actual, expected)) {
+    throw new Error(`${subject}: expected ${show(expected)}, got ${show(actual)}`);
+  }
 }
 
 /** Throws unless the message has these members. It may have others. */
 export function expectMembers(subject: string, actual: unknown, expected: Message): void {
-  expectEqual(subject, Object.fromEntries(Object.keys(expected).map((key) => [key, own(actual, key)])), expected);
+  expectEqual(
+    subject,
+    Object.fromEntries(Object.keys(expected).map((key) => [key, own(actual, key)])),
+    expected,
+  );
 }
 
 /** Throws unless the value is a list of versions that includes 0.1. */
 export function expectVersions(subject: string, versions: unknown): void {
-  if (!Array.isArray(versions) || !versions.includes('0.1')) expectEqual(subject, versions, ['0.1']);
+  if (!Array.isArray(versions) || !versions.includes('0.1')) {
+    expectEqual(subject, versions, ['0.1']);
+  }
 }
 
 /** A stream or a WebSocket. */
@@ -69,7 +82,10 @@ export interface Socket extends Reader {
   ask(message: Message): Promise<Message | undefined>;
 }
 
-/** The connections and the session of one check. The session is new, so other traffic at the endpoint does not disturb the check. */
+/**
+ * The connections and the session of one check. The session is new, so other traffic at the
+ * endpoint does not disturb the check.
+ */
 export class Probe {
   readonly session: string = `conformance-${createId()}`;
   readonly target: Target;
@@ -95,29 +111,62 @@ export class Probe {
   /** Like {@link Probe.stated}, but skips the check if the endpoint does not offer it. */
   need(...path: readonly string[]): unknown {
     const value = this.stated(...path);
-    if (value === undefined || value === false) throw new Skipped(`the discovery document does not offer ${path.join('.')}`);
+    if (value === undefined || value === false) {
+      throw new Skipped(`the discovery document does not offer ${path.join('.')}`);
+    }
     return value;
   }
 
-  /** Returns the next Event of the session. It is a `notice`, because an endpoint may drop lower severities. */
+  /**
+   * Returns the next Event of the session. It is a `notice`, because an endpoint may drop lower
+   * severities.
+   */
   event(members: Message = {}): Message {
     const { session } = this;
-    const identity = { aep: '0.1', id: createId(), source: `aep://conformance/agent/${AGENT}/session/${session}`, agent: AGENT, session };
-    return { ...identity, type: 'x.aepkit.check.sent', time: new Date().toISOString(), severity: 'notice', ...('seq' in members ? {} : { seq: this.#seq++ }), ...members };
+    const identity = {
+      aep: '0.1',
+      id: createId(),
+      source: `aep://conformance/agent/${AGENT}/session/${session}`,
+      agent: AGENT,
+      session,
+    };
+    return {
+      ...identity,
+      type: 'x.aepkit.check.sent',
+      time: new Date().toISOString(),
+      severity: 'notice',
+      ...('seq' in members ? {} : { seq: this.#seq++ }),
+      ...members,
+    };
   }
 
-  /** Sends a GET, or a POST if there is a body. Returns status, media type and JSON body of the response. */
+  /**
+   * Sends a GET, or a POST if there is a body. Returns status, media type and JSON body of the
+   * response.
+   */
   async request(url: URL, body?: string, headers: Readonly<Record<string, string>> = {}) {
     const response = await this.#fetch(url, body, headers);
     const type = mediaType(response);
     const isStream = type === 'text/event-stream';
-    return { status: response.status, type, body: isStream ? undefined : await this.#wait(`the body from ${url.pathname}`, responseObject(response)) };
+    return {
+      status: response.status,
+      type,
+      body: isStream
+        ? undefined
+        : await this.#wait(`the body from ${url.pathname}`, responseObject(response)),
+    };
   }
 
   /** Posts Events, and returns the response. A string is sent as it is. */
   post(events: readonly (Message | string)[], headers: Readonly<Record<string, string>> = {}) {
-    const body = events.map((event) => (typeof event === 'string' ? event : JSON.stringify(event))).join('\n');
-    return this.request(this.url('events'), body, { 'aep-version': '0.1', 'content-type': events.length === 1 ? 'application/json' : 'application/x-ndjson', ...headers });
+    const body = events
+      .map((event) => (typeof event === 'string' ? event : JSON.stringify(event)))
+      .join('\n');
+    return this.request(this.url('events'), body, {
+      'aep-version': '0.1',
+      'content-type': events.length === 1 ? 'application/json' : 'application/x-ndjson',
+      ...headers,
+    });
   }
 
   /** Posts Events that the endpoint must accept. */
@@ -127,7 +176,10 @@ export class Probe {
     if (status !== 207 || events.length === 1) expectEqual('status for valid Events', status, 202);
   }
 
-  /** Emits a last Event as an end mark, and returns the Events that each reader gets before it. So a check needs no timeout to see that an Event did not come. */
+  /**
+   * Emits a last Event as an end mark, and returns the Events that each reader gets before it. So a
+   * check needs no timeout to see that an Event did not come.
+   */
   async collect(...readers: readonly Reader[]): Promise<Message[][]> {
     const last = this.event();
     await this.emit(last);
@@ -135,7 +187,9 @@ export class Probe {
       const events: Message[] = [];
       for (;;) {
         const message = await reader.next(`the Event with seq ${String(last.seq)}`);
-        if (message === undefined) throw new Error('the endpoint ended a subscription before its last Event');
+        if (message === undefined) {
+          throw new Error('the endpoint ended a subscription before its last Event');
+        }
         if (message.id === last.id) return events;
         // Types of Events have a dot. Other frames of a WebSocket do not.
         if (String(message.type).includes('.')) events.push(message);
@@ -146,17 +200,34 @@ export class Probe {
 
   /** Returns the URL of a route. Parameters that are not strings become JSON. */
   url(route: 'events' | 'stream' | 'socket', parameters: Message = {}): URL {
-    const url = new URL(String(this.need('endpoints', route)).replace(/^ws(s?):/, 'http$1:'), new URL('events', this.target.url));
+    const url = new URL(
+      String(this.need('endpoints', route)).replace(/^ws(s?):/, 'http$1:'),
+      new URL('events', this.target.url),
+    );
     // The token is for the address that the user named.
-    if (url.origin !== new URL(this.target.url).origin) throw new Error(`endpoints.${route} is at another address. Check that one: ${url.origin}`);
-    for (const [key, value] of Object.entries(parameters)) url.searchParams.set(key, typeof value === 'string' ? value : JSON.stringify(value));
+    if (url.origin !== new URL(this.target.url).origin) {
+      throw new Error(`endpoints.${route} is at another address. Check that one: ${url.origin}`);
+    }
+    for (const [key, value] of Object.entries(parameters)) {
+      url.searchParams.set(key, typeof value === 'string' ? value : JSON.stringify(value));
+    }
     return url;
   }
 
-  /** Opens an SSE stream, by default for the session. `comments` are those before the first Event. */
+  /**
+   * Opens an SSE stream, by default for the session. `comments` are those before the first Event.
+   */
   async stream(parameters: Message = {}, headers: Readonly<Record<string, string>> = {}) {
-    const response = await this.#fetch(this.url('stream', { filter: { session: this.session }, ...parameters }), undefined, { accept: 'text/event-stream', ...headers });
-    expectEqual('status and type of a stream', [response.status, mediaType(response)], [200, 'text/event-stream']);
+    const response = await this.#fetch(
+      this.url('stream', { filter: { session: this.session }, ...parameters }),
+      undefined,
+      { accept: 'text/event-stream', ...headers },
+    );
+    expectEqual(
+      'status and type of a stream',
+      [response.status, mediaType(response)],
+      [200, 'text/event-stream'],
+    );
     const chunks = response.body?.pipeThrough(new TextDecoderStream()).getReader();
     const messages: EventSourceMessage[] = [];
     const comments: string[] = [];
@@ -182,8 +253,12 @@ export class Probe {
 
   /** Opens a WebSocket and sends nothing. */
   async socket(): Promise<Socket> {
-    const socket = new WebSocket(this.url('socket'), { headers: bearer(this.target.token), maxPayload: MAX_BYTES });
-    // Errors reach the check through `once` and `on`. This listener keeps an error after the end of the check from crashing the process.
+    const socket = new WebSocket(this.url('socket'), {
+      headers: bearer(this.target.token),
+      maxPayload: MAX_BYTES,
+    });
+    // Errors reach the check through `once` and `on`. This listener keeps an error after the end of
+    // the check from crashing the process.
     socket.on('error', () => undefined);
     this.#end.signal.addEventListener('abort', () => socket.terminate());
     let size = 0;
@@ -214,14 +289,29 @@ export class Probe {
   /** Opens a WebSocket and exchanges `hello`. */
   async hello(role: 'emitter' | 'consumer', capabilities: Message = {}): Promise<Socket> {
     const socket = await this.socket();
-    expectMembers('answer to hello', await socket.ask({ type: 'hello', versions: ['0.1'], role, identity: { agent: AGENT }, capabilities }), { type: 'hello' });
+    expectMembers(
+      'answer to hello',
+      await socket.ask({
+        type: 'hello',
+        versions: ['0.1'],
+        role,
+        identity: { agent: AGENT },
+        capabilities,
+      }),
+      { type: 'hello' },
+    );
     return socket;
   }
 
   /** Opens a WebSocket with the subscription `first`, by default for the session. */
   async subscribe(request: Message = {}): Promise<Socket> {
     const socket = await this.hello('consumer');
-    const answer = await socket.ask({ type: 'subscribe', id: 'first', filter: { session: this.session }, ...request });
+    const answer = await socket.ask({
+      type: 'subscribe',
+      id: 'first',
+      filter: { session: this.session },
+      ...request,
+    });
     expectMembers('answer to subscribe', answer, { type: 'subscribed', id: 'first' });
     return socket;
   }
@@ -237,16 +327,32 @@ export class Probe {
     return { texts, next };
   }
 
-  #fetch(url: URL, body: string | undefined, headers: Readonly<Record<string, string>>): Promise<Response> {
+  #fetch(
+    url: URL,
+    body: string | undefined,
+    headers: Readonly<Record<string, string>>,
+  ): Promise<Response> {
     const method = body === undefined ? 'GET' : 'POST';
-    const response = fetch(url, { method, body: body ?? null, headers: { ...bearer(this.target.token), ...headers }, redirect: 'manual', signal: this.#end.signal });
+    const response = fetch(url, {
+      method,
+      body: body ?? null,
+      headers: { ...bearer(this.target.token), ...headers },
+      redirect: 'manual',
+      signal: this.#end.signal,
+    });
     return this.#wait(`the headers of the response to ${method} ${url.pathname}`, response);
   }
 
   async #wait<T>(subject: string, result: Promise<T>): Promise<T> {
     // `within` returns undefined for a timeout, and the result itself can be undefined too.
-    const inTime = await within(systemTimers, this.target.timeoutMs, result.then(() => true));
-    if (inTime === undefined) throw new Error(`waited ${this.target.timeoutMs / 1000} s for ${subject}`);
+    const inTime = await within(
+      systemTimers,
+      this.target.timeoutMs,
+      result.then(() => true),
+    );
+    if (inTime === undefined) {
+      throw new Error(`waited ${this.target.timeoutMs / 1000} s for ${subject}`);
+    }
     return result;
   }
 }

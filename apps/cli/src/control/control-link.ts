@@ -1,6 +1,12 @@
 import { SseConsumer } from '@aepkit/binding-sse/client';
 import { connectSocket, type SocketClient, type SocketStatus } from '@aepkit/binding-ws/client';
-import { ackWindowOf, type CommandOutcome, createSender, type Sender, type SentCommand } from '@aepkit/control';
+import {
+  ackWindowOf,
+  type CommandOutcome,
+  createSender,
+  type Sender,
+  type SentCommand,
+} from '@aepkit/control';
 import { createId, type JsonObject, sourceUri, type WireEvent } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
@@ -8,13 +14,19 @@ import { CliError, EXIT } from '../command.js';
 import { closedError, type Endpoint, routeOf } from '../endpoint.js';
 import { escapeText, exactJson } from '../terminal.js';
 
-/** Agent name of `aep` in its commands. A repeated command must have the same source as the first one. */
+/**
+ * Agent name of `aep` in its commands. A repeated command must have the same source as the first
+ * one.
+ */
 const CONTROL_AGENT = 'aep-cli';
 const SOURCE = sourceUri({ host: 'localhost', agent: CONTROL_AGENT });
 
 /** Options of {@link openLink}. */
 interface LinkOptions {
-  /** Filter of the subscription. It must match the answers of the agent, `control.accepted` and `control.rejected`. */
+  /**
+   * Filter of the subscription. It must match the answers of the agent, `control.accepted` and
+   * `control.rejected`.
+   */
   readonly filter: JsonObject;
   /** Receives every Event. `isResult`: the Event names a command of this link as its cause. */
   readonly onEvent?: (wire: WireEvent, isResult: boolean) => void;
@@ -27,13 +39,28 @@ interface LinkOptions {
 }
 
 /** Creates a command. `ackWindowMs` is the time that the agent has to accept it. */
-export type CreateCommand = (sender: Sender, window: { readonly ackWindowMs?: number }) => SentCommand;
+export type CreateCommand = (
+  sender: Sender,
+  window: { readonly ackWindowMs?: number },
+) => SentCommand;
 
 /** Opens a connection for commands and their answers. Throws CliError. */
-export async function openLink(endpoint: Endpoint, { filter, onEvent, id, ackWindow, retries = 1 }: LinkOptions) {
-  const sender = createSender({ source: SOURCE, agent: CONTROL_AGENT, createId: () => id ?? createId() });
+export async function openLink(
+  endpoint: Endpoint,
+  { filter, onEvent, id, ackWindow, retries = 1 }: LinkOptions,
+) {
+  const sender = createSender({
+    source: SOURCE,
+    agent: CONTROL_AGENT,
+    createId: () => id ?? createId(),
+  });
   const opened = Promise.withResolvers<SocketStatus>();
-  const client = connectSocket({ ...routeOf(endpoint, 'socket'), role: 'consumer', onStatus: opened.resolve, onRejected: (frame) => void sender.refused(frame) });
+  const client = connectSocket({
+    ...routeOf(endpoint, 'socket'),
+    role: 'consumer',
+    onStatus: opened.resolve,
+    onRejected: (frame) => void sender.refused(frame),
+  });
   const subscription = client.subscribe({ filter });
 
   function observe(wire: WireEvent): void {
@@ -46,15 +73,25 @@ export async function openLink(endpoint: Endpoint, { filter, onEvent, id, ackWin
   }
 
   /** Sends a command. Returns its id and its outcome. */
-  async function send(session: string, create: CreateCommand): Promise<{ id: string; outcome: CommandOutcome }> {
+  async function send(
+    session: string,
+    create: CreateCommand,
+  ): Promise<{ id: string; outcome: CommandOutcome }> {
     // A repeated command may have its answer already.
-    const earlier = id === undefined ? [] : await Array.fromAsync(storedEvents(endpoint, { session }));
-    let sent = create(sender, defined({ ackWindowMs: ackWindow ?? (await windowOf(client, session)) }));
-    // This must follow `create`, because the sender ignores Events of a command that it has not created yet.
+    const earlier =
+      id === undefined ? [] : await Array.fromAsync(storedEvents(endpoint, { session }));
+    let sent = create(
+      sender,
+      defined({ ackWindowMs: ackWindow ?? (await windowOf(client, session)) }),
+    );
+    // This must follow `create`, because the sender ignores Events of a command that it has not
+    // created yet.
     earlier.forEach(observe);
     for (let left = retries; ; left -= 1) {
       const receipt = await client.command(sent.wire);
-      if (receipt.type === 'rejected') sender.refused({ cause: sent.id, code: receipt.code, detail: receipt.detail });
+      if (receipt.type === 'rejected') {
+        sender.refused({ cause: sent.id, code: receipt.code, detail: receipt.detail });
+      }
       const outcome = await sent.outcome;
       if (outcome.type !== 'timeout' || left <= 0) return { id: sent.id, outcome };
       sent = sender.retry(sent.id);
@@ -70,7 +107,12 @@ export async function openLink(endpoint: Endpoint, { filter, onEvent, id, ackWin
   try {
     void listen();
     checkOpen(endpoint, await opened.promise);
-    if (!(await subscription.opened)) throw new CliError(`${endpoint.url} does not allow reading its Events. Use a token with the scope observe`, EXIT.rejected);
+    if (!(await subscription.opened)) {
+      throw new CliError(
+        `${endpoint.url} does not allow reading its Events. Use a token with the scope observe`,
+        EXIT.rejected,
+      );
+    }
     return { client, send, [Symbol.asyncDispose]: close };
   } catch (error) {
     await close();
@@ -84,19 +126,35 @@ export function checkOpen(endpoint: Endpoint, status: SocketStatus): void {
   if (status.type === 'rejected') throw rejectedError(endpoint, status);
 }
 
-function rejectedError({ url }: Endpoint, { code, detail }: { readonly code: string; readonly detail: string }): CliError {
-  return new CliError(`${url} rejects the connection: ${code}: ${detail}. Check the URL, and AEP_TOKEN or --token-file`, EXIT.rejected);
+function rejectedError(
+  { url }: Endpoint,
+  { code, detail }: { readonly code: string; readonly detail: string },
+): CliError {
+  return new CliError(
+    `${url} rejects the connection: ${code}: ${detail}. Check the URL, and AEP_TOKEN or --token-file`,
+    EXIT.rejected,
+  );
 }
 
-/** Returns how long the agent of a session may take to accept a command, in milliseconds. Undefined unless exactly one agent has the session. */
+/**
+ * Returns how long the agent of a session may take to accept a command, in milliseconds. Undefined
+ * unless exactly one agent has the session.
+ */
 async function windowOf(client: SocketClient, session: string): Promise<number | undefined> {
-  const claims = (await client.roster().catch(() => [])).filter((entry) => entry.session === session);
+  const claims = (await client.roster().catch(() => [])).filter(
+    (entry) => entry.session === session,
+  );
   return claims.length === 1 ? ackWindowOf(claims[0]?.control) : undefined;
 }
 
 /** Yields all stored Events that match a filter. Throws CliError. */
 export async function* storedEvents(endpoint: Endpoint, filter: object): AsyncGenerator<WireEvent> {
-  for await (const item of new SseConsumer({ ...routeOf(endpoint, 'stream'), filter: JSON.stringify(filter), from: 'all', live: false })) {
+  for await (const item of new SseConsumer({
+    ...routeOf(endpoint, 'stream'),
+    filter: JSON.stringify(filter),
+    from: 'all',
+    live: false,
+  })) {
     if (item.type === 'event') yield item.event;
     if (item.type === 'rejected') throw rejectedError(endpoint, item);
     // `retryInMs` is set only if the stream broke off before its end.
@@ -104,13 +162,22 @@ export async function* storedEvents(endpoint: Endpoint, filter: object): AsyncGe
   }
 }
 
-/** Returns the outcome of a command for people. `rejected` comes from the agent, `refused` from the collector or relay. */
+/**
+ * Returns the outcome of a command for people. `rejected` comes from the agent, `refused` from the
+ * collector or relay.
+ */
 export function outcomeText(outcome: CommandOutcome): string {
   if (outcome.type === 'accepted') return 'accepted';
   if (outcome.type === 'timeout') return 'no answer in time. The agent may still obey the command';
   const { detail = '' } = outcome;
-  if (outcome.type === 'rejected') return escapeText(`rejected by the agent: ${outcome.reason ?? 'no reason given'}${detail && `: ${detail}`}`);
-  return escapeText(`rejected: ${outcome.code}${HINTS[outcome.code] ?? ''}${detail && ` (${detail})`}`);
+  if (outcome.type === 'rejected') {
+    return escapeText(
+      `rejected by the agent: ${outcome.reason ?? 'no reason given'}${detail && `: ${detail}`}`,
+    );
+  }
+  return escapeText(
+    `rejected: ${outcome.code}${HINTS[outcome.code] ?? ''}${detail && ` (${detail})`}`,
+  );
 }
 
 /** Explanations of the codes for people (AEP-0004 §4.2). */
@@ -122,6 +189,10 @@ const HINTS: Readonly<Record<string, string | undefined>> = {
 };
 
 /** Returns the outcome of a command as JSON. */
-export function outcomeJson(id: string, session: string, { type, ...rest }: CommandOutcome): string {
+export function outcomeJson(
+  id: string,
+  session: string,
+  { type, ...rest }: CommandOutcome,
+): string {
   return exactJson({ command: id, session, result: type, ...rest });
 }

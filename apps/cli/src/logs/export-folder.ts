@@ -15,13 +15,24 @@ import { say } from '../terminal.js';
 const MAX_PARALLEL_SYNCS = 16;
 
 /**
- * Writes an export into the folder `name`, in the layout of AEP-0003 §3.1, and returns the number of files. It is written next to `name` and
- * renamed when it is complete, so that `name` never has a part of an export.
+ * Writes an export into the folder `name`, in the layout of AEP-0003 §3.1, and returns the number
+ * of files. It is written next to `name` and renamed when it is complete, so that `name` never has
+ * a part of an export.
  *
- * @param force replaces an earlier export in the folder. Folders with other files are always rejected
+ * @param force replaces an earlier export in the folder. Folders with other files are always
+ *   rejected
  */
-export async function writeExport(name: string, force: boolean, batches: AsyncIterable<readonly WireEvent[]>): Promise<number> {
-  if (name.endsWith(LOG_EXTENSION)) throw new CliError(`an export is a folder. To write one file, run: aep export - > ${name}`, EXIT.usage);
+export async function writeExport(
+  name: string,
+  force: boolean,
+  batches: AsyncIterable<readonly WireEvent[]>,
+): Promise<number> {
+  if (name.endsWith(LOG_EXTENSION)) {
+    throw new CliError(
+      `an export is a folder. To write one file, run: aep export - > ${name}`,
+      EXIT.usage,
+    );
+  }
   const target = await realpath(name).catch(() => resolve(name));
   const id = randomBytes(4).toString('hex');
   const draft = `${target}.partial-${id}`;
@@ -48,28 +59,43 @@ export async function writeExport(name: string, force: boolean, batches: AsyncIt
 async function reportLeftovers(target: string): Promise<void> {
   for (const name of await readdir(dirname(target)).catch(() => [])) {
     const advice = `${join(dirname(target), name)}. Move or delete it, unless an export is running`;
-    if (name.startsWith(`${basename(target)}.partial-`)) say(`aep: an unfinished export is in ${advice}`);
-    if (name.startsWith(`${basename(target)}.old-`)) say(`aep: the export that an unfinished one was replacing is in ${advice}`);
+    if (name.startsWith(`${basename(target)}.partial-`)) {
+      say(`aep: an unfinished export is in ${advice}`);
+    }
+    if (name.startsWith(`${basename(target)}.old-`)) {
+      say(`aep: the export that an unfinished one was replacing is in ${advice}`);
+    }
   }
 }
 
-/** Throws unless the target is missing, empty, or with `force` looks like an export: AGENT/SESSION.jsonl. A mistyped name must not cost you a folder. */
+/**
+ * Throws unless the target is missing, empty, or with `force` looks like an export:
+ * AGENT/SESSION.jsonl. A mistyped name must not cost you a folder.
+ */
 async function checkTarget(target: string, force: boolean): Promise<void> {
-  const unusable = (reason: string): CliError => new CliError(`cannot replace ${target}: ${reason}. Name a new folder`, EXIT.usage);
+  const unusable = (reason: string): CliError =>
+    new CliError(`cannot replace ${target}: ${reason}. Name a new folder`, EXIT.usage);
   const stats = await lstat(target).catch(() => undefined);
   if (stats === undefined) return;
   if (!stats.isDirectory()) throw unusable('it is not a folder');
   if (join(await realpath('.'), sep).startsWith(join(target, sep))) throw unusable('you are in it');
   for await (const agent of await opendir(target)) {
-    if (!force) throw new CliError(`${target} is not empty. --force replaces an earlier export`, EXIT.usage);
+    if (!force) {
+      throw new CliError(`${target} is not empty. --force replaces an earlier export`, EXIT.usage);
+    }
     if (!agent.isDirectory()) throw unusable(`${agent.name} does not belong to an export`);
     for await (const log of await opendir(join(target, agent.name))) {
-      if (!log.isFile() || !log.name.endsWith(LOG_EXTENSION)) throw unusable(`${join(agent.name, log.name)} does not belong to an export`);
+      if (!log.isFile() || !log.name.endsWith(LOG_EXTENSION)) {
+        throw unusable(`${join(agent.name, log.name)} does not belong to an export`);
+      }
     }
   }
 }
 
-/** Flushes all files, and counts them. Otherwise the folder could get its final name on the disk before its content is there. */
+/**
+ * Flushes all files, and counts them. Otherwise the folder could get its final name on the disk
+ * before its content is there.
+ */
 async function syncTree(root: string): Promise<number> {
   let files = 0;
   for (const agent of await readdir(root)) {
@@ -79,7 +105,9 @@ async function syncTree(root: string): Promise<number> {
       await file.sync().finally(() => file.close());
       files += 1;
     };
-    await Readable.from(await opendir(join(root, agent))).forEach(syncFile, { concurrency: MAX_PARALLEL_SYNCS });
+    await Readable.from(await opendir(join(root, agent))).forEach(syncFile, {
+      concurrency: MAX_PARALLEL_SYNCS,
+    });
     await syncFolder(join(root, agent));
   }
   await syncFolder(root);

@@ -33,10 +33,13 @@ export interface TailOptions {
 }
 
 /**
- * Yields the Events of a log, of all logs in a folder, or of standard input (`-`), through rotation and truncation. Reports invalid lines on
- * standard error. Throws CliError.
+ * Yields the Events of a log, of all logs in a folder, or of standard input (`-`), through rotation
+ * and truncation. Reports invalid lines on standard error. Throws CliError.
  */
-export async function* followLogs(root: string, { filter, live, lines, follow, positionFile, signal }: TailOptions): AsyncGenerator<WireEvent> {
+export async function* followLogs(
+  root: string,
+  { filter, live, lines, follow, positionFile, signal }: TailOptions,
+): AsyncGenerator<WireEvent> {
   const matches = localFilter(filter);
   const { positions, track, save } = await logPositions(positionFile);
   /** State of the files of each log when it was last read. */
@@ -45,7 +48,10 @@ export async function* followLogs(root: string, { filter, live, lines, follow, p
   let start: 'start' | 'end' = live === true ? 'end' : 'start';
   let invalidLines = 0;
 
-  async function* eventsOf(path: string, items: AsyncIterable<FollowItem | Line>): AsyncGenerator<WireEvent, void> {
+  async function* eventsOf(
+    path: string,
+    items: AsyncIterable<FollowItem | Line>,
+  ): AsyncGenerator<WireEvent, void> {
     for await (const item of items) {
       if (item.type === 'bad') invalidLines += 1;
       if (item.type !== 'event') report(path, item);
@@ -56,7 +62,13 @@ export async function* followLogs(root: string, { filter, live, lines, follow, p
   /** Yields the Events of one log. With `once`, it stops at the end of the file. */
   function readLog(path: string, { once }: { readonly once: boolean }): AsyncGenerator<WireEvent> {
     const log = relative(root, path);
-    const follower = followJsonl(path, { once, ...(once && { watch: false }), from: positions.get(log) ?? start, signal, maxLineBytes: MAX_LINE_BYTES });
+    const follower = followJsonl(path, {
+      once,
+      ...(once && { watch: false }),
+      from: positions.get(log) ?? start,
+      signal,
+      maxLineBytes: MAX_LINE_BYTES,
+    });
     return eventsOf(path, track(log, follower));
   }
 
@@ -85,7 +97,14 @@ export async function* followLogs(root: string, { filter, live, lines, follow, p
     do {
       began = performance.now();
       yield* readChangedLogs();
-    } while (follow && (await delay(systemTimers, Math.max(MIN_INTERVAL_MS, (performance.now() - began) * REST_FACTOR), signal)));
+    } while (
+      follow &&
+      (await delay(
+        systemTimers,
+        Math.max(MIN_INTERVAL_MS, (performance.now() - began) * REST_FACTOR),
+        signal,
+      ))
+    );
   }
 
   try {
@@ -94,21 +113,43 @@ export async function* followLogs(root: string, { filter, live, lines, follow, p
       return yield* lines === undefined ? events : await lastOf(events, lines, { byTime: false });
     }
     const stats = await stat(root).catch(() => undefined);
-    if (stats === undefined && !follow) throw new CliError(`${root} does not exist. To wait for it, leave out --no-follow`, EXIT.usage);
+    if (stats === undefined && !follow) {
+      throw new CliError(
+        `${root} does not exist. To wait for it, leave out --no-follow`,
+        EXIT.usage,
+      );
+    }
     const isFolder = stats?.isDirectory() === true;
-    // `lastOf` reads the logs to their ends and so moves `positions` there. The second `yield*` therefore repeats no Event.
-    if (lines !== undefined && stats !== undefined) yield* await lastOf(isFolder ? readChangedLogs() : readLog(root, { once: true }), lines, { byTime: isFolder });
+    // `lastOf` reads the logs to their ends and so moves `positions` there. The second `yield*`
+    // therefore repeats no Event.
+    if (lines !== undefined && stats !== undefined) {
+      yield* await lastOf(isFolder ? readChangedLogs() : readLog(root, { once: true }), lines, {
+        byTime: isFolder,
+      });
+    }
     yield* isFolder ? followFolder() : readLog(root, { once: !follow });
   } catch (error) {
-    throw error instanceof JsonlFollowError ? new CliError(`cannot follow ${root}: ${error.message}. Name a log file that you can read`, EXIT.usage) : error;
+    throw error instanceof JsonlFollowError
+      ? new CliError(
+          `cannot follow ${root}: ${error.message}. Name a log file that you can read`,
+          EXIT.usage,
+        )
+      : error;
   } finally {
     await save();
     if (invalidLines > 0) say(formatCount(invalidLines, 'invalid line'));
   }
 }
 
-/** Returns the last Events, and never has many more in memory. Several logs are sorted by time. A single log keeps its order. */
-async function lastOf(events: AsyncIterable<WireEvent>, count: number, { byTime }: { readonly byTime: boolean }): Promise<WireEvent[]> {
+/**
+ * Returns the last Events, and never has many more in memory. Several logs are sorted by time. A
+ * single log keeps its order.
+ */
+async function lastOf(
+  events: AsyncIterable<WireEvent>,
+  count: number,
+  { byTime }: { readonly byTime: boolean },
+): Promise<WireEvent[]> {
   let kept: WireEvent[] = [];
   const last = (): WireEvent[] => {
     if (byTime) kept.sort((a, b) => Date.parse(a.event.time) - Date.parse(b.event.time));
@@ -124,16 +165,31 @@ async function lastOf(events: AsyncIterable<WireEvent>, count: number, { byTime 
 
 /** Returns a string that changes when the log is written or rotated. */
 async function stateOf(files: readonly string[]): Promise<string> {
-  const found = await Promise.all(files.map((file) => stat(file, { bigint: true }).catch(() => undefined)));
+  const found = await Promise.all(
+    files.map((file) => stat(file, { bigint: true }).catch(() => undefined)),
+  );
   return found.map((stats) => stats && `${stats.ino}:${stats.size}:${stats.mtimeNs}`).join(' ');
 }
 
 function report(log: string, item: FollowItem | Line): void {
   if (item.type === 'bad') say(`${log}:${item.line}: invalid Event: ${issueText(item)}`);
-  if (item.type === 'skipped-version') sayOnce(`${log}:${item.line}: unknown protocol version ${JSON.stringify(item.version)}. Its lines are skipped`, `${log}\n${item.version}`);
+  if (item.type === 'skipped-version') {
+    sayOnce(
+      `${log}:${item.line}: unknown protocol version ${JSON.stringify(item.version)}. Its lines are skipped`,
+      `${log}\n${item.version}`,
+    );
+  }
   if (item.type === 'missing') say(`waiting for ${log}`);
   if (item.type === 'truncated') say(`${log} was truncated. Continuing from its beginning`);
-  if (item.type === 'lost' && item.offset > 0) say(`${log} was replaced since the last run. Continuing from its beginning. Earlier Events may be missing`);
-  if (item.type === 'lost' && item.offset === 0) say(`a rotated file of ${log} was removed before it was read. Its Events are missing`);
-  if (item.type === 'polling') sayOnce(`the system does not report changes in ${item.directory}. Checking it every second`);
+  if (item.type === 'lost' && item.offset > 0) {
+    say(
+      `${log} was replaced since the last run. Continuing from its beginning. Earlier Events may be missing`,
+    );
+  }
+  if (item.type === 'lost' && item.offset === 0) {
+    say(`a rotated file of ${log} was removed before it was read. Its Events are missing`);
+  }
+  if (item.type === 'polling') {
+    sayOnce(`the system does not report changes in ${item.directory}. Checking it every second`);
+  }
 }

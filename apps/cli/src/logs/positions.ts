@@ -2,7 +2,12 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
-import { type FollowItem, followJsonl, type JsonlFollower, type JsonlPosition } from '@aepkit/binding-jsonl/follow';
+import {
+  type FollowItem,
+  followJsonl,
+  type JsonlFollower,
+  type JsonlPosition,
+} from '@aepkit/binding-jsonl/follow';
 import type { PositionStore, SavedPosition } from '@aepkit/binding-sse/client';
 import { stateFolder } from '@aepkit/config/folders';
 import { ignoreErrors, isObject, own, serial } from '@aepkit/utils';
@@ -19,14 +24,21 @@ export interface PositionFile {
 
 /** Returns the default path of the position file for a collector or a log, and a filter. */
 export function defaultPositionFile(source: string, filter: string | undefined): string {
-  const name = createHash('sha256').update(JSON.stringify([source, filter ?? null])).digest('hex').slice(0, 16);
+  const name = createHash('sha256')
+    .update(JSON.stringify([source, filter ?? null]))
+    .digest('hex')
+    .slice(0, 16);
   return join(stateFolder(), `tail-${name}.json`);
 }
 
 /** Returns the store of positions in the sessions of a collector. Throws CliError. */
 export async function sessionPositions({ path, isResumed }: PositionFile): Promise<PositionStore> {
   const keyOf = ({ source, session }: SavedPosition): string => JSON.stringify([source, session]);
-  const saved = isResumed ? await readPositions<SavedPosition[]>(path, 'positions', (list) => list.every(isSessionPosition)) : [];
+  const saved = isResumed
+    ? await readPositions<SavedPosition[]>(path, 'positions', (list) =>
+        list.every(isSessionPosition),
+      )
+    : [];
   const positions = new Map(saved.map((position) => [keyOf(position), position]));
   return {
     load: () => Promise.resolve(saved),
@@ -38,7 +50,12 @@ export async function sessionPositions({ path, isResumed }: PositionFile): Promi
 }
 
 function isSessionPosition({ source, session, epoch, seq }: SavedPosition): boolean {
-  return typeof source === 'string' && typeof session === 'string' && Number.isSafeInteger(epoch) && Number.isSafeInteger(seq);
+  return (
+    typeof source === 'string' &&
+    typeof session === 'string' &&
+    Number.isSafeInteger(epoch) &&
+    Number.isSafeInteger(seq)
+  );
 }
 
 /** Wait between a change and writing the file, in milliseconds. */
@@ -46,23 +63,38 @@ const SAVE_AFTER_MS = 250;
 /** Number of logs that add one millisecond to that wait: the file of many logs is large. */
 const LOGS_PER_MS = 10;
 
-/** Returns the positions up to which logs have been shown, by the name of the log. Without a file, they are only in memory. Throws CliError. */
+/**
+ * Returns the positions up to which logs have been shown, by the name of the log. Without a file,
+ * they are only in memory. Throws CliError.
+ */
 export async function logPositions(file: PositionFile | undefined) {
-  const positions = new Map(file?.isResumed === true ? Object.entries(await readPositions(file.path, 'logs', areLogPositions)) : []);
+  const positions = new Map(
+    file?.isResumed === true
+      ? Object.entries(await readPositions(file.path, 'logs', areLogPositions))
+      : [],
+  );
   const inOrder = serial();
   let timer: NodeJS.Timeout | undefined;
   let failure: Error | undefined;
-  /** Copies the position of the open log to `positions`. That is slower than reading a line, so `save` calls it only before a write. */
+  /**
+   * Copies the position of the open log to `positions`. That is slower than reading a line, so
+   * `save` calls it only before a write.
+   */
   let update: (() => void) | undefined;
 
   async function save(): Promise<void> {
     clearTimeout(timer);
     timer = undefined;
     update?.();
-    if (file !== undefined && positions.size > 0) await inOrder(() => writePositions(file.path, { logs: Object.fromEntries(positions) }));
+    if (file !== undefined && positions.size > 0) {
+      await inOrder(() => writePositions(file.path, { logs: Object.fromEntries(positions) }));
+    }
   }
 
-  /** Yields the items of a log. The position after an item is taken only when the caller asks for the next item or ends the iteration. */
+  /**
+   * Yields the items of a log. The position after an item is taken only when the caller asks for
+   * the next item or ends the iteration.
+   */
   async function* track(log: string, follower: JsonlFollower): AsyncGenerator<FollowItem> {
     const takePosition = (): void => {
       const position = follower.position();
@@ -75,7 +107,10 @@ export async function logPositions(file: PositionFile | undefined) {
         yield item;
         update = takePosition;
         if (failure !== undefined) throw failure;
-        timer ??= setTimeout(() => void save().catch((error: unknown) => (failure = error as Error)), SAVE_AFTER_MS + positions.size / LOGS_PER_MS);
+        timer ??= setTimeout(
+          () => void save().catch((error: unknown) => (failure = error as Error)),
+          SAVE_AFTER_MS + positions.size / LOGS_PER_MS,
+        );
       }
     } finally {
       update = undefined;
@@ -86,19 +121,33 @@ export async function logPositions(file: PositionFile | undefined) {
   return { positions, track, save };
 }
 
-/** `followJsonl` throws if a position is invalid. It opens nothing until it is iterated, so any path will do. */
+/**
+ * `followJsonl` throws if a position is invalid. It opens nothing until it is iterated, so any path
+ * will do.
+ */
 function areLogPositions(logs: Record<string, JsonlPosition>): boolean {
   for (const from of Object.values(logs)) followJsonl('.', { from });
   return isObject(logs);
 }
 
 /** @param isValid gets unchecked JSON, and may throw */
-async function readPositions<T>(path: string, member: string, isValid: (value: T) => boolean): Promise<T> {
-  const text = await readFile(path, 'utf8').catch((error: unknown) => Promise.reject(unreadable(path, error)));
+async function readPositions<T>(
+  path: string,
+  member: string,
+  isValid: (value: T) => boolean,
+): Promise<T> {
+  const text = await readFile(path, 'utf8').catch((error: unknown) =>
+    Promise.reject(unreadable(path, error)),
+  );
   const content = ignoreErrors((): unknown => JSON.parse(text));
   const positions = own(content, member) as T;
-  if (own(content, 'version') === 1 && ignoreErrors(() => isValid(positions)) === true) return positions;
-  throw new CliError(`${path} has no valid positions. Delete it to start from the beginning`, EXIT.usage);
+  if (own(content, 'version') === 1 && ignoreErrors(() => isValid(positions)) === true) {
+    return positions;
+  }
+  throw new CliError(
+    `${path} has no valid positions. Delete it to start from the beginning`,
+    EXIT.usage,
+  );
 }
 
 async function writePositions(path: string, content: object): Promise<void> {
@@ -106,6 +155,8 @@ async function writePositions(path: string, content: object): Promise<void> {
     makeFolder(dirname(path));
     await replaceFile(path, JSON.stringify({ version: 1, ...content }));
   } catch (error) {
-    throw new CliError(`cannot write the positions to ${path}: ${(error as Error).message}. Use --state or --no-resume`);
+    throw new CliError(
+      `cannot write the positions to ${path}: ${(error as Error).message}. Use --state or --no-resume`,
+    );
   }
 }

@@ -50,7 +50,8 @@ export function serviceManager(user: UserEnvironment): ServiceManager {
 
 function systemd(user: UserEnvironment): ServiceManager {
   const systemctl = (...args: string[]): CommandLine => ['systemctl', '--user', ...args];
-  // In a unit, `%` starts a placeholder, and in a command `$` starts a variable. Each is escaped by writing it twice.
+  // In a unit, `%` starts a placeholder, and in a command `$` starts a variable. Each is escaped by
+  // writing it twice.
   const escapePercent = (text: string): string => text.replaceAll('%', '%%');
   const literal = (text: string): string => JSON.stringify(escapePercent(text));
   // In a replacement, `$$$$` stands for two dollar signs.
@@ -61,14 +62,17 @@ function systemd(user: UserEnvironment): ServiceManager {
     encoding: 'utf8',
     log: 'journalctl --user-unit aepkit',
     quote,
-    // `/usr/bin/env` starts Node, since systemd rejects some characters in the path of a program. Exit code 2 means wrong settings, so a restart would not help.
+    // `/usr/bin/env` starts Node, since systemd rejects some characters in the path of a program.
+    // Exit code 2 means wrong settings, so a restart would not help.
     describe: ({ node, main, env }) => `[Unit]
 Description=${DESCRIPTION}
 ConditionPathExists=${escapePercent(main)}
 
 [Service]
 ExecStart=/usr/bin/env ${quote(node)} ${quote(main)} collector
-${Object.entries(env).map(([name, value]) => `Environment=${literal(`${name}=${value}`)}`).join('\n')}
+${Object.entries(env)
+  .map(([name, value]) => `Environment=${literal(`${name}=${value}`)}`)
+  .join('\n')}
 SyslogIdentifier=aepkit
 Restart=on-failure
 RestartSec=${RESTART_S}
@@ -97,13 +101,16 @@ function launchd({ home }: UserEnvironment): ServiceManager {
     encoding: 'utf8',
     log,
     quote,
-    // Agents wait for the collector, so its `ProcessType` is `Interactive`. launchd would otherwise slow it down as background work.
+    // Agents wait for the collector, so its `ProcessType` is `Interactive`. launchd would otherwise
+    // slow it down as background work.
     describe: ({ node, main, env }) => `<?xml version="1.0" encoding="UTF-8"?>
 <plist version="1.0">
 <dict>
   <key>Label</key>${quote(label)}
   <key>ProgramArguments</key><array>${[node, main, 'collector'].map(quote).join('')}</array>
-  <key>EnvironmentVariables</key><dict>${Object.entries(env).map(([name, value]) => `<key>${name}</key>${quote(value)}`).join('')}</dict>
+  <key>EnvironmentVariables</key><dict>${Object.entries(env)
+    .map(([name, value]) => `<key>${name}</key>${quote(value)}`)
+    .join('')}</dict>
   <key>WorkingDirectory</key>${quote(home)}
   <key>RunAtLoad</key><true/>
   <key>KeepAlive</key><dict><key>SuccessfulExit</key><false/></dict>
@@ -114,7 +121,10 @@ function launchd({ home }: UserEnvironment): ServiceManager {
 </plist>
 `,
     probe: ['launchctl', 'print-disabled', domain],
-    enable: [['launchctl', 'enable', `${domain}/${label}`], ['launchctl', 'bootstrap', domain, file]],
+    enable: [
+      ['launchctl', 'enable', `${domain}/${label}`],
+      ['launchctl', 'bootstrap', domain, file],
+    ],
     disable: [['launchctl', 'bootout', `${domain}/${label}`]],
     query: ['launchctl', 'print', `${domain}/${label}`],
     running: /state = running/,
@@ -130,10 +140,13 @@ function taskScheduler(user: UserEnvironment): ServiceManager {
   const log = join(stateFolder(user), 'service.log');
   // PowerShell also ends a string at typographic quotes. Each is escaped by writing it twice.
   const literal = (text: string): string => `'${text.replace(/['‘’‚‛]/g, '$&$&')}'`;
-  // The scheduler does not start a task again because of its exit code, so a loop does. It ends after a normal stop (0) or wrong settings (2).
+  // The scheduler does not start a task again because of its exit code, so a loop does. It ends
+  // after a normal stop (0) or wrong settings (2).
   const script = ({ node, main, env }: ServiceProgram): string =>
     [
-      ...Object.entries(env).filter(([variable]) => variable !== 'PATH').map(([variable, value]) => `$env:${variable} = ${literal(value)}`),
+      ...Object.entries(env)
+        .filter(([variable]) => variable !== 'PATH')
+        .map(([variable, value]) => `$env:${variable} = ${literal(value)}`),
       `while (Test-Path -LiteralPath ${literal(main)}) { & ${literal(node)} ${literal(main)} collector 2>&1 | ForEach-Object ToString | Out-File -Append -LiteralPath ${literal(log)}`,
       'if ($LASTEXITCODE -in 0, 2) { break }',
       `Start-Sleep ${RESTART_S} }`,
@@ -168,10 +181,21 @@ function taskScheduler(user: UserEnvironment): ServiceManager {
 </Task>
 `,
     probe: ['schtasks', '/?'],
-    enable: [['schtasks', '/Create', '/F', '/TN', name, '/XML', file], ['schtasks', '/Run', '/TN', name]],
-    disable: [['schtasks', '/End', '/TN', name], ['schtasks', '/Delete', '/F', '/TN', name]],
+    enable: [
+      ['schtasks', '/Create', '/F', '/TN', name, '/XML', file],
+      ['schtasks', '/Run', '/TN', name],
+    ],
+    disable: [
+      ['schtasks', '/End', '/TN', name],
+      ['schtasks', '/Delete', '/F', '/TN', name],
+    ],
     // schtasks would print the state in the language of the user, and `running` would not match it.
-    query: ['powershell', '-NoProfile', '-Command', `(Get-ScheduledTask -TaskName ${literal(name)}).State`],
+    query: [
+      'powershell',
+      '-NoProfile',
+      '-Command',
+      `(Get-ScheduledTask -TaskName ${literal(name)}).State`,
+    ],
     running: /^Running/,
   };
 }

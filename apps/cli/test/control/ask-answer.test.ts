@@ -4,12 +4,29 @@ import { describe, expect, it } from 'vitest';
 
 import { askAnswer, type Reply } from '../../src/control/ask-answer.js';
 
-const request = (data: JsonObject): AepEvent => buildEvent({ type: 'attention.requested', id: 'r1', session: 's', data: { kind: 'permission', prompt: 'p', ...data } });
-const OPTIONS = { options: [{ id: 'allow', label: 'Allow' }, { id: 'deny', label: 'Deny' }] };
+const request = (data: JsonObject): AepEvent =>
+  buildEvent({
+    type: 'attention.requested',
+    id: 'r1',
+    session: 's',
+    data: { kind: 'permission', prompt: 'p', ...data },
+  });
+const OPTIONS = {
+  options: [
+    { id: 'allow', label: 'Allow' },
+    { id: 'deny', label: 'Deny' },
+  ],
+};
 
-async function answer(data: JsonObject, ...lines: string[]): Promise<{ asked: Reply; told: string[]; left: number }> {
+async function answer(
+  data: JsonObject,
+  ...lines: string[]
+): Promise<{ asked: Reply; told: string[]; left: number }> {
   const told: string[] = [];
-  const asked = await askAnswer(request(data), { ask: () => Promise.resolve(lines.shift()), tell: (line) => void told.push(line) });
+  const asked = await askAnswer(request(data), {
+    ask: () => Promise.resolve(lines.shift()),
+    tell: (line) => void told.push(line),
+  });
   return { asked, told, left: lines.length };
 }
 
@@ -24,19 +41,34 @@ describe('askAnswer', () => {
   });
 
   it('askAnswer reads a number as a place in the list, not as an id', async () => {
-    const options = { options: [{ id: '2', label: 'no' }, { id: '1', label: 'yes' }] };
+    const options = {
+      options: [
+        { id: '2', label: 'no' },
+        { id: '1', label: 'yes' },
+      ],
+    };
     expect((await answer(options, '1')).asked).toEqual({ option: '2' });
   });
 
-  it.each([[['s'], 'skip'], [['q'], 'quit'], [[], 'quit'], [['allo'], 'quit']])('askAnswer does not read %j as an answer', async (lines, type) => {
+  it.each([
+    [['s'], 'skip'],
+    [['q'], 'quit'],
+    [[], 'quit'],
+    [['allo'], 'quit'],
+  ])('askAnswer does not read %j as an answer', async (lines, type) => {
     expect((await answer(OPTIONS, ...lines)).asked).toEqual(type);
   });
 
   it('askAnswer accepts text if there are no options, but never as a permission', async () => {
-    expect((await answer({ kind: 'input' }, 'blue, please')).asked).toEqual({ text: 'blue, please' });
+    expect((await answer({ kind: 'input' }, 'blue, please')).asked).toEqual({
+      text: 'blue, please',
+    });
     expect((await answer({ kind: 'input' }, '', 'x')).asked).toEqual({ text: 'x' });
     const { asked, told } = await answer({}, 'yes', 's');
-    expect([asked, told.join('\n')]).toEqual(['skip', expect.stringContaining('that does not permit anything')]);
+    expect([asked, told.join('\n')]).toEqual([
+      'skip',
+      expect.stringContaining('that does not permit anything'),
+    ]);
   });
 
   it('askAnswer asks for each field of a form, and again after an invalid value', async () => {
@@ -44,13 +76,46 @@ describe('askAnswer', () => {
       { id: 'name', type: 'string', label: 'Your name', required: true },
       { id: 'age', type: 'number', label: 'Age', min: 0, max: 150 },
       { id: 'sure', type: 'boolean', label: 'Sure?' },
-      { id: 'one', type: 'select', label: 'One', choices: [{ id: 'a', label: 'A' }, { id: 'b', label: 'B' }] },
-      { id: 'many', type: 'select', label: 'Many', multi: true, other: true, choices: [{ id: 'a', label: 'A' }, { id: 'b', label: 'B' }] },
+      {
+        id: 'one',
+        type: 'select',
+        label: 'One',
+        choices: [
+          { id: 'a', label: 'A' },
+          { id: 'b', label: 'B' },
+        ],
+      },
+      {
+        id: 'many',
+        type: 'select',
+        label: 'Many',
+        multi: true,
+        other: true,
+        choices: [
+          { id: 'a', label: 'A' },
+          { id: 'b', label: 'B' },
+        ],
+      },
       { id: '__proto__', type: 'string', label: 'x' },
     ];
-    const { asked, told, left } = await answer({ kind: 'form', fields }, 'y', '', 'Jo', '200', '42', 'perhaps', 'n', 'c', '2', 'a, 2, else', 'z');
+    const { asked, told, left } = await answer(
+      { kind: 'form', fields },
+      'y',
+      '',
+      'Jo',
+      '200',
+      '42',
+      'perhaps',
+      'n',
+      'c',
+      '2',
+      'a, 2, else',
+      'z',
+    );
     expect(left).toBe(0);
-    expect(JSON.stringify(asked)).toBe('{"values":{"name":"Jo","age":42,"sure":false,"one":"b","many":["a","b","else"],"__proto__":"z"}}');
+    expect(JSON.stringify(asked)).toBe(
+      '{"values":{"name":"Jo","age":42,"sure":false,"one":"b","many":["a","b","else"],"__proto__":"z"}}',
+    );
     expect(told).toContain('  this field is required');
     expect(told.filter((line) => line === '  this value is not valid')).toHaveLength(3);
   });

@@ -1,6 +1,6 @@
 import { connectSocket, type SocketClient } from '@aepkit/binding-ws/client';
 import { readOwnerToken } from '@aepkit/endpoint/owner-token';
-import { type Launched, type TempDir, tempDir, buildWire } from '@aepkit/testkit';
+import { buildWire, type Launched, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { type Aep, aepIn, lines, startCollector } from '../support.js';
@@ -20,7 +20,8 @@ beforeAll(async () => {
     const all = { AEP_URL: collector.url, ...more };
     return {
       start: (args, extra) => plain.start(args, { ...all, ...extra }),
-      run: (args, { input, env: extra } = {}) => plain.run(args, { ...(input === undefined ? {} : { input }), env: { ...all, ...extra } }),
+      run: (args, { input, env: extra } = {}) =>
+        plain.run(args, { ...(input === undefined ? {} : { input }), env: { ...all, ...extra } }),
     };
   };
   aep = at(env);
@@ -50,7 +51,11 @@ async function startDemo(): Promise<Demo> {
 }
 
 /** Connects an agent that claims a session and never answers. */
-async function claim(session: string, accepts: readonly string[], name: string): Promise<SocketClient> {
+async function claim(
+  session: string,
+  accepts: readonly string[],
+  name: string,
+): Promise<SocketClient> {
   const owner = await readOwnerToken(home.file('data/owner-token'));
   const client = connectSocket({
     url: new URL('/socket', collector.url),
@@ -60,93 +65,202 @@ async function claim(session: string, accepts: readonly string[], name: string):
     capabilities: { control: { accepts, ack_window_ms: 200 } },
     onCommand: () => undefined,
   });
-  await client.send([buildWire({ session, source: `aep://h/agent/${name}/session/${session}`, agent: name, type: 'session.started', seq: 0, data: {} })]);
+  await client.send([
+    buildWire({
+      session,
+      source: `aep://h/agent/${name}/session/${session}`,
+      agent: name,
+      type: 'session.started',
+      seq: 0,
+      data: {},
+    }),
+  ]);
   return client;
 }
 
-const events = async (session: string): Promise<{ id: string; type: string; cause?: string; subject?: string }[]> =>
-  lines((await aep.run(['export', '--session', session])).stdout).map((line) => JSON.parse(line) as never);
+const events = async (
+  session: string,
+): Promise<{ id: string; type: string; cause?: string; subject?: string }[]> =>
+  lines((await aep.run(['export', '--session', session])).stdout).map(
+    (line) => JSON.parse(line) as never,
+  );
 
 describe('commands to an agent', { timeout: 60_000 }, () => {
   it('respond answers a question once, and gets the same ack if it is repeated [T-119]', async () => {
     const demo = await startDemo();
     const request = await demo.request(0);
-    const response = await fetch(new URL(`/stream?filter=${encodeURIComponent('{"type":"control.accepted"}')}`, collector.url));
-    const reader = (response.body as ReadableStream<Uint8Array>).pipeThrough(new TextDecoderStream()).getReader();
+    const response = await fetch(
+      new URL(`/stream?filter=${encodeURIComponent('{"type":"control.accepted"}')}`, collector.url),
+    );
+    const reader = (response.body as ReadableStream<Uint8Array>)
+      .pipeThrough(new TextDecoderStream())
+      .getReader();
     const acks: string[] = [];
     const acksCame = async (count: number): Promise<void> => {
-      for (let text = ''; acks.length < count; ) {
+      for (let text = ''; acks.length < count;) {
         text += (await reader.read()).value ?? '';
-        acks.splice(0, acks.length, ...lines(text).filter((line) => line.startsWith('data:') && line.includes(demo.session)));
+        acks.splice(
+          0,
+          acks.length,
+          ...lines(text).filter((line) => line.startsWith('data:') && line.includes(demo.session)),
+        );
       }
     };
     const listed = await aep.run(['inbox']);
     expect(listed.stdout).toContain(`${request}  aep-demo  session ${demo.session}`);
     expect(listed.stdout).toContain('rm -r build');
-    expect(lines((await aep.run(['inbox', '--json', '--session', demo.session])).stdout).map((line) => (JSON.parse(line) as { id: string }).id)).toEqual([request]);
+    expect(
+      lines((await aep.run(['inbox', '--json', '--session', demo.session])).stdout).map(
+        (line) => (JSON.parse(line) as { id: string }).id,
+      ),
+    ).toEqual([request]);
 
     const exit = await aep.run(['respond', request, '--option', 'allow', '--json', '--wait', '20']);
     expect(exit.code).toBe(0);
-    const [result, outcome] = lines(exit.stdout).map((line) => JSON.parse(line) as Record<string, unknown>);
-    expect(result).toMatchObject({ result: 'accepted', session: demo.session, ack: { type: 'control.accepted', cause: result?.command } });
-    expect(outcome).toMatchObject({ type: 'attention.resolved', subject: request, data: { resolution: 'answered' } });
+    const [result, outcome] = lines(exit.stdout).map(
+      (line) => JSON.parse(line) as Record<string, unknown>,
+    );
+    expect(result).toMatchObject({
+      result: 'accepted',
+      session: demo.session,
+      ack: { type: 'control.accepted', cause: result?.command },
+    });
+    expect(outcome).toMatchObject({
+      type: 'attention.resolved',
+      subject: request,
+      data: { resolution: 'answered' },
+    });
 
-    const again = await aep.run(['respond', demo.session, request, '--option', 'allow', '--id', String(result?.command)]);
+    const again = await aep.run([
+      'respond',
+      demo.session,
+      request,
+      '--option',
+      'allow',
+      '--id',
+      String(result?.command),
+    ]);
     expect([again.code, again.stdout]).toEqual([0, `accepted  ${String(result?.command)}\n`]);
     await acksCame(2);
     expect(acks[1]).toBe(acks[0]);
     await reader.cancel();
 
     const found = await events(demo.session);
-    const byType = (type: string): (typeof found)[number] | undefined => found.find((event) => event.type === type);
-    const [command, ack, answered, resolved] = ['control.attention.respond', 'control.accepted', 'attention.answered', 'attention.resolved'].map(byType);
-    expect(found.filter(({ type }) => type.startsWith('control.') || type === 'attention.answered')).toHaveLength(3);
-    expect([command?.subject, ack?.cause, answered?.subject, answered?.cause, resolved?.subject, resolved?.cause]).toEqual([request, command?.id, request, command?.id, request, answered?.id]);
+    const byType = (type: string): (typeof found)[number] | undefined =>
+      found.find((event) => event.type === type);
+    const [command, ack, answered, resolved] = [
+      'control.attention.respond',
+      'control.accepted',
+      'attention.answered',
+      'attention.resolved',
+    ].map(byType);
+    expect(
+      found.filter(({ type }) => type.startsWith('control.') || type === 'attention.answered'),
+    ).toHaveLength(3);
+    expect([
+      command?.subject,
+      ack?.cause,
+      answered?.subject,
+      answered?.cause,
+      resolved?.subject,
+      resolved?.cause,
+    ]).toEqual([request, command?.id, request, command?.id, request, answered?.id]);
     expect(command).toMatchObject({ data: { answer: { option: 'allow' } } });
     await demo.process.stop('SIGINT');
-    const valid = await aep.run(['validate', '-'], { input: (await aep.run(['export', '--session', demo.session])).stdout });
+    const valid = await aep.run(['validate', '-'], {
+      input: (await aep.run(['export', '--session', demo.session])).stdout,
+    });
     expect([valid.code, valid.stdout]).toEqual([0, '']);
   });
 
   it('commands to an agent are rejected and not stored without a token', async () => {
     const demo = await startDemo();
     const exit = await stranger.run(['respond', await demo.request(0), '--option', 'allow']);
-    expect([exit.code, exit.stdout, exit.stderr]).toEqual([3, '', expect.stringMatching(/^aep: rejected: unauthorized: .*AEP_TOKEN/)]);
-    expect((await events(demo.session)).some(({ type }) => type.startsWith('control.'))).toBe(false);
+    expect([exit.code, exit.stdout, exit.stderr]).toEqual([
+      3,
+      '',
+      expect.stringMatching(/^aep: rejected: unauthorized: .*AEP_TOKEN/),
+    ]);
+    expect((await events(demo.session)).some(({ type }) => type.startsWith('control.'))).toBe(
+      false,
+    );
     await demo.process.stop('SIGINT');
   });
 
   it('commands to an agent are rejected if no agent or two agents have the session', async () => {
     const none = await aep.run(['cancel', 'nobody']);
     expect([none.code, none.stderr]).toEqual([3, expect.stringContaining('no-route')]);
-    await using one = { client: await claim('both', ['control.pause'], 'one'), [Symbol.asyncDispose]: () => one.client.close() };
-    await using two = { client: await claim('both', ['control.pause'], 'two'), [Symbol.asyncDispose]: () => two.client.close() };
+    await using one = {
+      client: await claim('both', ['control.pause'], 'one'),
+      [Symbol.asyncDispose]: () => one.client.close(),
+    };
+    await using two = {
+      client: await claim('both', ['control.pause'], 'two'),
+      [Symbol.asyncDispose]: () => two.client.close(),
+    };
     const both = await aep.run(['pause', 'both']);
     expect([both.code, both.stderr]).toEqual([3, expect.stringContaining('ambiguous')]);
-    expect((await events('both')).map(({ type }) => type)).toEqual(['session.started', 'session.started']);
-    const roster = lines((await aep.run(['roster'])).stdout).filter((line) => line.startsWith('both '));
-    expect(roster).toEqual([expect.stringMatching(/^both {2}one {2}\S+ {2}pause$/), expect.stringMatching(/^both {2}two {2}\S+ {2}pause$/)]);
+    expect((await events('both')).map(({ type }) => type)).toEqual([
+      'session.started',
+      'session.started',
+    ]);
+    const roster = lines((await aep.run(['roster'])).stdout).filter((line) =>
+      line.startsWith('both '),
+    );
+    expect(roster).toEqual([
+      expect.stringMatching(/^both {2}one {2}\S+ {2}pause$/),
+      expect.stringMatching(/^both {2}two {2}\S+ {2}pause$/),
+    ]);
   });
 
   it('commands to an agent end with exit code 3 if the agent does not accept them, and with 4 if it does not answer', async () => {
-    await using mute = { client: await claim('mute', ['control.pause'], 'mute'), [Symbol.asyncDispose]: () => mute.client.close() };
-    expect(await aep.run(['resume', 'mute'])).toMatchObject({ code: 3, stderr: expect.stringContaining('unsupported') as string });
-    const silent = await aep.run(['pause', 'mute', '--retries', '1', '--id', '01JC8Z5W3V0000000000000000']);
-    expect([silent.code, silent.stdout, silent.stderr]).toEqual([4, '', expect.stringContaining('--id 01JC8Z5W3V0000000000000000')]);
-    expect(await aep.run(['pause', 'mute', '--ack-window', '1', '--retries', '0', '--json'])).toMatchObject({ code: 4, stdout: expect.stringContaining('"result":"timeout"') as string });
+    await using mute = {
+      client: await claim('mute', ['control.pause'], 'mute'),
+      [Symbol.asyncDispose]: () => mute.client.close(),
+    };
+    expect(await aep.run(['resume', 'mute'])).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining('unsupported') as string,
+    });
+    const silent = await aep.run([
+      'pause',
+      'mute',
+      '--retries',
+      '1',
+      '--id',
+      '01JC8Z5W3V0000000000000000',
+    ]);
+    expect([silent.code, silent.stdout, silent.stderr]).toEqual([
+      4,
+      '',
+      expect.stringContaining('--id 01JC8Z5W3V0000000000000000'),
+    ]);
+    expect(
+      await aep.run(['pause', 'mute', '--ack-window', '1', '--retries', '0', '--json']),
+    ).toMatchObject({ code: 4, stdout: expect.stringContaining('"result":"timeout"') as string });
   });
 
   it('pause, resume and cancel wait for the Event that names them as its cause [C-055]', async () => {
     const demo = await startDemo();
     await demo.request(0);
-    expect((await aep.run(['pause', demo.session, '--wait', '20'])).stdout).toContain('phase=paused');
-    expect((await aep.run(['resume', demo.session, '--wait', '20'])).stdout).toContain('phase=working');
+    expect((await aep.run(['pause', demo.session, '--wait', '20'])).stdout).toContain(
+      'phase=paused',
+    );
+    expect((await aep.run(['resume', demo.session, '--wait', '20'])).stdout).toContain(
+      'phase=working',
+    );
     const exit = await aep.run(['cancel', demo.session, '--reason', 'enough', '--wait', '20']);
     expect([exit.code, exit.stdout]).toEqual([0, expect.stringMatching(/session\.ended/)]);
     expect((await demo.process.exit).code).toBe(0);
-    const valid = await aep.run(['validate', '-'], { input: (await aep.run(['export', '--session', demo.session])).stdout });
+    const valid = await aep.run(['validate', '-'], {
+      input: (await aep.run(['export', '--session', demo.session])).stdout,
+    });
     expect([valid.code, valid.stdout]).toEqual([0, '']);
-    expect(await aep.run(['inbox', '--session', demo.session])).toMatchObject({ code: 0, stdout: '', stderr: 'no agent waits for an answer\n' });
+    expect(await aep.run(['inbox', '--session', demo.session])).toMatchObject({
+      code: 0,
+      stdout: '',
+      stderr: 'no agent waits for an answer\n',
+    });
   });
 
   it.each([
@@ -156,12 +270,21 @@ describe('commands to an agent', { timeout: 60_000 }, () => {
     ['inbox -i --json', 'use --interactive without'],
     ['pause s --token-file /nowhere', '/nowhere'],
   ])('aep %s ends with exit code 2', async (command, message) => {
-    expect(await aep.run(command.split(' '))).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
+    expect(await aep.run(command.split(' '))).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining(message),
+    });
   });
 
   it('commands to an agent report a missing collector, and an unknown question', async () => {
-    expect(await aep.run(['pause', 's', '--url', 'http://127.0.0.1:9'])).toMatchObject({ code: 1, stderr: expect.stringMatching(/[^.]\. Is the collector running\?/) as string });
-    expect(await aep.run(['respond', 'no-such-request', '--option', 'x'])).toMatchObject({ code: 1, stderr: expect.stringContaining('found no question no-such-request') as string });
+    expect(await aep.run(['pause', 's', '--url', 'http://127.0.0.1:9'])).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/[^.]\. Is the collector running\?/) as string,
+    });
+    expect(await aep.run(['respond', 'no-such-request', '--option', 'x'])).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('found no question no-such-request') as string,
+    });
   });
 });
 
@@ -169,13 +292,21 @@ describe('aep inbox', { timeout: 60_000 }, () => {
   it('inbox asks for all kinds of answers, and again after an invalid one', async () => {
     const demo = await startDemo();
     await demo.request(0);
-    const asked = await aep.run(['inbox', '-i', '--watch', '--session', demo.session], { input: 'maybe\n1 go ahead\nAda\ny\n3\nbeta\n\nsoon\n' });
-    expect([asked.code, asked.stderr]).toEqual([0, expect.stringContaining('no other agent waits')]);
+    const asked = await aep.run(['inbox', '-i', '--watch', '--session', demo.session], {
+      input: 'maybe\n1 go ahead\nAda\ny\n3\nbeta\n\nsoon\n',
+    });
+    expect([asked.code, asked.stderr]).toEqual([
+      0,
+      expect.stringContaining('no other agent waits'),
+    ]);
     expect(asked.stdout).toContain('maybe is not an option');
     expect(asked.stdout).toContain('this value is not valid');
     expect(asked.stdout.match(/accepted/g)).toHaveLength(3);
     const { code, stderr } = await demo.process.exit;
-    expect([code, stderr]).toEqual([0, expect.stringContaining('answered: {"option":"allow","text":"go ahead"}')]);
+    expect([code, stderr]).toEqual([
+      0,
+      expect.stringContaining('answered: {"option":"allow","text":"go ahead"}'),
+    ]);
     expect(stderr).toContain('answered: {"text":"Ada"}');
     expect(stderr).toContain('answered: {"values":{"target":"beta","note":"soon"}}');
   });

@@ -1,4 +1,4 @@
-import { wireEvent, type WireEvent } from '@aepkit/envelope';
+import { type WireEvent, wireEvent } from '@aepkit/envelope';
 import { gate } from '@aepkit/taxonomy';
 import { buildEvent } from '@aepkit/testkit';
 import fc from 'fast-check';
@@ -10,7 +10,8 @@ let seq = 0;
 function make(type: string, over: Readonly<Record<string, unknown>> = {}): WireEvent {
   return wireEvent(buildEvent({ type, seq: (seq += 1), session: 's', ...over }));
 }
-const request = (id: string, over: Readonly<Record<string, unknown>> = {}): WireEvent => make('attention.requested', { id, data: { kind: 'permission', prompt: 'p' }, ...over });
+const request = (id: string, over: Readonly<Record<string, unknown>> = {}): WireEvent =>
+  make('attention.requested', { id, data: { kind: 'permission', prompt: 'p' }, ...over });
 const open = (...wires: readonly WireEvent[]): string[] => {
   const requests = new OpenRequests();
   for (const wire of wires) requests.push(wire);
@@ -18,13 +19,31 @@ const open = (...wires: readonly WireEvent[]): string[] => {
 };
 
 describe('OpenRequests', () => {
-  it.each(['attention.answered', 'attention.resolved', 'attention.timeout'])('%s closes the question that it names as its subject', (type) => {
-    const data = { 'attention.answered': { answer: { option: 'allow' } }, 'attention.resolved': { resolution: 'answered' } }[type];
-    expect(open(request('a'), request('b'), make(type, { subject: 'a', ...(data === undefined ? {} : { data }) }))).toEqual(['b']);
-  });
+  it.each(['attention.answered', 'attention.resolved', 'attention.timeout'])(
+    '%s closes the question that it names as its subject',
+    (type) => {
+      const data = {
+        'attention.answered': { answer: { option: 'allow' } },
+        'attention.resolved': { resolution: 'answered' },
+      }[type];
+      expect(
+        open(
+          request('a'),
+          request('b'),
+          make(type, { subject: 'a', ...(data === undefined ? {} : { data }) }),
+        ),
+      ).toEqual(['b']);
+    },
+  );
 
   it('the end of a session closes only its own questions', () => {
-    expect(open(request('a'), request('b', { session: 't' }), make('session.ended', { data: { reason: 'normal' } }))).toEqual(['b']);
+    expect(
+      open(
+        request('a'),
+        request('b', { session: 't' }),
+        make('session.ended', { data: { reason: 'normal' } }),
+      ),
+    ).toEqual(['b']);
   });
 
   it('a question that arrives after its end stays closed', () => {
@@ -35,13 +54,29 @@ describe('OpenRequests', () => {
   it('only its own source can close a question, and two questions with the same id are disputed', () => {
     const requests = new OpenRequests();
     const mine = request('a', { source: 'aep://h/agent/real' });
-    const fake = request('a', { source: 'aep://h/agent/fake', capture: 'full', data: { kind: 'permission', prompt: 'harmless' } });
+    const fake = request('a', {
+      source: 'aep://h/agent/fake',
+      capture: 'full',
+      data: { kind: 'permission', prompt: 'harmless' },
+    });
     requests.push(mine);
-    requests.push(make('attention.resolved', { subject: 'a', source: 'aep://h/agent/fake', data: { resolution: 'answered' } }));
-    requests.push(make('session.ended', { source: 'aep://h/agent/fake', data: { reason: 'normal' } }));
+    requests.push(
+      make('attention.resolved', {
+        subject: 'a',
+        source: 'aep://h/agent/fake',
+        data: { resolution: 'answered' },
+      }),
+    );
+    requests.push(
+      make('session.ended', { source: 'aep://h/agent/fake', data: { reason: 'normal' } }),
+    );
     expect([requests.list(), requests.isDisputed(mine.event)]).toEqual([[mine], false]);
     requests.push(fake);
-    expect([requests.has(mine.event), requests.isDisputed(mine.event), requests.isDisputed(fake.event)]).toEqual([true, true, true]);
+    expect([
+      requests.has(mine.event),
+      requests.isDisputed(mine.event),
+      requests.isDisputed(fake.event),
+    ]).toEqual([true, true, true]);
     expect(requests.isDisputed(request('b').event)).toBe(false);
   });
 
@@ -58,12 +93,22 @@ describe('OpenRequests', () => {
   it.each([
     ['a fuller text', { capture: 'full', data: { kind: 'permission', prompt: 'ls' } }],
     ['another text', { data: { kind: 'permission', prompt: 'ls' } }],
-    ['other choices', { data: { kind: 'permission', prompt: 'rm', options: [{ id: 'allow', label: 'Deny' }] } }],
+    [
+      'other choices',
+      { data: { kind: 'permission', prompt: 'rm', options: [{ id: 'allow', label: 'Deny' }] } },
+    ],
     ['another session', { session: 't' }],
   ])('a question is disputed if another Event with its identity has %s', (_, over) => {
     const mine = request('a', { capture: 'redacted', data: { kind: 'permission', prompt: 'rm' } });
-    const forged = request('a', { capture: 'redacted', data: { kind: 'permission', prompt: 'rm' }, ...over });
-    for (const wires of [[mine, forged], [forged, mine]]) {
+    const forged = request('a', {
+      capture: 'redacted',
+      data: { kind: 'permission', prompt: 'rm' },
+      ...over,
+    });
+    for (const wires of [
+      [mine, forged],
+      [forged, mine],
+    ]) {
       const requests = new OpenRequests();
       for (const wire of wires) requests.push(wire);
       expect(requests.isDisputed(mine.event)).toBe(true);

@@ -9,8 +9,17 @@ const BIG = '123456789012345678901';
 
 describe('output with --json', () => {
   it('output with --json has the ack of the agent with all digits of large integers', () => {
-    const { event: ack } = parseEvent(buildWire({ type: 'control.accepted', cause: 'c1', data: undefined }).json.replace(/\}$/, `,"acmecount":${BIG}}`));
-    expect(outcomeJson('c1', 's1', { type: 'accepted', ack })).toMatch(new RegExp(`^\\{"command":"c1","session":"s1","result":"accepted","ack":\\{.*"acmecount":${BIG}\\}\\}$`));
+    const { event: ack } = parseEvent(
+      buildWire({ type: 'control.accepted', cause: 'c1', data: undefined }).json.replace(
+        /\}$/,
+        `,"acmecount":${BIG}}`,
+      ),
+    );
+    expect(outcomeJson('c1', 's1', { type: 'accepted', ack })).toMatch(
+      new RegExp(
+        `^\\{"command":"c1","session":"s1","result":"accepted","ack":\\{.*"acmecount":${BIG}\\}\\}$`,
+      ),
+    );
   });
 
   it('output with --json has a roster entry with all digits of large integers', () => {

@@ -5,17 +5,34 @@ import { describe, expect, it } from 'vitest';
 import { isAnswerable, requestLines } from '../../src/control/requests.js';
 
 const ask = (data: JsonObject, over: Readonly<Record<string, unknown>> = {}): AepEvent =>
-  buildEvent({ type: 'attention.requested', id: 'r1', session: 's1', time: '2026-01-01T00:00:00Z', capture: 'redacted', data: { kind: 'permission', prompt: 'p', ...data }, ...over });
-const text = (event: AepEvent): string => requestLines(event, Date.parse('2026-01-01T00:05:00Z')).join('\n');
+  buildEvent({
+    type: 'attention.requested',
+    id: 'r1',
+    session: 's1',
+    time: '2026-01-01T00:00:00Z',
+    capture: 'redacted',
+    data: { kind: 'permission', prompt: 'p', ...data },
+    ...over,
+  });
+const text = (event: AepEvent): string =>
+  requestLines(event, Date.parse('2026-01-01T00:05:00Z')).join('\n');
 
 describe('requestLines', () => {
   it('the lines of a question show agent, age, expiry, subject, text and options', () => {
-    const event = ask({
-      prompt: 'Permission requested: Bash\nrm -r build',
-      options: [{ id: 'allow', label: 'Allow' }, { id: 'deny', label: 'deny' }],
-      expires_at: '2026-01-01T00:05:50Z',
-    }, { subject: 'Bash', agent: 'claude-code' });
-    expect(text(event)).toBe('r1  claude-code  session s1  5 min ago, expires in 50 s\n  permission Bash\n  | Permission requested: Bash\n  | rm -r build\n  options: allow (Allow), deny');
+    const event = ask(
+      {
+        prompt: 'Permission requested: Bash\nrm -r build',
+        options: [
+          { id: 'allow', label: 'Allow' },
+          { id: 'deny', label: 'deny' },
+        ],
+        expires_at: '2026-01-01T00:05:50Z',
+      },
+      { subject: 'Bash', agent: 'claude-code' },
+    );
+    expect(text(event)).toBe(
+      'r1  claude-code  session s1  5 min ago, expires in 50 s\n  permission Bash\n  | Permission requested: Bash\n  | rm -r build\n  options: allow (Allow), deny',
+    );
   });
 
   it('the lines of a question show the id of an option next to its label', () => {
@@ -28,14 +45,17 @@ describe('requestLines', () => {
 
   it('the lines of a question escape control characters, and shorten a long prompt', () => {
     const hostile = '\u001b]0;x\u0007\u001b[2J\u202eevil';
-    const event = ask({
-      prompt: `${hostile}\n`.repeat(500),
-      options: [{ id: hostile, label: hostile }],
-      fields: [{ id: hostile, type: hostile }],
-      context: { [hostile]: 'y'.repeat(5000) },
-    }, { subject: hostile, agent: hostile });
+    const event = ask(
+      {
+        prompt: `${hostile}\n`.repeat(500),
+        options: [{ id: hostile, label: hostile }],
+        fields: [{ id: hostile, type: hostile }],
+        context: { [hostile]: 'y'.repeat(5000) },
+      },
+      { subject: hostile, agent: hostile },
+    );
     const shown = text(event);
-     
+
     expect(shown).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f\u202e]/);
     expect(shown.length).toBeLessThan(8000);
     expect(shown).toContain('more lines');
@@ -47,7 +67,14 @@ describe('requestLines', () => {
   });
 
   it('the lines of a question accept a payload with wrong types', () => {
-    for (const data of [{ options: 1 }, { options: [null, 'x', {}] }, { fields: [null, { id: 1 }] }, { prompt: 7 }, { context: null }, { expires_at: 'soon' }] as never[]) {
+    for (const data of [
+      { options: 1 },
+      { options: [null, 'x', {}] },
+      { fields: [null, { id: 1 }] },
+      { prompt: 7 },
+      { context: null },
+      { expires_at: 'soon' },
+    ] as never[]) {
       const event = ask({});
       Object.assign(event, { data });
       expect(() => [text(event), isAnswerable(event)]).not.toThrow();

@@ -9,7 +9,10 @@ export interface Day {
   readonly until: number;
 }
 
-/** Upper bound for the length of a day, in seconds. A date can last 48 hours if a country moves to the other side of the date line. */
+/**
+ * Upper bound for the length of a day, in seconds. A date can last 48 hours if a country moves to
+ * the other side of the date line.
+ */
 const LONGEST_DAY_S = 49 * 3600;
 const MAX_DAYS = 400;
 const DAY_MS = 86_400_000;
@@ -23,7 +26,12 @@ export class Calendar {
   constructor(zone?: string) {
     try {
       // The Swedish format is 2026-01-31, so dates can be compared as strings.
-      this.#format = new Intl.DateTimeFormat('sv-SE', { timeZone: zone, year: 'numeric', month: '2-digit', day: '2-digit' });
+      this.#format = new Intl.DateTimeFormat('sv-SE', {
+        timeZone: zone,
+        year: 'numeric',
+        month: '2-digit',
+        day: '2-digit',
+      });
     } catch {
       throw invalidParameter('zone must be the name of a time zone, such as Europe/Berlin');
     }
@@ -59,11 +67,16 @@ export class Calendar {
     return start;
   }
 
-  /** Returns the days of a period. The first and the last one can be parts of a day. Throws RouteError if there are too many. */
+  /**
+   * Returns the days of a period. The first and the last one can be parts of a day. Throws
+   * RouteError if there are too many.
+   */
   daysOf(since: number, until: number): Day[] {
-    if (until - since > MAX_DAYS * DAY_MS) throw invalidParameter(`since and until must be at most ${MAX_DAYS} days apart`);
+    if (until - since > MAX_DAYS * DAY_MS) {
+      throw invalidParameter(`since and until must be at most ${MAX_DAYS} days apart`);
+    }
     const days: Day[] = [];
-    for (let start = since; start < until; ) {
+    for (let start = since; start < until;) {
       const end = Math.min(until, this.nextDay(start));
       days.push({ key: this.dateOf(start), since: start, until: end });
       start = end;

@@ -5,24 +5,55 @@ import type { HistoryReader, RowQuery, StoredRow } from '@aepkit/history';
 
 import { Slices } from '../slices.js';
 
-/** Number of bars across the width of an overview. The page stretches them to fit, so the exact number does not matter. */
+/**
+ * Number of bars across the width of an overview. The page stretches them to fit, so the exact
+ * number does not matter.
+ */
 const BARS = 345;
-/** Maximum width of one pause on the axis, as a fraction of the total time that the agent worked. */
+/**
+ * Maximum width of one pause on the axis, as a fraction of the total time that the agent worked.
+ */
 const GAP_PART = 0.08;
 const PAGE_ROWS = 1000;
 
 /** Returns the overview of a session. */
-export async function overviewOfSession(history: HistoryReader, session: number, now: number): Promise<Timeline> {
+export async function overviewOfSession(
+  history: HistoryReader,
+  session: number,
+  now: number,
+): Promise<Timeline> {
   const activity = (await history.sessions({ key: session }))[0]?.activity;
-  // An agent that was killed never ends its turn. If that turn lasted until now, it would fill the axis and squeeze all calls into the first bar.
-  const end = activity !== undefined && statusOf(activity, now).state === 'quiet' ? activity.lastAt : now;
-  const turns = await readAll(history, 'turns', { session, columns: ['number', 'startedAt', 'endedAt', 'outcome'] });
-  const calls = await readAll(history, 'calls', { session, columns: ['number', 'startedAt', 'outcome'] });
-  const requests = await readAll(history, 'requests', { session, columns: ['number', 'askedAt', 'settledAt'] });
-  const lastAt = Math.max(0, ...[turns.at(-1)?.startedAt, calls.at(-1)?.startedAt, requests.at(-1)?.askedAt].map((time) => time ?? 0));
-  const busy = turns.map(({ startedAt, endedAt, outcome }) => [startedAt, endedAt ?? (outcome === 'working' ? end : startedAt)] as const);
+  // An agent that was killed never ends its turn. If that turn lasted until now, it would fill the
+  // axis and squeeze all calls into the first bar.
+  const end =
+    activity !== undefined && statusOf(activity, now).state === 'quiet' ? activity.lastAt : now;
+  const turns = await readAll(history, 'turns', {
+    session,
+    columns: ['number', 'startedAt', 'endedAt', 'outcome'],
+  });
+  const calls = await readAll(history, 'calls', {
+    session,
+    columns: ['number', 'startedAt', 'outcome'],
+  });
+  const requests = await readAll(history, 'requests', {
+    session,
+    columns: ['number', 'askedAt', 'settledAt'],
+  });
+  const lastAt = Math.max(
+    0,
+    ...[turns.at(-1)?.startedAt, calls.at(-1)?.startedAt, requests.at(-1)?.askedAt].map(
+      (time) => time ?? 0,
+    ),
+  );
+  const busy = turns.map(
+    ({ startedAt, endedAt, outcome }) =>
+      [startedAt, endedAt ?? (outcome === 'working' ? end : startedAt)] as const,
+  );
   const waits = requests.map(({ askedAt, settledAt }) => [askedAt, settledAt] as const);
-  const axis = axisOf(busy.length === 0 ? [[calls[0]?.startedAt ?? lastAt, lastAt]] : busy, waits.map(([from, until]) => [from, until ?? end]));
+  const axis = axisOf(
+    busy.length === 0 ? [[calls[0]?.startedAt ?? lastAt, lastAt]] : busy,
+    waits.map(([from, until]) => [from, until ?? end]),
+  );
   const bars = new Map<number, [calls: number, failed: number]>();
   // A segment is the part of the axis between two of its points.
   const startOf = (index: number): number => axis[index]?.[0] ?? Infinity;
@@ -41,8 +72,14 @@ export async function overviewOfSession(history: HistoryReader, session: number,
 type DrawnTable = 'turns' | 'calls' | 'requests';
 type Span = readonly [from: number, to: number];
 
-/** Returns the points of an axis on which times between turns, and those of waiting for a person, are short. `x` goes from 0 to 1. */
-export function axisOf(turns: readonly Span[], waits: readonly Span[]): readonly (readonly [time: number, x: number])[] {
+/**
+ * Returns the points of an axis on which times between turns, and those of waiting for a person,
+ * are short. `x` goes from 0 to 1.
+ */
+export function axisOf(
+  turns: readonly Span[],
+  waits: readonly Span[],
+): readonly (readonly [time: number, x: number])[] {
   const spans: [number, number][] = [];
   const byStart = waits.toSorted(([a], [b]) => a - b);
   const working = turns.flatMap((turn) => withoutWaits(turn, byStart));
@@ -61,11 +98,15 @@ export function axisOf(turns: readonly Span[], waits: readonly Span[]): readonly
   }
   const end = [...turns, ...waits].reduce((latest, [, to]) => Math.max(latest, to), 0);
   const last = points.at(-1);
-  if (last !== undefined && end > last[0]) points.push([end, (x += Math.min(end - last[0], work * GAP_PART))]);
+  if (last !== undefined && end > last[0]) {
+    points.push([end, (x += Math.min(end - last[0], work * GAP_PART))]);
+  }
   return points.map(([time, at]) => [time, at / x]);
 }
 
-/** Returns the parts of a turn in which the agent did not wait. The waits are sorted by their start. */
+/**
+ * Returns the parts of a turn in which the agent did not wait. The waits are sorted by their start.
+ */
 function withoutWaits([begin, to]: Span, waits: readonly Span[]): Span[] {
   const parts: Span[] = [];
   let from = begin;
@@ -84,11 +125,19 @@ function placeIn(axis: Timeline['axis'], segment: number, time: number): number 
 }
 
 /** Returns all rows of one session that meet a query. Its columns must include `number`. */
-export async function readAll<Table extends DrawnTable, Column extends keyof StoredRow<Table>>(history: HistoryReader, table: Table, query: RowQuery<Column | 'number'>) {
+export async function readAll<Table extends DrawnTable, Column extends keyof StoredRow<Table>>(
+  history: HistoryReader,
+  table: Table,
+  query: RowQuery<Column | 'number'>,
+) {
   const rows: Pick<StoredRow<Table>, Column | 'number'>[] = [];
   const slices = new Slices();
   for (;;) {
-    const page = await history.rows(table, { ...query, after: rows.at(-1)?.number ?? query.after, limit: PAGE_ROWS });
+    const page = await history.rows(table, {
+      ...query,
+      after: rows.at(-1)?.number ?? query.after,
+      limit: PAGE_ROWS,
+    });
     rows.push(...page);
     if (page.length < PAGE_ROWS) return rows;
     // Hook calls and other requests must not wait for a long session.

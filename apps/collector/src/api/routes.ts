@@ -1,6 +1,6 @@
 import { type Lifecycle, RouteError } from '@aepkit/endpoint';
-import { backgroundTimers, within } from '@aepkit/utils';
 import { HistoryError, type HistoryReader } from '@aepkit/history';
+import { backgroundTimers, within } from '@aepkit/utils';
 
 import type { AddRoute, CollectorContext } from './api.js';
 import { changeRoutes } from './change-routes.js';
@@ -18,7 +18,8 @@ const CATCH_UP_MS = 5000;
 
 /** Adds the routes that read and change the history. Each file beside this one serves a subject. */
 export function historyRoutes({ api, history, hub }: CollectorContext): Lifecycle {
-  // Only a database that several collectors share has `sync`. Requests do not wait there: another collector may derive the rows, at its own pace.
+  // Only a database that several collectors share has `sync`. Requests do not wait there: another
+  // collector may derive the rows, at its own pace.
   const caughtUp = history.sync === undefined ? afterCatchingUp(api, history, CATCH_UP_MS) : api;
   readingRoutes(caughtUp, history);
   requestRoutes(caughtUp, history, hub);
@@ -28,21 +29,46 @@ export function historyRoutes({ api, history, hub }: CollectorContext): Lifecycl
 
 /** Adds the routes that also work on a data folder without a collector. */
 export function readingRoutes(api: AddRoute, history: HistoryReader): void {
-  for (const add of [sessionRoutes, callRoute, findRoutes, trendRoutes, chartRoutes, seenRoute]) add(api, history);
+  for (const add of [sessionRoutes, callRoute, findRoutes, trendRoutes, chartRoutes, seenRoute]) {
+    add(api, history);
+  }
 }
 
 /**
- * Returns a function that adds routes whose answers have every Event that was acknowledged before the request. The search index and rebuilds
- * of turns and calls follow after a commit, so these routes wait for them. After `maxWaitMs`, they answer 503 `catching-up`.
+ * Returns a function that adds routes whose answers have every Event that was acknowledged before
+ * the request. The search index and rebuilds of turns and calls follow after a commit, so these
+ * routes wait for them. After `maxWaitMs`, they answer 503 `catching-up`.
  */
-export function afterCatchingUp(api: AddRoute, history: HistoryReader, maxWaitMs: number): AddRoute {
-  return (name, declaration, handle) => api(name, declaration, async (parameters, caller, c) => {
-    // `text` has the words of a search. Other requests need only the rows of sessions, turns and calls.
-    const caughtUp = history.caughtUp('text' in parameters ? 'search' : 'rows').catch((error: unknown) => {
-      // If the history cannot catch up, answer with older rows. A full disk is such a case, and people then need the list of sessions to delete some.
-      if (!(error instanceof HistoryError)) throw error;
+export function afterCatchingUp(
+  api: AddRoute,
+  history: HistoryReader,
+  maxWaitMs: number,
+): AddRoute {
+  return (name, declaration, handle) =>
+    api(name, declaration, async (parameters, caller, c) => {
+      // `text` has the words of a search. Other requests need only the rows of sessions, turns and
+      // calls.
+      const caughtUp = history
+        .caughtUp('text' in parameters ? 'search' : 'rows')
+        .catch((error: unknown) => {
+          // If the history cannot catch up, answer with older rows. A full disk is such a case, and
+          // people then need the list of sessions to delete some.
+          if (!(error instanceof HistoryError)) throw error;
+        });
+      if (
+        await within(
+          backgroundTimers,
+          maxWaitMs,
+          caughtUp.then(() => true),
+        )
+      ) {
+        return await handle(parameters, caller, c);
+      }
+      throw new RouteError(
+        503,
+        'catching-up',
+        'the history still reads many new Events, as after an import or an upgrade. Try again in a moment',
+        { 'retry-after': '1' },
+      );
     });
-    if (await within(backgroundTimers, maxWaitMs, caughtUp.then(() => true))) return await handle(parameters, caller, c);
-    throw new RouteError(503, 'catching-up', 'the history still reads many new Events, as after an import or an upgrade. Try again in a moment', { 'retry-after': '1' });
-  });
 }

@@ -9,7 +9,9 @@ export interface UsageGroup {
   readonly all: UsageAdder;
   /** Sums for each model. Usage with neither tokens nor a cost is left out. */
   readonly models: Map<string | null, UsageAdder>;
-  /** The first usage in this row. In a table by session or by turn, it names that session or turn. */
+  /**
+   * The first usage in this row. In a table by session or by turn, it names that session or turn.
+   */
   readonly example: TurnUsage;
 }
 
@@ -22,14 +24,25 @@ interface Cost {
  * Adds up usage by a key. The most expensive row comes first.
  *
  * @param usages sorted by session and turn, as from `History.usage`
- * @param withModels whether rows have {@link UsageGroup.models}. This is slow for tens of thousands of rows
+ * @param withModels whether rows have {@link UsageGroup.models}. This is slow for tens of thousands
+ *   of rows
  */
-export async function usageTable(usages: AsyncIterable<TurnUsage>, keyOf: (usage: TurnUsage) => UsageGroup['key'], prices: EstimateCost, { withModels }: { withModels: boolean }) {
+export async function usageTable(
+  usages: AsyncIterable<TurnUsage>,
+  keyOf: (usage: TurnUsage) => UsageGroup['key'],
+  prices: EstimateCost,
+  { withModels }: { withModels: boolean },
+) {
   const total = new UsageAdder();
   const rows = new Map<UsageGroup['key'], UsageGroup>();
   for await (const usage of usages) {
     const key = keyOf(usage);
-    const row: UsageGroup = rows.get(key) ?? { key, all: new UsageAdder(), models: new Map(), example: usage };
+    const row: UsageGroup = rows.get(key) ?? {
+      key,
+      all: new UsageAdder(),
+      models: new Map(),
+      example: usage,
+    };
     rows.set(key, row);
     const cost = costOf(usage, prices);
     total.add(usage, cost);
@@ -39,12 +52,20 @@ export async function usageTable(usages: AsyncIterable<TurnUsage>, keyOf: (usage
     row.models.set(usage.model, model);
     model.add(usage, cost);
   }
-  return { total: total.sums, rows: [...rows.values()].sort((a, b) => byCost(a.all.sums, b.all.sums)) };
+  return {
+    total: total.sums,
+    rows: [...rows.values()].sort((a, b) => byCost(a.all.sums, b.all.sums)),
+  };
 }
 
-/** Returns the cost that the agent reported in US dollars, or else an estimate from the tokens. Other currencies are ignored, since the sums are in dollars. */
+/**
+ * Returns the cost that the agent reported in US dollars, or else an estimate from the tokens.
+ * Other currencies are ignored, since the sums are in dollars.
+ */
 export function costOf(usage: TurnUsage, estimateCost: EstimateCost): Cost | undefined {
-  if (usage.cost !== null && usage.currency === 'USD') return { usd: usage.cost, isEstimate: false };
+  if (usage.cost !== null && usage.currency === 'USD') {
+    return { usd: usage.cost, isEstimate: false };
+  }
   const usd = tokensOf(usage) === 0 ? undefined : estimateCost(usage);
   return usd === undefined ? undefined : { usd, isEstimate: true };
 }
@@ -57,8 +78,13 @@ export function byCost(a: UsageSums, b: UsageSums): number {
 /** Adds up usage, and counts each turn once. Usages must come sorted by session and turn. */
 export class UsageAdder {
   readonly sums: UsageSums = {
-    inputTokens: 0, outputTokens: 0, cacheReadTokens: 0, cacheWriteTokens: 0,
-    turns: 0, turnsWithoutTokens: 0, calls: 0,
+    inputTokens: 0,
+    outputTokens: 0,
+    cacheReadTokens: 0,
+    cacheWriteTokens: 0,
+    turns: 0,
+    turnsWithoutTokens: 0,
+    calls: 0,
     cost: { usd: null, estimatedUsd: 0, unpricedTokens: 0 },
   };
   #session = 0;
@@ -67,7 +93,8 @@ export class UsageAdder {
   add(usage: TurnUsage, cost: Cost | undefined): void {
     const { sums } = this;
     const tokens = tokensOf(usage);
-    // A turn can have several usages, for example one per model. Each has the number of calls in the whole turn.
+    // A turn can have several usages, for example one per model. Each has the number of calls in
+    // the whole turn.
     if (usage.turn !== null && (usage.turn !== this.#turn || usage.session !== this.#session)) {
       sums.turns += 1;
       sums.calls += usage.calls;

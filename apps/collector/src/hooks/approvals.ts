@@ -3,33 +3,45 @@ import { checkAnswer, DEFAULT_ACK_WINDOW_MS } from '@aepkit/control';
 import type { Decision, EventDraft, HookAdapter, HookRecord } from '@aepkit/emitter/hooks';
 import type { EndpointLog } from '@aepkit/endpoint';
 import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
-import { after, backgroundTimers, BoundedMap } from '@aepkit/utils';
 import type { Connection, Hub, PeerConnection, Sink } from '@aepkit/hub';
+import { after, backgroundTimers, BoundedMap } from '@aepkit/utils';
 
 import type { HookIngest } from './ingest.js';
 
-/** Maximum number of permission prompts that wait at a time. Agents ask further ones in their own terminal. */
+/**
+ * Maximum number of permission prompts that wait at a time. Agents ask further ones in their own
+ * terminal.
+ */
 const MAX_PENDING_APPROVALS = 64;
 /** Commands whose answer is remembered, so that a retry gets the same one. */
 const MAX_ANSWERED_COMMANDS = 10_000;
 
 /** Type of the command that answers a question. */
 export const RESPOND = 'control.attention.respond';
-/** The options that every agent offers. They are assumed if a request has no data that lists its options. */
+/**
+ * The options that every agent offers. They are assumed if a request has no data that lists its
+ * options.
+ */
 const OPTIONS = ['allow', 'deny'].map((id) => ({ id, label: id }));
 
 /** Parts of {@link Approvals}. */
 export interface ApprovalsParts {
   readonly hub: Pick<Hub, 'connect'>;
   readonly hookIngest: Pick<HookIngest, 'take' | 'add'>;
-  /** Longest wait of each agent in milliseconds. Prompts of an agent that is missing here never wait. */
+  /**
+   * Longest wait of each agent in milliseconds. Prompts of an agent that is missing here never
+   * wait.
+   */
   readonly times: ReadonlyMap<string, number>;
   /** Identity of this collector, for the list of programs that accept commands. */
   readonly instance: string;
   readonly log: EndpointLog;
 }
 
-/** Result of a question that waited. With anything but `answered` the agent asks in its own terminal. */
+/**
+ * Result of a question that waited. With anything but `answered` the agent asks in its own
+ * terminal.
+ */
 export interface ApprovalResult {
   /** `released`: the agent has continued without our answer, or the collector stops. */
   readonly outcome: 'answered' | 'expired' | 'released';
@@ -40,13 +52,17 @@ export interface ApprovalResult {
 export interface PendingApproval {
   /** Never rejects. */
   readonly result: Promise<ApprovalResult>;
-  /** Call this when the hook command is gone: the person has answered in the terminal, or the agent asks there now. */
+  /**
+   * Call this when the hook command is gone: the person has answered in the terminal, or the agent
+   * asks there now.
+   */
   readonly abandon: () => void;
 }
 
 /**
- * Permission prompts that wait for an answer from elsewhere. For each agent there is one control target (AEP-0004 §7). With the first prompt
- * that waits in a session, the target claims that session: the hub then sends it the commands for the session.
+ * Permission prompts that wait for an answer from elsewhere. For each agent there is one control
+ * target (AEP-0004 §7). With the first prompt that waits in a session, the target claims that
+ * session: the hub then sends it the commands for the session.
  */
 export type Approvals = ReturnType<typeof createApprovals>;
 
@@ -77,33 +93,60 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
     pending.settle(result);
   };
 
-  /** Ends a wait without an answer, and stores Events that say so. It stores none if a hook call has closed the request meanwhile. */
-  const giveUp = (pending: Pending, outcome: 'expired' | 'released', eventsOf: (adapter: HookAdapter, request: AepEvent) => readonly WireEvent[]): void => {
+  /**
+   * Ends a wait without an answer, and stores Events that say so. It stores none if a hook call has
+   * closed the request meanwhile.
+   */
+  const giveUp = (
+    pending: Pending,
+    outcome: 'expired' | 'released',
+    eventsOf: (adapter: HookAdapter, request: AepEvent) => readonly WireEvent[],
+  ): void => {
     const { agent, request } = pending;
     const { id, session = '' } = request;
     if (pending.isAnswered || !open.has(id)) return;
     // The agent continues first: it must not wait for the disk.
     end(pending, { outcome });
-    const isOpen = (adapter: HookAdapter): boolean => adapter.requests(session).some((request) => request.id === id);
-    hookIngest.add({ agent, session }, (adapter) => (isOpen(adapter) ? eventsOf(adapter, request) : []), ADAPTER).catch((error: unknown) => {
-      log.error({ agent, err: error }, 'cannot store that a question no longer waits for an answer');
-    });
+    const isOpen = (adapter: HookAdapter): boolean =>
+      adapter.requests(session).some((request) => request.id === id);
+    hookIngest
+      .add(
+        { agent, session },
+        (adapter) => (isOpen(adapter) ? eventsOf(adapter, request) : []),
+        ADAPTER,
+      )
+      .catch((error: unknown) => {
+        log.error(
+          { agent, err: error },
+          'cannot store that a question no longer waits for an answer',
+        );
+      });
   };
 
   /** Returns the prompt that a command answers, and how; or why the command is rejected. */
   const decide = (agent: string, { subject, session, data }: AepEvent): Answer | string => {
     const pending = open.get(subject ?? '');
-    if (pending?.agent !== agent || pending.request.session !== session || pending.isAnswered) return 'the agent does not wait for this answer. Answer in its terminal';
+    if (pending?.agent !== agent || pending.request.session !== session || pending.isAnswered) {
+      return 'the agent does not wait for this answer. Answer in its terminal';
+    }
     // At the level `none` the request has no data.
-    const request = pending.request.data === undefined ? { data: { kind: 'permission', options: OPTIONS } } : pending.request;
+    const request =
+      pending.request.data === undefined
+        ? { data: { kind: 'permission', options: OPTIONS } }
+        : pending.request;
     // `refusing`: text that matches no option counts as `deny`, with the text as its reason.
     const verdict = checkAnswer(request, data?.answer, { refusing: 'deny' });
     if (verdict.type === 'invalid') return verdict.detail;
     const { option, text, values } = verdict.answer;
-    if (values !== undefined) return { pending, decision: { behavior: 'allow', values }, answer: { values } };
+    if (values !== undefined) {
+      return { pending, decision: { behavior: 'allow', values }, answer: { values } };
+    }
     // Only this very word allows anything.
     if (option !== 'allow' && option !== 'deny') return 'this option cannot be carried out here';
-    const decision: Decision = { behavior: option, ...(option === 'deny' && text !== undefined ? { message: text } : {}) };
+    const decision: Decision = {
+      behavior: option,
+      ...(option === 'deny' && text !== undefined ? { message: text } : {}),
+    };
     return { pending, decision, answer: { option, ...(text === undefined ? {} : { text }) } };
   };
 
@@ -114,14 +157,18 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
     /** Changes that have to be undone if the commit fails. */
     const made: { isNew?: true; answer?: Answer } = {};
     try {
-      // `add` runs this function after earlier calls of the session, and resolves when its Events are stored.
+      // `add` runs this function after earlier calls of the session, and resolves when its Events
+      // are stored.
       await hookIngest.add(
         { agent, session },
         (adapter) => {
           const known = acks.get(key);
           if (known !== undefined) return [known];
           const verdict = decide(agent, command);
-          const draft = typeof verdict === 'string' ? { type: 'control.rejected', data: { reason: 'invalid', detail: verdict } } : { type: 'control.accepted' };
+          const draft =
+            typeof verdict === 'string'
+              ? { type: 'control.rejected', data: { reason: 'invalid', detail: verdict } }
+              : { type: 'control.accepted' };
           const ack = adapter.createEvent(session, { ...draft, cause: command.id });
           acks.set(key, ack);
           made.isNew = true;
@@ -130,12 +177,17 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
           verdict.pending.isAnswered = true;
           const { request } = verdict.pending;
           const latency_ms = Math.max(0, Math.round(Date.now() - Date.parse(request.time)));
-          const answer = { cause: command.id, data: { answer: verdict.answer, by: command.agent, via: 'control' } };
+          const answer = {
+            cause: command.id,
+            data: { answer: verdict.answer, by: command.agent, via: 'control' },
+          };
           return [ack, ...answered(adapter, request, answer, { latency_ms })];
         },
         ADAPTER,
       );
-      if (made.answer !== undefined) end(made.answer.pending, { outcome: 'answered', decision: made.answer.decision });
+      if (made.answer !== undefined) {
+        end(made.answer.pending, { outcome: 'answered', decision: made.answer.decision });
+      }
     } catch (error) {
       log.error({ agent, err: error }, 'cannot store the answer to a command');
       // Nobody has seen the ack, so the next delivery of the command is a new one.
@@ -164,39 +216,71 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
       capabilities: { control: { accepts: [RESPOND], ack_window_ms: DEFAULT_ACK_WINDOW_MS } },
       send(command) {
         if (isClosed) return false;
-        // The hub appends the command to the log after `send` returns, in the same tick. The ack has to come after the command.
+        // The hub appends the command to the log after `send` returns, in the same tick. The ack
+        // has to come after the command.
         queueMicrotask(() => void receive(agent, command.event));
         return true;
       },
     };
     peers.set(agent, peer);
     const connection = hub.connect({ sink, principal: peer.principal, peer, positions: false });
-    connection.subscribe({ id: 'closed', filter: { value: { agent, type: ['attention.resolved', 'attention.timeout'] } } });
+    connection.subscribe({
+      id: 'closed',
+      filter: { value: { agent, type: ['attention.resolved', 'attention.timeout'] } },
+    });
     connections.push(connection);
   }
 
   return {
-    /** Returns until when a prompt of an agent may wait, in milliseconds since 1970; undefined if it may not, or there is no room. */
+    /**
+     * Returns until when a prompt of an agent may wait, in milliseconds since 1970; undefined if it
+     * may not, or there is no room.
+     */
     deadline(agent: string, waitMs: number): number | undefined {
       const limit = times.get(agent);
       // `waitMs` is NaN if the hook command did not offer to wait.
-      return isClosed || limit === undefined || !(waitMs >= 1) || open.size + beingStored >= MAX_PENDING_APPROVALS ? undefined : Date.now() + Math.min(limit, waitMs);
+      return isClosed ||
+        limit === undefined ||
+        !(waitMs >= 1) ||
+        open.size + beingStored >= MAX_PENDING_APPROVALS
+        ? undefined
+        : Date.now() + Math.min(limit, waitMs);
     },
 
-    /** Stores a call that may wait until `deadline`. Without `pending` there is nothing to wait for. Rejects as {@link HookIngest.take} does. */
-    async take(record: HookRecord, deadline: number, principal: Principal): Promise<{ readonly events: readonly WireEvent[]; readonly pending?: PendingApproval }> {
+    /**
+     * Stores a call that may wait until `deadline`. Without `pending` there is nothing to wait for.
+     * Rejects as {@link HookIngest.take} does.
+     */
+    async take(
+      record: HookRecord,
+      deadline: number,
+      principal: Principal,
+    ): Promise<{ readonly events: readonly WireEvent[]; readonly pending?: PendingApproval }> {
       const { agent } = record;
       const connection = peers.get(agent);
       beingStored++;
       try {
-        const events = await hookIngest.take(record, { principal, ...(connection === undefined ? { via: 'adapter' } : { via: 'connection', connection }) });
+        const events = await hookIngest.take(record, {
+          principal,
+          ...(connection === undefined ? { via: 'adapter' } : { via: 'connection', connection }),
+        });
         const request = events.find((wire) => isAnswerable(wire))?.event;
         if (request === undefined || connection === undefined || isClosed) return { events };
         const { promise: result, resolve: settle } = Promise.withResolvers<ApprovalResult>();
-        const cancelTimer = after(backgroundTimers, Math.max(0, deadline - Date.now()), () => giveUp(pending, 'expired', askInTerminal));
-        const pending: Pending = { agent, request, deadline, cancelTimer, settle, isAnswered: false };
+        const cancelTimer = after(backgroundTimers, Math.max(0, deadline - Date.now()), () =>
+          giveUp(pending, 'expired', askInTerminal),
+        );
+        const pending: Pending = {
+          agent,
+          request,
+          deadline,
+          cancelTimer,
+          settle,
+          isAnswered: false,
+        };
         open.set(request.id, pending);
-        // A request without `expires_at` is shown in the terminal as well. The agent ends the hook command when the person answers there.
+        // A request without `expires_at` is shown in the terminal as well. The agent ends the hook
+        // command when the person answers there.
         const isInTerminal = request.data !== undefined && request.data.expires_at === undefined;
         const abandon = (): void => {
           giveUp(pending, 'released', isInTerminal ? answered : askInTerminal);
@@ -224,27 +308,77 @@ interface Answer {
 }
 
 /** Events of the collector itself. */
-const ADAPTER = { principal: { name: 'adapter', scopes: new Set(['emit', 'observe'] as const), authenticated: true }, via: 'adapter' } as const;
+const ADAPTER = {
+  principal: {
+    name: 'adapter',
+    scopes: new Set(['emit', 'observe'] as const),
+    authenticated: true,
+  },
+  via: 'adapter',
+} as const;
 
-/** Returns whether an Event is a request that this collector answers. At the level `none` there is no data to tell by. */
+/**
+ * Returns whether an Event is a request that this collector answers. At the level `none` there is
+ * no data to tell by.
+ */
 export function isAnswerable({ event: { type, data } }: WireEvent): boolean {
-  return type === 'attention.requested' && (data === undefined || (Array.isArray(data.respond_via) && data.respond_via.includes('control')));
+  return (
+    type === 'attention.requested' &&
+    (data === undefined ||
+      (Array.isArray(data.respond_via) && data.respond_via.includes('control')))
+  );
 }
 
-/** The agent asks in its terminal now, so there is a new request. Its `oob` (out of band) says that aepkit cannot answer it. */
-function askInTerminal(adapter: HookAdapter, { id, session = '', subject, run, cause, data }: AepEvent): readonly WireEvent[] {
+/**
+ * The agent asks in its terminal now, so there is a new request. Its `oob` (out of band) says that
+ * aepkit cannot answer it.
+ */
+function askInTerminal(
+  adapter: HookAdapter,
+  { id, session = '', subject, run, cause, data }: AepEvent,
+): readonly WireEvent[] {
   const { expires_at: _, ...question } = data ?? {};
   return [
     adapter.createEvent(session, { type: 'attention.timeout', subject: id, run, cause: id }),
-    adapter.createEvent(session, { type: 'attention.requested', subject, run, cause, ...(data === undefined ? {} : { data: { ...question, respond_via: ['oob'] } }) }),
+    adapter.createEvent(session, {
+      type: 'attention.requested',
+      subject,
+      run,
+      cause,
+      ...(data === undefined ? {} : { data: { ...question, respond_via: ['oob'] } }),
+    }),
   ];
 }
 
-/** Returns the Events that close a request with an answer. By default, the person has answered in the terminal. */
-function answered(adapter: HookAdapter, { id, session = '', run }: AepEvent, answer?: Partial<EventDraft>, resolved?: JsonObject): readonly WireEvent[] {
-  const first = adapter.createEvent(session, { type: 'attention.answered', subject: id, run, cause: id, data: { answer: {}, via: 'oob' }, ...answer });
+/**
+ * Returns the Events that close a request with an answer. By default, the person has answered in
+ * the terminal.
+ */
+function answered(
+  adapter: HookAdapter,
+  { id, session = '', run }: AepEvent,
+  answer?: Partial<EventDraft>,
+  resolved?: JsonObject,
+): readonly WireEvent[] {
+  const first = adapter.createEvent(session, {
+    type: 'attention.answered',
+    subject: id,
+    run,
+    cause: id,
+    data: { answer: {}, via: 'oob' },
+    ...answer,
+  });
   const data = { resolution: 'answered', ...resolved };
-  return [first, adapter.createEvent(session, { type: 'attention.resolved', subject: id, run, cause: first.event.id, data })];
+  return [
+    first,
+    adapter.createEvent(session, {
+      type: 'attention.resolved',
+      subject: id,
+      run,
+      cause: first.event.id,
+      data,
+    }),
+  ];
 }
 
 /** Returns a sink for a consumer inside the collector. It is never full, and ignores gaps. */
@@ -253,5 +387,10 @@ export function callbackSink(onEvent: (event: AepEvent) => void): Sink {
     for (const { event } of deliveries) onEvent(event.event);
     return true;
   };
-  return { write, drained: () => Promise.resolve(), exhausted: () => undefined, close: () => undefined };
+  return {
+    write,
+    drained: () => Promise.resolve(),
+    exhausted: () => undefined,
+    close: () => undefined,
+  };
 }

@@ -2,20 +2,34 @@ import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 
 import type { CollectorValues } from '@aepkit/config';
-import { type AdapterOptions, type Ceilings, lowerCeilings, resolveCeilings } from '@aepkit/emitter/hooks';
+import {
+  type AdapterOptions,
+  type Ceilings,
+  lowerCeilings,
+  resolveCeilings,
+} from '@aepkit/emitter/hooks';
 import { type Capture, CAPTURES, isCapture } from '@aepkit/envelope';
 import { createRedactor } from '@aepkit/redaction';
 
-/** Settings for capture levels and redaction, from the collector or the environment of a hook. `capture` is any string, because a hook passes it unchecked. */
-export type CaptureSettings = Pick<CollectorValues, 'capture-category' | (keyof CollectorValues & `redact-${string}`)> & { readonly capture: string };
+/**
+ * Settings for capture levels and redaction, from the collector or the environment of a hook.
+ * `capture` is any string, because a hook passes it unchecked.
+ */
+export type CaptureSettings = Pick<
+  CollectorValues,
+  'capture-category' | (keyof CollectorValues & `redact-${string}`)
+> & { readonly capture: string };
 
 /**
- * Returns the options of an adapter (AEP-0003 §9.1, §9.4). With several arguments, the lowest level counts, and the redaction settings add up.
+ * Returns the options of an adapter (AEP-0003 §9.1, §9.4). With several arguments, the lowest level
+ * counts, and the redaction settings add up.
  *
- * Throws RangeError for an invalid setting, and the error of the file system for `redact-file`. Callers must not continue with a default, which
- * could show more.
+ * Throws RangeError for an invalid setting, and the error of the file system for `redact-file`.
+ * Callers must not continue with a default, which could show more.
  */
-export function captureOptions(...all: readonly [CaptureSettings, ...CaptureSettings[]]): Ceilings & Required<Pick<AdapterOptions, 'redactor'>> {
+export function captureOptions(
+  ...all: readonly [CaptureSettings, ...CaptureSettings[]]
+): Ceilings & Required<Pick<AdapterOptions, 'redactor'>> {
   const redactor = createRedactor({
     // `names` takes the secret values themselves, not the names of variables.
     names: all.flatMap(secretsOf),
@@ -28,18 +42,26 @@ export function captureOptions(...all: readonly [CaptureSettings, ...CaptureSett
 
 function secretsOf({ 'redact-env': variables, 'redact-file': file }: CaptureSettings): string[] {
   const inFile = file === undefined ? [] : readFileSync(file, 'utf8').split(/\r?\n/);
-  return [...variables.map((name) => process.env[name] ?? ''), ...inFile].filter((value) => value !== '');
+  return [...variables.map((name) => process.env[name] ?? ''), ...inFile].filter(
+    (value) => value !== '',
+  );
 }
 
 function ceilingsOf({ capture, 'capture-category': categories }: CaptureSettings): Ceilings {
-  // By default the folder of a session is readable. Otherwise people would see only the id of the session.
+  // By default the folder of a session is readable. Otherwise people would see only the id of the
+  // session.
   const ceilings: Record<string, Capture> = capture === 'default' ? { session: 'redacted' } : {};
   for (const item of categories) {
     const [, category, level] = /^([a-z0-9][a-z0-9_-]{0,63})=(.+)$/.exec(item) ?? [];
-    if (category === undefined) throw new RangeError('write capture-category as category=level, such as tool=redacted');
+    if (category === undefined) {
+      throw new RangeError('write capture-category as category=level, such as tool=redacted');
+    }
     ceilings[category] = checkLevel(level, `capture-category: ${category}`);
   }
-  return resolveCeilings({ ceiling: capture === 'default' ? undefined : checkLevel(capture, 'capture'), ceilings });
+  return resolveCeilings({
+    ceiling: capture === 'default' ? undefined : checkLevel(capture, 'capture'),
+    ceilings,
+  });
 }
 
 function checkLevel(level: unknown, setting: string): Capture {

@@ -5,8 +5,8 @@ import { ignoreErrors } from '@aepkit/utils';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 /**
- * Settings that a hook command obeys while no collector runs. The command has no time to read the collector's settings file, so the collector
- * writes these into the hook folder.
+ * Settings that a hook command obeys while no collector runs. The command has no time to read the
+ * collector's settings file, so the collector writes these into the hook folder.
  */
 export interface CommandSettings {
   /** Capture settings in the form of environment variables, such as `AEP_CAPTURE`. */
@@ -18,12 +18,22 @@ export interface CommandSettings {
 const FILE = 'settings.json';
 
 /** Writes the settings into a hook folder. Rejects with the error of the file system. */
-export async function writeCommandSettings(folder: string, settings: CommandSettings): Promise<void> {
+export async function writeCommandSettings(
+  folder: string,
+  settings: CommandSettings,
+): Promise<void> {
   makeFolder(folder);
   await replaceFile(join(folder, FILE), JSON.stringify(settings));
 }
 
-/** Returns the settings in a hook folder. If they are missing or damaged, the hook command uses only its own environment, and starts no collector. */
+/**
+ * Returns the settings in a hook folder. If they are missing or damaged, the hook command uses only
+ * its own environment, and starts no collector.
+ */
 export function readCommandSettings(folder: string): CommandSettings {
-  return ignoreErrors(() => JSON.parse(readFileSync(join(folder, FILE), 'utf8')) as CommandSettings) ?? { env: {} };
+  return (
+    ignoreErrors(() => JSON.parse(readFileSync(join(folder, FILE), 'utf8')) as CommandSettings) ?? {
+      env: {},
+    }
+  );
 }

@@ -1,15 +1,26 @@
-import { AdapterError, type HookAdapter, type HookRecord, mayBeSilent } from '@aepkit/emitter/hooks';
+import {
+  AdapterError,
+  type HookAdapter,
+  type HookRecord,
+  mayBeSilent,
+} from '@aepkit/emitter/hooks';
 import { type AepEvent, EnvelopeError, type WireEvent } from '@aepkit/envelope';
-import { BoundedMap, groupAdjacent, ownString } from '@aepkit/utils';
 import type { History } from '@aepkit/history';
 import { type Hub, HubError, type Ingress, type PeerConnection } from '@aepkit/hub';
+import { BoundedMap, groupAdjacent, ownString } from '@aepkit/utils';
 
-/** Number of recent calls whose keys are remembered. The log cannot show the duplicate of a call that gave no Event. */
+/**
+ * Number of recent calls whose keys are remembered. The log cannot show the duplicate of a call
+ * that gave no Event.
+ */
 const MAX_KNOWN_CALLS = 10_000;
 /** Sessions that belong to a connection. The oldest are forgotten. */
 const MAX_CLAIMED_SESSIONS = 10_000;
 
-/** A record that would be rejected each time. A record is a hook call that was reduced to its capture level. */
+/**
+ * A record that would be rejected each time. A record is a hook call that was reduced to its
+ * capture level.
+ */
 export interface RejectedRecord {
   /** Its place in the batch, from 0. */
   readonly index: number;
@@ -26,10 +37,12 @@ export interface RecordsTaken {
 }
 
 /**
- * Stores hook calls as Events. Calls of one session are taken one after the other: hook commands are separate processes and overlap, and
- * positions are given in the order of arrival. A call with a key is stored once, also after a restart.
+ * Stores hook calls as Events. Calls of one session are taken one after the other: hook commands
+ * are separate processes and overlap, and positions are given in the order of arrival. A call with
+ * a key is stored once, also after a restart.
  *
- * `from` is the sender of the Events. A connection that is named there owns the session from then on: later Events of the session come from it, too.
+ * `from` is the sender of the Events. A connection that is named there owns the session from then
+ * on: later Events of the session come from it, too.
  */
 export type HookIngest = ReturnType<typeof createHookIngest>;
 
@@ -54,14 +67,26 @@ interface Indexed {
 }
 
 /** Creates a {@link HookIngest}. */
-export function createHookIngest({ adapters, history, hub, onStored, onRejected }: HookIngestParts) {
+export function createHookIngest({
+  adapters,
+  history,
+  hub,
+  onStored,
+  onRejected,
+}: HookIngestParts) {
   const queues = new Map<string, Promise<unknown>>();
   const knownCalls = new BoundedMap<true>(MAX_KNOWN_CALLS);
   const owners = new BoundedMap<PeerConnection>(MAX_CLAIMED_SESSIONS);
 
   const adapterOf = (agent: unknown): HookAdapter => {
     const adapter = adapters.get(agent as string);
-    if (adapter === undefined) throw new AdapterError('invalid-record', '$.agent', `must be one of ${[...adapters.keys()].join(', ')}`);
+    if (adapter === undefined) {
+      throw new AdapterError(
+        'invalid-record',
+        '$.agent',
+        `must be one of ${[...adapters.keys()].join(', ')}`,
+      );
+    }
     return adapter;
   };
 
@@ -74,11 +99,25 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
   };
 
   const restore = async (adapter: HookAdapter, session: string): Promise<void> => {
-    if (!adapter.knows(session)) await adapter.restore(session, eventsOf(history, adapter, session), await history.deletedPosition(session));
+    if (!adapter.knows(session)) {
+      await adapter.restore(
+        session,
+        eventsOf(history, adapter, session),
+        await history.deletedPosition(session),
+      );
+    }
   };
 
-  /** Makes Events at the next positions of a session and stores them, all or none. Returns those that the history did not have. */
-  const store = async (adapter: HookAdapter, session: string, create: CreateEvents, from: Ingress): Promise<readonly WireEvent[]> => {
+  /**
+   * Makes Events at the next positions of a session and stores them, all or none. Returns those
+   * that the history did not have.
+   */
+  const store = async (
+    adapter: HookAdapter,
+    session: string,
+    create: CreateEvents,
+    from: Ingress,
+  ): Promise<readonly WireEvent[]> => {
     try {
       await restore(adapter, session);
       const events = await create(adapter);
@@ -86,10 +125,16 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
       const owned = keyOf(adapter.agent, session);
       if (from.connection !== undefined) owners.set(owned, from.connection);
       const connection = owners.touch(owned);
-      const { admissions } = await hub.ingest(events, connection === undefined ? from : { principal: from.principal, via: 'connection', connection });
+      const { admissions } = await hub.ingest(
+        events,
+        connection === undefined
+          ? from
+          : { principal: from.principal, via: 'connection', connection },
+      );
       const stored = events.filter((_, index) => admissions[index] !== 'duplicate');
-      // The history reports an Event as a duplicate if it has it already, or if its session was deleted later than the Event happened.
-      // The adapter has given that Event a position. Restore the session from the log, so that the position is used again and leaves no gap.
+      // The history reports an Event as a duplicate if it has it already, or if its session was
+      // deleted later than the Event happened. The adapter has given that Event a position. Restore
+      // the session from the log, so that the position is used again and leaves no gap.
       if (stored.length < events.length) adapter.forget(session);
       return stored;
     } catch (error) {
@@ -107,14 +152,18 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
   };
 
   /** Returns the records of a session that were not stored before. */
-  const newOnes = async (adapter: HookAdapter, calls: readonly Indexed[]): Promise<readonly Indexed[]> => {
+  const newOnes = async (
+    adapter: HookAdapter,
+    calls: readonly Indexed[],
+  ): Promise<readonly Indexed[]> => {
     const fresh = new Map<string | Indexed, Indexed>();
     let hasLaterStored = false;
     for (const call of calls.toReversed()) {
       const { record } = call;
       if (await isKnown(adapter, record)) hasLaterStored = true;
-      // Some calls create no Event, such as a reminder of an open request, so `isKnown` cannot find them. If a later call was stored, such a call
-      // was handled too. Skip it: the request may be closed by now, and the reminder would open a new one. Of two copies, the first one counts.
+      // Some calls create no Event, such as a reminder of an open request, so `isKnown` cannot find
+      // them. If a later call was stored, such a call was handled too. Skip it: the request may be
+      // closed by now, and the reminder would open a new one. Of two copies, the first one counts.
       else if (!(hasLaterStored && mayBeSilent(record))) {
         // `set` alone would leave the entry at the place of the later copy.
         fresh.delete(record.key ?? call);
@@ -124,13 +173,26 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
     return [...fresh.values()].reverse();
   };
 
-  /** Stores calls of one session in one commit. If one of them is rejected, each in its own, so that the others do not suffer. */
-  const storeCalls = async (adapter: HookAdapter, calls: readonly Indexed[], from: Ingress, taken: RecordsTaken): Promise<void> => {
+  /**
+   * Stores calls of one session in one commit. If one of them is rejected, each in its own, so that
+   * the others do not suffer.
+   */
+  const storeCalls = async (
+    adapter: HookAdapter,
+    calls: readonly Indexed[],
+    from: Ingress,
+    taken: RecordsTaken,
+  ): Promise<void> => {
     const [first] = calls;
     if (first === undefined) return;
     const { session } = first.record;
     try {
-      const events = await store(adapter, session, () => calls.flatMap(({ record }) => adapter.place(record)), from);
+      const events = await store(
+        adapter,
+        session,
+        () => calls.flatMap(({ record }) => adapter.place(record)),
+        from,
+      );
       for (const { record } of calls) {
         if (record.key !== undefined) knownCalls.set(keyOf(record.key, session), true);
         onStored?.(record);
@@ -146,7 +208,10 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
   const takeCalls = async (calls: readonly Indexed[], from: Ingress): Promise<RecordsTaken> => {
     const taken: RecordsTaken = { events: [], known: 0, rejected: [] };
     // Calls of one session that follow each other need only one commit.
-    for (const group of groupAdjacent(calls, (a, b) => a.record.session === b.record.session && a.record.agent === b.record.agent)) {
+    for (const group of groupAdjacent(
+      calls,
+      (a, b) => a.record.session === b.record.session && a.record.agent === b.record.agent,
+    )) {
       const { agent, session } = group[0].record;
       const adapter = adapterOf(agent);
       await inOrder(session, async () => {
@@ -161,15 +226,22 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
   };
 
   const parse = (record: unknown): HookRecord => {
-    if (typeof record !== 'object' || record === null) throw new AdapterError('invalid-record', '$', 'must be an object');
+    if (typeof record !== 'object' || record === null) {
+      throw new AdapterError('invalid-record', '$', 'must be an object');
+    }
     return adapterOf('agent' in record ? record.agent : undefined).parse(record);
   };
 
   return {
-    /** Checks the record of a call that was read elsewhere. Throws AdapterError `invalid-record`. */
+    /**
+     * Checks the record of a call that was read elsewhere. Throws AdapterError `invalid-record`.
+     */
     parse,
 
-    /** Stores the Events of one call and returns them; none for a call that was stored before. Rejects with errors of adapter and hub. */
+    /**
+     * Stores the Events of one call and returns them; none for a call that was stored before.
+     * Rejects with errors of adapter and hub.
+     */
     async take(record: HookRecord, from: Ingress): Promise<readonly WireEvent[]> {
       const { events, rejected } = await takeCalls([{ index: 0, record }], from);
       if (rejected[0] !== undefined) throw rejected[0].error;
@@ -177,8 +249,8 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
     },
 
     /**
-     * Takes records from elsewhere, in their order. Rejects after a temporary error. Then all of them may be sent again: those
-     * that were stored are known.
+     * Takes records from elsewhere, in their order. Rejects after a temporary error. Then all of
+     * them may be sent again: those that were stored are known.
      */
     async takeAll(records: readonly unknown[], from: Ingress): Promise<RecordsTaken> {
       const invalid: RejectedRecord[] = [];
@@ -197,8 +269,15 @@ export function createHookIngest({ adapters, history, hub, onStored, onRejected 
       return { ...taken, rejected };
     },
 
-    /** Stores Events that do not come from a hook. `create` makes them at the next positions of the session. If it or the hub fails, none is stored. */
-    add({ agent, session }: Pick<HookRecord, 'agent' | 'session'>, create: CreateEvents, from: Ingress): Promise<readonly WireEvent[]> {
+    /**
+     * Stores Events that do not come from a hook. `create` makes them at the next positions of the
+     * session. If it or the hub fails, none is stored.
+     */
+    add(
+      { agent, session }: Pick<HookRecord, 'agent' | 'session'>,
+      create: CreateEvents,
+      from: Ingress,
+    ): Promise<readonly WireEvent[]> {
       const adapter = adapterOf(agent);
       return inOrder(session, () => store(adapter, session, create, from));
     },
@@ -211,18 +290,27 @@ function keyOf(name: string, session: string): string {
 
 /** Returns whether the same record would be rejected again. */
 function isFinal(error: unknown): error is RejectedRecord['error'] {
-  if (error instanceof HubError) return !['unavailable', 'overloaded', 'closing'].includes(error.code);
+  if (error instanceof HubError) {
+    return !['unavailable', 'overloaded', 'closing'].includes(error.code);
+  }
   return error instanceof AdapterError || error instanceof EnvelopeError;
 }
 
 /**
- * Yields the Events from which a session is restored. It does not collect them, because a session can have hundreds of thousands. First come those
- * that change the state of the adapter. Then comes the last Event of any type, from which the adapter learns the next free position.
+ * Yields the Events from which a session is restored. It does not collect them, because a session
+ * can have hundreds of thousands. First come those that change the state of the adapter. Then comes
+ * the last Event of any type, from which the adapter learns the next free position.
  */
-async function* eventsOf(history: HookIngestParts['history'], { agent, stateTypes }: HookAdapter, session: string): AsyncGenerator<AepEvent> {
+async function* eventsOf(
+  history: HookIngestParts['history'],
+  { agent, stateTypes }: HookAdapter,
+  session: string,
+): AsyncGenerator<AepEvent> {
   // The latest source counts. Other agents may use the same session id.
   const sessions = await history.sessions({ session, limit: Infinity });
-  const source = sessions.toSorted((a, b) => b.offset - a.offset).find((each) => each.agent === agent)?.source;
+  const source = sessions
+    .toSorted((a, b) => b.offset - a.offset)
+    .find((each) => each.agent === agent)?.source;
   if (source === undefined) return;
   for await (const { event } of history.events({ session, source, types: stateTypes })) yield event;
   for await (const { event } of history.events({ session, source, order: 'descending' })) {

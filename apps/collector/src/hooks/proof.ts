@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { dataFolder, type UserEnvironment } from '@aepkit/config/folders';
 
 /**
- * Header of the proof. A hook command sends `ask` with `GET /hooks/{agent}`, and the collector answers 204 with `answer`. Only then does the
- * hook command send a call, on the same connection: while the collector is not running, another user may listen on its port.
+ * Header of the proof. A hook command sends `ask` with `GET /hooks/{agent}`, and the collector
+ * answers 204 with `answer`. Only then does the hook command send a call, on the same connection:
+ * while the collector is not running, another user may listen on its port.
  */
 export const PROOF_HEADER = 'aep-proof';
 
@@ -19,25 +20,36 @@ export interface HookProof {
 export interface HookProofOptions {
   /** Key of the collector, or an access token. */
   readonly secret: string;
-  /** `Host` of the request. A listener on another port could otherwise pass the proof on to the collector. */
+  /**
+   * `Host` of the request. A listener on another port could otherwise pass the proof on to the
+   * collector.
+   */
   readonly host: string;
   /** From {@link createProofNonce}, a new one for each proof: an earlier answer proves nothing. */
   readonly nonce: string;
 }
 
-/** Returns 26 random hex digits in upper case. Collectors accept only a nonce of 26 digits and capital letters. */
+/**
+ * Returns 26 random hex digits in upper case. Collectors accept only a nonce of 26 digits and
+ * capital letters.
+ */
 export function createProofNonce(): string {
   return randomBytes(13).toString('hex').toUpperCase();
 }
 
 /**
- * Returns the proof that both sides know a secret, which neither of them sends. The hook command proves it first: if the collector answered
- * every request, strangers could try to guess its tokens offline.
+ * Returns the proof that both sides know a secret, which neither of them sends. The hook command
+ * proves it first: if the collector answered every request, strangers could try to guess its tokens
+ * offline.
  */
 export function hookProof({ secret, host, nonce }: HookProofOptions): HookProof {
-  // A collector has only the hash of a token, and a hook command has the token. So both use the hash as the key.
-  const key = secret.startsWith('sha256:') ? secret : `sha256:${createHash('sha256').update(secret).digest('hex')}`;
-  const prove = (side: 'hook' | 'collector'): string => createHmac('sha256', key).update(`${side} ${nonce} ${host}`).digest('hex');
+  // A collector has only the hash of a token, and a hook command has the token. So both use the
+  // hash as the key.
+  const key = secret.startsWith('sha256:')
+    ? secret
+    : `sha256:${createHash('sha256').update(secret).digest('hex')}`;
+  const prove = (side: 'hook' | 'collector'): string =>
+    createHmac('sha256', key).update(`${side} ${nonce} ${host}`).digest('hex');
   return { ask: `${nonce} ${prove('hook')}`, answer: prove('collector') };
 }
 
@@ -47,7 +59,10 @@ export function isSameProof(a: string, b: string): boolean {
   return one.length === other.length && timingSafeEqual(one, other);
 }
 
-/** Returns the file in which this user's collector keeps its key while it runs: one for each port. Other users cannot read it. */
+/**
+ * Returns the file in which this user's collector keeps its key while it runs: one for each port.
+ * Other users cannot read it.
+ */
 export function hookKeyFile({ port, protocol }: URL, environment?: UserEnvironment): string {
   // A URL with the default port has an empty `port`. Its file is named `http` or `https`.
   return join(dataFolder(environment), 'hook-keys', port === '' ? protocol.slice(0, -1) : port);

@@ -6,9 +6,14 @@ import type { Principal } from '@aepkit/access';
 import { bodyReader } from '@aepkit/binding-http/server';
 import { AdapterError, type HookAdapter, parsePayload } from '@aepkit/emitter/hooks';
 import { json, RouteError, type RouteHandler } from '@aepkit/endpoint';
-import { createOwnerToken, localUrl, removeOwnerToken, writeOwnerToken } from '@aepkit/endpoint/owner-token';
-import { ignoreErrors, own } from '@aepkit/utils';
+import {
+  createOwnerToken,
+  localUrl,
+  removeOwnerToken,
+  writeOwnerToken,
+} from '@aepkit/endpoint/owner-token';
 import { isCapture } from '@aepkit/envelope';
+import { ignoreErrors, own } from '@aepkit/utils';
 import { makeFolder } from '@aepkit/utils/files';
 import type { Context } from 'hono';
 
@@ -20,7 +25,10 @@ import { LARGE_CALL_BYTES, type LargeCalls } from './large-calls.js';
 import { hookKeyFile, hookProof, isSameProof } from './proof.js';
 import { type HookSpools, parseLine } from './spools.js';
 
-/** Media type of records, one per line: calls that a hook command has reduced to their capture level. */
+/**
+ * Media type of records, one per line: calls that a hook command has reduced to their capture
+ * level.
+ */
 const RECORDS_TYPE = 'application/x-ndjson';
 /** Header of a call whose hook command can wait for an answer: for how long, in milliseconds. */
 const WAIT_HEADER = 'aep-hold';
@@ -41,10 +49,24 @@ export interface HookRouteParts {
 }
 
 /** Stores the body of a request. Returns its Events, or the whole response. */
-type TakeBody = (c: Context, adapter: HookAdapter, bytes: Uint8Array, principal: Principal) => Promise<Awaited<ReturnType<Approvals['take']>> | Response>;
+type TakeBody = (
+  c: Context,
+  adapter: HookAdapter,
+  bytes: Uint8Array,
+  principal: Principal,
+) => Promise<Awaited<ReturnType<Approvals['take']>> | Response>;
 
 /** Creates the handler of `POST /hooks/{agent}`. */
-export function hookRoute({ settings, adapters, hookIngest, spools, approvals, largeCalls, liveTokens, onUnreadable }: HookRouteParts): RouteHandler {
+export function hookRoute({
+  settings,
+  adapters,
+  hookIngest,
+  spools,
+  approvals,
+  largeCalls,
+  liveTokens,
+  onUnreadable,
+}: HookRouteParts): RouteHandler {
   const { 'max-body-bytes': maxBodyBytes, 'max-batch': maxRecords } = settings.current();
   const bodies = bodyReader({ maxBodyBytes });
 
@@ -55,56 +77,110 @@ export function hookRoute({ settings, adapters, hookIngest, spools, approvals, l
     await spools.flush();
     // A large call is not parsed yet, so it may be a question.
     const mayWait = isLarge || adapter.question(payload) !== undefined;
-    const deadline = mayWait ? approvals.deadline(adapter.agent, Number(c.req.header(WAIT_HEADER))) : undefined;
+    const deadline = mayWait
+      ? approvals.deadline(adapter.agent, Number(c.req.header(WAIT_HEADER)))
+      : undefined;
     const level = c.req.header('aep-capture');
     // An unknown level counts as `none`, so that a mistake never shows more.
     const ceiling = level === undefined || isCapture(level) ? level : 'none';
-    const options = { key: c.req.header(KEY_HEADER), ceiling, isWaiting: deadline !== undefined, expiresAt: deadline };
+    const options = {
+      key: c.req.header(KEY_HEADER),
+      ceiling,
+      isWaiting: deadline !== undefined,
+      expiresAt: deadline,
+    };
     const { record, transcript } = isLarge
-      ? await largeCalls.read({ agent: adapter.agent, bytes, options, settings: settings.current() })
+      ? await largeCalls.read({
+          agent: adapter.agent,
+          bytes,
+          options,
+          settings: settings.current(),
+        })
       : { record: adapter.read(payload, options), transcript: own(payload, 'transcript_path') };
-    const taken = deadline === undefined ? { events: await hookIngest.take(record, { principal, via: 'adapter' }) } : await approvals.take(record, deadline, principal);
+    const taken =
+      deadline === undefined
+        ? { events: await hookIngest.take(record, { principal, via: 'adapter' }) }
+        : await approvals.take(record, deadline, principal);
     liveTokens.hookCalled(record, transcript, taken.events);
     return taken;
   };
 
   const takeRecords: TakeBody = async (c, { agent }, bytes, principal) => {
-    const lines = decoded(() => new TextDecoder('utf-8', { fatal: true }).decode(bytes)).split('\n');
+    const lines = decoded(() => new TextDecoder('utf-8', { fatal: true }).decode(bytes)).split(
+      '\n',
+    );
     if (lines.at(-1) === '') lines.pop();
-    if (lines.length > maxRecords) throw new RouteError(413, 'too-large', `a request has at most ${maxRecords} records`);
+    if (lines.length > maxRecords) {
+      throw new RouteError(413, 'too-large', `a request has at most ${maxRecords} records`);
+    }
     const records = lines.map(parseLine);
     // A new call is stored after the older calls that wait on disk.
     if (c.req.header(KEY_HEADER) !== undefined) await spools.flush();
     const waitMs = Number(c.req.header(WAIT_HEADER));
     if (waitMs > 0 && records.length === 1) {
       const deadline = approvals.deadline(agent, waitMs);
-      // The record already says that its question can be answered in aepkit, so it must not be stored as an ordinary call.
-      if (deadline === undefined) throw new RouteError(412, 'not-held', `this call cannot wait here; send it without ${WAIT_HEADER}`);
+      // The record already says that its question can be answered in aepkit, so it must not be
+      // stored as an ordinary call.
+      if (deadline === undefined) {
+        throw new RouteError(
+          412,
+          'not-held',
+          `this call cannot wait here; send it without ${WAIT_HEADER}`,
+        );
+      }
       return approvals.take(hookIngest.parse(records[0]), deadline, principal);
     }
-    const { events, known, rejected } = await hookIngest.takeAll(records, { principal, via: 'adapter' });
-    const errors = rejected.map(({ index, error }) => ({ line: index + 1, error: error.code, detail: error.message }));
+    const { events, known, rejected } = await hookIngest.takeAll(records, {
+      principal,
+      via: 'adapter',
+    });
+    const errors = rejected.map(({ index, error }) => ({
+      line: index + 1,
+      error: error.code,
+      detail: error.message,
+    }));
     return json({ accepted: events.length, known, refused: errors }, 202);
   };
 
   return async (c, principal) => {
     const adapter = adapters.get(c.req.param('agent') ?? '');
-    if (adapter === undefined) throw new RouteError(404, 'unknown-agent', 'this agent is unknown. GET /api/agents lists the agents');
+    if (adapter === undefined) {
+      throw new RouteError(
+        404,
+        'unknown-agent',
+        'this agent is unknown. GET /api/agents lists the agents',
+      );
+    }
     const type = c.req.header('content-type')?.split(';', 1)[0]?.trim().toLowerCase();
     // Browsers let any page send text and forms, but not these two types.
     if (type !== RECORDS_TYPE && type !== 'application/json') {
-      throw new RouteError(415, 'unsupported-media-type', `the body is a hook payload in application/json, or records in ${RECORDS_TYPE}`, { connection: 'close' });
+      throw new RouteError(
+        415,
+        'unsupported-media-type',
+        `the body is a hook payload in application/json, or records in ${RECORDS_TYPE}`,
+        { connection: 'close' },
+      );
     }
     const takeBody = type === RECORDS_TYPE ? takeRecords : takePayload;
-    /** Undefined until the whole body was read. That tells errors of reading from errors of storing. */
+    /**
+     * Undefined until the whole body was read. That tells errors of reading from errors of storing.
+     */
     let storing: ReturnType<TakeBody> | undefined;
-    // The body counts towards the byte budget until `bodies.take` settles. So the wait for an answer comes after it, in `resultOf`.
-    const taken = await bodies.take(c, (bytes) => (storing = takeBody(c, adapter, bytes, principal))).catch((error: unknown) => {
-      // A call whose body broke off is not lost: the hook command puts it into its spool.
-      const isUnreadable = error instanceof RouteError && error.status === 400 && error.members.code !== 'body-aborted';
-      if (isUnreadable || error instanceof AdapterError) onUnreadable(adapter.agent, error.message);
-      throw storing === undefined && error instanceof RouteError ? bodyError(error) : error;
-    });
+    // The body counts towards the byte budget until `bodies.take` settles. So the wait for an
+    // answer comes after it, in `resultOf`.
+    const taken = await bodies
+      .take(c, (bytes) => (storing = takeBody(c, adapter, bytes, principal)))
+      .catch((error: unknown) => {
+        // A call whose body broke off is not lost: the hook command puts it into its spool.
+        const isUnreadable =
+          error instanceof RouteError &&
+          error.status === 400 &&
+          error.members.code !== 'body-aborted';
+        if (isUnreadable || error instanceof AdapterError) {
+          onUnreadable(adapter.agent, error.message);
+        }
+        throw storing === undefined && error instanceof RouteError ? bodyError(error) : error;
+      });
     if (taken instanceof Response) return taken;
     const accepted = taken.events.length;
     if (taken.pending === undefined) return json({ accepted }, 202);
@@ -115,26 +191,43 @@ export function hookRoute({ settings, adapters, hookIngest, spools, approvals, l
 
 function decoded<T>(decode: () => T): T {
   const value = ignoreErrors(decode);
-  if (value === undefined) throw new RouteError(400, 'invalid-payload', 'the body is not JSON in UTF-8');
+  if (value === undefined) {
+    throw new RouteError(400, 'invalid-payload', 'the body is not JSON in UTF-8');
+  }
   return value;
 }
 
-/** Returns the error for a body that was not read to its end. The connection does not wait for the rest. */
+/**
+ * Returns the error for a body that was not read to its end. The connection does not wait for the
+ * rest.
+ */
 function bodyError({ status, code, message, headers, members }: RouteError): RouteError {
-  const closing = { connection: 'close', ...headers, ...(status === 503 ? { 'retry-after': '1' } : {}) };
-  return new RouteError(status, code === 'invalid-event' ? 'invalid-payload' : code, message, closing, members.code === 'body-aborted' ? members : {});
+  const closing = {
+    connection: 'close',
+    ...headers,
+    ...(status === 503 ? { 'retry-after': '1' } : {}),
+  };
+  return new RouteError(
+    status,
+    code === 'invalid-event' ? 'invalid-payload' : code,
+    message,
+    closing,
+    members.code === 'body-aborted' ? members : {},
+  );
 }
 
 /** Waits for the answer to a permission prompt, or until the hook command is gone. */
 function resultOf(c: Context, { result, abandon }: PendingApproval): Promise<ApprovalResult> {
   addAbortListener(c.req.raw.signal, abandon);
-  // The hook command ends unless this interim response tells it that waiting is worth it (RFC 9110 §15.2).
+  // The hook command ends unless this interim response tells it that waiting is worth it (RFC 9110
+  // §15.2).
   (c.env as { readonly outgoing?: ServerResponse }).outgoing?.writeProcessing();
   return result;
 }
 
 /**
- * Creates a key by which hook commands recognise this collector while it runs. An access token can replace the key in that proof: see proof.ts.
+ * Creates a key by which hook commands recognise this collector while it runs. An access token can
+ * replace the key in that proof: see proof.ts.
  *
  * @param tokens returns the hashes of the access tokens, for hook commands that cannot read the key
  */
@@ -143,15 +236,30 @@ export function createHookKeys(tokens: () => readonly string[], publicUrls: read
   const ports = new Set(publicUrls.map((url) => new URL(url).port));
   let file: string | undefined;
   return {
-    /** Returns the answer to the `ask` of a hook command. Undefined if `ask` proves no secret, or if the port in `host` is not one of this collector. */
+    /**
+     * Returns the answer to the `ask` of a hook command. Undefined if `ask` proves no secret, or if
+     * the port in `host` is not one of this collector.
+     */
     answer(ask: string, host: string): string | undefined {
       const nonce = /^([0-9A-Z]{26}) /.exec(ask)?.[1];
-      if (nonce === undefined || !URL.canParse(`http://${host}`) || !ports.has(new URL(`http://${host}`).port)) return undefined;
-      return [key, ...tokens()].map((secret) => hookProof({ secret, host, nonce })).find((proof) => isSameProof(proof.ask, ask))?.answer;
+      if (
+        nonce === undefined ||
+        !URL.canParse(`http://${host}`) ||
+        !ports.has(new URL(`http://${host}`).port)
+      ) {
+        return undefined;
+      }
+      return [key, ...tokens()]
+        .map((secret) => hookProof({ secret, host, nonce }))
+        .find((proof) => isSameProof(proof.ask, ask))?.answer;
     },
-    /** Writes the key where the hook commands of this user look for it. Rejects if the file cannot be written. */
+    /**
+     * Writes the key where the hook commands of this user look for it. Rejects if the file cannot
+     * be written.
+     */
     async write(address: string): Promise<void> {
-      // Hook commands connect to exactly this address: another user may listen on the same port of another address, such as [::1].
+      // Hook commands connect to exactly this address: another user may listen on the same port of
+      // another address, such as [::1].
       const url = new URL(localUrl(address));
       ports.add(url.port);
       const place = hookKeyFile(url);

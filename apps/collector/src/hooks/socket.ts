@@ -13,15 +13,20 @@ import { getRequestListener } from '@hono/node-server';
 
 import { readError } from '../api/api.js';
 
-/** Longest wait for requests that have begun when the socket closes, in milliseconds. The launcher, too, waits about a second for its response. */
+/**
+ * Longest wait for requests that have begun when the socket closes, in milliseconds. The launcher,
+ * too, waits about a second for its response.
+ */
 const MAX_CLOSE_MS = 1000;
 
-/** Only the owner can enter the folder of the socket, so there is no token, Host or Origin to check. */
+/**
+ * Only the owner can enter the folder of the socket, so there is no token, Host or Origin to check.
+ */
 const OWNER: Principal = { name: 'owner', scopes: new Set(['emit'] as const), authenticated: true };
 
 /**
- * Returns the hook folders of a collector: that of its data folder, and the default one if it has the default port. That is where people's agents
- * and commands look for a collector.
+ * Returns the hook folders of a collector: that of its data folder, and the default one if it has
+ * the default port. That is where people's agents and commands look for a collector.
  */
 export function hookFolders(data: string, url: string): readonly string[] {
   const isDefault = new URL(url).port === String(collectorSettings.port.default);
@@ -29,13 +34,19 @@ export function hookFolders(data: string, url: string): readonly string[] {
 }
 
 /**
- * Listens on the socket of a hook folder for `POST /hooks/{agent}`, and for nothing else. An existing socket is replaced: this collector has the
- * lock of the data folder, or the default port for the default folder. So the collector that created that socket is gone.
+ * Listens on the socket of a hook folder for `POST /hooks/{agent}`, and for nothing else. An
+ * existing socket is replaced: this collector has the lock of the data folder, or the default port
+ * for the default folder. So the collector that created that socket is gone.
  *
- * Returns a function that stops taking new calls, and settles when those that have begun are answered.
- * Returns undefined on Windows, and if the socket cannot be opened. Then hook commands use the port, or put their calls into the spool.
+ * Returns a function that stops taking new calls, and settles when those that have begun are
+ * answered. Returns undefined on Windows, and if the socket cannot be opened. Then hook commands
+ * use the port, or put their calls into the spool.
  */
-export async function openHookSocket(folder: string, handle: RouteHandler, log: EndpointLog): Promise<(() => Promise<void>) | undefined> {
+export async function openHookSocket(
+  folder: string,
+  handle: RouteHandler,
+  log: EndpointLog,
+): Promise<(() => Promise<void>) | undefined> {
   if (process.platform === 'win32') return undefined;
   const app = createApp(readError, (error) => log.error({ err: error }, 'a hook call failed'));
   app.post('/hooks/:agent', (c) => handle(c, OWNER));
@@ -48,10 +59,14 @@ export async function openHookSocket(folder: string, handle: RouteHandler, log: 
     await rm(path, { force: true });
     await once(server.listen(path), 'listening');
   } catch (error) {
-    log.warn({ err: error, path }, 'cannot open the socket for hooks: their calls arrive up to a second late');
+    log.warn(
+      { err: error, path },
+      'cannot open the socket for hooks: their calls arrive up to a second late',
+    );
     return undefined;
   }
-  // A connection that cannot be accepted, for lack of a descriptor for example, must not end the process.
+  // A connection that cannot be accepted, for lack of a descriptor for example, must not end the
+  // process.
   server.on('error', (error) => {
     log.error({ err: error }, 'the socket for hooks failed');
   });

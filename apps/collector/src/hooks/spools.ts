@@ -3,21 +3,27 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { CollectorValues } from '@aepkit/config';
 import type { EndpointLog } from '@aepkit/endpoint';
-import { backgroundTimers, delay, ignoreErrors, own, serial } from '@aepkit/utils';
 import type { Ingress } from '@aepkit/hub';
 import { hasLines, openSpool } from '@aepkit/spool';
 import { targetName } from '@aepkit/spool/place';
+import { backgroundTimers, delay, ignoreErrors, own, serial } from '@aepkit/utils';
 
 import type { HookIngest } from './ingest.js';
 
 /** How often the collector looks into a spool, in milliseconds. */
 const POLL_MS = 1000;
-/** Attempts to empty a spool that another process is reading, and the milliseconds between them. After the last attempt, `flush` gives up. */
+/**
+ * Attempts to empty a spool that another process is reading, and the milliseconds between them.
+ * After the last attempt, `flush` gives up.
+ */
 const MAX_TRIES = 50;
 const TRY_MS = 20;
 
 /** Only this user can write into the spools. */
-const SPOOL: Ingress = { principal: { name: 'spool', scopes: new Set(['emit'] as const), authenticated: true }, via: 'adapter' };
+const SPOOL: Ingress = {
+  principal: { name: 'spool', scopes: new Set(['emit'] as const), authenticated: true },
+  via: 'adapter',
+};
 
 /** Parts of {@link HookSpools}. */
 export interface HookSpoolsParts {
@@ -28,8 +34,9 @@ export interface HookSpoolsParts {
 }
 
 /**
- * The spools in which hook commands leave calls while no collector runs. Calls that cannot be stored stay, and are tried again. A line that is not a
- * call is logged and dropped, since it would block the others for ever.
+ * The spools in which hook commands leave calls while no collector runs. Calls that cannot be
+ * stored stay, and are tried again. A line that is not a call is logged and dropped, since it would
+ * block the others for ever.
  */
 export class HookSpools {
   readonly #parts: HookSpoolsParts;
@@ -53,8 +60,9 @@ export class HookSpools {
   }
 
   /**
-   * Stores the calls in the spools, as far as that is possible now. Never rejects. The hook route awaits this before it takes a new call.
-   * Flushes run one after the other, so a new call overtakes neither the calls in the spools nor an earlier new call.
+   * Stores the calls in the spools, as far as that is possible now. Never rejects. The hook route
+   * awaits this before it takes a new call. Flushes run one after the other, so a new call
+   * overtakes neither the calls in the spools nor an earlier new call.
    */
   flush({ maxTries = MAX_TRIES } = {}): Promise<void> {
     return this.#inOrder(async () => {
@@ -67,12 +75,16 @@ export class HookSpools {
     const counts = new Map<string, number>();
     for (const path of this.#folders.filter(hasLines)) {
       const spool = await openSpool({ path });
-      for (const [agent, lines] of await spool.linesByLabel()) counts.set(agent, (counts.get(agent) ?? 0) + lines);
+      for (const [agent, lines] of await spool.linesByLabel()) {
+        counts.set(agent, (counts.get(agent) ?? 0) + lines);
+      }
     }
     return counts;
   }
 
-  /** Settles after the delivery that runs. Calls that still wait stay on disk for the next start. */
+  /**
+   * Settles after the delivery that runs. Calls that still wait stay on disk for the next start.
+   */
   close(): Promise<void> {
     this.#closing.abort();
     return this.flush();
@@ -93,7 +105,12 @@ export class HookSpools {
       }
       this.#failing.delete(path);
     } catch (error) {
-      if (!this.#failing.has(path) && !signal.aborted) log.error({ spool: path, err: error }, 'cannot take hook calls from the spool; trying again');
+      if (!this.#failing.has(path) && !signal.aborted) {
+        log.error(
+          { spool: path, err: error },
+          'cannot take hook calls from the spool; trying again',
+        );
+      }
       this.#failing.add(path);
     }
   }
@@ -102,12 +119,24 @@ export class HookSpools {
     const { hookIngest, log, onLost } = this.#parts;
     const records = lines.map(parseLine);
     const { events, known, rejected } = await hookIngest.takeAll(records, SPOOL);
-    if (rejected.length > 0) onLost(rejected.length, 'a call that waited for the collector was unreadable');
+    if (rejected.length > 0) {
+      onLost(rejected.length, 'a call that waited for the collector was unreadable');
+    }
     for (const { index, error } of rejected) {
       // A hook command that cannot read a call leaves the reason in `lost`.
-      log.warn({ spool, agent: own(records[index], 'agent'), reason: own(records[index], 'lost') ?? error.message }, 'a hook call is lost: it cannot be read');
+      log.warn(
+        {
+          spool,
+          agent: own(records[index], 'agent'),
+          reason: own(records[index], 'lost') ?? error.message,
+        },
+        'a hook call is lost: it cannot be read',
+      );
     }
-    log.info({ spool, calls: lines.length - rejected.length - known, known, events: events.length }, 'stored hook calls that had waited');
+    log.info(
+      { spool, calls: lines.length - rejected.length - known, known, events: events.length },
+      'stored hook calls that had waited',
+    );
   }
 }
 
@@ -116,8 +145,14 @@ export function parseLine(line: string): unknown {
   return ignoreErrors<unknown>(() => JSON.parse(line));
 }
 
-/** Returns the folders in which hook commands of this user leave calls for a collector: one for localhost, one for each of its other URLs. */
-export function spoolFolders(url: string, { spool, 'public-url': publicUrls }: Pick<CollectorValues, 'spool' | 'public-url'>): readonly string[] {
+/**
+ * Returns the folders in which hook commands of this user leave calls for a collector: one for
+ * localhost, one for each of its other URLs.
+ */
+export function spoolFolders(
+  url: string,
+  { spool, 'public-url': publicUrls }: Pick<CollectorValues, 'spool' | 'public-url'>,
+): readonly string[] {
   const local = new URL(url);
   // A collector that listens on every address is reached from here by the names of this machine.
   local.hostname = 'localhost';

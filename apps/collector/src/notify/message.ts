@@ -21,7 +21,11 @@ export interface Message {
   /** Address of the session in the page, if there is a `public-url`. */
   readonly url?: string | undefined;
   /** To press a button, POST its `body` to its `url`. */
-  readonly buttons: readonly { readonly label: string; readonly url: string; readonly body: string }[];
+  readonly buttons: readonly {
+    readonly label: string;
+    readonly url: string;
+    readonly body: string;
+  }[];
 }
 
 /** A phone shows about this much of a notification. */
@@ -35,9 +39,14 @@ export function note(reason: Message['reason'], title: string, text: string): Me
 }
 
 /** Returns the message for an occasion, and the ids of the options that its buttons may choose. */
-export async function compose(history: Pick<History, 'event'>, occasion: Occasion, values: { readonly 'notify-text': boolean }) {
+export async function compose(
+  history: Pick<History, 'event'>,
+  occasion: Occasion,
+  values: { readonly 'notify-text': boolean },
+) {
   const { reason, activity, name } = occasion;
-  const agent = (await AGENTS.get(activity.agent)?.())?.hookSettings.title ?? shortName(activity.agent);
+  const agent =
+    (await AGENTS.get(activity.agent)?.())?.hookSettings.title ?? shortName(activity.agent);
   const session = shortName(name ?? overviewOf(activity, Date.now()).name);
   const { titleEnd, action, content, options } = await detailsOf(history, occasion);
   // One character more than is shown, to notice a cut.
@@ -45,9 +54,17 @@ export async function compose(history: Pick<History, 'event'>, occasion: Occasio
   const shown = whole.slice(0, MAX_CHARS).split('\n', MAX_LINES).join('\n');
   const isCut = shown !== whole;
   const summary = `${agent} ${action}.`;
-  const text = [summary, shown, isCut ? '… The page shows the rest.' : ''].filter((line) => line !== '').join('\n').toWellFormed();
+  const text = [summary, shown, isCut ? '… The page shows the rest.' : '']
+    .filter((line) => line !== '')
+    .join('\n')
+    .toWellFormed();
   return {
-    message: { ...note(reason, `${session}${titleEnd}`, summary), text, agent: activity.agent, session: activity.session },
+    message: {
+      ...note(reason, `${session}${titleEnd}`, summary),
+      text,
+      agent: activity.agent,
+      session: activity.session,
+    },
     // The beginning of a command can look harmless, so a message that is cut gets no Allow button.
     options: isCut ? options.filter((option) => option === 'deny') : options,
   };
@@ -66,15 +83,31 @@ async function detailsOf(history: Pick<History, 'event'>, occasion: Occasion): P
   if (occasion.reason !== 'asks-you') {
     const { startedAt, error, answer } = occasion.turn;
     const length = formatDuration(occasion.since - startedAt);
-    if (occasion.reason === 'failed') return { titleEnd: ' failed', action: `stopped with an error after ${length}`, content: error ?? '', options: [] };
-    return { titleEnd: ': your turn', action: `finished after ${length}`, content: answer ?? '', options: [] };
+    if (occasion.reason === 'failed') {
+      return {
+        titleEnd: ' failed',
+        action: `stopped with an error after ${length}`,
+        content: error ?? '',
+        options: [],
+      };
+    }
+    return {
+      titleEnd: ': your turn',
+      action: `finished after ${length}`,
+      content: answer ?? '',
+      options: [],
+    };
   }
   const { kind, tool, event, respondVia } = occasion.request;
   // `occasion.request` has only the beginning of the prompt, so read the whole Event.
-  const { prompt, options } = (await history.event(occasion.activity.source, event))?.event.data ?? {};
+  const { prompt, options } =
+    (await history.event(occasion.activity.source, event))?.event.data ?? {};
   const isPermission = kind === 'permission';
   // `control` means that the agent accepts an answer from aepkit, not only from its terminal.
-  const offered = isPermission && respondVia === 'control' && Array.isArray(options) ? options.map((option) => (option as { id?: unknown } | null)?.id) : [];
+  const offered =
+    isPermission && respondVia === 'control' && Array.isArray(options)
+      ? options.map((option) => (option as { id?: unknown } | null)?.id)
+      : [];
   return {
     titleEnd: ' asks you',
     action: isPermission ? `wants to use ${shortName(tool ?? 'a tool')}` : 'has a question',
@@ -83,7 +116,10 @@ async function detailsOf(history: Pick<History, 'event'>, occasion: Occasion): P
   };
 }
 
-/** Makes a name safe to show on one short line. Any program that can send Events chooses the names of agents, sessions and tools. */
+/**
+ * Makes a name safe to show on one short line. Any program that can send Events chooses the names
+ * of agents, sessions and tools.
+ */
 function shortName(name: string): string {
   return visibleText(name.replace(/\s+/g, ' ')).slice(0, MAX_NAME_CHARS).toWellFormed();
 }

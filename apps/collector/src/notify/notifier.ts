@@ -1,4 +1,5 @@
-// An occasion is a reason to notify: a question that waits, or the end of a turn. A channel is a way to send, such as the push service ntfy.
+// An occasion is a reason to notify: a question that waits, or the end of a turn. A channel is a
+// way to send, such as the push service ntfy.
 import { setMaxListeners } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
 
@@ -22,19 +23,33 @@ export function notifications({ api, history, hub, settings, log }: CollectorCon
   settings.onChange((values) => {
     // During this call, `settings.current()` still returns the old values.
     if (NOTIFY_KEYS.every((key) => isDeepStrictEqual(values[key], settings.current()[key]))) return;
-    // The buttons of sent notifications stop working, too: a person may have changed the ntfy topic because others know it.
+    // The buttons of sent notifications stop working, too: a person may have changed the ntfy topic
+    // because others know it.
     notifier.close();
     notifier = new Notifier(values, { history, hub, log });
   });
 
   const results = object({ results: list(object({ channel: string, error: stringOrNull })) });
-  api('POST /api/notifications/test', { summary: 'sends a notification in each way that the settings turn on', scope: 'owner', answer: results }, async () => {
-    // A person who has just edited the settings file wants to test the new settings.
-    await settings.reload();
-    return { results: await notifier.test() };
-  });
+  api(
+    'POST /api/notifications/test',
+    {
+      summary: 'sends a notification in each way that the settings turn on',
+      scope: 'owner',
+      answer: results,
+    },
+    async () => {
+      // A person who has just edited the settings file wants to test the new settings.
+      await settings.reload();
+      return { results: await notifier.test() };
+    },
+  );
 
-  const pressing = { summary: 'presses a button of a notification. Its `token` works once', scope: 'open', body: object({ token: string }), answer: anyObject } as const;
+  const pressing = {
+    summary: 'presses a button of a notification. Its `token` works once',
+    scope: 'open',
+    body: object({ token: string }),
+    answer: anyObject,
+  } as const;
   api('POST /api/notifications/answer', pressing, async ({ body }) => {
     await notifier.buttons.press(readStrings(body, 'token').token);
     return {};
@@ -51,7 +66,11 @@ const MAX_PENDING = 1000;
 const ATTEMPTS_MS = [0, 5000, 60_000];
 /** Sender of answers from buttons. The page shows this name as "from a notification". */
 const SENDER = 'aepkit-notification';
-const PRINCIPAL = { name: SENDER, scopes: new Set(['observe', 'control'] as const), authenticated: true };
+const PRINCIPAL = {
+  name: SENDER,
+  scopes: new Set(['observe', 'control'] as const),
+  authenticated: true,
+};
 
 /** Parts of the collector that {@link Notifier} needs. */
 type NotifierParts = Pick<CollectorContext, 'history' | 'hub' | 'log'>;
@@ -80,18 +99,40 @@ class Notifier {
     const onOccasion = (occasion: Occasion): void => {
       if (!values['notify-on'].includes(occasion.reason) || this.#pending >= MAX_PENDING) return;
       this.#pending += 1;
-      void this.#notify(occasion).catch(onError).finally(() => (this.#pending -= 1));
+      void this.#notify(occasion)
+        .catch(onError)
+        .finally(() => (this.#pending -= 1));
     };
     if (this.#channels.length > 0) watchOccasions(parts.history, signal, onOccasion, onError);
   }
 
-  /** Sends a message on each channel now, also in quiet hours. Returns why a channel failed, or null. */
+  /**
+   * Sends a message on each channel now, also in quiet hours. Returns why a channel failed, or
+   * null.
+   */
   test(): Promise<{ channel: string; error: string | null }[]> {
-    return Promise.all(this.#channels.map(async (channel) => {
-      const buttons = this.buttons.create('Try this button', () => this.#deliver(channel, note('test', 'aepkit', 'Buttons work.')));
-      const sending = channel.send({ ...note('test', 'aepkit', 'Notifications work.'), url: this.#values['public-url'][0], buttons }, this.#closing.signal);
-      return { channel: channel.name, error: await sending.then(() => null, (error: unknown) => (error as Error).message) };
-    }));
+    return Promise.all(
+      this.#channels.map(async (channel) => {
+        const buttons = this.buttons.create('Try this button', () =>
+          this.#deliver(channel, note('test', 'aepkit', 'Buttons work.')),
+        );
+        const sending = channel.send(
+          {
+            ...note('test', 'aepkit', 'Notifications work.'),
+            url: this.#values['public-url'][0],
+            buttons,
+          },
+          this.#closing.signal,
+        );
+        return {
+          channel: channel.name,
+          error: await sending.then(
+            () => null,
+            (error: unknown) => (error as Error).message,
+          ),
+        };
+      }),
+    );
   }
 
   /** Drops the notifications that wait, and stops reading answers. */
@@ -100,19 +141,30 @@ class Notifier {
   }
 
   async #notify(occasion: Occasion): Promise<void> {
-    const { 'public-url': [publicUrl] } = this.#values;
+    const {
+      'public-url': [publicUrl],
+    } = this.#values;
     if (!(await this.#waitUntilDue(occasion))) return;
     const { message, options } = await compose(this.#parts.history, occasion, this.#values);
     const url = publicUrl && new URL(`/s/${occasion.key}`, publicUrl).href;
-    await Promise.all(this.#channels.map((channel) => {
-      const buttons = options.flatMap((option) => this.#answerButton(channel, occasion, option));
-      return this.#deliver(channel, { ...message, url, buttons }, occasion);
-    }));
+    await Promise.all(
+      this.#channels.map((channel) => {
+        const buttons = options.flatMap((option) => this.#answerButton(channel, occasion, option));
+        return this.#deliver(channel, { ...message, url, buttons }, occasion);
+      }),
+    );
   }
 
-  /** Waits for `notify-delay-ms`. In quiet hours or at `MAX_PER_MINUTE`, a question waits longer, and other occasions are dropped. Returns whether to send. */
+  /**
+   * Waits for `notify-delay-ms`. In quiet hours or at `MAX_PER_MINUTE`, a question waits longer,
+   * and other occasions are dropped. Returns whether to send.
+   */
   async #waitUntilDue(occasion: Occasion): Promise<boolean> {
-    for (let waitMs = this.#values['notify-delay-ms']; await this.#isStillNeededAfter(waitMs, occasion); waitMs = MINUTE_MS) {
+    for (
+      let waitMs = this.#values['notify-delay-ms'];
+      await this.#isStillNeededAfter(waitMs, occasion);
+      waitMs = MINUTE_MS
+    ) {
       const now = new Date();
       // `abs`, because the clock can be set back.
       this.#sentAt = this.#sentAt.filter((time) => Math.abs(now.getTime() - time) < MINUTE_MS);
@@ -130,7 +182,9 @@ class Notifier {
     if (!(await delay(backgroundTimers, waitMs, this.#closing.signal))) return false;
     if (occasion === undefined) return true;
     const [summary] = await this.#parts.history.sessions({ key: occasion.key });
-    return summary !== undefined && occasionsOf(summary, Date.now()).some(({ id }) => id === occasion.id);
+    return (
+      summary !== undefined && occasionsOf(summary, Date.now()).some(({ id }) => id === occasion.id)
+    );
   }
 
   async #deliver(channel: Channel, message: Message, occasion?: Occasion): Promise<void> {
@@ -141,7 +195,12 @@ class Notifier {
         await channel.send(message, signal);
         return;
       } catch (error) {
-        if (!signal.aborted) this.#parts.log.warn({ channel: channel.name }, `cannot send a notification: ${(error as Error).message}`);
+        if (!signal.aborted) {
+          this.#parts.log.warn(
+            { channel: channel.name },
+            `cannot send a notification: ${(error as Error).message}`,
+          );
+        }
         if (!(error instanceof SendError && error.code === 'unavailable')) return;
       }
     }
@@ -149,12 +208,25 @@ class Notifier {
 
   #answerButton(channel: Channel, occasion: Occasion, option: string): Message['buttons'] {
     if (occasion.reason !== 'asks-you') return [];
-    const answer = { ...this.#parts, principal: PRINCIPAL, name: SENDER, key: occasion.key, event: occasion.request.event, answer: { option } };
-    return this.buttons.create(option === 'allow' ? 'Allow' : 'Deny', () => answerRequest(answer).catch((error: unknown) => {
-      // The phone shows a success as soon as ntfy has the answer, so a failure needs its own message.
-      const cause = error instanceof RouteError ? error.message : 'the collector has failed';
-      void this.#deliver(channel, note('too-late', 'Your answer did not count', `The reason: ${cause}.`));
-      throw error;
-    }));
+    const answer = {
+      ...this.#parts,
+      principal: PRINCIPAL,
+      name: SENDER,
+      key: occasion.key,
+      event: occasion.request.event,
+      answer: { option },
+    };
+    return this.buttons.create(option === 'allow' ? 'Allow' : 'Deny', () =>
+      answerRequest(answer).catch((error: unknown) => {
+        // The phone shows a success as soon as ntfy has the answer, so a failure needs its own
+        // message.
+        const cause = error instanceof RouteError ? error.message : 'the collector has failed';
+        void this.#deliver(
+          channel,
+          note('too-late', 'Your answer did not count', `The reason: ${cause}.`),
+        );
+        throw error;
+      }),
+    );
   }
 }

@@ -1,6 +1,6 @@
 import { type Request, type SessionActivity, statusOf, type Turn } from '@aepkit/activity';
-import { backgroundTimers, BoundedMap, delay } from '@aepkit/utils';
 import type { History, SessionSummary } from '@aepkit/history';
+import { backgroundTimers, BoundedMap, delay } from '@aepkit/utils';
 
 /** A reason to notify a person: a question that waits, or the end of a turn. */
 export type Occasion = {
@@ -12,24 +12,41 @@ export type Occasion = {
   readonly activity: SessionActivity;
   /** Milliseconds since 1970. */
   readonly since: number;
-} & ({ readonly reason: 'asks-you'; readonly request: Request } | { readonly reason: 'your-turn' | 'failed'; readonly turn: Turn });
+} & (
+  | { readonly reason: 'asks-you'; readonly request: Request }
+  | { readonly reason: 'your-turn' | 'failed'; readonly turn: Turn }
+);
 
 /** Older occasions cause no notification. They come from an import, or have waited on disk. */
 const MAX_AGE_MS = 600_000;
-/** Occasions from this long before the start still count, because a hook call can itself start the collector. */
+/**
+ * Occasions from this long before the start still count, because a hook call can itself start the
+ * collector.
+ */
 const BEFORE_START_MS = 10_000;
 /** Shortest time between two reads of the changes, in milliseconds. */
 const PAUSE_MS = 250;
 const MAX_KNOWN = 10_000;
 
 /** Returns why a session needs a person now. */
-export function occasionsOf({ key, activity, marks: { name, seenAt } }: SessionSummary, now: number): readonly Occasion[] {
+export function occasionsOf(
+  { key, activity, marks: { name, seenAt } }: SessionSummary,
+  now: number,
+): readonly Occasion[] {
   if (activity === undefined) return [];
   const session = { key, name, activity };
   const { state } = statusOf(activity, now);
   if (state === 'asks-you') {
-    const waiting = activity.openRequests.filter(({ expiresAt }) => expiresAt === null || expiresAt > now);
-    return waiting.map((request) => ({ ...session, id: `${key} ${request.event}`, reason: 'asks-you', since: request.askedAt, request }));
+    const waiting = activity.openRequests.filter(
+      ({ expiresAt }) => expiresAt === null || expiresAt > now,
+    );
+    return waiting.map((request) => ({
+      ...session,
+      id: `${key} ${request.event}`,
+      reason: 'asks-you',
+      since: request.askedAt,
+      request,
+    }));
   }
   const turn = activity.recentTurns.at(-1);
   // `seenAt` is when a person last looked at the session.
@@ -37,11 +54,18 @@ export function occasionsOf({ key, activity, marks: { name, seenAt } }: SessionS
   const end = { ...session, id: `${key} ${turn.endEvent}`, since: turn.endedAt, turn };
   // An agent in a script ends its session right after it fails, so a failure counts in any state.
   if (turn.outcome === 'failed') return [{ ...end, reason: 'failed' }];
-  return turn.outcome === 'finished' && state === 'your-turn' ? [{ ...end, reason: 'your-turn' }] : [];
+  return turn.outcome === 'finished' && state === 'your-turn'
+    ? [{ ...end, reason: 'your-turn' }]
+    : [];
 }
 
 /** Reports each new occasion once, until the signal is aborted. */
-export function watchOccasions(history: History, signal: AbortSignal, onOccasion: (occasion: Occasion) => void, onError: (error: unknown) => void): void {
+export function watchOccasions(
+  history: History,
+  signal: AbortSignal,
+  onOccasion: (occasion: Occasion) => void,
+  onError: (error: unknown) => void,
+): void {
   const known = new BoundedMap<true>(MAX_KNOWN);
   const startedAt = Date.now();
   let revision = history.revision();
@@ -54,7 +78,12 @@ export function watchOccasions(history: History, signal: AbortSignal, onOccasion
         ({ revision } = changes);
         const now = Date.now();
         for (const occasion of changes.sessions.flatMap((summary) => occasionsOf(summary, now))) {
-          if (known.has(occasion.id) || occasion.since < Math.max(startedAt - BEFORE_START_MS, now - MAX_AGE_MS)) continue;
+          if (
+            known.has(occasion.id) ||
+            occasion.since < Math.max(startedAt - BEFORE_START_MS, now - MAX_AGE_MS)
+          ) {
+            continue;
+          }
           known.set(occasion.id, true);
           onOccasion(occasion);
         }

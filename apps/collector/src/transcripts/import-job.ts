@@ -1,4 +1,5 @@
-// A transcript is quiet if it has had no new line for 5 minutes. We then assume that the agent no longer writes it.
+// A transcript is quiet if it has had no new line for 5 minutes. We then assume that the agent no
+// longer writes it.
 import { hash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
@@ -30,10 +31,23 @@ export type Imports = ReturnType<typeof createImports>;
 /** Names of the agents whose transcripts can be imported. */
 export const IMPORTABLE: readonly string[] = [...TRANSCRIPT_FORMATS.keys()];
 
-/** How many of the oldest files are opened to find the first session. File dates are not enough, because a copied file has the date of the copy. */
+/**
+ * How many of the oldest files are opened to find the first session. File dates are not enough,
+ * because a copied file has the date of the copy.
+ */
 const DATED_FILES = 200;
 
-const NOTHING_YET = { sessions: 0, turns: 0, calls: 0, answers: 0, inputTokens: 0, outputTokens: 0, events: 0, unknownLines: 0, unknownVersions: [] };
+const NOTHING_YET = {
+  sessions: 0,
+  turns: 0,
+  calls: 0,
+  answers: 0,
+  inputTokens: 0,
+  outputTokens: 0,
+  events: 0,
+  unknownLines: 0,
+  unknownVersions: [],
+};
 
 /** Creates {@link Imports} for the data folder of a collector. */
 export function createImports(folder: string, parts: TranscriptParts, log: EndpointLog) {
@@ -41,12 +55,18 @@ export function createImports(folder: string, parts: TranscriptParts, log: Endpo
   let stopping = new AbortController();
   let done = Promise.resolve();
 
-  async function importAll({ from, since, project }: ImportQuery, progress: ImportProgress): Promise<void> {
+  async function importAll(
+    { from, since, project }: ImportQuery,
+    progress: ImportProgress,
+  ): Promise<void> {
     const { signal } = stopping;
     await parts.flushSpools();
     const imported = await loadImportedFiles(folder, project);
     const files = (await Promise.all(from.map((agent) => writtenSince(agent, since)))).flat();
-    const limits = { isWanted: isInside(project), wantedSessions: project === undefined ? undefined : imported.sessions };
+    const limits = {
+      isWanted: isInside(project),
+      wantedSessions: project === undefined ? undefined : imported.sessions,
+    };
     progress.files = files.length;
     progress.bytes = sizeOf(files);
     try {
@@ -56,16 +76,21 @@ export function createImports(folder: string, parts: TranscriptParts, log: Endpo
         const onRead = (bytes: number): void => void (progress.bytesDone = before + bytes);
         // A file that the agent may still write is read again.
         const entry = isQuiet(file) ? file : toReadAgain(file, 'recent');
-        const result = imported.has(file) ? 'done' : await importFile(file, parts, { totals: progress, signal, onRead, ...limits }).catch((error: unknown) => {
-          // Only errors of the file system have an `errno`.
-          if (!(error instanceof Error && 'errno' in error)) throw error;
-          progress.unreadable += 1;
-          log.warn({ path: file.path, code: errorCode(error) }, 'cannot read a transcript');
-        });
+        const result = imported.has(file)
+          ? 'done'
+          : await importFile(file, parts, { totals: progress, signal, onRead, ...limits }).catch(
+              (error: unknown) => {
+                // Only errors of the file system have an `errno`.
+                if (!(error instanceof Error && 'errno' in error)) throw error;
+                progress.unreadable += 1;
+                log.warn({ path: file.path, code: errorCode(error) }, 'cannot read a transcript');
+              },
+            );
         if (result === 'done') imported.add(entry);
         if (result === 'orphan') imported.add(toReadAgain(file, 'orphan'));
-        // The file of a helper can come before the file of its session. So we append it to `files` for a second try.
-        // `progress.files` is the original length of the list, so there is no third try.
+        // The file of a helper can come before the file of its session. So we append it to `files`
+        // for a second try. `progress.files` is the original length of the list, so there is no
+        // third try.
         const isPutOff = result === 'orphan' && index < progress.files;
         if (isPutOff) files.push(file);
         else progress.filesDone += 1;
@@ -77,7 +102,8 @@ export function createImports(folder: string, parts: TranscriptParts, log: Endpo
   }
 
   async function run(query: ImportQuery, progress: ImportProgress): Promise<void> {
-    // An import creates gigabytes of short-lived strings. With the default factor of 2, V8 would grow its young generation by about 100 MB.
+    // An import creates gigabytes of short-lived strings. With the default factor of 2, V8 would
+    // grow its young generation by about 100 MB.
     setFlagsFromString('--semi-space-growth-factor=1');
     try {
       await importAll(query, progress);
@@ -95,12 +121,25 @@ export function createImports(folder: string, parts: TranscriptParts, log: Endpo
     /** Returns what an import would read. */
     async find({ from, since, project }: ImportQuery): Promise<readonly FoundTranscripts[]> {
       const imported = await loadImportedFiles(folder, project);
-      return await Promise.all(from.map(async (agent) => describe(agent, await writtenSince(agent, since), imported)));
+      return await Promise.all(
+        from.map(async (agent) => describe(agent, await writtenSince(agent, since), imported)),
+      );
     },
     /** Starts an import. Returns undefined if one is running. */
     start(query: ImportQuery): ImportProgress | undefined {
       if (latest?.state === 'running') return undefined;
-      latest = { state: 'running', startedAt: Date.now(), endedAt: null, files: 0, filesDone: 0, bytes: 0, bytesDone: 0, unreadable: 0, error: null, ...NOTHING_YET };
+      latest = {
+        state: 'running',
+        startedAt: Date.now(),
+        endedAt: null,
+        files: 0,
+        filesDone: 0,
+        bytes: 0,
+        bytesDone: 0,
+        unreadable: 0,
+        error: null,
+        ...NOTHING_YET,
+      };
       stopping = new AbortController();
       done = run(query, latest);
       return latest;
@@ -119,18 +158,39 @@ async function writtenSince(agent: string, since = 0): Promise<Transcript[]> {
   return (await findTranscripts(agent)).filter(({ modifiedAt }) => modifiedAt >= since);
 }
 
-async function describe(agent: string, files: readonly Transcript[], imported: ImportedFiles): Promise<FoundTranscripts> {
-  const fresh = files.filter((file) => !imported.has(file) && !imported.has(toReadAgain(file, 'orphan')) && (isQuiet(file) || !imported.has(toReadAgain(file, 'recent'))));
+async function describe(
+  agent: string,
+  files: readonly Transcript[],
+  imported: ImportedFiles,
+): Promise<FoundTranscripts> {
+  const fresh = files.filter(
+    (file) =>
+      !imported.has(file) &&
+      !imported.has(toReadAgain(file, 'orphan')) &&
+      (isQuiet(file) || !imported.has(toReadAgain(file, 'recent'))),
+  );
   const recentFiles = files.filter((file) => !isQuiet(file)).length;
   let since: number | null = null;
-  for (const file of files.slice(0, DATED_FILES)) since = Math.min(since ?? Infinity, await startOf(file).catch(() => file.modifiedAt));
-  return { agent, files: files.length, bytes: sizeOf(files), since, newFiles: fresh.length, newBytes: sizeOf(fresh), recentFiles };
+  for (const file of files.slice(0, DATED_FILES)) {
+    since = Math.min(since ?? Infinity, await startOf(file).catch(() => file.modifiedAt));
+  }
+  return {
+    agent,
+    files: files.length,
+    bytes: sizeOf(files),
+    since,
+    newFiles: fresh.length,
+    newBytes: sizeOf(fresh),
+    recentFiles,
+  };
 }
 
 /**
- * Returns the entry in {@link ImportedFiles} for a file that no longer counts as new, but is read again.
+ * Returns the entry in {@link ImportedFiles} for a file that no longer counts as new, but is read
+ * again.
  * - `recent`: the file was read before it was quiet.
- * - `orphan`: the file belongs to a helper whose session is unknown. Claude Code 2.0 leaves such files each time it starts and gets no prompt.
+ * - `orphan`: the file belongs to a helper whose session is unknown. Claude Code 2.0 leaves such
+ *   files each time it starts and gets no prompt.
  */
 function toReadAgain(file: Transcript, reason: 'recent' | 'orphan'): Transcript {
   return { ...file, path: `${reason} ${file.path}` };
@@ -140,31 +200,53 @@ function sizeOf(files: readonly Transcript[]): number {
   return files.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
-/** Returns a function that checks whether a working folder is `project` or lies below it. An unknown folder is in no project. */
+/**
+ * Returns a function that checks whether a working folder is `project` or lies below it. An unknown
+ * folder is in no project.
+ */
 function isInside(project: string | undefined): (folder: string | undefined) => boolean {
   if (project === undefined) return () => true;
   const root = resolve(project.startsWith('~') ? join(homedir(), project.slice(1)) : project);
   return (folder = '') => isInFolder(folder, root);
 }
 
-/** Transcripts that were imported as they are now, so that the next import skips them. It is harmless to lose this list. */
+/**
+ * Transcripts that were imported as they are now, so that the next import skips them. It is
+ * harmless to lose this list.
+ */
 type ImportedFiles = Awaited<ReturnType<typeof loadImportedFiles>>;
 
-/** Reads {@link ImportedFiles} from a data folder. An entry made with a `project` counts only for that project. An entry made without one counts for all. */
+/**
+ * Reads {@link ImportedFiles} from a data folder. An entry made with a `project` counts only for
+ * that project. An entry made without one counts for all.
+ */
 async function loadImportedFiles(folder: string, project: string | undefined) {
   const path = importedFile(folder);
-  const digests = await readFile(path, 'utf8').then((text) => new Set(JSON.parse(text) as string[])).catch(() => new Set<string>());
-  const digestOfSession = (session: string): string => hash('sha256', JSON.stringify([session, project]), 'base64url');
+  const digests = await readFile(path, 'utf8')
+    .then((text) => new Set(JSON.parse(text) as string[]))
+    .catch(() => new Set<string>());
+  const digestOfSession = (session: string): string =>
+    hash('sha256', JSON.stringify([session, project]), 'base64url');
   return {
-    /** Sessions of the project. They are stored because the next import may skip the file of a session, and still read the file of its helper. */
-    sessions: { has: (session: string) => digests.has(digestOfSession(session)), add: (session: string) => void digests.add(digestOfSession(session)) },
-    has: (file: Transcript) => digests.has(digestOf(file, undefined)) || digests.has(digestOf(file, project)),
+    /**
+     * Sessions of the project. They are stored because the next import may skip the file of a
+     * session, and still read the file of its helper.
+     */
+    sessions: {
+      has: (session: string) => digests.has(digestOfSession(session)),
+      add: (session: string) => void digests.add(digestOfSession(session)),
+    },
+    has: (file: Transcript) =>
+      digests.has(digestOf(file, undefined)) || digests.has(digestOf(file, project)),
     add: (file: Transcript) => void digests.add(digestOf(file, project)),
     save: () => replaceFile(path, JSON.stringify([...digests])),
   };
 }
 
-/** The list stores only digests, because a path reveals a project and a session. Those names must not remain after the session is deleted. */
+/**
+ * The list stores only digests, because a path reveals a project and a session. Those names must
+ * not remain after the session is deleted.
+ */
 function digestOf({ path, bytes, modifiedAt }: Transcript, project: string | undefined): string {
   return hash('sha256', JSON.stringify([path, bytes, modifiedAt, project]), 'base64url');
 }

@@ -1,70 +1,114 @@
 import { isCallKey } from '@aepkit/emitter/hooks';
 import { type AepEvent, timeMs } from '@aepkit/envelope';
-import { ownString } from '@aepkit/utils';
 import type { History, StoredEvent } from '@aepkit/history';
+import { ownString } from '@aepkit/utils';
 
-/** The first ten characters of an id are its time. Events from transcripts have zeros there: see `callKey` in `@aepkit/emitter/hooks`. */
+/**
+ * The first ten characters of an id are its time. Events from transcripts have zeros there: see
+ * `callKey` in `@aepkit/emitter/hooks`.
+ */
 const IMPORTED = /^0{10}/;
 /** Longest time between a hook call and the line in the transcript that tells of the same. */
 const SAME_MS = 5000;
 
-const TYPES = ['session.started', 'session.compacted', 'run.started', 'run.finished', 'run.failed', 'run.cancelled', 'tool.requested', 'tool.completed', 'tool.failed', 'tool.denied'];
+const TYPES = [
+  'session.started',
+  'session.compacted',
+  'run.started',
+  'run.finished',
+  'run.failed',
+  'run.cancelled',
+  'tool.requested',
+  'tool.completed',
+  'tool.failed',
+  'tool.denied',
+];
 
 /**
- * Compares the Events of a transcript with those that the history has of the session. A session, turn or call that hooks have reported is not added
- * again.
+ * Compares the Events of a transcript with those that the history has of the session. A session,
+ * turn or call that hooks have reported is not added again.
  */
 export class StoredSession {
   readonly #history: Pick<History, 'events' | 'has' | 'deletedPosition'>;
   readonly #agent: string;
   readonly #session: string;
-  /** Ids of the Events that hooks reported, by {@link meaningOf}. The key `run {name}` shows that hooks reported any Event of that run. */
+  /**
+   * Ids of the Events that hooks reported, by {@link meaningOf}. The key `run {name}` shows that
+   * hooks reported any Event of that run.
+   */
   readonly #reported = new Map<string, string>();
-  /** By the id of an Event that is left out: the id of the stored Event that says the same. The stored id replaces the other in `cause`. */
+  /**
+   * By the id of an Event that is left out: the id of the stored Event that says the same. The
+   * stored id replaces the other in `cause`.
+   */
   readonly #same = new Map<string, string>();
   /** The name that hooks gave to a run, by its name in the transcript. */
   readonly #runs = new Map<string, string>();
-  /** By run: the calls that hooks reported without an id, as {@link inputOf} names them. Each one matches one call of the transcript. */
+  /**
+   * By run: the calls that hooks reported without an id, as {@link inputOf} names them. Each one
+   * matches one call of the transcript.
+   */
   readonly #namelessCalls = new Map<string, (string | undefined)[]>();
-  /** Ids of the transcript's `tool.requested` Events that match none of the `#namelessCalls` of their run. These calls are imported. */
+  /**
+   * Ids of the transcript's `tool.requested` Events that match none of the `#namelessCalls` of
+   * their run. These calls are imported.
+   */
   readonly #missedCalls = new Set<string>();
   /** Runs from hooks that the agent did not name. They are matched by their start time. */
   readonly #namelessRuns: { readonly run: string; readonly time: number }[] = [];
-  /** Whether Events of a turn were left out because hooks still report it. The file then does not count as imported, since hooks may miss something. */
+  /**
+   * Whether Events of a turn were left out because hooks still report it. The file then does not
+   * count as imported, since hooks may miss something.
+   */
   hasOpenTurn = false;
   /** Whether the session was deleted. It is then not imported again. */
   #isDeleted: boolean | undefined;
   #last: StoredEvent | undefined;
   #openRun: string | undefined;
 
-  constructor(history: Pick<History, 'events' | 'has' | 'deletedPosition'>, agent: string, session: string) {
+  constructor(
+    history: Pick<History, 'events' | 'has' | 'deletedPosition'>,
+    agent: string,
+    session: string,
+  ) {
     this.#history = history;
     this.#agent = agent;
     this.#session = session;
   }
 
   /**
-   * Returns the Events that say something new, with the runs and causes that the history knows. Returns undefined if the history does not have the
-   * session and `events` has no `session.started`.
+   * Returns the Events that say something new, with the runs and causes that the history knows.
+   * Returns undefined if the history does not have the session and `events` has no
+   * `session.started`.
    */
   async newOnes(events: readonly AepEvent[]): Promise<readonly AepEvent[] | undefined> {
     this.#isDeleted ??= (await this.#history.deletedPosition(this.#session)) !== undefined;
     if (this.#isDeleted) return [];
     await this.#refresh();
-    if (this.#last === undefined && !events.some(({ type }) => type === 'session.started')) return undefined;
+    if (this.#last === undefined && !events.some(({ type }) => type === 'session.started')) {
+      return undefined;
+    }
     const found: AepEvent[] = [];
     for (const event of events) {
       const linked = this.#withStoredLinks(event);
       // A transcript can repeat lines of another session, so the id is looked up in all sources.
-      if (!this.#isLeftOut(linked) && !(await this.#history.has(undefined, event.id))) found.push(linked);
+      if (!this.#isLeftOut(linked) && !(await this.#history.has(undefined, event.id))) {
+        found.push(linked);
+      }
     }
     return found;
   }
 
-  /** Reads the Events that were stored since the last time. Hooks may report more during an import. */
+  /**
+   * Reads the Events that were stored since the last time. Hooks may report more during an import.
+   */
   async #refresh(): Promise<void> {
     const types = [...TYPES, `x.${this.#agent}.tool.unfinished`, `x.${this.#agent}.run.usage`];
-    for await (const stored of this.#history.events({ session: this.#session, types, after: this.#last?.offset })) {
+    for await (const stored of this.#history.events({
+      session: this.#session,
+      types,
+      after: this.#last?.offset,
+    })) {
       if (stored.event.agent !== this.#agent) continue;
       this.#last = stored;
       if (!IMPORTED.test(stored.event.id)) this.#add(stored.event);
@@ -76,8 +120,13 @@ export class StoredSession {
     const meaning = meaningOf(event);
     if (meaning !== undefined) this.#reported.set(meaning, id);
     if (run === undefined) return;
-    // A call without an id counts at its start. It also counts at an end without a cause: the start was missed, or the input changed after the start.
-    if (meaning === undefined && type.startsWith('tool.') && (type === 'tool.requested' || cause === undefined)) {
+    // A call without an id counts at its start. It also counts at an end without a cause: the start
+    // was missed, or the input changed after the start.
+    if (
+      meaning === undefined &&
+      type.startsWith('tool.') &&
+      (type === 'tool.requested' || cause === undefined)
+    ) {
       const calls = this.#namelessCalls.get(run) ?? [];
       calls.push(inputOf(event));
       this.#namelessCalls.set(run, calls);
@@ -85,7 +134,8 @@ export class StoredSession {
     this.#reported.set(`run ${run}`, id);
     if (type === 'run.started') {
       this.#openRun = run;
-      // If the agent does not name a run, the run is named after the hook call that started it, with a ULID.
+      // If the agent does not name a run, the run is named after the hook call that started it,
+      // with a ULID.
       if (isCallKey(run)) this.#namelessRuns.push({ run, time: timeMs(time) });
     } else if (type.startsWith('run.') && run === this.#openRun) this.#openRun = undefined;
   }
@@ -93,9 +143,15 @@ export class StoredSession {
   #withStoredLinks(event: AepEvent): AepEvent {
     const { run, cause } = event;
     if (run === undefined) return event;
-    if (event.type === 'run.started' && !this.#reported.has(`run ${run}`)) this.#joinByTime(run, timeMs(event.time));
+    if (event.type === 'run.started' && !this.#reported.has(`run ${run}`)) {
+      this.#joinByTime(run, timeMs(event.time));
+    }
     const same = cause === undefined ? undefined : this.#same.get(cause);
-    return { ...event, run: this.#runs.get(run) ?? run, ...(same === undefined ? {} : { cause: same }) };
+    return {
+      ...event,
+      run: this.#runs.get(run) ?? run,
+      ...(same === undefined ? {} : { cause: same }),
+    };
   }
 
   #joinByTime(run: string, time: number): void {
@@ -106,22 +162,29 @@ export class StoredSession {
 
   #isLeftOut(event: AepEvent): boolean {
     const { id, type, run } = event;
-    // No hook of Codex or Gemini CLI reports that a turn has failed, so this Event adds the error even to a turn that has ended.
+    // No hook of Codex or Gemini CLI reports that a turn has failed, so this Event adds the error
+    // even to a turn that has ended.
     if (type.endsWith('.run.error')) return false;
     // A plugin reports the tokens of its turns itself.
     if (type.endsWith('.run.usage')) return this.#reported.has(`usage ${run}`);
     const meaning = meaningOf(event);
     const reported = meaning === undefined ? undefined : this.#reported.get(meaning);
-    // `tool.status` reports a failure that the result from a hook does not show. If hooks reported no result, the transcript's own result shows it.
+    // `tool.status` reports a failure that the result from a hook does not show. If hooks reported
+    // no result, the transcript's own result shows it.
     if (type.endsWith('.tool.status')) return reported === undefined;
     if (reported !== undefined) this.#same.set(id, reported);
     if (reported !== undefined || run === undefined) return reported !== undefined;
     // Hooks have not ended this turn yet, so they may still report this Event.
     if (run === this.#openRun) this.hasOpenTurn = true;
-    return run === this.#openRun || (/(?:^|\.)tool\./.test(type) && this.#matchNamelessCall(event, run));
+    return (
+      run === this.#openRun || (/(?:^|\.)tool\./.test(type) && this.#matchNamelessCall(event, run))
+    );
   }
 
-  /** Returns whether hooks may have reported this call without an id. If the inputs cannot be compared, the call counts as reported. */
+  /**
+   * Returns whether hooks may have reported this call without an id. If the inputs cannot be
+   * compared, the call counts as reported.
+   */
   #matchNamelessCall(event: AepEvent, run: string): boolean {
     const calls = this.#namelessCalls.get(run);
     if (calls === undefined) return false;
@@ -136,12 +199,15 @@ export class StoredSession {
 }
 
 /**
- * Returns tool and input of a call that has no id, as in Gemini CLI. Undefined for the end of a call, and at the capture level `none`. Also if only
- * the transcript has an id: its input may then have another form than that of the hook.
+ * Returns tool and input of a call that has no id, as in Gemini CLI. Undefined for the end of a
+ * call, and at the capture level `none`. Also if only the transcript has an id: its input may then
+ * have another form than that of the hook.
  */
 function inputOf({ data }: AepEvent): string | undefined {
   const digest = ownString(data, 'args_digest');
-  return digest === undefined || ownString(data?.tool, 'call_id') !== undefined ? undefined : `${ownString(data?.tool, 'name')} ${digest}`;
+  return digest === undefined || ownString(data?.tool, 'call_id') !== undefined
+    ? undefined
+    : `${ownString(data?.tool, 'name')} ${digest}`;
 }
 
 /** Returns a name for what an Event says, which is the same for hooks and transcripts. */
@@ -153,5 +219,7 @@ function meaningOf({ type, run = '', time, data }: AepEvent): string | undefined
   if (type === 'run.started') return `start ${run}`;
   if (type.startsWith('run.')) return `end ${run}`;
   const call = ownString(data?.tool, 'call_id');
-  return call === undefined ? undefined : `${type === 'tool.requested' ? 'call' : 'result'} ${call}`;
+  return call === undefined
+    ? undefined
+    : `${type === 'tool.requested' ? 'call' : 'result'} ${call}`;
 }

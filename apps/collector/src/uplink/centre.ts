@@ -6,11 +6,14 @@ import { isLoopbackHost } from '@aepkit/access';
 import type { CollectorValues } from '@aepkit/config';
 import { explained } from '@aepkit/endpoint';
 import type { Capture, WireEvent } from '@aepkit/envelope';
-import { bearer, endpointUrl, parseRetryAfter, responseObject } from '@aepkit/utils/http';
 import { CodedError, systemTimers, withDeadline } from '@aepkit/utils';
 import { readPrivateFile } from '@aepkit/utils/files';
+import { bearer, endpointUrl, parseRetryAfter, responseObject } from '@aepkit/utils/http';
 
-/** Request header of an uplink: `<id> <after> <through>`. The request has the Events of collector `id` after the offset `after`, up to and including `through`. */
+/**
+ * Request header of an uplink: `<id> <after> <through>`. The request has the Events of collector
+ * `id` after the offset `after`, up to and including `through`.
+ */
 export const UPLINK_HEADER = 'aep-uplink';
 
 const TIMEOUT_MS = 60_000;
@@ -26,17 +29,35 @@ export interface UplinkSettings {
   readonly answers: boolean;
 }
 
-/** Returns the settings of the uplink, or undefined if there is none. Rejects with EndpointError `config-unreadable`. */
+/**
+ * Returns the settings of the uplink, or undefined if there is none. Rejects with EndpointError
+ * `config-unreadable`.
+ */
 export async function loadUplink(values: CollectorValues): Promise<UplinkSettings | undefined> {
-  const { uplink, 'uplink-token-file': file, 'uplink-capture': capture, 'uplink-answers': answers } = values;
+  const {
+    uplink,
+    'uplink-token-file': file,
+    'uplink-capture': capture,
+    'uplink-answers': answers,
+  } = values;
   if (uplink === undefined) return undefined;
   return await explained('config-unreadable', 'cannot use the uplink', async () => {
     const { protocol, hostname, origin, pathname } = endpointUrl(uplink);
-    if (values.store !== undefined) throw new Error('collectors that share a database cannot have one. Remove uplink or store');
+    if (values.store !== undefined) {
+      throw new Error('collectors that share a database cannot have one. Remove uplink or store');
+    }
     // AEP-0003 §8.1 requires TLS between machines.
-    if (protocol === 'http:' && !isLoopbackHost(hostname)) throw new Error(`${hostname} is another machine. Use https`);
-    if (answers && (capture === 'none' || capture === 'metadata')) throw new Error('with uplink-answers, people must see what they allow. Set uplink-capture to redacted');
-    const token = values['uplink-token'] ?? (file === undefined ? undefined : (await readPrivateFile(file)).trim());
+    if (protocol === 'http:' && !isLoopbackHost(hostname)) {
+      throw new Error(`${hostname} is another machine. Use https`);
+    }
+    if (answers && (capture === 'none' || capture === 'metadata')) {
+      throw new Error(
+        'with uplink-answers, people must see what they allow. Set uplink-capture to redacted',
+      );
+    }
+    const token =
+      values['uplink-token'] ??
+      (file === undefined ? undefined : (await readPrivateFile(file)).trim());
     // Throws if the token does not fit into a header.
     bearer(token);
     return { url: origin + pathname.replace(/\/?$/, '/'), token, capture, answers };
@@ -50,7 +71,9 @@ export async function loadUplink(values: CollectorValues): Promise<UplinkSetting
  * - `request-rejected`: for another reason.
  * - `not-a-collector`: another program has this URL.
  */
-export class CentreError extends CodedError<'events-rejected' | 'request-rejected' | 'not-a-collector'> {
+export class CentreError extends CodedError<
+  'events-rejected' | 'request-rejected' | 'not-a-collector'
+> {
   override readonly name = 'CentreError';
   /** Delay that the centre asks for, in milliseconds. */
   readonly retryAfterMs: number;
@@ -68,25 +91,47 @@ const ADVICE: Readonly<Record<number, string>> = {
 };
 
 /**
- * Creates a client for the collector that an uplink sends to. Its methods reject with {@link CentreError}, or with the error of `fetch`.
+ * Creates a client for the collector that an uplink sends to. Its methods reject with
+ * {@link CentreError}, or with the error of `fetch`.
  *
  * @param id identity of this collector
  * @param closing aborts all requests when the uplink closes
  */
 export function centreClient({ url, token }: UplinkSettings, id: string, closing: AbortSignal) {
-  function request(path: string, expected: number, init: RequestInit = {}, headers = {}): Promise<Readonly<Record<string, unknown>>> {
+  function request(
+    path: string,
+    expected: number,
+    init: RequestInit = {},
+    headers = {},
+  ): Promise<Readonly<Record<string, unknown>>> {
     return withDeadline(systemTimers, TIMEOUT_MS, closing, async (signal) => {
-      const response = await fetch(url + path, { ...init, headers: { ...headers, ...bearer(token) }, redirect: 'error', signal });
+      const response = await fetch(url + path, {
+        ...init,
+        headers: { ...headers, ...bearer(token) },
+        redirect: 'error',
+        signal,
+      });
       const { status } = response;
       const answer = await responseObject(response);
       if (status === expected) return answer;
       const reason = typeof answer.detail === 'string' ? answer.detail : response.statusText;
       // The reason is logged, and a server may quote the request.
-      const detail = (token === undefined ? reason : reason.replaceAll(token, '[token]')).slice(0, MAX_DETAIL_CHARS);
-      // The centre names an invalid Event by its index. Any other 400 is about the request, so the same Events are tried again.
-      const code = status === 413 || (status === 400 && answer.index !== undefined) ? 'events-rejected' : 'request-rejected';
+      const detail = (token === undefined ? reason : reason.replaceAll(token, '[token]')).slice(
+        0,
+        MAX_DETAIL_CHARS,
+      );
+      // The centre names an invalid Event by its index. Any other 400 is about the request, so the
+      // same Events are tried again.
+      const code =
+        status === 413 || (status === 400 && answer.index !== undefined)
+          ? 'events-rejected'
+          : 'request-rejected';
       const retryAfterMs = parseRetryAfter(response.headers.get('retry-after')) ?? 0;
-      throw new CentreError(code, `it answered ${status} (${detail}). ${ADVICE[status] ?? 'The uplink tries again'}`, retryAfterMs);
+      throw new CentreError(
+        code,
+        `it answered ${status} (${detail}). ${ADVICE[status] ?? 'The uplink tries again'}`,
+        retryAfterMs,
+      );
     });
   }
 
@@ -94,14 +139,21 @@ export function centreClient({ url, token }: UplinkSettings, id: string, closing
     /** Returns the offset in our log up to which the centre has all Events. */
     async offset(): Promise<number> {
       const { offset } = await request(`api/uplinks/${id}`, 200);
-      if (typeof offset !== 'number' || !Number.isSafeInteger(offset) || offset < 0) throw new CentreError('not-a-collector', 'it is not a collector. Check the URL');
+      if (typeof offset !== 'number' || !Number.isSafeInteger(offset) || offset < 0) {
+        throw new CentreError('not-a-collector', 'it is not a collector. Check the URL');
+      }
       return offset;
     },
 
     /** Sends the Events between two offsets. Resolves when the centre has stored them. */
     async send(events: readonly WireEvent[], after: number, through: number): Promise<void> {
       const body = await promisify(gzip)(events.map(({ json }) => `${json}\n`).join(''));
-      const headers = { 'aep-version': '0.1', 'content-type': 'application/x-ndjson', 'content-encoding': 'gzip', [UPLINK_HEADER]: `${id} ${after} ${through}` };
+      const headers = {
+        'aep-version': '0.1',
+        'content-type': 'application/x-ndjson',
+        'content-encoding': 'gzip',
+        [UPLINK_HEADER]: `${id} ${after} ${through}`,
+      };
       await request('api/import/events', 202, { method: 'POST', body }, headers);
     },
   };

@@ -4,10 +4,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { object, orNull, UPLINK_STATE, type UplinkState } from '@aepkit/console/schemas';
 import type { EndpointLog, Lifecycle } from '@aepkit/endpoint';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
-import { backoffMs } from '@aepkit/utils/http';
-import { delay, systemTimers, Wakeup, within } from '@aepkit/utils';
 import type { History } from '@aepkit/history';
 import { gate } from '@aepkit/taxonomy';
+import { delay, systemTimers, Wakeup, within } from '@aepkit/utils';
+import { backoffMs } from '@aepkit/utils/http';
 
 import type { CollectorContext } from '../api/api.js';
 import { choice } from '../api/parameters.js';
@@ -23,7 +23,10 @@ const GATHER_MS = 100;
 /** Longest wait for the centre in {@link UplinkSender.check}, in milliseconds. */
 const CHECK_MS = 5000;
 const BACKOFF = { minMs: 500, maxMs: 60_000 };
-/** Longest wait in milliseconds, whatever the centre asks for. An idle uplink checks this often that the centre still has everything. */
+/**
+ * Longest wait in milliseconds, whatever the centre asks for. An idle uplink checks this often that
+ * the centre still has everything.
+ */
 const MAX_WAIT_MS = 3_600_000;
 
 /** Parts of an {@link UplinkSender}. */
@@ -42,22 +45,29 @@ interface Outgoing {
   readonly wire: WireEvent;
 }
 
-/** Returns the offset up to which the centre has acknowledged the history. Each centre has its own. */
-export async function sentOffset(history: Pick<History, 'note'>, { url }: UplinkSettings): Promise<number> {
+/**
+ * Returns the offset up to which the centre has acknowledged the history. Each centre has its own.
+ */
+export async function sentOffset(
+  history: Pick<History, 'note'>,
+  { url }: UplinkSettings,
+): Promise<number> {
   return (await history.note(noteOf(url))) ?? 0;
 }
 
 /**
- * Returns the name under which the history stores the offset. `rescueHistory` depends on the prefix `sent to `.
- * After a rescue, new Events must get offsets above the stored one, or the uplink would skip them.
+ * Returns the name under which the history stores the offset. `rescueHistory` depends on the prefix
+ * `sent to `. After a rescue, new Events must get offsets above the stored one, or the uplink would
+ * skip them.
  */
 function noteOf(url: string): string {
   return `sent to ${url}`;
 }
 
 /**
- * Sends a history to the centre, in the order of the log, until it is closed. Both sides store the offset after the Events, and the lower one counts.
- * So a crash or a restored backup on either side only repeats Events, which the centre stores once.
+ * Sends a history to the centre, in the order of the log, until it is closed. Both sides store the
+ * offset after the Events, and the lower one counts. So a crash or a restored backup on either side
+ * only repeats Events, which the centre stores once.
  */
 export class UplinkSender {
   readonly #parts: SenderParts;
@@ -80,13 +90,27 @@ export class UplinkSender {
 
   get state(): UplinkState {
     const { settings, history } = this.#parts;
-    return { url: settings.url, capture: settings.capture, waiting: history.offset() - this.#read, error: this.#error };
+    return {
+      url: settings.url,
+      capture: settings.capture,
+      waiting: history.offset() - this.#read,
+      error: this.#error,
+    };
   }
 
-  /** Asks the centre, then returns the state. Without this request, an idle uplink may not have noticed that the centre is down. */
+  /**
+   * Asks the centre, then returns the state. Without this request, an idle uplink may not have
+   * noticed that the centre is down.
+   */
   async check(): Promise<UplinkState> {
-    this.#checking ??= this.#centre.offset().then(() => null, reasonOf).finally(() => (this.#checking = undefined));
-    const error = await Promise.race([this.#checking, sleep(CHECK_MS, 'it did not answer in time', { ref: false })]);
+    this.#checking ??= this.#centre
+      .offset()
+      .then(() => null, reasonOf)
+      .finally(() => (this.#checking = undefined));
+    const error = await Promise.race([
+      this.#checking,
+      sleep(CHECK_MS, 'it did not answer in time', { ref: false }),
+    ]);
     return { ...this.state, error: error ?? this.#error };
   }
 
@@ -128,7 +152,10 @@ export class UplinkSender {
     this.#read = this.#sent;
     const offset = await this.#centre.offset();
     if (offset >= this.#sent) return;
-    log.warn({ uplink: settings.url, events: this.#sent - offset }, 'the centre lacks Events that it had acknowledged, so the uplink sends them again');
+    log.warn(
+      { uplink: settings.url, events: this.#sent - offset },
+      'the centre lacks Events that it had acknowledged, so the uplink sends them again',
+    );
     await this.#save(offset);
   }
 
@@ -141,7 +168,8 @@ export class UplinkSender {
     for await (const stored of history.events({ after: this.#read })) {
       if (stored.offset > end) break;
       await slices.next();
-      // To store a command, the token would need the right to send commands to all agents of the team.
+      // To store a command, the token would need the right to send commands to all agents of the
+      // team.
       if (isCommand(stored.event.type)) continue;
       // `gate` removes the content above a capture level.
       const wire = gate(stored, settings.capture);
@@ -153,7 +181,10 @@ export class UplinkSender {
     this.#read = end;
   }
 
-  /** An Event that the centre rejects must not block all later ones. It is sent again with less content, because skipping it would leave a gap in its session. */
+  /**
+   * An Event that the centre rejects must not block all later ones. It is sent again with less
+   * content, because skipping it would leave a gap in its session.
+   */
   async #send(batch: readonly Outgoing[], through: number): Promise<void> {
     const [first] = batch;
     if (first === undefined) return;
@@ -171,10 +202,16 @@ export class UplinkSender {
         await this.#send(batch.slice(half.length), through);
         return;
       }
-      const wire = [gate(first.wire, 'metadata'), gate(first.wire, 'none')].find(({ json }) => json !== first.wire.json);
-      // Nothing is left to remove. The uplink reports the error and tries again, and later Events wait.
+      const wire = [gate(first.wire, 'metadata'), gate(first.wire, 'none')].find(
+        ({ json }) => json !== first.wire.json,
+      );
+      // Nothing is left to remove. The uplink reports the error and tries again, and later Events
+      // wait.
       if (wire === undefined) throw error;
-      this.#parts.log.warn({ id: wire.event.id, reason: error.message }, 'the centre rejects an Event, so the uplink sends it with less content');
+      this.#parts.log.warn(
+        { id: wire.event.id, reason: error.message },
+        'the centre rejects an Event, so the uplink sends it with less content',
+      );
       await this.#send([{ ...first, wire }], through);
     }
   }
@@ -186,16 +223,26 @@ export class UplinkSender {
   }
 
   #succeeded(): void {
-    if (this.#error !== null) this.#parts.log.info({ uplink: this.#parts.settings.url }, 'the uplink works again');
+    if (this.#error !== null) {
+      this.#parts.log.info({ uplink: this.#parts.settings.url }, 'the uplink works again');
+    }
     this.#error = null;
     this.#failures = 0;
   }
 
-  /** Returns the delay before the next attempt, in milliseconds. It is random, so that uplinks that failed together do not return together. */
+  /**
+   * Returns the delay before the next attempt, in milliseconds. It is random, so that uplinks that
+   * failed together do not return together.
+   */
   #failed(error: unknown): number {
     const reason = reasonOf(error);
     const isNews = reason !== this.#error && !this.#closing.signal.aborted;
-    if (isNews) this.#parts.log.warn({ uplink: this.#parts.settings.url, reason }, 'the uplink cannot send. Events wait in the history');
+    if (isNews) {
+      this.#parts.log.warn(
+        { uplink: this.#parts.settings.url, reason },
+        'the uplink cannot send. Events wait in the history',
+      );
+    }
     this.#error = reason;
     const asked = error instanceof CentreError ? Math.min(error.retryAfterMs, MAX_WAIT_MS) : 0;
     return asked + backoffMs(this.#failures++, BACKOFF);
@@ -206,20 +253,41 @@ export class UplinkSender {
 function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (error.name === 'AbortError') return 'it did not answer in time';
-  return error instanceof TypeError && error.cause instanceof Error ? error.cause.message || 'it does not accept connections' : error.message;
+  return error instanceof TypeError && error.cause instanceof Error
+    ? error.cause.message || 'it does not accept connections'
+    : error.message;
 }
 
 const CLOSE_POLL_MS = 20;
 
 /** Sends the history to the collector of a team, the centre, and adds `GET /api/uplink`. */
-export function uplink({ api, id, hub, history, settings, centre, log }: CollectorContext): Lifecycle | undefined {
+export function uplink({
+  api,
+  id,
+  hub,
+  history,
+  settings,
+  centre,
+  log,
+}: CollectorContext): Lifecycle | undefined {
   let sender: UplinkSender | undefined;
   let answers: RemoteAnswers | undefined;
   const answer = object({ uplink: orNull(UPLINK_STATE) });
-  const parameters = { check: choice('asks the centre first, instead of reporting the last attempt', ['now']) };
-  api('GET /api/uplink', { summary: 'where this collector sends its history, how many Events wait, and why', scope: 'observe', parameters, answer }, async ({ check }) => {
-    return { uplink: (check === undefined ? sender?.state : await sender?.check()) ?? null };
-  });
+  const parameters = {
+    check: choice('asks the centre first, instead of reporting the last attempt', ['now']),
+  };
+  api(
+    'GET /api/uplink',
+    {
+      summary: 'where this collector sends its history, how many Events wait, and why',
+      scope: 'observe',
+      parameters,
+      answer,
+    },
+    async ({ check }) => {
+      return { uplink: (check === undefined ? sender?.state : await sender?.check()) ?? null };
+    },
+  );
   if (centre === undefined) return undefined;
   return {
     async start() {
@@ -227,13 +295,28 @@ export function uplink({ api, id, hub, history, settings, centre, log }: Collect
         const { RemoteAnswers } = await import('./remote-answers.js');
         answers = new RemoteAnswers(centre, { id, hub, log });
       }
-      sender = new UplinkSender({ settings: centre, id, history, log, onSent: (events) => answers?.sent(events) });
-      log.info({ uplink: centre.url, capture: centre.capture }, 'this collector sends its history to another one');
+      sender = new UplinkSender({
+        settings: centre,
+        id,
+        history,
+        log,
+        onSent: (events) => answers?.sent(events),
+      });
+      log.info(
+        { uplink: centre.url, capture: centre.capture },
+        'this collector sends its history to another one',
+      );
     },
     async close() {
       // Wait for the last Events, because the machine of a CI job has no next start.
       const deadline = performance.now() + settings.current()['shutdown-ms'];
-      while (sender?.state.error === null && sender.state.waiting > 0 && performance.now() < deadline) await sleep(CLOSE_POLL_MS);
+      while (
+        sender?.state.error === null &&
+        sender.state.waiting > 0 &&
+        performance.now() < deadline
+      ) {
+        await sleep(CLOSE_POLL_MS);
+      }
       await Promise.all([sender?.close(), answers?.close()]);
     },
   };

@@ -3,17 +3,38 @@ import type { TextPlace } from '@aepkit/activity';
 
 import { DAY_MS, visible } from '../format.js';
 
-/** Names of the conditions in the address of the page. `GET /api/find` has parameters of the same names, except for `time`. */
-export const CONDITIONS = ['time', 'since', 'until', 'session', 'agent', 'place', 'tool', 'outcome'] as const;
+/**
+ * Names of the conditions in the address of the page. `GET /api/find` has parameters of the same
+ * names, except for `time`.
+ */
+export const CONDITIONS = [
+  'time',
+  'since',
+  'until',
+  'session',
+  'agent',
+  'place',
+  'tool',
+  'outcome',
+] as const;
 /** One of {@link CONDITIONS}. */
 export type Condition = (typeof CONDITIONS)[number];
 
 /** Where words were found, in words for people. */
 export const PLACES: Readonly<Record<TextPlace, string>> = {
-  prompt: 'Prompt', command: 'Command', path: 'File', output: 'Result', answer: 'Answer', error: 'Error', question: 'Question',
+  prompt: 'Prompt',
+  command: 'Command',
+  path: 'File',
+  output: 'Result',
+  answer: 'Answer',
+  error: 'Error',
+  question: 'Question',
 };
 
-/** How calls and turns ended. The keys are values of `outcome`. Where calls and turns use different words, a key has both. */
+/**
+ * How calls and turns ended. The keys are values of `outcome`. Where calls and turns use different
+ * words, a key has both.
+ */
 export const ENDS: Readonly<Record<string, string>> = {
   'completed,finished': 'well',
   failed: 'failed',
@@ -24,39 +45,75 @@ export const ENDS: Readonly<Record<string, string>> = {
 };
 
 /** Time ranges that a click offers. A key is a number of days. */
-export const TIMES: Readonly<Record<string, string>> = { '1d': 'last 24 hours', '7d': 'last 7 days', '30d': 'last 30 days' };
+export const TIMES: Readonly<Record<string, string>> = {
+  '1d': 'last 24 hours',
+  '7d': 'last 7 days',
+  '30d': 'last 30 days',
+};
 
-/** Returns the parameters of `GET /api/find` for the address of the view. A search without words finds prompts, questions and the start of each call. */
+/**
+ * Returns the parameters of `GET /api/find` for the address of the view. A search without words
+ * finds prompts, questions and the start of each call.
+ */
 export function apiQuery(search: string, now: number): URLSearchParams {
   const query = new URLSearchParams(search);
   const days = Number.parseInt(query.get('time') ?? '', 10);
   query.delete('time');
   if (days > 0) query.set('since', String(now - days * DAY_MS));
-  const type = query.has('tool') ? ['tool.requested'] : ['run.started', 'tool.requested', 'attention.requested'];
+  const type = query.has('tool')
+    ? ['tool.requested']
+    : ['run.started', 'tool.requested', 'attention.requested'];
   if (!query.has('text')) query.set('filter', JSON.stringify({ type }));
   return query;
 }
 
-/** Returns the `aep search` command that finds the same. `session` is the id of the session, if the address has one. */
+/**
+ * Returns the `aep search` command that finds the same. `session` is the id of the session, if the
+ * address has one.
+ */
 export function commandOf(search: string, session: string | undefined): string {
   const query = new URLSearchParams(search);
   const given = Object.fromEntries(query);
   const { agent, tool, outcome, place } = given;
-  const values = { agent, tool, outcome, place, session: session ?? given.session, since: given.time ?? isoOf(given.since), until: isoOf(given.until) };
-  // Any site can link to this page with values of its choice, so each value must be safe to paste into a shell.
-  const flags = Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, quote(value)]));
-  // As in the search itself, words in double quotes are a phrase. The command takes a phrase as one argument.
-  const words = Array.from((query.get('text') ?? '').matchAll(/"([^"]+)"?|[^\s"]+/g), ([word, phrase]) => quote(phrase ?? word));
+  const values = {
+    agent,
+    tool,
+    outcome,
+    place,
+    session: session ?? given.session,
+    since: given.time ?? isoOf(given.since),
+    until: isoOf(given.until),
+  };
+  // Any site can link to this page with values of its choice, so each value must be safe to paste
+  // into a shell.
+  const flags = Object.entries(values).flatMap(([name, value]) =>
+    value === undefined ? [] : [`--${name}`, quote(value)],
+  );
+  // As in the search itself, words in double quotes are a phrase. The command takes a phrase as one
+  // argument.
+  const words = Array.from(
+    (query.get('text') ?? '').matchAll(/"([^"]+)"?|[^\s"]+/g),
+    ([word, phrase]) => quote(phrase ?? word),
+  );
   const looksLikeFlag = words.some((word) => word.startsWith('-'));
-  return ['npx --no aep search', ...(looksLikeFlag ? [...flags, '--', ...words] : [...words, ...flags])].join(' ');
+  return [
+    'npx --no aep search',
+    ...(looksLikeFlag ? [...flags, '--', ...words] : [...words, ...flags]),
+  ].join(' ');
 }
 
-/** Returns milliseconds as ISO 8601, or undefined for any other string. Up to 14 digits are always a valid date. */
+/**
+ * Returns milliseconds as ISO 8601, or undefined for any other string. Up to 14 digits are always a
+ * valid date.
+ */
 function isoOf(ms = ''): string | undefined {
   return /^\d{1,14}$/.test(ms) ? new Date(Number(ms)).toISOString() : undefined;
 }
 
-/** Quotes a word for a shell, where it needs quotes. A control character would act in the terminal, so it becomes a code. */
+/**
+ * Quotes a word for a shell, where it needs quotes. A control character would act in the terminal,
+ * so it becomes a code.
+ */
 function quote(text: string): string {
   return /^[\w.,:/-]+$/.test(text) ? text : `'${visible(text).replaceAll("'", "'\\''")}'`;
 }

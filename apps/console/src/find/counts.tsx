@@ -1,4 +1,5 @@
-// The counts of the view "Find": by value in the sidebar (facets), and by time in a chart. Both narrow the search.
+// The counts of the view "Find": by value in the sidebar (facets), and by time in a chart. Both
+// narrow the search.
 import { useState } from 'preact/hooks';
 
 import { bars, clamp, Meter, type Span, STEP, trackPointer } from '../drawing.js';
@@ -15,11 +16,26 @@ export function Facets({ counts }: { counts: Counts }) {
   const { place, session, agent, tool, outcome } = counts.by;
   return (
     <aside class="facets stack" aria-label="Narrow down">
-      <Facet title="Found in" name="place" tally={place} label={(key) => `${PLACES[key as keyof typeof PLACES]}s`} />
-      <Facet title="Session" name="session" tally={session} label={(key) => sessionName(counts.sessions, key)} />
+      <Facet
+        title="Found in"
+        name="place"
+        tally={place}
+        label={(key) => `${PLACES[key as keyof typeof PLACES]}s`}
+      />
+      <Facet
+        title="Session"
+        name="session"
+        tally={session}
+        label={(key) => sessionName(counts.sessions, key)}
+      />
       <Facet title="Agent" name="agent" tally={agent} label={agentName} />
       <Facet title="Tool" name="tool" tally={tool} label={(name) => name} />
-      <Facet title="How it ended" name="outcome" tally={endsOf(outcome)} label={(key) => ENDS[key] ?? key} />
+      <Facet
+        title="How it ended"
+        name="outcome"
+        tally={endsOf(outcome)}
+        label={(key) => ENDS[key] ?? key}
+      />
     </aside>
   );
 }
@@ -35,12 +51,27 @@ function sessionName(sessions: Counts['sessions'], key: string): string {
 /** Adds up outcomes that mean the same, such as `completed` of a call and `finished` of a turn. */
 function endsOf(tally: Tally): Tally {
   // A key of `ENDS` lists such outcomes, with commas between them.
-  const sums = Object.keys(ENDS).map((key) => [key, key.split(',').reduce((sum, outcome) => sum + (tally[outcome] ?? 0), 0)] as const);
+  const sums = Object.keys(ENDS).map(
+    (key) =>
+      [key, key.split(',').reduce((sum, outcome) => sum + (tally[outcome] ?? 0), 0)] as const,
+  );
   return Object.fromEntries(sums.filter(([, count]) => count > 0));
 }
 
-function Facet({ title, name, tally, label }: { title: string; name: Condition; tally: Tally; label: (key: string) => string }) {
-  const rows = Object.entries(tally).sort(([, a], [, b]) => b - a).slice(0, MAX_VALUES);
+function Facet({
+  title,
+  name,
+  tally,
+  label,
+}: {
+  title: string;
+  name: Condition;
+  tally: Tally;
+  label: (key: string) => string;
+}) {
+  const rows = Object.entries(tally)
+    .sort(([, a], [, b]) => b - a)
+    .slice(0, MAX_VALUES);
   const chosen = address.value.searchParams.get(name);
   const most = rows[0]?.[1] ?? 0;
   const toggle = (key: string): void => setQuery({ [name]: key === chosen ? null : key });
@@ -51,8 +82,15 @@ function Facet({ title, name, tally, label }: { title: string; name: Condition; 
       <ul>
         {rows.map(([key, count]) => (
           <li key={key}>
-            <button class={key === chosen ? 'link strong' : 'link'} aria-pressed={key === chosen} onClick={() => toggle(key)}>
-              <span class="line"><span class="cut">{visible(label(key))}</span><span class="num push">{count.toLocaleString('en')}</span></span>
+            <button
+              class={key === chosen ? 'link strong' : 'link'}
+              aria-pressed={key === chosen}
+              onClick={() => toggle(key)}
+            >
+              <span class="line">
+                <span class="cut">{visible(label(key))}</span>
+                <span class="num push">{count.toLocaleString('en')}</span>
+              </span>
               <Meter part={count / most} tone={key === chosen ? 'dark' : 'grey'} />
             </button>
           </li>
@@ -91,23 +129,40 @@ export function Histogram({ counts }: { counts: Counts }) {
   const [left = 0, right = 0] = drag?.toSorted((a, b) => a - b) ?? [];
   const endDrag = (): void => {
     setDrag(undefined);
-    if (right - left >= MIN_DRAG) setQuery({ time: null, since: timeAt(left), until: timeAt(right) });
+    if (right - left >= MIN_DRAG) {
+      setQuery({ time: null, since: timeAt(left), until: timeAt(right) });
+    }
   };
   return (
     <div class="histogram box">
       <svg
-        class="ribbon" height="34" viewBox={`0 -32 ${WIDTH} 34`} preserveAspectRatio="none"
-        role="img" aria-label={`Found from ${labelAt(0)} to ${labelAt(1)}`}
+        class="ribbon"
+        height="34"
+        viewBox={`0 -32 ${WIDTH} 34`}
+        preserveAspectRatio="none"
+        role="img"
+        aria-label={`Found from ${labelAt(0)} to ${labelAt(1)}`}
         onPointerDown={(event) => setDrag([trackPointer(event), trackPointer(event)])}
         onPointerMove={(event) => drag && setDrag([drag[0], trackPointer(event)])}
-        onPointerUp={endDrag} onPointerCancel={() => setDrag(undefined)}
+        onPointerUp={endDrag}
+        onPointerCancel={() => setDrag(undefined)}
       >
-        {drag && <rect class="window" x={left * WIDTH} y="-32" width={(right - left) * WIDTH} height="34" />}
+        {drag && (
+          <rect
+            class="window"
+            x={left * WIDTH}
+            y="-32"
+            width={(right - left) * WIDTH}
+            height="34"
+          />
+        )}
         <path class="base" d={`M0 .5h${WIDTH}`} />
         <path data-tone="dark" d={bars([...buckets], HEIGHT / Math.max(1, ...buckets.values()))} />
       </svg>
       <ol class="axis even" aria-hidden="true">
-        {Array.from({ length: LABELS }, (_, index) => <li class={index % 2 === 1 ? 'desktop' : undefined}>{labelAt(index / LABELS)}</li>)}
+        {Array.from({ length: LABELS }, (_, index) => (
+          <li class={index % 2 === 1 ? 'desktop' : undefined}>{labelAt(index / LABELS)}</li>
+        ))}
       </ol>
     </div>
   );
@@ -117,7 +172,9 @@ export function Histogram({ counts }: { counts: Counts }) {
 function roundSpan(first: number, last: number): Span {
   // One step is spare, because the start is rounded down by up to a step.
   const minStepMinutes = (last - first) / (LABELS - 1) / MINUTE_MS;
-  const step = (LABEL_MINUTES.find((minutes) => minutes >= minStepMinutes) ?? Math.ceil(minStepMinutes / DAY_MINUTES) * DAY_MINUTES) * MINUTE_MS;
+  const step =
+    (LABEL_MINUTES.find((minutes) => minutes >= minStepMinutes) ??
+      Math.ceil(minStepMinutes / DAY_MINUTES) * DAY_MINUTES) * MINUTE_MS;
   const from = first - ((first - new Date(first).setHours(0, 0, 0, 0)) % step);
   return [from, from + LABELS * step];
 }

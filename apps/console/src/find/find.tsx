@@ -1,4 +1,5 @@
-// The view "Find". Its headings call a hit a "place". The condition `place` is the part of an Event that has the words, such as its prompt.
+// The view "Find". Its headings call a hit a "place". The condition `place` is the part of an Event
+// that has the words, such as its prompt.
 import { after, systemTimers } from '@aepkit/utils';
 import { computed, type Signal, useSignal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
@@ -18,11 +19,15 @@ import { type Counts, type Found, saveHits, useSearch } from './search.js';
 /** The search starts after this pause in typing. */
 const TYPING_MS = 250;
 
-/** Finds words and calls in all sessions. The address has all conditions, so it can be kept and shared. */
+/**
+ * Finds words and calls in all sessions. The address has all conditions, so it can be kept and
+ * shared.
+ */
 export function Find() {
   const { search, searchParams } = address.value;
   const isFollowing = useSignal(false);
-  // Any change of `revision` repeats the search and drops the older hits. So it is not reset when a person stops following new hits.
+  // Any change of `revision` repeats the search and drops the older hits. So it is not reset when a
+  // person stops following new hits.
   const revision = useRef<unknown>(undefined);
   if (isFollowing.value) revision.current = sessions.value;
   const { found, loadOlder, countOlder, retry } = useSearch(search, revision.current);
@@ -36,10 +41,15 @@ export function Find() {
         <LoadError error={found?.error} reload={retry} />
         {counts && <Histogram counts={counts} />}
         {found && <HitList found={found} />}
-        {hasMore && <button class="btn" onClick={loadOlder}>Show older ones</button>}
+        {hasMore && (
+          <button class="btn" onClick={loadOlder}>
+            Show older ones
+          </button>
+        )}
         {found?.hits.length === 0 && !hasMore && found.error === undefined && (
           <p class="quiet">
-            Nothing fits. Words can be parts of others, and capitals do not matter. {searchParams.size > 1 && <a href="/find">Remove all conditions</a>}
+            Nothing fits. Words can be parts of others, and capitals do not matter.{' '}
+            {searchParams.size > 1 && <a href="/find">Remove all conditions</a>}
           </p>
         )}
       </section>
@@ -49,22 +59,50 @@ export function Find() {
 }
 
 /** The number of hits, and the buttons that work on all of them. */
-function Summary({ found, isFollowing, onCountOlder }: { found: Found | undefined; isFollowing: Signal<boolean>; onCountOlder: () => void }) {
+function Summary({
+  found,
+  isFollowing,
+  onCountOlder,
+}: {
+  found: Found | undefined;
+  isFollowing: Signal<boolean>;
+  onCountOlder: () => void;
+}) {
   const { search, searchParams } = address.value;
   const { run, isBusy, alert } = useAction();
   const { hits = 0, from } = found?.counts ?? {};
-  const sessionId = found?.sessions.find(({ key }) => String(key) === searchParams.get('session'))?.session;
-  const countButton = <button class="text-btn" onClick={onCountOlder}>Count further back</button>;
+  const sessionId = found?.sessions.find(
+    ({ key }) => String(key) === searchParams.get('session'),
+  )?.session;
+  const countButton = (
+    <button class="text-btn" onClick={onCountOlder}>
+      Count further back
+    </button>
+  );
   return (
     <>
       <div class="wrap apart">
         <h1>{found === undefined ? 'Searching …' : headingOf(found)}</h1>
-        {from !== undefined && <span class="quiet">since {formatTime(from, now.value)} {countButton}</span>}
-        <button class="text-btn push" aria-pressed={isFollowing.value} onClick={() => (isFollowing.value = !isFollowing.value)}>
+        {from !== undefined && (
+          <span class="quiet">
+            since {formatTime(from, now.value)} {countButton}
+          </span>
+        )}
+        <button
+          class="text-btn push"
+          aria-pressed={isFollowing.value}
+          onClick={() => (isFollowing.value = !isFollowing.value)}
+        >
           {isFollowing.value ? 'Following new ones' : 'Follow new ones'}
         </button>
-        {searchParams.has('text') && <CopyButton text={commandOf(search, sessionId)} label="Copy as command" />}
-        {hits > 0 && <button class="text-btn" onClick={() => run(() => saveHits(search))}>{isBusy ? 'Saving …' : 'Save'}</button>}
+        {searchParams.has('text') && (
+          <CopyButton text={commandOf(search, sessionId)} label="Copy as command" />
+        )}
+        {hits > 0 && (
+          <button class="text-btn" onClick={() => run(() => saveHits(search))}>
+            {isBusy ? 'Saving …' : 'Save'}
+          </button>
+        )}
       </div>
       {alert}
     </>
@@ -75,15 +113,24 @@ function headingOf({ counts, hits, error }: Found): string {
   if (error !== undefined) return 'The search failed';
   if (counts === undefined) return hits.length === 0 ? 'Searching …' : 'Counting …';
   const turns = Object.keys(counts.by.turn).length;
-  return counts.hits === 0 ? 'Nothing found' : `${formatCount(counts.hits, 'place')} in ${formatCount(turns, 'turn')}`;
+  return counts.hits === 0
+    ? 'Nothing found'
+    : `${formatCount(counts.hits, 'place')} in ${formatCount(turns, 'turn')}`;
 }
 
-/** The search field and the chosen conditions. `named` has the names of the sessions that were found. */
+/**
+ * The search field and the chosen conditions. `named` has the names of the sessions that were
+ * found.
+ */
 function Conditions({ named }: { named: Counts['sessions'] }) {
   const { searchParams } = address.value;
   const labelOf = (name: Condition, value: string): string => {
-    if (name === 'session') return sessions.value.get(Number(value))?.name ?? named[value]?.name ?? value;
-    if ((name === 'since' || name === 'until') && /^\d{1,14}$/.test(value)) return formatTime(Number(value), now.value);
+    if (name === 'session') {
+      return sessions.value.get(Number(value))?.name ?? named[value]?.name ?? value;
+    }
+    if ((name === 'since' || name === 'until') && /^\d{1,14}$/.test(value)) {
+      return formatTime(Number(value), now.value);
+    }
     return new Map(menu.value.find((group) => group.name === name)?.choices).get(value) ?? value;
   };
   return (
@@ -93,7 +140,8 @@ function Conditions({ named }: { named: Counts['sessions'] }) {
       {CONDITIONS.filter((name) => searchParams.has(name)).map((name) => (
         <button key={name} class="condition chip" onClick={() => setQuery({ [name]: null })}>
           <span class="sr-only">Remove</span> {name === 'outcome' ? 'ended' : name}
-          <b class="cut">{visible(labelOf(name, searchParams.get(name) ?? ''))}</b><Icon shape="close" />
+          <b class="cut">{visible(labelOf(name, searchParams.get(name) ?? ''))}</b>
+          <Icon shape="close" />
         </button>
       ))}
       <AddCondition />
@@ -101,7 +149,10 @@ function Conditions({ named }: { named: Counts['sessions'] }) {
   );
 }
 
-/** The search field. While you type, the address follows the field. Otherwise the field follows the address. */
+/**
+ * The search field. While you type, the address follows the field. Otherwise the field follows the
+ * address.
+ */
 function WordsInput({ text }: { text: string }) {
   const [typed, setTyped] = useState(text);
   const input = useRef<HTMLInputElement>(null);
@@ -109,11 +160,20 @@ function WordsInput({ text }: { text: string }) {
     if (document.activeElement !== input.current) setTyped(text);
   }, [text]);
   const apply = (): void => setQuery({ text: typed.trim() }, { replace: true });
-  useLayoutEffect(() => (typed === text ? undefined : after(systemTimers, TYPING_MS, apply)), [typed]);
+  useLayoutEffect(
+    () => (typed === text ? undefined : after(systemTimers, TYPING_MS, apply)),
+    [typed],
+  );
   return (
     <input
-      id="words" aria-label="Words" placeholder="Prompt, command, file, error" autoComplete="off" spellcheck={false}
-      ref={input} value={typed} onInput={(event) => setTyped(event.currentTarget.value)}
+      id="words"
+      aria-label="Words"
+      placeholder="Prompt, command, file, error"
+      autoComplete="off"
+      spellcheck={false}
+      ref={input}
+      value={typed}
+      onInput={(event) => setTyped(event.currentTarget.value)}
     />
   );
 }
@@ -121,7 +181,11 @@ function WordsInput({ text }: { text: string }) {
 /** The conditions that the menu offers. A choice is a value and its label. */
 const menu = computed((): { name: Condition; title: string; choices: [string, string][] }[] => [
   { name: 'time', title: 'Time', choices: Object.entries(TIMES) },
-  { name: 'agent', title: 'Agent', choices: [...agents.value].map(([id, { title }]) => [id, title]) },
+  {
+    name: 'agent',
+    title: 'Agent',
+    choices: [...agents.value].map(([id, { title }]) => [id, title]),
+  },
   { name: 'place', title: 'Found in', choices: Object.entries(PLACES) },
   { name: 'outcome', title: 'How it ended', choices: Object.entries(ENDS) },
 ]);
@@ -134,20 +198,29 @@ function AddCondition() {
     opener.current?.focus();
   };
   useKeys({ Escape: isOpen ? close : undefined });
-  useListener('pointerdown', ({ target }) => (target as Element).closest('.menu') === null && setOpen(false));
+  useListener(
+    'pointerdown',
+    ({ target }) => (target as Element).closest('.menu') === null && setOpen(false),
+  );
   const add = (name: Condition, value: string): void => {
     setQuery(name === 'time' ? { time: value, since: null, until: null } : { [name]: value });
     close();
   };
   return (
     <div class="menu">
-      <button ref={opener} class="text-btn" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>Add a condition</button>
+      <button ref={opener} class="text-btn" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        Add a condition
+      </button>
       {isOpen && (
         <div class="overlay box wrap">
           {menu.value.map(({ name, title, choices }) => (
             <section key={name} class="list">
               <h2 class="note">{title}</h2>
-              {choices.map(([value, label]) => <button key={value} class="link" onClick={() => add(name, value)}>{label}</button>)}
+              {choices.map(([value, label]) => (
+                <button key={value} class="link" onClick={() => add(name, value)}>
+                  {label}
+                </button>
+              ))}
             </section>
           ))}
         </div>

@@ -3,7 +3,14 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
 import { Icon } from '../drawing.js';
-import { formatCallDuration, formatCount, formatTime, timeWithSeconds, visible, withQuery } from '../format.js';
+import {
+  formatCallDuration,
+  formatCount,
+  formatTime,
+  timeWithSeconds,
+  visible,
+  withQuery,
+} from '../format.js';
 import { now, questions } from '../live.js';
 import type { Hit } from '../schemas/index.js';
 import { ENDS, PLACES } from './conditions.js';
@@ -13,15 +20,36 @@ import type { Found } from './search.js';
 const FIRST_HITS = 4;
 const CODE_PLACES = new Set(['command', 'path', 'output', 'error']);
 
-/** Hits, grouped by turn. The groups keep the order in which the collector sent the hits, so loading older hits moves no group. */
+/**
+ * Hits, grouped by turn. The groups keep the order in which the collector sent the hits, so loading
+ * older hits moves no group.
+ */
 export function HitList({ found }: { found: Found }) {
   // The key must match the keys of `found.counts.by.turn`, which the collector creates.
-  const byTurn = Map.groupBy(found.hits, ({ session, turn }) => `${session ?? ''} ${turn?.number ?? ''}`);
-  return [...byTurn].map(([key, hits]) => <HitGroup key={key} hits={hits} sessions={found.sessions} count={found.counts?.by.turn[key] ?? 0} />);
+  const byTurn = Map.groupBy(
+    found.hits,
+    ({ session, turn }) => `${session ?? ''} ${turn?.number ?? ''}`,
+  );
+  return [...byTurn].map(([key, hits]) => (
+    <HitGroup
+      key={key}
+      hits={hits}
+      sessions={found.sessions}
+      count={found.counts?.by.turn[key] ?? 0}
+    />
+  ));
 }
 
 /** Hits of a turn. `count` includes those that are not loaded. */
-function HitGroup({ hits, sessions, count }: { hits: readonly Hit[]; sessions: Found['sessions']; count: number }) {
+function HitGroup({
+  hits,
+  sessions,
+  count,
+}: {
+  hits: readonly Hit[];
+  sessions: Found['sessions'];
+  count: number;
+}) {
   const [isOpen, setOpen] = useState(false);
   // A group has at least one hit, and the latest comes first.
   const [{ session, turn, time: latestAt }] = hits as [Hit];
@@ -31,19 +59,35 @@ function HitGroup({ hits, sessions, count }: { hits: readonly Hit[]; sessions: F
   return (
     <section class="hit-group sheet">
       <header class="line">
-        <h2 class="cut">{visible(sessions.find(({ key }) => key === session)?.name ?? 'No session')}</h2>
-        <a class="link quiet cut" href={addressOf({ session, turn })}>{hitInPrompt ? <Marked hit={hitInPrompt} /> : visible(title)}</a>
+        <h2 class="cut">
+          {visible(sessions.find(({ key }) => key === session)?.name ?? 'No session')}
+        </h2>
+        <a class="link quiet cut" href={addressOf({ session, turn })}>
+          {hitInPrompt ? <Marked hit={hitInPrompt} /> : visible(title)}
+        </a>
         <small class="push desktop">{formatCount(Math.max(count, hits.length), 'place')}</small>
         <time class="num desktop">{formatTime(latestAt, now.value)}</time>
       </header>
-      <ul>{shown.map((hit) => <li key={`${hit.event} ${hit.place ?? ''}`}><HitRow hit={hit} /></li>)}</ul>
-      {hits.length > shown.length && <button class="more" onClick={() => setOpen(true)}>{hits.length - shown.length} more here</button>}
+      <ul>
+        {shown.map((hit) => (
+          <li key={`${hit.event} ${hit.place ?? ''}`}>
+            <HitRow hit={hit} />
+          </li>
+        ))}
+      </ul>
+      {hits.length > shown.length && (
+        <button class="more" onClick={() => setOpen(true)}>
+          {hits.length - shown.length} more here
+        </button>
+      )}
     </section>
   );
 }
 
 function addressOf({ session, turn, call }: Partial<Hit>): string {
-  return session === undefined ? '/find' : withQuery(`/s/${session}`, { turn: turn?.number, call: call?.number });
+  return session === undefined
+    ? '/find'
+    : withQuery(`/s/${session}`, { turn: turn?.number, call: call?.number });
 }
 
 function HitRow({ hit }: { hit: Hit }) {
@@ -58,21 +102,58 @@ function HitRow({ hit }: { hit: Hit }) {
   );
 }
 
-/** Returns the words that were found. In a search without words, returns the question, the call or the prompt. */
+/**
+ * Returns the words that were found. In a search without words, returns the question, the call or
+ * the prompt.
+ */
 function contentOf(hit: Hit) {
-  if (hit.place !== undefined) return { label: PLACES[hit.place], text: <Marked hit={hit} />, isCode: CODE_PLACES.has(hit.place) };
-  if (hit.type === 'attention.requested') return { label: PLACES.question, text: 'The agent asked you' };
-  if (hit.call !== undefined) return { label: visible(hit.call.tool), text: visible(hit.call.text ?? ''), isCode: true };
+  if (hit.place !== undefined) {
+    return {
+      label: PLACES[hit.place],
+      text: <Marked hit={hit} />,
+      isCode: CODE_PLACES.has(hit.place),
+    };
+  }
+  if (hit.type === 'attention.requested') {
+    return { label: PLACES.question, text: 'The agent asked you' };
+  }
+  if (hit.call !== undefined) {
+    return { label: visible(hit.call.tool), text: visible(hit.call.text ?? ''), isCode: true };
+  }
   return { label: PLACES.prompt, text: visible(hit.turn?.prompt ?? '') };
 }
 
-/** Returns how the call of a hit ended. Returns nothing for a hit in the output or error, so that the ending does not repeat for one call. */
+/**
+ * Returns how the call of a hit ended. Returns nothing for a hit in the output or error, so that
+ * the ending does not repeat for one call.
+ */
 function endingOf({ place, event, call }: Hit): VNode | string {
-  if (questions.value.some((question) => question.event === event)) return <span class="line ask"><Icon shape="asks-you" />waits</span>;
+  if (questions.value.some((question) => question.event === event)) {
+    return (
+      <span class="line ask">
+        <Icon shape="asks-you" />
+        waits
+      </span>
+    );
+  }
   if (call === undefined || place === 'output' || place === 'error') return '';
   // `timesSeen` counts the recent calls with the same input, including this one.
-  if (call.outcome === 'failed') return <span class="line fail"><Icon shape="failed" />{call.timesSeen > 1 && `attempt ${call.timesSeen} `}failed</span>;
-  if (call.outcome === 'running') return <span class="line"><Icon shape="working" />runs</span>;
+  if (call.outcome === 'failed') {
+    return (
+      <span class="line fail">
+        <Icon shape="failed" />
+        {call.timesSeen > 1 && `attempt ${call.timesSeen} `}failed
+      </span>
+    );
+  }
+  if (call.outcome === 'running') {
+    return (
+      <span class="line">
+        <Icon shape="working" />
+        runs
+      </span>
+    );
+  }
   // `completed` alone is not a key of `ENDS`, so such a call shows its duration.
   return ENDS[call.outcome] ?? (call.ms === null ? '' : formatCallDuration(call.ms));
 }

@@ -1,4 +1,5 @@
-// Functions that describe JSON values. One description gives the JSON Schema for OpenAPI, and the type for the compiler.
+// Functions that describe JSON values. One description gives the JSON Schema for OpenAPI, and the
+// type for the compiler.
 
 declare const TYPE: unique symbol;
 
@@ -20,7 +21,9 @@ export interface Optional {
 export type TypeOf<S> = S extends Schema<infer T> ? T : never;
 
 /** An object with these members. */
-export type ObjectOf<M> = { -readonly [Name in keyof M as M[Name] extends Optional ? never : Name]: TypeOf<M[Name]> } & {
+export type ObjectOf<M> = {
+  -readonly [Name in keyof M as M[Name] extends Optional ? never : Name]: TypeOf<M[Name]>;
+} & {
   -readonly [Name in keyof M as M[Name] extends Optional ? Name : never]?: TypeOf<M[Name]>;
 };
 
@@ -60,8 +63,17 @@ export function list<T>({ json }: Schema<T>): Schema<readonly T[]> {
 }
 
 /** Lists of a fixed length. */
-export function tuple<T extends readonly unknown[]>(...items: { readonly [Index in keyof T]: Schema<T[Index]> }): Schema<Readonly<T>> {
-  return { json: { type: 'array', prefixItems: items.map(({ json }) => json), minItems: items.length, items: false } };
+export function tuple<T extends readonly unknown[]>(
+  ...items: { readonly [Index in keyof T]: Schema<T[Index]> }
+): Schema<Readonly<T>> {
+  return {
+    json: {
+      type: 'array',
+      prefixItems: items.map(({ json }) => json),
+      minItems: items.length,
+      items: false,
+    },
+  };
 }
 
 /** Objects with any member names, such as keys of sessions. All their values have this schema. */
@@ -72,11 +84,21 @@ export function map<T>({ json }: Schema<T>): Schema<Readonly<Record<string, T>>>
 /** Objects with these members. */
 export function object<M extends Record<string, Schema<unknown>>>(members: M): Schema<ObjectOf<M>> {
   const entries = Object.entries(members);
-  const required = entries.filter(([, { isOptional }]) => isOptional !== true).map(([name]) => name);
-  return { json: { type: 'object', properties: Object.fromEntries(entries.map(([name, { json }]) => [name, json])), required } };
+  const required = entries
+    .filter(([, { isOptional }]) => isOptional !== true)
+    .map(([name]) => name);
+  return {
+    json: {
+      type: 'object',
+      properties: Object.fromEntries(entries.map(([name, { json }]) => [name, json])),
+      required,
+    },
+  };
 }
 
 /** Objects of one of these forms. */
-export function either<S extends readonly Schema<object>[]>(...schemas: S): Schema<TypeOf<S[number]>> {
+export function either<S extends readonly Schema<object>[]>(
+  ...schemas: S
+): Schema<TypeOf<S[number]>> {
   return { json: { anyOf: schemas.map(({ json }) => json) } };
 }

@@ -1,4 +1,5 @@
-// The chart at the top of a session. Its axis shortens long pauses, so times are converted with `interpolate`.
+// The chart at the top of a session. Its axis shortens long pauses, so times are converted with
+// `interpolate`.
 import type { Signal } from '@preact/signals';
 import type { TargetedPointerEvent } from 'preact';
 
@@ -25,11 +26,23 @@ const HEIGHT = 24;
 const LABEL_PX = 76;
 /** A bar needs at least this many calls for the full height. */
 const FULL_BAR_CALLS = 4;
-const TURNS_BY_KEY: Readonly<Record<string, number>> = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1 };
+const TURNS_BY_KEY: Readonly<Record<string, number>> = {
+  ArrowLeft: -1,
+  ArrowDown: -1,
+  ArrowRight: 1,
+  ArrowUp: 1,
+};
 
-/** The whole session: calls as bars, failures below the line, waiting as blocks. A rectangle, the window, marks the rows in sight. Drag it to scroll. */
+/**
+ * The whole session: calls as bars, failures below the line, waiting as blocks. A rectangle, the
+ * window, marks the rows in sight. Drag it to scroll.
+ */
 export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProps) {
-  const { data } = useLoad<Timeline>(`sessions/${session.key}/overview`, `${session.lastAt} ${session.state}`, RELOAD_MS);
+  const { data } = useLoad<Timeline>(
+    `sessions/${session.key}/overview`,
+    `${session.lastAt} ${session.state}`,
+    RELOAD_MS,
+  );
   if (data === undefined || data.axis.length < 2) return <div class="overview sheet" />;
   const { axis, calls, waits } = data;
   const width = data.bars * STEP;
@@ -37,13 +50,23 @@ export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProp
   const scale = HEIGHT / Math.max(FULL_BAR_CALLS, ...calls.map(([, count]) => count));
   // The shortest wait is 6 units wide, and the smallest window 8.
   const waitPath = ([from, until]: Timeline['waits'][number]): string => {
-    return block(Math.min(xOf(from), width - 6), Math.max(xOf(from) + 6, xOf(until ?? Infinity)), 9);
+    return block(
+      Math.min(xOf(from), width - 6),
+      Math.max(xOf(from) + 6, xOf(until ?? Infinity)),
+      9,
+    );
   };
   const [left = 0, right = 0] = sight.value?.map(xOf) ?? [];
   const inSight = turnAt(turns, sight.value?.[0])?.number ?? 1;
   const totals = `${session.calls} calls, ${session.failedCalls} failed, waited ${formatDuration(session.waitedMs)} for you`;
   // With time and place swapped, the axis gives the time under the pointer.
-  const seek = (event: TargetedPointerEvent<Element>): void => onSeek(interpolate(axis.map(([moment, x]) => [x, moment]), trackPointer(event)));
+  const seek = (event: TargetedPointerEvent<Element>): void =>
+    onSeek(
+      interpolate(
+        axis.map(([moment, x]) => [x, moment]),
+        trackPointer(event),
+      ),
+    );
   const step = (event: KeyboardEvent): void => {
     const count = TURNS_BY_KEY[event.key];
     if (count === undefined) return;
@@ -52,17 +75,56 @@ export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProp
   };
   return (
     <div
-      class="overview sheet" role="slider" tabIndex={0} aria-label="Turn in sight"
-      aria-valuemin={1} aria-valuemax={session.turns} aria-valuenow={inSight} aria-valuetext={`Turn ${inSight} of ${session.turns}, ${totals}`}
-      onKeyDown={step} onPointerDown={seek} onPointerMove={(event) => event.currentTarget.hasPointerCapture(event.pointerId) && seek(event)}
+      class="overview sheet"
+      role="slider"
+      tabIndex={0}
+      aria-label="Turn in sight"
+      aria-valuemin={1}
+      aria-valuemax={session.turns}
+      aria-valuenow={inSight}
+      aria-valuetext={`Turn ${inSight} of ${session.turns}, ${totals}`}
+      onKeyDown={step}
+      onPointerDown={seek}
+      onPointerMove={(event) =>
+        event.currentTarget.hasPointerCapture(event.pointerId) && seek(event)
+      }
     >
-      <svg class="ribbon" height="68" viewBox={`0 -52 ${width} 68`} preserveAspectRatio="none" aria-hidden="true">
+      <svg
+        class="ribbon"
+        height="68"
+        viewBox={`0 -52 ${width} 68`}
+        preserveAspectRatio="none"
+        aria-hidden="true"
+      >
         <path class="base" d={`M0 .5h${width}`} />
-        <path data-tone="pale" d={turns.map(({ startedAt }) => `M${xOf(startedAt)} 0v-52`).join('')} />
-        {sight.value && <rect class="window" x={Math.min(left, width - 8)} y="-54" width={Math.max(8, right - left)} height="72" />}
+        <path
+          data-tone="pale"
+          d={turns.map(({ startedAt }) => `M${xOf(startedAt)} 0v-52`).join('')}
+        />
+        {sight.value && (
+          <rect
+            class="window"
+            x={Math.min(left, width - 8)}
+            y="-54"
+            width={Math.max(8, right - left)}
+            height="72"
+          />
+        )}
         <path data-tone="dark" d={bars(calls, scale)} />
-        <path data-tone="waited" d={waits.filter(([, until]) => until !== null).map(waitPath).join('')} />
-        <path data-tone="asks" d={waits.filter(([, until]) => until === null).map(waitPath).join('')} />
+        <path
+          data-tone="waited"
+          d={waits
+            .filter(([, until]) => until !== null)
+            .map(waitPath)
+            .join('')}
+        />
+        <path
+          data-tone="asks"
+          d={waits
+            .filter(([, until]) => until === null)
+            .map(waitPath)
+            .join('')}
+        />
         <path class="crosses" d={crosses(calls)} />
       </svg>
       <TurnTimes turns={turns} axis={axis} />
@@ -70,14 +132,21 @@ export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProp
   );
 }
 
-/** Labels that show when turns started. A label is left out if it is too close to the previous label or to the right edge. */
+/**
+ * Labels that show when turns started. A label is left out if it is too close to the previous label
+ * or to the right edge.
+ */
 function TurnTimes({ turns, axis }: { turns: readonly Turn[]; axis: Timeline['axis'] }) {
   let lastX = -1;
   return turns.toReversed().map(({ number, startedAt }) => {
     const x = interpolate(axis, startedAt);
     if (Math.min(x - lastX, 1 - x) * windowSize.value.width < LABEL_PX) return null;
     lastX = x;
-    return <time key={number} class="axis" style={{ left: `${x * 100}%` }} aria-hidden="true">{formatTime(startedAt, minute.value)}</time>;
+    return (
+      <time key={number} class="axis" style={{ left: `${x * 100}%` }} aria-hidden="true">
+        {formatTime(startedAt, minute.value)}
+      </time>
+    );
   });
 }
 
@@ -86,9 +155,15 @@ export function turnAt(turns: readonly Turn[], moment = Infinity): Turn | undefi
   return turns.find(({ startedAt }) => startedAt <= moment) ?? turns.at(-1);
 }
 
-/** Returns the y for an x on the lines between points, which are sorted by x. Beyond them, it is the y of the nearest point. */
+/**
+ * Returns the y for an x on the lines between points, which are sorted by x. Beyond them, it is the
+ * y of the nearest point.
+ */
 function interpolate(points: readonly (readonly [x: number, y: number])[], x: number): number {
-  const before = Math.max(0, points.findLastIndex(([at]) => at <= x));
+  const before = Math.max(
+    0,
+    points.findLastIndex(([at]) => at <= x),
+  );
   const [x1 = 0, y1 = 0] = points[before] ?? [];
   const [x2, y2] = points[before + 1] ?? [x1, y1];
   return x1 === x2 ? y1 : y1 + clamp((x - x1) / (x2 - x1), 0, 1) * (y2 - y1);

@@ -1,10 +1,17 @@
-// One row of a turn: a call, a fold, a question, a pause, or a gap of missing Events. A fold stands for several quick calls of the same tool.
-// `data-row` marks a row for keyboard navigation. A link with `data-replace` adds no step for the back button.
+// One row of a turn: a call, a fold, a question, a pause, or a gap of missing Events. A fold stands
+// for several quick calls of the same tool. `data-row` marks a row for keyboard navigation. A link
+// with `data-replace` adds no step for the back button.
 import type { Request } from '@aepkit/activity';
 import type { Signal } from '@preact/signals';
 
 import { block, clamp, Icon, type Span, type Tone } from '../drawing.js';
-import { formatCallDuration, formatCount, formatDuration, timeWithSeconds, visible } from '../format.js';
+import {
+  formatCallDuration,
+  formatCount,
+  formatDuration,
+  timeWithSeconds,
+  visible,
+} from '../format.js';
 import { now } from '../live.js';
 import { answerWord } from '../requests.js';
 import { callAddress, chosenCall } from '../route.js';
@@ -15,7 +22,13 @@ const BAR_WIDTH = 144;
 const FOLD_TEXTS = 3;
 /** The folders in front of a file name. */
 const FOLDERS = /^\S*[\\/](?=[^\\/\s]+$)/;
-const CALL_ICONS = { failed: 'failed', denied: 'failed', running: 'working', completed: undefined, unfinished: undefined } as const;
+const CALL_ICONS = {
+  failed: 'failed',
+  denied: 'failed',
+  running: 'working',
+  completed: undefined,
+  unfinished: undefined,
+} as const;
 
 interface RowProps<Kind = Row['kind']> {
   readonly row: Row & { readonly kind: Kind };
@@ -34,7 +47,11 @@ export function RowView({ row, ...props }: RowProps) {
       <time class="desktop">{timeWithSeconds(row.at)}</time>
       {row.kind === 'request' ? <SettledQuestion request={row.request} /> : <i />}
       {row.kind === 'pause' && <span class="note">{formatDuration(row.ms)} quiet</span>}
-      {row.kind === 'gap' && <span class="note">{formatCount(row.events, 'event')} missing until {timeWithSeconds(row.until)}</span>}
+      {row.kind === 'gap' && (
+        <span class="note">
+          {formatCount(row.events, 'event')} missing until {timeWithSeconds(row.until)}
+        </span>
+      )}
     </div>
   );
 }
@@ -45,37 +62,79 @@ function CallRow({ row: { call, sameAs }, span }: RowProps<'call'>) {
   const icon = CALL_ICONS[outcome];
   const endedAt = outcome === 'running' ? now.value : (call.endedAt ?? startedAt);
   return (
-    <a data-row data-replace class={helper ? 'row cells of-helper' : 'row cells'} aria-current={isChosen || undefined} href={callAddress(call)}>
+    <a
+      data-row
+      data-replace
+      class={helper ? 'row cells of-helper' : 'row cells'}
+      aria-current={isChosen || undefined}
+      href={callAddress(call)}
+    >
       <time class="desktop">{timeWithSeconds(startedAt)}</time>
       {icon ? <Icon shape={icon} label={outcome} /> : <i />}
-      <span class="mono quiet cut" title={visible(tool)}>{visible(tool)}</span>
+      <span class="mono quiet cut" title={visible(tool)}>
+        {visible(tool)}
+      </span>
       <span class="summary line">
         {text !== null && <span class="mono cut">{visible(text)}</span>}
-        {linesAdded !== null && <small>+{linesAdded} −{linesRemoved}</small>}
+        {linesAdded !== null && (
+          <small>
+            +{linesAdded} −{linesRemoved}
+          </small>
+        )}
         {sameAs !== undefined && <small>same as {timeWithSeconds(sameAs)}</small>}
         {text === null && outcome === 'failed' && <small class="fail">failed</small>}
         {outcome === 'denied' && <small>denied</small>}
         {outcome === 'unfinished' && <small>no end reported</small>}
       </span>
-      <span class="num note">{outcome === 'running' ? formatDuration(endedAt - startedAt) : ms !== null && formatCallDuration(ms)}</span>
-      <Bar part={[startedAt, endedAt]} span={span} tone={outcome === 'failed' ? 'failed' : 'grey'} />
+      <span class="num note">
+        {outcome === 'running'
+          ? formatDuration(endedAt - startedAt)
+          : ms !== null && formatCallDuration(ms)}
+      </span>
+      <Bar
+        part={[startedAt, endedAt]}
+        span={span}
+        tone={outcome === 'failed' ? 'failed' : 'grey'}
+      />
     </a>
   );
 }
 
-function FoldRow({ row: { at, until, number, count, different, calls, ms }, span, openFolds }: RowProps<'fold'>) {
+function FoldRow({
+  row: { at, until, number, count, different, calls, ms },
+  span,
+  openFolds,
+}: RowProps<'fold'>) {
   const isOpen = openFolds.value.includes(number);
-  const toggle = (): unknown => (openFolds.value = isOpen ? openFolds.value.filter((each) => each !== number) : [...openFolds.value, number]);
+  const toggle = (): unknown =>
+    (openFolds.value = isOpen
+      ? openFolds.value.filter((each) => each !== number)
+      : [...openFolds.value, number]);
   const texts = calls.slice(0, FOLD_TEXTS).flatMap(({ text }) => text?.replace(FOLDERS, '') ?? []);
   const inputs = different === count ? 'all different' : `${different} different`;
   return (
-    <button data-row class={calls[0]?.helper ? 'row cells of-helper' : 'row cells'} aria-expanded={isOpen} onClick={toggle}>
+    <button
+      data-row
+      class={calls[0]?.helper ? 'row cells of-helper' : 'row cells'}
+      aria-expanded={isOpen}
+      onClick={toggle}
+    >
       <time class="desktop">{timeWithSeconds(at)}</time>
       <Icon shape={isOpen ? 'open' : 'fold'} />
       <span class="mono quiet cut">{visible(calls[0]?.tool ?? '')}</span>
       <span class="summary line">
-        {texts.length === 0 ? <small>×{count}, {inputs}</small> : <span class="mono cut">{visible(texts.join(', '))}</span>}
-        {texts.length > 0 && <small title={`${count} calls, ${inputs}`}>{count > texts.length && `${count - texts.length} more`}</small>}
+        {texts.length === 0 ? (
+          <small>
+            ×{count}, {inputs}
+          </small>
+        ) : (
+          <span class="mono cut">{visible(texts.join(', '))}</span>
+        )}
+        {texts.length > 0 && (
+          <small title={`${count} calls, ${inputs}`}>
+            {count > texts.length && `${count - texts.length} more`}
+          </small>
+        )}
       </span>
       <span class="num note">{formatCallDuration(ms)}</span>
       <Bar part={[at, until]} span={span} tone="grey" />
@@ -84,24 +143,48 @@ function FoldRow({ row: { at, until, number, count, different, calls, ms }, span
 }
 
 function SettledQuestion({ request }: { request: Request }) {
-  const results: Record<string, string> = { answered: `You ${answerWord(request).toLowerCase()}`, expired: 'Nobody answered' };
+  const results: Record<string, string> = {
+    answered: `You ${answerWord(request).toLowerCase()}`,
+    expired: 'Nobody answered',
+  };
   return (
     <>
       <Icon shape="asks-you" />
-      <span class="note cut">{results[request.outcome] ?? 'Asked you'} <span class="mono">{visible(request.text ?? request.tool ?? '')}</span></span>
-      <span class="num note">{request.settledAt !== null && formatCallDuration(request.settledAt - request.askedAt)}</span>
+      <span class="note cut">
+        {results[request.outcome] ?? 'Asked you'}{' '}
+        <span class="mono">{visible(request.text ?? request.tool ?? '')}</span>
+      </span>
+      <span class="num note">
+        {request.settledAt !== null && formatCallDuration(request.settledAt - request.askedAt)}
+      </span>
     </>
   );
 }
 
-/** Shows when a call ran within its turn. Three vertical lines in the background divide the turn into quarters. */
-function Bar({ part: [from, to], span: [start, end], tone }: { part: Span; span: Span; tone: Tone }) {
+/**
+ * Shows when a call ran within its turn. Three vertical lines in the background divide the turn
+ * into quarters.
+ */
+function Bar({
+  part: [from, to],
+  span: [start, end],
+  tone,
+}: {
+  part: Span;
+  span: Span;
+  tone: Tone;
+}) {
   const whole = Math.max(1, end - start);
   // A bar is at least two units wide, also at the right edge.
   const x = clamp(((from - start) / whole) * BAR_WIDTH, 0, BAR_WIDTH - 2);
   const width = clamp(((to - from) / whole) * BAR_WIDTH, 2, BAR_WIDTH - x);
   return (
-    <svg class="ribbon desktop" viewBox={`0 -19 ${BAR_WIDTH} 30`} preserveAspectRatio="none" aria-hidden="true">
+    <svg
+      class="ribbon desktop"
+      viewBox={`0 -19 ${BAR_WIDTH} 30`}
+      preserveAspectRatio="none"
+      aria-hidden="true"
+    >
       <path class="base" d="M36 11v-30M72 11v-30M108 11v-30" />
       <path data-tone={tone} d={block(Math.round(x), Math.round(x + width), 8)} />
     </svg>

@@ -16,35 +16,70 @@ import { Overview, turnAt } from './overview.js';
 import { Title } from './title.js';
 import { TurnFlow } from './turn-flow.js';
 
-/** Pause between two loads of a session, in milliseconds. The collector reports the changes of a busy session up to four times a second. */
+/**
+ * Pause between two loads of a session, in milliseconds. The collector reports the changes of a
+ * busy session up to four times a second.
+ */
 const RELOAD_MS = 500;
 
 /** Loads a session, and marks it as seen when you come and when you leave. */
 export function SessionPage({ id }: { id: number }) {
-  // A change of the second argument causes a reload. An old session is not in `sessions`, so it is reloaded after any deletion, to see whether it still exists.
-  const { data, error, reload } = useLoad<SessionDetails>(`sessions/${id}`, sessions.value.get(id) ?? deletions.value, RELOAD_MS);
+  // A change of the second argument causes a reload. An old session is not in `sessions`, so it is
+  // reloaded after any deletion, to see whether it still exists.
+  const { data, error, reload } = useLoad<SessionDetails>(
+    `sessions/${id}`,
+    sessions.value.get(id) ?? deletions.value,
+    RELOAD_MS,
+  );
   useEffect(() => {
     if (!hasKey()) return;
-    const markSeen = (): void => void send('PUT', `sessions/${id}/marks`, { seenAt: now.peek() }).catch(() => undefined);
+    const markSeen = (): void =>
+      void send('PUT', `sessions/${id}/marks`, { seenAt: now.peek() }).catch(() => undefined);
     markSeen();
     return markSeen;
   }, [hasKey()]);
   const isGone = error instanceof ApiError && error.status === 404;
-  if (isGone) return <main><p>This session does not exist, or it was deleted. <a href="/">See all sessions</a></p></main>;
-  return data === undefined ? <main><LoadError error={error} reload={reload} /></main> : <SessionView {...data} reload={reload} />;
+  if (isGone) {
+    return (
+      <main>
+        <p>
+          This session does not exist, or it was deleted. <a href="/">See all sessions</a>
+        </p>
+      </main>
+    );
+  }
+  return data === undefined ? (
+    <main>
+      <LoadError error={error} reload={reload} />
+    </main>
+  ) : (
+    <SessionView {...data} reload={reload} />
+  );
 }
 
-/** The session at a glance, its turns (the latest first), the rows of one turn, and one call in full. The address says which turn and call. */
+/**
+ * The session at a glance, its turns (the latest first), the rows of one turn, and one call in
+ * full. The address says which turn and call.
+ */
 function SessionView({ session, turns, reload }: SessionDetails & { reload: () => Promise<void> }) {
-  // The time span of the rows on the screen. `TurnFlow` sets it for `Overview`, and scrolls to `seekTime` when that changes.
+  // The time span of the rows on the screen. `TurnFlow` sets it for `Overview`, and scrolls to
+  // `seekTime` when that changes.
   const sight = useSignal<Span | undefined>(undefined);
   const [seekTime, setSeekTime] = useState<number>();
   // If the address names none of these turns, the latest one is shown.
-  const index = Math.max(0, turns.findIndex(({ number }) => String(number) === address.value.searchParams.get('turn')));
+  const index = Math.max(
+    0,
+    turns.findIndex(({ number }) => String(number) === address.value.searchParams.get('turn')),
+  );
   const turn = turns[index];
   const call = chosenCall.value;
-  // The costs are reloaded when the tokens change, and when a turn ends: an agent can then state a cost without tokens.
-  const { each: costs, total: totalCost } = useCosts('turn', `session=${session.key}`, `${session.inputTokens + session.outputTokens} ${session.turn?.endedAt}`);
+  // The costs are reloaded when the tokens change, and when a turn ends: an agent can then state a
+  // cost without tokens.
+  const { each: costs, total: totalCost } = useCosts(
+    'turn',
+    `session=${session.key}`,
+    `${session.inputTokens + session.outputTokens} ${session.turn?.endedAt}`,
+  );
   const show = (wanted: Turn | undefined): void => {
     setSeekTime(undefined);
     if (wanted !== undefined) setQuery({ turn: wanted.number, call: null }, { replace: true });
@@ -55,7 +90,11 @@ function SessionView({ session, turns, reload }: SessionDetails & { reload: () =
   };
   const stepBy = (count: number): void => show(turns[index - count]);
   const closeCall = (): void => show(turn);
-  useKeys({ '[': () => stepBy(-1), ']': () => stepBy(1), Escape: call && !isDrawerOpen.value ? closeCall : undefined });
+  useKeys({
+    '[': () => stepBy(-1),
+    ']': () => stepBy(1),
+    Escape: call && !isDrawerOpen.value ? closeCall : undefined,
+  });
   return (
     <main class="session-view stack">
       <Title session={session} cost={totalCost} onChange={reload} />
@@ -63,11 +102,30 @@ function SessionView({ session, turns, reload }: SessionDetails & { reload: () =
       <div class={call ? 'session stack has-call' : 'session stack'}>
         <Turns turns={turns} costs={costs} total={session.turns} chosen={turn} onChoose={show} />
         <section class="flow" aria-label="Calls">
-          {turn && <TurnFlow key={turn.number} turn={turn} previous={turns[index + 1]} seekTime={seekTime} sight={sight} />}
+          {turn && (
+            <TurnFlow
+              key={turn.number}
+              turn={turn}
+              previous={turns[index + 1]}
+              seekTime={seekTime}
+              sight={sight}
+            />
+          )}
           {!turn && <p class="nothing">No prompt yet.</p>}
         </section>
-        {call && <CallDetails key={call} session={session} number={call} turn={turn} cost={costs.get(turn?.number)} onClose={closeCall} />}
-        {!call && <aside class="details box empty quiet">Choose a call to see its input and output.</aside>}
+        {call && (
+          <CallDetails
+            key={call}
+            session={session}
+            number={call}
+            turn={turn}
+            cost={costs.get(turn?.number)}
+            onClose={closeCall}
+          />
+        )}
+        {!call && (
+          <aside class="details box empty quiet">Choose a call to see its input and output.</aside>
+        )}
       </div>
     </main>
   );
@@ -87,18 +145,31 @@ function Turns({ turns, costs, total, chosen, onChoose }: TurnsProps) {
       <ol reversed>
         {turns.map((turn) => (
           <li key={turn.number}>
-            <button class="choice" ref={turn === chosen ? bringIntoSight : null} aria-current={turn === chosen} onClick={() => onChoose(turn)}>
-              <span class={turn === chosen ? 'strong' : undefined}>{visible(turn.prompt ?? `Turn ${turn.number}`)}</span>
+            <button
+              class="choice"
+              ref={turn === chosen ? bringIntoSight : null}
+              aria-current={turn === chosen}
+              onClick={() => onChoose(turn)}
+            >
+              <span class={turn === chosen ? 'strong' : undefined}>
+                {visible(turn.prompt ?? `Turn ${turn.number}`)}
+              </span>
               <small class="line">
                 {formatTime(turn.startedAt, minute.value)}
                 <span class="cut">{callCount(turn)}</span>
-                {costs.has(turn.number) && <span class="num push">{formatCost(costs.get(turn.number)?.usd)}</span>}
+                {costs.has(turn.number) && (
+                  <span class="num push">{formatCost(costs.get(turn.number)?.usd)}</span>
+                )}
               </small>
             </button>
           </li>
         ))}
       </ol>
-      {total > turns.length && <p class="nothing">The latest {turns.length} of {total} turns. <a href="/find">Find</a> looks through all.</p>}
+      {total > turns.length && (
+        <p class="nothing">
+          The latest {turns.length} of {total} turns. <a href="/find">Find</a> looks through all.
+        </p>
+      )}
     </nav>
   );
 }

@@ -6,9 +6,15 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { clamp, type Span } from '../drawing.js';
 import { useListener } from '../keys.js';
 
-/** Number of rows that are rendered above and below the visible ones, so that a short scroll needs no new rows. */
+/**
+ * Number of rows that are rendered above and below the visible ones, so that a short scroll needs
+ * no new rows.
+ */
 const OVERSCAN = 16;
-/** Browsers cannot lay out much higher elements. In a longer list, the rows move faster than the scrollbar. */
+/**
+ * Browsers cannot lay out much higher elements. In a longer list, the rows move faster than the
+ * scrollbar.
+ */
 const MAX_PX = 8_000_000;
 
 /** Size of the window in pixels. Components that read it are drawn again when it changes. */
@@ -46,32 +52,50 @@ export function VirtualList({ total, row, onSight, target }: VirtualListProps) {
     const from = clamp(Math.floor((sight.top - top) / height), 0, total - 1);
     const to = clamp(Math.floor((sight.bottom - top) / height), from, total - 1);
     onSight(from, to);
-    // The rendered range stays as long as it has neither too few nor too many rows around those in sight.
+    // The rendered range stays as long as it has neither too few nor too many rows around those in
+    // sight.
     const isGoodMargin = (rows: number): boolean => rows >= OVERSCAN / 2 && rows <= 2 * OVERSCAN;
-    setRange((range) => (isGoodMargin(from - range[0]) && isGoodMargin(range[1] - to) ? range : [from - OVERSCAN, to + OVERSCAN]));
+    setRange((range) =>
+      isGoodMargin(from - range[0]) && isGoodMargin(range[1] - to)
+        ? range
+        : [from - OVERSCAN, to + OVERSCAN],
+    );
   };
-  // Measure after every render, since content above can move the list. Only a changed state causes another render, so this does not loop forever.
+  // Measure after every render, since content above can move the list. Only a changed state causes
+  // another render, so this does not loop forever.
   useEffect(measure);
   useListener('scroll', measure);
   useLayoutEffect(() => {
     if (target === undefined || list.current === null) return;
     const sight = rowWindow();
     const top = list.current.getBoundingClientRect().top + target * height - skippedPx;
-    if (top < sight.top || top > sight.bottom - height) scroller().scrollBy(0, (top - (sight.top + sight.bottom) / 2) / (1 + skipRate));
+    if (top < sight.top || top > sight.bottom - height) {
+      scroller().scrollBy(0, (top - (sight.top + sight.bottom) / 2) / (1 + skipRate));
+    }
   }, [target]);
 
   const shown = new Set<number>();
-  for (let index = Math.max(0, first); index <= Math.min(total - 1, last); index += 1) shown.add(index);
+  for (let index = Math.max(0, first); index <= Math.min(total - 1, last); index += 1) {
+    shown.add(index);
+  }
   // The keyboard must not lose its place when the page scrolls.
   if (focused !== undefined && focused < total) shown.add(focused);
   const style = { height: `${total * height - excessPx}px`, overflowY: excessPx > 0 ? 'clip' : '' };
   return (
     <ol class="rows" ref={list} style={style} onFocusOut={() => setFocused(undefined)}>
-      {[...shown].sort((a, b) => a - b).map((index) => (
-        <li key={index} aria-setsize={total} aria-posinset={index + 1} style={{ top: `${index * height - skippedPx}px` }} onFocusIn={() => setFocused(index)}>
-          {row(index)}
-        </li>
-      ))}
+      {[...shown]
+        .sort((a, b) => a - b)
+        .map((index) => (
+          <li
+            key={index}
+            aria-setsize={total}
+            aria-posinset={index + 1}
+            style={{ top: `${index * height - skippedPx}px` }}
+            onFocusIn={() => setFocused(index)}
+          >
+            {row(index)}
+          </li>
+        ))}
     </ol>
   );
 }
@@ -81,10 +105,15 @@ export const LARGE_WINDOW = matchMedia('(width >= 900px) and (height >= 560px)')
 
 /** Returns the element that scrolls the rows: their panel, or the page if the window is small. */
 export function scroller(): Element {
-  return (LARGE_WINDOW.matches ? document.querySelector('.flow') : null) ?? document.documentElement;
+  return (
+    (LARGE_WINDOW.matches ? document.querySelector('.flow') : null) ?? document.documentElement
+  );
 }
 
-/** Returns the part of the window in which rows show. It starts below the head of the panel, and ends above the first card of a question. */
+/**
+ * Returns the part of the window in which rows show. It starts below the head of the panel, and
+ * ends above the first card of a question.
+ */
 function rowWindow(): { readonly top: number; readonly bottom: number } {
   const covered = document.querySelector('.flow-head')?.getBoundingClientRect().bottom ?? 0;
   const questions = document.querySelector('.flow .card')?.getClientRects()[0]?.top ?? Infinity;
@@ -92,7 +121,9 @@ function rowWindow(): { readonly top: number; readonly bottom: number } {
   return { top: Math.max(covered, top, 0), bottom: Math.min(bottom, questions, innerHeight) };
 }
 
-/** Returns the height of a row in pixels. It depends on the width of the window and on the density. */
+/**
+ * Returns the height of a row in pixels. It depends on the width of the window and on the density.
+ */
 function rowHeight(): number {
   return parseFloat(getComputedStyle(document.documentElement).getPropertyValue('--row')) || 30;
 }

@@ -10,18 +10,40 @@ import type { AgentSetup, KnownAgent } from '../schemas/index.js';
 import { Step } from './steps.js';
 
 /** Connects agents. The change to their settings is shown first. */
-export function Agents({ all, onChange }: { all: readonly AgentSetup[]; onChange: () => Promise<void> }) {
+export function Agents({
+  all,
+  onChange,
+}: {
+  all: readonly AgentSetup[];
+  onChange: () => Promise<void>;
+}) {
   const found = all.filter((agent) => agent.found || agent.connected);
-  // Load the numbers of waiting hook calls whenever `all` changes. The imported signal `agents` has them too, but can be a minute old.
+  // Load the numbers of waiting hook calls whenever `all` changes. The imported signal `agents` has
+  // them too, but can be a minute old.
   const { data } = useLoad<{ agents: KnownAgent[] }>('agents', all);
   const others = all.filter((agent) => !found.includes(agent));
   return (
-    <Step title="Connect your agents" text="Each gets hooks or a plugin in its own settings. You see the change first, and one click takes it back.">
-      <ul class="list">{(found.length === 0 ? all : found).map((agent) => <AgentRow key={agent.agent} setup={agent} onChange={onChange} />)}</ul>
-      {data?.agents.map(({ agent, title, hooks: { waiting = 0 } = {} }) => waiting > 0 && (
-        <p key={agent} class="note">{title} has {formatCount(waiting, 'hook call')} waiting on disk. If that stays so, run <code>npx --no aep doctor</code>.</p>
-      ))}
-      {found.length > 0 && others.length > 0 && <p class="note">Not found on this machine: {others.map(({ title }) => title).join(', ')}</p>}
+    <Step
+      title="Connect your agents"
+      text="Each gets hooks or a plugin in its own settings. You see the change first, and one click takes it back."
+    >
+      <ul class="list">
+        {(found.length === 0 ? all : found).map((agent) => (
+          <AgentRow key={agent.agent} setup={agent} onChange={onChange} />
+        ))}
+      </ul>
+      {data?.agents.map(
+        ({ agent, title, hooks: { waiting = 0 } = {} }) =>
+          waiting > 0 && (
+            <p key={agent} class="note">
+              {title} has {formatCount(waiting, 'hook call')} waiting on disk. If that stays so, run{' '}
+              <code>npx --no aep doctor</code>.
+            </p>
+          ),
+      )}
+      {found.length > 0 && others.length > 0 && (
+        <p class="note">Not found on this machine: {others.map(({ title }) => title).join(', ')}</p>
+      )}
     </Step>
   );
 }
@@ -39,9 +61,13 @@ function AgentRow({ setup, onChange }: { setup: AgentSetup; onChange: () => Prom
   const [preview, setPreview] = useState<Change & { diff: string }>();
   const { run, isBusy, alert } = useAction();
   const pathOf = ({ route }: Change): string => `setup/agents/${agent}/${route}`;
-  const show = (change: Change): void => run(() => get<{ diff: string }>(pathOf(change)).then(({ diff }) => setPreview({ ...change, diff })));
+  const show = (change: Change): void =>
+    run(() =>
+      get<{ diff: string }>(pathOf(change)).then(({ diff }) => setPreview({ ...change, diff })),
+    );
   const close = (): void => setPreview(undefined);
-  const confirm = (change: Change): void => run(() => send('POST', pathOf(change)).then(onChange).then(close));
+  const confirm = (change: Change): void =>
+    run(() => send('POST', pathOf(change)).then(onChange).then(close));
   const offer = connected ? 'disconnect' : 'connect';
   return (
     <li class="agent box stack" aria-busy={isBusy}>
@@ -49,34 +75,71 @@ function AgentRow({ setup, onChange }: { setup: AgentSetup; onChange: () => Prom
         <p class="grow wrap apart">
           <b>{title}</b>
           <code class="quiet cut">{withTilde(file)}</code>
-          {connected && <span class="line"><Icon shape="your-turn" />Connected</span>}
+          {connected && (
+            <span class="line">
+              <Icon shape="your-turn" />
+              Connected
+            </span>
+          )}
         </p>
-        <button class={connected ? 'text-btn' : 'btn small'} aria-expanded={preview !== undefined} onClick={preview ? close : () => show(CHANGES[offer])}>
-          {preview ? 'Cancel' : sentence(offer)}<span class="sr-only"> {title}</span>
+        <button
+          class={connected ? 'text-btn' : 'btn small'}
+          aria-expanded={preview !== undefined}
+          onClick={preview ? close : () => show(CHANGES[offer])}
+        >
+          {preview ? 'Cancel' : sentence(offer)}
+          <span class="sr-only"> {title}</span>
         </button>
       </div>
       {preview !== undefined && (
         <>
-          <p>{preview.intro} <code>{withTilde(file)}</code>. All others stay.</p>
-          <pre class="well scroll" tabIndex={0}>{changedLines(preview.diff)}</pre>
+          <p>
+            {preview.intro} <code>{withTilde(file)}</code>. All others stay.
+          </p>
+          <pre class="well scroll" tabIndex={0}>
+            {changedLines(preview.diff)}
+          </pre>
           {!connected && <p class="note">{agents.value.get(agent)?.limits.join(' ')}</p>}
-          <button class="btn primary" onClick={() => confirm(preview)}>{preview.button}</button>
+          <button class="btn primary" onClick={() => confirm(preview)}>
+            {preview.button}
+          </button>
         </>
       )}
       {alert}
-      {problems.map((text) => <p key={text} class="note fail" role="alert">{sentence(text)}</p>)}
-      {outdated && !preview && <button class="btn small" onClick={() => show(CHANGES.renew)}>Renew its hooks<span class="sr-only"> in {title}</span></button>}
-      {notes.map((text) => <p key={text} class="note">{sentence(text)}</p>)}
+      {problems.map((text) => (
+        <p key={text} class="note fail" role="alert">
+          {sentence(text)}
+        </p>
+      ))}
+      {outdated && !preview && (
+        <button class="btn small" onClick={() => show(CHANGES.renew)}>
+          Renew its hooks<span class="sr-only"> in {title}</span>
+        </button>
+      )}
+      {notes.map((text) => (
+        <p key={text} class="note">
+          {sentence(text)}
+        </p>
+      ))}
     </li>
   );
 }
 
 /** Returns a diff without its head, which names files and lines. */
 function changedLines(diff: string): string {
-  return visible(diff.split('\n').filter((line) => !/^(?:---|\+\+\+|@@|\\)/.test(line)).join('\n').trimEnd());
+  return visible(
+    diff
+      .split('\n')
+      .filter((line) => !/^(?:---|\+\+\+|@@|\\)/.test(line))
+      .join('\n')
+      .trimEnd(),
+  );
 }
 
-/** Shortens a path for display. The browser does not know the home folder, so this recognises the usual ones. */
+/**
+ * Shortens a path for display. The browser does not know the home folder, so this recognises the
+ * usual ones.
+ */
 function withTilde(file: string): string {
   return visible(file.replace(/^\/(?:home\/[^/]+|Users\/[^/]+|root)(?=\/)/, '~'));
 }

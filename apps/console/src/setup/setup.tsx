@@ -16,7 +16,8 @@ export function Setup() {
   const { data: state, error, reload } = useLoad<SetupState>('setup');
   // The user may have changed the set-up in a terminal while this window had no focus.
   useListener('focus', ({ target }) => target === window && void reload());
-  const save = (changes: object): Promise<void> => send('PUT', 'setup/settings', changes).then(reload);
+  const save = (changes: object): Promise<void> =>
+    send('PUT', 'setup/settings', changes).then(reload);
   return (
     <main class="setup stack">
       <h1>See what your agents do, and who needs you</h1>
@@ -34,13 +35,25 @@ export function Setup() {
   );
 }
 
-/** Shown if set-up cannot be loaded: to a browser without a key or on another machine, and after any other error. */
+/**
+ * Shown if set-up cannot be loaded: to a browser without a key or on another machine, and after any
+ * other error.
+ */
 function SetupError({ error }: { error: unknown }) {
   const isKeyMissing = error instanceof ApiError && (error.status === 401 || error.status === 403);
   return (
-    <Step title="Connect your agents" text={isKeyMissing ? 'This needs a browser with a key, on the machine where aepkit runs.' : errorText(error)}>
+    <Step
+      title="Connect your agents"
+      text={
+        isKeyMissing
+          ? 'This needs a browser with a key, on the machine where aepkit runs.'
+          : errorText(error)
+      }
+    >
       <Command text="npx --no aep setup">Set up aepkit in a terminal:</Command>
-      {isKeyMissing && <Command text="npx --no aep console">Or open the address that this prints:</Command>}
+      {isKeyMissing && (
+        <Command text="npx --no aep console">Or open the address that this prints:</Command>
+      )}
     </Step>
   );
 }
@@ -54,8 +67,13 @@ function FirstSession() {
     return (
       <section class="stack" aria-live="polite">
         <div class="wrap apart">
-          <p class="line"><i class="dot" data-tone="live" /><b>Waiting for the first call …</b></p>
-          <p class="quiet">Use an agent as always, for example <code>claude</code> in a terminal.</p>
+          <p class="line">
+            <i class="dot" data-tone="live" />
+            <b>Waiting for the first call …</b>
+          </p>
+          <p class="quiet">
+            Use an agent as always, for example <code>claude</code> in a terminal.
+          </p>
         </div>
         <div class="placeholder nothing">Your first session appears here.</div>
         <Command text="npx --no aep demo">No agent at hand? This plays a recorded session:</Command>
@@ -65,16 +83,31 @@ function FirstSession() {
   return (
     <section class="stack" aria-live="polite">
       <div class="wrap apart">
-        <p class="line"><Icon shape="your-turn" /><b>{ordered.value.length === 1 ? 'The first call is here' : 'Your latest session'}</b></p>
-        <p class="quiet">{agentName(latest.agent)}, {formatTime(latest.startedAt, now.value)}</p>
-        <a class="btn primary push" href="/">See all sessions</a>
+        <p class="line">
+          <Icon shape="your-turn" />
+          <b>{ordered.value.length === 1 ? 'The first call is here' : 'Your latest session'}</b>
+        </p>
+        <p class="quiet">
+          {agentName(latest.agent)}, {formatTime(latest.startedAt, now.value)}
+        </p>
+        <a class="btn primary push" href="/">
+          See all sessions
+        </a>
       </div>
-      <ul><Strip session={latest} /></ul>
+      <ul>
+        <Strip session={latest} />
+      </ul>
     </section>
   );
 }
 
 /** A command to copy. */
 function Command({ text, children }: { text: string; children: string }) {
-  return <p class="wrap"><span class="quiet">{children}</span><code>{text}</code><CopyButton text={text} look="btn small" /></p>;
+  return (
+    <p class="wrap">
+      <span class="quiet">{children}</span>
+      <code>{text}</code>
+      <CopyButton text={text} look="btn small" />
+    </p>
+  );
 }

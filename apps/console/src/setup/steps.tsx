@@ -1,4 +1,5 @@
-// The steps of set-up that ask for a choice: what to keep, whether aepkit starts automatically, and which past to import.
+// The steps of set-up that ask for a choice: what to keep, whether aepkit starts automatically, and
+// which past to import.
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 
@@ -9,11 +10,24 @@ import { LoadError, useAction, useLoad } from '../load.js';
 import type { Chosen, ImportProgress, Transcripts } from '../schemas/index.js';
 
 /** One step of set-up. */
-export function Step({ title, text, children }: { title: string; text: string; children: ComponentChildren }) {
+export function Step({
+  title,
+  text,
+  children,
+}: {
+  title: string;
+  text: string;
+  children: ComponentChildren;
+}) {
   return (
     <section class="step stack">
-      <header class="list"><h2>{title}</h2><p class="note">{text}</p></header>
-      <div class="stack" role="group" aria-label={title}>{children}</div>
+      <header class="list">
+        <h2>{title}</h2>
+        <p class="note">{text}</p>
+      </header>
+      <div class="stack" role="group" aria-label={title}>
+        {children}
+      </div>
     </section>
   );
 }
@@ -32,8 +46,16 @@ interface OptionProps {
 function Option({ group, title, hint, checked, onChange, children }: OptionProps) {
   return (
     <label class="box wrap">
-      <input type={group === undefined ? 'checkbox' : 'radio'} name={group} checked={checked} onChange={onChange} />
-      <span class="grow wrap apart"><b>{title}</b><span class="note">{hint}</span></span>
+      <input
+        type={group === undefined ? 'checkbox' : 'radio'}
+        name={group}
+        checked={checked}
+        onChange={onChange}
+      />
+      <span class="grow wrap apart">
+        <b>{title}</b>
+        <span class="note">{hint}</span>
+      </span>
       {children}
     </label>
   );
@@ -45,11 +67,28 @@ interface SettingProps<Key extends keyof Chosen> {
   readonly save: (changes: object) => Promise<void>;
 }
 
-const REDACTED_SAMPLE = <>curl -H "Authorization: <i class="primary">removed</i>" api.test/refunds</>;
-/** Values of the setting `capture`. The value `default` is a level that people can choose. The origin `default` means that nobody has chosen. */
+const REDACTED_SAMPLE = (
+  <>
+    curl -H "Authorization: <i class="primary">removed</i>" api.test/refunds
+  </>
+);
+/**
+ * Values of the setting `capture`. The value `default` is a level that people can choose. The
+ * origin `default` means that nobody has chosen.
+ */
 const LEVELS = [
-  { value: 'redacted', title: 'Readable, secrets removed', hint: 'recommended', sample: REDACTED_SAMPLE },
-  { value: 'default', title: 'Names and numbers only', hint: 'questions for you stay readable', sample: null },
+  {
+    value: 'redacted',
+    title: 'Readable, secrets removed',
+    hint: 'recommended',
+    sample: REDACTED_SAMPLE,
+  },
+  {
+    value: 'default',
+    title: 'Names and numbers only',
+    hint: 'questions for you stay readable',
+    sample: null,
+  },
 ] as const;
 
 /** Asks what to keep. Nothing readable is stored before a click. */
@@ -59,28 +98,49 @@ export function CaptureLevel({ choice, save }: SettingProps<'capture'>) {
   const { run, isBusy, alert } = useAction();
   const shown = picked ?? (isChosen ? choice.value : LEVELS[0].value);
   // Afterwards the page shows the level in force, also if saving has failed.
-  const keep = (capture: string): void => run(() => save({ capture }).finally(() => setPicked(undefined)));
+  const keep = (capture: string): void =>
+    run(() => save({ capture }).finally(() => setPicked(undefined)));
   const pick = (value: string): void => {
     setPicked(value);
-    // The first choice is saved by the button below: a click on the preselected level would not call `onChange`.
+    // The first choice is saved by the button below: a click on the preselected level would not
+    // call `onChange`.
     if (isChosen) keep(value);
   };
   return (
-    <Step title="What to keep" text="Keys, tokens and passwords are removed before anything is written. You can change this later.">
+    <Step
+      title="What to keep"
+      text="Keys, tokens and passwords are removed before anything is written. You can change this later."
+    >
       <div class="list" aria-busy={isBusy}>
         {LEVELS.map(({ value, title, hint, sample }) => (
-          <Option key={value} group="keep" title={title} hint={hint} checked={shown === value} onChange={() => pick(value)}>
-            <span class="sample well line"><code class="grow">Bash {sample}</code><span class="num">0.8 s</span></span>
+          <Option
+            key={value}
+            group="keep"
+            title={title}
+            hint={hint}
+            checked={shown === value}
+            onChange={() => pick(value)}
+          >
+            <span class="sample well line">
+              <code class="grow">Bash {sample}</code>
+              <span class="num">0.8 s</span>
+            </span>
           </Option>
         ))}
       </div>
       {!isChosen && (
         <p class="wrap">
-          <button class="btn primary" onClick={() => keep(shown)}>Confirm this choice</button>
+          <button class="btn primary" onClick={() => keep(shown)}>
+            Confirm this choice
+          </button>
           <span class="quiet">Until you choose, aepkit keeps names and numbers only.</span>
         </p>
       )}
-      {!LEVELS.some(({ value }) => value === shown) && <p class="note">Your settings say <code>capture = "{visible(shown)}"</code>.</p>}
+      {!LEVELS.some(({ value }) => value === shown) && (
+        <p class="note">
+          Your settings say <code>capture = "{visible(shown)}"</code>.
+        </p>
+      )}
       {alert}
     </Step>
   );
@@ -92,7 +152,12 @@ export function Autostart({ choice: { value }, save }: SettingProps<'autostart'>
   const toggle = (): void => run(() => save({ autostart: !value }));
   return (
     <Step title="Keep it running" text="If aepkit does not run, what your agents do waits on disk.">
-      <Option title="Start aepkit with your agents" hint="in the background, never in CI" checked={value} onChange={toggle} />
+      <Option
+        title="Start aepkit with your agents"
+        hint="in the background, never in CI"
+        checked={value}
+        onChange={toggle}
+      />
       {alert}
     </Step>
   );
@@ -101,7 +166,10 @@ export function Autostart({ choice: { value }, save }: SettingProps<'autostart'>
 const MONTH_MS = 30 * DAY_MS;
 const REFRESH_MS = 500;
 
-/** Imports past sessions. An import stores only what the capture level allows, so `mayStart` is false until that level is chosen. */
+/**
+ * Imports past sessions. An import stores only what the capture level allows, so `mayStart` is
+ * false until that level is chosen.
+ */
 export function ImportPast({ mayStart }: { mayStart: boolean }) {
   const [monthAgo] = useState(Date.now() - MONTH_MS);
   const [wantsAll, setWantsAll] = useState(false);
@@ -113,23 +181,50 @@ export function ImportPast({ mayStart }: { mayStart: boolean }) {
   useEffect(() => {
     if (isRunning) void progress.reload();
   }, [job]);
-  // `useLoad` loads again when its second argument changes. It stays `true` during an import, so polling does not count the transcripts again.
+  // `useLoad` loads again when its second argument changes. It stays `true` during an import, so
+  // polling does not count the transcripts again.
   const all = useLoad<Transcripts>('transcripts', isRunning || job);
   const latest = useLoad<Transcripts>(`transcripts?since=${monthAgo}`, isRunning || job);
   const [allCount, latestCount] = [countNew(all.data), countNew(latest.data)];
-  const change = (method: 'POST' | 'DELETE', body = {}): void => run(() => send(method, 'import', body).then(() => void progress.reload()));
+  const change = (method: 'POST' | 'DELETE', body = {}): void =>
+    run(() => send(method, 'import', body).then(() => void progress.reload()));
   const start = (): void => change('POST', wantsAll ? {} : { since: monthAgo });
   return (
-    <Step title="Bring in the past" text="Your agents keep transcripts of earlier sessions. aepkit only reads them.">
-      {all.error === undefined ? <p class="quiet">{summaryOf(all.data)}</p> : <LoadError {...all} />}
+    <Step
+      title="Bring in the past"
+      text="Your agents keep transcripts of earlier sessions. aepkit only reads them."
+    >
+      {all.error === undefined ? (
+        <p class="quiet">{summaryOf(all.data)}</p>
+      ) : (
+        <LoadError {...all} />
+      )}
       {allCount > 0 && !isRunning && (
         <>
           <div class="list even">
-            <Option group="past" title="Last 30 days" hint={formatCount(latestCount, 'transcript')} checked={!wantsAll} onChange={() => setWantsAll(false)} />
-            <Option group="past" title="Everything" hint={formatCount(allCount, 'transcript')} checked={wantsAll} onChange={() => setWantsAll(true)} />
+            <Option
+              group="past"
+              title="Last 30 days"
+              hint={formatCount(latestCount, 'transcript')}
+              checked={!wantsAll}
+              onChange={() => setWantsAll(false)}
+            />
+            <Option
+              group="past"
+              title="Everything"
+              hint={formatCount(allCount, 'transcript')}
+              checked={wantsAll}
+              onChange={() => setWantsAll(true)}
+            />
           </div>
           <p class="wrap">
-            <button class="btn" disabled={!mayStart || (!wantsAll && latestCount === 0)} onClick={start}>Bring them in</button>
+            <button
+              class="btn"
+              disabled={!mayStart || (!wantsAll && latestCount === 0)}
+              onClick={start}
+            >
+              Bring them in
+            </button>
             {!mayStart && <span class="quiet">First choose what to keep.</span>}
           </p>
         </>
@@ -137,8 +232,12 @@ export function ImportPast({ mayStart }: { mayStart: boolean }) {
       {isRunning && (
         <p class="wrap apart">
           <progress max={job.files} value={job.filesDone} aria-label="Import" />
-          <span>{job.filesDone} of {formatCount(job.files, 'transcript')}</span>
-          <button class="text-btn" onClick={() => change('DELETE')}>Stop</button>
+          <span>
+            {job.filesDone} of {formatCount(job.files, 'transcript')}
+          </span>
+          <button class="text-btn" onClick={() => change('DELETE')}>
+            Stop
+          </button>
         </p>
       )}
       {job !== undefined && !isRunning && <ImportResult job={job} />}
@@ -161,7 +260,18 @@ function summaryOf(found: Transcripts | undefined): string {
 }
 
 function ImportResult({ job: { state, sessions, turns, error } }: { job: ImportProgress }) {
-  if (state === 'failed') return <p class="note fail" role="alert">The import failed: {error}</p>;
+  if (state === 'failed') {
+    return (
+      <p class="note fail" role="alert">
+        The import failed: {error}
+      </p>
+    );
+  }
   const imported = `${formatCount(sessions, 'session')} with ${formatCount(turns, 'turn')}`;
-  return <p class="line"><Icon shape="your-turn" />{imported} came in{state === 'stopped' && ' before you stopped'}</p>;
+  return (
+    <p class="line">
+      <Icon shape="your-turn" />
+      {imported} came in{state === 'stopped' && ' before you stopped'}
+    </p>
+  );
 }

@@ -1,6 +1,15 @@
 // The content of each panel in the view "Trends".
 import type { Tone } from '../drawing.js';
-import { formatCallDuration, formatCost, formatCount, formatDuration, HOUR_MS, MINUTE_MS, percent, visible } from '../format.js';
+import {
+  formatCallDuration,
+  formatCost,
+  formatCount,
+  formatDuration,
+  HOUR_MS,
+  MINUTE_MS,
+  percent,
+  visible,
+} from '../format.js';
 import type { Tools, UsageReport, UsageRow, UsageSums, Waits } from '../schemas/index.js';
 import { Columns, Legend, type PanelContent, Table, ToolBars } from './panel.js';
 
@@ -17,11 +26,20 @@ const MIN_USD = 1e-6;
 /** A tool with fewer calls says little about how often it fails. */
 const MIN_CALLS = 5;
 
-/** Returns the costs by day and model, and the most expensive turns. `byModel` and `byTurn` are undefined while they load. */
-export function costContent({ total, rows }: Usage, days: number, byModel?: Usage, byTurn?: UsageReport): PanelContent {
+/**
+ * Returns the costs by day and model, and the most expensive turns. `byModel` and `byTurn` are
+ * undefined while they load.
+ */
+export function costContent(
+  { total, rows }: Usage,
+  days: number,
+  byModel?: Usage,
+  byTurn?: UsageReport,
+): PanelContent {
   const models = byModel?.rows.filter((row) => row.models.length > 0) ?? [];
   const turns = byTurn?.rows.filter(({ cost }) => cost.usd !== null) ?? [];
-  const toneOf = ({ key }: UsageRow): Tone => TONES[models.findIndex((model) => model.key === key)] ?? 'pale';
+  const toneOf = ({ key }: UsageRow): Tone =>
+    TONES[models.findIndex((model) => model.key === key)] ?? 'pale';
   const partsOf = (day: UsageRow): (readonly [Tone, number])[] => {
     const parts = models.map((model) => [toneOf(model), costOf(day, model)] as const);
     // An agent can state a cost without a model.
@@ -29,12 +47,23 @@ export function costContent({ total, rows }: Usage, days: number, byModel?: Usag
     return rest < MIN_USD ? parts : [...parts, ['pale', rest]];
   };
   const listed = models.slice(0, MAX_MODELS);
-  const modelRows = listed.map((model) => [<Legend tone={toneOf(model)} name={model.key ?? 'unknown'} />, formatCost(model.cost.usd), model.turns]);
+  const modelRows = listed.map((model) => [
+    <Legend tone={toneOf(model)} name={model.key ?? 'unknown'} />,
+    formatCost(model.cost.usd),
+    model.turns,
+  ]);
   const turnRows = turns.map(({ key, turn, name, prompt, cost }) => [
-    <a class="link" href={`/s/${key}?turn=${turn}`}>{visible(prompt ?? `${name}, turn ${turn}`)}</a>,
+    <a class="link" href={`/s/${key}?turn=${turn}`}>
+      {visible(prompt ?? `${name}, turn ${turn}`)}
+    </a>,
     formatCost(cost.usd),
   ]);
-  const dayRows = rows.map((day) => [day.key, formatCost(day.cost.usd), day.turns, ...listed.map((model) => formatCost(costOf(day, model)))]);
+  const dayRows = rows.map((day) => [
+    day.key,
+    formatCost(day.cost.usd),
+    day.turns,
+    ...listed.map((model) => formatCost(costOf(day, model))),
+  ]);
   return {
     ...summaryOf(total, days),
     chart: (total.inputTokens > 0 || total.cost.usd !== null) && (
@@ -46,7 +75,12 @@ export function costContent({ total, rows }: Usage, days: number, byModel?: Usag
         </div>
       </div>
     ),
-    table: <Table head={['Day', 'Cost', 'Turns', ...listed.map(({ key }) => key ?? 'unknown')]} rows={dayRows.reverse()} />,
+    table: (
+      <Table
+        head={['Day', 'Cost', 'Turns', ...listed.map(({ key }) => key ?? 'unknown')]}
+        rows={dayRows.reverse()}
+      />
+    ),
   };
 }
 
@@ -56,10 +90,18 @@ function costOf({ models }: UsageRow, model: UsageRow): number {
 
 function summaryOf({ cost, inputTokens }: UsageSums, days: number): PanelContent {
   if (cost.usd === null && inputTokens > 0) return { answer: 'No known prices' };
-  if (cost.usd === null) return { answer: 'No tokens were reported', note: 'Agents write them into their transcripts. Bring these in on the page for set-up.' };
+  if (cost.usd === null) {
+    return {
+      answer: 'No tokens were reported',
+      note: 'Agents write them into their transcripts. Bring these in on the page for set-up.',
+    };
+  }
   return {
     answer: `${cost.unpricedTokens > 0 ? 'At least ' : ''}${formatCost(cost.usd)} ${days === 1 ? 'today' : `in ${days} days`}`,
-    note: cost.estimatedUsd > 0 ? 'An estimate at list prices. With a flat-rate plan, you do not pay this.' : 'As the agents reported it.',
+    note:
+      cost.estimatedUsd > 0
+        ? 'An estimate at list prices. With a flat-rate plan, you do not pay this.'
+        : 'As the agents reported it.',
   };
 }
 
@@ -67,35 +109,88 @@ function summaryOf({ cost, inputTokens }: UsageSums, days: number): PanelContent
 export function tokensContent({ total, rows }: Usage): PanelContent {
   const all = total.inputTokens + total.outputTokens;
   if (all === 0) return { answer: 'None reported' };
-  const newTokens = (day: UsageRow): number => day.inputTokens - day.cacheReadTokens + day.outputTokens;
-  const dayRows = rows.map((day) => [day.key, day.inputTokens, day.cacheReadTokens, day.outputTokens]);
+  const newTokens = (day: UsageRow): number =>
+    day.inputTokens - day.cacheReadTokens + day.outputTokens;
+  const dayRows = rows.map((day) => [
+    day.key,
+    day.inputTokens,
+    day.cacheReadTokens,
+    day.outputTokens,
+  ]);
   return {
     answer: `${formatTokens(all).replace(' M', ' million').replace(' k', ' thousand')}, ${percent(total.cacheReadTokens, total.inputTokens)} from cache`,
-    note: <><Legend tone="pale" name="from cache" /><Legend tone="dark" name="new, at about ten times the price" /></>,
-    chart: <Columns days={rows} format={formatTokens} partsOf={(day) => [['dark', newTokens(day)], ['pale', day.cacheReadTokens]]} />,
+    note: (
+      <>
+        <Legend tone="pale" name="from cache" />
+        <Legend tone="dark" name="new, at about ten times the price" />
+      </>
+    ),
+    chart: (
+      <Columns
+        days={rows}
+        format={formatTokens}
+        partsOf={(day) => [
+          ['dark', newTokens(day)],
+          ['pale', day.cacheReadTokens],
+        ]}
+      />
+    ),
     table: <Table head={['Day', 'Input', 'From cache', 'Output']} rows={dayRows.reverse()} />,
   };
 }
 
 /** Returns how long agents waited for answers. */
 export function waitsContent({ total, rows }: Waits): PanelContent {
-  const dayRows = rows.map((day) => [day.key, day.requests, formatDuration(day.waitedMs), day.medianMs === null ? '–' : formatDuration(day.medianMs)]);
+  const dayRows = rows.map((day) => [
+    day.key,
+    day.requests,
+    formatDuration(day.waitedMs),
+    day.medianMs === null ? '–' : formatDuration(day.medianMs),
+  ]);
   return {
     answer: total.requests === 0 ? 'Nobody asked you' : formatDuration(total.waitedMs),
-    note: total.medianMs !== null && `Half of your answers came within ${formatDuration(total.medianMs)}.`,
-    chart: total.requests > 0 && <Columns days={rows} format={shortDuration} partsOf={({ waitedMs }) => [['waited', waitedMs]]} />,
-    table: <Table head={['Day', 'Questions', 'Waited', 'Half answered within']} rows={dayRows.reverse()} />,
+    note:
+      total.medianMs !== null &&
+      `Half of your answers came within ${formatDuration(total.medianMs)}.`,
+    chart: total.requests > 0 && (
+      <Columns
+        days={rows}
+        format={shortDuration}
+        partsOf={({ waitedMs }) => [['waited', waitedMs]]}
+      />
+    ),
+    table: (
+      <Table
+        head={['Day', 'Questions', 'Waited', 'Half answered within']}
+        rows={dayRows.reverse()}
+      />
+    ),
   };
 }
 
 /** Returns which tools take the time. The collector sorts the rows by `toolMs`. */
 export function toolTimeContent({ total, rows }: Tools): PanelContent {
-  const tools = rows.filter(({ toolMs }) => toolMs > 0).map(({ key, toolMs, medianMs }) => {
-    return { key, size: toolMs, value: shortDuration(toolMs), note: medianMs === null ? '' : `usually ${shortDuration(medianMs)}` };
-  });
-  const toolRows = rows.map(({ key, calls, toolMs, medianMs }) => [key, calls, shortDuration(toolMs), medianMs === null ? '–' : shortDuration(medianMs)]);
+  const tools = rows
+    .filter(({ toolMs }) => toolMs > 0)
+    .map(({ key, toolMs, medianMs }) => {
+      return {
+        key,
+        size: toolMs,
+        value: shortDuration(toolMs),
+        note: medianMs === null ? '' : `usually ${shortDuration(medianMs)}`,
+      };
+    });
+  const toolRows = rows.map(({ key, calls, toolMs, medianMs }) => [
+    key,
+    calls,
+    shortDuration(toolMs),
+    medianMs === null ? '–' : shortDuration(medianMs),
+  ]);
   return {
-    answer: tools[0] === undefined ? 'No calls in this time' : `${percent(tools[0].size, total.toolMs)} is ${visible(tools[0].key)}`,
+    answer:
+      tools[0] === undefined
+        ? 'No calls in this time'
+        : `${percent(tools[0].size, total.toolMs)} is ${visible(tools[0].key)}`,
     note: total.toolMs > 0 && `Of ${formatDuration(total.toolMs)} in tools.`,
     chart: <ToolBars tone="dark" tools={tools} />,
     table: <Table head={['Tool', 'Calls', 'Time', 'Median']} rows={toolRows} />,
@@ -104,18 +199,35 @@ export function toolTimeContent({ total, rows }: Tools): PanelContent {
 
 /** Returns which tools fail most often. Tools with few calls come last. */
 export function failuresContent({ total, rows }: Tools): PanelContent {
-  const tools = rows.filter(({ failed }) => failed > 0).map(({ key, failed, calls }) => {
-    const note = `${failed.toLocaleString('en')} of ${calls.toLocaleString('en')}`;
-    return { key, failed, calls, note, size: failed / calls, value: percent(failed, calls), isRare: calls < MIN_CALLS };
-  });
+  const tools = rows
+    .filter(({ failed }) => failed > 0)
+    .map(({ key, failed, calls }) => {
+      const note = `${failed.toLocaleString('en')} of ${calls.toLocaleString('en')}`;
+      return {
+        key,
+        failed,
+        calls,
+        note,
+        size: failed / calls,
+        value: percent(failed, calls),
+        isRare: calls < MIN_CALLS,
+      };
+    });
   tools.sort((a, b) => Number(a.isRare) - Number(b.isRare) || b.size - a.size);
   const worst = tools.find(({ isRare }) => !isRare);
   const sum = total.failed === 0 ? 'No call failed' : formatCount(total.failed, 'call');
   return {
     answer: worst === undefined ? sum : `${visible(worst.key)}, ${worst.value} of its calls`,
-    note: total.calls > 0 && `All tools together: ${total.failed.toLocaleString('en')} of ${formatCount(total.calls, 'call')} failed.`,
+    note:
+      total.calls > 0 &&
+      `All tools together: ${total.failed.toLocaleString('en')} of ${formatCount(total.calls, 'call')} failed.`,
     chart: <ToolBars tone="failed" tools={tools} />,
-    table: <Table head={['Tool', 'Failed', 'Calls', 'Part']} rows={tools.map(({ key, failed, calls, value }) => [key, failed, calls, value])} />,
+    table: (
+      <Table
+        head={['Tool', 'Failed', 'Calls', 'Part']}
+        rows={tools.map(({ key, failed, calls, value }) => [key, failed, calls, value])}
+      />
+    ),
   };
 }
 
@@ -123,7 +235,10 @@ export function failuresContent({ total, rows }: Tools): PanelContent {
 function shortDuration(ms: number): string {
   if (ms < 100) return `${Math.round(ms)} ms`;
   if (ms < MINUTE_MS) return formatCallDuration(ms);
-  return formatDuration(ms < HOUR_MS ? Math.round(ms / MINUTE_MS) * MINUTE_MS : ms).replace('min', 'm');
+  return formatDuration(ms < HOUR_MS ? Math.round(ms / MINUTE_MS) * MINUTE_MS : ms).replace(
+    'min',
+    'm',
+  );
 }
 
 /** Returns a number of tokens: `840`, `12 k`, `5.7 M`. */

@@ -28,7 +28,8 @@ export const AGENT = 'claude-code';
 export const coverage: Coverage = {
   recordedVersion: '2.1.332',
   partly: {
-    turns: 'Claude Code does not report that you interrupt it. The turn ends when it next waits for a prompt or gets one.',
+    turns:
+      'Claude Code does not report that you interrupt it. The turn ends when it next waits for a prompt or gets one.',
   },
   missing: {},
 };
@@ -40,30 +41,70 @@ export const hookSettings: HookSettings = {
   folderVariable: 'CLAUDE_CONFIG_DIR',
   // `claude -p` and programs that start Claude Code have no terminal with a person.
   isAttended: ({ CLAUDE_CODE_ENTRYPOINT = 'cli', CLAUDE_CODE_SESSION_ATTENDED, CI = '' }) =>
-    CLAUDE_CODE_ENTRYPOINT === 'cli' && CLAUDE_CODE_SESSION_ATTENDED !== '0' && ['', '0', 'false'].includes(CI),
+    CLAUDE_CODE_ENTRYPOINT === 'cli' &&
+    CLAUDE_CODE_SESSION_ATTENDED !== '0' &&
+    ['', '0', 'false'].includes(CI),
   // `PreCompact` adds nothing: `PostCompact` reports the same compaction.
   optionalHooks: ['PreCompact'],
-  // Versions below `before` ignore the whole settings file if it has an unknown hook. Each hook is listed under the first version that knows it.
+  // Versions below `before` ignore the whole settings file if it has an unknown hook. Each hook is
+  // listed under the first version that knows it.
   strictVersions: {
     program: 'claude',
     before: '2.1.101',
     hooks: {
-      '1.0.85': ['SessionStart', 'SessionEnd', 'UserPromptSubmit', 'PreToolUse', 'PostToolUse', 'Notification', 'Stop', 'SubagentStop', 'PreCompact'],
+      '1.0.85': [
+        'SessionStart',
+        'SessionEnd',
+        'UserPromptSubmit',
+        'PreToolUse',
+        'PostToolUse',
+        'Notification',
+        'Stop',
+        'SubagentStop',
+        'PreCompact',
+      ],
       '2.0.45': ['PermissionRequest', 'SubagentStart'],
       '2.1.0': ['PostToolUseFailure'],
-      '2.1.70': ['Setup', 'TeammateIdle', 'TaskCompleted', 'Elicitation', 'ElicitationResult', 'ConfigChange', 'WorktreeCreate', 'WorktreeRemove', 'InstructionsLoaded'],
+      '2.1.70': [
+        'Setup',
+        'TeammateIdle',
+        'TaskCompleted',
+        'Elicitation',
+        'ElicitationResult',
+        'ConfigChange',
+        'WorktreeCreate',
+        'WorktreeRemove',
+        'InstructionsLoaded',
+      ],
     },
   },
-  // Files that can turn hooks off with one of the `offSwitches`. The last file that has the setting counts.
+  // Files that can turn hooks off with one of the `offSwitches`. The last file that has the setting
+  // counts.
   switchFiles: ({ folder, project, platform }) => {
-    const managed = { darwin: '/Library/Application Support/ClaudeCode', win32: 'C:/Program Files/ClaudeCode' }[platform] ?? '/etc/claude-code';
-    const ofProject = project === undefined ? [] : [`${project}/.claude/settings.json`, `${project}/.claude/settings.local.json`];
-    return [`${folder}/settings.json`, ...ofProject, `${folder}/remote-settings.json`, `${managed}/managed-settings.json`, `${managed}/managed-settings.d/`];
+    const managed =
+      { darwin: '/Library/Application Support/ClaudeCode', win32: 'C:/Program Files/ClaudeCode' }[
+        platform
+      ] ?? '/etc/claude-code';
+    const ofProject =
+      project === undefined
+        ? []
+        : [`${project}/.claude/settings.json`, `${project}/.claude/settings.local.json`];
+    return [
+      `${folder}/settings.json`,
+      ...ofProject,
+      `${folder}/remote-settings.json`,
+      `${managed}/managed-settings.json`,
+      `${managed}/managed-settings.d/`,
+    ];
   },
   offSwitches: { disableAllHooks: true },
   problems({ valuesOf }) {
-    const policy = valuesOf('allowManagedHooksOnly').find(({ file, value }) => value === true && /managed-settings|remote-settings/.test(file));
-    return policy === undefined ? [] : [`your organization allows only its own hooks: "allowManagedHooksOnly" in ${policy.file}`];
+    const policy = valuesOf('allowManagedHooksOnly').find(
+      ({ file, value }) => value === true && /managed-settings|remote-settings/.test(file),
+    );
+    return policy === undefined
+      ? []
+      : [`your organization allows only its own hooks: "allowManagedHooksOnly" in ${policy.file}`];
   },
 };
 
@@ -80,73 +121,172 @@ const QUESTION_TOOL = 'AskUserQuestion';
 export const adapter: AdapterDefinition = defineAdapter({
   agent: AGENT,
   hooks: {
-    ...commonHooks(AGENT, 'SessionStart', 'SessionEnd', 'UserPromptSubmit', 'PreToolUse', 'SubagentStart', 'SubagentStop'),
+    ...commonHooks(
+      AGENT,
+      'SessionStart',
+      'SessionEnd',
+      'UserPromptSubmit',
+      'PreToolUse',
+      'SubagentStart',
+      'SubagentStop',
+    ),
     // Unlike the common rows, these two do not set `endsCalls`: tool calls can outlast their turn.
-    Stop: (call) => ({ type: 'run.finished', data: { summary: call.text('last_assistant_message') } }),
+    Stop: (call) => ({
+      type: 'run.finished',
+      data: { summary: call.text('last_assistant_message') },
+    }),
     StopFailure(call) {
-      const message = call.text('error_details') ?? call.text('last_assistant_message') ?? call.text('error');
-      return { type: 'run.failed', data: { reason: 'error', error: { type: call.token('error'), message } } };
+      const message =
+        call.text('error_details') ?? call.text('last_assistant_message') ?? call.text('error');
+      return {
+        type: 'run.failed',
+        data: { reason: 'error', error: { type: call.token('error'), message } },
+      };
     },
-    PostToolUse: (call) => [...answered(call), { type: 'tool.completed', tool: commonTool(call), data: { result: call.value('tool_response'), duration_ms: call.count('duration_ms') } }],
+    PostToolUse: (call) => [
+      ...answered(call),
+      {
+        type: 'tool.completed',
+        tool: commonTool(call),
+        data: { result: call.value('tool_response'), duration_ms: call.count('duration_ms') },
+      },
+    ],
     PostToolUseFailure: (call) => ({
       type: 'tool.failed',
       tool: commonTool(call),
-      data: { error: { type: call.flag('is_interrupt') ? 'interrupted' : undefined, message: call.text('error') }, duration_ms: call.count('duration_ms') },
+      data: {
+        error: {
+          type: call.flag('is_interrupt') ? 'interrupted' : undefined,
+          message: call.text('error'),
+        },
+        duration_ms: call.count('duration_ms'),
+      },
     }),
     // If a person denies a call in the terminal, only this hook shows that the call has ended.
-    PostToolBatch: (call) => ({ endedCalls: objects(call.value('tool_calls')).flatMap((item) => ownString(item, 'tool_use_id') ?? []) }),
+    PostToolBatch: (call) => ({
+      endedCalls: objects(call.value('tool_calls')).flatMap(
+        (item) => ownString(item, 'tool_use_id') ?? [],
+      ),
+    }),
     PermissionRequest: permission,
-    PermissionDenied: (call) => ({ type: 'tool.denied', tool: commonTool(call), data: { by: 'policy' } }),
+    PermissionDenied: (call) => ({
+      type: 'tool.denied',
+      tool: commonTool(call),
+      data: { by: 'policy' },
+    }),
     Notification: notification,
     Elicitation: elicitation,
     // `oob` is out of band: the answer did not come through aepkit.
     ElicitationResult: (call) =>
       call.token('action') === 'accept'
-        ? { type: 'attention.answered', subject: elicitationId(call), data: { answer: { values: formAnswers(call.object('content')) }, via: 'oob' } }
-        : { type: 'attention.resolved', subject: elicitationId(call), data: { resolution: 'dismissed' } },
-    TaskCreated: (call) => ({ type: 'progress.task.planned', subject: call.identifier('task_id'), data: { task: taskOf(call) } }),
-    TaskCompleted: (call) => ({ type: 'progress.task.completed', subject: call.identifier('task_id'), data: { task: taskOf(call), status: 'completed' } }),
+        ? {
+            type: 'attention.answered',
+            subject: elicitationId(call),
+            data: { answer: { values: formAnswers(call.object('content')) }, via: 'oob' },
+          }
+        : {
+            type: 'attention.resolved',
+            subject: elicitationId(call),
+            data: { resolution: 'dismissed' },
+          },
+    TaskCreated: (call) => ({
+      type: 'progress.task.planned',
+      subject: call.identifier('task_id'),
+      data: { task: taskOf(call) },
+    }),
+    TaskCompleted: (call) => ({
+      type: 'progress.task.completed',
+      subject: call.identifier('task_id'),
+      data: { task: taskOf(call), status: 'completed' },
+    }),
     TeammateIdle: () => ({ type: 'agent.idle', data: { reason: 'awaiting_input' } }),
     // Compaction is reported once, when it is done.
     PreCompact: () => undefined,
-    PostCompact: (call) => ({ type: 'session.compacted', data: { trigger: call.token('trigger') ?? call.token('compact_trigger') } }),
+    PostCompact: (call) => ({
+      type: 'session.compacted',
+      data: { trigger: call.token('trigger') ?? call.token('compact_trigger') },
+    }),
   },
   run: (call) => call.token('prompt_id'),
   helper: (call) => call.identifier('agent_id'),
-  // `terminal` says when Claude Code shows its own prompt: while the hook waits for an answer from aepkit, or after that.
+  // `terminal` says when Claude Code shows its own prompt: while the hook waits for an answer from
+  // aepkit, or after that.
   questions: {
-    // The call does not say whether a helper works in the background. If it does, the terminal asks after the hook, or in older versions never.
-    PermissionRequest: { terminal: 'meanwhile', helperTerminal: 'either', reply: replyToPermission },
+    // The call does not say whether a helper works in the background. If it does, the terminal asks
+    // after the hook, or in older versions never.
+    PermissionRequest: {
+      terminal: 'meanwhile',
+      helperTerminal: 'either',
+      reply: replyToPermission,
+    },
     Elicitation: {
       terminal: 'afterwards',
       accepts: (call) => !isUrlElicitation(call),
-      reply: (call, { values }) => (values === undefined ? undefined : hookOutput(call, { action: 'accept', content: values })),
+      reply: (call, { values }) =>
+        values === undefined ? undefined : hookOutput(call, { action: 'accept', content: values }),
     },
   },
 });
 
-/** Returns the output of the hook. For `QUESTION_TOOL`, the answers go into its input, so an `allow` without answers returns undefined. */
+/**
+ * Returns the output of the hook. For `QUESTION_TOOL`, the answers go into its input, so an `allow`
+ * without answers returns undefined.
+ */
 function replyToPermission(call: HookCall, decision: Decision): string | undefined {
   const { behavior, values } = decision;
-  if (call.required('tool_name') !== QUESTION_TOOL || behavior === 'deny') return permissionOutput(call, decision);
+  if (call.required('tool_name') !== QUESTION_TOOL || behavior === 'deny') {
+    return permissionOutput(call, decision);
+  }
   const input = call.object('tool_input');
-  return values && hookOutput(call, { decision: { behavior, updatedInput: { ...input, answers: questionReplies(input, values) } } });
+  return (
+    values &&
+    hookOutput(call, {
+      decision: { behavior, updatedInput: { ...input, answers: questionReplies(input, values) } },
+    })
+  );
 }
 
-function taskOf(call: HookCall): { readonly id: string | undefined; readonly title: string | undefined } {
+function taskOf(call: HookCall): {
+  readonly id: string | undefined;
+  readonly title: string | undefined;
+} {
   return { id: call.identifier('task_id'), title: call.text('task_subject') };
 }
 
 /** Members of the inputs of the agent's tools that say what a call is about, in order. */
-const SUMMARY_MEMBERS = ['command', 'file_path', 'notebook_path', 'url', 'path', 'pattern', 'query', 'plan', 'prompt'];
+const SUMMARY_MEMBERS = [
+  'command',
+  'file_path',
+  'notebook_path',
+  'url',
+  'path',
+  'pattern',
+  'query',
+  'plan',
+  'prompt',
+];
 
-/** Returns the request for a permission prompt. This hook has no id of the tool call, so that call is found by its name and input. */
+/**
+ * Returns the request for a permission prompt. This hook has no id of the tool call, so that call
+ * is found by its name and input.
+ */
 function permission(call: HookCall): HookEvent {
   const tool = commonTool(call);
   const input = call.object('tool_input') ?? {};
   const fields = tool.name === QUESTION_TOOL ? questionFields(input) : [];
-  if (fields.length > 0) return { type: 'attention.requested', tool, prompt: `${AGENT} asks ${count(fields.length, 'question')}`, data: { kind: 'form', fields } };
-  return permissionRequest(tool, firstString(input, ...SUMMARY_MEMBERS), firstString(input, 'description'));
+  if (fields.length > 0) {
+    return {
+      type: 'attention.requested',
+      tool,
+      prompt: `${AGENT} asks ${count(fields.length, 'question')}`,
+      data: { kind: 'form', fields },
+    };
+  }
+  return permissionRequest(
+    tool,
+    firstString(input, ...SUMMARY_MEMBERS),
+    firstString(input, 'description'),
+  );
 }
 
 /** Returns the answers of the person, if the tool has asked questions. */
@@ -155,17 +295,33 @@ function answered(call: HookCall): readonly HookEvent[] {
   const input = call.object('tool_input');
   if (tool.name !== QUESTION_TOOL) return [];
   const values = questionAnswers(input, call.object('tool_response')?.answers);
-  return [{ type: 'attention.answered', tool, fields: questionFields(input), data: { answer: { values }, via: 'oob' } }];
+  return [
+    {
+      type: 'attention.answered',
+      tool,
+      fields: questionFields(input),
+      data: { answer: { values }, via: 'oob' },
+    },
+  ];
 }
 
-/** Some notifications say that the agent needs a person. `unless` drops them if another hook has already opened such a request. */
+/**
+ * Some notifications say that the agent needs a person. `unless` drops them if another hook has
+ * already opened such a request.
+ */
 function notification(call: HookCall): HookEvent {
   const subject = call.token('notification_type');
   const message = call.text('message');
-  const request = (kind: string, unless: readonly string[]): HookEvent => ({ type: 'attention.requested', data: { kind, prompt: message }, unless });
+  const request = (kind: string, unless: readonly string[]): HookEvent => ({
+    type: 'attention.requested',
+    data: { kind, prompt: message },
+    unless,
+  });
   if (subject === 'permission_prompt') return request('permission', ['permission', 'form']);
   if (subject === 'elicitation_dialog') return request('input', ['form', 'input']);
-  if (subject === 'idle_prompt' || subject === 'agent_needs_input') return { ...request('input', ['input']), subject, outsideRun: true };
+  if (subject === 'idle_prompt' || subject === 'agent_needs_input') {
+    return { ...request('input', ['input']), subject, outsideRun: true };
+  }
   return { type: 'progress.status', subject, data: { message } };
 }
 
@@ -173,9 +329,16 @@ function notification(call: HookCall): HookEvent {
 function elicitation(call: HookCall): HookEvent {
   const subject = elicitationId(call);
   const prompt = call.text('message');
-  if (isUrlElicitation(call)) return { type: 'attention.requested', subject, data: { kind: 'input', prompt } };
+  if (isUrlElicitation(call)) {
+    return { type: 'attention.requested', subject, data: { kind: 'input', prompt } };
+  }
   const fields = schemaFields(call.object('requested_schema'));
-  return { type: 'attention.requested', subject, prompt: `${AGENT} requests input (${count(fields.length, 'field')})`, data: { kind: 'form', prompt, fields } };
+  return {
+    type: 'attention.requested',
+    subject,
+    prompt: `${AGENT} requests input (${count(fields.length, 'field')})`,
+    data: { kind: 'form', prompt, fields },
+  };
 }
 
 /** An elicitation can be a page to visit, which has no fields. */

@@ -1,4 +1,13 @@
-import { firstString, type HelperFiles, ownString, parsePayload, timeOf, type TranscriptFormat, type TranscriptReader, type TranscriptStep } from '@aepkit/emitter/hooks';
+import {
+  firstString,
+  type HelperFiles,
+  ownString,
+  parsePayload,
+  timeOf,
+  type TranscriptFormat,
+  type TranscriptReader,
+  type TranscriptStep,
+} from '@aepkit/emitter/hooks';
 import { BoundedMap, ignoreErrors, isObject } from '@aepkit/utils';
 
 import { TranscriptSession } from './transcript-session.js';
@@ -6,18 +15,47 @@ import { TranscriptSession } from './transcript-session.js';
 /** Maximum number of sessions that the reader of a file remembers. Nearly always there is one. */
 const MAX_SESSIONS = 20;
 
-/** Kinds of lines that say nothing about turns, calls or tokens. Some have hundreds of kilobytes, so they are not parsed. */
+/**
+ * Kinds of lines that say nothing about turns, calls or tokens. Some have hundreds of kilobytes, so
+ * they are not parsed.
+ */
 const IGNORED = new Set([
-  ...['agent-name', 'agent-setting', 'ai-title', 'api-request', 'api-request-blob', 'api-request-shape', 'atis-latch', 'attachment', 'content-replacement', 'cost-state'],
-  ...['custom-title', 'file-history-snapshot', 'last-prompt', 'mode', 'permission-mode', 'pr-link', 'progress', 'queue-operation', 'summary', 'tag', 'task-summary', 'tools-used'],
+  ...[
+    'agent-name',
+    'agent-setting',
+    'ai-title',
+    'api-request',
+    'api-request-blob',
+    'api-request-shape',
+    'atis-latch',
+    'attachment',
+    'content-replacement',
+    'cost-state',
+  ],
+  ...[
+    'custom-title',
+    'file-history-snapshot',
+    'last-prompt',
+    'mode',
+    'permission-mode',
+    'pr-link',
+    'progress',
+    'queue-operation',
+    'summary',
+    'tag',
+    'task-summary',
+    'tools-used',
+  ],
   'worktree-state',
 ]);
 
 /** Finds the `type` of a line without parsing it, if only short, plain members come before it. */
-const KIND = /^\{(?:"\w+":(?:null|true|false|"[^"\\]{0,500}"|[\d.]{1,20}),){0,20}"type":"([\w-]{1,50})"/;
+const KIND =
+  /^\{(?:"\w+":(?:null|true|false|"[^"\\]{0,500}"|[\d.]{1,20}),){0,20}"type":"([\w-]{1,50})"/;
 
 /**
- * The transcripts of Claude Code: a file for each session, and in later versions one for each helper.
+ * The transcripts of Claude Code: a file for each session, and in later versions one for each
+ * helper.
  *
  * @example
  * const reader = transcript.createReader();

@@ -8,7 +8,11 @@ const bash = { tool_name: 'Bash', tool_input: { command: 'echo hello' }, tool_us
 
 describe('sessions and runs', () => {
   it('adapter starts a session with the client and the model', () => {
-    const [event] = feeder()('SessionStart', { source: 'startup', model: 'claude-opus-5-5', cwd: '/home/dev/secret' });
+    const [event] = feeder()('SessionStart', {
+      source: 'startup',
+      model: 'claude-opus-5-5',
+      cwd: '/home/dev/secret',
+    });
     expect(event).toEqual({
       aep: '0.1',
       id: 'id-0001',
@@ -28,9 +32,18 @@ describe('sessions and runs', () => {
     const [started] = hook('UserPromptSubmit', { prompt: 'do it', prompt_id: 'p1' });
     const [tool] = hook('PreToolUse', bash);
     const [finished] = hook('Stop', { last_assistant_message: 'done' });
-    expect([started?.type, started?.run, started?.data]).toEqual(['run.started', 'p1', { trigger: 'user' }]);
+    expect([started?.type, started?.run, started?.data]).toEqual([
+      'run.started',
+      'p1',
+      { trigger: 'user' },
+    ]);
     expect(tool?.run).toBe('p1');
-    expect([finished?.type, finished?.run, finished?.cause, finished?.data]).toEqual(['run.finished', 'p1', started?.id, {}]);
+    expect([finished?.type, finished?.run, finished?.cause, finished?.data]).toEqual([
+      'run.finished',
+      'p1',
+      started?.id,
+      {},
+    ]);
   });
 
   it('adapter creates a run id if that of the agent is missing or invalid [B-205]', () => {
@@ -53,9 +66,16 @@ describe('sessions and runs', () => {
     const hook = feeder();
     hook('UserPromptSubmit', { prompt_id: 'p1' });
     const [failed] = hook('StopFailure', { error: 'rate_limit', error_details: 'secret' });
-    expect([failed?.type, failed?.severity, failed?.data]).toEqual(['run.failed', 'error', { reason: 'error', error: { type: 'rate_limit' } }]);
+    expect([failed?.type, failed?.severity, failed?.data]).toEqual([
+      'run.failed',
+      'error',
+      { reason: 'error', error: { type: 'rate_limit' } },
+    ]);
     hook('UserPromptSubmit', { prompt_id: 'p2' });
-    expect(hook('StopFailure', { error: 'Something went wrong: /home/dev' })[0]?.data).toEqual({ reason: 'error', error: {} });
+    expect(hook('StopFailure', { error: 'Something went wrong: /home/dev' })[0]?.data).toEqual({
+      reason: 'error',
+      error: {},
+    });
   });
 
   it('adapter emits no second end for a repeated end hook [T-235]', () => {
@@ -76,14 +96,25 @@ describe('sessions and runs', () => {
     hook('PreToolUse', bash);
     hook('PermissionRequest', { ...bash, tool_use_id: undefined });
     const events = hook('SessionEnd', { reason: 'prompt_input_exit' });
-    expect(types(events)).toEqual(['attention.resolved', 'x.claude-code.tool.unfinished', 'run.cancelled', 'session.ended']);
-    expect([data(events[0]), data(events[3])]).toEqual([{ resolution: 'dismissed' }, { reason: 'normal' }]);
+    expect(types(events)).toEqual([
+      'attention.resolved',
+      'x.claude-code.tool.unfinished',
+      'run.cancelled',
+      'session.ended',
+    ]);
+    expect([data(events[0]), data(events[3])]).toEqual([
+      { resolution: 'dismissed' },
+      { reason: 'normal' },
+    ]);
   });
 
   it('adapter reports a compaction once, when it is done [T-128]', () => {
     const hook = feeder();
     expect(hook('PreCompact', { trigger: 'auto' })).toEqual([]);
-    expect(hook('PostCompact', { trigger: 'auto', compact_summary: 'secret' })[0]).toMatchObject({ type: 'session.compacted', data: { trigger: 'auto' } });
+    expect(hook('PostCompact', { trigger: 'auto', compact_summary: 'secret' })[0]).toMatchObject({
+      type: 'session.compacted',
+      data: { trigger: 'auto' },
+    });
   });
 });
 
@@ -92,15 +123,32 @@ describe('tools', () => {
     const hook = feeder();
     const [a] = hook('PreToolUse', { ...bash, tool_use_id: 'a' });
     const [b] = hook('PreToolUse', { ...bash, tool_use_id: 'b' });
-    const [endB] = hook('PostToolUse', { ...bash, tool_use_id: 'b', tool_response: { stdout: 'x' }, duration_ms: 23 });
-    const [endA] = hook('PostToolUseFailure', { ...bash, tool_use_id: 'a', error: 'Exit code 1\noops' });
+    const [endB] = hook('PostToolUse', {
+      ...bash,
+      tool_use_id: 'b',
+      tool_response: { stdout: 'x' },
+      duration_ms: 23,
+    });
+    const [endA] = hook('PostToolUseFailure', {
+      ...bash,
+      tool_use_id: 'a',
+      error: 'Exit code 1\noops',
+    });
     expect([endA?.cause, endB?.cause]).toEqual([a?.id, b?.id]);
     expect([a?.subject, endA?.subject, endB?.subject]).toEqual(['Bash', 'Bash', 'Bash']);
     expect(endB).toMatchObject({
       type: 'tool.completed',
-      data: { tool: { name: 'Bash', call_id: 'b' }, duration_ms: 23, result_digest: digest({ stdout: 'x' }) },
+      data: {
+        tool: { name: 'Bash', call_id: 'b' },
+        duration_ms: 23,
+        result_digest: digest({ stdout: 'x' }),
+      },
     });
-    expect(endA).toMatchObject({ type: 'tool.failed', severity: 'warning', data: { tool: { name: 'Bash', call_id: 'a' }, error: {} } });
+    expect(endA).toMatchObject({
+      type: 'tool.failed',
+      severity: 'warning',
+      data: { tool: { name: 'Bash', call_id: 'a' }, error: {} },
+    });
   });
 
   it('adapter pairs calls without an id by name and input', () => {
@@ -117,20 +165,30 @@ describe('tools', () => {
       const hook = feeder(testAdapter({ ceilings }));
       const [event] = hook('PreToolUse', { ...bash, tool_input: input });
       expect(data(event).args_digest).toBe(digest(input));
-      const [end] = hook('PostToolUse', { ...bash, tool_input: input, tool_response: { stdout: 'root:x:0:0', parts: [input] } });
+      const [end] = hook('PostToolUse', {
+        ...bash,
+        tool_input: input,
+        tool_response: { stdout: 'root:x:0:0', parts: [input] },
+      });
       expect(data(end).result_digest).toBe(digest({ stdout: 'root:x:0:0', parts: [input] }));
     }
   });
 
   it('adapter distinguishes an interrupted call from a failed one', () => {
-    expect(feeder()('PostToolUseFailure', { ...bash, is_interrupt: true })[0]?.data).toMatchObject({ error: { type: 'interrupted' } });
+    expect(feeder()('PostToolUseFailure', { ...bash, is_interrupt: true })[0]?.data).toMatchObject({
+      error: { type: 'interrupted' },
+    });
   });
 
   it('adapter reports a call that a policy has blocked as denied [T-194]', () => {
     const hook = feeder();
     const [asked] = hook('PreToolUse', bash);
     const [denied] = hook('PermissionDenied', { ...bash, reason: 'secret' });
-    expect(denied).toMatchObject({ type: 'tool.denied', cause: asked?.id, data: { tool: { name: 'Bash', call_id: 'toolu_1' }, by: 'policy' } });
+    expect(denied).toMatchObject({
+      type: 'tool.denied',
+      cause: asked?.id,
+      data: { tool: { name: 'Bash', call_id: 'toolu_1' }, by: 'policy' },
+    });
   });
 });
 
@@ -138,7 +196,11 @@ describe('permission', () => {
   it('a permission request has a generated prompt and the severity notice, and is answered in the terminal [T-193, B-189, T-125, T-018]', () => {
     const hook = feeder();
     const [tool] = hook('PreToolUse', bash);
-    const [request] = hook('PermissionRequest', { ...bash, tool_use_id: undefined, permission_suggestions: [{ secret: 1 }] });
+    const [request] = hook('PermissionRequest', {
+      ...bash,
+      tool_use_id: undefined,
+      permission_suggestions: [{ secret: 1 }],
+    });
     expect(request).toMatchObject({
       type: 'attention.requested',
       subject: 'Bash',
@@ -171,44 +233,86 @@ describe('permission', () => {
   });
 
   it.each([
-    ['the round of calls ends', 'PostToolBatch', { tool_calls: [{ tool_use_id: 'toolu_1', tool_response: 'refused' }] }],
+    [
+      'the round of calls ends',
+      'PostToolBatch',
+      { tool_calls: [{ tool_use_id: 'toolu_1', tool_response: 'refused' }] },
+    ],
     ['the next prompt comes', 'UserPromptSubmit', {}],
     ['the session ends', 'SessionEnd', {}],
-  ])('adapter dismisses an unanswered request when %s, without a tool.denied [T-020]', (_, name, members) => {
-    const hook = feeder();
-    hook('PreToolUse', bash);
-    const [request] = hook('PermissionRequest', bash);
-    const events = hook(name, members);
-    expect(events[0]).toMatchObject({ type: 'attention.resolved', subject: request?.id, data: { resolution: 'dismissed' } });
-    expect(types(events)).not.toContain('tool.denied');
-  });
+  ])(
+    'adapter dismisses an unanswered request when %s, without a tool.denied [T-020]',
+    (_, name, members) => {
+      const hook = feeder();
+      hook('PreToolUse', bash);
+      const [request] = hook('PermissionRequest', bash);
+      const events = hook(name, members);
+      expect(events[0]).toMatchObject({
+        type: 'attention.resolved',
+        subject: request?.id,
+        data: { resolution: 'dismissed' },
+      });
+      expect(types(events)).not.toContain('tool.denied');
+    },
+  );
 
   it('a notification becomes a request only if that request is not open yet', () => {
     const hook = feeder();
-    const [alone] = hook('Notification', { notification_type: 'permission_prompt', message: 'secret' });
-    expect(alone).toMatchObject({ type: 'attention.requested', data: { prompt: 'claude-code requests permission' } });
+    const [alone] = hook('Notification', {
+      notification_type: 'permission_prompt',
+      message: 'secret',
+    });
+    expect(alone).toMatchObject({
+      type: 'attention.requested',
+      data: { prompt: 'claude-code requests permission' },
+    });
     expect(hook('Notification', { notification_type: 'permission_prompt' })).toEqual([]);
-    expect(types(hook('PermissionRequest', bash))).toEqual(['attention.resolved', 'attention.requested']);
+    expect(types(hook('PermissionRequest', bash))).toEqual([
+      'attention.resolved',
+      'attention.requested',
+    ]);
     expect(hook('Notification', { notification_type: 'permission_prompt' })).toEqual([]);
   });
 });
 
 describe('notifications', () => {
-  it.each([[500, []], [6000, ['attention.requested']]])('a reminder %d ms after the answer to a permission prompt gives %j', (time, expected) => {
+  it.each([
+    [500, []],
+    [6000, ['attention.requested']],
+  ])('a reminder %d ms after the answer to a permission prompt gives %j', (time, expected) => {
     const claude = adapter.create({ host: 'h', now: () => 0 });
-    const [request] = claude.handle({ session_id: 's', hook_event_name: 'PermissionRequest', tool_name: 'Bash', tool_input: {} });
-    for (const type of ['attention.answered', 'attention.resolved']) claude.createEvent('s', { type, subject: request?.event.id });
-    const events = claude.handle({ session_id: 's', hook_event_name: 'Notification', notification_type: 'permission_prompt' }, { time });
+    const [request] = claude.handle({
+      session_id: 's',
+      hook_event_name: 'PermissionRequest',
+      tool_name: 'Bash',
+      tool_input: {},
+    });
+    for (const type of ['attention.answered', 'attention.resolved']) {
+      claude.createEvent('s', { type, subject: request?.event.id });
+    }
+    const events = claude.handle(
+      { session_id: 's', hook_event_name: 'Notification', notification_type: 'permission_prompt' },
+      { time },
+    );
     expect(events.map(({ event }) => event.type)).toEqual(expected);
   });
 
   it('a notification becomes a request or a status, depending on its type [T-196]', () => {
     const hook = feeder();
     const [idle] = hook('Notification', { notification_type: 'idle_prompt', message: 'secret' });
-    expect(idle).toMatchObject({ type: 'attention.requested', subject: 'idle_prompt', data: { kind: 'input', prompt: 'claude-code requests input: idle_prompt' } });
+    expect(idle).toMatchObject({
+      type: 'attention.requested',
+      subject: 'idle_prompt',
+      data: { kind: 'input', prompt: 'claude-code requests input: idle_prompt' },
+    });
     expect(hook('Notification', { notification_type: 'idle_prompt' })).toEqual([]);
-    expect(hook('Notification', { notification_type: 'auth_success', message: 'secret' })[0]).toMatchObject({ type: 'progress.status', subject: 'auth_success', data: {} });
-    expect(hook('Notification', { message: 'secret' })[0]).toMatchObject({ type: 'progress.status', data: {} });
+    expect(
+      hook('Notification', { notification_type: 'auth_success', message: 'secret' })[0],
+    ).toMatchObject({ type: 'progress.status', subject: 'auth_success', data: {} });
+    expect(hook('Notification', { message: 'secret' })[0]).toMatchObject({
+      type: 'progress.status',
+      data: {},
+    });
   });
 
   it('adapter takes the next prompt as the answer to a call for input', () => {
@@ -223,15 +327,31 @@ describe('notifications', () => {
 describe('subagents, tasks and the rest', () => {
   it('adapter uses a core type for each remaining hook that has one', () => {
     const hook = feeder();
-    expect(hook('SubagentStart', { agent_id: 'a1', agent_type: 'Explore' })[0]).toMatchObject({ type: 'delegation.subagent.started', subject: 'a1', data: { agent_type: 'Explore' } });
-    expect(hook('SubagentStop', { agent_id: 'a1', last_assistant_message: 'secret' })[0]).toMatchObject({ type: 'delegation.subagent.stopped', subject: 'a1', data: {} });
-    expect(hook('TaskCreated', { task_id: 't1', task_subject: 'secret' })[0]).toMatchObject({ type: 'progress.task.planned', data: { task: { id: 't1' } } });
-    expect(hook('TaskCompleted', { task_id: 't1' })[0]).toMatchObject({ type: 'progress.task.completed', data: { task: { id: 't1' }, status: 'completed' } });
+    expect(hook('SubagentStart', { agent_id: 'a1', agent_type: 'Explore' })[0]).toMatchObject({
+      type: 'delegation.subagent.started',
+      subject: 'a1',
+      data: { agent_type: 'Explore' },
+    });
+    expect(
+      hook('SubagentStop', { agent_id: 'a1', last_assistant_message: 'secret' })[0],
+    ).toMatchObject({ type: 'delegation.subagent.stopped', subject: 'a1', data: {} });
+    expect(hook('TaskCreated', { task_id: 't1', task_subject: 'secret' })[0]).toMatchObject({
+      type: 'progress.task.planned',
+      data: { task: { id: 't1' } },
+    });
+    expect(hook('TaskCompleted', { task_id: 't1' })[0]).toMatchObject({
+      type: 'progress.task.completed',
+      data: { task: { id: 't1' }, status: 'completed' },
+    });
   });
 
   it('an idle teammate becomes an Event without a session', () => {
     const [event] = feeder()('TeammateIdle', { teammate_name: 'x' });
-    expect(event).toMatchObject({ type: 'agent.idle', source: 'aep://box/agent/claude-code', data: { reason: 'awaiting_input' } });
+    expect(event).toMatchObject({
+      type: 'agent.idle',
+      source: 'aep://box/agent/claude-code',
+      data: { reason: 'awaiting_input' },
+    });
     expect([event?.session, event?.seq, event?.run]).toEqual([undefined, undefined, undefined]);
   });
 
@@ -241,13 +361,18 @@ describe('subagents, tasks and the rest', () => {
     ['MCPServer.Start', 'm_c_p_server__start'],
     ['some-hook', 'some_hook'],
     ['Ünïcode', '_n_code'],
-  ])('adapter turns the unknown hook %s into a vendor type with empty data [T-188, E-065]', (name, token) => {
-    const [event] = feeder()(name, { anything: 'secret' });
-    expect([event?.type, event?.data]).toEqual([`x.claude-code.session.${token}`, {}]);
-  });
+  ])(
+    'adapter turns the unknown hook %s into a vendor type with empty data [T-188, E-065]',
+    (name, token) => {
+      const [event] = feeder()(name, { anything: 'secret' });
+      expect([event?.type, event?.data]).toEqual([`x.claude-code.session.${token}`, {}]);
+    },
+  );
 
   it('adapter maps the display of a message to no core type [T-238]', () => {
     expect(adapter.hooks).not.toContain('MessageDisplay');
-    expect(feeder()('MessageDisplay', { delta: 'secret' })[0]?.type).toBe('x.claude-code.session.message_display');
+    expect(feeder()('MessageDisplay', { delta: 'secret' })[0]?.type).toBe(
+      'x.claude-code.session.message_display',
+    );
   });
 });

@@ -3,7 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { adapter, hookSettings } from '../src/index.js';
 import { recorded, testAdapter } from './support.js';
 
-const asking = recorded.filter(({ hook }) => hook === 'PermissionRequest').map(({ payload }) => payload);
+const asking = recorded
+  .filter(({ hook }) => hook === 'PermissionRequest')
+  .map(({ payload }) => payload);
 const options = (...labels: string[]) => labels.map((label) => ({ label, description: '' }));
 const questions = {
   session_id: 's',
@@ -11,19 +13,43 @@ const questions = {
   tool_name: 'AskUserQuestion',
   tool_input: {
     questions: [
-      { question: 'Which region?', header: 'Region', multiSelect: false, options: options('EU', 'US') },
-      { question: 'Which features?', header: 'Features', multiSelect: true, options: options('Logs', 'Traces', 'Metrics') },
+      {
+        question: 'Which region?',
+        header: 'Region',
+        multiSelect: false,
+        options: options('EU', 'US'),
+      },
+      {
+        question: 'Which features?',
+        header: 'Features',
+        multiSelect: true,
+        options: options('Logs', 'Traces', 'Metrics'),
+      },
       { question: 'Which name?', header: 'Name', options: options('a', 'b') },
     ],
   },
 };
-const elicitation = { session_id: 's', hook_event_name: 'Elicitation', mcp_server_name: 'demo', mode: 'form', message: 'Where?', requested_schema: { type: 'object', properties: { region: { type: 'string', enum: ['eu', 'us'] }, count: { type: 'integer' } } } };
+const elicitation = {
+  session_id: 's',
+  hook_event_name: 'Elicitation',
+  mcp_server_name: 'demo',
+  mode: 'form',
+  message: 'Where?',
+  requested_schema: {
+    type: 'object',
+    properties: { region: { type: 'string', enum: ['eu', 'us'] }, count: { type: 'integer' } },
+  },
+};
 
 describe('a question of Claude Code', () => {
   it('a hook can answer a question while the terminal shows it, and a question of an MCP server before that', () => {
-    for (const payload of [...asking, questions]) expect(adapter.question(payload)).toBe('meanwhile');
+    for (const payload of [...asking, questions]) {
+      expect(adapter.question(payload)).toBe('meanwhile');
+    }
     expect(adapter.question(elicitation)).toBe('afterwards');
-    for (const { hook, payload } of recorded) if (hook !== 'PermissionRequest') expect(adapter.question(payload)).toBeUndefined();
+    for (const { hook, payload } of recorded) {
+      if (hook !== 'PermissionRequest') expect(adapter.question(payload)).toBeUndefined();
+    }
     expect(adapter.question({ ...elicitation, mode: 'url' })).toBeUndefined();
   });
 
@@ -33,26 +59,53 @@ describe('a question of Claude Code', () => {
 
   it('a question of Claude Code says that it is answered through control only while its hook waits [T-125]', () => {
     const claude = testAdapter();
-    const dataOf = (payload: unknown, isWaiting: boolean) => claude.handle(payload, { isWaiting, expiresAt: Date.UTC(2026, 0, 1) })[0]?.event.data;
-    expect(dataOf(asking[0], true)).toMatchObject({ respond_via: ['control'], options: [{ id: 'allow' }, { id: 'deny' }] });
+    const dataOf = (payload: unknown, isWaiting: boolean) =>
+      claude.handle(payload, { isWaiting, expiresAt: Date.UTC(2026, 0, 1) })[0]?.event.data;
+    expect(dataOf(asking[0], true)).toMatchObject({
+      respond_via: ['control'],
+      options: [{ id: 'allow' }, { id: 'deny' }],
+    });
     expect(dataOf(asking[1], false)).toMatchObject({ respond_via: ['oob'] });
     expect(dataOf(questions, true)).toMatchObject({ kind: 'form', respond_via: ['control'] });
-    expect(dataOf(elicitation, true)).toMatchObject({ kind: 'form', respond_via: ['control'], expires_at: '2026-01-01T00:00:00.000Z' });
+    expect(dataOf(elicitation, true)).toMatchObject({
+      kind: 'form',
+      respond_via: ['control'],
+      expires_at: '2026-01-01T00:00:00.000Z',
+    });
   });
 
   it.each([
     [{ behavior: 'allow' }, { behavior: 'allow' }],
     [{ behavior: 'allow', message: 'fine' }, { behavior: 'allow' }],
     [{ behavior: 'deny' }, { behavior: 'deny' }],
-    [{ behavior: 'deny', message: 'Not on a "Friday"\n' }, { behavior: 'deny', message: 'Not on a "Friday"\n' }],
+    [
+      { behavior: 'deny', message: 'Not on a "Friday"\n' },
+      { behavior: 'deny', message: 'Not on a "Friday"\n' },
+    ],
   ] as const)('is answered in the form that the agent reads: %j', (decision, told) => {
-    expect(JSON.parse(adapter.reply(asking[0], decision))).toEqual({ hookSpecificOutput: { hookEventName: 'PermissionRequest', decision: told } });
+    expect(JSON.parse(adapter.reply(asking[0], decision))).toEqual({
+      hookSpecificOutput: { hookEventName: 'PermissionRequest', decision: told },
+    });
   });
 
   it('reply gives the labels of the choices and free text by question', () => {
-    const answers = { 'Which region?': 'US', 'Which features?': 'Logs, Metrics', 'Which name?': '1.0' };
-    expect(JSON.parse(adapter.reply(questions, { behavior: 'allow', values: { 1: '2', 2: ['1', '3'], 3: '1.0' } }))).toEqual({
-      hookSpecificOutput: { hookEventName: 'PermissionRequest', decision: { behavior: 'allow', updatedInput: { ...questions.tool_input, answers } } },
+    const answers = {
+      'Which region?': 'US',
+      'Which features?': 'Logs, Metrics',
+      'Which name?': '1.0',
+    };
+    expect(
+      JSON.parse(
+        adapter.reply(questions, {
+          behavior: 'allow',
+          values: { 1: '2', 2: ['1', '3'], 3: '1.0' },
+        }),
+      ),
+    ).toEqual({
+      hookSpecificOutput: {
+        hookEventName: 'PermissionRequest',
+        decision: { behavior: 'allow', updatedInput: { ...questions.tool_input, answers } },
+      },
     });
   });
 
@@ -61,17 +114,33 @@ describe('a question of Claude Code', () => {
     const claude = testAdapter({ ceiling: 'full' });
     claude.handle({ ...questions, hook_event_name: 'PreToolUse', tool_use_id: 't' });
     claude.handle(questions);
-    const [answered] = claude.handle({ ...questions, hook_event_name: 'PostToolUse', tool_use_id: 't', tool_response: { answers } });
+    const [answered] = claude.handle({
+      ...questions,
+      hook_event_name: 'PostToolUse',
+      tool_use_id: 't',
+      tool_response: { answers },
+    });
     expect(answered?.event.data?.answer).toEqual({ values: { 1: '2 ', 2: ['3 '], 3: '2' } });
   });
 
   it('reply gives the values of a form', () => {
     const values = { region: 'us', count: 3 };
-    expect(JSON.parse(adapter.reply(elicitation, { behavior: 'allow', values }))).toEqual({ hookSpecificOutput: { hookEventName: 'Elicitation', action: 'accept', content: values } });
+    expect(JSON.parse(adapter.reply(elicitation, { behavior: 'allow', values }))).toEqual({
+      hookSpecificOutput: { hookEventName: 'Elicitation', action: 'accept', content: values },
+    });
   });
 
   it('reply throws if the decision does not answer the call', () => {
-    for (const payload of [questions, elicitation, { session_id: 's', hook_event_name: 'Stop' }, {}]) expect(() => adapter.reply(payload, { behavior: 'allow' })).toThrow(expect.objectContaining({ code: 'invalid-payload' }));
+    for (const payload of [
+      questions,
+      elicitation,
+      { session_id: 's', hook_event_name: 'Stop' },
+      {},
+    ]) {
+      expect(() => adapter.reply(payload, { behavior: 'allow' })).toThrow(
+        expect.objectContaining({ code: 'invalid-payload' }),
+      );
+    }
   });
 });
 

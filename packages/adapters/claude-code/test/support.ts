@@ -20,9 +20,9 @@ export const recorded: readonly Recorded[] = readFileSync(
   .split('\n')
   .map((line) => JSON.parse(line) as Recorded);
 
-export const recordedSessions: readonly (readonly Recorded[])[] = [...new Set(recorded.map(({ payload }) => payload.session_id))].map((id) =>
-  recorded.filter(({ payload }) => payload.session_id === id),
-);
+export const recordedSessions: readonly (readonly Recorded[])[] = [
+  ...new Set(recorded.map(({ payload }) => payload.session_id)),
+].map((id) => recorded.filter(({ payload }) => payload.session_id === id));
 
 /** At `metadata` for every category, unless told otherwise. */
 export function testAdapter(options: Partial<AdapterOptions> = {}): HookAdapter {
@@ -39,7 +39,9 @@ export function testAdapter(options: Partial<AdapterOptions> = {}): HookAdapter 
 /** Calls hooks of session `s1`. Returns the Events of each. */
 export function feeder(adapter: HookAdapter = testAdapter(), session = 's1') {
   return (hook: string, members: Record<string, unknown> = {}): AepEvent[] =>
-    adapter.handle({ session_id: session, hook_event_name: hook, ...members }).map(({ event }) => event);
+    adapter
+      .handle({ session_id: session, hook_event_name: hook, ...members })
+      .map(({ event }) => event);
 }
 
 export function types(events: readonly AepEvent[]): string[] {
@@ -52,12 +54,26 @@ export function data(event: AepEvent | undefined): JsonObject {
 
 /** Every text of a payload that is content, as opposed to identifiers and structural words. */
 export function contentOf(payload: Record<string, unknown>): string[] {
-  const structural = new Set(['session_id', 'hook_event_name', 'source', 'model', 'prompt_id', 'tool_name', 'tool_use_id', 'reason', 'notification_type']);
+  const structural = new Set([
+    'session_id',
+    'hook_event_name',
+    'source',
+    'model',
+    'prompt_id',
+    'tool_name',
+    'tool_use_id',
+    'reason',
+    'notification_type',
+  ]);
   const found: string[] = [];
   const walk = (value: unknown): void => {
     if (typeof value === 'string') found.push(value);
-    else if (typeof value === 'object' && value !== null) for (const [key, item] of Object.entries(value)) if (!structural.has(key)) walk(item);
+    else if (typeof value === 'object' && value !== null) {
+      for (const [key, item] of Object.entries(value)) if (!structural.has(key)) walk(item);
+    }
   };
   walk(payload);
-  return found.filter((text) => text.length > 3 && !['default', 'medium', 'session'].includes(text));
+  return found.filter(
+    (text) => text.length > 3 && !['default', 'medium', 'session'].includes(text),
+  );
 }

@@ -8,23 +8,45 @@ import { adapter } from '../src/index.js';
 import { transcript } from '../src/transcript.js';
 
 const root = new URL('../recordings/transcripts/', import.meta.url);
-const files = readdirSync(root, { recursive: true, encoding: 'utf8' }).map((file) => file.replaceAll('\\', '/')).filter((file) => file.endsWith('.jsonl')).sort();
+const files = readdirSync(root, { recursive: true, encoding: 'utf8' })
+  .map((file) => file.replaceAll('\\', '/'))
+  .filter((file) => file.endsWith('.jsonl'))
+  .sort();
 
 /** Returns the Events of a transcript, and how many of its lines were not understood. */
-function read(file: string, ceiling: Capture): { readonly events: readonly AepEvent[]; readonly unknown: number } {
+function read(
+  file: string,
+  ceiling: Capture,
+): { readonly events: readonly AepEvent[]; readonly unknown: number } {
   const hooks = adapter.create({ host: 'laptop', ceiling, namedRuns: true });
   const reader = transcript.createReader();
-  const steps = readFileSync(new URL(file, root), 'utf8').trimEnd().split('\n').map((line) => reader.read(line));
-  const events = [...steps.flatMap((found) => found ?? []), ...reader.end()].flatMap(({ id, time, payload, events }) => hooks.handle(payload, { key: callKey(id), time, events }));
-  return { events: events.map(({ event }) => event), unknown: steps.filter((found) => found === undefined).length };
+  const steps = readFileSync(new URL(file, root), 'utf8')
+    .trimEnd()
+    .split('\n')
+    .map((line) => reader.read(line));
+  const events = [...steps.flatMap((found) => found ?? []), ...reader.end()].flatMap(
+    ({ id, time, payload, events }) => hooks.handle(payload, { key: callKey(id), time, events }),
+  );
+  return {
+    events: events.map(({ event }) => event),
+    unknown: steps.filter((found) => found === undefined).length,
+  };
 }
 
 it('transcripts give turns, calls and tokens, and leave out what resuming and forking copied', async () => {
   const lines = files.flatMap((file) => {
     const { events, unknown } = read(file, 'redacted');
-    return [`# ${file}: ${unknown} unknown lines`, ...events.map(({ time, type, run = '-', data }) => `${time.slice(11, 19)} ${type} ${run} ${JSON.stringify(data)}`), ''];
+    return [
+      `# ${file}: ${unknown} unknown lines`,
+      ...events.map(
+        ({ time, type, run = '-', data }) =>
+          `${time.slice(11, 19)} ${type} ${run} ${JSON.stringify(data)}`,
+      ),
+      '',
+    ];
   });
-  // After a change on purpose, record them again with `npx vitest run --project adapter-claude-code transcript -u`, and read the difference.
+  // After a change on purpose, record them again with `npx vitest run --project adapter-claude-code
+  // transcript -u`, and read the difference.
   await expect(lines.join('\n')).toMatchFileSnapshot('transcripts.txt');
 });
 
@@ -37,13 +59,36 @@ it('transcripts show no text below the level redacted', () => {
 });
 
 it('the format finds sessions and helpers, and no other files', () => {
-  const found = ['-home-dev/s1.jsonl', '-home-dev/s1/subagents/agent-1.jsonl', '-home-dev/s1/subagents/agent-1.meta.json', '-home-dev/s1/tool-results/1.jsonl', 'notes.jsonl'].filter((path) => transcript.files.test(path));
+  const found = [
+    '-home-dev/s1.jsonl',
+    '-home-dev/s1/subagents/agent-1.jsonl',
+    '-home-dev/s1/subagents/agent-1.meta.json',
+    '-home-dev/s1/tool-results/1.jsonl',
+    'notes.jsonl',
+  ].filter((path) => transcript.files.test(path));
   expect(found).toEqual(['-home-dev/s1.jsonl', '-home-dev/s1/subagents/agent-1.jsonl']);
 });
 
 it('the reader survives lines of any form', () => {
   const reader = transcript.createReader();
   const head = '"sessionId":"s","timestamp":"2026-01-01T00:00:00Z","uuid":"u"';
-  for (const line of ['', 'null', '[]', '"x"', '{"type":"user"}', `{"type":"user",${head}}`, `{"type":"user",${head},"message":null}`, `{"type":"tale",${head},"message":{}}`]) expect(reader.read(line)).toBeUndefined();
-  for (const message of ['{}', '{"content":7}', '{"content":[null,{"type":"tool_use"},{"type":"tool_result"}]}']) expect(reader.read(`{"type":"assistant",${head},"message":${message}}`)).toEqual([]);
+  for (const line of [
+    '',
+    'null',
+    '[]',
+    '"x"',
+    '{"type":"user"}',
+    `{"type":"user",${head}}`,
+    `{"type":"user",${head},"message":null}`,
+    `{"type":"tale",${head},"message":{}}`,
+  ]) {
+    expect(reader.read(line)).toBeUndefined();
+  }
+  for (const message of [
+    '{}',
+    '{"content":7}',
+    '{"content":[null,{"type":"tool_use"},{"type":"tool_result"}]}',
+  ]) {
+    expect(reader.read(`{"type":"assistant",${head},"message":${message}}`)).toEqual([]);
+  }
 });

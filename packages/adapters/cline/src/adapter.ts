@@ -1,4 +1,12 @@
-import { type AdapterDefinition, commonSpec, commonTool, type Coverage, defineAdapter, type HookSettings, ownString } from '@aepkit/emitter/hooks';
+import {
+  type AdapterDefinition,
+  commonSpec,
+  commonTool,
+  type Coverage,
+  defineAdapter,
+  type HookSettings,
+  ownString,
+} from '@aepkit/emitter/hooks';
 
 /** Name of the agent on every Event, and in its own Event types: `x.cline.…`. */
 export const AGENT = 'cline';
@@ -12,7 +20,8 @@ export const coverage: Coverage = {
     past: 'Imported turns lack the tokens of reasoning.',
   },
   missing: {
-    permissions: 'Cline does not report its permission prompts. While it waits for your approval, the session shows as working.',
+    permissions:
+      'Cline does not report its permission prompts. While it waits for your approval, the session shows as working.',
     answers: 'Answer its prompts and questions in the terminal.',
   },
 };

@@ -1,10 +1,27 @@
-// Reads the messages of Cline, both for the plugin and for transcripts. The two use different names for some members.
-import { countOf, messageText, objects, own, ownString, type SessionCalls } from '@aepkit/emitter/hooks';
+// Reads the messages of Cline, both for the plugin and for transcripts. The two use different names
+// for some members.
+import {
+  countOf,
+  messageText,
+  objects,
+  own,
+  ownString,
+  type SessionCalls,
+} from '@aepkit/emitter/hooks';
 
-/** Returns what a person has typed. Undefined for results of tools, and for reminders that Cline adds. */
+/**
+ * Returns what a person has typed. Undefined for results of tools, and for reminders that Cline
+ * adds.
+ */
 export function promptOf(message: unknown): string | undefined {
-  const text = ownString(message, 'role') === 'user' ? messageText(own(message, 'content')) : undefined;
-  if (text?.startsWith('[SYSTEM]') === true || ownString(own(message, 'metadata'), 'displayRole') === 'system') return undefined;
+  const text =
+    ownString(message, 'role') === 'user' ? messageText(own(message, 'content')) : undefined;
+  if (
+    text?.startsWith('[SYSTEM]') === true ||
+    ownString(own(message, 'metadata'), 'displayRole') === 'system'
+  ) {
+    return undefined;
+  }
   return text?.replace(/^<user_input[^>]*>|<\/user_input>$/g, '');
 }
 
@@ -19,7 +36,8 @@ export function readAnswer(calls: SessionCalls, message: unknown): void {
     cacheWrite: countOf(metrics, 'cacheWriteTokens'),
   });
   const parts = objects(own(message, 'content'));
-  // `answered` does not end the turn. It notes that the turn has finished if nothing follows. `startCall` below marks the turn as unfinished again.
+  // `answered` does not end the turn. It notes that the turn has finished if nothing follows.
+  // `startCall` below marks the turn as unfinished again.
   calls.answered(messageText(parts));
   for (const part of parts.filter(({ type }) => type === 'tool-call' || type === 'tool_use')) {
     const id = ownString(part, 'toolCallId') ?? ownString(part, 'id');
@@ -36,17 +54,33 @@ export function readResults(calls: SessionCalls, message: unknown): void {
   for (const part of objects(own(message, 'content'))) {
     const id = ownString(part, 'toolCallId') ?? ownString(part, 'tool_use_id');
     const output = part.output ?? part.content;
-    const error = (part.isError ?? part.is_error) === true ? (ownString(output, 'error') ?? messageText(output) ?? '') : failureIn(output);
+    const error =
+      (part.isError ?? part.is_error) === true
+        ? (ownString(output, 'error') ?? messageText(output) ?? '')
+        : failureIn(output);
     if (id === undefined) continue;
     // A call with several commands or files has a list of results. Join them into one string.
-    if (error === undefined) calls.endCall(id, 'completed', messageText(objects(output).map(({ result }) => ({ text: result }))) ?? output);
-    else if (error === 'Command failed: Command was aborted') calls.endCall(id, 'unfinished');
-    else calls.endCall(id, error.includes('tool call was rejected by the user') ? 'denied' : 'failed', error);
+    if (error === undefined) {
+      calls.endCall(
+        id,
+        'completed',
+        messageText(objects(output).map(({ result }) => ({ text: result }))) ?? output,
+      );
+    } else if (error === 'Command failed: Command was aborted') calls.endCall(id, 'unfinished');
+    else {
+      calls.endCall(
+        id,
+        error.includes('tool call was rejected by the user') ? 'denied' : 'failed',
+        error,
+      );
+    }
   }
 }
 
 /** One call can run several commands or read several files. It has failed if one of them has. */
 function failureIn(output: unknown): string | undefined {
   const failed = objects(output).filter(({ success }) => success === false);
-  return failed.length === 0 ? undefined : failed.map(({ result, error }) => messageText(result) ?? messageText(error)).join('\n');
+  return failed.length === 0
+    ? undefined
+    : failed.map(({ result, error }) => messageText(result) ?? messageText(error)).join('\n');
 }

@@ -1,4 +1,11 @@
-import { countOf, objects, own, ownString, type PluginHost, type SessionCalls } from '@aepkit/emitter/hooks';
+import {
+  countOf,
+  objects,
+  own,
+  ownString,
+  type PluginHost,
+  type SessionCalls,
+} from '@aepkit/emitter/hooks';
 
 import { promptOf, readAnswer, readResults } from './messages.js';
 
@@ -11,23 +18,38 @@ export interface Plugin {
 }
 
 /**
- * Creates the plugin that Cline loads. The plugin has only three hooks on purpose. With `beforeTool`, `afterTool` or `beforeModel`, Cline prints
- * warnings. With `onEvent`, Cline copies the whole conversation for each word of an answer.
+ * Creates the plugin that Cline loads. The plugin has only three hooks on purpose. With
+ * `beforeTool`, `afterTool` or `beforeModel`, Cline prints warnings. With `onEvent`, Cline copies
+ * the whole conversation for each word of an answer.
  */
 export function createPlugin(host: PluginHost): Plugin {
-  let session: { readonly calls: SessionCalls; readonly cwd: string | undefined; isStarted: boolean } | undefined;
+  let session:
+    | { readonly calls: SessionCalls; readonly cwd: string | undefined; isStarted: boolean }
+    | undefined;
 
-  /** Creates a hook that reports new results of tools, and then calls `handle`. For a helper, a report of `helperHook`, if given, replaces `handle`. */
-  const hook = (handle: (calls: SessionCalls, context: unknown) => void, helperHook?: string): Plugin['hooks'][string] =>
+  /**
+   * Creates a hook that reports new results of tools, and then calls `handle`. For a helper, a
+   * report of `helperHook`, if given, replaces `handle`.
+   */
+  const hook = (
+    handle: (calls: SessionCalls, context: unknown) => void,
+    helperHook?: string,
+  ): Plugin['hooks'][string] =>
     host.guard((context: unknown) => {
       if (session === undefined) return;
       const { calls, cwd } = session;
       if (!session.isStarted) calls.at(host.now()).report('SessionStart', { cwd });
       session.isStarted = true;
       const snapshot = own(context, 'snapshot');
-      const helper = ownString(snapshot, 'parentAgentId') === undefined ? undefined : ownString(snapshot, 'agentId');
-      // Without `afterTool`, results show only in the conversation. `calls` ignores those that it has already reported.
-      for (const message of latestMessages(context)) readResults(calls.at(countOf(message, 'createdAt'), helper), message);
+      const helper =
+        ownString(snapshot, 'parentAgentId') === undefined
+          ? undefined
+          : ownString(snapshot, 'agentId');
+      // Without `afterTool`, results show only in the conversation. `calls` ignores those that it
+      // has already reported.
+      for (const message of latestMessages(context)) {
+        readResults(calls.at(countOf(message, 'createdAt'), helper), message);
+      }
       calls.at(host.now(), helper);
       if (helper !== undefined && helperHook !== undefined) calls.report(helperHook);
       else handle(calls, context);
@@ -59,7 +81,8 @@ function latestMessages(context: unknown): readonly unknown[] {
 
 function startRun(calls: SessionCalls, context: unknown): void {
   const message = latestMessages(context).findLast((each) => promptOf(each) !== undefined);
-  // An import of the transcript also uses the id of the prompt as the turn id. So it does not add the turn again.
+  // An import of the transcript also uses the id of the prompt as the turn id. So it does not add
+  // the turn again.
   const id = ownString(message, 'id') ?? ownString(own(context, 'snapshot'), 'runId');
   if (id !== undefined) calls.startTurn(id, promptOf(message));
 }
@@ -68,8 +91,9 @@ function endRun(calls: SessionCalls, context: unknown): void {
   const result = own(context, 'result');
   const status = ownString(result, 'status');
   // If `submit_and_exit` ended the turn, Cline puts this prefix before the summary.
-  if (status === 'completed') calls.answered(ownString(result, 'outputText')?.replace(/^Submission recorded \(\w+\): /, ''));
-  else if (status === 'failed') calls.failed(ownString(own(context, 'snapshot'), 'lastError'));
+  if (status === 'completed') {
+    calls.answered(ownString(result, 'outputText')?.replace(/^Submission recorded \(\w+\): /, ''));
+  } else if (status === 'failed') calls.failed(ownString(own(context, 'snapshot'), 'lastError'));
   else calls.unfinished();
   calls.endTurn();
 }

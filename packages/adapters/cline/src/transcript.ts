@@ -15,7 +15,10 @@ import type { JsonValue } from '@aepkit/envelope';
 import { AGENT } from './adapter.js';
 import { promptOf, readAnswer, readResults } from './messages.js';
 
-/** The transcripts of Cline: a folder of JSON files for each session. They have its description, the messages of the agent, and those of each helper. */
+/**
+ * The transcripts of Cline: a folder of JSON files for each session. They have its description, the
+ * messages of the agent, and those of each helper.
+ */
 export const transcript: TranscriptFormat = {
   folders: ['data/sessions'],
   // `{session}/{session}.messages.json` stands for the whole folder.
@@ -31,7 +34,9 @@ function linesOfFolder(documents: readonly unknown[]): readonly unknown[] {
     return objects(own(document, 'messages')).map((message) => ({ ...message, helper }));
   });
   const description = documents.find((document) => ownString(document, 'started_at') !== undefined);
-  return messages.length === 0 ? [] : [description ?? {}, ...messages.sort((a, b) => countOf(a, 'ts') - countOf(b, 'ts'))];
+  return messages.length === 0
+    ? []
+    : [description ?? {}, ...messages.sort((a, b) => countOf(a, 'ts') - countOf(b, 'ts'))];
 }
 
 function headerOf(line: JsonValue): SessionHeader {
@@ -56,7 +61,8 @@ function readMessage(calls: SessionCalls, message: JsonValue, header: SessionHea
   readResults(calls, message);
   const prompt = promptOf(message);
   if (prompt !== undefined) calls.startTurn(id, prompt);
-  else if (ownString(own(message, 'metadata'), 'displayRole') === 'error') calls.failed(messageText(own(message, 'content')));
-  else if (ownString(message, 'role') === 'assistant') readAnswer(calls, message);
+  else if (ownString(own(message, 'metadata'), 'displayRole') === 'error') {
+    calls.failed(messageText(own(message, 'content')));
+  } else if (ownString(message, 'role') === 'assistant') readAnswer(calls, message);
   return true;
 }

@@ -1,4 +1,17 @@
-import { type AdapterDefinition, type Coverage, type HookCall, type HookEvent, type HookSettings, commonHooks, commonTool, defineAdapter, firstString, own, permissionOutput, permissionRequest } from '@aepkit/emitter/hooks';
+import {
+  type AdapterDefinition,
+  commonHooks,
+  commonTool,
+  type Coverage,
+  defineAdapter,
+  firstString,
+  type HookCall,
+  type HookEvent,
+  type HookSettings,
+  own,
+  permissionOutput,
+  permissionRequest,
+} from '@aepkit/emitter/hooks';
 
 /** Name of the agent on every Event, and in its own Event types: `x.codex.…`. */
 export const AGENT = 'codex';
@@ -33,23 +46,44 @@ export const hookSettings: HookSettings = {
   ],
   problems({ settings, valuesOf, files, hooks }) {
     const problems: string[] = [];
-    const unknown = Object.keys(settings).find((name) => name !== 'hooks' && name !== 'description');
-    if (unknown !== undefined) problems.push(`Codex ignores this whole file, because it does not know ${JSON.stringify(unknown)}`);
+    const unknown = Object.keys(settings).find(
+      (name) => name !== 'hooks' && name !== 'description',
+    );
+    if (unknown !== undefined) {
+      problems.push(
+        `Codex ignores this whole file, because it does not know ${JSON.stringify(unknown)}`,
+      );
+    }
 
     const feature = valuesOf('features.hooks', 'features.codex_hooks').at(-1);
-    if (feature?.value === false) problems.push(`hooks are turned off: [features] hooks = false in ${feature.file}`);
+    if (feature?.value === false) {
+      problems.push(`hooks are turned off: [features] hooks = false in ${feature.file}`);
+    }
     const policy = valuesOf('allow_managed_hooks_only').find(({ value }) => value === true);
-    if (policy !== undefined) problems.push(`your organization allows only its own hooks: allow_managed_hooks_only in ${policy.file}`);
+    if (policy !== undefined) {
+      problems.push(
+        `your organization allows only its own hooks: allow_managed_hooks_only in ${policy.file}`,
+      );
+    }
 
-    // Codex stores the state of a hook under its file, event and two list indexes. `files` has the path with and without symbolic links.
+    // Codex stores the state of a hook under its file, event and two list indexes. `files` has the
+    // path with and without symbolic links.
     const states = hooks.map(({ event, group, handler }) => {
       const places = files.map((file) => `${file}:${snakeCase(event)}:${group}:${handler}`);
-      return valuesOf('hooks.state').flatMap(({ value }) => places.flatMap((place) => own(value, place) ?? [])).at(-1);
+      return valuesOf('hooks.state')
+        .flatMap(({ value }) => places.flatMap((place) => own(value, place) ?? []))
+        .at(-1);
     });
     const off = states.filter((state) => own(state, 'enabled') === false).length;
     const untrusted = states.filter((state) => own(state, 'trusted_hash') === undefined).length;
-    if (off > 0) problems.push(`${off} of ${hooks.length} hooks are turned off in Codex: enter /hooks there`);
-    if (untrusted > 0) problems.push(`Codex skips ${untrusted} of ${hooks.length} hooks until you trust them: start codex and enter /hooks`);
+    if (off > 0) {
+      problems.push(`${off} of ${hooks.length} hooks are turned off in Codex: enter /hooks there`);
+    }
+    if (untrusted > 0) {
+      problems.push(
+        `Codex skips ${untrusted} of ${hooks.length} hooks until you trust them: start codex and enter /hooks`,
+      );
+    }
     return problems;
   },
 };
@@ -70,18 +104,36 @@ export const adapter: AdapterDefinition = defineAdapter({
   hooks: {
     SessionStart: (call) => ({
       type: 'session.started',
-      data: { client: { name: AGENT }, trigger: call.token('source'), 'gen_ai.request.model': call.token('model'), cwd: call.text('cwd') },
+      data: {
+        client: { name: AGENT },
+        trigger: call.token('source'),
+        'gen_ai.request.model': call.token('model'),
+        cwd: call.text('cwd'),
+      },
     }),
-    ...commonHooks(AGENT, 'SessionEnd', 'UserPromptSubmit', 'PreToolUse', 'SubagentStart', 'SubagentStop', 'PostCompact'),
+    ...commonHooks(
+      AGENT,
+      'SessionEnd',
+      'UserPromptSubmit',
+      'PreToolUse',
+      'SubagentStart',
+      'SubagentStop',
+      'PostCompact',
+    ),
     // No hook reports the end of a denied call, so `endsCalls` ends it here.
     Stop: () => ({ type: 'run.finished', data: {}, endsCalls: true }),
     Interrupt: () => ({ type: 'run.cancelled', data: { by: 'user' } }),
-    PostToolUse: (call) => ({ type: 'tool.completed', tool: commonTool(call), data: { result: call.value('tool_response'), status: statusOf(call) } }),
+    PostToolUse: (call) => ({
+      type: 'tool.completed',
+      tool: commonTool(call),
+      data: { result: call.value('tool_response'), status: statusOf(call) },
+    }),
     PermissionRequest: permission,
     // Compaction is reported once, when it is done.
     PreCompact: () => undefined,
   },
-  // The calls of a helper belong to the turn that waits for the helper. Only the calls that `transcript.ts` creates name that turn, in `root_turn_id`.
+  // The calls of a helper belong to the turn that waits for the helper. Only the calls that
+  // `transcript.ts` creates name that turn, in `root_turn_id`.
   run: (call) => call.token(helper(call) === undefined ? 'turn_id' : 'root_turn_id'),
   // Each hook call names its turn, so it is never assigned to another turn that is open.
   namedRuns: true,
@@ -90,22 +142,38 @@ export const adapter: AdapterDefinition = defineAdapter({
   questions: { PermissionRequest: { terminal: 'afterwards', reply: permissionOutput } },
 });
 
-/** Returns the id of the helper that called a hook. Its hooks have the session of the agent that started it, and a turn of their own. */
+/**
+ * Returns the id of the helper that called a hook. Its hooks have the session of the agent that
+ * started it, and a turn of their own.
+ */
 function helper(call: HookCall): string | undefined {
   // These two hooks are about a helper, but belong to the agent that started the helper.
-  return call.hook === 'SubagentStart' || call.hook === 'SubagentStop' ? undefined : call.identifier('agent_id');
+  return call.hook === 'SubagentStart' || call.hook === 'SubagentStop'
+    ? undefined
+    : call.identifier('agent_id');
 }
 
-/** A permission prompt has no call id, so its call is found by equal input. For that, remove the reason that Codex adds to a command. */
+/**
+ * A permission prompt has no call id, so its call is found by equal input. For that, remove the
+ * reason that Codex adds to a command.
+ */
 function permission(call: HookCall): HookEvent {
   const tool = commonTool(call);
   const { command, description, ...others } = call.object('tool_input') ?? {};
   // For other tools, `description` is a real part of the input.
-  const isReason = typeof command === 'string' && description !== undefined && Object.keys(others).length === 0;
-  return permissionRequest(isReason ? { ...tool, input: { command } } : tool, firstString(tool.input, 'command'), firstString(tool.input, 'description'));
+  const isReason =
+    typeof command === 'string' && description !== undefined && Object.keys(others).length === 0;
+  return permissionRequest(
+    isReason ? { ...tool, input: { command } } : tool,
+    firstString(tool.input, 'command'),
+    firstString(tool.input, 'description'),
+  );
 }
 
-/** The hook does not say whether a command failed, so the status is `unknown`. A call without a status would count as a success (AEP-0002 §8). */
+/**
+ * The hook does not say whether a command failed, so the status is `unknown`. A call without a
+ * status would count as a success (AEP-0002 §8).
+ */
 function statusOf(call: HookCall): 'success' | 'error' | 'unknown' {
   // Only the response of an MCP tool says whether the call failed.
   const failed = call.object('tool_response')?.isError;

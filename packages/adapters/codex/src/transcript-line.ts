@@ -24,15 +24,32 @@ const SHELLS = new Set(['exec_command', 'shell_command', 'shell', 'local_shell',
 /** Returns the call that an item of the conversation starts. Undefined for other items. */
 export function callIn(item: JsonValue | undefined): ToolUse | undefined {
   const type = ownString(item, 'type');
-  if (type === 'local_shell_call') return { name: 'Bash', input: { command: commandOf(own(own(item, 'action'), 'command')) } };
+  if (type === 'local_shell_call') {
+    return { name: 'Bash', input: { command: commandOf(own(own(item, 'action'), 'command')) } };
+  }
   const name = ownString(item, 'name');
-  if (name === undefined || (type !== 'function_call' && type !== 'custom_tool_call')) return undefined;
-  const input = type === 'function_call' ? parseIfJson(own(item, 'arguments')) : (own(item, 'input') ?? null);
-  if (SHELLS.has(name)) return { name: 'Bash', input: { command: commandOf(own(input, 'cmd') ?? own(input, 'command')) } };
+  if (name === undefined || (type !== 'function_call' && type !== 'custom_tool_call')) {
+    return undefined;
+  }
+  const input =
+    type === 'function_call' ? parseIfJson(own(item, 'arguments')) : (own(item, 'input') ?? null);
+  if (SHELLS.has(name)) {
+    return {
+      name: 'Bash',
+      input: { command: commandOf(own(input, 'cmd') ?? own(input, 'command')) },
+    };
+  }
   if (name === 'apply_patch') return { name, input: { command: own(input, 'input') ?? input } };
-  // Hooks name the tool of an MCP server `mcp__{server}__{tool}`. Transcripts can have the two parts separately.
+  // Hooks name the tool of an MCP server `mcp__{server}__{tool}`. Transcripts can have the two
+  // parts separately.
   const server = ownString(item, 'namespace');
-  return { name: server?.startsWith('mcp__') === true && !name.startsWith('mcp__') ? `${server.replace(/_+$/, '')}__${name}` : name, input };
+  return {
+    name:
+      server?.startsWith('mcp__') === true && !name.startsWith('mcp__')
+        ? `${server.replace(/_+$/, '')}__${name}`
+        : name,
+    input,
+  };
 }
 
 /** Hooks report the command without the shell that runs it: `ls` for `["bash", "-lc", "ls"]`. */
@@ -40,19 +57,31 @@ function commandOf(command: JsonValue | undefined): string {
   if (!Array.isArray(command)) return typeof command === 'string' ? command : '';
   const words = command.filter((word) => typeof word === 'string');
   const [program = '', flag = '', script = ''] = words;
-  return words.length === 3 && /(?:sh|shell)(?:\.exe)?$/.test(program) && /^-\w*c$/.test(flag) ? script : words.join(' ');
+  return words.length === 3 && /(?:sh|shell)(?:\.exe)?$/.test(program) && /^-\w*c$/.test(flag)
+    ? script
+    : words.join(' ');
 }
 
-/** Returns how a call ended, from the item of an `item_completed` line. Older versions of Codex do not write that line. */
+/**
+ * Returns how a call ended, from the item of an `item_completed` line. Older versions of Codex do
+ * not write that line.
+ */
 export function outcomeOfItem(item: JsonValue | undefined): CallOutcome {
   const duration = own(item, 'duration');
   const [seconds, nanos] = [own(duration, 'secs'), own(duration, 'nanos')];
-  const ms = typeof seconds === 'number' && typeof nanos === 'number' ? Math.round(seconds * 1000 + nanos / 1e6) : undefined;
+  const ms =
+    typeof seconds === 'number' && typeof nanos === 'number'
+      ? Math.round(seconds * 1000 + nanos / 1e6)
+      : undefined;
   return { status: ownString(STATUSES, ownString(item, 'status') ?? ''), ms };
 }
 
-/** Codex puts the exit code before the output of a command, after at most three lines of the form `Name: value`. */
-const EXIT_REPORT = /^(?:[A-Z][\w ]{0,30}: .{0,100}\n){0,3}(?:Process exited with code|Exit code:) (-?\d{1,10})\n/;
+/**
+ * Codex puts the exit code before the output of a command, after at most three lines of the form
+ * `Name: value`.
+ */
+const EXIT_REPORT =
+  /^(?:[A-Z][\w ]{0,30}: .{0,100}\n){0,3}(?:Process exited with code|Exit code:) (-?\d{1,10})\n/;
 
 /** Returns how a call ended, from the output for the model. */
 export function statusOfOutput(output: JsonValue): 'success' | 'error' | 'unknown' {
@@ -67,7 +96,9 @@ export function statusOfOutput(output: JsonValue): 'success' | 'error' | 'unknow
 
 /** Arguments and some outputs are JSON in a string. Any other string stays as it is. */
 function parseIfJson(text: JsonValue | undefined): JsonValue {
-  return typeof text === 'string' ? (ignoreErrors(() => JSON.parse(text) as JsonValue) ?? text) : (text ?? null);
+  return typeof text === 'string'
+    ? (ignoreErrors(() => JSON.parse(text) as JsonValue) ?? text)
+    : (text ?? null);
 }
 
 /** Tokens as Codex counts them: input includes the cache, output includes reasoning. */
@@ -76,13 +107,26 @@ export type Tokens = Readonly<Record<'input' | 'output' | 'cacheRead' | 'cacheWr
 /** Returns the tokens of a usage object. Undefined if there are none. */
 export function tokensIn(usage: unknown): Tokens | undefined {
   const count = (name: string): number => countOf(usage, `${name}_tokens`);
-  const tokens = { input: count('input'), output: count('output'), cacheRead: count('cached_input'), cacheWrite: count('cache_write_input') };
+  const tokens = {
+    input: count('input'),
+    output: count('output'),
+    cacheRead: count('cached_input'),
+    cacheWrite: count('cache_write_input'),
+  };
   return tokens.input + tokens.output === 0 ? undefined : tokens;
 }
 
-/** Returns what was added between two totals. Undefined if there is no earlier total, or if a count has fallen because Codex started again from 0. */
+/**
+ * Returns what was added between two totals. Undefined if there is no earlier total, or if a count
+ * has fallen because Codex started again from 0.
+ */
 export function addedTokens(before: Tokens | undefined, total: Tokens): Tokens | undefined {
   if (before === undefined) return undefined;
-  const added = { input: total.input - before.input, output: total.output - before.output, cacheRead: total.cacheRead - before.cacheRead, cacheWrite: total.cacheWrite - before.cacheWrite };
+  const added = {
+    input: total.input - before.input,
+    output: total.output - before.output,
+    cacheRead: total.cacheRead - before.cacheRead,
+    cacheWrite: total.cacheWrite - before.cacheWrite,
+  };
   return Object.values(added).every((count) => count >= 0) ? added : undefined;
 }

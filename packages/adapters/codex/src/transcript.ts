@@ -1,24 +1,59 @@
 // Turns the lines of a transcript into steps: the hook calls that would have reported the same.
-import { type HelperFiles, type HookEvent, type TranscriptFormat, type TranscriptReader, type TranscriptStep, branchEvent, errorEvent, objects, own, ownString, parsePayload, timeOf, transcriptStep, usageEvent } from '@aepkit/emitter/hooks';
+import {
+  branchEvent,
+  errorEvent,
+  type HelperFiles,
+  type HookEvent,
+  objects,
+  own,
+  ownString,
+  parsePayload,
+  timeOf,
+  type TranscriptFormat,
+  type TranscriptReader,
+  type TranscriptStep,
+  transcriptStep,
+  usageEvent,
+} from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors } from '@aepkit/utils';
 
 import { AGENT } from './adapter.js';
-import { addedTokens, callIn, type CallOutcome, outcomeOfItem, statusOfOutput, type Tokens, tokensIn, type ToolUse } from './transcript-line.js';
+import {
+  addedTokens,
+  callIn,
+  type CallOutcome,
+  outcomeOfItem,
+  statusOfOutput,
+  type Tokens,
+  tokensIn,
+  type ToolUse,
+} from './transcript-line.js';
 
 /** Maximum number of calls without a result, and of helpers, that a reader remembers. */
 const MAX_OPEN = 1000;
-/** A fork begins with a copy of the original session. Older versions of Codex do not mark the end of the copy, but write it within this many milliseconds. */
+/**
+ * A fork begins with a copy of the original session. Older versions of Codex do not mark the end of
+ * the copy, but write it within this many milliseconds.
+ */
 const COPY_MS = 1000;
 
-/** `codex migrate-rollouts` names turns of older versions after the line where they start. Many sessions have the same names then. */
+/**
+ * `codex migrate-rollouts` names turns of older versions after the line where they start. Many
+ * sessions have the same names then.
+ */
 const MIGRATED_TURN = /^rollout-\d+$/;
 
 /** A UUID of version 7 begins with its time. */
 const TIMED_ID = /^[\da-f]{8}-[\da-f]{4}-7/;
 
 /** Kinds of lines that are known, and say nothing about turns, calls or tokens. */
-const IGNORED = new Set(['world_state', 'ghost_snapshot', 'turn_ended', 'inter_agent_communication']);
+const IGNORED = new Set([
+  'world_state',
+  'ghost_snapshot',
+  'turn_ended',
+  'inter_agent_communication',
+]);
 
 /**
  * The transcripts of Codex: a file for each session, and one for each helper.
@@ -64,40 +99,57 @@ class Reader implements TranscriptReader {
     if (this.#session === '') return undefined;
     if (time < this.#endOfCopy.time) this.#findEndOfCopy(ownString(payload, 'turn_id') ?? '');
     const ordinal = own(line, 'ordinal');
-    const isCopy = time < this.#endOfCopy.time || (typeof ordinal === 'number' && ordinal < this.#endOfCopy.ordinal);
+    const isCopy =
+      time < this.#endOfCopy.time ||
+      (typeof ordinal === 'number' && ordinal < this.#endOfCopy.ordinal);
     // Copies are read too, because they update the token totals.
     const steps = this.#steps(type, payload, time);
     return isCopy && steps !== undefined ? this.#skipCopy() : steps;
   }
 
   /**
-   * Ends the open turn at the last message of the agent, because older versions do not report the end of a turn.
-   * If a call came after that message, the turn broke off. It then stays open, and the next prompt cancels it.
+   * Ends the open turn at the last message of the agent, because older versions do not report the
+   * end of a turn. If a call came after that message, the turn broke off. It then stays open, and
+   * the next prompt cancels it.
    */
   end(): readonly TranscriptStep[] {
-    return this.#lastMessage === undefined ? [] : this.#endTurn(this.#lastMessage.time, 'Stop', endOf(this.#lastMessage.text));
+    return this.#lastMessage === undefined
+      ? []
+      : this.#endTurn(this.#lastMessage.time, 'Stop', endOf(this.#lastMessage.text));
   }
 
-  /** A helper can start on a later day than its session, so the search starts above `{year}/{month}/{day}`. */
+  /**
+   * A helper can start on a later day than its session, so the search starts above
+   * `{year}/{month}/{day}`.
+   */
   helpers(): HelperFiles | undefined {
     const ids = [...this.#helpers.keys()];
     return ids.length === 0 ? undefined : { folder: '../../../..', ids };
   }
 
-  /** A helper starts to work immediately, so `COPY_MS` cannot tell its lines from the copy. Ids can: the ids of its own turns were created after the id of the helper. */
+  /**
+   * A helper starts to work immediately, so `COPY_MS` cannot tell its lines from the copy. Ids can:
+   * the ids of its own turns were created after the id of the helper.
+   */
   #findEndOfCopy(turn: string): void {
     const id = this.#helper ?? this.#session;
-    // After an older turn, every line is a copy (`Infinity`), until a younger turn ends the copy (0).
+    // After an older turn, every line is a copy (`Infinity`), until a younger turn ends the copy
+    // (0).
     if (TIMED_ID.test(turn) && TIMED_ID.test(id)) this.#endOfCopy.time = turn < id ? Infinity : 0;
   }
 
-  /** The first `session_meta` line describes this session. A later one with another id comes from a copied session. */
+  /**
+   * The first `session_meta` line describes this session. A later one with another id comes from a
+   * copied session.
+   */
   #openSession(meta: JsonValue | undefined, time: number): readonly TranscriptStep[] | undefined {
     const id = ownString(meta, 'id');
     if (id === undefined) return undefined;
     this.version = ownString(meta, 'cli_version') ?? this.version;
     if (this.#session !== '') {
-      if (id !== (this.#helper ?? this.#session) && this.#endOfCopy.ordinal === 0) this.#endOfCopy = { ordinal: 0, time: time + COPY_MS };
+      if (id !== (this.#helper ?? this.#session) && this.#endOfCopy.ordinal === 0) {
+        this.#endOfCopy = { ordinal: 0, time: time + COPY_MS };
+      }
       return [];
     }
     this.#session = ownString(meta, 'session_id') ?? id;
@@ -121,7 +173,11 @@ class Reader implements TranscriptReader {
   }
 
   /** Returns undefined for a line of an unknown form. */
-  #steps(type: string, payload: JsonValue | undefined, time: number): readonly TranscriptStep[] | undefined {
+  #steps(
+    type: string,
+    payload: JsonValue | undefined,
+    time: number,
+  ): readonly TranscriptStep[] | undefined {
     // A line of the type `event_msg` has the type that matters in its payload.
     switch (type === 'event_msg' ? ownString(payload, 'type') : type) {
       case 'turn_context':
@@ -132,7 +188,9 @@ class Reader implements TranscriptReader {
       case 'token_usage_record':
         return this.#readUsage(payload, time);
       case 'compacted':
-        return this.#prompts > 0 ? [this.#step(`compact ${this.#session} ${time}`, time, 'PostCompact')] : [];
+        return this.#prompts > 0
+          ? [this.#step(`compact ${this.#session} ${time}`, time, 'PostCompact')]
+          : [];
       case 'task_started':
       case 'turn_started':
         return this.#startTurn(payload);
@@ -156,10 +214,14 @@ class Reader implements TranscriptReader {
 
   #itemCompleted(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const type = ownString(item, 'type');
-    const text = objects(own(item, 'content')).map((part) => ownString(part, 'text') ?? '').join('\n');
+    const text = objects(own(item, 'content'))
+      .map((part) => ownString(part, 'text') ?? '')
+      .join('\n');
     if (type === 'UserMessage') return this.#readPrompt(text, time);
     if (type === 'AgentMessage') return this.#rememberMessage(text, time);
-    for (const helper of [own(item, 'receiver_thread_ids')].flat()) if (typeof helper === 'string') this.#helpers.set(helper, true);
+    for (const helper of [own(item, 'receiver_thread_ids')].flat()) {
+      if (typeof helper === 'string') this.#helpers.set(helper, true);
+    }
     const call = this.#calls.get(ownString(item, 'id') ?? '');
     if (call !== undefined) call.ended = outcomeOfItem(item);
     return [];
@@ -168,7 +230,9 @@ class Reader implements TranscriptReader {
   #startTurn(event: JsonValue | undefined): readonly TranscriptStep[] {
     const steps = this.end();
     // The calls of a helper belong to the turn that waits for it.
-    const run = (this.#helper === undefined ? undefined : ownString(event, 'root_turn_id')) ?? ownString(event, 'turn_id');
+    const run =
+      (this.#helper === undefined ? undefined : ownString(event, 'root_turn_id')) ??
+      ownString(event, 'turn_id');
     this.#isNamed = run !== undefined && !MIGRATED_TURN.test(run);
     if (this.#isNamed) this.#run = run;
     return steps;
@@ -181,9 +245,20 @@ class Reader implements TranscriptReader {
     this.#prompts += 1;
     if (!this.#isNamed) this.#run = `${this.#session}.${this.#prompts}`;
     this.#isTurnOpen = true;
-    if (this.#prompts === 1) steps.push(this.#step(`session ${this.#session}`, this.#startedAt, 'SessionStart', { cwd: this.#cwd, model: this.#model }));
+    if (this.#prompts === 1) {
+      steps.push(
+        this.#step(`session ${this.#session}`, this.#startedAt, 'SessionStart', {
+          cwd: this.#cwd,
+          model: this.#model,
+        }),
+      );
+    }
     steps.push(this.#step(`prompt ${String(this.#run)}`, time, 'UserPromptSubmit', { prompt }));
-    if (this.#prompts === 1 && this.#branch !== undefined) steps.push(this.#step(`branch ${this.#session}`, time, 'Branch', {}, branchEvent(AGENT, this.#branch)));
+    if (this.#prompts === 1 && this.#branch !== undefined) {
+      steps.push(
+        this.#step(`branch ${this.#session}`, time, 'Branch', {}, branchEvent(AGENT, this.#branch)),
+      );
+    }
     return steps;
   }
 
@@ -194,10 +269,17 @@ class Reader implements TranscriptReader {
 
   #finishTurn(event: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const message = ownString(own(event, 'error'), 'message');
-    const steps = this.#endTurn(time, 'Stop', endOf(ownString(event, 'last_agent_message') ?? this.#lastMessage?.text, message));
+    const steps = this.#endTurn(
+      time,
+      'Stop',
+      endOf(ownString(event, 'last_agent_message') ?? this.#lastMessage?.text, message),
+    );
     if (message === undefined || steps.length === 0) return steps;
     // No hook reports that a turn has failed.
-    return [...steps, this.#step(`error ${String(this.#run)}`, time, 'Status', {}, errorEvent(AGENT, message))];
+    return [
+      ...steps,
+      this.#step(`error ${String(this.#run)}`, time, 'Status', {}, errorEvent(AGENT, message)),
+    ];
   }
 
   #endTurn(time: number, hook: string, event?: HookEvent): readonly TranscriptStep[] {
@@ -215,7 +297,13 @@ class Reader implements TranscriptReader {
     if (call !== undefined) {
       this.#calls.set(id, call);
       this.#lastMessage = undefined;
-      return [this.#step(`call ${String(this.#run)} ${id}`, time, 'PreToolUse', { ...ids, tool_name: call.name, tool_input: call.input })];
+      return [
+        this.#step(`call ${String(this.#run)} ${id}`, time, 'PreToolUse', {
+          ...ids,
+          tool_name: call.name,
+          tool_input: call.input,
+        }),
+      ];
     }
     const known = this.#calls.get(id);
     const output = own(item, 'output');
@@ -224,12 +312,32 @@ class Reader implements TranscriptReader {
     this.#calls.delete(id);
     // A denied call has no result. `Stop` ends it, as with hooks.
     if (status === 'declined') return [];
-    const event: HookEvent = { type: 'tool.completed', tool: { name: known.name, input: known.input, call: id }, data: { result: output, status, duration_ms: ms } };
-    const members = { ...ids, tool_name: known.name, tool_input: known.input, tool_response: output };
-    const result = this.#step(`result ${String(this.#run)} ${id}`, time, 'PostToolUse', members, event);
+    const event: HookEvent = {
+      type: 'tool.completed',
+      tool: { name: known.name, input: known.input, call: id },
+      data: { result: output, status, duration_ms: ms },
+    };
+    const members = {
+      ...ids,
+      tool_name: known.name,
+      tool_input: known.input,
+      tool_response: output,
+    };
+    const result = this.#step(
+      `result ${String(this.#run)} ${id}`,
+      time,
+      'PostToolUse',
+      members,
+      event,
+    );
     if (status !== 'error') return [result];
-    // If hooks have reported this call, `result` is dropped as a duplicate. Hooks miss failures, so the failure needs a step of its own.
-    const failure: HookEvent = { type: `x.${AGENT}.tool.status`, subject: known.name, data: { tool: { name: known.name, call_id: id }, status } };
+    // If hooks have reported this call, `result` is dropped as a duplicate. Hooks miss failures, so
+    // the failure needs a step of its own.
+    const failure: HookEvent = {
+      type: `x.${AGENT}.tool.status`,
+      subject: known.name,
+      data: { tool: { name: known.name, call_id: id }, status },
+    };
     return [result, this.#step(`status ${String(this.#run)} ${id}`, time, 'Status', {}, failure)];
   }
 
@@ -244,24 +352,55 @@ class Reader implements TranscriptReader {
   /** Older versions repeat the totals, with each answer and at other times. */
   #readTotals(info: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const [before, total] = [this.#total, tokensIn(own(info, 'total_token_usage'))];
-    if (total === undefined || (total.input === before?.input && total.output === before.output)) return [];
+    if (total === undefined || (total.input === before?.input && total.output === before.output)) {
+      return [];
+    }
     this.#total = total;
     const tokens = addedTokens(before, total) ?? tokensIn(own(info, 'last_token_usage'));
     return tokens === undefined ? [] : [this.#usage(tokens, time)];
   }
 
   /** Older versions do not name an answer. Then the totals after it serve as its id. */
-  #usage(tokens: Tokens, time: number, answer = `${this.#helper ?? this.#session} ${this.#total?.input} ${this.#total?.output}`): TranscriptStep {
-    return this.#step(`answer ${answer}`, time, 'Answer', {}, usageEvent(AGENT, { ...tokens, model: this.#model }));
+  #usage(
+    tokens: Tokens,
+    time: number,
+    answer = `${this.#helper ?? this.#session} ${this.#total?.input} ${this.#total?.output}`,
+  ): TranscriptStep {
+    return this.#step(
+      `answer ${answer}`,
+      time,
+      'Answer',
+      {},
+      usageEvent(AGENT, { ...tokens, model: this.#model }),
+    );
   }
 
-  /** Steps with the same `id` count once. `event` replaces the mapping of `hook`, so `hook` can be a name of our own, such as `Answer`. */
-  #step(id: string, time: number, hook: string, members: object = {}, event?: HookEvent): TranscriptStep {
-    return transcriptStep(id, time, { session_id: this.#session, hook_event_name: hook, turn_id: this.#run, ...members }, event);
+  /**
+   * Steps with the same `id` count once. `event` replaces the mapping of `hook`, so `hook` can be a
+   * name of our own, such as `Answer`.
+   */
+  #step(
+    id: string,
+    time: number,
+    hook: string,
+    members: object = {},
+    event?: HookEvent,
+  ): TranscriptStep {
+    return transcriptStep(
+      id,
+      time,
+      { session_id: this.#session, hook_event_name: hook, turn_id: this.#run, ...members },
+      event,
+    );
   }
 }
 
-/** Returns the Event that ends a turn, with its answer or error. The mapping of the hook `Stop` has neither. */
+/**
+ * Returns the Event that ends a turn, with its answer or error. The mapping of the hook `Stop` has
+ * neither.
+ */
 function endOf(summary: string | undefined, error?: string): HookEvent {
-  return error === undefined ? { type: 'run.finished', data: { summary }, endsCalls: true } : { type: 'run.failed', data: { reason: 'error', error: { message: error } }, endsCalls: true };
+  return error === undefined
+    ? { type: 'run.finished', data: { summary }, endsCalls: true }
+    : { type: 'run.failed', data: { reason: 'error', error: { message: error } }, endsCalls: true };
 }

@@ -19,10 +19,22 @@ it('adapter leaves text out of members for identifiers', () => {
 });
 
 it('adapter accepts any input of a tool, and adds only a digest if it is not an object', () => {
-  for (const tool_input of [null, 'text', 5, true, ['a'], {}, JSON.parse('{"__proto__":{"command":"x"},"constructor":1}')] as unknown[]) {
+  for (const tool_input of [
+    null,
+    'text',
+    5,
+    true,
+    ['a'],
+    {},
+    JSON.parse('{"__proto__":{"command":"x"},"constructor":1}'),
+  ] as unknown[]) {
     for (const ceiling of LEVELS) {
       const events = feeder(testAdapter({ ceiling }));
-      expectValid([...events('PreToolUse', { tool_name: 't', tool_input }), ...events('PermissionRequest', { tool_name: 't', tool_input }), ...events('PostToolUse', { tool_name: 't', tool_input, tool_response: tool_input })]);
+      expectValid([
+        ...events('PreToolUse', { tool_name: 't', tool_input }),
+        ...events('PermissionRequest', { tool_name: 't', tool_input }),
+        ...events('PostToolUse', { tool_name: 't', tool_input, tool_response: tool_input }),
+      ]);
     }
   }
 });
@@ -33,7 +45,10 @@ it('the end of a call answers all requests about it', () => {
   hook('UserPromptSubmit', { turn_id: 't' });
   hook('PreToolUse', { ...tool, tool_use_id: 'c' });
   hook('PermissionRequest', tool);
-  hook('PermissionRequest', { ...tool, tool_input: { command: 'curl', description: 'network-access example.org' } });
+  hook('PermissionRequest', {
+    ...tool,
+    tool_input: { command: 'curl', description: 'network-access example.org' },
+  });
   const events = hook('PostToolUse', { ...tool, tool_use_id: 'c', tool_response: '' });
   expect(events.filter(({ type }) => type === 'attention.answered')).toHaveLength(2);
   expect(hook('Stop', { turn_id: 't' })).toHaveLength(1);
@@ -46,12 +61,32 @@ it('adapter ends only the turn that a late hook names', () => {
   expect(hook('Stop', { turn_id: 'a' })).toEqual([]);
   expect(hook('PostToolUse', { turn_id: 'a', tool_name: 't' }).at(-1)?.run).toBe('a');
   expect(hook('Stop', { turn_id: 'b' })).toMatchObject([{ type: 'run.finished', run: 'b' }]);
-  expect(hook('UserPromptSubmit', { turn_id: 'a' }).filter(({ type }) => type.startsWith('run.'))).toEqual([]);
+  expect(
+    hook('UserPromptSubmit', { turn_id: 'a' }).filter(({ type }) => type.startsWith('run.')),
+  ).toEqual([]);
 });
 
-const member = fc.constantFrom('turn_id', 'tool_name', 'tool_input', 'tool_response', 'tool_use_id', 'agent_id', 'agent_type', 'trigger', 'model', 'source', 'prompt', 'cwd', 'timestamp');
+const member = fc.constantFrom(
+  'turn_id',
+  'tool_name',
+  'tool_input',
+  'tool_response',
+  'tool_use_id',
+  'agent_id',
+  'agent_type',
+  'trigger',
+  'model',
+  'source',
+  'prompt',
+  'cwd',
+  'timestamp',
+);
 const hostile = fc
-  .tuple(fc.constantFrom('a', 'b'), fc.constantFrom(...adapter.hooks, 'Unknown', '', '.', 'ÄÖ', '__proto__', 'constructor'), fc.dictionary(member, fc.oneof(fc.string({ unit: 'binary' }), fc.jsonValue())))
+  .tuple(
+    fc.constantFrom('a', 'b'),
+    fc.constantFrom(...adapter.hooks, 'Unknown', '', '.', 'ÄÖ', '__proto__', 'constructor'),
+    fc.dictionary(member, fc.oneof(fc.string({ unit: 'binary' }), fc.jsonValue())),
+  )
   .map(([session_id, hook_event_name, members]) => ({ ...members, session_id, hook_event_name }));
 
 /** Calls as the agent makes them, of two turns and a subagent, in any order and any number. */
@@ -61,11 +96,20 @@ const usual = fc
     session_id: fc.constantFrom('a', 'b'),
     turn_id: fc.constantFrom('t1', 't2'),
     tool_name: fc.constantFrom('Bash', 'apply_patch'),
-    tool_input: fc.constantFrom({ command: 'a' }, { command: 'b' }, { command: 'a', description: 'why' }),
+    tool_input: fc.constantFrom(
+      { command: 'a' },
+      { command: 'b' },
+      { command: 'a', description: 'why' },
+    ),
     tool_response: fc.constantFrom('out', { isError: true }),
   })
   .chain((call) =>
-    fc.record({ tool_use_id: fc.constantFrom('c1', 'c2', 'c3'), agent_id: fc.constantFrom('g1', 'g2') }, { requiredKeys: [] }).map((more) => ({ ...call, ...more })),
+    fc
+      .record(
+        { tool_use_id: fc.constantFrom('c1', 'c2', 'c3'), agent_id: fc.constantFrom('g1', 'g2') },
+        { requiredKeys: [] },
+      )
+      .map((more) => ({ ...call, ...more })),
   );
 
 function run(tested: HookAdapter, calls: readonly object[]): AepEvent[] {
@@ -80,29 +124,69 @@ function run(tested: HookAdapter, calls: readonly object[]): AepEvent[] {
   return events;
 }
 
-const options = fc.record({ ceiling: fc.constantFrom(...LEVELS), ceilings: fc.dictionary(fc.constantFrom('tool', 'run', 'attention', 'session', 'x'), fc.constantFrom(...LEVELS)) }, { requiredKeys: [] }) as fc.Arbitrary<Partial<AdapterOptions>>;
+const options = fc.record(
+  {
+    ceiling: fc.constantFrom(...LEVELS),
+    ceilings: fc.dictionary(
+      fc.constantFrom('tool', 'run', 'attention', 'session', 'x'),
+      fc.constantFrom(...LEVELS),
+    ),
+  },
+  { requiredKeys: [] },
+) as fc.Arbitrary<Partial<AdapterOptions>>;
 
 it('adapter returns valid Events or throws an error with a code for any JSON', () => {
-  fc.assert(fc.property(options, fc.array(hostile, { maxLength: 12 }), (given, calls) => void expectValid(run(testAdapter(given), calls))), { numRuns: 50 });
+  fc.assert(
+    fc.property(
+      options,
+      fc.array(hostile, { maxLength: 12 }),
+      (given, calls) => void expectValid(run(testAdapter(given), calls)),
+    ),
+    { numRuns: 50 },
+  );
 });
 
 it('adapter creates a valid stream for any order of calls, also repeated ones', () => {
-  fc.assert(fc.property(options, fc.array(usual, { maxLength: 24 }), (given, calls) => void expectValid(run(testAdapter(given), calls))), { numRuns: 50 });
+  fc.assert(
+    fc.property(
+      options,
+      fc.array(usual, { maxLength: 24 }),
+      (given, calls) => void expectValid(run(testAdapter(given), calls)),
+    ),
+    { numRuns: 50 },
+  );
   const all = sessions.flat().map(({ payload }) => payload);
-  fc.assert(fc.property(options, fc.shuffledSubarray([...all, ...all]), (given, calls) => void expectValid(run(testAdapter(given), calls))), { numRuns: 8 });
+  fc.assert(
+    fc.property(
+      options,
+      fc.shuffledSubarray([...all, ...all]),
+      (given, calls) => void expectValid(run(testAdapter(given), calls)),
+    ),
+    { numRuns: 8 },
+  );
 });
 
 it('adapter creates the same Events after a restart', async () => {
   await fc.assert(
-    fc.asyncProperty(options, fc.array(usual, { maxLength: 16 }), fc.nat(16), async (given, calls, at) => {
-      const unbroken = run(testAdapter(given), calls);
-      let ids = 0;
-      const createId = (): string => `id-${String((ids += 1)).padStart(4, '0')}`;
-      const before = run(testAdapter({ ...given, createId }), calls.slice(0, at));
-      const after = testAdapter({ ...given, createId });
-      for (const session of ['a', 'b']) await after.restore(session, before.filter((event) => event.session === session));
-      expect([...before, ...run(after, calls.slice(at))]).toEqual(unbroken);
-    }),
+    fc.asyncProperty(
+      options,
+      fc.array(usual, { maxLength: 16 }),
+      fc.nat(16),
+      async (given, calls, at) => {
+        const unbroken = run(testAdapter(given), calls);
+        let ids = 0;
+        const createId = (): string => `id-${String((ids += 1)).padStart(4, '0')}`;
+        const before = run(testAdapter({ ...given, createId }), calls.slice(0, at));
+        const after = testAdapter({ ...given, createId });
+        for (const session of ['a', 'b']) {
+          await after.restore(
+            session,
+            before.filter((event) => event.session === session),
+          );
+        }
+        expect([...before, ...run(after, calls.slice(at))]).toEqual(unbroken);
+      },
+    ),
     { numRuns: 60 },
   );
 });

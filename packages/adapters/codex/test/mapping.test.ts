@@ -7,16 +7,38 @@ import { data, expectValid, feeder, testAdapter, types } from './support.js';
 
 const turn = { turn_id: 'turn-1' };
 const bash = { ...turn, tool_name: 'Bash', tool_use_id: 'call_1', tool_input: { command: 'ls' } };
-const asked = { ...turn, tool_name: 'Bash', tool_input: { command: 'ls', description: 'May I look?' } };
+const asked = {
+  ...turn,
+  tool_name: 'Bash',
+  tool_input: { command: 'ls', description: 'May I look?' },
+};
 
 describe('a session', () => {
   it('a session begins with its client, trigger and model, and ends once [T-207, T-235]', () => {
     const hook = feeder();
-    const [started] = hook('SessionStart', { source: 'startup', model: 'mock-model', cwd: '/home/dev/project', transcript_path: '/x' });
-    expect(started).toMatchObject({ type: 'session.started', session: 's1', seq: 0, agent: 'codex', source: 'aep://box/agent/codex/session/s1', capture: 'metadata' });
-    expect(data(started)).toEqual({ client: { name: 'codex' }, trigger: 'startup', 'gen_ai.request.model': 'mock-model' });
+    const [started] = hook('SessionStart', {
+      source: 'startup',
+      model: 'mock-model',
+      cwd: '/home/dev/project',
+      transcript_path: '/x',
+    });
+    expect(started).toMatchObject({
+      type: 'session.started',
+      session: 's1',
+      seq: 0,
+      agent: 'codex',
+      source: 'aep://box/agent/codex/session/s1',
+      capture: 'metadata',
+    });
+    expect(data(started)).toEqual({
+      client: { name: 'codex' },
+      trigger: 'startup',
+      'gen_ai.request.model': 'mock-model',
+    });
     // It names no model, no turn and no mode.
-    expect(hook('SessionEnd', { reason: 'other' })).toMatchObject([{ type: 'session.ended', data: { reason: 'normal' } }]);
+    expect(hook('SessionEnd', { reason: 'other' })).toMatchObject([
+      { type: 'session.ended', data: { reason: 'normal' } },
+    ]);
     expect(hook('SessionEnd', { reason: 'other' })).toEqual([]);
   });
 
@@ -26,7 +48,11 @@ describe('a session', () => {
     hook('PreToolUse', bash);
     const [request] = hook('PermissionRequest', asked);
     const events = hook('SessionEnd');
-    expect(types(events).filter((type) => !type.startsWith('x.'))).toEqual(['attention.resolved', 'run.cancelled', 'session.ended']);
+    expect(types(events).filter((type) => !type.startsWith('x.'))).toEqual([
+      'attention.resolved',
+      'run.cancelled',
+      'session.ended',
+    ]);
     expect(events[0]).toMatchObject({ subject: request?.id, data: { resolution: 'dismissed' } });
   });
 });
@@ -35,8 +61,14 @@ describe('a turn', () => {
   it('a turn becomes a run of the same name [T-206, T-208, T-209]', () => {
     const hook = feeder();
     const [started] = hook('UserPromptSubmit', { ...turn, prompt: 'secret' });
-    expect(started).toMatchObject({ type: 'run.started', run: 'turn-1', data: { trigger: 'user' } });
-    expect(hook('Stop', { ...turn, last_assistant_message: 'secret' })).toMatchObject([{ type: 'run.finished', run: 'turn-1', cause: started?.id, data: {} }]);
+    expect(started).toMatchObject({
+      type: 'run.started',
+      run: 'turn-1',
+      data: { trigger: 'user' },
+    });
+    expect(hook('Stop', { ...turn, last_assistant_message: 'secret' })).toMatchObject([
+      { type: 'run.finished', run: 'turn-1', cause: started?.id, data: {} },
+    ]);
   });
 
   it('a turn ends once, even if its end is reported again [T-235]', () => {
@@ -53,8 +85,21 @@ describe('a turn', () => {
     hook('PreToolUse', bash);
     const [request] = hook('PermissionRequest', asked);
     const events = hook('Interrupt', turn);
-    expect(events).toContainEqual(expect.objectContaining({ type: 'attention.resolved', subject: request?.id, data: { resolution: 'dismissed' } }));
-    expect(events).toContainEqual(expect.objectContaining({ type: 'run.cancelled', run: 'turn-1', cause: started?.id, data: { by: 'user' } }));
+    expect(events).toContainEqual(
+      expect.objectContaining({
+        type: 'attention.resolved',
+        subject: request?.id,
+        data: { resolution: 'dismissed' },
+      }),
+    );
+    expect(events).toContainEqual(
+      expect.objectContaining({
+        type: 'run.cancelled',
+        run: 'turn-1',
+        cause: started?.id,
+        data: { by: 'user' },
+      }),
+    );
     expect(types(events)).not.toContain('tool.denied');
   });
 
@@ -84,7 +129,13 @@ describe('a turn', () => {
     hook('PreToolUse', bash);
     const [request] = hook('PermissionRequest', asked);
     const events = hook('Stop', turn);
-    expect(events).toContainEqual(expect.objectContaining({ type: 'attention.resolved', subject: request?.id, data: { resolution: 'dismissed' } }));
+    expect(events).toContainEqual(
+      expect.objectContaining({
+        type: 'attention.resolved',
+        subject: request?.id,
+        data: { resolution: 'dismissed' },
+      }),
+    );
     expect(types(events).at(-1)).toBe('run.finished');
   });
 });
@@ -93,15 +144,27 @@ describe('a call of a tool', () => {
   it('a tool call begins with the digest of its input [T-189, T-191, T-210]', () => {
     const [requested] = feeder()('PreToolUse', bash);
     expect(requested).toMatchObject({ type: 'tool.requested', subject: 'Bash', run: 'turn-1' });
-    expect(data(requested)).toEqual({ tool: { name: 'Bash', call_id: 'call_1' }, args_digest: digest({ command: 'ls' }) });
+    expect(data(requested)).toEqual({
+      tool: { name: 'Bash', call_id: 'call_1' },
+      args_digest: digest({ command: 'ls' }),
+    });
   });
 
   it('a tool call ends as completed with any output, and does not claim success [T-211]', () => {
     const hook = feeder();
     const [requested] = hook('PreToolUse', bash);
     const [completed] = hook('PostToolUse', { ...bash, tool_response: 'oops\n' });
-    expect(completed).toMatchObject({ type: 'tool.completed', subject: 'Bash', run: 'turn-1', cause: requested?.id });
-    expect(data(completed)).toEqual({ tool: { name: 'Bash', call_id: 'call_1' }, result_digest: digest('oops\n'), status: 'unknown' });
+    expect(completed).toMatchObject({
+      type: 'tool.completed',
+      subject: 'Bash',
+      run: 'turn-1',
+      cause: requested?.id,
+    });
+    expect(data(completed)).toEqual({
+      tool: { name: 'Bash', call_id: 'call_1' },
+      result_digest: digest('oops\n'),
+      status: 'unknown',
+    });
   });
 
   it.each([
@@ -120,7 +183,9 @@ describe('a call of a tool', () => {
     hook('UserPromptSubmit', turn);
     const child = { turn_id: 'child-turn', agent_id: 'thread-2', agent_type: 'worker' };
     expect(hook('UserPromptSubmit', { ...child, prompt: 'secret' })).toEqual([]);
-    expect(hook('PreToolUse', { ...bash, ...child })).toMatchObject([{ type: 'tool.requested', run: 'turn-1' }]);
+    expect(hook('PreToolUse', { ...bash, ...child })).toMatchObject([
+      { type: 'tool.requested', run: 'turn-1' },
+    ]);
     expect(hook('Stop', child)).toEqual([]);
     expect(hook('Stop', turn).at(-1)).toMatchObject({ type: 'run.finished', run: 'turn-1' });
   });
@@ -129,11 +194,20 @@ describe('a call of a tool', () => {
 describe('a request for permission', () => {
   it('a permission request belongs to the call with the same input, and the end of that call answers it [T-212]', () => {
     const hook = feeder();
-    const [other, call] = [hook('PreToolUse', { ...bash, tool_use_id: 'call_0', tool_input: { command: 'rm' } }), hook('PreToolUse', bash)];
+    const [other, call] = [
+      hook('PreToolUse', { ...bash, tool_use_id: 'call_0', tool_input: { command: 'rm' } }),
+      hook('PreToolUse', bash),
+    ];
     hook('PreToolUse', { ...bash, tool_use_id: 'call_2', tool_input: { command: 'cp' } });
     expect(other).toHaveLength(1);
     const [request] = hook('PermissionRequest', asked);
-    expect(request).toMatchObject({ type: 'attention.requested', subject: 'Bash', run: 'turn-1', cause: call[0]?.id, severity: 'notice' });
+    expect(request).toMatchObject({
+      type: 'attention.requested',
+      subject: 'Bash',
+      run: 'turn-1',
+      cause: call[0]?.id,
+      severity: 'notice',
+    });
     const events = hook('PostToolUse', { ...bash, tool_response: 'a' });
     expect(events.map(({ type, subject }) => [type, subject])).toEqual([
       ['attention.answered', request?.id],
@@ -171,14 +245,23 @@ describe('a request for permission', () => {
   it('a permission request has a generated prompt at metadata, and ids as labels [B-189, T-212]', () => {
     const [request] = feeder(testAdapter({ ceiling: 'metadata' }))('PermissionRequest', asked);
     expect(request?.capture).toBe('metadata');
-    expect(data(request)).toMatchObject({ prompt: 'codex requests permission: Bash', options: [{ id: 'allow', label: 'allow' }, { id: 'deny', label: 'deny' }] });
+    expect(data(request)).toMatchObject({
+      prompt: 'codex requests permission: Bash',
+      options: [
+        { id: 'allow', label: 'allow' },
+        { id: 'deny', label: 'deny' },
+      ],
+    });
   });
 
   it('a permission request distinguishes a description in the input from a reason', () => {
     const hook = feeder();
     const tool_input = { title: 'x', description: 'y' };
     const [call] = hook('PreToolUse', { ...bash, tool_name: 'mcp__issues__create', tool_input });
-    expect(hook('PermissionRequest', { ...turn, tool_name: 'mcp__issues__create', tool_input })[0]?.cause).toBe(call?.id);
+    expect(
+      hook('PermissionRequest', { ...turn, tool_name: 'mcp__issues__create', tool_input })[0]
+        ?.cause,
+    ).toBe(call?.id);
   });
 });
 
@@ -186,33 +269,64 @@ describe('a permission that is held', () => {
   const payload = { session_id: 's1', hook_event_name: 'PermissionRequest', ...asked };
 
   it('a pending approval can be answered over control [T-212]', () => {
-    const [request] = testAdapter().handle(payload, { isWaiting: true, expiresAt: Date.UTC(2026, 0, 1, 0, 1) });
-    expect(data(request?.event)).toMatchObject({ respond_via: ['control'], expires_at: '2026-01-01T00:01:00.000Z' });
+    const [request] = testAdapter().handle(payload, {
+      isWaiting: true,
+      expiresAt: Date.UTC(2026, 0, 1, 0, 1),
+    });
+    expect(data(request?.event)).toMatchObject({
+      respond_via: ['control'],
+      expires_at: '2026-01-01T00:01:00.000Z',
+    });
   });
 
   it('only a permission prompt can become a pending approval', () => {
     expect(adapter.question(payload)).toBe('afterwards');
     for (const hook_event_name of adapter.hooks) {
-      if (hook_event_name !== 'PermissionRequest') expect(adapter.question({ ...payload, hook_event_name })).toBeUndefined();
+      if (hook_event_name !== 'PermissionRequest') {
+        expect(adapter.question({ ...payload, hook_event_name })).toBeUndefined();
+      }
     }
   });
 
   it.each([
-    [{ behavior: 'allow' }, '{"hookSpecificOutput":{"hookEventName":"PermissionRequest","decision":{"behavior":"allow"}}}'],
-    [{ behavior: 'allow', message: 'fine' }, '{"hookSpecificOutput":{"hookEventName":"PermissionRequest","decision":{"behavior":"allow"}}}'],
-    [{ behavior: 'deny' }, '{"hookSpecificOutput":{"hookEventName":"PermissionRequest","decision":{"behavior":"deny"}}}'],
-    [{ behavior: 'deny', message: 'Not "today".\n' }, '{"hookSpecificOutput":{"hookEventName":"PermissionRequest","decision":{"behavior":"deny","message":"Not \\"today\\".\\n"}}}'],
+    [
+      { behavior: 'allow' },
+      '{"hookSpecificOutput":{"hookEventName":"PermissionRequest","decision":{"behavior":"allow"}}}',
+    ],
+    [
+      { behavior: 'allow', message: 'fine' },
+      '{"hookSpecificOutput":{"hookEventName":"PermissionRequest","decision":{"behavior":"allow"}}}',
+    ],
+    [
+      { behavior: 'deny' },
+      '{"hookSpecificOutput":{"hookEventName":"PermissionRequest","decision":{"behavior":"deny"}}}',
+    ],
+    [
+      { behavior: 'deny', message: 'Not "today".\n' },
+      '{"hookSpecificOutput":{"hookEventName":"PermissionRequest","decision":{"behavior":"deny","message":"Not \\"today\\".\\n"}}}',
+    ],
   ] as const)('the reply for %j has only members that the agent accepts', (decision, printed) => {
     expect(adapter.reply(payload, decision)).toBe(printed);
   });
 });
 
 describe('what comes of a permission that is held', () => {
-  const held = (end: (request: AepEvent, mint: HookAdapter['createEvent']) => void): { readonly events: AepEvent[]; readonly hook: (name: string, members?: Record<string, unknown>) => AepEvent[] } => {
+  const held = (
+    end: (request: AepEvent, mint: HookAdapter['createEvent']) => void,
+  ): {
+    readonly events: AepEvent[];
+    readonly hook: (name: string, members?: Record<string, unknown>) => AepEvent[];
+  } => {
     const tested = testAdapter();
     const events: AepEvent[] = [];
-    const hook = (name: string, members: Record<string, unknown> = {}, isWaiting = false): AepEvent[] => {
-      const made = tested.handle({ session_id: 's1', hook_event_name: name, ...members }, { isWaiting }).map(({ event }) => event);
+    const hook = (
+      name: string,
+      members: Record<string, unknown> = {},
+      isWaiting = false,
+    ): AepEvent[] => {
+      const made = tested
+        .handle({ session_id: 's1', hook_event_name: name, ...members }, { isWaiting })
+        .map(({ event }) => event);
       events.push(...made);
       return made;
     };
@@ -227,28 +341,58 @@ describe('what comes of a permission that is held', () => {
     });
     return { events, hook };
   };
-  const answer = (option: string) => (request: AepEvent, mint: HookAdapter['createEvent']): void => {
-    mint('s1', { type: 'attention.answered', subject: request.id, cause: request.id, data: { answer: { option }, via: 'control' } });
-    mint('s1', { type: 'attention.resolved', subject: request.id, cause: request.id, data: { resolution: 'answered' } });
-  };
+  const answer =
+    (option: string) =>
+    (request: AepEvent, mint: HookAdapter['createEvent']): void => {
+      mint('s1', {
+        type: 'attention.answered',
+        subject: request.id,
+        cause: request.id,
+        data: { answer: { option }, via: 'control' },
+      });
+      mint('s1', {
+        type: 'attention.resolved',
+        subject: request.id,
+        cause: request.id,
+        data: { resolution: 'answered' },
+      });
+    };
 
   it('a pending approval that is allowed over control is answered once', () => {
     const { events, hook } = held(answer('allow'));
     expect(types(hook('PostToolUse', { ...bash, tool_response: '' }))).toEqual(['tool.completed']);
-    expect(types([...hook('Stop', turn), ...hook('SessionEnd')])).toEqual(['run.finished', 'session.ended']);
+    expect(types([...hook('Stop', turn), ...hook('SessionEnd')])).toEqual([
+      'run.finished',
+      'session.ended',
+    ]);
     expect(expectValid(events)).toEqual([]);
   });
 
   it('a pending approval that is denied over control leaves its call without an end or a tool.denied [T-020]', () => {
     const { events, hook } = held(answer('deny'));
-    expect(types([...hook('Stop', turn), ...hook('SessionEnd')])).toEqual(['x.codex.tool.unfinished', 'run.finished', 'session.ended']);
+    expect(types([...hook('Stop', turn), ...hook('SessionEnd')])).toEqual([
+      'x.codex.tool.unfinished',
+      'run.finished',
+      'session.ended',
+    ]);
     expect(expectValid(events)).toEqual([]);
   });
 
   it('an expired approval is closed, and the prompt in the terminal is not reported again', () => {
-    const { events, hook } = held((request, mint) => void mint('s1', { type: 'attention.timeout', subject: request.id, cause: request.id, data: { after_ms: 1000 } }));
+    const { events, hook } = held(
+      (request, mint) =>
+        void mint('s1', {
+          type: 'attention.timeout',
+          subject: request.id,
+          cause: request.id,
+          data: { after_ms: 1000 },
+        }),
+    );
     expect(types(hook('PostToolUse', { ...bash, tool_response: '' }))).toEqual(['tool.completed']);
-    expect(types([...hook('Stop', turn), ...hook('SessionEnd')])).toEqual(['run.finished', 'session.ended']);
+    expect(types([...hook('Stop', turn), ...hook('SessionEnd')])).toEqual([
+      'run.finished',
+      'session.ended',
+    ]);
     expect(expectValid(events)).toEqual([]);
   });
 });
@@ -257,23 +401,40 @@ describe('subagents, compaction and the rest', () => {
   it('adapter uses a core type for each remaining hook that has one [T-213, T-214]', () => {
     const hook = feeder();
     const child = { turn_id: 'child-turn', agent_id: 'thread-2', agent_type: 'worker' };
-    expect(hook('SubagentStart', child)).toMatchObject([{ type: 'delegation.subagent.started', subject: 'thread-2', data: { agent_type: 'worker' } }]);
-    expect(hook('SubagentStop', { agent_id: 'thread-2', last_assistant_message: 'secret' })).toMatchObject([{ type: 'delegation.subagent.stopped', subject: 'thread-2', data: {} }]);
+    expect(hook('SubagentStart', child)).toMatchObject([
+      { type: 'delegation.subagent.started', subject: 'thread-2', data: { agent_type: 'worker' } },
+    ]);
+    expect(
+      hook('SubagentStop', { agent_id: 'thread-2', last_assistant_message: 'secret' }),
+    ).toMatchObject([{ type: 'delegation.subagent.stopped', subject: 'thread-2', data: {} }]);
     expect(hook('PreCompact', { ...turn, trigger: 'auto' })).toEqual([]);
-    expect(hook('PostCompact', { ...turn, trigger: 'auto' })).toMatchObject([{ type: 'session.compacted', data: { trigger: 'auto' } }]);
+    expect(hook('PostCompact', { ...turn, trigger: 'auto' })).toMatchObject([
+      { type: 'session.compacted', data: { trigger: 'auto' } },
+    ]);
   });
 
   it.each([
     ['StopFailure', 'stop_failure'],
     ['PreModelSwitch', 'pre_model_switch'],
     ['notify', 'notify'],
-  ])('adapter turns the unknown hook %s into a vendor type with empty data [T-188]', (name, token) => {
-    const [event] = feeder()(name, { anything: 'secret' });
-    expect([event?.type, event?.data]).toEqual([`x.codex.session.${token}`, {}]);
-  });
+  ])(
+    'adapter turns the unknown hook %s into a vendor type with empty data [T-188]',
+    (name, token) => {
+      const [event] = feeder()(name, { anything: 'secret' });
+      expect([event?.type, event?.data]).toEqual([`x.codex.session.${token}`, {}]);
+    },
+  );
 
   it('adapter rejects a payload of the notify program', () => {
-    const notification = { type: 'agent-turn-complete', 'thread-id': 't', 'turn-id': 'u', 'input-messages': ['secret'], 'last-assistant-message': 'secret' };
-    expect(() => testAdapter().handle(notification)).toThrow(expect.objectContaining({ code: 'invalid-payload', path: '$.session_id' }));
+    const notification = {
+      type: 'agent-turn-complete',
+      'thread-id': 't',
+      'turn-id': 'u',
+      'input-messages': ['secret'],
+      'last-assistant-message': 'secret',
+    };
+    expect(() => testAdapter().handle(notification)).toThrow(
+      expect.objectContaining({ code: 'invalid-payload', path: '$.session_id' }),
+    );
   });
 });

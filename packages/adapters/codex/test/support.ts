@@ -14,16 +14,24 @@ export interface Recorded {
 }
 
 /**
- * Hook calls of six real sessions. In two, a tool succeeds or fails. In four, a permission is granted or denied, in the
- * agent's own prompt or by a hook. Calls of `notify` are among them.
+ * Hook calls of six real sessions. In two, a tool succeeds or fails. In four, a permission is
+ * granted or denied, in the agent's own prompt or by a hook. Calls of `notify` are among them.
  */
-export const recorded: readonly Recorded[] = readFileSync(fileURLToPath(new URL('../recordings/sessions.jsonl', import.meta.url)), 'utf8')
+export const recorded: readonly Recorded[] = readFileSync(
+  fileURLToPath(new URL('../recordings/sessions.jsonl', import.meta.url)),
+  'utf8',
+)
   .trim()
   .split('\n')
   .map((line) => JSON.parse(line) as Recorded);
 
 /** Hook calls of all recorded sessions, without those of `notify`. */
-export const sessions: readonly (readonly Recorded[])[] = [...Map.groupBy(recorded.filter(({ hook }) => hook !== 'notify'), ({ payload }) => payload.session_id).values()];
+export const sessions: readonly (readonly Recorded[])[] = [
+  ...Map.groupBy(
+    recorded.filter(({ hook }) => hook !== 'notify'),
+    ({ payload }) => payload.session_id,
+  ).values(),
+];
 
 export const LEVELS = ['none', 'metadata', 'redacted', 'full'] as const;
 
@@ -47,7 +55,9 @@ export function testAdapter(options: Partial<AdapterOptions> = {}): HookAdapter 
 /** Calls hooks of session `s1`. Returns the Events of each. */
 export function feeder(tested: HookAdapter = testAdapter(), session = 's1') {
   return (hook: string, members: Record<string, unknown> = {}): AepEvent[] =>
-    tested.handle({ session_id: session, hook_event_name: hook, ...members }).map(({ event }) => event);
+    tested
+      .handle({ session_id: session, hook_event_name: hook, ...members })
+      .map(({ event }) => event);
 }
 
 export function types(events: readonly AepEvent[]): string[] {
@@ -58,7 +68,9 @@ export function data(event: AepEvent | undefined): JsonObject {
   return event?.data ?? {};
 }
 
-/** Everything there is to check about the Events of a whole stream; gives the codes of the warnings. */
+/**
+ * Everything there is to check about the Events of a whole stream; gives the codes of the warnings.
+ */
 export function expectValid(events: readonly AepEvent[]): string[] {
   const validator = new StreamValidator();
   const warnings: string[] = [];

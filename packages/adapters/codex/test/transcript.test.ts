@@ -5,26 +5,44 @@ import type { AepEvent, Capture } from '@aepkit/envelope';
 import { expect, it } from 'vitest';
 
 import { adapter } from '../src/index.js';
-import { callIn } from '../src/transcript-line.js';
 import { transcript } from '../src/transcript.js';
+import { callIn } from '../src/transcript-line.js';
 
 const root = new URL('../recordings/transcripts/', import.meta.url);
-const files = readdirSync(root, { recursive: true, encoding: 'utf8' }).map((file) => file.replaceAll('\\', '/')).filter((file) => transcript.files.test(file)).sort();
+const files = readdirSync(root, { recursive: true, encoding: 'utf8' })
+  .map((file) => file.replaceAll('\\', '/'))
+  .filter((file) => transcript.files.test(file))
+  .sort();
 
 function stepsOf(file: string): readonly TranscriptStep[] {
   const reader = transcript.createReader();
-  const steps = readFileSync(new URL(file, root), 'utf8').trimEnd().split('\n').flatMap((line) => reader.read(line) ?? expect.fail(line));
+  const steps = readFileSync(new URL(file, root), 'utf8')
+    .trimEnd()
+    .split('\n')
+    .flatMap((line) => reader.read(line) ?? expect.fail(line));
   return [...steps, ...reader.end()];
 }
 
 function read(file: string, ceiling: Capture): readonly AepEvent[] {
   const hooks = adapter.create({ host: 'laptop', ceiling, namedRuns: true });
-  return stepsOf(file).flatMap(({ id, time, payload, events }) => hooks.handle(payload, { key: callKey(id), time, events })).map(({ event }) => event);
+  return stepsOf(file)
+    .flatMap(({ id, time, payload, events }) =>
+      hooks.handle(payload, { key: callKey(id), time, events }),
+    )
+    .map(({ event }) => event);
 }
 
 it('transcripts give turns, calls and tokens, each answer once, and leave out what forks and helpers copied', async () => {
-  const lines = files.flatMap((file) => [`# ${file}`, ...read(file, 'redacted').map(({ time, type, run = '-', data }) => `${time.slice(11, 19)} ${type} ${run} ${JSON.stringify(data)}`), '']);
-  // After a change on purpose, record them again with `npx vitest run --project adapter-codex transcript -u`, and read the difference.
+  const lines = files.flatMap((file) => [
+    `# ${file}`,
+    ...read(file, 'redacted').map(
+      ({ time, type, run = '-', data }) =>
+        `${time.slice(11, 19)} ${type} ${run} ${JSON.stringify(data)}`,
+    ),
+    '',
+  ]);
+  // After a change on purpose, record them again with `npx vitest run --project adapter-codex
+  // transcript -u`, and read the difference.
   await expect(lines.join('\n')).toMatchFileSnapshot('transcripts.txt');
   const ids = files.flatMap((file) => stepsOf(file).map(({ id }) => id));
   expect(new Set(ids).size).toBe(ids.length);
@@ -32,13 +50,26 @@ it('transcripts give turns, calls and tokens, each answer once, and leave out wh
 
 it('a session of an older version gives the same steps after `codex migrate-rollouts`', () => {
   const [old = ''] = files;
-  const lines = readFileSync(new URL(old, root), 'utf8').trimEnd().split('\n').map((line) => JSON.parse(line) as { payload: Record<string, unknown> });
+  const lines = readFileSync(new URL(old, root), 'utf8')
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line) as { payload: Record<string, unknown> });
   // The command rewrites messages as items, and adds begin and end of each turn.
   const migrated = lines.flatMap((line, ordinal) => {
     const { type, message: text } = line.payload;
     const event = (payload: object): object => ({ ...line, ordinal, type: 'event_msg', payload });
-    const item = (name: string): object => event({ type: 'item_completed', item: { type: name, id: 'item-1', content: [{ type: 'Text', text }] } });
-    if (type === 'user_message') return [event({ type: 'task_complete', turn_id: 'rollout-1', last_agent_message: null }), event({ type: 'task_started', turn_id: `rollout-${ordinal}` }), item('UserMessage')];
+    const item = (name: string): object =>
+      event({
+        type: 'item_completed',
+        item: { type: name, id: 'item-1', content: [{ type: 'Text', text }] },
+      });
+    if (type === 'user_message') {
+      return [
+        event({ type: 'task_complete', turn_id: 'rollout-1', last_agent_message: null }),
+        event({ type: 'task_started', turn_id: `rollout-${ordinal}` }),
+        item('UserMessage'),
+      ];
+    }
     return type === 'agent_message' ? [item('AgentMessage')] : [{ ...line, ordinal }];
   });
   const reader = transcript.createReader();
@@ -55,28 +86,64 @@ it('transcripts show no text below the level redacted', () => {
 });
 
 it('the format finds sessions, archived and compressed ones as well, and no other files', () => {
-  const found = ['2026/01/31/rollout-a.jsonl', 'rollout-a.jsonl', '2026/01/31/rollout-a.jsonl.zst', '2026/01/31/notes.jsonl', 'x/rollout-a.jsonl'].filter((path) => transcript.files.test(path));
-  expect(found).toEqual(['2026/01/31/rollout-a.jsonl', 'rollout-a.jsonl', '2026/01/31/rollout-a.jsonl.zst']);
+  const found = [
+    '2026/01/31/rollout-a.jsonl',
+    'rollout-a.jsonl',
+    '2026/01/31/rollout-a.jsonl.zst',
+    '2026/01/31/notes.jsonl',
+    'x/rollout-a.jsonl',
+  ].filter((path) => transcript.files.test(path));
+  expect(found).toEqual([
+    '2026/01/31/rollout-a.jsonl',
+    'rollout-a.jsonl',
+    '2026/01/31/rollout-a.jsonl.zst',
+  ]);
 });
 
 it('the reader survives lines of any form', () => {
   const reader = transcript.createReader();
   const time = '"timestamp":"2026-01-01T00:00:00Z"';
-  const unknown = ['', 'null', '[]', '{"type":"event_msg"}', `{"type":"event_msg",${time}}`, `{"type":"session_meta",${time}}`, `{"type":"session_meta",${time},"payload":[]}`];
+  const unknown = [
+    '',
+    'null',
+    '[]',
+    '{"type":"event_msg"}',
+    `{"type":"event_msg",${time}}`,
+    `{"type":"session_meta",${time}}`,
+    `{"type":"session_meta",${time},"payload":[]}`,
+  ];
   for (const line of unknown) expect(reader.read(line)).toBeUndefined();
   expect(reader.read(`{"type":"session_meta",${time},"payload":{"id":"s"}}`)).toEqual([]);
   expect(reader.read(`{"type":"tale",${time},"payload":{}}`)).toBeUndefined();
-  for (const type of ['event_msg', 'response_item', 'turn_context']) for (const payload of ['null', '7', '{"type":[]}', '{"type":"item_completed","item":{"type":"UserMessage","content":[null]}}'.replace('UserMessage', 'Other')]) {
-    expect(reader.read(`{"type":"${type}",${time},"payload":${payload}}`)).toEqual([]);
+  for (const type of ['event_msg', 'response_item', 'turn_context']) {
+    for (const payload of [
+      'null',
+      '7',
+      '{"type":[]}',
+      '{"type":"item_completed","item":{"type":"UserMessage","content":[null]}}'.replace(
+        'UserMessage',
+        'Other',
+      ),
+    ]) {
+      expect(reader.read(`{"type":"${type}",${time},"payload":${payload}}`)).toEqual([]);
+    }
   }
-  for (const payload of ['{"type":"function_call","name":"x","call_id":"c","arguments":"{"}', '{"type":"function_call_output","call_id":"c","output":{"success":true}}']) {
+  for (const payload of [
+    '{"type":"function_call","name":"x","call_id":"c","arguments":"{"}',
+    '{"type":"function_call_output","call_id":"c","output":{"success":true}}',
+  ]) {
     expect(reader.read(`{"type":"response_item",${time},"payload":${payload}}`)).toHaveLength(1);
   }
 });
 
 it('a helper counts its own tokens only, also if nothing marks the end of the copied history', () => {
-  const [parent, parentTurn, helper, helperTurn] = ['1', '2', '3', '4'].map((time) => `0000000${time}-0000-7000-8000-000000000000`);
-  const total = (input_tokens: number): object => ({ type: 'token_count', info: { total_token_usage: { input_tokens }, last_token_usage: { input_tokens } } });
+  const [parent, parentTurn, helper, helperTurn] = ['1', '2', '3', '4'].map(
+    (time) => `0000000${time}-0000-7000-8000-000000000000`,
+  );
+  const total = (input_tokens: number): object => ({
+    type: 'token_count',
+    info: { total_token_usage: { input_tokens }, last_token_usage: { input_tokens } },
+  });
   const lines = [
     ['session_meta', { id: helper, session_id: parent }],
     ['session_meta', { id: parent }],
@@ -86,13 +153,24 @@ it('a helper counts its own tokens only, also if nothing marks the end of the co
     ['event_msg', total(1030)],
   ];
   const reader = transcript.createReader();
-  const steps = lines.flatMap(([type, payload]) => reader.read(JSON.stringify({ timestamp: '2026-01-01T00:00:00Z', type, payload })) ?? expect.fail());
-  expect(steps).toMatchObject([{ payload: { session_id: parent, turn_id: parentTurn }, events: [{ data: { models: [{ input: 30 }] } }] }]);
+  const steps = lines.flatMap(
+    ([type, payload]) =>
+      reader.read(JSON.stringify({ timestamp: '2026-01-01T00:00:00Z', type, payload })) ??
+      expect.fail(),
+  );
+  expect(steps).toMatchObject([
+    {
+      payload: { session_id: parent, turn_id: parentTurn },
+      events: [{ data: { models: [{ input: 30 }] } }],
+    },
+  ]);
 });
 
 it.each([
   [['/bin/bash', '-lc', 'ls'], 'ls'],
   [['wc', '-c', 'file'], 'wc -c file'],
 ])('a command in a transcript loses only the shell that runs it: %j', (words, command) => {
-  expect(callIn({ type: 'local_shell_call', action: { command: words } })?.input).toEqual({ command });
+  expect(callIn({ type: 'local_shell_call', action: { command: words } })?.input).toEqual({
+    command,
+  });
 });

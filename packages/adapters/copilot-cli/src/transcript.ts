@@ -1,4 +1,14 @@
-import { countOf, objects, own, ownString, type SessionCalls, type SessionHeader, sessionReader, timeOf, type TranscriptFormat } from '@aepkit/emitter/hooks';
+import {
+  countOf,
+  objects,
+  own,
+  ownString,
+  type SessionCalls,
+  type SessionHeader,
+  sessionReader,
+  timeOf,
+  type TranscriptFormat,
+} from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 
 import { AGENT, commandError } from './adapter.js';
@@ -24,7 +34,8 @@ const TOOL_NAMES = {
 export const transcript: TranscriptFormat = {
   folders: ['session-state'],
   files: /^[^/]+\/events\.jsonl$/,
-  // No hook reports an interruption, an error or your answer to a prompt. So the collector reads this file during each turn.
+  // No hook reports an interruption, an error or your answer to a prompt. So the collector reads
+  // this file during each turn.
   followedFile: (session) => `${session}/events.jsonl`,
   createReader: () => sessionReader(AGENT, headerOf, readLine),
 };
@@ -45,49 +56,79 @@ function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): 
   const id = ownString(line, 'id');
   const time = timeOf(line);
   if (id === undefined || Number.isNaN(time)) return false;
-  // A line that is older than the start of this session was copied from another session, so it is skipped.
+  // A line that is older than the start of this session was copied from another session, so it is
+  // skipped.
   if (time < header.time) return true;
   const type = ownString(line, 'type') ?? '';
-  if (Object.hasOwn(READERS, type)) READERS[type]?.(calls.at(time, ownString(line, 'agentId')), own(line, 'data'), id);
+  if (Object.hasOwn(READERS, type)) {
+    READERS[type]?.(calls.at(time, ownString(line, 'agentId')), own(line, 'data'), id);
+  }
   return true;
 }
 
 /** Reports what a line means, by its type. */
-const READERS: Readonly<Record<string, (calls: SessionCalls, data: unknown, id: string) => void>> = {
-  // `steer` starts a turn with a prompt that may have been typed while the agent worked.
-  'user.message': (calls, data, id) => calls.steer(id, ownString(data, 'content')),
-  'assistant.message'(calls, data) {
-    if (objects(own(data, 'toolRequests')).length === 0) calls.answered(ownString(data, 'content'));
-  },
-  // The transcript also lists hook calls. `agentStop` ends the turn, unless it has the `agentId` of a helper.
-  'hook.start'(calls, data) {
-    if (ownString(data, 'hookType') === 'agentStop' && own(own(data, 'input'), 'agentId') === undefined) calls.endTurn();
-  },
-  abort(calls) {
-    calls.unfinished();
-    calls.endTurn();
-  },
-  'session.error'(calls, data) {
-    calls.failed(ownString(data, 'message'), ownString(data, 'errorType'));
-    calls.endTurn();
-  },
-  'tool.execution_start'(calls, data) {
-    const name = ownString(data, 'toolName');
-    calls.startCall(ownString(data, 'toolCallId'), ownString(TOOL_NAMES, name ?? '') ?? name, own(data, 'arguments'));
-  },
-  'permission.completed'(calls, data) {
-    const call = ownString(data, 'toolCallId');
-    if (ownString(own(data, 'result'), 'kind')?.startsWith('approved') === true) calls.reportCall(call, 'PermissionReply', { allowed: true });
-    else calls.endCall(call, 'denied');
-  },
-  'tool.execution_complete'(calls, data) {
-    const result = ownString(own(data, 'result'), 'content');
-    const error = own(data, 'success') === false ? (ownString(own(data, 'error'), 'message') ?? '') : commandError(result);
-    calls.endCall(ownString(data, 'toolCallId'), error === undefined ? 'completed' : 'failed', error ?? result);
-  },
-  'session.usage_record'(calls, data, id) {
-    const usage = own(data, 'usage');
-    const count = (kind: string): number => countOf(usage, `${kind}Tokens`);
-    calls.usage(id, { model: ownString(usage, 'model'), input: count('input'), output: count('output'), cacheRead: count('cacheRead'), cacheWrite: count('cacheWrite') });
-  },
-};
+const READERS: Readonly<Record<string, (calls: SessionCalls, data: unknown, id: string) => void>> =
+  {
+    // `steer` starts a turn with a prompt that may have been typed while the agent worked.
+    'user.message': (calls, data, id) => calls.steer(id, ownString(data, 'content')),
+    'assistant.message'(calls, data) {
+      if (objects(own(data, 'toolRequests')).length === 0) {
+        calls.answered(ownString(data, 'content'));
+      }
+    },
+    // The transcript also lists hook calls. `agentStop` ends the turn, unless it has the `agentId`
+    // of a helper.
+    'hook.start'(calls, data) {
+      if (
+        ownString(data, 'hookType') === 'agentStop' &&
+        own(own(data, 'input'), 'agentId') === undefined
+      ) {
+        calls.endTurn();
+      }
+    },
+    abort(calls) {
+      calls.unfinished();
+      calls.endTurn();
+    },
+    'session.error'(calls, data) {
+      calls.failed(ownString(data, 'message'), ownString(data, 'errorType'));
+      calls.endTurn();
+    },
+    'tool.execution_start'(calls, data) {
+      const name = ownString(data, 'toolName');
+      calls.startCall(
+        ownString(data, 'toolCallId'),
+        ownString(TOOL_NAMES, name ?? '') ?? name,
+        own(data, 'arguments'),
+      );
+    },
+    'permission.completed'(calls, data) {
+      const call = ownString(data, 'toolCallId');
+      if (ownString(own(data, 'result'), 'kind')?.startsWith('approved') === true) {
+        calls.reportCall(call, 'PermissionReply', { allowed: true });
+      } else calls.endCall(call, 'denied');
+    },
+    'tool.execution_complete'(calls, data) {
+      const result = ownString(own(data, 'result'), 'content');
+      const error =
+        own(data, 'success') === false
+          ? (ownString(own(data, 'error'), 'message') ?? '')
+          : commandError(result);
+      calls.endCall(
+        ownString(data, 'toolCallId'),
+        error === undefined ? 'completed' : 'failed',
+        error ?? result,
+      );
+    },
+    'session.usage_record'(calls, data, id) {
+      const usage = own(data, 'usage');
+      const count = (kind: string): number => countOf(usage, `${kind}Tokens`);
+      calls.usage(id, {
+        model: ownString(usage, 'model'),
+        input: count('input'),
+        output: count('output'),
+        cacheRead: count('cacheRead'),
+        cacheWrite: count('cacheWrite'),
+      });
+    },
+  };

@@ -6,9 +6,14 @@ import { adapter } from '../src/index.js';
 it('a helper of Copilot CLI starts and stops in the session that asked it', () => {
   const copilot = adapter.create({ host: 'laptop' });
   const recorded = readRecording(new URL('../recordings/sessions.jsonl', import.meta.url));
-  const events = recorded.flatMap(({ payload }) => copilot.handle(payload).map(({ event }) => event));
+  const events = recorded.flatMap(({ payload }) =>
+    copilot.handle(payload).map(({ event }) => event),
+  );
   expect(new Set(events.map(({ session }) => session)).size).toBe(1);
-  expect(events.map(({ type }) => type).filter((type) => type.startsWith('delegation.'))).toEqual(['delegation.subagent.started', 'delegation.subagent.stopped']);
+  expect(events.map(({ type }) => type).filter((type) => type.startsWith('delegation.'))).toEqual([
+    'delegation.subagent.started',
+    'delegation.subagent.stopped',
+  ]);
 });
 
 it.each([
@@ -16,6 +21,11 @@ it.each([
   ['no\n<exited with exit code 1>', 'tool.failed'],
   ['<exited with exit code 1>\n<shellId: 1 completed with exit code 0>', 'tool.completed'],
 ])('a command with the output %j gives %s', (text, type) => {
-  const payload = { session_id: 's', hook_event_name: 'PostToolUse', tool_name: 'Bash', tool_result: { text_result_for_llm: text } };
+  const payload = {
+    session_id: 's',
+    hook_event_name: 'PostToolUse',
+    tool_name: 'Bash',
+    tool_result: { text_result_for_llm: text },
+  };
   expect(adapter.create({ host: 'laptop' }).handle(payload)[0]?.event.type).toBe(type);
 });

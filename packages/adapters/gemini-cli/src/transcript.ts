@@ -1,29 +1,57 @@
-// Turns the session files of Gemini CLI into steps: the calls that its hooks would have sent. A record is one message in such a file.
-import { type HelperFiles, type HookEvent, type TranscriptFormat, type TranscriptReader, type TranscriptStep, countOf, errorEvent, messageText, objects, own, ownString, parsePayload, timeOf, transcriptStep, usageEvent } from '@aepkit/emitter/hooks';
+// Turns the session files of Gemini CLI into steps: the calls that its hooks would have sent. A
+// record is one message in such a file.
+import {
+  countOf,
+  errorEvent,
+  type HelperFiles,
+  type HookEvent,
+  messageText,
+  objects,
+  own,
+  ownString,
+  parsePayload,
+  timeOf,
+  type TranscriptFormat,
+  type TranscriptReader,
+  type TranscriptStep,
+  transcriptStep,
+  usageEvent,
+} from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors, isObject, utf8Length } from '@aepkit/utils';
 
 import { AGENT } from './adapter.js';
 
-/** Maximum number of records that a reader remembers to skip duplicates. A forgotten record repeats its steps, but each step id counts only once. */
+/**
+ * Maximum number of records that a reader remembers to skip duplicates. A forgotten record repeats
+ * its steps, but each step id counts only once.
+ */
 const MAX_RECORDS = 20_000;
 
 /** `chats/{session}/{helper}.jsonl` */
 const HELPER = /[\\/]chats[\\/]([^\\/]+)[\\/][^\\/]+$/;
 
-/** The agent's first message tells the model where it works, unless the setting `context.includeDirectoryTree` is off. */
+/**
+ * The agent's first message tells the model where it works, unless the setting
+ * `context.includeDirectoryTree` is off.
+ */
 const CONTEXT = /^(?:<session_context>\s*)?This is the Gemini CLI\. We are setting up the context/;
-const FOLDER = /(?:currently working in the directory: |\*\*Workspace Directories:\*\*\n {2}- )(\S.*)/;
+const FOLDER =
+  /(?:currently working in the directory: |\*\*Workspace Directories:\*\*\n {2}- )(\S.*)/;
 /** After such a notice, the text before it was not the answer. */
 const BROKE_OFF = /^(?:Request cancelled|User cancelled|\[API Error)/;
 const API_ERROR = /^\[(API Error.*)\]/s;
 /** Words with which the model says what it does next. */
-const ANNOUNCEMENT = /\b(?:I will|I['’]ll|I am going to|I['’]m going to|let me(?! know)|let['’]s)\b/i;
+const ANNOUNCEMENT =
+  /\b(?:I will|I['’]ll|I am going to|I['’]m going to|let me(?! know)|let['’]s)\b/i;
 /** Average number of characters in a token of English text. */
 const TOKEN_CHARS = 4;
 /** Number of tokens in a short tool call. */
 const CALL_TOKENS = 8;
-/** Records that the agent makes itself have a digest as id. Those of a person and of the model have a UUID. */
+/**
+ * Records that the agent makes itself have a digest as id. Those of a person and of the model have
+ * a UUID.
+ */
 const GENERATED_ID = /^[\da-f]{32}$/;
 
 /**
@@ -38,7 +66,10 @@ export const transcript: TranscriptFormat = {
   folders: ['tmp'],
   files: /^[^/]+\/chats\/(?:[^/]+\/)?[^/]+\.jsonl?$/,
   cwdFile: '../.project_root',
-  createReader: (path = '', cwd) => (path.endsWith('.json') ? documentReader(new Reader(undefined, cwd)) : new Reader(HELPER.exec(path)?.[1], cwd)),
+  createReader: (path = '', cwd) =>
+    path.endsWith('.json')
+      ? documentReader(new Reader(undefined, cwd))
+      : new Reader(HELPER.exec(path)?.[1], cwd),
 };
 
 class Reader implements TranscriptReader {
@@ -68,16 +99,28 @@ class Reader implements TranscriptReader {
     if (typeof line.sessionId === 'string') return this.#readHeader(line, line.sessionId);
     if (this.#session === undefined) return undefined;
     if (!Object.keys(line).some((name) => name.startsWith('$'))) return this.#readRecord(line);
-    // A line with an operator such as `$set` changes the session. Resuming writes all messages again in this way.
-    return objects(own(line.$set, 'messages')).flatMap((message) => this.#readRecord(message) ?? []);
+    // A line with an operator such as `$set` changes the session. Resuming writes all messages
+    // again in this way.
+    return objects(own(line.$set, 'messages')).flatMap(
+      (message) => this.#readRecord(message) ?? [],
+    );
   }
 
   end(): readonly TranscriptStep[] {
     const last = this.#lastMessage;
     this.#lastMessage = undefined;
     if (last === undefined || this.#run === undefined) return [];
-    // The mapping of the hook `AfterAgent` leaves out the answer, so this step brings its own Event.
-    return [this.#step(`end ${this.#run}`, last.time, 'AfterAgent', {}, { type: 'run.finished', data: { summary: last.text }, endsCalls: true })];
+    // The mapping of the hook `AfterAgent` leaves out the answer, so this step brings its own
+    // Event.
+    return [
+      this.#step(
+        `end ${this.#run}`,
+        last.time,
+        'AfterAgent',
+        {},
+        { type: 'run.finished', data: { summary: last.text }, endsCalls: true },
+      ),
+    ];
   }
 
   helpers(): HelperFiles | undefined {
@@ -97,7 +140,9 @@ class Reader implements TranscriptReader {
     if (id === undefined || Number.isNaN(time) || time < 0) return undefined;
     if (type === 'gemini') return this.#readAnswer(record, id, time);
     if (type === 'user') return this.#readUser(record, id, time);
-    return type === 'info' || type === 'warning' || type === 'error' ? this.#readNotice(record, id, time) : undefined;
+    return type === 'info' || type === 'warning' || type === 'error'
+      ? this.#readNotice(record, id, time)
+      : undefined;
   }
 
   #readNotice(record: JsonValue, id: string, time: number): readonly TranscriptStep[] {
@@ -107,9 +152,16 @@ class Reader implements TranscriptReader {
     if (BROKE_OFF.test(text)) this.#lastMessage = undefined;
     const message = API_ERROR.exec(text)?.[1];
     if (message === undefined || this.#run === undefined) return [];
-    const end: HookEvent = { type: 'run.failed', data: { reason: 'error', error: { message } }, endsCalls: true };
+    const end: HookEvent = {
+      type: 'run.failed',
+      data: { reason: 'error', error: { message } },
+      endsCalls: true,
+    };
     // Hooks report this turn as finished, so the error also gets a step of its own.
-    return [this.#step(`end ${this.#run}`, time, 'AfterAgent', {}, end), this.#step(`error ${this.#run}`, time, 'Status', {}, errorEvent(AGENT, message))];
+    return [
+      this.#step(`end ${this.#run}`, time, 'AfterAgent', {}, end),
+      this.#step(`error ${this.#run}`, time, 'Status', {}, errorEvent(AGENT, message)),
+    ];
   }
 
   #readUser(record: JsonValue, id: string, time: number): readonly TranscriptStep[] {
@@ -117,38 +169,65 @@ class Reader implements TranscriptReader {
     if (this.#records.has(id) || this.#isHelper || prompt === undefined) return [];
     this.#records.set(id, 'seen');
     if (GENERATED_ID.test(id) || CONTEXT.test(prompt)) {
-      // Prefer the folder in this message to the one from `.project_root`, which is in lower case on Windows.
+      // Prefer the folder in this message to the one from `.project_root`, which is in lower case
+      // on Windows.
       this.#cwd = FOLDER.exec(prompt)?.[1] ?? this.#cwd;
       return [];
     }
     const steps = [...this.end()];
-    if (this.#run === undefined) steps.push(this.#step(`session ${String(this.#session)}`, this.#startedAt || time, 'SessionStart', { cwd: this.#cwd }));
+    if (this.#run === undefined) {
+      steps.push(
+        this.#step(`session ${String(this.#session)}`, this.#startedAt || time, 'SessionStart', {
+          cwd: this.#cwd,
+        }),
+      );
+    }
     this.#run = id;
     return [...steps, this.#step(`prompt ${id}`, time, 'BeforeAgent', { prompt })];
   }
 
-  /** When the calls of an answer have ended, the agent writes its record again, with the calls. After resuming, tokens and calls can be missing. */
+  /**
+   * When the calls of an answer have ended, the agent writes its record again, with the calls.
+   * After resuming, tokens and calls can be missing.
+   */
   #readAnswer(record: JsonValue, id: string, time: number): readonly TranscriptStep[] {
     const steps: TranscriptStep[] = [];
     const tokens = own(record, 'tokens');
     const known = this.#records.get(id);
     if (known !== 'counted' && tokens !== undefined && tokens !== null) {
       const count = (name: string): number => countOf(tokens, name);
-      const usage = { model: ownString(record, 'model'), input: count('input') + count('tool'), output: count('output') + count('thoughts'), cacheRead: count('cached') };
-      if (usage.input + usage.output > 0) steps.push(this.#step(`answer ${id}`, time, 'Answer', {}, usageEvent(AGENT, usage)));
+      const usage = {
+        model: ownString(record, 'model'),
+        input: count('input') + count('tool'),
+        output: count('output') + count('thoughts'),
+        cacheRead: count('cached'),
+      };
+      if (usage.input + usage.output > 0) {
+        steps.push(this.#step(`answer ${id}`, time, 'Answer', {}, usageEvent(AGENT, usage)));
+      }
       this.#records.set(id, 'counted');
     } else if (known === undefined) this.#records.set(id, 'seen');
-    // Of a helper, only the tokens count. Its work appears as one call: that of the tool that started it.
+    // Of a helper, only the tokens count. Its work appears as one call: that of the tool that
+    // started it.
     if (this.#isHelper) return steps;
     const calls = objects(own(record, 'toolCalls'));
     const text = messageText(own(record, 'content'));
     if (calls.length > 0) return [...steps, ...calls.flatMap((call) => this.#readCall(call, time))];
-    if (known === undefined) this.#lastMessage = text === undefined || announcesCall(text, countOf(tokens, 'output')) ? undefined : { time, text };
+    if (known === undefined) {
+      this.#lastMessage =
+        text === undefined || announcesCall(text, countOf(tokens, 'output'))
+          ? undefined
+          : { time, text };
+    }
     return steps;
   }
 
   #readCall(call: JsonValue, time: number): readonly TranscriptStep[] {
-    const [id, name, status] = [ownString(call, 'id'), ownString(call, 'name'), ownString(call, 'status')];
+    const [id, name, status] = [
+      ownString(call, 'id'),
+      ownString(call, 'name'),
+      ownString(call, 'status'),
+    ];
     if (id === undefined || name === undefined || this.#calls.has(id)) return [];
     this.#calls.set(id, true);
     this.#lastMessage = undefined;
@@ -158,35 +237,64 @@ class Reader implements TranscriptReader {
     if (status === 'cancelled') return [start];
     const [result] = [own(call, 'result')].flat();
     const response = own(own(result, 'functionResponse'), 'response');
-    const error = status === 'error' ? { error: { message: ownString(response, 'error') ?? '' } } : {};
+    const error =
+      status === 'error' ? { error: { message: ownString(response, 'error') ?? '' } } : {};
     const endedAt = timeOf(call) || time;
-    return [start, this.#step(`result ${id}`, endedAt, 'AfterTool', { ...tool, tool_response: { llmContent: own(response, 'output') ?? null, ...error } })];
+    return [
+      start,
+      this.#step(`result ${id}`, endedAt, 'AfterTool', {
+        ...tool,
+        tool_response: { llmContent: own(response, 'output') ?? null, ...error },
+      }),
+    ];
   }
 
-  /** Steps with the same `id` count once. `event` replaces the mapping of `hook`, so `hook` can be a name of our own, such as `Answer`. */
-  #step(id: string, time: number, hook: string, members: object, event?: HookEvent): TranscriptStep {
-    return transcriptStep(id, time, { session_id: this.#session, hook_event_name: hook, run: this.#run, ...members }, event);
+  /**
+   * Steps with the same `id` count once. `event` replaces the mapping of `hook`, so `hook` can be a
+   * name of our own, such as `Answer`.
+   */
+  #step(
+    id: string,
+    time: number,
+    hook: string,
+    members: object,
+    event?: HookEvent,
+  ): TranscriptStep {
+    return transcriptStep(
+      id,
+      time,
+      { session_id: this.#session, hook_event_name: hook, run: this.#run, ...members },
+      event,
+    );
   }
 }
 
 /**
- * Returns whether a message came with a call that is not in its record. The agent writes a call only after the call has ended, so a killed agent
- * leaves it out. The only trace is that the model wrote more tokens than the message needs.
+ * Returns whether a message came with a call that is not in its record. The agent writes a call
+ * only after the call has ended, so a killed agent leaves it out. The only trace is that the model
+ * wrote more tokens than the message needs.
  */
 function announcesCall(text: string, outputTokens: number): boolean {
   // In any language, a token has at least one byte. So the text alone cannot have this many tokens.
   if (outputTokens > utf8Length(text) + 2 * CALL_TOKENS) return true;
-  // The average is only a guess, so the message must also be a single line that announces an action.
-  return outputTokens > text.length / TOKEN_CHARS + CALL_TOKENS && !text.trim().includes('\n') && ANNOUNCEMENT.test(text);
+  // The average is only a guess, so the message must also be a single line that announces an
+  // action.
+  return (
+    outputTokens > text.length / TOKEN_CHARS + CALL_TOKENS &&
+    !text.trim().includes('\n') &&
+    ANNOUNCEMENT.test(text)
+  );
 }
 
-/** A longer message is cut off. It is then invalid JSON, and counts as a line of an unknown form. */
+/**
+ * A longer message is cut off. It is then invalid JSON, and counts as a line of an unknown form.
+ */
 const MAX_MESSAGE_CHARS = 8_388_608;
 const SESSION = /^ {2}("sessionId": ".*"),$/;
 
 /**
- * Reads a transcript of older versions: one JSON document, indented by two spaces. Each message has the form of one line of later versions,
- * so the reader `lines` gets the messages one by one.
+ * Reads a transcript of older versions: one JSON document, indented by two spaces. Each message has
+ * the form of one line of later versions, so the reader `lines` gets the messages one by one.
  */
 function documentReader(lines: TranscriptReader): TranscriptReader {
   let message: string | undefined;

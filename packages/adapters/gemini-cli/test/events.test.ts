@@ -6,15 +6,23 @@ import { expect, it } from 'vitest';
 import { adapter } from '../src/index.js';
 import { recorded } from './support.js';
 
-// After a change on purpose, record the Events again with `npx vitest run --project adapter-gemini-cli events -u`, and read the difference.
+// After a change on purpose, record the Events again with `npx vitest run --project
+// adapter-gemini-cli events -u`, and read the difference.
 
-const linesOf = (file: string): string[] => readFileSync(new URL(file, import.meta.url), 'utf8').trim().split('\n');
+const linesOf = (file: string): string[] =>
+  readFileSync(new URL(file, import.meta.url), 'utf8')
+    .trim()
+    .split('\n');
 
 it('the adapter makes exactly the recorded Events of each hook call, at each capture level', async () => {
   const made = linesOf('calls.jsonl').map((line) => JSON.parse(line) as RecordedCall);
-  await expect(describeHookEvents(adapter.create, [...recorded, ...made])).toMatchFileSnapshot('events.txt');
+  await expect(describeHookEvents(adapter.create, [...recorded, ...made])).toMatchFileSnapshot(
+    'events.txt',
+  );
 });
 
 it('the adapter accepts the calls in a spool of record version 2, and makes the same Events of them', async () => {
-  await expect(describeRecordEvents(adapter.create, linesOf('spool-2.jsonl'))).toMatchFileSnapshot('spool-2.events.txt');
+  await expect(describeRecordEvents(adapter.create, linesOf('spool-2.jsonl'))).toMatchFileSnapshot(
+    'spool-2.events.txt',
+  );
 });

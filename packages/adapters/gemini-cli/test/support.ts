@@ -13,14 +13,22 @@ export interface Recorded {
   readonly payload: Readonly<Record<string, unknown>>;
 }
 
-/** Hook calls of four recorded sessions: tool success, tool failure, permission granted, permission denied. */
-export const recorded: readonly Recorded[] = readFileSync(fileURLToPath(new URL('../recordings/sessions.jsonl', import.meta.url)), 'utf8')
+/**
+ * Hook calls of four recorded sessions: tool success, tool failure, permission granted, permission
+ * denied.
+ */
+export const recorded: readonly Recorded[] = readFileSync(
+  fileURLToPath(new URL('../recordings/sessions.jsonl', import.meta.url)),
+  'utf8',
+)
   .trim()
   .split('\n')
   .map((line) => JSON.parse(line) as Recorded);
 
 /** The calls of one recorded session after the other. */
-export const sessions: readonly (readonly Recorded[])[] = [...Map.groupBy(recorded, ({ payload }) => payload.session_id).values()];
+export const sessions: readonly (readonly Recorded[])[] = [
+  ...Map.groupBy(recorded, ({ payload }) => payload.session_id).values(),
+];
 
 export const LEVELS = ['none', 'metadata', 'redacted', 'full'] as const;
 
@@ -44,7 +52,9 @@ export function testAdapter(options: Partial<AdapterOptions> = {}): HookAdapter 
 /** Calls hooks of session `s1`. Returns the Events of each. */
 export function feeder(tested: HookAdapter = testAdapter(), session = 's1') {
   return (hook: string, members: Record<string, unknown> = {}): AepEvent[] =>
-    tested.handle({ session_id: session, hook_event_name: hook, ...members }).map(({ event }) => event);
+    tested
+      .handle({ session_id: session, hook_event_name: hook, ...members })
+      .map(({ event }) => event);
 }
 
 export function types(events: readonly AepEvent[]): string[] {
@@ -55,7 +65,9 @@ export function data(event: AepEvent | undefined): JsonObject {
   return event?.data ?? {};
 }
 
-/** Everything there is to check about the Events of a whole stream; gives the codes of the warnings. */
+/**
+ * Everything there is to check about the Events of a whole stream; gives the codes of the warnings.
+ */
 export function expectValid(events: readonly AepEvent[]): string[] {
   const validator = new StreamValidator();
   const warnings: string[] = [];

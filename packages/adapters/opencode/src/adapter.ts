@@ -22,7 +22,8 @@ export const AGENT = 'opencode';
 export const coverage: Coverage = {
   recordedVersion: '1.18.33',
   partly: {
-    tokens: 'OpenCode reports no tokens for the title of a session, or for a request that you interrupt.',
+    tokens:
+      'OpenCode reports no tokens for the title of a session, or for a request that you interrupt.',
   },
   missing: {},
 };
@@ -34,7 +35,8 @@ export const hookSettings: HookSettings = {
   folder: '.config/opencode',
   file: '.config/opencode/plugin/aepkit.js',
   projectFile: '.opencode/plugin/aepkit.js',
-  // JavaScript for a plugin that does nothing. If aepkit was removed but the plugin file remains, that file exports this plugin instead.
+  // JavaScript for a plugin that does nothing. If aepkit was removed but the plugin file remains,
+  // that file exports this plugin instead.
   emptyPlugin: '(async () => ({}))',
 };
 
@@ -47,38 +49,57 @@ export const adapter: AdapterDefinition = defineAdapter({
   namedRuns: true,
   hooks: {
     ...common.hooks,
-    PermissionRequest: (call) => permissionRequest(commonTool(call), call.text('what'), call.text('why')),
+    PermissionRequest: (call) =>
+      permissionRequest(commonTool(call), call.text('what'), call.text('why')),
     Question: (call) => ({
       type: 'attention.requested',
       tool: commonTool(call),
       prompt: `${AGENT} asks a question`,
-      data: { kind: 'form', prompt: ownString(questionsOf(call)[0], 'question'), fields: questionFields({ questions: questionsOf(call) }) },
+      data: {
+        kind: 'form',
+        prompt: ownString(questionsOf(call)[0], 'question'),
+        fields: questionFields({ questions: questionsOf(call) }),
+      },
     }),
   },
   // `meanwhile`: the terminal asks at the same time as aepkit, and the first answer counts.
   questions: {
     PermissionRequest: {
       terminal: 'meanwhile',
-      reply: (call, { behavior, message }) => reply(call, behavior === 'allow' ? { reply: 'once' } : { reply: 'reject', message }),
+      reply: (call, { behavior, message }) =>
+        reply(call, behavior === 'allow' ? { reply: 'once' } : { reply: 'reject', message }),
     },
     Question: { terminal: 'meanwhile', reply: replyToQuestion },
   },
 });
 
-/** Returns the questions for `questionFields`, which reads `multiSelect` where OpenCode writes `multiple`. */
+/**
+ * Returns the questions for `questionFields`, which reads `multiSelect` where OpenCode writes
+ * `multiple`.
+ */
 function questionsOf(call: HookCall): readonly JsonObject[] {
-  return objects(call.value('questions')).map((question) => ({ ...question, multiSelect: question.multiple === true }));
+  return objects(call.value('questions')).map((question) => ({
+    ...question,
+    multiSelect: question.multiple === true,
+  }));
 }
 
 /**
- * OpenCode takes a list of labels for each question. In `values`, the id of a question or a choice is its position, counted from 1.
- * An answer that is not the id of a choice is free text, and stays as it is.
+ * OpenCode takes a list of labels for each question. In `values`, the id of a question or a choice
+ * is its position, counted from 1. An answer that is not the id of a choice is free text, and stays
+ * as it is.
  */
 function replyToQuestion(call: HookCall, { values }: Decision): string | undefined {
   if (values === undefined) return undefined;
   const answers = questionsOf(call).map(({ options }, index) => {
     const chosen = [own(values, String(index + 1)) ?? []].flat();
-    return chosen.map((answer) => ownString(objects(options).find((_, position) => String(position + 1) === answer), 'label') ?? answer);
+    return chosen.map(
+      (answer) =>
+        ownString(
+          objects(options).find((_, position) => String(position + 1) === answer),
+          'label',
+        ) ?? answer,
+    );
   });
   return reply(call, { answers });
 }

@@ -6,27 +6,44 @@ import { endAnswer, endTool, noteError, textIn } from './messages.js';
 
 /** Maximum number of sessions, prompts, requests and answers that the plugin remembers, each. */
 const MAX_ITEMS = 1000;
-/** Types of events that are not reported as unknown, because they repeat what other events say. If such a type has a handler, the handler still runs. */
+/**
+ * Types of events that are not reported as unknown, because they repeat what other events say. If
+ * such a type has a handler, the handler still runs.
+ */
 const IGNORED = /^(?:message\.|todo\.|session\.(?:created|updated|status|diff)$)/;
 
 /** Object that OpenCode passes to a plugin. */
 export interface PluginInput {
   readonly directory: string;
-  /** We use the private `_client`, because the public methods cannot answer questions, or say why a call is denied. */
-  readonly client: { readonly _client: { post(request: { readonly url: string; readonly body: unknown }): unknown } };
+  /**
+   * We use the private `_client`, because the public methods cannot answer questions, or say why a
+   * call is denied.
+   */
+  readonly client: {
+    readonly _client: { post(request: { readonly url: string; readonly body: unknown }): unknown };
+  };
 }
 
 /** Handlers of a plugin, by the name of the hook. */
-export type PluginHooks = Readonly<Record<string, (input?: unknown, output?: unknown) => Promise<void>>>;
+export type PluginHooks = Readonly<
+  Record<string, (input?: unknown, output?: unknown) => Promise<void>>
+>;
 
-/** Creates the plugin that OpenCode loads. It does not use `chat.params` and `chat.headers`, which contain the key of the provider. */
+/**
+ * Creates the plugin that OpenCode loads. It does not use `chat.params` and `chat.headers`, which
+ * contain the key of the provider.
+ */
 export function createPlugin(host: PluginHost): (input: PluginInput) => Promise<PluginHooks> {
   return (input) => {
     const project = new Project(host, input);
     const stopReplies = host.onReply((reply) => project.reply(reply));
     return Promise.resolve({
-      'chat.message': host.guard((_, output) => project.prompt(own(output, 'message'), own(output, 'parts'))),
-      'tool.execute.before': host.guard((call, output) => project.startTool(call, own(output, 'args'))),
+      'chat.message': host.guard((_, output) =>
+        project.prompt(own(output, 'message'), own(output, 'parts')),
+      ),
+      'tool.execute.before': host.guard((call, output) =>
+        project.startTool(call, own(output, 'args')),
+      ),
       event: host.guard((given) => project.event(own(given, 'event'))),
       dispose: host.guard(() => {
         stopReplies();
@@ -37,7 +54,10 @@ export function createPlugin(host: PluginHost): (input: PluginInput) => Promise<
   };
 }
 
-/** A session of OpenCode. A helper has its own session, but reports to the session that started the helper. */
+/**
+ * A session of OpenCode. A helper has its own session, but reports to the session that started the
+ * helper.
+ */
 interface Session {
   readonly calls: SessionCalls;
   readonly helper?: string;
@@ -68,13 +88,16 @@ class Project {
     'message.part.updated': (session, data) => this.#readPart(session, own(data, 'part')),
     'message.updated': (session, data) => this.#readMessage(session, own(data, 'info')),
     'permission.asked': ({ calls }, data) => this.#askPermission(calls, data),
-    'permission.replied': ({ calls }, data) => this.#answered(calls, data, { allowed: ownString(data, 'reply') !== 'reject' }),
-    'question.asked': ({ calls }, data) => this.#ask(calls, data, 'question', { questions: own(data, 'questions') }),
+    'permission.replied': ({ calls }, data) =>
+      this.#answered(calls, data, { allowed: ownString(data, 'reply') !== 'reject' }),
+    'question.asked': ({ calls }, data) =>
+      this.#ask(calls, data, 'question', { questions: own(data, 'questions') }),
     'question.replied': ({ calls }, data) => this.#answered(calls, data, { allowed: true }),
     'question.rejected': ({ calls }, data) => this.#answered(calls, data, { allowed: false }),
     'session.error': ({ calls }, data) => noteError(calls, own(data, 'error')),
     'session.compacted': ({ calls }) => calls.report('PostCompact'),
-    'session.idle': ({ calls, helper }) => (helper === undefined ? calls.endTurn() : calls.report('SubagentStop')),
+    'session.idle': ({ calls, helper }) =>
+      helper === undefined ? calls.endTurn() : calls.report('SubagentStop'),
   };
 
   constructor(host: PluginHost, input: PluginInput) {
@@ -86,17 +109,21 @@ class Project {
     const id = ownString(message, 'id');
     const name = ownString(message, 'sessionID');
     if (id === undefined || name === undefined) return;
-    // A session starts with its first prompt in this process, because no event says that a session is resumed.
-    const { calls, helper } = this.#session(name) ?? this.#start(name, ownString(own(message, 'model'), 'modelID'));
-    if (helper !== undefined) calls.report('SubagentStart', { agent_type: ownString(message, 'agent') });
-    else if (calls.isWorking) this.#queued.set(id, textIn(parts) ?? '');
+    // A session starts with its first prompt in this process, because no event says that a session
+    // is resumed.
+    const { calls, helper } =
+      this.#session(name) ?? this.#start(name, ownString(own(message, 'model'), 'modelID'));
+    if (helper !== undefined) {
+      calls.report('SubagentStart', { agent_type: ownString(message, 'agent') });
+    } else if (calls.isWorking) this.#queued.set(id, textIn(parts) ?? '');
     else calls.startTurn(id, textIn(parts));
   }
 
   startTool(call: unknown, input: JsonValue | undefined): void {
     const [session, tool] = [ownString(call, 'sessionID'), ownString(call, 'tool')];
     this.#session(session)?.calls.startCall(ownString(call, 'callID'), tool, input);
-    // With `task_id`, the agent continues a helper. Another process may have started that helper, so it can be unknown here.
+    // With `task_id`, the agent continues a helper. Another process may have started that helper,
+    // so it can be unknown here.
     if (tool === 'task') this.#addHelper(ownString(input, 'task_id'), session);
   }
 
@@ -104,21 +131,26 @@ class Project {
     const type = ownString(event, 'type') ?? '';
     const data = own(event, 'properties');
     const item = own(data, 'part') ?? own(data, 'info');
-    if (type === 'session.created') this.#addHelper(ownString(item, 'id'), ownString(item, 'parentID'));
+    if (type === 'session.created') {
+      this.#addHelper(ownString(item, 'id'), ownString(item, 'parentID'));
+    }
     // Older versions do not call `dispose`.
     if (type === 'server.instance.disposed') this.end();
     const name = ownString(data, 'sessionID') ?? ownString(item, 'sessionID');
     const session = this.#session(name);
     if (session === undefined) return;
     if (Object.hasOwn(this.#handlers, type)) this.#handlers[type]?.(session, data);
-    // Report an unknown type once, and without its data. It may come for each word, or contain a secret.
+    // Report an unknown type once, and without its data. It may come for each word, or contain a
+    // secret.
     else if (!IGNORED.test(type) && this.#isNew(`${name} ${type}`)) session.calls.report(type);
   }
 
   /** Passes on an answer that a person gave in aepkit, unless the terminal was first. */
   reply(reply: JsonValue): unknown {
     const request = this.#requests.get(ownString(reply, 'request') ?? '');
-    return request && this.#input.client._client.post({ url: request.url, body: own(reply, 'body') });
+    return (
+      request && this.#input.client._client.post({ url: request.url, body: own(reply, 'body') })
+    );
   }
 
   end(): void {
@@ -130,7 +162,10 @@ class Project {
     this.#sessions.clear();
   }
 
-  /** Returns a session that has had a prompt. Helpers share `calls` with their parent, so this also sets the time and the helper for the next report. */
+  /**
+   * Returns a session that has had a prompt. Helpers share `calls` with their parent, so this also
+   * sets the time and the helper for the next report.
+   */
   #session(name: string | undefined): Session | undefined {
     const session = this.#sessions.get(name ?? '');
     session?.calls.at(this.#host.now(), session.helper);
@@ -140,18 +175,23 @@ class Project {
   #start(name: string, model: string | undefined): Session {
     const session = { calls: this.#host.session(name) };
     this.#sessions.set(name, session);
-    session.calls.at(this.#host.now()).report('SessionStart', { cwd: this.#input.directory, model });
+    session.calls
+      .at(this.#host.now())
+      .report('SessionStart', { cwd: this.#input.directory, model });
     return session;
   }
 
   #addHelper(helper: string | undefined, parent: string | undefined): void {
     const calls = this.#session(parent)?.calls;
-    if (helper !== undefined && calls !== undefined && !this.#sessions.has(helper)) this.#sessions.set(helper, { calls, helper });
+    if (helper !== undefined && calls !== undefined && !this.#sessions.has(helper)) {
+      this.#sessions.set(helper, { calls, helper });
+    }
   }
 
   #readPart(session: Session, part: unknown): void {
     if (ownString(part, 'type') === 'tool') endTool(session.calls, part);
-    // Only the parts of an answer have a time. Those of a prompt must not count as text of the model.
+    // Only the parts of an answer have a time. Those of a prompt must not count as text of the
+    // model.
     else if (own(part, 'time') !== undefined) session.text = textIn([part]) ?? session.text;
   }
 
@@ -163,27 +203,47 @@ class Project {
       session.calls.steer(turn, this.#queued.get(turn));
       this.#queued.delete(turn);
     }
-    if (countOf(own(info, 'time'), 'completed') === 0 || !this.#isNew(ownString(info, 'id') ?? '')) return;
+    if (
+      countOf(own(info, 'time'), 'completed') === 0 ||
+      !this.#isNew(ownString(info, 'id') ?? '')
+    ) {
+      return;
+    }
     endAnswer(session.calls, info, session.text);
     session.text = undefined;
   }
 
   #askPermission(calls: SessionCalls, data: unknown): void {
     const command = ownString(own(data, 'metadata'), 'command');
-    const patterns = [own(data, 'patterns')].flat().filter((pattern) => typeof pattern === 'string');
+    const patterns = [own(data, 'patterns')]
+      .flat()
+      .filter((pattern) => typeof pattern === 'string');
     const permission = ownString(data, 'permission');
-    // The name of the permission serves as the reason. `bash` would only repeat the name of the tool.
+    // The name of the permission serves as the reason. `bash` would only repeat the name of the
+    // tool.
     const why = permission === 'bash' ? undefined : permission?.replaceAll('_', ' ');
     this.#ask(calls, data, 'permission', { what: command ?? patterns.join('\n'), why });
   }
 
-  #ask(calls: SessionCalls, data: unknown, kind: 'permission' | 'question', members: Record<string, JsonValue | undefined>): void {
+  #ask(
+    calls: SessionCalls,
+    data: unknown,
+    kind: 'permission' | 'question',
+    members: Record<string, JsonValue | undefined>,
+  ): void {
     const id = ownString(data, 'id');
     if (id === undefined) return;
     const url = `/${kind}/${encodeURIComponent(id)}/reply`;
-    const request = { url, call: ownString(own(data, 'tool'), 'callID'), name: ownString(data, 'permission') ?? kind };
+    const request = {
+      url,
+      call: ownString(own(data, 'tool'), 'callID'),
+      name: ownString(data, 'permission') ?? kind,
+    };
     this.#requests.set(id, request);
-    reportRequest(calls, request, kind === 'permission' ? 'PermissionRequest' : 'Question', { request_id: id, ...members });
+    reportRequest(calls, request, kind === 'permission' ? 'PermissionRequest' : 'Question', {
+      request_id: id,
+      ...members,
+    });
   }
 
   #answered(calls: SessionCalls, data: unknown, answer: { readonly allowed: boolean }): void {
@@ -200,7 +260,15 @@ class Project {
   }
 }
 
-/** Reports a hook call about a request. Some requests have no tool call, such as the warning that the agent repeats itself. */
-function reportRequest(calls: SessionCalls, { call, name }: Request, hook: string, members: Record<string, JsonValue | undefined>): void {
+/**
+ * Reports a hook call about a request. Some requests have no tool call, such as the warning that
+ * the agent repeats itself.
+ */
+function reportRequest(
+  calls: SessionCalls,
+  { call, name }: Request,
+  hook: string,
+  members: Record<string, JsonValue | undefined>,
+): void {
   if (!calls.reportCall(call, hook, members)) calls.report(hook, { tool_name: name, ...members });
 }

@@ -1,17 +1,32 @@
-import { countOf, objects, own, ownString, type SessionCalls, type SessionHeader, sessionReader, type TranscriptFormat } from '@aepkit/emitter/hooks';
+import {
+  countOf,
+  objects,
+  own,
+  ownString,
+  type SessionCalls,
+  type SessionHeader,
+  sessionReader,
+  type TranscriptFormat,
+} from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 
 import { AGENT } from './adapter.js';
 import { endAnswer, endTool, textIn } from './messages.js';
 
-/** A row for each session without a parent. The others are helpers: `LINES` reads them with their parent. */
+/**
+ * A row for each session without a parent. The others are helpers: `LINES` reads them with their
+ * parent.
+ */
 const SESSIONS = `
   SELECT session.id, max(message.time_updated) AS modifiedAt, sum(octet_length(message.data)) AS bytes
   FROM session JOIN message ON message.session_id = session.id
   WHERE session.parent_id IS NULL
   GROUP BY session.id`;
 
-/** A line for each message of a session and its helpers. A forked session starts with copied messages. They are older than the session, and are left out. */
+/**
+ * A line for each message of a session and its helpers. A forked session starts with copied
+ * messages. They are older than the session, and are left out.
+ */
 const LINES = `
   WITH RECURSIVE
     root AS (SELECT id, directory, version, time_created FROM session WHERE id = ?),
@@ -53,13 +68,18 @@ function readMessage(calls: SessionCalls, line: JsonValue): boolean {
   const parts = objects(own(line, 'parts'));
   const text = textIn(parts);
   // Sets the time of the next report to `item.time[name]`.
-  const at = (item: unknown, name: string): SessionCalls => calls.at(countOf(own(item, 'time'), name), ownString(line, 'helper'));
+  const at = (item: unknown, name: string): SessionCalls =>
+    calls.at(countOf(own(item, 'time'), name), ownString(line, 'helper'));
   if (ownString(info, 'role') === 'user') {
     if (text !== undefined) at(info, 'created').startTurn(id, text);
     return true;
   }
   for (const part of parts.filter(({ type }) => type === 'tool')) {
-    at(part.state, 'start').startCall(ownString(part, 'callID'), ownString(part, 'tool'), own(part.state, 'input'));
+    at(part.state, 'start').startCall(
+      ownString(part, 'callID'),
+      ownString(part, 'tool'),
+      own(part.state, 'input'),
+    );
     endTool(at(part.state, 'end'), part);
   }
   if (countOf(own(info, 'time'), 'completed') > 0) endAnswer(at(info, 'completed'), info, text);

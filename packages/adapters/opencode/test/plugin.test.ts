@@ -11,7 +11,11 @@ const recorded = readRecording(new URL('../recordings/plugin.jsonl', import.meta
 async function play(lines: readonly RecordedLine[]) {
   const host = testHost(SessionCalls);
   const posts: unknown[] = [];
-  const start = () => createPlugin(host)({ directory: '/home/dev/project', client: { _client: { post: (request) => posts.push(request) } } });
+  const start = () =>
+    createPlugin(host)({
+      directory: '/home/dev/project',
+      client: { _client: { post: (request) => posts.push(request) } },
+    });
   let hooks = await start();
   const text = await host.play(lines, async ({ hook, payload }) => {
     await hooks[hook]?.(hook === 'event' ? { event: payload } : payload.input, payload.output);
@@ -20,9 +24,16 @@ async function play(lines: readonly RecordedLine[]) {
   return { host, posts, text, names: host.sent.map(({ hook }) => hook) };
 }
 
-const until = (type: string): RecordedLine[] => recorded.slice(0, recorded.findIndex(({ payload }) => payload.type === type) + 1);
-const event = (type: string, properties: JsonObject = {}): RecordedLine => ({ hook: 'event', payload: { type, properties: { sessionID: 's', ...properties } } });
-const prompt = (id: string): RecordedLine => ({ hook: 'chat.message', payload: { output: { message: { id, sessionID: 's' }, parts: [] } } });
+const until = (type: string): RecordedLine[] =>
+  recorded.slice(0, recorded.findIndex(({ payload }) => payload.type === type) + 1);
+const event = (type: string, properties: JsonObject = {}): RecordedLine => ({
+  hook: 'event',
+  payload: { type, properties: { sessionID: 's', ...properties } },
+});
+const prompt = (id: string): RecordedLine => ({
+  hook: 'chat.message',
+  payload: { output: { message: { id, sessionID: 's' }, parts: [] } },
+});
 
 it('the plugin turns what OpenCode gave it into the recorded hook calls', async () => {
   await expect((await play(recorded)).text).toMatchFileSnapshot('../recordings/sessions.jsonl');
@@ -33,7 +44,11 @@ it.each<[string, Decision, object]>([
   ['permission', { behavior: 'deny', message: 'not now' }, { reply: 'reject', message: 'not now' }],
   ['question', { behavior: 'allow', values: { 1: '2' } }, { answers: [['Blue']] }],
   ['question', { behavior: 'allow', values: { 1: '2.0' } }, { answers: [['2.0']] }],
-  ['question', { behavior: 'allow', values: { 1: ['1', 'Green'] } }, { answers: [['Red', 'Green']] }],
+  [
+    'question',
+    { behavior: 'allow', values: { 1: ['1', 'Green'] } },
+    { answers: [['Red', 'Green']] },
+  ],
 ])('the plugin answers a %s of OpenCode with %j', async (kind, decision, body) => {
   const { host, posts } = await play(until(`${kind}.asked`));
   const asked = host.sent.at(-1)?.payload;
@@ -43,14 +58,19 @@ it.each<[string, Decision, object]>([
 
 it('the plugin drops an answer if the terminal was first', async () => {
   const { host, posts } = await play(until('permission.replied'));
-  host.reply(JSON.parse(adapter.reply(host.sent.at(-2)?.payload, { behavior: 'allow' })) as JsonObject);
+  host.reply(
+    JSON.parse(adapter.reply(host.sent.at(-2)?.payload, { behavior: 'allow' })) as JsonObject,
+  );
   expect(posts).toEqual([]);
 });
 
 it('a prompt that is typed during a turn starts the next one when the model reads it', async () => {
   const typed = [prompt('a'), prompt('b')];
   expect((await play(typed)).names).toEqual(['SessionStart', 'UserPromptSubmit']);
-  const { names } = await play([...typed, event('message.updated', { info: { role: 'assistant', parentID: 'b' } })]);
+  const { names } = await play([
+    ...typed,
+    event('message.updated', { info: { role: 'assistant', parentID: 'b' } }),
+  ]);
   expect(names.slice(2)).toEqual(['Stop', 'UserPromptSubmit']);
 });
 
@@ -62,6 +82,10 @@ it('the plugin reports an unknown event once, without its content', async () => 
 });
 
 it('a session of an older version ends with its instance, once', async () => {
-  const { names } = await play([prompt('a'), event('server.instance.disposed'), event('server.instance.disposed')]);
+  const { names } = await play([
+    prompt('a'),
+    event('server.instance.disposed'),
+    event('server.instance.disposed'),
+  ]);
   expect(names.slice(2)).toEqual(['Interrupt', 'SessionEnd']);
 });

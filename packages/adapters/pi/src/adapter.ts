@@ -1,4 +1,10 @@
-import { type AdapterDefinition, commonSpec, type Coverage, defineAdapter, type HookSettings } from '@aepkit/emitter/hooks';
+import {
+  type AdapterDefinition,
+  commonSpec,
+  type Coverage,
+  defineAdapter,
+  type HookSettings,
+} from '@aepkit/emitter/hooks';
 
 /** Name of the agent on every Event, and in its own Event types: `x.pi.…`. */
 export const AGENT = 'pi';
@@ -8,7 +14,8 @@ export const coverage: Coverage = {
   recordedVersion: '0.73.1',
   partly: {},
   missing: {
-    permissions: 'pi never asks for permission. If one of its extensions asks, the session still shows as working.',
+    permissions:
+      'pi never asks for permission. If one of its extensions asks, the session still shows as working.',
     answers: 'Answer questions of extensions in the terminal.',
     helpers: 'pi has no helpers. If an extension starts pi again, that is a session of its own.',
   },
@@ -21,9 +28,13 @@ export const hookSettings: HookSettings = {
   folderVariable: 'PI_CODING_AGENT_DIR',
   file: '.pi/agent/extensions/aepkit.js',
   projectFile: '.pi/extensions/aepkit.js',
-  // JavaScript for a plugin that does nothing. The installed `aepkit.js` exports this plugin if aepkit was removed.
+  // JavaScript for a plugin that does nothing. The installed `aepkit.js` exports this plugin if
+  // aepkit was removed.
   emptyPlugin: '(() => {})',
 };
 
-/** Turns the hook calls of our extension for pi into Events. `namedRuns`: a hook call belongs to the turn that it names, even if another turn is open. */
+/**
+ * Turns the hook calls of our extension for pi into Events. `namedRuns`: a hook call belongs to the
+ * turn that it names, even if another turn is open.
+ */
 export const adapter: AdapterDefinition = defineAdapter({ ...commonSpec(AGENT), namedRuns: true });

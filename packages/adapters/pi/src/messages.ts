@@ -1,7 +1,17 @@
 // Reads the messages of pi, both for the plugin and for transcripts.
-import { countOf, messageText, objects, own, ownString, type SessionCalls } from '@aepkit/emitter/hooks';
+import {
+  countOf,
+  messageText,
+  objects,
+  own,
+  ownString,
+  type SessionCalls,
+} from '@aepkit/emitter/hooks';
 
-/** Reports a complete message. Its timestamp serves as its id, because the plugin and the transcript share no other id. */
+/**
+ * Reports a complete message. Its timestamp serves as its id, because the plugin and the transcript
+ * share no other id.
+ */
 export function readMessage(calls: SessionCalls, message: unknown): void {
   const id = String(countOf(message, 'timestamp'));
   const text = messageText(own(message, 'content'));
@@ -11,11 +21,20 @@ export function readMessage(calls: SessionCalls, message: unknown): void {
   if (role === 'assistant') readAnswer(calls, message, id, text);
   if (role === 'toolResult') {
     const failure = text?.endsWith('Command aborted') === true ? 'unfinished' : 'failed';
-    calls.endCall(ownString(message, 'toolCallId'), own(message, 'isError') === true ? failure : 'completed', text);
+    calls.endCall(
+      ownString(message, 'toolCallId'),
+      own(message, 'isError') === true ? failure : 'completed',
+      text,
+    );
   }
 }
 
-function readAnswer(calls: SessionCalls, message: unknown, id: string, text: string | undefined): void {
+function readAnswer(
+  calls: SessionCalls,
+  message: unknown,
+  id: string,
+  text: string | undefined,
+): void {
   // After an error, pi can try again without a prompt.
   if (!calls.isWorking) calls.startTurn(id, undefined);
   const usage = own(message, 'usage');
@@ -23,7 +42,13 @@ function readAnswer(calls: SessionCalls, message: unknown, id: string, text: str
   const cacheWrite = countOf(usage, 'cacheWrite');
   // pi counts input without the cache. Our count includes it.
   const input = countOf(usage, 'input') + cacheRead + cacheWrite;
-  calls.usage(id, { model: ownString(message, 'model'), input, output: countOf(usage, 'output'), cacheRead, cacheWrite });
+  calls.usage(id, {
+    model: ownString(message, 'model'),
+    input,
+    output: countOf(usage, 'output'),
+    cacheRead,
+    cacheWrite,
+  });
 
   const reason = ownString(message, 'stopReason');
   const tools = objects(own(message, 'content')).filter(({ type }) => type === 'toolCall');
@@ -31,7 +56,9 @@ function readAnswer(calls: SessionCalls, message: unknown, id: string, text: str
   else if (reason === 'aborted') calls.unfinished();
   else if (tools.length === 0) calls.answered(text);
   else {
-    for (const tool of tools) calls.startCall(ownString(tool, 'id'), ownString(tool, 'name'), tool.arguments);
+    for (const tool of tools) {
+      calls.startCall(ownString(tool, 'id'), ownString(tool, 'name'), tool.arguments);
+    }
     // Only an answer with tool calls leaves the turn open.
     return;
   }

@@ -20,11 +20,15 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
   return host.guard((pi: ExtensionApi) => {
     let session: { readonly id: string; readonly calls: SessionCalls } | undefined;
     const current = (): SessionCalls | undefined => session?.calls.at(host.now());
-    const on = (name: string, handler: (event: unknown, context: ExtensionContext) => unknown): void => pi.on(name, host.guard(handler));
+    const on = (
+      name: string,
+      handler: (event: unknown, context: ExtensionContext) => unknown,
+    ): void => pi.on(name, host.guard(handler));
 
     on('message_end', (event, { sessionManager, cwd, model }) => {
       const id = sessionManager.getSessionId();
-      // A session starts with its first message, as pi's transcript does. Older versions of pi change sessions without `session_shutdown`.
+      // A session starts with its first message, as pi's transcript does. Older versions of pi
+      // change sessions without `session_shutdown`.
       if (session?.id !== id) {
         current()?.report('SessionEnd');
         session = { id, calls: host.session(id) };
@@ -34,7 +38,8 @@ export function createPlugin(host: PluginHost): (pi: ExtensionApi) => Promise<vo
     });
 
     on('agent_end', () => {
-      // If pi stops after a tool call, without a final answer, the turn is still open. If the turn has ended, these two calls do nothing.
+      // If pi stops after a tool call, without a final answer, the turn is still open. If the turn
+      // has ended, these two calls do nothing.
       current()?.answered();
       current()?.endTurn();
     });

@@ -1,4 +1,12 @@
-import { own, ownString, type SessionCalls, type SessionHeader, sessionReader, timeOf, type TranscriptFormat } from '@aepkit/emitter/hooks';
+import {
+  own,
+  ownString,
+  type SessionCalls,
+  type SessionHeader,
+  sessionReader,
+  timeOf,
+  type TranscriptFormat,
+} from '@aepkit/emitter/hooks';
 import type { JsonValue } from '@aepkit/envelope';
 
 import { AGENT } from './adapter.js';
@@ -12,7 +20,11 @@ export const transcript: TranscriptFormat = {
 };
 
 function headerOf(line: JsonValue): SessionHeader {
-  return { session: ownString(line, 'type') === 'session' ? ownString(line, 'id') : undefined, time: timeOf(line), cwd: ownString(line, 'cwd') };
+  return {
+    session: ownString(line, 'type') === 'session' ? ownString(line, 'id') : undefined,
+    time: timeOf(line),
+    cwd: ownString(line, 'cwd'),
+  };
 }
 
 /** Reports what a line means. Returns false if its form is unknown. */
@@ -20,7 +32,8 @@ function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): 
   const type = ownString(line, 'type');
   const time = timeOf(line);
   if (type === undefined || Number.isNaN(time)) return false;
-  // A forked session starts with lines that pi has copied from the original session. They are older than the header, and are left out.
+  // A forked session starts with lines that pi has copied from the original session. They are older
+  // than the header, and are left out.
   if (time < header.time) return true;
   if (type === 'message') readMessage(calls.at(time), own(line, 'message'));
   // The time serves as an id, so that two compactions after the same prompt both count.

@@ -9,35 +9,53 @@ import { transcript } from '../src/transcript.js';
 async function play(lines: readonly RecordedLine[]) {
   const host = testHost(SessionCalls);
   const handlers = new Map<string, Parameters<ExtensionApi['on']>[1]>();
-  const start = () => createPlugin(host)({ on: (name, handler) => void handlers.set(name, handler) });
+  const start = () =>
+    createPlugin(host)({ on: (name, handler) => void handlers.set(name, handler) });
   await start();
   const text = await host.play(lines, async ({ hook, payload, context = { session: 's' } }) => {
-    await handlers.get(hook)?.(payload, { cwd: context.cwd as string, sessionManager: { getSessionId: () => context.session as string } });
+    await handlers.get(hook)?.(payload, {
+      cwd: context.cwd as string,
+      sessionManager: { getSessionId: () => context.session as string },
+    });
     if (hook === 'session_shutdown') await start();
   });
   return { text, names: host.sent.map(({ hook }) => hook) };
 }
 
-const message = (role: string, members: JsonObject = {}): RecordedLine => ({ hook: 'message_end', payload: { message: { role, ...members } } });
+const message = (role: string, members: JsonObject = {}): RecordedLine => ({
+  hook: 'message_end',
+  payload: { message: { role, ...members } },
+});
 
 it('the extension turns what pi gave it into the recorded hook calls', async () => {
-  const { text } = await play(readRecording(new URL('../recordings/plugin.jsonl', import.meta.url)));
+  const { text } = await play(
+    readRecording(new URL('../recordings/plugin.jsonl', import.meta.url)),
+  );
   await expect(text).toMatchFileSnapshot('../recordings/sessions.jsonl');
 });
 
 it('a session does not stay failed if pi tries again and succeeds', async () => {
-  const { names } = await play([message('user'), message('assistant', { stopReason: 'error' }), message('assistant', { stopReason: 'stop' })]);
+  const { names } = await play([
+    message('user'),
+    message('assistant', { stopReason: 'error' }),
+    message('assistant', { stopReason: 'stop' }),
+  ]);
   expect(names.slice(2)).toEqual(['StopFailure', 'UserPromptSubmit', 'Stop']);
 });
 
 it('reloading the extensions does not end the session', async () => {
-  const { names } = await play([message('user'), { hook: 'session_shutdown', payload: { reason: 'reload' } }]);
+  const { names } = await play([
+    message('user'),
+    { hook: 'session_shutdown', payload: { reason: 'reload' } },
+  ]);
   expect(names).not.toContain('SessionEnd');
 });
 
 it('the transcript of a fork leaves out the messages that pi has copied', () => {
   const reader = transcript.createReader();
   reader.read('{"type":"session","id":"s","timestamp":"2026-01-02T00:00:00Z"}');
-  const stepsOn = (day: string) => reader.read(`{"type":"message","timestamp":"${day}T00:00:00Z","message":{"role":"user"}}`)?.length;
+  const stepsOn = (day: string) =>
+    reader.read(`{"type":"message","timestamp":"${day}T00:00:00Z","message":{"role":"user"}}`)
+      ?.length;
   expect([stepsOn('2026-01-01'), stepsOn('2026-01-03')]).toEqual([0, 1]);
 });

@@ -25,7 +25,8 @@ export const coverage: Coverage = {
   recordedVersion: '0.24.4',
   partly: {
     turns: 'With -p, Qwen Code reports neither an error of the model nor the end of the session.',
-    answers: 'To answer permission prompts in aepkit, install the hooks with --hold. Answer other questions in the terminal.',
+    answers:
+      'To answer permission prompts in aepkit, install the hooks with --hold. Answer other questions in the terminal.',
     past: 'Imported turns have the tokens of helpers, but not their calls.',
   },
   missing: {},
@@ -36,18 +37,25 @@ export const hookSettings: HookSettings = {
   title: 'Qwen Code',
   file: '.qwen/settings.json',
   folderVariable: 'QWEN_HOME',
-  // Milliseconds work in old and new versions. Newer ones count in seconds, but still read numbers from 1000 on as milliseconds.
+  // Milliseconds work in old and new versions. Newer ones count in seconds, but still read numbers
+  // from 1000 on as milliseconds.
   timeoutUnitMs: 1,
   entry: { name: 'aepkit' },
   // The agent accepts comments in its settings, and skips an invalid entry.
   isLenient: true,
-  switchFiles: ({ folder, project }) => [`${folder}/settings.json`, ...(project === undefined ? [] : [`${project}/.qwen/settings.json`])],
+  switchFiles: ({ folder, project }) => [
+    `${folder}/settings.json`,
+    ...(project === undefined ? [] : [`${project}/.qwen/settings.json`]),
+  ],
   offSwitches: { disableAllHooks: true },
 };
 
 /** The tool whose permission prompt is a list of questions. */
 const QUESTION_TOOL = 'ask_user_question';
-/** Members of a tool's input that say what a call is about. A permission prompt shows the first one that the input has. */
+/**
+ * Members of a tool's input that say what a call is about. A permission prompt shows the first one
+ * that the input has.
+ */
 const SUMMARY_MEMBERS = ['command', 'file_path', 'url', 'path', 'plan', 'prompt'];
 
 const common = commonSpec(AGENT);
@@ -56,14 +64,33 @@ const common = commonSpec(AGENT);
 export const adapter: AdapterDefinition = defineAdapter({
   ...common,
   hooks: {
-    ...commonHooks(AGENT, 'SessionStart', 'SessionEnd', 'Stop', 'StopFailure', 'PostToolUse', 'SubagentStart', 'SubagentStop', 'PostCompact'),
+    ...commonHooks(
+      AGENT,
+      'SessionStart',
+      'SessionEnd',
+      'Stop',
+      'StopFailure',
+      'PostToolUse',
+      'SubagentStart',
+      'SubagentStop',
+      'PostCompact',
+    ),
     UserPromptSubmit: startTurn,
     // The agent calls this hook before `PreToolUse`, so the tool call has to start here.
-    PermissionRequest: (call) => [{ type: 'tool.requested', tool: commonTool(call) }, request(call)],
-    // The agent calls this hook only if the tool may run, so it means "allowed".
-    // The answer is dropped if nobody was asked. `tool.requested` is dropped if the call is already known.
-    PreToolUse: (call) => [permissionAnswer(commonTool(call), 'allow'), { type: 'tool.requested', tool: commonTool(call) }],
-    PostToolUseFailure: (call) => (call.flag('is_interrupt') ? common.hooks.Interrupt(call) : common.hooks.PostToolUseFailure(call)),
+    PermissionRequest: (call) => [
+      { type: 'tool.requested', tool: commonTool(call) },
+      request(call),
+    ],
+    // The agent calls this hook only if the tool may run, so it means "allowed". The answer is
+    // dropped if nobody was asked. `tool.requested` is dropped if the call is already known.
+    PreToolUse: (call) => [
+      permissionAnswer(commonTool(call), 'allow'),
+      { type: 'tool.requested', tool: commonTool(call) },
+    ],
+    PostToolUseFailure: (call) =>
+      call.flag('is_interrupt')
+        ? common.hooks.Interrupt(call)
+        : common.hooks.PostToolUseFailure(call),
     PostToolBatch: deniedCalls,
     Notification: notification,
   },
@@ -79,10 +106,15 @@ export const adapter: AdapterDefinition = defineAdapter({
   },
 });
 
-/** The agent also calls this hook, with an empty prompt, when it sends results of tools to the model. That starts no turn. */
+/**
+ * The agent also calls this hook, with an empty prompt, when it sends results of tools to the
+ * model. That starts no turn.
+ */
 function startTurn(call: HookCall): HookEvent | undefined {
   const prompt = call.text('submitted_prompt') ?? call.text('prompt');
-  return prompt === undefined ? undefined : { type: 'run.started', data: { trigger: 'user', prompt } };
+  return prompt === undefined
+    ? undefined
+    : { type: 'run.started', data: { trigger: 'user', prompt } };
 }
 
 function request(call: HookCall): HookEvent {
@@ -91,24 +123,47 @@ function request(call: HookCall): HookEvent {
   const fields = tool.name === QUESTION_TOOL ? questionFields(input) : [];
   if (fields.length > 0) {
     const prompt = ownString(objects(input?.questions)[0], 'question');
-    return { type: 'attention.requested', tool, prompt: `${AGENT} asks a question`, data: { kind: 'form', prompt, fields } };
+    return {
+      type: 'attention.requested',
+      tool,
+      prompt: `${AGENT} asks a question`,
+      data: { kind: 'form', prompt, fields },
+    };
   }
-  return permissionRequest(tool, firstString(input, ...SUMMARY_MEMBERS), ownString(input, 'description'));
+  return permissionRequest(
+    tool,
+    firstString(input, ...SUMMARY_MEMBERS),
+    ownString(input, 'description'),
+  );
 }
 
-/** No hook reports a denial. A call that has not started by the end of its batch counts as denied. */
+/**
+ * No hook reports a denial. A call that has not started by the end of its batch counts as denied.
+ */
 function deniedCalls(call: HookCall): readonly HookEvent[] {
   return objects(call.value('tool_calls'))
     .filter((item) => ownString(item.tool_response, 'execution_status') === 'not_started')
-    .map((item) => permissionAnswer({ name: ownString(item, 'tool_name') ?? 'unknown', input: item.tool_input ?? null }, 'deny'));
+    .map((item) =>
+      permissionAnswer(
+        { name: ownString(item, 'tool_name') ?? 'unknown', input: item.tool_input ?? null },
+        'deny',
+      ),
+    );
 }
 
 function notification(call: HookCall): HookEvent | undefined {
   const subject = call.token('notification_type');
   const message = call.text('message');
-  // `PermissionRequest` has already reported the prompt. `auth_success` comes at each start, and is not news.
+  // `PermissionRequest` has already reported the prompt. `auth_success` comes at each start, and is
+  // not news.
   if (subject === 'permission_prompt' || subject === 'auth_success') return undefined;
   if (subject !== 'idle_prompt') return { type: 'progress.status', subject, data: { message } };
   // `unless` leaves this request out if another one of the kind `input` is open.
-  return { type: 'attention.requested', subject, data: { kind: 'input', prompt: message }, unless: ['input'], outsideRun: true };
+  return {
+    type: 'attention.requested',
+    subject,
+    data: { kind: 'input', prompt: message },
+    unless: ['input'],
+    outsideRun: true,
+  };
 }

@@ -14,7 +14,10 @@ import type { JsonValue } from '@aepkit/envelope';
 
 import { AGENT } from './adapter.js';
 
-/** The transcripts of Qwen Code: a file for each session. The file also has the tokens of the session's helpers (subagents). */
+/**
+ * The transcripts of Qwen Code: a file for each session. The file also has the tokens of the
+ * session's helpers (subagents).
+ */
 export const transcript: TranscriptFormat = {
   folders: ['projects'],
   files: /^[^/]+\/chats\/[^/]+\.jsonl$/,
@@ -22,7 +25,12 @@ export const transcript: TranscriptFormat = {
 };
 
 function headerOf(line: JsonValue): SessionHeader {
-  return { session: ownString(line, 'sessionId'), time: timeOf(line), cwd: ownString(line, 'cwd'), version: ownString(line, 'version') };
+  return {
+    session: ownString(line, 'sessionId'),
+    time: timeOf(line),
+    cwd: ownString(line, 'cwd'),
+    version: ownString(line, 'version'),
+  };
 }
 
 /** Reports what a line means. Returns false if its form is unknown. */
@@ -39,12 +47,17 @@ function readLine(calls: SessionCalls, line: JsonValue): boolean {
       return true;
     case 'assistant':
       calls.answered(messageText(parts));
-      // `answered` has noted that the turn may end here. `startCall` takes that back, unless the part has no call.
-      for (const { functionCall: call } of parts) calls.startCall(ownString(call, 'id'), ownString(call, 'name'), own(call, 'args'));
+      // `answered` has noted that the turn may end here. `startCall` takes that back, unless the
+      // part has no call.
+      for (const { functionCall: call } of parts) {
+        calls.startCall(ownString(call, 'id'), ownString(call, 'name'), own(call, 'args'));
+      }
       if (parts.every(({ functionCall }) => functionCall === undefined)) calls.endTurn();
       return true;
     case 'tool_result':
-      for (const { functionResponse } of parts) readResult(calls, functionResponse, ownString(own(line, 'toolCallResult'), 'status'));
+      for (const { functionResponse } of parts) {
+        readResult(calls, functionResponse, ownString(own(line, 'toolCallResult'), 'status'));
+      }
       return true;
     case 'system':
       readRequest(calls, id, own(own(line, 'systemPayload'), 'uiEvent'));
@@ -60,17 +73,28 @@ function readResult(calls: SessionCalls, result: unknown, status: string | undef
   const error = ownString(response, 'error');
   if (status === 'cancelled') calls.endCall(id, 'unfinished');
   // The output gets the name that it has in a real hook call of Qwen Code: `llmContent`.
-  else if (error === undefined) calls.endCall(id, 'completed', { llmContent: own(response, 'output') ?? null });
-  else calls.endCall(id, 'failed', error);
+  else if (error === undefined) {
+    calls.endCall(id, 'completed', { llmContent: own(response, 'output') ?? null });
+  } else calls.endCall(id, 'failed', error);
 }
 
 /** The agent notes each request to a model, also those of helpers. */
 function readRequest(calls: SessionCalls, id: string, request: unknown): void {
   const name = ownString(request, 'event.name');
-  if (name === 'qwen-code.api_error') calls.failed(ownString(request, 'error_message'), ownString(request, 'error_type'));
+  if (name === 'qwen-code.api_error') {
+    calls.failed(ownString(request, 'error_message'), ownString(request, 'error_type'));
+  }
   if (name !== 'qwen-code.api_response') return;
   const input = countOf(request, 'input_token_count');
   // Providers differ in whether the output includes thoughts. The total always does.
-  const output = Math.max(countOf(request, 'output_token_count'), countOf(request, 'total_token_count') - input);
-  calls.usage(id, { model: ownString(request, 'model'), input, output, cacheRead: countOf(request, 'cached_content_token_count') });
+  const output = Math.max(
+    countOf(request, 'output_token_count'),
+    countOf(request, 'total_token_count') - input,
+  );
+  calls.usage(id, {
+    model: ownString(request, 'model'),
+    input,
+    output,
+    cacheRead: countOf(request, 'cached_content_token_count'),
+  });
 }

@@ -3,7 +3,11 @@ import { expect, it } from 'vitest';
 import { adapter } from '../src/index.js';
 
 const shell = (command: string) => ({ tool_name: 'run_shell_command', tool_input: { command } });
-const call = (hook: string, members: object) => ({ session_id: 's', hook_event_name: hook, ...members });
+const call = (hook: string, members: object) => ({
+  session_id: 's',
+  hook_event_name: hook,
+  ...members,
+});
 
 it('two prompts about the same tool each get their own answer, and each call counts once', () => {
   const qwen = adapter.create({ host: 'laptop' });
@@ -12,16 +16,25 @@ it('two prompts about the same tool each get their own answer, and each call cou
     call('PermissionRequest', shell('b')),
     call('PreToolUse', { ...shell('b'), tool_call_id: '2' }),
     call('PostToolUse', { ...shell('b'), tool_call_id: '2' }),
-    call('PostToolBatch', { tool_calls: [{ ...shell('a'), tool_response: { execution_status: 'not_started' } }] }),
+    call('PostToolBatch', {
+      tool_calls: [{ ...shell('a'), tool_response: { execution_status: 'not_started' } }],
+    }),
   ].flatMap((payload) => qwen.handle(payload).map(({ event }) => event));
   const all = (type: string) => events.filter((event) => event.type === type);
   const [a, b] = all('attention.requested').map(({ id }) => id);
-  expect(all('attention.answered').map(({ subject, data }) => [subject, data?.answer])).toEqual([[b, { option: 'allow' }], [a, { option: 'deny' }]]);
+  expect(all('attention.answered').map(({ subject, data }) => [subject, data?.answer])).toEqual([
+    [b, { option: 'allow' }],
+    [a, { option: 'deny' }],
+  ]);
   expect(all('tool.requested')).toHaveLength(2);
 });
 
 it('a hook can answer a permission prompt of Qwen Code, but not a question', () => {
   const decision = { behavior: 'deny', message: 'not now' } as const;
-  expect(JSON.parse(adapter.reply(call('PermissionRequest', shell('a')), decision))).toEqual({ hookSpecificOutput: { hookEventName: 'PermissionRequest', decision } });
-  expect(adapter.question(call('PermissionRequest', { tool_name: 'ask_user_question' }))).toBeUndefined();
+  expect(JSON.parse(adapter.reply(call('PermissionRequest', shell('a')), decision))).toEqual({
+    hookSpecificOutput: { hookEventName: 'PermissionRequest', decision },
+  });
+  expect(
+    adapter.question(call('PermissionRequest', { tool_name: 'ask_user_question' })),
+  ).toBeUndefined();
 });

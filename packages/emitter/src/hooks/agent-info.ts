@@ -1,8 +1,11 @@
-// Types with which an adapter describes its agent: how to install hooks, and what aepkit cannot see.
+// Types with which an adapter describes its agent: how to install hooks, and what aepkit cannot
+// see.
 /**
- * How an agent runs hooks: where its settings are, and what an entry looks like. Its adapter package exports one as `hookSettings`.
+ * How an agent runs hooks: where its settings are, and what an entry looks like. Its adapter
+ * package exports one as `hookSettings`.
  *
- * The usual form is `{ "hooks": { "NAME": [{ "hooks": [{ "type": "command", "command": "…", "timeout": 5 }] }] } }`.
+ * The usual form is `{ "hooks": { "NAME": [{ "hooks": [{ "type": "command", "command": "…",
+ * "timeout": 5 }] }] } }`.
  */
 export interface HookSettings {
   /** Name of the agent for people. */
@@ -11,36 +14,63 @@ export interface HookSettings {
   readonly file: string;
   /** Settings file in a project, if it differs. */
   readonly projectFile?: string;
-  /** The agent's own folder in the home folder. It contains `file`. Default: the folder of `file`. */
+  /**
+   * The agent's own folder in the home folder. It contains `file`. Default: the folder of `file`.
+   */
   readonly folder?: string;
   /**
-   * For an agent that loads plugins in place of hook commands: a plugin that does nothing, as JavaScript. `file` is then a module that aepkit writes.
-   * That module exports the plugin of the adapter, or the empty plugin if aepkit cannot be loaded.
+   * For an agent that loads plugins in place of hook commands: a plugin that does nothing, as
+   * JavaScript. `file` is then a module that aepkit writes. That module exports the plugin of the
+   * adapter, or the empty plugin if aepkit cannot be loaded.
    */
   readonly emptyPlugin?: string;
   /** Environment variable that names another folder for the settings of the user. */
   readonly folderVariable?: string;
-  /** Path of the settings folder inside the folder that `folderVariable` names. Default: that folder itself. */
+  /**
+   * Path of the settings folder inside the folder that `folderVariable` names. Default: that folder
+   * itself.
+   */
   readonly subfolder?: string;
   /** Unit of timeouts, in milliseconds. Default 1000. */
   readonly timeoutUnitMs?: 1 | 1000;
   /** Hooks that may take less time than others, with their longest timeout in seconds. */
   readonly maxTimeoutsS?: Readonly<Record<string, number>>;
-  /** Returns whether a person sits at the agent's terminal, by the environment of a hook. If not, the agent must not wait for an answer. Default: always. */
+  /**
+   * Returns whether a person sits at the agent's terminal, by the environment of a hook. If not,
+   * the agent must not wait for an answer. Default: always.
+   */
   readonly isAttended?: (env: Readonly<Record<string, string | undefined>>) => boolean;
-  /** Hooks of the adapter that are only installed on request, since they say little or come very often. */
+  /**
+   * Hooks of the adapter that are only installed on request, since they say little or come very
+   * often.
+   */
   readonly optionalHooks?: readonly string[];
-  /** Members to write beside `type`, `command` and `timeout` in each entry, such as `{ name: 'aepkit' }`. */
+  /**
+   * Members to write beside `type`, `command` and `timeout` in each entry, such as
+   * `{ name: 'aepkit' }`.
+   */
   readonly entry?: Readonly<Record<string, string>>;
-  /** Whether the agent accepts comments, and skips an invalid entry. Default: a comment or an invalid entry makes it ignore the whole file. */
+  /**
+   * Whether the agent accepts comments, and skips an invalid entry. Default: a comment or an
+   * invalid entry makes it ignore the whole file.
+   */
   readonly isLenient?: boolean;
   /** Whether a member with the value `null` counts as missing. Default: it is invalid. */
   readonly acceptsNull?: boolean;
-  /** Versions of the agent that ignore the whole file because of a hook that they do not know. Default: there are none. */
+  /**
+   * Versions of the agent that ignore the whole file because of a hook that they do not know.
+   * Default: there are none.
+   */
   readonly strictVersions?: StrictVersions;
-  /** Returns the files that can turn hooks off, in rising order of precedence. A path with `/` at the end is a folder of JSON files. Default: the settings file. */
+  /**
+   * Returns the files that can turn hooks off, in rising order of precedence. A path with `/` at
+   * the end is a folder of JSON files. Default: the settings file.
+   */
   readonly switchFiles?: (place: AgentPlace) => readonly string[];
-  /** Settings that turn all hooks off, with the value that does it: `{ 'hooks.enabled': false }`. The last of the `switchFiles` that has the setting counts. */
+  /**
+   * Settings that turn all hooks off, with the value that does it: `{ 'hooks.enabled': false }`.
+   * The last of the `switchFiles` that has the setting counts.
+   */
   readonly offSwitches?: Readonly<Record<string, boolean>>;
   /** Returns further reasons why the agent does not run the installed hooks, for people. */
   readonly problems?: (situation: HookSituation) => readonly string[];
@@ -70,8 +100,13 @@ export interface AgentPlace {
 export interface HookSituation {
   /** Content of the settings file. */
   readonly settings: Readonly<Record<string, unknown>>;
-  /** Returns the values that a setting such as `hooks.enabled` has in the {@link HookSettings.switchFiles}, in rising order of precedence. Also pass its former names. */
-  readonly valuesOf: (...names: readonly string[]) => readonly { readonly file: string; readonly value: unknown }[];
+  /**
+   * Returns the values that a setting such as `hooks.enabled` has in the
+   * {@link HookSettings.switchFiles}, in rising order of precedence. Also pass its former names.
+   */
+  readonly valuesOf: (
+    ...names: readonly string[]
+  ) => readonly { readonly file: string; readonly value: unknown }[];
   /** Path of the settings file, and the same path with symbolic links resolved. */
   readonly files: readonly string[];
   /** The installed hooks. */
@@ -93,10 +128,17 @@ export interface InstalledHook {
   readonly handler: number;
 }
 
-/** A kind of information that aepkit can have of an agent. `answers`: you can answer its permission prompts in aepkit. */
-export type Subject = 'turns' | 'calls' | 'outcomes' | 'helpers' | 'tokens' | 'permissions' | 'answers' | 'past';
+/**
+ * A kind of information that aepkit can have of an agent. `answers`: you can answer its permission
+ * prompts in aepkit.
+ */
+export type Subject =
+  'turns' | 'calls' | 'outcomes' | 'helpers' | 'tokens' | 'permissions' | 'answers' | 'past';
 
-/** Limits of what aepkit sees of an agent. Its package exports one as `coverage`. Subjects that it does not name are seen in full. */
+/**
+ * Limits of what aepkit sees of an agent. Its package exports one as `coverage`. Subjects that it
+ * does not name are seen in full.
+ */
 export interface Coverage {
   /** Version of the agent that produced the recorded sessions in the adapter package. */
   readonly recordedVersion: string;

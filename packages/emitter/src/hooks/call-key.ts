@@ -13,8 +13,9 @@ export function isCallKey(value: unknown): value is string {
 }
 
 /**
- * Returns a key that depends only on `name`: a ULID with the time 0, made of the digest of the name. For a hook call that is rebuilt from a
- * transcript, the name is the agent and the id of the step in the transcript. So each import gives that call the same key.
+ * Returns a key that depends only on `name`: a ULID with the time 0, made of the digest of the
+ * name. For a hook call that is rebuilt from a transcript, the name is the agent and the id of the
+ * step in the transcript. So each import gives that call the same key.
  */
 export function callKey(name: string): string {
   const hash = BigInt(`0x${digest(name)}`);
@@ -23,11 +24,15 @@ export function callKey(name: string): string {
 }
 
 /**
- * Returns the ULID that is `steps` after `key`, in the same millisecond. The Events of a hook call get their ids from its key, so a call that arrives
- * twice creates the same ids. The random part wraps after its highest value.
+ * Returns the ULID that is `steps` after `key`, in the same millisecond. The Events of a hook call
+ * get their ids from its key, so a call that arrives twice creates the same ids. The random part
+ * wraps after its highest value.
  */
 export function idAfter(key: string, steps: number): string {
-  const value = Array.from(key.slice(TIME_DIGITS)).reduce((sum, digit) => sum * 32n + BigInt(DIGITS.indexOf(digit)), 0n);
+  const value = Array.from(key.slice(TIME_DIGITS)).reduce(
+    (sum, digit) => sum * 32n + BigInt(DIGITS.indexOf(digit)),
+    0n,
+  );
   return key.slice(0, TIME_DIGITS) + lowestDigits(value + BigInt(steps)).join('');
 }
 

@@ -1,38 +1,72 @@
-// Parts that the adapters of several agents share: mappings of hooks to Events, and permission prompts.
+// Parts that the adapters of several agents share: mappings of hooks to Events, and permission
+// prompts.
 import type { AdapterSpec, HookMapping } from './define-adapter.js';
 import type { Decision } from './hook-adapter.js';
 import type { HookCall } from './hook-call.js';
 import type { HookEvent, ToolCall } from './hook-event.js';
 import { usageEvent } from './transcript.js';
 
-/** Hooks that plugins and readers of transcripts report with `SessionCalls`. Many agents use the same names and members for their own hooks. */
+/**
+ * Hooks that plugins and readers of transcripts report with `SessionCalls`. Many agents use the
+ * same names and members for their own hooks.
+ */
 export type CommonHook =
-  | 'SessionStart' | 'SessionEnd' | 'PostCompact'
-  | 'UserPromptSubmit' | 'Stop' | 'StopFailure' | 'Interrupt' | 'Usage'
-  | 'PreToolUse' | 'PostToolUse' | 'PostToolUseFailure' | 'PermissionReply'
-  | 'SubagentStart' | 'SubagentStop';
+  | 'SessionStart'
+  | 'SessionEnd'
+  | 'PostCompact'
+  | 'UserPromptSubmit'
+  | 'Stop'
+  | 'StopFailure'
+  | 'Interrupt'
+  | 'Usage'
+  | 'PreToolUse'
+  | 'PostToolUse'
+  | 'PostToolUseFailure'
+  | 'PermissionReply'
+  | 'SubagentStart'
+  | 'SubagentStop';
 
 /** The table of an adapter with the common hooks. */
 export interface CommonSpec extends AdapterSpec {
   readonly hooks: Readonly<Record<CommonHook, HookMapping>>;
 }
 
-/** Returns the table for the calls of `SessionCalls`. Pass it to `defineAdapter`, or take the rows that fit with {@link commonHooks}. */
+/**
+ * Returns the table for the calls of `SessionCalls`. Pass it to `defineAdapter`, or take the rows
+ * that fit with {@link commonHooks}.
+ */
 export function commonSpec(agent: string): CommonSpec {
   return {
     agent,
     hooks: {
       SessionStart: (call) => ({
         type: 'session.started',
-        data: { client: { name: agent }, 'gen_ai.request.model': call.token('model'), cwd: call.text('cwd') },
+        data: {
+          client: { name: agent },
+          'gen_ai.request.model': call.token('model'),
+          cwd: call.text('cwd'),
+        },
       }),
       SessionEnd: () => ({ type: 'session.ended', data: { reason: 'normal' } }),
-      PostCompact: (call) => ({ type: 'session.compacted', data: { trigger: call.token('trigger') } }),
-      UserPromptSubmit: (call) => ({ type: 'run.started', data: { trigger: 'user', prompt: call.text('prompt') } }),
-      Stop: (call) => ({ type: 'run.finished', data: { summary: call.text('last_assistant_message') }, endsCalls: true }),
+      PostCompact: (call) => ({
+        type: 'session.compacted',
+        data: { trigger: call.token('trigger') },
+      }),
+      UserPromptSubmit: (call) => ({
+        type: 'run.started',
+        data: { trigger: 'user', prompt: call.text('prompt') },
+      }),
+      Stop: (call) => ({
+        type: 'run.finished',
+        data: { summary: call.text('last_assistant_message') },
+        endsCalls: true,
+      }),
       StopFailure: (call) => ({
         type: 'run.failed',
-        data: { reason: 'error', error: { type: call.token('error'), message: call.text('error_details') } },
+        data: {
+          reason: 'error',
+          error: { type: call.token('error'), message: call.text('error_details') },
+        },
         endsCalls: true,
       }),
       Interrupt: () => ({ type: 'run.cancelled', data: {} }),
@@ -48,7 +82,8 @@ export function commonSpec(agent: string): CommonSpec {
         tool: commonTool(call),
         data: { error: { message: call.text('error') }, duration_ms: call.count('duration_ms') },
       }),
-      PermissionReply: (call) => permissionAnswer(commonTool(call), call.flag('allowed') ? 'allow' : 'deny'),
+      PermissionReply: (call) =>
+        permissionAnswer(commonTool(call), call.flag('allowed') ? 'allow' : 'deny'),
       SubagentStart: (call) => helperEvent('delegation.subagent.started', call),
       SubagentStop: (call) => helperEvent('delegation.subagent.stopped', call),
     },
@@ -58,7 +93,10 @@ export function commonSpec(agent: string): CommonSpec {
   };
 }
 
-/** Returns rows of {@link commonSpec}, for the table of an agent whose hooks have the same names and members. */
+/**
+ * Returns rows of {@link commonSpec}, for the table of an agent whose hooks have the same names and
+ * members.
+ */
 export function commonHooks(agent: string, ...names: readonly CommonHook[]): AdapterSpec['hooks'] {
   const { hooks } = commonSpec(agent);
   return Object.fromEntries(names.map((name) => [name, hooks[name]]));
@@ -69,30 +107,57 @@ export function hookOutput(call: HookCall, members: object): string {
   return JSON.stringify({ hookSpecificOutput: { hookEventName: call.hook, ...members } });
 }
 
-/** Returns the {@link hookOutput} for a permission prompt. Agents accept a message only with `deny`. */
+/**
+ * Returns the {@link hookOutput} for a permission prompt. Agents accept a message only with `deny`.
+ */
 export function permissionOutput(call: HookCall, { behavior, message = '' }: Decision): string {
-  return hookOutput(call, { decision: behavior === 'deny' && message !== '' ? { behavior, message } : { behavior } });
+  return hookOutput(call, {
+    decision: behavior === 'deny' && message !== '' ? { behavior, message } : { behavior },
+  });
 }
 
-/** Returns the tool call of a common hook. Throws `AdapterError` `invalid-payload` if it has no name. */
+/**
+ * Returns the tool call of a common hook. Throws `AdapterError` `invalid-payload` if it has no
+ * name.
+ */
 export function commonTool(call: HookCall): ToolCall {
-  // Agents use either name for the id. Qwen Code sends both, and its transcripts have `tool_call_id`.
-  return { name: call.required('tool_name'), call: call.identifier('tool_call_id') ?? call.identifier('tool_use_id'), input: call.value('tool_input') };
+  // Agents use either name for the id. Qwen Code sends both, and its transcripts have
+  // `tool_call_id`.
+  return {
+    name: call.required('tool_name'),
+    call: call.identifier('tool_call_id') ?? call.identifier('tool_use_id'),
+    input: call.value('tool_input'),
+  };
 }
 
-/** Returns the answer that a person gave in the agent's terminal. It closes the request about the call, if there is one. `deny` ends the call. */
+/**
+ * Returns the answer that a person gave in the agent's terminal. It closes the request about the
+ * call, if there is one. `deny` ends the call.
+ */
 export function permissionAnswer(tool: ToolCall, option: 'allow' | 'deny'): HookEvent {
   // `oob` is out of band: the answer did not come through aepkit.
   return { type: 'attention.answered', tool, data: { answer: { option }, via: 'oob' } };
 }
 
 function usage(agent: string, call: HookCall): HookEvent {
-  const [input = 0, output = 0, cacheRead, cacheWrite] = ['input', 'output', 'cacheRead', 'cacheWrite'].map((name) => call.count(name));
+  const [input = 0, output = 0, cacheRead, cacheWrite] = [
+    'input',
+    'output',
+    'cacheRead',
+    'cacheWrite',
+  ].map((name) => call.count(name));
   return usageEvent(agent, { model: call.token('model'), input, output, cacheRead, cacheWrite });
 }
 
-function helperEvent(type: `delegation.subagent.${'started' | 'stopped'}`, call: HookCall): HookEvent {
-  return { type, subject: call.identifier('agent_id'), data: { agent_type: call.token('agent_type') } };
+function helperEvent(
+  type: `delegation.subagent.${'started' | 'stopped'}`,
+  call: HookCall,
+): HookEvent {
+  return {
+    type,
+    subject: call.identifier('agent_id'),
+    data: { agent_type: call.token('agent_type') },
+  };
 }
 
 /** Returns the request for a permission to call a tool, answered with `allow` or `deny`. */
@@ -101,12 +166,17 @@ export function permissionRequest(tool: ToolCall, what?: string, why?: string): 
     { id: 'allow', label: 'Allow' },
     { id: 'deny', label: 'Deny' },
   ];
-  return { type: 'attention.requested', tool, data: { kind: 'permission', prompt: permissionPrompt(tool.name, what, why), options } };
+  return {
+    type: 'attention.requested',
+    tool,
+    data: { kind: 'permission', prompt: permissionPrompt(tool.name, what, why), options },
+  };
 }
 
 /**
- * Returns the prompt of a request for a permission: `Permission requested: {name} — {why}`, and below it what the agent wants to run, open or change.
- * Parts that are missing are left out. `what` has a line of its own, so that nobody mistakes part of a command for the reason.
+ * Returns the prompt of a request for a permission: `Permission requested: {name} — {why}`, and
+ * below it what the agent wants to run, open or change. Parts that are missing are left out. `what`
+ * has a line of its own, so that nobody mistakes part of a command for the reason.
  */
 export function permissionPrompt(name: string, what?: string, why?: string): string {
   const reason = why?.replace(/\s+/g, ' ').trim() ?? '';

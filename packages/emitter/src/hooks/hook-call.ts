@@ -1,8 +1,8 @@
 // Reads the payload of a hook call, which is untrusted JSON.
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
-import { isCount } from '@aepkit/utils';
 import { createRedactor } from '@aepkit/redaction';
 import type { Redactor } from '@aepkit/taxonomy';
+import { isCount } from '@aepkit/utils';
 
 import { firstString, isObject, MAX_IDENTIFIER_LENGTH, own } from '../members.js';
 import { AdapterError, type AdapterErrorCode } from './errors.js';
@@ -10,7 +10,8 @@ import { AdapterError, type AdapterErrorCode } from './errors.js';
 /** Maximum depth of a value that is taken from a payload. */
 export const MAX_PAYLOAD_DEPTH = 256;
 
-// A token is a short name here, not a credential. Metadata may contain only such words (AEP-0003 §9.2).
+// A token is a short name here, not a credential. Metadata may contain only such words (AEP-0003
+// §9.2).
 const TOKEN = /^[A-Za-z0-9][A-Za-z0-9._:/@[\]-]{0,127}$/;
 
 // The name of a run is also safe in a path (AEP-0003 §9.6).
@@ -19,7 +20,10 @@ const RUN_ID = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
 /** Finds tokens that look like secrets. It is created on first use. */
 let secrets: Redactor | undefined;
 
-/** Returns whether a value is a short name that the capture level `metadata` may show, such as that of a model. False if it looks like a secret. */
+/**
+ * Returns whether a value is a short name that the capture level `metadata` may show, such as that
+ * of a model. False if it looks like a secret.
+ */
 export function isToken(value: unknown): value is string {
   if (typeof value !== 'string' || !TOKEN.test(value)) return false;
   secrets ??= createRedactor({ pii: false });
@@ -32,14 +36,19 @@ export function isRunId(value: unknown): value is string {
 }
 
 /**
- * Reads the members of an untrusted object. Inherited members do not count, and lone surrogates are replaced.
+ * Reads the members of an untrusted object. Inherited members do not count, and lone surrogates are
+ * replaced.
  *
- * `identifier`, `token`, `count` and `flag` return what `metadata` may show. `text`, `value` and `object` return content.
+ * `identifier`, `token`, `count` and `flag` return what `metadata` may show. `text`, `value` and
+ * `object` return content.
  */
 export interface Members {
   /** Returns an identifier that must exist. Throws {@link AdapterError}. */
   required(name: string): string;
-  /** Returns an identifier, or undefined if it is absent, `null` or empty. Throws {@link AdapterError} if it is too long or another kind of value. */
+  /**
+   * Returns an identifier, or undefined if it is absent, `null` or empty. Throws
+   * {@link AdapterError} if it is too long or another kind of value.
+   */
   identifier(name: string): string | undefined;
   /** Returns a short name that {@link isToken} accepts, or undefined. */
   token(name: string): string | undefined;
@@ -48,7 +57,10 @@ export interface Members {
   flag(name: string): boolean;
   /** Returns a string that is not empty, or undefined. */
   text(name: string): string | undefined;
-  /** Returns any JSON value, `null` if it is absent. Throws {@link AdapterError} if it is nested too deeply or is not JSON. */
+  /**
+   * Returns any JSON value, `null` if it is absent. Throws {@link AdapterError} if it is nested too
+   * deeply or is not JSON.
+   */
   value(name: string): JsonValue;
   /** Returns a value that is an object, or undefined. */
   object(name: string): JsonObject | undefined;
@@ -73,12 +85,22 @@ export function hookCall(payload: unknown, { session, hook }: PayloadNames = {})
   const members = membersOf(payload, '$', 'invalid-payload');
   // The copy has no inherited members, so `session` and `hook` can read it directly.
   const plain = { ...(payload as object) };
-  const names = { session_id: session ? session(plain) : own(plain, 'session_id'), hook_event_name: hook ? hook(plain) : own(plain, 'hook_event_name') };
+  const names = {
+    session_id: session ? session(plain) : own(plain, 'session_id'),
+    hook_event_name: hook ? hook(plain) : own(plain, 'hook_event_name'),
+  };
   const named = membersOf(names, '$', 'invalid-payload');
-  return { session: named.required('session_id'), hook: named.required('hook_event_name'), ...members };
+  return {
+    session: named.required('session_id'),
+    hook: named.required('hook_event_name'),
+    ...members,
+  };
 }
 
-/** Returns a reader of an object at a path. Throws {@link AdapterError} with the code unless the value is an object. */
+/**
+ * Returns a reader of an object at a path. Throws {@link AdapterError} with the code unless the
+ * value is an object.
+ */
 export function membersOf(object: unknown, path: string, code: AdapterErrorCode): Members {
   const reject = (name: string | undefined, message: string): never => {
     throw new AdapterError(code, name === undefined ? path : `${path}.${name}`, message);
@@ -88,10 +110,13 @@ export function membersOf(object: unknown, path: string, code: AdapterErrorCode)
     const value = own(object, name);
     if (value === undefined || value === null || value === '') return undefined;
     if (typeof value !== 'string') return reject(name, 'must be a string');
-    if (value.length > MAX_IDENTIFIER_LENGTH) return reject(name, `must have at most ${MAX_IDENTIFIER_LENGTH} characters`);
+    if (value.length > MAX_IDENTIFIER_LENGTH) {
+      return reject(name, `must have at most ${MAX_IDENTIFIER_LENGTH} characters`);
+    }
     return value.toWellFormed();
   };
-  const value = (name: string): JsonValue => jsonOf(own(object, name), 0, (message) => reject(name, message));
+  const value = (name: string): JsonValue =>
+    jsonOf(own(object, name), 0, (message) => reject(name, message));
   const ifValid = <T>(name: string, isValid: (item: unknown) => item is T): T | undefined => {
     const item: unknown = own(object, name);
     return isValid(item) ? item : undefined;
@@ -128,9 +153,16 @@ function jsonOf(value: unknown, depth: number, reject: (message: string) => neve
       return Number.isFinite(value) ? value + 0 : String(value);
     case 'object':
       if (value === null) return null;
-      if (Array.isArray(value)) return value.map((item: unknown) => jsonOf(item, depth + 1, reject));
+      if (Array.isArray(value)) {
+        return value.map((item: unknown) => jsonOf(item, depth + 1, reject));
+      }
       // fromEntries defines members; assigning would let a key of `__proto__` set the prototype.
-      return Object.fromEntries(Object.entries(value).map(([key, item]: [string, unknown]) => [key.toWellFormed(), jsonOf(item, depth + 1, reject)]));
+      return Object.fromEntries(
+        Object.entries(value).map(([key, item]: [string, unknown]) => [
+          key.toWellFormed(),
+          jsonOf(item, depth + 1, reject),
+        ]),
+      );
     default:
       return reject('has something that is not JSON');
   }

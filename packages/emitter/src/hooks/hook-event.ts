@@ -1,7 +1,14 @@
-// The Events of a hook call before they have ids and positions. To lower an Event means to remove content above its capture level.
-import { type Capture, digest, type JsonObject, type JsonValue, type Severity } from '@aepkit/envelope';
-import { defined } from '@aepkit/utils';
+// The Events of a hook call before they have ids and positions. To lower an Event means to remove
+// content above its capture level.
+import {
+  type Capture,
+  digest,
+  type JsonObject,
+  type JsonValue,
+  type Severity,
+} from '@aepkit/envelope';
 import { gateData, lowerData, type Redactor } from '@aepkit/taxonomy';
+import { defined } from '@aepkit/utils';
 
 import { ceilingOf, type Ceilings } from '../ceilings.js';
 import type { AgentType, SessionType, VendorType } from '../emission.js';
@@ -29,15 +36,27 @@ export interface HookEvent {
   readonly subject?: string | undefined;
   readonly severity?: Severity | undefined;
   readonly data?: HookData;
-  /** For a vendor type, which has no schema: whether `data` is stored only from the level `redacted` on. Default: it is metadata. */
+  /**
+   * For a vendor type, which has no schema: whether `data` is stored only from the level `redacted`
+   * on. Default: it is metadata.
+   */
   readonly isContent?: boolean;
-  /** The tool call that the Event is about. Events of type `tool.*` get `data.tool` from it, and `tool.requested` gets `data.args`. */
+  /**
+   * The tool call that the Event is about. Events of type `tool.*` get `data.tool` from it, and
+   * `tool.requested` gets `data.args`.
+   */
   readonly tool?: ToolCall;
-  /** Prompt of a request at the level `metadata`, so it must have no content. Default: `{agent} requests {kind}: {subject}`. */
+  /**
+   * Prompt of a request at the level `metadata`, so it must have no content. Default:
+   * `{agent} requests {kind}: {subject}`.
+   */
   readonly prompt?: string;
   /** Fields of the answered form. Default: those of the request. */
   readonly fields?: readonly JsonObject[];
-  /** Marks this request as a reminder of a dialog that another hook reports, too. It is left out if a request of one of these kinds is open. */
+  /**
+   * Marks this request as a reminder of a dialog that another hook reports, too. It is left out if
+   * a request of one of these kinds is open.
+   */
   readonly unless?: readonly string[];
   /** Whether the end of the run ends its tool calls, too. `run.cancelled` always does. */
   readonly endsCalls?: boolean;
@@ -45,7 +64,10 @@ export interface HookEvent {
   readonly outsideRun?: boolean;
 }
 
-/** Ids of tool calls that have ended. Their open requests are dismissed, and calls that no hook has ended are marked as unfinished. */
+/**
+ * Ids of tool calls that have ended. Their open requests are dismissed, and calls that no hook has
+ * ended are marked as unfinished.
+ */
 export interface EndedCalls {
   readonly endedCalls: readonly string[];
 }
@@ -57,7 +79,10 @@ export interface RecordedEvent extends Omit<HookEvent, 'type' | 'data' | 'tool' 
   readonly data?: JsonObject;
   /** The tool call: `input` is a digest. */
   readonly tool?: { readonly name: string; readonly call?: string; readonly input?: string };
-  /** Short digests of the answers to a form. They identify a choice without revealing free text. See {@link answerMarks}. */
+  /**
+   * Short digests of the answers to a form. They identify a choice without revealing free text. See
+   * {@link answerMarks}.
+   */
   readonly marks?: JsonObject;
 }
 
@@ -65,7 +90,9 @@ export interface RecordedEvent extends Omit<HookEvent, 'type' | 'data' | 'tool' 
 export type Payload = Pick<RecordedEvent, 'capture' | 'data'>;
 
 /** The members of an Event that decide what remains of its data at a lower level. */
-export type LowerContext = { readonly [Name in 'subject' | 'prompt' | 'fields']?: HookEvent[Name] | undefined };
+export type LowerContext = {
+  readonly [Name in 'subject' | 'prompt' | 'fields']?: HookEvent[Name] | undefined;
+};
 
 /** Capture levels and redaction of an adapter. */
 export interface LowerOptions {
@@ -76,7 +103,12 @@ export interface LowerOptions {
 }
 
 /** Severity of Events that need attention. Others have none. */
-export const SEVERITIES: Readonly<Record<string, Severity>> = { 'attention.requested': 'notice', 'run.failed': 'error', 'tool.failed': 'warning', 'tool.denied': 'warning' };
+export const SEVERITIES: Readonly<Record<string, Severity>> = {
+  'attention.requested': 'notice',
+  'run.failed': 'error',
+  'tool.failed': 'warning',
+  'tool.denied': 'warning',
+};
 
 /** Members that the Events of one hook call share. */
 export interface CallMembers {
@@ -87,46 +119,93 @@ export interface CallMembers {
 }
 
 /** Lowers an Event of a mapping to its capture level. */
-export function recordEvent(event: HookEvent, defaultType: string, common: CallMembers, options: LowerOptions): RecordedEvent {
+export function recordEvent(
+  event: HookEvent,
+  defaultType: string,
+  common: CallMembers,
+  options: LowerOptions,
+): RecordedEvent {
   const { type = defaultType, tool, prompt, unless, endsCalls, outsideRun } = event;
   const subject = event.subject ?? tool?.name;
   const level = ceilingOf(options.ceilings, type);
   const data = payloadOf(event, type, common);
-  // Keep only the metadata of the fields. `agent` can be empty, because `gateData` uses it only to make a prompt.
-  const fields = event.fields === undefined ? undefined : (gateData('attention.requested', { fields: event.fields }, 'metadata', { agent: '' })?.fields as readonly JsonObject[]);
+  // Keep only the metadata of the fields. `agent` can be empty, because `gateData` uses it only to
+  // make a prompt.
+  const fields =
+    event.fields === undefined
+      ? undefined
+      : (gateData('attention.requested', { fields: event.fields }, 'metadata', { agent: '' })
+          ?.fields as readonly JsonObject[]);
   const isShown = level !== 'none';
   return defined({
     type,
     subject,
     severity: event.severity ?? SEVERITIES[type],
-    ...(event.isContent === true ? loweredContent(data, level, options) : lowered(type, data, level, { subject, prompt, fields }, options)),
-    // At `none` there is no digest and no id of a call. `tool` serves to find an earlier call, so `tool.requested`, which starts a call, has none.
-    tool: tool === undefined || type === 'tool.requested' ? undefined : { name: tool.name, ...(isShown ? defined({ call: tool.call, input: digest(tool.input) }) : {}) },
+    ...(event.isContent === true
+      ? loweredContent(data, level, options)
+      : lowered(type, data, level, { subject, prompt, fields }, options)),
+    // At `none` there is no digest and no id of a call. `tool` serves to find an earlier call, so
+    // `tool.requested`, which starts a call, has none.
+    tool:
+      tool === undefined || type === 'tool.requested'
+        ? undefined
+        : {
+            name: tool.name,
+            ...(isShown ? defined({ call: tool.call, input: digest(tool.input) }) : {}),
+          },
     prompt: isShown ? prompt : undefined,
     fields: isShown ? fields : undefined,
-    marks: isShown && type === 'attention.answered' && fields === undefined ? answerMarks(own(own(data, 'answer'), 'values')) : undefined,
+    marks:
+      isShown && type === 'attention.answered' && fields === undefined
+        ? answerMarks(own(own(data, 'answer'), 'values'))
+        : undefined,
     unless,
     ...(endsCalls === true ? { endsCalls } : {}),
     ...(outsideRun === true ? { outsideRun } : {}),
   });
 }
 
-function payloadOf({ data = {}, tool }: HookEvent, type: string, { request, helper }: CallMembers): JsonObject {
+function payloadOf(
+  { data = {}, tool }: HookEvent,
+  type: string,
+  { request, helper }: CallMembers,
+): JsonObject {
   const given = withoutUndefined(data) as JsonObject;
   if (type === 'attention.requested') return { ...given, ...request };
   if (tool === undefined || !type.startsWith('tool.')) return given;
-  return defined({ tool: defined({ name: tool.name, call_id: tool.call }), ...(type === 'tool.requested' ? { args: tool.input } : {}), subagent: helper, ...given });
+  return defined({
+    tool: defined({ name: tool.name, call_id: tool.call }),
+    ...(type === 'tool.requested' ? { args: tool.input } : {}),
+    subagent: helper,
+    ...given,
+  });
 }
 
 /** Returns a payload without content above `level`, and the capture level of the result. */
-export function lowered(type: string, data: JsonObject, level: Capture, context: LowerContext, options: LowerOptions): Payload {
+export function lowered(
+  type: string,
+  data: JsonObject,
+  level: Capture,
+  context: LowerContext,
+  options: LowerOptions,
+): Payload {
   const { agent, redactor, maxContentBytes: maxBytes } = options;
-  const { capture, data: shown } = lowerData(type, data, level, { ...context, fields: context.fields as never, agent, redactor, maxBytes });
+  const { capture, data: shown } = lowerData(type, data, level, {
+    ...context,
+    fields: context.fields as never,
+    agent,
+    redactor,
+    maxBytes,
+  });
   return defined({ capture, data: shown });
 }
 
 /** Like {@link lowered}, for a payload that is content as a whole. */
-export function loweredContent(data: JsonObject, capture: Capture, { redactor }: LowerOptions): Payload {
+export function loweredContent(
+  data: JsonObject,
+  capture: Capture,
+  { redactor }: LowerOptions,
+): Payload {
   if (capture === 'redacted') return { capture, data: redactor.value(data) as JsonObject };
   return capture === 'full' ? { capture, data } : { capture };
 }
@@ -134,5 +213,9 @@ export function loweredContent(data: JsonObject, capture: Capture, { redactor }:
 function withoutUndefined(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(withoutUndefined);
-  return Object.fromEntries(Object.entries(value).flatMap(([name, item]: [string, unknown]) => (item === undefined ? [] : [[name, withoutUndefined(item)]])));
+  return Object.fromEntries(
+    Object.entries(value).flatMap(([name, item]: [string, unknown]) =>
+      item === undefined ? [] : [[name, withoutUndefined(item)]],
+    ),
+  );
 }

@@ -2,18 +2,22 @@ import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
 import type { CommonHook } from './common-hooks.js';
-import { type AnswerTokens, transcriptStep, type TranscriptStep } from './transcript.js';
+import { type AnswerTokens, type TranscriptStep, transcriptStep } from './transcript.js';
 
 /** Maximum number of tool calls without an end that a session remembers. */
 const MAX_OPEN_CALLS = 1000;
-/** A prompt within this many milliseconds after the last step of a turn counts as typed while the agent worked. See `steer`. */
+/**
+ * A prompt within this many milliseconds after the last step of a turn counts as typed while the
+ * agent worked. See `steer`.
+ */
 const MAX_STEER_MS = 5000;
 
 type Members = Readonly<Record<string, JsonValue | undefined>>;
 
 /**
- * Reports what happens in one session as calls of the common hooks; see `commonSpec`. A plugin and a reader of transcripts that both use it
- * name turns and calls alike, so an import does not add again what the plugin has reported.
+ * Reports what happens in one session as calls of the common hooks; see `commonSpec`. A plugin and
+ * a reader of transcripts that both use it name turns and calls alike, so an import does not add
+ * again what the plugin has reported.
  */
 export class SessionCalls {
   readonly #session: string;
@@ -23,7 +27,8 @@ export class SessionCalls {
   #helper: string | undefined;
   #turn: string | undefined;
   /** How the turn ends if nothing follows. Undefined between turns. */
-  #ending: { readonly hook: CommonHook; readonly time: number; readonly members: Members } | undefined;
+  #ending:
+    { readonly hook: CommonHook; readonly time: number; readonly members: Members } | undefined;
 
   constructor(session: string, send: (step: TranscriptStep) => void) {
     this.#session = session;
@@ -36,7 +41,8 @@ export class SessionCalls {
   }
 
   /**
-   * Sets the time and the helper for the next reports. A helper is a subagent. Its prompts and answers do not start or end turns.
+   * Sets the time and the helper for the next reports. A helper is a subagent. Its prompts and
+   * answers do not start or end turns.
    *
    * @param time milliseconds since 1970. If it is 0 or NaN, the last time stays
    * @param helper id of a helper. Default: the agent itself
@@ -47,10 +53,22 @@ export class SessionCalls {
     return this;
   }
 
-  /** Reports a hook call. If a turn has several calls of this hook, give each its own `id`. Otherwise an import drops them as duplicates. */
+  /**
+   * Reports a hook call. If a turn has several calls of this hook, give each its own `id`.
+   * Otherwise an import drops them as duplicates.
+   */
   report(hook: string, members: Members = {}, id = ''): void {
-    const all = { session_id: this.#session, hook_event_name: hook, time: this.#time, turn_id: this.#turn, agent_id: this.#helper, ...members };
-    this.#send(transcriptStep([this.#session, this.#turn, this.#helper, hook, id].join(' '), all.time, all));
+    const all = {
+      session_id: this.#session,
+      hook_event_name: hook,
+      time: this.#time,
+      turn_id: this.#turn,
+      agent_id: this.#helper,
+      ...members,
+    };
+    this.#send(
+      transcriptStep([this.#session, this.#turn, this.#helper, hook, id].join(' '), all.time, all),
+    );
   }
 
   /** Ends the open turn and starts the next. */
@@ -63,11 +81,13 @@ export class SessionCalls {
   }
 
   /**
-   * Starts a turn with a prompt that may have been typed while the agent worked.
-   * If the last step of the open turn was less than 5 seconds before, that turn counts as finished, not cancelled.
+   * Starts a turn with a prompt that may have been typed while the agent worked. If the last step
+   * of the open turn was less than 5 seconds before, that turn counts as finished, not cancelled.
    */
   steer(id: string, prompt: string | undefined): void {
-    if (this.#ending?.hook === 'Interrupt' && this.#time - this.#ending.time < MAX_STEER_MS) this.answered();
+    if (this.#ending?.hook === 'Interrupt' && this.#time - this.#ending.time < MAX_STEER_MS) {
+      this.answered();
+    }
     this.startTurn(id, prompt);
   }
 
@@ -86,7 +106,10 @@ export class SessionCalls {
     this.#setEnding('Interrupt', {});
   }
 
-  /** Ends the open turn as finished, failed or cancelled, depending on the last call of `answered`, `failed` or `unfinished`. */
+  /**
+   * Ends the open turn as finished, failed or cancelled, depending on the last call of `answered`,
+   * `failed` or `unfinished`.
+   */
   endTurn(): void {
     if (this.#ending === undefined || this.#helper !== undefined) return;
     const { hook, time, members } = this.#ending;
@@ -102,15 +125,25 @@ export class SessionCalls {
     this.reportCall(id, 'PreToolUse');
   }
 
-  /** Reports a hook call about an open tool call. Returns false, and reports nothing, if there is no such call. */
+  /**
+   * Reports a hook call about an open tool call. Returns false, and reports nothing, if there is no
+   * such call.
+   */
   reportCall(id: string | undefined, hook: string, members: Members = {}): boolean {
     const call = this.#calls.get(id ?? '');
     if (call !== undefined) this.report(hook, { ...call, ...members }, id);
     return call !== undefined;
   }
 
-  /** Reports the end of an open tool call. `denied`: a person did not allow it. `unfinished`: it was interrupted, and ends with its turn. */
-  endCall(id: string | undefined, outcome: 'completed' | 'failed' | 'denied' | 'unfinished', output?: JsonValue): void {
+  /**
+   * Reports the end of an open tool call. `denied`: a person did not allow it. `unfinished`: it was
+   * interrupted, and ends with its turn.
+   */
+  endCall(
+    id: string | undefined,
+    outcome: 'completed' | 'failed' | 'denied' | 'unfinished',
+    output?: JsonValue,
+  ): void {
     if (outcome === 'completed') this.reportCall(id, 'PostToolUse', { tool_response: output });
     if (outcome === 'failed') this.reportCall(id, 'PostToolUseFailure', { error: output });
     if (outcome === 'denied') this.reportCall(id, 'PermissionReply', { allowed: false });
@@ -119,29 +152,45 @@ export class SessionCalls {
     if (this.#ending?.hook === 'Interrupt') this.unfinished();
   }
 
-  /** Reports the tokens of one answer of a model, if there are any. `tokens.cacheWrite1h` does not reach the Event. */
+  /**
+   * Reports the tokens of one answer of a model, if there are any. `tokens.cacheWrite1h` does not
+   * reach the Event.
+   */
   usage(id: string | undefined, tokens: AnswerTokens): void {
     if (tokens.input + tokens.output > 0) this.report('Usage', { ...tokens }, id);
   }
 
   #setEnding(hook: CommonHook, members: Members): void {
-    if (this.isWorking && this.#helper === undefined) this.#ending = { hook, time: this.#time, members };
+    if (this.isWorking && this.#helper === undefined) {
+      this.#ending = { hook, time: this.#time, members };
+    }
   }
 }
 
 /**
- * Connection of a plugin to aepkit. An agent without hook commands loads a plugin into its own process. Its package exports
- * `createPlugin(host)` from the entry `./plugin`, and `@aepkit/agents` provides the host. No method throws or waits for the collector.
+ * Connection of a plugin to aepkit. An agent without hook commands loads a plugin into its own
+ * process. Its package exports `createPlugin(host)` from the entry `./plugin`, and `@aepkit/agents`
+ * provides the host. No method throws or waits for the collector.
  */
 export interface PluginHost {
   /** Returns milliseconds since 1970. */
   now(): number;
   /** Creates the reporter of a session. */
   session(id: string): SessionCalls;
-  /** Returns a handler for the agent that never fails and has no result, whatever `handler` does. */
-  guard<Args extends unknown[]>(handler: (...args: Args) => unknown): (...args: Args) => Promise<void>;
-  /** Adds a listener for answers that people give in aepkit. It gets the `reply` of the adapter, parsed. Returns a function that removes it. */
+  /**
+   * Returns a handler for the agent that never fails and has no result, whatever `handler` does.
+   */
+  guard<Args extends unknown[]>(
+    handler: (...args: Args) => unknown,
+  ): (...args: Args) => Promise<void>;
+  /**
+   * Adds a listener for answers that people give in aepkit. It gets the `reply` of the adapter,
+   * parsed. Returns a function that removes it.
+   */
   onReply(listener: (reply: JsonValue) => unknown): () => void;
-  /** Resolves when the calls so far are written to the hook command, so that the agent can exit without losing them. Waits at most a second. */
+  /**
+   * Resolves when the calls so far are written to the hook command, so that the agent can exit
+   * without losing them. Waits at most a second.
+   */
   flush(): Promise<void>;
 }

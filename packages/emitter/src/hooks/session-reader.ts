@@ -1,4 +1,5 @@
-// A transcript is an agent's own record of a session. Its reader turns lines into steps: the calls that hooks would have sent.
+// A transcript is an agent's own record of a session. Its reader turns lines into steps: the calls
+// that hooks would have sent.
 import type { JsonValue } from '@aepkit/envelope';
 
 import { type CommonHook, commonSpec } from './common-hooks.js';
@@ -24,19 +25,27 @@ export interface SessionHeader {
 export type LineReader = (calls: SessionCalls, line: JsonValue, header: SessionHeader) => boolean;
 
 /**
- * Creates the reader of a transcript with one session. Each step has its Events already, so the adapter's table does not need the common hooks.
+ * Creates the reader of a transcript with one session. Each step has its Events already, so the
+ * adapter's table does not need the common hooks.
  *
  * @param readLine gets every line, also the first one
  */
-export function sessionReader(agent: string, headerOf: (line: JsonValue) => SessionHeader, readLine: LineReader): TranscriptReader {
+export function sessionReader(
+  agent: string,
+  headerOf: (line: JsonValue) => SessionHeader,
+  readLine: LineReader,
+): TranscriptReader {
   const { hooks } = commonSpec(agent);
   const steps: TranscriptStep[] = [];
   let known: { readonly calls: SessionCalls; readonly header: SessionHeader } | undefined;
 
   const add = (step: TranscriptStep): void => {
     const call = hookCall(step.payload);
-    // Leave out hooks that are not common, such as Cline's `Question`. Nobody can answer a past question.
-    if (Object.hasOwn(hooks, call.hook)) steps.push({ ...step, events: [hooks[call.hook as CommonHook](call) as HookEvent] });
+    // Leave out hooks that are not common, such as Cline's `Question`. Nobody can answer a past
+    // question.
+    if (Object.hasOwn(hooks, call.hook)) {
+      steps.push({ ...step, events: [hooks[call.hook as CommonHook](call) as HookEvent] });
+    }
   };
 
   const start = (header: SessionHeader): typeof known => {
@@ -55,13 +64,16 @@ export function sessionReader(agent: string, headerOf: (line: JsonValue) => Sess
       try {
         const line = parsePayload(text) as JsonValue;
         known ??= start(headerOf(line));
-        return known !== undefined && readLine(known.calls, line, known.header) ? steps.splice(0) : undefined;
+        return known !== undefined && readLine(known.calls, line, known.header)
+          ? steps.splice(0)
+          : undefined;
       } catch {
         return undefined;
       }
     },
     end() {
-      // `at(0)` keeps the last time and switches back to the agent itself. For a helper, `endTurn` does nothing.
+      // `at(0)` keeps the last time and switches back to the agent itself. For a helper, `endTurn`
+      // does nothing.
       known?.calls.at(0).endTurn();
       return steps.splice(0);
     },

@@ -6,7 +6,10 @@ export const CHAIN_MEMBER = 'aepkit.chain';
 /** Maximum number of ids in `from`, in a chain that is read or stated. */
 export const MAX_CHAIN = 1000;
 
-/** An endpoint and all endpoints that it reads from, directly or not. An endpoint that finds its own id in the chain of an upstream has found a loop. */
+/**
+ * An endpoint and all endpoints that it reads from, directly or not. An endpoint that finds its own
+ * id in the chain of an upstream has found a loop.
+ */
 export interface Chain {
   readonly id: string;
   readonly from: readonly string[];
@@ -23,7 +26,9 @@ export class OwnChain implements Chain {
   }
 
   get from(): readonly string[] {
-    return [...new Set([...this.upstreams.values()].flatMap(({ id, from }) => [id, ...from]))].slice(0, MAX_CHAIN);
+    return [
+      ...new Set([...this.upstreams.values()].flatMap(({ id, from }) => [id, ...from])),
+    ].slice(0, MAX_CHAIN);
   }
 }
 
@@ -32,13 +37,18 @@ export function describeChain({ id, from }: Chain): JsonObject {
   return { [CHAIN_MEMBER]: { id, from: [...from] } };
 }
 
-/** Reads the chain that an endpoint states in its `capabilities`: `undefined` if it states none, `invalid` if the statement is malformed or too long. */
+/**
+ * Reads the chain that an endpoint states in its `capabilities`: `undefined` if it states none,
+ * `invalid` if the statement is malformed or too long.
+ */
 export function readChain(capabilities: unknown): Chain | 'invalid' | undefined {
   const chain = own(own(capabilities, 'experimental'), CHAIN_MEMBER);
   if (chain === undefined) return undefined;
   const id = own(chain, 'id');
   const from = own(chain, 'from');
-  return isId(id) && Array.isArray(from) && from.length <= MAX_CHAIN && from.every(isId) ? { id, from } : 'invalid';
+  return isId(id) && Array.isArray(from) && from.length <= MAX_CHAIN && from.every(isId)
+    ? { id, from }
+    : 'invalid';
 }
 
 function isId(value: unknown): value is string {

@@ -1,6 +1,12 @@
-// An upstream is another endpoint whose Events this one reads. A chain lists an endpoint and all that it reads from, directly or not.
+// An upstream is another endpoint whose Events this one reads. A chain lists an endpoint and all
+// that it reads from, directly or not.
 import { discover, DiscoverError, type Discovery } from '@aepkit/binding-http/client';
-import { type PositionStore, type SavedPosition, SseConsumer, type SseItem } from '@aepkit/binding-sse/client';
+import {
+  type PositionStore,
+  type SavedPosition,
+  SseConsumer,
+  type SseItem,
+} from '@aepkit/binding-sse/client';
 import { connectSocket, type SocketItem } from '@aepkit/binding-ws/client';
 import { SUPPORTED_VERSIONS } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
@@ -11,29 +17,55 @@ import { unusable, type Upstream } from './load-upstreams.js';
 /**
  * Reads the discovery document of an upstream and checks that this endpoint can read from it.
  *
- * Adds the chain of the upstream to `chain` before any Event is read. Two endpoints that inspect each other at the same moment can both miss the loop.
- * `Link` repeats this call while it reads, and then at least one of them sees the loop.
+ * Adds the chain of the upstream to `chain` before any Event is read. Two endpoints that inspect
+ * each other at the same moment can both miss the loop. `Link` repeats this call while it reads,
+ * and then at least one of them sees the loop.
  *
  * @throws EndpointError `upstream-unusable`, DiscoverError
  */
-export async function inspectUpstream({ url, token }: Upstream, chain: OwnChain, signal: AbortSignal): Promise<Discovery> {
-  const found = await discover(new URL('events', url), defined({ signal, token })).catch((error: unknown) => {
-    throw error instanceof DiscoverError && error.code === 'unauthorized' ? unusable(`it does not accept the token (${error.message})`) : error;
-  });
+export async function inspectUpstream(
+  { url, token }: Upstream,
+  chain: OwnChain,
+  signal: AbortSignal,
+): Promise<Discovery> {
+  const found = await discover(new URL('events', url), defined({ signal, token })).catch(
+    (error: unknown) => {
+      throw error instanceof DiscoverError && error.code === 'unauthorized'
+        ? unusable(`it does not accept the token (${error.message})`)
+        : error;
+    },
+  );
   const theirs = readChain(found.capabilities);
-  if (theirs === 'invalid') throw unusable('it does not say clearly which endpoints it reads from, so the link could create a loop');
+  if (theirs === 'invalid') {
+    throw unusable(
+      'it does not say clearly which endpoints it reads from, so the link could create a loop',
+    );
+  }
   if (theirs !== undefined && [theirs.id, ...theirs.from].includes(chain.id)) {
     // An earlier call may have added the chain of this upstream.
     chain.upstreams.delete(url);
-    throw unusable(theirs.id === chain.id ? 'it is this program itself' : 'the link would create a loop: that endpoint already reads from this one');
+    throw unusable(
+      theirs.id === chain.id
+        ? 'it is this program itself'
+        : 'the link would create a loop: that endpoint already reads from this one',
+    );
   }
   if (!found.versions.some((version) => SUPPORTED_VERSIONS.includes(version))) {
-    throw unusable(`it speaks AEP ${found.versions.join(', ')}, and this program AEP ${SUPPORTED_VERSIONS.join(', ')}`);
+    throw unusable(
+      `it speaks AEP ${found.versions.join(', ')}, and this program AEP ${SUPPORTED_VERSIONS.join(', ')}`,
+    );
   }
   const { socket, stream } = found.endpoints;
-  const elsewhere = [socket, stream].find((each) => each !== undefined && new URL(each.replace(/^ws/, 'http')).origin !== new URL(url).origin);
+  const elsewhere = [socket, stream].find(
+    (each) =>
+      each !== undefined && new URL(each.replace(/^ws/, 'http')).origin !== new URL(url).origin,
+  );
   // The token is for the host that the user named.
-  if (elsewhere !== undefined) throw unusable(`it sends clients to another address, ${new URL(elsewhere).origin}; use that as the upstream`);
+  if (elsewhere !== undefined) {
+    throw unusable(
+      `it sends clients to another address, ${new URL(elsewhere).origin}; use that as the upstream`,
+    );
+  }
   if (theirs !== undefined) chain.upstreams.set(url, theirs);
   return found;
 }
@@ -58,21 +90,37 @@ export interface OpenUpstreamOptions {
   readonly id: string;
   /** How far each session was read before. */
   readonly positions: readonly SavedPosition[];
-  /** Maximum number of sessions whose position is remembered. The Events of further sessions arrive again after a break. */
+  /**
+   * Maximum number of sessions whose position is remembered. The Events of further sessions arrive
+   * again after a break.
+   */
   readonly maxSessions: number;
 }
 
 /**
- * Opens the stream of an upstream: its WebSocket if it has one, else SSE. It brings all stored Events, then new ones. If an emitter sends an Event again,
- * so does the stream (AEP-0003 §5). This endpoint connects as a consumer, because an emitter would claim the sessions of other agents.
+ * Opens the stream of an upstream: its WebSocket if it has one, else SSE. It brings all stored
+ * Events, then new ones. If an emitter sends an Event again, so does the stream (AEP-0003 §5). This
+ * endpoint connects as a consumer, because an emitter would claim the sessions of other agents.
  */
-export function openUpstream({ endpoints }: Discovery, { token, id, positions, maxSessions }: OpenUpstreamOptions): UpstreamStream {
+export function openUpstream(
+  { endpoints }: Discovery,
+  { token, id, positions, maxSessions }: OpenUpstreamOptions,
+): UpstreamStream {
   const common = defined({ ...RETRY_MS, maxSessions, token });
   // Nothing is saved here: `Link` asks the stream for its positions when it ends.
   const store: PositionStore = { load: () => positions, save: () => undefined };
-  const wanted = { from: 'all', redeliveries: true, ...(positions.length === 0 ? {} : { positions: store }) } as const;
+  const wanted = {
+    from: 'all',
+    redeliveries: true,
+    ...(positions.length === 0 ? {} : { positions: store }),
+  } as const;
   if (endpoints.socket !== undefined) {
-    const client = connectSocket({ ...common, url: endpoints.socket, role: 'consumer', identity: { agent: 'aepkit', instance: id } });
+    const client = connectSocket({
+      ...common,
+      url: endpoints.socket,
+      role: 'consumer',
+      identity: { agent: 'aepkit', instance: id },
+    });
     return { items: client.subscribe(wanted), close: () => client.close() };
   }
   if (endpoints.stream === undefined) throw new Error('it offers neither a WebSocket nor a stream');

@@ -1,15 +1,26 @@
 import { describe, expect, it } from 'vitest';
 
-import { CHAIN_MEMBER, MAX_CHAIN, readChain, describeChain } from '../../src/upstream/chain.js';
+import { CHAIN_MEMBER, describeChain, MAX_CHAIN, readChain } from '../../src/upstream/chain.js';
 
 describe('what an endpoint states of its place in a chain', () => {
   it('readChain returns what describeChain wrote', () => {
     const chain = { id: 'me', from: ['a', 'b'] };
     expect(readChain({ experimental: describeChain(chain) })).toEqual(chain);
-    expect(readChain(JSON.parse(JSON.stringify({ experimental: describeChain(chain) })))).toEqual(chain);
+    expect(readChain(JSON.parse(JSON.stringify({ experimental: describeChain(chain) })))).toEqual(
+      chain,
+    );
   });
 
-  it.each([undefined, null, 7, [], {}, { experimental: {} }, { experimental: null }, Object.create({ experimental: describeChain({ id: 'x', from: [] }) })])('readChain returns undefined if there is no chain (%#)', (capabilities: unknown) => {
+  it.each([
+    undefined,
+    null,
+    7,
+    [],
+    {},
+    { experimental: {} },
+    { experimental: null },
+    Object.create({ experimental: describeChain({ id: 'x', from: [] }) }),
+  ])('readChain returns undefined if there is no chain (%#)', (capabilities: unknown) => {
     expect(readChain(capabilities)).toBeUndefined();
   });
 

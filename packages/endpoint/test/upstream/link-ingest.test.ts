@@ -5,19 +5,29 @@ import { describe, expect, it } from 'vitest';
 import { LinkIngest } from '../../src/upstream/link.js';
 
 /** A hub that remembers its calls, and fails on demand. */
-function linkTo(failures: (HubError | Error)[] = [], refuse?: (id: string) => HubError | undefined) {
+function linkTo(
+  failures: (HubError | Error)[] = [],
+  refuse?: (id: string) => HubError | undefined,
+) {
   const calls: string[][] = [];
   const from: Ingress[] = [];
   const messages: unknown[] = [];
   const ingest: Hub['ingest'] = (events, ingress) => {
-    const failure = failures.shift() ?? events.map(({ event }) => refuse?.(event.id)).find((each) => each !== undefined);
+    const failure =
+      failures.shift() ??
+      events.map(({ event }) => refuse?.(event.id)).find((each) => each !== undefined);
     if (failure instanceof HubError && failure.code !== 'unavailable') throw failure;
     if (failure !== undefined) return Promise.reject(failure);
     from.push(ingress);
     calls.push(events.map(({ event }) => String(event.seq)));
     return Promise.resolve({ admissions: events.map(() => 'admitted' as const) });
   };
-  return { link: new LinkIngest({ ingest }, (error) => messages.push(error)), calls, from, messages };
+  return {
+    link: new LinkIngest({ ingest }, (error) => messages.push(error)),
+    calls,
+    from,
+    messages,
+  };
 }
 
 describe('what comes over a link', () => {
@@ -28,7 +38,10 @@ describe('what comes over a link', () => {
     await tick();
     for (const event of events.slice(3)) await link.add(event);
     await link.flush();
-    expect(calls).toEqual([['0', '1', '2'], ['3', '4']]);
+    expect(calls).toEqual([
+      ['0', '1', '2'],
+      ['3', '4'],
+    ]);
     expect(from[0]).toMatchObject({ via: 'link', principal: { authenticated: true } });
     expect([...(from[0]?.principal.scopes ?? [])]).toEqual(['emit']);
   });
@@ -43,7 +56,10 @@ describe('what comes over a link', () => {
   });
 
   it('a link waits while the hub is overloaded, and sends the batch again', async () => {
-    const { link, calls, messages } = linkTo([new HubError('overloaded', 'x'), new HubError('unavailable', 'x')]);
+    const { link, calls, messages } = linkTo([
+      new HubError('overloaded', 'x'),
+      new HubError('unavailable', 'x'),
+    ]);
     for (const event of buildSession(2)) await link.add(event);
     await link.flush();
     expect([calls, messages]).toEqual([[['0', '1']], []]);
@@ -51,7 +67,9 @@ describe('what comes over a link', () => {
 
   it('a link drops only the Event that the hub rejects, and reports it', async () => {
     const events = buildSession(3);
-    const { link, calls, messages } = linkTo([], (id) => (id === events[1]?.event.id ? new HubError('invalid-event', 'x') : undefined));
+    const { link, calls, messages } = linkTo([], (id) =>
+      id === events[1]?.event.id ? new HubError('invalid-event', 'x') : undefined,
+    );
     for (const event of events) await link.add(event);
     await link.flush();
     expect(calls).toEqual([['0'], ['2']]);

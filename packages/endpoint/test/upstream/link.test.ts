@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import { buildSession, tick, watchLog } from '@aepkit/testkit';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 
-import { OwnChain, describeChain } from '../../src/upstream/chain.js';
+import { describeChain, OwnChain } from '../../src/upstream/chain.js';
 import { Link } from '../../src/upstream/link.js';
 import * as upstreams from '../../src/upstream/open-upstream.js';
 
@@ -14,7 +14,9 @@ afterEach(() => void vi.restoreAllMocks());
 /** Lets the upstream state that it reads from this endpoint. */
 function upstreamReadsFrom(id: string): void {
   const capabilities = { experimental: describeChain({ id: 'up', from: [id] }) };
-  vi.spyOn(globalThis, 'fetch').mockImplementation(() => Promise.resolve(Response.json({ aep: ['0.1'], endpoints: {}, capabilities })));
+  vi.spyOn(globalThis, 'fetch').mockImplementation(() =>
+    Promise.resolve(Response.json({ aep: ['0.1'], endpoints: {}, capabilities })),
+  );
 }
 
 /** Opens a link of the endpoint `me`. The test gives it items, and moves its clock. */
@@ -26,7 +28,14 @@ async function openLink() {
   const watch = watchLog();
   const chain = new OwnChain('me');
   const hub = { ingest: vi.fn(), missed: vi.fn() };
-  const link = new Link({ upstream: { url: 'http://127.0.0.1:1/', token: 'token' }, hub, chain, positions: [], maxSessions: 10, log: watch.log });
+  const link = new Link({
+    upstream: { url: 'http://127.0.0.1:1/', token: 'token' },
+    hub,
+    chain,
+    positions: [],
+    maxSessions: 10,
+    log: watch.log,
+  });
   onTestFinished(() => link.close().finally(() => vi.useRealTimers()));
   const give = (...more: UpstreamItem[]): void => more.forEach((item) => items.write(item));
   give({ type: 'open', resume: 'all' });
@@ -34,7 +43,13 @@ async function openLink() {
   return { link, hub, chain, give, ...watch };
 }
 
-const redelivered = (count: number) => buildSession(count).map((event): UpstreamItem => ({ type: 'event', event, replaces: false, redelivered: true }));
+const redelivered = (count: number) =>
+  buildSession(count).map((event): UpstreamItem => ({
+    type: 'event',
+    event,
+    replaces: false,
+    redelivered: true,
+  }));
 
 it('a link closes within ten seconds when another link has created a loop', async () => {
   const { chain, until } = await openLink();
@@ -42,7 +57,9 @@ it('a link closes within ten seconds when another link has created a loop', asyn
   expect(chain.from).toEqual(['up', 'other']);
   upstreamReadsFrom('me');
   await vi.advanceTimersByTimeAsync(10_000);
-  expect(await until(/^cannot read from this upstream/)).toMatchObject({ reason: expect.stringMatching(/loop/) as string });
+  expect(await until(/^cannot read from this upstream/)).toMatchObject({
+    reason: expect.stringMatching(/loop/) as string,
+  });
   expect(chain.from).toEqual([]);
 });
 
@@ -50,7 +67,10 @@ it('a link looks for a loop early if many Events arrive again, but not for each 
   const { give } = await openLink();
   await vi.advanceTimersByTimeAsync(15_000);
   vi.mocked(fetch).mockClear();
-  for (const [events, checks] of [[10, 0], [200, 1]] as const) {
+  for (const [events, checks] of [
+    [10, 0],
+    [200, 1],
+  ] as const) {
     give(...redelivered(events));
     await tick();
     await vi.advanceTimersByTimeAsync(1000);
@@ -60,7 +80,12 @@ it('a link looks for a loop early if many Events arrive again, but not for each 
 
 it('a link reports each gap after the Events before it, and logs a limited number of them', async () => {
   const { link, hub, give, messages } = await openLink();
-  const gap: UpstreamItem = { type: 'gap', reason: 'exhausted', session: 'x'.repeat(1000), earliest: { epoch: 0, seq: 9 } };
+  const gap: UpstreamItem = {
+    type: 'gap',
+    reason: 'exhausted',
+    session: 'x'.repeat(1000),
+    earliest: { epoch: 0, seq: 9 },
+  };
   give(...redelivered(2), ...Array.from({ length: 30 }, () => gap));
   await link.close();
   expect(hub.ingest).toHaveBeenCalledBefore(hub.missed);

@@ -8,7 +8,8 @@ import { loadUpstreams } from '../../src/upstream/load-upstreams.js';
 const ONE = 'http://127.0.0.1:8787';
 const TWO = 'https://aep.example/team';
 
-const load = (upstream: readonly string[], token?: string, file?: string) => loadUpstreams({ upstream, 'upstream-token': token, 'upstream-token-file': file });
+const load = (upstream: readonly string[], token?: string, file?: string) =>
+  loadUpstreams({ upstream, 'upstream-token': token, 'upstream-token-file': file });
 
 /** Reads upstreams with a token file of this content. */
 async function withFile(upstream: readonly string[], text: string, token?: string) {
@@ -26,7 +27,9 @@ describe('upstreams', () => {
       { url: 'http://localhost/', token: undefined },
     ]);
     expect(await load([ONE], 'secret')).toEqual([{ url: `${ONE}/`, token: 'secret' }]);
-    expect(await withFile([ONE], '# mine\n\n  secret \r\n')).toEqual([{ url: `${ONE}/`, token: 'secret' }]);
+    expect(await withFile([ONE], '# mine\n\n  secret \r\n')).toEqual([
+      { url: `${ONE}/`, token: 'secret' },
+    ]);
     expect(await withFile([TWO, ONE], `${ONE} first\n${TWO}\tsecond==\n`)).toEqual([
       { url: `${TWO}/`, token: 'second==' },
       { url: `${ONE}/`, token: 'first' },
@@ -41,7 +44,10 @@ describe('upstreams', () => {
     ['a host name that only looks like this machine', ['http://localhost.aep.example']],
     ['the same endpoint twice', [ONE, `${ONE}/#x`]],
   ])('loadUpstreams rejects %s', async (_, upstream) => {
-    await expect(load(upstream)).rejects.toMatchObject({ name: 'EndpointError', code: 'upstream-unusable' });
+    await expect(load(upstream)).rejects.toMatchObject({
+      name: 'EndpointError',
+      code: 'upstream-unusable',
+    });
   });
 
   it.each([
@@ -51,13 +57,26 @@ describe('upstreams', () => {
     ['a token with a comment', [ONE], 'secret-token # mine'],
     ['a token that does not fit into a header', [ONE], 'sécret-token'],
     ['a line without a URL', [ONE], 'what secret-token'],
-  ])('loadUpstreams rejects a file with %s, and does not repeat the token', async (_, upstream, text) => {
-    await expect(withFile(upstream, text)).rejects.toMatchObject({ code: 'upstream-unusable', message: expect.not.stringMatching(/s.cret/) as string });
-  });
+  ])(
+    'loadUpstreams rejects a file with %s, and does not repeat the token',
+    async (_, upstream, text) => {
+      await expect(withFile(upstream, text)).rejects.toMatchObject({
+        code: 'upstream-unusable',
+        message: expect.not.stringMatching(/s.cret/) as string,
+      });
+    },
+  );
 
   it('loadUpstreams rejects a token of the environment that fits no upstream, several, or no header', async () => {
-    for (const [upstream, token] of [[[], 'secret'], [[ONE, TWO], 'secret'], [[ONE], 'se cret']] as const) {
-      await expect(load(upstream, token)).rejects.toMatchObject({ code: 'upstream-unusable', message: expect.not.stringContaining('cret') as string });
+    for (const [upstream, token] of [
+      [[], 'secret'],
+      [[ONE, TWO], 'secret'],
+      [[ONE], 'se cret'],
+    ] as const) {
+      await expect(load(upstream, token)).rejects.toMatchObject({
+        code: 'upstream-unusable',
+        message: expect.not.stringContaining('cret') as string,
+      });
     }
   });
 
@@ -65,6 +84,8 @@ describe('upstreams', () => {
     await using dir = await tempDir();
     await writeFile(dir.file('tokens'), 'secret');
     await chmod(dir.file('tokens'), 0o644);
-    await expect(load([ONE], undefined, dir.file('tokens'))).rejects.toMatchObject({ code: 'token-file-unusable' });
+    await expect(load([ONE], undefined, dir.file('tokens'))).rejects.toMatchObject({
+      code: 'token-file-unusable',
+    });
   });
 });

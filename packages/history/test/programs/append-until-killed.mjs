@@ -1,6 +1,9 @@
-// Appends batches, several at a time, and prints the number of each that was acknowledged. Ends when it is killed.
+// Appends batches, several at a time, and prints the number of each that was acknowledged. Ends
+// when it is killed.
 import { writeSync } from 'node:fs';
+
 import { createId, wireEvent } from '@aepkit/envelope';
+
 import { openHistory } from '../../dist/index.js';
 
 const [path, round] = [process.argv[2], Number(process.argv[3])];

@@ -1,4 +1,5 @@
-// Prints the number of stored Events. Like any SQLite program, it deletes the write-ahead log at its end, unless the file is locked.
+// Prints the number of stored Events. Like any SQLite program, it deletes the write-ahead log at
+// its end, unless the file is locked.
 import { DatabaseSync } from 'node:sqlite';
 
 const db = new DatabaseSync(process.argv[2], { timeout: 5000 });

@@ -1,10 +1,14 @@
-// Opens a store that may be damaged, reads and writes, and prints how that ended: `ok` or an error code.
+// Opens a store that may be damaged, reads and writes, and prints how that ended: `ok` or an error
+// code.
 import { wireEvent } from '@aepkit/envelope';
+
 import { openHistory } from '../../dist/index.js';
 
 try {
   const history = await openHistory({ path: process.argv[2] });
-  for await (const chunk of history.replay({ type: 'all' }, history.offset())) for (const step of chunk) if (step.type === 'event') void step.event.event;
+  for await (const chunk of history.replay({ type: 'all' }, history.offset())) {
+    for (const step of chunk) if (step.type === 'event') void step.event.event;
+  }
   for await (const { event } of history.events()) void event;
   for (let seq = 0; seq < 100; seq += 1) {
     await history.append([

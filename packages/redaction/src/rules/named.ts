@@ -1,41 +1,73 @@
-// `before` matches the text before a secret, and `value` or `match` the secret. ../rule.ts describes all members of a rule.
-// `secret` and `harmless` are examples that the tests run. `⟦…⟧` marks the secret, and `{a20}` stands for 20 characters of a token.
-// "Such a name" is the name of a credential, such as `password`. ../names.ts lists them.
-import { CREDENTIAL, decodeBase64, hasBothCases, isVagueSecret, looksSecret, SUFFIX, VAGUE } from '../names.js';
+// `before` matches the text before a secret, and `value` or `match` the secret. ../rule.ts
+// describes all members of a rule. `secret` and `harmless` are examples that the tests run. `⟦…⟧`
+// marks the secret, and `{a20}` stands for 20 characters of a token. "Such a name" is the name of a
+// credential, such as `password`. ../names.ts lists them.
+import {
+  CREDENTIAL,
+  decodeBase64,
+  hasBothCases,
+  isVagueSecret,
+  looksSecret,
+  SUFFIX,
+  VAGUE,
+} from '../names.js';
 import type { Rule } from '../rule.js';
 
 const { raw } = String;
 const QUOTE = '["\'`“”’»]';
 /** Marks after a name: quotes, the end of an index, emphasis. */
 const MARKS = raw`(?:${QUOTE}\]?|\*{1,2}|</\w{1,6}>){0,3}`;
-/** An assignment or comparison in any language. Markup, the `string(2)` of PHP, or a continued line may follow. */
+/**
+ * An assignment or comparison in any language. Markup, the `string(2)` of PHP, or a continued line
+ * may follow.
+ */
 const ASSIGNS = raw`\s*(?:[?|+]{0,2}={1,3}[>~]?|:{1,3}=?|：)\s*(?:\*{1,2}\s*|</\w{1,6}>\s*|string\(\d+\) |\\\r?\n\s*)?`;
 /** The text between a flag and its argument, in shells and in lists of strings. */
 const ARGUMENT = raw`(?:${QUOTE}?(?:,\s*|[ \t]+)(?:\\\r?\n\s*)?|=)`;
 const NAMED = new RegExp(CREDENTIAL, 'gi');
 
-/** Returns the patterns of a rule for values after the name of a credential. `start` and `end` match the text around the name. */
-function afterName(start: string, end: string): { readonly needs: RegExp; readonly before: RegExp } {
-  // A pattern that starts with the name is sticky (`y`): it is only tried where the shared search `NAMED` has found a name.
-  return { needs: NAMED, before: new RegExp(`${start}(?:${CREDENTIAL})${SUFFIX}${end}`, start === '' ? 'yi' : 'gi') };
+/**
+ * Returns the patterns of a rule for values after the name of a credential. `start` and `end` match
+ * the text around the name.
+ */
+function afterName(
+  start: string,
+  end: string,
+): { readonly needs: RegExp; readonly before: RegExp } {
+  // A pattern that starts with the name is sticky (`y`): it is only tried where the shared search
+  // `NAMED` has found a name.
+  return {
+    needs: NAMED,
+    before: new RegExp(`${start}(?:${CREDENTIAL})${SUFFIX}${end}`, start === '' ? 'yi' : 'gi'),
+  };
 }
 
-const COMMON_WORD = 'is|are|was|and|or|to|for|with|without|if|from|in|on|at|the|an?|must|has|have|can|should|will|may|not|when|as|by|of|that|which|instead|takes?|sets?|here';
-const FLAG_WORD = 'flags?|options?|arguments?|param(?:eter)?s?|values?|required|support|string|file|path|env|stdin|missing|field';
+const COMMON_WORD =
+  'is|are|was|and|or|to|for|with|without|if|from|in|on|at|the|an?|must|has|have|can|should|will|may|not|when|as|by|of|that|which|instead|takes?|sets?|here';
+const FLAG_WORD =
+  'flags?|options?|arguments?|param(?:eter)?s?|values?|required|support|string|file|path|env|stdin|missing|field';
 /** Prose about a flag, and the names that manuals write in place of a value. */
-const PROSE = new RegExp(raw`^(?:${COMMON_WORD}|${FLAG_WORD}|(?:[A-Z]+_)*(?:TOKEN|KEY|NAME|VALUE|PASSWORD|PASS|SECRET|STRING|ID|PATH|FILE|URL))[\])>,.;]?$`);
+const PROSE = new RegExp(
+  raw`^(?:${COMMON_WORD}|${FLAG_WORD}|(?:[A-Z]+_)*(?:TOKEN|KEY|NAME|VALUE|PASSWORD|PASS|SECRET|STRING|ID|PATH|FILE|URL))[\])>,.;]?$`,
+);
 /** The start of a variable, a placeholder such as `<key>` or `***`, or a flag. */
 const NOT_A_VALUE = /^(?:\$[\w{(]|%\w+%$|<|\{\{|\*{3}|\.{3}|…|-)/;
-const ALGORITHM = /^(?:base|sha|utf|oauth|http|md|pbkdf|argon|aes|rs|hs|es|ed|ipv|bcrypt|scrypt)-?\d/i;
+const ALGORITHM =
+  /^(?:base|sha|utf|oauth|http|md|pbkdf|argon|aes|rs|hs|es|ed|ipv|bcrypt|scrypt)-?\d/i;
 const PHRASE = /^[a-z]{2,32}(?:-[a-z]{2,32}){3,11}$/;
 
 const isShellVariable = (value: string): boolean => /^\$(?:\w+|\{[^}]*\}?|\(.*)$/.test(value);
 /** Whether an argument is a value, and no variable, flag or prose. */
 export const isLiteral = (value: string): boolean => !NOT_A_VALUE.test(value) && !PROSE.test(value);
 /** Whether a word in a sentence looks like a secret, and not like an algorithm or a commit. */
-const isSecretInProse = (value: string): boolean => looksSecret(value, 6) && !ALGORITHM.test(value) && !/^[0-9a-f]{7,12}$/.test(value);
+const isSecretInProse = (value: string): boolean =>
+  looksSecret(value, 6) && !ALGORITHM.test(value) && !/^[0-9a-f]{7,12}$/.test(value);
 /** Whether a value looks like a secret even without a name. */
-export const isStrong = (value: string): boolean => isSecretInProse(value) && !/[/\\().:]/.test(value) && /\d/.test(value) && (/[!@#$%^&*+=?~]/.test(value) || hasBothCases(value));
+export const isStrong = (value: string): boolean =>
+  isSecretInProse(value) &&
+  !/[/\\().:]/.test(value) &&
+  /\d/.test(value) &&
+  (/[!@#$%^&*+=?~]/.test(value) || hasBothCases(value));
 
 /** Secrets that are known by a name in front of them. */
 export const NAMED_VALUES: readonly Rule[] = [
@@ -59,7 +91,14 @@ export const NAMED_VALUES: readonly Rule[] = [
       '["password"]=>\n  string(2) "⟦pw⟧"',
       'grep: password=⟦pw⟧',
     ],
-    harmless: ['token parameter is required', 'authorType: human', 'max_tokens: 4096', 'token?: string', "Unexpected token '<'", 'a tokenizer: bpe'],
+    harmless: [
+      'token parameter is required',
+      'authorType: human',
+      'max_tokens: 4096',
+      'token?: string',
+      "Unexpected token '<'",
+      'a tokenizer: bpe',
+    ],
   },
   {
     finds: 'values of the same names in the plural that look like a secret',
@@ -72,16 +111,43 @@ export const NAMED_VALUES: readonly Rule[] = [
     finds: 'values of names such as pass, pin and key that look like a secret',
     before: new RegExp(`${VAGUE}${MARKS}${ASSIGNS}`, 'gi'),
     // The match has only the end of the name, so take its start from the text before.
-    accepts: (value, { match, before }) => isVagueSecret(`${/[\w.-]{0,64}$/.exec(before)?.[0] ?? ''}${/^\w+/.exec(match)?.[0] ?? ''}`, value, { assigned: /[='"]/.test(match) }),
-    secret: ['SECRETS_PIN=⟦483920⟧ openssl enc', 'TOTP_SEED=⟦JBSWY3DPEHPK3PXP⟧', 'ETH_PK=⟦0x{x64}⟧', 'LDAP_BIND_PW=⟦pw⟧', 'STRIPE_KEY=⟦{a24}⟧', 'SESSION_KEY=⟦correcthorse⟧', '\tpsk="⟦pw pw⟧"'],
-    harmless: ['PWD=/srv/app', 'tests pass: 12', 'primary_key: id', 'LED_PIN=13', 'SEED=42', 'compass=north',
-      'pw = getpass.getpass()', '"key": "ArrowDown"', 'key: 01ARZ3NDEKTSV4RRFFQ69G5FAV', 'sessionKey: string', 'CLIENT_KEY=certs/client.pem'],
+    accepts: (value, { match, before }) =>
+      isVagueSecret(
+        `${/[\w.-]{0,64}$/.exec(before)?.[0] ?? ''}${/^\w+/.exec(match)?.[0] ?? ''}`,
+        value,
+        { assigned: /[='"]/.test(match) },
+      ),
+    secret: [
+      'SECRETS_PIN=⟦483920⟧ openssl enc',
+      'TOTP_SEED=⟦JBSWY3DPEHPK3PXP⟧',
+      'ETH_PK=⟦0x{x64}⟧',
+      'LDAP_BIND_PW=⟦pw⟧',
+      'STRIPE_KEY=⟦{a24}⟧',
+      'SESSION_KEY=⟦correcthorse⟧',
+      '\tpsk="⟦pw pw⟧"',
+    ],
+    harmless: [
+      'PWD=/srv/app',
+      'tests pass: 12',
+      'primary_key: id',
+      'LED_PIN=13',
+      'SEED=42',
+      'compass=north',
+      'pw = getpass.getpass()',
+      '"key": "ArrowDown"',
+      'key: 01ARZ3NDEKTSV4RRFFQ69G5FAV',
+      'sessionKey: string',
+      'CLIENT_KEY=certs/client.pem',
+    ],
   },
   {
     finds: 'phrases of words, and passwords in groups of four letters',
     ...afterName('', `${MARKS}${ASSIGNS}`),
     value: /[a-z]{3,12}(?: [a-z]{3,12}){11,23}(?! ?\w)|[a-z]{4}(?: [a-z]{4}){3}(?! ?\w)/y,
-    secret: ['mnemonic: ⟦legal winner thank year wave sausage worth useful legal winner thank yellow⟧', 'mail.password = ⟦abcd efgh ijkl mnop⟧'],
+    secret: [
+      'mnemonic: ⟦legal winner thank year wave sausage worth useful legal winner thank yellow⟧',
+      'mail.password = ⟦abcd efgh ijkl mnop⟧',
+    ],
     harmless: ['password rules: must have more than four'],
   },
   {
@@ -92,15 +158,26 @@ export const NAMED_VALUES: readonly Rule[] = [
   },
   {
     finds: 'values beside such a name, as in lists of variables',
-    ...afterName('', raw`${QUOTE}?,?\s{1,64}${QUOTE}?(?:value|val|default|content)${QUOTE}?\s*[:=]\s*`),
+    ...afterName(
+      '',
+      raw`${QUOTE}?,?\s{1,64}${QUOTE}?(?:value|val|default|content)${QUOTE}?\s*[:=]\s*`,
+    ),
     secret: ['- name: DB_PASSWORD\n  value: "⟦x y⟧"', '<add key="passwd" value="⟦x⟧" />'],
     harmless: ['- name: PORT\n  value: "80"'],
   },
   {
     finds: 'contents of XML elements with such a name',
-    ...afterName(raw`(?:<[\w:.-]{0,64}|<(?:string|entry|property|setting|add)\s[^<>]{0,64}["']|<key>\w{0,64})`, raw`(?:["'\s][^<>]{0,200}|</key>\s*<string)?>`),
+    ...afterName(
+      raw`(?:<[\w:.-]{0,64}|<(?:string|entry|property|setting|add)\s[^<>]{0,64}["']|<key>\w{0,64})`,
+      raw`(?:["'\s][^<>]{0,200}|</key>\s*<string)?>`,
+    ),
     value: /[^<]+(?=<\/)/y,
-    secret: ['<password>⟦a b⟧</password>', '<string name="api_key">⟦a⟧</string>', '<key>ApiKey</key>\n<string>⟦a⟧</string>', '<wsse:Password Type="PasswordText">⟦a b⟧</wsse:Password>'],
+    secret: [
+      '<password>⟦a b⟧</password>',
+      '<string name="api_key">⟦a⟧</string>',
+      '<key>ApiKey</key>\n<string>⟦a⟧</string>',
+      '<wsse:Password Type="PasswordText">⟦a b⟧</wsse:Password>',
+    ],
     harmless: ['--token <token>  the token', '<input type="password">'],
   },
   {
@@ -140,33 +217,50 @@ export const NAMED_VALUES: readonly Rule[] = [
   },
   {
     finds: 'credentials in Authorization headers',
-    before: /authorization["'”]?\s*[:=]\s*(?:["'`](?!["'`]))?(?:(?:basic|bearer|token|digest) +|[a-z][\w-]{1,30} +(?=\S{8,}))?(?=\S)/gi,
+    before:
+      /authorization["'”]?\s*[:=]\s*(?:["'`](?!["'`]))?(?:(?:basic|bearer|token|digest) +|[a-z][\w-]{1,30} +(?=\S{8,}))?(?=\S)/gi,
     accepts: (value) => !isShellVariable(value),
     secret: ['Authorization: Basic ⟦dXNlcjpw⟧', 'authorization: ⟦x⟧'],
     harmless: ['authorization is needed', "{ authorization: '' }"],
   },
   {
     finds: 'lists of credentials in Authorization headers',
-    before: /authorization["']?\s*[:=]\s*["'`]?(?:digest|oauth|hawk|hmac|signature|sharedkey(?:lite)?|aws4|aws|vapid|mac)(?:-\w{1,9}){0,3} /gi,
+    before:
+      /authorization["']?\s*[:=]\s*["'`]?(?:digest|oauth|hawk|hmac|signature|sharedkey(?:lite)?|aws4|aws|vapid|mac)(?:-\w{1,9}){0,3} /gi,
     value: /(?:\w{1,30}="[^"\n]{0,2000}"|[^"'`\n])+/y,
-    secret: ["-H 'Authorization: Digest ⟦username=\"a\", nonce=\"b\"⟧' x", 'Authorization: AWS4-HMAC-SHA256 ⟦Credential=x, Signature=y⟧'],
+    secret: [
+      '-H \'Authorization: Digest ⟦username="a", nonce="b"⟧\' x',
+      'Authorization: AWS4-HMAC-SHA256 ⟦Credential=x, Signature=y⟧',
+    ],
     harmless: ['an authorization header with a digest'],
   },
   {
     finds: 'cookies in headers',
     before: /cookie2?["']?\s{0,4}:\s{0,4}["'`]?(?=[\w!#$%&*+.^|-]{1,128}=)/gi,
     value: /[^"'`\n]+/y,
-    secret: ['Cookie: ⟦sid=a; theme=b⟧', 'Set-Cookie: ⟦sid=a; Path=/; HttpOnly⟧', "-H 'Cookie: ⟦a=b⟧' -v"],
+    secret: [
+      'Cookie: ⟦sid=a; theme=b⟧',
+      'Set-Cookie: ⟦sid=a; Path=/; HttpOnly⟧',
+      "-H 'Cookie: ⟦a=b⟧' -v",
+    ],
     harmless: ['cookie: the small one', 'cookies: 3'],
   },
   {
     finds: 'tokens after `Bearer`, and longer ones after `bearer`',
     before: /bearer[ +]+(?=\S)/gi,
     value: /[^\s"'`<>,;)}\]\\|]+(?<![.:!?])/y,
-    // `bearer` is also an everyday word. So it must be a whole word, and the value must start with 8 characters of a token.
-    accepts: (value, { match, before }) => !isShellVariable(value) && (match.startsWith('Bearer') || (/^[\w+/=.-]{8}/.test(value) && !/[a-zA-Z]$/.test(before))),
+    // `bearer` is also an everyday word. So it must be a whole word, and the value must start with
+    // 8 characters of a token.
+    accepts: (value, { match, before }) =>
+      !isShellVariable(value) &&
+      (match.startsWith('Bearer') || (/^[\w+/=.-]{8}/.test(value) && !/[a-zA-Z]$/.test(before))),
     secret: ['Bearer ⟦x⟧', '-H "authorization: bearer ⟦abcdefgh1⟧"', 'Bearer%20⟦{a20}⟧'],
-    harmless: ['Authorization: Bearer $TOKEN', 'the bearer of news', 'a bearer token', 'forbearer abcdefghijk'],
+    harmless: [
+      'Authorization: Bearer $TOKEN',
+      'the bearer of news',
+      'a bearer token',
+      'forbearer abcdefghijk',
+    ],
   },
   {
     finds: 'arguments of flags such as --password and --token',
@@ -174,21 +268,42 @@ export const NAMED_VALUES: readonly Rule[] = [
     // `--secret-id` takes the name of a secret, not the secret itself.
     accepts: (value, { match }) => isLiteral(value) && !/^secret-id/i.test(match),
     secret: ['x --password ⟦hunter2⟧ -v', 'x --token \\\n  ⟦a1⟧', '"--password", "⟦a b⟧", "-v"'],
-    harmless: ['usage: x [--token TOKEN] [--api-key <key>]', 'the --token flag', 'use --password-stdin here', '--token is required', '"--password","--force"',
-      'aws secretsmanager get-secret-value --secret-id prod/db'],
+    harmless: [
+      'usage: x [--token TOKEN] [--api-key <key>]',
+      'the --token flag',
+      'use --password-stdin here',
+      '--token is required',
+      '"--password","--force"',
+      'aws secretsmanager get-secret-value --secret-id prod/db',
+    ],
   },
   {
     finds: 'passwords without a separator in SQL, netrc files and settings of Redis',
-    before: /\b(?:(?:password|identified(?: with \w{1,40})? by)[ \t(]+(?=')|login[ \t]+\S{1,128}\s+password[ \t]+|(?:requirepass|masterauth)[ \t]+)/gi,
+    before:
+      /\b(?:(?:password|identified(?: with \w{1,40})? by)[ \t(]+(?=')|login[ \t]+\S{1,128}\s+password[ \t]+|(?:requirepass|masterauth)[ \t]+)/gi,
     accepts: isLiteral,
-    secret: ["ALTER USER x WITH PASSWORD '⟦a1⟧'", "IDENTIFIED BY '⟦a b⟧'", "SELECT PASSWORD('⟦a b⟧')", 'machine h login me password ⟦pw⟧', 'requirepass ⟦pw⟧'],
+    secret: [
+      "ALTER USER x WITH PASSWORD '⟦a1⟧'",
+      "IDENTIFIED BY '⟦a b⟧'",
+      "SELECT PASSWORD('⟦a b⟧')",
+      'machine h login me password ⟦pw⟧',
+      'requirepass ⟦pw⟧',
+    ],
     harmless: ['login and password are required'],
   },
   {
     finds: 'passwords and tokens in sentences',
-    ...afterName('', raw`[ \t]+(?:(?:for|of)[ \t]+(?:the[ \t]+)?[^\s:=]{1,64}(?:[ \t]+[^\s:=]{1,64})?[ \t]*[:=]|(?:is|was|are|will be|to|from|->|–|—|→)[ \t]*:?)[ \t]+`),
+    ...afterName(
+      '',
+      raw`[ \t]+(?:(?:for|of)[ \t]+(?:the[ \t]+)?[^\s:=]{1,64}(?:[ \t]+[^\s:=]{1,64})?[ \t]*[:=]|(?:is|was|are|will be|to|from|->|–|—|→)[ \t]*:?)[ \t]+`,
+    ),
     accepts: (value) => isSecretInProse(value) || PHRASE.test(value),
-    secret: ['the password is ⟦hunter22⟧', 'password for bob: ⟦S3cretS3cret⟧', 'the password is ⟦correct-horse-battery-staple⟧', 'change the password from ⟦Old1!pass⟧'],
+    secret: [
+      'the password is ⟦hunter22⟧',
+      'password for bob: ⟦S3cretS3cret⟧',
+      'the password is ⟦correct-horse-battery-staple⟧',
+      'change the password from ⟦Old1!pass⟧',
+    ],
     harmless: ['the password is wrong', 'the token is base64 text', 'secret "db-creds" not found'],
   },
   {
@@ -200,7 +315,8 @@ export const NAMED_VALUES: readonly Rule[] = [
   },
   {
     finds: 'strong passwords after a user name',
-    before: /\b(?:login|credentials?|creds|user|zugangsdaten)(?:\s+(?:is|are))?(?:\s*[:=]\s*|\s+)[\w.@-]{1,64}\s*[:/|]\s*/gi,
+    before:
+      /\b(?:login|credentials?|creds|user|zugangsdaten)(?:\s+(?:is|are))?(?:\s*[:=]\s*|\s+)[\w.@-]{1,64}\s*[:/|]\s*/gi,
     accepts: isStrong,
     secret: ['login: admin / ⟦Winter2024!⟧', 'credentials are admin:⟦Winter2024!⟧'],
     harmless: ['users/JamesGould123', 'login: POST /v1/Login2', 'user: admin / role: owner'],
@@ -216,7 +332,12 @@ export const NAMED_VALUES: readonly Rule[] = [
     finds: 'strong passwords and tokens directly after such a name, also in tables',
     ...afterName('', raw`(?:[ \t]*[|│┃║\t][ \t]*|[ \t]+)(?=\S)`),
     accepts: (value) => isStrong(value) || /^[0-9a-f]{32,64}$/.test(value),
-    secret: ['log in with password ⟦aV0mvaB224⟧', 'with the token ⟦{x40}⟧', 'invalid token "⟦{a20}⟧"', '│ DB_PASSWORD │ ⟦hunter2$x⟧ │'],
+    secret: [
+      'log in with password ⟦aV0mvaB224⟧',
+      'with the token ⟦{x40}⟧',
+      'invalid token "⟦{a20}⟧"',
+      '│ DB_PASSWORD │ ⟦hunter2$x⟧ │',
+    ],
     harmless: ['a password field', 'password rotation v2'],
   },
 ];

@@ -1,4 +1,5 @@
-// `secret` and `harmless` are examples that the tests run. `⟦…⟧` marks the text to replace. ../rule.ts describes all members of a rule.
+// `secret` and `harmless` are examples that the tests run. `⟦…⟧` marks the text to replace.
+// ../rule.ts describes all members of a rule.
 import type { Rule } from '../rule.js';
 
 const { raw } = String;
@@ -15,9 +16,18 @@ export const HOMES: readonly Rule[] = [
   {
     finds: 'home folders of Linux and macOS',
     needs: /\/(?:home|Users)\//,
-    match: new RegExp(raw`${PATH_START}(?:(?:/mnt|/cygdrive|/host)?/[a-z]|/(?:var|export|usr|data|srv|private|host|nfs|System/Volumes/Data))?/(?:home|Users)/${FOLDER}`, 'g'),
+    match: new RegExp(
+      raw`${PATH_START}(?:(?:/mnt|/cygdrive|/host)?/[a-z]|/(?:var|export|usr|data|srv|private|host|nfs|System/Volumes/Data))?/(?:home|Users)/${FOLDER}`,
+      'g',
+    ),
     secret: ['cd ⟦/home/alice⟧/src', '⟦/Users/Bob⟧', 'file://⟦/home/al⟧/x', '⟦/mnt/c/Users/al⟧/x'],
-    harmless: ['https://example.com/home/about', 'src/home/index.ts', '/homes/alice', '/homeassistant/x', 'a/Users/b'],
+    harmless: [
+      'https://example.com/home/about',
+      'src/home/index.ts',
+      '/homes/alice',
+      '/homeassistant/x',
+      'a/Users/b',
+    ],
   },
   {
     finds: 'home folders of Windows',
@@ -33,7 +43,10 @@ const LETTER = 'a-zA-Z\u00c0-\u052f\u1e00-\u1fff\u3040-\ud7a3';
 /** The part of an e-mail address before the `@`. */
 const LOCAL = raw`[\w.%+${LETTER}-]+`;
 const GAP = '[ .\\-/\u00a0\u2009\u2011]';
-/** Formats of telephone numbers: international, North America, Britain, France, Germany, and any number after a word such as `tel` or the German `Handy`. */
+/**
+ * Formats of telephone numbers: international, North America, Britain, France, Germany, and any
+ * number after a word such as `tel` or the German `Handy`.
+ */
 const PHONE = [
   raw`\(?\+[1-9]\d{0,3}\)?${GAP}?(?:\(\d{1,5}\)${GAP}?)?\d{1,5}(?:${GAP}\d{1,9}){1,5}`,
   raw`\+[1-9]\d{8,14}`,
@@ -52,19 +65,57 @@ export const PERSONAL: readonly Rule[] = [
   {
     finds: 'e-mail addresses',
     needs: /@/,
-    match: new RegExp(raw`(?<![\w.%+${LETTER}-])${LOCAL}(?:'${LOCAL}){0,2}@(?!\d+\.\d+\.\d|\dx\.)(?:[\w${LETTER}-]{1,63}\.){1,8}[${LETTER}]{2,63}`, 'g'),
+    match: new RegExp(
+      raw`(?<![\w.%+${LETTER}-])${LOCAL}(?:'${LOCAL}){0,2}@(?!\d+\.\d+\.\d|\dx\.)(?:[\w${LETTER}-]{1,63}\.){1,8}[${LETTER}]{2,63}`,
+      'g',
+    ),
     // Not the remotes of Git and Mercurial, or labels of Kotlin such as `this@Outer.name`.
     accepts: (value) => !/^(?:git|hg|this|super|return|break|continue)@/.test(value),
-    secret: ['write to ⟦bob.x+y@example.co.uk⟧.', '<⟦a@b.io⟧>', '⟦x%40example.com⟧', '⟦jörg@müller.de⟧', "⟦pat.o'neil@example.com⟧"],
-    harmless: ['git@github.com:o/r.git', 'react@18.2.0-beta.rc', 'icon@2x.png', '@types/node', 'root@localhost', 'a @ b.com'],
+    secret: [
+      'write to ⟦bob.x+y@example.co.uk⟧.',
+      '<⟦a@b.io⟧>',
+      '⟦x%40example.com⟧',
+      '⟦jörg@müller.de⟧',
+      "⟦pat.o'neil@example.com⟧",
+    ],
+    harmless: [
+      'git@github.com:o/r.git',
+      'react@18.2.0-beta.rc',
+      'icon@2x.png',
+      '@types/node',
+      'root@localhost',
+      'a @ b.com',
+    ],
   },
   {
     finds: 'telephone numbers in a usual format',
     needs: /\d{2}/,
-    match: new RegExp(raw`(?:(?<![\w._/\\$#@+~:-])|(?<=(?:tel|phone|mobile|fax|cell):)|(?<=:)(?=\+))(?:${PHONE})(?![\w@%$~]|[.:,/-]\w)`, 'gi'),
+    match: new RegExp(
+      raw`(?:(?<![\w._/\\$#@+~:-])|(?<=(?:tel|phone|mobile|fax|cell):)|(?<=:)(?=\+))(?:${PHONE})(?![\w@%$~]|[.:,/-]\w)`,
+      'gi',
+    ),
     // Counts the digits. An international number has at most 15.
     accepts: (value) => /^(?:\D*\d){7,15}\D*$/.test(value),
-    secret: ['call ⟦+1 415 555 2671⟧ now', '⟦+14155552671⟧', '⟦(415) 555-2671⟧', '⟦415-555-2671⟧', 'tel ⟦4155552671⟧', '⟦06 12 34 56 78⟧', '⟦+49 (0)30 1234567⟧'],
-    harmless: ['1.2.3', '2026-11-30 12:00:01', '1787412345678', '0.250750683890174', '3074185296', '192.168.100.1', '512 256 1024', '10 000 000', '978-3-16-148410-0', '+0530'],
+    secret: [
+      'call ⟦+1 415 555 2671⟧ now',
+      '⟦+14155552671⟧',
+      '⟦(415) 555-2671⟧',
+      '⟦415-555-2671⟧',
+      'tel ⟦4155552671⟧',
+      '⟦06 12 34 56 78⟧',
+      '⟦+49 (0)30 1234567⟧',
+    ],
+    harmless: [
+      '1.2.3',
+      '2026-11-30 12:00:01',
+      '1787412345678',
+      '0.250750683890174',
+      '3074185296',
+      '192.168.100.1',
+      '512 256 1024',
+      '10 000 000',
+      '978-3-16-148410-0',
+      '+0530',
+    ],
   },
 ];

@@ -1,19 +1,44 @@
 // Stream rules for `attention.*` Events, with which an agent asks a person and reports the answer.
-import { type AepEvent, captureOf, captureRank, comparePositions, type JsonValue } from '@aepkit/envelope';
+import {
+  type AepEvent,
+  captureOf,
+  captureRank,
+  comparePositions,
+  type JsonValue,
+} from '@aepkit/envelope';
 import { isObject, memberPath, own, ownString } from '@aepkit/utils';
 
 import { type FormField, formOf, isChoice, isStructuralAnswer } from '../form.js';
 import type { StreamIssue } from './stream-issue.js';
-import { type Check, keyOf, quoted, type Report, type RequestState, shortened, type StreamState } from './stream-state.js';
+import {
+  type Check,
+  keyOf,
+  quoted,
+  type Report,
+  type RequestState,
+  shortened,
+  type StreamState,
+} from './stream-state.js';
 
-const FOLLOW_UP_TYPES: ReadonlySet<string> = new Set(['attention.answered', 'attention.resolved', 'attention.timeout']);
+const FOLLOW_UP_TYPES: ReadonlySet<string> = new Set([
+  'attention.answered',
+  'attention.resolved',
+  'attention.timeout',
+]);
 
-/** Checks that an attention Event names its request and its cause (AEP-0002 §7.1, AEP-0004 §6). This also applies to Events without a position. */
+/**
+ * Checks that an attention Event names its request and its cause (AEP-0002 §7.1, AEP-0004 §6). This
+ * also applies to Events without a position.
+ */
 export function checkAttentionLinks(event: AepEvent, report: Report): void {
   const isFollowUp = FOLLOW_UP_TYPES.has(event.type) || event.type === 'attention.routed';
   if (!isFollowUp && event.type !== 'control.attention.respond') return;
-  if (event.subject === undefined) report('missing-subject', 'does not name its request', '$.subject');
-  if (isFollowUp && event.cause === undefined) report('unlinked-attention', 'does not name its cause', '$.cause', 'warning');
+  if (event.subject === undefined) {
+    report('missing-subject', 'does not name its request', '$.subject');
+  }
+  if (isFollowUp && event.cause === undefined) {
+    report('unlinked-attention', 'does not name its cause', '$.cause', 'warning');
+  }
 }
 
 /** Checks the requests to people in one session (AEP-0002 §7). */
@@ -23,7 +48,11 @@ export function checkAttention(check: Check): void {
   if (!FOLLOW_UP_TYPES.has(event.type) || event.subject === undefined) return;
   const named = state.events.touch(keyOf(event.source, event.subject));
   if (named?.nameKey === session.nameKey && named.type !== 'attention.requested') {
-    report('wrong-subject', `subject ${quoted(event.subject)} is an Event of type ${named.type}`, '$.subject');
+    report(
+      'wrong-subject',
+      `subject ${quoted(event.subject)} is an Event of type ${named.type}`,
+      '$.subject',
+    );
     return;
   }
   const request = requestOf(check, event.subject);
@@ -33,9 +62,18 @@ export function checkAttention(check: Check): void {
     request.terminal = { type: event.type, at: position };
     session.open?.delete(request);
   } else {
-    // The diagram in AEP-0002 §7 leads from timeout to resolved, although its rules forbid that. So this order is only a warning.
-    const severity = request.terminal.type === 'attention.timeout' && event.type === 'attention.resolved' ? 'warning' : 'error';
-    report('second-attention-terminal', `request ${quoted(event.subject)} was already closed by ${request.terminal.type}`, '$.type', severity);
+    // The diagram in AEP-0002 §7 leads from timeout to resolved, although its rules forbid that. So
+    // this order is only a warning.
+    const severity =
+      request.terminal.type === 'attention.timeout' && event.type === 'attention.resolved'
+        ? 'warning'
+        : 'error';
+    report(
+      'second-attention-terminal',
+      `request ${quoted(event.subject)} was already closed by ${request.terminal.type}`,
+      '$.type',
+      severity,
+    );
   }
 }
 
@@ -47,36 +85,52 @@ function recordRequest(check: Check): void {
   for (const field of form?.values() ?? []) size += 1 + field.choices.size;
   const request = requestOf(check, event.id, size);
   request.raised = position;
-  // Without a `kind`, we cannot tell that it is not a form. `validatePayload` reports the missing member.
+  // Without a `kind`, we cannot tell that it is not a form. `validatePayload` reports the missing
+  // member.
   request.isOtherKind = (ownString(event.data, 'kind') ?? 'form') !== 'form';
   request.form = form;
   if (request.terminal === undefined) (session.open ??= new Set()).add(request);
 }
 
-/** Returns the state of a request, and creates it if necessary. `size` is how much it counts towards `maxRequests`. */
+/**
+ * Returns the state of a request, and creates it if necessary. `size` is how much it counts towards
+ * `maxRequests`.
+ */
 function requestOf({ state, session }: Check, id: string, size?: number): RequestState {
   const key = keyOf(session.key, id);
   const known = state.requests.touch(key);
   if (known !== undefined && size === undefined) return known;
   const request = known ?? { id: shortened(id), sessionKey: session.key };
-  // `state.requests` would reject a form that is larger than `maxRequests`. With the capped size, the form stays until the next request evicts it.
+  // `state.requests` would reject a form that is larger than `maxRequests`. With the capped size,
+  // the form stays until the next request evicts it.
   state.requests.set(key, request, Math.min(size ?? 1, state.options.maxRequests));
   return request;
 }
 
-/** Reports the requests that were open when their session ended. With `order: 'arrival'`, call it at the end of the stream, because Events may arrive late. */
+/**
+ * Reports the requests that were open when their session ended. With `order: 'arrival'`, call it at
+ * the end of the stream, because Events may arrive late.
+ */
 export function* openRequests(state: StreamState): Generator<StreamIssue> {
   for (const { id, sessionKey, raised, terminal } of state.requests.values()) {
     const end = state.sessions.touch(sessionKey)?.end;
-    if (end === undefined || raised === undefined || comparePositions(raised, end.at) >= 0) continue;
+    if (end === undefined || raised === undefined || comparePositions(raised, end.at) >= 0) {
+      continue;
+    }
     if (terminal !== undefined && comparePositions(terminal.at, end.at) < 0) continue;
-    yield { code: 'open-attention', severity: 'error', message: `request ${quoted(id)} was never closed`, source: end.source, eventId: end.id };
+    yield {
+      code: 'open-attention',
+      severity: 'error',
+      message: `request ${quoted(id)} was never closed`,
+      source: end.source,
+      eventId: end.id,
+    };
   }
 }
 
 /**
- * Checks the answers to a form (AEP-0002 §5.3, AEP-0006). Answers to required fields may be missing, because free text is removed below
- * `redacted`. Without the request, nothing is checked.
+ * Checks the answers to a form (AEP-0002 §5.3, AEP-0006). Answers to required fields may be
+ * missing, because free text is removed below `redacted`. Without the request, nothing is checked.
  */
 function checkAnswers(check: Check, request: RequestState): void {
   const values = own(own(check.event.data, 'answer'), 'values');
@@ -95,16 +149,27 @@ function checkAnswers(check: Check, request: RequestState): void {
   }
 }
 
-function checkAnswer({ event, report }: Check, field: FormField, value: JsonValue, at: string): void {
+function checkAnswer(
+  { event, report }: Check,
+  field: FormField,
+  value: JsonValue,
+  at: string,
+): void {
   if (field.type !== 'select') {
     if (typeof value !== field.type) report('wrong-answer', `must be a ${field.type}`, at);
   } else {
     if (Array.isArray(value) && !field.multi) report('wrong-answer', 'must be a single choice', at);
     // With `other`, free text is allowed instead of a choice, but no other type.
-    const isAllowed = (element: JsonValue): boolean => isChoice(field, element) || (field.other && typeof element === 'string');
-    if (![value].flat().every(isAllowed)) report('not-a-choice', 'is not one of the choices of its field', at);
+    const isAllowed = (element: JsonValue): boolean =>
+      isChoice(field, element) || (field.other && typeof element === 'string');
+    if (![value].flat().every(isAllowed)) {
+      report('not-a-choice', 'is not one of the choices of its field', at);
+    }
   }
-  if (captureRank(captureOf(event)) < captureRank('redacted') && !isStructuralAnswer(field, value)) {
+  if (
+    captureRank(captureOf(event)) < captureRank('redacted') &&
+    !isStructuralAnswer(field, value)
+  ) {
     report('ungated-answer', 'contains free text, which needs capture redacted or full', at);
   }
 }

@@ -1,6 +1,7 @@
-// Stream rules within a session: the order of positions, starts and ends, and the acknowledgements (acks) of commands.
-// The `key` of a session includes its source. `nameKey` does not, because the source of a command is its sender.
-import { type AepEvent, comparePositions, type JsonValue, isAck } from '@aepkit/envelope';
+// Stream rules within a session: the order of positions, starts and ends, and the acknowledgements
+// (acks) of commands. The `key` of a session includes its source. `nameKey` does not, because the
+// source of a command is its sender.
+import { type AepEvent, comparePositions, isAck, type JsonValue } from '@aepkit/envelope';
 import { own } from '@aepkit/utils';
 
 import { type Check, keyOf, quoted, shortened, type StreamState } from './stream-state.js';
@@ -12,13 +13,19 @@ export function checkOrder({ state, session, position, report }: Check): void {
   // With `arrival`, Events may come in any order, so only a position that is used twice is wrong.
   if (state.options.order === 'arrival') {
     const key = keyOf(session.key, String(epoch), String(seq));
-    if (state.positions.touch(key) === true) report('position-taken', `another Event has epoch ${epoch}, seq ${seq}`, '$.seq');
+    if (state.positions.touch(key) === true) {
+      report('position-taken', `another Event has epoch ${epoch}, seq ${seq}`, '$.seq');
+    }
     state.positions.set(key, true);
   } else if (epoch < highest.epoch) {
     report('epoch-return', `epoch ${epoch} after epoch ${highest.epoch}`, '$.epoch');
   } else if (epoch === highest.epoch) {
-    if (seq === highest.seq) report('position-taken', `another Event has epoch ${epoch}, seq ${seq}`, '$.seq');
-    if (seq < highest.seq) report('position-not-increasing', `seq ${seq} after ${highest.seq}`, '$.seq');
+    if (seq === highest.seq) {
+      report('position-taken', `another Event has epoch ${epoch}, seq ${seq}`, '$.seq');
+    }
+    if (seq < highest.seq) {
+      report('position-not-increasing', `seq ${seq} after ${highest.seq}`, '$.seq');
+    }
   }
   if (comparePositions(position, highest) > 0) session.highest = position;
 }
@@ -33,23 +40,50 @@ interface Unit {
 }
 
 const UNITS: readonly Unit[] = [
-  { kind: 'run', start: 'run.started', ends: ['run.finished', 'run.failed', 'run.cancelled'], id: ({ run }) => run },
-  { kind: 'tool', start: 'tool.requested', ends: ['tool.completed', 'tool.failed', 'tool.denied'], id: ({ data }) => own(own(data, 'tool'), 'call_id') },
+  {
+    kind: 'run',
+    start: 'run.started',
+    ends: ['run.finished', 'run.failed', 'run.cancelled'],
+    id: ({ run }) => run,
+  },
+  {
+    kind: 'tool',
+    start: 'tool.requested',
+    ends: ['tool.completed', 'tool.failed', 'tool.denied'],
+    id: ({ data }) => own(own(data, 'tool'), 'call_id'),
+  },
   { kind: 'step', start: 'run.step.started', ends: ['run.step.finished'], id: ({ step }) => step },
-  { kind: 'task', start: 'progress.task.planned', ends: ['progress.task.completed'], id: ({ data }) => own(own(data, 'task'), 'id') },
-  { kind: 'subagent', start: 'delegation.subagent.started', ends: ['delegation.subagent.stopped'], id: ({ data, subject }) => own(own(data, 'child'), 'session') ?? subject },
+  {
+    kind: 'task',
+    start: 'progress.task.planned',
+    ends: ['progress.task.completed'],
+    id: ({ data }) => own(own(data, 'task'), 'id'),
+  },
+  {
+    kind: 'subagent',
+    start: 'delegation.subagent.started',
+    ends: ['delegation.subagent.stopped'],
+    id: ({ data, subject }) => own(own(data, 'child'), 'session') ?? subject,
+  },
 ];
 
 /**
- * Checks starts and ends (AEP-0002 §2.1, §2.5). A run ends only once, also over several epochs. Units without an end are valid, and so are
- * Events after an end.
+ * Checks starts and ends (AEP-0002 §2.1, §2.5). A run ends only once, also over several epochs.
+ * Units without an end are valid, and so are Events after an end.
  */
 export function checkUnits({ state, event, session, report }: Check): void {
   const unit = UNITS.find(({ start, ends }) => start === event.type || ends.includes(event.type));
   if (unit === undefined) return;
   const id = unit.id(event);
   if (typeof id !== 'string') {
-    if (unit.kind === 'run') report('missing-run', 'does not name its run, so its start and end cannot be matched', '$.run', 'warning');
+    if (unit.kind === 'run') {
+      report(
+        'missing-run',
+        'does not name its run, so its start and end cannot be matched',
+        '$.run',
+        'warning',
+      );
+    }
     return;
   }
   // The name of a step is unique only within its run.
@@ -59,11 +93,19 @@ export function checkUnits({ state, event, session, report }: Check): void {
   if (unit.start === event.type) {
     known.start = keyOf(event.id);
   } else {
-    if (known.hasEnded && unit.kind === 'run') report('second-run-terminal', `run ${quoted(id)} has already ended`, '$.type');
-    else if (known.hasEnded && unit.kind === 'tool') report('second-tool-terminal', `call ${quoted(id)} has already ended`, '$.type', 'warning');
+    if (known.hasEnded && unit.kind === 'run') {
+      report('second-run-terminal', `run ${quoted(id)} has already ended`, '$.type');
+    } else if (known.hasEnded && unit.kind === 'tool') {
+      report('second-tool-terminal', `call ${quoted(id)} has already ended`, '$.type', 'warning');
+    }
     known.hasEnded = true;
     if (known.start !== undefined && !isLinked(state, event, known.start, session.nameKey)) {
-      report('unlinked-terminal', `cause is not the Event that started ${unit.kind} ${quoted(id)}`, '$.cause', 'warning');
+      report(
+        'unlinked-terminal',
+        `cause is not the Event that started ${unit.kind} ${quoted(id)}`,
+        '$.cause',
+        'warning',
+      );
     }
   }
   state.units.set(key, known);
@@ -78,7 +120,10 @@ function isLinked(state: StreamState, event: AepEvent, start: string, nameKey: s
   return named === 'control.accepted' || named === 'control.rejected';
 }
 
-/** Checks that a session ends once, also over several epochs, and without open requests (AEP-0002 §2.5, §7.2). */
+/**
+ * Checks that a session ends once, also over several epochs, and without open requests (AEP-0002
+ * §2.5, §7.2).
+ */
 export function checkSessionEnd({ state, event, session, position, report }: Check): void {
   if (event.type !== 'session.ended') return;
   if (session.end !== undefined) {
@@ -86,12 +131,18 @@ export function checkSessionEnd({ state, event, session, position, report }: Che
     return;
   }
   session.end = { id: shortened(event.id), source: shortened(event.source), at: position };
-  // In the order of arrival, the end of a request may still follow. Such requests are checked at the end of the stream.
+  // In the order of arrival, the end of a request may still follow. Such requests are checked at
+  // the end of the stream.
   if (state.options.order === 'arrival') return;
-  for (const request of session.open ?? []) report('open-attention', `request ${quoted(request.id)} was never closed`);
+  for (const request of session.open ?? []) {
+    report('open-attention', `request ${quoted(request.id)} was never closed`);
+  }
 }
 
-/** Checks that each target has one ack per command, and that it names the command in `cause` (AEP-0004 §3). */
+/**
+ * Checks that each target has one ack per command, and that it names the command in `cause`
+ * (AEP-0004 §3).
+ */
 export function checkAck({ state, event, session, report }: Check): void {
   if (!isAck(event.type)) return;
   if (event.cause === undefined) {
@@ -99,13 +150,20 @@ export function checkAck({ state, event, session, report }: Check): void {
     return;
   }
   const named = state.events.touch(keyOf(event.source, event.cause));
-  // Ids are unique only within a source. So a command may have the same id as an Event of its target, and then `cause` means the command.
+  // Ids are unique only within a source. So a command may have the same id as an Event of its
+  // target, and then `cause` means the command.
   const isKnownCommand = state.commands.touch(keyOf(session.nameKey, event.cause)) === true;
   if (!isKnownCommand && named?.nameKey === session.nameKey && !named.isCommand) {
-    report('wrong-cause', `cause ${quoted(event.cause)} is an Event of type ${named.type}`, '$.cause');
+    report(
+      'wrong-cause',
+      `cause ${quoted(event.cause)} is an Event of type ${named.type}`,
+      '$.cause',
+    );
     return;
   }
   const key = keyOf(event.source, event.cause);
-  if (state.acks.touch(key) === true) report('second-ack', `command ${quoted(event.cause)} has another ack`, '$.cause');
+  if (state.acks.touch(key) === true) {
+    report('second-ack', `command ${quoted(event.cause)} has another ack`, '$.cause');
+  }
   state.acks.set(key, true);
 }

@@ -4,10 +4,12 @@
  * Errors:
  * - `id-collision`: two different Events have the same `(source, id)`.
  * - `position-taken`: another Event of the session has this position.
- * - `position-not-increasing`: `seq` is not higher than before in its epoch (only with the option `order: 'emission'`).
- * - `epoch-return`: `epoch` is lower than before in the session (only with the option `order: 'emission'`).
- * - `second-run-terminal`, `second-session-end`, `second-attention-terminal`: a run, a session or a request ends twice.
- *   If a request is resolved after its timeout, this is only a warning.
+ * - `position-not-increasing`: `seq` is not higher than before in its epoch (only with the option
+ *   `order: 'emission'`).
+ * - `epoch-return`: `epoch` is lower than before in the session (only with the option
+ *   `order: 'emission'`).
+ * - `second-run-terminal`, `second-session-end`, `second-attention-terminal`: a run, a session or a
+ *   request ends twice. If a request is resolved after its timeout, this is only a warning.
  * - `open-attention`: the session ended although one of its requests was open.
  * - `missing-subject`: an attention Event or an answering command does not name its request.
  * - `wrong-subject`: the `subject` of an attention Event is not a request.
@@ -24,8 +26,10 @@
  * - `missing-run`: a `run.*` Event does not name its run.
  * - `second-tool-terminal`: a tool call ends twice.
  * - `unlinked-terminal`: the end of something does not name its start in `cause`.
- * - `unlinked-attention`: an `attention.routed`, `.answered`, `.resolved` or `.timeout` has no `cause`.
- * - `forgotten`: the validator reached a limit and forgot older Events or sessions, so it skipped some checks.
+ * - `unlinked-attention`: an `attention.routed`, `.answered`, `.resolved` or `.timeout` has no
+ *   `cause`.
+ * - `forgotten`: the validator reached a limit and forgot older Events or sessions, so it skipped
+ *   some checks.
  */
 export type StreamIssueCode =
   | 'id-collision'
@@ -59,7 +63,10 @@ export interface StreamIssue {
   readonly severity: 'error' | 'warning';
   /** Explanation for people. Names from the sender are quoted and shortened. */
   readonly message: string;
-  /** `source` of the Event with the problem. Empty if the issue is not about one Event, as for `forgotten`. */
+  /**
+   * `source` of the Event with the problem. Empty if the issue is not about one Event, as for
+   * `forgotten`.
+   */
   readonly source: string;
   /** `id` of the Event with the problem. Empty if the issue is not about one Event. */
   readonly eventId: string;

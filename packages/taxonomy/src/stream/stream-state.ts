@@ -1,4 +1,10 @@
-import { type AepEvent, CORE_ATTRIBUTES, digest, type JsonObject, type SeqPosition } from '@aepkit/envelope';
+import {
+  type AepEvent,
+  CORE_ATTRIBUTES,
+  digest,
+  type JsonObject,
+  type SeqPosition,
+} from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors, resolveLimits } from '@aepkit/utils';
 
 import type { FormField } from '../form.js';
@@ -7,30 +13,46 @@ import type { StreamIssue, StreamIssueCode } from './stream-issue.js';
 /** Options of {@link StreamValidator}. `Infinity` turns a limit off. */
 export interface StreamOptions {
   /**
-   * Order of the Events. `emission` (default): as they were emitted, for the log of an emitter. `arrival`: as a consumer received them.
-   * Late Events are valid then, and open requests are reported at the end.
+   * Order of the Events. `emission` (default): as they were emitted, for the log of an emitter.
+   * `arrival`: as a consumer received them. Late Events are valid then, and open requests are
+   * reported at the end.
    */
   readonly order?: 'emission' | 'arrival';
-  /** Whether copies of an Event took different paths. Their `capture`, `data` and extension attributes may differ then. Default false. */
+  /**
+   * Whether copies of an Event took different paths. Their `capture`, `data` and extension
+   * attributes may differ then. Default false.
+   */
   readonly merged?: boolean;
-  /** Maximum number of remembered Events. Default: 200,000. If an older one is sent again, it counts as new. */
+  /**
+   * Maximum number of remembered Events. Default: 200,000. If an older one is sent again, it counts
+   * as new.
+   */
   readonly maxEvents?: number;
-  /** Maximum number of remembered sessions. Default: 20,000. Order and end of older ones are no longer checked. */
+  /**
+   * Maximum number of remembered sessions. Default: 20,000. Order and end of older ones are no
+   * longer checked.
+   */
   readonly maxSessions?: number;
   /**
-   * Maximum number of remembered runs, tool calls, steps, tasks and subagents together. Default: 100,000. A second end of an older one is not noticed.
-   * Commands and acks each have a separate limit of the same size.
+   * Maximum number of remembered runs, tool calls, steps, tasks and subagents together. Default:
+   * 100,000. A second end of an older one is not noticed. Commands and acks each have a separate
+   * limit of the same size.
    */
   readonly maxUnits?: number;
   /**
-   * Maximum number of remembered requests. Fields and choices of forms count as well. Default: 50,000. Answers to older
-   * ones are not checked.
+   * Maximum number of remembered requests. Fields and choices of forms count as well. Default:
+   * 50,000. Answers to older ones are not checked.
    */
   readonly maxRequests?: number;
 }
 
 /** Adds an issue about the Event that is being checked. Default severity: `error`. */
-export type Report = (code: StreamIssueCode, message: string, path?: string, severity?: StreamIssue['severity']) => void;
+export type Report = (
+  code: StreamIssueCode,
+  message: string,
+  path?: string,
+  severity?: StreamIssue['severity'],
+) => void;
 
 /** An Event that has a position, with everything that a rule needs to check it. */
 export interface Check {
@@ -54,7 +76,10 @@ interface KnownEvent {
 interface SessionState {
   /** `(source, session)` as one key. */
   readonly key: string;
-  /** `session` alone as a key. A command names its session that way, because its own `source` is the sender. */
+  /**
+   * `session` alone as a key. A command names its session that way, because its own `source` is the
+   * sender.
+   */
   readonly nameKey: string;
   /** Highest position so far. */
   highest: SeqPosition;
@@ -84,7 +109,10 @@ export interface StreamState {
   /** Positions that are taken. Only for the order `arrival`. */
   readonly positions: BoundedMap<true>;
   readonly sessions: BoundedMap<SessionState>;
-  /** Runs, tool calls, steps, tasks and subagents. `start` is the key of the id of the Event that started one. */
+  /**
+   * Runs, tool calls, steps, tasks and subagents. `start` is the key of the id of the Event that
+   * started one.
+   */
   readonly units: BoundedMap<{ start?: string; hasEnded?: boolean }>;
   readonly requests: BoundedMap<RequestState>;
   readonly commands: BoundedMap<true>;
@@ -93,9 +121,24 @@ export interface StreamState {
 }
 
 /** Creates an empty state. Throws RangeError or TypeError for invalid options. */
-export function createStreamState({ order = 'emission', merged = false, ...limits }: StreamOptions): StreamState {
-  if (!['emission', 'arrival'].includes(order)) throw new TypeError('order must be emission or arrival');
-  const options = { order, merged, ...resolveLimits(limits, { maxEvents: 200_000, maxSessions: 20_000, maxUnits: 100_000, maxRequests: 50_000 }) };
+export function createStreamState({
+  order = 'emission',
+  merged = false,
+  ...limits
+}: StreamOptions): StreamState {
+  if (!['emission', 'arrival'].includes(order)) {
+    throw new TypeError('order must be emission or arrival');
+  }
+  const options = {
+    order,
+    merged,
+    ...resolveLimits(limits, {
+      maxEvents: 200_000,
+      maxSessions: 20_000,
+      maxUnits: 100_000,
+      maxRequests: 50_000,
+    }),
+  };
   const sessions = new BoundedMap<SessionState>(options.maxSessions);
   return {
     options,
@@ -103,7 +146,10 @@ export function createStreamState({ order = 'emission', merged = false, ...limit
     positions: new BoundedMap(options.maxEvents),
     sessions,
     units: new BoundedMap(options.maxUnits),
-    requests: new BoundedMap(Infinity, { maxSize: options.maxRequests, onEvict: (request) => sessions.touch(request.sessionKey)?.open?.delete(request) }),
+    requests: new BoundedMap(Infinity, {
+      maxSize: options.maxRequests,
+      onEvict: (request) => sessions.touch(request.sessionKey)?.open?.delete(request),
+    }),
     commands: new BoundedMap(options.maxUnits),
     acks: new BoundedMap(options.maxUnits),
   };
@@ -112,7 +158,11 @@ export function createStreamState({ order = 'emission', merged = false, ...limit
 /** Returns the state of a session, and creates it at its first Event. */
 export function sessionOf(state: StreamState, source: string, name: string): SessionState {
   const key = keyOf(source, name);
-  const session = state.sessions.get(key) ?? { key, nameKey: keyOf(name), highest: { epoch: -1, seq: -1 } };
+  const session = state.sessions.get(key) ?? {
+    key,
+    nameKey: keyOf(name),
+    highest: { epoch: -1, seq: -1 },
+  };
   state.sessions.set(key, session);
   return session;
 }
@@ -120,11 +170,13 @@ export function sessionOf(state: StreamState, source: string, name: string): Ses
 const MAX_KEY_CHARS = 256;
 const MAX_QUOTED_CHARS = 64;
 /** Attributes that are the same on every path that an Event takes. */
-const STABLE_ATTRIBUTES: ReadonlySet<string> = new Set(CORE_ATTRIBUTES.filter((name) => name !== 'capture' && name !== 'data'));
+const STABLE_ATTRIBUTES: ReadonlySet<string> = new Set(
+  CORE_ATTRIBUTES.filter((name) => name !== 'capture' && name !== 'data'),
+);
 
 /**
- * Returns one key for several strings. The lengths keep the parts apart. Long keys are hashed, so that a limit on entries also
- * limits memory.
+ * Returns one key for several strings. The lengths keep the parts apart. Long keys are hashed, so
+ * that a limit on entries also limits memory.
  */
 export function keyOf(...parts: readonly string[]): string {
   let key = '';
@@ -143,17 +195,26 @@ export function quoted(name: string): string {
 }
 
 /**
- * Returns a number that is equal for Events that are equal as JSON values, whatever the order of their members (AEP-0001 §7.4).
+ * Returns a number that is equal for Events that are equal as JSON values, whatever the order of
+ * their members (AEP-0001 §7.4).
  *
- * The number is the first 52 bits (13 hex digits) of the digest, and needs a fifth of the memory of a string.
- * It is only compared for the same `(source, id)`, so a difference is missed once in 2^52.
+ * The number is the first 52 bits (13 hex digits) of the digest, and needs a fifth of the memory of
+ * a string. It is only compared for the same `(source, id)`, so a difference is missed once in
+ * 2^52.
  */
 export function fingerprintOf(event: AepEvent, { merged }: Required<StreamOptions>): number {
-  const members = Object.entries(event).filter(([name, value]) => value !== undefined && (!merged || STABLE_ATTRIBUTES.has(name)));
-  // A bigint has no digest, so it becomes a list. That is unambiguous, because extension attributes are never lists.
-  const comparable = Object.fromEntries(members.map(([name, value]) => [name, typeof value === 'bigint' ? [String(value)] : value])) as JsonObject;
+  const members = Object.entries(event).filter(
+    ([name, value]) => value !== undefined && (!merged || STABLE_ATTRIBUTES.has(name)),
+  );
+  // A bigint has no digest, so it becomes a list. That is unambiguous, because extension attributes
+  // are never lists.
+  const comparable = Object.fromEntries(
+    members.map(([name, value]) => [name, typeof value === 'bigint' ? [String(value)] : value]),
+  ) as JsonObject;
   // `digest` throws for a number such as 1e999, which was parsed as Infinity.
-  const numberAsString = (_name: string, value: unknown): unknown => (typeof value === 'number' ? String(value) : value);
-  const hex = ignoreErrors(() => digest(comparable)) ?? digest(JSON.stringify(comparable, numberAsString));
+  const numberAsString = (_name: string, value: unknown): unknown =>
+    typeof value === 'number' ? String(value) : value;
+  const hex =
+    ignoreErrors(() => digest(comparable)) ?? digest(JSON.stringify(comparable, numberAsString));
   return Number.parseInt(hex.slice(0, 13), 16);
 }

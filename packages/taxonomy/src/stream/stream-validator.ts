@@ -5,15 +5,25 @@ import { typeEntry } from '../registry.js';
 import { checkAttention, checkAttentionLinks, openRequests } from './check-attention.js';
 import { checkAck, checkOrder, checkSessionEnd, checkUnits } from './check-session.js';
 import type { StreamIssue } from './stream-issue.js';
-import { createStreamState, fingerprintOf, keyOf, type Report, sessionOf, shortened, type StreamOptions, type StreamState } from './stream-state.js';
+import {
+  createStreamState,
+  fingerprintOf,
+  keyOf,
+  type Report,
+  sessionOf,
+  shortened,
+  type StreamOptions,
+  type StreamState,
+} from './stream-state.js';
 
 /**
- * Checks rules that concern several Events: order, ends, requests to people, answers to forms, and acknowledgements
- * of commands (AEP-0001 §7.4, AEP-0002 §2.5 and §7, AEP-0004 §3).
- * For single payloads, see {@link validatePayload} and {@link checkEmission}.
+ * Checks rules that concern several Events: order, ends, requests to people, answers to forms, and
+ * acknowledgements of commands (AEP-0001 §7.4, AEP-0002 §2.5 and §7, AEP-0004 §3). For single
+ * payloads, see {@link validatePayload} and {@link checkEmission}.
  *
- * An Event that is sent again is valid if it equals the first copy as a JSON value. Sessions are identified by `(source, session)`. A check is
- * skipped if it needs an Event that is not in the stream.
+ * An Event that is sent again is valid if it equals the first copy as a JSON value. Sessions are
+ * identified by `(source, session)`. A check is skipped if it needs an Event that is not in the
+ * stream.
  *
  * Memory is limited, see {@link StreamOptions}. Throws RangeError or TypeError for invalid options.
  *
@@ -34,12 +44,15 @@ export class StreamValidator {
     const state = this.#state;
     const { id, type, source } = event;
     const issues: StreamIssue[] = [];
-    const report: Report = (code, message, path, severity = 'error') => issues.push(defined({ code, severity, message, source, eventId: id, path }));
+    const report: Report = (code, message, path, severity = 'error') =>
+      issues.push(defined({ code, severity, message, source, eventId: id, path }));
     const key = keyOf(source, id);
     const fingerprint = fingerprintOf(event, state.options);
     const known = state.events.touch(key);
     if (known !== undefined) {
-      if (known.fingerprint !== fingerprint) report('id-collision', 'another Event of this source has the same id', '$.id');
+      if (known.fingerprint !== fingerprint) {
+        report('id-collision', 'another Event of this source has the same id', '$.id');
+      }
       return issues;
     }
 
@@ -47,18 +60,37 @@ export class StreamValidator {
     const position = positionOf(event);
     const session = position && sessionOf(state, source, position.session);
     if (position !== undefined && session !== undefined) {
-      // The rules store `check.position`, so it must not contain the name of the session, whose length has no limit.
-      const check = { state, event, session, position: { epoch: position.epoch, seq: position.seq }, report };
-      for (const rule of [checkOrder, checkUnits, checkAttention, checkAck, checkSessionEnd]) rule(check);
+      // The rules store `check.position`, so it must not contain the name of the session, whose
+      // length has no limit.
+      const check = {
+        state,
+        event,
+        session,
+        position: { epoch: position.epoch, seq: position.seq },
+        report,
+      };
+      for (const rule of [checkOrder, checkUnits, checkAttention, checkAck, checkSessionEnd]) {
+        rule(check);
+      }
     }
-    // Reuse the strings of the session and the registry. A parser creates new ones for every Event, and those would take more memory.
-    const nameKey = session?.nameKey ?? (event.session === undefined ? undefined : keyOf(event.session));
-    state.events.set(key, { fingerprint, type: typeEntry(type)?.type ?? shortened(type), isCommand: isCommand(type), nameKey });
+    // Reuse the strings of the session and the registry. A parser creates new ones for every Event,
+    // and those would take more memory.
+    const nameKey =
+      session?.nameKey ?? (event.session === undefined ? undefined : keyOf(event.session));
+    state.events.set(key, {
+      fingerprint,
+      type: typeEntry(type)?.type ?? shortened(type),
+      isCommand: isCommand(type),
+      nameKey,
+    });
     if (isCommand(type) && nameKey !== undefined) state.commands.set(keyOf(nameKey, id), true);
     return issues;
   }
 
-  /** Returns the issues that only the end of the stream shows. Resets nothing, so use a new validator for the next stream. */
+  /**
+   * Returns the issues that only the end of the stream shows. Resets nothing, so use a new
+   * validator for the next stream.
+   */
   end(): readonly StreamIssue[] {
     const state = this.#state;
     const issues = state.options.order === 'arrival' ? [...openRequests(state)] : [];
@@ -70,9 +102,15 @@ export class StreamValidator {
     return issues;
   }
 
-  /** Number of entries that were dropped because of the limits. A unit is a run, tool call, step, task or helper. */
+  /**
+   * Number of entries that were dropped because of the limits. A unit is a run, tool call, step,
+   * task or helper.
+   */
   get forgotten(): number {
     const { events, sessions, units, requests, commands, acks, positions } = this.#state;
-    return [events, sessions, units, requests, commands, acks, positions].reduce((sum, map) => sum + map.evicted, 0);
+    return [events, sessions, units, requests, commands, acks, positions].reduce(
+      (sum, map) => sum + map.evicted,
+      0,
+    );
   }
 }

@@ -1,26 +1,41 @@
 import { defined } from '@aepkit/utils';
 
-/** Capture level that a payload member can require. `none` is missing, because there is no payload at `none`. */
+/**
+ * Capture level that a payload member can require. `none` is missing, because there is no payload
+ * at `none`.
+ */
 export type GatedLevel = 'metadata' | 'redacted' | 'full';
 
 /**
- * Kind of a member whose text is replaced below `redacted`. The specification marks these as `[metadata*]` (AEP-0002 §5.3).
- * A `prompt` is then made from agent, kind and subject. A `label` becomes the `id` next to it. The `values` of a form lose their free text.
+ * Kind of a member whose text is replaced below `redacted`. The specification marks these as
+ * `[metadata*]` (AEP-0002 §5.3). A `prompt` is then made from agent, kind and subject. A `label`
+ * becomes the `id` next to it. The `values` of a form lose their free text.
  */
 export type Degraded = 'prompt' | 'label' | 'values';
 
 /**
- * One node of a payload schema. It has the parts of JSON Schema 2020-12 that the payloads need, plus `x-aep-capture`: the lowest `capture`
- * of an Event that may contain the member (AEP-0002 §5.1). Default `metadata`.
+ * One node of a payload schema. It has the parts of JSON Schema 2020-12 that the payloads need,
+ * plus `x-aep-capture`: the lowest `capture` of an Event that may contain the member (AEP-0002
+ * §5.1). Default `metadata`.
  */
 export interface PayloadSchema {
   readonly $schema?: 'https://json-schema.org/draft/2020-12/schema';
   readonly $id?: string;
-  /** Marks the `[metadata*]` members. They exist at `metadata`, but have their real text only from `redacted` on (AEP-0002 §5.3). */
+  /**
+   * Marks the `[metadata*]` members. They exist at `metadata`, but have their real text only from
+   * `redacted` on (AEP-0002 §5.3).
+   */
   readonly $comment?: `[metadata*] ${Degraded}`;
   readonly title?: string;
   readonly description?: string;
-  readonly type?: 'object' | 'array' | 'string' | 'number' | 'integer' | 'boolean' | readonly ['object', 'string'];
+  readonly type?:
+    | 'object'
+    | 'array'
+    | 'string'
+    | 'number'
+    | 'integer'
+    | 'boolean'
+    | readonly ['object', 'string'];
   readonly properties?: Readonly<Record<string, PayloadSchema>>;
   readonly required?: readonly string[];
   readonly items?: PayloadSchema;
@@ -34,13 +49,17 @@ export interface PayloadSchema {
   readonly 'x-aep-capture'?: GatedLevel;
 }
 
-// Building blocks of the payload table. Every member states its capture level, as AEP-0002 §5.1 requires. The parameter `note` becomes the `description`.
-// Numbers, booleans and fixed strings contain no free text, so they are at `metadata`.
+// Building blocks of the payload table. Every member states its capture level, as AEP-0002 §5.1
+// requires. The parameter `note` becomes the `description`. Numbers, booleans and fixed strings
+// contain no free text, so they are at `metadata`.
 
 type Members = Readonly<Record<string, PayloadSchema>>;
 
-const node = (schema: PayloadSchema, level: GatedLevel, note?: string): PayloadSchema =>
-  ({ ...schema, ...defined({ description: note }), 'x-aep-capture': level });
+const node = (schema: PayloadSchema, level: GatedLevel, note?: string): PayloadSchema => ({
+  ...schema,
+  ...defined({ description: note }),
+  'x-aep-capture': level,
+});
 
 /** String at `metadata`: a token, an id or a name. */
 export const token = (note?: string): PayloadSchema => node({ type: 'string' }, 'metadata', note);
@@ -52,42 +71,66 @@ export const text = (note?: string): PayloadSchema => node({ type: 'string' }, '
 export const verbatim = (note?: string): PayloadSchema => node({ type: 'string' }, 'full', note);
 
 /** Integer of 0 or more. */
-export const count = (note?: string): PayloadSchema => node({ type: 'integer', minimum: 0 }, 'metadata', note);
+export const count = (note?: string): PayloadSchema =>
+  node({ type: 'integer', minimum: 0 }, 'metadata', note);
 
 /** Any integer. */
-export const integer = (note?: string): PayloadSchema => node({ type: 'integer' }, 'metadata', note);
+export const integer = (note?: string): PayloadSchema =>
+  node({ type: 'integer' }, 'metadata', note);
 
 /** Any number, or one within bounds. */
-export const number = (note?: string, bounds: { minimum?: number; maximum?: number } = {}): PayloadSchema =>
-  node({ type: 'number', ...bounds }, 'metadata', note);
+export const number = (
+  note?: string,
+  bounds: { minimum?: number; maximum?: number } = {},
+): PayloadSchema => node({ type: 'number', ...bounds }, 'metadata', note);
 
 /** Boolean. */
 export const flag = (note?: string): PayloadSchema => node({ type: 'boolean' }, 'metadata', note);
 
 /** One of several fixed strings. */
-export const oneOf = (values: readonly string[], note?: string): PayloadSchema => node({ enum: values }, 'metadata', note);
+export const oneOf = (values: readonly string[], note?: string): PayloadSchema =>
+  node({ enum: values }, 'metadata', note);
 
 /** An object with listed members. The object itself is at `metadata`. */
-export const object = (members: Members, required: readonly string[] = [], note?: string): PayloadSchema => node(payload(members, required), 'metadata', note);
+export const object = (
+  members: Members,
+  required: readonly string[] = [],
+  note?: string,
+): PayloadSchema => node(payload(members, required), 'metadata', note);
 
 /** An object that several types use. Its title is the name of its TypeScript type. */
-export const named = (title: string, required: readonly string[], members: Members): PayloadSchema => ({ title, ...object(members, required) });
+export const named = (
+  title: string,
+  required: readonly string[],
+  members: Members,
+): PayloadSchema => ({ title, ...object(members, required) });
 
 /** An object with unknown members, at one level. */
-export const open = (level: GatedLevel, note?: string): PayloadSchema => node({ type: 'object' }, level, note);
+export const open = (level: GatedLevel, note?: string): PayloadSchema =>
+  node({ type: 'object' }, level, note);
 
 /** An object or string with unknown content, at one level. */
-export const openOrText = (level: GatedLevel, note?: string): PayloadSchema => node({ type: ['object', 'string'] }, level, note);
+export const openOrText = (level: GatedLevel, note?: string): PayloadSchema =>
+  node({ type: ['object', 'string'] }, level, note);
 
 /** A list. Its elements have no level of their own, but their members do. */
-export const list = ({ 'x-aep-capture': _, ...items }: PayloadSchema, note?: string, level: GatedLevel = 'metadata'): PayloadSchema =>
-  node({ type: 'array', items }, level, note);
+export const list = (
+  { 'x-aep-capture': _, ...items }: PayloadSchema,
+  note?: string,
+  level: GatedLevel = 'metadata',
+): PayloadSchema => node({ type: 'array', items }, level, note);
 
 /** A member whose text is replaced below `redacted` (AEP-0002 §5.3). */
-export const degraded = (schema: PayloadSchema, kind: Degraded): PayloadSchema => ({ $comment: `[metadata*] ${kind}`, ...schema });
+export const degraded = (schema: PayloadSchema, kind: Degraded): PayloadSchema => ({
+  $comment: `[metadata*] ${kind}`,
+  ...schema,
+});
 
 /** The same node with another note. */
-export const noted = (schema: PayloadSchema, note: string): PayloadSchema => ({ ...schema, description: note });
+export const noted = (schema: PayloadSchema, note: string): PayloadSchema => ({
+  ...schema,
+  description: note,
+});
 
 /** The schema of the whole `data`. */
 export function payload(members: Members = {}, required: readonly string[] = []): PayloadSchema {

@@ -1,13 +1,36 @@
-import { count, degraded, flag, integer, list, named, noted, number, object, oneOf, open, type PayloadSchema, text, token, verbatim } from './nodes.js';
+import {
+  count,
+  degraded,
+  flag,
+  integer,
+  list,
+  named,
+  noted,
+  number,
+  object,
+  oneOf,
+  open,
+  type PayloadSchema,
+  text,
+  token,
+  verbatim,
+} from './nodes.js';
 
-// Payload objects that several types use (AEP-0002 §5.2). The generated types and checks share them by title.
-// Read `named(title, required, members)`. nodes.ts explains the other building blocks and their capture levels.
+// Payload objects that several types use (AEP-0002 §5.2). The generated types and checks share them
+// by title. Read `named(title, required, members)`. nodes.ts explains the other building blocks and
+// their capture levels.
 
 /** A tool, and one call of it. */
-export const toolRef: PayloadSchema = named('ToolRef', ['name'], { name: token('Name of the tool.'), call_id: token('Pairs the Events of one call.') });
+export const toolRef: PayloadSchema = named('ToolRef', ['name'], {
+  name: token('Name of the tool.'),
+  call_id: token('Pairs the Events of one call.'),
+});
 
 /** Why something failed. */
-export const errorInfo: PayloadSchema = named('ErrorInfo', [], { type: token('Class of the error.'), message: text() });
+export const errorInfo: PayloadSchema = named('ErrorInfo', [], {
+  type: token('Class of the error.'),
+  message: text(),
+});
 
 const cost: PayloadSchema = named('Cost', ['currency'], {
   currency: token('ISO 4217 alpha-3 code of every amount.'),
@@ -25,7 +48,10 @@ export const usage: Readonly<Record<string, PayloadSchema>> = {
 };
 
 /** Token usage, and what it cost. */
-export const usageAndCost: Readonly<Record<string, PayloadSchema>> = { ...usage, cost: noted(cost, 'As the emitter states it. Endpoints never compute or add it.') };
+export const usageAndCost: Readonly<Record<string, PayloadSchema>> = {
+  ...usage,
+  cost: noted(cost, 'As the emitter states it. Endpoints never compute or add it.'),
+};
 
 /** A document that a retrieval found. */
 export const document: PayloadSchema = named('SourceDocument', [], {
@@ -44,7 +70,11 @@ export const citation: PayloadSchema = named('Citation', [], {
   cited_text_redacted: text(),
   cited_text: verbatim(),
   offset: object(
-    { char: object(span), page: object({ page: integer(), ...span }), block: object({ block: integer(), ...span }) },
+    {
+      char: object(span),
+      page: object({ page: integer(), ...span }),
+      block: object({ block: integer(), ...span }),
+    },
     [],
     'At most one of the three.',
   ),
@@ -55,12 +85,17 @@ export const citation: PayloadSchema = named('Citation', [], {
 export const guardrail: PayloadSchema = named('Guardrail', [], {
   stage: oneOf(['input', 'output']),
   verdict: oneOf(['allowed', 'flagged', 'blocked', 'modified']),
-  categories: list(object({ name: token('A name of the vendor’s own taxonomy.'), score: number('Unbounded.') })),
+  categories: list(
+    object({ name: token('A name of the vendor’s own taxonomy.'), score: number('Unbounded.') }),
+  ),
   detector: object({ name: token(), version: token() }),
   explanation: text('May quote the offending content.'),
 });
 
-/** Text of a choice or a field. Below the capture level `redacted`, the `id` of that choice or field replaces the text. */
+/**
+ * Text of a choice or a field. Below the capture level `redacted`, the `id` of that choice or field
+ * replaces the text.
+ */
 const label = degraded(token('Below `redacted` the `id` next to it.'), 'label');
 
 const choice = named('Choice', ['id', 'label'], { id: token(), label });
@@ -85,11 +120,20 @@ const fieldSpec: PayloadSchema = {
 };
 
 /** The fields of a form. */
-export const fields: PayloadSchema = list(fieldSpec, 'Only with `kind` `form`: one answer per field.');
+export const fields: PayloadSchema = list(
+  fieldSpec,
+  'Only with `kind` `form`: one answer per field.',
+);
 
 /** The answer to a request. */
 export const answer: PayloadSchema = named('Answer', [], {
   option: token('Id of the option that applies.'),
   text: text(),
-  values: degraded(open('metadata', 'For a form: field id to answer. Below `redacted` only numbers, booleans and choices.'), 'values'),
+  values: degraded(
+    open(
+      'metadata',
+      'For a form: field id to answer. Below `redacted` only numbers, booleans and choices.',
+    ),
+    'values',
+  ),
 });

@@ -1,14 +1,45 @@
-// The payload of each type, as `payload(members, required)`. nodes.ts explains the building blocks. After a change, run `pnpm run generate`.
-// A `token` is an id or a name, which the capture level `metadata` may show. A `text` is free text, which needs `redacted` or `full`.
+// The payload of each type, as `payload(members, required)`. nodes.ts explains the building blocks.
+// After a change, run `pnpm run generate`. A `token` is an id or a name, which the capture level
+// `metadata` may show. A `text` is free text, which needs `redacted` or `full`.
 import type { PayloadType } from '../generated/payloads.js';
-import { count, degraded, flag, list, noted, number, object, oneOf, open, openOrText, payload, type PayloadSchema, text, token } from './nodes.js';
-import { answer, citation, document, errorInfo, fields, guardrail, options, toolRef, usage, usageAndCost } from './objects.js';
+import {
+  count,
+  degraded,
+  flag,
+  list,
+  noted,
+  number,
+  object,
+  oneOf,
+  open,
+  openOrText,
+  payload,
+  type PayloadSchema,
+  text,
+  token,
+} from './nodes.js';
+import {
+  answer,
+  citation,
+  document,
+  errorInfo,
+  fields,
+  guardrail,
+  options,
+  toolRef,
+  usage,
+  usageAndCost,
+} from './objects.js';
 
 /** Types that every implementation supports (AEP-0002 §5.3). */
 const mandatory: Readonly<Record<string, PayloadSchema>> = {
   'session.started': payload({
     label: text('Title for people; can contain text of the task.'),
-    parent: object({ session: token(), run: token(), agent: token() }, ['session'], 'Where a subagent session comes from.'),
+    parent: object(
+      { session: token(), run: token(), agent: token() },
+      ['session'],
+      'Where a subagent session comes from.',
+    ),
     client: object({ name: token(), version: token() }, ['name']),
     'gen_ai.request.model': token(),
     cwd: text('Working directory.'),
@@ -25,7 +56,11 @@ const mandatory: Readonly<Record<string, PayloadSchema>> = {
   }),
   'run.finished': payload({ duration_ms: count(), summary: text(), ...usageAndCost }),
   'run.failed': payload(
-    { reason: token('Any word for programs, such as `error`, `rejected`, `budget_exceeded`.'), error: errorInfo, duration_ms: count() },
+    {
+      reason: token('Any word for programs, such as `error`, `rejected`, `budget_exceeded`.'),
+      error: errorInfo,
+      duration_ms: count(),
+    },
     ['reason'],
   ),
   'run.cancelled': payload({
@@ -54,35 +89,62 @@ const mandatory: Readonly<Record<string, PayloadSchema>> = {
     },
     ['tool'],
   ),
-  'tool.failed': payload({ tool: toolRef, error: noted(errorInfo, 'May be empty.'), duration_ms: count() }, ['tool', 'error']),
+  'tool.failed': payload(
+    { tool: toolRef, error: noted(errorInfo, 'May be empty.'), duration_ms: count() },
+    ['tool', 'error'],
+  ),
   'tool.denied': payload(
-    { tool: toolRef, by: oneOf(['policy', 'user_setting', 'runtime']), rule: token('The policy that matched.') },
+    {
+      tool: toolRef,
+      by: oneOf(['policy', 'user_setting', 'runtime']),
+      rule: token('The policy that matched.'),
+    },
     ['tool', 'by'],
   ),
   'attention.requested': payload(
     {
       kind: oneOf(['permission', 'input', 'auth', 'review', 'form', 'other']),
-      prompt: degraded(token('Question, or title of a form. Below `redacted` made from agent, kind and subject.'), 'prompt'),
+      prompt: degraded(
+        token('Question, or title of a form. Below `redacted` made from agent, kind and subject.'),
+        'prompt',
+      ),
       options,
       fields,
       expires_at: { ...token('RFC 3339.'), format: 'date-time' },
-      respond_via: list({ enum: ['control', 'oob'] }, 'How to answer: with a command, or outside of AEP (`oob`).'),
+      respond_via: list(
+        { enum: ['control', 'oob'] },
+        'How to answer: with a command, or outside of AEP (`oob`).',
+      ),
       context: open('full'),
     },
     ['kind', 'prompt'],
   ),
   'attention.answered': payload(
-    { answer: noted(answer, 'The answer that was applied.'), by: token('Who answered. Any string is allowed.'), via: oneOf(['control', 'oob']) },
+    {
+      answer: noted(answer, 'The answer that was applied.'),
+      by: token('Who answered. Any string is allowed.'),
+      via: oneOf(['control', 'oob']),
+    },
     ['answer'],
   ),
-  'attention.resolved': payload({ resolution: oneOf(['answered', 'auto', 'dismissed']), latency_ms: count() }, ['resolution']),
+  'attention.resolved': payload(
+    { resolution: oneOf(['answered', 'auto', 'dismissed']), latency_ms: count() },
+    ['resolution'],
+  ),
   'attention.timeout': payload({ after_ms: count() }),
 };
 
 const task = object({ id: token(), title: text() });
-const child = object({ session: token(), run: token(), agent: token() }, [], 'Handle of the child.');
+const child = object(
+  { session: token(), run: token(), agent: token() },
+  [],
+  'Handle of the child.',
+);
 
-/** Optional and experimental types (AEP-0002 §5.4). The payloads of control types are from AEP-0004 §3 and §5. */
+/**
+ * Optional and experimental types (AEP-0002 §5.4). The payloads of control types are from AEP-0004
+ * §3 and §5.
+ */
 const optional: Readonly<Record<string, PayloadSchema>> = {
   'session.compacted': payload({
     trigger: token('Why, such as `auto`, `manual`, `threshold`. Any string is allowed.'),
@@ -91,30 +153,70 @@ const optional: Readonly<Record<string, PayloadSchema>> = {
     forgotten: count('Number of items dropped.'),
     ...usage,
   }),
-  'run.step.started': payload({ name: text('Label of the phase.'), initial_num_steps: count('Planned number of steps.') }),
+  'run.step.started': payload({
+    name: text('Label of the phase.'),
+    initial_num_steps: count('Planned number of steps.'),
+  }),
   'run.step.finished': payload({ status: token('Outcome, usually `success`.') }),
-  'progress.status': payload({ message: text(), phase: token(), percent: number(undefined, { minimum: 0, maximum: 100 }) }),
+  'progress.status': payload({
+    message: text(),
+    phase: token(),
+    percent: number(undefined, { minimum: 0, maximum: 100 }),
+  }),
   'progress.task.planned': payload({ task, parent: token('Id of the task around it.') }),
   'progress.task.completed': payload({ task, status: token('`completed` by convention.') }),
   'progress.artifact.produced': payload({
     artifact: object({ id: token(), name: text(), mime: token(), bytes: count(), uri: text() }),
   }),
   'delegation.subagent.started': payload({ child, agent_type: token(), role: token() }),
-  'delegation.subagent.stopped': payload({ child, agent_type: token(), status: token('Outcome.'), duration_ms: count() }),
-  'attention.routed': payload({ to: token('Surface, such as `slack`. Any string is allowed.'), via: token('Mechanism of the router. Any string is allowed.') }),
+  'delegation.subagent.stopped': payload({
+    child,
+    agent_type: token(),
+    status: token('Outcome.'),
+    duration_ms: count(),
+  }),
+  'attention.routed': payload({
+    to: token('Surface, such as `slack`. Any string is allowed.'),
+    via: token('Mechanism of the router. Any string is allowed.'),
+  }),
   'agent.presence': payload({ state: oneOf(['online', 'offline', 'busy']) }, ['state']),
-  'agent.idle': payload({ since_ms: count('Idle for how long.'), reason: token('Such as `awaiting_input`.') }),
-  'agent.health': payload({ status: oneOf(['ok', 'degraded', 'failing']), detail: text() }, ['status']),
-  'agent.heartbeat': payload({ tick: count('Unrelated to `seq`.'), interval_ms: count('Expected time between heartbeats.') }),
-  'error.raised': payload({ error: errorInfo, code: token(), fatal: flag('Whether the run or session ended by it.') }),
-  'state.snapshot': payload({ state: open('redacted'), key: token('State channel.'), rev: count('Revision of this snapshot.') }),
+  'agent.idle': payload({
+    since_ms: count('Idle for how long.'),
+    reason: token('Such as `awaiting_input`.'),
+  }),
+  'agent.health': payload({ status: oneOf(['ok', 'degraded', 'failing']), detail: text() }, [
+    'status',
+  ]),
+  'agent.heartbeat': payload({
+    tick: count('Unrelated to `seq`.'),
+    interval_ms: count('Expected time between heartbeats.'),
+  }),
+  'error.raised': payload({
+    error: errorInfo,
+    code: token(),
+    fatal: flag('Whether the run or session ended by it.'),
+  }),
+  'state.snapshot': payload({
+    state: open('redacted'),
+    key: token('State channel.'),
+    rev: count('Revision of this snapshot.'),
+  }),
   'state.delta': payload({
-    delta: list({ type: 'object' }, 'RFC 6902 operations on the last snapshot of `key`.', 'redacted'),
+    delta: list(
+      { type: 'object' },
+      'RFC 6902 operations on the last snapshot of `key`.',
+      'redacted',
+    ),
     key: token('State channel.'),
     rev: count('Revision reached.'),
   }),
 
-  'resource.retrieval.requested': payload({ query: text(), query_digest: token(), corpus: token('Index.'), top_k: count('Documents asked for.') }),
+  'resource.retrieval.requested': payload({
+    query: text(),
+    query_digest: token(),
+    corpus: token('Index.'),
+    top_k: count('Documents asked for.'),
+  }),
   'resource.retrieval.returned': payload({
     documents: list(document),
     count: count('Documents returned.'),
@@ -131,7 +233,10 @@ const optional: Readonly<Record<string, PayloadSchema>> = {
     count: count('Documents that came out.'),
     duration_ms: count(),
   }),
-  'resource.citation.recorded': payload({ citations: list(citation), count: count('Number of citations.') }),
+  'resource.citation.recorded': payload({
+    citations: list(citation),
+    count: count('Number of citations.'),
+  }),
   'assessment.evaluation.recorded': payload({
     'gen_ai.evaluation.name': token('Metric.'),
     'gen_ai.evaluation.score.value': number('On a scale of its own.'),
@@ -153,21 +258,35 @@ const optional: Readonly<Record<string, PayloadSchema>> = {
   'control.pause': payload(),
   'control.resume': payload(),
   'control.accepted': payload(),
-  'control.rejected': payload({ reason: oneOf(['unsupported', 'unauthorized', 'busy', 'refused', 'invalid']), detail: text() }, ['reason']),
+  'control.rejected': payload(
+    {
+      reason: oneOf(['unsupported', 'unauthorized', 'busy', 'refused', 'invalid']),
+      detail: text(),
+    },
+    ['reason'],
+  ),
 };
 
 /**
- * JSON Schema 2020-12 for the `data` of the 44 types that have one, with `x-aep-capture` on every member (AEP-0002 §5). Further members are
- * allowed, and count as `metadata`. {@link validatePayload} does not use these objects, but code that is generated from them.
+ * JSON Schema 2020-12 for the `data` of the 44 types that have one, with `x-aep-capture` on every
+ * member (AEP-0002 §5). Further members are allowed, and count as `metadata`.
+ * {@link validatePayload} does not use these objects, but code that is generated from them.
  *
  * Your validator has to check `format`. The `$id`s are names, not addresses.
  */
-export const payloadSchemas: Readonly<Record<PayloadType, PayloadSchema>> = /* @__PURE__ */ withNames({ ...mandatory, ...optional });
+export const payloadSchemas: Readonly<Record<PayloadType, PayloadSchema>> =
+  /* @__PURE__ */ withNames({ ...mandatory, ...optional });
 
-function withNames(schemas: Readonly<Record<string, PayloadSchema>>): Readonly<Record<PayloadType, PayloadSchema>> {
+function withNames(
+  schemas: Readonly<Record<string, PayloadSchema>>,
+): Readonly<Record<PayloadType, PayloadSchema>> {
   const named = Object.entries(schemas).map(([type, schema]) => [
     type,
-    { $schema: 'https://json-schema.org/draft/2020-12/schema', $id: `aep://schemas/0.1/types/${type}.schema.json`, ...schema },
+    {
+      $schema: 'https://json-schema.org/draft/2020-12/schema',
+      $id: `aep://schemas/0.1/types/${type}.schema.json`,
+      ...schema,
+    },
   ]);
   return Object.freeze(Object.fromEntries(named) as Record<PayloadType, PayloadSchema>);
 }

@@ -1,5 +1,6 @@
-// The same work for each library. `serve` runs in a second process and returns a function that publishes. `connect` returns the calls of a
-// client. `onPush` and `onCopy` count the messages whose payload has arrived.
+// The same work for each library. `serve` runs in a second process and returns a function that
+// publishes. `connect` returns the calls of a client. `onPush` and `onCopy` count the messages
+// whose payload has arrived.
 import { once } from 'node:events';
 import { createConnection, createServer } from 'node:net';
 
@@ -39,8 +40,14 @@ const ours = {
 
 const withZeromq = {
   async serve({ folder }, onPush) {
-    const sockets = { router: new zeromq.Router(), pull: new zeromq.Pull(), publisher: new zeromq.Publisher() };
-    for (const [name, socket] of Object.entries(sockets)) await socket.bind(`ipc://${folder}/${name}`);
+    const sockets = {
+      router: new zeromq.Router(),
+      pull: new zeromq.Pull(),
+      publisher: new zeromq.Publisher(),
+    };
+    for (const [name, socket] of Object.entries(sockets)) {
+      await socket.bind(`ipc://${folder}/${name}`);
+    }
     void each(sockets.router, (message) => sockets.router.send(message));
     void each(sockets.pull, onPush);
     return (bytes) => sockets.publisher.send(['t', bytes]);
@@ -84,7 +91,10 @@ const withNats = {
   },
 };
 
-/** Only the work that weida prescribes for Unix sockets: one connection for each message. Unlike ours, it closes each one immediately. */
+/**
+ * Only the work that weida prescribes for Unix sockets: one connection for each message. Unlike
+ * ours, it closes each one immediately.
+ */
 const bare = {
   async serve({ folder }, onPush) {
     const parked = [];
@@ -119,10 +129,18 @@ const bare = {
     return {
       request: (bytes) => new Promise((resolve) => open('echo', bytes, undefined, resolve)),
       push: (bytes) => new Promise((resolve) => open('jobs', bytes, resolve)),
-      subscribe: (onCopy) => Promise.all(Array.from({ length: 8 }, () => new Promise((resolve) => park(onCopy, resolve)))),
+      subscribe: (onCopy) =>
+        Promise.all(
+          Array.from({ length: 8 }, () => new Promise((resolve) => park(onCopy, resolve))),
+        ),
     };
   },
 };
 
 /** A library is `undefined` if it is not installed. */
-export const LIBRARIES = { ours, bare, 'zeromq.js': zeromq && withZeromq, 'nats.js': nats && withNats };
+export const LIBRARIES = {
+  ours,
+  bare,
+  'zeromq.js': zeromq && withZeromq,
+  'nats.js': nats && withNats,
+};

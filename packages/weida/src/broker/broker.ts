@@ -1,10 +1,24 @@
-// A producer sends a message to a queue, and the queue delivers it to one consumer that has "credit", which means that it has asked for more.
-// The consumer answers with a report of the "levels" that the message reaches. When that report ends, the message is "settled": the queue
-// removes it if it has reached the level Processed, and otherwise delivers it again. A producer can ask the queue for such a report too.
+// A producer sends a message to a queue, and the queue delivers it to one consumer that has
+// "credit", which means that it has asked for more. The consumer answers with a report of the
+// "levels" that the message reaches. When that report ends, the message is "settled": the queue
+// removes it if it has reached the level Processed, and otherwise delivers it again. A producer can
+// ask the queue for such a report too.
 import { checkLimit } from '@aepkit/utils';
-import { APPLICATION_LEVEL_FLOOR, type DataFrame, DEFAULT_BROKER_LIMITS, LEVEL, type Uint } from '@aepkit/weida-codec';
+import {
+  APPLICATION_LEVEL_FLOOR,
+  type DataFrame,
+  DEFAULT_BROKER_LIMITS,
+  LEVEL,
+  type Uint,
+} from '@aepkit/weida-codec';
 
-import { ByteBudget, type Client, type Endpoint, type Endpoints, MESSAGE_OVERHEAD_BYTES } from '../endpoints.js';
+import {
+  ByteBudget,
+  type Client,
+  type Endpoint,
+  type Endpoints,
+  MESSAGE_OVERHEAD_BYTES,
+} from '../endpoints.js';
 import { toWeidaError, WeidaError } from '../errors.js';
 import { Message } from '../message.js';
 import { toOutgoing, writeTransfer } from '../payload.js';
@@ -15,23 +29,40 @@ import { Reporter } from './reporter.js';
 
 /** Options of a queue. */
 export interface QueueOptions {
-  /** Maximum size in bytes: payloads, topics, content types and 1024 bytes per message. Default: 8 MiB. */
+  /**
+   * Maximum size in bytes: payloads, topics, content types and 1024 bytes per message. Default: 8
+   * MiB.
+   */
   readonly queueBytes?: number | undefined;
 }
 
-/** Queues in the memory of a server. They keep every accepted message until it is processed or the server closes. */
+/**
+ * Queues in the memory of a server. They keep every accepted message until it is processed or the
+ * server closes.
+ */
 export class Broker {
   readonly #queues: ReadonlyMap<string, Queue>;
 
   /**
    * Creates a queue at each path. If it throws, it has created none.
    *
-   * @throws {@link WeidaError} `invalid-argument` for more than 64 queues or a path in use; `RangeError` for an invalid size
+   * @throws {@link WeidaError} `invalid-argument` for more than 64 queues or a path in use;
+   *   `RangeError` for an invalid size
    */
   constructor({ endpoints }: Server, queues: Readonly<Record<string, QueueOptions>>) {
     const { maxQueues } = DEFAULT_BROKER_LIMITS;
-    this.#queues = new Map(Object.entries(queues).map(([path, { queueBytes }]) => [path, new Queue(endpoints, path, queueBytes)]));
-    if (this.#queues.size > maxQueues) throw new WeidaError('invalid-argument', `a broker can have at most ${maxQueues} queues. Use topics to divide a queue`);
+    this.#queues = new Map(
+      Object.entries(queues).map(([path, { queueBytes }]) => [
+        path,
+        new Queue(endpoints, path, queueBytes),
+      ]),
+    );
+    if (this.#queues.size > maxQueues) {
+      throw new WeidaError(
+        'invalid-argument',
+        `a broker can have at most ${maxQueues} queues. Use topics to divide a queue`,
+      );
+    }
     for (const path of this.#queues.keys()) endpoints.checkFree(path);
     for (const [path, queue] of this.#queues) endpoints.add(path, queue);
   }
@@ -65,12 +96,18 @@ interface Entry {
   attempts: number;
 }
 
-/** Maximum number of a producer's levels that we request from a consumer. A report has at most 16, and Processed is one of them. */
+/**
+ * Maximum number of a producer's levels that we request from a consumer. A report has at most 16,
+ * and Processed is one of them.
+ */
 const MAX_RELAYED_LEVELS = 15;
 
 const NO_SPACE = 'the queue has no space for this message. Try later, or raise queueBytes';
 
-/** A queue in memory. It gives each message to one consumer, and keeps it until that consumer reports Processed (weida §6.6). */
+/**
+ * A queue in memory. It gives each message to one consumer, and keeps it until that consumer
+ * reports Processed (weida §6.6).
+ */
 class Queue implements Endpoint {
   readonly pattern = 'queue';
   readonly #endpoints: Endpoints;
@@ -82,7 +119,11 @@ class Queue implements Endpoint {
   #unsettled = 0;
   #nextConsumer = 0;
 
-  constructor(endpoints: Endpoints, path: string, queueBytes: number = DEFAULT_BROKER_LIMITS.queueBytes) {
+  constructor(
+    endpoints: Endpoints,
+    path: string,
+    queueBytes: number = DEFAULT_BROKER_LIMITS.queueBytes,
+  ) {
     this.#endpoints = endpoints;
     this.#path = path;
     this.#budget = new ByteBudget(checkLimit('queueBytes', queueBytes));
@@ -90,7 +131,11 @@ class Queue implements Endpoint {
   }
 
   get stats(): QueueStats {
-    return { waiting: this.#waiting.size, unsettled: this.#unsettled, bytes: this.#budget.usedBytes };
+    return {
+      waiting: this.#waiting.size,
+      unsettled: this.#unsettled,
+      bytes: this.#budget.usedBytes,
+    };
   }
 
   onTransfer(transfer: Transfer): void {
@@ -100,7 +145,9 @@ class Queue implements Endpoint {
   onChange(client: Client): void {
     const subscriptions = client.subscriptions.at(this.#path);
     for (const entry of this.#waiting) {
-      if (!client.session.link.canOpen || !subscriptions.some(({ credit }) => credit.available)) return;
+      if (!client.session.link.canOpen || !subscriptions.some(({ credit }) => credit.available)) {
+        return;
+      }
       this.#deliver(entry, client);
     }
   }
@@ -109,13 +156,22 @@ class Queue implements Endpoint {
     const upload = new Message(transfer);
     const body = await this.#read(upload);
     const { topic, contentType, report } = transfer.header;
-    const reporter = report !== undefined && transfer.session.link.canServerReport ? new Reporter(transfer) : undefined;
-    // A consumer's claim to have stored a message says nothing about this queue, so pass on only the levels that applications define.
-    const relayed = reporter && report?.filter((level) => level >= APPLICATION_LEVEL_FLOOR).slice(0, MAX_RELAYED_LEVELS);
+    const reporter =
+      report !== undefined && transfer.session.link.canServerReport
+        ? new Reporter(transfer)
+        : undefined;
+    // A consumer's claim to have stored a message says nothing about this queue, so pass on only
+    // the levels that applications define.
+    const relayed =
+      reporter &&
+      report?.filter((level) => level >= APPLICATION_LEVEL_FLOOR).slice(0, MAX_RELAYED_LEVELS);
     const entry: Entry = {
       header: toOutgoing(this.#path, body, { topic, contentType, ...upload.trace }).header,
       body,
-      bytes: MESSAGE_OVERHEAD_BYTES + body.length + Buffer.byteLength(`${topic ?? ''}${contentType ?? ''}`),
+      bytes:
+        MESSAGE_OVERHEAD_BYTES +
+        body.length +
+        Buffer.byteLength(`${topic ?? ''}${contentType ?? ''}`),
       levels: [LEVEL.processed, ...(relayed ?? [])],
       reporter,
       attempts: 0,
@@ -136,7 +192,9 @@ class Queue implements Endpoint {
       if (!this.#arriving.tryTake(length - counted)) throw new WeidaError('rejected', NO_SPACE);
       counted = length;
     };
-    return new Uint8Array(await upload.collect(count).finally(() => this.#arriving.release(counted)));
+    return new Uint8Array(
+      await upload.collect(count).finally(() => this.#arriving.release(counted)),
+    );
   }
 
   /** Adds a message to the waiting ones, and offers it to the consumers in turn. */
@@ -152,7 +210,9 @@ class Queue implements Endpoint {
   /** Sends a message if the client has a matching subscription with credit, and a free stream. */
   #deliver(entry: Entry, client: Client): void {
     const { session } = client;
-    const credit = client.subscriptions.match(this.#path, entry.header.topic ?? '').find((each) => each.credit.available)?.credit;
+    const credit = client.subscriptions
+      .match(this.#path, entry.header.topic ?? '')
+      .find((each) => each.credit.available)?.credit;
     const stream = credit && session.link.tryOpen?.();
     if (credit === undefined || stream === undefined) return;
     credit.deliver();
@@ -169,26 +229,38 @@ class Queue implements Endpoint {
       onEnd: () => {
         credit.settle();
         this.#unsettled--;
-        // If the consumer has not read the payload, the open stream would keep it in memory, even after its bytes are released from the budget.
+        // If the consumer has not read the payload, the open stream would keep it in memory, even
+        // after its bytes are released from the budget.
         stream.cancel();
         if (isProcessed) {
           this.#budget.release(entry.bytes);
           void entry.reporter?.end();
         } else this.#waiting.add(entry);
-        // A failed message is now the last in `#waiting`, so one that always fails does not block the queue. Attempts have no limit.
+        // A failed message is now the last in `#waiting`, so one that always fails does not block
+        // the queue. Attempts have no limit.
         this.onChange(client);
         // If this consumer has not taken it again, offer it to the others.
         if (this.#waiting.has(entry)) this.#enqueue(entry);
       },
     });
-    // A consumer reads a large message only after it has processed the earlier ones, which can take any time.
+    // A consumer reads a large message only after it has processed the earlier ones, which can take
+    // any time.
     stream.idleTimeoutMs = Infinity;
     const header = { ...entry.header, ...reportFields, deliveryAttempt: entry.attempts };
-    // `async` turns an error of the encoder into a rejection. The header was valid when the queue accepted it, so `invalid-argument` means too large for this consumer.
-    const send = async (): Promise<void> => writeTransfer(stream, session.encodeNumbered(header), entry.body);
+    // `async` turns an error of the encoder into a rejection. The header was valid when the queue
+    // accepted it, so `invalid-argument` means too large for this consumer.
+    const send = async (): Promise<void> =>
+      writeTransfer(stream, session.encodeNumbered(header), entry.body);
     send().catch((cause: unknown) => {
       const error = toWeidaError(cause);
-      if (error.code === 'invalid-argument') session.link.close(new WeidaError('limit-exceeded', 'closed a consumer that cannot take the header of a message. Raise its maxHeaderBytes'));
+      if (error.code === 'invalid-argument') {
+        session.link.close(
+          new WeidaError(
+            'limit-exceeded',
+            'closed a consumer that cannot take the header of a message. Raise its maxHeaderBytes',
+          ),
+        );
+      }
       // A consumer that only discards the payload can still settle the message.
       else if (error.code !== 'rejected') session.endReport(reportFields.reportId);
     });

@@ -14,15 +14,24 @@ const DEFAULT_CREDIT = 32;
 export interface ConsumeOptions {
   /** Topic filter. Default: all messages. */
   readonly filter?: string | undefined;
-  /** Maximum number of messages that this consumer has received but not yet processed or released, up to 256. Default: 32. */
+  /**
+   * Maximum number of messages that this consumer has received but not yet processed or released,
+   * up to 256. Default: 32.
+   */
   readonly credit?: number | undefined;
   /** Ends the loop. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A message from a queue. Settle it with `processed` or `release`. Otherwise, it returns to the queue when the consumer closes or dies. */
+/**
+ * A message from a queue. Settle it with `processed` or `release`. Otherwise, it returns to the
+ * queue when the consumer closes or dies.
+ */
 export class Delivery extends Message {
-  /** 1 for the first delivery. A higher number means that the message may have been processed before. */
+  /**
+   * 1 for the first delivery. A higher number means that the message may have been processed
+   * before.
+   */
   readonly attempt: number = Number(this.header.deliveryAttempt ?? 1);
   readonly #reporter = new Reporter(this.transfer);
   readonly #onSettled: () => void;
@@ -33,10 +42,17 @@ export class Delivery extends Message {
     this.#onSettled = onSettled;
   }
 
-  /** Removes the message from the queue. Resolves to false if the connection was lost, so the message may be delivered again. */
+  /**
+   * Removes the message from the queue. Resolves to false if the connection was lost, so the
+   * message may be delivered again.
+   */
   processed(): Promise<boolean> {
-    // The queue needs the full length, even if the application has not read the payload. Our queues always announce it.
-    this.#reporter.record({ level: LEVEL.processed, offset: this.header.contentLen ?? this.bytesRead });
+    // The queue needs the full length, even if the application has not read the payload. Our queues
+    // always announce it.
+    this.#reporter.record({
+      level: LEVEL.processed,
+      offset: this.header.contentLen ?? this.bytesRead,
+    });
     return this.#settle();
   }
 
@@ -45,32 +61,51 @@ export class Delivery extends Message {
     await this.#settle();
   }
 
-  /** Ends our report to the queue. The queue removes the message only if that report has the level Processed. */
+  /**
+   * Ends our report to the queue. The queue removes the message only if that report has the level
+   * Processed.
+   */
   #settle(): Promise<boolean> {
     return (this.#settling ??= this.#reporter.end().then((isTaken) => {
       if (!this.transfer.stream.isReadEnded) this.discard();
       if (isTaken) this.#onSettled();
-      // The queue would wait for the failed report for ever. Closing the connection returns the message to the queue.
-      else if (this.header.reportId !== undefined) this.transfer.session.link.close(new WeidaError('connection-lost'));
+      // The queue would wait for the failed report for ever. Closing the connection returns the
+      // message to the queue.
+      else if (this.header.reportId !== undefined) {
+        this.transfer.session.link.close(new WeidaError('connection-lost'));
+      }
       return isTaken;
     }));
   }
 }
 
 /**
- * Returns the messages of a queue. The queue only sends as many as we grant it ("credit", weida §6.6). Each message that you process or
- * release grants another one.
+ * Returns the messages of a queue. The queue only sends as many as we grant it ("credit", weida
+ * §6.6). Each message that you process or release grants another one.
  */
-export function consume(peer: Peer, path: string, options: ConsumeOptions = {}): Subscription<Delivery> {
+export function consume(
+  peer: Peer,
+  path: string,
+  options: ConsumeOptions = {},
+): Subscription<Delivery> {
   const { filter = '', signal } = options;
-  const credit = checkInteger('credit', options.credit ?? DEFAULT_CREDIT, 1, DEFAULT_BROKER_LIMITS.maxUnsettled);
-  // Credit starts again with each connection, so each session has its own `limit`, and its own function to raise it.
+  const credit = checkInteger(
+    'credit',
+    options.credit ?? DEFAULT_CREDIT,
+    1,
+    DEFAULT_BROKER_LIMITS.maxUnsettled,
+  );
+  // Credit starts again with each connection, so each session has its own `limit`, and its own
+  // function to raise it.
   const grantAnother = new WeakMap<Session, () => void>();
 
   function onSubscribed(session: Session): Promise<void> {
     let limit = credit;
-    // A CREDIT frame states the total so far. So we send one frame at a time, and the next one includes all grants made meanwhile.
-    const sendCredit = coalesced(() => session.send({ kind: 'CREDIT', endpoint: path, filter, limit }));
+    // A CREDIT frame states the total so far. So we send one frame at a time, and the next one
+    // includes all grants made meanwhile.
+    const sendCredit = coalesced(() =>
+      session.send({ kind: 'CREDIT', endpoint: path, filter, limit }),
+    );
     grantAnother.set(session, () => {
       limit++;
       sendCredit().catch((error: unknown) => session.link.close(toWeidaError(error)));
@@ -78,6 +113,7 @@ export function consume(peer: Peer, path: string, options: ConsumeOptions = {}):
     return sendCredit();
   }
 
-  const toMessage = (transfer: Transfer): Delivery => new Delivery(transfer, () => grantAnother.get(transfer.session)?.());
+  const toMessage = (transfer: Transfer): Delivery =>
+    new Delivery(transfer, () => grantAnother.get(transfer.session)?.());
   return peer.addSubscriber({ path, filters: [filter], signal, toMessage, onSubscribed });
 }

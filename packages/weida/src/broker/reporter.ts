@@ -9,14 +9,17 @@ import type { Stream } from '../transport/stream.js';
 const FINAL_ONLY = 1;
 
 /**
- * Writes the progress report that the sender of a message has requested (weida §6.7). Each record says how many bytes of the payload
- * (`offset`) have reached a level, such as accepted or processed. All records share one stream, which starts with a CURSOR frame.
+ * Writes the progress report that the sender of a message has requested (weida §6.7). Each record
+ * says how many bytes of the payload (`offset`) have reached a level, such as accepted or
+ * processed. All records share one stream, which starts with a CURSOR frame.
  */
 export class Reporter {
   readonly #transfer: Transfer;
   /** The largest unsent offset of each level. */
   readonly #unsent = new Map<Uint, Uint>();
-  /** Writes the unsent records. If a write is running, all calls until its end share the next write. */
+  /**
+   * Writes the unsent records. If a write is running, all calls until its end share the next write.
+   */
   readonly #flush = coalesced(() => this.#write());
   #stream: Stream | undefined;
   #ending: Promise<boolean> | undefined;
@@ -41,13 +44,22 @@ export class Reporter {
 
   /** Resolves to false if no report was requested, or if this or an earlier write has failed. */
   async #write(): Promise<boolean> {
-    const { session, header: { reportId } } = this.#transfer;
+    const {
+      session,
+      header: { reportId },
+    } = this.#transfer;
     if (reportId === undefined || this.#hasFailed) return false;
     const isLast = this.#ending !== undefined;
     try {
-      const head = this.#stream === undefined ? [encodeHead({ kind: 'CURSOR', reportId }, session.agreed)] : [];
+      const head =
+        this.#stream === undefined
+          ? [encodeHead({ kind: 'CURSOR', reportId }, session.agreed)]
+          : [];
       this.#stream ??= await session.link.open();
-      const parts = [...head, ...Array.from(this.#unsent, ([level, offset]) => encodeRecord({ level, offset }))];
+      const parts = [
+        ...head,
+        ...Array.from(this.#unsent, ([level, offset]) => encodeRecord({ level, offset })),
+      ];
       this.#unsent.clear();
       await (isLast ? session.finish(this.#stream, parts) : this.#stream.write(parts, 'more'));
       return true;

@@ -15,20 +15,35 @@ interface MemoryServer {
 /** The servers of this thread by name. */
 const servers = new Map<string, MemoryServer>();
 
-/** Returns the transport for `weida+inproc://name`. It carries the same bytes as a socket, and also the reason for each abort. */
+/**
+ * Returns the transport for `weida+inproc://name`. It carries the same bytes as a socket, and also
+ * the reason for each abort.
+ */
 export function inProcessTransport(name: string, settings: Settings): Transport {
   return {
     settings,
     listen(onLink) {
-      if (servers.has(name)) return Promise.reject(new WeidaError('unavailable', `a server already listens at weida+inproc://${name}. Choose another name`));
+      if (servers.has(name)) {
+        return Promise.reject(
+          new WeidaError(
+            'unavailable',
+            `a server already listens at weida+inproc://${name}. Choose another name`,
+          ),
+        );
+      }
       servers.set(name, { name, settings, onLink, links: 0 });
       return Promise.resolve(() => void servers.delete(name));
     },
     connect() {
       const server = servers.get(name);
       if (server === undefined) return Promise.reject(new WeidaError('unreachable'));
-      // `dialer.ts` tries again after `unreachable`, so the client waits for a free place, unless `reconnect` is off.
-      if (server.links >= server.settings.maxConnections) return Promise.reject(new WeidaError('unreachable', 'the server is full. Raise its maxConnections'));
+      // `dialer.ts` tries again after `unreachable`, so the client waits for a free place, unless
+      // `reconnect` is off.
+      if (server.links >= server.settings.maxConnections) {
+        return Promise.reject(
+          new WeidaError('unreachable', 'the server is full. Raise its maxConnections'),
+        );
+      }
       const link = new MemoryLink(settings, server);
       server.links++;
       void link.other.closed().then(() => server.links--);
@@ -59,7 +74,8 @@ class MemoryLink extends Link {
 
   start(handler: LinkHandler, hello: Uint8Array): void {
     this.handler = handler;
-    // Each side only reads its own `#control`. So we write our HELLO into the opposite end of the other side's `#control`.
+    // Each side only reads its own `#control`. So we write our HELLO into the opposite end of the
+    // other side's `#control`.
     this.other.#control.createOpposite(Infinity).write([hello], 'fin').catch(ignoreError);
     if (this.endReason === undefined) handler.onStream(this.#control);
     else handler.onEnd(this.endReason);
@@ -78,7 +94,9 @@ class MemoryLink extends Link {
 
   protected disconnect(reason: WeidaError): void {
     this.#control.abort(reason);
-    if (this.other.endReason === undefined) this.other.close(fromWire('application', applicationCodeOf(reason)));
+    if (this.other.endReason === undefined) {
+      this.other.close(fromWire('application', applicationCodeOf(reason)));
+    }
   }
 
   /** Creates a stream. Passes one end to the other side, and returns ours. */
@@ -102,7 +120,10 @@ class MemoryStream extends Stream {
     return this.#other;
   }
 
-  /** `fin` marks the last write. If this returns false, the writer waits until `resume` of the other end calls `flushed`. */
+  /**
+   * `fin` marks the last write. If this returns false, the writer waits until `resume` of the other
+   * end calls `flushed`.
+   */
   protected send(parts: readonly Uint8Array[], next: Next): boolean {
     // A copy, because the sender may reuse its memory.
     const bytes = Buffer.concat(parts);

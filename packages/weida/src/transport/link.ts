@@ -21,7 +21,10 @@ export interface Transport {
   connect(): Promise<Link>;
 }
 
-/** Frees the address of a server. Existing links finish their streams, but get no new ones. Call it only once. */
+/**
+ * Frees the address of a server. Existing links finish their streams, but get no new ones. Call it
+ * only once.
+ */
 export type StopListening = () => Promise<void> | undefined;
 
 /** Events of a {@link Link}. */
@@ -32,12 +35,16 @@ export interface LinkHandler {
   onEnd(reason: WeidaError): void;
 }
 
-/** A connection to one peer, which carries one stream for each message. Each transport has its own subclass. */
+/**
+ * A connection to one peer, which carries one stream for each message. Each transport has its own
+ * subclass.
+ */
 export abstract class Link {
   readonly identity: PeerIdentity | undefined;
   /**
-   * Whether a queue on the server can report to a client that its message was accepted or processed: see `PushOptions.report`. A report needs its
-   * own stream. On a Unix socket, the server can only send messages and replies (weida §2.1).
+   * Whether a queue on the server can report to a client that its message was accepted or
+   * processed: see `PushOptions.report`. A report needs its own stream. On a Unix socket, the
+   * server can only send messages and replies (weida §2.1).
    */
   abstract readonly canServerReport: boolean;
   /** Why the link has ended. Its last streams may still be open. */
@@ -58,7 +65,10 @@ export abstract class Link {
   /** Whether `tryOpen` would succeed. `open` may succeed even if this is false. */
   abstract readonly canOpen: boolean;
 
-  /** Sends our HELLO, the frame that starts a connection. The HELLO of the other side arrives as a stream. */
+  /**
+   * Sends our HELLO, the frame that starts a connection. The HELLO of the other side arrives as a
+   * stream.
+   */
   abstract start(handler: LinkHandler, hello: Uint8Array): void;
 
   /** On a server: opens a stream to the client, if that needs no wait. */
@@ -80,7 +90,9 @@ export abstract class Link {
     }
   }
 
-  /** Closes when no stream is open or the time has passed. Resolves to false if it aborted a stream. */
+  /**
+   * Closes when no stream is open or the time has passed. Resolves to false if it aborted a stream.
+   */
   async drain(timeoutMs: number): Promise<boolean> {
     const isDone = await this.#changed.until(() => this.#streams.size === 0, timeoutMs);
     this.close(new WeidaError('shutdown'));

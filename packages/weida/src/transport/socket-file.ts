@@ -14,15 +14,25 @@ const BACKLOG = 4096;
 /** Throws `invalid-argument` if a path has more than `maxBytes`. Default: the limit for sockets. */
 export function checkSocketPath(path: string, maxBytes: number = MAX_PATH_BYTES): void {
   if (Buffer.byteLength(path) <= maxBytes) return;
-  throw new WeidaError('invalid-argument', `the path ${path} has more than ${maxBytes} bytes, too many for a socket. Choose a shorter one`);
+  throw new WeidaError(
+    'invalid-argument',
+    `the path ${path} has more than ${maxBytes} bytes, too many for a socket. Choose a shorter one`,
+  );
 }
 
-/** Makes a server listen at a path. Returns a function that removes the file. Throws `unavailable`. */
-export async function bindSocketFile(server: NetServer, path: string, mode: number): Promise<() => void> {
+/**
+ * Makes a server listen at a path. Returns a function that removes the file. Throws `unavailable`.
+ */
+export async function bindSocketFile(
+  server: NetServer,
+  path: string,
+  mode: number,
+): Promise<() => void> {
   // Bind in a private folder first, so that nobody can connect before the file has its mode.
   const folder = join(dirname(path), `.${randomBytes(4).toString('base64url')}`);
   const hidden = join(folder, 's');
-  // `hidden` must fit the limit too, so its names are short. We check the parent folder against a lower limit, so that the error names a path that the caller knows.
+  // `hidden` must fit the limit too, so its names are short. We check the parent folder against a
+  // lower limit, so that the error names a path that the caller knows.
   checkSocketPath(dirname(path), MAX_PATH_BYTES - (hidden.length - dirname(path).length));
   try {
     await removeStale(path);
@@ -41,7 +51,11 @@ export async function bindSocketFile(server: NetServer, path: string, mode: numb
     server.close();
     if (cause instanceof WeidaError) throw cause;
     const { code = 'error' } = cause as NodeJS.ErrnoException;
-    throw new WeidaError('unavailable', `cannot listen at ${path} (${code}). Choose a free name in a folder that exists and that you can write to`, { cause });
+    throw new WeidaError(
+      'unavailable',
+      `cannot listen at ${path} (${code}). Choose a free name in a folder that exists and that you can write to`,
+      { cause },
+    );
   }
 }
 
@@ -49,18 +63,35 @@ export async function bindSocketFile(server: NetServer, path: string, mode: numb
 async function removeStale(path: string): Promise<void> {
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (found === undefined) return;
-  if (!found.isSocket()) throw new WeidaError('unavailable', `${path} exists and is not a socket. Choose another path`);
+  if (!found.isSocket()) {
+    throw new WeidaError('unavailable', `${path} exists and is not a socket. Choose another path`);
+  }
   const probe = createConnection(path);
-  const code = await once(probe, 'connect').then(() => undefined, (error: unknown) => (error as NodeJS.ErrnoException).code);
+  const code = await once(probe, 'connect').then(
+    () => undefined,
+    (error: unknown) => (error as NodeJS.ErrnoException).code,
+  );
   probe.destroy();
-  if (code === 'EACCES') throw new WeidaError('unavailable', `you have no permission to open the existing socket ${path}. Run as its owner, or choose another path`);
+  if (code === 'EACCES') {
+    throw new WeidaError(
+      'unavailable',
+      `you have no permission to open the existing socket ${path}. Run as its owner, or choose another path`,
+    );
+  }
   // Only this code proves that nobody listens. A busy server causes other errors.
-  if (code !== 'ECONNREFUSED') throw new WeidaError('unavailable', `a server already listens at ${path}. Stop it, or choose another path`);
+  if (code !== 'ECONNREFUSED') {
+    throw new WeidaError(
+      'unavailable',
+      `a server already listens at ${path}. Stop it, or choose another path`,
+    );
+  }
   removeIfSame(path, found);
 }
 
 /** Removes a file, unless another server has replaced it in the meantime. */
 function removeIfSame(path: string, expected: Stats): void {
   const found = lstatSync(path, { throwIfNoEntry: false });
-  if (found?.ino === expected.ino && found.birthtimeMs === expected.birthtimeMs) rmSync(path, { force: true });
+  if (found?.ino === expected.ino && found.birthtimeMs === expected.birthtimeMs) {
+    rmSync(path, { force: true });
+  }
 }

@@ -9,8 +9,9 @@ import { type Next, Stream } from './stream.js';
 import { writeNow } from './system-calls.js';
 
 /**
- * The two forms of a stream on a socket. `plain` sends the bytes as they are. `chunks` gives each write a length, and adds an end marker
- * (FIN). Only that marker can tell a finished stream from an abandoned one.
+ * The two forms of a stream on a socket. `plain` sends the bytes as they are. `chunks` gives each
+ * write a length, and adds an end marker (FIN). Only that marker can tell a finished stream from an
+ * abandoned one.
  */
 export type Framing = 'chunks' | 'plain';
 
@@ -18,27 +19,47 @@ export type Framing = 'chunks' | 'plain';
 export const NOTHING: Uint8Array = new Uint8Array(0);
 const FIN = encodePipeChunk({ type: 'fin' });
 
-/** Returns the form of a stream from its first byte. Chunks start with 0, 1 or 2, and a plain stream with 0x57. */
+/**
+ * Returns the form of a stream from its first byte. Chunks start with 0, 1 or 2, and a plain stream
+ * with 0x57.
+ */
 const framingOf = (bytes: Uint8Array): Framing => ((bytes[0] ?? 0) > 2 ? 'plain' : 'chunks');
 
 /** Returns the bytes for one write. Unlike `encodePipeChunk`, it copies the payload only once. */
-export function toWire(framing: Framing, parts: readonly Uint8Array[], next: Next, prefix: Uint8Array = NOTHING): Buffer {
+export function toWire(
+  framing: Framing,
+  parts: readonly Uint8Array[],
+  next: Next,
+  prefix: Uint8Array = NOTHING,
+): Buffer {
   if (framing === 'plain') return Buffer.concat([prefix, ...parts]);
   // A payload chunk starts with the byte 0, and its length in four bytes.
   const head = Buffer.alloc(5);
-  head.writeUInt32LE(parts.reduce((sum, part) => sum + part.length, 0), 1);
+  head.writeUInt32LE(
+    parts.reduce((sum, part) => sum + part.length, 0),
+    1,
+  );
   return Buffer.concat([prefix, head, ...parts, next === 'fin' ? FIN : NOTHING]);
 }
 
-/** A stream that has a socket of its own (weida §2.1). Its creator passes the incoming bytes to `push`. */
+/**
+ * A stream that has a socket of its own (weida §2.1). Its creator passes the incoming bytes to
+ * `push`.
+ */
 export class SocketStream extends Stream {
   /** If it is not set, the first incoming byte decides. */
   framing: Framing | undefined;
-  /** The first bytes of a client's socket, which tell the server its client and its role. They leave with the first write, which saves a system call. */
+  /**
+   * The first bytes of a client's socket, which tell the server its client and its role. They leave
+   * with the first write, which saves a system call.
+   */
   preamble: Uint8Array = NOTHING;
   /** Called before the first incoming bytes are handled. */
   onFirstBytes: ((framing: Framing) => void) | undefined;
-  /** The socket of a successful stream stays open until this promise resolves. Without a promise, the socket closes in the next tick. */
+  /**
+   * The socket of a successful stream stays open until this promise resolves. Without a promise,
+   * the socket closes in the next tick.
+   */
   closeAfter: Promise<unknown> | undefined;
   readonly #socket: Socket;
   readonly #reader = new PipeReader();
@@ -61,9 +82,13 @@ export class SocketStream extends Stream {
     if (!this.#hasBytes) this.onFirstBytes?.(this.framing);
     this.#hasBytes = true;
     try {
-      const events = this.framing === 'plain' ? [{ type: 'payload', bytes } as const] : this.#reader.push(bytes);
+      const events =
+        this.framing === 'plain' ? [{ type: 'payload', bytes } as const] : this.#reader.push(bytes);
       const parts = events.filter((event) => event.type === 'payload').map((event) => event.bytes);
-      const hasSpace = this.receive(parts.length > 1 ? Buffer.concat(parts) : (parts[0] ?? NOTHING), bytes.length);
+      const hasSpace = this.receive(
+        parts.length > 1 ? Buffer.concat(parts) : (parts[0] ?? NOTHING),
+        bytes.length,
+      );
       const last = events.at(-1);
       if (last?.type === 'fin') this.receiveEnd('fin');
       else if (last?.type === 'reset') this.receiveEnd(fromWire('application', last.code));
@@ -73,19 +98,26 @@ export class SocketStream extends Stream {
     }
   }
 
-  /** Handles the end of the socket's incoming bytes. Only the first `receiveEnd` counts, so an earlier FIN chunk stays valid. */
+  /**
+   * Handles the end of the socket's incoming bytes. Only the first `receiveEnd` counts, so an
+   * earlier FIN chunk stays valid.
+   */
   pushEnd(): void {
     const mayBeFin = this.framing === 'plain' && this.#hasBytes;
     if (!mayBeFin) this.receiveEnd('connection-lost');
     if (this.isClosed) return;
-    // An empty write tests the peer. It succeeds if the peer has only ended its direction. If the peer has closed or died, `writable` becomes false.
+    // An empty write tests the peer. It succeeds if the peer has only ended its direction. If the
+    // peer has closed or died, `writable` becomes false.
     if (this.#socket.writable) this.#socket.write(NOTHING);
     // A plain stream has no end marker. If its sender is gone, it may have finished or died.
     this.isEndUncertain = mayBeFin && !this.#socket.writable;
     this.receiveEnd('fin');
   }
 
-  /** Ends the link that has this as its control stream. `parked` are the idle sockets that the client has opened for the server to send on. */
+  /**
+   * Ends the link that has this as its control stream. `parked` are the idle sockets that the
+   * client has opened for the server to send on.
+   */
   disconnect(parked: Iterable<Socket>, reason: WeidaError): void {
     for (const socket of [this.#socket, ...parked]) socket.destroy();
     this.abort(reason);
@@ -93,10 +125,14 @@ export class SocketStream extends Stream {
 
   protected send(parts: readonly Uint8Array[], next: Next): boolean {
     const socket = this.#socket;
-    const hasLeft = writeNow(socket, toWire(this.framing ?? 'chunks', parts, next, this.preamble), (error) => {
-      if (error) this.fail('connection-lost');
-      else if (!socket.destroyed && socket.writableLength === 0) this.flushed();
-    });
+    const hasLeft = writeNow(
+      socket,
+      toWire(this.framing ?? 'chunks', parts, next, this.preamble),
+      (error) => {
+        if (error) this.fail('connection-lost');
+        else if (!socket.destroyed && socket.writableLength === 0) this.flushed();
+      },
+    );
     this.preamble = NOTHING;
     if (next === 'fin' && this.framing === 'plain') socket.end();
     return hasLeft;
@@ -105,7 +141,12 @@ export class SocketStream extends Stream {
   protected sendReset(code: number): void {
     // A plain stream has no way to send a reset, except to close its socket.
     if (this.framing === 'plain') this.abort('canceled');
-    else if (this.#socket.writable) writeNow(this.#socket, Buffer.concat([this.preamble, encodePipeChunk({ type: 'reset', code })]));
+    else if (this.#socket.writable) {
+      writeNow(
+        this.#socket,
+        Buffer.concat([this.preamble, encodePipeChunk({ type: 'reset', code })]),
+      );
+    }
   }
 
   protected resume(): void {
@@ -113,7 +154,8 @@ export class SocketStream extends Stream {
   }
 
   protected release(): void {
-    // The first socket of a client stays open after its stream, because closing it means that the client has left.
+    // The first socket of a client stays open after its stream, because closing it means that the
+    // client has left.
     if (this.role === 'control') this.#socket.resume();
     else if (this.failure !== undefined) this.#socket.destroy();
     // Closing takes longer than a write, so it waits until the messages of this tick are handled.
@@ -122,13 +164,20 @@ export class SocketStream extends Stream {
   }
 }
 
-// Closing and opening sockets takes much longer than delivering a message. These functions let that work wait for a better moment.
+// Closing and opening sockets takes much longer than delivering a message. These functions let that
+// work wait for a better moment.
 
 /** A burst has ended if no message has arrived for this long, in milliseconds. */
 const PAUSE_MS = 5;
-/** A burst also ends after this time, in milliseconds. Otherwise a series of new peers could keep sockets open for ever. */
+/**
+ * A burst also ends after this time, in milliseconds. Otherwise a series of new peers could keep
+ * sockets open for ever.
+ */
 const MAX_BURST_MS = 100;
-/** A parked socket carries one stream, and the client then opens a new one. All subscriptions together replace at most this many in one tick. */
+/**
+ * A parked socket carries one stream, and the client then opens a new one. All subscriptions
+ * together replace at most this many in one tick.
+ */
 const REPLACEMENTS_PER_TICK = 32;
 
 const pause = new Wakeup();
@@ -136,7 +185,10 @@ const replacements: (() => void)[] = [];
 let cancelPause: (() => void) | undefined;
 let cancelLimit: (() => void) | undefined;
 
-/** Call this for each message. Resolves when there was no further call for 5 ms, and after 100 ms at the latest. */
+/**
+ * Call this for each message. Resolves when there was no further call for 5 ms, and after 100 ms at
+ * the latest.
+ */
 export function endOfBurst(): Promise<void> {
   cancelPause?.();
   cancelPause = after(systemTimers, PAUSE_MS, endBurst);
@@ -150,7 +202,10 @@ function endBurst(): void {
   pause.wake();
 }
 
-/** Resolves when the caller may replace a used socket. Only a few callers continue per tick, so the client reads messages in between. */
+/**
+ * Resolves when the caller may replace a used socket. Only a few callers continue per tick, so the
+ * client reads messages in between.
+ */
 export function nextReplacementTick(): Promise<void> {
   if (replacements.length === 0) setImmediate(startReplacements);
   return new Promise((resolve) => replacements.push(resolve));

@@ -13,13 +13,15 @@ const MIN_CHUNK_BYTES = 256;
 export type Next = 'more' | 'fin';
 
 /**
- * The bytes of one message and its reply. As in QUIC, each direction ends separately, and the stream closes when both have ended.
+ * The bytes of one message and its reply. As in QUIC, each direction ends separately, and the
+ * stream closes when both have ended.
  *
  * - FIN: the sender has finished its payload.
  * - Reset: the sender gives up its payload.
  * - Stop: the receiver does not want the rest of the payload.
  *
- * A transport implements the abstract methods, and calls `receive`, `receiveEnd`, `flushed` and `fail`.
+ * A transport implements the abstract methods, and calls `receive`, `receiveEnd`, `flushed` and
+ * `fail`.
  */
 export abstract class Stream {
   /** Decides which frames can arrive. */
@@ -34,7 +36,10 @@ export abstract class Stream {
   /** `undefined` after the stream has closed. */
   #closeListeners: (() => void)[] | undefined = [];
   #chunks: Uint8Array[] = [];
-  /** Bytes received since `#chunks` was last empty. Reading a part does not lower it, so a paused transport continues only after all chunks were read. */
+  /**
+   * Bytes received since `#chunks` was last empty. Reading a part does not lower it, so a paused
+   * transport continues only after all chunks were read.
+   */
   #unreadBytes = 0;
   /** How the incoming direction has ended. */
   #readEnd: 'fin' | Failure | undefined;
@@ -58,7 +63,12 @@ export abstract class Stream {
 
   /** Whether the sender has certainly finished, and all its bytes were read. */
   get isFullyRead(): boolean {
-    return this.#readEnd === 'fin' && this.#chunks.length === 0 && !this.#isDiscarding && !this.isEndUncertain;
+    return (
+      this.#readEnd === 'fin' &&
+      this.#chunks.length === 0 &&
+      !this.#isDiscarding &&
+      !this.isEndUncertain
+    );
   }
 
   /** Calls back when the stream has closed, immediately if it already has. */
@@ -73,17 +83,27 @@ export abstract class Stream {
     return errorOf(this.failure ?? 'canceled');
   }
 
-  /** Waits for data or the end. Resolves to true if data has arrived, or if the end is a failure with details, such as the code of a reset. */
+  /**
+   * Waits for data or the end. Resolves to true if data has arrived, or if the end is a failure
+   * with details, such as the code of a reset.
+   */
   async hasAnswer(): Promise<boolean> {
     await this.#changed.until(() => this.#isReadable());
     // A failure without details, such as a closed socket, is stored as a string.
     return this.#chunks.length > 0 || typeof this.#readEnd === 'object';
   }
 
-  /** Returns the next bytes, or `undefined` after FIN. Throws after any other end, so a part never looks like the whole. */
+  /**
+   * Returns the next bytes, or `undefined` after FIN. Throws after any other end, so a part never
+   * looks like the whole.
+   */
   async read(timeoutMs: number = this.idleTimeoutMs): Promise<Uint8Array | undefined> {
-    if (!this.#isReadable() && !(await this.#changed.until(() => this.#isReadable(), timeoutMs))) this.abort('timeout');
-    if (this.#isDiscarding) throw new WeidaError('canceled', 'the payload was discarded. Read it earlier');
+    if (!this.#isReadable() && !(await this.#changed.until(() => this.#isReadable(), timeoutMs))) {
+      this.abort('timeout');
+    }
+    if (this.#isDiscarding) {
+      throw new WeidaError('canceled', 'the payload was discarded. Read it earlier');
+    }
     const chunk = this.readNow();
     if (chunk !== undefined || this.#readEnd === 'fin') return chunk;
     throw errorOf(this.#readEnd ?? 'canceled');
@@ -101,7 +121,9 @@ export abstract class Stream {
     if (!this.#isDiscarding) this.#chunks = [bytes, ...this.#chunks];
   }
 
-  /** Writes bytes. Resolves when the transport of the other side has them. Writes must not overlap. */
+  /**
+   * Writes bytes. Resolves when the transport of the other side has them. Writes must not overlap.
+   */
   async write(parts: readonly Uint8Array[], next: Next): Promise<void> {
     if (this.failure !== undefined || this.#isWriteEnded) throw errorOf(this.failure ?? 'canceled');
     this.#isFlushing = !this.send(parts, next);
@@ -121,7 +143,10 @@ export abstract class Stream {
     this.endWriting();
   }
 
-  /** Discards the incoming payload. With a code, also sends a stop. If the payload is still arriving, the stream has `idleTimeoutMs` to close, or is aborted. */
+  /**
+   * Discards the incoming payload. With a code, also sends a stop. If the payload is still
+   * arriving, the stream has `idleTimeoutMs` to close, or is aborted.
+   */
   stop(code?: number): void {
     if (this.#isDiscarding) return;
     this.#isDiscarding = true;
@@ -148,14 +173,18 @@ export abstract class Stream {
     this.reset();
   }
 
-  /** Aborts the stream if it is still open after a time. Returns a function that stops the timer. */
+  /**
+   * Aborts the stream if it is still open after a time. Returns a function that stops the timer.
+   */
   abortAfter(ms: number, failure: () => Failure = () => 'timeout'): () => void {
     const cancelTimer = after(systemTimers, ms, () => this.abort(failure()));
     this.onClose(cancelTimer);
     return cancelTimer;
   }
 
-  /** Returns true if the bytes have left. Otherwise, the transport calls `flushed` or `fail` later. */
+  /**
+   * Returns true if the bytes have left. Otherwise, the transport calls `flushed` or `fail` later.
+   */
   protected abstract send(parts: readonly Uint8Array[], next: Next): boolean;
   protected abstract sendReset(code: number): void;
   /** Missing on sockets, which cannot carry a stop. */
@@ -165,7 +194,10 @@ export abstract class Stream {
   /** Frees the resources of a closed stream. */
   protected abstract release(): void;
 
-  /** Stores incoming bytes. `memoryBytes` is the size of the chunk that they came in, which they may keep in memory. Returns false if the transport must pause. */
+  /**
+   * Stores incoming bytes. `memoryBytes` is the size of the chunk that they came in, which they may
+   * keep in memory. Returns false if the transport must pause.
+   */
   protected receive(bytes: Uint8Array, memoryBytes: number): boolean {
     if (this.isReadEnded || this.#isDiscarding || bytes.length === 0) return true;
     this.#chunks.push(bytes);
@@ -197,7 +229,14 @@ export abstract class Stream {
   }
 
   async #flush(): Promise<void> {
-    if (!(await this.#changed.until(() => !this.#isFlushing || this.failure !== undefined, this.idleTimeoutMs))) this.abort('timeout');
+    if (
+      !(await this.#changed.until(
+        () => !this.#isFlushing || this.failure !== undefined,
+        this.idleTimeoutMs,
+      ))
+    ) {
+      this.abort('timeout');
+    }
     if (this.#isFlushing) throw errorOf(this.failure ?? 'canceled');
   }
 

@@ -1,4 +1,5 @@
-// Two things that `node:net` cannot do with a Unix socket: write without any delay, and find out which process is at the other end.
+// Two things that `node:net` cannot do with a Unix socket: write without any delay, and find out
+// which process is at the other end.
 import { writeSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
@@ -7,16 +8,24 @@ import { ignoreErrors } from '@aepkit/utils';
 import { WeidaError } from '../errors.js';
 import type { PeerIdentity } from './link.js';
 
-/** Returns the file descriptor of an open socket. Node.js has no public way to get it. Do not store it, because the number is reused. */
+/**
+ * Returns the file descriptor of an open socket. Node.js has no public way to get it. Do not store
+ * it, because the number is reused.
+ */
 function descriptorOf(socket: Socket): number | undefined {
   return (socket as { _handle?: { fd?: number } | null })._handle?.fd;
 }
 
 /**
- * Writes bytes, and returns true if the kernel has taken all of them. Otherwise, it queues the rest, and calls `onWritten` when that is written.
- * It never blocks. Unlike `socket.write`, it does not wait for the event `connect`, which comes a tick after a Unix socket has connected.
+ * Writes bytes, and returns true if the kernel has taken all of them. Otherwise, it queues the
+ * rest, and calls `onWritten` when that is written. It never blocks. Unlike `socket.write`, it does
+ * not wait for the event `connect`, which comes a tick after a Unix socket has connected.
  */
-export function writeNow(socket: Socket, bytes: Uint8Array, onWritten?: (error?: Error | null) => void): boolean {
+export function writeNow(
+  socket: Socket,
+  bytes: Uint8Array,
+  onWritten?: (error?: Error | null) => void,
+): boolean {
   const fd = socket.writable && socket.writableLength === 0 ? descriptorOf(socket) : undefined;
   // If the socket is full or broken, the ordinary write waits or reports the error.
   const written = fd === undefined ? undefined : ignoreErrors(() => writeSync(fd, bytes));
@@ -25,14 +34,23 @@ export function writeNow(socket: Socket, bytes: Uint8Array, onWritten?: (error?:
   return false;
 }
 
-/** Returns the process at the other end of a socket, or `undefined` if the kernel does not report it. */
+/**
+ * Returns the process at the other end of a socket, or `undefined` if the kernel does not report
+ * it.
+ */
 export type Identify = (socket: Socket) => PeerIdentity | undefined;
 
-/** Level and name of the socket option: `SO_PEERCRED` on Linux, `LOCAL_PEERCRED` on macOS. The numbers are from their C headers, and differ on PowerPC. */
+/**
+ * Level and name of the socket option: `SO_PEERCRED` on Linux, `LOCAL_PEERCRED` on macOS. The
+ * numbers are from their C headers, and differ on PowerPC.
+ */
 function socketOption(): readonly [number, number] {
   if (process.platform === 'darwin') return [0, 1];
   if (process.platform === 'linux') return [1, process.arch === 'ppc64' ? 21 : 17];
-  throw new WeidaError('unavailable', 'weida+unix:// works on Linux and macOS only. Use weida+inproc://');
+  throw new WeidaError(
+    'unavailable',
+    'weida+unix:// works on Linux and macOS only. Use weida+inproc://',
+  );
 }
 
 /** Linux reports this uid for a socket that is not connected. */
@@ -40,7 +58,10 @@ const NO_USER = 0xffff_ffff;
 
 let loading: Promise<Identify> | undefined;
 
-/** Loads the system call that Node.js lacks. Throws `unavailable` without it: the transport never guesses who a peer is. */
+/**
+ * Loads the system call that Node.js lacks. Throws `unavailable` without it: the transport never
+ * guesses who a peer is.
+ */
 export function loadIdentify(): Promise<Identify> {
   return (loading ??= load());
 }
@@ -48,11 +69,16 @@ export function loadIdentify(): Promise<Identify> {
 async function load(): Promise<Identify> {
   const [level, name] = socketOption();
   const { default: koffi } = await import('koffi').catch((cause: unknown) => {
-    throw new WeidaError('unavailable', 'Unix sockets need the package koffi to identify peers, and it did not load. Install it: npm install koffi', { cause });
+    throw new WeidaError(
+      'unavailable',
+      'Unix sockets need the package koffi to identify peers, and it did not load. Install it: npm install koffi',
+      { cause },
+    );
   });
   // koffi calls C functions. `null` stands for the running process, which contains the C library.
   const getsockopt = koffi.load(null).func('int getsockopt(int, int, int, void *, void *)');
-  // Linux writes pid, uid and gid. macOS writes a version, the uid, the number of groups, and up to 16 groups.
+  // Linux writes pid, uid and gid. macOS writes a version, the uid, the number of groups, and up to
+  // 16 groups.
   const value = new Uint32Array(19);
   const length = new Uint32Array(1);
   return (socket) => {
@@ -62,6 +88,8 @@ async function load(): Promise<Identify> {
     if (fd === undefined || getsockopt(fd, level, name, value, length) !== 0) return undefined;
     const uid = value[1] ?? NO_USER;
     if (uid === NO_USER) return undefined;
-    return process.platform === 'linux' ? { uid, gid: value[2] ?? -1, pid: value[0] } : { uid, gid: value[3] ?? -1 };
+    return process.platform === 'linux'
+      ? { uid, gid: value[2] ?? -1, pid: value[0] }
+      : { uid, gid: value[3] ?? -1 };
   };
 }

@@ -1,8 +1,11 @@
-// A Unix socket has no streams, so a client opens several sockets (weida §2.1). Each starts with a preamble that states its role.
+// A Unix socket has no streams, so a client opens several sockets (weida §2.1). Each starts with a
+// preamble that states its role.
 //
-// - `control`: the first one. The server sends a secret token, and both sides send HELLO. It stays open as long as the link.
+// - `control`: the first one. The server sends a secret token, and both sides send HELLO. It stays
+//   open as long as the link.
 // - `transfer`: one for each message to the server. Its preamble repeats the token.
-// - `reverse`: one for each message from the server. A server cannot connect, so a subscriber opens these in advance and "parks" them.
+// - `reverse`: one for each message from the server. A server cannot connect, so a subscriber opens
+//   these in advance and "parks" them.
 import { createConnection, type Socket } from 'node:net';
 
 import { backgroundTimers, delay } from '@aepkit/utils';
@@ -12,14 +15,23 @@ import { ignoreError, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
 import { Semaphore } from '../waiting.js';
 import { Link, type LinkHandler, type PeerIdentity } from './link.js';
-import { endOfBurst, type Framing, nextReplacementTick, SocketStream, toWire } from './socket-stream.js';
+import {
+  endOfBurst,
+  type Framing,
+  nextReplacementTick,
+  SocketStream,
+  toWire,
+} from './socket-stream.js';
 import type { Stream } from './stream.js';
 import { type Identify, loadIdentify, writeNow } from './system-calls.js';
 
 /** Delay before the next try to park a connection, in milliseconds. */
 const PARK_RETRY_MS = 50;
 
-/** All sockets read into this buffer, which avoids an allocation of 64 KiB for each read. Each read is copied out immediately. */
+/**
+ * All sockets read into this buffer, which avoids an allocation of 64 KiB for each read. Each read
+ * is copied out immediately.
+ */
 const readBuffer = Buffer.allocUnsafeSlow(65_536);
 
 /** An open socket. Its owner sets `onBytes` in the tick in which it gets the socket. */
@@ -30,20 +42,34 @@ interface Connection {
 }
 
 /** Opens a socket. If a user is given, the server must belong to that user. */
-function openSocket(path: string, identify: Identify, uid: number | undefined): Promise<Connection> {
+function openSocket(
+  path: string,
+  identify: Identify,
+  uid: number | undefined,
+): Promise<Connection> {
   return new Promise((resolve, reject) => {
     let connection: Connection | undefined;
     const callback = (length: number): boolean => {
       connection?.onBytes?.(Buffer.from(readBuffer.subarray(0, length)));
       return true;
     };
-    const socket = createConnection({ path, allowHalfOpen: true, onread: { buffer: readBuffer, callback } });
+    const socket = createConnection({
+      path,
+      allowHalfOpen: true,
+      onread: { buffer: readBuffer, callback },
+    });
     socket.on('error', (cause) => reject(connectError(path, cause)));
     const check = (identity: PeerIdentity | undefined): void => {
-      if (identity !== undefined && (uid === undefined || identity.uid === uid)) resolve((connection = { socket, identity }));
-      else {
+      if (identity !== undefined && (uid === undefined || identity.uid === uid)) {
+        resolve((connection = { socket, identity }));
+      } else {
         socket.destroy();
-        reject(new WeidaError('unavailable', `cannot confirm that the server at ${path} belongs to the expected user. Check who created the socket`));
+        reject(
+          new WeidaError(
+            'unavailable',
+            `cannot confirm that the server at ${path} belongs to the expected user. Check who created the socket`,
+          ),
+        );
       }
     };
     // A Unix socket usually connects immediately, and only then does the kernel know its peer.
@@ -55,9 +81,25 @@ function openSocket(path: string, identify: Identify, uid: number | undefined): 
 
 function connectError(path: string, cause: NodeJS.ErrnoException): WeidaError {
   const { code = 'error' } = cause;
-  if (code === 'EACCES') return new WeidaError('unavailable', `you have no permission to open ${path}. Run as its owner, or set socketMode on the server`, { cause });
-  if (code === 'ENOENT' || code === 'ECONNREFUSED') return new WeidaError('unreachable', `no server listens at ${path}. Start it, or check the path`, { cause });
-  return new WeidaError('unreachable', `cannot connect to ${path} (${code}). Check the path, the load of the server, and ulimit -n`, { cause });
+  if (code === 'EACCES') {
+    return new WeidaError(
+      'unavailable',
+      `you have no permission to open ${path}. Run as its owner, or set socketMode on the server`,
+      { cause },
+    );
+  }
+  if (code === 'ENOENT' || code === 'ECONNREFUSED') {
+    return new WeidaError(
+      'unreachable',
+      `no server listens at ${path}. Start it, or check the path`,
+      { cause },
+    );
+  }
+  return new WeidaError(
+    'unreachable',
+    `cannot connect to ${path} (${code}). Check the path, the load of the server, and ulimit -n`,
+    { cause },
+  );
 }
 
 /** Opens the control connection to a Unix socket (weida §2.1). */
@@ -77,7 +119,10 @@ class ClientLink extends Link {
   readonly #openSocket: () => Promise<Connection>;
   readonly #framing: Framing = this.settings.options.framing ?? 'chunks';
   readonly #parked = new Set<Socket>();
-  /** Limits parked and used reverse connections, so that unread messages leave slots for the CREDIT and CURSOR frames that we send to a queue. */
+  /**
+   * Limits parked and used reverse connections, so that unread messages leave slots for the CREDIT
+   * and CURSOR frames that we send to a queue.
+   */
   readonly #reverseSlots: Semaphore;
   readonly #preambles: { transfer?: Buffer; reverse?: Buffer } = {};
   #token = Buffer.alloc(0);
@@ -87,7 +132,9 @@ class ClientLink extends Link {
     this.#control = control;
     this.#helloStream = new SocketStream(control.socket, 'control', settings, this.#framing);
     this.#openSocket = open;
-    this.#reverseSlots = new Semaphore(Math.max(settings.maxParkedReverse, Math.floor(settings.maxLocalStreams / 2)));
+    this.#reverseSlots = new Semaphore(
+      Math.max(settings.maxParkedReverse, Math.floor(settings.maxLocalStreams / 2)),
+    );
   }
 
   start(handler: LinkHandler, hello: Uint8Array): void {
@@ -99,21 +146,36 @@ class ClientLink extends Link {
       // The server sends the token and then its HELLO. We send ours when the token is complete.
       const missing = GROUP_TOKEN_BYTES - this.#token.length;
       this.#token = Buffer.concat([this.#token, bytes.subarray(0, missing)]);
-      if (missing > 0 && bytes.length >= missing) socket.write(toWire(this.#framing, [hello], 'fin'));
+      if (missing > 0 && bytes.length >= missing) {
+        socket.write(toWire(this.#framing, [hello], 'fin'));
+      }
       this.#helloStream.push(bytes.subarray(missing));
     };
-    socket.on('end', onGone).on('error', onGone).write(encodeLocalPreamble({ role: 'control' }));
+    socket
+      .on('end', onGone)
+      .on('error', onGone)
+      .write(encodeLocalPreamble({ role: 'control' }));
     handler.onStream(this.#helloStream);
   }
 
   override async expectStreams(): Promise<void> {
     const length = this.settings.maxParkedReverse;
-    if (length === 0) throw new WeidaError('invalid-argument', 'a subscriber on a socket needs parked connections. Set maxParkedReverse to 1 or more');
+    if (length === 0) {
+      throw new WeidaError(
+        'invalid-argument',
+        'a subscriber on a socket needs parked connections. Set maxParkedReverse to 1 or more',
+      );
+    }
     // Start one loop for each connection, and wait until all have parked their first one.
-    await Promise.all(Array.from({ length }, () => new Promise<void>((resolve) => void this.#keepParked(resolve))));
+    await Promise.all(
+      Array.from({ length }, () => new Promise<void>((resolve) => void this.#keepParked(resolve))),
+    );
   }
 
-  /** Opens a `transfer` connection. The role of a stream describes what arrives on it, so here it is `reply`. */
+  /**
+   * Opens a `transfer` connection. The role of a stream describes what arrives on it, so here it is
+   * `reply`.
+   */
   protected async createStream(): Promise<Stream> {
     const stream = this.#streamOf(await this.#openSocket(), 'reply');
     stream.preamble = this.#preamble('transfer');
@@ -125,7 +187,9 @@ class ClientLink extends Link {
   }
 
   #preamble(role: 'transfer' | 'reverse'): Buffer {
-    return (this.#preambles[role] ??= Buffer.from(encodeLocalPreamble({ role, token: this.#token })));
+    return (this.#preambles[role] ??= Buffer.from(
+      encodeLocalPreamble({ role, token: this.#token }),
+    ));
   }
 
   #streamOf(connection: Connection, role: StreamRole): SocketStream {
@@ -140,7 +204,8 @@ class ClientLink extends Link {
     const release = (): void => semaphores.forEach((each) => each.release());
     while (this.endReason === undefined) {
       for (const each of semaphores) if (!each.tryAcquire()) await each.wait();
-      // Try again after any error. If the server is gone, the control connection reports it and ends this loop.
+      // Try again after any error. If the server is gone, the control connection reports it and
+      // ends this loop.
       const connection = await this.#openSocket().catch(ignoreError);
       if (connection !== undefined) {
         onParked();
@@ -162,11 +227,15 @@ class ClientLink extends Link {
       socket.on('end', () => this.#parked.has(socket) && socket.destroy());
       socket.on('close', () => this.#parked.delete(socket) && resolve('unused'));
       connection.onBytes = (bytes) => {
-        // Replacing a socket is slow. If all other sockets of this link are still parked, it can wait, so that other subscriptions get their messages first.
-        const hasReserve = this.#parked.size === this.settings.maxParkedReverse && this.#parked.size > 1;
+        // Replacing a socket is slow. If all other sockets of this link are still parked, it can
+        // wait, so that other subscriptions get their messages first.
+        const hasReserve =
+          this.#parked.size === this.settings.maxParkedReverse && this.#parked.size > 1;
         this.#parked.delete(socket);
         const stream = this.#streamOf(connection, 'reverse');
-        stream.closeAfter = (hasReserve ? endOfBurst() : nextReplacementTick()).then(() => resolve('used'));
+        stream.closeAfter = (hasReserve ? endOfBurst() : nextReplacementTick()).then(() =>
+          resolve('used'),
+        );
         stream.onClose(onStreamClose);
         stream.push(bytes);
         this.handler?.onStream(this.track(stream));

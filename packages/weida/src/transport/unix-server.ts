@@ -1,14 +1,26 @@
-// A Unix socket has no streams, so a client opens a group of sockets (weida §2.1). Each starts with a preamble that states its role.
+// A Unix socket has no streams, so a client opens a group of sockets (weida §2.1). Each starts with
+// a preamble that states its role.
 //
-// - `control`: the first one. We send a secret token, which the others must repeat. Then both sides send HELLO.
+// - `control`: the first one. We send a secret token, which the others must repeat. Then both sides
+//   send HELLO.
 // - `transfer`: one for each message from the client.
-// - `reverse`: opened in advance by a subscriber. It is "parked" until we use it for one message to that client.
+// - `reverse`: opened in advance by a subscriber. It is "parked" until we use it for one message to
+//   that client.
 import { randomBytes } from 'node:crypto';
 import { createServer, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 
 import { after, checkInteger, systemTimers } from '@aepkit/utils';
-import { APPLICATION_CODE, belongsToGroup, decodeLocalPreamble, encodePipeChunk, GROUP_TOKEN_BYTES, type LocalCredentials, type LocalGroup, type LocalPreamble } from '@aepkit/weida-codec';
+import {
+  APPLICATION_CODE,
+  belongsToGroup,
+  decodeLocalPreamble,
+  encodePipeChunk,
+  GROUP_TOKEN_BYTES,
+  type LocalCredentials,
+  type LocalGroup,
+  type LocalPreamble,
+} from '@aepkit/weida-codec';
 
 import { applicationCodeOf, toWeidaError, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
@@ -24,13 +36,27 @@ const WAITING_PER_CONNECTION = 4;
 const MIN_WAITING = 256;
 
 /** Listens at a Unix socket, and groups its connections into one link per peer (weida §2.1). */
-export async function listenUnix(path: string, settings: Settings, onLink: (link: Link) => void): Promise<StopListening> {
+export async function listenUnix(
+  path: string,
+  settings: Settings,
+  onLink: (link: Link) => void,
+): Promise<StopListening> {
   const mode = checkInteger('socketMode', settings.options.socketMode ?? 0o600, 0, 0o777);
   const acceptor = new Acceptor(await loadIdentify(), settings, onLink);
   // The low high-water mark keeps Node.js from reading ahead on a paused socket.
-  const server = createServer({ allowHalfOpen: true, highWaterMark: 1 }, (socket) => acceptor.accept(socket));
+  const server = createServer({ allowHalfOpen: true, highWaterMark: 1 }, (socket) =>
+    acceptor.accept(socket),
+  );
   const removeFile = await bindSocketFile(server, path, mode);
-  server.on('error', (cause) => settings.options.onError?.(new WeidaError('limit-exceeded', `cannot accept a connection: ${cause.message}. Raise ulimit -n`, { cause })));
+  server.on('error', (cause) =>
+    settings.options.onError?.(
+      new WeidaError(
+        'limit-exceeded',
+        `cannot accept a connection: ${cause.message}. Raise ulimit -n`,
+        { cause },
+      ),
+    ),
+  );
   return async () => {
     removeFile();
     await acceptor.finish();
@@ -42,15 +68,21 @@ export async function listenUnix(path: string, settings: Settings, onLink: (link
 interface PendingSocket {
   readonly socket: Socket;
   readonly cancelTimer: () => void;
-  /** Bytes that have arrived but are not used yet: an incomplete preamble, or those after the preamble. */
+  /**
+   * Bytes that have arrived but are not used yet: an incomplete preamble, or those after the
+   * preamble.
+   */
   rest: Uint8Array;
   role?: LocalPreamble['role'];
   /** Set while it waits for a free slot. */
   stopWaiting?: () => void;
 }
 
-/** The first six bytes of a token find its group. The whole token is then compared in constant time. */
-const groupKey = (token: Uint8Array): number => token.reduce((key, byte, index) => (index < 6 ? key * 256 + byte : key), 0);
+/**
+ * The first six bytes of a token find its group. The whole token is then compared in constant time.
+ */
+const groupKey = (token: Uint8Array): number =>
+  token.reduce((key, byte, index) => (index < 6 ? key * 256 + byte : key), 0);
 
 /** Reads the preamble of each new socket, checks its sender, and passes it to its link. */
 class Acceptor {
@@ -74,11 +106,26 @@ class Acceptor {
   accept(socket: Socket): void {
     this.#accepted++;
     // Drop the oldest, so that silent connections cannot lock out a peer that speaks promptly.
-    if (this.#pendingSockets.size >= Math.max(MIN_WAITING, this.#settings.maxConnections * WAITING_PER_CONNECTION)) {
+    if (
+      this.#pendingSockets.size >=
+      Math.max(MIN_WAITING, this.#settings.maxConnections * WAITING_PER_CONNECTION)
+    ) {
       const [oldest] = this.#pendingSockets;
-      if (oldest !== undefined) this.#drop(oldest, new WeidaError('limit-exceeded', 'closed a connection because too many are waiting. Check the clients, or raise maxConnections'));
+      if (oldest !== undefined) {
+        this.#drop(
+          oldest,
+          new WeidaError(
+            'limit-exceeded',
+            'closed a connection because too many are waiting. Check the clients, or raise maxConnections',
+          ),
+        );
+      }
     }
-    const pending: PendingSocket = { socket, rest: NOTHING, cancelTimer: after(systemTimers, this.#settings.helloTimeoutMs, () => this.#expire(pending)) };
+    const pending: PendingSocket = {
+      socket,
+      rest: NOTHING,
+      cancelTimer: after(systemTimers, this.#settings.helloTimeoutMs, () => this.#expire(pending)),
+    };
     const onData = (bytes: Buffer): void => {
       try {
         pending.rest = pending.rest.length === 0 ? bytes : Buffer.concat([pending.rest, bytes]);
@@ -97,10 +144,13 @@ class Acceptor {
     socket.on('data', onData).on('end', onGone).on('error', onGone);
   }
 
-  /** Takes the connections that the kernel has queued, because their senders consider them delivered. Then drops all that still wait. */
+  /**
+   * Takes the connections that the kernel has queued, because their senders consider them
+   * delivered. Then drops all that still wait.
+   */
   async finish(): Promise<void> {
     // The socket file is gone, so no new connections come and this loop ends.
-    for (let seen = -1; seen !== this.#accepted; ) {
+    for (let seen = -1; seen !== this.#accepted;) {
       seen = this.#accepted;
       // One tick accepts a connection, and the next one reads it.
       await setImmediate();
@@ -111,17 +161,37 @@ class Acceptor {
 
   #route(pending: PendingSocket, preamble: LocalPreamble): void {
     const identity = this.#identify(pending.socket);
-    if (identity === undefined) throw new WeidaError('rejected', 'closed a connection because the kernel did not identify its process');
+    if (identity === undefined) {
+      throw new WeidaError(
+        'rejected',
+        'closed a connection because the kernel did not identify its process',
+      );
+    }
     if (preamble.role === 'control') {
       this.#admit(pending, this.#slots, () => this.#addLink(pending, identity));
       return;
     }
     const link = this.#links.get(groupKey(preamble.token));
-    if (link === undefined || !belongsToGroup(preamble.token, { user: identity.uid, pid: identity.pid }, link)) {
+    if (
+      link === undefined ||
+      !belongsToGroup(preamble.token, { user: identity.uid, pid: identity.pid }, link)
+    ) {
       // A subscriber that has just left may have parked this connection. Nothing is lost then.
       const isHarmless = link === undefined && preamble.role === 'reverse';
-      this.#drop(pending, isHarmless ? undefined : new WeidaError('rejected', `closed a connection of user ${identity.uid}: its token has expired or belongs to another process`));
-    } else this.#admit(pending, link.slots, () => (preamble.role === 'transfer' ? link.add(pending) : link.park(pending.socket)));
+      this.#drop(
+        pending,
+        isHarmless
+          ? undefined
+          : new WeidaError(
+              'rejected',
+              `closed a connection of user ${identity.uid}: its token has expired or belongs to another process`,
+            ),
+      );
+    } else {
+      this.#admit(pending, link.slots, () =>
+        preamble.role === 'transfer' ? link.add(pending) : link.park(pending.socket),
+      );
+    }
   }
 
   /** Calls back when there is a free slot. Until then, the socket is not read. */
@@ -132,7 +202,8 @@ class Acceptor {
       pending.cancelTimer();
       // If a slot was free, `acquire` has not returned yet.
       if (pending.stopWaiting === undefined) callback();
-      // Another stream has just released this slot. With a direct call, thousands of streams that close immediately would overflow the stack.
+      // Another stream has just released this slot. With a direct call, thousands of streams that
+      // close immediately would overflow the stack.
       else queueMicrotask(callback);
     });
   }
@@ -150,8 +221,23 @@ class Acceptor {
   }
 
   #expire(pending: PendingSocket): void {
-    if (pending.stopWaiting === undefined) this.#drop(pending, new WeidaError('negotiation-failed', 'closed a client that sent no preamble within helloTimeoutMs. Check that it speaks weida'));
-    else this.#drop(pending, new WeidaError('limit-exceeded', 'closed a connection that found no free slot. Raise maxConnections or maxLocalStreams'));
+    if (pending.stopWaiting === undefined) {
+      this.#drop(
+        pending,
+        new WeidaError(
+          'negotiation-failed',
+          'closed a client that sent no preamble within helloTimeoutMs. Check that it speaks weida',
+        ),
+      );
+    } else {
+      this.#drop(
+        pending,
+        new WeidaError(
+          'limit-exceeded',
+          'closed a connection that found no free slot. Raise maxConnections or maxLocalStreams',
+        ),
+      );
+    }
   }
 
   #drop(pending: PendingSocket, error?: WeidaError): void {
@@ -159,9 +245,15 @@ class Acceptor {
     const { socket, rest, role } = pending;
     pending.cancelTimer();
     pending.stopWaiting?.();
-    // A silent close would look as if we had taken the message. Only a stream in chunks can carry a reset. Its first byte is 0, the type of a payload chunk.
+    // A silent close would look as if we had taken the message. Only a stream in chunks can carry a
+    // reset. Its first byte is 0, the type of a payload chunk.
     if (role === 'transfer' && rest[0] === 0 && socket.writable) {
-      socket.write(encodePipeChunk({ type: 'reset', code: error ? applicationCodeOf(error) : APPLICATION_CODE.shutdown }));
+      socket.write(
+        encodePipeChunk({
+          type: 'reset',
+          code: error ? applicationCodeOf(error) : APPLICATION_CODE.shutdown,
+        }),
+      );
     }
     socket.destroy();
     if (error !== undefined) this.#settings.options.onError?.(error);
@@ -182,7 +274,10 @@ class ServerLink extends Link implements LocalGroup {
   readonly #control: PendingSocket;
   readonly #helloStream: SocketStream;
   readonly #parked = new Set<Socket>();
-  /** Whether a used reverse socket stays open until a burst of messages ends. Closing is slow, but only one socket waits, since each keeps a file descriptor. */
+  /**
+   * Whether a used reverse socket stays open until a burst of messages ends. Closing is slow, but
+   * only one socket waits, since each keeps a file descriptor.
+   */
   #hasDelayedClose = false;
 
   constructor(control: PendingSocket, settings: Settings, identity: PeerIdentity) {
@@ -202,7 +297,8 @@ class ServerLink extends Link implements LocalGroup {
 
   start(handler: LinkHandler, hello: Uint8Array): void {
     const { socket } = this.#control;
-    // The protocol has no goodbye, so a client that dies looks like one that leaves. Neither is an error (OPEN-20).
+    // The protocol has no goodbye, so a client that dies looks like one that leaves. Neither is an
+    // error (OPEN-20).
     const onGone = (): void => this.end(new WeidaError('shutdown'));
     this.handler = handler;
     socket.on('end', onGone).on('error', onGone).write(this.token);
@@ -215,17 +311,22 @@ class ServerLink extends Link implements LocalGroup {
 
   /** Takes a transfer connection that has a slot. */
   add(pending: PendingSocket): void {
-    const stream = this.releaseSlotOnClose(new SocketStream(pending.socket, 'transfer', this.settings));
+    const stream = this.releaseSlotOnClose(
+      new SocketStream(pending.socket, 'transfer', this.settings),
+    );
     if (this.live) {
       feed(stream, pending);
       this.handler?.onStream(this.track(stream));
     } else stream.cancel();
   }
 
-  /** Takes a reverse connection that has a slot. Anything that the peer writes on it is discarded. */
+  /**
+   * Takes a reverse connection that has a slot. Anything that the peer writes on it is discarded.
+   */
   park(socket: Socket): void {
     this.#parked.add(socket);
-    // `end` does not say whether the peer has closed the socket, or only stopped writing. An empty write fails only in the first case.
+    // `end` does not say whether the peer has closed the socket, or only stopped writing. An empty
+    // write fails only in the first case.
     socket.on('end', () => this.#parked.has(socket) && socket.write(NOTHING)).resume();
     socket.on('close', () => this.#parked.delete(socket) && this.slots.release());
     if (socket.readableEnded) socket.write(NOTHING);
@@ -237,8 +338,12 @@ class ServerLink extends Link implements LocalGroup {
     const [socket] = this.#parked;
     if (socket === undefined || !this.live) return undefined;
     this.#parked.delete(socket);
-    const stream = this.releaseSlotOnClose(new SocketStream(socket, 'reverse', this.settings, this.#helloStream.framing));
-    if (!this.#hasDelayedClose) stream.closeAfter = endOfBurst().then(() => (this.#hasDelayedClose = false));
+    const stream = this.releaseSlotOnClose(
+      new SocketStream(socket, 'reverse', this.settings, this.#helloStream.framing),
+    );
+    if (!this.#hasDelayedClose) {
+      stream.closeAfter = endOfBurst().then(() => (this.#hasDelayedClose = false));
+    }
     this.#hasDelayedClose = true;
     // The client sends nothing back, so the stream closes after our last write.
     stream.receiveEnd('fin');
