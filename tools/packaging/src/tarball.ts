@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
 import { projectFolder } from './lab.js';
@@ -16,9 +16,6 @@ export function filesOf(folder: string): string[] {
     .filter((path) => !path.startsWith('node_modules/'))
     .toSorted();
 }
-
-export const bytesOf = (folder: string): number =>
-  filesOf(folder).reduce((sum, path) => sum + statSync(join(folder, path)).size, 0);
 
 export interface Dependency {
   readonly folder: string;

@@ -51,7 +51,7 @@ async function inChromium(
       inBrowsers.map(async (each, index) => ({
         name: each.short,
         // If a program cannot be bundled, only its own page fails.
-        code: await bundleForBrowser(join(projectFolder(lab, each), 'main.browser.js')).catch(
+        code: await bundleForBrowser('./main.browser.js', projectFolder(lab, each)).catch(
           (error: unknown) => `throw new Error(${JSON.stringify(String(error))});`,
         ),
         context: servers[index]?.context ?? {},

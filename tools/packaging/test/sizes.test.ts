@@ -1,70 +1,45 @@
-import { describe, expect, inject, it } from 'vitest';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 
-import {
-  budgetFor,
-  measure,
-  overruns,
-  type PackageSizes,
-  readRecord,
-  recordOf,
-  UNRECORDED,
-} from '../src/sizes.js';
+import { expect, inject, it } from 'vitest';
 
-const lab = inject('lab');
-const packages = inject('packages');
-const record = readRecord();
+import { bundleForBrowser } from '../src/bundle.js';
+import { projectFolder } from '../src/lab.js';
+import { ROOT, specifier } from '../src/workspace.js';
 
-describe('sizes', () => {
-  it.each(packages)('$name does not exceed its budgets', async (each) => {
-    expect(overruns(each.name, await measure(lab, each), record)).toEqual([]);
-  });
+// Budgets in KB with gzip. They catch accidents, such as a library that an import pulls in. If code
+// grows for a good reason, raise its number.
+const FILES = [
+  { name: 'the hook bundle', path: 'apps/cli/dist/run-hook.js', budget: 100 },
+  {
+    name: 'the first view of the page',
+    path: 'apps/console/dist/page/assets/main.mjs',
+    budget: 50,
+  },
+];
+const BROWSER_ENTRY = 60;
+const LARGER_BROWSER_ENTRIES: Readonly<Record<string, number>> = {
+  '@aepkit/emitter': 80,
+  '@aepkit/prices': 120,
+};
 
-  it('sizes.json contains only existing packages and entries', () => {
-    const known = new Map(packages.map(({ name, entries }) => [name, entries]));
-    const gone = Object.entries(record).flatMap(([name, { entries }]) =>
-      Object.keys(entries)
-        .filter((entry) => !known.get(name)?.includes(entry))
-        .map((entry) => name + entry),
-    );
-    expect(gone).toEqual([]);
-    expect(Object.keys(record).filter((name) => !known.has(name))).toEqual([]);
-  });
+const browserEntries = inject('packages').flatMap((each) =>
+  each.browserEntries.map((entry) => {
+    const name = specifier(each.name, entry);
+    const folder = projectFolder(inject('lab'), each);
+    return { name, folder, budget: LARGER_BROWSER_ENTRIES[name] ?? BROWSER_ENTRY };
+  }),
+);
 
-  it('exceeded budgets are reported with the recorded size', () => {
-    const measured: PackageSizes<number> = {
-      unpacked: 2_000,
-      dependencies: 2,
-      entries: { '.': { raw: 700, gzip: 400 }, './b': { raw: UNRECORDED.raw + 1, gzip: 1 } },
-    };
-    const kept = recordOf(
-      { unpacked: 1_000, dependencies: 1, entries: { '.': { raw: 400, gzip: 400 } } },
-      undefined,
-      false,
-    );
-    expect(overruns('p', measured, { p: kept })).toEqual([
-      'p unpacked: 2000, the budget is 1536, recorded were 1000',
-      'p dependencies: 2, the budget is 1, recorded were 1',
-      'p minified: 700, the budget is 512, recorded were 400',
-      `p/b minified: ${UNRECORDED.raw + 1}, the budget is ${UNRECORDED.raw} without a recorded size`,
-    ]);
-    expect(overruns('q', { ...measured, entries: {} }, {})).toEqual([]);
-  });
+const gzipKilobytes = (code: string): number => gzipSync(code, { level: 9 }).byteLength / 1024;
 
-  it('new records keep their budgets unless raise is set', () => {
-    const grown = { unpacked: 900, dependencies: 3, entries: { '.': { raw: 900, gzip: 500 } } };
-    const kept = recordOf(
-      { unpacked: 400, dependencies: 1, entries: { '.': { raw: 400, gzip: 300 } } },
-      undefined,
-      false,
-    );
-    expect(recordOf(grown, kept, false)).toEqual({
-      unpacked: { size: 900, budget: 512 },
-      dependencies: { size: 3, budget: 1 },
-      entries: { '.': { raw: { size: 900, budget: 512 }, gzip: { size: 500, budget: 512 } } },
-    });
-    expect(recordOf(grown, kept, true)).toMatchObject({
-      unpacked: { size: 900, budget: budgetFor(900) },
-      dependencies: { size: 3, budget: 3 },
-    });
-  });
+it.each(FILES)('$name has at most $budget KB', ({ path, budget }) => {
+  const code = readFileSync(join(ROOT, path), 'utf8');
+  expect(gzipKilobytes(code)).toBeLessThanOrEqual(budget);
+});
+
+it.each(browserEntries)('$name has at most $budget KB', async ({ name, folder, budget }) => {
+  const code = await bundleForBrowser(name, folder);
+  expect(gzipKilobytes(code)).toBeLessThanOrEqual(budget);
 });
