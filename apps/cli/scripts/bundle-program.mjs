@@ -2,13 +2,45 @@
 // collector has 500. Each command still runs only its own parts. The files are not minified, for
 // readable stack traces.
 import { readFile, rm, writeFile } from 'node:fs/promises';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { relative, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
 
 import { build } from 'esbuild';
 
 import { licences } from './bundle-hook.mjs';
+import { findOwnPackages, findPackage } from './workspace.mjs';
 
+const CLI = fileURLToPath(new URL('..', import.meta.url));
 const OUTPUT = new URL('../dist/program/', import.meta.url);
+
+/**
+ * Start of each bundle. `resolveUrl` resolves each name from the result of the name before it. With
+ * pnpm, the CLI cannot reach the dependencies of its dependencies in one step.
+ */
+const BANNER = `'use strict';
+const resolveUrl = (...names) => require('node:url').pathToFileURL(
+  names.reduce((from, name) => require('node:module').createRequire(from).resolve(name), __filename),
+).href;`;
+
+const packages = findOwnPackages();
+
+/** Returns a module of one of our packages, with code in place of `import.meta`. */
+function replaceImportMeta(source, path) {
+  const { folder, manifest } = findPackage(path);
+  const { route } = packages.get(manifest.name);
+  const manifests = route.map((name) => `${name}/package.json`);
+  const steps = JSON.stringify(route.length === 0 ? ['../../package.json'] : manifests);
+  const file = relative(folder, path).replaceAll(sep, '/');
+
+  // The thread of the history is in the bundle, since each start waits for it.
+  const url =
+    manifest.name === '@aepkit/history'
+      ? 'resolveUrl()'
+      : `new URL('${file}', resolveUrl(...${steps})).href`;
+  return source
+    .replaceAll('import.meta.url', url)
+    .replaceAll('import.meta.resolve(', `resolveUrl(...${steps}, `);
+}
 
 /**
  * Modules find threads, plugins and the page beside themselves. So each keeps the address that it
@@ -17,22 +49,18 @@ const OUTPUT = new URL('../dist/program/', import.meta.url);
 const ownAddresses = {
   name: 'own-addresses',
   setup({ onLoad }) {
-    onLoad({ filter: /(?:apps|packages|plugins).[\w-]+.dist.*\.js$/ }, async ({ path }) => {
-      const [, name, file] = /.*\/([\w-]+)\/(dist\/.*)/.exec(pathToFileURL(path).pathname);
-      const manifest = name === 'cli' ? '../../package.json' : `@aepkit/${name}/package.json`;
-      // The thread of the history is in the bundle, since each start waits for it.
-      const address =
-        name === 'history'
-          ? 'resolveUrl(__filename)'
-          : `new URL('${file}', resolveUrl('${manifest}')).href`;
-      return { contents: (await readFile(path, 'utf8')).replaceAll('import.meta.url', address) };
+    onLoad({ filter: /\.js$/ }, async ({ path }) => {
+      if (relative(CLI, path).split(sep).includes('node_modules')) return undefined;
+      const source = await readFile(path, 'utf8');
+      const usesImportMeta = source.includes('import.meta');
+      return { contents: usesImportMeta ? replaceImportMeta(source, path) : source };
     });
   },
 };
 
 await rm(OUTPUT, { recursive: true, force: true });
 const { metafile } = await build({
-  absWorkingDir: fileURLToPath(new URL('..', import.meta.url)),
+  absWorkingDir: CLI,
   entryPoints: {
     main: 'dist/main.js',
     'writer-thread': '../../packages/history/dist/writer-thread.js',
@@ -48,12 +76,9 @@ const { metafile } = await build({
   mainFields: ['module', 'main'],
   // These are large, and rarely loaded. weida has a native addon.
   external: ['pg', '@aepkit/prices', '@aepkit/weida', '@aepkit/weida-codec'],
-  banner: {
-    js: "'use strict';\nconst resolveUrl = (name) => require('node:url').pathToFileURL(require.resolve(name)).href;",
-  },
+  banner: { js: BANNER },
   // Without the two variables, ws would search for optional addons that are not our dependencies.
   define: {
-    'import.meta.resolve': 'resolveUrl',
     'process.env.WS_NO_BUFFER_UTIL': 'true',
     'process.env.WS_NO_UTF_8_VALIDATE': 'true',
   },

@@ -1,58 +1,65 @@
 // Collects the explanations of error codes for `aep help`, so that each is written in one place
-// only. They are list items in the comment of a type whose name ends with Code, and rows of tables
-// whose first column is called Code or Reason.
+// only. They are list items in the comment of a type whose name ends with Code or Reason, and rows
+// of tables whose first column is called Code or Reason.
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 
-const ROOT = join(import.meta.dirname, '../../..');
-/** Packages whose codes `aep` can print. */
-const PACKAGES =
-  '{apps/collector,packages/{access,agents,attr-match,binding-*,config,control,emitter,endpoint,envelope,history,hub,spool,taxonomy,weida-codec}}';
+import { findOwnPackages } from './workspace.mjs';
+
+const TYPE_COMMENT = /^\/\*\*\n((?: \*(?: .*)?\n)+) \*\/\nexport type \w+(?:Code|Reason)\b/gm;
+const CONTINUED_LINE = /\n \* {3}/g;
+const LIST_ITEM = /^ \* - (`[^:\n]+): (.*)$/gm;
+const TABLE = /^\| `?(?:[Cc]ode|[Rr]eason)`? +\|.*\n.*\n((?:\|.*\n)+)/gm;
+const CELL_BORDER = / *(?<!\\)\| */;
+const LINK = /\{@link (\S+)\}|\[([^\]]+)\]\(\S+\)/g;
+const CODE = /`([a-z][a-z\d-]*)`/g;
 
 /** Yields the codes and the text of each list item. */
-function* listItems(source) {
-  for (const [, comment] of source.matchAll(
-    /^\/\*\*\n((?: \*(?: .*)?\n)+) \*\/\nexport type \w+(?:Code|Reason)\b/gm,
-  )) {
-    for (const [, codes, text] of comment
-      .replace(/\n \* {3}/g, ' ')
-      .matchAll(/^ \* - (`[^:\n]+): (.*)$/gm)) {
-      yield [codes, text];
-    }
+function* readListItems(source) {
+  for (const [, comment] of source.matchAll(TYPE_COMMENT)) {
+    const unwrapped = comment.replace(CONTINUED_LINE, ' ');
+    for (const [, codes, text] of unwrapped.matchAll(LIST_ITEM)) yield { codes, text };
   }
 }
 
 /** Yields the codes and the text of each row. */
-function* tableRows(page) {
-  for (const [, rows] of page.matchAll(/^\| `?(?:[Cc]ode|[Rr]eason)`? \|.*\n.*\n((?:\|.*\n)+)/gm)) {
+function* readTableRows(page) {
+  for (const [, rows] of page.matchAll(TABLE)) {
     for (const row of rows.trim().split('\n')) {
-      const [codes, ...cells] = row.split(/ *(?<!\\)\| */).slice(1, -1);
+      const [codes, ...cells] = row.split(CELL_BORDER).slice(1, -1);
       // Cells without words, such as an HTTP status, are left out.
-      yield [codes, cells.filter((cell) => /[a-z]/.test(cell)).join('. ')];
+      const sentences = cells.filter((cell) => /[a-z]/.test(cell));
+      yield { codes, text: sentences.join('. ') };
     }
   }
 }
 
-const entries = new Map();
-// Tables come last and win, since they also say what to do.
-for (const [files, read] of [
-  ['src/**/*.ts', listItems],
-  ['{README.md,docs/*.md}', tableRows],
-]) {
-  for (const file of globSync(`${PACKAGES}/${files}`, { cwd: ROOT }).sort()) {
-    const [, name] = file.split(/[\\/]/);
-    for (const [codes, text] of read(readFileSync(join(ROOT, file), 'utf8').replaceAll('\r', ''))) {
-      // Replace each link with its text, and end with a full stop.
-      const plain = text
-        .replace(/\{@link (\S+)\}|\[([^\]]+)\]\(\S+\)/g, '$1$2')
-        .replace(/\.?$/, '.');
-      for (const [, code] of codes.matchAll(/`([a-z][a-z\d-]*)`/g)) {
-        entries.set(`${name} ${code}`, [code, `Code of ${name}: ${plain}`]);
-      }
-    }
+/** Yields the text of each file that matches a pattern. */
+function* readFiles(folder, pattern) {
+  for (const file of globSync(pattern, { cwd: folder }).sort()) {
+    yield readFileSync(join(folder, file), 'utf8').replaceAll('\r', '');
   }
 }
-writeFileSync(
-  join(import.meta.dirname, '../dist/codes.json'),
-  JSON.stringify([...entries.values()]),
-);
+
+/** Returns the explanations of one package, by code. */
+function collectExplanations(folder) {
+  const listItems = readFiles(folder, 'src/**/*.ts').flatMap(readListItems);
+  const tableRows = readFiles(folder, '{README.md,docs/*.md}').flatMap(readTableRows);
+
+  const explanations = new Map();
+  // Tables come last and win, since they also say what to do.
+  for (const { codes, text } of [...listItems, ...tableRows]) {
+    const sentence = text.replace(LINK, '$1$2').replace(/\.?$/, '.');
+    for (const [, code] of codes.matchAll(CODE)) explanations.set(code, sentence);
+  }
+  return explanations;
+}
+
+const packages = findOwnPackages();
+const entries = [];
+for (const name of [...packages.keys()].sort()) {
+  for (const [word, sentence] of collectExplanations(packages.get(name).folder)) {
+    entries.push({ word, text: `Code of ${basename(name)}: ${sentence}` });
+  }
+}
+writeFileSync(join(import.meta.dirname, '../dist/codes.json'), JSON.stringify(entries));

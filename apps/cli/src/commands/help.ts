@@ -20,11 +20,18 @@ helpCommand.action(explain);
 /** Maximum number of similar words that an error names. */
 const MAX_SIMILAR = 8;
 
-type Entry = readonly [word: string, text: string];
+interface Entry {
+  readonly word: string;
+  readonly text: string;
+}
 
 /** Returns all that `aep help` explains, except commands. */
 export function helpWords(): readonly string[] {
-  return [...new Set(entries().map(([word]) => word))];
+  return [...new Set(entries().map(({ word }) => word))];
+}
+
+function glossary(): readonly Entry[] {
+  return Object.entries(WORDS).map(([word, text]) => ({ word, text }));
 }
 
 function entries(): readonly Entry[] {
@@ -34,25 +41,25 @@ function entries(): readonly Entry[] {
   const settings = Object.entries(collectorSettings).flatMap(([key, setting]): Entry[] => {
     const text = `Setting: ${flagHelp(setting)}\n  Set ${key} in ${SETTINGS_FILE}, or the variable ${setting.env}.`;
     return [
-      [key, text],
-      [setting.env, text],
+      { word: key, text },
+      { word: setting.env, text },
     ];
   });
-  return [...Object.entries(WORDS), ...settings, ...codes];
+  return [...glossary(), ...settings, ...codes];
 }
 
 async function explain(words: readonly string[]): Promise<void> {
   const wanted = words.join(' ').trim().toLowerCase().replace(/\s+/g, '-');
   const all = entries();
   const named = (name: string): readonly Entry[] =>
-    all.filter(([word]) => word.toLowerCase() === name);
+    all.filter(({ word }) => word.toLowerCase() === name);
   // If the word is unknown, try it without a plural s.
   const found =
     wanted === 'words'
-      ? Object.entries(WORDS)
+      ? glossary()
       : named(named(wanted).length > 0 ? wanted : wanted.replace(/s$/, ''));
-  for (const [word, texts] of Map.groupBy(found, ([name]) => name)) {
-    await print(`${word}\n${texts.map(([, text]) => `  ${text}\n`).join('')}`);
+  for (const [word, texts] of Map.groupBy(found, (entry) => entry.word)) {
+    await print(`${word}\n${texts.map(({ text }) => `  ${text}\n`).join('')}`);
   }
 
   // A word can also be a command, as `spool` is.
