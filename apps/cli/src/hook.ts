@@ -27,8 +27,8 @@ const PLUGIN_OPTIONS = ['--hold', '3600'];
 const slowPart = () => import('./hook-record.js');
 
 /**
- * Runs `aep hook AGENT [--hold SECONDS [--hold-helpers SECONDS]]`: sends a hook call from standard
- * input to the collector, or puts it into the spool.
+ * Runs `aep hook AGENT [--hold SECONDS [--hold-subagents SECONDS]]`: sends a hook call from
+ * standard input to the collector, or puts it into the spool.
  *
  * It ends soon, with exit code 0 unless it hangs and kills itself. For an agent, exit code 2 means
  * "block this call", and output is an answer. So it prints nothing but the answer to a question of
@@ -95,11 +95,13 @@ async function holdTimeMs(
   options: readonly string[],
 ): Promise<number> {
   try {
-    const [, seconds, helperSeconds = 0] =
-      /^--hold[ =](\d{1,4})(?: --hold-helpers (\d{1,4}))?$/.exec(options.join(' ')) ?? [];
+    // Installed hooks may still have `--hold-helpers`, the former name of `--hold-subagents`.
+    const [, seconds, subagentSeconds = 0] =
+      /^--hold[ =](\d{1,4})(?: --hold-(?:subagents|helpers) (\d{1,4}))?$/.exec(options.join(' ')) ??
+      [];
     if (seconds === undefined) {
       throw new Error(
-        'the options are --hold SECONDS and then --hold-helpers SECONDS, each at most 9999',
+        'the options are --hold SECONDS and then --hold-subagents SECONDS, each at most 9999',
       );
     }
     const { adapter, hookSettings } = await (await slowPart()).loadAgent(agent);
@@ -108,10 +110,10 @@ async function holdTimeMs(
     if (hookSettings.isAttended?.(process.env) === false) return 0;
     const terminal = adapter.question(await payload());
     // `either`: the agent may ask in its terminal only after this wait, so a separate limit
-    // applies. This is so for helpers (subagents) of Claude Code.
+    // applies. This is so for subagents of Claude Code.
     return terminal === undefined
       ? 0
-      : 1000 * Number(terminal === 'either' ? helperSeconds : seconds);
+      : 1000 * Number(terminal === 'either' ? subagentSeconds : seconds);
   } catch (error) {
     report(error);
     return 0;

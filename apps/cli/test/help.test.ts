@@ -12,7 +12,7 @@ afterEach(() => {
 describe('help', () => {
   it.each([
     ['Your turn', 'waits for your next prompt'],
-    ['helpers', 'another agent has started'],
+    ['subagents', 'another agent has started'],
     ['AEP_PORT', 'Set port in'],
     ['host-not-allowed', '`Host` header'],
     ['hooks install', 'Usage: aep hooks install'],

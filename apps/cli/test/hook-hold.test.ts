@@ -227,21 +227,25 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
     expect([code, JSON.parse(stdout)]).toEqual([0, reply('deny', 'not on a Friday')]);
   });
 
-  it('a permission prompt of a helper gets its answer within the time that the user has chosen for helpers', async () => {
-    const { desk, hook } = shared;
-    const held = hook('claude-code', { ...asks('helper'), agent_id: 'a1' }, [
-      '--hold',
-      '3600',
-      '--hold-helpers',
-      '60',
-    ]);
-    const request = await requestOf(desk, 'helper');
-    expect(
-      Date.parse(request.data?.expires_at as string) - Date.parse(request.time),
-    ).toBeLessThanOrEqual(60_000);
-    expect(await desk.answer(request, { option: 'allow' })).toMatchObject({ type: 'accepted' });
-    expect(JSON.parse((await held.exit).stdout)).toEqual(reply('allow'));
-  });
+  // Installed hooks may have the former name of the flag.
+  it.each(['hold-subagents', 'hold-helpers'])(
+    'a permission prompt of a subagent gets its answer within the time of --%s',
+    async (flag) => {
+      const { desk, hook } = shared;
+      const held = hook('claude-code', { ...asks(flag), agent_id: 'a1' }, [
+        '--hold',
+        '3600',
+        `--${flag}`,
+        '60',
+      ]);
+      const request = await requestOf(desk, flag);
+      expect(
+        Date.parse(request.data?.expires_at as string) - Date.parse(request.time),
+      ).toBeLessThanOrEqual(60_000);
+      expect(await desk.answer(request, { option: 'allow' })).toMatchObject({ type: 'accepted' });
+      expect(JSON.parse((await held.exit).stdout)).toEqual(reply('allow'));
+    },
+  );
 
   it('a permission prompt expires without output of the hook, so that the agent asks in its terminal', async () => {
     const { desk, hook } = shared;
@@ -320,7 +324,7 @@ describe('a permission prompt that waits for an answer', { timeout: 60_000 }, ()
       ['oob'],
     ],
     [
-      'a helper asks, and the user has not chosen that',
+      'a subagent asks, and the user has not chosen that',
       'claude-code',
       { ...asks('unchosen'), agent_id: 'a1' },
       ['--hold', '3600'],

@@ -144,8 +144,8 @@ const senders = Array.from({ length: LAPTOPS }, (_, index) => {
   const history = {
     offset: () => BACKLOG,
     onCommit: () => () => undefined,
-    note: () => saved,
-    setNote: (_name, offset) => (saved = offset),
+    checkpoint: () => saved,
+    setCheckpoint: (_name, offset) => (saved = offset),
     *events({ after }) {
       for (let seq = after; seq < BACKLOG; seq += 1) {
         yield { ...eventOf(`laptop-${index}`, seq), offset: seq + 1 };

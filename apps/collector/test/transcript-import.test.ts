@@ -155,25 +155,25 @@ it('an import of a project skips a session of another folder that has only a pro
   });
 });
 
-it('an import of one project leaves out the helpers of another one, also if hooks have reported their session', async () => {
+it('an import of one project leaves out the subagents of another one, also if hooks have reported their session', async () => {
   await withMachine(async ({ runImport, hook, past }) => {
     await hook(
       { session_id: 's', hook_event_name: 'SessionStart', cwd: '/code/blog' },
       Date.UTC(2026, 0),
     );
-    const helper = (agentId: string): string =>
+    const subagent = (agentId: string): string =>
       claudeTurn(agentId, 'Look around', { isSidechain: true, agentId });
-    const files = { 'blog/agent-1.jsonl': helper('1'), 'blog/s.jsonl': claudeTurns(1) };
+    const files = { 'blog/agent-1.jsonl': subagent('1'), 'blog/s.jsonl': claudeTurns(1) };
     writeOnly(past, files);
     expect(await runImport(false, '/code/shop')).toMatchObject({ events: 0 });
     expect(await runImport(false, '/code/blog')).toMatchObject({ inputTokens: 20 });
     // This import skips the file of the session.
-    writeOnly(past, { ...files, 'blog/agent-2.jsonl': helper('2') });
+    writeOnly(past, { ...files, 'blog/agent-2.jsonl': subagent('2') });
     expect(await runImport(false, '/code/blog')).toMatchObject({ inputTokens: 10 });
   });
 });
 
-it('warm-up helpers of Claude Code 2.0.65 add tokens to their session, but start no session or turn, and do not stay new', async () => {
+it('warm-up subagents of Claude Code 2.0.65 add tokens to their session, but start no session or turn, and do not stay new', async () => {
   await withMachine(async ({ runImport, imports, past }) => {
     const warmUp = (agentId: string, sessionId: string): string =>
       claudeTurn(agentId, 'Warmup', { isSidechain: true, agentId, sessionId });

@@ -81,7 +81,7 @@ it.each([
 });
 
 it.each([
-  // With the tokens and the call of a helper, for which the hooks of this test were silent.
+  // With the tokens and the call of a subagent, for which the hooks of this test were silent.
   [
     CODEX,
     '2026/10/01/rollout-2026-10-01T10-00-00-c0000000-0000-7000-8000-00000000000c.jsonl',
@@ -244,12 +244,12 @@ it('tokens of a turn come right after it, also if the agent writes them late, an
         .join(''),
       { flag: 'a' },
     );
-    const withHelper = 12_010 + 12_304 + 12_453 + 5007 + 5063;
+    const withSubagent = 12_010 + 12_304 + 12_453 + 5007 + 5063;
     await vi.waitFor(async () => {
-      expect(await tokens()).toBe(withHelper);
+      expect(await tokens()).toBe(withSubagent);
     }, 3000);
     await runImport(true);
-    expect(await tokens()).toBe(withHelper);
+    expect(await tokens()).toBe(withSubagent);
   });
 });
 
@@ -302,7 +302,7 @@ it.each([
   ],
   [GEMINI, 'shop/chats/session-2026-10-01T10-00-a0000000.jsonl', 3600],
 ] as const)(
-  'tokens of the helpers of $adapter.agent come without an import',
+  'tokens of the subagents of $adapter.agent come without an import',
   async (agent, file, inputTokens) => {
     await withMachine(async ({ hook, history }) => {
       const path = join(history.path, '..', agent.folder, file);

@@ -12,7 +12,7 @@ function calls(
   const made: CallOutline[] = given.map(({ at, ...more }, index) => ({
     number: index + 1,
     tool: 'Read',
-    helper: null,
+    subagent: null,
     outcome: 'completed',
     startedAt: at * 1000,
     endedAt: at * 1000 + 1000,

@@ -119,7 +119,7 @@ function addCall(step: Step, startedAt: number): Call {
     turn,
     tool: stringAt(data, 'tool', 'name') ?? event.subject ?? '',
     text: describeInput(input),
-    helper: stringAt(data, 'subagent'),
+    subagent: stringAt(data, 'subagent'),
     callId: stringAt(data, 'tool', 'call_id'),
     startedAt,
     endedAt: null,

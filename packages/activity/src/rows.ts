@@ -48,8 +48,8 @@ export interface Call {
   readonly tool: string;
   /** Command, file or query that the agent gave to the tool. Null if the input was not stored. */
   readonly text: string | null;
-  /** Id of the helper (subagent) that made the call. Null: the agent itself. */
-  readonly helper: string | null;
+  /** Id of the subagent that made the call. Null: the agent itself. */
+  readonly subagent: string | null;
   /** The agent's own id of the call. */
   readonly callId: string | null;
   startedAt: number;

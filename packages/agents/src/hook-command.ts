@@ -30,18 +30,18 @@ interface HookCommandOptions {
   /** Longest wait for the answer to a permission prompt, in seconds. Default: no wait. */
   readonly holdS?: number | undefined;
   /**
-   * Replaces `holdS` if a helper asks, because the terminal may show that prompt only after the
+   * Replaces `holdS` if a subagent asks, because the terminal may show that prompt only after the
    * wait. Needs `holdS`. Default: no wait.
    */
-  readonly helperHoldS?: number | undefined;
+  readonly subagentHoldS?: number | undefined;
 }
 
 /** Returns the command line that an agent runs for each hook call. */
 export function hookCommand(
-  { agent, folder, shared, holdS, helperHoldS }: HookCommandOptions,
+  { agent, folder, shared, holdS, subagentHoldS }: HookCommandOptions,
   system: Pick<NodeJS.Process, 'platform' | 'env' | 'execPath'> = process,
 ): string {
-  const call = `${agent}${holdS === undefined ? '' : ` --hold ${holdS}`}${helperHoldS === undefined ? '' : ` --hold-helpers ${helperHoldS}`}`;
+  const call = `${agent}${holdS === undefined ? '' : ` --hold ${holdS}`}${subagentHoldS === undefined ? '' : ` --hold-subagents ${subagentHoldS}`}`;
   // The launcher needs `sh`, so Windows runs the hook command directly.
   if (system.platform === 'win32') {
     if (shared) return `aep hook ${call}`;
@@ -84,7 +84,8 @@ export function parseHookCommand(command: string, agent: string): ParsedHookComm
     words.slice(0, words.indexOf(agent)),
     words.slice(words.indexOf(agent) + 1).join(' '),
   ];
-  const hold = /^(?:--hold[ =](\d{1,6})(?: --hold-helpers \d+)?)?$/.exec(options);
+  // Installed hooks may still have `--hold-helpers`, the former name of `--hold-subagents`.
+  const hold = /^(?:--hold[ =](\d{1,6})(?: --hold-(?:subagents|helpers) \d+)?)?$/.exec(options);
   if (hold === null) return undefined;
   const holdS = hold[1] === undefined ? undefined : Number(hold[1]);
   // The current form: `sh FOLDER/hook/launch`. Line feeds join the words, since a path may contain

@@ -348,15 +348,15 @@ async function wantedHooks(
       waitS === undefined
         ? Math.min(TIMEOUT_S, maxTimeoutsS?.[event] ?? TIMEOUT_S)
         : waitS + HOLD_MARGIN_S;
-    // For a helper, the terminal may show the prompt only after the wait. So helpers wait only as
-    // long as the user chose.
-    const helperHoldS = questions[event] === 'meanwhile' ? holdS : undefined;
+    // For a subagent, the terminal may show the prompt only after the wait. So subagents wait only
+    // as long as the user chose.
+    const subagentHoldS = questions[event] === 'meanwhile' ? holdS : undefined;
     const command = hookCommand({
       agent: name,
       folder: folderOf(options),
       shared: project !== undefined,
       holdS: waitS,
-      helperHoldS,
+      subagentHoldS,
     });
     return { event, command, timeout: (timeoutS * 1000) / timeoutUnitMs };
   });

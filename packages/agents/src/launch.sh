@@ -1,6 +1,6 @@
 # Passes a hook call of a coding agent to the collector of aepkit.
 # `aep hooks install` and each start of the collector write this file anew.
-# Usage: sh launch AGENT [--hold SECONDS [--hold-helpers SECONDS]] < call
+# Usage: sh launch AGENT [--hold SECONDS [--hold-subagents SECONDS]] < call
 
 folder=${0%/*}
 node=$folder/node

@@ -1,7 +1,7 @@
 import { lstat, readdir, readFile, realpath } from 'node:fs/promises';
 import { basename, dirname, join, parse, relative, sep } from 'node:path';
 
-import type { HelperFiles, TranscriptFormat } from '@aepkit/emitter/hooks';
+import type { SubagentFiles, TranscriptFormat } from '@aepkit/emitter/hooks';
 import { errorCode } from '@aepkit/utils/files';
 
 import { agentFolder, inHome } from './installed-agent.js';
@@ -147,12 +147,12 @@ export async function transcriptAt(agent: string, path: string): Promise<Transcr
 }
 
 /**
- * Returns the transcripts of a session's helpers (subagents), at the place from
- * `TranscriptReader.helpers`. Looks only inside the agent's own folder.
+ * Returns the transcripts of a session's subagents, at the place from
+ * `TranscriptReader.subagents`. Looks only inside the agent's own folder.
  */
-export async function helperTranscripts(
+export async function findSubagentTranscripts(
   { agent, path }: Transcript,
-  { folder, ids = [''] }: HelperFiles,
+  { folder, ids = [''] }: SubagentFiles,
 ): Promise<readonly Transcript[]> {
   const start = join(path, '..', folder);
   if (!(await storeOf(agent)).roots.some((root) => (start + sep).startsWith(root + sep))) return [];

@@ -9,7 +9,7 @@ const COLUMNS: Readonly<Record<Subject, string>> = {
   turns: 'Turns',
   calls: 'Calls',
   outcomes: 'Outcomes',
-  helpers: 'Helpers',
+  subagents: 'Subagents',
   tokens: 'Tokens',
   permissions: 'Permission prompts',
   answers: 'Answers',
@@ -29,7 +29,7 @@ it.for(agents)(
       outcomes: (agent.coverage.partly.outcomes === undefined ? live : both).some(
         ({ type, data }) => type === 'tool.failed' || data?.status === 'error',
       ),
-      helpers: both.some(({ data }) => data?.subagent !== undefined),
+      subagents: both.some(({ data }) => data?.subagent !== undefined),
       tokens: both.some(({ type }) => type.endsWith('.run.usage')),
       permissions: live.some(({ data }) => data?.kind === 'permission'),
       answers: agent.lines.some(({ payload }) => agent.adapter.question(payload) !== undefined),
@@ -60,7 +60,7 @@ ${row(['---', ...SUBJECTS.map(() => '---')])}
 ${agents.map(summary).join('\n')}
 
 - **Turns** are your prompts, and **calls** the uses of tools. **Outcomes** say whether a call has failed.
-- **Helpers** are agents that the agent starts.
+- **Subagents** are agents that the agent starts.
 - **Permission prompts** show as "asks you". With **answers**, you can allow or deny them on the page and in \`aep inbox\`.
 - The **past** is the sessions from before you connected the agent. Read them with \`aep import --from all\`.
 

@@ -120,7 +120,7 @@ describe('installHooks and uninstallHooks', () => {
     const { hooks } = await hookStatus('claude-code');
     // The terminal asks for permission meanwhile, but shows a form only afterwards.
     expect(hooks.find(({ event }) => event === 'PermissionRequest')).toMatchObject({
-      command: expect.stringContaining('--hold 3600 --hold-helpers 55') as string,
+      command: expect.stringContaining('--hold 3600 --hold-subagents 55') as string,
       timeout: 3610,
     });
     expect(hooks.find(({ event }) => event === 'Elicitation')).toMatchObject({

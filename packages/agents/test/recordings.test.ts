@@ -24,7 +24,7 @@ function storyOf(events: readonly AepEvent[]): string {
       return `${row.prompt} [${row.outcome}, ${row.inputTokens} + ${row.outputTokens} tokens]`;
     }
     if (kind === 'call') {
-      return `  ${row.helper === null ? '' : 'helper: '}${row.tool} ${row.text ?? ''} [${row.outcome}]`;
+      return `  ${row.subagent === null ? '' : 'subagent: '}${row.tool} ${row.text ?? ''} [${row.outcome}]`;
     }
     return kind === 'request'
       ? `  asks you: ${row.text} [${row.kind}, ${row.answer ?? row.outcome}]`

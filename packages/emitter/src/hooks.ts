@@ -67,7 +67,7 @@ export type { HookCall } from './hooks/hook-call.js';
 export type { HookRecord } from './hooks/hook-record.js';
 export type {
   AnswerTokens,
-  HelperFiles,
+  SubagentFiles,
   TranscriptFormat,
   TranscriptReader,
   TranscriptStep,

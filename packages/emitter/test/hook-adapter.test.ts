@@ -339,12 +339,12 @@ describe('a definition', () => {
 it('a record tells whether it is dropped first, and whether it may make no Event', () => {
   const hooks = definition.hooks.filter((hook) => !['Form', 'Filled'].includes(hook));
   const read = (hook: string): ReturnType<ReturnType<typeof testAdapter>['read']> =>
-    testAdapter().read(call(hook, { tool: 'T', ids: [], helper: 'h' }));
+    testAdapter().read(call(hook, { tool: 'T', ids: [], subagent: 'h' }));
   expect(hooks.filter((hook) => isExpendable(read(hook)))).toEqual([
     'Tool',
     'ToolDone',
-    'Helper',
-    'HelperDone',
+    'Subagent',
+    'SubagentDone',
     'Agent',
     'Two',
     'Nothing',

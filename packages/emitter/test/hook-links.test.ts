@@ -49,7 +49,7 @@ describe('a tool call without an end', () => {
     expect(types(call('End'))).toEqual(['session.ended']);
   });
 
-  it('a tool call stays open when its run finishes, because a helper may still run it', () => {
+  it('a tool call stays open when its run finishes, because a subagent may still run it', () => {
     const call = hooksOf();
     call('Prompt');
     call('Tool', { tool: 'T', id: 'c1' });
@@ -85,8 +85,8 @@ describe('a hook call that is reported twice', () => {
       ['attention.requested'],
       [],
     ]);
-    for (const hook of ['Helper', 'HelperDone', 'Helper']) {
-      expect(twice(hook, { helper: 'h' })).toHaveLength(2);
+    for (const hook of ['Subagent', 'SubagentDone', 'Subagent']) {
+      expect(twice(hook, { subagent: 'h' })).toHaveLength(2);
     }
     expect(twice('Done', {})).toEqual([['run.finished'], []]);
     expect(twice('End', {})).toEqual([['attention.resolved', 'session.ended'], []]);
@@ -142,7 +142,7 @@ describe('a session', () => {
     }
   });
 
-  it('a run continues when a helper stops', () => {
+  it('a run continues when a subagent stops', () => {
     const call = hooksOf();
     call('Prompt', { turn: 'r1' });
     for (const hook of ['Prompt', 'Done', 'Failed', 'Stopped', 'End']) {

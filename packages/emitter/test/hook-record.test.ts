@@ -86,7 +86,7 @@ it('a record makes the Events of its call, whatever the payload has', () => {
     'model',
     'cwd',
     'ids',
-    'helper',
+    'subagent',
   );
   const calls = fc.tuple(
     fc.constantFrom(...definition.hooks, 'Unknown', 'ÄÖ', '__proto__'),

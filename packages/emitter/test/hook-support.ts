@@ -97,10 +97,13 @@ export const definition: AdapterDefinition = defineAdapter({
             subject: call.identifier('form'),
             data: { resolution: 'dismissed' },
           },
-    Helper: (call) => ({ type: 'delegation.subagent.started', subject: call.identifier('helper') }),
-    HelperDone: (call) => ({
+    Subagent: (call) => ({
+      type: 'delegation.subagent.started',
+      subject: call.identifier('subagent'),
+    }),
+    SubagentDone: (call) => ({
       type: 'delegation.subagent.stopped',
-      subject: call.identifier('helper'),
+      subject: call.identifier('subagent'),
     }),
     Agent: () => ({ type: 'agent.idle', data: {} }),
     Two: () => [
@@ -110,7 +113,7 @@ export const definition: AdapterDefinition = defineAdapter({
     Nothing: () => undefined,
   },
   run: (call) => call.token('turn'),
-  helper: (call) => call.identifier('helping'),
+  subagent: (call) => call.identifier('helping'),
   questions: {
     Ask: { terminal: 'afterwards', reply: (_call, { behavior }) => behavior },
     Form: {

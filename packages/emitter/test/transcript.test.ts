@@ -22,7 +22,7 @@ it('adapter makes Events for steps of a transcript: with their time, their run a
       ...step('prompt 1', 'Prompt', 'r1'),
       ...step('end 1', 'Done', 'r1'),
       ...step('prompt 2', 'Prompt', 'r2'),
-      // The answer of a helper comes after the end of its turn.
+      // The answer of a subagent comes after the end of its turn.
       ...step('answer 7', 'Answer', 'r1', {
         events: [usageEvent('testy', { model: 'm', input: 12, output: 3, cacheRead: 10 })],
       }),

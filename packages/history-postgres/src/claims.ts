@@ -1,6 +1,6 @@
 // A claim says which connection receives the commands for a session. A replica is one of the
-// processes that share the database. Mail is a message from one replica to another, through the
-// table `mail`.
+// processes that share the database. Replicas send each other messages through the
+// table `messages`.
 import { randomUUID } from 'node:crypto';
 
 import type { Claims, Router } from '@aepkit/control';
@@ -10,8 +10,8 @@ import { serial } from '@aepkit/utils';
 import type { Query } from './database.js';
 
 /**
- * SQL for the time before which heartbeats and mail no longer count. Only the clock of the database
- * is used.
+ * SQL for the time before which heartbeats and messages no longer count. Only the clock of the
+ * database is used.
  */
 export const RECENT = "now() - interval '5 seconds'";
 
@@ -137,8 +137,8 @@ export function replicaOf(id: string): string {
 }
 
 /**
- * Tells all processes that there are new claims or mail. A failure is ignored, because they also
- * poll.
+ * Tells all processes that there are new claims or messages. A failure is ignored, because they
+ * also poll.
  */
 export function notify(query: Query): void {
   query("NOTIFY aepkit, 'commands'").catch(() => undefined);

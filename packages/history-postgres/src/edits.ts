@@ -74,7 +74,7 @@ export async function tidy(query: Query): Promise<void> {
   // returns false if none were left.
   while ((await query<{ more: boolean }>('SELECT aep_erase() AS more'))[0]?.more === true);
   await query('SELECT aep_tidy()');
-  for (const table of ['replicas', 'mail']) {
+  for (const table of ['replicas', 'messages']) {
     await query(`DELETE FROM ${table} WHERE at < now() - interval '1 minute'`);
   }
 }
@@ -104,18 +104,18 @@ export async function mark(
 }
 
 /**
- * Stores a note: a number with a name. `tag` identifies the last commit that this process knows.
- * Rejects if a failover has lost that commit, because a note can confirm stored Events, such as the
- * offset up to which an uplink has delivered.
+ * Stores a checkpoint: a number with a name. `tag` identifies the last commit that this process
+ * knows. Rejects if a failover has lost that commit, because a checkpoint can confirm stored
+ * Events, such as the offset up to which an uplink has delivered.
  */
-export async function setNote(
+export async function setCheckpoint(
   query: Query,
   name: string,
   value: number,
   tag: string,
 ): Promise<void> {
   const sql =
-    'INSERT INTO notes SELECT $1, $2 FROM commits WHERE tag = $3 ON CONFLICT (name) DO UPDATE SET value = excluded.value RETURNING name';
+    'INSERT INTO checkpoints SELECT $1, $2 FROM commits WHERE tag = $3 ON CONFLICT (name) DO UPDATE SET value = excluded.value RETURNING name';
   if ((await query(sql, escaped(name), value, tag)).length === 0) {
     throw new HistoryError('unavailable', 'the database has lost its last commits. Try again');
   }

@@ -9,7 +9,7 @@ import { delay, resolveLimits, systemTimers, withDeadline } from '@aepkit/utils'
 
 import { checkDurability, connect, type Database, escaped, sqlInteger } from './database.js';
 import { derive } from './derive.js';
-import { deleteSessions, mark, prune, setNote, tidy } from './edits.js';
+import { deleteSessions, mark, prune, setCheckpoint, tidy } from './edits.js';
 import { changes, event, events, gaps, rows, sessions } from './queries.js';
 import { deletedPosition, replay } from './replay.js';
 import { migrate } from './schema.js';
@@ -156,10 +156,14 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
     waits: (period) => waits(read, period),
     tools: (period) => tools(read, period),
     deletedPosition: (session) => deletedPosition(read, session),
-    note: async (name) =>
-      (await db.log<{ value: number }>('SELECT value FROM notes WHERE name = $1', escaped(name)))[0]
-        ?.value,
-    setNote: (name, value) => setNote(db.log, name, value, log.head.tag),
+    checkpoint: async (name) =>
+      (
+        await db.log<{ value: number }>(
+          'SELECT value FROM checkpoints WHERE name = $1',
+          escaped(name),
+        )
+      )[0]?.value,
+    setCheckpoint: (name, value) => setCheckpoint(db.log, name, value, log.head.tag),
     mark: (session, marks) => announced(mark(read, session, marks)),
     delete: (keys) => announced(deleteSessions(read, keys)),
     prune: (retention) => announced(prune(read, retention, log.offset)),

@@ -38,7 +38,7 @@ export const IN_FOLDER =
 
 const SUMMARIES = `SELECT session AS key, source, name AS session, agent, first_time AS "firstTime", last_time AS "lastTime", events AS count,
     last_type AS "lastType", ended, last_pos AS offset, json, coalesce(revision, 0) AS revision, label, pinned,
-    greatest(seen_at, (SELECT value FROM notes WHERE name = 'seenAt')) AS "seenAt"
+    greatest(seen_at, (SELECT value FROM checkpoints WHERE name = 'seenAt')) AS "seenAt"
   FROM sessions LEFT JOIN activities USING (session)`;
 
 /**

@@ -231,11 +231,23 @@ const COMMANDS = `
 `;
 
 /**
+ * Renames `notes`, `mail` and the member `helper` of calls. An activity contains its open calls.
+ * JSON escapes the quotes inside a string, so `replace` finds only the name of a member.
+ */
+const STANDARD_NAMES = `
+  ALTER TABLE notes RENAME TO checkpoints;
+  ALTER TABLE mail RENAME TO messages;
+  UPDATE facts SET data = data - 'helper' || jsonb_build_object('subagent', data -> 'helper') WHERE kind = 'calls';
+  UPDATE activities SET json = replace(json, ',"helper":', ',"subagent":');
+  UPDATE aep_version SET oldest = 4;
+`;
+
+/**
  * To change the schema, add an entry. Older collectors keep using the database. If the entry would
  * break them, it must also raise `aep_version.oldest`: `migrate` rejects if it knows fewer entries
  * than that number.
  */
-export const MIGRATIONS: readonly string[] = [TABLES + DELETE, COMMANDS, COMMIT];
+export const MIGRATIONS: readonly string[] = [TABLES + DELETE, COMMANDS, COMMIT, STANDARD_NAMES];
 
 /**
  * Creates or upgrades the tables. Several processes may do it at the same time. Rejects with

@@ -14,8 +14,8 @@ import type { SharedLog } from './shared-log.js';
 const HEARTBEAT_MS = 1000;
 /** Longest wait for the process that got a forwarded command. */
 const ANSWER_MS = 5000;
-/** Mail is deleted when it is read, so no command is passed on twice. */
-const TAKE_MAIL = `WITH taken AS (DELETE FROM mail WHERE replica = $1 RETURNING *) SELECT json FROM taken WHERE at > ${RECENT}`;
+/** A message is deleted when it is read, so no command is passed on twice. */
+const TAKE_MESSAGES = `WITH taken AS (DELETE FROM messages WHERE replica = $1 RETURNING *) SELECT json FROM taken WHERE at > ${RECENT}`;
 const MOVED: Refused = {
   type: 'refused',
   code: 'no-route',
@@ -24,10 +24,10 @@ const MOVED: Refused = {
 
 type Answer = Routed | Refused;
 /**
- * A message to another process, through the table `mail`. `probe` asks it to check that a
+ * A message to another process, through the table `messages`. `probe` asks it to check that a
  * connection is alive.
  */
-type Mail =
+type ReplicaMessage =
   | {
       readonly type: 'command';
       readonly id: string;
@@ -102,7 +102,7 @@ export class SharedRouter implements Commands {
   }
 
   /**
-   * Exchanges claims and mail soon. The next heartbeat tries again after an error, and the log
+   * Exchanges claims and messages soon. The next heartbeat tries again after an error, and the log
    * reports a database that fails.
    */
   wake(): void {
@@ -156,33 +156,41 @@ export class SharedRouter implements Commands {
       this.#post(replicaOf(connection), { type: 'probe', connection });
     }
     this.#probes.clear();
-    // Read the mail before the claims, so that the claims are newer than each command in the mail.
-    const mail = await this.#query<{ json: string }>(TAKE_MAIL, this.#claims.replica);
+    // Read the messages before the claims, so that the claims are newer than each command in the
+    // messages.
+    const messages = await this.#query<{ json: string }>(TAKE_MESSAGES, this.#claims.replica);
     await this.#claims.sync();
-    // After an error no answer is sent. `#forward` handles that, and lost mail, with its timeout.
-    for (const { json } of mail) this.#receive(JSON.parse(json) as Mail).catch(() => undefined);
+    // After an error no answer is sent. `#forward` handles that, and lost messages, with its
+    // timeout.
+    for (const { json } of messages) {
+      this.#receive(JSON.parse(json) as ReplicaMessage).catch(() => undefined);
+    }
   }
 
-  async #receive(mail: Mail): Promise<void> {
-    if (mail.type === 'answer') this.#waiting.get(mail.id)?.(mail.answer);
-    if (mail.type === 'probe') {
-      const connection = this.#claims.local.get(mail.connection);
+  async #receive(message: ReplicaMessage): Promise<void> {
+    if (message.type === 'answer') this.#waiting.get(message.id)?.(message.answer);
+    if (message.type === 'probe') {
+      const connection = this.#claims.local.get(message.connection);
       if (connection !== undefined) this.#options.probe?.(connection);
     }
-    if (mail.type === 'command') {
+    if (message.type === 'command') {
       // The first process has checked the size. A command is forwarded only once, so that it cannot
       // go round in a loop.
       const answer = await this.#decide(
-        parseEvent(mail.command, { maxBytes: Infinity }),
-        decodePeer(mail.from),
+        parseEvent(message.command, { maxBytes: Infinity }),
+        decodePeer(message.from),
         () => MOVED,
       );
-      this.#post(mail.replyTo, { type: 'answer', id: mail.id, answer });
+      this.#post(message.replyTo, { type: 'answer', id: message.id, answer });
     }
   }
 
-  #post(replica: string, mail: Mail): void {
-    this.#query('INSERT INTO mail VALUES ($1, now(), $2)', replica, JSON.stringify(mail)).then(
+  #post(replica: string, message: ReplicaMessage): void {
+    this.#query(
+      'INSERT INTO messages VALUES ($1, now(), $2)',
+      replica,
+      JSON.stringify(message),
+    ).then(
       () => notify(this.#query),
       () => undefined,
     );

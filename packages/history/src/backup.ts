@@ -134,15 +134,15 @@ const LAST_OFFSETS = [
   'SELECT max(last_offset) FROM damaged.sessions',
   'SELECT max(last_offset) FROM damaged.deleted',
   'SELECT max(lastOffset, activities) FROM damaged.state',
-  // Such a note is the offset up to which Events were sent to another collector.
-  "SELECT max(value) FROM main.notes WHERE name GLOB 'sent to *'",
+  // Such a checkpoint is the offset up to which Events were sent to another collector.
+  "SELECT max(value) FROM main.checkpoints WHERE name GLOB 'sent to *'",
 ];
 
 /**
  * Saves what is readable of a damaged history, and continues with that. The history must not be in
- * use. Search and activities are built again when it is opened. Names and pins of sessions, notes
- * and deletions stay. If Events are lost, notes that begin with `received from ` are removed, so
- * that senders start again.
+ * use. Search and activities are built again when it is opened. Names and pins of sessions,
+ * checkpoints and deletions stay. If Events are lost, checkpoints that begin with `received from `
+ * are removed, so that senders start again.
  *
  * Throws HistoryError: `locked`, or `corrupt` if nothing can be read. The file is unchanged then.
  */
@@ -181,7 +181,7 @@ function copyReadable(
   const lastKey = (table: string): number =>
     ask(`SELECT max(rowid) FROM damaged.${table}`) ||
     ask(`SELECT max(+rowid) FROM damaged.${table}`);
-  tryCopy(db, 'INSERT OR REPLACE INTO main.notes SELECT * FROM damaged.notes');
+  tryCopy(db, 'INSERT OR REPLACE INTO main.checkpoints SELECT * FROM damaged.checkpoints');
   const last = Math.max(lastKey('events'), ...LAST_OFFSETS.map(ask));
   copyRows(
     db,
@@ -205,8 +205,8 @@ function copyReadable(
     db,
     'UPDATE main.state SET revision = old.revision + 1, erase = old.erase FROM damaged.state AS old',
   );
-  // Without these notes, senders start again and bring the lost Events back.
-  if (lost > 0) db.exec("DELETE FROM main.notes WHERE name GLOB 'received from *'");
+  // Without these checkpoints, senders start again and bring the lost Events back.
+  if (lost > 0) db.exec("DELETE FROM main.checkpoints WHERE name GLOB 'received from *'");
   // Lost rows of sources and sessions are made from their Events. Then all summaries are counted
   // again. `SEQUENCED` Events have their own position. `UNANCHORED` ones, such as commands, have
   // none and arrived before their session had Events. Lost Events count as deleted from now on,

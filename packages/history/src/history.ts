@@ -87,8 +87,8 @@ export interface HistoryReader {
    * from any source.
    */
   has(source: string | undefined, id: string): Promise<boolean>;
-  /** Returns a value that {@link History.setNote} has stored. */
-  note(name: string): Promise<number | undefined>;
+  /** Returns a value that {@link History.setCheckpoint} has stored. */
+  checkpoint(name: string): Promise<number | undefined>;
 }
 
 /** A durable `EventLog` in one SQLite file, and queries over it. */
@@ -123,14 +123,14 @@ export interface History extends EventLog, HistoryReader {
    * Stores a whole number beside the Events, such as the offset that a reader has reached. Backups
    * have it as well.
    *
-   * A rescue (`aep rescue`) saves the readable parts of a damaged file. It treats a note specially
-   * if the name begins with:
-   * - `received from `: the note says which Events have arrived. If the rescue loses Events, it
-   *   removes the note, so that the sender starts again.
-   * - `sent to `: the note is the offset up to which you have sent Events. After the rescue, new
-   *   Events get higher offsets than this one.
+   * A rescue (`aep rescue`) saves the readable parts of a damaged file. It treats a checkpoint
+   * specially if the name begins with:
+   * - `received from `: the checkpoint says which Events have arrived. If the rescue loses Events,
+   *   it removes the checkpoint, so that the sender starts again.
+   * - `sent to `: the checkpoint is the offset up to which you have sent Events. After the rescue,
+   *   new Events get higher offsets than this one.
    */
-  setNote(name: string, value: number): Promise<void>;
+  setCheckpoint(name: string, value: number): Promise<void>;
   /**
    * Returns the size of the history. Rejects with HistoryError `corrupt` once the file is known to
    * be damaged.

@@ -81,7 +81,8 @@ export function queriesOf(reader: Reader): Omit<HistoryReader, 'caughtUp'> {
   return {
     offset: () => reader.once(() => stateOf(db).offset),
     revision: () => reader.once(() => stateOf(db).revision),
-    note: (name) => reader.ask(() => db.value('SELECT value FROM notes WHERE name = ?', name)),
+    checkpoint: (name) =>
+      reader.ask(() => db.value('SELECT value FROM checkpoints WHERE name = ?', name)),
     sessions: (query) => reader.ask(() => sessions(db, query)),
     changes: (after, limit) => reader.ask(() => changes(db, after, limit)),
     rows: (table, query) => reader.ask(() => rows(db, table, query)),

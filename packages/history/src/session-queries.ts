@@ -42,8 +42,8 @@ export interface SessionMarks {
   /** {@link History.prune} does not delete a pinned session. */
   readonly pinned: boolean;
   /**
-   * When a person last looked at it, in milliseconds since 1970. `setNote('seenAt', time)` of the
-   * history sets a minimum for all sessions.
+   * When a person last looked at it, in milliseconds since 1970. `setCheckpoint('seenAt', time)` of
+   * the history sets a minimum for all sessions.
    */
   readonly seenAt: number;
 }
@@ -99,7 +99,7 @@ export const IN_FOLDER = `EXISTS (SELECT 1 FROM json_each(?)
  */
 const SUMMARY = `session AS key, json_quote(uri) AS source, json_quote(name) AS session, json_quote(agent) AS agent, json_quote(label) AS label,
   first_time AS firstTime, last_time AS lastTime, events AS count, last_type AS lastType, ended, last_offset AS offset, json,
-  ifnull(revision, 0) AS revision, pinned, max(seen_at, (SELECT value FROM notes WHERE notes.name = 'seenAt')) AS seenAt`;
+  ifnull(revision, 0) AS revision, pinned, max(seen_at, (SELECT value FROM checkpoints WHERE checkpoints.name = 'seenAt')) AS seenAt`;
 
 /**
  * A {@link SessionSummary} as the tables of a store have it. `json` is the activity, and `label`

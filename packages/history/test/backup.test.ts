@@ -40,12 +40,12 @@ function damage(path: string, part: number): void {
   closeSync(file);
 }
 
-it('a backup that is made during writes can be restored, with marks and notes', async () => {
+it('a backup that is made during writes can be restored, with marks and checkpoints', async () => {
   await using store = await testStore();
   const { history, path } = store;
   await history.append(Array.from({ length: 1000 }, (_, seq) => prompt(seq, 's1')));
   await history.mark(1, { name: 'Shop', pinned: true });
-  await history.setNote('sent', 7);
+  await history.setCheckpoint('sent', 7);
   const copy = `${path}.copy`;
   const making = backupHistory(path, copy);
   await Promise.all(
@@ -64,7 +64,7 @@ it('a backup that is made during writes can be restored, with marks and notes', 
   expect(await restored.sessions()).toMatchObject([
     { session: 's1', marks: { name: 'Shop', pinned: true } },
   ]);
-  expect(await restored.note('sent')).toBe(7);
+  expect(await restored.checkpoint('sent')).toBe(7);
   const old = await openHistory({ path: replaced! });
   expect((await old.stats()).events).toBe(1021);
   await old.close();
@@ -128,8 +128,8 @@ function damageEnd(path: string, table: string): void {
   writeFileSync(path, readFileSync(path).fill(0, (page! - 1) * PAGE_BYTES, page! * PAGE_BYTES));
 }
 
-it.each(['events', 'sessions', 'deleted', 'sources', 'state', 'notes'])(
-  'a rescue keeps the readable marks, notes and deletions if the end of %s is damaged',
+it.each(['events', 'sessions', 'deleted', 'sources', 'state', 'checkpoints'])(
+  'a rescue keeps the readable marks, checkpoints and deletions if the end of %s is damaged',
   async (table) => {
     await using store = await testStore();
     const events = Array.from({ length: 600 }, (_, index) => prompt(0, `s${index}`));
@@ -137,7 +137,7 @@ it.each(['events', 'sessions', 'deleted', 'sources', 'state', 'notes'])(
     await store.history.mark(1, { name: 'Shop', pinned: true, seenAt: 9 });
     await store.history.delete(Array.from({ length: 200 }, (_, index) => index + 2));
     for (const name of ['seenAt', 'sent to team', 'received from laptop']) {
-      await store.history.setNote(name, 7);
+      await store.history.setCheckpoint(name, 7);
     }
     await store.history.close();
     damageEnd(store.path, table);
@@ -148,19 +148,21 @@ it.each(['events', 'sessions', 'deleted', 'sources', 'state', 'notes'])(
       { marks: { name: 'Shop', pinned: true } },
     ]);
     expect(await history.append([events[1]!])).toEqual(['duplicate']);
-    if (table === 'notes') return;
-    expect([await history.note('seenAt'), await history.note('sent to team')]).toEqual([7, 7]);
+    if (table === 'checkpoints') return;
+    expect([await history.checkpoint('seenAt'), await history.checkpoint('sent to team')]).toEqual([
+      7, 7,
+    ]);
     // Without `state`, deleted Events count as lost.
     expect(lost > 0).toBe(table === 'events' || table === 'state');
-    expect(await history.note('received from laptop')).toBe(lost > 0 ? undefined : 7);
+    expect(await history.checkpoint('received from laptop')).toBe(lost > 0 ? undefined : 7);
   },
 );
 
-it('after a rescue, a new Event comes after the offset that was sent, even if only the note knows that offset', async () => {
+it('after a rescue, a new Event comes after the offset that was sent, even if only the checkpoint knows that offset', async () => {
   await using store = await testStore();
   await store.history.append([prompt(0, 'old')]);
-  await store.history.setNote('sent to team', 5);
-  await store.history.setNote('received from laptop', 900);
+  await store.history.setCheckpoint('sent to team', 5);
+  await store.history.setCheckpoint('received from laptop', 900);
   await store.history.close();
   expect(rescueHistory(store.path)).toMatchObject({ events: 1, lost: 4 });
   const history = await store.reopen();

@@ -91,8 +91,8 @@ const WORDS: Readonly<Record<string, string>> = {
   turn: 'One prompt, and all that the agent does until it stops. To see the turns of a session, run: aep show SESSION',
   run: 'The name that Events have for a turn: one prompt, and all that the agent does until it stops.',
   call: 'One use of a tool by an agent, such as a shell command or an edit.',
-  helper: 'An agent that another agent has started. Its calls belong to the session of that agent.',
-  subagent: 'Another name for a helper: an agent that another agent has started.',
+  subagent:
+    'An agent that another agent has started. Its calls belong to the session of that agent.',
   'asks-you': 'State of a session whose agent needs your decision. To answer, run: aep inbox',
   'your-turn': 'State of a session whose agent has finished, and waits for your next prompt.',
   working: 'State of a session whose agent is in the middle of a turn.',

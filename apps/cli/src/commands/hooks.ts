@@ -39,7 +39,7 @@ const installCommand = changeCommand('install')
   .description('Add hooks to the settings of an agent. Nothing else in the file changes.')
   .option(
     '--hold <seconds>',
-    'Wait this many seconds for your answer in aepkit before the terminal asks. For prompts of Codex, and for forms and helpers in Claude Code (default: off)',
+    'Wait this many seconds for your answer in aepkit before the terminal asks. For prompts of Codex, and for forms and subagents in Claude Code (default: off)',
     positive,
   )
   .option('--events <name...>', 'Install only these hooks')
@@ -72,8 +72,8 @@ export const hookCommand = new Command('hook')
     'If the agent asks a question, wait this many seconds for your answer in aepkit (default: 0)',
   )
   .option(
-    '--hold-helpers <seconds>',
-    'Replace the wait of --hold if a helper (subagent) asks. The terminal may stay silent meanwhile. Write it after --hold (default: 0)',
+    '--hold-subagents <seconds>',
+    'Replace the wait of --hold if a subagent asks. The terminal may stay silent meanwhile. Write it after --hold (default: 0)',
   )
   .addHelpText(
     'after',

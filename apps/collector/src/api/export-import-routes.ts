@@ -1,6 +1,7 @@
 // Exports and imports Events as NDJSON, for `aep export`, `aep import FILE` and uplinks. For the
 // past sessions of agents, see `setup-routes.ts`. An uplink sends the history of another collector
-// to this one. We store the offset that it has reached in a note: a named number in our history.
+// to this one. We store the offset that it has reached in a checkpoint: a named number in our
+// history.
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 import type { Principal } from '@aepkit/access';
@@ -122,7 +123,10 @@ export function importRoutes({ app, api, http, history, id: ownId }: CollectorCo
       }
       const request = requests.getStore();
       const range = request?.uplink === undefined ? undefined : rangeOf(request.uplink, principal);
-      if (range !== undefined && range.after > ((await history.note(range.note)) ?? 0)) {
+      if (
+        range !== undefined &&
+        range.after > ((await history.checkpoint(range.checkpoint)) ?? 0)
+      ) {
         throw new RouteError(
           409,
           'events-missing',
@@ -131,7 +135,7 @@ export function importRoutes({ app, api, http, history, id: ownId }: CollectorCo
       }
       const receipt = await http.hub.ingest(events, { principal, via: 'link' });
       // Store the offset after the Events, so that no backup has the offset without them.
-      if (range !== undefined) await history.setNote(range.note, range.through);
+      if (range !== undefined) await history.setCheckpoint(range.checkpoint, range.through);
       if (request !== undefined) {
         request.duplicates = receipt.admissions.filter(
           (admission) => admission === 'duplicate',
@@ -157,7 +161,7 @@ export function importRoutes({ app, api, http, history, id: ownId }: CollectorCo
       if (id === ownId) {
         throw invalidParameter('the uplink leads to its own collector. Set it to another one');
       }
-      return { offset: (await history.note(noteOf(id, caller))) ?? 0 };
+      return { offset: (await history.checkpoint(checkpointName(id, caller))) ?? 0 };
     },
   );
 }
@@ -169,17 +173,17 @@ export function importRoutes({ app, api, http, history, id: ownId }: CollectorCo
 function rangeOf(
   header: string,
   sender: Principal,
-): { readonly note: string; readonly after: number; readonly through: number } {
+): { readonly checkpoint: string; readonly after: number; readonly through: number } {
   const [, id, after, through] = /^(\w{26}) (\d{1,15}) (\d{1,15})$/.exec(header) ?? [];
   if (id === undefined) throw invalidParameter(`${UPLINK_HEADER} must be an id and two offsets`);
-  return { note: noteOf(id, sender), after: Number(after), through: Number(through) };
+  return { checkpoint: checkpointName(id, sender), after: Number(after), through: Number(through) };
 }
 
 /**
- * Returns the name of the note for an uplink. It includes the name of the token, so that no sender
- * can change the offset of another. If `rescueHistory` loses Events, it removes the notes that
- * begin with `received from `, so that the uplinks start again.
+ * Returns the name of the checkpoint for an uplink. It includes the name of the token, so that no
+ * sender can change the offset of another. If `rescueHistory` loses Events, it removes the
+ * checkpoints that begin with `received from `, so that the uplinks start again.
  */
-function noteOf(id: string, { name }: Principal): string {
+function checkpointName(id: string, { name }: Principal): string {
   return `received from ${id} ${name}`;
 }

@@ -24,7 +24,7 @@ export function seenRoute(api: AddRoute, history: HistoryReader): void {
     'GET /api/seen',
     { summary: 'turns and waits since a person looked', scope: 'observe', answer: SEEN },
     async () => {
-      const seenAt = (await history.note('seenAt')) ?? 0;
+      const seenAt = (await history.checkpoint('seenAt')) ?? 0;
       const turns = await history.rows('turns', {
         since: seenAt - LONGEST_TURN_MS,
         order: 'descending',
@@ -65,7 +65,7 @@ export function marksRoutes(api: AddRoute, history: History): void {
       if (typeof at !== 'number' || !(at >= 0 && at <= Date.now() + 1000)) {
         throw invalid('at must be a time that has passed, in milliseconds since 1970');
       }
-      await history.setNote('seenAt', Math.floor(at));
+      await history.setCheckpoint('seenAt', Math.floor(at));
       return { seenAt: at };
     },
   );

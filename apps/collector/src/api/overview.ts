@@ -60,7 +60,7 @@ export async function overviewOfSession(
   let segment = 0;
   for (const { startedAt, outcome } of calls) {
     while (segment < axis.length - 2 && startOf(segment + 1) <= startedAt) segment += 1;
-    // Calls of helpers can come out of order.
+    // Calls of subagents can come out of order.
     while (segment > 0 && startOf(segment) > startedAt) segment -= 1;
     const bar = Math.min(BARS - 1, Math.floor(placeIn(axis, segment, startedAt) * BARS));
     const sums = bars.get(bar) ?? [0, 0];

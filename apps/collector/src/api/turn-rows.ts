@@ -10,7 +10,7 @@ import { eventOfSession, SETTLED } from './views.js';
 const COLUMNS = [
   'number',
   'tool',
-  'helper',
+  'subagent',
   'outcome',
   'startedAt',
   'endedAt',
@@ -260,7 +260,7 @@ function continues(before: CallOutline, next: CallOutline): boolean {
     isQuick(before) &&
     isQuick(next) &&
     next.tool === before.tool &&
-    next.helper === before.helper &&
+    next.subagent === before.subagent &&
     next.startedAt - (before.endedAt ?? before.startedAt) < PAUSE_MS
   );
 }

@@ -70,8 +70,8 @@ export interface FileOptions {
   readonly isWanted: (folder: string | undefined) => boolean;
   /**
    * Ids of the sessions that started in a wanted folder. `importFile` adds those that start in this
-   * file. The transcript of a helper may name only its session. These ids then decide whether it is
-   * wanted. Default: all sessions are wanted.
+   * file. The transcript of a subagent may name only its session. These ids then decide whether it
+   * is wanted. Default: all sessions are wanted.
    */
   readonly wantedSessions?:
     { has(session: string): boolean; add(session: string): void } | undefined;
@@ -82,7 +82,7 @@ export interface FileOptions {
  * - `open`: hooks report a turn that has not ended yet. The next import looks at it again.
  * - `stopped`: the signal was aborted.
  * - `orphan`: the history does not know the session, or it is not known to be wanted. The
- *   transcript of a helper can come before the one of its session.
+ *   transcript of a subagent can come before the one of its session.
  */
 export type FileResult = 'done' | 'open' | 'stopped' | 'orphan';
 

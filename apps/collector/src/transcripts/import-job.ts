@@ -88,9 +88,9 @@ export function createImports(folder: string, parts: TranscriptParts, log: Endpo
             );
         if (result === 'done') imported.add(entry);
         if (result === 'orphan') imported.add(toReadAgain(file, 'orphan'));
-        // The file of a helper can come before the file of its session. So we append it to `files`
-        // for a second try. `progress.files` is the original length of the list, so there is no
-        // third try.
+        // The file of a subagent can come before the file of its session. So we append it to
+        // `files` for a second try. `progress.files` is the original length of the list, so there
+        // is no third try.
         const isPutOff = result === 'orphan' && index < progress.files;
         if (isPutOff) files.push(file);
         else progress.filesDone += 1;
@@ -189,7 +189,7 @@ async function describe(
  * Returns the entry in {@link ImportedFiles} for a file that no longer counts as new, but is read
  * again.
  * - `recent`: the file was read before it was quiet.
- * - `orphan`: the file belongs to a helper whose session is unknown. Claude Code 2.0 leaves such
+ * - `orphan`: the file belongs to a subagent whose session is unknown. Claude Code 2.0 leaves such
  *   files each time it starts and gets no prompt.
  */
 function toReadAgain(file: Transcript, reason: 'recent' | 'orphan'): Transcript {
@@ -230,7 +230,7 @@ async function loadImportedFiles(folder: string, project: string | undefined) {
   return {
     /**
      * Sessions of the project. They are stored because the next import may skip the file of a
-     * session, and still read the file of its helper.
+     * session, and still read the file of its subagent.
      */
     sessions: {
       has: (session: string) => digests.has(digestOfSession(session)),

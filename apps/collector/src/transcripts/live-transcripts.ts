@@ -1,8 +1,8 @@
 // Reads the transcripts of sessions that are running, for what their hooks do not report.
 import { QUIET_AFTER_MS } from '@aepkit/activity';
 import {
+  findSubagentTranscripts,
   followedTranscript,
-  helperTranscripts,
   readTranscript,
   type Transcript,
   TRANSCRIPT_FORMATS,
@@ -142,13 +142,15 @@ export function createLiveTokens(
         (await readOn(file, record)) || endedRun === undefined || performance.now() > deadline;
       if (!isComplete) await delay(systemTimers, RETRY_MS, closing.signal);
     }
-    // Helpers can have helpers. The loop also visits the files that it adds to the map.
+    // Subagents can have subagents. The loop also visits the files that it adds to the map.
     const files = new Map([[file.path, file]]);
     for (const each of files.values()) {
       if (each !== file) await readOn(each, record);
-      const place = cursors.get(each.path)?.reader.helpers?.();
-      for (const helper of place === undefined ? [] : await helperTranscripts(each, place)) {
-        files.set(helper.path, helper);
+      const place = cursors.get(each.path)?.reader.subagents?.();
+      for (const subagent of place === undefined
+        ? []
+        : await findSubagentTranscripts(each, place)) {
+        files.set(subagent.path, subagent);
       }
     }
   };

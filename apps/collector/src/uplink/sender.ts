@@ -34,7 +34,10 @@ export interface SenderParts {
   readonly settings: UplinkSettings;
   /** Identity of this collector. */
   readonly id: string;
-  readonly history: Pick<History, 'events' | 'offset' | 'onCommit' | 'note' | 'setNote'>;
+  readonly history: Pick<
+    History,
+    'events' | 'offset' | 'onCommit' | 'checkpoint' | 'setCheckpoint'
+  >;
   readonly log: EndpointLog;
   /** Called with Events that the centre has stored. */
   readonly onSent?: (events: readonly WireEvent[]) => void;
@@ -49,10 +52,10 @@ interface Outgoing {
  * Returns the offset up to which the centre has acknowledged the history. Each centre has its own.
  */
 export async function sentOffset(
-  history: Pick<History, 'note'>,
+  history: Pick<History, 'checkpoint'>,
   { url }: UplinkSettings,
 ): Promise<number> {
-  return (await history.note(noteOf(url))) ?? 0;
+  return (await history.checkpoint(checkpointName(url))) ?? 0;
 }
 
 /**
@@ -60,7 +63,7 @@ export async function sentOffset(
  * `sent to `. After a rescue, new Events must get offsets above the stored one, or the uplink would
  * skip them.
  */
-function noteOf(url: string): string {
+function checkpointName(url: string): string {
   return `sent to ${url}`;
 }
 
@@ -217,7 +220,7 @@ export class UplinkSender {
   }
 
   async #save(offset: number): Promise<void> {
-    await this.#parts.history.setNote(noteOf(this.#parts.settings.url), offset);
+    await this.#parts.history.setCheckpoint(checkpointName(this.#parts.settings.url), offset);
     this.#sent = offset;
     this.#read = offset;
   }

@@ -55,7 +55,7 @@ export const CALL = object({
   turn: numberOrNull,
   tool: string,
   text: stringOrNull,
-  helper: stringOrNull,
+  subagent: stringOrNull,
   callId: stringOrNull,
   startedAt: number,
   endedAt: numberOrNull,

@@ -82,9 +82,9 @@ export function CallDetails({ session, number, turn, cost, onClose }: CallDetail
       {failed && <LoadError {...failed} />}
       {call !== undefined && (call.startEvent === null || start.data !== undefined) && (
         <>
-          {call.helper !== null && (
+          {call.subagent !== null && (
             <p class="quiet">
-              Called by helper <code>{visible(call.helper)}</code>
+              Called by subagent <code>{visible(call.subagent)}</code>
             </p>
           )}
           {same.length > 1 && <Repeats call={call} same={same} />}

@@ -57,7 +57,7 @@ export function RowView({ row, ...props }: RowProps) {
 }
 
 function CallRow({ row: { call, sameAs }, span }: RowProps<'call'>) {
-  const { number, startedAt, outcome, tool, text, helper, ms, linesAdded, linesRemoved } = call;
+  const { number, startedAt, outcome, tool, text, subagent, ms, linesAdded, linesRemoved } = call;
   const isChosen = number === chosenCall.value;
   const icon = CALL_ICONS[outcome];
   const endedAt = outcome === 'running' ? now.value : (call.endedAt ?? startedAt);
@@ -65,7 +65,7 @@ function CallRow({ row: { call, sameAs }, span }: RowProps<'call'>) {
     <a
       data-row
       data-replace
-      class={helper ? 'row cells of-helper' : 'row cells'}
+      class={subagent ? 'row cells of-subagent' : 'row cells'}
       aria-current={isChosen || undefined}
       href={callAddress(call)}
     >
@@ -115,7 +115,7 @@ function FoldRow({
   return (
     <button
       data-row
-      class={calls[0]?.helper ? 'row cells of-helper' : 'row cells'}
+      class={calls[0]?.subagent ? 'row cells of-subagent' : 'row cells'}
       aria-expanded={isOpen}
       onClick={toggle}
     >

@@ -208,15 +208,15 @@ export const adapter: AdapterDefinition = defineAdapter({
     }),
   },
   run: (call) => call.token('prompt_id'),
-  helper: (call) => call.identifier('agent_id'),
+  subagent: (call) => call.identifier('agent_id'),
   // `terminal` says when Claude Code shows its own prompt: while the hook waits for an answer from
   // aepkit, or after that.
   questions: {
-    // The call does not say whether a helper works in the background. If it does, the terminal asks
-    // after the hook, or in older versions never.
+    // The call does not say whether a subagent works in the background. If it does, the terminal
+    // asks after the hook, or in older versions never.
     PermissionRequest: {
       terminal: 'meanwhile',
-      helperTerminal: 'either',
+      subagentTerminal: 'either',
       reply: replyToPermission,
     },
     Elicitation: {

@@ -35,7 +35,7 @@ interface Prompt {
 
 /**
  * Turns the transcript lines of one Claude Code session into the hook calls that would have
- * reported them. `isSidechain` marks a line of a helper.
+ * reported them. `isSidechain` marks a line of a subagent.
  */
 export class TranscriptSession {
   readonly #session: string;
@@ -89,7 +89,7 @@ export class TranscriptSession {
     if (type === 'assistant') return this.#readAnswer(line, message, time);
     if (type !== 'user') return undefined;
     const results = objects(message.content).filter((block) => block.type === 'tool_result');
-    // The prompt of a helper starts no turn. Its lines name the turn that they belong to.
+    // The prompt of a subagent starts no turn. Its lines name the turn that they belong to.
     if (line.isSidechain === true) this.#run = firstString(line, 'promptId') ?? this.#run;
     // A line has only one `toolUseResult`. With several results, it is unclear to which one it
     // belongs.
@@ -270,7 +270,7 @@ export class TranscriptSession {
           tool_name: name,
           tool_use_id: id,
           tool_input: input ?? null,
-          agent_id: helperOf(line),
+          agent_id: findSubagentId(line),
         }),
       ];
     });
@@ -286,7 +286,7 @@ export class TranscriptSession {
     if (typeof id !== 'string' || name === undefined) return [];
     this.#calls.delete(id);
     const step = (hook: string, members: object): TranscriptStep[] => [
-      this.#step(`result ${id}`, time, hook, { ...members, agent_id: helperOf(line) }),
+      this.#step(`result ${id}`, time, hook, { ...members, agent_id: findSubagentId(line) }),
     ];
     // If a person denies a call, hooks only report that it has ended. So do we.
     if (line.toolDenialKind !== undefined || response === 'User rejected tool use') {
@@ -336,9 +336,9 @@ export class TranscriptSession {
   }
 }
 
-/** Older versions do not name the helper. */
-function helperOf(line: JsonObject): string | undefined {
-  return line.isSidechain === true ? (firstString(line, 'agentId') ?? 'helper') : undefined;
+/** Older versions do not name the subagent. */
+function findSubagentId(line: JsonObject): string | undefined {
+  return line.isSidechain === true ? (firstString(line, 'agentId') ?? 'subagent') : undefined;
 }
 
 /**

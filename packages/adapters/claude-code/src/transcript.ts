@@ -1,8 +1,8 @@
 import {
   firstString,
-  type HelperFiles,
   ownString,
   parsePayload,
+  type SubagentFiles,
   timeOf,
   type TranscriptFormat,
   type TranscriptReader,
@@ -55,7 +55,7 @@ const KIND =
 
 /**
  * The transcripts of Claude Code: a file for each session, and in later versions one for each
- * helper.
+ * subagent.
  *
  * @example
  * const reader = transcript.createReader();
@@ -87,8 +87,8 @@ class Reader implements TranscriptReader {
     return session.read(line, time);
   }
 
-  /** The files of helpers are in a folder that is named after the session. */
-  helpers(): HelperFiles | undefined {
+  /** The files of subagents are in a folder that is named after the session. */
+  subagents(): SubagentFiles | undefined {
     const folder = [...this.#sessions.keys()].at(-1);
     return folder === undefined ? undefined : { folder };
   }

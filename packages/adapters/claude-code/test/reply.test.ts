@@ -53,7 +53,7 @@ describe('a question of Claude Code', () => {
     expect(adapter.question({ ...elicitation, mode: 'url' })).toBeUndefined();
   });
 
-  it('the question of a helper may reach the terminal only after the hook', () => {
+  it('the question of a subagent may reach the terminal only after the hook', () => {
     expect(adapter.question({ ...(asking[0] as object), agent_id: 'a1' })).toBe('either');
   });
 

@@ -58,7 +58,7 @@ it('transcripts show no text below the level redacted', () => {
   }
 });
 
-it('the format finds sessions and helpers, and no other files', () => {
+it('the format finds sessions and subagents, and no other files', () => {
   const found = [
     '-home-dev/s1.jsonl',
     '-home-dev/s1/subagents/agent-1.jsonl',

@@ -28,12 +28,12 @@ export function createPlugin(host: PluginHost): Plugin {
     | undefined;
 
   /**
-   * Creates a hook that reports new results of tools, and then calls `handle`. For a helper, a
-   * report of `helperHook`, if given, replaces `handle`.
+   * Creates a hook that reports new results of tools, and then calls `handle`. For a subagent, a
+   * report of `subagentHook`, if given, replaces `handle`.
    */
   const hook = (
     handle: (calls: SessionCalls, context: unknown) => void,
-    helperHook?: string,
+    subagentHook?: string,
   ): Plugin['hooks'][string] =>
     host.guard((context: unknown) => {
       if (session === undefined) return;
@@ -41,17 +41,17 @@ export function createPlugin(host: PluginHost): Plugin {
       if (!session.isStarted) calls.at(host.now()).report('SessionStart', { cwd });
       session.isStarted = true;
       const snapshot = own(context, 'snapshot');
-      const helper =
+      const subagent =
         ownString(snapshot, 'parentAgentId') === undefined
           ? undefined
           : ownString(snapshot, 'agentId');
       // Without `afterTool`, results show only in the conversation. `calls` ignores those that it
       // has already reported.
       for (const message of latestMessages(context)) {
-        readResults(calls.at(countOf(message, 'createdAt'), helper), message);
+        readResults(calls.at(countOf(message, 'createdAt'), subagent), message);
       }
-      calls.at(host.now(), helper);
-      if (helper !== undefined && helperHook !== undefined) calls.report(helperHook);
+      calls.at(host.now(), subagent);
+      if (subagent !== undefined && subagentHook !== undefined) calls.report(subagentHook);
       else handle(calls, context);
       // Cline stops its plugins without notice, so pass all calls on at the end of a turn.
       return handle === endRun ? host.flush() : undefined;

@@ -17,7 +17,7 @@ import { promptOf, readAnswer, readResults } from './messages.js';
 
 /**
  * The transcripts of Cline: a folder of JSON files for each session. They have its description, the
- * messages of the agent, and those of each helper.
+ * messages of the agent, and those of each subagent.
  */
 export const transcript: TranscriptFormat = {
   folders: ['data/sessions'],
@@ -30,8 +30,8 @@ export const transcript: TranscriptFormat = {
 /** Returns the description, and then all messages in the order of their times. */
 function linesOfFolder(documents: readonly unknown[]): readonly unknown[] {
   const messages = documents.flatMap((document) => {
-    const helper = ownString(own(document, 'origin'), 'subagent');
-    return objects(own(document, 'messages')).map((message) => ({ ...message, helper }));
+    const subagent = ownString(own(document, 'origin'), 'subagent');
+    return objects(own(document, 'messages')).map((message) => ({ ...message, subagent }));
   });
   const description = documents.find((document) => ownString(document, 'started_at') !== undefined);
   return messages.length === 0
@@ -57,7 +57,7 @@ function readMessage(calls: SessionCalls, message: JsonValue, header: SessionHea
   if (id === undefined) return ownString(message, 'session_id') !== undefined;
   // Messages from before the session are copies from another one.
   if (time < header.time) return true;
-  calls.at(time, ownString(message, 'helper'));
+  calls.at(time, ownString(message, 'subagent'));
   readResults(calls, message);
   const prompt = promptOf(message);
   if (prompt !== undefined) calls.startTurn(id, prompt);

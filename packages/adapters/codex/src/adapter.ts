@@ -132,22 +132,22 @@ export const adapter: AdapterDefinition = defineAdapter({
     // Compaction is reported once, when it is done.
     PreCompact: () => undefined,
   },
-  // The calls of a helper belong to the turn that waits for the helper. Only the calls that
+  // The calls of a subagent belong to the turn that waits for the subagent. Only the calls that
   // `transcript.ts` creates name that turn, in `root_turn_id`.
-  run: (call) => call.token(helper(call) === undefined ? 'turn_id' : 'root_turn_id'),
+  run: (call) => call.token(subagent(call) === undefined ? 'turn_id' : 'root_turn_id'),
   // Each hook call names its turn, so it is never assigned to another turn that is open.
   namedRuns: true,
-  helper,
+  subagent,
   // `afterwards`: the terminal asks only if the hook ends without an answer.
   questions: { PermissionRequest: { terminal: 'afterwards', reply: permissionOutput } },
 });
 
 /**
- * Returns the id of the helper that called a hook. Its hooks have the session of the agent that
+ * Returns the id of the subagent that called a hook. Its hooks have the session of the agent that
  * started it, and a turn of their own.
  */
-function helper(call: HookCall): string | undefined {
-  // These two hooks are about a helper, but belong to the agent that started the helper.
+function subagent(call: HookCall): string | undefined {
+  // These two hooks are about a subagent, but belong to the agent that started the subagent.
   return call.hook === 'SubagentStart' || call.hook === 'SubagentStop'
     ? undefined
     : call.identifier('agent_id');

@@ -2,12 +2,12 @@
 import {
   branchEvent,
   errorEvent,
-  type HelperFiles,
   type HookEvent,
   objects,
   own,
   ownString,
   parsePayload,
+  type SubagentFiles,
   timeOf,
   type TranscriptFormat,
   type TranscriptReader,
@@ -30,7 +30,7 @@ import {
   type ToolUse,
 } from './transcript-line.js';
 
-/** Maximum number of calls without a result, and of helpers, that a reader remembers. */
+/** Maximum number of calls without a result, and of subagents, that a reader remembers. */
 const MAX_OPEN = 1000;
 /**
  * A fork begins with a copy of the original session. Older versions of Codex do not mark the end of
@@ -56,7 +56,7 @@ const IGNORED = new Set([
 ]);
 
 /**
- * The transcripts of Codex: a file for each session, and one for each helper.
+ * The transcripts of Codex: a file for each session, and one for each subagent.
  *
  * @example
  * const reader = transcript.createReader();
@@ -71,11 +71,11 @@ export const transcript: TranscriptFormat = {
 class Reader implements TranscriptReader {
   version: string | undefined;
   #session = '';
-  /** Id of the helper that wrote the file. */
-  #helper: string | undefined;
+  /** Id of the subagent that wrote the file. */
+  #subagent: string | undefined;
   #cwd: string | undefined;
   #branch: string | undefined;
-  readonly #helpers = new BoundedMap<true>(MAX_OPEN);
+  readonly #subagents = new BoundedMap<true>(MAX_OPEN);
   #model: string | undefined;
   #startedAt = 0;
   /** Lines with a lower number or an earlier time are copies from the session that was forked. */
@@ -119,20 +119,20 @@ class Reader implements TranscriptReader {
   }
 
   /**
-   * A helper can start on a later day than its session, so the search starts above
+   * A subagent can start on a later day than its session, so the search starts above
    * `{year}/{month}/{day}`.
    */
-  helpers(): HelperFiles | undefined {
-    const ids = [...this.#helpers.keys()];
+  subagents(): SubagentFiles | undefined {
+    const ids = [...this.#subagents.keys()];
     return ids.length === 0 ? undefined : { folder: '../../../..', ids };
   }
 
   /**
-   * A helper starts to work immediately, so `COPY_MS` cannot tell its lines from the copy. Ids can:
-   * the ids of its own turns were created after the id of the helper.
+   * A subagent starts to work immediately, so `COPY_MS` cannot tell its lines from the copy. Ids
+   * can: the ids of its own turns were created after the id of the subagent.
    */
   #findEndOfCopy(turn: string): void {
-    const id = this.#helper ?? this.#session;
+    const id = this.#subagent ?? this.#session;
     // After an older turn, every line is a copy (`Infinity`), until a younger turn ends the copy
     // (0).
     if (TIMED_ID.test(turn) && TIMED_ID.test(id)) this.#endOfCopy.time = turn < id ? Infinity : 0;
@@ -147,13 +147,13 @@ class Reader implements TranscriptReader {
     if (id === undefined) return undefined;
     this.version = ownString(meta, 'cli_version') ?? this.version;
     if (this.#session !== '') {
-      if (id !== (this.#helper ?? this.#session) && this.#endOfCopy.ordinal === 0) {
+      if (id !== (this.#subagent ?? this.#session) && this.#endOfCopy.ordinal === 0) {
         this.#endOfCopy = { ordinal: 0, time: time + COPY_MS };
       }
       return [];
     }
     this.#session = ownString(meta, 'session_id') ?? id;
-    this.#helper = this.#session === id ? undefined : id;
+    this.#subagent = this.#session === id ? undefined : id;
     this.#cwd = ownString(meta, 'cwd');
     this.#branch = ownString(own(meta, 'git'), 'branch');
     this.#startedAt = time;
@@ -219,8 +219,8 @@ class Reader implements TranscriptReader {
       .join('\n');
     if (type === 'UserMessage') return this.#readPrompt(text, time);
     if (type === 'AgentMessage') return this.#rememberMessage(text, time);
-    for (const helper of [own(item, 'receiver_thread_ids')].flat()) {
-      if (typeof helper === 'string') this.#helpers.set(helper, true);
+    for (const subagent of [own(item, 'receiver_thread_ids')].flat()) {
+      if (typeof subagent === 'string') this.#subagents.set(subagent, true);
     }
     const call = this.#calls.get(ownString(item, 'id') ?? '');
     if (call !== undefined) call.ended = outcomeOfItem(item);
@@ -229,9 +229,9 @@ class Reader implements TranscriptReader {
 
   #startTurn(event: JsonValue | undefined): readonly TranscriptStep[] {
     const steps = this.end();
-    // The calls of a helper belong to the turn that waits for it.
+    // The calls of a subagent belong to the turn that waits for it.
     const run =
-      (this.#helper === undefined ? undefined : ownString(event, 'root_turn_id')) ??
+      (this.#subagent === undefined ? undefined : ownString(event, 'root_turn_id')) ??
       ownString(event, 'turn_id');
     this.#isNamed = run !== undefined && !MIGRATED_TURN.test(run);
     if (this.#isNamed) this.#run = run;
@@ -239,8 +239,8 @@ class Reader implements TranscriptReader {
   }
 
   #readPrompt(prompt: string | undefined, time: number): readonly TranscriptStep[] {
-    // Neither the prompt of a helper nor text that a person adds during a turn starts a turn.
-    if (this.#helper !== undefined || (this.#isTurnOpen && this.#isNamed)) return [];
+    // Neither the prompt of a subagent nor text that a person adds during a turn starts a turn.
+    if (this.#subagent !== undefined || (this.#isTurnOpen && this.#isNamed)) return [];
     const steps = [...this.end()];
     this.#prompts += 1;
     if (!this.#isNamed) this.#run = `${this.#session}.${this.#prompts}`;
@@ -292,7 +292,7 @@ class Reader implements TranscriptReader {
   #readToolItem(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const id = ownString(item, 'call_id');
     if (id === undefined) return [];
-    const ids = { tool_use_id: id, agent_id: this.#helper, root_turn_id: this.#run };
+    const ids = { tool_use_id: id, agent_id: this.#subagent, root_turn_id: this.#run };
     const call = callIn(item);
     if (call !== undefined) {
       this.#calls.set(id, call);
@@ -364,7 +364,7 @@ class Reader implements TranscriptReader {
   #usage(
     tokens: Tokens,
     time: number,
-    answer = `${this.#helper ?? this.#session} ${this.#total?.input} ${this.#total?.output}`,
+    answer = `${this.#subagent ?? this.#session} ${this.#total?.input} ${this.#total?.output}`,
   ): TranscriptStep {
     return this.#step(
       `answer ${answer}`,

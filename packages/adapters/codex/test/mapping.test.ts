@@ -178,7 +178,7 @@ describe('a call of a tool', () => {
     expect(data(feeder()('PostToolUse', { ...bash, tool_response }).at(-1)).status).toBe(status);
   });
 
-  it('a tool call of a helper belongs to the turn that waits for it, and its turns create no runs', () => {
+  it('a tool call of a subagent belongs to the turn that waits for it, and its turns create no runs', () => {
     const hook = feeder();
     hook('UserPromptSubmit', turn);
     const child = { turn_id: 'child-turn', agent_id: 'thread-2', agent_type: 'worker' };

@@ -32,7 +32,7 @@ function read(file: string, ceiling: Capture): readonly AepEvent[] {
     .map(({ event }) => event);
 }
 
-it('transcripts give turns, calls and tokens, each answer once, and leave out what forks and helpers copied', async () => {
+it('transcripts give turns, calls and tokens, each answer once, and leave out what forks and subagents copied', async () => {
   const lines = files.flatMap((file) => [
     `# ${file}`,
     ...read(file, 'redacted').map(
@@ -136,8 +136,8 @@ it('the reader survives lines of any form', () => {
   }
 });
 
-it('a helper counts its own tokens only, also if nothing marks the end of the copied history', () => {
-  const [parent, parentTurn, helper, helperTurn] = ['1', '2', '3', '4'].map(
+it('a subagent counts its own tokens only, also if nothing marks the end of the copied history', () => {
+  const [parent, parentTurn, subagent, subagentTurn] = ['1', '2', '3', '4'].map(
     (time) => `0000000${time}-0000-7000-8000-000000000000`,
   );
   const total = (input_tokens: number): object => ({
@@ -145,11 +145,11 @@ it('a helper counts its own tokens only, also if nothing marks the end of the co
     info: { total_token_usage: { input_tokens }, last_token_usage: { input_tokens } },
   });
   const lines = [
-    ['session_meta', { id: helper, session_id: parent }],
+    ['session_meta', { id: subagent, session_id: parent }],
     ['session_meta', { id: parent }],
     ['event_msg', { type: 'task_started', turn_id: parentTurn }],
     ['event_msg', total(1000)],
-    ['event_msg', { type: 'task_started', turn_id: helperTurn, root_turn_id: parentTurn }],
+    ['event_msg', { type: 'task_started', turn_id: subagentTurn, root_turn_id: parentTurn }],
     ['event_msg', total(1030)],
   ];
   const reader = transcript.createReader();

@@ -74,8 +74,8 @@ export const adapter: AdapterDefinition = defineAdapter({
     // The compaction is reported when it starts, with the Event that other agents send at its end.
     PreCompact: common.hooks.PostCompact,
   },
-  // In most hook calls of a helper, `session_id` is the id of the helper, and `parent_agent_id` is
-  // the session. Some hooks use camel case.
+  // In most hook calls of a subagent, `session_id` is the id of the subagent, and `parent_agent_id`
+  // is the session. Some hooks use camel case.
   session: (payload) => payload.parent_agent_id ?? payload.session_id ?? payload.sessionId,
   // The call of `SubagentStart` does not name its hook.
   hook: (payload) =>

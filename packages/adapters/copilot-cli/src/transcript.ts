@@ -30,7 +30,7 @@ const TOOL_NAMES = {
   task: 'Agent',
 };
 
-/** The transcripts of GitHub Copilot CLI: a file for each session, which includes its helpers. */
+/** The transcripts of GitHub Copilot CLI: a file for each session, which includes its subagents. */
 export const transcript: TranscriptFormat = {
   folders: ['session-state'],
   files: /^[^/]+\/events\.jsonl$/,
@@ -77,7 +77,7 @@ const READERS: Readonly<Record<string, (calls: SessionCalls, data: unknown, id: 
       }
     },
     // The transcript also lists hook calls. `agentStop` ends the turn, unless it has the `agentId`
-    // of a helper.
+    // of a subagent.
     'hook.start'(calls, data) {
       if (
         ownString(data, 'hookType') === 'agentStop' &&

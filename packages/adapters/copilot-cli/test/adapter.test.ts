@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 
 import { adapter } from '../src/index.js';
 
-it('a helper of Copilot CLI starts and stops in the session that asked it', () => {
+it('a subagent of Copilot CLI starts and stops in the session that asked it', () => {
   const copilot = adapter.create({ host: 'laptop' });
   const recorded = readRecording(new URL('../recordings/sessions.jsonl', import.meta.url));
   const events = recorded.flatMap(({ payload }) =>

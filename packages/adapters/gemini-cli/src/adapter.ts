@@ -26,7 +26,7 @@ export const coverage: Coverage = {
   },
   missing: {
     answers: 'Answer permission prompts in the terminal. No hook of Gemini CLI can do that.',
-    helpers: 'Calls of helpers are not marked as theirs. Their tokens count.',
+    subagents: 'Calls of subagents are not marked as theirs. Their tokens count.',
   },
 };
 

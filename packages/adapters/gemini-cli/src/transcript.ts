@@ -3,13 +3,13 @@
 import {
   countOf,
   errorEvent,
-  type HelperFiles,
   type HookEvent,
   messageText,
   objects,
   own,
   ownString,
   parsePayload,
+  type SubagentFiles,
   timeOf,
   type TranscriptFormat,
   type TranscriptReader,
@@ -28,8 +28,8 @@ import { AGENT } from './adapter.js';
  */
 const MAX_RECORDS = 20_000;
 
-/** `chats/{session}/{helper}.jsonl` */
-const HELPER = /[\\/]chats[\\/]([^\\/]+)[\\/][^\\/]+$/;
+/** `chats/{session}/{subagent}.jsonl` */
+const SUBAGENT = /[\\/]chats[\\/]([^\\/]+)[\\/][^\\/]+$/;
 
 /**
  * The agent's first message tells the model where it works, unless the setting
@@ -55,7 +55,7 @@ const CALL_TOKENS = 8;
 const GENERATED_ID = /^[\da-f]{32}$/;
 
 /**
- * The transcripts of Gemini CLI: a file for each session, and one for each helper.
+ * The transcripts of Gemini CLI: a file for each session, and one for each subagent.
  *
  * @example
  * const reader = transcript.createReader('shop/chats/session-1.jsonl');
@@ -69,16 +69,16 @@ export const transcript: TranscriptFormat = {
   createReader: (path = '', cwd) =>
     path.endsWith('.json')
       ? documentReader(new Reader(undefined, cwd))
-      : new Reader(HELPER.exec(path)?.[1], cwd),
+      : new Reader(SUBAGENT.exec(path)?.[1], cwd),
 };
 
 class Reader implements TranscriptReader {
   /** Transcripts do not name the version of the agent. */
   readonly version = undefined;
-  /** Session that a helper works for. */
+  /** Session that a subagent works for. */
   readonly #parent: string | undefined;
   #session: string | undefined;
-  #isHelper = false;
+  #isSubagent = false;
   #startedAt = 0;
   #cwd: string | undefined;
   #run: string | undefined;
@@ -123,13 +123,13 @@ class Reader implements TranscriptReader {
     ];
   }
 
-  helpers(): HelperFiles | undefined {
+  subagents(): SubagentFiles | undefined {
     return this.#session === undefined ? undefined : { folder: this.#session };
   }
 
   #readHeader(header: JsonValue, session: string): readonly TranscriptStep[] {
-    this.#isHelper = ownString(header, 'kind') === 'subagent';
-    this.#session = this.#isHelper ? this.#parent : session;
+    this.#isSubagent = ownString(header, 'kind') === 'subagent';
+    this.#session = this.#isSubagent ? this.#parent : session;
     this.#startedAt = timeOf(header, 'startTime') || 0;
     return [];
   }
@@ -166,7 +166,7 @@ class Reader implements TranscriptReader {
 
   #readUser(record: JsonValue, id: string, time: number): readonly TranscriptStep[] {
     const prompt = messageText(own(record, 'content'));
-    if (this.#records.has(id) || this.#isHelper || prompt === undefined) return [];
+    if (this.#records.has(id) || this.#isSubagent || prompt === undefined) return [];
     this.#records.set(id, 'seen');
     if (GENERATED_ID.test(id) || CONTEXT.test(prompt)) {
       // Prefer the folder in this message to the one from `.project_root`, which is in lower case
@@ -207,9 +207,9 @@ class Reader implements TranscriptReader {
       }
       this.#records.set(id, 'counted');
     } else if (known === undefined) this.#records.set(id, 'seen');
-    // Of a helper, only the tokens count. Its work appears as one call: that of the tool that
+    // Of a subagent, only the tokens count. Its work appears as one call: that of the tool that
     // started it.
-    if (this.#isHelper) return steps;
+    if (this.#isSubagent) return steps;
     const calls = objects(own(record, 'toolCalls'));
     const text = messageText(own(record, 'content'));
     if (calls.length > 0) return [...steps, ...calls.flatMap((call) => this.#readCall(call, time))];

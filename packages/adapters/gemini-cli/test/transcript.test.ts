@@ -55,7 +55,7 @@ it('transcripts show no text below the level redacted', () => {
   }
 });
 
-it('the format finds sessions and helpers, and no other files', () => {
+it('the format finds sessions and subagents, and no other files', () => {
   const found = [
     'shop/chats/session-1.jsonl',
     'shop/chats/s1/h1.jsonl',

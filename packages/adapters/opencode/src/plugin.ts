@@ -55,12 +55,12 @@ export function createPlugin(host: PluginHost): (input: PluginInput) => Promise<
 }
 
 /**
- * A session of OpenCode. A helper has its own session, but reports to the session that started the
- * helper.
+ * A session of OpenCode. A subagent has its own session, but reports to the session that started
+ * the subagent.
  */
 interface Session {
   readonly calls: SessionCalls;
-  readonly helper?: string;
+  readonly subagent?: string;
   /** Latest text of the model. */
   text?: string | undefined;
 }
@@ -96,8 +96,8 @@ class Project {
     'question.rejected': ({ calls }, data) => this.#answered(calls, data, { allowed: false }),
     'session.error': ({ calls }, data) => noteError(calls, own(data, 'error')),
     'session.compacted': ({ calls }) => calls.report('PostCompact'),
-    'session.idle': ({ calls, helper }) =>
-      helper === undefined ? calls.endTurn() : calls.report('SubagentStop'),
+    'session.idle': ({ calls, subagent }) =>
+      subagent === undefined ? calls.endTurn() : calls.report('SubagentStop'),
   };
 
   constructor(host: PluginHost, input: PluginInput) {
@@ -111,9 +111,9 @@ class Project {
     if (id === undefined || name === undefined) return;
     // A session starts with its first prompt in this process, because no event says that a session
     // is resumed.
-    const { calls, helper } =
+    const { calls, subagent } =
       this.#session(name) ?? this.#start(name, ownString(own(message, 'model'), 'modelID'));
-    if (helper !== undefined) {
+    if (subagent !== undefined) {
       calls.report('SubagentStart', { agent_type: ownString(message, 'agent') });
     } else if (calls.isWorking) this.#queued.set(id, textIn(parts) ?? '');
     else calls.startTurn(id, textIn(parts));
@@ -122,9 +122,9 @@ class Project {
   startTool(call: unknown, input: JsonValue | undefined): void {
     const [session, tool] = [ownString(call, 'sessionID'), ownString(call, 'tool')];
     this.#session(session)?.calls.startCall(ownString(call, 'callID'), tool, input);
-    // With `task_id`, the agent continues a helper. Another process may have started that helper,
-    // so it can be unknown here.
-    if (tool === 'task') this.#addHelper(ownString(input, 'task_id'), session);
+    // With `task_id`, the agent continues a subagent. Another process may have started that
+    // subagent, so it can be unknown here.
+    if (tool === 'task') this.#addSubagent(ownString(input, 'task_id'), session);
   }
 
   event(event: unknown): void {
@@ -132,7 +132,7 @@ class Project {
     const data = own(event, 'properties');
     const item = own(data, 'part') ?? own(data, 'info');
     if (type === 'session.created') {
-      this.#addHelper(ownString(item, 'id'), ownString(item, 'parentID'));
+      this.#addSubagent(ownString(item, 'id'), ownString(item, 'parentID'));
     }
     // Older versions do not call `dispose`.
     if (type === 'server.instance.disposed') this.end();
@@ -154,8 +154,8 @@ class Project {
   }
 
   end(): void {
-    for (const { calls, helper } of this.#sessions.values()) {
-      if (helper !== undefined) continue;
+    for (const { calls, subagent } of this.#sessions.values()) {
+      if (subagent !== undefined) continue;
       calls.at(this.#host.now()).endTurn();
       calls.report('SessionEnd');
     }
@@ -163,12 +163,12 @@ class Project {
   }
 
   /**
-   * Returns a session that has had a prompt. Helpers share `calls` with their parent, so this also
-   * sets the time and the helper for the next report.
+   * Returns a session that has had a prompt. Subagents share `calls` with their parent, so this
+   * also sets the time and the subagent for the next report.
    */
   #session(name: string | undefined): Session | undefined {
     const session = this.#sessions.get(name ?? '');
-    session?.calls.at(this.#host.now(), session.helper);
+    session?.calls.at(this.#host.now(), session.subagent);
     return session;
   }
 
@@ -181,10 +181,10 @@ class Project {
     return session;
   }
 
-  #addHelper(helper: string | undefined, parent: string | undefined): void {
+  #addSubagent(subagent: string | undefined, parent: string | undefined): void {
     const calls = this.#session(parent)?.calls;
-    if (helper !== undefined && calls !== undefined && !this.#sessions.has(helper)) {
-      this.#sessions.set(helper, { calls, helper });
+    if (subagent !== undefined && calls !== undefined && !this.#sessions.has(subagent)) {
+      this.#sessions.set(subagent, { calls, subagent });
     }
   }
 

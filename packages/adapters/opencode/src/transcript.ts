@@ -14,7 +14,7 @@ import { AGENT } from './adapter.js';
 import { endAnswer, endTool, textIn } from './messages.js';
 
 /**
- * A row for each session without a parent. The others are helpers: `LINES` reads them with their
+ * A row for each session without a parent. The others are subagents: `LINES` reads them with their
  * parent.
  */
 const SESSIONS = `
@@ -24,7 +24,7 @@ const SESSIONS = `
   GROUP BY session.id`;
 
 /**
- * A line for each message of a session and its helpers. A forked session starts with copied
+ * A line for each message of a session and its subagents. A forked session starts with copied
  * messages. They are older than the session, and are left out.
  */
 const LINES = `
@@ -32,7 +32,7 @@ const LINES = `
     root AS (SELECT id, directory, version, time_created FROM session WHERE id = ?),
     family(id) AS (SELECT id FROM root UNION SELECT session.id FROM session JOIN family ON session.parent_id = family.id)
   SELECT json_object(
-    'session', root.id, 'cwd', root.directory, 'version', root.version, 'helper', nullif(message.session_id, root.id),
+    'session', root.id, 'cwd', root.directory, 'version', root.version, 'subagent', nullif(message.session_id, root.id),
     'info', json_set(message.data, '$.id', message.id),
     'parts', (SELECT json_group_array(json(data) ORDER BY id) FROM part WHERE message_id = message.id)
   ) AS line
@@ -69,7 +69,7 @@ function readMessage(calls: SessionCalls, line: JsonValue): boolean {
   const text = textIn(parts);
   // Sets the time of the next report to `item.time[name]`.
   const at = (item: unknown, name: string): SessionCalls =>
-    calls.at(countOf(own(item, 'time'), name), ownString(line, 'helper'));
+    calls.at(countOf(own(item, 'time'), name), ownString(line, 'subagent'));
   if (ownString(info, 'role') === 'user') {
     if (text !== undefined) at(info, 'created').startTurn(id, text);
     return true;

@@ -17,7 +17,8 @@ export const coverage: Coverage = {
     permissions:
       'pi never asks for permission. If one of its extensions asks, the session still shows as working.',
     answers: 'Answer questions of extensions in the terminal.',
-    helpers: 'pi has no helpers. If an extension starts pi again, that is a session of its own.',
+    subagents:
+      'pi has no subagents. If an extension starts pi again, that is a session of its own.',
   },
 };
 

@@ -27,7 +27,7 @@ export const coverage: Coverage = {
     turns: 'With -p, Qwen Code reports neither an error of the model nor the end of the session.',
     answers:
       'To answer permission prompts in aepkit, install the hooks with --hold. Answer other questions in the terminal.',
-    past: 'Imported turns have the tokens of helpers, but not their calls.',
+    past: 'Imported turns have the tokens of subagents, but not their calls.',
   },
   missing: {},
 };

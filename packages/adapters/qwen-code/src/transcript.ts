@@ -16,7 +16,7 @@ import { AGENT } from './adapter.js';
 
 /**
  * The transcripts of Qwen Code: a file for each session. The file also has the tokens of the
- * session's helpers (subagents).
+ * session's subagents.
  */
 export const transcript: TranscriptFormat = {
   folders: ['projects'],
@@ -78,7 +78,7 @@ function readResult(calls: SessionCalls, result: unknown, status: string | undef
   } else calls.endCall(id, 'failed', error);
 }
 
-/** The agent notes each request to a model, also those of helpers. */
+/** The agent notes each request to a model, also those of subagents. */
 function readRequest(calls: SessionCalls, id: string, request: unknown): void {
   const name = ownString(request, 'event.name');
   if (name === 'qwen-code.api_error') {

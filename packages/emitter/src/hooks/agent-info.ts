@@ -133,7 +133,7 @@ export interface InstalledHook {
  * prompts in aepkit.
  */
 export type Subject =
-  'turns' | 'calls' | 'outcomes' | 'helpers' | 'tokens' | 'permissions' | 'answers' | 'past';
+  'turns' | 'calls' | 'outcomes' | 'subagents' | 'tokens' | 'permissions' | 'answers' | 'past';
 
 /**
  * Limits of what aepkit sees of an agent. Its package exports one as `coverage`. Subjects that it

@@ -84,11 +84,11 @@ export function commonSpec(agent: string): CommonSpec {
       }),
       PermissionReply: (call) =>
         permissionAnswer(commonTool(call), call.flag('allowed') ? 'allow' : 'deny'),
-      SubagentStart: (call) => helperEvent('delegation.subagent.started', call),
-      SubagentStop: (call) => helperEvent('delegation.subagent.stopped', call),
+      SubagentStart: (call) => subagentEvent('delegation.subagent.started', call),
+      SubagentStop: (call) => subagentEvent('delegation.subagent.stopped', call),
     },
     run: (call) => call.token('turn_id'),
-    helper: (call) => call.identifier('agent_id'),
+    subagent: (call) => call.identifier('agent_id'),
     time: (call) => call.count('time'),
   };
 }
@@ -149,7 +149,7 @@ function usage(agent: string, call: HookCall): HookEvent {
   return usageEvent(agent, { model: call.token('model'), input, output, cacheRead, cacheWrite });
 }
 
-function helperEvent(
+function subagentEvent(
   type: `delegation.subagent.${'started' | 'stopped'}`,
   call: HookCall,
 ): HookEvent {

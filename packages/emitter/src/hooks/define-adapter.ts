@@ -60,10 +60,10 @@ export interface AdapterSpec extends PayloadNames {
    */
   readonly namedRuns?: boolean;
   /**
-   * Id of the helper (subagent) that called the hook. Its turns and its end are not those of the
+   * Id of the subagent that called the hook. Its turns and its end are not those of the
    * session. Default: the agent itself called it.
    */
-  readonly helper?: (call: HookCall) => string | undefined;
+  readonly subagent?: (call: HookCall) => string | undefined;
   /** When the hook was called, in milliseconds since 1970. Default, and if it is NaN: now. */
   readonly time?: (call: HookCall) => number | undefined;
   /** Hooks whose output answers a question of the agent. Default: none. */
@@ -73,8 +73,8 @@ export interface AdapterSpec extends PayloadNames {
 /** A hook whose output answers a question of the agent. */
 export interface QuestionHook {
   readonly terminal: TerminalPrompt;
-  /** When the terminal asks the questions of helpers. Default: the value of `terminal`. */
-  readonly helperTerminal?: TerminalPrompt;
+  /** When the terminal asks the questions of subagents. Default: the value of `terminal`. */
+  readonly subagentTerminal?: TerminalPrompt;
   /** Returns whether the output counts for this call. Default: always. */
   readonly accepts?: (call: HookCall) => boolean;
   /** Returns what the hook prints, or undefined if the decision does not answer the question. */
@@ -120,8 +120,8 @@ export function defineAdapter(spec: AdapterSpec): AdapterDefinition {
   const asking = {
     question(payload: unknown): TerminalPrompt | undefined {
       const call = hookCall(payload, spec);
-      const { terminal, helperTerminal = terminal } = questionOf(call) ?? {};
-      return spec.helper?.(call) === undefined ? terminal : helperTerminal;
+      const { terminal, subagentTerminal = terminal } = questionOf(call) ?? {};
+      return spec.subagent?.(call) === undefined ? terminal : subagentTerminal;
     },
     reply(payload: unknown, decision: Decision): string {
       const call = hookCall(payload, spec);
@@ -242,10 +242,10 @@ function createAdapter(
           : lowerCeilings(lowering.ceilings, resolveCeilings({ ceiling, ceilings: categories }));
       const run = spec.run?.(call);
       const time = givenTime ?? spec.time?.(call) ?? Number.NaN;
-      const helper = spec.helper?.(call);
-      // The turns and the end of a helper are not those of the session.
+      const subagent = spec.subagent?.(call);
+      // The turns and the end of a subagent are not those of the session.
       const kept = events.filter(
-        ({ type = '' }) => helper === undefined || !/^(?:run|session)\./.test(type),
+        ({ type = '' }) => subagent === undefined || !/^(?:run|session)\./.test(type),
       );
       return defined({
         v: RECORD_VERSION,
@@ -260,7 +260,7 @@ function createAdapter(
           recordEvent(
             event,
             vendorType(agent, hook),
-            { request, helper },
+            { request, subagent },
             { ...lowering, ceilings },
           ),
         ),

@@ -114,8 +114,8 @@ export const SEVERITIES: Readonly<Record<string, Severity>> = {
 export interface CallMembers {
   /** Members that every request gets. */
   readonly request: JsonObject;
-  /** Id of the helper that called the hook. */
-  readonly helper: string | undefined;
+  /** Id of the subagent that called the hook. */
+  readonly subagent: string | undefined;
 }
 
 /** Lowers an Event of a mapping to its capture level. */
@@ -168,7 +168,7 @@ export function recordEvent(
 function payloadOf(
   { data = {}, tool }: HookEvent,
   type: string,
-  { request, helper }: CallMembers,
+  { request, subagent }: CallMembers,
 ): JsonObject {
   const given = withoutUndefined(data) as JsonObject;
   if (type === 'attention.requested') return { ...given, ...request };
@@ -176,7 +176,7 @@ function payloadOf(
   return defined({
     tool: defined({ name: tool.name, call_id: tool.call }),
     ...(type === 'tool.requested' ? { args: tool.input } : {}),
-    subagent: helper,
+    subagent: subagent,
     ...given,
   });
 }

@@ -24,7 +24,7 @@ export class SessionCalls {
   readonly #send: (step: TranscriptStep) => void;
   readonly #calls = new BoundedMap<Members>(MAX_OPEN_CALLS);
   #time = 0;
-  #helper: string | undefined;
+  #subagent: string | undefined;
   #turn: string | undefined;
   /** How the turn ends if nothing follows. Undefined between turns. */
   #ending:
@@ -41,15 +41,15 @@ export class SessionCalls {
   }
 
   /**
-   * Sets the time and the helper for the next reports. A helper is a subagent. Its prompts and
+   * Sets the time and the subagent for the next reports. Its prompts and
    * answers do not start or end turns.
    *
    * @param time milliseconds since 1970. If it is 0 or NaN, the last time stays
-   * @param helper id of a helper. Default: the agent itself
+   * @param subagent id of a subagent. Default: the agent itself
    */
-  at(time: number, helper?: string): this {
+  at(time: number, subagent?: string): this {
     if (time > 0) this.#time = time;
-    this.#helper = helper;
+    this.#subagent = subagent;
     return this;
   }
 
@@ -63,17 +63,21 @@ export class SessionCalls {
       hook_event_name: hook,
       time: this.#time,
       turn_id: this.#turn,
-      agent_id: this.#helper,
+      agent_id: this.#subagent,
       ...members,
     };
     this.#send(
-      transcriptStep([this.#session, this.#turn, this.#helper, hook, id].join(' '), all.time, all),
+      transcriptStep(
+        [this.#session, this.#turn, this.#subagent, hook, id].join(' '),
+        all.time,
+        all,
+      ),
     );
   }
 
   /** Ends the open turn and starts the next. */
   startTurn(id: string, prompt: string | undefined): void {
-    if (this.#helper !== undefined) return;
+    if (this.#subagent !== undefined) return;
     this.endTurn();
     this.#turn = id;
     this.#ending = { hook: 'Interrupt', time: this.#time, members: {} };
@@ -111,7 +115,7 @@ export class SessionCalls {
    * `failed` or `unfinished`.
    */
   endTurn(): void {
-    if (this.#ending === undefined || this.#helper !== undefined) return;
+    if (this.#ending === undefined || this.#subagent !== undefined) return;
     const { hook, time, members } = this.#ending;
     this.#ending = undefined;
     this.report(hook, { ...members, time });
@@ -161,7 +165,7 @@ export class SessionCalls {
   }
 
   #setEnding(hook: CommonHook, members: Members): void {
-    if (this.isWorking && this.#helper === undefined) {
+    if (this.isWorking && this.#subagent === undefined) {
       this.#ending = { hook, time: this.#time, members };
     }
   }

@@ -72,8 +72,8 @@ export function sessionReader(
       }
     },
     end() {
-      // `at(0)` keeps the last time and switches back to the agent itself. For a helper, `endTurn`
-      // does nothing.
+      // `at(0)` keeps the last time and switches back to the agent itself. For a subagent,
+      // `endTurn` does nothing.
       known?.calls.at(0).endTurn();
       return steps.splice(0);
     },

@@ -41,7 +41,7 @@ export interface TranscriptFormat {
   /**
    * Creates the reader of one file. It sees the lines from the first one on.
    *
-   * @param path path of the file. Some agents say only there to which session a helper belongs.
+   * @param path path of the file. Some agents say only there to which session a subagent belongs.
    * @param cwd content of `cwdFile`
    */
   createReader(path?: string, cwd?: string): TranscriptReader;
@@ -63,16 +63,16 @@ export interface TranscriptReader {
    */
   end(): readonly TranscriptStep[];
   /**
-   * Returns where the transcripts of the helpers are, as far as the lines have said. Undefined:
+   * Returns where the transcripts of the subagents are, as far as the lines have said. Undefined:
    * there are none.
    */
-  helpers?(): HelperFiles | undefined;
+  subagents?(): SubagentFiles | undefined;
   /** Version of the agent that wrote the latest line, if it says so. */
   readonly version: string | undefined;
 }
 
-/** Place of the transcripts of a session's helpers: the agents that its agent has started. */
-export interface HelperFiles {
+/** Place of the transcripts of a session's subagents: the agents that its agent has started. */
+export interface SubagentFiles {
   /** Folder that has them at any depth, relative to the folder of the session's transcript. */
   readonly folder: string;
   /** The name of each file contains one of these ids. Default: all transcripts in the folder. */

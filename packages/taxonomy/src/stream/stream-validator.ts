@@ -104,7 +104,7 @@ export class StreamValidator {
 
   /**
    * Number of entries that were dropped because of the limits. A unit is a run, tool call, step,
-   * task or helper.
+   * task or subagent.
    */
   get forgotten(): number {
     const { events, sessions, units, requests, commands, acks, positions } = this.#state;
