@@ -119,7 +119,7 @@ it.each([
   ['aep hook codex || exit 0', ['aep'], undefined],
   ['/usr/bin/node /opt/aep hook codex || exit 0', ['/usr/bin/node', '/opt/aep'], undefined],
   ['/usr/local/bin/aep  hook codex --hold 55', ['/usr/local/bin/aep'], 55],
-  ['aep hook codex --hold 55 --hold-helpers 9', [], 55],
+  ['aep hook codex --hold 55 --hold-helpers 9', ['aep'], 55],
   ['node "C:/A B/aep.js" hook codex', ['node', 'C:/A B/aep.js'], undefined],
   ['AEP.cmd hook codex', ['AEP.cmd'], undefined],
 ])('parseHookCommand recognizes %j of an earlier version', (line, files, holdS) => {
