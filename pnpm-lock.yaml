@@ -99,6 +99,9 @@ importers:
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../../packages/envelope
+      '@aepkit/hook-client':
+        specifier: workspace:^
+        version: link:../../packages/hook-client
       '@aepkit/prices':
         specifier: workspace:^
         version: link:../../packages/prices
@@ -166,6 +169,9 @@ importers:
       '@aepkit/activity':
         specifier: workspace:^
         version: link:../../packages/activity
+      '@aepkit/adapter-kit':
+        specifier: workspace:^
+        version: link:../../packages/adapter-kit
       '@aepkit/agents':
         specifier: workspace:^
         version: link:../../packages/agents
@@ -187,9 +193,6 @@ importers:
       '@aepkit/control':
         specifier: workspace:^
         version: link:../../packages/control
-      '@aepkit/emitter':
-        specifier: workspace:^
-        version: link:../../packages/emitter
       '@aepkit/endpoint':
         specifier: workspace:^
         version: link:../../packages/endpoint
@@ -202,15 +205,15 @@ importers:
       '@aepkit/history-postgres':
         specifier: workspace:^
         version: link:../../packages/history-postgres
+      '@aepkit/hook-client':
+        specifier: workspace:^
+        version: link:../../packages/hook-client
       '@aepkit/hub':
         specifier: workspace:^
         version: link:../../packages/hub
       '@aepkit/prices':
         specifier: workspace:^
         version: link:../../packages/prices
-      '@aepkit/redaction':
-        specifier: workspace:^
-        version: link:../../packages/redaction
       '@aepkit/spool':
         specifier: workspace:^
         version: link:../../packages/spool
@@ -239,6 +242,9 @@ importers:
       '@aepkit/binding-sse':
         specifier: workspace:*
         version: link:../../packages/binding-sse
+      '@aepkit/redaction':
+        specifier: workspace:*
+        version: link:../../packages/redaction
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../tools/testkit
@@ -303,6 +309,9 @@ importers:
         specifier: workspace:^
         version: link:../../packages/replay-buffer
     devDependencies:
+      '@aepkit/access':
+        specifier: workspace:*
+        version: link:../../packages/access
       '@aepkit/binding-ws':
         specifier: workspace:*
         version: link:../../packages/binding-ws
@@ -344,6 +353,9 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../tools/testkit
       fast-check:
         specifier: 4.11.0
         version: 4.11.0
@@ -364,11 +376,33 @@ importers:
         specifier: 4.11.0
         version: 4.11.0
 
+  packages/adapter-kit:
+    dependencies:
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../envelope
+      '@aepkit/redaction':
+        specifier: workspace:^
+        version: link:../redaction
+      '@aepkit/taxonomy':
+        specifier: workspace:^
+        version: link:../taxonomy
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../utils
+    devDependencies:
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
+      fast-check:
+        specifier: 4.11.0
+        version: 4.11.0
+
   packages/adapters/claude-code:
     dependencies:
-      '@aepkit/emitter':
+      '@aepkit/adapter-kit':
         specifier: workspace:^
-        version: link:../../emitter
+        version: link:../../adapter-kit
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../../envelope
@@ -391,9 +425,9 @@ importers:
 
   packages/adapters/cline:
     dependencies:
-      '@aepkit/emitter':
+      '@aepkit/adapter-kit':
         specifier: workspace:^
-        version: link:../../emitter
+        version: link:../../adapter-kit
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../../envelope
@@ -404,9 +438,9 @@ importers:
 
   packages/adapters/codex:
     dependencies:
-      '@aepkit/emitter':
+      '@aepkit/adapter-kit':
         specifier: workspace:^
-        version: link:../../emitter
+        version: link:../../adapter-kit
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../../envelope
@@ -429,9 +463,9 @@ importers:
 
   packages/adapters/copilot-cli:
     dependencies:
-      '@aepkit/emitter':
+      '@aepkit/adapter-kit':
         specifier: workspace:^
-        version: link:../../emitter
+        version: link:../../adapter-kit
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../../envelope
@@ -442,9 +476,9 @@ importers:
 
   packages/adapters/gemini-cli:
     dependencies:
-      '@aepkit/emitter':
+      '@aepkit/adapter-kit':
         specifier: workspace:^
-        version: link:../../emitter
+        version: link:../../adapter-kit
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../../envelope
@@ -467,9 +501,9 @@ importers:
 
   packages/adapters/opencode:
     dependencies:
-      '@aepkit/emitter':
+      '@aepkit/adapter-kit':
         specifier: workspace:^
-        version: link:../../emitter
+        version: link:../../adapter-kit
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../../envelope
@@ -483,9 +517,9 @@ importers:
 
   packages/adapters/pi:
     dependencies:
-      '@aepkit/emitter':
+      '@aepkit/adapter-kit':
         specifier: workspace:^
-        version: link:../../emitter
+        version: link:../../adapter-kit
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../../envelope
@@ -496,9 +530,9 @@ importers:
 
   packages/adapters/qwen-code:
     dependencies:
-      '@aepkit/emitter':
+      '@aepkit/adapter-kit':
         specifier: workspace:^
-        version: link:../../emitter
+        version: link:../../adapter-kit
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../../envelope
@@ -524,6 +558,9 @@ importers:
       '@aepkit/adapter-gemini-cli':
         specifier: workspace:^
         version: link:../adapters/gemini-cli
+      '@aepkit/adapter-kit':
+        specifier: workspace:^
+        version: link:../adapter-kit
       '@aepkit/adapter-opencode':
         specifier: workspace:^
         version: link:../adapters/opencode
@@ -536,9 +573,6 @@ importers:
       '@aepkit/config':
         specifier: workspace:^
         version: link:../config
-      '@aepkit/emitter':
-        specifier: workspace:^
-        version: link:../emitter
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../utils
@@ -951,6 +985,40 @@ importers:
       '@types/pg':
         specifier: 8.23.1
         version: 8.23.1
+
+  packages/hook-client:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../access
+      '@aepkit/adapter-kit':
+        specifier: workspace:^
+        version: link:../adapter-kit
+      '@aepkit/agents':
+        specifier: workspace:^
+        version: link:../agents
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../config
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../envelope
+      '@aepkit/redaction':
+        specifier: workspace:^
+        version: link:../redaction
+      '@aepkit/spool':
+        specifier: workspace:^
+        version: link:../spool
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../utils
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../tools/testkit
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
 
   packages/hub:
     dependencies:

@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import { hookKeyFile, hookProof, PROOF_HEADER } from '../../apps/collector/dist/hooks/proof.js';
+import { hookKeyFile, hookProof, PROOF_HEADER } from '../../packages/hook-client/dist/protocol.js';
 import { median, openBench, size } from './lib/bench.mjs';
 
 const ROUNDS = size(25, 1);

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 
 import { build } from 'esbuild';
 
-import { licences } from './bundle-hook.mjs';
+import { licences } from '../../../tools/scripts/licences.mjs';
 import { findOwnPackages, findPackage } from './workspace.mjs';
 
 const CLI = fileURLToPath(new URL('..', import.meta.url));
@@ -85,6 +85,6 @@ const { metafile } = await build({
   plugins: [ownAddresses],
   metafile: true,
 });
-await writeFile(new URL('licenses.txt', OUTPUT), licences(Object.keys(metafile.inputs)));
+await writeFile(new URL('licenses.txt', OUTPUT), licences(CLI, Object.keys(metafile.inputs)));
 // Without this file, Node would read the bundle as ES modules, like the rest of this package.
 await writeFile(new URL('package.json', OUTPUT), JSON.stringify({ type: 'commonjs' }));

@@ -8,12 +8,13 @@ import { dirname, join, resolve } from 'node:path';
 import { formatCount, formatDuration } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
 import { type HookStatus, lostCalls } from '@aepkit/agents/hooks';
-import { readCommandSettings } from '@aepkit/collector/command-settings';
 import { historyFile } from '@aepkit/collector/data-folder';
 import { checkNotifySettings } from '@aepkit/collector/notify-settings';
 import { findCollector } from '@aepkit/collector/running';
 import { collectorSettings, type CollectorValues, loadSettings } from '@aepkit/config';
 import { dataFolder, hookFolder } from '@aepkit/config/folders';
+import { isListening } from '@aepkit/hook-client';
+import { readCommandSettings } from '@aepkit/hook-client/protocol';
 
 import { bothStatuses } from './commands/hooks.js';
 import { findSpools, statsOf } from './commands/spool.js';
@@ -30,7 +31,6 @@ import {
   VERSION,
 } from './installation.js';
 import { serviceStatus } from './service/service.js';
-import { isListening } from './start-collector.js';
 
 /** Result of a check of `aep doctor`. */
 export interface Finding {

@@ -4,9 +4,9 @@
 import { once } from 'node:events';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import type { HttpEmitError } from '@aepkit/binding-http/client';
 import { ownerTokenFile } from '@aepkit/collector/data-folder';
-import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { isLoopback } from '@aepkit/spool/place';
 import { defined, ignoreErrors, isObject, ownString } from '@aepkit/utils';
 import { errorCode, readPrivateFile } from '@aepkit/utils/files';

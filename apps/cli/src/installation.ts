@@ -18,7 +18,7 @@ export const VERSION: string = (load('../package.json') as { version: string }).
  * The hook command, bundled into one file with its libraries. For `installHooks` and
  * `runCollector`.
  */
-export const HOOK_PROGRAM: string = fileURLToPath(new URL('./run-hook.js', import.meta.url));
+export const HOOK_PROGRAM: string = load.resolve('@aepkit/hook-client/run-hook');
 
 /** File that runs `aep`. */
 export const MAIN_PROGRAM: string = fileURLToPath(new URL('../bin/aep.js', import.meta.url));

@@ -4,8 +4,8 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { hookKeyFile, hookProof, PROOF_HEADER } from '@aepkit/collector/hook-proof';
-import { createOwnerToken, writeOwnerToken } from '@aepkit/endpoint/owner-token';
+import { createOwnerToken, writeOwnerToken } from '@aepkit/access/owner-token';
+import { hookKeyFile, hookProof, PROOF_HEADER } from '@aepkit/hook-client/protocol';
 import { type Exit, type Launched, launchNode } from '@aepkit/testkit';
 
 export const bin = fileURLToPath(new URL('../bin/aep.js', import.meta.url));

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import { consoleFolder } from '@aepkit/console';
-import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { chromium } from 'playwright-core';
 
 import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
+import { ownerTokenFile, readOwnerToken } from '@aepkit/access/owner-token';
 import { SILENT_LOG } from '@aepkit/endpoint';
-import { ownerTokenFile, readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { createId } from '@aepkit/envelope';
 import { gate } from '@aepkit/taxonomy';
 import { buildWire, launchNode } from '@aepkit/testkit';

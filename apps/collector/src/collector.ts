@@ -1,6 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import { HookError, nodePath, writeHookFolder } from '@aepkit/agents/hooks';
 import {
   collectorSettings,
@@ -21,7 +22,6 @@ import {
   SILENT_LOG,
   startEndpoint,
 } from '@aepkit/endpoint';
-import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { createId, type Position, positionOf } from '@aepkit/envelope';
 import {
   type History,

@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
+import { localUrl, type OwnerToken } from '@aepkit/access/owner-token';
 import { consoleFolder } from '@aepkit/console';
 import { type Plugin, RouteError } from '@aepkit/endpoint';
-import { localUrl, type OwnerToken } from '@aepkit/endpoint/owner-token';
 import type { Context } from 'hono';
 import { getMimeType } from 'hono/utils/mime';
 

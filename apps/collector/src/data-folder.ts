@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 
-export { ownerTokenFile } from '@aepkit/endpoint/owner-token';
+export { ownerTokenFile } from '@aepkit/access/owner-token';
 
 /** Returns the file with the public keys of browsers in a data folder. */
 export function browserKeyFile(folder: string): string {

@@ -3,20 +3,23 @@
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 
+import type { HookAdapter } from '@aepkit/adapter-kit';
 import { AGENTS } from '@aepkit/agents';
 import { countLostCalls } from '@aepkit/agents/hooks';
 import type { CollectorValues } from '@aepkit/config';
 import { hookFolder } from '@aepkit/config/folders';
-import type { HookAdapter } from '@aepkit/emitter/hooks';
 import { RouteError } from '@aepkit/endpoint';
+import {
+  type CommandSettings,
+  PROOF_HEADER,
+  writeCommandSettings,
+} from '@aepkit/hook-client/protocol';
 
 import type { ApiPlugin } from './api/api.js';
 import { agentsRoute, transcriptRoutes } from './api/setup-routes.js';
 import { createApprovals } from './hooks/approvals.js';
-import { type CommandSettings, writeCommandSettings } from './hooks/command-settings.js';
 import { createHookIngest } from './hooks/ingest.js';
 import { LargeCalls } from './hooks/large-calls.js';
-import { PROOF_HEADER } from './hooks/proof.js';
 import { createHookKeys, hookRoute } from './hooks/route.js';
 import { approvalTimes, captureOf, captureVariables } from './hooks/settings.js';
 import { hookFolders, openHookSocket } from './hooks/socket.js';

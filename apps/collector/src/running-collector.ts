@@ -4,8 +4,8 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { type OwnerToken, readOwnerToken } from '@aepkit/access/owner-token';
 import { hookFolder } from '@aepkit/config/folders';
-import { type OwnerToken, readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 import { bearer, responseObject } from '@aepkit/utils/http';

@@ -1,5 +1,5 @@
+import type { HookAdapter } from '@aepkit/adapter-kit';
 import { AGENTS } from '@aepkit/agents';
-import type { HookAdapter } from '@aepkit/emitter/hooks';
 import type { AepEvent } from '@aepkit/envelope';
 import { StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { readRecording, tempDir } from '@aepkit/testkit';

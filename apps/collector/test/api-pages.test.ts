@@ -1,4 +1,4 @@
-import { readOwnerToken } from '@aepkit/endpoint/owner-token';
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import type { SessionSummary } from '@aepkit/history';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';

@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 
-import { readOwnerToken } from '@aepkit/endpoint/owner-token';
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 

@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 
+import { captureOptions, type CaptureSettings } from '@aepkit/hook-client/protocol';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
-import { captureOptions, type CaptureSettings } from '../src/hooks/capture-options.js';
 import { startCollector } from '../src/index.js';
 
 const PLAIN: CaptureSettings = {

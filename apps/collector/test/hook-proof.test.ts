@@ -1,11 +1,11 @@
 import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-import { readOwnerToken } from '@aepkit/endpoint/owner-token';
+import { readOwnerToken } from '@aepkit/access/owner-token';
+import { hookKeyFile, hookProof, isSameProof, PROOF_HEADER } from '@aepkit/hook-client/protocol';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
-import { hookKeyFile, hookProof, isSameProof, PROOF_HEADER } from '../src/hooks/proof.js';
 import { createHookKeys } from '../src/hooks/route.js';
 import { startCollector } from '../src/index.js';
 

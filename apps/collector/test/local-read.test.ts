@@ -1,5 +1,5 @@
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import { connectSocket } from '@aepkit/binding-ws/client';
-import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 

@@ -1,6 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import {
   changeSettings,
   collectorSettings,
@@ -8,7 +9,6 @@ import {
   resolveSettings,
   type SettingChanges,
 } from '@aepkit/config';
-import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { backgroundTimers } from '@aepkit/utils';
 import { replaceFile } from '@aepkit/utils/files';

@@ -1,7 +1,7 @@
 import { mkdir, readdir, rmdir, stat } from 'node:fs/promises';
 
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import { connectSocket } from '@aepkit/binding-ws/client';
-import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 

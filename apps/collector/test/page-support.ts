@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 
-import { readOwnerToken } from '@aepkit/endpoint/owner-token';
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { vi } from 'vitest';

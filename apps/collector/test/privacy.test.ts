@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { readOwnerToken } from '@aepkit/endpoint/owner-token';
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import type { AepEvent } from '@aepkit/envelope';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-import { readOwnerToken } from '@aepkit/endpoint/owner-token';
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 

@@ -1,6 +1,6 @@
 import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 
-import { readOwnerToken } from '@aepkit/endpoint/owner-token';
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import { type TempDir, tempDir } from '@aepkit/testkit';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 

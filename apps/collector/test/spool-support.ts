@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 import { adapter as claudeCode } from '@aepkit/adapter-claude-code';
-import type { HookRecord } from '@aepkit/emitter/hooks';
+import type { HookRecord } from '@aepkit/adapter-kit';
 import type { AepEvent } from '@aepkit/envelope';
 import { openSpool, type Spool } from '@aepkit/spool';
 

@@ -11,9 +11,9 @@ import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import { findTranscripts } from '@aepkit/agents/transcripts';
 import type { ImportProgress } from '@aepkit/console/schemas';
-import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { CAPTURES } from '@aepkit/envelope';
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { tempDir } from '@aepkit/testkit';

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 
 import { adapter } from '@aepkit/adapter-claude-code';
 import { transcript } from '@aepkit/adapter-claude-code/transcript';
+import type { TranscriptStep } from '@aepkit/adapter-kit';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
-import type { TranscriptStep } from '@aepkit/emitter/hooks';
 import { expect, it, vi } from 'vitest';
 
 import { CODEX, GEMINI, recordingsOf, withMachine } from './transcript-support.js';

@@ -1,7 +1,7 @@
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
-import { readOwnerToken } from '@aepkit/endpoint/owner-token';
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 

@@ -3,9 +3,9 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import type { CollectorValues } from '@aepkit/config';
 import { SILENT_LOG } from '@aepkit/endpoint';
-import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import type { WireEvent } from '@aepkit/envelope';
 import { openHistory } from '@aepkit/history';
 import { gate } from '@aepkit/taxonomy';

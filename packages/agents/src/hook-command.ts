@@ -3,8 +3,8 @@
 import { homedir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 
+import type { InstalledHook } from '@aepkit/adapter-kit';
 import { hookFolder } from '@aepkit/config/folders';
-import type { InstalledHook } from '@aepkit/emitter/hooks';
 
 import { HookError } from './errors.js';
 import { nodePath, PROGRAM_NAME } from './hook-folder.js';

@@ -1,7 +1,7 @@
 // Finds, adds and removes our hooks in settings of this form: { hooks: { EVENT: [{ matcher, hooks:
 // [{ command, timeout }] }] } }. `group` is an index in the outer list, and `handler` in the inner
 // one. Callers put the path of the file before each error message.
-import type { HookSettings, InstalledHook } from '@aepkit/emitter/hooks';
+import type { HookSettings, InstalledHook } from '@aepkit/adapter-kit';
 import { elementsOf, isObject } from '@aepkit/utils';
 import { findNodeAtLocation, getNodeValue, type JSONPath, type Node } from 'jsonc-parser';
 

@@ -1,7 +1,7 @@
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { delimiter, isAbsolute, join } from 'node:path';
 
-import type { AgentPlace, HookSettings, HookSituation, InstalledHook } from '@aepkit/emitter/hooks';
+import type { AgentPlace, HookSettings, HookSituation, InstalledHook } from '@aepkit/adapter-kit';
 import { ignoreErrors, own } from '@aepkit/utils';
 import { parse } from 'smol-toml';
 

@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 
+import type { InstalledHook } from '@aepkit/adapter-kit';
 import { hookFolder } from '@aepkit/config/folders';
-import type { InstalledHook } from '@aepkit/emitter/hooks';
 
 import { HookError } from './errors.js';
 import {

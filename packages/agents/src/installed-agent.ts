@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { delimiter, dirname, isAbsolute, join, relative } from 'node:path';
 import { promisify } from 'node:util';
 
-import type { HookSettings } from '@aepkit/emitter/hooks';
+import type { HookSettings } from '@aepkit/adapter-kit';
 
 const XDG_FOLDERS = { XDG_CONFIG_HOME: '.config/', XDG_DATA_HOME: '.local/share/' };
 

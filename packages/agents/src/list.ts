@@ -3,7 +3,7 @@ import type {
   Coverage,
   HookSettings,
   TranscriptFormat,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
 
 import { HookError } from './errors.js';
 

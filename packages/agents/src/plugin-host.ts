@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 
-import { type PluginHost, SessionCalls } from '@aepkit/emitter/hooks';
+import { type PluginHost, SessionCalls } from '@aepkit/adapter-kit';
 import { addListener, systemTimers, within } from '@aepkit/utils';
 
 /**

@@ -1,7 +1,7 @@
 import { lstat, readdir, readFile, realpath } from 'node:fs/promises';
 import { basename, dirname, join, parse, relative, sep } from 'node:path';
 
-import type { SubagentFiles, TranscriptFormat } from '@aepkit/emitter/hooks';
+import type { SubagentFiles, TranscriptFormat } from '@aepkit/adapter-kit';
 import { errorCode } from '@aepkit/utils/files';
 
 import { agentFolder, inHome } from './installed-agent.js';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 
-import { callKey } from '@aepkit/emitter/hooks';
+import { callKey } from '@aepkit/adapter-kit';
 import type { AepEvent, Capture } from '@aepkit/envelope';
 import {
   copyTranscripts,

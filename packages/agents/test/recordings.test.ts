@@ -1,5 +1,5 @@
 import { activityOf, type Change } from '@aepkit/activity';
-import { AdapterError } from '@aepkit/emitter/hooks';
+import { AdapterError } from '@aepkit/adapter-kit';
 import { type AepEvent, CAPTURES } from '@aepkit/envelope';
 import { StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { expect, it } from 'vitest';

@@ -1,9 +1,9 @@
 // Checks and copies the values that a program passes to the emitter.
 import { isJsonContainer, type JsonObject, type JsonValue } from '@aepkit/envelope';
+import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
 import { formatPath, ignoreErrors, isObject } from '@aepkit/utils';
 
 import { EmitterError, type EmitterErrorCode } from './errors.js';
-import { MAX_IDENTIFIER_LENGTH } from './members.js';
 
 /** Maximum length of a subject, in UTF-16 code units. */
 export const MAX_SUBJECT_LENGTH = 256;

@@ -8,12 +8,12 @@ import {
   type Rejection,
 } from '@aepkit/control';
 import type { AepEvent } from '@aepkit/envelope';
+import type { RequestMemory } from '@aepkit/taxonomy/producer';
 import { defined } from '@aepkit/utils';
 
 import { copyArgument } from './check-input.js';
 import type { AnyEmission } from './draft.js';
 import type { CheckedAnswer, CommandDecision, CommandHandler, CommandSession } from './emission.js';
-import type { RequestMemory } from './epoch-store.js';
 import { EmitterError } from './errors.js';
 import type { EmitterSettings } from './options.js';
 import type { Sender } from './sender.js';

@@ -14,9 +14,9 @@ import {
   type JsonObject,
 } from '@aepkit/envelope';
 import { typeEntry } from '@aepkit/taxonomy';
+import { categoryOf } from '@aepkit/taxonomy/producer';
 import { memberPath } from '@aepkit/utils';
 
-import { categoryOf } from './ceilings.js';
 import { copyArgument, identifier, snapshot, subjectIdentifier } from './check-input.js';
 import type { SessionEnd } from './emission.js';
 import { EmitterError } from './errors.js';

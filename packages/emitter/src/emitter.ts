@@ -1,11 +1,12 @@
 import type { Inbox } from '@aepkit/control';
 import { type AepEvent, createId, epochOf } from '@aepkit/envelope';
+import type { AgentType } from '@aepkit/taxonomy/producer';
 import { BoundedMap, checkDuration } from '@aepkit/utils';
 
 import { identifier } from './check-input.js';
 import { commandInbox } from './commands.js';
 import { createDraft, extensionsOf } from './draft.js';
-import type { AgentEmissionArguments, AgentType, Session, SessionAttributes } from './emission.js';
+import type { AgentEmissionArguments, Session, SessionAttributes } from './emission.js';
 import type { SessionMemory } from './epoch-store.js';
 import { EmitterError } from './errors.js';
 import { EventMaker } from './event-maker.js';

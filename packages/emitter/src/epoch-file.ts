@@ -7,10 +7,11 @@ import { mkdtemp, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
 import { digest } from '@aepkit/envelope';
+import type { RequestMemory } from '@aepkit/taxonomy/producer';
 import { checkLimit, defined, ignoreErrors, own, ownString } from '@aepkit/utils';
 import { errorCode, makeFolder, orMissing, replaceFile, syncFolder } from '@aepkit/utils/files';
 
-import type { EpochStore, RequestMemory, SessionMemory, SessionNote } from './epoch-store.js';
+import type { EpochStore, SessionMemory, SessionNote } from './epoch-store.js';
 import { EpochStoreError } from './errors.js';
 
 export { EpochStoreError, type EpochStoreErrorCode } from './errors.js';

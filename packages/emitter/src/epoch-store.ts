@@ -1,24 +1,8 @@
 // An epoch is a number that grows each time a session is opened, so that `seq` can start at 0
 // again.
-import type { Choice, FieldSpec } from '@aepkit/taxonomy';
+import type { RequestMemory } from '@aepkit/taxonomy/producer';
 
 import { EmitterError } from './errors.js';
-
-/**
- * An open `attention.requested`, remembered to check its answers. A store gets it without content,
- * so after a restart each option has its id as its label.
- */
-export interface RequestMemory {
-  readonly id: string;
-  readonly kind: string;
-  /** Subject of the request, usually a tool. */
-  readonly subject?: string;
-  readonly run?: string;
-  /** Options of the request. */
-  readonly options?: readonly Choice[];
-  /** Fields of a form, at the level `metadata`. */
-  readonly fields?: readonly FieldSpec[];
-}
 
 /** State of a session that must survive a restart (AEP-0001 §7.2, AEP-0002 §2.5 and §7.2). */
 export interface SessionMemory {

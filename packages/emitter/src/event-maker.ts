@@ -15,8 +15,8 @@ import {
   type PayloadIssue,
   validatePayload,
 } from '@aepkit/taxonomy';
+import { ceilingOf, lowerLevel } from '@aepkit/taxonomy/producer';
 
-import { ceilingOf, lowerLevel } from './ceilings.js';
 import { type Draft, DROPS_ATTRIBUTE } from './draft.js';
 import { EmitterError } from './errors.js';
 import type { EmitterSettings } from './options.js';

@@ -4,8 +4,8 @@ export { EmitterError, TransportError } from './errors.js';
 export { emitFromModel } from './session.js';
 export { memoryTransport } from './transport.js';
 
+export type { AgentType, SessionType, VendorType } from '@aepkit/taxonomy/producer';
 export type {
-  AgentType,
   CheckedAnswer,
   CommandDecision,
   CommandHandler,
@@ -16,11 +16,10 @@ export type {
   Session,
   SessionAttributes,
   SessionEnd,
-  SessionType,
-  VendorType,
 } from './emission.js';
-export type { CeilingOptions } from './ceilings.js';
-export type { EpochStore, RequestMemory, SessionMemory, SessionNote } from './epoch-store.js';
+export type { CeilingOptions } from '@aepkit/taxonomy/producer';
+export type { RequestMemory } from '@aepkit/taxonomy/producer';
+export type { EpochStore, SessionMemory, SessionNote } from './epoch-store.js';
 export type { Emitter, SessionOptions } from './emitter.js';
 export type { EmitterStats, FlushOptions, FlushOutcome } from './sender.js';
 export type { EmitterErrorCode, TransportErrorInfo } from './errors.js';

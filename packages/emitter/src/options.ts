@@ -1,9 +1,9 @@
 import { CATEGORIES, sourceUri } from '@aepkit/envelope';
 import { createRedactor } from '@aepkit/redaction';
 import type { Redactor } from '@aepkit/taxonomy';
+import { type CeilingOptions, type Ceilings, resolveCeilings } from '@aepkit/taxonomy/producer';
 import { checkInteger, defined, ignoreErrors, MAX_TIMER_MS, resolveLimits } from '@aepkit/utils';
 
-import { type CeilingOptions, type Ceilings, resolveCeilings } from './ceilings.js';
 import { identifier } from './check-input.js';
 import type { CommandHandler } from './emission.js';
 import { clockEpochs, type EpochStore } from './epoch-store.js';

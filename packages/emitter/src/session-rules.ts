@@ -1,9 +1,4 @@
 import { isAck } from '@aepkit/envelope';
-import { BoundedMap, own, ownString } from '@aepkit/utils';
-
-import type { Draft } from './draft.js';
-import type { SessionMemory } from './epoch-store.js';
-import { EmitterError } from './errors.js';
 import {
   type EventInfo,
   isFinal,
@@ -12,7 +7,12 @@ import {
   requestSize,
   RUN_ENDS,
   SessionState,
-} from './session-state.js';
+} from '@aepkit/taxonomy/producer';
+import { BoundedMap, own, ownString } from '@aepkit/utils';
+
+import type { Draft } from './draft.js';
+import type { SessionMemory } from './epoch-store.js';
+import { EmitterError } from './errors.js';
 
 /**
  * A session remembers at most this many of each: runs, tool calls, closed requests, acks and keys

@@ -1,26 +1,28 @@
 import type { AckDraft } from '@aepkit/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { StreamValidator } from '@aepkit/taxonomy';
+import {
+  type EventInfo,
+  type OpenCall,
+  REQUEST_ENDS,
+  type RequestMemory,
+  requestOf,
+  RUN_ENDS,
+  UNFINISHED,
+  unfinishedCall,
+  type VendorType,
+} from '@aepkit/taxonomy/producer';
 import { defined } from '@aepkit/utils';
 
 import { snapshot } from './check-input.js';
 import { type AnyEmission, createDraft, type Draft } from './draft.js';
-import type { Session, SessionAttributes, VendorType } from './emission.js';
-import type { RequestMemory, SessionNote } from './epoch-store.js';
+import type { Session, SessionAttributes } from './emission.js';
+import type { SessionNote } from './epoch-store.js';
 import { EmitterError } from './errors.js';
 import { EventMaker } from './event-maker.js';
 import type { EmitterSettings } from './options.js';
 import type { Sender } from './sender.js';
 import type { SessionRules } from './session-rules.js';
-import {
-  type EventInfo,
-  type OpenCall,
-  REQUEST_ENDS,
-  requestOf,
-  RUN_ENDS,
-  UNFINISHED,
-  unfinishedCall,
-} from './session-state.js';
 
 /** The parts of an emitter that a session needs. */
 interface SessionHost {

@@ -1,3 +1,4 @@
+import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
 import { describe, expect, it } from 'vitest';
 
 import {
@@ -6,7 +7,6 @@ import {
   MAX_SUBJECT_WORDS,
   subjectIdentifier,
 } from '../src/check-input.js';
-import { MAX_IDENTIFIER_LENGTH } from '../src/members.js';
 import { collect, emitAny, rejection, thrownCode } from './support.js';
 
 describe('an identifier', () => {

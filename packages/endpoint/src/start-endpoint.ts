@@ -1,6 +1,12 @@
 import type { IncomingMessage } from 'node:http';
 
 import { type Access, isLocal, requestInfo } from '@aepkit/access';
+import {
+  createOwnerToken,
+  localUrl,
+  removeOwnerToken,
+  writeOwnerToken,
+} from '@aepkit/access/owner-token';
 import { httpBinding, type HttpBindingOptions } from '@aepkit/binding-http/server';
 import type { SavedPosition } from '@aepkit/binding-sse/client';
 import { sseBinding } from '@aepkit/binding-sse/server';
@@ -15,7 +21,6 @@ import { type ErrorReader, json } from './http-statuses.js';
 import { Watermarks, type WatermarkValues } from './limits.js';
 import { listen, type Listening, loadTls } from './listen.js';
 import { type EndpointLog, SILENT_LOG } from './log.js';
-import { createOwnerToken, localUrl, removeOwnerToken, writeOwnerToken } from './owner-token.js';
 import { endpointRoutes, type Route, SOCKET_PATH } from './routes.js';
 import { createUpkeep } from './upkeep.js';
 import { OwnChain } from './upstream/chain.js';

@@ -1,7 +1,6 @@
 // Runs in a project that has only this package installed: see tools/packaging/README.md.
-export const expected = ['{"text":"hello"}', 'nothing'];
+export const expected = '{"text":"hello"}';
 
-export async function run({ logged }) {
-  const { readOwnerToken } = await import('@aepkit/endpoint/owner-token');
-  return [logged[0][0], (await readOwnerToken('./owner-token')) ?? 'nothing'];
+export function run({ logged }) {
+  return logged[0][0];
 }

@@ -1,10 +1,10 @@
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import { memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { type Plugin, startEndpoint } from '../src/index.js';
-import { readOwnerToken } from '../src/owner-token.js';
 
 /** A store and plug-ins that record their calls. */
 function journal() {

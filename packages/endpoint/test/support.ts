@@ -1,5 +1,6 @@
 import { on, once } from 'node:events';
 
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import { type EventLog, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildWire, tempDir, watchLog } from '@aepkit/testkit';
@@ -7,7 +8,6 @@ import { replaceFile } from '@aepkit/utils/files';
 import { onTestFinished } from 'vitest';
 
 import { type EndpointOptions, startEndpoint } from '../src/index.js';
-import { readOwnerToken } from '../src/owner-token.js';
 
 export const secret = (name: string): string => `${name}-secret-0123456789`;
 export const line = (name: string, scopes: string, limits = ''): string =>

@@ -13,12 +13,12 @@ import {
   uninstallHooks,
 } from '@aepkit/agents/hooks';
 import { hookFolder } from '@aepkit/config/folders';
+import { collectorLog, isListening } from '@aepkit/hook-client';
 import { Argument, Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf, positive } from '../command.js';
 import { endpointOf } from '../endpoint.js';
 import { HOOK_PROGRAM, hookSocket, userSettings, variable } from '../installation.js';
-import { collectorLog, isListening } from '../start-collector.js';
 import { escapeText, paint, print, say, sayOnce } from '../terminal.js';
 
 /** `aep hooks`. */
@@ -63,7 +63,7 @@ hooksCommand
   .addHelpText('after', '\nExample: aep hooks status claude-code')
   .action(status);
 
-/** Help of `aep hook`. The command itself starts in run-hook.ts. */
+/** Help of `aep hook`. The command itself is in `@aepkit/hook-client`. */
 export const hookCommand = new Command('hook')
   .description('Report one hook call from standard input. Agents run this command.')
   .addArgument(new Argument('<agent>', 'Agent that calls').choices([...AGENTS.keys()]))

@@ -2,13 +2,13 @@ import { hookStatus, installHooks } from '@aepkit/agents/hooks';
 import { findCollector, waitForCollector } from '@aepkit/collector/running';
 import { collectorSettings, loadSettings } from '@aepkit/config';
 import type { Transcripts } from '@aepkit/console/schemas';
+import { collectorLog, launchCollector } from '@aepkit/hook-client';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, pastTime } from '../command.js';
 import { fetchJson, findEndpoint } from '../endpoint.js';
 import { HOOK_PROGRAM, MAIN_PROGRAM, SETTINGS_FILE, USER_SOURCES } from '../installation.js';
 import { choose } from '../prompts.js';
-import { collectorLog, launchCollector } from '../start-collector.js';
 import { escapeText, print } from '../terminal.js';
 import { printConsoleAddress } from './console.js';
 import { foundAgents, paintedDiff } from './hooks.js';

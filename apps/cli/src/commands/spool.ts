@@ -4,13 +4,12 @@ import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 
 import { hookFolder, spoolFolder } from '@aepkit/config/folders';
+import { deliverSpool, hookTarget } from '@aepkit/hook-client';
 import { hasLines, openSpool, SpoolError, type SpoolStats } from '@aepkit/spool';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, URL_FLAG } from '../command.js';
 import { endpointOf, notReached } from '../endpoint.js';
-import { deliverSpool } from '../hook-record.js';
-import { hookTarget } from '../hook-target.js';
 import { userSettings } from '../installation.js';
 import { escapeText, print, say } from '../terminal.js';
 

@@ -5,9 +5,9 @@ import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { parseTokenFile, type TokenEntry, tokenLine } from '@aepkit/access';
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import { ownerTokenFile, tokenFile } from '@aepkit/collector/data-folder';
 import { collectorSettings, loadSettings } from '@aepkit/config';
-import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { ignoreErrors } from '@aepkit/utils';
 import { errorCode, makeFolder, readPrivateFile, replaceFile } from '@aepkit/utils/files';
 import { Command, Option } from '@commander-js/extra-typings';

@@ -8,11 +8,11 @@ import { promisify } from 'node:util';
 import { nodePath, removeFolders, writeHookFolder } from '@aepkit/agents/hooks';
 import { findCollector, stopCollector, waitForCollector } from '@aepkit/collector/running';
 import { hookFolder } from '@aepkit/config/folders';
+import { agentFolderVariables } from '@aepkit/hook-client';
 import { makeFolder, replaceFile } from '@aepkit/utils/files';
 
 import { CliError } from '../command.js';
 import { HOOK_PROGRAM, MAIN_PROGRAM } from '../installation.js';
-import { agentFolderVariables } from '../start-collector.js';
 import { type CommandLine, serviceManager } from './managers.js';
 
 /** State of the service that runs the collector at login. */

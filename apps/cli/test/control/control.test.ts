@@ -1,5 +1,5 @@
+import { readOwnerToken } from '@aepkit/access/owner-token';
 import { connectSocket, type SocketClient } from '@aepkit/binding-ws/client';
-import { readOwnerToken } from '@aepkit/endpoint/owner-token';
 import { buildWire, type Launched, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 

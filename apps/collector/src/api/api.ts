@@ -1,4 +1,5 @@
 import type { Principal, Scope } from '@aepkit/access';
+import { AdapterError } from '@aepkit/adapter-kit';
 import {
   anyObject,
   CALL,
@@ -12,7 +13,6 @@ import {
   TURN,
   USAGE,
 } from '@aepkit/console/schemas';
-import { AdapterError } from '@aepkit/emitter/hooks';
 import {
   type EndpointContext,
   json,

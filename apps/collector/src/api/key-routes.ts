@@ -1,7 +1,7 @@
 import { type Access, isLoopbackHost, type Principal, type Scope, SCOPES } from '@aepkit/access';
+import { localUrl } from '@aepkit/access/owner-token';
 import { anyObject, BROWSERS, number, object, string, stringOrNull } from '@aepkit/console/schemas';
 import { json, type Lifecycle, RouteError } from '@aepkit/endpoint';
-import { localUrl } from '@aepkit/endpoint/owner-token';
 import type { Context } from 'hono';
 
 import type { BrowserKey } from '../browser-keys.js';

@@ -1,6 +1,6 @@
 import type { Principal } from '@aepkit/access';
+import type { Decision, EventDraft, HookAdapter, HookRecord } from '@aepkit/adapter-kit';
 import { checkAnswer, DEFAULT_ACK_WINDOW_MS } from '@aepkit/control';
-import type { Decision, EventDraft, HookAdapter, HookRecord } from '@aepkit/emitter/hooks';
 import type { EndpointLog } from '@aepkit/endpoint';
 import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
 import type { Connection, Hub, PeerConnection, Sink } from '@aepkit/hub';

@@ -1,9 +1,9 @@
 import { parentPort } from 'node:worker_threads';
 
+import { AdapterError, own, parsePayload } from '@aepkit/adapter-kit';
 import { loadAgent } from '@aepkit/agents';
-import { AdapterError, own, parsePayload } from '@aepkit/emitter/hooks';
+import { captureOptions } from '@aepkit/hook-client/protocol';
 
-import { captureOptions } from './capture-options.js';
 import type { LargeCall, ThreadAnswer } from './large-calls.js';
 
 // The thread that reads large calls. An agent waits while the thread starts, so this file imports

@@ -1,9 +1,4 @@
-import {
-  AdapterError,
-  type HookAdapter,
-  type HookRecord,
-  mayBeSilent,
-} from '@aepkit/emitter/hooks';
+import { AdapterError, type HookAdapter, type HookRecord, mayBeSilent } from '@aepkit/adapter-kit';
 import { type AepEvent, EnvelopeError, type WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import { type Hub, HubError, type Ingress, type PeerConnection } from '@aepkit/hub';

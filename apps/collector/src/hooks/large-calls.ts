@@ -6,10 +6,9 @@ import {
   type AdapterErrorCode,
   type HookRecord,
   type ReadOptions,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
+import type { CaptureSettings } from '@aepkit/hook-client/protocol';
 import { serial } from '@aepkit/utils';
-
-import type { CaptureSettings } from './capture-options.js';
 
 /**
  * Calls above this size, in bytes, are read in a thread. For a call of 10 MB, computing digests and

@@ -3,16 +3,17 @@ import type { ServerResponse } from 'node:http';
 import { dirname } from 'node:path';
 
 import type { Principal } from '@aepkit/access';
-import { bodyReader } from '@aepkit/binding-http/server';
-import { AdapterError, type HookAdapter, parsePayload } from '@aepkit/emitter/hooks';
-import { json, RouteError, type RouteHandler } from '@aepkit/endpoint';
 import {
   createOwnerToken,
   localUrl,
   removeOwnerToken,
   writeOwnerToken,
-} from '@aepkit/endpoint/owner-token';
+} from '@aepkit/access/owner-token';
+import { AdapterError, type HookAdapter, parsePayload } from '@aepkit/adapter-kit';
+import { bodyReader } from '@aepkit/binding-http/server';
+import { json, RouteError, type RouteHandler } from '@aepkit/endpoint';
 import { isCapture } from '@aepkit/envelope';
+import { hookKeyFile, hookProof, isSameProof } from '@aepkit/hook-client/protocol';
 import { ignoreErrors, own } from '@aepkit/utils';
 import { makeFolder } from '@aepkit/utils/files';
 import type { Context } from 'hono';
@@ -22,7 +23,6 @@ import type { LiveTokens } from '../transcripts/live-transcripts.js';
 import type { ApprovalResult, Approvals, PendingApproval } from './approvals.js';
 import type { HookIngest } from './ingest.js';
 import { LARGE_CALL_BYTES, type LargeCalls } from './large-calls.js';
-import { hookKeyFile, hookProof, isSameProof } from './proof.js';
 import { type HookSpools, parseLine } from './spools.js';
 
 /**

@@ -2,9 +2,8 @@ import { resolve } from 'node:path';
 
 import { collectorSettings, type CollectorValues } from '@aepkit/config';
 import { EndpointError, explained } from '@aepkit/endpoint';
+import { captureOptions } from '@aepkit/hook-client/protocol';
 import { errorCode } from '@aepkit/utils/files';
-
-import { captureOptions } from './capture-options.js';
 
 /**
  * Default and maximum of the setting `hold`: how long a permission prompt waits for an answer in

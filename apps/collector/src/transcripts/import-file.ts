@@ -1,19 +1,19 @@
 // A transcript is the file in which an agent stores a session. Its lines become steps: the hook
 // calls that would have reported the same.
 import {
+  AdapterError,
+  callKey,
+  type Ceilings,
+  type HookAdapter,
+  type TranscriptStep,
+} from '@aepkit/adapter-kit';
+import {
   cwdOf,
   type Transcript,
   TRANSCRIPT_FORMATS,
   transcriptLines,
 } from '@aepkit/agents/transcripts';
 import type { ImportProgress } from '@aepkit/console/schemas';
-import {
-  AdapterError,
-  callKey,
-  type Ceilings,
-  type HookAdapter,
-  type TranscriptStep,
-} from '@aepkit/emitter/hooks';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import type { Ingress } from '@aepkit/hub';

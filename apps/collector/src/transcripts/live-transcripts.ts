@@ -1,5 +1,6 @@
 // Reads the transcripts of sessions that are running, for what their hooks do not report.
 import { QUIET_AFTER_MS } from '@aepkit/activity';
+import type { HookRecord, TranscriptReader, TranscriptStep } from '@aepkit/adapter-kit';
 import {
   findSubagentTranscripts,
   followedTranscript,
@@ -8,7 +9,6 @@ import {
   TRANSCRIPT_FORMATS,
   transcriptAt,
 } from '@aepkit/agents/transcripts';
-import type { HookRecord, TranscriptReader, TranscriptStep } from '@aepkit/emitter/hooks';
 import type { EndpointLog } from '@aepkit/endpoint';
 import { type AepEvent, timeMs, type WireEvent } from '@aepkit/envelope';
 import { backgroundTimers, BoundedMap, delay, systemTimers } from '@aepkit/utils';

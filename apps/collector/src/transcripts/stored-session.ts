@@ -1,11 +1,11 @@
-import { isCallKey } from '@aepkit/emitter/hooks';
+import { isCallKey } from '@aepkit/adapter-kit';
 import { type AepEvent, timeMs } from '@aepkit/envelope';
 import type { History, StoredEvent } from '@aepkit/history';
 import { ownString } from '@aepkit/utils';
 
 /**
  * The first ten characters of an id are its time. Events from transcripts have zeros there: see
- * `callKey` in `@aepkit/emitter/hooks`.
+ * `callKey` in `@aepkit/adapter-kit`.
  */
 const IMPORTED = /^0{10}/;
 /** Longest time between a hook call and the line in the transcript that tells of the same. */

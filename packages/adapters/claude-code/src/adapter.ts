@@ -19,7 +19,7 @@ import {
   questionFields,
   questionReplies,
   schemaFields,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
 
 /** Name of the agent on every Event, and in its own Event types: `x.claude-code.…`. */
 export const AGENT = 'claude-code';

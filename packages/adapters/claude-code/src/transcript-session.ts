@@ -11,7 +11,7 @@ import {
   type TranscriptStep,
   transcriptStep,
   usageEvent,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 import { BoundedMap, isObject } from '@aepkit/utils';
 

@@ -7,7 +7,7 @@ import {
   type TranscriptFormat,
   type TranscriptReader,
   type TranscriptStep,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
 import { BoundedMap, ignoreErrors, isObject } from '@aepkit/utils';
 
 import { TranscriptSession } from './transcript-session.js';

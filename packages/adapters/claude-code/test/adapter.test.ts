@@ -1,4 +1,4 @@
-import type { HookAdapter } from '@aepkit/emitter/hooks';
+import type { HookAdapter } from '@aepkit/adapter-kit';
 import type { AepEvent } from '@aepkit/envelope';
 import { StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { describe, expect, it } from 'vitest';

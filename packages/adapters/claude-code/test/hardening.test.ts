@@ -1,4 +1,4 @@
-import { AdapterError } from '@aepkit/emitter/hooks';
+import { AdapterError } from '@aepkit/adapter-kit';
 import { parseEvent } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-import type { AdapterOptions, HookAdapter } from '@aepkit/emitter/hooks';
+import type { AdapterOptions, HookAdapter } from '@aepkit/adapter-kit';
 import type { AepEvent, JsonObject } from '@aepkit/envelope';
 
 import { adapter } from '../src/index.js';

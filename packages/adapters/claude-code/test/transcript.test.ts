@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-import { callKey } from '@aepkit/emitter/hooks';
+import { callKey } from '@aepkit/adapter-kit';
 import type { AepEvent, Capture } from '@aepkit/envelope';
 import { expect, it } from 'vitest';
 

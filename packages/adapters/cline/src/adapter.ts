@@ -6,7 +6,7 @@ import {
   defineAdapter,
   type HookSettings,
   ownString,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
 
 /** Name of the agent on every Event, and in its own Event types: `x.cline.…`. */
 export const AGENT = 'cline';

@@ -7,7 +7,7 @@ import {
   own,
   ownString,
   type SessionCalls,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
 
 /**
  * Returns what a person has typed. Undefined for results of tools, and for reminders that Cline

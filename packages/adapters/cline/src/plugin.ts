@@ -5,7 +5,7 @@ import {
   ownString,
   type PluginHost,
   type SessionCalls,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
 
 import { promptOf, readAnswer, readResults } from './messages.js';
 

@@ -1,4 +1,4 @@
-import { SessionCalls } from '@aepkit/emitter/hooks';
+import { SessionCalls } from '@aepkit/adapter-kit';
 import { readRecording, testHost } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 

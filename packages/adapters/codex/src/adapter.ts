@@ -11,7 +11,7 @@ import {
   own,
   permissionOutput,
   permissionRequest,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
 
 /** Name of the agent on every Event, and in its own Event types: `x.codex.…`. */
 export const AGENT = 'codex';

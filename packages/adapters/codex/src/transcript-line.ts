@@ -1,5 +1,5 @@
 // Reads tool calls and tokens from single lines of a Codex transcript.
-import { countOf, own, ownString } from '@aepkit/emitter/hooks';
+import { countOf, own, ownString } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { ignoreErrors } from '@aepkit/utils';
 

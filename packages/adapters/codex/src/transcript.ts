@@ -14,7 +14,7 @@ import {
   type TranscriptStep,
   transcriptStep,
   usageEvent,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors } from '@aepkit/utils';
 

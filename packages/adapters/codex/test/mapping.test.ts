@@ -1,4 +1,4 @@
-import type { HookAdapter } from '@aepkit/emitter/hooks';
+import type { HookAdapter } from '@aepkit/adapter-kit';
 import { type AepEvent, digest } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-import { callKey, type TranscriptStep } from '@aepkit/emitter/hooks';
+import { callKey, type TranscriptStep } from '@aepkit/adapter-kit';
 import type { AepEvent, Capture } from '@aepkit/envelope';
 import { expect, it } from 'vitest';
 

@@ -9,7 +9,7 @@ import {
   type HookEvent,
   type HookSettings,
   ownString,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
 
 /** Name of the agent on every Event, and in its own Event types: `x.copilot-cli.…`. */
 export const AGENT = 'copilot-cli';

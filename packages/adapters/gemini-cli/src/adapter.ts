@@ -10,7 +10,7 @@ import {
   isToken,
   own,
   permissionPrompt,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
 
 /** Name of the agent on every Event, and in its own Event types: `x.gemini-cli.…`. */
 export const AGENT = 'gemini-cli';

@@ -16,7 +16,7 @@ import {
   type TranscriptStep,
   transcriptStep,
   usageEvent,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap, ignoreErrors, isObject, utf8Length } from '@aepkit/utils';
 

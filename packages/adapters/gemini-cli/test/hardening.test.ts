@@ -1,4 +1,4 @@
-import { AdapterError, type AdapterOptions, type HookAdapter } from '@aepkit/emitter/hooks';
+import { AdapterError, type AdapterOptions, type HookAdapter } from '@aepkit/adapter-kit';
 import type { AepEvent } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-import type { AdapterOptions, HookAdapter } from '@aepkit/emitter/hooks';
+import type { AdapterOptions, HookAdapter } from '@aepkit/adapter-kit';
 import { type AepEvent, type JsonObject, type JsonValue, parseEvent } from '@aepkit/envelope';
 import { checkEmission, type Redactor, StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { expect } from 'vitest';

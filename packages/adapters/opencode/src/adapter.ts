@@ -12,7 +12,7 @@ import {
   ownString,
   permissionRequest,
   questionFields,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 
 /** Name of the agent on every Event, and in its own Event types: `x.opencode.…`. */

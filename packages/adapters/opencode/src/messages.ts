@@ -6,7 +6,7 @@ import {
   own,
   ownString,
   type SessionCalls,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 
 const REJECTED = /^(?:Error: )?The user (?:rejected permission|dismissed this question)/;

@@ -1,4 +1,4 @@
-import { countOf, own, ownString, type PluginHost, type SessionCalls } from '@aepkit/emitter/hooks';
+import { countOf, own, ownString, type PluginHost, type SessionCalls } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 

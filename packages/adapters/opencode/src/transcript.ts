@@ -7,7 +7,7 @@ import {
   type SessionHeader,
   sessionReader,
   type TranscriptFormat,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 
 import { AGENT } from './adapter.js';

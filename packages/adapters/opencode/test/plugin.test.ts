@@ -1,4 +1,4 @@
-import { type Decision, SessionCalls } from '@aepkit/emitter/hooks';
+import { type Decision, SessionCalls } from '@aepkit/adapter-kit';
 import type { JsonObject } from '@aepkit/envelope';
 import { readRecording, type RecordedLine, testHost } from '@aepkit/testkit';
 import { expect, it } from 'vitest';

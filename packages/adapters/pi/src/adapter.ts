@@ -4,7 +4,7 @@ import {
   type Coverage,
   defineAdapter,
   type HookSettings,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
 
 /** Name of the agent on every Event, and in its own Event types: `x.pi.…`. */
 export const AGENT = 'pi';

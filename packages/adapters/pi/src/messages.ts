@@ -6,7 +6,7 @@ import {
   own,
   ownString,
   type SessionCalls,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
 
 /**
  * Reports a complete message. Its timestamp serves as its id, because the plugin and the transcript

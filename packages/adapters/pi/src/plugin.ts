@@ -1,4 +1,4 @@
-import { own, ownString, type PluginHost, type SessionCalls } from '@aepkit/emitter/hooks';
+import { own, ownString, type PluginHost, type SessionCalls } from '@aepkit/adapter-kit';
 
 import { readMessage } from './messages.js';
 

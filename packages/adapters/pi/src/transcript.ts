@@ -6,7 +6,7 @@ import {
   sessionReader,
   timeOf,
   type TranscriptFormat,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 
 import { AGENT } from './adapter.js';

@@ -15,7 +15,7 @@ import {
   permissionOutput,
   permissionRequest,
   questionFields,
-} from '@aepkit/emitter/hooks';
+} from '@aepkit/adapter-kit';
 
 /** Name of the agent on every Event, and in its own Event types: `x.qwen-code.…`. */
 export const AGENT = 'qwen-code';

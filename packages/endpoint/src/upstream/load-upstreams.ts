@@ -1,10 +1,10 @@
 import { isLoopbackHost } from '@aepkit/access';
+import { ownerTokenFile, readOwnerToken } from '@aepkit/access/owner-token';
 import { collectorSettings, type EndpointValues, loadSettings } from '@aepkit/config';
 import { settingsFile } from '@aepkit/config/folders';
 
 import { readTokenFile } from '../endpoint-access.js';
 import { EndpointError } from '../errors.js';
-import { ownerTokenFile, readOwnerToken } from '../owner-token.js';
 
 /** An endpoint to read from. */
 export interface Upstream {

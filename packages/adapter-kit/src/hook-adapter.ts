@@ -1,0 +1,160 @@
+import type { AepEvent, Capture, JsonObject, Position, WireEvent } from '@aepkit/envelope';
+import type { Redactor } from '@aepkit/taxonomy';
+import type { CeilingOptions, RequestMemory } from '@aepkit/taxonomy/producer';
+
+import type { HookEvent } from './hook-event.js';
+import type { HookRecord } from './hook-record.js';
+
+/**
+ * When an agent asks in its own terminal: while its hook waits for an answer, or after that. With
+ * `either`, the call does not say which.
+ */
+export type TerminalPrompt = 'meanwhile' | 'afterwards' | 'either';
+
+/** The answer to a question of an agent. */
+export interface Decision {
+  readonly behavior: 'allow' | 'deny';
+  /** Tells the agent why it was denied. */
+  readonly message?: string | undefined;
+  /** Answers to a form, by id of the field. */
+  readonly values?: JsonObject | undefined;
+}
+
+/** Options of every adapter. */
+export interface AdapterOptions extends CeilingOptions {
+  /** Host part of `source`. The same in every process that may continue a session. */
+  readonly host: string;
+  /** Redaction pipeline for `redacted`. Default: `createRedactor()` of `@aepkit/redaction`. */
+  readonly redactor?: Redactor | undefined;
+  /**
+   * Maximum size of the content of one Event in bytes of JSON. Longer strings are cut. Default
+   * 262,144.
+   */
+  readonly maxContentBytes?: number | undefined;
+  /**
+   * Maximum number of sessions in memory. The one that was quiet for longest is forgotten, and
+   * restored for its next call. Default 1000.
+   */
+  readonly maxSessions?: number | undefined;
+  /**
+   * If true, a call belongs to the run that it names, as in a transcript. If false, it belongs to
+   * the open run first, whatever it names. Default: as the agent's hooks do it.
+   */
+  readonly namedRuns?: boolean | undefined;
+  /** Returns milliseconds since 1970. Default `Date.now`. */
+  readonly now?: (() => number) | undefined;
+  /** Default: ULIDs. */
+  readonly createId?: (() => string) | undefined;
+}
+
+/** How a call is read. */
+export interface ReadOptions {
+  /**
+   * ULID of this call. The ids of its Events follow from the key, so a repeated call gives the same
+   * ids.
+   */
+  readonly key?: string | undefined;
+  /** Whether the agent waits for an answer, so that a command can answer its request (AEP-0008). */
+  readonly isWaiting?: boolean | undefined;
+  /**
+   * End of the agent's wait, in milliseconds since 1970. It becomes `expires_at` of the request,
+   * unless the {@link TerminalPrompt} is `meanwhile`.
+   */
+  readonly expiresAt?: number | undefined;
+  /** Highest capture level of this call, if it is lower than that of the adapter. */
+  readonly ceiling?: Capture | undefined;
+  /** Exceptions to `ceiling` for single categories. Ignored if `ceiling` is not set. */
+  readonly ceilings?: CeilingOptions['ceilings'];
+  /** When it happened, in milliseconds since 1970. Default: as the agent says, or now. */
+  readonly time?: number | undefined;
+  /** Events of this call, in place of those that the adapter maps its hook to. */
+  readonly events?: readonly HookEvent[] | undefined;
+}
+
+/** An Event of a session that does not come from a hook. */
+export interface EventDraft {
+  readonly type: string;
+  readonly subject?: string | undefined;
+  /** Default: the open run. */
+  readonly run?: string | undefined;
+  readonly cause?: string | undefined;
+  /** The whole payload. */
+  readonly data?: JsonObject | undefined;
+}
+
+/**
+ * Turns the hook calls of one agent into Events (AEP-0002 Annex A, AEP-0003 §9).
+ *
+ * The adapter knows the position of each session, and its open runs, calls and requests. This state
+ * follows from the Events that the adapter made, so {@link HookAdapter.restore} can continue a
+ * session after a restart.
+ */
+export interface HookAdapter {
+  readonly agent: string;
+  /**
+   * Types of the Events that {@link restore} needs. It also needs the last Event of the session, of
+   * any type.
+   */
+  readonly stateTypes: readonly string[];
+  /** Whether a session is in memory. If not, restore it before its next call. */
+  knows(session: string): boolean;
+  /**
+   * Restores a session from its Events of one source, in order of position: all, or those of
+   * {@link stateTypes} and then the last one. Events of other agents are skipped. Wait for the
+   * promise before the next call of the session. If `events` fails, it rejects and changes nothing.
+   *
+   * `deleted` is the highest position of Events that are not stored any more. The session continues
+   * after it.
+   */
+  restore(
+    session: string,
+    events: Iterable<AepEvent> | AsyncIterable<AepEvent>,
+    deleted?: Pick<Position, 'epoch' | 'seq'>,
+  ): Promise<void>;
+  /** Forgets a session, because its Events could not be stored. */
+  forget(session: string): void;
+  /**
+   * Reads a hook call at its capture level. The record can be stored and sent. Throws
+   * {@link AdapterError} `invalid-payload`, `invalid-key`.
+   */
+  read(payload: unknown, options?: ReadOptions): HookRecord;
+  /**
+   * Checks a record from a disk or a network, and lowers it to the levels of this adapter. Throws
+   * {@link AdapterError} `invalid-record`.
+   */
+  parse(record: unknown): HookRecord;
+  /**
+   * Makes the Events of a record, with their positions. A duplicate may give no Event. If it
+   * throws, the session is forgotten.
+   */
+  place(record: HookRecord): readonly WireEvent[];
+  /** Returns the Events of a hook call. It calls {@link read}, and then {@link place}. */
+  handle(payload: unknown, options?: ReadOptions): readonly WireEvent[];
+  /**
+   * Returns source and id of the first Event of a record. If a log has it, the call was stored
+   * before. Restore its session first. Undefined without a `key`.
+   */
+  identityOf(record: HookRecord): { readonly source: string; readonly id: string } | undefined;
+  /**
+   * Adds Events from the past of a session, which another adapter of this agent made. They get the
+   * source and the next positions of the session. A run that is open stays open.
+   */
+  append(session: string, events: readonly AepEvent[]): readonly WireEvent[];
+  /**
+   * Makes an Event at the next position of a session, such as an ack. Throws {@link AdapterError}
+   * `unknown-session`.
+   */
+  createEvent(session: string, draft: EventDraft): WireEvent;
+  /** Returns the open requests of a session. */
+  requests(session: string): readonly RequestMemory[];
+  /**
+   * Returns when the agent's terminal asks the question of a call; undefined if the hook cannot
+   * answer it. Throws {@link AdapterError} `invalid-payload`.
+   */
+  question(payload: unknown): TerminalPrompt | undefined;
+  /**
+   * Returns what the hook prints for the agent. Throws {@link AdapterError} `invalid-payload` if
+   * the decision does not answer the call.
+   */
+  reply(payload: unknown, decision: Decision): string;
+}

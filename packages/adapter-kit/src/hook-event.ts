@@ -1,0 +1,225 @@
+// The Events of a hook call before they have ids and positions. To lower an Event means to remove
+// content above its capture level.
+import {
+  type Capture,
+  digest,
+  type JsonObject,
+  type JsonValue,
+  type Severity,
+} from '@aepkit/envelope';
+import { gateData, lowerData, type Redactor } from '@aepkit/taxonomy';
+import {
+  type AgentType,
+  ceilingOf,
+  type Ceilings,
+  type SessionType,
+  type VendorType,
+} from '@aepkit/taxonomy/producer';
+import { defined, own } from '@aepkit/utils';
+
+import { answerMarks } from './forms.js';
+
+/** Payload of a {@link HookEvent}. Members that are undefined are left out. */
+export interface HookData {
+  readonly [name: string]: JsonValue | undefined | HookData | readonly HookData[];
+}
+
+/** The tool call that a hook is about. */
+export interface ToolCall {
+  readonly name: string;
+  /** Id of the call, if the agent gives one. Without it the call is found by name and input. */
+  readonly call?: string | undefined;
+  readonly input: JsonValue;
+}
+
+/** An Event as a mapping returns it: with its whole payload, whatever the capture level is. */
+export interface HookEvent {
+  /** Default: `x.{agent}.session.{hook}`. */
+  readonly type?: SessionType | AgentType | VendorType;
+  /** Default: name of `tool`. For an answer: subject of the request. */
+  readonly subject?: string | undefined;
+  readonly severity?: Severity | undefined;
+  readonly data?: HookData;
+  /**
+   * For a vendor type, which has no schema: whether `data` is stored only from the level `redacted`
+   * on. Default: it is metadata.
+   */
+  readonly isContent?: boolean;
+  /**
+   * The tool call that the Event is about. Events of type `tool.*` get `data.tool` from it, and
+   * `tool.requested` gets `data.args`.
+   */
+  readonly tool?: ToolCall;
+  /**
+   * Prompt of a request at the level `metadata`, so it must have no content. Default:
+   * `{agent} requests {kind}: {subject}`.
+   */
+  readonly prompt?: string;
+  /** Fields of the answered form. Default: those of the request. */
+  readonly fields?: readonly JsonObject[];
+  /**
+   * Marks this request as a reminder of a dialog that another hook reports, too. It is left out if
+   * a request of one of these kinds is open.
+   */
+  readonly unless?: readonly string[];
+  /** Whether the end of the run ends its tool calls, too. `run.cancelled` always does. */
+  readonly endsCalls?: boolean;
+  /** Whether the Event belongs to no run. */
+  readonly outsideRun?: boolean;
+}
+
+/**
+ * Ids of tool calls that have ended. Their open requests are dismissed, and calls that no hook has
+ * ended are marked as unfinished.
+ */
+export interface EndedCalls {
+  readonly endedCalls: readonly string[];
+}
+
+/** A {@link HookEvent} at its capture level, as JSON. */
+export interface RecordedEvent extends Omit<HookEvent, 'type' | 'data' | 'tool' | 'isContent'> {
+  readonly type: string;
+  readonly capture: Capture;
+  readonly data?: JsonObject;
+  /** The tool call: `input` is a digest. */
+  readonly tool?: { readonly name: string; readonly call?: string; readonly input?: string };
+  /**
+   * Short digests of the answers to a form. They identify a choice without revealing free text. See
+   * {@link answerMarks}.
+   */
+  readonly marks?: JsonObject;
+}
+
+/** The data of an Event, and its capture level. */
+export type Payload = Pick<RecordedEvent, 'capture' | 'data'>;
+
+/** The members of an Event that decide what remains of its data at a lower level. */
+export type LowerContext = {
+  readonly [Name in 'subject' | 'prompt' | 'fields']?: HookEvent[Name] | undefined;
+};
+
+/** Capture levels and redaction of an adapter. */
+export interface LowerOptions {
+  readonly agent: string;
+  readonly ceilings: Ceilings;
+  readonly redactor: Redactor;
+  readonly maxContentBytes: number;
+}
+
+/** Severity of Events that need attention. Others have none. */
+export const SEVERITIES: Readonly<Record<string, Severity>> = {
+  'attention.requested': 'notice',
+  'run.failed': 'error',
+  'tool.failed': 'warning',
+  'tool.denied': 'warning',
+};
+
+/** Members that the Events of one hook call share. */
+export interface CallMembers {
+  /** Members that every request gets. */
+  readonly request: JsonObject;
+  /** Id of the subagent that called the hook. */
+  readonly subagent: string | undefined;
+}
+
+/** Lowers an Event of a mapping to its capture level. */
+export function recordEvent(
+  event: HookEvent,
+  defaultType: string,
+  common: CallMembers,
+  options: LowerOptions,
+): RecordedEvent {
+  const { type = defaultType, tool, prompt, unless, endsCalls, outsideRun } = event;
+  const subject = event.subject ?? tool?.name;
+  const level = ceilingOf(options.ceilings, type);
+  const data = payloadOf(event, type, common);
+  // Keep only the metadata of the fields. `agent` can be empty, because `gateData` uses it only to
+  // make a prompt.
+  const fields =
+    event.fields === undefined
+      ? undefined
+      : (gateData('attention.requested', { fields: event.fields }, 'metadata', { agent: '' })
+          ?.fields as readonly JsonObject[]);
+  const isShown = level !== 'none';
+  return defined({
+    type,
+    subject,
+    severity: event.severity ?? SEVERITIES[type],
+    ...(event.isContent === true
+      ? loweredContent(data, level, options)
+      : lowered(type, data, level, { subject, prompt, fields }, options)),
+    // At `none` there is no digest and no id of a call. `tool` serves to find an earlier call, so
+    // `tool.requested`, which starts a call, has none.
+    tool:
+      tool === undefined || type === 'tool.requested'
+        ? undefined
+        : {
+            name: tool.name,
+            ...(isShown ? defined({ call: tool.call, input: digest(tool.input) }) : {}),
+          },
+    prompt: isShown ? prompt : undefined,
+    fields: isShown ? fields : undefined,
+    marks:
+      isShown && type === 'attention.answered' && fields === undefined
+        ? answerMarks(own(own(data, 'answer'), 'values'))
+        : undefined,
+    unless,
+    ...(endsCalls === true ? { endsCalls } : {}),
+    ...(outsideRun === true ? { outsideRun } : {}),
+  });
+}
+
+function payloadOf(
+  { data = {}, tool }: HookEvent,
+  type: string,
+  { request, subagent }: CallMembers,
+): JsonObject {
+  const given = withoutUndefined(data) as JsonObject;
+  if (type === 'attention.requested') return { ...given, ...request };
+  if (tool === undefined || !type.startsWith('tool.')) return given;
+  return defined({
+    tool: defined({ name: tool.name, call_id: tool.call }),
+    ...(type === 'tool.requested' ? { args: tool.input } : {}),
+    subagent: subagent,
+    ...given,
+  });
+}
+
+/** Returns a payload without content above `level`, and the capture level of the result. */
+export function lowered(
+  type: string,
+  data: JsonObject,
+  level: Capture,
+  context: LowerContext,
+  options: LowerOptions,
+): Payload {
+  const { agent, redactor, maxContentBytes: maxBytes } = options;
+  const { capture, data: shown } = lowerData(type, data, level, {
+    ...context,
+    fields: context.fields as never,
+    agent,
+    redactor,
+    maxBytes,
+  });
+  return defined({ capture, data: shown });
+}
+
+/** Like {@link lowered}, for a payload that is content as a whole. */
+export function loweredContent(
+  data: JsonObject,
+  capture: Capture,
+  { redactor }: LowerOptions,
+): Payload {
+  if (capture === 'redacted') return { capture, data: redactor.value(data) as JsonObject };
+  return capture === 'full' ? { capture, data } : { capture };
+}
+
+function withoutUndefined(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map(withoutUndefined);
+  return Object.fromEntries(
+    Object.entries(value).flatMap(([name, item]: [string, unknown]) =>
+      item === undefined ? [] : [[name, withoutUndefined(item)]],
+    ),
+  );
+}

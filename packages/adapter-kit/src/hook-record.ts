@@ -1,0 +1,251 @@
+// A record is a hook call in the form that the hook command sends to the collector, or stores in a
+// spool.
+import { type Capture, CAPTURES, type JsonObject, SEVERITIES } from '@aepkit/envelope';
+import { ceilingOf, type Ceilings, lowerCeilings, lowerLevel } from '@aepkit/taxonomy/producer';
+import { defined, own } from '@aepkit/utils';
+
+import { isCallKey } from './call-key.js';
+import { AdapterError } from './errors.js';
+import { MAX_FORM_ITEMS } from './forms.js';
+import { isRunId, type Members, membersOf } from './hook-call.js';
+import {
+  type LowerContext,
+  lowered,
+  loweredContent,
+  type LowerOptions,
+  type Payload,
+  type RecordedEvent,
+} from './hook-event.js';
+import { objects } from './read-json.js';
+import { fromVersion2 } from './record-2.js';
+
+/** Version of the records that this release writes. It reads version 2 as well. */
+export const RECORD_VERSION = 3;
+
+/** Maximum number of Events in a record. */
+const MAX_RECORD_EVENTS = 100;
+
+/** Maximum number of tool calls that one record ends. */
+export const MAX_CALLS = 1000;
+
+/**
+ * Latest time of a hook call, in milliseconds since 1970. An Event has four digits for the year.
+ */
+export const MAX_TIME_MS: number = Date.UTC(9999, 11, 31);
+
+/**
+ * One hook call at its capture level, as JSON. It has all that its Events need except the state of
+ * the session, so it can wait on the disk: positions, runs and causes are added later.
+ */
+export interface HookRecord extends Ceilings {
+  readonly v: typeof RECORD_VERSION;
+  readonly agent: string;
+  readonly hook: string;
+  readonly session: string;
+  /** When the hook was called, in milliseconds since 1970. */
+  readonly time: number;
+  /** ULID of this call, and id of its first Event. */
+  readonly key?: string;
+  /** The run that the agent names. */
+  readonly run?: string;
+  readonly events: readonly RecordedEvent[];
+  /** Ids of tool calls that have ended. */
+  readonly endedCalls?: readonly string[];
+}
+
+const RECORD_MEMBERS = [
+  'v',
+  'agent',
+  'hook',
+  'session',
+  'time',
+  'key',
+  'ceiling',
+  'ceilings',
+  'run',
+  'events',
+  'endedCalls',
+];
+const EVENT_MEMBERS = [
+  'type',
+  'subject',
+  'severity',
+  'capture',
+  'data',
+  'tool',
+  'prompt',
+  'fields',
+  'marks',
+  'unless',
+  'endsCalls',
+  'outsideRun',
+];
+
+/**
+ * Checks a record from a disk or a network, and lowers it to the capture levels in `options`.
+ * Throws {@link AdapterError} `invalid-record`.
+ */
+export function parseRecord(value: unknown, options: LowerOptions): HookRecord {
+  if (own(value, 'v') === 2) return parseRecord(fromVersion2(value as JsonObject), options);
+  const record = readerOf(value, '$', RECORD_MEMBERS);
+  if (record.count('v') !== RECORD_VERSION) return reject('$.v', `must be 2 or ${RECORD_VERSION}`);
+  if (record.required('agent') !== options.agent) {
+    return reject('$.agent', `must be ${options.agent}`);
+  }
+  const ceilings = lowerCeilings(options.ceilings, ceilingsOf(record));
+  const [key, run, time] = [
+    record.identifier('key'),
+    record.identifier('run'),
+    record.count('time') ?? Infinity,
+  ];
+  if (key !== undefined && !isCallKey(key)) return reject('$.key', 'must be a ULID');
+  if (run !== undefined && !isRunId(run)) return reject('$.run', 'must be the name of a run');
+  if (time > MAX_TIME_MS) return reject('$.time', 'must be milliseconds since 1970');
+  const events = record.value('events');
+  if (!Array.isArray(events) || events.length > MAX_RECORD_EVENTS) {
+    return reject('$.events', `must be a list of at most ${MAX_RECORD_EVENTS}`);
+  }
+  const calls = record.value('endedCalls');
+  return defined({
+    v: RECORD_VERSION,
+    agent: options.agent,
+    hook: record.required('hook'),
+    session: record.required('session'),
+    time,
+    key,
+    ...ceilings,
+    run,
+    events: events.map((event: unknown, index) =>
+      parseEvent(event, `$.events[${index}]`, { ...options, ceilings }),
+    ),
+    ...(Array.isArray(calls)
+      ? { endedCalls: calls.filter((id: unknown) => typeof id === 'string').slice(0, MAX_CALLS) }
+      : {}),
+  });
+}
+
+function ceilingsOf(record: Members): Ceilings {
+  const categories = record.object('ceilings') ?? {};
+  const levels = membersOf(categories, '$.ceilings', 'invalid-record');
+  return {
+    ceiling: levelOf(record, 'ceiling', '$'),
+    ceilings: Object.fromEntries(
+      Object.keys(categories).map((name) => [name, levelOf(levels, name, '$.ceilings')]),
+    ),
+  };
+}
+
+// Any type except `control.*`, because commands and acks do not come from hooks (AEP-0004). Of
+// `attention.*`, only these three.
+const TYPE = /^(?!control\.|attention\.(?!requested$|answered$|resolved$))[a-z0-9_.-]{1,256}$/;
+
+function parseEvent(value: unknown, path: string, options: LowerOptions): RecordedEvent {
+  const event = readerOf(value, path, EVENT_MEMBERS);
+  const type = event.required('type');
+  if (!TYPE.test(type)) return reject(`${path}.type`, 'must be a type that hooks can report');
+  const [subject, prompt] = [event.identifier('subject'), event.text('prompt')];
+  const [tool, unless, list] = [event.object('tool'), event.value('unless'), event.value('fields')];
+  const called =
+    tool === undefined ? undefined : readerOf(tool, `${path}.tool`, ['name', 'call', 'input']);
+  const fields = Array.isArray(list) ? objects(list, MAX_FORM_ITEMS) : undefined;
+  return defined({
+    type,
+    subject,
+    severity: SEVERITIES.find((severity) => severity === event.text('severity')),
+    ...shownData(
+      type,
+      event.object('data') ?? {},
+      levelOf(event, 'capture', path),
+      { subject, prompt, fields },
+      options,
+    ),
+    tool:
+      called &&
+      defined({
+        name: called.required('name'),
+        call: called.identifier('call'),
+        input: called.identifier('input'),
+      }),
+    prompt,
+    fields,
+    marks: event.object('marks'),
+    ...(Array.isArray(unless)
+      ? { unless: unless.filter((kind: unknown) => typeof kind === 'string') }
+      : {}),
+    ...(event.flag('endsCalls') ? { endsCalls: true } : {}),
+    ...(event.flag('outsideRun') ? { outsideRun: true } : {}),
+  });
+}
+
+const DIGEST = /^[0-9a-f]{32}$/;
+
+/**
+ * Returns the part of a payload that `options.ceilings` allow. Redacted content is redacted again,
+ * because `options.redactor` may know more secrets.
+ */
+function shownData(
+  type: string,
+  data: JsonObject,
+  capture: Capture,
+  context: LowerContext,
+  options: LowerOptions,
+): Payload {
+  const level = lowerLevel(capture, ceilingOf(options.ceilings, type));
+  if (level === 'none') return { capture: level };
+  if (level === capture && level !== 'redacted') return { capture, data };
+  // A vendor type has no schema that says which members are content. So above `metadata`, all of
+  // them count as content.
+  if (type.startsWith('x.')) return loweredContent(data, level, options);
+  const shown = lowered(type, data, level, context, options);
+  // Keep the original digests, because the content may have been cut since they were taken.
+  const digests = Object.entries(data).filter(
+    ([name, value]) => name.endsWith('_digest') && typeof value === 'string' && DIGEST.test(value),
+  );
+  return { ...shown, data: { ...shown.data, ...Object.fromEntries(digests) } };
+}
+
+function levelOf(members: Members, name: string, path: string): Capture {
+  return (
+    CAPTURES.find((level) => level === members.text(name)) ??
+    reject(`${path}.${name}`, `must be one of ${CAPTURES.join(', ')}`)
+  );
+}
+
+/**
+ * Returns a reader of an object that may have only these members. An unknown member could contain
+ * content, so it is rejected.
+ */
+function readerOf(value: unknown, path: string, names: readonly string[]): Members {
+  const members = membersOf(value, path, 'invalid-record');
+  if (Object.keys(value as object).some((name) => !names.includes(name))) {
+    return reject(path, 'has a member that records do not have');
+  }
+  return members;
+}
+
+function reject(path: string, message: string): never {
+  throw new AdapterError('invalid-record', path, message);
+}
+
+/**
+ * Returns whether a full spool may drop this hook call before others (AEP-0003 §8.4). That is so if
+ * all its Events are `info` or less, and none is about a session, a run or a request.
+ */
+export function isExpendable({ events, endedCalls }: HookRecord): boolean {
+  return (
+    endedCalls === undefined &&
+    events.every(
+      ({ type, severity = 'info' }) =>
+        (severity === 'info' || severity === 'debug') && !/^(?:session|run|attention)\./.test(type),
+    )
+  );
+}
+
+/**
+ * Returns whether a hook call may leave no Event although it was accepted, because another hook has
+ * reported the same.
+ */
+export function mayBeSilent({ events }: HookRecord): boolean {
+  // `unless` lists kinds of requests. If one of them is open, the Event is left out.
+  return events.length > 0 && events.every(({ unless }) => unless !== undefined);
+}

@@ -1,0 +1,205 @@
+import {
+  type AepEvent,
+  digest,
+  type Position,
+  sourceUri,
+  type WireEvent,
+  wireEvent,
+} from '@aepkit/envelope';
+import {
+  type EventInfo,
+  isFinal,
+  type OpenCall,
+  type OpenRequest,
+  RUN_ENDS,
+  SessionState,
+  startsUnit,
+} from '@aepkit/taxonomy/producer';
+import { defined } from '@aepkit/utils';
+
+import type { RecordedEvent } from './hook-event.js';
+
+/** Maximum number of open calls and ended runs that are remembered for each session. */
+const MAX_REMEMBERED = 1000;
+
+/**
+ * Two equal `session.started` within this time, in milliseconds, are duplicates. Only the time can
+ * tell: a start has no id, and a killed agent starts the session again without having ended it.
+ */
+const SAME_START_MS = 5000;
+
+/** Attributes of an Event besides its payload. */
+type Placement = Pick<EventInfo, 'run' | 'cause'> & { readonly id: string; readonly time: number };
+
+/**
+ * One session of an agent with hooks. Numbers its Events, and finds the run or call that a hook is
+ * about.
+ */
+export class HookSession extends SessionState {
+  /** A session keeps its first source, even if the host has another name now (AEP-0001 §5.2). */
+  source: string;
+  /** Whether the session has continued after its `session.ended`, and has not ended again. */
+  resumed = false;
+  /** The run that was started last, until it ends. `event` is the id of its `run.started`. */
+  run: { readonly id: string; readonly event: string; readonly time: number } | undefined;
+  /**
+   * Time of the last answer to a permission prompt, in milliseconds since 1970. NaN if it is
+   * unknown.
+   */
+  permissionAnsweredAt: number = Number.NaN;
+  readonly #names: Readonly<Record<'host' | 'agent' | 'session', string>>;
+  /** The last `session.started`, until a run or the session ends. */
+  #start: { readonly time: number; readonly digest: string } | undefined;
+  #epoch = 0;
+  #nextSeq = 0;
+
+  /**
+   * @param deleted highest position of the Events that were deleted. The session continues after it
+   */
+  constructor(
+    agent: string,
+    host: string,
+    session: string,
+    deleted?: Pick<Position, 'epoch' | 'seq'>,
+  ) {
+    super(MAX_REMEMBERED);
+    this.#names = { host, agent, session };
+    this.source = sourceUri(this.#names);
+    if (deleted !== undefined) [this.#epoch, this.#nextSeq] = [deleted.epoch, deleted.seq + 1];
+  }
+
+  /**
+   * Updates the state with the next Event of the session, a stored or a new one. The last stored
+   * Event may come twice: a restore reads it again for its `seq`.
+   */
+  restore(event: AepEvent): void {
+    const { type, id, run, seq } = event;
+    if (seq === undefined) return;
+    const time = Date.parse(event.time);
+    this.source = event.source;
+    this.#epoch = event.epoch ?? 0;
+    this.#nextSeq = seq + 1;
+    this.apply(event);
+    if (startsUnit(event) || type === 'session.started' || type === 'attention.requested') {
+      this.resumed = this.ended;
+    }
+    // This includes `x.{agent}.session.ended`, the end of a resumed session.
+    if (type.endsWith('session.ended')) this.resumed = false;
+    if (type === 'session.started') this.#start = { time, digest: dataDigest(event) };
+    if (RUN_ENDS.has(type) || type.endsWith('session.ended')) this.#start = undefined;
+    // An import adds past runs after the present one, which stays open.
+    const isPast = this.run !== undefined && time < this.run.time;
+    if (type === 'run.started' && run !== undefined && !isPast) {
+      this.run = { id: run, event: id, time };
+    }
+    if (RUN_ENDS.has(type) && this.run?.id === run) this.run = undefined;
+    if (type === 'attention.answered' && this.request(event.subject)?.kind === 'permission') {
+      this.permissionAnsweredAt = time;
+    }
+  }
+
+  /**
+   * Makes an Event at the next position. An `agent.*` Event belongs to no session, so it gets no
+   * position.
+   */
+  place(
+    {
+      type,
+      subject,
+      severity,
+      capture,
+      data,
+    }: Pick<RecordedEvent, 'type' | 'subject' | 'severity' | 'capture' | 'data'>,
+    { id, time, run, cause }: Placement,
+  ): WireEvent {
+    const { host, agent, session } = this.#names;
+    const position = type.startsWith('agent.')
+      ? { source: sourceUri({ host, agent }), agent }
+      : {
+          source: this.source,
+          agent,
+          session,
+          run,
+          seq: this.#nextSeq,
+          epoch: this.#epoch || undefined,
+          cause,
+        };
+    const wire = wireEvent(
+      defined({
+        aep: '0.1',
+        id,
+        type,
+        subject,
+        time: new Date(time).toISOString(),
+        ...position,
+        severity,
+        capture,
+        data,
+      }),
+    );
+    this.restore(wire.event);
+    return wire;
+  }
+
+  /**
+   * Returns whether a run ended after `time`, the time of a hook call in milliseconds since 1970.
+   * If so, an import has added the run already.
+   */
+  hasEndedAfter(run: string, time: number): boolean {
+    return this.hasEnded(run) && Date.parse(this.runs.get(run)?.time ?? '') > time;
+  }
+
+  /**
+   * Returns whether an earlier Event has reported the same start or end. `time` is in milliseconds
+   * since 1970.
+   */
+  isDuplicate(event: EventInfo, time: number): boolean {
+    if (event.type === 'session.started') {
+      return (
+        this.#start?.digest === dataDigest(event) &&
+        Math.abs(time - this.#start.time) <= SAME_START_MS
+      );
+    }
+    // A unit is something with a start and an end, such as a run or a call. `unitOf` returns its
+    // last Event.
+    const unit = this.unitOf(event);
+    return unit?.type === event.type || isFinal(unit);
+  }
+
+  /**
+   * Finds the open call that a hook is about: by its id or, if a hook has none, by name and input.
+   * Of several that look the same, it is the oldest one that is not marked as unfinished.
+   *
+   * With `preferUnasked`, a call without an open request comes first.
+   */
+  findCall(
+    { name, call, input }: NonNullable<RecordedEvent['tool']>,
+    { preferUnasked = false }: { readonly preferUnasked?: boolean } = {},
+  ): OpenCall | undefined {
+    const open = [...this.calls.values()];
+    const named = call === undefined ? undefined : open.findLast(({ callId }) => callId === call);
+    if (named !== undefined) return named;
+    // At capture `none` an Event has no digest, so the name has to do.
+    const agree = (one?: string, other?: string): boolean =>
+      one === undefined || other === undefined || one === other;
+    const alike = open.filter(
+      (other) => other.name === name && agree(other.callId, call) && agree(other.digest, input),
+    );
+    const alive = alike.filter(({ unfinished }) => !unfinished);
+    return (
+      (preferUnasked ? alive.find(({ id }) => this.requestsAbout(id).length === 0) : undefined) ??
+      alive[0] ??
+      alike[0]
+    );
+  }
+
+  /** The open requests about a tool call. */
+  requestsAbout(call: string): readonly OpenRequest[] {
+    return this.requests().filter((request) => request.call === call);
+  }
+}
+
+/** Digests the JSON text, because `digest` throws for a lone surrogate in a value. */
+function dataDigest({ data }: EventInfo): string {
+  return digest(JSON.stringify(data ?? null));
+}

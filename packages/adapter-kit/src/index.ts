@@ -1,0 +1,69 @@
+// For adapters that turn the hook calls of an agent into Events. Start with `defineAdapter`.
+export { type Ceilings, lowerCeilings, resolveCeilings } from '@aepkit/taxonomy/producer';
+export { AdapterError } from './errors.js';
+export { defineAdapter } from './define-adapter.js';
+export { isExpendable, mayBeSilent, RECORD_VERSION } from './hook-record.js';
+export { isToken, MAX_PAYLOAD_DEPTH } from './hook-call.js';
+export { parsePayload } from './parse-payload.js';
+export { callKey, isCallKey } from './call-key.js';
+export {
+  formAnswers,
+  questionAnswers,
+  questionFields,
+  questionReplies,
+  schemaFields,
+} from './forms.js';
+export { branchEvent, errorEvent, transcriptStep, usageEvent } from './transcript.js';
+export { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
+export { countOf, firstString, messageText, objects, timeOf } from './read-json.js';
+export {
+  commonHooks,
+  commonSpec,
+  commonTool,
+  hookOutput,
+  permissionAnswer,
+  permissionOutput,
+  permissionPrompt,
+  permissionRequest,
+} from './common-hooks.js';
+export { own, ownString } from '@aepkit/utils';
+export { SessionCalls } from './session-calls.js';
+export { sessionReader } from './session-reader.js';
+
+export type {
+  AdapterDefinition,
+  AdapterSpec,
+  HookMapping,
+  QuestionHook,
+} from './define-adapter.js';
+export type { CommonHook, CommonSpec } from './common-hooks.js';
+export type { PluginHost } from './session-calls.js';
+export type { LineReader, SessionHeader } from './session-reader.js';
+export type { AdapterErrorCode } from './errors.js';
+export type {
+  AdapterOptions,
+  Decision,
+  EventDraft,
+  HookAdapter,
+  ReadOptions,
+  TerminalPrompt,
+} from './hook-adapter.js';
+export type { EndedCalls, HookData, HookEvent, RecordedEvent, ToolCall } from './hook-event.js';
+export type { HookCall } from './hook-call.js';
+export type { HookRecord } from './hook-record.js';
+export type {
+  AnswerTokens,
+  SubagentFiles,
+  TranscriptFormat,
+  TranscriptReader,
+  TranscriptStep,
+} from './transcript.js';
+export type {
+  AgentPlace,
+  Coverage,
+  HookSettings,
+  HookSituation,
+  InstalledHook,
+  StrictVersions,
+  Subject,
+} from './agent-info.js';

@@ -1,0 +1,445 @@
+// Hooks report single moments: they omit ends, repeat each other, and do not know the ids of
+// earlier Events. This file fills in `run` and `cause`, drops duplicates, and adds the missing
+// ends. A run is a turn. A call is a tool call. A request is a question to a person. `none` is the
+// capture level without any `data`.
+import { digest, type JsonObject, type WireEvent } from '@aepkit/envelope';
+import { gateData } from '@aepkit/taxonomy';
+import {
+  ceilingOf,
+  type OpenCall,
+  type OpenRequest,
+  requestOf,
+  RUN_ENDS,
+  TOOL_ENDS,
+  UNFINISHED,
+  unfinishedCall,
+} from '@aepkit/taxonomy/producer';
+import { defined, isObject, own, ownString } from '@aepkit/utils';
+
+import { idAfter } from './call-key.js';
+import { answersByField } from './forms.js';
+import type { RecordedEvent } from './hook-event.js';
+import type { HookRecord } from './hook-record.js';
+import type { HookSession } from './hook-session.js';
+
+/**
+ * A reminder of a permission prompt can arrive this long after the answer, in milliseconds. A later
+ * reminder belongs to a new permission prompt.
+ */
+const LATE_REMINDER_MS = 2000;
+
+/** How the Events of a hook call are made. */
+interface LinkOptions {
+  readonly session: HookSession;
+  readonly createId: () => string;
+  /** Whether a call belongs to the run that it names and to no other. */
+  readonly namedRuns: boolean;
+}
+
+/**
+ * Makes the Events of a hook call: links them to what is open in the session, and closes what they
+ * end.
+ */
+export function linkEvents(record: HookRecord, options: LinkOptions): readonly WireEvent[] {
+  const linker = new Linker(record, options);
+  for (const event of record.events) linker.add(event);
+  linker.endCalls(record.endedCalls ?? []);
+  return linker.events;
+}
+
+type Link = Readonly<Partial<Record<'run' | 'cause', string | undefined>>>;
+
+/** Collects the Events of one hook call. */
+class Linker {
+  readonly events: WireEvent[] = [];
+  readonly #record: HookRecord;
+  readonly #options: LinkOptions;
+  readonly #session: HookSession;
+  /**
+   * Whether the next `tool.requested` of this hook call repeats an open call. Qwen Code reports a
+   * call with its permission prompt, without an id. Once the call is allowed, another hook reports
+   * the answer and then the same call with an id, so `isDuplicate` cannot match the two.
+   */
+  #isNextCallRepeated = false;
+
+  constructor(record: HookRecord, options: LinkOptions) {
+    this.#record = record;
+    this.#options = options;
+    this.#session = options.session;
+  }
+
+  add(event: RecordedEvent): void {
+    const { type } = event;
+    const { run, time } = this.#record;
+    // If the run ended after the time of this hook call, an import of the transcript has added the
+    // run already.
+    const isImportedRun =
+      type.startsWith('run.') &&
+      run !== undefined &&
+      run !== this.#session.run?.id &&
+      this.#session.hasEndedAfter(run, time);
+    if (isImportedRun) return;
+    if (type === 'run.started') this.#startRun(event);
+    else if (RUN_ENDS.has(type)) this.#endRun(event);
+    else if (type === 'session.ended') this.#endSession(event);
+    // Hooks that are installed twice report a call twice, with the same ids.
+    else if (this.#session.isDuplicate(event, time)) return;
+    else if (type === 'tool.requested' && this.#isNextCallRepeated) return;
+    else if (TOOL_ENDS.has(type)) this.#endCall(event);
+    else if (type === 'attention.requested') this.#openRequest(event);
+    else if (isPermissionAnswer(event)) this.#answerPermission(event);
+    else if (type === 'attention.answered' || type === 'attention.resolved') {
+      this.#answerForm(event);
+    } else if (type === 'delegation.subagent.stopped') {
+      this.#emit(event, { run: this.#runOf(event), cause: this.#session.causeOf(event) });
+    } else this.#emit(event, { run: this.#runOf(event) });
+    // If too many calls are open, give up the oldest one.
+    const overdue = this.#session.overdueCall();
+    if (overdue !== undefined) this.#markUnfinished(overdue);
+  }
+
+  /**
+   * Closes the tool calls with these ids. For a call that a person has denied, no other hook
+   * reports an end.
+   */
+  endCalls(ids: readonly string[]): void {
+    for (const id of ids) {
+      // Only the id is known, so a match by name does not count.
+      const call = this.#session.findCall({ name: '', call: id });
+      if (call?.callId !== id) continue;
+      for (const request of this.#session.requestsAbout(call.id)) this.#dismiss(request);
+      if (!call.unfinished) this.#markUnfinished(call);
+    }
+  }
+
+  #startRun(event: RecordedEvent): void {
+    const { run } = this.#record;
+    // The user's prompt starts no run if it adds to the open run, was reported twice, or names a
+    // run that has ended.
+    if (
+      run !== undefined &&
+      (run === this.#session.run?.id || (this.#options.namedRuns && this.#session.hasEnded(run)))
+    ) {
+      return;
+    }
+    for (const request of this.#session.requests()) {
+      // The user's prompt answers a request for input. The user has left any other request without
+      // an answer.
+      if (request.memory.kind === 'input' && request.call === undefined) this.#settle(request, {});
+      else this.#dismiss(request);
+    }
+    this.#markAllUnfinished();
+    // An interrupted turn has no hook for its end.
+    this.#cancelRun();
+    // If the agent has no new name for the run, use the key of the hook call. It stays the same if
+    // the call arrives again.
+    this.#emit(event, {
+      run: this.#namedRunUnlessEnded() ?? this.#record.key ?? this.#options.createId(),
+    });
+  }
+
+  #endRun(event: RecordedEvent): void {
+    const open = this.#session.run;
+    const run = this.#exactRun() ?? open?.id ?? this.#namedRunUnlessEnded();
+    if (run === undefined || this.#session.hasEnded(run)) return;
+    // The end of another run says nothing about what is open in this one.
+    if (open === undefined || open.id === run) {
+      const endsCalls = event.endsCalls === true || event.type === 'run.cancelled';
+      // Tool calls can outlast their run, and so can their requests. A permission prompt without a
+      // call ends with the run.
+      for (const request of this.#session.requests()) {
+        if (endsCalls || (request.call === undefined && request.memory.kind === 'permission')) {
+          this.#dismiss(request);
+        }
+      }
+      if (endsCalls) this.#markAllUnfinished();
+    }
+    this.#emit(event, { run, cause: open?.id === run ? open.event : undefined });
+  }
+
+  /**
+   * A session has one `session.ended` (AEP-0002 §2.5), so the end of a resumed one has a type of
+   * its own.
+   */
+  #endSession(event: RecordedEvent): void {
+    for (const request of this.#session.requests()) this.#dismiss(request);
+    this.#markAllUnfinished();
+    this.#cancelRun();
+    if (!this.#session.ended) this.#emit(event);
+    else if (this.#session.resumed) {
+      this.#emit({ ...event, type: `x.${this.#record.agent}.session.ended` });
+    }
+  }
+
+  #endCall(event: RecordedEvent): void {
+    const call = this.#callOf(event);
+    const run = call?.run ?? this.#runOf(event);
+    for (const request of this.#requestsAbout(event, call)) {
+      // A rule of the agent has denied the call, so no person was needed.
+      if (event.type === 'tool.denied') this.#dismiss(request, 'auto', run);
+      // A tool that ran was allowed to.
+      else this.#settle(request, answerTo(request, 'allow'), run);
+    }
+    this.#emit(event, { run, cause: call?.id });
+  }
+
+  /**
+   * Opens a request. Hooks report three kinds:
+   *
+   * - A full request names its tool or subject. `PermissionRequest` and `Elicitation` of Claude
+   *   Code are examples.
+   * - A reminder has `unless`. `Notification` of Claude Code reports a dialog that a full request
+   *   reports as well, before or after it.
+   * - A bare request has none of these. `Notification` of Gemini CLI and Copilot CLI is their only
+   *   report of a permission prompt.
+   */
+  #openRequest(event: RecordedEvent): void {
+    if (this.#isNeedlessReminder(event)) return;
+    const { tool, subject } = event;
+    const isReminder = event.unless !== undefined;
+    const isBare = !isReminder && tool === undefined && subject === undefined;
+    // A bare request is about the call that was reported last.
+    const call = isBare
+      ? this.#session.openCalls().at(-1)
+      : tool && this.#session.findCall(tool, { preferUnasked: true });
+    // Drop a duplicate, but only if it is certain. Different requests look the same at `none`, or
+    // if their calls were not reported yet.
+    const isComparable = event.data !== undefined && (call !== undefined || tool === undefined);
+    if (
+      isComparable &&
+      this.#session.requests().some((open) => open.call === call?.id && asksSame(open, event))
+    ) {
+      return;
+    }
+    const run = this.#runOf(event);
+    // If the reminder came first, this request replaces it, because it says more.
+    if (!isReminder) {
+      for (const reminder of this.#openReminders(tool === undefined ? 'input' : 'permission')) {
+        this.#dismiss(reminder, 'auto', run);
+      }
+    }
+    this.#emit(defined({ subject: call?.name, ...event }), { run, cause: call?.id });
+  }
+
+  /**
+   * Stored Events have no `unless`. So any open request without a call and a subject counts as a
+   * reminder.
+   */
+  #openReminders(kind: string): readonly OpenRequest[] {
+    return this.#session
+      .requests()
+      .filter(
+        ({ call, memory }) =>
+          memory.kind === kind && call === undefined && memory.subject === undefined,
+      );
+  }
+
+  /**
+   * Returns whether the dialog of a reminder is open already, or was just answered. `unless` lists
+   * the kinds that this dialog can have.
+   */
+  #isNeedlessReminder({ unless = [] }: RecordedEvent): boolean {
+    if (this.#session.requests().some(({ memory }) => unless.includes(memory.kind))) return true;
+    return (
+      unless.includes('permission') &&
+      Math.abs(this.#record.time - this.#session.permissionAnsweredAt) < LATE_REMINDER_MS
+    );
+  }
+
+  /**
+   * Records that a person has allowed or denied a call in the terminal. At `none` the Event has no
+   * data, so `option` is undefined and the call stays open.
+   */
+  #answerPermission(event: RecordedEvent): void {
+    const call = this.#callOf(event);
+    const option = ownString(own(event.data, 'answer'), 'option');
+    const [request] = this.#requestsAbout(event, call);
+    if (request !== undefined) this.#settle(request, answerTo(request, option), call?.run);
+    if (call === undefined || call.unfinished) return;
+    if (option === 'deny') this.#markUnfinished(call);
+    // Without a request or a digest, only the name of the tool has matched. That could be another
+    // call.
+    else {
+      this.#isNextCallRepeated =
+        call.callId === undefined && (request !== undefined || call.digest !== undefined);
+    }
+  }
+
+  /**
+   * Answers or dismisses a form. The hook does not know the id of the request, so it is found by
+   * tool or subject.
+   */
+  #answerForm(event: RecordedEvent): void {
+    const { type, subject, tool, marks } = event;
+    const call = this.#callOf(event);
+    const request =
+      tool === undefined
+        ? this.#session
+            .requests()
+            .findLast((open) => open.call === undefined && open.memory.subject === subject)
+        : this.#requestsAbout(event, call).find(({ memory }) => memory.kind === 'form');
+    if (request === undefined) return;
+    const run = call?.run ?? this.#runOf(event);
+    if (type === 'attention.resolved') {
+      this.#dismiss(request, 'dismissed', run);
+      return;
+    }
+    const { fields = [] } = request.memory;
+    const given = own(own(event.data, 'answer'), 'values');
+    // The record may lack the chosen strings. Their marks, which are short digests, find them among
+    // the choices.
+    const values = marks === undefined ? given : answersByField(fields, given, marks);
+    const data = {
+      ...event.data,
+      answer: isObject(values) && Object.keys(values).length > 0 ? { values } : {},
+    };
+    // `gateData` returns the same object if it finds no content to remove.
+    const isOnlyMetadata =
+      gateData(type, data, 'metadata', { agent: this.#record.agent, fields }) === data;
+    this.#settle(request, data.answer, run, isOnlyMetadata ? 'metadata' : event.capture);
+  }
+
+  /**
+   * Records an answer that was given in the interface of the agent (`oob`: out of band), and closes
+   * the request.
+   */
+  #settle(
+    { memory: { id } }: OpenRequest,
+    answer: JsonObject,
+    run = this.#session.run?.id,
+    capture: RecordedEvent['capture'] = 'metadata',
+  ): void {
+    const cause = this.#emitInferred(
+      'attention.answered',
+      { answer, via: 'oob' },
+      { subject: id, run, cause: id, capture },
+    );
+    this.#emitInferred(
+      'attention.resolved',
+      { resolution: 'answered' },
+      { subject: id, run, cause },
+    );
+  }
+
+  /**
+   * Closes a request without an answer (AEP-0002 §7.2).
+   *
+   * @param resolution `dismissed`: the person left the dialog or denied it in the agent. `auto`: it
+   *   was closed without a person
+   */
+  #dismiss(
+    { memory: { id } }: OpenRequest,
+    resolution: 'dismissed' | 'auto' = 'dismissed',
+    run = this.#session.run?.id,
+  ): void {
+    this.#emitInferred('attention.resolved', { resolution }, { subject: id, run, cause: id });
+  }
+
+  #markAllUnfinished(): void {
+    for (const call of this.#session.openCalls()) this.#markUnfinished(call);
+  }
+
+  #markUnfinished(call: OpenCall): void {
+    const { data, ...link } = unfinishedCall(call);
+    this.#emitInferred(`x.${this.#record.agent}.${UNFINISHED}`, data, link);
+  }
+
+  #cancelRun(): void {
+    const { run } = this.#session;
+    if (run !== undefined) {
+      this.#emitInferred('run.cancelled', {}, { run: run.id, cause: run.event });
+    }
+  }
+
+  /** Makes an Event that no hook reports. */
+  #emitInferred(
+    type: string,
+    data: JsonObject,
+    {
+      subject,
+      capture = 'metadata',
+      ...link
+    }: Link & {
+      readonly subject?: string | undefined;
+      readonly capture?: RecordedEvent['capture'];
+    },
+  ): string {
+    const shown = ceilingOf(this.#record, type) !== 'none';
+    return this.#emit(
+      defined({ type, subject, capture: shown ? capture : 'none', data: shown ? data : undefined }),
+      link,
+    );
+  }
+
+  #emit(event: RecordedEvent, link: Link = {}): string {
+    const { key, time } = this.#record;
+    const id = key === undefined ? this.#options.createId() : idAfter(key, this.events.length);
+    this.events.push(this.#session.place(event, { ...link, id, time }));
+    return id;
+  }
+
+  #callOf({ tool }: RecordedEvent): OpenCall | undefined {
+    return tool === undefined ? undefined : this.#session.findCall(tool);
+  }
+
+  /**
+   * Returns the open requests about a call. If the agent asked before it reported the call, a
+   * single request about the same tool counts.
+   */
+  #requestsAbout({ tool }: RecordedEvent, call: OpenCall | undefined): readonly OpenRequest[] {
+    const linked = call === undefined ? [] : this.#session.requestsAbout(call.id);
+    if (linked.length > 0) return linked;
+    const unlinked = this.#session
+      .requests()
+      .filter(
+        (open) =>
+          open.call === undefined &&
+          open.memory.kind === 'permission' &&
+          open.memory.subject === tool?.name,
+      );
+    return unlinked.length === 1 ? unlinked : [];
+  }
+
+  /**
+   * Returns the run of an Event. A reliable name comes first, then the open run, then any other
+   * name.
+   */
+  #runOf({ type, outsideRun }: RecordedEvent): string | undefined {
+    return outsideRun === true || type === 'session.started'
+      ? undefined
+      : (this.#exactRun() ?? this.#session.run?.id ?? this.#namedRunUnlessEnded());
+  }
+
+  /** Returns the run that the hook names, if this agent's names are reliable. */
+  #exactRun(): string | undefined {
+    return this.#options.namedRuns ? this.#record.run : undefined;
+  }
+
+  #namedRunUnlessEnded(): string | undefined {
+    const { run } = this.#record;
+    return run === undefined || this.#session.hasEnded(run) ? undefined : run;
+  }
+}
+
+/** The answer to a form can name a tool as well, but it comes with the `fields` of the form. */
+function isPermissionAnswer({ type, tool, fields }: RecordedEvent): boolean {
+  return type === 'attention.answered' && tool !== undefined && fields === undefined;
+}
+
+/**
+ * Returns the `answer` for an option. It is empty for forms and requests for input, which have no
+ * options.
+ */
+function answerTo({ memory: { kind } }: OpenRequest, option: string | undefined): JsonObject {
+  return option === undefined || kind === 'form' || kind === 'input' ? {} : { option };
+}
+
+function asksSame({ memory, prompt }: OpenRequest, event: RecordedEvent): boolean {
+  const { kind, subject, fields } = requestOf(event);
+  return (
+    memory.kind === kind &&
+    memory.subject === subject &&
+    prompt === digest(own(event.data, 'prompt') ?? null) &&
+    JSON.stringify(memory.fields) === JSON.stringify(fields)
+  );
+}

@@ -1,0 +1,42 @@
+// Reads members of untrusted JSON. An "own" member is not inherited. A missing or invalid member
+// never causes an error.
+import type { JsonObject, JsonValue } from '@aepkit/envelope';
+import { isCount, isObject, own, ownString } from '@aepkit/utils';
+
+/** Returns the objects of a list, at most `max` of them. */
+export function objects(value: unknown, max?: number): readonly JsonObject[] {
+  return Array.isArray(value) ? (value as readonly JsonValue[]).filter(isObject).slice(0, max) : [];
+}
+
+/** Returns an own member that is a whole number above 0. Returns 0 for anything else. */
+export function countOf(value: unknown, name: string): number {
+  const member = own(value, name);
+  return isCount(member) && member > 0 ? member : 0;
+}
+
+/**
+ * Returns the text of a message, which is a string or a list of parts. Thoughts, images and tool
+ * calls are left out.
+ */
+export function messageText(content: unknown): string | undefined {
+  const parts = objects(content).filter(
+    (part) => (part.type ?? 'text') === 'text' && part.thought !== true,
+  );
+  const text =
+    typeof content === 'string'
+      ? content
+      : parts.flatMap((part) => ownString(part, 'text') ?? []).join('\n');
+  return text === '' ? undefined : text;
+}
+
+/** Returns the first of these own members that is a string and not empty. */
+export function firstString(value: unknown, ...names: readonly string[]): string | undefined {
+  return names
+    .map((name) => ownString(value, name))
+    .find((text) => text !== undefined && text !== '');
+}
+
+/** Returns the time in an own member, in milliseconds since 1970. NaN if it has none. */
+export function timeOf(value: unknown, name = 'timestamp'): number {
+  return Date.parse(ownString(value, name) ?? '');
+}

@@ -1,0 +1,173 @@
+import type { JsonObject } from '@aepkit/envelope';
+import { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
+import { defined } from '@aepkit/utils';
+
+import type { HookEvent } from './hook-event.js';
+
+/**
+ * How to find and read the transcripts of an agent: the files in which it keeps its sessions. The
+ * package of the agent exports one as `transcript` from its entry `./transcript`. It has no I/O:
+ * `@aepkit/agents/transcripts` finds the files and passes their lines.
+ */
+export interface TranscriptFormat {
+  /**
+   * Folders with transcripts, below the one that has the agent's settings: `['projects']`. A folder
+   * that starts with `~/` is in the home folder.
+   */
+  readonly folders: readonly string[];
+  /** Matches the path of a transcript below such a folder, written with `/`. */
+  readonly files: RegExp;
+  /**
+   * Queries for files that are SQLite databases with many sessions. `sessions` returns `id`,
+   * `modifiedAt` (milliseconds since 1970) and `bytes` of each. `lines` takes the id of a session,
+   * and returns one row for each line of its transcript, in the column `line`.
+   */
+  readonly database?: { readonly sessions: string; readonly lines: string };
+  /**
+   * For sessions that are a folder of JSON files: returns the lines, as values, from the contents
+   * of these files.
+   */
+  readonly linesOfFolder?: (documents: readonly unknown[]) => readonly unknown[];
+  /**
+   * For agents whose hooks leave out interruptions, errors or answers: returns the path of a
+   * session's transcript below the first folder. The collector reads it during each turn.
+   */
+  readonly followedFile?: (session: string) => string;
+  /**
+   * For transcripts that may not name their working folder: a file that contains its path, relative
+   * to the folder of the transcript.
+   */
+  readonly cwdFile?: string;
+  /**
+   * Creates the reader of one file. It sees the lines from the first one on.
+   *
+   * @param path path of the file. Some agents say only there to which session a subagent belongs.
+   * @param cwd content of `cwdFile`
+   */
+  createReader(path?: string, cwd?: string): TranscriptReader;
+}
+
+/**
+ * Reader of one transcript, line by line. The same lines always give the same steps: so a file that
+ * grows between two imports counts like one that is imported whole. Its memory has a limit.
+ */
+export interface TranscriptReader {
+  /**
+   * Returns what a line means, often nothing. Undefined: the reader does not understand the line.
+   * It never throws.
+   */
+  read(line: string): readonly TranscriptStep[] | undefined;
+  /**
+   * Returns what is still open after the last line of a file that the agent no longer writes, such
+   * as a turn without an end.
+   */
+  end(): readonly TranscriptStep[];
+  /**
+   * Returns where the transcripts of the subagents are, as far as the lines have said. Undefined:
+   * there are none.
+   */
+  subagents?(): SubagentFiles | undefined;
+  /** Version of the agent that wrote the latest line, if it says so. */
+  readonly version: string | undefined;
+}
+
+/** Place of the transcripts of a session's subagents: the agents that its agent has started. */
+export interface SubagentFiles {
+  /** Folder that has them at any depth, relative to the folder of the session's transcript. */
+  readonly folder: string;
+  /** The name of each file contains one of these ids. Default: all transcripts in the folder. */
+  readonly ids?: readonly string[];
+}
+
+/**
+ * Something that happened in a session, in the form of the hook call that reports it. So the table
+ * of the adapter makes the Events, with the same capture levels, redaction and digests.
+ */
+export interface TranscriptStep {
+  /**
+   * Name of what happened, made of the agent's own id: `prompt 1f0c…`, `call toolu_01…`,
+   * `answer msg_01…`. It is the same each time that a file is read, and in copies of the line in
+   * other files. Each name counts once.
+   */
+  readonly id: string;
+  /** Milliseconds since 1970. */
+  readonly time: number;
+  /** The call as the hook would have sent it, with session, name of the hook and run. */
+  readonly payload: JsonObject;
+  /**
+   * Events to use instead of those from the table of the adapter. They carry information that no
+   * hook reports, as {@link usageEvent} does.
+   */
+  readonly events?: readonly HookEvent[];
+}
+
+/** Creates a {@link TranscriptStep}. Members of the payload that are undefined are left out. */
+export function transcriptStep(
+  id: string,
+  time: number,
+  payload: object,
+  event?: HookEvent,
+): TranscriptStep {
+  return defined({ id, time, payload: defined(payload) as JsonObject, events: event && [event] });
+}
+
+/** Tokens of one answer of a model. */
+export interface AnswerTokens {
+  readonly model?: string | undefined;
+  /** All input, including what came from and went to the cache. */
+  readonly input: number;
+  /** All output, including reasoning. */
+  readonly output: number;
+  /** Input that came from the cache. */
+  readonly cacheRead?: number | undefined;
+  /** Input that went to the cache. */
+  readonly cacheWrite?: number | undefined;
+  /** The part of `cacheWrite` that the cache keeps for an hour. It costs more. */
+  readonly cacheWrite1h?: number | undefined;
+}
+
+/**
+ * Returns the Event for the tokens of one answer: `x.{agent}.run.usage`. The hooks of agents do not
+ * report them, but transcripts and plugins do.
+ */
+export function usageEvent(
+  agent: string,
+  { model, input, output, cacheRead = 0, cacheWrite = 0, cacheWrite1h }: AnswerTokens,
+): HookEvent {
+  const tokens = {
+    model,
+    requests: 1,
+    input,
+    output,
+    cache_read: cacheRead,
+    cache_write: cacheWrite,
+    cache_write_1h: cacheWrite1h === 0 ? undefined : cacheWrite1h,
+  };
+  return { type: `x.${agent}.run.usage`, data: { models: [tokens] } };
+}
+
+const MAX_ERROR_CHARS = 10_000;
+
+/**
+ * Returns the Event for a failed turn that hooks do not report as such: `x.{agent}.run.error`. It
+ * marks the turn as failed, even if the turn has already ended.
+ */
+export function errorEvent(agent: string, message: string): HookEvent {
+  return {
+    type: `x.${agent}.run.error`,
+    data: { error: { message: message.slice(0, MAX_ERROR_CHARS) } },
+    isContent: true,
+  };
+}
+
+/**
+ * Returns the Event for the Git branch that a session works on from now on:
+ * `x.{agent}.session.branch`. Hooks do not report it.
+ */
+export function branchEvent(agent: string, branch: string): HookEvent {
+  return {
+    type: `x.${agent}.session.branch`,
+    data: { branch: branch.slice(0, MAX_IDENTIFIER_LENGTH) },
+    isContent: true,
+  };
+}

@@ -1,0 +1,182 @@
+// The slow part of `aep hook`, loaded only if needed. A record is a hook call that was reduced to
+// its capture level. A record leaves out the path of the transcript, although the collector then
+// cannot add the turn's tokens. With the path, the collector would also store error messages from
+// the transcript. It may not know the secrets in the environment of the agent, so it could not
+// remove them.
+import {
+  AdapterError,
+  type AdapterOptions,
+  type Decision,
+  type HookAdapter,
+  type HookRecord,
+  isExpendable,
+} from '@aepkit/adapter-kit';
+import { loadAgent } from '@aepkit/agents';
+import { type DrainOutcome, hasLines, openSpool, type Spool, type SpoolLine } from '@aepkit/spool';
+
+import { type HookRequest, postHook, report, sendCall, type Sent } from './hook-post.js';
+import type { HookCall, HookTarget } from './hook-target.js';
+import { captureOptions } from './protocol/capture-options.js';
+import { collectorLog, startCollector } from './start-collector.js';
+
+export { loadAgent } from '@aepkit/agents';
+export { parsePayload } from '@aepkit/adapter-kit';
+
+/** Records in one request. */
+const BATCH_LINES = 200;
+/** Minimum time for another request, in milliseconds. */
+const MIN_REQUEST_MS = 20;
+
+/**
+ * Reduces a call to its capture level and sends the record. If that fails, or other calls wait, it
+ * puts the record into the spool. Rejects if the call is lost. `maySend` is false if the collector
+ * is not there, or has already failed to take this call.
+ */
+export async function passRecord(
+  call: HookCall,
+  { maySend }: { readonly maySend: boolean },
+): Promise<void> {
+  const { agent, target, key } = call;
+  // A record has no host, so any name will do. The collector adds its own when it creates the
+  // Events.
+  const adapter = (await loadAgent(agent)).adapter.create({
+    host: 'localhost',
+    ...optionsOf(target),
+  });
+  const deadline = Date.now() + target.timeoutMs;
+  let record: HookRecord;
+  try {
+    record = adapter.read(await call.payload(), { key });
+  } catch (error) {
+    // Put the reason into the spool, so that the collector counts the lost call. The message of an
+    // AdapterError never quotes the call.
+    if (error instanceof AdapterError) {
+      await addToSpool(call, {
+        text: JSON.stringify({ agent, lost: error.message }),
+        expendable: true,
+      });
+    }
+    throw error;
+  }
+  // Calls in the spool have to arrive first. The user's own collector reads them itself. Any other
+  // one gets them from this process.
+  const hasBacklog = !target.isOwn && target.spool !== undefined && hasLines(target.spool);
+  if (maySend && !hasBacklog && (await sendRecord(call, record, adapter))) return;
+  const spool = await addToSpool(call, {
+    text: JSON.stringify(record),
+    expendable: isExpendable(record),
+  });
+  if (maySend && hasBacklog) await deliverSpool(spool, target, deadline);
+  else report(`the call waits in ${String(target.spool)}. To see all that wait, run: aep spool`);
+  // Start the collector last, so that it finds this call in the spool.
+  if (!maySend && (await startCollector(target, process.env))) {
+    report(`started the collector. Its log is ${collectorLog()}`);
+  }
+}
+
+async function addToSpool({ agent, target }: HookCall, line: SpoolLine): Promise<Spool> {
+  if (target.spool === undefined) {
+    throw new Error('this call is lost: AEP_SPOOL=off turns the spool off');
+  }
+  const spool = await openSpool({ path: target.spool, maxBytes: target.spoolBytes });
+  const { dropped } = await spool.append([line], agent);
+  if (dropped > 0) report('the spool is full');
+  return spool;
+}
+
+/** Sends the record of a call. Returns false if it has to be sent again later. */
+async function sendRecord(
+  call: HookCall,
+  record: HookRecord,
+  adapter: HookAdapter,
+): Promise<boolean> {
+  const { target, key } = call;
+  const payload = await call.payload();
+  // On plain HTTP, any machine between this one and the collector could forge the decision.
+  const waits =
+    call.holdMs > 0 &&
+    (target.isOwn || target.url.protocol === 'https:') &&
+    adapter.question(payload) !== undefined;
+  const send = (sent: HookRecord, holdMs: number): Promise<Sent> =>
+    sendCall(call, { ...recordsOf([JSON.stringify(sent)]), holdMs });
+  if (waits) {
+    const result = await send(
+      adapter.read(payload, { key, isWaiting: true, expiresAt: Date.now() + call.holdMs }),
+      call.holdMs,
+    );
+    // A collector that does not let the question wait rejects it, and then gets it as an ordinary
+    // call.
+    if (result !== 'rejected') return result === 'taken';
+  }
+  // A record that is rejected or too large is dropped, since another attempt would end the same
+  // way.
+  return (await send(record, 0)) !== 'failed';
+}
+
+/** Prints the answer to the question of the agent, if the response of the collector has one. */
+export async function printReply({ agent, payload }: HookCall, response: string): Promise<void> {
+  const { held: outcome, decision } = JSON.parse(response) as {
+    readonly held?: string;
+    readonly decision?: Decision;
+  };
+  // Only a clear `allow` or `deny` may reach the agent.
+  if (
+    outcome === 'answered' &&
+    decision !== undefined &&
+    ['allow', 'deny'].includes(decision.behavior)
+  ) {
+    const text = (await loadAgent(agent)).adapter.reply(await payload(), decision);
+    await new Promise((resolve) => process.stdout.write(`${text}\n`, resolve));
+  } else report(`no answer: ${outcome}`);
+}
+
+function recordsOf(lines: readonly string[]): HookRequest {
+  return { type: 'application/x-ndjson', body: Buffer.from(`${lines.join('\n')}\n`) };
+}
+
+/**
+ * Returns the options of an adapter. If the environment has an invalid setting, the call is stored
+ * without content.
+ */
+function optionsOf({ capture, collectorCapture }: HookTarget): Partial<AdapterOptions> {
+  try {
+    return collectorCapture === undefined
+      ? captureOptions(capture)
+      : captureOptions(capture, collectorCapture);
+  } catch (error) {
+    report(error);
+    return { ceiling: 'none' };
+  }
+}
+
+/**
+ * Delivers the calls that wait in the spool. Removes only calls that the collector has accepted, so
+ * that a wrong token does not lose any.
+ *
+ * @param deadline time after which no other request starts, in milliseconds since 1970
+ */
+export async function deliverSpool(
+  spool: Spool,
+  target: HookTarget,
+  deadline: number,
+): Promise<DrainOutcome> {
+  const isLate = (): boolean => deadline - Date.now() < MIN_REQUEST_MS;
+  const drain = (maxLines: number, isDone: () => boolean): Promise<DrainOutcome> => {
+    const stop = new AbortController();
+    const deliver = async (lines: readonly string[]): Promise<void> => {
+      await postHook(
+        target,
+        recordsOf(lines),
+        Math.min(target.timeoutMs, Math.max(MIN_REQUEST_MS, deadline - Date.now())),
+      );
+      if (isDone()) stop.abort();
+    };
+    return spool.drain(deliver, { maxLines, signal: stop.signal });
+  };
+  // One line shows whether the collector answers, before the others are read from the disk.
+  const first = await drain(1, () => true);
+  // `left`: more lines wait. `busy`: another process reads the spool.
+  if (!first.left || first.busy || isLate()) return first;
+  const rest = await drain(BATCH_LINES, isLate);
+  return { ...rest, delivered: first.delivered + rest.delivered };
+}

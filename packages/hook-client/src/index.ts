@@ -1,0 +1,9 @@
+export { runHook } from './hook.js';
+export { deliverSpool } from './hook-record.js';
+export { type Environment, type HookTarget, hookTarget } from './hook-target.js';
+export {
+  agentFolderVariables,
+  collectorLog,
+  isListening,
+  launchCollector,
+} from './start-collector.js';

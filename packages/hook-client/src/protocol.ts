@@ -1,0 +1,17 @@
+// Entry `@aepkit/hook-client/protocol`: everything on which a hook command and a collector have to
+// agree.
+export { captureOptions, type CaptureSettings } from './protocol/capture-options.js';
+export {
+  type CommandSettings,
+  readCommandSettings,
+  writeCommandSettings,
+} from './protocol/command-settings.js';
+export {
+  createProofNonce,
+  hookKeyFile,
+  type HookProof,
+  hookProof,
+  type HookProofOptions,
+  isSameProof,
+  PROOF_HEADER,
+} from './protocol/proof.js';

@@ -1,0 +1,78 @@
+import { readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+
+import {
+  type AdapterOptions,
+  type Ceilings,
+  lowerCeilings,
+  resolveCeilings,
+} from '@aepkit/adapter-kit';
+import { type Capture, CAPTURES, isCapture } from '@aepkit/envelope';
+import { createRedactor } from '@aepkit/redaction';
+
+/** Settings for capture levels and redaction, from the collector or the environment of a hook. */
+export interface CaptureSettings {
+  /** A capture level, or `default`. Any string is possible, because a hook passes it unchecked. */
+  readonly capture: string;
+  /** Levels of single categories, such as `tool=redacted`. */
+  readonly 'capture-category': readonly string[];
+  /** Names of environment variables whose values are secrets. */
+  readonly 'redact-env': readonly string[];
+  /** File with one secret on each line. */
+  readonly 'redact-file': string | undefined;
+  /** Prefixes of the user's own kinds of tokens. */
+  readonly 'redact-prefix': readonly string[];
+  /** Home folders other than that of this user. */
+  readonly 'redact-home': readonly string[];
+  /** Whether personal data is removed. */
+  readonly 'redact-pii': boolean;
+}
+
+/**
+ * Returns the options of an adapter (AEP-0003 §9.1, §9.4). With several arguments, the lowest level
+ * counts, and the redaction settings add up.
+ *
+ * Throws RangeError for an invalid setting, and the error of the file system for `redact-file`.
+ * Callers must not continue with a default, which could show more.
+ */
+export function captureOptions(
+  ...all: readonly [CaptureSettings, ...CaptureSettings[]]
+): Ceilings & Required<Pick<AdapterOptions, 'redactor'>> {
+  const redactor = createRedactor({
+    // `names` takes the secret values themselves, not the names of variables.
+    names: all.flatMap(secretsOf),
+    homes: [homedir(), ...all.flatMap((settings) => settings['redact-home'])],
+    pii: all.some((settings) => settings['redact-pii']),
+    tokenPrefixes: all.flatMap((settings) => settings['redact-prefix']),
+  });
+  return { ...all.map(ceilingsOf).reduce(lowerCeilings), redactor };
+}
+
+function secretsOf({ 'redact-env': variables, 'redact-file': file }: CaptureSettings): string[] {
+  const inFile = file === undefined ? [] : readFileSync(file, 'utf8').split(/\r?\n/);
+  return [...variables.map((name) => process.env[name] ?? ''), ...inFile].filter(
+    (value) => value !== '',
+  );
+}
+
+function ceilingsOf({ capture, 'capture-category': categories }: CaptureSettings): Ceilings {
+  // By default the folder of a session is readable. Otherwise people would see only the id of the
+  // session.
+  const ceilings: Record<string, Capture> = capture === 'default' ? { session: 'redacted' } : {};
+  for (const item of categories) {
+    const [, category, level] = /^([a-z0-9][a-z0-9_-]{0,63})=(.+)$/.exec(item) ?? [];
+    if (category === undefined) {
+      throw new RangeError('write capture-category as category=level, such as tool=redacted');
+    }
+    ceilings[category] = checkLevel(level, `capture-category: ${category}`);
+  }
+  return resolveCeilings({
+    ceiling: capture === 'default' ? undefined : checkLevel(capture, 'capture'),
+    ceilings,
+  });
+}
+
+function checkLevel(level: unknown, setting: string): Capture {
+  if (isCapture(level)) return level;
+  throw new RangeError(`${setting} must be one of ${CAPTURES.join(', ')}`);
+}

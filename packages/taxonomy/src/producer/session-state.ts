@@ -1,0 +1,344 @@
+// Tracks the runs, tool calls and requests of a session. Emitters and hook adapters share this
+// code.
+import { digest, type JsonObject } from '@aepkit/envelope';
+import { BoundedMap, defined, own, ownString } from '@aepkit/utils';
+
+import { choicesOf } from '../form.js';
+import { gateData } from '../gate-data.js';
+import type { Choice, FieldSpec } from '../generated/payloads.js';
+
+/** Types that end a run. */
+export const RUN_ENDS: ReadonlySet<string> = new Set([
+  'run.finished',
+  'run.failed',
+  'run.cancelled',
+]);
+/** Types that end a tool call. */
+export const TOOL_ENDS: ReadonlySet<string> = new Set([
+  'tool.completed',
+  'tool.failed',
+  'tool.denied',
+]);
+/** Types that close a request for attention. */
+export const REQUEST_ENDS: ReadonlySet<string> = new Set([
+  'attention.resolved',
+  'attention.timeout',
+]);
+
+/**
+ * End of the type `x.{vendor}.tool.unfinished`. It marks a tool call that is still open when its
+ * run or session ends.
+ */
+export const UNFINISHED = 'tool.unfinished';
+
+/** Maximum number of open requests in a session. */
+export const MAX_REQUESTS = 1_000;
+
+/** The parts of an Event that say something about its session. */
+export interface EventInfo extends Readonly<
+  Partial<Record<'id' | 'subject' | 'run' | 'step' | 'cause' | 'time', string | undefined>>
+> {
+  readonly type: string;
+  readonly data?: JsonObject | undefined;
+}
+
+/**
+ * A unit is a part of a session that one Event starts and another one ends. Both have the same id.
+ */
+interface UnitKind {
+  readonly start: string;
+  readonly ends: Iterable<string>;
+  readonly idOf: (event: EventInfo) => string | undefined;
+}
+
+const UNIT_KINDS: readonly UnitKind[] = [
+  { start: 'run.started', ends: RUN_ENDS, idOf: ({ run }) => run },
+  { start: 'run.step.started', ends: ['run.step.finished'], idOf: ({ step }) => step },
+  // If a call has no id, its ends are known by their cause.
+  {
+    start: 'tool.requested',
+    ends: TOOL_ENDS,
+    idOf: (event) => callIdOf(event) ?? (event.type === 'tool.requested' ? undefined : event.cause),
+  },
+  {
+    start: 'progress.task.planned',
+    ends: ['progress.task.completed'],
+    idOf: ({ data }) => ownString(own(data, 'task'), 'id'),
+  },
+  {
+    start: 'delegation.subagent.started',
+    ends: ['delegation.subagent.stopped'],
+    idOf: ({ subject }) => subject,
+  },
+];
+
+/** For each type that starts or ends a unit, the kind of that unit. */
+export const UNITS: ReadonlyMap<string, UnitKind> = new Map(
+  UNIT_KINDS.flatMap((kind) => [kind.start, ...kind.ends].map((type) => [type, kind])),
+);
+
+/** The last Event that started or ended a unit. */
+type Unit = Pick<EventInfo, 'type' | 'id' | 'time'>;
+
+/** A tool call without an end. */
+export interface OpenCall {
+  /** Id of its `tool.requested`. */
+  readonly id: string;
+  readonly name: string;
+  readonly callId: string | undefined;
+  /** Digest of its input. */
+  readonly digest: string | undefined;
+  readonly subject: string | undefined;
+  readonly run: string | undefined;
+  /** Whether it is marked as unfinished. An end may still come. */
+  unfinished: boolean;
+}
+
+/**
+ * An open `attention.requested`, remembered to check its answers. A store gets it without content,
+ * so after a restart each option has its id as its label.
+ */
+export interface RequestMemory {
+  readonly id: string;
+  readonly kind: string;
+  /** Subject of the request, usually a tool. */
+  readonly subject?: string;
+  readonly run?: string;
+  /** Options of the request. */
+  readonly options?: readonly Choice[];
+  /** Fields of a form, at the level `metadata`. */
+  readonly fields?: readonly FieldSpec[];
+}
+
+/** A request for attention that is not closed. */
+export interface OpenRequest {
+  readonly memory: RequestMemory;
+  /** Id of the `tool.requested` that it is about. */
+  readonly call: string | undefined;
+  /** Digest of its prompt. */
+  readonly prompt: string | undefined;
+  /** Id of its `attention.answered`. */
+  answer?: string;
+}
+
+/**
+ * Everything that has started and ended in one session. It follows from the Events of the session.
+ * `SessionRules` adds the checks for programs, and `HookSession` what is needed to link hook calls.
+ */
+export class SessionState {
+  ended = false;
+  /**
+   * Runs have a map of their own, because a run ends long after thousands of its calls. A run that
+   * was only mentioned has no value.
+   */
+  protected readonly runs: BoundedMap<Unit | undefined>;
+  /**
+   * Open requests by id. The map adds up their `requestSize`, so that session-rules.ts can reject a
+   * request when they need too much memory.
+   */
+  protected readonly openRequests: BoundedMap<OpenRequest> = new BoundedMap<OpenRequest>(
+    MAX_REQUESTS,
+  );
+  /** Calls without an end, by the id of their `tool.requested`. */
+  protected readonly calls: Map<string, OpenCall> = new Map<string, OpenCall>();
+  readonly #otherUnits: BoundedMap<Unit | undefined>;
+  readonly #maxUnits: number;
+
+  /** The session remembers `maxUnits` runs, as many other units, and as many open calls. */
+  constructor(maxUnits: number) {
+    this.runs = new BoundedMap(maxUnits);
+    this.#otherUnits = new BoundedMap(maxUnits);
+    this.#maxUnits = maxUnits;
+  }
+
+  /** Returns the open requests, oldest first. */
+  requests(): readonly OpenRequest[] {
+    return [...this.openRequests.values()];
+  }
+
+  /** Returns an open request by the id of its `attention.requested`. */
+  request(id = ''): RequestMemory | undefined {
+    return this.openRequests.get(id)?.memory;
+  }
+
+  hasEnded(run: string): boolean {
+    return isFinal(this.runs.get(run));
+  }
+
+  /**
+   * Returns the calls that have no end and are not marked as unfinished, oldest first. With `run`:
+   * those of one run.
+   */
+  openCalls(run?: string): readonly OpenCall[] {
+    return [...this.calls.values()].filter(
+      (call) => !call.unfinished && (run === undefined || call.run === run),
+    );
+  }
+
+  /** Returns the oldest call, if more are open than the session can remember. */
+  overdueCall(): OpenCall | undefined {
+    return this.calls.size > this.#maxUnits ? this.calls.values().next().value : undefined;
+  }
+
+  /**
+   * Returns the id of the Event that led to this one, if the session knows it: the start of what it
+   * ends or answers (AEP-0002 §2.1).
+   */
+  causeOf(event: EventInfo): string | undefined {
+    const { type, subject = '' } = event;
+    if (type === 'attention.resolved') return this.openRequests.get(subject)?.answer ?? subject;
+    if (type === 'attention.answered' || type === 'attention.timeout') return subject;
+    const unit = this.unitOf(event);
+    return unit !== undefined && startsUnit(unit) && !startsUnit(event) ? unit.id : undefined;
+  }
+
+  /** Updates the state with the next Event of the session. */
+  apply(event: EventInfo & { readonly id: string }): void {
+    const { type, id, time, run, subject = '', cause = '' } = event;
+    if (run !== undefined && !this.runs.has(run)) this.runs.set(run, undefined);
+    const slot = this.#slotOf(event);
+    if (slot !== undefined && !isFinal(slot.units.get(slot.key))) {
+      slot.units.set(slot.key, { type, id, time });
+    }
+    const request = this.openRequests.get(subject);
+    if (type === 'session.ended') this.ended = true;
+    else if (type === 'tool.requested') this.calls.set(id, callOf(event));
+    else if (TOOL_ENDS.has(type)) this.#endCall(cause, callIdOf(event));
+    else if (type.startsWith('x.') && type.endsWith(`.${UNFINISHED}`)) this.#markCall(cause);
+    // The real labels of the options stay in memory only. The epoch store gets the result of
+    // `requestOf`, which has no content.
+    else if (type === 'attention.requested') {
+      this.addRequest(
+        { ...requestOf(event), ...defined({ options: optionsOf(event.data) }) },
+        event,
+      );
+    } else if (type === 'attention.answered' && request !== undefined) request.answer = id;
+    else if (REQUEST_ENDS.has(type)) this.openRequests.delete(subject);
+  }
+
+  /** Returns the unit that an Event starts or ends, if the session knows it. */
+  protected unitOf(event: EventInfo): Unit | undefined {
+    const slot = this.#slotOf(event);
+    return slot?.units.get(slot.key);
+  }
+
+  protected addRequest(memory: RequestMemory, event?: EventInfo): void {
+    const prompt = ownString(event?.data, 'prompt');
+    this.openRequests.set(
+      memory.id,
+      { memory, call: event?.cause, prompt: prompt === undefined ? undefined : digest(prompt) },
+      requestSize(memory),
+    );
+  }
+
+  /** Returns the map and the key under which the unit of an Event is stored. */
+  #slotOf(
+    event: EventInfo,
+  ): { readonly units: BoundedMap<Unit | undefined>; readonly key: string } | undefined {
+    const kind = UNITS.get(event.type);
+    const id = kind?.idOf(event);
+    if (kind === undefined || id === undefined) return undefined;
+    return kind.start === 'run.started'
+      ? { units: this.runs, key: id }
+      : { units: this.#otherUnits, key: `${kind.start} ${id}` };
+  }
+
+  /**
+   * Finds the call by `cause`. A program may name another Event there, so the call id decides if
+   * the two disagree.
+   */
+  #endCall(cause: string, callId: string | undefined): void {
+    const started = this.calls.get(cause);
+    const isCause =
+      callId === undefined || (started !== undefined && (started.callId ?? callId) === callId);
+    const call = isCause
+      ? started
+      : [...this.calls.values()].find((open) => open.callId === callId);
+    if (call !== undefined) this.calls.delete(call.id);
+  }
+
+  /**
+   * Marks a call as unfinished. If too many calls are open, it is also dropped. The owner of the
+   * session marks the call that `overdueCall` returns, so `calls` cannot grow without limit.
+   */
+  #markCall(id: string): void {
+    const call = this.calls.get(id);
+    if (call !== undefined) call.unfinished = true;
+    if (this.calls.size > this.#maxUnits) this.calls.delete(id);
+  }
+}
+
+/** Returns whether an Event is the start of a unit. */
+export function startsUnit({ type }: EventInfo): boolean {
+  return UNITS.get(type)?.start === type;
+}
+
+/**
+ * Returns whether an Event ends a run or a tool call. Unlike other units, these end only once
+ * (AEP-0002 §2.5).
+ */
+export function isFinal(event: EventInfo | undefined): boolean {
+  return event !== undefined && (RUN_ENDS.has(event.type) || TOOL_ENDS.has(event.type));
+}
+
+const callIdOf = ({ data }: EventInfo): string | undefined =>
+  ownString(own(data, 'tool'), 'call_id');
+
+function callOf(event: EventInfo): OpenCall {
+  const { id = '', subject, run, data } = event;
+  const name = ownString(own(data, 'tool'), 'name') ?? subject ?? '';
+  return {
+    id,
+    name,
+    callId: callIdOf(event),
+    digest: ownString(data, 'args_digest'),
+    subject,
+    run,
+    unfinished: false,
+  };
+}
+
+/**
+ * Returns the attributes that mark a call as unfinished. They do not say how it ended, because
+ * nobody knows, and a late end is still accepted.
+ */
+export function unfinishedCall({
+  id,
+  name,
+  callId,
+  subject,
+  run,
+}: OpenCall): Pick<EventInfo, 'cause' | 'subject' | 'run'> & { readonly data: JsonObject } {
+  return {
+    cause: id,
+    subject,
+    run,
+    data: { tool: defined({ name, call_id: callId }), inferred: true },
+  };
+}
+
+/** Returns an `attention.requested` without content, so that a store can write it to the disk. */
+export function requestOf({ id = '', subject, run, data }: EventInfo): RequestMemory {
+  // The name of the agent is used only for the prompt, which is not stored.
+  const shown = data && gateData('attention.requested', data, 'metadata', { agent: '' });
+  const form = own(shown, 'fields');
+  const fields = Array.isArray(form) ? (form as unknown as readonly FieldSpec[]) : undefined;
+  return defined({
+    id,
+    kind: ownString(shown, 'kind') ?? 'other',
+    subject,
+    run,
+    options: optionsOf(shown),
+    fields,
+  });
+}
+
+/** Undefined if a request has no list of options, so that any answer fits. */
+function optionsOf(data: JsonObject | undefined): readonly Choice[] | undefined {
+  return Array.isArray(own(data, 'options')) ? choicesOf(own(data, 'options')) : undefined;
+}
+
+/** Returns the length of the options and fields of a request, as JSON. */
+export function requestSize(request: object | undefined): number {
+  return JSON.stringify([own(request, 'options'), own(request, 'fields')]).length;
+}
