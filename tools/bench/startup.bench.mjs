@@ -5,7 +5,11 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import { hookKeyFile, hookProof, PROOF_HEADER } from '../../packages/hook-client/dist/protocol.js';
+import {
+  createHookProof,
+  hookKeyFile,
+  PROOF_HEADER,
+} from '../../packages/hook-client/dist/protocol.js';
 import { median, openBench, size } from './lib/bench.mjs';
 
 const ROUNDS = size(25, 1);
@@ -21,7 +25,7 @@ const server = createServer((request, response) => {
   const headers =
     ask === undefined
       ? {}
-      : { [PROOF_HEADER]: hookProof({ secret, host, nonce: ask.slice(0, 26) }).answer };
+      : { [PROOF_HEADER]: createHookProof({ secret, host, nonce: ask.slice(0, 26) }).response };
   request.resume().on('end', () => response.writeHead(204, headers).end());
 }).listen(0, '127.0.0.1');
 await new Promise((resolve) => server.once('listening', resolve));

@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import { createOwnerToken, writeOwnerToken } from '@aepkit/access/owner-token';
-import { hookKeyFile, hookProof, PROOF_HEADER } from '@aepkit/hook-client/protocol';
+import { createHookProof, hookKeyFile, PROOF_HEADER } from '@aepkit/hook-client/protocol';
 import { type Exit, type Launched, launchNode } from '@aepkit/testkit';
 
 export const bin = fileURLToPath(new URL('../bin/aep.js', import.meta.url));
@@ -97,7 +97,7 @@ export type Stranger = (socket: Socket, request: string, key: string) => void;
 /** Returns the answer of a collector to a hook command that asks for a proof. */
 export function proofFor(request: string, secret: string): string {
   const [, host = '', nonce = ''] = /\r\nhost: (\S+)\r\naep-proof: (\S+) /.exec(request) ?? [];
-  return `HTTP/1.1 204 No Content\r\n${PROOF_HEADER}: ${hookProof({ secret, host, nonce }).answer}\r\n\r\n`;
+  return `HTTP/1.1 204 No Content\r\n${PROOF_HEADER}: ${createHookProof({ secret, host, nonce }).response}\r\n\r\n`;
 }
 
 /**

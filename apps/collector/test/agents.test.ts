@@ -58,7 +58,7 @@ describe('the agents', { timeout: 60_000 }, () => {
           expect(response.status).toBe(202);
           // The same session again, like calls that waited in a spool.
           const record = adapter.read(payload, {
-            key: `01JAAA0000000${String((keys += 1)).padStart(11, '0')}00`,
+            idempotencyKey: `01JAAA0000000${String((keys += 1)).padStart(11, '0')}00`,
           });
           mixed.push(JSON.stringify({ ...record, session: `${record.session}.late` }));
         }

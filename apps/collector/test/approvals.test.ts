@@ -153,7 +153,11 @@ async function bench(
       const deadline = approvals.deadline(agent, waitMs);
       const record = adapters
         .get(agent)
-        ?.read(payload, { key, isWaiting: deadline !== undefined, expiresAt: deadline });
+        ?.read(payload, {
+          idempotencyKey: key,
+          isWaiting: deadline !== undefined,
+          expiresAt: deadline,
+        });
       if (record === undefined) throw new Error(`no adapter of ${agent}`);
       const { events: made, pending } =
         deadline === undefined
@@ -175,10 +179,13 @@ async function bench(
       };
     },
     take: (payload) =>
-      hookIngest.take(claudeCode.create({ host: 'box' }).read(payload, { key: callKey() }), {
-        principal: ANYBODY,
-        via: 'adapter',
-      }),
+      hookIngest.take(
+        claudeCode.create({ host: 'box' }).read(payload, { idempotencyKey: callKey() }),
+        {
+          principal: ANYBODY,
+          via: 'adapter',
+        },
+      ),
     async send(wire) {
       try {
         await hub.ingest([wire], { principal: OWNER, via: 'connection', connection: desk });

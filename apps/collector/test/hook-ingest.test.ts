@@ -48,7 +48,8 @@ function hookIngestOf(
   const reader = claudeCode.create({ host: 'box' });
   return {
     hookIngest,
-    take: async (payload, key) => await hookIngest.take(reader.read(payload, { key }), ANYBODY),
+    take: async (payload, key) =>
+      await hookIngest.take(reader.read(payload, { idempotencyKey: key }), ANYBODY),
     made,
   };
 }
@@ -188,7 +189,8 @@ const KEYS = Array.from({ length: 10 }, (_, n) => `01JAAA000000000000000000${Str
 function records(...calls: readonly object[]): unknown[] {
   const adapter = claudeCode.create({ host: 'elsewhere' });
   return calls.map(
-    (payload, n) => JSON.parse(JSON.stringify(adapter.read(payload, { key: KEYS[n] }))) as unknown,
+    (payload, n) =>
+      JSON.parse(JSON.stringify(adapter.read(payload, { idempotencyKey: KEYS[n] }))) as unknown,
   );
 }
 

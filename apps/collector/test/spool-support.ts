@@ -29,7 +29,7 @@ export function recordsOf(copies = 1): HookRecord[] {
     recorded.map(({ payload }) =>
       adapter.read(
         { ...payload, session_id: `${payload.session_id}.${copy}` },
-        { key: `01JAAA0000000${String((n += 1)).padStart(11, '0')}00` },
+        { idempotencyKey: `01JAAA0000000${String((n += 1)).padStart(11, '0')}00` },
       ),
     ),
   ).flat();

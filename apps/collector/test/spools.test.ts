@@ -187,9 +187,13 @@ describe('a collector', () => {
   it('collector accepts the calls in a spool folder that an earlier release wrote', async () => {
     await using dir = await tempDir();
     const port = await freePort();
-    await cp(new URL('spool-2', import.meta.url), dir.file('spool', 'hooks', `local-${port}`), {
-      recursive: true,
-    });
+    await cp(
+      new URL('earlier-spool', import.meta.url),
+      dir.file('spool', 'hooks', `local-${port}`),
+      {
+        recursive: true,
+      },
+    );
     const collector = await launchCollector({
       'local-read': 'full',
       data: dir.file('data'),

@@ -104,7 +104,7 @@ export interface HookSituation {
    * Returns the values that a setting such as `hooks.enabled` has in the
    * {@link HookSettings.switchFiles}, in rising order of precedence. Also pass its former names.
    */
-  readonly valuesOf: (
+  readonly findValues: (
     ...names: readonly string[]
   ) => readonly { readonly file: string; readonly value: unknown }[];
   /** Path of the settings file, and the same path with symbolic links resolved. */

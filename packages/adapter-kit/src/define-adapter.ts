@@ -24,7 +24,6 @@ import {
 } from '@aepkit/taxonomy/producer';
 import { BoundedMap, checkLimit, defined } from '@aepkit/utils';
 
-import { isCallKey } from './call-key.js';
 import { AdapterError } from './errors.js';
 import { idBudget } from './forms.js';
 import type { AdapterOptions, Decision, HookAdapter, TerminalPrompt } from './hook-adapter.js';
@@ -39,6 +38,7 @@ import {
 } from './hook-event.js';
 import { MAX_CALLS, MAX_TIME_MS, parseRecord, RECORD_VERSION } from './hook-record.js';
 import { HookSession } from './hook-session.js';
+import { isIdempotencyKey } from './idempotency-key.js';
 import { linkEvents } from './link-events.js';
 
 /** Returns the Events of one hook call. A mapping is pure and sees this call only. */
@@ -226,7 +226,7 @@ function createAdapter(
     read(
       payload,
       {
-        key,
+        idempotencyKey: key,
         isWaiting = false,
         expiresAt,
         ceiling,
@@ -235,7 +235,7 @@ function createAdapter(
         events: reported,
       } = {},
     ) {
-      if (key !== undefined && !isCallKey(key)) {
+      if (key !== undefined && !isIdempotencyKey(key)) {
         throw new AdapterError('invalid-key', '$', 'the key of a call must be a ULID');
       }
       const call = hookCall(payload, spec);
@@ -296,7 +296,7 @@ function createAdapter(
 
     handle: (payload, reading) => adapter.place(adapter.read(payload, reading)),
 
-    identityOf({ key, session, events }) {
+    identify({ key, session, events }) {
       // An Event about the agent has the source of the agent, not of the session.
       const source =
         events[0]?.type.startsWith('agent.') === true

@@ -53,7 +53,7 @@ export interface ReadOptions {
    * ULID of this call. The ids of its Events follow from the key, so a repeated call gives the same
    * ids.
    */
-  readonly key?: string | undefined;
+  readonly idempotencyKey?: string | undefined;
   /** Whether the agent waits for an answer, so that a command can answer its request (AEP-0008). */
   readonly isWaiting?: boolean | undefined;
   /**
@@ -134,7 +134,7 @@ export interface HookAdapter {
    * Returns source and id of the first Event of a record. If a log has it, the call was stored
    * before. Restore its session first. Undefined without a `key`.
    */
-  identityOf(record: HookRecord): { readonly source: string; readonly id: string } | undefined;
+  identify(record: HookRecord): { readonly source: string; readonly id: string } | undefined;
   /**
    * Adds Events from the past of a session, which another adapter of this agent made. They get the
    * source and the next positions of the session. A run that is open stays open.

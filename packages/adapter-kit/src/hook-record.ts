@@ -2,9 +2,8 @@
 // spool.
 import { type Capture, CAPTURES, type JsonObject, SEVERITIES } from '@aepkit/envelope';
 import { ceilingOf, type Ceilings, lowerCeilings, lowerLevel } from '@aepkit/taxonomy/producer';
-import { defined, own } from '@aepkit/utils';
+import { defined } from '@aepkit/utils';
 
-import { isCallKey } from './call-key.js';
 import { AdapterError } from './errors.js';
 import { MAX_FORM_ITEMS } from './forms.js';
 import { isRunId, type Members, membersOf } from './hook-call.js';
@@ -16,10 +15,10 @@ import {
   type Payload,
   type RecordedEvent,
 } from './hook-event.js';
+import { isIdempotencyKey } from './idempotency-key.js';
 import { objects } from './read-json.js';
-import { fromVersion2 } from './record-2.js';
 
-/** Version of the records that this release writes. It reads version 2 as well. */
+/** Version of the records that this release writes and reads. */
 export const RECORD_VERSION = 3;
 
 /** Maximum number of Events in a record. */
@@ -86,9 +85,8 @@ const EVENT_MEMBERS = [
  * Throws {@link AdapterError} `invalid-record`.
  */
 export function parseRecord(value: unknown, options: LowerOptions): HookRecord {
-  if (own(value, 'v') === 2) return parseRecord(fromVersion2(value as JsonObject), options);
   const record = readerOf(value, '$', RECORD_MEMBERS);
-  if (record.count('v') !== RECORD_VERSION) return reject('$.v', `must be 2 or ${RECORD_VERSION}`);
+  if (record.count('v') !== RECORD_VERSION) return reject('$.v', `must be ${RECORD_VERSION}`);
   if (record.required('agent') !== options.agent) {
     return reject('$.agent', `must be ${options.agent}`);
   }
@@ -98,7 +96,7 @@ export function parseRecord(value: unknown, options: LowerOptions): HookRecord {
     record.identifier('run'),
     record.count('time') ?? Infinity,
   ];
-  if (key !== undefined && !isCallKey(key)) return reject('$.key', 'must be a ULID');
+  if (key !== undefined && !isIdempotencyKey(key)) return reject('$.key', 'must be a ULID');
   if (run !== undefined && !isRunId(run)) return reject('$.run', 'must be the name of a run');
   if (time > MAX_TIME_MS) return reject('$.time', 'must be milliseconds since 1970');
   const events = record.value('events');

@@ -5,7 +5,7 @@ export { defineAdapter } from './define-adapter.js';
 export { isExpendable, mayBeSilent, RECORD_VERSION } from './hook-record.js';
 export { isToken, MAX_PAYLOAD_DEPTH } from './hook-call.js';
 export { parsePayload } from './parse-payload.js';
-export { callKey, isCallKey } from './call-key.js';
+export { deriveIdempotencyKey, isIdempotencyKey } from './idempotency-key.js';
 export {
   formAnswers,
   questionAnswers,
@@ -15,7 +15,7 @@ export {
 } from './forms.js';
 export { branchEvent, errorEvent, transcriptStep, usageEvent } from './transcript.js';
 export { MAX_IDENTIFIER_LENGTH } from '@aepkit/taxonomy/producer';
-export { countOf, firstString, messageText, objects, timeOf } from './read-json.js';
+export { ownCount, firstString, messageText, objects, ownTime } from './read-json.js';
 export {
   commonHooks,
   commonSpec,
@@ -52,7 +52,7 @@ export type { EndedCalls, HookData, HookEvent, RecordedEvent, ToolCall } from '.
 export type { HookCall } from './hook-call.js';
 export type { HookRecord } from './hook-record.js';
 export type {
-  AnswerTokens,
+  ResponseTokens,
   SubagentFiles,
   TranscriptFormat,
   TranscriptReader,

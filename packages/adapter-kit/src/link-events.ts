@@ -16,11 +16,11 @@ import {
 } from '@aepkit/taxonomy/producer';
 import { defined, isObject, own, ownString } from '@aepkit/utils';
 
-import { idAfter } from './call-key.js';
 import { answersByField } from './forms.js';
 import type { RecordedEvent } from './hook-event.js';
 import type { HookRecord } from './hook-record.js';
 import type { HookSession } from './hook-session.js';
+import { idAfter } from './idempotency-key.js';
 
 /**
  * A reminder of a permission prompt can arrive this long after the answer, in milliseconds. A later

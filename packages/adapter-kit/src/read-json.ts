@@ -9,7 +9,7 @@ export function objects(value: unknown, max?: number): readonly JsonObject[] {
 }
 
 /** Returns an own member that is a whole number above 0. Returns 0 for anything else. */
-export function countOf(value: unknown, name: string): number {
+export function ownCount(value: unknown, name: string): number {
   const member = own(value, name);
   return isCount(member) && member > 0 ? member : 0;
 }
@@ -37,6 +37,6 @@ export function firstString(value: unknown, ...names: readonly string[]): string
 }
 
 /** Returns the time in an own member, in milliseconds since 1970. NaN if it has none. */
-export function timeOf(value: unknown, name = 'timestamp'): number {
+export function ownTime(value: unknown, name = 'timestamp'): number {
   return Date.parse(ownString(value, name) ?? '');
 }

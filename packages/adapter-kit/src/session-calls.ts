@@ -2,7 +2,7 @@ import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
 import type { CommonHook } from './common-hooks.js';
-import { type AnswerTokens, type TranscriptStep, transcriptStep } from './transcript.js';
+import { type ResponseTokens, type TranscriptStep, transcriptStep } from './transcript.js';
 
 /** Maximum number of tool calls without an end that a session remembers. */
 const MAX_OPEN_CALLS = 1000;
@@ -160,7 +160,7 @@ export class SessionCalls {
    * Reports the tokens of one answer of a model, if there are any. `tokens.cacheWrite1h` does not
    * reach the Event.
    */
-  usage(id: string | undefined, tokens: AnswerTokens): void {
+  usage(id: string | undefined, tokens: ResponseTokens): void {
     if (tokens.input + tokens.output > 0) this.report('Usage', { ...tokens }, id);
   }
 

@@ -27,7 +27,7 @@ export interface TranscriptFormat {
    * For sessions that are a folder of JSON files: returns the lines, as values, from the contents
    * of these files.
    */
-  readonly linesOfFolder?: (documents: readonly unknown[]) => readonly unknown[];
+  readonly documentsToLines?: (documents: readonly unknown[]) => readonly unknown[];
   /**
    * For agents whose hooks leave out interruptions, errors or answers: returns the path of a
    * session's transcript below the first folder. The collector reads it during each turn.
@@ -112,7 +112,7 @@ export function transcriptStep(
 }
 
 /** Tokens of one answer of a model. */
-export interface AnswerTokens {
+export interface ResponseTokens {
   readonly model?: string | undefined;
   /** All input, including what came from and went to the cache. */
   readonly input: number;
@@ -132,7 +132,7 @@ export interface AnswerTokens {
  */
 export function usageEvent(
   agent: string,
-  { model, input, output, cacheRead = 0, cacheWrite = 0, cacheWrite1h }: AnswerTokens,
+  { model, input, output, cacheRead = 0, cacheWrite = 0, cacheWrite1h }: ResponseTokens,
 ): HookEvent {
   const tokens = {
     model,

@@ -178,7 +178,7 @@ describe('a payload', () => {
 
 describe('a call with a key', () => {
   it('adapter makes Events with the same ids each time', () => {
-    const record = testAdapter().read(call('Two'), { key: KEY });
+    const record = testAdapter().read(call('Two'), { idempotencyKey: KEY });
     expect(
       testAdapter()
         .place(record)
@@ -187,21 +187,23 @@ describe('a call with a key', () => {
     expect(testAdapter().place(testAdapter().parse(stored(record)))).toEqual(
       testAdapter().place(record),
     );
-    expect(testAdapter().identityOf(record)).toEqual({
+    expect(testAdapter().identify(record)).toEqual({
       source: 'aep://box/agent/testy/session/s',
       id: KEY,
     });
-    expect(testAdapter().identityOf(testAdapter().read(call('Agent'), { key: KEY }))).toEqual({
+    expect(
+      testAdapter().identify(testAdapter().read(call('Agent'), { idempotencyKey: KEY })),
+    ).toEqual({
       source: 'aep://box/agent/testy',
       id: KEY,
     });
-    expect(testAdapter().identityOf(testAdapter().read(call('Two')))).toBeUndefined();
+    expect(testAdapter().identify(testAdapter().read(call('Two')))).toBeUndefined();
   });
 
   it.each(['', 'k', KEY.toLowerCase(), `${KEY}0`, `8${KEY.slice(1)}`, `${KEY}\n`])(
     'adapter rejects a key that is not a ULID: %j',
     (key) => {
-      expect(() => testAdapter().read(call('Two'), { key })).toThrow(
+      expect(() => testAdapter().read(call('Two'), { idempotencyKey: key })).toThrow(
         expect.objectContaining({ code: 'invalid-key' }),
       );
     },

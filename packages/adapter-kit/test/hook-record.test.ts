@@ -42,19 +42,8 @@ it.each<[unknown, string]>([
   [withEvent({ type: 'attention.routed' }), '$.events[0].type'],
   [withEvent({ capture: 'all' }), '$.events[0].capture'],
   [withEvent({ data: deep }), '$.events'],
-  [
-    {
-      ...good,
-      v: 2,
-      events: undefined,
-      steps: [{ do: 'emit', event: { ...event, data: deep, content: deep } }],
-    },
-    '$.steps',
-  ],
   [withEvent({ tool: {} }), '$.events[0].tool.name'],
   [withEvent({ tool: { name: 'T', args: 'content' } }), '$.events[0].tool'],
-  [{ ...good, v: 2, steps: [{ do: 'destroy' }] }, '$.events[0].type'],
-  [{ ...good, v: 2, steps: [], prompt: 'content' }, '$'],
 ])(
   'a record that is invalid is rejected with its place and without its content: %#',
   (record, path) => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { callKey, usageEvent } from '../src/index.js';
+import { deriveIdempotencyKey, usageEvent } from '../src/index.js';
 import { testAdapter } from './support.js';
 
 it('adapter makes Events for steps of a transcript: with their time, their run and ids that are always the same', () => {
@@ -15,7 +15,7 @@ it('adapter makes Events for steps of a transcript: with their time, their run a
       adapter
         .handle(
           { session_id: 's', hook_event_name: hook, turn },
-          { key: callKey(name), time: Date.UTC(2025, 6, 1), ...events },
+          { idempotencyKey: deriveIdempotencyKey(name), time: Date.UTC(2025, 6, 1), ...events },
         )
         .map(({ event }) => event);
     return [

@@ -34,7 +34,7 @@ export async function hookProblems(checked: CheckedHooks): Promise<readonly stri
   for (const [path, content] of switches) {
     if (content === undefined) problems.push(`${path} is not valid`);
   }
-  const valuesOf: HookSituation['valuesOf'] = (...names) =>
+  const findValues: HookSituation['findValues'] = (...names) =>
     [...switches].flatMap(([path, content]) => {
       const value = names
         .map((dotted) => dotted.split('.').reduce<unknown>(own, content))
@@ -42,7 +42,7 @@ export async function hookProblems(checked: CheckedHooks): Promise<readonly stri
       return value === undefined ? [] : [{ file: path, value }];
     });
   for (const [setting, off] of Object.entries(settings.offSwitches ?? {})) {
-    const strongest = valuesOf(setting).at(-1);
+    const strongest = findValues(setting).at(-1);
     if (strongest?.value === off) {
       problems.push(`hooks are turned off: "${setting}" in ${strongest.file}`);
     }
@@ -51,7 +51,7 @@ export async function hookProblems(checked: CheckedHooks): Promise<readonly stri
   problems.push(
     ...(settings.problems?.({
       settings: isPlugin ? {} : readSettingsText(text),
-      valuesOf,
+      findValues,
       files,
       hooks,
     }) ?? []),

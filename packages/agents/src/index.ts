@@ -1,4 +1,4 @@
-export { AGENTS, limitsOf, loadAgent } from './list.js';
+export { AGENTS, describeLimits, loadAgent } from './list.js';
 
 export type { Coverage, HookSettings, InstalledHook, Subject } from '@aepkit/adapter-kit';
 export type { Agent } from './list.js';

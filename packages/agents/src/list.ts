@@ -84,7 +84,7 @@ export async function loadAgent(name: string): Promise<Agent> {
 }
 
 /** Returns what aepkit cannot see of an agent, as sentences for people. */
-export function limitsOf({ missing, partly }: Coverage): string[] {
+export function describeLimits({ missing, partly }: Coverage): string[] {
   // One sentence can explain several limits.
   return [...new Set([...Object.values(missing), ...Object.values(partly)])];
 }

@@ -66,16 +66,16 @@ export async function* transcriptLines({
   session,
   bytes,
 }: Transcript): AsyncGenerator<TranscriptLines> {
-  const { database, linesOfFolder } = (await TRANSCRIPT_FORMATS.get(agent)?.()) ?? {};
+  const { database, documentsToLines } = (await TRANSCRIPT_FORMATS.get(agent)?.()) ?? {};
   if (database !== undefined) {
     for await (const { line } of rowsOf(path, database.lines, session ?? '')) {
       yield { lines: [String(line)], end: bytes };
     }
-  } else if (linesOfFolder !== undefined) {
+  } else if (documentsToLines !== undefined) {
     const documents = await documentsBeside(path).catch((cause: unknown) =>
       throwUnreadable(path, cause),
     );
-    for (const line of linesOfFolder(documents)) {
+    for (const line of documentsToLines(documents)) {
       yield { lines: [JSON.stringify(line)], end: bytes };
     }
   } else yield* readTranscript(path);
@@ -88,7 +88,7 @@ const MAX_PATH_BYTES = 4096;
  * Returns the working folder of a transcript, if its agent writes that into another file. Links are
  * not followed.
  */
-export async function cwdOf({ agent, path }: Transcript): Promise<string | undefined> {
+export async function readCwd({ agent, path }: Transcript): Promise<string | undefined> {
   const name = (await TRANSCRIPT_FORMATS.get(agent)?.())?.cwdFile;
   const file = name === undefined ? undefined : await describe(agent, join(dirname(path), name));
   if (file === undefined || file.bytes > MAX_PATH_BYTES) return undefined;

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 
 import { expect, it } from 'vitest';
 
-import { limitsOf, type Subject } from '../src/index.js';
+import { describeLimits, type Subject } from '../src/index.js';
 import { agents, fileOf, liveEvents, pastEvents, type RecordedAgent } from './recorded.js';
 
 const COLUMNS: Readonly<Record<Subject, string>> = {
@@ -44,7 +44,7 @@ it.for(agents)(
 it.for(agents.filter(({ lines }) => lines[0]?.scenario !== undefined))(
   'the README of $name has the limits that it declares',
   ({ name, coverage }) => {
-    for (const limit of limitsOf(coverage)) {
+    for (const limit of describeLimits(coverage)) {
       expect(readFileSync(fileOf(name, 'README.md'), 'utf8')).toContain(limit);
     }
   },

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 
-import { callKey } from '@aepkit/adapter-kit';
+import { deriveIdempotencyKey } from '@aepkit/adapter-kit';
 import type { AepEvent, Capture } from '@aepkit/envelope';
 import {
   copyTranscripts,
@@ -86,6 +86,8 @@ export async function pastEvents(
   }
   const hooks = adapter.create({ host: 'laptop', ceiling, namedRuns: true });
   return steps.flatMap(({ id, payload, time, events }) =>
-    hooks.handle(payload, { key: callKey(id), time, events }).map(({ event }) => event),
+    hooks
+      .handle(payload, { idempotencyKey: deriveIdempotencyKey(id), time, events })
+      .map(({ event }) => event),
   );
 }

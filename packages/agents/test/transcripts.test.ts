@@ -104,7 +104,7 @@ it('a bug in an adapter does not count as an unreadable file', async () => {
   const path = dir.file('a.json');
   writeFileSync(path, '{}');
   const bug = new TypeError('a bug');
-  vi.spyOn(cline, 'linesOfFolder').mockImplementationOnce(() => {
+  vi.spyOn(cline, 'documentsToLines').mockImplementationOnce(() => {
     throw bug;
   });
   await expect(

@@ -2,7 +2,7 @@
 import { connect, isIP, type Socket } from 'node:net';
 
 import type { HookCall, HookTarget } from './hook-target.js';
-import { createProofNonce, hookProof, isSameProof, PROOF_HEADER } from './protocol/proof.js';
+import { createHookProof, createProofNonce, isSameProof, PROOF_HEADER } from './protocol/proof.js';
 
 /** A request to the route for hooks. A new call also has its key, and may wait for an answer. */
 export interface HookRequest extends Partial<Pick<HookCall, 'key' | 'holdMs' | 'onPending'>> {
@@ -165,7 +165,11 @@ async function checkProof(
 ): Promise<void> {
   if (collector === undefined || 'socket' in collector) return;
   const { host, pathname } = url;
-  const { ask, answer } = hookProof({ secret: collector.token, host, nonce: createProofNonce() });
+  const { challenge: ask, response: answer } = createHookProof({
+    secret: collector.token,
+    host,
+    nonce: createProofNonce(),
+  });
   socket.write(
     `GET ${pathname} HTTP/1.1\r\nhost: ${host}\r\n${PROOF_HEADER}: ${ask}\r\n\r\n`,
     'latin1',

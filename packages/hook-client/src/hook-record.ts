@@ -46,7 +46,7 @@ export async function passRecord(
   const deadline = Date.now() + target.timeoutMs;
   let record: HookRecord;
   try {
-    record = adapter.read(await call.payload(), { key });
+    record = adapter.read(await call.payload(), { idempotencyKey: key });
   } catch (error) {
     // Put the reason into the spool, so that the collector counts the lost call. The message of an
     // AdapterError never quotes the call.
@@ -101,7 +101,11 @@ async function sendRecord(
     sendCall(call, { ...recordsOf([JSON.stringify(sent)]), holdMs });
   if (waits) {
     const result = await send(
-      adapter.read(payload, { key, isWaiting: true, expiresAt: Date.now() + call.holdMs }),
+      adapter.read(payload, {
+        idempotencyKey: key,
+        isWaiting: true,
+        expiresAt: Date.now() + call.holdMs,
+      }),
       call.holdMs,
     );
     // A collector that does not let the question wait rejects it, and then gets it as an ordinary

@@ -85,7 +85,7 @@ export interface HookCall {
 }
 
 /** Reads the environment of a hook and finds the collector. Rejects if `AEP_URL` is not a URL. */
-export async function hookTarget(agent: string, variables: Environment): Promise<HookTarget> {
+export async function findHookTarget(agent: string, variables: Environment): Promise<HookTarget> {
   // An empty variable counts as unset.
   const env = withoutEmpty(variables);
   const { AEP_URL: url, AEP_TOKEN: token } = env;
@@ -207,7 +207,7 @@ const DIGITS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
  * Creates the ULID of a hook call. `createId` of `@aepkit/envelope` does the same, but takes too
  * long to load.
  */
-export function createCallKey(): string {
+export function createIdempotencyKey(): string {
   let time = '';
   for (let left = Date.now(), at = 0; at < 10; at += 1, left = Math.floor(left / 32)) {
     time = (DIGITS[left % 32] ?? '0') + time;

@@ -2,7 +2,7 @@ import { ignoreErrors } from '@aepkit/utils';
 
 import { passLines } from './hook-lines.js';
 import { HOLD_SLACK_MS, notRunning, report, sendCall } from './hook-post.js';
-import { createCallKey, type HookCall, hookTarget } from './hook-target.js';
+import { createIdempotencyKey, findHookTarget, type HookCall } from './hook-target.js';
 
 /** Maximum size of a hook call in bytes. The rest of a larger one is ignored. */
 const MAX_HOOK_BYTES = 67_108_864;
@@ -57,7 +57,7 @@ async function takeCall(
     const payload = (): Promise<unknown> =>
       (parsed ??= slowPart().then(({ parsePayload }) => parsePayload(body)));
     const holdMs = options.length === 0 ? 0 : await holdTimeMs(agent, payload, options);
-    const target = await hookTarget(agent, process.env);
+    const target = await findHookTarget(agent, process.env);
     // A disk that hangs must not hang the agent. `process.exit` would wait for the blocked threads,
     // so only a signal helps. `timeoutMs` counts twice, because `pass` may send twice: the whole
     // call, and a reduced one if that was too large.
@@ -74,7 +74,7 @@ async function takeCall(
       agent,
       target,
       payload,
-      key: sentKey ?? createCallKey(),
+      key: sentKey ?? createIdempotencyKey(),
       holdMs,
       onPending,
       printReply,

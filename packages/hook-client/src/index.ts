@@ -1,6 +1,6 @@
 export { runHook } from './hook.js';
 export { deliverSpool } from './hook-record.js';
-export { type Environment, type HookTarget, hookTarget } from './hook-target.js';
+export { type Environment, type HookTarget, findHookTarget } from './hook-target.js';
 export {
   agentFolderVariables,
   collectorLog,

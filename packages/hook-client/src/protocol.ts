@@ -10,7 +10,7 @@ export {
   createProofNonce,
   hookKeyFile,
   type HookProof,
-  hookProof,
+  createHookProof,
   type HookProofOptions,
   isSameProof,
   PROOF_HEADER,

@@ -6,7 +6,7 @@ import { fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
 import { readAnswers } from '../src/hook-post.js';
-import { createCallKey, hookTarget } from '../src/hook-target.js';
+import { createIdempotencyKey, findHookTarget } from '../src/hook-target.js';
 
 describe('an answer', () => {
   const inPieces = (text: string, cut = text.length): AsyncIterable<Buffer> =>
@@ -43,14 +43,14 @@ describe('an answer', () => {
   });
 });
 
-it('createCallKey returns a ULID', () => {
-  expect(createCallKey()).toMatch(/^[0-7][0-9A-HJKMNP-TV-Z]{25}$/);
+it('createIdempotencyKey returns a ULID', () => {
+  expect(createIdempotencyKey()).toMatch(/^[0-7][0-9A-HJKMNP-TV-Z]{25}$/);
   fakeClock();
   const time = createIdFactory()(Date.now()).slice(0, 10);
   fakeRandom(0);
-  expect(createCallKey()).toBe(time + '0'.repeat(16));
+  expect(createIdempotencyKey()).toBe(time + '0'.repeat(16));
   fakeRandom(0.999999);
-  expect(createCallKey()).toBe(time + 'Z'.repeat(16));
+  expect(createIdempotencyKey()).toBe(time + 'Z'.repeat(16));
 });
 
 describe('the target', () => {
@@ -121,7 +121,7 @@ describe('the target', () => {
     ],
   ])('the hook command finds its collector from %j', async (env, expected) => {
     await using home = await tempDir();
-    const { url, ...rest } = await hookTarget('claude-code', {
+    const { url, ...rest } = await findHookTarget('claude-code', {
       XDG_STATE_HOME: home.path,
       AEP_DATA: home.path,
       ...env,
@@ -142,7 +142,7 @@ describe('the target', () => {
         data.file('hook/settings.json'),
         JSON.stringify({ env: { AEP_CAPTURE: 'redacted', AEP_CAPTURE_CATEGORY: 'tool=full' } }),
       );
-      const { capture, collectorCapture } = await hookTarget('claude-code', {
+      const { capture, collectorCapture } = await findHookTarget('claude-code', {
         XDG_STATE_HOME: data.path,
         AEP_DATA: data.path,
         ...env,

@@ -69,29 +69,6 @@ export function describeHookEvents<Stored>(
   return `${lines.join('\n')}\n`;
 }
 
-/** Returns the Events of stored records, the lines of a spool, as text to compare with a file. */
-export function describeRecordEvents<Stored>(
-  create: (options: CreateOptions) => TestedAdapter<Stored>,
-  lines: readonly string[],
-): string {
-  let ids = 0;
-  const adapter = create({
-    host: 'box',
-    ceiling: 'full',
-    redactor,
-    now: () => Date.UTC(2026, 0, 1),
-    createId: () => `id-${(ids += 1)}`,
-  });
-  const described = lines.flatMap((line, index) => {
-    const record = JSON.parse(line) as { readonly session: string; readonly hook: string };
-    return [
-      `${index + 1} ${record.session} ${record.hook}`,
-      ...adapter.place(adapter.parse(record)).map(({ event }) => `  ${canonical(event)}`),
-    ];
-  });
-  return `${described.join('\n')}\n`;
-}
-
 /**
  * Returns the Events of each call at one level. Throws if a stored record of the call gives other
  * Events.

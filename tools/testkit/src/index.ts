@@ -1,5 +1,5 @@
 export { buildEvent, buildSession, buildWire } from './events.js';
-export { describeHookEvents, describeRecordEvents } from './hook-events.js';
+export { describeHookEvents } from './hook-events.js';
 export { launch, launchNode, tempDir } from './process.js';
 export {
   clientFrame,

@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 
 import { hookFolder, spoolFolder } from '@aepkit/config/folders';
-import { deliverSpool, hookTarget } from '@aepkit/hook-client';
+import { deliverSpool, findHookTarget } from '@aepkit/hook-client';
 import { hasLines, openSpool, SpoolError, type SpoolStats } from '@aepkit/spool';
 import { Command } from '@commander-js/extra-typings';
 
@@ -47,7 +47,7 @@ spoolCommand
 /** Timeout of one request, in milliseconds. */
 const FLUSH_TIMEOUT_MS = 30_000;
 /**
- * `hookTarget` needs an agent for its route. Any will do: the calls of all agents wait in one
+ * `findHookTarget` needs an agent for its route. Any will do: the calls of all agents wait in one
  * spool, and every hook route accepts them.
  */
 const ANY_AGENT = 'claude-code';
@@ -99,7 +99,7 @@ export async function statsOf(path: string): Promise<SpoolStats> {
 async function flushSpool(options: { readonly url?: string }): Promise<void> {
   const { url } = endpointOf(options.url);
   // Set AEP_URL only for --url: without it, hooks use the socket and the spool of the data folder.
-  const target = await hookTarget(
+  const target = await findHookTarget(
     ANY_AGENT,
     options.url === undefined ? process.env : { ...process.env, AEP_URL: url },
   );

@@ -1,4 +1,4 @@
-import { AGENTS, limitsOf } from '@aepkit/agents';
+import { AGENTS, describeLimits } from '@aepkit/agents';
 import {
   type HookChange,
   hookStatus,
@@ -151,7 +151,7 @@ export function agentsRoute(
           return {
             agent,
             title: hookSettings.title,
-            limits: limitsOf(coverage),
+            limits: describeLimits(coverage),
             needsHold,
             hooks: hooksOf?.(agent),
           };

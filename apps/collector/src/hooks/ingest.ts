@@ -142,7 +142,7 @@ export function createHookIngest({
   const isKnown = async (adapter: HookAdapter, record: HookRecord): Promise<boolean> => {
     if (record.key === undefined) return false;
     if (knownCalls.has(keyOf(record.key, record.session))) return true;
-    const first = adapter.identityOf(record);
+    const first = adapter.identify(record);
     return first !== undefined && (await history.has(first.source, first.id));
   };
 

@@ -13,7 +13,7 @@ import { AdapterError, type HookAdapter, parsePayload } from '@aepkit/adapter-ki
 import { bodyReader } from '@aepkit/binding-http/server';
 import { json, RouteError, type RouteHandler } from '@aepkit/endpoint';
 import { isCapture } from '@aepkit/envelope';
-import { hookKeyFile, hookProof, isSameProof } from '@aepkit/hook-client/protocol';
+import { createHookProof, hookKeyFile, isSameProof } from '@aepkit/hook-client/protocol';
 import { ignoreErrors, own } from '@aepkit/utils';
 import { makeFolder } from '@aepkit/utils/files';
 import type { Context } from 'hono';
@@ -84,7 +84,7 @@ export function hookRoute({
     // An unknown level counts as `none`, so that a mistake never shows more.
     const ceiling = level === undefined || isCapture(level) ? level : 'none';
     const options = {
-      key: c.req.header(KEY_HEADER),
+      idempotencyKey: c.req.header(KEY_HEADER),
       ceiling,
       isWaiting: deadline !== undefined,
       expiresAt: deadline,
@@ -250,8 +250,8 @@ export function createHookKeys(tokens: () => readonly string[], publicUrls: read
         return undefined;
       }
       return [key, ...tokens()]
-        .map((secret) => hookProof({ secret, host, nonce }))
-        .find((proof) => isSameProof(proof.ask, ask))?.answer;
+        .map((secret) => createHookProof({ secret, host, nonce }))
+        .find((proof) => isSameProof(proof.challenge, ask))?.response;
     },
     /**
      * Writes the key where the hook commands of this user look for it. Rejects if the file cannot

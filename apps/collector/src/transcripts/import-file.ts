@@ -2,13 +2,13 @@
 // calls that would have reported the same.
 import {
   AdapterError,
-  callKey,
   type Ceilings,
+  deriveIdempotencyKey,
   type HookAdapter,
   type TranscriptStep,
 } from '@aepkit/adapter-kit';
 import {
-  cwdOf,
+  readCwd,
   type Transcript,
   TRANSCRIPT_FORMATS,
   transcriptLines,
@@ -98,7 +98,7 @@ export async function importFile(
   const adapter = parts.createAdapter(file.agent);
   if (format === undefined || adapter === undefined) return 'done';
   const { totals, signal, isWanted, onRead } = options;
-  const reader = format.createReader(file.path, await cwdOf(file));
+  const reader = format.createReader(file.path, await readCwd(file));
   const writer = createWriter(file.agent, parts, options);
   const slices = new Slices();
   const startsOtherProject = ({ payload }: TranscriptStep): boolean =>
@@ -139,7 +139,12 @@ export function eventsOf(
 ): readonly WireEvent[] | undefined {
   try {
     return steps.flatMap(({ id, time, payload, events }) =>
-      adapter.handle(payload, { ...levels, key: callKey(`${adapter.agent} ${id}`), time, events }),
+      adapter.handle(payload, {
+        ...levels,
+        idempotencyKey: deriveIdempotencyKey(`${adapter.agent} ${id}`),
+        time,
+        events,
+      }),
     );
   } catch (error) {
     if (error instanceof AdapterError) return undefined;

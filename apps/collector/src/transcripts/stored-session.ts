@@ -1,11 +1,11 @@
-import { isCallKey } from '@aepkit/adapter-kit';
+import { isIdempotencyKey } from '@aepkit/adapter-kit';
 import { type AepEvent, timeMs } from '@aepkit/envelope';
 import type { History, StoredEvent } from '@aepkit/history';
 import { ownString } from '@aepkit/utils';
 
 /**
  * The first ten characters of an id are its time. Events from transcripts have zeros there: see
- * `callKey` in `@aepkit/adapter-kit`.
+ * `deriveIdempotencyKey` in `@aepkit/adapter-kit`.
  */
 const IMPORTED = /^0{10}/;
 /** Longest time between a hook call and the line in the transcript that tells of the same. */
@@ -136,7 +136,7 @@ export class StoredSession {
       this.#openRun = run;
       // If the agent does not name a run, the run is named after the hook call that started it,
       // with a ULID.
-      if (isCallKey(run)) this.#namelessRuns.push({ run, time: timeMs(time) });
+      if (isIdempotencyKey(run)) this.#namelessRuns.push({ run, time: timeMs(time) });
     } else if (type.startsWith('run.') && run === this.#openRun) this.#openRun = undefined;
   }
 

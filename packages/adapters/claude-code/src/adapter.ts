@@ -98,8 +98,8 @@ export const hookSettings: HookSettings = {
     ];
   },
   offSwitches: { disableAllHooks: true },
-  problems({ valuesOf }) {
-    const policy = valuesOf('allowManagedHooksOnly').find(
+  problems({ findValues }) {
+    const policy = findValues('allowManagedHooksOnly').find(
       ({ file, value }) => value === true && /managed-settings|remote-settings/.test(file),
     );
     return policy === undefined

@@ -1,13 +1,13 @@
 import {
-  type AnswerTokens,
   branchEvent,
-  countOf,
   firstString,
   type HookEvent,
   messageText,
   objects,
   own,
+  ownCount,
   ownString,
+  type ResponseTokens,
   type TranscriptStep,
   transcriptStep,
   usageEvent,
@@ -345,17 +345,17 @@ function findSubagentId(line: JsonObject): string | undefined {
  * Returns the tokens of an answer. The agent's `input_tokens` leaves out the cache, but our `input`
  * includes it.
  */
-function tokensOf(message: JsonObject): AnswerTokens {
+function tokensOf(message: JsonObject): ResponseTokens {
   const { usage } = message;
-  const cacheRead = countOf(usage, 'cache_read_input_tokens');
-  const cacheWrite = countOf(usage, 'cache_creation_input_tokens');
+  const cacheRead = ownCount(usage, 'cache_read_input_tokens');
+  const cacheWrite = ownCount(usage, 'cache_creation_input_tokens');
   return {
     model: firstString(message, 'model'),
-    input: countOf(usage, 'input_tokens') + cacheRead + cacheWrite,
-    output: countOf(usage, 'output_tokens'),
+    input: ownCount(usage, 'input_tokens') + cacheRead + cacheWrite,
+    output: ownCount(usage, 'output_tokens'),
     cacheRead,
     cacheWrite,
-    cacheWrite1h: countOf(own(usage, 'cache_creation'), 'ephemeral_1h_input_tokens'),
+    cacheWrite1h: ownCount(own(usage, 'cache_creation'), 'ephemeral_1h_input_tokens'),
   };
 }
 

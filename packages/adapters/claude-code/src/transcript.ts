@@ -1,9 +1,9 @@
 import {
   firstString,
   ownString,
+  ownTime,
   parsePayload,
   type SubagentFiles,
-  timeOf,
   type TranscriptFormat,
   type TranscriptReader,
   type TranscriptStep,
@@ -79,7 +79,7 @@ class Reader implements TranscriptReader {
     // `KIND` misses a `type` that follows a long or nested member.
     if (IGNORED.has(ownString(line, 'type') ?? '')) return [];
     const id = firstString(line, 'sessionId');
-    const time = timeOf(line);
+    const time = ownTime(line);
     if (!isObject(line) || id === undefined || Number.isNaN(time) || time < 0) return undefined;
     this.version = ownString(line, 'version') ?? this.version;
     const session = this.#sessions.get(id) ?? new TranscriptSession(id);

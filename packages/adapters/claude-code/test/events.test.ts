@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-import { describeHookEvents, describeRecordEvents, type RecordedCall } from '@aepkit/testkit';
+import { describeHookEvents, type RecordedCall } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { adapter } from '../src/index.js';
@@ -24,10 +24,4 @@ it('the adapter makes exactly the recorded Events of each hook call, at each cap
       ...made,
     ]),
   ).toMatchFileSnapshot('events.txt');
-});
-
-it('the adapter accepts the calls in a spool of record version 2, and makes the same Events of them', async () => {
-  await expect(describeRecordEvents(adapter.create, linesOf('spool-2.jsonl'))).toMatchFileSnapshot(
-    'spool-2.events.txt',
-  );
 });

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-import { callKey } from '@aepkit/adapter-kit';
+import { deriveIdempotencyKey } from '@aepkit/adapter-kit';
 import type { AepEvent, Capture } from '@aepkit/envelope';
 import { expect, it } from 'vitest';
 
@@ -25,7 +25,8 @@ function read(
     .split('\n')
     .map((line) => reader.read(line));
   const events = [...steps.flatMap((found) => found ?? []), ...reader.end()].flatMap(
-    ({ id, time, payload, events }) => hooks.handle(payload, { key: callKey(id), time, events }),
+    ({ id, time, payload, events }) =>
+      hooks.handle(payload, { idempotencyKey: deriveIdempotencyKey(id), time, events }),
   );
   return {
     events: events.map(({ event }) => event),

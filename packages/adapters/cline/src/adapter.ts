@@ -36,8 +36,8 @@ export const hookSettings: HookSettings = {
   emptyPlugin: "{ name: 'aepkit', manifest: { capabilities: ['hooks'] }, hooks: {} }",
   // Files that can turn the plugin off. `problems` checks their values.
   switchFiles: ({ folder }) => [`${folder}/data/settings/global-settings.json`],
-  problems: ({ valuesOf, files }) =>
-    valuesOf('disabledPlugins')
+  problems: ({ findValues, files }) =>
+    findValues('disabledPlugins')
       .filter(({ value }) => Array.isArray(value) && files.some((file) => value.includes(file)))
       .map(({ file }) => `the plugin is turned off: "disabledPlugins" in ${file}`),
 };

@@ -1,10 +1,10 @@
 // Reads the messages of Cline, both for the plugin and for transcripts. The two use different names
 // for some members.
 import {
-  countOf,
   messageText,
   objects,
   own,
+  ownCount,
   ownString,
   type SessionCalls,
 } from '@aepkit/adapter-kit';
@@ -30,10 +30,10 @@ export function readAnswer(calls: SessionCalls, message: unknown): void {
   const metrics = own(message, 'metrics');
   calls.usage(ownString(message, 'id'), {
     model: ownString(own(message, 'modelInfo'), 'id'),
-    input: countOf(metrics, 'inputTokens'),
-    output: countOf(metrics, 'outputTokens') + countOf(metrics, 'reasoningTokenCount'),
-    cacheRead: countOf(metrics, 'cacheReadTokens'),
-    cacheWrite: countOf(metrics, 'cacheWriteTokens'),
+    input: ownCount(metrics, 'inputTokens'),
+    output: ownCount(metrics, 'outputTokens') + ownCount(metrics, 'reasoningTokenCount'),
+    cacheRead: ownCount(metrics, 'cacheReadTokens'),
+    cacheWrite: ownCount(metrics, 'cacheWriteTokens'),
   });
   const parts = objects(own(message, 'content'));
   // `answered` does not end the turn. It notes that the turn has finished if nothing follows.

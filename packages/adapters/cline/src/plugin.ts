@@ -1,7 +1,7 @@
 import {
-  countOf,
   objects,
   own,
+  ownCount,
   ownString,
   type PluginHost,
   type SessionCalls,
@@ -48,7 +48,7 @@ export function createPlugin(host: PluginHost): Plugin {
       // Without `afterTool`, results show only in the conversation. `calls` ignores those that it
       // has already reported.
       for (const message of latestMessages(context)) {
-        readResults(calls.at(countOf(message, 'createdAt'), subagent), message);
+        readResults(calls.at(ownCount(message, 'createdAt'), subagent), message);
       }
       calls.at(host.now(), subagent);
       if (subagent !== undefined && subagentHook !== undefined) calls.report(subagentHook);

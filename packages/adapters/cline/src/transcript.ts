@@ -1,13 +1,13 @@
 import {
-  countOf,
   messageText,
   objects,
   own,
+  ownCount,
   ownString,
+  ownTime,
   type SessionCalls,
   type SessionHeader,
   sessionReader,
-  timeOf,
   type TranscriptFormat,
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
@@ -23,12 +23,12 @@ export const transcript: TranscriptFormat = {
   folders: ['data/sessions'],
   // `{session}/{session}.messages.json` stands for the whole folder.
   files: /^([^/]+)\/\1\.messages\.json$/,
-  linesOfFolder,
+  documentsToLines,
   createReader: () => sessionReader(AGENT, headerOf, readMessage),
 };
 
 /** Returns the description, and then all messages in the order of their times. */
-function linesOfFolder(documents: readonly unknown[]): readonly unknown[] {
+function documentsToLines(documents: readonly unknown[]): readonly unknown[] {
   const messages = documents.flatMap((document) => {
     const subagent = ownString(own(document, 'origin'), 'subagent');
     return objects(own(document, 'messages')).map((message) => ({ ...message, subagent }));
@@ -36,13 +36,13 @@ function linesOfFolder(documents: readonly unknown[]): readonly unknown[] {
   const description = documents.find((document) => ownString(document, 'started_at') !== undefined);
   return messages.length === 0
     ? []
-    : [description ?? {}, ...messages.sort((a, b) => countOf(a, 'ts') - countOf(b, 'ts'))];
+    : [description ?? {}, ...messages.sort((a, b) => ownCount(a, 'ts') - ownCount(b, 'ts'))];
 }
 
 function headerOf(line: JsonValue): SessionHeader {
   return {
     session: ownString(line, 'session_id'),
-    time: timeOf(line, 'started_at'),
+    time: ownTime(line, 'started_at'),
     cwd: ownString(line, 'cwd'),
     model: ownString(line, 'model'),
     version: ownString(own(own(line, 'metadata'), 'sessionHistoryOrigin'), 'version'),
@@ -52,7 +52,7 @@ function headerOf(line: JsonValue): SessionHeader {
 /** Reports what a line means. Returns false if its form is unknown. */
 function readMessage(calls: SessionCalls, message: JsonValue, header: SessionHeader): boolean {
   const id = ownString(message, 'id');
-  const time = countOf(message, 'ts');
+  const time = ownCount(message, 'ts');
   // The description has no `id`, and `headerOf` has read it.
   if (id === undefined) return ownString(message, 'session_id') !== undefined;
   // Messages from before the session are copies from another one.

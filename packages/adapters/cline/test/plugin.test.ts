@@ -46,7 +46,7 @@ it('the status names the setting that turns this plugin off, and no other plugin
       files: ['/aepkit.js'],
       settings: {},
       hooks: [],
-      valuesOf: () => [{ file: 'f', value: [disabled] }],
+      findValues: () => [{ file: 'f', value: [disabled] }],
     });
   expect([problemsWith('/other.js'), problemsWith('/aepkit.js')]).toEqual([
     [],

@@ -44,7 +44,7 @@ export const hookSettings: HookSettings = {
     '/etc/codex/managed_config.toml',
     '/etc/codex/requirements.toml',
   ],
-  problems({ settings, valuesOf, files, hooks }) {
+  problems({ settings, findValues, files, hooks }) {
     const problems: string[] = [];
     const unknown = Object.keys(settings).find(
       (name) => name !== 'hooks' && name !== 'description',
@@ -55,11 +55,11 @@ export const hookSettings: HookSettings = {
       );
     }
 
-    const feature = valuesOf('features.hooks', 'features.codex_hooks').at(-1);
+    const feature = findValues('features.hooks', 'features.codex_hooks').at(-1);
     if (feature?.value === false) {
       problems.push(`hooks are turned off: [features] hooks = false in ${feature.file}`);
     }
-    const policy = valuesOf('allow_managed_hooks_only').find(({ value }) => value === true);
+    const policy = findValues('allow_managed_hooks_only').find(({ value }) => value === true);
     if (policy !== undefined) {
       problems.push(
         `your organization allows only its own hooks: allow_managed_hooks_only in ${policy.file}`,
@@ -70,7 +70,7 @@ export const hookSettings: HookSettings = {
     // path with and without symbolic links.
     const states = hooks.map(({ event, group, handler }) => {
       const places = files.map((file) => `${file}:${snakeCase(event)}:${group}:${handler}`);
-      return valuesOf('hooks.state')
+      return findValues('hooks.state')
         .flatMap(({ value }) => places.flatMap((place) => own(value, place) ?? []))
         .at(-1);
     });

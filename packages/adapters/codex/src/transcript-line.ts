@@ -1,5 +1,5 @@
 // Reads tool calls and tokens from single lines of a Codex transcript.
-import { countOf, own, ownString } from '@aepkit/adapter-kit';
+import { own, ownCount, ownString } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { ignoreErrors } from '@aepkit/utils';
 
@@ -106,7 +106,7 @@ export type Tokens = Readonly<Record<'input' | 'output' | 'cacheRead' | 'cacheWr
 
 /** Returns the tokens of a usage object. Undefined if there are none. */
 export function tokensIn(usage: unknown): Tokens | undefined {
-  const count = (name: string): number => countOf(usage, `${name}_tokens`);
+  const count = (name: string): number => ownCount(usage, `${name}_tokens`);
   const tokens = {
     input: count('input'),
     output: count('output'),

@@ -6,9 +6,9 @@ import {
   objects,
   own,
   ownString,
+  ownTime,
   parsePayload,
   type SubagentFiles,
-  timeOf,
   type TranscriptFormat,
   type TranscriptReader,
   type TranscriptStep,
@@ -93,7 +93,7 @@ class Reader implements TranscriptReader {
 
   read(text: string): readonly TranscriptStep[] | undefined {
     const line = ignoreErrors(() => parsePayload(text));
-    const [type, payload, time] = [ownString(line, 'type'), own(line, 'payload'), timeOf(line)];
+    const [type, payload, time] = [ownString(line, 'type'), own(line, 'payload'), ownTime(line)];
     if (type === undefined || Number.isNaN(time) || time < 0) return undefined;
     if (type === 'session_meta') return this.#openSession(payload, time);
     if (this.#session === '') return undefined;

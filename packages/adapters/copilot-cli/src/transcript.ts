@@ -1,12 +1,12 @@
 import {
-  countOf,
   objects,
   own,
+  ownCount,
   ownString,
+  ownTime,
   type SessionCalls,
   type SessionHeader,
   sessionReader,
-  timeOf,
   type TranscriptFormat,
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
@@ -44,7 +44,7 @@ function headerOf(line: JsonValue): SessionHeader {
   const data = own(line, 'data');
   return {
     session: ownString(data, 'sessionId'),
-    time: timeOf(data, 'startTime'),
+    time: ownTime(data, 'startTime'),
     cwd: ownString(own(data, 'context'), 'cwd'),
     model: ownString(data, 'selectedModel'),
     version: ownString(data, 'copilotVersion'),
@@ -54,7 +54,7 @@ function headerOf(line: JsonValue): SessionHeader {
 /** Returns false if the form of the line is unknown. A type without a reader is skipped. */
 function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): boolean {
   const id = ownString(line, 'id');
-  const time = timeOf(line);
+  const time = ownTime(line);
   if (id === undefined || Number.isNaN(time)) return false;
   // A line that is older than the start of this session was copied from another session, so it is
   // skipped.
@@ -122,7 +122,7 @@ const READERS: Readonly<Record<string, (calls: SessionCalls, data: unknown, id: 
     },
     'session.usage_record'(calls, data, id) {
       const usage = own(data, 'usage');
-      const count = (kind: string): number => countOf(usage, `${kind}Tokens`);
+      const count = (kind: string): number => ownCount(usage, `${kind}Tokens`);
       calls.usage(id, {
         model: ownString(usage, 'model'),
         input: count('input'),

@@ -61,9 +61,9 @@ export const hookSettings: HookSettings = {
   offSwitches: { 'hooksConfig.enabled': false, 'tools.enableHooks': false },
   // `/hooks disable aepkit` turns off all our hooks, since they share the name. A list in any file
   // counts, whatever the precedence of the file.
-  problems: ({ valuesOf }) =>
+  problems: ({ findValues }) =>
     ['hooksConfig.disabled', 'hooks.disabled'].flatMap((name) => {
-      const lists = valuesOf(name).filter(
+      const lists = findValues(name).filter(
         ({ value }) => Array.isArray(value) && value.includes('aepkit'),
       );
       return lists.map(({ file }) => `hooks are turned off: "${name}" in ${file}`);

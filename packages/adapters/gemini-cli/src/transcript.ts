@@ -1,16 +1,16 @@
 // Turns the session files of Gemini CLI into steps: the calls that its hooks would have sent. A
 // record is one message in such a file.
 import {
-  countOf,
   errorEvent,
   type HookEvent,
   messageText,
   objects,
   own,
+  ownCount,
   ownString,
+  ownTime,
   parsePayload,
   type SubagentFiles,
-  timeOf,
   type TranscriptFormat,
   type TranscriptReader,
   type TranscriptStep,
@@ -130,13 +130,13 @@ class Reader implements TranscriptReader {
   #readHeader(header: JsonValue, session: string): readonly TranscriptStep[] {
     this.#isSubagent = ownString(header, 'kind') === 'subagent';
     this.#session = this.#isSubagent ? this.#parent : session;
-    this.#startedAt = timeOf(header, 'startTime') || 0;
+    this.#startedAt = ownTime(header, 'startTime') || 0;
     return [];
   }
 
   /** Returns undefined for a record of an unknown form. */
   #readRecord(record: JsonValue): readonly TranscriptStep[] | undefined {
-    const [id, type, time] = [ownString(record, 'id'), ownString(record, 'type'), timeOf(record)];
+    const [id, type, time] = [ownString(record, 'id'), ownString(record, 'type'), ownTime(record)];
     if (id === undefined || Number.isNaN(time) || time < 0) return undefined;
     if (type === 'gemini') return this.#readAnswer(record, id, time);
     if (type === 'user') return this.#readUser(record, id, time);
@@ -195,7 +195,7 @@ class Reader implements TranscriptReader {
     const tokens = own(record, 'tokens');
     const known = this.#records.get(id);
     if (known !== 'counted' && tokens !== undefined && tokens !== null) {
-      const count = (name: string): number => countOf(tokens, name);
+      const count = (name: string): number => ownCount(tokens, name);
       const usage = {
         model: ownString(record, 'model'),
         input: count('input') + count('tool'),
@@ -215,7 +215,7 @@ class Reader implements TranscriptReader {
     if (calls.length > 0) return [...steps, ...calls.flatMap((call) => this.#readCall(call, time))];
     if (known === undefined) {
       this.#lastMessage =
-        text === undefined || announcesCall(text, countOf(tokens, 'output'))
+        text === undefined || announcesCall(text, ownCount(tokens, 'output'))
           ? undefined
           : { time, text };
     }
@@ -239,7 +239,7 @@ class Reader implements TranscriptReader {
     const response = own(own(result, 'functionResponse'), 'response');
     const error =
       status === 'error' ? { error: { message: ownString(response, 'error') ?? '' } } : {};
-    const endedAt = timeOf(call) || time;
+    const endedAt = ownTime(call) || time;
     return [
       start,
       this.#step(`result ${id}`, endedAt, 'AfterTool', {

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-import { callKey, type TranscriptStep } from '@aepkit/adapter-kit';
+import { deriveIdempotencyKey, type TranscriptStep } from '@aepkit/adapter-kit';
 import type { AepEvent, Capture } from '@aepkit/envelope';
 import { expect, it } from 'vitest';
 
@@ -26,7 +26,7 @@ function read(file: string, ceiling: Capture): readonly AepEvent[] {
   const hooks = adapter.create({ host: 'laptop', ceiling, namedRuns: true });
   return stepsOf(file)
     .flatMap(({ id, time, payload, events }) =>
-      hooks.handle(payload, { key: callKey(id), time, events }),
+      hooks.handle(payload, { idempotencyKey: deriveIdempotencyKey(id), time, events }),
     )
     .map(({ event }) => event);
 }

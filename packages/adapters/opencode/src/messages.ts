@@ -1,9 +1,9 @@
 // Reads the messages of OpenCode, both for the plugin and for transcripts.
 import {
-  countOf,
   messageText,
   objects,
   own,
+  ownCount,
   ownString,
   type SessionCalls,
 } from '@aepkit/adapter-kit';
@@ -40,11 +40,11 @@ export function endTool(calls: SessionCalls, part: unknown): void {
 /** Reports the tokens of a complete answer, and notes what it means for the turn. */
 export function endAnswer(calls: SessionCalls, info: unknown, text: string | undefined): void {
   const tokens = own(info, 'tokens');
-  const cacheRead = countOf(own(tokens, 'cache'), 'read');
-  const cacheWrite = countOf(own(tokens, 'cache'), 'write');
+  const cacheRead = ownCount(own(tokens, 'cache'), 'read');
+  const cacheWrite = ownCount(own(tokens, 'cache'), 'write');
   // OpenCode counts input without the cache, and output without reasoning. Our counts include them.
-  const input = countOf(tokens, 'input') + cacheRead + cacheWrite;
-  const output = countOf(tokens, 'output') + countOf(tokens, 'reasoning');
+  const input = ownCount(tokens, 'input') + cacheRead + cacheWrite;
+  const output = ownCount(tokens, 'output') + ownCount(tokens, 'reasoning');
   calls.usage(ownString(info, 'id'), {
     model: ownString(info, 'modelID'),
     input,

@@ -1,4 +1,4 @@
-import { countOf, own, ownString, type PluginHost, type SessionCalls } from '@aepkit/adapter-kit';
+import { own, ownCount, ownString, type PluginHost, type SessionCalls } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
@@ -204,7 +204,7 @@ class Project {
       this.#queued.delete(turn);
     }
     if (
-      countOf(own(info, 'time'), 'completed') === 0 ||
+      ownCount(own(info, 'time'), 'completed') === 0 ||
       !this.#isNew(ownString(info, 'id') ?? '')
     ) {
       return;

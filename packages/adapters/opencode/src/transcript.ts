@@ -1,7 +1,7 @@
 import {
-  countOf,
   objects,
   own,
+  ownCount,
   ownString,
   type SessionCalls,
   type SessionHeader,
@@ -53,7 +53,7 @@ function headerOf(line: JsonValue): SessionHeader {
   const info = own(line, 'info');
   return {
     session: ownString(line, 'session'),
-    time: countOf(own(info, 'time'), 'created'),
+    time: ownCount(own(info, 'time'), 'created'),
     cwd: ownString(line, 'cwd'),
     model: ownString(own(info, 'model'), 'modelID'),
     version: ownString(line, 'version'),
@@ -69,7 +69,7 @@ function readMessage(calls: SessionCalls, line: JsonValue): boolean {
   const text = textIn(parts);
   // Sets the time of the next report to `item.time[name]`.
   const at = (item: unknown, name: string): SessionCalls =>
-    calls.at(countOf(own(item, 'time'), name), ownString(line, 'subagent'));
+    calls.at(ownCount(own(item, 'time'), name), ownString(line, 'subagent'));
   if (ownString(info, 'role') === 'user') {
     if (text !== undefined) at(info, 'created').startTurn(id, text);
     return true;
@@ -82,6 +82,6 @@ function readMessage(calls: SessionCalls, line: JsonValue): boolean {
     );
     endTool(at(part.state, 'end'), part);
   }
-  if (countOf(own(info, 'time'), 'completed') > 0) endAnswer(at(info, 'completed'), info, text);
+  if (ownCount(own(info, 'time'), 'completed') > 0) endAnswer(at(info, 'completed'), info, text);
   return true;
 }

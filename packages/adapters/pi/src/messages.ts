@@ -1,9 +1,9 @@
 // Reads the messages of pi, both for the plugin and for transcripts.
 import {
-  countOf,
   messageText,
   objects,
   own,
+  ownCount,
   ownString,
   type SessionCalls,
 } from '@aepkit/adapter-kit';
@@ -13,7 +13,7 @@ import {
  * share no other id.
  */
 export function readMessage(calls: SessionCalls, message: unknown): void {
-  const id = String(countOf(message, 'timestamp'));
+  const id = String(ownCount(message, 'timestamp'));
   const text = messageText(own(message, 'content'));
   const role = ownString(message, 'role');
   // `steer` starts a turn with a prompt that may have been typed while pi worked.
@@ -38,14 +38,14 @@ function readAnswer(
   // After an error, pi can try again without a prompt.
   if (!calls.isWorking) calls.startTurn(id, undefined);
   const usage = own(message, 'usage');
-  const cacheRead = countOf(usage, 'cacheRead');
-  const cacheWrite = countOf(usage, 'cacheWrite');
+  const cacheRead = ownCount(usage, 'cacheRead');
+  const cacheWrite = ownCount(usage, 'cacheWrite');
   // pi counts input without the cache. Our count includes it.
-  const input = countOf(usage, 'input') + cacheRead + cacheWrite;
+  const input = ownCount(usage, 'input') + cacheRead + cacheWrite;
   calls.usage(id, {
     model: ownString(message, 'model'),
     input,
-    output: countOf(usage, 'output'),
+    output: ownCount(usage, 'output'),
     cacheRead,
     cacheWrite,
   });

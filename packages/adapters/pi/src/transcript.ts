@@ -1,10 +1,10 @@
 import {
   own,
   ownString,
+  ownTime,
   type SessionCalls,
   type SessionHeader,
   sessionReader,
-  timeOf,
   type TranscriptFormat,
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
@@ -22,7 +22,7 @@ export const transcript: TranscriptFormat = {
 function headerOf(line: JsonValue): SessionHeader {
   return {
     session: ownString(line, 'type') === 'session' ? ownString(line, 'id') : undefined,
-    time: timeOf(line),
+    time: ownTime(line),
     cwd: ownString(line, 'cwd'),
   };
 }
@@ -30,7 +30,7 @@ function headerOf(line: JsonValue): SessionHeader {
 /** Reports what a line means. Returns false if its form is unknown. */
 function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): boolean {
   const type = ownString(line, 'type');
-  const time = timeOf(line);
+  const time = ownTime(line);
   if (type === undefined || Number.isNaN(time)) return false;
   // A forked session starts with lines that pi has copied from the original session. They are older
   // than the header, and are left out.

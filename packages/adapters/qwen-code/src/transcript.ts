@@ -1,13 +1,13 @@
 import {
-  countOf,
   messageText,
   objects,
   own,
+  ownCount,
   ownString,
+  ownTime,
   type SessionCalls,
   type SessionHeader,
   sessionReader,
-  timeOf,
   type TranscriptFormat,
 } from '@aepkit/adapter-kit';
 import type { JsonValue } from '@aepkit/envelope';
@@ -27,7 +27,7 @@ export const transcript: TranscriptFormat = {
 function headerOf(line: JsonValue): SessionHeader {
   return {
     session: ownString(line, 'sessionId'),
-    time: timeOf(line),
+    time: ownTime(line),
     cwd: ownString(line, 'cwd'),
     version: ownString(line, 'version'),
   };
@@ -40,7 +40,7 @@ function readLine(calls: SessionCalls, line: JsonValue): boolean {
   // The line is a copy from another session, and counts there.
   if (own(line, 'forkedFrom') !== undefined) return true;
   const parts = objects(own(own(line, 'message'), 'parts'));
-  calls.at(timeOf(line));
+  calls.at(ownTime(line));
   switch (ownString(line, 'type')) {
     case 'user':
       calls.startTurn(id, messageText(parts));
@@ -85,16 +85,16 @@ function readRequest(calls: SessionCalls, id: string, request: unknown): void {
     calls.failed(ownString(request, 'error_message'), ownString(request, 'error_type'));
   }
   if (name !== 'qwen-code.api_response') return;
-  const input = countOf(request, 'input_token_count');
+  const input = ownCount(request, 'input_token_count');
   // Providers differ in whether the output includes thoughts. The total always does.
   const output = Math.max(
-    countOf(request, 'output_token_count'),
-    countOf(request, 'total_token_count') - input,
+    ownCount(request, 'output_token_count'),
+    ownCount(request, 'total_token_count') - input,
   );
   calls.usage(id, {
     model: ownString(request, 'model'),
     input,
     output,
-    cacheRead: countOf(request, 'cached_content_token_count'),
+    cacheRead: ownCount(request, 'cached_content_token_count'),
   });
 }

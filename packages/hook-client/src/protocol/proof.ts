@@ -4,28 +4,30 @@ import { join } from 'node:path';
 import { dataFolder, type UserEnvironment } from '@aepkit/config/folders';
 
 /**
- * Header of the proof. A hook command sends `ask` with `GET /hooks/{agent}`, and the collector
- * answers 204 with `answer`. Only then does the hook command send a call, on the same connection:
- * while the collector is not running, another user may listen on its port.
+ * Header of the proof. A hook command sends `challenge` with `GET /hooks/{agent}`, and the
+ * collector answers 204 with `response`. Only then does the hook command send a call, on the same
+ * connection: while the collector is not running, another user may listen on its port.
  */
 export const PROOF_HEADER = 'aep-proof';
 
 /** Two strings that cannot be computed without the secret. */
 export interface HookProof {
-  readonly ask: string;
-  readonly answer: string;
+  readonly challenge: string;
+  readonly response: string;
 }
 
-/** Options of {@link hookProof}. */
+/** Options of {@link createHookProof}. */
 export interface HookProofOptions {
-  /** Key of the collector, or an access token. */
+  /** Hook key of the collector, or an access token. */
   readonly secret: string;
   /**
    * `Host` of the request. A listener on another port could otherwise pass the proof on to the
    * collector.
    */
   readonly host: string;
-  /** From {@link createProofNonce}, a new one for each proof: an earlier answer proves nothing. */
+  /**
+   * From {@link createProofNonce}, a new one for each proof: an earlier response proves nothing.
+   */
   readonly nonce: string;
 }
 
@@ -42,26 +44,27 @@ export function createProofNonce(): string {
  * proves it first: if the collector answered every request, strangers could try to guess its tokens
  * offline.
  */
-export function hookProof({ secret, host, nonce }: HookProofOptions): HookProof {
+export function createHookProof({ secret, host, nonce }: HookProofOptions): HookProof {
   // A collector has only the hash of a token, and a hook command has the token. So both use the
-  // hash as the key.
+  // hash as the HMAC key.
   const key = secret.startsWith('sha256:')
     ? secret
     : `sha256:${createHash('sha256').update(secret).digest('hex')}`;
   const prove = (side: 'hook' | 'collector'): string =>
     createHmac('sha256', key).update(`${side} ${nonce} ${host}`).digest('hex');
-  return { ask: `${nonce} ${prove('hook')}`, answer: prove('collector') };
+  return { challenge: `${nonce} ${prove('hook')}`, response: prove('collector') };
 }
 
 /** Returns whether two proofs are equal, in a time that does not depend on where they differ. */
 export function isSameProof(a: string, b: string): boolean {
-  const [one, other] = [Buffer.from(a), Buffer.from(b)];
+  const one = Buffer.from(a);
+  const other = Buffer.from(b);
   return one.length === other.length && timingSafeEqual(one, other);
 }
 
 /**
- * Returns the file in which this user's collector keeps its key while it runs: one for each port.
- * Other users cannot read it.
+ * Returns the file in which this user's collector keeps its hook key while it runs: one for each
+ * port. Other users cannot read it.
  */
 export function hookKeyFile({ port, protocol }: URL, environment?: UserEnvironment): string {
   // A URL with the default port has an empty `port`. Its file is named `http` or `https`.

@@ -8,7 +8,7 @@ const TIME_DIGITS = 10;
 const RANDOM_DIGITS = 16;
 
 /** Whether a value can name a call: a ULID in capitals. */
-export function isCallKey(value: unknown): value is string {
+export function isIdempotencyKey(value: unknown): value is string {
   return typeof value === 'string' && KEY.test(value);
 }
 
@@ -17,7 +17,7 @@ export function isCallKey(value: unknown): value is string {
  * name. For a hook call that is rebuilt from a transcript, the name is the agent and the id of the
  * step in the transcript. So each import gives that call the same key.
  */
-export function callKey(name: string): string {
+export function deriveIdempotencyKey(name: string): string {
   const hash = BigInt(`0x${digest(name)}`);
   // Stored ids depend on this order: the lowest digit of the hash comes first.
   return '0'.repeat(TIME_DIGITS) + lowestDigits(hash).reverse().join('');
