@@ -1,7 +1,7 @@
 import { type AccessOptions, resolveAccess, type ResolvedAccess } from './access-options.js';
 import { AccessError } from './errors.js';
 import { originKey } from './host.js';
-import type { Principal, Scope } from './principal.js';
+import { hasRightsOf, type Principal, type Scope } from './principal.js';
 import type { RequestInfo } from './request-info.js';
 import { checkHostAndOrigin, headerOf, isLocal } from './request-rules.js';
 import {
@@ -27,12 +27,12 @@ export interface AdmitOptions {
  *
  * If there are tokens, every caller needs one, except for the scopes in `anonymous`. Without
  * tokens, callers on this machine can emit and observe, and control is rejected (AEP-0004 §4.1).
- * Only hashes of tokens are stored, so no output or error contains a token.
+ * Only hashes of configured tokens are stored, and no output or error contains a token.
  *
  * @throws AccessConfigError at construction; see its codes.
  * @example
  * const access = new Access({ host: '127.0.0.1', tokens: [singleToken(process.env.AEP_TOKEN)] });
- * const principal = access.admit({ header: (name) => headers.get(name), encrypted: false }, 'observe');
+ * const principal = access.admit(requestInfo(request), 'observe');
  */
 export class Access {
   #access: ResolvedAccess;
@@ -40,6 +40,8 @@ export class Access {
   readonly #ownerHash: string | undefined;
   readonly #anonymous: Principal;
   #findToken: (token: string) => Principal | undefined = () => undefined;
+  /** Finds the current rights of callers whose token came from {@link Access.addTokens}. */
+  readonly #lookups = new WeakMap<Principal, () => Principal | undefined>();
 
   constructor(options: AccessOptions) {
     this.#access = resolveAccess(options);
@@ -119,14 +121,32 @@ export class Access {
     this.checkOrigin(request);
     if (!this.#mustCheckToken(request)) return this.#anonymous;
     const token = this.#tokenOf(request, options);
-    const principal = this.#tokens.find(token) ?? this.#findToken(token);
+    const configured = this.#tokens.find(token);
+    const principal = configured ?? this.#findToken(token);
     if (!principal) {
       throw new AccessError(
         'invalid-token',
         'the token is not known. Ask the operator for a new one',
       );
     }
-    return principal.scopes.has('owner') && !isLocal(request) ? withoutOwner(principal) : principal;
+    const losesOwner = principal.scopes.has('owner') && !isLocal(request);
+    const caller = losesOwner ? withoutOwner(principal) : principal;
+    if (configured === undefined) this.#lookups.set(caller, () => this.#findToken(token));
+    return caller;
+  }
+
+  /**
+   * Returns whether a caller has lost a right since it was admitted: its token was removed, was
+   * restricted or has expired. A caller without a token loses its rights with the first token. Pass
+   * this to a hub, which then enforces it for every binding.
+   */
+  isRevoked(principal: Principal): boolean {
+    const lookup = this.#lookups.get(principal);
+    if (lookup !== undefined) return !hasRightsOf(lookup(), principal);
+    const { tokenId, name } = principal;
+    if (tokenId !== undefined) return !hasRightsOf(this.principalOf(tokenId), principal);
+    // The owner, and callers that the program has made itself, last as long as the program.
+    return name === ANONYMOUS && this.#access.anonymous.length < principal.scopes.size;
   }
 
   /**

@@ -10,7 +10,7 @@ export {
 } from './errors.js';
 export { isLoopbackHost } from './host.js';
 export { type Principal, type Restriction, type Scope, SCOPES } from './principal.js';
-export { type RequestInfo, requestInfo } from './request-info.js';
+export { honoRequestInfo, type RequestInfo, requestInfo } from './request-info.js';
 export { isLocal } from './request-rules.js';
 export { parseTokenFile, tokenLine } from './token-file.js';
 export {

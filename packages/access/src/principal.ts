@@ -54,3 +54,23 @@ export function mayAccess(
 ): boolean {
   return (only?.agent?.includes(agent) ?? true) && (only?.session?.includes(session) ?? true);
 }
+
+/** Returns whether the `current` rights of a caller include all that it was `granted`. */
+export function hasRightsOf(current: Principal | undefined, granted: Principal): boolean {
+  if (current === undefined) return false;
+  if (current === granted) return true;
+  return (
+    [...granted.scopes].every((scope) => current.scopes.has(scope)) &&
+    includesAll(current.only?.agent, granted.only?.agent) &&
+    includesAll(current.only?.session, granted.only?.session)
+  );
+}
+
+/** Compares two lists of a {@link Restriction}. A missing list stands for all values. */
+function includesAll(
+  outer: readonly string[] | undefined,
+  inner: readonly string[] | undefined,
+): boolean {
+  if (outer === undefined) return true;
+  return inner?.every((value) => outer.includes(value)) ?? false;
+}

@@ -26,7 +26,9 @@ export interface RequestInfo {
   readonly queryToken?: string | undefined;
   /** Whether the connection itself uses TLS. Headers do not count. */
   readonly encrypted: boolean;
-  /** Address of the client, if the binding knows it. */
+  /**
+   * IP address of the client. Without one, the caller does not count as local, and needs a token.
+   */
   readonly remoteAddress?: string | undefined;
   /**
    * The request of the Node server. With it, an endpoint finds the streams of a token that was
@@ -37,7 +39,7 @@ export interface RequestInfo {
 
 /**
  * Returns the parts that {@link Access} checks, for a request of a Node server (HTTP/1.1 or HTTP/2)
- * or of a `fetch` handler.
+ * or of a `fetch` handler. A `Request` has no address, so add `remoteAddress` to the result.
  *
  * @param queryToken - The decoded `access_token` parameter, for a route that accepts one.
  * @example
@@ -74,4 +76,31 @@ export function requestInfo(request: NodeRequest | Request, queryToken?: string)
     remoteAddress: socket.remoteAddress,
     incoming: request,
   };
+}
+
+/** What the servers of Node, Deno and Bun pass to a Hono app as `env`. */
+interface ServerBindings {
+  readonly incoming?: NodeRequest;
+  readonly remoteAddr?: { readonly hostname?: string };
+  readonly requestIP?: (request: Request) => { readonly address: string } | null;
+  /** In Bun, an app with its own `env` puts the server here. */
+  readonly server?: ServerBindings;
+}
+
+/**
+ * Returns the parts that {@link Access} checks, for the context of a Hono handler. It finds the
+ * address of the client in Node, Deno and Bun.
+ *
+ * @param queryToken - The decoded `access_token` parameter, for a route that accepts one.
+ */
+export function honoRequestInfo(
+  context: { readonly req: { readonly raw: Request }; readonly env: unknown },
+  queryToken?: string,
+): RequestInfo {
+  const env = (context.env ?? {}) as ServerBindings;
+  if (env.incoming !== undefined) return requestInfo(env.incoming, queryToken);
+  const request = context.req.raw;
+  const bunServer = env.server ?? env;
+  const remoteAddress = env.remoteAddr?.hostname ?? bunServer.requestIP?.(request)?.address;
+  return { ...requestInfo(request, queryToken), remoteAddress };
 }

@@ -50,10 +50,13 @@ export function isLocal(request: RequestInfo): boolean {
   return host !== undefined && isLoopback(host) && !isFromElsewhere(request);
 }
 
-/** Returns whether a request comes from another machine or through a proxy. */
+/**
+ * Returns whether a request may come from another machine or through a proxy. A binding that does
+ * not pass the address on must not make the whole network local.
+ */
 function isFromElsewhere(request: RequestInfo): boolean {
   const remote = request.remoteAddress;
-  if (remote !== undefined && !isLocalPeer(remote)) return true;
+  if (remote === undefined || !isLocalPeer(remote)) return true;
   return (
     request.headerNames?.some((name) => PROXY_HEADERS.has(name)) ??
     [...PROXY_HEADERS].some((name) => headerOf(request, name) !== undefined)
@@ -93,6 +96,12 @@ export function checkHostAndOrigin(request: RequestInfo, access: ResolvedAccess)
   // Listening on loopback is not enough: other machines can reach it through a proxy. So their
   // requests are rejected if no token is configured.
   if (!access.servesOthers && isFromElsewhere(request)) {
+    if (request.remoteAddress === undefined) {
+      throw new AccessError(
+        'proxied-without-token',
+        'no token is configured, and the address of the caller is unknown. The operator has to configure a token',
+      );
+    }
     throw new AccessError(
       'proxied-without-token',
       'no token is configured, and the request was not made on this machine. The operator has to configure a token',

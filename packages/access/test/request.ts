@@ -34,7 +34,7 @@ export function request(info: Facts = {}): RequestInfo {
     header: (name) => headers.get(name) ?? null,
     encrypted: info.encrypted ?? false,
     ...(info.queryToken === undefined ? {} : { queryToken: info.queryToken }),
-    ...(info.remoteAddress === undefined ? {} : { remoteAddress: info.remoteAddress }),
+    remoteAddress: info.remoteAddress ?? '127.0.0.1',
   };
 }
 

@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import { setImmediate as nextTick } from 'node:timers/promises';
 
-import { type RequestInfo, requestInfo } from '@aepkit/access';
+import { honoRequestInfo, type RequestInfo } from '@aepkit/access';
 import { systemTimers, within } from '@aepkit/utils';
 import { type RouteError } from '@aepkit/utils/http';
 import type { Context } from 'hono';
@@ -28,11 +28,12 @@ export interface RequestView {
 const QUERY_TOKEN = /[?&]access_token=([^&#]*)/;
 
 /** Creates a {@link RequestView}. */
-export function requestView({ env, req }: Context): RequestView {
-  const incoming = (env as { readonly incoming?: IncomingMessage } | undefined)?.incoming;
+export function requestView(c: Context): RequestView {
+  const { req } = c;
+  const incoming = (c.env as { readonly incoming?: IncomingMessage } | undefined)?.incoming;
   // No route here accepts a token in the URL. Pass it on anyway, so that `@aepkit/access` can
   // reject it.
-  const info = requestInfo(incoming ?? req.raw, QUERY_TOKEN.exec(req.url)?.[1]);
+  const info = honoRequestInfo(c, QUERY_TOKEN.exec(req.url)?.[1]);
   return {
     method: req.method,
     info,

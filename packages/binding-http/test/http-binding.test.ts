@@ -3,7 +3,7 @@ import { gzipSync } from 'node:zlib';
 
 import { singleToken } from '@aepkit/access';
 import { type Commands, type EventLog, HubError } from '@aepkit/hub';
-import { buildEvent, buildSession, buildWire } from '@aepkit/testkit';
+import { buildEvent, buildSession, buildWire, FROM_LOOPBACK } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { Hono } from 'hono';
 import { describe, expect, it } from 'vitest';
@@ -436,11 +436,15 @@ describe('POST /events', () => {
         throw new Error('counter');
       },
     });
-    const response = await app.request('/events', {
-      method: 'POST',
-      headers: { 'content-type': 'application/json', 'aep-version': '0.1' },
-      body: buildWire().json,
-    });
+    const response = await app.request(
+      '/events',
+      {
+        method: 'POST',
+        headers: { 'content-type': 'application/json', 'aep-version': '0.1' },
+        body: buildWire().json,
+      },
+      FROM_LOOPBACK,
+    );
     expect([response.status, await response.json()]).toEqual([
       500,
       { error: 'internal-error', detail: 'the request could not be handled' },
@@ -466,11 +470,15 @@ describe('POST /events', () => {
         crossOrigin: () => undefined,
       },
     });
-    const response = await app.request('/events', {
-      method: 'POST',
-      headers: { 'content-type': 'application/x-ndjson', 'aep-version': '0.1' },
-      body: `\n${lines([buildWire(), buildWire()])}`,
-    });
+    const response = await app.request(
+      '/events',
+      {
+        method: 'POST',
+        headers: { 'content-type': 'application/x-ndjson', 'aep-version': '0.1' },
+        body: `\n${lines([buildWire(), buildWire()])}`,
+      },
+      FROM_LOOPBACK,
+    );
     expect([response.status, await response.json()]).toMatchObject([400, { index: 1, line: 3 }]);
   });
 
@@ -482,8 +490,10 @@ describe('POST /events', () => {
       headers: { 'content-type': 'application/json', 'aep-version': '0.1' },
       body: event.json,
     };
-    expect((await at.app.request('http://localhost/events', init)).status).toBe(202);
-    expect((await at.app.request('http://evil.example/events', init)).status).toBe(421);
+    expect((await at.app.request('http://localhost/events', init, FROM_LOOPBACK)).status).toBe(202);
+    expect((await at.app.request('http://evil.example/events', init, FROM_LOOPBACK)).status).toBe(
+      421,
+    );
     expect(at.kept).toEqual([event.json]);
   });
 
@@ -500,7 +510,7 @@ describe('POST /events', () => {
       headers: { 'content-type': 'application/json', 'aep-version': '0.1' },
       body: buildWire().json,
     };
-    expect((await app.request('http://localhost/events', init)).status).toBe(500);
+    expect((await app.request('http://localhost/events', init, FROM_LOOPBACK)).status).toBe(500);
     expect(at.rejections).toMatchObject([{ status: 500, cause: expect.any(TypeError) }]);
     expect(at.kept).toEqual([]);
   });

@@ -23,6 +23,7 @@ export const CLOSING_COMMENTS = [
   'replay-evicted',
   'unavailable',
   'replay-done',
+  'revoked',
   'internal-error',
 ] as const;
 

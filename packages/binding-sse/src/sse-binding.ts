@@ -1,6 +1,4 @@
-import type { IncomingMessage } from 'node:http';
-
-import { type Access, type Principal, requestInfo, streamRejection } from '@aepkit/access';
+import { type Access, honoRequestInfo, type Principal, streamRejection } from '@aepkit/access';
 import type { Position } from '@aepkit/envelope';
 import { type Connection, type Hub, HubError } from '@aepkit/hub';
 import { checkInteger, defined, ignoreErrors, resolveLimits } from '@aepkit/utils';
@@ -101,12 +99,9 @@ function answer(
   options: SseBindingOptions & typeof LIMITS,
   cors: Record<string, string>,
 ): Response {
-  const { incoming, outgoing } = (c.env ?? {}) as {
-    readonly incoming?: IncomingMessage;
-    readonly outgoing?: NodeResponse;
-  };
+  const { outgoing } = (c.env ?? {}) as { readonly outgoing?: NodeResponse };
   const { url, method } = c.req;
-  const info = requestInfo(incoming ?? c.req.raw);
+  const info = honoRequestInfo(c);
   const origin = options.access.crossOrigin(info);
   // Error responses need these headers, too. Otherwise a page from another origin could not read
   // the status.

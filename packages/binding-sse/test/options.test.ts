@@ -1,3 +1,4 @@
+import { FROM_LOOPBACK } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it, vi } from 'vitest';
 
@@ -15,7 +16,7 @@ describe('options of sseBinding', () => {
     await sseBinding({
       hub: hub as never,
       access: { admit: vi.fn(), crossOrigin: vi.fn() },
-    }).request('/stream');
+    }).request('/stream', {}, FROM_LOOPBACK);
     vi.advanceTimersToNextTimer();
     expect(clock.now()).toBe(15_000);
   });

@@ -3,7 +3,7 @@ import http2 from 'node:http2';
 import type { AddressInfo } from 'node:net';
 
 import { wireEvent } from '@aepkit/envelope';
-import { buildEvent, buildSession, buildWire, rawClient } from '@aepkit/testkit';
+import { buildEvent, buildSession, buildWire, FROM_LOOPBACK, rawClient } from '@aepkit/testkit';
 import { serve } from '@hono/node-server';
 import { afterEach, describe, expect, it } from 'vitest';
 
@@ -290,9 +290,13 @@ describe('error responses come before any byte of a stream', () => {
     ['an empty capture', '/stream?capture='],
   ])('GET /stream answers 400 invalid-filter for %s [B-047]', async (_, path) => {
     const { app } = makeApp();
-    const response = await app.request(`http://127.0.0.1${path}`, {
-      headers: { Host: '127.0.0.1' },
-    });
+    const response = await app.request(
+      `http://127.0.0.1${path}`,
+      {
+        headers: { Host: '127.0.0.1' },
+      },
+      FROM_LOOPBACK,
+    );
     expect(response.status).toBe(400);
     expect(response.headers.get('content-type')).toMatch(/^application\/json/);
     expect(await response.json()).toEqual({ error: 'invalid-filter', detail: expect.any(String) });
@@ -306,6 +310,7 @@ describe('error responses come before any byte of a stream', () => {
         {
           headers: { Host: '127.0.0.1' },
         },
+        FROM_LOOPBACK,
       );
     expect((await ask(2)).status).toBe(200);
     const rejected = await ask(3);
@@ -331,9 +336,13 @@ describe('error responses come before any byte of a stream', () => {
   it('GET /stream answers 503 while the endpoint is closing', async () => {
     const { app, hub } = makeApp();
     await hub.close();
-    const response = await app.request('http://127.0.0.1/stream', {
-      headers: { Host: '127.0.0.1' },
-    });
+    const response = await app.request(
+      'http://127.0.0.1/stream',
+      {
+        headers: { Host: '127.0.0.1' },
+      },
+      FROM_LOOPBACK,
+    );
     expect(response.status).toBe(503);
     expect(response.headers.get('retry-after')).toBe('1');
     expect(await response.json()).toMatchObject({ error: 'unavailable' });
@@ -343,10 +352,14 @@ describe('error responses come before any byte of a stream', () => {
     'the stream answers 405 to %s',
     async (method) => {
       const { app, hub } = makeApp();
-      const response = await app.request('http://127.0.0.1/stream', {
-        method,
-        headers: { Host: '127.0.0.1' },
-      });
+      const response = await app.request(
+        'http://127.0.0.1/stream',
+        {
+          method,
+          headers: { Host: '127.0.0.1' },
+        },
+        FROM_LOOPBACK,
+      );
       expect(response.status).toBe(405);
       expect(response.headers.get('allow')).toBe('GET');
       expect(hub.stats().connections).toBe(0);
@@ -355,9 +368,13 @@ describe('error responses come before any byte of a stream', () => {
 
   it('GET /stream answers 406 if Accept clearly excludes an event stream', async () => {
     const { app } = makeApp();
-    const response = await app.request('http://127.0.0.1/stream', {
-      headers: { Host: '127.0.0.1', Accept: 'application/json' },
-    });
+    const response = await app.request(
+      'http://127.0.0.1/stream',
+      {
+        headers: { Host: '127.0.0.1', Accept: 'application/json' },
+      },
+      FROM_LOOPBACK,
+    );
     expect(response.status).toBe(406);
     expect(await response.json()).toMatchObject({ error: 'not-acceptable' });
   });
@@ -375,9 +392,13 @@ describe('error responses come before any byte of a stream', () => {
         },
       },
     });
-    const response = await app.request('http://127.0.0.1/stream', {
-      headers: { Host: '127.0.0.1' },
-    });
+    const response = await app.request(
+      'http://127.0.0.1/stream',
+      {
+        headers: { Host: '127.0.0.1' },
+      },
+      FROM_LOOPBACK,
+    );
     expect(response.status).toBe(500);
     expect(await response.text()).not.toContain('SECRET');
     expect(rejections).toEqual([{ status: 500, error: 'internal-error', cause }]);
@@ -401,7 +422,11 @@ describe('who may read', () => {
   it('GET /stream answers 401 without a valid token, and 403 without the right to observe [B-157]', async () => {
     const { app } = makeApp({ access: { tokens } });
     const ask = (path: string, headers: Record<string, string> = {}) =>
-      app.request(`http://127.0.0.1${path}`, { headers: { Host: '127.0.0.1', ...headers } });
+      app.request(
+        `http://127.0.0.1${path}`,
+        { headers: { Host: '127.0.0.1', ...headers } },
+        FROM_LOOPBACK,
+      );
     for (const response of [
       await ask('/stream'),
       await ask('/stream?access_token=wrong-token-0123456789abcdef'),
@@ -427,16 +452,24 @@ describe('who may read', () => {
 
   it('GET /stream checks the token first', async () => {
     const { app } = makeApp({ access: { tokens } });
-    const response = await app.request('http://127.0.0.1/stream?filter=nonsense', {
-      headers: { Host: '127.0.0.1', Accept: 'text/html' },
-    });
+    const response = await app.request(
+      'http://127.0.0.1/stream?filter=nonsense',
+      {
+        headers: { Host: '127.0.0.1', Accept: 'text/html' },
+      },
+      FROM_LOOPBACK,
+    );
     expect(response.status).toBe(401);
   });
 
   it('GET /stream rejects pages of other origins, and other hosts', async () => {
     const { app } = makeApp();
     const ask = (headers: Record<string, string>) =>
-      app.request('http://127.0.0.1/stream?live=0', { headers: { Host: '127.0.0.1', ...headers } });
+      app.request(
+        'http://127.0.0.1/stream?live=0',
+        { headers: { Host: '127.0.0.1', ...headers } },
+        FROM_LOOPBACK,
+      );
     expect((await ask({})).status).toBe(200);
     for (const origin of ['http://127.attacker.example', 'http://localhost.evil.example', 'null']) {
       expect((await ask({ Origin: origin })).status).toBe(403);
@@ -447,10 +480,14 @@ describe('who may read', () => {
   it('GET /stream lets a page of a configured origin read the response, also an error', async () => {
     const { app } = makeApp({ access: { allowedOrigins: ['https://console.example'] } });
     const ask = (path: string, init: { method?: string; headers?: Record<string, string> } = {}) =>
-      app.request(`http://127.0.0.1${path}`, {
-        ...init,
-        headers: { Host: '127.0.0.1', Origin: 'https://console.example', ...init.headers },
-      });
+      app.request(
+        `http://127.0.0.1${path}`,
+        {
+          ...init,
+          headers: { Host: '127.0.0.1', Origin: 'https://console.example', ...init.headers },
+        },
+        FROM_LOOPBACK,
+      );
     for (const path of ['/stream?live=0', '/stream?from=x']) {
       const response = await ask(path);
       expect(response.headers.get('access-control-allow-origin')).toBe('https://console.example');
@@ -462,9 +499,13 @@ describe('who may read', () => {
     });
     expect(preflight.status).toBe(204);
     expect(preflight.headers.get('access-control-allow-headers')).toContain('Authorization');
-    const other = await app.request('http://127.0.0.1/stream?live=0', {
-      headers: { Host: '127.0.0.1' },
-    });
+    const other = await app.request(
+      'http://127.0.0.1/stream?live=0',
+      {
+        headers: { Host: '127.0.0.1' },
+      },
+      FROM_LOOPBACK,
+    );
     expect(other.headers.get('access-control-allow-origin')).toBeNull();
   });
 
@@ -485,9 +526,13 @@ describe('who may read', () => {
       '&live=0',
     ];
     for (const rest of paths) {
-      const response = await app.request(`http://127.0.0.1/stream?access_token=${secret}${rest}`, {
-        headers: { Host: '127.0.0.1', Accept: rest === '' ? 'text/html' : '*/*' },
-      });
+      const response = await app.request(
+        `http://127.0.0.1/stream?access_token=${secret}${rest}`,
+        {
+          headers: { Host: '127.0.0.1', Accept: rest === '' ? 'text/html' : '*/*' },
+        },
+        FROM_LOOPBACK,
+      );
       const told = JSON.stringify([...response.headers]) + (await response.text());
       expect(told).not.toContain(secret);
     }
@@ -504,9 +549,13 @@ describe('without a raw response', () => {
       principal: { name: 't', scopes: new Set(['emit'] as const), authenticated: true },
       via: 'post',
     });
-    const response = await app.request('http://127.0.0.1/stream?from=all&live=0', {
-      headers: { Host: '127.0.0.1' },
-    });
+    const response = await app.request(
+      'http://127.0.0.1/stream?from=all&live=0',
+      {
+        headers: { Host: '127.0.0.1' },
+      },
+      FROM_LOOPBACK,
+    );
     expect(Object.fromEntries(response.headers)).toMatchObject({
       'content-type': 'text/event-stream',
       'x-accel-buffering': 'no',
@@ -518,9 +567,13 @@ describe('without a raw response', () => {
 
   it('the binding closes the connection when the reader cancels its stream', async () => {
     const { app, hub } = makeApp();
-    const response = await app.request('http://127.0.0.1/stream', {
-      headers: { Host: '127.0.0.1' },
-    });
+    const response = await app.request(
+      'http://127.0.0.1/stream',
+      {
+        headers: { Host: '127.0.0.1' },
+      },
+      FROM_LOOPBACK,
+    );
     expect(hub.stats().connections).toBe(1);
     await response.body!.cancel();
     expect(hub.stats().connections).toBe(0);

@@ -129,7 +129,7 @@ export class ServerConnection implements WireListener {
   /**
    * Sends a ping immediately, and ends the connection if there is no sign of life (AEP-0004 §4.5).
    */
-  probe(): void {
+  #probe(): void {
     if (this.#state === 'open') this.#liveness?.probe();
   }
 
@@ -222,7 +222,7 @@ export class ServerConnection implements WireListener {
    * Returns the functions that send commands to this peer. A peer that does not read gets none, so
    * that their sender does not wait in vain.
    */
-  #commandWriter(): Pick<PeerConnection, 'send' | 'canSend'> {
+  #commandWriter(): Pick<PeerConnection, 'send' | 'canSend' | 'probe'> {
     const canSend = (): boolean =>
       this.#state === 'open' && this.#wire.buffered < this.#options.maxBufferedBytes;
     const send = (command: WireEvent): boolean => {
@@ -230,7 +230,7 @@ export class ServerConnection implements WireListener {
       this.#wire.write(wsEncoder(command));
       return true;
     };
-    return { send, canSend };
+    return { send, canSend, probe: () => this.#probe() };
   }
 
   #handle(message: InboundMessage): void {

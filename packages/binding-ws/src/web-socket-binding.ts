@@ -107,12 +107,6 @@ export class WebSocketBinding {
   };
 
   /**
-   * Checks a connection and ends it if the peer does not answer. A router uses this if two
-   * connections claim a session (AEP-0004 §4.5). Unknown ids are ignored.
-   */
-  readonly probe = (connection: string): void => this.#peers.get(connection)?.connection.probe();
-
-  /**
    * Closes all connections and rejects new ones. Close the hub first, so that it can tell consumers
    * their positions.
    */

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { PassThrough } from 'node:stream';
 
+import type { PeerConnection } from '@aepkit/hub';
 import { buildSession, buildWire, clientFrame, rawClient, upgradeRequest } from '@aepkit/testkit';
 import { afterEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
@@ -410,17 +411,17 @@ describe('a connection', () => {
     ]);
   });
 
-  it('connection can be probed by its id', async () => {
-    const { client, binding, hub, server } = await endpoint({ ws: { probeTimeoutMs: 50 } });
-    const peers: string[] = [];
+  it('a probe closes a connection that does not answer, and no other', async () => {
+    const { client, hub, server } = await endpoint({ ws: { probeTimeoutMs: 50 } });
+    const peers: (PeerConnection | undefined)[] = [];
     const connect = hub.connect.bind(hub);
     hub.connect = (options) => {
-      peers.push(options.peer?.id ?? '');
+      peers.push(options.peer);
       return connect(options);
     };
     const alive = await client({ hello: EMITTER });
     const dead = await client({ hello: EMITTER, autoPong: false });
-    for (const id of [...peers, 'nobody']) binding.probe(id);
+    for (const peer of peers) peer?.probe?.();
     expect(await dead.closed).toMatchObject({ code: 1008, reason: 'idle-timeout' });
     expect(alive.ws.readyState).toBe(WebSocket.OPEN);
     expect(peers).toHaveLength(2);

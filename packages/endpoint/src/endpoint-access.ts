@@ -1,5 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
-
 import {
   Access,
   type AdmitOptions,
@@ -11,7 +9,6 @@ import {
   type TokenEntry,
 } from '@aepkit/access';
 import type { EndpointValues } from '@aepkit/config';
-import { ignoreErrors } from '@aepkit/utils';
 import { errorCode, readPrivateFile } from '@aepkit/utils/files';
 
 import { EndpointError, reason } from './errors.js';
@@ -25,11 +22,7 @@ const ADMITTED = Symbol('admitted');
  * collection.
  */
 interface Incoming {
-  [ADMITTED]?: {
-    readonly request: RequestInfo;
-    readonly options: AdmitOptions | undefined;
-    principal: Principal;
-  };
+  [ADMITTED]?: Principal;
 }
 
 /**
@@ -79,7 +72,7 @@ export class EndpointAccess extends Access {
     const principal = super.authenticate(request, options);
     this.rates.countRequest(principal);
     if (request.incoming !== undefined) {
-      (request.incoming as Incoming)[ADMITTED] = { request, options, principal };
+      (request.incoming as Incoming)[ADMITTED] = principal;
     }
     return principal;
   }
@@ -101,21 +94,9 @@ export class EndpointAccess extends Access {
    * Returns whether the caller of an open request no longer has the rights with which it was
    * admitted.
    */
-  isRevoked(incoming: object): boolean {
-    const admitted = (incoming as Incoming)[ADMITTED];
-    if (admitted === undefined) return false;
-    const { request, options, principal } = admitted;
-    // The same object means that the tokens were not reloaded. Then the request need not be
-    // authenticated again.
-    if (principal === this.principalOf(principal.tokenId ?? '')) return false;
-    const now = ignoreErrors(() => super.authenticate(request, options));
-    if (now === undefined) return true;
-    admitted.principal = now;
-    // `only` restricts a token to certain agents or sessions.
-    return !isDeepStrictEqual(
-      [now.tokenId, now.scopes, now.only],
-      [principal.tokenId, principal.scopes, principal.only],
-    );
+  isRequestRevoked(incoming: object): boolean {
+    const principal = (incoming as Incoming)[ADMITTED];
+    return principal !== undefined && this.isRevoked(principal);
   }
 }
 

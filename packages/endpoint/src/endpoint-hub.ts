@@ -92,7 +92,7 @@ export class EndpointHub extends Hub {
     // connected to other processes (AEP-0004 §4.5).
     const create = events.sync === undefined ? createRouter : events.createRouter;
     const commands = create?.({
-      probe: ({ id }) => this.socket.probe(id),
+      probe: (peer) => peer.probe?.(),
       onRejection: ({ code, detail, command: { event }, from }) => {
         log.debug(
           { code, detail, type: event.type, connection: from.id, principal: from.principal.name },
@@ -109,6 +109,7 @@ export class EndpointHub extends Hub {
       // executes none (AEP-0004 §7).
       ...(authenticates ? { control: { accepts: [] } } : {}),
       experimental: (): JsonObject => describeChain(chain),
+      isRevoked: (principal) => access.isRevoked(principal),
       maxConnections: values['max-connections'],
       maxQueueBytes: values['queue-bytes'],
       closeTimeoutMs: values['shutdown-ms'],

@@ -3,12 +3,10 @@ import { createRequire } from 'node:module';
 import {
   type Access,
   AccessError,
+  honoRequestInfo,
   type Principal,
-  type RequestInfo,
-  requestInfo,
   type Scope,
 } from '@aepkit/access';
-import type { HttpBindings } from '@hono/node-server';
 import type { Context, Hono } from 'hono';
 
 import { createApp, type ErrorReader, httpError, json } from './http-statuses.js';
@@ -73,10 +71,10 @@ export function endpointRoutes({
   const app = createApp(readError, onError);
   const admit = (c: Context, scope: Scope | 'open'): Principal => {
     if (scope === 'open') {
-      access.checkOrigin(infoOf(c));
+      access.checkOrigin(honoRequestInfo(c));
       return NOBODY;
     }
-    const principal = access.admit(infoOf(c), scope);
+    const principal = access.admit(honoRequestInfo(c), scope);
     if (principal.only === undefined || scope === 'emit') return principal;
     throw new AccessError(
       'insufficient-scope',
@@ -93,7 +91,7 @@ export function endpointRoutes({
     app.all(path, async (c) => {
       const handler = handlers.get(c.req.method);
       if (handler !== undefined) return await handler(c);
-      access.checkOrigin(infoOf(c));
+      access.checkOrigin(honoRequestInfo(c));
       const allowed = [...handlers.keys()].join(', ');
       throw httpError('method-not-allowed', `the methods here are ${allowed}`, { allow: allowed });
     });
@@ -126,10 +124,6 @@ export function endpointRoutes({
     throw httpError('upgrade-required', 'a WebSocket is served here');
   });
   return { app, route };
-}
-
-function infoOf(c: Context): RequestInfo {
-  return requestInfo((c.env as HttpBindings | undefined)?.incoming ?? c.req.raw);
 }
 
 /** Callers of open routes have no rights. */

@@ -246,7 +246,7 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
       onRejected,
       onForeignWorker,
     });
-    const upkeep = createUpkeep({ ...parts, tokenFile, tokenText, tls, listening });
+    const upkeep = createUpkeep({ ...parts, tokenFile, tokenText, tls, listening, hub });
     const timer = setInterval(() => void upkeep(), UPKEEP_MS).unref();
     started.push({ close: () => clearInterval(timer) });
     const reload: Endpoint['reload'] = async (changed = {}) => {

@@ -1,7 +1,7 @@
 import { coalesced } from '@aepkit/utils';
 
 import { parseTokens, readTokenFile } from './endpoint-access.js';
-import type { EndpointParts } from './endpoint-hub.js';
+import type { EndpointHub, EndpointParts } from './endpoint-hub.js';
 import { reason } from './errors.js';
 import { type Listening, loadTls, type TlsPair } from './listen.js';
 
@@ -13,6 +13,7 @@ export interface UpkeepOptions extends EndpointParts {
   /** Content of the TLS files at the start. */
   readonly tls: TlsPair | undefined;
   readonly listening: Listening;
+  readonly hub: EndpointHub;
 }
 
 /**
@@ -31,6 +32,7 @@ export function createUpkeep({
   access,
   watermarks,
   listening,
+  hub,
   log,
 }: UpkeepOptions): () => Promise<readonly string[]> {
   // `reload` of the endpoint changes `values` in place, so the token is copied for comparison.
@@ -62,8 +64,9 @@ export function createUpkeep({
       found.push(`cannot load the new ${subject}, so the old ones stay in force: ${reason(error)}`);
     await reloadTokens().catch(report('tokens'));
     for (const request of listening.requests()) {
-      if (access.isRevoked(request)) request.socket.destroy();
+      if (access.isRequestRevoked(request)) request.socket.destroy();
     }
+    hub.closeRevoked();
     await reloadTls().catch(report('TLS files'));
     await watermarks.measure();
     // A problem lasts for many rounds, and is logged once.

@@ -1,6 +1,7 @@
 import { Access } from '@aepkit/access';
 import { parseEvent } from '@aepkit/envelope';
 import { HubError } from '@aepkit/hub';
+import { FROM_LOOPBACK } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { RouteError } from '../src/index.js';
@@ -16,10 +17,14 @@ function routes(onError: (error: unknown) => void = () => undefined) {
     onError,
   });
   const request = async (path: string, init: RequestInit = {}) => {
-    const response = await made.app.request(`http://localhost${path}`, {
-      ...init,
-      headers: { host: 'localhost', ...(init.headers as Record<string, string> | undefined) },
-    });
+    const response = await made.app.request(
+      `http://localhost${path}`,
+      {
+        ...init,
+        headers: { host: 'localhost', ...(init.headers as Record<string, string> | undefined) },
+      },
+      FROM_LOOPBACK,
+    );
     const text = await response.text();
     return {
       status: response.status,

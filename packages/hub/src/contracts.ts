@@ -44,6 +44,7 @@ export type CloseReason =
   | 'replay-evicted'
   | 'unavailable'
   | 'replay-done'
+  | 'revoked'
   | 'internal-error';
 
 /** The last position written for one session of one subscription (AEP-0003 §3.5). */
@@ -121,6 +122,11 @@ export interface PeerConnection {
    * command. Default: `true`.
    */
   canSend?(): boolean;
+  /**
+   * Checks that the peer is still there, and closes the connection if it is not. A router needs
+   * this if two connections claim a session (AEP-0004 §4.5).
+   */
+  probe?(): void;
 }
 
 /** The command was passed to its target, the connection with this id. The hub then stores it. */

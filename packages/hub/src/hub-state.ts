@@ -1,8 +1,10 @@
+import type { Principal } from '@aepkit/access';
 // Options, counters and state that the hub shares with its connections.
 import type { JsonObject } from '@aepkit/envelope';
 import { checkDuration, resolveLimits } from '@aepkit/utils';
 
 import type { Commands, PeerConnection } from './contracts.js';
+import { HubError } from './errors.js';
 import type { EventLog, LogOffset } from './event-log.js';
 import type { Fanout } from './fanout.js';
 
@@ -64,13 +66,18 @@ export interface HubOptions extends Partial<Readonly<typeof DEFAULT_LIMITS>> {
   readonly control?: JsonObject;
   /** Longest time that `Hub.close` waits for commits and queues, in milliseconds. Default 2,000. */
   readonly closeTimeoutMs?: number;
+  /**
+   * Returns whether a caller has lost its rights, as `Access.isRevoked` does. The hub then rejects
+   * all that it sends or asks for. `Hub.closeRevoked` ends its connections. Default: never.
+   */
+  readonly isRevoked?: (principal: Principal) => boolean;
   /** Called for each incident. Must not throw. `stats()` counts them as well. */
   readonly onIncident?: (incident: HubIncident) => void;
 }
 
 /** Every option with its default filled in. */
 export type ResolvedOptions = HubOptions &
-  Required<Omit<HubOptions, 'commands' | 'control' | 'experimental' | 'onIncident'>>;
+  Required<Omit<HubOptions, 'commands' | 'control' | 'experimental' | 'isRevoked' | 'onIncident'>>;
 
 /** The counters of a hub, with their initial values. */
 export const INITIAL_COUNTERS = {
@@ -108,6 +115,7 @@ export const INITIAL_COUNTERS = {
     'replay-evicted': 0,
     unavailable: 0,
     'replay-done': 0,
+    revoked: 0,
     'internal-error': 0,
     peer: 0,
   },
@@ -170,4 +178,11 @@ export function resolveOptions(options: HubOptions): ResolvedOptions {
     role: options.role ?? 'collector',
     replayAll: options.replayAll ?? true,
   };
+}
+
+/** Throws HubError `unauthorized` if a caller has lost its rights since it was admitted. */
+export function checkNotRevoked({ options }: HubState, principal: Principal): void {
+  if (options.isRevoked?.(principal) === true) {
+    throw new HubError('unauthorized', 'the token was revoked. Connect again with a valid token');
+  }
 }

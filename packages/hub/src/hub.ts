@@ -18,6 +18,7 @@ import type { CommittedBatch, Exhausted } from './event-log.js';
 import { Fanout } from './fanout.js';
 import { HubConnection } from './hub-connection.js';
 import {
+  checkNotRevoked,
   type HubOptions,
   type HubState,
   type HubStats,
@@ -71,6 +72,7 @@ export class Hub {
   ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
     // Everything up to the append happens synchronously, so batches keep their order.
     try {
+      checkNotRevoked(this.#state, from.principal);
       const peer = from.via === 'connection' ? from.connection : undefined;
       const bytes = this.#checkBatch(events, from, peer);
       const routing = peer && this.#claimAndRoute(events, peer);
@@ -92,9 +94,10 @@ export class Hub {
 
   /**
    * Adds a peer. It gets no Events before it subscribes.
-   * @throws HubError `limit-exceeded`, `closing`.
+   * @throws HubError `unauthorized`, `limit-exceeded`, `closing`.
    */
   connect(options: ConnectOptions): Connection {
+    checkNotRevoked(this.#state, options.principal);
     if (this.#state.closing !== undefined) {
       throw new HubError('closing', 'the endpoint is shutting down. Try again later');
     }
@@ -124,6 +127,16 @@ export class Hub {
   missed(earliest: Exhausted): void {
     this.#state.options.log.missed?.(earliest);
     for (const connection of [...this.#connections.values()]) connection.missed(earliest);
+  }
+
+  /**
+   * Ends the connections of callers for whom the option `isRevoked` is true. Their sinks get the
+   * reason `revoked`. Call it when tokens have changed, and regularly if tokens expire.
+   */
+  closeRevoked(): void {
+    for (const connection of [...this.#connections.values()]) {
+      if (this.#state.options.isRevoked?.(connection.principal) === true) connection.end('revoked');
+    }
   }
 
   /** Returns the description of this endpoint for discovery and `hello` (AEP-0003 §3.4, §4). */

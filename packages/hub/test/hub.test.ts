@@ -263,6 +263,7 @@ describe('stats', () => {
       replays: 0,
       gaps: 0,
       closed: {
+        revoked: 0,
         'internal-error': 0,
         peer: 0,
         'replay-done': 0,

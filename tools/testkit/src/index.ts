@@ -21,3 +21,4 @@ export type { Step } from './record-answers.js';
 export type { RecordedLine } from './recordings.js';
 export type { RawClient } from './sockets.js';
 export type { WatchedLog } from './waiting.js';
+export { FROM_LOOPBACK } from './loopback.js';
