@@ -1373,6 +1373,9 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../packages/utils
+      prettier:
+        specifier: 3.10.3
+        version: 3.10.3
 
 packages:
 

@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import type { AepEvent } from '@aepkit/envelope';
 import { tempDir } from '@aepkit/testkit';
+import { formatMarkdown } from '@aepkit/testkit/markdown';
 import { expect, it } from 'vitest';
 
 import { ownerTokenFile, startCollector } from '../src/index.js';
@@ -90,11 +91,10 @@ it(
     const file = fileURLToPath(new URL('../../../docs/privacy.md', import.meta.url));
     // After a change on purpose, write the example again with
     // `npx vitest run --project collector privacy -u`, and check the table above it.
-    await expect(
-      readFileSync(file, 'utf8').replace(
-        /(?<=<!-- example -->)[^]*(?=<!-- end -->)/,
-        `\n${parts.join('\n\n')}\n`,
-      ),
-    ).toMatchFileSnapshot(file);
+    const page = readFileSync(file, 'utf8').replace(
+      /(?<=<!-- example -->)[^]*(?=<!-- end -->)/,
+      `\n${parts.join('\n\n')}\n`,
+    );
+    await expect(await formatMarkdown(page)).toMatchFileSnapshot(file);
   },
 );

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 
+import { formatMarkdown } from '@aepkit/testkit/markdown';
 import { expect, it } from 'vitest';
 
 import { describeLimits, type Subject } from '../src/index.js';
@@ -45,7 +46,7 @@ it.for(agents.filter(({ lines }) => lines[0]?.scenario !== undefined))(
   'the README of $name has the limits that it declares',
   ({ name, coverage }) => {
     for (const limit of describeLimits(coverage)) {
-      expect(readFileSync(fileOf(name, 'README.md'), 'utf8')).toContain(limit);
+      expect(readFileSync(fileOf(name, 'README.md'), 'utf8').replace(/\s+/g, ' ')).toContain(limit);
     }
   },
 );
@@ -67,7 +68,7 @@ ${agents.map(summary).join('\n')}
 Is your agent missing? [Let your own program report](own-agent.md), or [write an adapter](../CONTRIBUTING.md#a-new-adapter).
 
 ${agents.map(section).join('\n')}`;
-  await expect(page).toMatchFileSnapshot('../../../docs/agents.md');
+  await expect(await formatMarkdown(page)).toMatchFileSnapshot('../../../docs/agents.md');
 });
 
 function row(cells: readonly string[]): string {

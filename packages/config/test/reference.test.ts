@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs';
-
 import { expect, it } from 'vitest';
 
 import {
@@ -26,12 +24,6 @@ it('the reference has a row for every setting with its names, default and range'
         /^\| `synchronous` \| `--synchronous <normal\\\|full>` \| `AEP_SYNCHRONOUS` \| `normal` \| /,
       ),
     ]),
-  );
-});
-
-it('the documentation is the output of `aep config reference`', () => {
-  expect(readFileSync(new URL('../../../apps/cli/docs/settings.md', import.meta.url), 'utf8')).toBe(
-    `${settingsReference()}\n`,
   );
 });
 

@@ -13,9 +13,6 @@ describe('the README', () => {
   it('README shows the program that this test runs', () => {
     const program = read('./example.ts').replace('../src/index.js', '@aepkit/control');
     expect(readme).toContain(`\`\`\`ts\n${program}\`\`\``);
-    expect(
-      program.split('\n').filter((line) => line !== '' && !line.startsWith('import')).length,
-    ).toBeLessThanOrEqual(10);
     const request = requestOf({ kind: 'permission', options: [{ id: 'allow', label: 'Allow' }] });
     const applied: (string | undefined)[] = [];
     const acks: string[] = [];

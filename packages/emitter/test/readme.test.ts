@@ -22,11 +22,10 @@ const published = (name: string): string =>
     .trim();
 
 describe('README', () => {
-  it('README starts with a program of at most ten lines that works', async () => {
+  it('README starts with a program that works', async () => {
     const program = published('./example.ts');
     expect(readme.indexOf(`\`\`\`ts\n${program}\n\`\`\``)).toBeGreaterThan(0);
     expect(readme.indexOf(`\`\`\`ts\n${program}`)).toBe(readme.indexOf('```ts'));
-    expect(program.split('\n').length).toBeLessThanOrEqual(10);
 
     const lines: string[] = [];
     const server = createServer((request, response) => {

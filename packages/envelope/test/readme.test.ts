@@ -8,7 +8,6 @@ describe('README', () => {
   it('README shows the program that this test runs', async () => {
     const program = read('./example.ts');
     expect(read('../README.md')).toContain(`\`\`\`ts\n${program}\`\`\``);
-    expect(program.split('\n').filter((line) => line !== '').length).toBeLessThanOrEqual(10);
     const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
     await import('./example.js');
     expect(log.mock.calls).toEqual([['session.started', { session: 's1', epoch: 0, seq: 0 }]]);

@@ -27,6 +27,7 @@ describe('the public surface', () => {
       'replay-evicted': true,
       unavailable: true,
       'replay-done': true,
+      revoked: true,
       'internal-error': true,
     };
     const counted: HubStats['closed'] = { ...zero(Object.keys(reasons) as CloseReason[]), peer: 0 };

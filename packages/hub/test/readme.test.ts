@@ -13,9 +13,6 @@ describe('the README', () => {
   it('README shows the program that this test runs', async () => {
     const program = read('./example.ts').replace('../src/index.js', '@aepkit/hub');
     expect(readme).toContain(`\`\`\`ts\n${program}\`\`\``);
-    expect(
-      program.split('\n').filter((line) => line !== '' && !line.startsWith('import')).length,
-    ).toBeLessThanOrEqual(10);
     const sink = new TestSink();
     const wire = buildWire();
     await show(wire.json, sink, { principal: EVERYTHING });

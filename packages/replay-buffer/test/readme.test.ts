@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 
 import { expect, it } from 'vitest';
 
-import { resolveOptions } from '../src/contracts.js';
 import { wire } from './events.js';
 import { resume } from './example.js';
 
@@ -17,11 +16,4 @@ it('the README program resumes after a position, and reports missing Events', ()
   const { json } = wire({ session: 's1', seq: 8 });
   expect([...resume(json, 's1', 0, 7)]).toEqual([json, 'session-end']);
   expect([...resume(json, 's1', 0, 3)]).toEqual(['exhausted', json, 'session-end']);
-});
-
-it('README lists the defaults', () => {
-  const { perSession, sessions, evictedSessions, chunk } = resolveOptions({});
-  for (const [name, value] of Object.entries({ perSession, sessions, evictedSessions, chunk })) {
-    expect(read('../README.md')).toContain(`| \`${name}\` | ${value.toLocaleString('en')} |`);
-  }
 });

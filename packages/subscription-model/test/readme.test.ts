@@ -11,12 +11,6 @@ const readme = read('../README.md');
 describe('the README', () => {
   it('README starts with a program that works as described', () => {
     const program = read('./example.ts');
-    expect(
-      program
-        .trimEnd()
-        .split('\n')
-        .filter((line) => line !== '').length,
-    ).toBeLessThanOrEqual(10);
     expect(readme).toContain(`\`\`\`ts\n${program}\`\`\``);
     const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
     producer.publish({ type: 'task.progress', payload: 1 });

@@ -28,6 +28,7 @@ export function validatorsSource(schemas) {
   );
   return `// @ts-nocheck
 import { isRfc3339 } from '@aepkit/envelope';
+import { isObject } from '@aepkit/utils';
 
 import { type IssueList, report } from '../payload-issue.js';
 

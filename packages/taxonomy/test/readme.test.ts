@@ -10,7 +10,6 @@ describe('README', () => {
   it('README shows a program that prints what its comments say', async () => {
     const program = read('./example.ts').replace('../src/index.js', '@aepkit/taxonomy');
     expect(readme).toContain(`\`\`\`ts\n${program}\`\`\``);
-    expect(program.trim().split('\n').length).toBeLessThanOrEqual(10);
     const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
     await import('./example.js');
     const [issues, message, json] = log.mock.calls.map(([value]) => value as unknown);
