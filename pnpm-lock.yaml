@@ -84,6 +84,9 @@ importers:
       '@aepkit/config':
         specifier: workspace:^
         version: link:../../packages/config
+      '@aepkit/conformance':
+        specifier: workspace:^
+        version: link:../../conformance
       '@aepkit/console':
         specifier: workspace:^
         version: link:../console
@@ -108,6 +111,9 @@ importers:
       '@aepkit/relay':
         specifier: workspace:^
         version: link:../relay
+      '@aepkit/service':
+        specifier: workspace:^
+        version: link:../../packages/service
       '@aepkit/spool':
         specifier: workspace:^
         version: link:../../packages/spool
@@ -132,9 +138,6 @@ importers:
       commander:
         specifier: 15.1.0
         version: 15.1.0
-      eventsource-parser:
-        specifier: 4.1.3
-        version: 4.1.3
       pg:
         specifier: 8.23.1
         version: 8.23.1
@@ -144,16 +147,10 @@ importers:
       uqr:
         specifier: 0.1.3
         version: 0.1.3
-      ws:
-        specifier: 8.23.0
-        version: 8.23.0
     devDependencies:
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../tools/testkit
-      '@types/ws':
-        specifier: 8.18.2
-        version: 8.18.2
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
@@ -339,10 +336,25 @@ importers:
       '@aepkit/taxonomy':
         specifier: workspace:^
         version: link:../packages/taxonomy
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../packages/utils
+      eventsource-parser:
+        specifier: 4.1.3
+        version: 4.1.3
+      ws:
+        specifier: 8.23.0
+        version: 8.23.0
     devDependencies:
+      '@aepkit/relay':
+        specifier: workspace:*
+        version: link:../apps/relay
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../tools/testkit
+      '@types/ws':
+        specifier: 8.18.2
+        version: 8.18.2
 
   packages/access:
     dependencies:
@@ -1114,6 +1126,15 @@ importers:
       fast-check:
         specifier: 4.11.0
         version: 4.11.0
+
+  packages/service:
+    dependencies:
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../config
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../utils
 
   packages/spool:
     dependencies:

@@ -20,6 +20,10 @@ import {
 import type { StreamFinding } from './case.js';
 import type { Implementation, Verdict } from './implementation.js';
 
+interface Issue {
+  readonly severity: 'error' | 'warning';
+}
+
 // Codes that are missing here are warnings, or concern the limits of the validator.
 const FINDINGS: Readonly<Partial<Record<StreamIssueCode, StreamFinding>>> = {
   'id-collision': 'id-collision',
@@ -45,15 +49,16 @@ const FINDINGS: Readonly<Partial<Record<StreamIssueCode, StreamFinding>>> = {
 /** The packages of this workspace, as an implementation for the corpus. */
 export const aepkit: Implementation = {
   name: 'aepkit',
-  envelope: (bytes) => verdictOf(() => parseEvent(bytes), EnvelopeError),
-  payload: (event) =>
-    validatePayload(parseEvent(event).event).some(isError) ? 'reject' : 'accept',
-  emission: (event) => (checkEmission(parseEvent(event).event).some(isError) ? 'reject' : 'accept'),
-  extensions: (attributes) =>
-    checkExtensions(parseJson(attributes, { bigints: true })) === undefined ? 'accept' : 'reject',
+  envelope: (bytes) => judgeByError(() => parseEvent(bytes), EnvelopeError),
+  payload: (event) => judgeByIssues(validatePayload(parseEvent(event).event)),
+  emission: (event) => judgeByIssues(checkEmission(parseEvent(event).event)),
+  extensions: (attributes) => {
+    const issue = checkExtensions(parseJson(attributes, { bigints: true }));
+    return issue === undefined ? 'accept' : 'reject';
+  },
   attrMatch: (text, event) => {
     const given = parseEvent(event).event;
-    if (verdictOf(() => parseFilter(text), FilterError) === 'reject') return 'reject';
+    if (judgeByError(() => parseFilter(text), FilterError) === 'reject') return 'reject';
     return parseFilter(text).matches(given) ? 'match' : 'no-match';
   },
   capture: (event, ceiling) => gate(parseEvent(event), ceiling).json,
@@ -67,25 +72,31 @@ export const aepkit: Implementation = {
   digest: (value) => digest(parseJson(value)),
   order: (a, b) => {
     const difference = comparePositions(a, b);
-    return difference === 0 ? 'same' : difference < 0 ? 'a' : 'b';
+    if (difference === 0) return 'same';
+    return difference < 0 ? 'a' : 'b';
   },
   sseId: (event) => {
     const position = positionOf(parseEvent(event).event);
-    return (position && formatEventId(position)) ?? null;
+    if (position === undefined) return null;
+    return formatEventId(position) ?? null;
   },
   lastEventId: (text) => parseEventId(text) ?? null,
 };
 
-function verdictOf(run: () => unknown, refusal: new (...args: never[]) => Error): Verdict {
+function judgeByIssues(issues: readonly Issue[]): Verdict {
+  return issues.some(isError) ? 'reject' : 'accept';
+}
+
+function judgeByError(run: () => unknown, rejection: new (...args: never[]) => Error): Verdict {
   try {
     run();
     return 'accept';
   } catch (error) {
-    if (error instanceof refusal) return 'reject';
+    if (error instanceof rejection) return 'reject';
     throw error;
   }
 }
 
-function isError(issue: { readonly severity: 'error' | 'warning' }): boolean {
+function isError(issue: Issue): boolean {
   return issue.severity === 'error';
 }

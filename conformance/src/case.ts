@@ -75,15 +75,15 @@ export type StreamCase = CaseBase & {
 export type DigestCase = CaseBase & { readonly text: string; readonly expected: string };
 
 /** A position in a session. */
-export interface Place {
+export interface Position {
   readonly epoch: number;
   readonly seq: number;
 }
 
 /** Which of two positions in a session comes first? */
 export type OrderCase = CaseBase & {
-  readonly a: Place;
-  readonly b: Place;
+  readonly a: Position;
+  readonly b: Position;
   readonly expected: 'a' | 'b' | 'same';
 };
 
@@ -93,7 +93,7 @@ export type SseIdCase = CaseBase & EventInput & { readonly expected: string | nu
 /** Which position does a `Last-Event-ID` contain? `null` if none. */
 export type LastEventIdCase = CaseBase & {
   readonly text: string;
-  readonly expected: (Place & { readonly session: string }) | null;
+  readonly expected: (Position & { readonly session: string }) | null;
 };
 
 /** The cases of each area. */

@@ -1,6 +1,9 @@
+import { isObject } from '@aepkit/utils';
+
 import { type Area, AREAS, STREAM_FINDINGS } from './case.js';
 import type { CorpusFile } from './load-corpus.js';
 
+type Item = Readonly<Record<string, unknown>>;
 type Check = (value: unknown) => boolean;
 
 const text: Check = (value) => typeof value === 'string';
@@ -9,7 +12,7 @@ const oneOf =
   (...words: readonly unknown[]): Check =>
   (value) =>
     words.includes(value);
-const place: Check = (value) =>
+const position: Check = (value) =>
   isObject(value) && Number.isSafeInteger(value.epoch) && Number.isSafeInteger(value.seq);
 const levels = oneOf('none', 'metadata', 'redacted', 'full');
 const verdict = oneOf('accept', 'reject');
@@ -45,17 +48,18 @@ const SHAPES: Readonly<Record<Area, Shape>> = {
       expected: (value) => typeof value === 'string' && /^[0-9a-f]{32}$/.test(value),
     },
   },
-  order: { required: { a: place, b: place, expected: oneOf('a', 'b', 'same') } },
+  order: { required: { a: position, b: position, expected: oneOf('a', 'b', 'same') } },
   'sse-id': { input: event, required: { expected: (value) => value === null || text(value) } },
   'last-event-id': {
     required: {
       text,
       expected: (value) =>
-        value === null || (place(value) && isObject(value) && text(value.session)),
+        value === null || (position(value) && isObject(value) && text(value.session)),
     },
   },
 };
 
+const COMMON: readonly string[] = ['id', 'clauses', 'title', 'reason'];
 const ID = /^[a-z-]+\/[a-z0-9]+(?:-[a-z0-9]+)*$/;
 
 /**
@@ -71,68 +75,60 @@ export function checkCorpus(
   for (const { area, path, cases } of files) {
     for (const [index, item] of cases.entries()) {
       const where = isObject(item) && typeof item.id === 'string' ? item.id : `${path}[${index}]`;
-      const say: Say = (what) => problems.push(`${where}: ${what}`);
-      if (seen.has(where)) say('stands twice');
+      if (seen.has(where)) problems.push(`${where}: stands twice`);
       seen.add(where);
-      if (isObject(item)) {
-        checkNames(item, area, clauses, say);
-        checkShape(item, SHAPES[area], say);
-      } else {
-        say('must be an object');
-      }
+      for (const problem of checkCase(item, area, clauses)) problems.push(`${where}: ${problem}`);
     }
   }
+
   const empty = AREAS.filter(
     (area) => !files.some((file) => file.area === area && file.cases.length > 0),
   );
   return [...problems, ...empty.map((area) => `${area}: has no case`)];
 }
 
-function checkNames(item: Item, area: Area, clauses: ReadonlySet<string>, say: Say): void {
+function checkCase(item: unknown, area: Area, clauses: ReadonlySet<string>): string[] {
+  if (!isObject(item)) return ['must be an object'];
+  return [...checkNames(item, area, clauses), ...checkShape(item, SHAPES[area])];
+}
+
+function* checkNames(item: Item, area: Area, clauses: ReadonlySet<string>): Generator<string> {
   const { id, title, reason, clauses: named } = item;
   if (typeof id !== 'string' || !ID.test(id) || !id.startsWith(`${area}/`)) {
-    say(`id must be ${area}/ and lower-case words`);
+    yield `id must be ${area}/ and lower-case words`;
   }
-  if (typeof reason !== 'string' || reason === '') say('has no reason');
+  if (typeof reason !== 'string' || reason === '') yield 'has no reason';
   if (!Array.isArray(named) || !named.every(text)) {
-    say('clauses are a list of ids');
+    yield 'clauses are a list of ids';
     return;
   }
   for (const clause of named as readonly string[]) {
-    if (!clauses.has(clause)) say(`${clause} is not a known clause`);
+    if (!clauses.has(clause)) yield `${clause} is not a known clause`;
   }
+
   const suffix = named.length === 0 ? '' : ` [${named.join(', ')}]`;
   if (
     typeof title !== 'string' ||
     !title.endsWith(suffix) ||
     /\[[A-Z]-/.test(title.slice(0, title.length - suffix.length))
   ) {
-    say('the title must end with the clauses of the case');
+    yield 'the title must end with the clauses of the case';
   }
 }
 
-function checkShape(item: Item, shape: Shape, say: Say): void {
+function* checkShape(item: Item, shape: Shape): Generator<string> {
   const { input = {}, required, optional = {} } = shape;
   const inputs = Object.keys(input).filter((name) => name in item);
   if (Object.keys(input).length > 0 && inputs.length !== 1) {
-    say(`has to have one of ${Object.keys(input).join(', ')}`);
+    yield `has to have one of ${Object.keys(input).join(', ')}`;
   }
+
   const known: Readonly<Record<string, Check>> = { ...input, ...required, ...optional };
-  for (const name of Object.keys(required)) if (!(name in item)) say(`${name} is missing`);
+  for (const name of Object.keys(required)) if (!(name in item)) yield `${name} is missing`;
   for (const [name, value] of Object.entries(item)) {
     if (COMMON.includes(name)) continue;
     const check = known[name];
-    if (check === undefined) say(`${name} is not a member of this kind of case`);
-    else if (!check(value)) say(`${name} has a wrong value`);
+    if (check === undefined) yield `${name} is not a member of this kind of case`;
+    else if (!check(value)) yield `${name} has a wrong value`;
   }
-}
-
-const COMMON: readonly string[] = ['id', 'clauses', 'title', 'reason'];
-
-type Say = (what: string) => unknown;
-
-type Item = Readonly<Record<string, unknown>>;
-
-function isObject(value: unknown): value is Item {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

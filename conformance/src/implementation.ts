@@ -1,4 +1,4 @@
-import type { Place, StreamFinding } from './case.js';
+import type { Position, StreamFinding } from './case.js';
 
 /** Result of a check. */
 export type Verdict = 'accept' | 'reject';
@@ -30,11 +30,11 @@ export interface Implementation {
   /** Returns the digest of a JSON value, as in `*_digest` members. */
   digest?(value: string): Answer<string>;
   /** Returns which of two positions in a session comes first. */
-  order?(a: Place, b: Place): Answer<'a' | 'b' | 'same'>;
+  order?(a: Position, b: Position): Answer<'a' | 'b' | 'same'>;
   /** Returns the `id:` field of the SSE message for a valid Event. */
   sseId?(event: string): Answer<string | null>;
   /** Returns the position in a `Last-Event-ID`. */
-  lastEventId?(text: string): Answer<(Place & { readonly session: string }) | null>;
+  lastEventId?(text: string): Answer<(Position & { readonly session: string }) | null>;
 }
 
 /** A value or a promise of it. */

@@ -20,7 +20,7 @@ export type {
   LastEventIdCase,
   OrderCase,
   PayloadCase,
-  Place,
+  Position,
   SseIdCase,
   StreamCase,
   StreamFinding,

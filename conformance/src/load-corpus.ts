@@ -15,19 +15,20 @@ export const CORPUS_FOLDER: URL = new URL('../corpus/', import.meta.url);
 
 /** Reads all files of a corpus. Throws if a folder is not an area. */
 export function readCorpus(folder: URL = CORPUS_FOLDER): readonly CorpusFile[] {
-  return readdirSync(folder)
-    .sort()
-    .flatMap((area) => {
-      if (!isArea(area)) throw new Error(`${area} is not an area of the corpus`);
-      const inside = new URL(`${area}/`, folder);
-      return readdirSync(inside)
-        .sort()
-        .map((name) => {
-          const cases: unknown = JSON.parse(readFileSync(new URL(name, inside), 'utf8'));
-          if (!Array.isArray(cases)) throw new Error(`${area}/${name} must be a list of cases`);
-          return { area, path: `${area}/${name}`, cases };
-        });
-    });
+  const areas = readdirSync(folder).sort();
+  return areas.flatMap((area) => readArea(folder, area));
+}
+
+function readArea(corpus: URL, area: string): CorpusFile[] {
+  if (!isArea(area)) throw new Error(`${area} is not an area of the corpus`);
+  const folder = new URL(`${area}/`, corpus);
+  const names = readdirSync(folder).sort();
+  return names.map((name) => {
+    const path = `${area}/${name}`;
+    const cases: unknown = JSON.parse(readFileSync(new URL(name, folder), 'utf8'));
+    if (!Array.isArray(cases)) throw new Error(`${path} must be a list of cases`);
+    return { area, path, cases };
+  });
 }
 
 /** Returns all cases of a corpus. `checkCorpus` checks their structure. */

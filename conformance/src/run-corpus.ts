@@ -1,4 +1,4 @@
-import type { CorpusCase, EventInput } from './case.js';
+import type { CorpusCase, EnvelopeCase, EventInput } from './case.js';
 import type { Implementation } from './implementation.js';
 import { loadCorpus } from './load-corpus.js';
 import { sameJson } from './same-json.js';
@@ -54,7 +54,7 @@ export function isBad(result: CaseResult): boolean {
 async function runCase(
   implementation: Implementation,
   item: CorpusCase,
-  listed: boolean,
+  isListed: boolean,
 ): Promise<CaseResult> {
   const { id, title } = item.case;
   const expected = 'verdict' in item.case ? item.case.verdict : item.case.expected;
@@ -67,17 +67,19 @@ async function runCase(
     actual,
   });
   if (implementation[FUNCTIONS[item.area]] === undefined) return result('skipped');
+
   let actual: unknown;
-  let right: boolean;
+  let isCorrect: boolean;
   try {
-    actual = await answer(implementation, item);
-    right = isRight(item, actual);
+    actual = await ask(implementation, item);
+    isCorrect = isRight(item, actual);
   } catch (error) {
     actual = error;
-    right = false;
+    isCorrect = false;
   }
-  if (listed) return result(right ? 'unexpected-pass' : 'expected-failure', actual);
-  return result(right ? 'passed' : 'failed', actual);
+
+  if (isListed) return result(isCorrect ? 'unexpected-pass' : 'expected-failure', actual);
+  return result(isCorrect ? 'passed' : 'failed', actual);
 }
 
 const FUNCTIONS: Readonly<Record<CorpusCase['area'], keyof Implementation>> = {
@@ -94,22 +96,20 @@ const FUNCTIONS: Readonly<Record<CorpusCase['area'], keyof Implementation>> = {
   'last-event-id': 'lastEventId',
 };
 
-function answer(implementation: Implementation, item: CorpusCase): unknown {
+function ask(implementation: Implementation, item: CorpusCase): unknown {
   switch (item.area) {
     case 'envelope':
-      return implementation.envelope?.(
-        'base64' in item.case ? Buffer.from(item.case.base64, 'base64') : encode(textOf(item.case)),
-      );
+      return implementation.envelope?.(toBytes(item.case));
     case 'payload':
-      return implementation.payload?.(textOf(item.case));
+      return implementation.payload?.(toJsonText(item.case));
     case 'emission':
-      return implementation.emission?.(textOf(item.case));
+      return implementation.emission?.(toJsonText(item.case));
     case 'extensions':
       return implementation.extensions?.(item.case.text);
     case 'attr-match':
-      return implementation.attrMatch?.(item.case.filter, textOf(item.case));
+      return implementation.attrMatch?.(item.case.filter, toJsonText(item.case));
     case 'capture':
-      return implementation.capture?.(textOf(item.case), item.case.ceiling);
+      return implementation.capture?.(toJsonText(item.case), item.case.ceiling);
     case 'stream':
       return implementation.stream?.(item.case.events.map((event) => JSON.stringify(event)));
     case 'digest':
@@ -117,7 +117,7 @@ function answer(implementation: Implementation, item: CorpusCase): unknown {
     case 'order':
       return implementation.order?.(item.case.a, item.case.b);
     case 'sse-id':
-      return implementation.sseId?.(textOf(item.case));
+      return implementation.sseId?.(toJsonText(item.case));
     case 'last-event-id':
       return implementation.lastEventId?.(item.case.text);
   }
@@ -152,10 +152,11 @@ function isRight(item: CorpusCase, actual: unknown): boolean {
   }
 }
 
-function textOf(input: EventInput): string {
+function toJsonText(input: EventInput): string {
   return 'text' in input ? input.text : JSON.stringify(input.event);
 }
 
-function encode(text: string): Uint8Array {
-  return new TextEncoder().encode(text);
+function toBytes(input: EnvelopeCase): Uint8Array {
+  if ('base64' in input) return Buffer.from(input.base64, 'base64');
+  return new TextEncoder().encode(toJsonText(input));
 }

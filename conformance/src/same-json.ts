@@ -3,7 +3,7 @@
  * Compares numbers by their exact decimal value, so rounded numbers differ.
  */
 export function sameJson(a: string, b: string): boolean {
-  return normalText(a) === normalText(b);
+  return normalize(a) === normalize(b);
 }
 
 type Reviver = (
@@ -13,31 +13,36 @@ type Reviver = (
   context: { readonly source?: string },
 ) => unknown;
 
-function normalText(text: string): string {
+function normalize(text: string): string {
   const exact: Reviver = (_name, value, { source = '' }) =>
     typeof value === 'number' ? { [NUMBER]: exactDecimal(source) } : value;
-  return written(
+  return stringifySorted(
     JSON.parse(text, exact as (this: unknown, name: string, value: unknown) => unknown),
   );
 }
 
 const NUMBER = Symbol('number');
+const DECIMAL = /^(?<sign>-?)(?<integer>\d+)(?:\.(?<fraction>\d+))?(?:[eE](?<power>[+-]?\d+))?$/;
 
-function written(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(written).join(',')}]`;
+function stringifySorted(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(stringifySorted).join(',')}]`;
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
   if (NUMBER in value) return value[NUMBER] as string;
   const members = Object.entries(value).sort(([x], [y]) => (x < y ? -1 : 1));
-  return `{${members.map(([name, member]) => `${JSON.stringify(name)}:${written(member)}`).join(',')}}`;
+  const texts = members.map(
+    ([name, member]) => `${JSON.stringify(name)}:${stringifySorted(member)}`,
+  );
+  return `{${texts.join(',')}}`;
 }
 
 /** Returns a unique notation for each decimal value: significant digits and a power of ten. */
 function exactDecimal(token: string): string {
-  const [, sign = '', whole = '', fraction = '', power = '0'] =
-    /^(-?)(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?$/.exec(token) ?? [];
-  const all = (whole + fraction).replace(/^0+/, '');
-  const digits = all.replace(/0+$/, '');
-  return digits === ''
-    ? '0'
-    : `${sign}${digits}e${Number(power) - fraction.length + (all.length - digits.length)}`;
+  const parts = DECIMAL.exec(token)?.groups ?? {};
+  const { sign = '', integer = '', fraction = '', power = '0' } = parts;
+  const allDigits = (integer + fraction).replace(/^0+/, '');
+  const digits = allDigits.replace(/0+$/, '');
+  if (digits === '') return '0';
+
+  const trailingZeros = allDigits.length - digits.length;
+  return `${sign}${digits}e${Number(power) - fraction.length + trailingZeros}`;
 }

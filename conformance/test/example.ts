@@ -6,8 +6,7 @@ const mine: Implementation = {
   attrMatch: (filter, event) =>
     parseFilter(filter).matches(JSON.parse(event)) ? 'match' : 'no-match',
 };
-for (const { title, expected, actual } of (await runCorpus({ implementation: mine })).filter(
-  isBad,
-)) {
+const results = await runCorpus({ implementation: mine });
+for (const { title, expected, actual } of results.filter(isBad)) {
   console.log(title, 'expected', expected, 'got', actual);
 }

@@ -26,18 +26,10 @@ export class CliError extends Error {
   override readonly name = 'CliError';
   readonly exitCode: number;
 
-  constructor(message: string, exitCode: number = EXIT.failure) {
-    super(message);
+  constructor(message: string, exitCode: number = EXIT.failure, options?: ErrorOptions) {
+    super(message, options);
     this.exitCode = exitCode;
   }
-}
-
-/** Returns the error for a file or folder that cannot be read. */
-export function unreadable(path: string, error: unknown): CliError {
-  return new CliError(
-    `cannot read ${path}: ${(error as Error).message}. Check the path, and your right to read it`,
-    EXIT.usage,
-  );
 }
 
 /** Values of the flags of a command. */

@@ -16,6 +16,7 @@ import { dataFolder, hookFolder } from '@aepkit/config/folders';
 import { isListening } from '@aepkit/hook-client';
 import { readCommandSettings } from '@aepkit/hook-client/protocol';
 
+import { serviceStatus } from './collector-service.js';
 import { bothStatuses } from './commands/hooks.js';
 import { findSpools, statsOf } from './commands/spool.js';
 import { fetchJson, findEndpoint } from './endpoint.js';
@@ -30,7 +31,6 @@ import {
   variable,
   VERSION,
 } from './installation.js';
-import { serviceStatus } from './service/service.js';
 
 /** Result of a check of `aep doctor`. */
 export interface Finding {

@@ -5,7 +5,8 @@ import {
   type Option,
 } from '@commander-js/extra-typings';
 
-import { CliError, EXIT } from './command.js';
+import { EXIT } from './command.js';
+import { toCliError } from './errors.js';
 import { VERSION } from './installation.js';
 import { say } from './terminal.js';
 
@@ -148,58 +149,7 @@ function configure(command: CommandUnknownOpts, words = 'aep'): void {
 /** Reports an error in one line, without a stack. Returns the exit code. */
 function report(error: unknown): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
-  const {
-    name = '',
-    code = '',
-    message = String(error),
-  } = error instanceof Error ? (error as Error & { code?: string }) : {};
-  const hint = name === 'AccessConfigError' ? HINTS[code] : undefined;
-  const advice = FILE_ERROR.test(message)
-    ? '. Check the path, your rights there, and the free space'
-    : '';
-  say(`aep: ${hint ?? message}${advice}`);
-  if (error instanceof CliError) return error.exitCode;
-  // Errors are recognised by name, since importing their classes would load their packages for
-  // every command.
-  const isUsage =
-    USAGE_ERRORS.has(name) ||
-    UNUSABLE_SETTINGS.has(code) ||
-    (name === 'HookError' && code !== 'unwritable' && code !== 'changed');
-  return isUsage ? EXIT.usage : EXIT.failure;
+  const { message, exitCode } = toCliError(error);
+  say(`aep: ${message}`);
+  return exitCode;
 }
-
-/**
- * Matches a message that ends with an error of the file system, such as
- * `ENOENT: no such file or directory, open 'x'`.
- */
-const FILE_ERROR = /\bE[A-Z]+: [a-z -]+, \w+(?: '.*')?$/;
-
-/** Errors of packages for a wrong flag or setting. */
-const USAGE_ERRORS: ReadonlySet<string> = new Set([
-  'ConfigError',
-  'AccessConfigError',
-  'ControlError',
-]);
-
-/**
- * Messages for the errors of `@aepkit/access`. Its own messages name options, but people know
- * settings.
- */
-const HINTS: Readonly<Record<string, string | undefined>> = {
-  'token-required':
-    'other machines can reach this host, so it needs a token: run aep token create, or set AEP_TOKEN or token-file',
-  'tls-required':
-    'other machines can reach this host, so it needs TLS: set tls-cert and tls-key, or tls-proxy if a proxy handles TLS',
-  'invalid-url': 'public-url takes absolute http or https URLs, such as https://aep.example',
-  'invalid-origin':
-    'allowed-origin takes origins, such as https://dash.example, with scheme, host and port only',
-};
-
-/** Codes of EndpointError for an unusable setting, or an unusable file that a setting names. */
-const UNUSABLE_SETTINGS: ReadonlySet<string> = new Set([
-  'config-unreadable',
-  'token-file-unusable',
-  'tls-unusable',
-  'owner-token-unusable',
-  'upstream-unusable',
-]);

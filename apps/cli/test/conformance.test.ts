@@ -2,173 +2,34 @@ import { startRelay } from '@aepkit/relay';
 import { tempDir } from '@aepkit/testkit';
 import { afterAll, expect, it } from 'vitest';
 
-import { runChecks } from '../src/commands/conformance.js';
-import type { Target } from '../src/conformance/probe.js';
-import { brokenServer, type Mistake } from './broken-server.js';
-import { aepIn, silentServer } from './support.js';
+import { brokenServer } from '../../../conformance/test/broken-server.js';
+import { aepIn, freePort } from './support.js';
 
 const token = 'conformance-token-0123456789';
 const relay = await startRelay({ port: 0, buffer: 20, token, 'shutdown-ms': 0 });
 afterAll(() => relay.close());
 
-/** Returns the names of the checks, by their result. */
-async function check(url: string, options: Partial<Target> = {}) {
-  const names = { passed: [] as string[], failed: [] as string[], skipped: [] as string[] };
-  for await (const { name, result } of runChecks({
-    url,
-    token,
-    exhaust: true,
-    timeoutMs: 30_000,
-    ...options,
-  })) {
-    names[result].push(name);
-  }
-  return names;
+async function check(...args: string[]) {
+  await using home = await tempDir();
+  return await aepIn(home.path).run(['conformance', ...args]);
 }
-
-const ignoresCeiling: Mistake = { request: ({ query }) => query.delete('capture') };
-const seen = new Set<string>();
-
-const MISTAKES: readonly (readonly [mistake: string, check: string, Mistake])[] = [
-  [
-    'states its version as a string',
-    'discovery',
-    { line: (line) => line.replace('"aep":["0.1"]', '"aep":"0.1"') },
-  ],
-  [
-    'ignores the version header',
-    'versions',
-    { request: ({ headers }) => (headers['aep-version'] = '0.1') },
-  ],
-  [
-    'answers 400 to a wrong content type',
-    'refusals',
-    { response: (response) => response.statusCode === 415 && (response.statusCode = 400) },
-  ],
-  [
-    'accepts any token',
-    'authentication',
-    { request: ({ headers }) => (headers.authorization = `Bearer ${token}`) },
-  ],
-  [
-    'leaves the epoch out of SSE ids',
-    'fan-out',
-    { line: (line) => line.replace(/^(id: .*):0:/, '$1:') },
-  ],
-  [
-    'parses Events and writes them again',
-    'byte-identity',
-    { write: (text) => JSON.stringify(JSON.parse(text)) },
-  ],
-  ['removes duplicates from a live subscription', 'redelivery', { write: dropDuplicate }],
-  [
-    'ignores the upper bound of a severity',
-    'filters',
-    {
-      request: ({ query }) =>
-        query.set('filter', (query.get('filter') ?? '{}').replace(/,"lte":"\w+"/, '')),
-    },
-  ],
-  ['ignores the ceiling', 'ceilings', ignoresCeiling],
-  [
-    'ignores Last-Event-ID',
-    'resume',
-    { request: ({ headers }) => delete headers['last-event-id'] },
-  ],
-  [
-    'ignores from: all on its WebSocket',
-    'replay-all',
-    { read: (text) => text.replace(',"from":"all"', '') },
-  ],
-  [
-    'evicts Events silently',
-    'exhaustion',
-    { line: (line) => line.replace(/^: replay-exhausted.*/, ':') },
-  ],
-  [
-    'accepts any version in hello',
-    'hello',
-    { read: (text) => text.replace(/"versions":\[.*?\]/, '"versions":["0.1"]') },
-  ],
-  [
-    'confirms unsubscribe and goes on sending',
-    'subscriptions',
-    {
-      read: (text) => text.replace('"unsubscribe","id"', '"ping","t"'),
-      write: (text) => text.replace('"pong","t":"', '"unsubscribed","id":"'),
-    },
-  ],
-  [
-    'has an empty roster',
-    'roster',
-    { write: (text) => text.replace(/"entries":\[.*\]/, '"entries":[]') },
-  ],
-  [
-    'gives commands a new id',
-    'control',
-    {
-      write: (text) =>
-        text.includes('"type":"control.cancel"') ? text.replace('"id":"', '"id":"new-') : text,
-    },
-  ],
-];
-
-function dropDuplicate(text: string): string {
-  const isDuplicate = text.includes('"type":"x.') && seen.has(text);
-  seen.add(text);
-  return isDuplicate ? '{"type":"ping"}' : text;
-}
-
-it('the relay passes all checks, and each check has a broken server', async () => {
-  expect(await check(relay.url)).toEqual({
-    passed: MISTAKES.map(([, name]) => name),
-    failed: [],
-    skipped: [],
-  });
-});
-
-it.each(MISTAKES)('a server that %s fails only the check %s', async (_, name, mistake) => {
-  using server = await brokenServer(relay.url, mistake);
-  expect(await check(server.url)).toMatchObject({ failed: [name], skipped: [] });
-});
-
-it('checks of features that a server does not offer are skipped', async () => {
-  using server = await brokenServer(relay.url, {
-    line: (line) =>
-      line.includes('"endpoints"')
-        ? '{"aep":["0.1"],"endpoints":{"events":"/events","stream":"/stream"}}'
-        : line,
-  });
-  expect(await check(server.url)).toMatchObject({
-    failed: [],
-    skipped: ['resume', 'replay-all', 'exhaustion', 'hello', 'subscriptions', 'roster', 'control'],
-  });
-});
-
-it('the checks follow no server to another address', async () => {
-  using server = await brokenServer(relay.url, {
-    line: (line) => line.replace('"/events"', `"${relay.url}/events"`),
-  });
-  expect((await check(server.url)).failed).toContain('versions');
-});
-
-it('a missing token and a silent server are errors, not results', async () => {
-  await expect(check(relay.url, { token: undefined })).rejects.toThrow('Set AEP_TOKEN');
-  await using silent = await silentServer();
-  await expect(check(silent.url, { timeoutMs: 10 })).rejects.toThrow('waited 0.01 s');
-});
 
 it('aep conformance prints what it expected, and exits with 1', async () => {
-  await using home = await tempDir();
-  using server = await brokenServer(relay.url, ignoresCeiling);
-  const { code, stdout, stderr } = await aepIn(home.path).run([
-    'conformance',
-    server.url,
-    '--token',
-    token,
-  ]);
+  using server = await brokenServer(relay.url, { request: ({ query }) => query.delete('capture') });
+  const { code, stdout, stderr } = await check(server.url, '--token', token);
   expect([code, stderr]).toEqual([1, expect.stringContaining('can see --token')]);
   expect(stdout).toMatch(
     /FAIL {2}ceilings.*\n.*expected "metadata", got "full"[^]*14 passed, 1 failed, 1 skipped/,
   );
+});
+
+it('aep conformance says what to do about a missing token or server', async () => {
+  expect(await check(relay.url)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('Set AEP_TOKEN'),
+  });
+  expect(await check(`http://127.0.0.1:${await freePort()}`)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('Is the collector running?'),
+  });
 });

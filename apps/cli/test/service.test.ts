@@ -4,7 +4,6 @@ import { findCollector, stopCollector } from '@aepkit/collector/running';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { serviceManager } from '../src/service/managers.js';
 import { aepIn, bin, freePort, lines } from './support.js';
 import { startSession, writeFiles } from './user.js';
 
@@ -22,26 +21,6 @@ case $2 in
   is-active) [ -e ~/bin/pid ] && echo active ;;
 esac
 `;
-
-it.each(['linux', 'darwin', 'win32'] as const)(
-  'the service of %s starts at login and after a crash, whatever characters its paths have',
-  async (platform) => {
-    const manager = serviceManager({
-      platform,
-      home: '/home/me',
-      env: { USERDOMAIN: 'PC', USERNAME: 'me' },
-    });
-    const main = "/opt/it's 100% <a> & $b/aep.js";
-    const text = manager.describe({ node: '/my node', main, env: { AEP_DATA: '/50% $x' } });
-    expect(text).toContain(manager.quote(main));
-    const commands = [...manager.enable, ...manager.disable].map((command) =>
-      command.join(' ').replace(/gui\/\d+/, 'gui/UID'),
-    );
-    await expect([manager.file, ...commands, '', text].join('\n')).toMatchFileSnapshot(
-      `services/${platform}.txt`,
-    );
-  },
-);
 
 it.runIf(process.platform === 'linux')(
   'hooks and service survive an upgrade, and uninstall leaves the home folder as it was',
@@ -149,9 +128,3 @@ it.runIf(process.platform === 'linux').each(['install', 'uninstall'])(
     expect(await readFile(home.file(unit), 'utf8')).toBe('mine');
   },
 );
-
-it('no quotation mark in a path ends a string of PowerShell', () => {
-  expect(serviceManager({ platform: 'win32', home: '/home/me', env: {} }).quote('‘’‚‛')).toBe(
-    "'‘‘’’‚‚‛‛'",
-  );
-});

@@ -31,7 +31,7 @@ export type JsonlWriteErrorCode =
   | 'broken-pipe'
   | 'closed';
 
-/** Common members of the errors of this package. */
+/** Common properties of the errors of this package. */
 abstract class JsonlError<Code extends string> extends CodedError<Code> {
   /** Path of the file, if the error concerns one. */
   readonly path: string | undefined;
@@ -55,7 +55,7 @@ export class JsonlWriteError extends JsonlError<JsonlWriteErrorCode> {
   /**
    * Indexes, from 0, of the Events that may be missing in the file. All others were written.
    * `undefined` if the call was rejected as a whole. With `sync-failed` these Events are in the
-   * file, but may not be on the disk. `append` sets this member after it creates the error.
+   * file, but may not be on the disk. `append` sets this property after it creates the error.
    */
   readonly failed: readonly number[] | undefined;
 }
@@ -74,15 +74,46 @@ export class JsonlFollowError extends JsonlError<JsonlFollowErrorCode> {
   override readonly name = 'JsonlFollowError';
 }
 
-const CODES_BY_ERRNO: readonly (readonly [JsonlWriteErrorCode, readonly string[]])[] = [
-  ['no-space', ['ENOSPC', 'EDQUOT', 'EFBIG']],
-  [
-    'unwritable',
-    ['EACCES', 'EPERM', 'EROFS', 'EISDIR', 'ENOENT', 'ENOTDIR', 'ELOOP', 'ENAMETOOLONG'],
-  ],
-  ['broken-pipe', ['EPIPE', 'ECONNRESET']],
-  ['closed', ['ERR_STREAM_DESTROYED', 'ERR_STREAM_WRITE_AFTER_END']],
-];
+/**
+ * Why logs could not be read or written.
+ *
+ * - `missing`: the path does not exist, and `once` does not wait for it.
+ * - `unreadable`: the file or its folder cannot be read. See `cause`.
+ * - `not-followable`: the path is not a log that can be followed. See `cause`.
+ * - `not-empty`: the folder to write has files, and `replace` is not set.
+ * - `not-replaceable`: the path to write is not a folder of logs, or is the working folder.
+ */
+export type JsonlLogsErrorCode =
+  'missing' | 'unreadable' | 'not-followable' | 'not-empty' | 'not-replaceable';
+
+/** Thrown if logs cannot be read or written. */
+export class JsonlLogsError extends JsonlError<JsonlLogsErrorCode> {
+  override readonly name = 'JsonlLogsError';
+}
+
+/** Wraps the error of a file or folder that cannot be read. */
+export function readError(cause: unknown, path: string): JsonlLogsError {
+  const message = `cannot read ${path}: ${(cause as Error).message}`;
+  return new JsonlLogsError('unreadable', message, { path, cause });
+}
+
+const CODES_BY_ERRNO: ReadonlyMap<string, JsonlWriteErrorCode> = new Map([
+  ['ENOSPC', 'no-space'],
+  ['EDQUOT', 'no-space'],
+  ['EFBIG', 'no-space'],
+  ['EACCES', 'unwritable'],
+  ['EPERM', 'unwritable'],
+  ['EROFS', 'unwritable'],
+  ['EISDIR', 'unwritable'],
+  ['ENOENT', 'unwritable'],
+  ['ENOTDIR', 'unwritable'],
+  ['ELOOP', 'unwritable'],
+  ['ENAMETOOLONG', 'unwritable'],
+  ['EPIPE', 'broken-pipe'],
+  ['ECONNRESET', 'broken-pipe'],
+  ['ERR_STREAM_DESTROYED', 'closed'],
+  ['ERR_STREAM_WRITE_AFTER_END', 'closed'],
+]);
 
 /**
  * Wraps an error of the system. Leave out `path` for an error of a stream. `code` overrides the
@@ -95,10 +126,6 @@ export function writeError(
 ): JsonlWriteError {
   if (cause instanceof JsonlWriteError) return cause;
   const detail = errorCode(cause) ?? (cause instanceof Error ? cause.message : String(cause));
-  const known = CODES_BY_ERRNO.find(([, errnos]) => errnos.includes(detail))?.[0];
-  return new JsonlWriteError(
-    code ?? known ?? 'io',
-    `${path ?? 'cannot write to the stream'}: ${detail}`,
-    { path, cause },
-  );
+  const message = `${path ?? 'cannot write to the stream'}: ${detail}`;
+  return new JsonlWriteError(code ?? CODES_BY_ERRNO.get(detail) ?? 'io', message, { path, cause });
 }

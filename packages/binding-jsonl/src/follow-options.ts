@@ -109,8 +109,11 @@ export function resolveFollowOptions(options: FollowOptions): FollowSettings {
   };
 }
 
-/** Only the outer position can have late ones, so the check does not recurse. */
-function isPosition(value: unknown): boolean {
+/**
+ * Returns whether a value is a {@link JsonlPosition}. Only the outer position can have late ones,
+ * so the check does not recurse.
+ */
+export function isPosition(value: unknown): boolean {
   if (!isFilePosition(value)) return false;
   const { late = [] } = value;
   return (

@@ -8,6 +8,7 @@ export {
 export { checkAnswer } from './check-answer.js';
 export { ControlError } from './errors.js';
 export { createInbox } from './inbox.js';
+export { isAnswerable, isSameRequest, OpenRequests, REQUEST_TYPES } from './open-requests.js';
 export { createRouter } from './router.js';
 export { createSender } from './sender.js';
 

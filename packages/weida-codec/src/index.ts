@@ -14,6 +14,7 @@ export {
   guaranteeIssue,
   ORDERING,
 } from './guarantees.js';
+export { inspectStreams } from './inspect.js';
 export { isUint, MAX_UINT } from './integers.js';
 export {
   DEFAULT_BROKER_LIMITS,
@@ -57,6 +58,7 @@ export type {
   SubscriptionFrame,
   TraceContext,
 } from './frames.js';
+export type { InspectedPart } from './inspect.js';
 export type { GuaranteeDimension, GuaranteeIssue, GuaranteeSet } from './guarantees.js';
 export type { Uint } from './integers.js';
 export type { BrokerLimits, ConnectionLimits, RuntimeLimits } from './limits.js';

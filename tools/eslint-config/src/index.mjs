@@ -8,7 +8,7 @@ import tseslint from 'typescript-eslint';
 import { layerRule } from './layer-rule.mjs';
 
 const SCRIPTS = ['**/*.{js,mjs}'];
-const SOURCES = ['{apps,packages}/**/src/**'];
+const SOURCES = ['{apps,packages}/**/src/**', 'conformance/src/**'];
 const TESTS = ['**/test/**', '**/bench/**', 'tools/testkit/**'];
 
 /** Ways to pack several steps into one line. */

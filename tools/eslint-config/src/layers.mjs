@@ -31,14 +31,14 @@ export const LAYERS = [
   { pure: true, packages: ['adapter-kit'] },
   { pure: true, packages: family('adapters', 'adapter-') },
   { packages: ['access', 'config', 'spool', 'weida'] },
-  { packages: ['agents'] },
+  { packages: ['agents', 'service'] },
   { packages: ['hook-client'] },
   { packages: ['hub'] },
   { packages: ['control'] },
   { packages: ['history'] },
   { packages: ['history-postgres'] },
   { packages: ['binding-jsonl', 'binding-http', 'binding-sse', 'binding-ws'] },
-  { packages: ['emitter'] },
+  { packages: ['emitter', 'conformance'] },
   { packages: ['endpoint'] },
 ];
 

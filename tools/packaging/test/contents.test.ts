@@ -48,7 +48,7 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
     expect(files).toContain('README.md');
     const foreign = files.filter(
       (path) =>
-        !/^(dist|src|bin|docs|recordings)\//.test(path) &&
+        !/^(dist|src|bin|docs|recordings|corpus)\//.test(path) &&
         !['README.md', 'LICENSE', 'package.json'].includes(path),
     );
     expect(foreign).toEqual([]);

@@ -1,11 +1,17 @@
+import {
+  checkEndpoint,
+  type CheckResult,
+  ConformanceError,
+  type Target,
+} from '@aepkit/conformance/endpoint';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf, positive, TOKEN_FLAG } from '../command.js';
-import { EVENT_CHECKS } from '../conformance/event-checks.js';
-import { type Check, type Message, Probe, Skipped, type Target } from '../conformance/probe.js';
-import { SOCKET_CHECKS } from '../conformance/socket-checks.js';
 import { causeOf, endpointOf, findEndpoint, notReached } from '../endpoint.js';
 import { clip, escapeText, paint, print, say } from '../terminal.js';
+
+const MAX_TIMEOUT_S = 3600;
+const MAX_DETAIL_COLUMNS = 700;
 
 const AFTER_HELP = `
 The checks store Events of the agent aep-conformance, so prefer an endpoint that you can throw away.
@@ -23,12 +29,17 @@ export const conformanceCommand = new Command('conformance')
   )
   .option(...TOKEN_FLAG)
   .option('--exhaust', 'Also overfill the replay buffer. This can evict other Events')
-  .option('--timeout <seconds>', 'Longest wait for each answer, at most 3600', positive, 10)
+  .option(
+    '--timeout <seconds>',
+    `Longest wait for each answer, at most ${MAX_TIMEOUT_S}`,
+    positive,
+    10,
+  )
   .option('--json', 'Print the report as a JSON object')
   .addHelpText('after', AFTER_HELP);
-conformanceCommand.action(checkEndpoint);
+conformanceCommand.action(conformance);
 
-async function checkEndpoint(
+async function conformance(
   url: string,
   { token, json, exhaust, timeout, ...flags }: FlagsOf<typeof conformanceCommand>,
 ): Promise<void> {
@@ -37,28 +48,16 @@ async function checkEndpoint(
   }
   const endpoint =
     token === undefined ? await findEndpoint({ ...flags, url }) : { ...endpointOf(url), token };
+  const timeoutMs = Math.min(timeout, MAX_TIMEOUT_S) * 1000;
+
   const checks: CheckResult[] = [];
   const counts = { passed: 0, failed: 0, skipped: 0 };
-  const labels = {
-    passed: paint.green('ok  '),
-    failed: paint.red('FAIL'),
-    skipped: paint.dim('skip'),
-  };
-  for await (const check of runChecks({
-    ...endpoint,
-    exhaust: exhaust === true,
-    timeoutMs: Math.min(timeout, 3600) * 1000,
-  })) {
+  for await (const check of runChecks({ ...endpoint, exhaust: exhaust === true, timeoutMs })) {
     checks.push(check);
     counts[check.result] += 1;
-    if (json === true) continue;
-    await print(
-      `${labels[check.result]}  ${check.name.padEnd(14)}  ${check.rule} ${paint.dim(`(${check.section})`)}`,
-    );
-    if (check.detail !== undefined) {
-      await print(`${' '.repeat(22)}${clip(escapeText(check.detail), 700)}`);
-    }
+    if (json !== true) await print(checkLines(check));
   }
+
   await print(
     json === true
       ? JSON.stringify({ url: endpoint.url, ...counts, checks })
@@ -67,55 +66,22 @@ async function checkEndpoint(
   if (counts.failed > 0) process.exitCode = EXIT.failure;
 }
 
-/** Result of one check. */
-interface CheckResult extends Omit<Check, 'run'> {
-  readonly result: 'passed' | 'failed' | 'skipped';
-  /** Why it failed or was skipped. */
-  readonly detail?: string;
-}
-
-/**
- * Runs all checks, one after the other. Throws CliError if the endpoint does not answer, or does
- * not let the checks in.
- */
-export async function* runChecks(target: Target): AsyncGenerator<CheckResult> {
-  const discovery = await discover(target);
-  for (const { run, ...check } of [...EVENT_CHECKS, ...SOCKET_CHECKS]) {
-    const probe = new Probe(target, discovery);
-    try {
-      await run(probe);
-      yield { ...check, result: 'passed' };
-    } catch (error) {
-      yield {
-        ...check,
-        result: error instanceof Skipped ? 'skipped' : 'failed',
-        detail: causeOf(error),
-      };
-    } finally {
-      probe.close();
-    }
+async function* runChecks(target: Target): AsyncGenerator<CheckResult> {
+  try {
+    yield* checkEndpoint(target);
+  } catch (error) {
+    if (!(error instanceof ConformanceError) || error.code !== 'unreachable') throw error;
+    throw new CliError(notReached(target.url, causeOf(error.cause)));
   }
 }
 
-/**
- * Returns the discovery document, in which the endpoint lists its routes. An empty POST tests the
- * token.
- */
-async function discover(target: Target): Promise<Message | undefined> {
-  // A probe takes its routes from the discovery document, which is not loaded yet. So this probe
-  // gets a stand-in with the only route that it needs.
-  const probe = new Probe(target, { endpoints: { events: 'events' } });
-  const [document, post] = await Promise.all([probe.request(probe.url('events')), probe.post([])])
-    .catch((error: unknown) => {
-      throw new CliError(notReached(target.url, causeOf(error)));
-    })
-    .finally(() => probe.close());
-  // A missing right says nothing about the endpoint, but would fail nearly all checks.
-  if ([401, 403].includes(post.status)) {
-    throw new CliError(
-      `${target.url} answered ${post.status}. Set AEP_TOKEN to a token that may emit, observe and control`,
-      EXIT.usage,
-    );
-  }
-  return document.body;
+function checkLines({ name, rule, section, result, detail }: CheckResult): string[] {
+  const labels = {
+    passed: paint.green('ok  '),
+    failed: paint.red('FAIL'),
+    skipped: paint.dim('skip'),
+  };
+  const heading = `${labels[result]}  ${name.padEnd(14)}  ${rule} ${paint.dim(`(${section})`)}`;
+  if (detail === undefined) return [heading];
+  return [heading, ' '.repeat(22) + clip(escapeText(detail), MAX_DETAIL_COLUMNS)];
 }

@@ -1,4 +1,4 @@
-import { checkAnswer, type CommandRequest } from '@aepkit/control';
+import { checkAnswer, type CommandRequest, isSameRequest } from '@aepkit/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import { choicesOf } from '@aepkit/taxonomy';
 import { defined, elementsOf, own, systemTimers, within } from '@aepkit/utils';
@@ -20,7 +20,6 @@ import {
   outcomeText,
   storedEvents,
 } from '../control/control-link.js';
-import { isSameRequest } from '../control/requests.js';
 import { type Endpoint, findEndpoint } from '../endpoint.js';
 import { eventLine } from '../event-text.js';
 import { HistoryClient } from '../history.js';

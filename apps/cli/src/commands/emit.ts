@@ -1,5 +1,6 @@
 import { formatCount } from '@aepkit/activity';
 import { HttpEmitError, HttpEmitter } from '@aepkit/binding-http/client';
+import { readLines } from '@aepkit/binding-jsonl/logs';
 import {
   AEP_VERSION,
   type AepEvent,
@@ -16,10 +17,11 @@ import { checkEmission } from '@aepkit/taxonomy';
 import { defined } from '@aepkit/utils';
 import { Command, Option } from '@commander-js/extra-typings';
 
+import { inBatches } from '../batches.js';
 import { CliError, EXIT, type FlagsOf, jsonObjectFlag, URL_FLAG, whole } from '../command.js';
 import { findEndpoint, routeOf, sendErrorText } from '../endpoint.js';
+import { toCliError } from '../errors.js';
 import { eventIssues, issueText, unknownMembers } from '../event-text.js';
-import { inBatches, readLines } from '../logs/read-lines.js';
 import { print, say } from '../terminal.js';
 
 /** `aep emit`. */
@@ -61,11 +63,12 @@ async function emit(file: string | undefined, flags: EmitFlags): Promise<void> {
     throw new CliError('name a file of Events, or use --type to send one Event', EXIT.usage);
   }
   const batches =
-    file === undefined ? [[eventOf(flags)]] : inBatches(readEvents(file, flags), BATCH_EVENTS);
+    file === undefined ? [[createEvent(flags)]] : inBatches(readEvents(file, flags), BATCH_EVENTS);
   if (flags.dryRun === true) {
     for await (const batch of batches) await print(batch.map(({ json }) => json));
     return;
   }
+
   const endpoint = await findEndpoint(flags);
   const emitter = new HttpEmitter({ ...routeOf(endpoint, 'events'), maxAttempts: 4 });
   let sent = 0;
@@ -76,7 +79,8 @@ async function emit(file: string | undefined, flags: EmitFlags): Promise<void> {
     if (error instanceof HttpEmitError) sent += error.accepted;
     const before = sent === 0 ? '' : `. ${formatCount(sent, 'Event')} accepted before the error`;
     if (error instanceof HttpEmitError) throw new CliError(sendErrorText(endpoint, error) + before);
-    throw error instanceof CliError ? new CliError(error.message + before, error.exitCode) : error;
+    const { message, exitCode } = toCliError(error);
+    throw new CliError(message + before, exitCode);
   }
   say(`${sent} accepted`);
 }
@@ -85,7 +89,7 @@ async function emit(file: string | undefined, flags: EmitFlags): Promise<void> {
  * Returns the Event that the flags describe. An invalid payload is only a warning, because
  * endpoints accept it (AEP-0003 §3.2).
  */
-function eventOf({
+function createEvent({
   type = '',
   session,
   agent,
@@ -119,13 +123,12 @@ function eventOf({
     severity,
     data,
   };
-  const wire = checkedEvent(defined(members) as AepEvent);
-  const problems = eventIssues(wire.event).map(issueText);
-  problems.push(
-    ...unknownMembers(wire.event).map(
-      (path) => `unknown-member at ${path}: the schema of ${type} does not list it`,
-    ),
+  const wire = checkEvent(defined(members) as AepEvent);
+
+  const unknown = unknownMembers(wire.event).map(
+    (path) => `unknown-member at ${path}: the schema of ${type} does not list it`,
   );
+  const problems = [...eventIssues(wire.event).map(issueText), ...unknown];
   if (problems.length > 0 && flags.strict === true) {
     throw new CliError(`${problems.join('; ')}. Nothing was sent`);
   }
@@ -137,7 +140,7 @@ function eventOf({
  * Returns a valid Event, or throws a CliError that names the wrong flag. Each attribute has the
  * flag of the same name.
  */
-function checkedEvent(event: AepEvent): WireEvent {
+function checkEvent(event: AepEvent): WireEvent {
   const invalid = ({ path, message }: { path: string; message: string }) =>
     new CliError(`${message}. Check --${/\w+/.exec(path)?.[0] ?? 'data'}`, EXIT.usage);
   try {
@@ -163,10 +166,15 @@ async function* readEvents(file: string, { strict }: EmitFlags): AsyncGenerator<
     if (line.type === 'bad' || (problem !== undefined && strict === true)) {
       throw new CliError(`${problem}. Lines from ${firstUnsent} on were not sent`);
     }
-    if (problem !== undefined && ++invalid <= MAX_WARNED) say(`aep: warning: ${problem}`);
+    if (problem !== undefined) {
+      invalid += 1;
+      if (invalid <= MAX_WARNED) say(`aep: warning: ${problem}`);
+    }
+
     yield line.event;
+    events += 1;
     // A full batch is sent before the next line is read. An error drops the unfinished batch.
-    if (++events % BATCH_EVENTS === 0) firstUnsent = line.line + 1;
+    if (events % BATCH_EVENTS === 0) firstUnsent = line.line + 1;
   }
   if (invalid > MAX_WARNED) {
     say(

@@ -1,9 +1,11 @@
 import { formatCount } from '@aepkit/activity';
+import { type Leftover, writeLogs } from '@aepkit/binding-jsonl/logs';
 import { readJsonl } from '@aepkit/binding-jsonl/reader';
-import { JsonlWriteError } from '@aepkit/binding-jsonl/writer';
+import { JsonlWriteError, LOG_EXTENSION } from '@aepkit/binding-jsonl/writer';
 import type { WireEvent } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
+import { inBatches } from '../batches.js';
 import {
   CliError,
   EXIT,
@@ -16,8 +18,7 @@ import {
 } from '../command.js';
 import { type Endpoint, findEndpoint, request, withQuery } from '../endpoint.js';
 import { withWholeIds } from '../history.js';
-import { writeExport } from '../logs/export-folder.js';
-import { inBatches, localFilter } from '../logs/read-lines.js';
+import { createMatcher } from '../log-input.js';
 import { print, say, showProgress } from '../terminal.js';
 
 /** `aep export`. */
@@ -59,6 +60,13 @@ async function exportEvents(
     throw new CliError('use --url or --data, not both', EXIT.usage);
   }
   if (force && target === '-') throw new CliError('--force needs a folder to replace', EXIT.usage);
+  if (target.endsWith(LOG_EXTENSION)) {
+    throw new CliError(
+      `an export is a folder. To write one file, run: aep export - > ${target}`,
+      EXIT.usage,
+    );
+  }
+
   const selection = { filter: filterOf(await withWholeIds(flags)), since, until };
   const events =
     data === undefined
@@ -82,7 +90,10 @@ async function exportEvents(
         );
       }
     } else {
-      const files = await writeExport(target, force, batches());
+      const files = await writeLogs(target, batches(), {
+        replace: force,
+        onLeftover: reportLeftover,
+      });
       say(`${formatCount(count, 'Event')} in ${formatCount(files, 'file')}`);
     }
   } catch (error) {
@@ -98,6 +109,12 @@ async function exportEvents(
         )
       : error;
   }
+}
+
+function reportLeftover({ type, path }: Leftover): void {
+  const subject =
+    type === 'partial' ? 'an unfinished export' : 'the export that an unfinished one was replacing';
+  say(`aep: ${subject} is in ${path}. Move or delete it, unless an export is running`);
 }
 
 /** Selects the Events to export. */
@@ -171,7 +188,7 @@ async function* folderEvents(
   folder: string,
   { filter, ...range }: Selection,
 ): AsyncGenerator<WireEvent> {
-  const matches = localFilter(filter);
+  const matches = createMatcher(filter);
   const { openData } = await import('@aepkit/collector/stored-events');
   const stored = openData(folder);
   try {

@@ -5,10 +5,18 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { formatCount } from '@aepkit/activity';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import { HttpEmitError, HttpEmitter } from '@aepkit/binding-http/client';
+import {
+  findLogs,
+  type Line,
+  type LogFiles,
+  mergeByTime,
+  readLines,
+} from '@aepkit/binding-jsonl/logs';
 import type { ImportProgress, Transcripts } from '@aepkit/console/schemas';
 import type { FetchLike } from '@aepkit/utils/http';
 import { Option } from '@commander-js/extra-typings';
 
+import { inBatches } from '../batches.js';
 import {
   clientCommand,
   CliError,
@@ -20,14 +28,7 @@ import {
 } from '../command.js';
 import { fetchJson, findEndpoint, routeOf, sendErrorText, withQuery } from '../endpoint.js';
 import { issueText } from '../event-text.js';
-import { findLogs, type LogFiles } from '../logs/find-logs.js';
-import {
-  inBatches,
-  type Line,
-  MAX_LINE_BYTES,
-  mergeByTime,
-  readLines,
-} from '../logs/read-lines.js';
+import { MAX_LINE_BYTES } from '../log-input.js';
 import { escapeText, print, say, showProgress } from '../terminal.js';
 
 /** `aep import`. */
@@ -149,7 +150,7 @@ async function sendLogs(
     for (const group of groups) {
       if (signal.aborted) return;
       counts.logs += 1;
-      yield* mergeByTime(group.map((files) => readLines(files, maxLineBytes, signal)));
+      yield* mergeByTime(group.map((files) => readLines(files, { maxLineBytes, signal })));
     }
   }
 

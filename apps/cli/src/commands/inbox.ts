@@ -1,10 +1,11 @@
+import { isAnswerable, OpenRequests, REQUEST_TYPES } from '@aepkit/control';
 import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
 import { defined, Wakeup } from '@aepkit/utils';
 
 import { clientCommand, CliError, EXIT, type FlagsOf, TOKEN_FLAG } from '../command.js';
 import { askAnswer, type Dialogue, openInput } from '../control/ask-answer.js';
 import { openLink, outcomeText, storedEvents } from '../control/control-link.js';
-import { isAnswerable, OpenRequests, REQUEST_TYPES, requestLines } from '../control/requests.js';
+import { requestLines } from '../control/request-text.js';
 import { type Endpoint, findEndpoint } from '../endpoint.js';
 import { withWholeIds } from '../history.js';
 import { paint, print, say } from '../terminal.js';

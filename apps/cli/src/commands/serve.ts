@@ -12,9 +12,9 @@ import {
 import { settingsFile } from '@aepkit/config/folders';
 import { Command, Option } from '@commander-js/extra-typings';
 
+import { upgradeService } from '../collector-service.js';
 import { DATA_FLAG } from '../command.js';
 import { HOOK_PROGRAM, MAIN_PROGRAM, userSettings } from '../installation.js';
-import { upgradeService } from '../service/service.js';
 import { say } from '../terminal.js';
 
 /** `aep collector`. */

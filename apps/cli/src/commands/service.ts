@@ -1,15 +1,15 @@
 import { collectorSettings } from '@aepkit/config';
+import type { ServiceStatus } from '@aepkit/service';
 import { Command } from '@commander-js/extra-typings';
 
-import { EXIT } from '../command.js';
-import { SETTINGS_FILE, userSettings, variable } from '../installation.js';
 import {
   installService,
   serviceEnvironment,
-  type ServiceStatus,
   serviceStatus,
   uninstallService,
-} from '../service/service.js';
+} from '../collector-service.js';
+import { EXIT } from '../command.js';
+import { SETTINGS_FILE, userSettings, variable } from '../installation.js';
 import { escapeText, print, say } from '../terminal.js';
 
 /** `aep service`. */
@@ -41,8 +41,9 @@ serviceCommand
   .command('uninstall')
   .description('Stop the service and remove it. Hooks and history stay.')
   .action(async () => {
+    const wasInstalled = await uninstallService(userSettings().data);
     say(
-      (await uninstallService(userSettings().data))
+      wasInstalled
         ? 'Removed the service. aepkit no longer starts when you log in.'
         : 'nothing to do: the service is not installed',
     );

@@ -2,8 +2,10 @@ import { existsSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
 import { resolve } from 'node:path';
 
-import { SseConsumer } from '@aepkit/binding-sse/client';
-import { type Capture, CAPTURES, type WireEvent } from '@aepkit/envelope';
+import { formatCount } from '@aepkit/activity';
+import { followLogs, type LogNote } from '@aepkit/binding-jsonl/logs';
+import { SseConsumer, type SseItem } from '@aepkit/binding-sse/client';
+import { CAPTURES, type WireEvent } from '@aepkit/envelope';
 import { gate } from '@aepkit/taxonomy';
 import { defined } from '@aepkit/utils';
 import { Option } from '@commander-js/extra-typings';
@@ -27,11 +29,16 @@ import {
   routeOf,
   tlsHint,
 } from '../endpoint.js';
-import { eventLine } from '../event-text.js';
+import { eventLine, issueText } from '../event-text.js';
 import { withWholeIds } from '../history.js';
-import { followLogs, type TailOptions } from '../logs/follow-logs.js';
-import { defaultPositionFile, sessionPositions } from '../logs/positions.js';
-import { print, say } from '../terminal.js';
+import { createMatcher, MAX_LINE_BYTES } from '../log-input.js';
+import {
+  defaultPositionFile,
+  logPositions,
+  type PositionFile,
+  sessionPositions,
+} from '../position-file.js';
+import { print, say, sayOnce } from '../terminal.js';
 
 /** `aep tail`. */
 export const tailCommand = filterCommand('tail')
@@ -63,72 +70,155 @@ tailCommand.action(tail);
 /** Wait before a message says that the collector has not answered yet, in milliseconds. */
 const SILENCE_MS = 1000;
 
+type TailFlags = FlagsOf<typeof tailCommand>;
+
+/** The flags, and what follows from them. */
+interface TailOptions extends Omit<TailFlags, 'filter'> {
+  /** JSON text of an attr-match filter. */
+  readonly filter: string | undefined;
+  readonly positionFile: PositionFile | undefined;
+  readonly signal: AbortSignal;
+}
+
 /**
  * Shows the stored Events that no earlier run has shown, then new ones. Positions are stored per
  * source and filter, so that the next run continues exactly after the last Event.
  */
-export async function tail(
+export async function tail(logOrUrl: string | undefined, flags: TailFlags): Promise<void> {
+  const source = await findSource(logOrUrl, flags);
+  const isLog = typeof source === 'string';
+  const filter = filterOf(isLog ? flags : await withWholeIds({ ...flags, url: source.url }));
+  const positionFile = await findPositionFile(source, filter, flags);
+  if (positionFile?.isResumed === true) {
+    say('continuing after the last run (--from-start shows everything)');
+  }
+
+  const options = { ...flags, filter, positionFile, signal: interruptSignal() };
+  const events = isLog ? followLog(source, options) : followCollector(source, options);
+  let shown = 0;
+  for await (const wire of events) {
+    // `gate` reduces an Event to a capture level.
+    const { event, json } = flags.capture === undefined ? wire : gate(wire, flags.capture);
+    await print(flags.json === true ? json : eventLine(event));
+    shown += 1;
+    if (shown === flags.count) break;
+  }
+  if (shown === 0) explainEmptyOutput(options);
+}
+
+/** Checks the flags, and returns the path of a log or the collector. */
+async function findSource(
   logOrUrl: string | undefined,
-  flags: FlagsOf<typeof tailCommand>,
-): Promise<void> {
-  const { live, fromStart, lines, capture } = flags;
-  const starts = [live, fromStart, lines].filter((flag) => flag !== undefined);
-  if (starts.length > 1) {
+  flags: TailFlags,
+): Promise<string | Endpoint> {
+  if (countStartFlags(flags) > 1) {
     throw new CliError('use only one of --live, --from-start and --lines', EXIT.usage);
   }
   if (logOrUrl !== undefined && flags.url !== undefined) {
     throw new CliError('use --url or a log, not both', EXIT.usage);
   }
-  const log = /^https?:\/\//i.test(logOrUrl ?? '') ? undefined : logOrUrl;
-  if (lines !== undefined && log === undefined) {
+  if (logOrUrl !== undefined && !/^https?:\/\//i.test(logOrUrl)) return logOrUrl;
+
+  if (flags.lines !== undefined) {
     throw new CliError(
       '--lines needs a log. For a collector, use --from-start or --live',
       EXIT.usage,
     );
   }
-  const source = log ?? (await findEndpoint({ url: logOrUrl ?? flags.url }));
-  const isLog = typeof source === 'string';
-  const filter = filterOf(isLog ? flags : await withWholeIds({ ...flags, url: source.url }));
+  return await findEndpoint({ url: logOrUrl ?? flags.url });
+}
 
-  const path =
-    flags.state ??
-    defaultPositionFile(
-      isLog ? await realpath(source).catch(() => resolve(source)) : source.url,
-      filter,
-    );
-  const remembers = flags.resume && live !== true && source !== '-';
-  const isResumed = remembers && starts.length === 0 && existsSync(path);
-  if (isResumed) say('continuing after the last run (--from-start shows everything)');
+function countStartFlags({ live, fromStart, lines }: TailFlags): number {
+  return [live, fromStart, lines].filter((flag) => flag !== undefined).length;
+}
 
-  const options = {
-    ...flags,
-    filter,
-    positionFile: remembers ? { path, isResumed } : undefined,
-    signal: interruptSignal(),
-  };
-  let shown = 0;
-  for await (const wire of isLog
-    ? followLogs(source, options)
-    : followCollector(source, capture, options)) {
-    // `gate` reduces an Event to a capture level.
-    const { event, json } = capture === undefined ? wire : gate(wire, capture);
-    await print(flags.json === true ? json : eventLine(event));
-    shown += 1;
-    if (shown === flags.count) break;
-  }
-  // Tell a person why the command has ended without any output.
-  if (shown > 0 || flags.follow || lines === 0 || options.signal.aborted || !process.stderr.isTTY) {
-    return;
-  }
-  if (isResumed || live === true) {
+/** Returns undefined if this run remembers no positions. */
+async function findPositionFile(
+  source: string | Endpoint,
+  filter: string | undefined,
+  flags: TailFlags,
+): Promise<PositionFile | undefined> {
+  if (!flags.resume || flags.live === true || source === '-') return undefined;
+  const name =
+    typeof source === 'string' ? await realpath(source).catch(() => resolve(source)) : source.url;
+  const path = flags.state ?? defaultPositionFile(name, filter);
+  return { path, isResumed: countStartFlags(flags) === 0 && existsSync(path) };
+}
+
+/** Tells a person why the command has ended without any output. */
+function explainEmptyOutput({
+  follow,
+  lines,
+  live,
+  filter,
+  positionFile,
+  signal,
+}: TailOptions): void {
+  if (follow || lines === 0 || signal.aborted || !process.stderr.isTTY) return;
+  if (positionFile?.isResumed === true || live === true) {
     say(filter === undefined ? 'no new Events' : 'no new Event matches');
-  } else say(filter === undefined ? 'there are no Events' : 'no Event matches');
+  } else {
+    say(filter === undefined ? 'there are no Events' : 'no Event matches');
+  }
+}
+
+async function* followLog(
+  path: string,
+  { filter, live, lines, follow, positionFile, signal }: TailOptions,
+): AsyncGenerator<WireEvent> {
+  let invalidLines = 0;
+  try {
+    yield* followLogs(path, {
+      from: live === true ? 'end' : 'start',
+      last: lines,
+      once: !follow,
+      matches: createMatcher(filter),
+      positions: positionFile && logPositions(positionFile),
+      maxLineBytes: MAX_LINE_BYTES,
+      signal,
+      onNote(log, note) {
+        if (note.type === 'bad') invalidLines += 1;
+        reportNote(log, note);
+      },
+    });
+  } finally {
+    if (invalidLines > 0) say(formatCount(invalidLines, 'invalid line'));
+  }
+}
+
+function reportNote(log: string, note: LogNote): void {
+  switch (note.type) {
+    case 'bad':
+      return say(`${log}:${note.line}: invalid Event: ${issueText(note)}`);
+    case 'skipped-version':
+      return sayOnce(
+        `${log}:${note.line}: unknown protocol version ${JSON.stringify(note.version)}. Its lines are skipped`,
+        `${log}\n${note.version}`,
+      );
+    case 'unreadable':
+      return sayOnce(note.error.message);
+    case 'missing':
+      return say(`waiting for ${log}`);
+    case 'truncated':
+      return say(`${log} was truncated. Continuing from its beginning`);
+    case 'lost':
+      return say(
+        note.offset === 0
+          ? `a rotated file of ${log} was removed before it was read. Its Events are missing`
+          : `${log} was replaced since the last run. Continuing from its beginning. Earlier Events may be missing`,
+      );
+    case 'polling':
+      return sayOnce(
+        `the system does not report changes in ${note.directory}. Checking it every second`,
+      );
+    default:
+      return;
+  }
 }
 
 async function* followCollector(
   endpoint: Endpoint,
-  capture: Capture | undefined,
-  { filter, live, follow, positionFile, signal }: TailOptions,
+  { filter, capture, live, follow, positionFile, signal }: TailOptions,
 ): AsyncGenerator<WireEvent> {
   const positions = positionFile && (await sessionPositions(positionFile));
   // With `resume: 'all'`, a reconnect requests all stored Events, also those that --live skips.
@@ -142,37 +232,46 @@ async function* followCollector(
     live: follow,
     signal,
   });
+
   const silence = setTimeout(() => say(`waiting for ${endpoint.url}`), SILENCE_MS).unref();
   for await (const item of consumer) {
     clearTimeout(silence);
     if (item.type === 'event') yield item.event;
-    if (item.type === 'exhausted') {
-      say(`session ${item.session}: Events before ${item.epoch}:${item.seq} are no longer stored`);
-    }
-    if (item.type === 'gap') {
-      say(
-        `Events may be missing${item.session === undefined ? '' : ` in session ${item.session}`} (${item.reason})`,
-      );
-    }
-    if (item.type === 'invalid') say(`skipped an invalid Event: ${item.code}: ${item.detail}`);
-    if (item.type === 'rejected') {
-      throw responseError(endpoint.url, item.status ?? 400, {
-        error: item.code,
-        detail: item.detail,
-      });
-    }
-    if (item.type !== 'closed' || item.retryInMs === undefined) continue;
-    if (item.detail === 'unavailable') await throwIfDamaged(endpoint);
-    // With --no-follow, a reconnect would hide that Events are missing.
-    if (!follow) throw closedError(endpoint, item);
-    const problem =
-      item.reason === 'no-answer'
-        ? `no answer from ${endpoint.url}`
-        : `stream closed (${item.reason})`;
-    say(
-      `${problem}${item.detail === undefined ? '' : `: ${tlsHint(item.detail) ?? item.detail}`}, next attempt in ${Math.ceil(item.retryInMs / 1000)} s`,
-    );
+    else if (item.type === 'closed') await reportClosed(endpoint, item, follow);
+    else reportItem(endpoint, item);
   }
+}
+
+function reportItem({ url }: Endpoint, item: SseItem): void {
+  if (item.type === 'exhausted') {
+    say(`session ${item.session}: Events before ${item.epoch}:${item.seq} are no longer stored`);
+  }
+  if (item.type === 'gap') {
+    const where = item.session === undefined ? '' : ` in session ${item.session}`;
+    say(`Events may be missing${where} (${item.reason})`);
+  }
+  if (item.type === 'invalid') say(`skipped an invalid Event: ${item.code}: ${item.detail}`);
+  if (item.type === 'rejected') {
+    throw responseError(url, item.status ?? 400, { error: item.code, detail: item.detail });
+  }
+}
+
+/** Reports a stream that broke off. Throws if a reconnect is of no use. */
+async function reportClosed(
+  endpoint: Endpoint,
+  item: Extract<SseItem, { readonly type: 'closed' }>,
+  follow: boolean,
+): Promise<void> {
+  const { reason, detail, retryInMs } = item;
+  if (retryInMs === undefined) return;
+  if (detail === 'unavailable') await throwIfDamaged(endpoint);
+  // With --no-follow, a reconnect would hide that Events are missing.
+  if (!follow) throw closedError(endpoint, item);
+
+  const problem =
+    reason === 'no-answer' ? `no answer from ${endpoint.url}` : `stream closed (${reason})`;
+  const cause = detail === undefined ? '' : `: ${tlsHint(detail) ?? detail}`;
+  say(`${problem}${cause}, next attempt in ${Math.ceil(retryInMs / 1000)} s`);
 }
 
 /**

@@ -1,26 +1,24 @@
-import { randomBytes } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
-import { realpath, rm, writeFile } from 'node:fs/promises';
+import { realpath } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { parseTokenFile, type TokenEntry, tokenLine } from '@aepkit/access';
+import type { TokenEntry } from '@aepkit/access';
 import { readOwnerToken } from '@aepkit/access/owner-token';
+import { addToken, createToken, listTokens, removeToken } from '@aepkit/access/token-store';
 import { ownerTokenFile, tokenFile } from '@aepkit/collector/data-folder';
 import { collectorSettings, loadSettings } from '@aepkit/config';
-import { ignoreErrors } from '@aepkit/utils';
-import { errorCode, makeFolder, readPrivateFile, replaceFile } from '@aepkit/utils/files';
+import { defined, ignoreErrors } from '@aepkit/utils';
+import { makeFolder } from '@aepkit/utils/files';
 import { Command, Option } from '@commander-js/extra-typings';
 
 import { CliError, DATA_FLAG, EXIT, type FlagsOf, futureTime, positive } from '../command.js';
-import { causeOf, request } from '../endpoint.js';
+import { request } from '../endpoint.js';
 import { USER_SOURCES } from '../installation.js';
 import { column, escapeText, formatTime, print, say } from '../terminal.js';
 
-/** Longest wait for another `aep token`, and for the collector, in milliseconds. */
+/** Longest wait for the collector, in milliseconds. */
 const WAIT_MS = 10_000;
-/** Time between two attempts to get the lock, in milliseconds. */
-const RETRY_MS = 50;
 /** Time in which a collector notices a changed token file, in milliseconds. */
 const NOTICE_MS = 1500;
 
@@ -58,22 +56,22 @@ const createCommand = fileCommand('create')
   )
   .option('--rate <n>', 'Events or requests per second (default: the setting rate-limit)', positive)
   .addHelpText('after', '\nExample: aep token create build-server --scope emit --expires 90d');
-createCommand.action(createToken);
+createCommand.action(create);
 
 fileCommand('list')
   .description('List the tokens with their rights.')
   .option('--json', 'Print each token as a JSON object')
-  .action(listTokens);
+  .action(list);
 
 fileCommand('revoke')
   .description('Revoke a token. Its open streams end, too.')
   .argument('<name>', 'Name of the token')
   .addHelpText('after', '\nExample: aep token revoke build-server')
-  .action(revokeToken);
+  .action(revoke);
 
 type FileFlags = FlagsOf<ReturnType<typeof fileCommand>>;
 
-async function createToken(
+async function create(
   name: string,
   { scope, agent, session, expires: expiresAt, rate, ...flags }: FlagsOf<typeof createCommand>,
 ): Promise<void> {
@@ -83,30 +81,16 @@ async function createToken(
       EXIT.usage,
     );
   }
-  // The prefix lets redaction recognise the token as a secret.
-  const token = `aep_${randomBytes(32).toString('hex')}`;
-  const line = tokenLine({
-    name,
-    token,
-    scopes: scope,
-    only: { ...(agent && { agent }), ...(session && { session }) },
-    expiresAt,
-    rate,
-  });
-  const { file, count } = await changeTokens(flags, (text, names) => {
-    if (name === 'default') {
-      throw new CliError(
-        'the name default belongs to the token in AEP_TOKEN. Choose another name',
-        EXIT.usage,
-      );
-    }
-    if (names.includes(name)) {
-      throw new CliError(
-        `a token is named ${name} already. Choose another name, or run: aep token revoke ${name}`,
-      );
-    }
-    return `${text.trimEnd()}\n${line}\n`.trimStart();
-  });
+  if (name === 'default') {
+    throw new CliError(
+      'the name default belongs to the token in AEP_TOKEN. Choose another name',
+      EXIT.usage,
+    );
+  }
+
+  const token = createToken();
+  const entry = { name, token, scopes: scope, only: defined({ agent, session }), expiresAt, rate };
+  const { file, count } = await changeTokens(flags, (path) => addToken(path, entry));
   await print(token);
   say(`Copy this token now: ${file} has only its hash. Use it as AEP_TOKEN.`);
   if (count === 1) {
@@ -116,14 +100,8 @@ async function createToken(
   }
 }
 
-async function revokeToken(name: string, flags: FileFlags): Promise<void> {
-  const { count } = await changeTokens(flags, (text, names) => {
-    if (!names.includes(name)) {
-      throw new CliError('no token has this name. To see the names, run: aep token list');
-    }
-    const others = text.split('\n').filter((line) => parseTokenFile(line)[0]?.name !== name);
-    return others.join('\n');
-  });
+async function revoke(name: string, flags: FileFlags): Promise<void> {
+  const { count } = await changeTokens(flags, (path) => removeToken(path, name));
   say(`Revoked ${name}.`);
   if (count === 0) {
     say(
@@ -132,29 +110,32 @@ async function revokeToken(name: string, flags: FileFlags): Promise<void> {
   }
 }
 
-async function listTokens({ json, ...flags }: FileFlags & { readonly json?: true }): Promise<void> {
+async function list({ json, ...flags }: FileFlags & { readonly json?: true }): Promise<void> {
   const { file } = findFiles(flags);
-  const { entries } = await readTokens(file);
+  const entries = await listTokens(file);
   if (entries.length === 0 && json !== true) {
     say(`${file} has no tokens. Create one with: aep token create NAME --scope emit`);
   }
   const width = Math.max(...entries.map(({ name }) => name.length));
   for (const entry of entries) {
-    if (json === true) await print(JSON.stringify({ ...entry, token: undefined }));
-    else {
-      await print(
-        `${column(entry.name, width)}  ${entry.scopes.join(',').padEnd(20)}  ${escapeText(describeLimits(entry))}`,
-      );
-    }
+    await print(
+      json === true ? JSON.stringify({ ...entry, token: undefined }) : tokenRow(entry, width),
+    );
   }
 }
 
+function tokenRow(entry: TokenEntry, nameWidth: number): string {
+  const scopes = entry.scopes.join(',').padEnd(20);
+  return `${column(entry.name, nameWidth)}  ${scopes}  ${escapeText(describeLimits(entry))}`;
+}
+
+function describeExpiry(expiresAt: number | undefined): string {
+  if (expiresAt === undefined) return 'never expires';
+  return `${expiresAt > Date.now() ? 'expires' : 'EXPIRED'} ${formatTime(expiresAt)}`;
+}
+
 function describeLimits({ only = {}, expiresAt, rate }: TokenEntry): string {
-  const limits = [
-    expiresAt === undefined
-      ? 'never expires'
-      : `${expiresAt > Date.now() ? 'expires' : 'EXPIRED'} ${formatTime(expiresAt)}`,
-  ];
+  const limits = [describeExpiry(expiresAt)];
   if (only.agent) limits.push(`only agent ${only.agent.join(' or ')}`);
   if (only.session) limits.push(`only session ${only.session.join(' or ')}`);
   if (rate !== undefined) limits.push(`${rate} per second`);
@@ -173,49 +154,30 @@ function findFiles({ data, config, tokenFile: named }: FileFlags): {
   return { file: values['token-file'] ?? tokenFile(values.data), data: values.data };
 }
 
-async function readTokens(
-  file: string,
-): Promise<{ readonly text: string; readonly entries: readonly TokenEntry[] }> {
-  try {
-    const text = await readPrivateFile(file);
-    return { text, entries: parseTokenFile(text) };
-  } catch (error) {
-    if (errorCode(error) === 'ENOENT') return { text: '', entries: [] };
-    throw new CliError(`cannot use ${file}: ${causeOf(error)}`, EXIT.usage);
-  }
-}
-
-/** Replaces the text of the token file. Returns its path and the new number of tokens. */
+/**
+ * Changes the token file, and tells the collector. Returns its path and the new number of tokens.
+ */
 async function changeTokens(
   flags: FileFlags,
-  change: (text: string, names: readonly string[]) => string,
+  change: (file: string) => Promise<number>,
 ): Promise<{ readonly file: string; readonly count: number }> {
   const found = findFiles(flags);
   // If the file is a link, replace its target and keep the link.
   const file = await realpath(found.file).catch(() => found.file);
   makeFolder(dirname(file));
+
   // The new file is private to this user. A collector of another user could not read it, and would
   // keep its old tokens. The token file may belong to root, so also check the file `owner-token`.
   // It belongs to the user of the running collector.
-  const isForOtherUser = [existsSync(file) ? file : dirname(file), ownerTokenFile(found.data)].some(
-    belongsToOtherUser,
-  );
-  if (isForOtherUser) {
+  const paths = [existsSync(file) ? file : dirname(file), ownerTokenFile(found.data)];
+  if (paths.some(belongsToOtherUser)) {
     throw new CliError(
       `${file} is for another user. Run this command as the user of the collector, who has to own the file`,
       EXIT.usage,
     );
   }
-  const count = await withLock(`${file}.lock`, async () => {
-    const before = await readTokens(file);
-    const text = change(
-      before.text,
-      before.entries.map(({ name }) => name),
-    );
-    const { length } = parseTokenFile(text);
-    await replaceFile(file, text, { sync: true });
-    return length;
-  });
+  const count = await change(file);
+
   // A script may use the token in its next line, so the collector has to know it before this
   // command ends.
   const owner = await readOwnerToken(ownerTokenFile(found.data));
@@ -234,21 +196,4 @@ async function changeTokens(
 function belongsToOtherUser(path: string): boolean {
   const uid = ignoreErrors(() => statSync(path).uid) ?? 0;
   return uid !== 0 && uid !== process.getuid?.();
-}
-
-/** Without the lock, a command could write back a token that another one has just revoked. */
-async function withLock<T>(lock: string, work: () => Promise<T>): Promise<T> {
-  for (let waited = 0; ; waited += RETRY_MS) {
-    try {
-      await writeFile(lock, '', { flag: 'wx', mode: 0o600 });
-      break;
-    } catch (error) {
-      if (errorCode(error) !== 'EEXIST') throw error;
-      if (waited >= WAIT_MS) {
-        throw new CliError(`another command is changing the tokens. If none runs, delete ${lock}`);
-      }
-      await sleep(RETRY_MS);
-    }
-  }
-  return await work().finally(() => rm(lock, { force: true }));
 }

@@ -16,10 +16,10 @@ import {
 } from '@aepkit/config/folders';
 import { Command } from '@commander-js/extra-typings';
 
+import { serviceStatus, uninstallService } from '../collector-service.js';
 import { CliError, EXIT, type FlagsOf } from '../command.js';
 import { MAIN_PROGRAM, userSettings } from '../installation.js';
 import { confirm } from '../prompts.js';
-import { serviceStatus, uninstallService } from '../service/service.js';
 import { say } from '../terminal.js';
 
 /**

@@ -1,10 +1,11 @@
 import { formatCount } from '@aepkit/activity';
+import { type Line, readLines } from '@aepkit/binding-jsonl/logs';
+import type { AepEvent } from '@aepkit/envelope';
 import { type PayloadIssue, StreamValidator } from '@aepkit/taxonomy';
 import { Command } from '@commander-js/extra-typings';
 
 import { EXIT, type FlagsOf, positive } from '../command.js';
 import { eventIssues, issueText } from '../event-text.js';
-import { readLines } from '../logs/read-lines.js';
 import { escapeText, print, say } from '../terminal.js';
 
 /** `aep validate`. */
@@ -33,54 +34,58 @@ async function validate(file: string, flags: FlagsOf<typeof validateCommand>): P
   const stream = flags.stream ? new StreamValidator() : undefined;
   const questionLines = new Map<string, number>();
   const counts = { event: 0, error: 0, warning: 0 };
-  let currentLine = 0;
-  const report = async (
-    { severity, code, path = '$', message }: Issue,
-    line = currentLine,
-  ): Promise<void> => {
+
+  async function report(issue: Issue, line: number): Promise<void> {
+    const { severity, code, path = '$', message } = issue;
     counts[severity] += 1;
     const finding = { line, severity, code, path, message };
-    await print(
-      flags.json === true
-        ? JSON.stringify(finding)
-        : escapeText(
-            `${file === '-' ? 'stdin' : file}:${line}: ${severity}: ${issueText(finding)}`,
-          ),
-    );
-  };
-  for await (const item of readLines([file], flags.maxLineBytes)) {
-    currentLine = item.line;
-    if (item.type === 'blank') {
-      await report({
-        severity: 'warning',
-        code: 'blank-line',
-        message: 'a log must not have blank lines',
-      });
+    const text = `${file === '-' ? 'stdin' : file}:${line}: ${severity}: ${issueText(finding)}`;
+    await print(flags.json === true ? JSON.stringify(finding) : escapeText(text));
+  }
+
+  function checkEvent(event: AepEvent, line: number): Issue[] {
+    counts.event += 1;
+    if (event.type === 'attention.requested' && questionLines.size < MAX_REMEMBERED) {
+      questionLines.set(event.id, line);
     }
-    if (item.type === 'note' && item.code === 'byte-order-mark') {
-      await report({
-        ...item,
-        severity: 'warning',
-        message: 'the file begins with a byte-order mark',
-      });
-    }
-    if (item.type === 'bad') await report({ ...item, severity: 'error' });
+    return [...eventIssues(event), ...(stream?.push(event) ?? [])];
+  }
+
+  let lastLine = 0;
+  for await (const item of readLines([file], { maxLineBytes: flags.maxLineBytes })) {
+    lastLine = item.line;
     // For an unknown protocol version, only the first line is printed as an error. The other lines
     // are only counted.
     if (item.type === 'skipped') counts.error += item.count;
-    if (item.type !== 'event') continue;
-    counts.event += 1;
-    const { event } = item.event;
-    if (event.type === 'attention.requested' && questionLines.size < MAX_REMEMBERED) {
-      questionLines.set(event.id, currentLine);
-    }
-    for (const issue of [...eventIssues(event), ...(stream?.push(event) ?? [])]) {
-      await report(issue);
-    }
+    const issues =
+      item.type === 'event' ? checkEvent(item.event.event, item.line) : checkLine(item);
+    for (const issue of issues) await report(issue, item.line);
   }
-  for (const issue of stream?.end() ?? []) await report(issue, questionLines.get(issue.eventId));
-  say(
-    `${formatCount(counts.event, 'Event')}, ${formatCount(counts.error, 'error')}, ${formatCount(counts.warning, 'warning')}`,
-  );
+  for (const issue of stream?.end() ?? []) {
+    await report(issue, questionLines.get(issue.eventId) ?? lastLine);
+  }
+
+  const totals = [
+    formatCount(counts.event, 'Event'),
+    formatCount(counts.error, 'error'),
+    formatCount(counts.warning, 'warning'),
+  ];
+  say(totals.join(', '));
   if (counts.error > 0) process.exitCode = EXIT.failure;
+}
+
+/** Returns the issues of a line that is not an Event. */
+function checkLine(item: Line): Issue[] {
+  if (item.type === 'bad') return [{ ...item, severity: 'error' }];
+  if (item.type === 'blank') {
+    return [
+      { severity: 'warning', code: 'blank-line', message: 'a log must not have blank lines' },
+    ];
+  }
+  if (item.type === 'note' && item.code === 'byte-order-mark') {
+    return [
+      { severity: 'warning', code: item.code, message: 'the file begins with a byte-order mark' },
+    ];
+  }
+  return [];
 }

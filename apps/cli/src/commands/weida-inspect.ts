@@ -3,7 +3,7 @@
 import { createReadStream, existsSync } from 'node:fs';
 
 import { formatCount } from '@aepkit/activity';
-import { FrameReader, WeidaDecodeError } from '@aepkit/weida-codec';
+import { type InspectedPart, inspectStreams } from '@aepkit/weida-codec';
 import { Command, Option } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf, positive } from '../command.js';
@@ -24,101 +24,63 @@ export const inspectCommand = new Command('inspect')
   .addHelpText('after', '\nExample: aep weida inspect 570105a100622f74');
 inspectCommand.action(inspect);
 
-/** One line of output with `--json`. `at` is an offset in the input, in bytes. */
-type Finding = { readonly type: string; readonly at: number } & Record<string, unknown>;
-
-/** First byte of every stream. */
-const MAGIC = 0x57;
-
 /**
- * Prints the frames of a weida stream with their offsets, and the first error. The input is a file,
- * standard input (`-`) or hex digits. A file can also contain hex digits. A further stream may
- * follow a frame that has only a header, which is any frame but DATA and CURSOR. The exit code is 1
- * if there is an error.
+ * Prints the parts of the input, which is a file, standard input (`-`) or hex digits. A file can
+ * also contain hex digits. The exit code is 1 if there is an error.
  */
 async function inspect(
   input: string,
   { json, stream, maxHeaderBytes }: FlagsOf<typeof inspectCommand>,
 ): Promise<void> {
-  const show = (finding: Finding, text: string) =>
-    print(
-      json === true
-        ? JSON.stringify(finding, wireValue)
-        : escapeText(`${String(finding.at).padStart(8)}  ${text}`),
-    );
-  const counts = { frames: 0, bytes: 0 };
-  const summary = (): string =>
-    `${formatCount(counts.frames, 'frame')}, ${formatCount(counts.bytes, 'byte')}`;
-  let reader = new FrameReader({ stream, maxHeaderBytes });
-  /** Offset of the current stream in the input. */
-  let base = 0;
-  /**
-   * Start of the bytes that are counted but not printed: a payload, or bytes after a finished
-   * stream that do not start a new one.
-   */
-  let rest: { readonly type: 'payload' | 'ignored'; readonly at: number } | undefined;
-
-  /**
-   * Passes one byte to the reader. Given a larger piece with an error, the reader would throw
-   * without returning the frames before the error.
-   */
-  async function readByte(byte: number, offset: number): Promise<void> {
-    if (reader.finished && byte !== MAGIC) {
-      rest = { type: 'ignored', at: offset };
-      return;
-    }
-    if (reader.finished) {
-      base = offset;
-      reader = new FrameReader({ stream, maxHeaderBytes });
-    }
-    for (const event of reader.push(Uint8Array.of(byte))) {
-      const at = base + event.at;
-      if (event.type === 'frame') {
-        counts.frames += 1;
-        const { kind, ...fields } = event.frame;
-        const text = `${kind}, header of ${formatCount(event.length, 'byte')} at ${at}: ${JSON.stringify(fields, wireValue)}`;
-        await show(
-          { type: 'frame', at: base, headerAt: at, headerLength: event.length, frame: event.frame },
-          text,
-        );
-      } else if (event.type === 'record') {
-        await show(
-          { type: 'record', at, ...event.record },
-          `record: level ${event.record.level}, offset ${event.record.offset}`,
-        );
-      } else rest = { type: 'payload', at };
-    }
-  }
-
-  try {
+  let bytes = 0;
+  async function* countBytes(): AsyncGenerator<Buffer> {
     for await (const chunk of readInput(input)) {
-      const start = counts.bytes;
-      counts.bytes += chunk.length;
-      let index = 0;
-      for (; index < chunk.length && rest === undefined; index += 1) {
-        await readByte(chunk.readUInt8(index), start + index);
-      }
-      if (rest?.type === 'payload') reader.push(chunk.subarray(index));
+      bytes += chunk.length;
+      yield chunk;
     }
-    if (rest !== undefined) {
-      const length = counts.bytes - rest.at;
-      await show(
-        { ...rest, length },
-        `${rest.type}: ${formatCount(length, 'byte')}${rest.type === 'ignored' ? ' after a frame that ends with its header' : ''}`,
-      );
-    }
-    reader.end();
-    say(summary());
-  } catch (error) {
-    if (!(error instanceof WeidaDecodeError)) throw error;
-    const { offset, code, clause, scope, detail: message } = error;
-    await show(
-      { type: 'error', at: base + offset, code, clause, scope, message },
-      `error: ${code}: ${message} [${clause}]. A receiver closes the ${scope}`,
-    );
-    say(`${summary()}, then an error`);
-    process.exitCode = EXIT.failure;
   }
+
+  let frames = 0;
+  let ending = '';
+  for await (const part of inspectStreams(countBytes(), { stream, maxHeaderBytes })) {
+    await print(
+      json === true
+        ? partJson(part)
+        : escapeText(`${String(part.at).padStart(8)}  ${describePart(part)}`),
+    );
+    if (part.type === 'frame') frames += 1;
+    if (part.type === 'error') {
+      ending = ', then an error';
+      process.exitCode = EXIT.failure;
+    }
+  }
+  say(`${formatCount(frames, 'frame')}, ${formatCount(bytes, 'byte')}${ending}`);
+}
+
+function describePart(part: InspectedPart): string {
+  switch (part.type) {
+    case 'frame': {
+      const { kind, ...fields } = part.frame;
+      const header = `header of ${formatCount(part.headerLength, 'byte')} at ${part.headerAt}`;
+      return `${kind}, ${header}: ${JSON.stringify(fields, wireValue)}`;
+    }
+    case 'record':
+      return `record: level ${part.level}, offset ${part.offset}`;
+    case 'payload':
+      return `payload: ${formatCount(part.length, 'byte')}`;
+    case 'ignored':
+      return `ignored: ${formatCount(part.length, 'byte')} after a frame that ends with its header`;
+    case 'error': {
+      const { code, detail, clause, scope } = part.error;
+      return `error: ${code}: ${detail} [${clause}]. A receiver closes the ${scope}`;
+    }
+  }
+}
+
+function partJson(part: InspectedPart): string {
+  if (part.type !== 'error') return JSON.stringify(part, wireValue);
+  const { code, clause, scope, detail } = part.error;
+  return JSON.stringify({ type: 'error', at: part.at, code, clause, scope, message: detail });
 }
 
 /** Returns integers beyond 2^53-1 as strings, and bytes as hex digits. */
@@ -140,12 +102,13 @@ async function* readInput(input: string): AsyncGenerator<Buffer> {
     yield Buffer.from(digits, 'hex');
     return;
   }
+
   const source: AsyncIterable<Buffer> = input === '-' ? process.stdin : createReadStream(input);
   let isHex: boolean | undefined;
   /** First digit of a byte whose second digit is in the next chunk. */
   let odd = '';
   for await (const chunk of source) {
-    // A stream starts with MAGIC, the letter W. So a first chunk of only hex digits and white space
+    // A stream starts with 0x57, the letter W. So a first chunk of only hex digits and white space
     // cannot be raw bytes.
     isHex ??= /^[0-9a-f\s]*$/i.test(chunk.toString('latin1'));
     if (!isHex) {

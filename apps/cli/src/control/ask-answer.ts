@@ -7,7 +7,7 @@ import { elementsOf, own, ownString, type Wakeup } from '@aepkit/utils';
 
 import { EXIT } from '../command.js';
 import { escapeText } from '../terminal.js';
-import { choiceText } from './requests.js';
+import { choiceText } from './request-text.js';
 
 /** A conversation with a person. */
 export interface Dialogue {

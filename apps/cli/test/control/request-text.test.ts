@@ -1,8 +1,9 @@
+import { isAnswerable } from '@aepkit/control';
 import type { AepEvent, JsonObject } from '@aepkit/envelope';
 import { buildEvent } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { isAnswerable, requestLines } from '../../src/control/requests.js';
+import { requestLines } from '../../src/control/request-text.js';
 
 const ask = (data: JsonObject, over: Readonly<Record<string, unknown>> = {}): AepEvent =>
   buildEvent({
@@ -79,17 +80,5 @@ describe('requestLines', () => {
       Object.assign(event, { data });
       expect(() => [text(event), isAnswerable(event)]).not.toThrow();
     }
-  });
-});
-
-describe('isAnswerable', () => {
-  it.each([
-    [{}, undefined],
-    [{ respond_via: ['control'] }, true],
-    [{ respond_via: ['oob', 'control'] }, true],
-    [{ respond_via: ['oob'] }, false],
-    [{ respond_via: [] }, false],
-  ])('isAnswerable reads %j', (data, expected) => {
-    expect(isAnswerable(ask(data))).toBe(expected);
   });
 });

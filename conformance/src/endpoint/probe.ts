@@ -1,5 +1,4 @@
 import { on, once } from 'node:events';
-import { isDeepStrictEqual } from 'node:util';
 
 import { createId } from '@aepkit/envelope';
 import { own, systemTimers, within } from '@aepkit/utils';
@@ -7,7 +6,8 @@ import { bearer, responseObject } from '@aepkit/utils/http';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
 import { WebSocket } from 'ws';
 
-import type { Endpoint } from '../endpoint.js';
+import { Skipped } from './errors.js';
+import { expectEqual, expectMembers, type Message } from './expect.js';
 
 // This file has its own clients. Those of our bindings retry, remove duplicates and forgive
 // mistakes, which would hide what the checks look for.
@@ -17,18 +17,19 @@ export const AGENT = 'aep-conformance';
 /** No check reads more from one stream or WebSocket. */
 const MAX_BYTES = 4_194_304;
 
-/** An Event, a frame or another JSON object. */
-export type Message = Readonly<Record<string, unknown>>;
-
 /** An endpoint, and how to check it. */
-export interface Target extends Endpoint {
-  /** Longest wait for one answer. */
+export interface Target {
+  /** Base URL of the endpoint. It ends in a slash. */
+  readonly url: string;
+  /** Token with the scopes `emit`, `observe` and `control`. Without it, some checks are skipped. */
+  readonly token?: string | undefined;
+  /** Longest wait for one response, in milliseconds. */
   readonly timeoutMs: number;
   /**
-   * Whether a check may overfill the replay buffer of the endpoint (`--exhaust`). That can evict
-   * other Events.
+   * Whether a check may overfill the replay buffer of the endpoint. That can evict other Events.
+   * Default: `false`.
    */
-  readonly exhaust: boolean;
+  readonly exhaust?: boolean;
 }
 
 /** One rule of the specification. `run` throws if the endpoint breaks it. */
@@ -39,32 +40,14 @@ export interface Check {
   readonly run: (probe: Probe) => Promise<void>;
 }
 
-/** Thrown if a check does not apply to the endpoint. */
-export class Skipped extends Error {}
+type RequestHeaders = Readonly<Record<string, string>>;
 
-/** Throws unless the values are equal. */
-export function expectEqual(subject: string, actual: unknown, expected: unknown): void {
-  const show = (value: unknown): string =>
-    value === undefined ? 'nothing' : JSON.stringify(value);
-  if (!isDeepStrictEqual(actual, expected)) {
-    throw new Error(`${subject}: expected ${show(expected)}, got ${show(actual)}`);
-  }
-}
-
-/** Throws unless the message has these members. It may have others. */
-export function expectMembers(subject: string, actual: unknown, expected: Message): void {
-  expectEqual(
-    subject,
-    Object.fromEntries(Object.keys(expected).map((key) => [key, own(actual, key)])),
-    expected,
-  );
-}
-
-/** Throws unless the value is a list of versions that includes 0.1. */
-export function expectVersions(subject: string, versions: unknown): void {
-  if (!Array.isArray(versions) || !versions.includes('0.1')) {
-    expectEqual(subject, versions, ['0.1']);
-  }
+/** A response with its JSON body. A stream has no body here. */
+export interface ProbeResponse {
+  readonly status: number;
+  /** Media type, without parameters. */
+  readonly type: string | undefined;
+  readonly body: Message | undefined;
 }
 
 /** A stream or a WebSocket. */
@@ -73,6 +56,14 @@ export interface Reader {
   next(subject: string): Promise<Message | undefined>;
   /** JSON texts of the messages so far. */
   readonly texts: readonly string[];
+}
+
+/** An SSE stream. */
+export interface Stream extends Reader {
+  /** SSE messages so far, with all their fields. */
+  readonly messages: readonly EventSourceMessage[];
+  /** Comments before the first Event. */
+  readonly comments: readonly string[];
 }
 
 /** A WebSocket. */
@@ -123,50 +114,43 @@ export class Probe {
    */
   event(members: Message = {}): Message {
     const { session } = this;
-    const identity = {
+    const event: Record<string, unknown> = {
       aep: '0.1',
       id: createId(),
       source: `aep://conformance/agent/${AGENT}/session/${session}`,
       agent: AGENT,
       session,
-    };
-    return {
-      ...identity,
       type: 'x.aepkit.check.sent',
       time: new Date().toISOString(),
       severity: 'notice',
-      ...('seq' in members ? {} : { seq: this.#seq++ }),
-      ...members,
     };
+    if (!('seq' in members)) {
+      event.seq = this.#seq;
+      this.#seq += 1;
+    }
+    return { ...event, ...members };
   }
 
-  /**
-   * Sends a GET, or a POST if there is a body. Returns status, media type and JSON body of the
-   * response.
-   */
-  async request(url: URL, body?: string, headers: Readonly<Record<string, string>> = {}) {
-    const response = await this.#fetch(url, body, headers);
-    const type = mediaType(response);
-    const isStream = type === 'text/event-stream';
-    return {
-      status: response.status,
-      type,
-      body: isStream
-        ? undefined
-        : await this.#wait(`the body from ${url.pathname}`, responseObject(response)),
-    };
+  /** Sends a GET, and returns the response. */
+  async get(url: URL, headers: RequestHeaders = {}): Promise<ProbeResponse> {
+    return await this.#readResponse(url, await this.#fetch(url, headers));
   }
 
   /** Posts Events, and returns the response. A string is sent as it is. */
-  post(events: readonly (Message | string)[], headers: Readonly<Record<string, string>> = {}) {
-    const body = events
-      .map((event) => (typeof event === 'string' ? event : JSON.stringify(event)))
-      .join('\n');
-    return this.request(this.url('events'), body, {
+  async post(
+    events: readonly (Message | string)[],
+    more: RequestHeaders = {},
+  ): Promise<ProbeResponse> {
+    const url = this.url('events');
+    const lines = events.map((event) =>
+      typeof event === 'string' ? event : JSON.stringify(event),
+    );
+    const headers = {
       'aep-version': '0.1',
       'content-type': events.length === 1 ? 'application/json' : 'application/x-ndjson',
-      ...headers,
-    });
+      ...more,
+    };
+    return await this.#readResponse(url, await this.#fetch(url, headers, lines.join('\n')));
   }
 
   /** Posts Events that the endpoint must accept. */
@@ -183,27 +167,13 @@ export class Probe {
   async collect(...readers: readonly Reader[]): Promise<Message[][]> {
     const last = this.event();
     await this.emit(last);
-    const read = async (reader: Reader): Promise<Message[]> => {
-      const events: Message[] = [];
-      for (;;) {
-        const message = await reader.next(`the Event with seq ${String(last.seq)}`);
-        if (message === undefined) {
-          throw new Error('the endpoint ended a subscription before its last Event');
-        }
-        if (message.id === last.id) return events;
-        // Types of Events have a dot. Other frames of a WebSocket do not.
-        if (String(message.type).includes('.')) events.push(message);
-      }
-    };
-    return await Promise.all(readers.map(read));
+    return await Promise.all(readers.map((reader) => readEventsBefore(last, reader)));
   }
 
   /** Returns the URL of a route. Parameters that are not strings become JSON. */
   url(route: 'events' | 'stream' | 'socket', parameters: Message = {}): URL {
-    const url = new URL(
-      String(this.need('endpoints', route)).replace(/^ws(s?):/, 'http$1:'),
-      new URL('events', this.target.url),
-    );
+    const address = String(this.need('endpoints', route)).replace(/^ws(s?):/, 'http$1:');
+    const url = new URL(address, new URL('events', this.target.url));
     // The token is for the address that the user named.
     if (url.origin !== new URL(this.target.url).origin) {
       throw new Error(`endpoints.${route} is at another address. Check that one: ${url.origin}`);
@@ -214,29 +184,28 @@ export class Probe {
     return url;
   }
 
-  /**
-   * Opens an SSE stream, by default for the session. `comments` are those before the first Event.
-   */
-  async stream(parameters: Message = {}, headers: Readonly<Record<string, string>> = {}) {
-    const response = await this.#fetch(
-      this.url('stream', { filter: { session: this.session }, ...parameters }),
-      undefined,
-      { accept: 'text/event-stream', ...headers },
-    );
+  /** Opens an SSE stream, by default for the session. */
+  async stream(parameters: Message = {}, headers: RequestHeaders = {}): Promise<Stream> {
+    const url = this.url('stream', { filter: { session: this.session }, ...parameters });
+    const response = await this.#fetch(url, { accept: 'text/event-stream', ...headers });
     expectEqual(
       'status and type of a stream',
       [response.status, mediaType(response)],
       [200, 'text/event-stream'],
     );
+
     const chunks = response.body?.pipeThrough(new TextDecoderStream()).getReader();
     const messages: EventSourceMessage[] = [];
     const comments: string[] = [];
     const parser = createParser({
-      onEvent: (message) => void messages.push(message),
+      onEvent(message) {
+        messages.push(message);
+      },
       onComment(comment) {
         if (messages.length === 0) comments.push(comment);
       },
     });
+
     let size = 0;
     const reader = this.#reader(async (index) => {
       while (index >= messages.length) {
@@ -266,8 +235,10 @@ export class Probe {
       size += data.length;
       if (size > MAX_BYTES) socket.terminate();
     });
+
     const incoming = on(socket, 'message', { close: ['close'] });
     await this.#wait('the WebSocket to open', once(socket, 'open'));
+
     const send = (message: Message): void => socket.send(JSON.stringify(message));
     const reader = this.#reader(async () => {
       for (;;) {
@@ -289,30 +260,27 @@ export class Probe {
   /** Opens a WebSocket and exchanges `hello`. */
   async hello(role: 'emitter' | 'consumer', capabilities: Message = {}): Promise<Socket> {
     const socket = await this.socket();
-    expectMembers(
-      'answer to hello',
-      await socket.ask({
-        type: 'hello',
-        versions: ['0.1'],
-        role,
-        identity: { agent: AGENT },
-        capabilities,
-      }),
-      { type: 'hello' },
-    );
+    const hello = {
+      type: 'hello',
+      versions: ['0.1'],
+      role,
+      identity: { agent: AGENT },
+      capabilities,
+    };
+    expectMembers('answer to hello', await socket.ask(hello), { type: 'hello' });
     return socket;
   }
 
   /** Opens a WebSocket with the subscription `first`, by default for the session. */
   async subscribe(request: Message = {}): Promise<Socket> {
     const socket = await this.hello('consumer');
-    const answer = await socket.ask({
+    const reply = await socket.ask({
       type: 'subscribe',
       id: 'first',
       filter: { session: this.session },
       ...request,
     });
-    expectMembers('answer to subscribe', answer, { type: 'subscribed', id: 'first' });
+    expectMembers('answer to subscribe', reply, { type: 'subscribed', id: 'first' });
     return socket;
   }
 
@@ -327,11 +295,16 @@ export class Probe {
     return { texts, next };
   }
 
-  #fetch(
-    url: URL,
-    body: string | undefined,
-    headers: Readonly<Record<string, string>>,
-  ): Promise<Response> {
+  async #readResponse(url: URL, response: Response): Promise<ProbeResponse> {
+    const { status } = response;
+    const type = mediaType(response);
+    if (type === 'text/event-stream') return { status, type, body: undefined };
+    const body = await this.#wait(`the body from ${url.pathname}`, responseObject(response));
+    return { status, type, body };
+  }
+
+  /** Sends a GET, or a POST if there is a body. */
+  #fetch(url: URL, headers: RequestHeaders, body?: string): Promise<Response> {
     const method = body === undefined ? 'GET' : 'POST';
     const response = fetch(url, {
       method,
@@ -345,15 +318,26 @@ export class Probe {
 
   async #wait<T>(subject: string, result: Promise<T>): Promise<T> {
     // `within` returns undefined for a timeout, and the result itself can be undefined too.
-    const inTime = await within(
-      systemTimers,
-      this.target.timeoutMs,
-      result.then(() => true),
-    );
+    const settled = result.then(() => true);
+    const inTime = await within(systemTimers, this.target.timeoutMs, settled);
     if (inTime === undefined) {
       throw new Error(`waited ${this.target.timeoutMs / 1000} s for ${subject}`);
     }
     return result;
+  }
+}
+
+/** Returns the Events that a reader gets before this one. */
+async function readEventsBefore(last: Message, reader: Reader): Promise<Message[]> {
+  const events: Message[] = [];
+  for (;;) {
+    const message = await reader.next(`the Event with seq ${String(last.seq)}`);
+    if (message === undefined) {
+      throw new Error('the endpoint ended a subscription before its last Event');
+    }
+    if (message.id === last.id) return events;
+    // Types of Events have a dot. Other frames of a WebSocket do not.
+    if (String(message.type).includes('.')) events.push(message);
   }
 }
 

@@ -1,10 +1,9 @@
 import { mkdir, readdir, stat, writeFile } from 'node:fs/promises';
 
-import { followJsonl } from '@aepkit/binding-jsonl/follow';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { defaultPositionFile, logPositions, sessionPositions } from '../src/logs/positions.js';
+import { defaultPositionFile, logPositions, sessionPositions } from '../src/position-file.js';
 
 const position = { source: 'aep://h/agent/a/session/s', session: 's', epoch: 0, seq: 3 };
 
@@ -22,25 +21,6 @@ it('a position file keeps the latest position of each session of each source acr
   expect(await readdir(dir.file('deep'))).toEqual(['positions.json']);
 });
 
-it('the position in a log is saved only after its line was shown, whatever the name of the log', async () => {
-  await using dir = await tempDir();
-  const path = dir.file('positions.json');
-  await writeFile(dir.file('log'), 'a\nb\n');
-  const { track, save } = await logPositions({ path, isResumed: false });
-  const savedOffset = async () => {
-    await save();
-    return (
-      (await logPositions({ path, isResumed: true }).catch(() => undefined))?.positions.get(
-        '__proto__',
-      )?.offset ?? 0
-    );
-  };
-  for await (const item of track('__proto__', followJsonl(dir.file('log'), { once: true }))) {
-    if (item.type === 'bad') expect(await savedOffset()).toBeLessThan(item.end);
-  }
-  expect(await savedOffset()).toBe(4);
-});
-
 it.each([
   '',
   '[]',
@@ -51,11 +31,9 @@ it.each([
 ])('a position file is rejected if it contains %j', async (text) => {
   await using dir = await tempDir();
   await writeFile(dir.file('p'), text);
-  for (const open of [sessionPositions, logPositions]) {
-    await expect(open({ path: dir.file('p'), isResumed: true })).rejects.toMatchObject({
-      exitCode: 2,
-    });
-  }
+  const file = { path: dir.file('p'), isResumed: true };
+  await expect(sessionPositions(file)).rejects.toMatchObject({ exitCode: 2 });
+  await expect(logPositions(file).load()).rejects.toMatchObject({ exitCode: 2 });
 });
 
 it('a position file that cannot be written is an error, and leaves no draft', async () => {

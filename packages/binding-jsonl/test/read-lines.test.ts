@@ -3,14 +3,14 @@ import { writeFileSync } from 'node:fs';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { mergeByTime, readLines } from '../src/logs/read-lines.js';
+import { mergeByTime, readLines } from '../src/logs.js';
 
 const at = (id: string, second: string, more: Readonly<Record<string, unknown>> = {}): string =>
   `${buildWire({ id, time: `2026-01-01T00:00:${second}Z`, ...more }).json}\n`;
 const foreign = { type: 'control.cancel', seq: undefined, data: undefined };
 
 const readLogs = (logs: readonly string[][], signal?: AbortSignal) =>
-  mergeByTime(logs.map((files) => readLines(files, 1e6, signal)));
+  mergeByTime(logs.map((files) => readLines(files, { signal })));
 
 describe('readLines', () => {
   it('readLines merges logs by time, keeps the order within a log, and puts positioned Events first at the same time', async () => {
@@ -36,22 +36,19 @@ describe('readLines', () => {
       `${at('one', '01')}{"aep":"2.0"}\n{"aep":"2.0"}\n{"aep":"2.0"}\n\n{"aep":"3.0"}\n${at('two', '02').slice(0, 40)}`,
     );
     writeFileSync(files[1] ?? '', `\uFEFF${at('three', '03')}`);
-    const found = await Array.fromAsync(readLogs([files]), (line) => [
-      line.type,
-      line.line,
-      line.type === 'skipped' ? line.count : line.type === 'event' ? line.event.event.id : '',
+    expect(await Array.fromAsync(readLogs([files]))).toMatchObject([
+      { type: 'event', line: 1, event: { event: { id: 'one' } } },
+      { type: 'bad', line: 2 },
+      { type: 'blank', line: 5 },
+      { type: 'bad', line: 6 },
+      { type: 'bad', line: 7 },
+      { type: 'skipped', line: 8, count: 2 },
+      { type: 'note', line: 1 },
+      { type: 'event', line: 1, event: { event: { id: 'three' } } },
     ]);
-    expect(found).toEqual([
-      ['event', 1, 'one'],
-      ['bad', 2, ''],
-      ['blank', 5, ''],
-      ['bad', 6, ''],
-      ['bad', 7, ''],
-      ['skipped', 8, 2],
-      ['note', 1, ''],
-      ['event', 1, 'three'],
-    ]);
-    await expect(Array.fromAsync(readLogs([[dir.path]]))).rejects.toMatchObject({ exitCode: 2 });
+    await expect(Array.fromAsync(readLogs([[dir.path]]))).rejects.toMatchObject({
+      code: 'unreadable',
+    });
   });
 });
 
@@ -68,9 +65,7 @@ it('readLines ends when it is aborted, even in an endless line or without input'
 it('readLines continues after a line that is too long or not UTF-8', async () => {
   await using dir = await tempDir();
   writeFileSync(dir.file('log'), `${'x'.repeat(1001)}\n"\xff"\n${at('good', '01')}`, 'latin1');
-  expect(await Array.fromAsync(readLines([dir.file('log')], 1000))).toMatchObject([
-    { code: 'line-too-long' },
-    { code: 'invalid-utf8' },
-    { type: 'event', line: 3 },
-  ]);
+  expect(await Array.fromAsync(readLines([dir.file('log')], { maxLineBytes: 1000 }))).toMatchObject(
+    [{ code: 'line-too-long' }, { code: 'invalid-utf8' }, { type: 'event', line: 3 }],
+  );
 });

@@ -4,7 +4,7 @@ import { buildEvent } from '@aepkit/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { OpenRequests } from '../../src/control/requests.js';
+import { isAnswerable, OpenRequests } from '../src/index.js';
 
 let seq = 0;
 function make(type: string, over: Readonly<Record<string, unknown>> = {}): WireEvent {
@@ -128,5 +128,19 @@ describe('OpenRequests', () => {
         expect(open(...order)).toEqual(['a', 'c']);
       }),
     );
+  });
+});
+
+describe('isAnswerable', () => {
+  it.each([
+    [{}, undefined],
+    [{ respond_via: ['control'] }, true],
+    [{ respond_via: ['oob', 'control'] }, true],
+    [{ respond_via: ['oob'] }, false],
+    [{ respond_via: [] }, false],
+  ])('isAnswerable reads %j', (data, expected) => {
+    expect(
+      isAnswerable(request('r', { data: { kind: 'permission', prompt: 'p', ...data } }).event),
+    ).toBe(expected);
   });
 });

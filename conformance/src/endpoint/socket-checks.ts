@@ -1,16 +1,8 @@
-import { own } from '@aepkit/utils';
+import { elementsOf, own } from '@aepkit/utils';
 
-import {
-  AGENT,
-  type Check,
-  expectEqual,
-  expectMembers,
-  expectVersions,
-  type Message,
-  type Probe,
-  Skipped,
-  type Socket,
-} from './probe.js';
+import { Skipped } from './errors.js';
+import { expectEqual, expectMembers, expectVersions, type Message } from './expect.js';
+import { AGENT, type Check, type Probe, type Socket } from './probe.js';
 
 const CONTROL = { accepts: ['control.cancel'] };
 
@@ -56,11 +48,13 @@ async function checkHello(probe: Probe): Promise<void> {
     own(hello?.capabilities, 'replay'),
     probe.stated('capabilities', 'replay'),
   );
+
   socket.send({ type: 'unknown' });
   expectMembers('answer to an unknown frame and a ping', await socket.ask({ type: 'ping', t: 7 }), {
     type: 'pong',
     t: 7,
   });
+
   await expectRejected(probe, { type: 'ping', t: 1 }, 'hello-required');
   const error = await expectRejected(
     probe,
@@ -97,17 +91,20 @@ async function checkSubscriptions(probe: Probe): Promise<void> {
     const [events] = await probe.collect(socket);
     return events?.length;
   };
+
   expectMembers(
     'answer to an invalid filter',
     await socket.ask({ type: 'subscribe', id: 'bad', filter: { data: 1 } }),
     { type: 'error', id: 'bad', code: 'invalid-filter' },
   );
+
   expectMembers(
     'answer to a second subscribe',
     await socket.ask({ type: 'subscribe', id: 'second', filter: { session } }),
     { type: 'subscribed', id: 'second' },
   );
   expectEqual('Events of the second subscription', await countDelivered(), 1);
+
   expectMembers('answer to unsubscribe', await socket.ask({ type: 'unsubscribe', id: 'second' }), {
     type: 'unsubscribed',
     id: 'second',
@@ -136,15 +133,17 @@ async function checkRoster(probe: Probe): Promise<void> {
   const request = { type: 'roster', id: 'list' };
   const roster = await consumer.ask(request);
   expectMembers('answer to roster', roster, request);
-  const entries = [roster?.entries]
-    .flat()
-    .filter((entry) => own(entry, 'session') === probe.session);
+
+  const entries = elementsOf(roster?.entries).filter(
+    (entry) => own(entry, 'session') === probe.session,
+  );
   expectEqual('entries for the session', entries.length, 1);
   expectMembers('entry of the session', entries[0], {
     agent: AGENT,
     control: CONTROL,
     emits: undefined,
   });
+
   expectMembers('answer to roster from an emitter', await emitter.ask(request), {
     type: 'error',
     id: 'list',
@@ -164,6 +163,7 @@ async function checkControl(probe: Probe): Promise<void> {
       data: {},
     });
   const command = createCommand(probe.session);
+
   if (probe.target.token === undefined) {
     expectMembers('answer to a command without a token', await sender.ask(command), {
       type: 'error',
@@ -171,6 +171,7 @@ async function checkControl(probe: Probe): Promise<void> {
     });
     throw new Skipped('a command without a token is rejected. To check the rest, set AEP_TOKEN');
   }
+
   probe.need('capabilities', 'control');
   const lost = createCommand(`${probe.session}-other`);
   expectMembers('answer to a command for an unknown session', await sender.ask(lost), {
@@ -178,6 +179,7 @@ async function checkControl(probe: Probe): Promise<void> {
     cause: lost.id,
     code: 'no-route',
   });
+
   sender.send(command);
   // Through JSON, the command loses its `seq: undefined`, as it does on the wire.
   expectEqual(
@@ -185,6 +187,7 @@ async function checkControl(probe: Probe): Promise<void> {
     await emitter.next('the command at the emitter'),
     JSON.parse(JSON.stringify(command)),
   );
+
   emitter.send(probe.event({ type: 'control.accepted', cause: command.id }));
   let ack = await consumer.next('control.accepted');
   // Consumers may see the command, too.

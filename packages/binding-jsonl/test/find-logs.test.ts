@@ -3,7 +3,7 @@ import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { findLogs } from '../src/logs/find-logs.js';
+import { findLogs } from '../src/logs.js';
 
 describe('findLogs', () => {
   it('findLogs groups logs by name, sorts rotated files by age, and skips other files', async () => {
@@ -38,7 +38,7 @@ describe('findLogs', () => {
     ]);
     expect(left.sort()).toEqual([packed, dir.file('b', 'round'), other].sort());
     await expect(findLogs([dir.file('none')], () => undefined)).rejects.toMatchObject({
-      exitCode: 2,
+      code: 'unreadable',
     });
   });
 

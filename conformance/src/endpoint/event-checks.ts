@@ -3,19 +3,12 @@
 // the Events that each reader got before it.
 import { own } from '@aepkit/utils';
 
-import {
-  type Check,
-  expectEqual,
-  expectMembers,
-  expectVersions,
-  type Message,
-  type Probe,
-  type Reader,
-  Skipped,
-} from './probe.js';
+import { Skipped } from './errors.js';
+import { expectEqual, expectMembers, expectVersions, type Message } from './expect.js';
+import type { Check, Probe, Reader } from './probe.js';
 
 const BATCH_EVENTS = 500;
-/** Largest replay buffer that `--exhaust` overfills. */
+/** Largest replay buffer that the option `exhaust` overfills. */
 const MAX_BUFFER = 100_000;
 
 /**
@@ -98,7 +91,7 @@ export const EVENT_CHECKS: readonly Check[] = [
 ];
 
 async function checkDiscovery(probe: Probe): Promise<void> {
-  const { status, type, body } = await probe.request(new URL('events', probe.target.url));
+  const { status, type, body } = await probe.get(new URL('events', probe.target.url));
   expectEqual('status and type', [status, type], [200, 'application/json']);
   expectVersions('aep', body?.aep);
   for (const route of ['events', 'stream']) {
@@ -118,11 +111,12 @@ async function checkVersions(probe: Probe): Promise<void> {
 
 async function checkInvalidRequests(probe: Probe): Promise<void> {
   const stream = await probe.stream();
-  for (const [subject, members] of Object.entries({
+  const invalidMembers = {
     'without id': { id: undefined },
     'with an invalid time': { time: 'noon' },
     'with a negative seq': { seq: -1 },
-  })) {
+  };
+  for (const [subject, members] of Object.entries(invalidMembers)) {
     const { status, body } = await probe.post([probe.event(members)]);
     expectEqual(
       `status and error for an Event ${subject}`,
@@ -130,12 +124,12 @@ async function checkInvalidRequests(probe: Probe): Promise<void> {
       [400, 'invalid-event'],
     );
   }
-  expectEqual('status for a body that is not JSON', (await probe.post(['{'])).status, 400);
-  expectEqual(
-    'status for text/plain',
-    (await probe.post([probe.event()], { 'content-type': 'text/plain' })).status,
-    415,
-  );
+
+  const notJson = await probe.post(['{']);
+  expectEqual('status for a body that is not JSON', notJson.status, 400);
+  const plainText = await probe.post([probe.event()], { 'content-type': 'text/plain' });
+  expectEqual('status for text/plain', plainText.status, 415);
+
   const { status } = await probe.post([probe.event(), probe.event({ id: undefined })]);
   // An endpoint may answer for each line, and accept the valid ones.
   if (status === 207) return;
@@ -147,15 +141,15 @@ async function checkInvalidRequests(probe: Probe): Promise<void> {
 async function checkAuthentication(probe: Probe): Promise<void> {
   if (probe.target.token === undefined) throw new Skipped('this check needs a token in AEP_TOKEN');
   const headers = { authorization: `Bearer wrong-${probe.session}` };
-  const answers = {
+  const responses = {
     POST: await probe.post([probe.event()], headers),
-    stream: await probe.request(probe.url('stream'), undefined, {
+    stream: await probe.get(probe.url('stream'), {
       ...headers,
       accept: 'text/event-stream',
     }),
   };
   // 401 and 403 both pass.
-  for (const [subject, { status }] of Object.entries(answers)) {
+  for (const [subject, { status }] of Object.entries(responses)) {
     if (status !== 403) expectEqual(`status of a ${subject} with a wrong token`, status, 401);
   }
 }
@@ -169,25 +163,20 @@ function hasSocket(probe: Probe): boolean {
 
 /** Makes the same subscription on each binding. */
 async function openReaders(probe: Probe, request: Message = {}): Promise<Readers> {
-  return {
-    SSE: await probe.stream(request),
-    ...(hasSocket(probe) ? { WebSocket: await probe.subscribe(request) } : {}),
-  };
+  const readers: Record<string, Reader> = { SSE: await probe.stream(request) };
+  if (hasSocket(probe)) readers.WebSocket = await probe.subscribe(request);
+  return readers;
 }
 
 async function expectSeqs(
   probe: Probe,
-  subject: string,
   readers: Readers,
-  expected: readonly unknown[],
+  { subject, seqs }: { readonly subject: string; readonly seqs: readonly number[] },
 ): Promise<void> {
   const received = await probe.collect(...Object.values(readers));
   for (const [index, name] of Object.keys(readers).entries()) {
-    expectEqual(
-      `seq of ${subject} (${name})`,
-      received[index]?.map(({ seq }) => seq),
-      expected,
-    );
+    const actual = received[index]?.map(({ seq }) => seq);
+    expectEqual(`seq of ${subject} (${name})`, actual, seqs);
   }
 }
 
@@ -197,7 +186,11 @@ async function checkFanOut(probe: Probe): Promise<void> {
   const first = probe.event();
   await probe.emit(first);
   await probe.emit(probe.event(), probe.event());
-  await expectSeqs(probe, 'live Events', { ...readers, 'second stream': second }, [0, 1, 2]);
+  await expectSeqs(
+    probe,
+    { ...readers, 'second stream': second },
+    { subject: 'live Events', seqs: [0, 1, 2] },
+  );
   expectMembers('fields of an SSE message', second.messages[0], {
     event: first.type,
     id: `${probe.session}:0:0`,
@@ -207,7 +200,9 @@ async function checkFanOut(probe: Probe): Promise<void> {
 async function checkByteIdentity(probe: Probe): Promise<void> {
   const readers = await openReaders(probe);
   // Parsing and writing this again changes the numbers, the escape or the order.
-  const text = `{"data":{"z":12345678901234567890,"1":1.50,"text":"\\u00e9 é \u2028"},"aepkitextra":true,${JSON.stringify(probe.event()).slice(1)}`;
+  const data = '{"z":12345678901234567890,"1":1.50,"text":"\\u00e9 é \u2028"}';
+  const otherMembers = JSON.stringify(probe.event()).slice(1);
+  const text = `{"data":${data},"aepkitextra":true,${otherMembers}`;
   await probe.emit(text);
   for (const [name, reader] of Object.entries(readers)) {
     await reader.next('an Event');
@@ -220,7 +215,7 @@ async function checkRedelivery(probe: Probe): Promise<void> {
   const event = probe.event();
   await probe.emit(event);
   await probe.emit(event);
-  await expectSeqs(probe, 'an Event that was sent twice', readers, [0, 0]);
+  await expectSeqs(probe, readers, { subject: 'an Event that was sent twice', seqs: [0, 0] });
 }
 
 async function checkFilters(probe: Probe): Promise<void> {
@@ -245,9 +240,13 @@ async function checkFilters(probe: Probe): Promise<void> {
     { session: `${session}-other` },
   ];
   await probe.emit(...[...wanted, ...unwanted].map((members) => probe.event(members)));
-  await expectSeqs(probe, 'the Events that match session, type and severity', readers, [0, 1, 2]);
+  await expectSeqs(probe, readers, {
+    subject: 'the Events that match session, type and severity',
+    seqs: [0, 1, 2],
+  });
+
   for (const filter of [{ type: '*' }, { seq: 1 }, { severity: { gt: 'info' } }]) {
-    const { status } = await probe.request(probe.url('stream', { filter }), undefined, {
+    const { status } = await probe.get(probe.url('stream', { filter }), {
       accept: 'text/event-stream',
     });
     // These filters are invalid. Any 4xx passes. For another status, the check fails and names 400
@@ -297,9 +296,8 @@ async function checkResume(probe: Probe): Promise<void> {
   const byHeader = await probe.stream({}, { 'last-event-id': `${session}:0:0` });
   await expectSeqs(
     probe,
-    'the Events after seq 0',
     { ...readers, 'Last-Event-ID': byHeader },
-    [1, 2],
+    { subject: 'the Events after seq 0', seqs: [1, 2] },
   );
 }
 
@@ -308,28 +306,31 @@ async function checkReplayAll(probe: Probe): Promise<void> {
   await fillBuffer(probe);
   const replay = await probe.stream({ from: 'all', live: 0 });
   for (const seq of [0, 1, 2, undefined]) {
-    expectEqual(
-      'next seq with live=0',
-      (await replay.next('the end of a stream with live=0'))?.seq,
-      seq,
-    );
+    const event = await replay.next('the end of a stream with live=0');
+    expectEqual('next seq with live=0', event?.seq, seq);
   }
-  await expectSeqs(probe, 'all Events', await openReaders(probe, { from: 'all' }), [0, 1, 2]);
+
+  const readers = await openReaders(probe, { from: 'all' });
+  await expectSeqs(probe, readers, { subject: 'all Events', seqs: [0, 1, 2] });
 }
 
 async function checkExhaustion(probe: Probe): Promise<void> {
   const { session } = probe;
   const buffer = Number(probe.need('capabilities', 'replay', 'buffer'));
-  if (!probe.target.exhaust) throw new Skipped('to overfill the replay buffer, add --exhaust');
+  if (probe.target.exhaust !== true) {
+    throw new Skipped('to overfill the replay buffer, add --exhaust');
+  }
   if (buffer > MAX_BUFFER) {
     throw new Skipped(
       `the replay buffer has room for ${buffer} Events. Start the endpoint with at most ${MAX_BUFFER}`,
     );
   }
+
   // This evicts seq 0 to 2, so a consumer that continues after seq 0 misses some.
   for (let left = buffer + 3; left > 0; left -= BATCH_EVENTS) {
     await probe.emit(...Array.from({ length: Math.min(left, BATCH_EVENTS) }, () => probe.event()));
   }
+
   const from = [{ session, epoch: 0, seq: 0 }];
   const stream = await probe.stream({ from });
   const seq = (await stream.next('the earliest Event'))?.seq;
@@ -338,13 +339,12 @@ async function checkExhaustion(probe: Probe): Promise<void> {
     stream.comments.find((text) => text.startsWith('replay-exhausted')),
     `replay-exhausted ${session} 0:${String(seq)}`,
   );
+
   if (!hasSocket(probe)) return;
   // `probe.subscribe` gives its subscription the id `first`.
   const socket = await probe.subscribe({ from });
-  const [marker, earliest] = [
-    await socket.next('replay-exhausted'),
-    await socket.next('the earliest Event'),
-  ];
+  const marker = await socket.next('replay-exhausted');
+  const earliest = await socket.next('the earliest Event');
   expectMembers('frame before the earliest Event', marker, {
     type: 'replay-exhausted',
     sub: 'first',

@@ -1,0 +1,101 @@
+// Runs this user's collector as a service, in place of any other on the data folder.
+import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
+
+import { nodePath, removeFolders, writeHookFolder } from '@aepkit/agents/hooks';
+import { findCollector, stopCollector, waitForCollector } from '@aepkit/collector/running';
+import { hookFolder } from '@aepkit/config/folders';
+import { agentFolderVariables } from '@aepkit/hook-client';
+import { isServiceProcess, Service, type ServiceStatus } from '@aepkit/service';
+
+import { CliError } from './command.js';
+import { HOOK_PROGRAM, MAIN_PROGRAM } from './installation.js';
+
+/**
+ * Variables with paths, on which commands and service have to agree. The service does not get the
+ * whole environment, which can contain secrets.
+ */
+const PATH_VARIABLES = [
+  'XDG_CONFIG_HOME',
+  'XDG_DATA_HOME',
+  'XDG_STATE_HOME',
+  'AEP_CONFIG',
+  'AEP_DATA',
+  'AEP_STATE',
+  'NODE_EXTRA_CA_CERTS',
+];
+
+const service = new Service();
+
+/** Returns the state of the service. */
+export function serviceStatus(): Promise<ServiceStatus> {
+  return service.status(MAIN_PROGRAM);
+}
+
+/** Returns the variables of this process that the service gets. */
+export async function serviceEnvironment(): Promise<Readonly<Record<string, string>>> {
+  const { PATH = '', AEP_PORT = '' } = process.env;
+  // npm adds folders in node_modules while it runs a script. Like relative ones, they belong to one
+  // project.
+  const folders = PATH.split(delimiter).filter(
+    (folder) => isAbsolute(folder) && !folder.includes('node_modules'),
+  );
+  const env: Record<string, string> = { PATH: [...new Set(folders)].join(delimiter) };
+  if (AEP_PORT !== '') env.AEP_PORT = AEP_PORT;
+
+  for (const name of [...PATH_VARIABLES, ...(await agentFolderVariables())]) {
+    const path = process.env[name] ?? '';
+    if (path !== '') env[name] = resolve(path);
+  }
+  return env;
+}
+
+/**
+ * Installs the service or renews it, and waits for its collector. It replaces a collector that runs
+ * on the data folder. Throws CliError and ServiceError.
+ */
+export async function installService(data: string): Promise<void> {
+  if (/[\\/](?:_npx|dlx)[\\/]/.test(MAIN_PROGRAM)) {
+    throw new CliError(
+      'cannot install the service: aep runs from a temporary cache. Install it first: npm install -g @aepkit/cli',
+    );
+  }
+  // `node` in the hook folder is a link that `restart` writes. It points to Node by a name that
+  // upgrades keep.
+  const node = process.platform === 'win32' ? nodePath() : join(hookFolder(data), 'node');
+  await service.write({ node, main: MAIN_PROGRAM, env: await serviceEnvironment() });
+  await restart(data);
+}
+
+/**
+ * Restarts the service if its collector is outdated. Otherwise `aep collector` in a terminal would
+ * replace that collector, and end with the terminal.
+ */
+export async function upgradeService(data: string): Promise<void> {
+  if (isServiceProcess()) return;
+  const { running, current } = await serviceStatus();
+  if (!running || !current) return;
+  const collector = await findCollector(data, HOOK_PROGRAM);
+  if (collector?.isOutdated === true) await restart(data);
+}
+
+/** Stops the service and removes it. Returns whether there was one. Throws ServiceError. */
+export async function uninstallService(data: string): Promise<boolean> {
+  const { running } = await serviceStatus();
+  if (!(await service.remove())) return false;
+  // On Windows, the collector outlives its service.
+  if (running) await stopCollector(data);
+  await removeFolders(service.file, dirname(dirname(service.file)));
+  return true;
+}
+
+async function restart(data: string): Promise<void> {
+  await writeHookFolder(hookFolder(data), HOOK_PROGRAM);
+  await service.disable();
+  await stopCollector(data);
+  await service.enable();
+  if (!(await waitForCollector(data))) {
+    throw new CliError(
+      `the service is installed, but its collector did not start. Its log says why: ${service.log}`,
+    );
+  }
+}

@@ -1,0 +1,81 @@
+// Shows the questions of agents to people.
+import { formatDuration } from '@aepkit/activity';
+import { type AepEvent, captureOf, type JsonValue, timeMs } from '@aepkit/envelope';
+import { type Choice, choicesOf } from '@aepkit/taxonomy';
+import { elementsOf, own, ownString } from '@aepkit/utils';
+
+import { clip, escapeText, paint, stringWidth } from '../terminal.js';
+
+/** Maximum number of lines of a prompt. */
+const MAX_PROMPT_LINES = 40;
+const MAX_LINE_COLUMNS = 400;
+const MAX_CONTEXT_COLUMNS = 600;
+
+/** Returns a question for people: agent, subject, text, options, and the fields of a form. */
+export function requestLines(event: AepEvent, now: number): string[] {
+  const data = event.data ?? {};
+  const lines = [...headingLines(event, now), ...promptLines(ownString(data, 'prompt') ?? '')];
+
+  if (data.context !== undefined) {
+    const context = escapeText(JSON.stringify(data.context));
+    lines.push(paint.dim(`  ${clip(context, MAX_CONTEXT_COLUMNS)}`));
+  }
+  const options = choicesOf(data.options);
+  if (options.length > 0) lines.push(`  options: ${options.map(choiceText).join(', ')}`);
+  const level = captureOf(event);
+  if (level === 'none' || level === 'metadata') {
+    lines.push(paint.dim(`  the text was not stored (capture level ${level})`));
+  }
+  return [...lines, ...elementsOf(data.fields).map(fieldLine)];
+}
+
+function headingLines(event: AepEvent, now: number): string[] {
+  const id = paint.bold(escapeText(event.id));
+  const run = event.run === undefined ? '' : `  run ${event.run}`;
+  const origin = escapeText(`${event.agent}  session ${event.session ?? ''}${run}`);
+  const when = `${formatDuration(now - timeMs(event.time))} ago${expiryText(event, now)}`;
+  const kind = paint.yellow(escapeText(ownString(event.data, 'kind') ?? 'other'));
+  const subject = event.subject === undefined ? '' : ` ${paint.bold(escapeText(event.subject))}`;
+  return [`${id}  ${origin}  ${paint.dim(when)}`, `  ${kind}${subject}`];
+}
+
+function expiryText({ data }: AepEvent, now: number): string {
+  const leftMs = Date.parse(ownString(data, 'expires_at') ?? '') - now;
+  if (Number.isNaN(leftMs)) return '';
+  return leftMs > 0 ? `, expires in ${formatDuration(leftMs)}` : ', expired';
+}
+
+function promptLines(prompt: string): string[] {
+  const all = prompt.split(/\r\n|\n|\r/).map(escapeText);
+  // Each line starts with a bar, so that a prompt cannot imitate our own lines, such as the
+  // options.
+  const lines = all.slice(0, MAX_PROMPT_LINES).map((line) => `  | ${clip(line, MAX_LINE_COLUMNS)}`);
+  // The beginning of a command can look harmless, and spaces can push the ellipsis out of sight.
+  if (all.some((line) => stringWidth(line) > MAX_LINE_COLUMNS)) {
+    lines.push(
+      paint.red('  long lines are cut. Before you answer, read them with: aep inbox --json'),
+    );
+  }
+  const hidden = all.length - MAX_PROMPT_LINES;
+  if (hidden > 0) lines.push(paint.dim(`  … ${hidden} more lines; --json shows all of it`));
+  return lines;
+}
+
+function fieldLine(field: JsonValue): string {
+  const read = (name: string): string => escapeText(ownString(field, name) ?? '');
+  const label = clip(read('label'), MAX_LINE_COLUMNS);
+  const marks = ['required', 'multi', 'other'].filter((mark) => own(field, mark) === true);
+  const line = `  ${read('id')}: ${label} (${[read('type'), ...marks].join(', ')})`;
+  const choices = choicesOf(own(field, 'choices')).map(choiceText);
+  return choices.length === 0 ? line : `${line}: ${choices.join(', ')}`;
+}
+
+/**
+ * Returns a choice for people. It always has the id, because the agent gets that, and a label can
+ * be misleading.
+ */
+export function choiceText({ id, label }: Choice): string {
+  return label === id || label === ''
+    ? escapeText(id)
+    : `${escapeText(id)} (${clip(escapeText(label), 80)})`;
+}

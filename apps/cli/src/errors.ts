@@ -1,0 +1,123 @@
+// Turns the errors of our packages into a message and an exit code. A package says what happened.
+// This file adds what to do, since only the CLI knows its flags and commands. Errors are recognised
+// by name and code, because importing their classes would load their packages for every command.
+import { own } from '@aepkit/utils';
+import { errorCode } from '@aepkit/utils/files';
+
+import { CliError, EXIT } from './command.js';
+
+/** How `aep` reports an error of a package. */
+interface Treatment {
+  /** Replaces the message. */
+  readonly message?: string;
+  /** Follows the message. */
+  readonly advice?: string;
+  /** Default: that of the class of the error. */
+  readonly exitCode?: number;
+}
+
+const usage = (advice: string): Treatment => ({ advice, exitCode: EXIT.usage });
+
+/** Treatments by the name and the code of an error. */
+const TREATMENTS: Readonly<Record<string, Readonly<Record<string, Treatment>>>> = {
+  // The messages of `@aepkit/access` name options, but people know settings.
+  AccessConfigError: {
+    'token-required': {
+      message:
+        'other machines can reach this host, so it needs a token: run aep token create, or set AEP_TOKEN or token-file',
+    },
+    'tls-required': {
+      message:
+        'other machines can reach this host, so it needs TLS: set tls-cert and tls-key, or tls-proxy if a proxy handles TLS',
+    },
+    'invalid-url': {
+      message: 'public-url takes absolute http or https URLs, such as https://aep.example',
+    },
+    'invalid-origin': {
+      message:
+        'allowed-origin takes origins, such as https://dash.example, with scheme, host and port only',
+    },
+  },
+  ConformanceError: {
+    'not-admitted': usage('Set AEP_TOKEN to a token that may emit, observe and control'),
+  },
+  HookError: {
+    unwritable: { exitCode: EXIT.failure },
+    changed: { exitCode: EXIT.failure },
+  },
+  JsonlLogsError: {
+    missing: usage('To wait for it, leave out --no-follow'),
+    unreadable: usage('Check the path, and your right to read it'),
+    'not-followable': usage('Name a log file that you can read'),
+    'not-empty': usage('--force replaces an earlier export'),
+    'not-replaceable': usage('Name a new folder'),
+  },
+  ServiceError: {
+    'no-manager': { advice: 'Let your agents start aepkit instead: aep setup' },
+    'foreign-file': { advice: 'Stop that service, remove its file, and run this command again' },
+  },
+  TokenStoreError: {
+    'unusable-file': { exitCode: EXIT.usage },
+    'name-taken': { advice: 'Choose another name, or run: aep token revoke NAME' },
+    'unknown-name': { advice: 'To see the names, run: aep token list' },
+  },
+};
+
+/** Errors of packages for a wrong flag or setting. */
+const USAGE_ERRORS: ReadonlySet<string> = new Set([
+  'ConfigError',
+  'AccessConfigError',
+  'ControlError',
+  'HookError',
+]);
+
+/** Codes of EndpointError for an unusable setting, or an unusable file that a setting names. */
+const UNUSABLE_SETTINGS: ReadonlySet<string> = new Set([
+  'config-unreadable',
+  'token-file-unusable',
+  'tls-unusable',
+  'owner-token-unusable',
+  'upstream-unusable',
+]);
+
+/** Codes that only files cause. An error of an open file has no path to show that. */
+const FILE_CODES: ReadonlySet<string> = new Set([
+  'ENOSPC',
+  'EDQUOT',
+  'EFBIG',
+  'EISDIR',
+  'EIO',
+  'EROFS',
+]);
+const FILE_ADVICE = 'Check the path, your rights there, and the free space';
+
+/** Returns any error with its message for people, and its exit code. */
+export function toCliError(error: unknown): CliError {
+  if (!(error instanceof Error)) return new CliError(String(error));
+  const treatment = own(TREATMENTS[error.name], errorCode(error) ?? '') as Treatment | undefined;
+  const message = treatment?.message ?? error.message;
+  const advice = treatment?.advice ?? (endsWithFileError(error) ? FILE_ADVICE : undefined);
+  const exitCode = treatment?.exitCode ?? findExitCode(error);
+  return new CliError(advice === undefined ? message : `${message}. ${advice}`, exitCode);
+}
+
+function findExitCode(error: Error): number {
+  if (error instanceof CliError) return error.exitCode;
+  const isUsage = USAGE_ERRORS.has(error.name) || UNUSABLE_SETTINGS.has(errorCode(error) ?? '');
+  return isUsage ? EXIT.usage : EXIT.failure;
+}
+
+/**
+ * Returns whether an error comes from the file system, and no wrapper has put advice of its own
+ * after it.
+ */
+function endsWithFileError(error: Error): boolean {
+  const { cause } = error;
+  if (cause instanceof Error) {
+    return error.message.endsWith(cause.message) && endsWithFileError(cause);
+  }
+  if (!('syscall' in error)) return false;
+  // Errors of sockets and child processes are system errors too.
+  if ('address' in error || 'spawnargs' in error) return false;
+  return 'path' in error || FILE_CODES.has(errorCode(error) ?? '');
+}

@@ -1,0 +1,94 @@
+import { createHash } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+
+import { isLogPositions, type LogPositionStore } from '@aepkit/binding-jsonl/logs';
+import type { PositionStore, SavedPosition } from '@aepkit/binding-sse/client';
+import { stateFolder } from '@aepkit/config/folders';
+import { ignoreErrors, isObject, own } from '@aepkit/utils';
+import { makeFolder, replaceFile } from '@aepkit/utils/files';
+
+import { CliError, EXIT } from './command.js';
+
+/** File in which `aep tail` remembers how far it has come. */
+export interface PositionFile {
+  readonly path: string;
+  /** Whether this run starts from the positions in the file. Otherwise it only writes them. */
+  readonly isResumed: boolean;
+}
+
+/** Returns the default path of the position file for a collector or a log, and a filter. */
+export function defaultPositionFile(source: string, filter: string | undefined): string {
+  const hash = createHash('sha256').update(JSON.stringify([source, filter ?? null]));
+  return join(stateFolder(), `tail-${hash.digest('hex').slice(0, 16)}.json`);
+}
+
+/** Returns the store of positions in the sessions of a collector. Throws CliError. */
+export async function sessionPositions({ path, isResumed }: PositionFile): Promise<PositionStore> {
+  const saved = isResumed ? await readPositions(path, 'positions', isSessionPositions) : [];
+  const positions = new Map(saved.map((position) => [identify(position), position]));
+  return {
+    load: () => Promise.resolve(saved),
+    save(changed) {
+      for (const position of changed) positions.set(identify(position), position);
+      return writePositions(path, { positions: [...positions.values()] });
+    },
+  };
+}
+
+/** Returns the store of positions in logs. Its methods throw CliError. */
+export function logPositions({ path, isResumed }: PositionFile): LogPositionStore {
+  return {
+    load: async () => (isResumed ? await readPositions(path, 'logs', isLogPositions) : {}),
+    save: (logs) => writePositions(path, { logs }),
+  };
+}
+
+function identify({ source, session }: SavedPosition): string {
+  return JSON.stringify([source, session]);
+}
+
+function isSessionPositions(value: unknown): value is SavedPosition[] {
+  return Array.isArray(value) && value.every(isSessionPosition);
+}
+
+function isSessionPosition(value: unknown): boolean {
+  return (
+    isObject(value) &&
+    typeof value.source === 'string' &&
+    typeof value.session === 'string' &&
+    Number.isSafeInteger(value.epoch) &&
+    Number.isSafeInteger(value.seq)
+  );
+}
+
+async function readPositions<T>(
+  path: string,
+  member: string,
+  isValid: (value: unknown) => value is T,
+): Promise<T> {
+  const text = await readFile(path, 'utf8').catch((error: unknown) => {
+    throw new CliError(
+      `cannot read ${path}: ${(error as Error).message}. Check the path, and your right to read it`,
+      EXIT.usage,
+    );
+  });
+  const content = ignoreErrors((): unknown => JSON.parse(text));
+  const positions = own(content, member);
+  if (own(content, 'version') === 1 && isValid(positions)) return positions;
+  throw new CliError(
+    `${path} has no valid positions. Delete it to start from the beginning`,
+    EXIT.usage,
+  );
+}
+
+async function writePositions(path: string, content: object): Promise<void> {
+  try {
+    makeFolder(dirname(path));
+    await replaceFile(path, JSON.stringify({ version: 1, ...content }));
+  } catch (error) {
+    throw new CliError(
+      `cannot write the positions to ${path}: ${(error as Error).message}. Use --state or --no-resume`,
+    );
+  }
+}

@@ -1,0 +1,7 @@
+// Entry `@aepkit/conformance/endpoint`: checks a running server through its public routes.
+export { checkEndpoint } from './endpoint/check-endpoint.js';
+export { ConformanceError } from './endpoint/errors.js';
+
+export type { CheckResult } from './endpoint/check-endpoint.js';
+export type { ConformanceErrorCode } from './endpoint/errors.js';
+export type { Target } from './endpoint/probe.js';

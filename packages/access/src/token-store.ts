@@ -1,0 +1,121 @@
+// Entry `@aepkit/access/token-store`: reads and changes a token file on disk.
+import { randomBytes } from 'node:crypto';
+import { rm, writeFile } from 'node:fs/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { CodedError } from '@aepkit/utils';
+import { errorCode, readPrivateFile, replaceFile } from '@aepkit/utils/files';
+
+import { parseTokenFile, tokenLine } from './token-file.js';
+import type { TokenEntry } from './tokens.js';
+
+/** Longest wait for another process that changes the file, in milliseconds. */
+const WAIT_MS = 10_000;
+/** Time between two attempts to get the lock, in milliseconds. */
+const RETRY_MS = 50;
+
+/**
+ * Why a token file could not be read or changed.
+ *
+ * - `unusable-file`: the token file is invalid, not private, or cannot be read. See `cause`.
+ * - `locked`: another process has been changing the token file for 10 seconds, or was killed.
+ * - `name-taken`: a token has this name already.
+ * - `unknown-name`: no token has this name.
+ */
+export type TokenStoreErrorCode = 'unusable-file' | 'locked' | 'name-taken' | 'unknown-name';
+
+/** Thrown if a token file cannot be read or changed. */
+export class TokenStoreError extends CodedError<TokenStoreErrorCode> {
+  override readonly name = 'TokenStoreError';
+}
+
+/** Creates a random token. Its prefix lets redaction recognise it as a secret. */
+export function createToken(): string {
+  return `aep_${randomBytes(32).toString('hex')}`;
+}
+
+/**
+ * Returns the entries of a token file. A missing file has none.
+ *
+ * @throws {@link TokenStoreError} `unusable-file`
+ */
+export async function listTokens(file: string): Promise<readonly TokenEntry[]> {
+  return (await readTokenFile(file)).entries;
+}
+
+/**
+ * Adds the hash of a token to a file, whose folder must exist. Returns the new number of tokens.
+ *
+ * @throws {@link TokenStoreError} `name-taken`, `locked`, `unusable-file`; and `AccessConfigError`
+ */
+export async function addToken(file: string, entry: TokenEntry): Promise<number> {
+  const line = tokenLine(entry);
+  return await changeTokenFile(file, ({ text, entries }) => {
+    if (entries.some(({ name }) => name === entry.name)) {
+      throw new TokenStoreError('name-taken', `a token is named ${entry.name} already`);
+    }
+    return `${text.trimEnd()}\n${line}\n`.trimStart();
+  });
+}
+
+/**
+ * Removes a token from a file, and keeps all other lines. Returns the new number of tokens.
+ *
+ * @throws {@link TokenStoreError} `unknown-name`, `locked`, `unusable-file`
+ */
+export function removeToken(file: string, name: string): Promise<number> {
+  return changeTokenFile(file, ({ text, entries }) => {
+    if (!entries.some((entry) => entry.name === name)) {
+      throw new TokenStoreError('unknown-name', 'no token has this name');
+    }
+    const others = text.split('\n').filter((line) => parseTokenFile(line)[0]?.name !== name);
+    return others.join('\n');
+  });
+}
+
+interface Content {
+  readonly text: string;
+  readonly entries: readonly TokenEntry[];
+}
+
+async function readTokenFile(file: string): Promise<Content> {
+  try {
+    const text = await readPrivateFile(file);
+    return { text, entries: parseTokenFile(text) };
+  } catch (cause) {
+    if (errorCode(cause) === 'ENOENT') return { text: '', entries: [] };
+    const message = `cannot use ${file}: ${(cause as Error).message}`;
+    throw new TokenStoreError('unusable-file', message, { cause });
+  }
+}
+
+/** Without the lock, a process could write back a token that another one has just removed. */
+async function changeTokenFile(
+  file: string,
+  change: (content: Content) => string,
+): Promise<number> {
+  const lock = `${file}.lock`;
+  await takeLock(lock);
+  try {
+    const text = change(await readTokenFile(file));
+    const entries = parseTokenFile(text);
+    await replaceFile(file, text, { sync: true });
+    return entries.length;
+  } finally {
+    await rm(lock, { force: true });
+  }
+}
+
+async function takeLock(lock: string): Promise<void> {
+  for (let waited = 0; waited <= WAIT_MS; waited += RETRY_MS) {
+    try {
+      await writeFile(lock, '', { flag: 'wx', mode: 0o600 });
+      return;
+    } catch (error) {
+      if (errorCode(error) !== 'EEXIST') throw error;
+    }
+    await sleep(RETRY_MS);
+  }
+  const message = `another command is changing the tokens. If none runs, delete ${lock}`;
+  throw new TokenStoreError('locked', message);
+}

@@ -1,0 +1,32 @@
+import { readFile, writeFile } from 'node:fs/promises';
+
+import { tempDir } from '@aepkit/testkit';
+import { expect, it } from 'vitest';
+
+import { addToken, createToken, listTokens, removeToken } from '../src/token-store.js';
+
+const entry = (name: string) => ({ name, token: createToken(), scopes: ['emit'] as const });
+
+it('parallel changes of a token file lose no token and no comment, and store only hashes', async () => {
+  await using dir = await tempDir();
+  const file = dir.file('tokens');
+  await writeFile(file, '# ours\n', { mode: 0o600 });
+  await addToken(file, entry('a'));
+  await Promise.all([
+    addToken(file, entry('b')),
+    removeToken(file, 'a'),
+    addToken(file, entry('c')),
+  ]);
+
+  expect((await listTokens(file)).map(({ name }) => name).sort()).toEqual(['b', 'c']);
+  expect(await readFile(file, 'utf8')).toMatch(/^# ours\n(?:\w emit sha256:\w+\n){2}$/);
+});
+
+it('a name is added once, and removed once', async () => {
+  await using dir = await tempDir();
+  const file = dir.file('tokens');
+  expect(await addToken(file, entry('a'))).toBe(1);
+  await expect(addToken(file, entry('a'))).rejects.toMatchObject({ code: 'name-taken' });
+  expect(await removeToken(file, 'a')).toBe(0);
+  await expect(removeToken(file, 'a')).rejects.toMatchObject({ code: 'unknown-name' });
+});

@@ -1,0 +1,89 @@
+import { isObject, serial } from '@aepkit/utils';
+
+import type { JsonlFollower } from '../follow-jsonl.js';
+import { type FollowItem, isPosition, type JsonlPosition } from '../follow-options.js';
+
+/** Positions by the path of their log, relative to the followed folder. */
+export type LogPositions = Readonly<Record<string, JsonlPosition>>;
+
+/** Stores how far logs have been read. */
+export interface LogPositionStore {
+  /** Returns the positions to continue at. */
+  load(): Promise<LogPositions>;
+  /** Replaces the stored positions. Calls never overlap. */
+  save(positions: LogPositions): Promise<void>;
+}
+
+/** Returns whether parsed JSON has the form of {@link LogPositions}. */
+export function isLogPositions(value: unknown): value is LogPositions {
+  return isObject(value) && Object.values(value).every(isPosition);
+}
+
+/** Wait between a change and saving it, in milliseconds. */
+const SAVE_AFTER_MS = 250;
+/** Number of logs that add one millisecond to that wait: the positions of many logs are large. */
+const LOGS_PER_MS = 10;
+
+/** Remembers how far the caller has come in each log, and saves that now and then. */
+export class LogCursor {
+  readonly positions: Map<string, JsonlPosition>;
+  readonly #store: LogPositionStore | undefined;
+  readonly #inOrder = serial();
+  #timer: NodeJS.Timeout | undefined;
+  #failure: Error | undefined;
+  /**
+   * Copies the position of the open log to `positions`. That is slower than reading a line, so only
+   * `save` calls it.
+   */
+  #takePosition: (() => void) | undefined;
+
+  /** Without a store, the positions are only in memory. */
+  constructor(positions: LogPositions, store: LogPositionStore | undefined) {
+    this.positions = new Map(Object.entries(positions));
+    this.#store = store;
+  }
+
+  /**
+   * Yields the items of a log. The position after an item is taken only when the caller asks for
+   * the next item or ends the iteration. Throws the error of a failed save.
+   */
+  async *track(log: string, follower: JsonlFollower): AsyncGenerator<FollowItem> {
+    const takePosition = (): void => {
+      const position = follower.position();
+      if (position !== undefined) this.positions.set(log, position);
+    };
+    try {
+      for await (const item of follower) {
+        // The follower is already past this item, so a save must not take its position yet.
+        this.#takePosition = undefined;
+        yield item;
+        this.#takePosition = takePosition;
+        if (this.#failure !== undefined) throw this.#failure;
+        this.#timer ??= this.#saveLater();
+      }
+    } finally {
+      this.#takePosition = undefined;
+      takePosition();
+    }
+  }
+
+  /** Saves the positions now. */
+  async save(): Promise<void> {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    this.#takePosition?.();
+
+    const store = this.#store;
+    if (store === undefined || this.positions.size === 0) return;
+    await this.#inOrder(() => store.save(Object.fromEntries(this.positions)));
+  }
+
+  #saveLater(): NodeJS.Timeout {
+    const waitMs = SAVE_AFTER_MS + this.positions.size / LOGS_PER_MS;
+    return setTimeout(() => {
+      this.save().catch((error: unknown) => {
+        this.#failure = error as Error;
+      });
+    }, waitMs);
+  }
+}

@@ -1,0 +1,104 @@
+import { createReadStream } from 'node:fs';
+import { addAbortSignal } from 'node:stream';
+
+import { DEFAULT_MAX_BYTES, timeMs } from '@aepkit/envelope';
+
+import { readError } from '../errors.js';
+import { type JsonlItem, JsonlReader } from '../jsonl-reader.js';
+
+/** The path that stands for standard input. */
+export const STANDARD_INPUT = '-';
+
+/** Options of {@link readLines}. */
+export interface ReadLinesOptions {
+  /** Maximum size of a line in bytes. Default: 1 MiB. */
+  readonly maxLineBytes?: number | undefined;
+  /** Ends the iteration when aborted. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * A line of a file. For each unknown protocol version, only the first line is `bad`. A `skipped`
+ * item at the end of the file counts the other such lines.
+ */
+export type Line = (
+  JsonlItem | { readonly type: 'skipped'; readonly line: number; readonly count: number }
+) & { readonly file: string };
+
+/**
+ * Yields the lines of files, one file after the other. `-` is standard input.
+ *
+ * @throws {@link JsonlLogsError} `unreadable`
+ */
+export async function* readLines(
+  files: readonly string[],
+  { maxLineBytes = DEFAULT_MAX_BYTES, signal }: ReadLinesOptions = {},
+): AsyncGenerator<Line, void> {
+  for (const file of files) {
+    const reader = new JsonlReader({ maxLineBytes });
+    let reported = 0;
+    const toLine = (item: JsonlItem): Line => {
+      if (item.type !== 'skipped-version') return { file, ...item };
+      reported += 1;
+      const version = JSON.stringify(item.version);
+      const message = `unknown protocol version ${version}. Further lines with it are not reported`;
+      return { file, ...item, type: 'bad', code: 'unsupported-version', path: '$.aep', message };
+    };
+
+    try {
+      for await (const chunk of openInput(file, signal)) yield* reader.push(chunk).map(toLine);
+    } catch (error) {
+      if (signal?.aborted === true) return;
+      throw readError(error, file);
+    }
+
+    // This function does not wait for more input, so the text after the last line feed counts as a
+    // line.
+    if (reader.tail() !== undefined) yield* reader.push(Buffer.from('\n')).map(toLine);
+    const count = reader.skipped - reported;
+    if (count > 0) yield { file, type: 'skipped', line: reader.line, count };
+  }
+}
+
+function openInput(file: string, signal: AbortSignal | undefined): AsyncIterable<Uint8Array> {
+  const stream = file === STANDARD_INPUT ? process.stdin : createReadStream(file);
+  return signal === undefined ? stream : addAbortSignal(signal, stream);
+}
+
+/**
+ * Merges logs of the same session by time, and keeps the order within each log. A command is in the
+ * log of its sender, not in the log of the agent. The merge puts the command after the Event that
+ * it answers.
+ */
+export async function* mergeByTime(
+  logs: readonly AsyncGenerator<Line, void>[],
+): AsyncGenerator<Line> {
+  const nextLines = new Map<AsyncGenerator<Line, void>, Line>();
+  const advance = async (log: AsyncGenerator<Line, void>): Promise<void> => {
+    const { done, value } = await log.next();
+    if (done === true) nextLines.delete(log);
+    else nextLines.set(log, value);
+  };
+  try {
+    for (const log of logs) await advance(log);
+    while (nextLines.size > 0) {
+      const [log, line] = [...nextLines].reduce((first, other) =>
+        rank(other[1]) < rank(first[1]) ? other : first,
+      );
+      yield line;
+      await advance(log);
+    }
+  } finally {
+    for (const log of logs) await log.return();
+  }
+}
+
+/**
+ * Returns the sort key of a line. Within a millisecond, Events with a position come first: the
+ * others refer to them.
+ */
+function rank(line: Line): number {
+  if (line.type !== 'event') return -Infinity;
+  const { time, seq } = line.event.event;
+  return timeMs(time) + (seq === undefined ? 0.5 : 0);
+}

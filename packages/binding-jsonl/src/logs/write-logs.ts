@@ -1,0 +1,131 @@
+import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { lstat, open, opendir, readdir, realpath, rename, rm } from 'node:fs/promises';
+import { basename, dirname, join, resolve, sep } from 'node:path';
+import { Readable } from 'node:stream';
+
+import type { WireEvent } from '@aepkit/envelope';
+import { makeFolder, syncFolder } from '@aepkit/utils/files';
+
+import { JsonlLogsError } from '../errors.js';
+import { LOG_EXTENSION } from '../file-names.js';
+import { JsonlLog } from '../jsonl-writer.js';
+
+/** Maximum number of files that are flushed to the disk in parallel. */
+const MAX_PARALLEL_SYNCS = 16;
+
+/**
+ * A folder that another call of {@link writeLogs} has left, because it was killed or still runs.
+ */
+export interface Leftover {
+  /** `partial`: its unfinished logs. `old`: the logs that it was replacing. */
+  readonly type: 'partial' | 'old';
+  readonly path: string;
+}
+
+/** Options of {@link writeLogs}. */
+export interface WriteLogsOptions {
+  /** Replaces the logs in the folder. A folder with other files is always rejected. */
+  readonly replace?: boolean;
+  /** Receives each leftover next to the folder. Leftovers are never deleted. */
+  readonly onLeftover?: (leftover: Leftover) => void;
+}
+
+/**
+ * Writes Events into a folder, in the layout of AEP-0003 §3.1, and returns the number of files. It
+ * writes next to the folder and renames the result, so the folder never has a part of the Events.
+ *
+ * @throws {@link JsonlLogsError} `not-empty`, `not-replaceable`; and `JsonlWriteError`
+ */
+export async function writeLogs(
+  folder: string,
+  batches: AsyncIterable<readonly WireEvent[]> | Iterable<readonly WireEvent[]>,
+  { replace = false, onLeftover }: WriteLogsOptions = {},
+): Promise<number> {
+  const target = await realpath(folder).catch(() => resolve(folder));
+  const id = randomBytes(4).toString('hex');
+  const draft = `${target}.partial-${id}`;
+  await checkTarget(target, replace);
+  for await (const leftover of findLeftovers(target)) onLeftover?.(leftover);
+
+  makeFolder(draft);
+  const log = new JsonlLog({ root: draft, maxLineBytes: Infinity });
+  try {
+    for await (const batch of batches) await log.append(batch);
+    await log.close();
+    const files = await syncTree(draft);
+    // Files may have appeared there meanwhile.
+    await checkTarget(target, replace);
+    await swapIn(target, draft, `${target}.old-${id}`);
+    await syncFolder(dirname(target));
+    return files;
+  } finally {
+    await log.close().catch(() => undefined);
+    await rm(draft, { recursive: true, force: true });
+  }
+}
+
+async function* findLeftovers(target: string): AsyncGenerator<Leftover> {
+  const parent = dirname(target);
+  for (const name of await readdir(parent).catch(() => [])) {
+    for (const type of ['partial', 'old'] as const) {
+      if (name.startsWith(`${basename(target)}.${type}-`)) yield { type, path: join(parent, name) };
+    }
+  }
+}
+
+/**
+ * Throws unless the target is missing, empty, or with `replace` has only AGENT/SESSION.jsonl. A
+ * mistyped name must not cost you a folder.
+ */
+async function checkTarget(path: string, replace: boolean): Promise<void> {
+  const unusable = (reason: string): JsonlLogsError =>
+    new JsonlLogsError('not-replaceable', `cannot replace ${path}: ${reason}`, { path });
+  const stats = await lstat(path).catch(() => undefined);
+  if (stats === undefined) return;
+  if (!stats.isDirectory()) throw unusable('it is not a folder');
+  const workingFolder = await realpath('.');
+  if (join(workingFolder, sep).startsWith(join(path, sep))) throw unusable('you are in it');
+
+  for await (const agent of await opendir(path)) {
+    if (!replace) throw new JsonlLogsError('not-empty', `${path} is not empty`, { path });
+    if (!agent.isDirectory()) throw unusable(`${agent.name} does not belong to an export`);
+    for await (const log of await opendir(join(path, agent.name))) {
+      if (!log.isFile() || !log.name.endsWith(LOG_EXTENSION)) {
+        throw unusable(`${join(agent.name, log.name)} does not belong to an export`);
+      }
+    }
+  }
+}
+
+/**
+ * Flushes all files, and counts them. Otherwise the folder could get its final name on the disk
+ * before its content is there.
+ */
+async function syncTree(root: string): Promise<number> {
+  let files = 0;
+  for (const agent of await readdir(root)) {
+    const syncFile = async ({ name }: { readonly name: string }): Promise<void> => {
+      // Windows flushes only files that are open for writing.
+      const file = await open(join(root, agent, name), 'r+');
+      await file.sync().finally(() => file.close());
+      files += 1;
+    };
+    const logs = Readable.from(await opendir(join(root, agent)));
+    await logs.forEach(syncFile, { concurrency: MAX_PARALLEL_SYNCS });
+    await syncFolder(join(root, agent));
+  }
+  await syncFolder(root);
+  return files;
+}
+
+/** A rename cannot replace a folder with files, so the target is moved to `old` first. */
+async function swapIn(target: string, draft: string, old: string): Promise<void> {
+  if (!existsSync(target)) return rename(draft, target);
+  await rename(target, old);
+  await rename(draft, target).catch(async (error: unknown) => {
+    await rename(old, target);
+    throw error;
+  });
+  await rm(old, { recursive: true, force: true });
+}

@@ -1,0 +1,143 @@
+// Requests are the questions of agents. This file finds the open ones.
+import {
+  type AepEvent,
+  canonicalJson,
+  captureOf,
+  captureRank,
+  comparePositions,
+  dedupeKey,
+  positionOf,
+  type WireEvent,
+} from '@aepkit/envelope';
+import { gate } from '@aepkit/taxonomy';
+import { BoundedMap, own } from '@aepkit/utils';
+
+/** Types of the Events that open and close requests. */
+export const REQUEST_TYPES: readonly string[] = [
+  'attention.requested',
+  'attention.answered',
+  'attention.resolved',
+  'attention.timeout',
+  'session.ended',
+];
+
+/**
+ * Maximum number of open questions, and of remembered ends. An end can arrive before its question.
+ */
+const MAX_REQUESTS = 10_000;
+
+/**
+ * Finds the open questions in a stream of Events. An answer closes its question even if the answer
+ * arrives first. `session.ended` closes only questions that have already arrived. Only the source
+ * of a question can close it. Otherwise any emitter could hide a question.
+ */
+export class OpenRequests {
+  readonly #open = new BoundedMap<WireEvent>(MAX_REQUESTS);
+  readonly #ended = new BoundedMap<AepEvent>(MAX_REQUESTS);
+  /** `source` of the latest question with each `id`, to notice two sources that use the same id. */
+  readonly #sources = new BoundedMap<string>(MAX_REQUESTS);
+  readonly #disputedIds = new BoundedMap<true>(MAX_REQUESTS);
+
+  /** Takes the next Event. Types that are not in {@link REQUEST_TYPES} are ignored. */
+  push(wire: WireEvent): void {
+    const { event } = wire;
+    if (event.type === 'attention.requested') {
+      this.#add(wire);
+    } else if (event.type === 'session.ended') {
+      this.#endSession(event);
+    } else if (event.subject !== undefined && REQUEST_TYPES.includes(event.type)) {
+      this.#end(dedupeKey({ source: event.source, id: event.subject }), event);
+    }
+  }
+
+  /** Returns the open questions, oldest first. */
+  list(): readonly WireEvent[] {
+    return [...this.#open.values()].sort(
+      (one, other) => Date.parse(one.event.time) - Date.parse(other.event.time),
+    );
+  }
+
+  /** Returns whether the question is open. */
+  has(request: AepEvent): boolean {
+    return this.#open.has(dedupeKey(request));
+  }
+
+  /** Returns the Event that ended the question. */
+  endOf(request: AepEvent): AepEvent | undefined {
+    return this.#ended.get(dedupeKey(request));
+  }
+
+  /**
+   * Returns whether another question has the same id. An answer names only the id, so an attacker
+   * could show a harmless question and get the answer for a dangerous one.
+   */
+  isDisputed({ id }: AepEvent): boolean {
+    return this.#disputedIds.has(id);
+  }
+
+  #add(wire: WireEvent): void {
+    const { event } = wire;
+    const key = dedupeKey(event);
+    const known = this.#open.get(key);
+    const hasOtherSource = (this.#sources.get(event.id) ?? event.source) !== event.source;
+    if (hasOtherSource || (known !== undefined && !isSameRequest(known, wire))) {
+      this.#disputedIds.set(event.id, true);
+    }
+    this.#sources.set(event.id, event.source);
+
+    const hasMoreContent =
+      known === undefined || captureRank(captureOf(event)) > captureRank(captureOf(known.event));
+    if (hasMoreContent && !this.#ended.has(key)) this.#open.set(key, wire);
+  }
+
+  #endSession(end: AepEvent): void {
+    for (const { event: request } of [...this.#open.values()]) {
+      if (isBefore(request, end)) this.#end(dedupeKey(request), end);
+    }
+  }
+
+  #end(key: string, by: AepEvent): void {
+    this.#open.delete(key);
+    this.#ended.set(key, by);
+  }
+}
+
+/**
+ * Returns whether both Events have the same source and session, and the question has the lower
+ * position.
+ */
+function isBefore(request: AepEvent, end: AepEvent): boolean {
+  const from = positionOf(request);
+  const to = positionOf(end);
+  if (from === undefined || to === undefined) return false;
+  return (
+    request.source === end.source && from.session === to.session && comparePositions(from, to) < 0
+  );
+}
+
+/**
+ * Returns whether two Events with the same source and id are the same question. A relay may have
+ * removed content from one of them. An attacker could send another text under the same id, and get
+ * the answer to the real question.
+ */
+export function isSameRequest(one: WireEvent, other: WireEvent): boolean {
+  if (one.json === other.json) return true;
+  const oneLevel = captureOf(one.event);
+  const otherLevel = captureOf(other.event);
+  const level = captureRank(oneLevel) < captureRank(otherLevel) ? oneLevel : otherLevel;
+  return serializeContent(gate(one, level).event) === serializeContent(gate(other, level).event);
+}
+
+/** Returns everything that the user sees of a question. */
+function serializeContent({ session, run, agent, subject, data }: AepEvent): string {
+  return canonicalJson([session ?? null, run ?? null, agent, subject ?? null, data ?? null]);
+}
+
+/**
+ * Returns whether the question can be answered with a command. Undefined if it does not say
+ * (AEP-0008).
+ */
+export function isAnswerable(event: AepEvent): boolean | undefined {
+  const via = own(event.data, 'respond_via');
+  return Array.isArray(via) ? via.includes('control') : undefined;
+}

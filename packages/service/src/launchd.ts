@@ -1,0 +1,54 @@
+import { join } from 'node:path';
+
+import type { UserEnvironment } from '@aepkit/config/folders';
+
+import { escapeXml, RESTART_S, type ServiceManager } from './manager.js';
+
+/** Returns the manager of macOS. */
+export function launchd({ home }: UserEnvironment): ServiceManager {
+  const label = 'aepkit.collector';
+  const domain = `gui/${process.getuid?.() ?? 0}`;
+  const file = join(home, 'Library', 'LaunchAgents', `${label}.plist`);
+  const log = join(home, 'Library', 'Logs', 'aepkit.log');
+  return {
+    title: 'launchd',
+    file,
+    encoding: 'utf8',
+    log,
+    quote,
+    // Agents wait for the collector, so its `ProcessType` is `Interactive`. launchd would otherwise
+    // slow it down as background work.
+    describe: ({ node, main, env }) => `<?xml version="1.0" encoding="UTF-8"?>
+<plist version="1.0">
+<dict>
+  <key>Label</key>${quote(label)}
+  <key>ProgramArguments</key><array>${[node, main, 'collector'].map(quote).join('')}</array>
+  <key>EnvironmentVariables</key><dict>${formatVariables(env)}</dict>
+  <key>WorkingDirectory</key>${quote(home)}
+  <key>RunAtLoad</key><true/>
+  <key>KeepAlive</key><dict><key>SuccessfulExit</key><false/></dict>
+  <key>ThrottleInterval</key><integer>${RESTART_S}</integer>
+  <key>ProcessType</key><string>Interactive</string>
+  <key>StandardErrorPath</key>${quote(log)}
+</dict>
+</plist>
+`,
+    probe: ['launchctl', 'print-disabled', domain],
+    enable: [
+      ['launchctl', 'enable', `${domain}/${label}`],
+      ['launchctl', 'bootstrap', domain, file],
+    ],
+    disable: [['launchctl', 'bootout', `${domain}/${label}`]],
+    query: ['launchctl', 'print', `${domain}/${label}`],
+    running: /state = running/,
+  };
+}
+
+function formatVariables(env: Readonly<Record<string, string>>): string {
+  const entries = Object.entries(env).map(([name, value]) => `<key>${name}</key>${quote(value)}`);
+  return entries.join('');
+}
+
+function quote(text: string): string {
+  return `<string>${escapeXml(text)}</string>`;
+}

@@ -1,0 +1,155 @@
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { readFile, rm } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { dirname } from 'node:path';
+import { promisify } from 'node:util';
+
+import type { UserEnvironment } from '@aepkit/config/folders';
+import { errorCode, makeFolder, replaceFile } from '@aepkit/utils/files';
+
+import { ServiceError } from './errors.js';
+import { launchd } from './launchd.js';
+import type { CommandLine, ServiceManager, ServiceProgram } from './manager.js';
+import { systemd } from './systemd.js';
+import { taskScheduler } from './task-scheduler.js';
+
+/** State of the service. */
+export interface ServiceStatus {
+  readonly installed: boolean;
+  readonly running: boolean;
+  /** Whether it runs the given copy of aepkit. */
+  readonly current: boolean;
+  /** File that describes the service. */
+  readonly file: string;
+  /** File of the log, or the command that shows it. */
+  readonly log: string;
+}
+
+/** Longest wait for a command of the service manager, in milliseconds. */
+const MAX_COMMAND_MS = 60_000;
+/** Variable that the collector of the service gets. It also marks the file as ours. */
+const MARKER = 'AEPKIT_SERVICE';
+
+/** Returns whether the service has started this process. */
+export function isServiceProcess(): boolean {
+  return process.env[MARKER] === '1';
+}
+
+/** Returns the manager of a platform. */
+export function selectManager(user: UserEnvironment): ServiceManager {
+  if (user.platform === 'darwin') return launchd(user);
+  return user.platform === 'win32' ? taskScheduler(user) : systemd(user);
+}
+
+/** The service that runs `aep collector` when this user logs in, and again after a crash. */
+export class Service {
+  readonly #manager = selectManager({
+    platform: process.platform,
+    env: process.env,
+    home: homedir(),
+  });
+
+  /** File that describes the service. It may not exist. */
+  get file(): string {
+    return this.#manager.file;
+  }
+
+  /** File of the log, or the command that shows it. */
+  get log(): string {
+    return this.#manager.log;
+  }
+
+  /**
+   * Returns the state of the service.
+   *
+   * @param main file that runs `aep`, for `current`
+   */
+  async status(main: string): Promise<ServiceStatus> {
+    const { file, log, encoding } = this.#manager;
+    const text = await readFile(file, encoding).catch(() => undefined);
+    if (text === undefined) return { installed: false, running: false, current: false, file, log };
+
+    const running = await this.isRunning();
+    const current = text.includes(this.#manager.quote(main));
+    return { installed: true, running, current, file, log };
+  }
+
+  /** Returns whether the service manager reports that the service runs. */
+  async isRunning(): Promise<boolean> {
+    const state = await run(this.#manager.query).catch(() => '');
+    return this.#manager.running.test(state);
+  }
+
+  /**
+   * Writes or replaces the file of the service. It takes effect with {@link Service.enable}.
+   *
+   * @throws {@link ServiceError} `no-manager`, `foreign-file`
+   */
+  async write(program: ServiceProgram): Promise<void> {
+    const { title, probe, file, encoding } = this.#manager;
+    await run(probe).catch((cause: unknown) => {
+      const message = `cannot use ${title} here (${(cause as Error).message})`;
+      throw new ServiceError('no-manager', message, { cause });
+    });
+    await this.#rejectForeignFile();
+
+    const text = this.#manager.describe({ ...program, env: { [MARKER]: '1', ...program.env } });
+    makeFolder(dirname(file));
+    await replaceFile(file, Buffer.from(text, encoding));
+  }
+
+  /**
+   * Starts the service, now and at each login.
+   *
+   * @throws {@link ServiceError} `command-failed`
+   */
+  async enable(): Promise<void> {
+    for (const command of this.#manager.enable) await run(command);
+  }
+
+  /**
+   * Stops the service, and no longer starts it at login. On Windows it ends only the loop that
+   * restarts the collector, so stop the collector yourself.
+   */
+  async disable(): Promise<void> {
+    // The commands fail if the service is not enabled, or does not run.
+    for (const command of this.#manager.disable) await run(command).catch(() => undefined);
+  }
+
+  /**
+   * Disables the service and removes its file. Returns whether there was one.
+   *
+   * @throws {@link ServiceError} `foreign-file`
+   */
+  async remove(): Promise<boolean> {
+    if (!existsSync(this.file)) return false;
+    await this.#rejectForeignFile();
+    await this.disable();
+    await rm(this.file);
+    return true;
+  }
+
+  /** A person may have written a service of the same name. */
+  async #rejectForeignFile(): Promise<void> {
+    const { file, encoding } = this.#manager;
+    if (!existsSync(file)) return;
+    const text = await readFile(file, encoding);
+    if (text.includes(MARKER)) return;
+    throw new ServiceError('foreign-file', `aepkit did not write ${file}, and does not change it`);
+  }
+}
+
+/** Runs a command, and returns its output. */
+async function run([program, ...args]: CommandLine): Promise<string> {
+  try {
+    const options = { timeout: MAX_COMMAND_MS, windowsHide: true };
+    const { stdout } = await promisify(execFile)(program, args, options);
+    return stdout;
+  } catch (cause) {
+    const { stderr = '' } = cause as { readonly stderr?: string };
+    const [firstLine = ''] = stderr.trim().split('\n');
+    const problem = errorCode(cause) === 'ENOENT' ? 'is not installed' : `failed: ${firstLine}`;
+    throw new ServiceError('command-failed', `${program} ${problem}`, { cause });
+  }
+}

@@ -1,0 +1,66 @@
+import { dirname, join } from 'node:path';
+
+import { settingsFile, type UserEnvironment } from '@aepkit/config/folders';
+
+import {
+  type CommandLine,
+  DESCRIPTION,
+  RESTART_S,
+  type ServiceManager,
+  type ServiceProgram,
+} from './manager.js';
+
+/** Returns the manager of Linux. */
+export function systemd(user: UserEnvironment): ServiceManager {
+  const systemctl = (...args: string[]): CommandLine => ['systemctl', '--user', ...args];
+  const configFolder = dirname(dirname(settingsFile(user)));
+  return {
+    title: 'systemd',
+    file: join(configFolder, 'systemd', 'user', 'aepkit.service'),
+    encoding: 'utf8',
+    log: 'journalctl --user-unit aepkit',
+    quote,
+    describe,
+    probe: systemctl('show', '--property=Version'),
+    enable: [systemctl('daemon-reload'), systemctl('enable', '--now', 'aepkit')],
+    disable: [systemctl('disable', '--now', 'aepkit'), systemctl('reset-failed', 'aepkit')],
+    query: systemctl('is-active', 'aepkit'),
+    running: /^active/,
+  };
+}
+
+function describe({ node, main, env }: ServiceProgram): string {
+  const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
+  const environment = variables.map((variable) => `Environment=${literal(variable)}`);
+  // `/usr/bin/env` starts Node, since systemd rejects some characters in the path of a program.
+  // Exit code 2 means wrong settings, so a restart would not help.
+  return `[Unit]
+Description=${DESCRIPTION}
+ConditionPathExists=${escapePercent(main)}
+
+[Service]
+ExecStart=/usr/bin/env ${quote(node)} ${quote(main)} collector
+${environment.join('\n')}
+SyslogIdentifier=aepkit
+Restart=on-failure
+RestartSec=${RESTART_S}
+RestartPreventExitStatus=2
+
+[Install]
+WantedBy=default.target
+`;
+}
+
+/** In a unit, `%` starts a placeholder. It is escaped by writing it twice. */
+function escapePercent(text: string): string {
+  return text.replaceAll('%', '%%');
+}
+
+function literal(text: string): string {
+  return JSON.stringify(escapePercent(text));
+}
+
+/** In a command, `$` starts a variable. It is escaped by writing it twice. */
+function quote(path: string): string {
+  return literal(path).replaceAll('$', () => '$$');
+}

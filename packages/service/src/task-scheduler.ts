@@ -1,0 +1,92 @@
+import { join } from 'node:path';
+
+import { stateFolder, type UserEnvironment } from '@aepkit/config/folders';
+
+import {
+  DESCRIPTION,
+  escapeXml,
+  RESTART_S,
+  type ServiceManager,
+  type ServiceProgram,
+} from './manager.js';
+
+/** Returns the manager of Windows. */
+export function taskScheduler(user: UserEnvironment): ServiceManager {
+  const { USERDOMAIN = '.', USERNAME = '' } = user.env;
+  const account = `<UserId>${escapeXml(`${USERDOMAIN}\\${USERNAME}`)}</UserId>`;
+  // All users share one list of tasks.
+  const name = `aepkit ${USERNAME}`;
+  const file = join(stateFolder(user), 'task.xml');
+  const log = join(stateFolder(user), 'service.log');
+  return {
+    title: 'Task Scheduler',
+    file,
+    encoding: 'utf16le',
+    log,
+    quote: (path) => escapeXml(literal(path)),
+    // PT0S means no time limit. Priority 5 is normal: by default, tasks run below that.
+    describe: (program) => `\ufeff<?xml version="1.0" encoding="UTF-16"?>
+<Task version="1.2" xmlns="http://schemas.microsoft.com/windows/2004/02/mit/task">
+  <RegistrationInfo><Description>${DESCRIPTION}</Description></RegistrationInfo>
+  <Triggers><LogonTrigger>${account}</LogonTrigger></Triggers>
+  <Principals><Principal id="user">${account}<LogonType>InteractiveToken</LogonType></Principal></Principals>
+
+  <Settings>
+    <DisallowStartIfOnBatteries>false</DisallowStartIfOnBatteries>
+    <StopIfGoingOnBatteries>false</StopIfGoingOnBatteries>
+    <ExecutionTimeLimit>PT0S</ExecutionTimeLimit>
+    <Priority>5</Priority>
+  </Settings>
+
+  <Actions Context="user">
+    <Exec>
+      <Command>powershell.exe</Command>
+      <Arguments>-NoProfile -WindowStyle Hidden -Command "${escapeXml(createScript(program, log))}"</Arguments>
+      <WorkingDirectory>${escapeXml(user.home)}</WorkingDirectory>
+    </Exec>
+  </Actions>
+</Task>
+`,
+    probe: ['schtasks', '/?'],
+    enable: [
+      ['schtasks', '/Create', '/F', '/TN', name, '/XML', file],
+      ['schtasks', '/Run', '/TN', name],
+    ],
+    disable: [
+      ['schtasks', '/End', '/TN', name],
+      ['schtasks', '/Delete', '/F', '/TN', name],
+    ],
+    // schtasks would print the state in the language of the user, and `running` would not match it.
+    query: [
+      'powershell',
+      '-NoProfile',
+      '-Command',
+      `(Get-ScheduledTask -TaskName ${literal(name)}).State`,
+    ],
+    running: /^Running/,
+  };
+}
+
+/**
+ * Returns the PowerShell that runs the collector. The scheduler does not start a task again because
+ * of its exit code, so a loop does. It ends after a normal stop (0) or wrong settings (2).
+ */
+function createScript({ node, main, env }: ServiceProgram, log: string): string {
+  const variables = Object.entries(env)
+    .filter(([name]) => name !== 'PATH')
+    .map(([name, value]) => `$env:${name} = ${literal(value)}`);
+  const run = `& ${literal(node)} ${literal(main)} collector 2>&1`;
+  const appendToLog = `ForEach-Object ToString | Out-File -Append -LiteralPath ${literal(log)}`;
+  const steps = [
+    `${run} | ${appendToLog}`,
+    'if ($LASTEXITCODE -in 0, 2) { break }',
+    `Start-Sleep ${RESTART_S}`,
+  ];
+  const loop = `while (Test-Path -LiteralPath ${literal(main)}) { ${steps.join('; ')} }`;
+  return [...variables, loop].join('; ');
+}
+
+/** PowerShell also ends a string at typographic quotes. Each is escaped by writing it twice. */
+function literal(text: string): string {
+  return `'${text.replace(/['‘’‚‛]/g, '$&$&')}'`;
+}

@@ -1,0 +1,94 @@
+import { WeidaDecodeError } from './errors.js';
+import { type FrameEvent, FrameReader, type FrameReaderOptions } from './frame-reader.js';
+import { type Frame, MAGIC } from './frames.js';
+import type { CursorRecord } from './reports.js';
+
+/** Bytes that are only counted. `ignored`: they follow a finished stream, and start no new one. */
+interface Rest {
+  readonly type: 'payload' | 'ignored';
+  readonly at: number;
+}
+
+/** A part of the input of {@link inspectStreams}. `at` is its offset in the input, in bytes. */
+export type InspectedPart =
+  | {
+      readonly type: 'frame';
+      readonly at: number;
+      readonly headerAt: number;
+      readonly headerLength: number;
+      readonly frame: Frame;
+    }
+  | ({ readonly type: 'record'; readonly at: number } & CursorRecord)
+  | (Rest & { readonly length: number })
+  | { readonly type: 'error'; readonly at: number; readonly error: WeidaDecodeError };
+
+/**
+ * Yields the parts of recorded streams with their offsets, up to the first error. A further stream
+ * may follow a frame that has only a header, which is any frame but DATA and CURSOR. It is slow,
+ * and meant for debugging.
+ */
+export async function* inspectStreams(
+  source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  options: FrameReaderOptions = {},
+): AsyncGenerator<InspectedPart> {
+  const inspector = new Inspector(options);
+  try {
+    for await (const chunk of source) yield* inspector.push(chunk);
+    yield* inspector.end();
+  } catch (error) {
+    if (!(error instanceof WeidaDecodeError)) throw error;
+    yield { type: 'error', at: inspector.streamAt + error.offset, error };
+  }
+}
+
+class Inspector {
+  /** Offset of the current stream in the input. */
+  streamAt = 0;
+  readonly #options: FrameReaderOptions;
+  #reader: FrameReader;
+  #bytes = 0;
+  #rest: Rest | undefined;
+
+  constructor(options: FrameReaderOptions) {
+    this.#options = options;
+    this.#reader = new FrameReader(options);
+  }
+
+  *push(chunk: Uint8Array): Generator<InspectedPart> {
+    // One byte at a time. Given a larger piece with an error, the reader would throw without
+    // returning the frames before the error.
+    let index = 0;
+    for (; index < chunk.length && this.#rest === undefined; index += 1) {
+      yield* this.#pushByte(chunk.subarray(index, index + 1), this.#bytes + index);
+    }
+    this.#bytes += chunk.length;
+    if (this.#rest?.type === 'payload') this.#reader.push(chunk.subarray(index));
+  }
+
+  *end(): Generator<InspectedPart> {
+    if (this.#rest !== undefined) yield { ...this.#rest, length: this.#bytes - this.#rest.at };
+    this.#reader.end();
+  }
+
+  *#pushByte(byte: Uint8Array, at: number): Generator<InspectedPart> {
+    if (this.#reader.finished) {
+      if (byte[0] !== MAGIC) {
+        this.#rest = { type: 'ignored', at };
+        return;
+      }
+      this.streamAt = at;
+      this.#reader = new FrameReader(this.#options);
+    }
+    for (const event of this.#reader.push(byte)) {
+      if (event.type === 'payload') this.#rest = { type: 'payload', at: this.streamAt + event.at };
+      else yield this.#toPart(event);
+    }
+  }
+
+  #toPart(event: Exclude<FrameEvent, { readonly type: 'payload' }>): InspectedPart {
+    const at = this.streamAt + event.at;
+    if (event.type === 'record') return { type: 'record', at, ...event.record };
+    const { frame, length } = event;
+    return { type: 'frame', at: this.streamAt, headerAt: at, headerLength: length, frame };
+  }
+}
