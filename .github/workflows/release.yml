@@ -6,22 +6,29 @@ on:
 
 permissions:
   contents: read
-  # Signs the provenance of the packages.
-  id-token: write
 
 jobs:
-  release:
+  test:
+    uses: ./.github/workflows/test.yml
+
+  publish:
+    needs: test
     runs-on: ubuntu-latest
-    timeout-minutes: 40
+    timeout-minutes: 20
+    permissions:
+      contents: read
+      # Signs the provenance of the packages.
+      id-token: write
     steps:
       - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
       - uses: actions/setup-node@v4
         with:
           node-version: 24
-      - run: npm test
-      - run: |
-          registry=$(npm config get registry)
-          npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
+      - name: Publish with changesets
+        run: |
+          npm config set //registry.npmjs.org/:_authToken "$NPM_TOKEN"
           npm run release
         env:
           NPM_TOKEN: ${{ secrets.NPM_TOKEN }}

@@ -1,0 +1,89 @@
+// `npm run release`: runs `changeset publish`, or `changeset pack` for a dry run. CONTRIBUTING.md
+// has the steps of a release.
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+
+import { getPackages } from '@manypkg/get-packages';
+
+import { copyForRelease } from './release-copy.mjs';
+
+const git = (...args) => spawnSync('git', args, { encoding: 'utf8' }).stdout.trim();
+
+/** Returns the web address of a remote. A password in the remote does not reach the packages. */
+function parseRemote(remote) {
+  const name = /[/@]github\.com[:/]([\w.-]+\/[\w.-]+?)(?:\.git)?\/?$/.exec(remote)?.[1];
+  if (name === undefined) {
+    throw new Error(
+      'the address of the repository is unknown. Add --repository https://github.com/OWNER/NAME',
+    );
+  }
+  return `https://github.com/${name}`;
+}
+
+function checkCommit(tag) {
+  if (git('status', '--porcelain') !== '') {
+    throw new Error('some changes are not committed. Commit or remove them');
+  }
+  if (git('tag', '--points-at', 'HEAD', tag) === '') {
+    throw new Error(`links in the packages lead to the tag ${tag}. Create and push it first`);
+  }
+}
+
+function changeset(args, cwd, env = {}) {
+  const { status } = spawnSync('changeset', args, {
+    cwd,
+    env: { ...process.env, ...env },
+    stdio: 'inherit',
+    shell: process.platform === 'win32',
+  });
+  if (status !== 0) {
+    throw new Error(`changeset ${args[0]} has failed. Fix the cause, and try again`);
+  }
+}
+
+function pack(copy) {
+  const folder = mkdtempSync(join(tmpdir(), 'aepkit-packed-'));
+  changeset(['pack', '--out-dir', folder], copy);
+  console.log(`Nothing was published. The tarballs are in ${join(folder, 'packages')}`);
+}
+
+function publish(copy) {
+  const canSign = process.env.GITHUB_ACTIONS === 'true';
+  if (!canSign) {
+    console.error('warning: the packages get no provenance. Only the workflow can sign them');
+  }
+  changeset(['publish', '--no-git-tag'], copy, { PNPM_CONFIG_PROVENANCE: String(canSign) });
+}
+
+async function release() {
+  const { values } = parseArgs({
+    options: { 'dry-run': { type: 'boolean' }, repository: { type: 'string' } },
+  });
+  // Without `--` in the command, npm takes the flag for itself.
+  const isDryRun = values['dry-run'] ?? process.env.npm_config_dry_run === 'true';
+  const repository = parseRemote(values.repository ?? git('remote', 'get-url', 'origin'));
+
+  const workspace = await getPackages(process.cwd());
+  const cli = workspace.packages.find(({ packageJson }) => packageJson.name === '@aepkit/cli');
+  const tag = `v${cli.packageJson.version}`;
+  if (!isDryRun) checkCommit(tag);
+
+  const copy = mkdtempSync(join(tmpdir(), 'aepkit-release-'));
+  try {
+    copyForRelease(workspace, copy, { repository, tag });
+    if (isDryRun) pack(copy);
+    else publish(copy);
+  } finally {
+    rmSync(copy, { recursive: true, force: true });
+  }
+}
+
+try {
+  await release();
+} catch (error) {
+  console.error(`cannot release: ${error.message}`);
+  process.exitCode = 1;
+}
