@@ -9,10 +9,9 @@ import { gzipSync } from 'node:zlib';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import { consoleFolder } from '@aepkit/console';
-import { chromium } from 'playwright-core';
+import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
 
 import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
-import { findChromium } from '../../../tools/packaging/dist/chromium.js';
 import { pageAddress } from '../dist/console.js';
 import { ownerTokenFile } from '../dist/data-folder.js';
 import { startCollector } from '../dist/index.js';
@@ -42,8 +41,7 @@ row(
   { unit: 'KB', atMost: 36 },
 );
 
-const path = findChromium();
-if (path === undefined) {
+if (!hasChromium) {
   say('no Chromium: nothing else was measured');
   done();
   process.exit(0);
@@ -157,10 +155,7 @@ for (let other = 0; other < RECENT; other += 1) {
   await send(events(`${other}-${start}`, 0, 100, (seq) => start + other * 1000 + seq * 100));
 }
 
-const browser = await chromium.launch({
-  executablePath: path,
-  args: ['--no-sandbox', '--js-flags=--expose-gc'],
-});
+const browser = await launchBrowser(['--js-flags=--expose-gc']);
 try {
   // The browser has its key already, as on every day but the first.
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });

@@ -6,9 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
-import { chromium } from 'playwright-core';
+import { launchBrowser } from '@aepkit/testkit/browser';
 
-import { findChromium } from '../../../tools/packaging/dist/chromium.js';
 import { pageAddress } from '../dist/console.js';
 import { ownerTokenFile } from '../dist/data-folder.js';
 import { startCollector } from '../dist/index.js';
@@ -26,7 +25,7 @@ const IN_DOCS = {
 const SCREENS = { phone: { width: 390, height: 844 }, wide: { width: 1440, height: 860 } };
 const [folder] = process.argv.slice(2);
 
-const browser = await chromium.launch({ executablePath: findChromium() });
+const browser = await launchBrowser();
 const data = mkdtempSync(join(tmpdir(), 'aepkit-'));
 // Set-up must show made-up agents, not those of this machine.
 for (const name of Object.keys(process.env)) {

@@ -4,17 +4,11 @@ import { join } from 'node:path';
 
 import { hookFolder } from '@aepkit/config/folders';
 import { openSpool } from '@aepkit/spool';
+import { hasChromium } from '@aepkit/testkit/browser';
 import type { Page, Route } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 
-import {
-  accessibilityIssues,
-  chromiumPath,
-  type OpenPage,
-  PageTest,
-  press,
-  WIDE,
-} from './page-support.js';
+import { accessibilityIssues, type OpenPage, PageTest, press, WIDE } from './page-support.js';
 
 /** Sessions of several agents in the last hours, with a failure that repeats. */
 async function sampleWork() {
@@ -46,7 +40,7 @@ const OVERLAYS: Readonly<Record<string, readonly (readonly [name: string, select
   trends: [['Table', '.cost .scroll']],
 };
 
-describe.skipIf(chromiumPath === undefined)('the page', { timeout: 120_000 }, () => {
+describe.skipIf(!hasChromium)('the page', { timeout: 120_000 }, () => {
   let test: PageTest;
 
   beforeAll(async () => {

@@ -1,9 +1,10 @@
+import { hasChromium } from '@aepkit/testkit/browser';
 import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 
-import { chromiumPath, PageTest, press } from './page-support.js';
+import { PageTest, press } from './page-support.js';
 
-describe.skipIf(chromiumPath === undefined)('questions in the page', { timeout: 120_000 }, () => {
+describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () => {
   let test: PageTest;
   let page: Page;
   /** Answers that the page has sent. */

@@ -2,12 +2,12 @@ import { createServer, type IncomingMessage, type Server } from 'node:http';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import { buildWire, tempDir } from '@aepkit/testkit';
+import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
 import { expect, it } from 'vitest';
 
 import { pageAddress } from '../src/console.js';
 import { ownerTokenFile } from '../src/data-folder.js';
 import { startCollector } from '../src/index.js';
-import { chromiumPath, launchBrowser } from './page-support.js';
 import { ndjson, post } from './support.js';
 
 /**
@@ -47,7 +47,7 @@ async function listenAs(port: number): Promise<{ server: Server; sent: string[] 
   return { server, sent };
 }
 
-it.skipIf(chromiumPath === undefined)(
+it.skipIf(!hasChromium)(
   'a program that takes the port of the page gets nothing that it can use later, and its service worker is removed',
   async () => {
     await using dir = await tempDir();

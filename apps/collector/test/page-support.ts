@@ -3,33 +3,14 @@ import { createRequire } from 'node:module';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import { buildWire, tempDir } from '@aepkit/testkit';
-import { type Browser, chromium, type Page } from 'playwright-core';
+import { launchBrowser } from '@aepkit/testkit/browser';
+import type { Browser, Page } from 'playwright-core';
 import { vi } from 'vitest';
 
-import { findChromium } from '../../../tools/packaging/src/chromium.js';
 import { pageAddress } from '../src/console.js';
 import { ownerTokenFile } from '../src/data-folder.js';
 import { type Collector, startCollector } from '../src/index.js';
 import { ndjson, post } from './support.js';
-
-export const chromiumPath: string | undefined = findChromium();
-
-/** Starts a browser that reaches only this machine. */
-export function launchBrowser(): Promise<Browser> {
-  // The pop-ups of the address bar cost a second for each window. This list replaces that of
-  // Playwright, which needs `PaintHolding` off.
-  const features =
-    '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,PaintHolding,MediaRouter';
-  return chromium.launch({
-    executablePath: chromiumPath!,
-    args: [
-      '--disable-gpu',
-      features,
-      '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
-      '--no-proxy-server',
-    ],
-  });
-}
 
 /**
  * A page, and what its browser complained about: errors, requests to others, and violations of the

@@ -1,14 +1,12 @@
 import { buildWire, launchNode, tempDir } from '@aepkit/testkit';
+import { hasChromium, launchBrowser, openBlankPage } from '@aepkit/testkit/browser';
 import { build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 
-import { findChromium, openChromium } from '../../../tools/packaging/src/chromium.js';
-import { openPageSite } from '../../../tools/packaging/src/page-site.js';
 import { connectSocket } from '../src/client-node.js';
 
 const TOKEN = 'a-token-of-the-test-0123456789abcdef';
 const PROGRAM = new URL('server-program.mjs', import.meta.url).pathname;
-const chromium = findChromium();
 
 /**
  * Runs in the page: follows a session while the endpoint restarts, and sends a message after the
@@ -55,19 +53,15 @@ describe('client entry', () => {
     expect(await bundle()).not.toContain('Sec-WebSocket-Key');
   });
 
-  if (chromium === undefined) {
-    it.skip('no Chromium found (install one, or set AEPKIT_CHROMIUM)');
-    return;
-  }
-
-  it(
+  it.skipIf(!hasChromium)(
     'client in a browser page resumes after the server was killed and restarted',
     { timeout: 60_000 },
     async () => {
       await using folder = await tempDir();
-      const site = await openPageSite();
+      await using browser = await launchBrowser();
+      const page = await openBlankPage(browser);
       const start = async (port: number) => {
-        const server = launchNode(PROGRAM, { args: [folder.path, String(port), site.origin] });
+        const server = launchNode(PROGRAM, { args: [folder.path, String(port), page.origin] });
         const [, listening] = await server.output(/^listening ([0-9]+)$/m);
         return { server, port: Number(listening) };
       };
@@ -96,27 +90,19 @@ describe('client entry', () => {
 
       const halfway = watcher.subscribe({ filter: { agent: 'page' } });
       await halfway.opened;
-      site.offer([
-        {
-          name: 'page',
-          code: await bundle(),
-          context: { url, token: TOKEN, half: 30, all: 60, marker: marker.event },
-        },
-      ]);
-      const browser = openChromium(chromium, site.url);
+      const context = { url, token: TOKEN, half: 30, all: 60, marker: marker.event };
+      const result = page.run(await bundle(), context);
       try {
         await emitter.send(events(0, 30));
         for await (const item of halfway) if (item.type === 'event') break;
         await server.stop('SIGKILL');
         ({ server, port } = await start(port));
         await emitter.send(events(30, 30));
-        const result = (await site.results).get('page');
-        expect(result).toEqual({
-          value: { ids: events(0, 60).map(({ event: { id } }) => id), others: ['all', 'all'] },
+        expect(await result).toEqual({
+          ids: events(0, 60).map(({ event: { id } }) => id),
+          others: ['all', 'all'],
         });
       } finally {
-        await browser.close();
-        site.close();
         await Promise.all([emitter.close(), watcher.close()]);
         await server.stop('SIGKILL');
       }

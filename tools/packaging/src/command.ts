@@ -1,11 +1,15 @@
 import { spawn } from 'node:child_process';
 
+const ATTEMPTS = 3;
+
+/** Result of a program. `code` is null if a signal ended it, as after its time limit. */
 export interface Outcome {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
+/** Where and how a program runs. */
 export interface CommandOptions {
   readonly cwd: string;
   readonly env?: NodeJS.ProcessEnv;
@@ -18,55 +22,45 @@ export interface CommandOptions {
 export function command(
   program: string,
   args: readonly string[],
-  options: CommandOptions,
+  { timeoutMs = 120_000, ...options }: CommandOptions,
 ): Promise<Outcome> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(program, args, {
-      cwd: options.cwd,
-      env: options.env ?? process.env,
-      stdio: ['ignore', 'pipe', 'pipe'],
-      timeout: options.timeoutMs ?? 120_000,
-      killSignal: 'SIGKILL',
-      shell: options.shell ?? false,
+  const child = spawn(program, args, {
+    ...options,
+    stdio: ['ignore', 'pipe', 'pipe'],
+    timeout: timeoutMs,
+    killSignal: 'SIGKILL',
+  });
+  const output = { stdout: '', stderr: '' };
+  for (const stream of ['stdout', 'stderr'] as const) {
+    child[stream].setEncoding('utf8').on('data', (chunk: string) => {
+      output[stream] += chunk;
     });
-    let stdout = '';
-    let stderr = '';
-    child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
-    child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
+  }
+  return new Promise((resolve, reject) => {
     child.on('error', reject);
-    child.on('close', (code) => resolve({ code, stdout, stderr }));
+    child.on('close', (code) => resolve({ code, ...output }));
   });
 }
 
-/** Runs a program and rejects if it fails. */
+/** Runs a program and returns its standard output. Rejects if it fails. */
 export async function succeed(
   program: string,
   args: readonly string[],
   options: CommandOptions,
 ): Promise<string> {
   const { code, stdout, stderr } = await command(program, args, options);
-  if (code !== 0) {
-    throw new Error(
-      `${program} ${args.join(' ')} ended with ${code ?? 'a signal'}:\n${stdout}${stderr}`,
-    );
-  }
-  return stdout;
+  if (code === 0) return stdout;
+  const line = [program, ...args].join(' ');
+  throw new Error(`${line} ended with ${code ?? 'a signal'}:\n${stdout}${stderr}`);
 }
 
-/**
- * Runs a program and tries again if it fails, because a registry may be unavailable for a moment.
- */
-export async function insist(
-  program: string,
-  args: readonly string[],
-  options: CommandOptions,
-  attempts = 3,
-): Promise<string> {
+/** Repeats work that fails, because a registry may be unavailable for a moment. */
+export async function retry<T>(work: () => Promise<T>): Promise<T> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await succeed(program, args, options);
+      return await work();
     } catch (error) {
-      if (attempt >= attempts) throw error;
+      if (attempt === ATTEMPTS) throw error;
     }
   }
 }

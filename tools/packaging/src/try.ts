@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { command } from './command.js';
-import { projectFolder } from './lab.js';
+import { succeed } from './command.js';
+import { projectFolder } from './lab-paths.js';
 import { plainEnvironment } from './nodes.js';
 import type { Published } from './workspace.js';
 
@@ -19,29 +19,27 @@ export interface Tried {
   readonly expected?: unknown;
 }
 
-/** Runs an installed package with a given Node version in a new folder. */
+/** Options of {@link tryOn}. */
+interface TryOptions {
+  /** Path of Node. Default: the one that runs the tests. */
+  readonly node?: string;
+  readonly program?: './main.js' | './main.browser.js';
+  /** Passed to the test driver. */
+  readonly context?: object;
+}
+
+/** Runs an installed package in a new folder. */
 export async function tryOn(
-  node: string,
   lab: string,
   each: Published,
-  program: 'run.js' | 'run.browser.js' = 'run.js',
-  context: unknown = {},
+  { node = process.execPath, program = './main.js', context = {} }: TryOptions,
 ): Promise<Tried> {
   mkdirSync(join(lab, 'runs'), { recursive: true });
   const cwd = mkdtempSync(join(lab, 'runs', `${each.short}-`));
   try {
-    const args = [join(projectFolder(lab, each), program), JSON.stringify(context)];
-    const { code, stdout, stderr } = await command(node, args, {
-      cwd,
-      env: plainEnvironment(node, cwd),
-      timeoutMs: 60_000,
-    });
-    if (code !== 0) {
-      throw new Error(
-        `${program} of ${each.name} on ${node} ended with ${code ?? 'a signal'}:\n${stderr}${stdout}`,
-      );
-    }
-    return JSON.parse(stdout) as Tried;
+    const args = [join(projectFolder(lab, each), 'run.mjs'), program, JSON.stringify(context)];
+    const env = plainEnvironment(node, cwd);
+    return JSON.parse(await succeed(node, args, { cwd, env, timeoutMs: 60_000 })) as Tried;
   } finally {
     rmSync(cwd, { recursive: true, force: true, maxRetries: 5 });
   }

@@ -1,7 +1,7 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { globSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { type Published } from './workspace.js';
+import type { Published } from './workspace.js';
 
 interface Config {
   readonly compilerOptions: Readonly<Record<string, unknown>>;
@@ -18,8 +18,8 @@ const STRICT = {
 } as const;
 
 /**
- * Finding a module and checking optional members do not affect each other, so two consumers cover
- * both choices of each.
+ * Finding a module and checking optional properties do not affect each other, so two consumers
+ * cover both choices of each.
  */
 const CONSUMERS = [
   { module: 'nodenext', moduleResolution: 'nodenext', exactOptionalPropertyTypes: true },
@@ -41,22 +41,21 @@ export function typeScriptConfigs(
     const environment = pure
       ? { types: [] }
       : { types: ['node'], typeRoots: [join(lab, 'types/node_modules/@types')] };
-    const filesOf = (pattern: RegExp): string[] =>
-      group.flatMap(({ short }) => {
-        const folder = join(lab, 'projects', short);
-        if (!existsSync(folder)) return [];
-        return readdirSync(folder)
-          .filter((name) => pattern.test(name))
-          .map((name) => `projects/${short}/${name}`);
-      });
+    const findFiles = (pattern: string): string[] =>
+      globSync(
+        group.map(({ short }) => `projects/${short}/${pattern}`),
+        { cwd: lab },
+      );
     const name = pure ? 'pure' : 'node';
+
     for (const consumer of CONSUMERS) {
       const compilerOptions = { ...STRICT, ...consumer, target: 'esnext', ...environment };
       configs[`tsconfig.${name}.${consumer.moduleResolution}.json`] = {
         compilerOptions,
-        files: filesOf(/^(readme-\d+|entries)\.ts$/),
+        files: findFiles('*.ts'),
       };
     }
+
     // The oldest library that a consumer may use.
     const compilerOptions = {
       ...STRICT,
@@ -66,7 +65,7 @@ export function typeScriptConfigs(
       lib: pure ? ['es2022', 'dom'] : ['es2022'],
       ...environment,
     };
-    configs[`tsconfig.${name}.es2022.json`] = { compilerOptions, files: filesOf(/^entries\.ts$/) };
+    configs[`tsconfig.${name}.es2022.json`] = { compilerOptions, files: findFiles('entries.ts') };
   }
   return configs;
 }

@@ -1,19 +1,27 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+
+import { getPackages } from '@manypkg/get-packages';
+
+type Strings = Readonly<Record<string, string>>;
 
 /** The members of a package.json that are used here. */
 export interface Manifest {
   readonly name: string;
   readonly version: string;
   readonly private?: boolean;
-  readonly exports?: Readonly<Record<string, string | Readonly<Record<string, string>>>>;
-  readonly engines?: Readonly<Record<string, string>>;
-  readonly dependencies?: Readonly<Record<string, string>>;
-  readonly devDependencies?: Readonly<Record<string, string>>;
-  readonly optionalDependencies?: Readonly<Record<string, string>>;
-  readonly peerDependencies?: Readonly<Record<string, string>>;
-  readonly bin?: Readonly<Record<string, string>>;
+  readonly license?: string;
+  readonly packageManager?: string;
+  readonly exports?: Readonly<Record<string, string | Strings>>;
+  readonly sideEffects?: boolean | readonly string[];
+  readonly bin?: Strings;
+  readonly scripts?: Strings;
+  readonly engines?: Strings;
+  readonly dependencies?: Strings;
+  readonly devDependencies?: Strings;
+  readonly optionalDependencies?: Strings;
+  readonly peerDependencies?: Strings;
   /**
    * Our own setting. `browser` lists the entries that run in browsers, if the package also has
    * others.
@@ -28,7 +36,7 @@ export interface Published {
   readonly short: string;
   readonly folder: string;
   readonly manifest: Manifest;
-  /** Entries with code, in the order of the export map. */
+  /** Entries that can be imported, in the order of the export map. */
   readonly entries: readonly string[];
   /** Entries that run in browsers. */
   readonly browserEntries: readonly string[];
@@ -36,50 +44,50 @@ export interface Published {
   readonly pure: boolean;
 }
 
+/** Folder of the workspace. */
 export const ROOT: string = fileURLToPath(new URL('../../../', import.meta.url));
 
-export const readManifest = (folder: string): Manifest =>
-  JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
+/** Returns the package.json of a folder. */
+export function readManifest(folder: string): Manifest {
+  return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
+}
 
-/** Returns the folders named by pnpm-workspace.yaml: plain paths, and paths that end in `/*`. */
-function workspaceFolders(): string[] {
-  const [, list = ''] =
-    /^packages:\n((?: +- .*\n)+)/m.exec(readFileSync(join(ROOT, 'pnpm-workspace.yaml'), 'utf8')) ??
-    [];
-  return [...list.matchAll(/- ['"]?([^'"\n]+)/g)]
-    .flatMap(([, glob = '']) => {
-      if (!glob.endsWith('/*')) return [glob];
-      const parent = glob.slice(0, -2);
-      if (!existsSync(join(ROOT, parent))) return [];
-      return readdirSync(join(ROOT, parent)).map((name) => `${parent}/${name}`);
-    })
-    .map((folder) => join(ROOT, folder))
-    .filter((folder) => existsSync(join(folder, 'package.json')));
+/** Returns the README of a package, or an empty string if it is missing. A test checks that. */
+export function readReadme({ folder }: Published): string {
+  const path = join(folder, 'README.md');
+  return existsSync(path) ? readFileSync(path, 'utf8') : '';
+}
+
+/** Returns the names of the packages that may not import a module of Node. */
+async function readPureNames(): Promise<string[]> {
+  const url = pathToFileURL(join(ROOT, 'tools/eslint-config/src/layers.mjs'));
+  const { LAYERS } = (await import(url.href)) as {
+    LAYERS: readonly { pure?: boolean; packages: readonly string[] }[];
+  };
+  return LAYERS.filter((layer) => layer.pure).flatMap((layer) => layer.packages);
+}
+
+function describePackage(folder: string, pureNames: readonly string[]): Published {
+  const manifest = readManifest(folder);
+  const short = manifest.name.replace(/^@[^/]+\//, '');
+  // A file with side effects is a program. An import would run it.
+  const programs = typeof manifest.sideEffects === 'object' ? manifest.sideEffects : [];
+  const entries = Object.entries(manifest.exports ?? {})
+    .filter(([, target]) => typeof target !== 'string' && !programs.includes(target.default ?? ''))
+    .map(([entry]) => entry);
+  const pure = pureNames.includes(short);
+  const browserEntries = manifest.aepkit?.browser ?? (pure ? entries : []);
+  return { name: manifest.name, short, folder, manifest, entries, browserEntries, pure };
 }
 
 /** Returns every published package of the workspace, sorted by name. */
-export async function publishedPackages(): Promise<Published[]> {
-  const layers = (await import(
-    pathToFileURL(join(ROOT, 'tools/eslint-config/src/layers.mjs')).href
-  )) as {
-    LAYERS: readonly { pure?: boolean; packages: readonly string[] }[];
-  };
-  const pureNames = new Set(
-    layers.LAYERS.filter((layer) => layer.pure).flatMap((layer) => layer.packages),
-  );
-  return workspaceFolders()
-    .map((folder) => ({ folder, manifest: readManifest(folder) }))
+export async function findPublishedPackages(): Promise<Published[]> {
+  const { packages } = await getPackages(ROOT);
+  const pureNames = await readPureNames();
+  return packages
+    .map(({ dir }) => describePackage(dir, pureNames))
     .filter(({ manifest }) => manifest.private !== true)
-    .map(({ folder, manifest }) => {
-      const short = manifest.name.replace(/^@[^/]+\//, '');
-      const entries = Object.entries(manifest.exports ?? {})
-        .filter(([, target]) => typeof target !== 'string')
-        .map(([entry]) => entry);
-      const pure = pureNames.has(short);
-      const browserEntries = manifest.aepkit?.browser ?? (pure ? entries : []);
-      return { name: manifest.name, short, folder, manifest, entries, browserEntries, pure };
-    })
-    .toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    .toSorted((a, b) => a.name.localeCompare(b.name));
 }
 
 /** Returns the name for an import of `./client` from `@aepkit/x`. */

@@ -6,7 +6,7 @@ import { specifier } from '../src/workspace.js';
 
 const lab = inject('lab');
 const packages = inject('packages');
-const first = new Map<string, Promise<Tried>>();
+const firstResults = new Map<string, Tried>();
 
 describe.each(NODES)('packages on Node $major', ({ major, path }) => {
   if (path === undefined) {
@@ -14,8 +14,7 @@ describe.each(NODES)('packages on Node $major', ({ major, path }) => {
     return;
   }
   it.each(packages)('$name works if it is installed alone', async (each) => {
-    const run = tryOn(path, lab, each);
-    const tried = await run;
+    const tried = await tryOn(lab, each, { node: path });
     expect(Object.keys(tried.entries)).toEqual(
       each.entries.map((entry) => specifier(each.name, entry)),
     );
@@ -23,9 +22,10 @@ describe.each(NODES)('packages on Node $major', ({ major, path }) => {
       expect(Object.keys(names).length).toBeGreaterThan(0);
     }
     if (tried.expected !== undefined) expect(tried.result).toEqual(tried.expected);
+
     // The result must be the same on each Node version.
-    const before = await (first.get(each.name) ?? run);
-    first.set(each.name, Promise.resolve(before));
+    const before = firstResults.get(each.name) ?? tried;
+    firstResults.set(each.name, before);
     expect(tried.entries).toEqual(before.entries);
     expect(tried.result).toEqual(before.result);
   });

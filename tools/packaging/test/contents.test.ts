@@ -8,10 +8,13 @@ import { publint } from 'publint';
 import semver from 'semver';
 import { describe, expect, inject, it } from 'vitest';
 
-import { readmeOf, tarballOf } from '../src/lab.js';
-import { installedBy, programsOf } from '../src/readme.js';
-import { dependenciesOf, filesOf, importsOf, installedFolder } from '../src/tarball.js';
-import { readManifest } from '../src/workspace.js';
+import { installedFolder, tarballPath } from '../src/lab-paths.js';
+import { findInstalledNames, findPrograms } from '../src/readme.js';
+import { listFiles, readInstalledTree } from '../src/tarball.js';
+import { readManifest, readReadme } from '../src/workspace.js';
+
+/** Matches the package names in calls of `require`, as esbuild writes them. */
+const REQUIRED_PACKAGES = /(?<=\brequire\(")(?:@[\w-]+\/)?[\w:-]+/g;
 
 const lab = inject('lab');
 
@@ -44,12 +47,12 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
   });
 
   it('tarball contains only code, declarations, sources and documentation', () => {
-    const files = filesOf(folder);
+    const files = listFiles(folder);
     expect(files).toContain('README.md');
     const foreign = files.filter(
       (path) =>
         !/^(dist|src|bin|docs|recordings|corpus)\//.test(path) &&
-        !['README.md', 'LICENSE', 'package.json'].includes(path),
+        !['README.md', 'CHANGELOG.md', 'LICENSE', 'package.json'].includes(path),
     );
     expect(foreign).toEqual([]);
     expect(
@@ -75,11 +78,7 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
   });
 
   it('tarball states exact versions, engines and licence, and has no install script', () => {
-    const {
-      dependencies,
-      devDependencies: _ours,
-      ...rest
-    } = manifest as typeof manifest & { scripts?: Record<string, string>; license?: string };
+    const { dependencies, devDependencies: _ours, ...rest } = manifest;
     for (const [name, range] of Object.entries(dependencies ?? {})) {
       expect(semver.validRange(range), `${name}: ${range}`).not.toBeNull();
     }
@@ -92,7 +91,7 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
       Object.keys(rest.scripts ?? {}).filter((name) => /^(pre|post)?(install|prepare)$/.test(name)),
     ).toEqual([]);
     // Read the package.json in the tarball, because an installer may change its copy.
-    const packed = execFileSync('tar', ['-xOzf', tarballOf(lab, each), 'package/package.json'], {
+    const packed = execFileSync('tar', ['-xOzf', tarballPath(lab, each), 'package/package.json'], {
       encoding: 'utf8',
     });
     expect(packed).not.toContain('"workspace:');
@@ -100,7 +99,7 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
 
   it('publint finds no problem in the tarball', async () => {
     const { messages } = await publint({
-      pack: { tarball: new Uint8Array(readFileSync(tarballOf(lab, each))).buffer },
+      pack: { tarball: new Uint8Array(readFileSync(tarballPath(lab, each))).buffer },
       strict: true,
     });
     expect(messages).toEqual([]);
@@ -108,7 +107,7 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
 
   it('every entry resolves to types and code in an ES module', async () => {
     const types = await checkPackage(
-      createPackageFromTarballData(new Uint8Array(readFileSync(tarballOf(lab, each)))),
+      createPackageFromTarballData(new Uint8Array(readFileSync(tarballPath(lab, each)))),
       { entrypoints: [...each.entries] },
     );
     if (types.types === false) expect.fail('the tarball has no types');
@@ -123,51 +122,34 @@ describe.each(inject('packages'))('$name as a tarball', (each) => {
     ).toEqual([]);
   });
 
-  it('package imports only declared dependencies', () => {
-    const declared = new Set([
-      each.name,
-      ...Object.keys({
-        ...manifest.dependencies,
-        ...manifest.optionalDependencies,
-        ...manifest.peerDependencies,
-      }),
-    ]);
-    const undeclared = [...importsOf(folder)].filter(
-      ([name]) => !declared.has(name) && !isBuiltin(name),
-    );
-    expect(undeclared).toEqual([]);
+  // knip checks the imports of the sources. A bundle also has those of other packages.
+  it('bundles require only declared dependencies', () => {
+    const declared = Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies });
+    const required = listFiles(folder)
+      .filter((path) => path.endsWith('.js'))
+      .flatMap((path) => readFileSync(join(folder, path), 'utf8').match(REQUIRED_PACKAGES) ?? []);
+    expect(required.filter((name) => !isBuiltin(name) && !declared.includes(name))).toEqual([]);
   });
 
-  it('package imports all its dependencies', () => {
-    const imported = importsOf(folder);
-    for (const path of filesOf(folder).filter((name) => name.startsWith('bin/'))) {
-      expect(readFileSync(join(folder, path), 'utf8').startsWith('#!/usr/bin/env node\n')).toBe(
-        true,
-      );
+  it('commands start with the line that finds Node', () => {
+    for (const path of Object.values(manifest.bin ?? {})) {
+      expect(readFileSync(join(folder, path), 'utf8')).toMatch(/^#!\/usr\/bin\/env node\n/);
     }
-    const peers = [...dependenciesOf(folder).values()]
-      .filter(({ manifest: { name } }) => imported.has(name))
-      .flatMap((dependency) => Object.keys(dependency.manifest.peerDependencies ?? {}));
-    expect(
-      Object.keys(manifest.dependencies ?? {}).filter(
-        (name) => !imported.has(name) && !peers.includes(name),
-      ),
-    ).toEqual([]);
   });
 
   it('dependencies do not need a newer Node than the package', () => {
     const ours = manifest.engines?.node ?? '*';
-    const newer = [...dependenciesOf(folder)]
-      .map(([key, { manifest: theirs }]): [string, string] => [key, theirs.engines?.node ?? '*'])
-      .filter(([, theirs]) => !semver.subset(ours, theirs, { loose: true }));
-    expect(newer).toEqual([]);
+    const newer = readInstalledTree(folder).filter(
+      ({ engines }) => !semver.subset(ours, engines?.node ?? '*', { loose: true }),
+    );
+    expect(newer.map(({ name }) => name)).toEqual([]);
   });
 
   it('README says how to install the package and starts with a program', () => {
-    const readme = readmeOf(each);
-    expect(installedBy(readme)).toContain(each.name);
+    const readme = readReadme(each);
+    expect(findInstalledNames(readme)).toContain(each.name);
     // A package without entries is a command, so its program is a shell script.
-    if (each.entries.length > 0) expect(programsOf(readme).length).toBeGreaterThan(0);
+    if (each.entries.length > 0) expect(findPrograms(readme).length).toBeGreaterThan(0);
     else expect(readme).toContain('```sh');
   });
 });

@@ -3,9 +3,11 @@ import { join } from 'node:path';
 
 import { expect, inject, it } from 'vitest';
 
-import { command, insist } from '../src/command.js';
-import { tarballOf } from '../src/lab.js';
+import { command } from '../src/command.js';
+import { tarballPath } from '../src/lab-paths.js';
 import { specifier } from '../src/workspace.js';
+
+const NETWORK_CODES = /ETIMEDOUT|ECONNRESET|ECONNREFUSED|EAI_AGAIN|ERR_SOCKET_TIMEOUT/;
 
 const lab = inject('lab');
 
@@ -17,7 +19,7 @@ it(
     const folder = join(lab, 'npm');
     mkdirSync(folder);
     const tarballs = Object.fromEntries(
-      packages.map((each) => [each.name, `file:${tarballOf(lab, each)}`]),
+      packages.map((each) => [each.name, `file:${tarballPath(lab, each)}`]),
     );
     writeFileSync(
       join(folder, 'package.json'),
@@ -29,6 +31,7 @@ it(
         overrides: tarballs,
       }),
     );
+
     const home = mkdtempSync(join(lab, 'home-'));
     // Use the registry, certificates and proxy of the machine, but no settings of the user. Pass
     // the machine's settings file explicitly: npm searches for it next to its Node, which is a
@@ -53,33 +56,29 @@ it(
       '--fetch-retries=5',
       '--update-notifier=false',
     ];
-    try {
-      await insist(
-        'npm',
-        ['install', ...flags],
-        { cwd: folder, env, timeoutMs: 90_000, shell: process.platform === 'win32' },
-        1,
-      );
-    } catch (error) {
-      // An unavailable registry is not an error of the packages. Every other npm error is.
-      if (
-        /ended with a signal|ETIMEDOUT|ECONNRESET|ECONNREFUSED|EAI_AGAIN|ERR_SOCKET_TIMEOUT/.test(
-          String(error),
-        )
-      ) {
-        skip('the npm registry did not answer in time');
-      }
-      throw error;
+
+    const shell = process.platform === 'win32';
+    const install = await command('npm', ['install', ...flags], {
+      cwd: folder,
+      env,
+      timeoutMs: 90_000,
+      shell,
+    });
+    // An unavailable registry is not an error of the packages. Every other npm error is.
+    if (install.code === null || NETWORK_CODES.test(install.stderr)) {
+      skip('the npm registry did not answer in time');
     }
+    expect(install.code, install.stderr).toBe(0);
 
     const entries = packages.flatMap((each) =>
       each.entries.map((entry) => specifier(each.name, entry)),
     );
-    const program = `${entries.map((name, index) => `import * as entry${index} from '${name}';`).join('\n')}
-console.log([${entries.map((_, index) => `entry${index}`).join(', ')}].filter((entry) => Object.keys(entry).length > 0).length);`;
+    const program = `for (const name of ${JSON.stringify(entries)}) {
+      if (Object.keys(await import(name)).length > 0) console.log(name);
+    }`;
     writeFileSync(join(folder, 'load.js'), program);
     const { stdout, stderr } = await command(process.execPath, ['load.js'], { cwd: folder, env });
     expect(stderr).toBe('');
-    expect(stdout.trim()).toBe(String(entries.length));
+    expect(stdout.trim().split('\n')).toEqual(entries);
   },
 );

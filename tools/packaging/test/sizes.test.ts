@@ -5,13 +5,13 @@ import { gzipSync } from 'node:zlib';
 import { expect, inject, it } from 'vitest';
 
 import { bundleForBrowser } from '../src/bundle.js';
-import { projectFolder } from '../src/lab.js';
+import { projectFolder } from '../src/lab-paths.js';
 import { ROOT, specifier } from '../src/workspace.js';
 
 // Budgets in KB with gzip. They catch accidents, such as a library that an import pulls in. If code
 // grows for a good reason, raise its number.
 const FILES = [
-  { name: 'the hook bundle', path: 'apps/cli/dist/run-hook.js', budget: 100 },
+  { name: 'the hook bundle', path: 'packages/hook-client/dist/run-hook.js', budget: 100 },
   {
     name: 'the first view of the page',
     path: 'apps/console/dist/page/assets/main.mjs',

@@ -1,0 +1,94 @@
+import { once } from 'node:events';
+import { accessSync, constants } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { delimiter, join } from 'node:path';
+
+import { type Browser, chromium } from 'playwright-core';
+
+const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
+const MAC_APPS = [
+  '/Applications/Chromium.app/Contents/MacOS/Chromium',
+  '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
+];
+
+const FLAGS = [
+  '--disable-gpu',
+  // The pop-ups of the address bar cost a second for each window. This list replaces that of
+  // Playwright, which needs `PaintHolding` off.
+  '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,PaintHolding,MediaRouter',
+  '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
+  '--no-proxy-server',
+];
+
+function isExecutable(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function findChromium(): string | undefined {
+  const { AEPKIT_CHROMIUM = '', PATH = '' } = process.env;
+  if (AEPKIT_CHROMIUM !== '') return [AEPKIT_CHROMIUM].find(isExecutable);
+
+  const inPath = PATH.split(delimiter).flatMap((folder) => NAMES.map((name) => join(folder, name)));
+  return [...inPath, ...MAC_APPS].find(isExecutable);
+}
+
+const NO_CHROMIUM = 'no Chromium found. Install one, or set AEPKIT_CHROMIUM';
+const executablePath = findChromium();
+
+/** Whether this machine has a browser. Use it as `describe.skipIf(!hasChromium)`. */
+export const hasChromium: boolean = executablePath !== undefined;
+
+if (!hasChromium) console.warn(`skipping what needs a browser: ${NO_CHROMIUM}`);
+
+/** Starts a headless browser that reaches only this machine. */
+export async function launchBrowser(flags: readonly string[] = []): Promise<Browser> {
+  if (executablePath === undefined) throw new Error(NO_CHROMIUM);
+  return chromium.launch({ executablePath, args: [...FLAGS, ...flags] });
+}
+
+/** An empty page on loopback. `await using` closes it. */
+export interface BlankPage extends AsyncDisposable {
+  readonly origin: string;
+  /**
+   * Runs a module in the page, and returns the result of its `main(context)`. Rejects for an
+   * uncaught error in the page, too.
+   */
+  run(code: string, context: object): Promise<unknown>;
+}
+
+/** Opens an empty page, for tests of code that must work in browsers. */
+export async function openBlankPage(browser: Browser): Promise<BlankPage> {
+  // Chromium does not let a page from `page.route` reach loopback, so a real server sends it.
+  const server = createServer((_, response) => {
+    response.writeHead(200, { 'content-type': 'text/html', connection: 'close' }).end();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+
+  const page = await browser.newPage();
+  try {
+    await page.goto(origin);
+  } finally {
+    server.close();
+  }
+
+  return {
+    origin,
+    run(code, context) {
+      const uncaught = new Promise<never>((_, reject) => page.once('pageerror', reject));
+      const result = page.evaluate(`(async () => {
+        const file = new Blob([${JSON.stringify(code)}], { type: 'text/javascript' });
+        const { main } = await import(URL.createObjectURL(file));
+        return main(${JSON.stringify(context)});
+      })()`);
+      return Promise.race([result, uncaught]);
+    },
+    [Symbol.asyncDispose]: () => page.close(),
+  };
+}
