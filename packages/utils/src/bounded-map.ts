@@ -1,5 +1,5 @@
 /** Options of {@link BoundedMap}. */
-export interface BoundedMapOptions<V> {
+interface BoundedMapOptions<V> {
   /** Maximum sum of the sizes given to `set`. Default: no limit. */
   readonly maxSize?: number;
   /** Called with each value that the map drops to make room. */
@@ -105,7 +105,8 @@ export class BoundedMap<V> {
 
   clear(): void {
     this.#entries.clear();
-    this.#oldest = this.#newest = undefined;
+    this.#oldest = undefined;
+    this.#newest = undefined;
     this.#totalSize = 0;
   }
 
@@ -127,13 +128,9 @@ export class BoundedMap<V> {
     if (size > maxSize || entries > this.#maxEntries) return false;
     while (this.#entries.size + entries > this.#maxEntries || this.#totalSize + size > maxSize) {
       const oldest = this.#oldest;
-      // If `entries` is 0, `set` has just replaced the value of the newest entry. That entry must
-      // stay.
-      if (
-        oldest === undefined ||
-        (entries === 0 && oldest === this.#newest) ||
-        canEvict?.(oldest.value) === false
-      ) {
+      // If `entries` is 0, `set` has just replaced the value of the newest entry, which must stay.
+      const isJustSet = entries === 0 && oldest === this.#newest;
+      if (oldest === undefined || isJustSet || canEvict?.(oldest.value) === false) {
         return false;
       }
       this.delete(oldest.key);

@@ -3,7 +3,7 @@ export class CodedError<Code extends string> extends Error {
   readonly code: Code;
 
   constructor(code: Code, message: string, options?: ErrorOptions) {
-    // `{ cause: undefined }` would create a member that shows up in logs.
+    // `{ cause: undefined }` would create a property that shows up in logs.
     super(message, options?.cause === undefined ? undefined : options);
     this.code = code;
   }

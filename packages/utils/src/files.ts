@@ -12,6 +12,8 @@ import {
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 
+import { CodedError } from './errors.js';
+
 /** Returns the code of a system error, such as `ENOENT`. */
 export function errorCode(error: unknown): string | undefined {
   return error instanceof Error && 'code' in error && typeof error.code === 'string'
@@ -54,7 +56,7 @@ function isFolder(path: string): boolean {
 }
 
 /** Options of {@link replaceFile}. */
-export interface ReplaceFileOptions {
+interface ReplaceFileOptions {
   /** Permissions of the new file. Default 0o600: only its owner can read it. */
   readonly mode?: number;
   /** Waits until the content is on the disk, so that it survives a power cut. Default false. */
@@ -108,25 +110,31 @@ export function isPrivate({ mode, uid }: Pick<Stats, 'mode' | 'uid'>): boolean {
 }
 
 /**
- * Reads a file with secrets. Rejects if another user owns it or can read it, if it is too large, or
- * if it is not a file. Also rejects with the errors of the file system.
+ * Reads a file with secrets. Rejects with the errors of the file system, or with a
+ * {@link CodedError}: `not-a-file`, `wrong-owner`, `not-private` or `too-large`.
  */
-// eslint-disable-next-line @typescript-eslint/require-await -- to start the threads for asynchronous reading would cost each hook command 4 ms
+// eslint-disable-next-line @typescript-eslint/require-await -- see the first comment below
 export async function readPrivateFile(path: string, maxBytes = 1_048_576): Promise<string> {
+  // It reads synchronously, because starting the thread pool would cost each hook command 4 ms.
   // Without `O_NONBLOCK`, opening a pipe would wait for its other end. On Windows that flag is
   // undefined, which counts as 0.
   const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
     const stats = fstatSync(file);
-    if (!stats.isFile()) throw new Error(`${path} is not a file`);
+    if (!stats.isFile()) throw new CodedError('not-a-file', `${path} is not a file`);
     // With the fixed mode 0o600, `isPrivate` checks only the owner.
     if (!isPrivate({ mode: 0o600, uid: stats.uid })) {
-      throw new Error(
+      throw new CodedError(
+        'wrong-owner',
         `${path} belongs to another user. Run as that user, or use a file of your own`,
       );
     }
-    if (!isPrivate(stats)) throw new Error(`other users can read ${path}. Run: chmod 600 ${path}`);
-    if (stats.size > maxBytes) throw new Error(`${path} is larger than ${String(maxBytes)} bytes`);
+    if (!isPrivate(stats)) {
+      throw new CodedError('not-private', `other users can read ${path}. Run: chmod 600 ${path}`);
+    }
+    if (stats.size > maxBytes) {
+      throw new CodedError('too-large', `${path} is larger than ${String(maxBytes)} bytes`);
+    }
     return readFileSync(file, 'utf8');
   } finally {
     closeSync(file);

@@ -15,7 +15,7 @@ export interface RejectedRequest<Code extends string = string> {
 }
 
 /**
- * Thrown to answer a request with an error response. The client sees the message, and the code as
+ * Thrown to reject a request with an error response. The client sees the message, and the code as
  * the member `error`.
  */
 export class RouteError<Code extends string = string> extends CodedError<Code> {
@@ -70,7 +70,8 @@ export function queryParameters<Name extends string>(
   code: string,
 ): ReadonlyMap<Name, string> {
   const values = new Map<Name, string>();
-  for (const pair of /\?([^#]*)/.exec(url)?.[1]?.split('&') ?? []) {
+  const query = /\?([^#]*)/.exec(url)?.[1];
+  for (const pair of query?.split('&') ?? []) {
     const [given = '', ...valueParts] = pair.split('=');
     const decoded = decode(given);
     const name = names.find((each) => each === decoded);

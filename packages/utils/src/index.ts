@@ -1,40 +1,35 @@
-export {
-  after,
-  backgroundTimers,
-  coalesced,
-  delay,
-  Fifo,
-  MAX_TIMER_MS,
-  serial,
-  systemTimers,
-  type Timers,
-  Wakeup,
-  withDeadline,
-  within,
-} from './async.js';
-export { BoundedMap, type BoundedMapOptions } from './bounded-map.js';
+export { BoundedMap } from './bounded-map.js';
 export { CodedError, isStatusError } from './errors.js';
+export { Fifo } from './fifo.js';
 export {
   elementsOf,
-  endOfString,
   type ExactJsonObject,
   type ExactJsonValue,
-  formatPath,
   isCount,
-  isEscaped,
   isNonEmptyString,
   isObject,
   isPlainObject,
   type JsonObject,
   type JsonValue,
-  memberPath,
   own,
   ownString,
-  type PathSegment,
 } from './json.js';
 export { JsonEditor } from './json-editor.js';
+export { formatPath, memberPath, type PathSegment } from './json-path.js';
+export { endOfString, isEscaped } from './json-text.js';
 export { type BufferedLine, LineBuffer } from './line-buffer.js';
 export { checkDuration, checkInteger, checkLimit, resolveLimits } from './options.js';
+export { coalesced, serial, Wakeup } from './tasks.js';
+export {
+  after,
+  backgroundTimers,
+  delay,
+  MAX_TIMER_MS,
+  systemTimers,
+  type Timers,
+  withDeadline,
+  within,
+} from './timers.js';
 export {
   addListener,
   deepFreeze,

@@ -1,4 +1,4 @@
-import { endOfString } from './json.js';
+import { endOfString } from './json-text.js';
 
 const SPACE = 0x20;
 const QUOTE = 0x22;
@@ -51,11 +51,9 @@ export class JsonEditor {
       // Remove the comma before the value, too. If no earlier value was kept, remove the comma
       // after it instead.
       if (!isKept) {
-        this.#splice(
-          hasKept ? start - 1 : start,
-          !hasKept && hasMore ? this.#at + 1 : this.#at,
-          '',
-        );
+        const from = hasKept ? start - 1 : start;
+        const to = !hasKept && hasMore ? this.#at + 1 : this.#at;
+        this.#splice(from, to, '');
       }
       hasKept ||= isKept;
       if (hasMore) this.#at += 1;
@@ -66,12 +64,16 @@ export class JsonEditor {
 
   /** Returns the next value as it is written. */
   read(): string {
-    return this.#text.slice(this.#at, this.#skip());
+    const start = this.#at;
+    this.#skip();
+    return this.#text.slice(start, this.#at);
   }
 
   /** Replaces the next value by a JSON text. */
   replace(json: string): void {
-    this.#splice(this.#at, this.#skip(), json);
+    const start = this.#at;
+    this.#skip();
+    this.#splice(start, this.#at, json);
   }
 
   /** Adds a member to the object that `filter` has just read. The object must not be empty. */
@@ -121,24 +123,30 @@ export class JsonEditor {
     return this.#hasEscapes && name.includes('\\') ? (JSON.parse(`"${name}"`) as string) : name;
   }
 
-  /**
-   * Skips a value and returns its end. Works without recursion, because the sender chooses the
-   * depth.
-   */
-  #skip(): number {
-    const text = this.#text;
-    if (text.charCodeAt(this.#at) === QUOTE) return (this.#at = endOfString(text, this.#at) + 1);
-    for (let at = this.#at, depth = 0; at < text.length; at += 1) {
-      const char = text[at];
-      if (char === '"') at = endOfString(text, at);
-      else if (char === '{' || char === '[') depth += 1;
-      // Not an object or array, so `SCALAR` reads it below.
-      else if (depth === 0) break;
-      else if (char === '}' || char === ']') depth -= 1;
-      if (depth === 0) return (this.#at = at + 1);
-    }
-    SCALAR.lastIndex = this.#at;
-    if (!SCALAR.test(text)) throw new SyntaxError('expected a value in the JSON text');
-    return (this.#at = SCALAR.lastIndex);
+  /** Moves past the next value. */
+  #skip(): void {
+    this.#at = endOfValue(this.#text, this.#at);
   }
+}
+
+/**
+ * Returns the index after the value at `start`. Works without recursion, because the sender chooses
+ * the depth.
+ */
+function endOfValue(text: string, start: number): number {
+  if (text.charCodeAt(start) === QUOTE) return endOfString(text, start) + 1;
+
+  for (let at = start, depth = 0; at < text.length; at += 1) {
+    const char = text[at];
+    if (char === '"') at = endOfString(text, at);
+    else if (char === '{' || char === '[') depth += 1;
+    // Not an object or array, so `SCALAR` reads it below.
+    else if (depth === 0) break;
+    else if (char === '}' || char === ']') depth -= 1;
+    if (depth === 0) return at + 1;
+  }
+
+  SCALAR.lastIndex = start;
+  if (!SCALAR.test(text)) throw new SyntaxError('expected a value in the JSON text');
+  return SCALAR.lastIndex;
 }

@@ -1,16 +1,16 @@
-import { MAX_TIMER_MS } from './async.js';
+import { MAX_TIMER_MS } from './timers.js';
 
 /**
- * Returns a limit. Throws RangeError unless it is a whole number of at least `least`, or `Infinity`
+ * Returns a limit. Throws RangeError unless it is an integer of at least `least`, or `Infinity`
  * for "no limit".
  */
 export function checkLimit(name: string, value: number, least = 1): number {
   if (value === Infinity || (Number.isSafeInteger(value) && value >= least)) return value;
-  throw new RangeError(`${name} must be a whole number of at least ${String(least)}, or Infinity`);
+  throw new RangeError(`${name} must be an integer of at least ${String(least)}, or Infinity`);
 }
 
 /**
- * Returns the value. Throws RangeError unless it is a whole number in the range. Unlike
+ * Returns the value. Throws RangeError unless it is an integer in the range. Unlike
  * `checkLimit`, it rejects `Infinity`.
  */
 export function checkInteger(
@@ -20,11 +20,11 @@ export function checkInteger(
   most: number = Number.MAX_SAFE_INTEGER,
 ): number {
   if (Number.isSafeInteger(value) && value >= least && value <= most) return value;
-  throw new RangeError(`${name} must be a whole number from ${String(least)} to ${String(most)}`);
+  throw new RangeError(`${name} must be an integer from ${String(least)} to ${String(most)}`);
 }
 
 /**
- * Returns a time in milliseconds. Throws RangeError unless it is a whole number from `least` to
+ * Returns a time in milliseconds. Throws RangeError unless it is an integer from `least` to
  * {@link MAX_TIMER_MS}, or `Infinity` for "never".
  */
 export function checkDuration(name: string, value: number, least = 1): number {
@@ -32,8 +32,8 @@ export function checkDuration(name: string, value: number, least = 1): number {
 }
 
 /**
- * Returns the numeric options of a component with their defaults filled in. Each takes a whole
- * number above 0 or `Infinity`. Names that end in `Ms` are durations. Throws RangeError.
+ * Returns the numeric options of a component with their defaults filled in. Each takes an integer
+ * above 0 or `Infinity`. Names that end in `Ms` are durations. Throws RangeError.
  */
 export function resolveLimits<Name extends string>(
   options: Readonly<Partial<Record<NoInfer<Name>, number | undefined>>>,

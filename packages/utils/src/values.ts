@@ -1,13 +1,12 @@
-/** An object type without `undefined` values: members that could be `undefined` are optional. */
+/** An object type without `undefined` values: properties that could be `undefined` are optional. */
 type Defined<T> = { [K in keyof T as undefined extends T[K] ? never : K]: T[K] } & {
   [K in keyof T as undefined extends T[K] ? K : never]?: Exclude<T[K], undefined>;
 };
 
-/** Returns a copy of an object literal without the members that are `undefined`. */
-export function defined<const T extends object>(members: T): Defined<T> {
-  return Object.fromEntries(
-    Object.entries(members).filter(([, value]) => value !== undefined),
-  ) as Defined<T>;
+/** Returns a copy of an object literal without the properties that are `undefined`. */
+export function defined<const T extends object>(properties: T): Defined<T> {
+  const entries = Object.entries(properties).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(entries) as Defined<T>;
 }
 
 /**
@@ -61,5 +60,7 @@ export function groupAdjacent<T>(
 /** Adds a listener to a set. Returns the function that removes it. */
 export function addListener<T>(listeners: Set<T>, listener: T): () => void {
   listeners.add(listener);
-  return () => void listeners.delete(listener);
+  return () => {
+    listeners.delete(listener);
+  };
 }

@@ -1,6 +1,13 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
-import { bearer, endpointUrl } from '../src/http.js';
+import {
+  backoffMs,
+  bearer,
+  endpointUrl,
+  parseRetryAfter,
+  responseObject,
+  responseText,
+} from '../src/http.js';
 
 describe('endpointUrl', () => {
   it.each([
@@ -38,4 +45,89 @@ describe('bearer', () => {
       expect(() => bearer(token)).not.toThrow(/SECRET/);
     },
   );
+});
+
+describe('responses', () => {
+  /** A response that arrives byte by byte. */
+  function slowly(text: string): Response {
+    const bytes = new TextEncoder().encode(text);
+    let at = 0;
+    return new Response(
+      new ReadableStream({
+        pull(controller) {
+          if (at === bytes.length) controller.close();
+          else controller.enqueue(bytes.subarray(at, ++at));
+        },
+      }),
+    );
+  }
+
+  it('responseText joins characters that were split', async () => {
+    expect(await responseText(slowly('zwölf 漢 👍'), 100)).toBe('zwölf 漢 👍');
+    expect(await responseText(new Response(null), 0)).toBe('');
+  });
+
+  it('responseText returns nothing for a body above the limit', async () => {
+    expect(await responseText(slowly('12345'), 5)).toBe('12345');
+    expect(await responseText(slowly('12345'), 4)).toBeUndefined();
+  });
+
+  it('responseObject reads a JSON object, and returns an empty one for anything else', async () => {
+    expect(await responseObject(slowly('{"error":"x"}'))).toEqual({ error: 'x' });
+    for (const text of ['', 'hello', 'null', '"x"', `{"a":"${'x'.repeat(70_000)}"}`]) {
+      expect(await responseObject(new Response(text))).toEqual({});
+    }
+    expect(
+      await responseObject(
+        new Response(
+          new ReadableStream({ start: (controller) => controller.error(new Error('cut')) }),
+        ),
+      ),
+    ).toEqual({});
+  });
+});
+
+describe('retries', () => {
+  it('backoffMs doubles the delay up to the maximum, and randomises its upper half', () => {
+    const range = (failures: number): number[] =>
+      [0, 1].map((random) => {
+        using _random = vi.spyOn(Math, 'random').mockReturnValue(random);
+        return backoffMs(failures, { minMs: 500, maxMs: 30_000 });
+      });
+    expect([0, 1, 2, 5, 6, 7, 5_000].map(range)).toEqual([
+      [250, 500],
+      [500, 1_000],
+      [1_000, 2_000],
+      [8_000, 16_000],
+      [15_000, 30_000],
+      [15_000, 30_000],
+      [15_000, 30_000],
+    ]);
+  });
+
+  const NOW = Date.parse('2026-01-01T00:00:00Z');
+  it.each([
+    ['0', 0],
+    ['7', 7_000],
+    [' 120 ', 120_000],
+    ['Thu, 01 Jan 2026 00:00:30 GMT', 30_000],
+    ['Thu, 01 Jan 2025 00:00:00 GMT', 0],
+  ])('parseRetryAfter reads %s as %i ms', (header, ms) => {
+    using _now = vi.spyOn(Date, 'now').mockReturnValue(NOW);
+    expect(parseRetryAfter(header)).toBe(ms);
+  });
+
+  it.each([
+    [null],
+    [''],
+    ['-1'],
+    ['1.5'],
+    ['1e3'],
+    ['soon'],
+    ['Soon, 99'],
+    ['2026-01-01'],
+    ['9'.repeat(13)],
+  ])('parseRetryAfter ignores %s', (header) => {
+    expect(parseRetryAfter(header)).toBeUndefined();
+  });
 });

@@ -1,0 +1,32 @@
+/**
+ * A first-in, first-out queue. Its `shift` takes constant time on average. `shift` of a long array
+ * does not.
+ */
+export class Fifo<T> {
+  #newer: T[] = [];
+  /** The oldest items, in reverse order. */
+  #older: T[] = [];
+
+  get length(): number {
+    return this.#newer.length + this.#older.length;
+  }
+
+  /** The oldest item. */
+  get first(): T | undefined {
+    return this.#older.at(-1) ?? this.#newer[0];
+  }
+
+  push(item: T): void {
+    this.#newer.push(item);
+  }
+
+  /** Removes and returns the oldest item. */
+  shift(): T | undefined {
+    if (this.#older.length === 0) {
+      const empty = this.#older;
+      this.#older = this.#newer.reverse();
+      this.#newer = empty;
+    }
+    return this.#older.pop();
+  }
+}

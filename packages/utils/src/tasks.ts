@@ -1,0 +1,53 @@
+/** Lets tasks wait until another task wakes them. */
+export class Wakeup {
+  #next: PromiseWithResolvers<void> | undefined;
+
+  /** Resolves at the next call of `wake`. */
+  wait(): Promise<void> {
+    this.#next ??= Promise.withResolvers();
+    return this.#next.promise;
+  }
+
+  wake(): void {
+    this.#next?.resolve();
+    this.#next = undefined;
+  }
+}
+
+/**
+ * Returns a function that runs tasks one after the other. A task that fails does not stop later
+ * ones.
+ */
+export function serial(): <T>(task: () => T | Promise<T>) => Promise<T> {
+  let last: Promise<unknown> = Promise.resolve();
+  return (task) => {
+    const result = last.then(task);
+    // Do not keep the result, which may be large.
+    last = result.then(
+      () => undefined,
+      () => undefined,
+    );
+    return result;
+  };
+}
+
+/**
+ * Returns a function that runs `task`. If `task` is running, the next run waits for its end.
+ * Callers share a run that has not started yet.
+ *
+ * @param inOrder result of {@link serial}, if other tasks must not run at the same time either
+ */
+export function coalesced<T>(
+  task: () => Promise<T>,
+  inOrder: ReturnType<typeof serial> = serial(),
+): () => Promise<T> {
+  let next: Promise<T> | undefined;
+  const start = (): Promise<T> => {
+    next = undefined;
+    return task();
+  };
+  return () => {
+    next ??= inOrder(start);
+    return next;
+  };
+}

@@ -1,0 +1,88 @@
+/**
+ * Longest delay of a timer, in milliseconds: 24.8 days. A timer with a longer delay fires
+ * immediately.
+ */
+export const MAX_TIMER_MS = 2_147_483_647;
+
+/** A kind of timers: {@link systemTimers} or {@link backgroundTimers}. */
+export interface Timers {
+  setTimeout(callback: () => void, ms: number): unknown;
+}
+
+/** The timers of the platform. */
+export const systemTimers: Timers = {
+  setTimeout: (callback, ms) => setTimeout(callback, ms),
+};
+
+/** The timers of the platform, without keeping a Node process alive. */
+export const backgroundTimers: Timers = {
+  setTimeout(callback, ms) {
+    const timer = setTimeout(callback, ms) as number | { readonly unref?: () => void };
+    // Browsers return a number.
+    if (typeof timer === 'object') timer.unref?.();
+    return timer;
+  },
+};
+
+/**
+ * Calls back after a delay, or never if it exceeds {@link MAX_TIMER_MS}. Returns a function that
+ * cancels.
+ */
+export function after(timers: Timers, ms: number, callback: () => void): () => void {
+  if (ms > MAX_TIMER_MS) return () => undefined;
+  const timer = timers.setTimeout(callback, ms);
+  return () => clearTimeout(timer as number);
+}
+
+/** Waits for `ms` milliseconds. Returns false if the signal was aborted first. */
+export async function delay(timers: Timers, ms: number, signal?: AbortSignal): Promise<boolean> {
+  const never = new Promise<never>(() => undefined);
+  await within(timers, ms, never, signal);
+  return signal?.aborted !== true;
+}
+
+/**
+ * Waits for a promise. Resolves to `undefined` instead after `ms` milliseconds, or if the signal
+ * aborts. The work of the promise continues then.
+ */
+export function within<T>(
+  timers: Timers,
+  ms: number,
+  promise: Promise<T>,
+  signal?: AbortSignal,
+): Promise<T | undefined> {
+  return withDeadline(
+    timers,
+    ms,
+    signal,
+    (deadline) =>
+      new Promise((resolve, reject) => {
+        if (deadline.aborted) resolve(undefined);
+        deadline.addEventListener('abort', () => resolve(undefined));
+        promise.then(resolve, reject);
+      }),
+  );
+}
+
+/**
+ * Runs a task with a signal that aborts after `ms` milliseconds, or when the caller's signal
+ * aborts. The task itself must stop then.
+ */
+export async function withDeadline<T>(
+  timers: Timers,
+  ms: number,
+  signal: AbortSignal | undefined,
+  task: (deadline: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const controller = new AbortController();
+  const abort = (): void => controller.abort();
+  if (signal?.aborted === true) abort();
+  signal?.addEventListener('abort', abort);
+  const cancel = after(timers, ms, abort);
+  try {
+    return await task(controller.signal);
+  } finally {
+    cancel();
+    signal?.removeEventListener('abort', abort);
+  }
+}

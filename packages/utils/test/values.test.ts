@@ -1,0 +1,22 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+
+import { defined, groupAdjacent, utf8Length } from '../src/index.js';
+
+it('defined removes only properties that are undefined', () => {
+  expect(defined({ a: undefined, b: null, c: 0 })).toStrictEqual({ b: null, c: 0 });
+});
+
+it('utf8Length counts the bytes that TextEncoder writes', () => {
+  fc.assert(
+    fc.property(
+      fc.string({ unit: 'binary' }),
+      (text) => utf8Length(text) === new TextEncoder().encode(text).length,
+    ),
+  );
+});
+
+it('groupAdjacent starts a new group whenever an item does not belong to the current one', () => {
+  const groups = groupAdjacent([1, 3, 2, 5], (first, item) => first % 2 === item % 2);
+  expect(groups).toEqual([[1, 3], [2], [5]]);
+});
