@@ -45,6 +45,7 @@ const REQUIRED = BIT.aep | BIT.id | BIT.type | BIT.time | BIT.source | BIT.agent
  * `maxDepth` only limits the measuring: a deeper Event has the length NaN, and is not an issue
  * here.
  */
+// eslint-disable-next-line complexity -- a hot loop: see the comment at its switch
 export function checkEnvelope(event: unknown, maxDepth: number): EnvelopeIssue | number {
   if (!isObject(event)) {
     return issueAt('not-an-object', '$', 'AEP-0001 §5', 'an Event is a JSON object');
@@ -132,10 +133,9 @@ export function checkEnvelope(event: unknown, maxDepth: number): EnvelopeIssue |
       }
     }
     // Each member adds two quotes, a colon, and a comma or the closing brace.
-    length +=
-      name.length +
-      4 +
-      (typeof value === 'string' ? value.length + 2 : compactLength(value, maxDepth - 1));
+    const valueLength =
+      typeof value === 'string' ? value.length + 2 : compactLength(value, maxDepth - 1);
+    length += name.length + 4 + valueLength;
   }
   if ((present & REQUIRED) !== REQUIRED) return missing(REQUIRED & ~present, SECTION);
   return scopeIssue(event.type as string, present) ?? length;
@@ -176,7 +176,8 @@ function forbidden(bits: number, detail: string): EnvelopeIssue {
 }
 
 function firstAttribute(bits: number): string {
-  return Object.entries(BIT).find(([, bit]) => (bits & bit) !== 0)?.[0] ?? '';
+  const names = Object.keys(BIT) as (keyof typeof BIT)[];
+  return names.find((name) => (bits & BIT[name]) !== 0) ?? '';
 }
 
 function versionIssue(value: unknown): EnvelopeIssue {

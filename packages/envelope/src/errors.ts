@@ -73,7 +73,7 @@ export interface EnvelopeIssue {
  */
 export class EnvelopeError extends CodedError<EnvelopeErrorCode> {
   override readonly name = 'EnvelopeError';
-  /** HTTP status that answers a request with this Event (AEP-0003 §3.2). */
+  /** HTTP status of the response to a request with this Event (AEP-0003 §3.2). */
   readonly status: 400 | 413;
   /** See {@link EnvelopeIssue}. */
   readonly path: string;

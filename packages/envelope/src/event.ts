@@ -197,7 +197,10 @@ export function isCommand(type: string): boolean {
   );
 }
 
-/** Returns whether Events of this type answer a command (AEP-0004). */
+/**
+ * Whether a type is an ack: `control.accepted` or `control.rejected`. The agent that receives a
+ * command sends one, with the id of the command as its `cause` (AEP-0004 §3).
+ */
 export function isAck(type: string): boolean {
   return type === 'control.accepted' || type === 'control.rejected';
 }

@@ -16,6 +16,7 @@ const NUMBER_TOKEN = /[-+.\deE]+/y;
  * `JSON.parse` must accept the text. Takes linear time and needs no recursion. To find problems,
  * try the faster checks in `proof.ts` first.
  */
+// eslint-disable-next-line complexity -- the state machine of a parser, with one branch per token
 export function inspectText(
   text: string,
   maxDepth: number,
@@ -77,14 +78,16 @@ export function opensDeeperThan(text: string, maxDepth: number): boolean {
   return depth > maxDepth;
 }
 
-/**
- * Returns all numbers beyond ±(2^53−1) with their exact values. `integer` is `undefined` for a
- * fraction, which `JSON.parse` would round to an integer.
- */
-export function unsafeIntegers(
-  text: string,
-): { readonly path: readonly PathSegment[]; readonly integer: bigint | undefined }[] {
-  const found: { path: readonly PathSegment[]; integer: bigint | undefined }[] = [];
+/** A number that `JSON.parse` rounds to an integer. */
+interface UnsafeInteger {
+  readonly path: readonly PathSegment[];
+  /** The exact value, or `undefined` if the number has a fraction. */
+  readonly integer: bigint | undefined;
+}
+
+/** Returns all numbers of a JSON text that are beyond ±(2^53−1), with their exact values. */
+export function unsafeIntegers(text: string): UnsafeInteger[] {
+  const found: UnsafeInteger[] = [];
   inspectText(text, Infinity, (path, token) => {
     const double = Number(token);
     if (!Number.isFinite(double) || Math.abs(double) <= Number.MAX_SAFE_INTEGER) return;
@@ -93,17 +96,18 @@ export function unsafeIntegers(
   return found;
 }
 
-/** A JSON number: sign, whole part, fraction and exponent. */
-const NUMBER = /^(-?)([0-9]+)(?:\.([0-9]+))?(?:[eE]([+-]?[0-9]+))?$/;
+const NUMBER =
+  /^(?<sign>-?)(?<integer>[0-9]+)(?:\.(?<fraction>[0-9]+))?(?:[eE](?<exponent>[+-]?[0-9]+))?$/;
 
 /**
  * Returns the exact value of a JSON number if it is an integer, or `undefined` for a fraction. The
  * number must be finite as a double, and at least 1 in size. So the result has at most 309 digits.
  */
 function exactInteger(token: string): bigint | undefined {
-  const [, sign = '', whole = '', fraction = '', exponent = '0'] = NUMBER.exec(token) ?? [];
-  const digits = whole + fraction;
-  const decimalPoint = whole.length + Number(exponent);
+  const parts = NUMBER.exec(token)?.groups ?? {};
+  const { sign = '', integer = '', fraction = '', exponent = '0' } = parts;
+  const digits = integer + fraction;
+  const decimalPoint = integer.length + Number(exponent);
   if (/[1-9]/.test(digits.slice(decimalPoint))) return undefined;
   const firstNonZero = digits.search(/[1-9]/);
   return BigInt(sign + digits.padEnd(decimalPoint, '0').slice(firstNonZero, decimalPoint));

@@ -17,96 +17,121 @@ export function jsonIssue(
   at: readonly PathSegment[] = [],
 ): EnvelopeIssue | undefined {
   const isBuilt = origin === 'built';
-  return isValidJson(value, walkDepth(maxDepth), isBuilt)
-    ? undefined
-    : findIssue(value, maxDepth, isBuilt, at);
+  if (isValidJson(value, walkDepth(maxDepth), isBuilt)) return undefined;
+  return new IssueFinder(maxDepth, isBuilt, at).find(value);
 }
 
-/** The fast check, which builds no path. If it fails, `findIssue` decides. */
+/** The fast check, which builds no path. If it fails, `IssueFinder` decides. */
 function isValidJson(value: unknown, levelsLeft: number, isBuilt: boolean): boolean {
   if (typeof value === 'string') return value.isWellFormed();
   if (typeof value !== 'object' || value === null) return !isBuilt || isJsonScalar(value);
   if (levelsLeft <= 0 || (isBuilt && !isJsonContainer(value))) return false;
-  if (Array.isArray(value)) {
-    for (const item of value as readonly unknown[]) {
-      if (!isValidJson(item, levelsLeft - 1, isBuilt)) return false;
-    }
-    return true;
-  }
-  for (const name in value) {
-    if (!Object.prototype.hasOwnProperty.call(value, name)) continue;
-    if (!name.isWellFormed()) return false;
-    const item = (value as Readonly<Record<string, unknown>>)[name];
-    if (item !== undefined && !isValidJson(item, levelsLeft - 1, isBuilt)) return false;
+  return Array.isArray(value)
+    ? areValidItems(value, levelsLeft - 1, isBuilt)
+    : areValidMembers(value, levelsLeft - 1, isBuilt);
+}
+
+function areValidItems(items: readonly unknown[], levelsLeft: number, isBuilt: boolean): boolean {
+  for (const item of items) {
+    if (!isValidJson(item, levelsLeft, isBuilt)) return false;
   }
   return true;
 }
 
+function areValidMembers(object: object, levelsLeft: number, isBuilt: boolean): boolean {
+  for (const name in object) {
+    if (!Object.prototype.hasOwnProperty.call(object, name)) continue;
+    if (!name.isWellFormed()) return false;
+    const item = (object as Readonly<Record<string, unknown>>)[name];
+    if (item !== undefined && !isValidJson(item, levelsLeft, isBuilt)) return false;
+  }
+  return true;
+}
+
+/** An array or object that is being read. */
+interface Level {
+  readonly container: object;
+  readonly children: Iterator<[segment: PathSegment, value: unknown], undefined>;
+}
+
 /** Finds the problem and its path. Works without recursion, so no depth can exhaust the stack. */
-function findIssue(
-  root: unknown,
-  maxDepth: number,
-  isBuilt: boolean,
-  at: readonly PathSegment[],
-): EnvelopeIssue | undefined {
-  const path: PathSegment[] = [...at];
-  const levels: {
-    readonly container: object;
-    readonly members: Iterator<[PathSegment, unknown], undefined>;
-  }[] = [];
-  const ancestors = new Set<object>();
-  const issueHere = (code: EnvelopeErrorCode, detail: string): EnvelopeIssue =>
-    issueAt(code, formatPath(path), 'AEP-0001 §5', detail);
+class IssueFinder {
+  readonly #maxDepth: number;
+  readonly #isBuilt: boolean;
+  readonly #rootLength: number;
+  readonly #path: PathSegment[];
+  readonly #levels: Level[] = [];
+  readonly #ancestors = new Set<object>();
 
-  const enter = (value: unknown): EnvelopeIssue | undefined => {
-    if (typeof value === 'string') {
-      return value.isWellFormed()
-        ? undefined
-        : issueHere('lone-surrogate', 'the string contains half of a surrogate pair');
-    }
-    if (typeof value !== 'object' || value === null) {
-      return isBuilt && !isJsonScalar(value)
-        ? issueHere('not-json', 'the value has no JSON form')
-        : undefined;
-    }
-    if (isBuilt && !isJsonContainer(value)) {
-      return issueHere('not-json', 'the value is not plain data');
-    }
-    if (ancestors.has(value)) return issueHere('not-json', 'the value contains itself');
-    if (levels.length >= maxDepth) {
-      return issueHere('too-deep', 'too many levels of arrays and objects');
-    }
-    ancestors.add(value);
-    levels.push({
-      container: value,
-      members: Array.isArray(value) ? value.entries() : Object.entries(value).values(),
-    });
-    return undefined;
-  };
+  constructor(maxDepth: number, isBuilt: boolean, rootPath: readonly PathSegment[]) {
+    this.#maxDepth = maxDepth;
+    this.#isBuilt = isBuilt;
+    this.#rootLength = rootPath.length;
+    this.#path = [...rootPath];
+  }
 
-  let issue = enter(root);
-  for (
-    let level = levels.at(-1);
-    issue === undefined && level !== undefined;
-    level = levels.at(-1)
-  ) {
+  find(root: unknown): EnvelopeIssue | undefined {
+    let issue = this.#enter(root);
+    while (issue === undefined) {
+      const level = this.#levels.at(-1);
+      if (level === undefined) return undefined;
+      issue = this.#step(level);
+    }
+    return issue;
+  }
+
+  /** Enters the next child of a container, or leaves the container after its last child. */
+  #step({ container, children }: Level): EnvelopeIssue | undefined {
     // Go back to the path of this container.
-    path.length = at.length + levels.length - 1;
-    const member = level.members.next().value;
-    if (member === undefined) {
-      ancestors.delete(level.container);
-      levels.pop();
-      continue;
+    this.#path.length = this.#rootLength + this.#levels.length - 1;
+
+    const child = children.next().value;
+    if (child === undefined) {
+      this.#ancestors.delete(container);
+      this.#levels.pop();
+      return undefined;
     }
-    const [segment, item] = member;
-    path.push(segment);
-    if (typeof segment === 'string' && !segment.isWellFormed()) {
-      return issueHere('lone-surrogate', 'the name contains half of a surrogate pair');
+
+    const [segment, value] = child;
+    this.#path.push(segment);
+    if (typeof segment === 'number') return this.#enter(value);
+    if (!segment.isWellFormed()) {
+      return this.#issue('lone-surrogate', 'the name contains half of a surrogate pair');
     }
     // JSON.stringify omits an undefined member, but would turn an undefined element into null.
-    if (item !== undefined || typeof segment === 'number') issue = enter(item);
+    return value === undefined ? undefined : this.#enter(value);
   }
-  return issue;
+
+  #enter(value: unknown): EnvelopeIssue | undefined {
+    if (typeof value === 'string') {
+      if (value.isWellFormed()) return undefined;
+      return this.#issue('lone-surrogate', 'the string contains half of a surrogate pair');
+    }
+    if (typeof value === 'object' && value !== null) return this.#enterContainer(value);
+    if (!this.#isBuilt || isJsonScalar(value)) return undefined;
+    return this.#issue('not-json', 'the value has no JSON form');
+  }
+
+  #enterContainer(container: object): EnvelopeIssue | undefined {
+    if (this.#isBuilt && !isJsonContainer(container)) {
+      return this.#issue('not-json', 'the value is not plain data');
+    }
+    if (this.#ancestors.has(container)) return this.#issue('not-json', 'the value contains itself');
+    if (this.#levels.length >= this.#maxDepth) {
+      return this.#issue('too-deep', 'too many levels of arrays and objects');
+    }
+
+    const children = Array.isArray(container)
+      ? container.entries()
+      : Object.entries(container).values();
+    this.#ancestors.add(container);
+    this.#levels.push({ container, children });
+    return undefined;
+  }
+
+  #issue(code: EnvelopeErrorCode, detail: string): EnvelopeIssue {
+    return issueAt(code, formatPath(this.#path), 'AEP-0001 §5', detail);
+  }
 }
 
 function isJsonScalar(value: unknown): boolean {

@@ -46,7 +46,8 @@ export interface SourceParts {
  * a surrogate pair.
  *
  * @example
- * sourceUri({ host: 'laptop', agent: 'claude-code', session: 'a/b' })   // aep://laptop/agent/claude-code/session/a%2Fb
+ * sourceUri({ host: 'laptop', agent: 'claude-code', session: 'a/b' });
+ * // aep://laptop/agent/claude-code/session/a%2Fb
  */
 export function sourceUri({ host, agent, session }: SourceParts): string {
   const root = `aep://${encode('host', host)}/agent/${encode('agent', agent)}`;

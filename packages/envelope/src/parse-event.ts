@@ -94,17 +94,20 @@ function restoreIntegers(event: AepEvent, text: string): void {
  * JSON form, or `too-large`. Throws RangeError for an invalid limit.
  *
  * @example
- * const { json } = wireEvent({ aep: '0.1', id: createId(), type: 'agent.started', time: new Date().toISOString(), source, agent });
+ * const id = createId();
+ * const time = new Date().toISOString();
+ * const { json } = wireEvent({ aep: '0.1', id, type: 'agent.started', time, source, agent });
  */
 export function wireEvent(event: AepEvent, options?: ParseOptions): WireEvent {
   const { maxDepth } = resolveParseLimits(options);
-  // If the envelope is valid, only `data` can contain values that JSON.stringify changes or
-  // rejects.
-  const issue =
-    envelopeIssue(event) ??
-    (event.data === undefined ? undefined : jsonIssue(event.data, maxDepth - 1, 'built', ['data']));
+  const issue = envelopeIssue(event) ?? dataIssue(event, maxDepth);
   if (issue !== undefined) throw new EnvelopeError(issue);
   return parseEvent(serialise(event), options);
+}
+
+/** In a valid envelope, only `data` can contain values that JSON.stringify changes or rejects. */
+function dataIssue({ data }: AepEvent, maxDepth: number): EnvelopeIssue | undefined {
+  return data === undefined ? undefined : jsonIssue(data, maxDepth - 1, 'built', ['data']);
 }
 
 /** Like `JSON.stringify`, but writes a `bigint` attribute with its exact digits. */
@@ -112,9 +115,8 @@ function serialise(event: AepEvent): string {
   const members: string[] = [];
   for (const [name, value] of Object.entries(event)) {
     if (value === undefined) continue;
-    members.push(
-      `${JSON.stringify(name)}:${typeof value === 'bigint' ? String(value) : JSON.stringify(value)}`,
-    );
+    const json = typeof value === 'bigint' ? String(value) : JSON.stringify(value);
+    members.push(`${JSON.stringify(name)}:${json}`);
   }
   return `{${members.join(',')}}`;
 }
@@ -169,8 +171,11 @@ export function oneLine(text: string): string {
 }
 
 /**
- * Parses the text of an Event that was valid when it was stored. Does not check it again, because
- * the rules may have become stricter.
+ * Parses the text of an Event that `parseEvent` accepted before it was stored. Does not check it
+ * again, because the rules may have become stricter. Large integers in extension attributes are
+ * exact, as with `parseEvent`.
+ *
+ * Never pass text from outside. Throws SyntaxError if the text is not JSON.
  */
 export function parseStored(json: string): AepEvent {
   const event = JSON.parse(json) as AepEvent;

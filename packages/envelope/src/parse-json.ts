@@ -95,10 +95,8 @@ function withExactIntegers(value: JsonValue, text: string): ExactJsonValue {
     if (integer === undefined) continue;
     const steps = ['value', ...path];
     const name = steps.pop() ?? 'value';
-    const container = steps.reduce<object>(
-      (parent, step) => Reflect.get(parent, step) as object,
-      root,
-    );
+    let container: object = root;
+    for (const step of steps) container = Reflect.get(container, step) as object;
     // Define the member instead of assigning it. Its name may be `__proto__`.
     Object.defineProperty(container, name, { value: integer });
   }
@@ -111,7 +109,7 @@ export function decodeInput(input: string | Uint8Array, maxBytes: number): strin
   return typeof input === 'string' ? input : decodeUtf8(input);
 }
 
-/** Returns whether bytes, or a string in UTF-8, are larger than a limit. */
+/** Whether bytes, or a string in UTF-8, take more than `maxBytes` bytes. Copies nothing. */
 export function isLargerThan(input: string | Uint8Array, maxBytes: number): boolean {
   if (typeof input !== 'string') return input.byteLength > maxBytes;
   // A UTF-16 unit needs one to three bytes, so the length alone decides for most strings.

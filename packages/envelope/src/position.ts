@@ -10,7 +10,7 @@ export interface Position {
 /** A position without its session. */
 export type SeqPosition = Pick<Position, 'epoch' | 'seq'>;
 
-/** Place of a stored Event in the order of its session. */
+/** Position of a stored Event in its session, with its offset in the log. */
 export interface StoredPosition extends SeqPosition {
   /** Order of arrival. Decides between two Events at one position (AEP-0001 §7.2). */
   readonly offset: number;
@@ -49,7 +49,10 @@ export function comparePositions(a: SeqPosition, b: SeqPosition): -1 | 0 | 1 {
   return 0;
 }
 
-/** Compares stored Events of one session: by position, then by arrival. */
+/**
+ * Compares stored Events of one session, for `sort`: by position, then by arrival. Returns a
+ * negative number if `a` comes first.
+ */
 export function compareStored(a: StoredPosition, b: StoredPosition): number {
   return a.epoch - b.epoch || a.seq - b.seq || a.offset - b.offset;
 }

@@ -121,11 +121,9 @@ function objectLength(value: object, levelsLeft: number): number {
   for (const name in value) {
     // Skip properties of a polluted Object.prototype. They would hide the loss of a member.
     if (!Object.prototype.hasOwnProperty.call(value, name)) continue;
+    const member = (value as Readonly<Record<string, unknown>>)[name];
     // Two quotes, a colon, and a comma or the closing brace.
-    length +=
-      name.length +
-      4 +
-      compactLength((value as Readonly<Record<string, unknown>>)[name], levelsLeft);
+    length += name.length + 4 + compactLength(member, levelsLeft);
   }
   return Math.max(length, '{}'.length);
 }
@@ -137,10 +135,11 @@ function objectLength(value: object, levelsLeft: number): number {
 function countMembers(value: unknown, levelsLeft: number): number {
   if (typeof value !== 'object' || value === null) return 0;
   if (levelsLeft <= 0) return Number.NaN;
-  let count = 0;
   if (Array.isArray(value)) {
     return value.reduce<number>((sum, item) => sum + countMembers(item, levelsLeft - 1), 0);
   }
+
+  let count = 0;
   for (const name in value) {
     // Skip properties of a polluted Object.prototype. They would hide the loss of a member.
     if (!Object.prototype.hasOwnProperty.call(value, name)) continue;

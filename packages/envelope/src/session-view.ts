@@ -69,7 +69,7 @@ function inCausalOrder(events: readonly AepEvent[]): AepEvent[] {
   const byId = new Map<string | undefined, AepEvent>(byTime.map(({ event }) => [event.id, event]));
   const ordered = new Set<AepEvent>();
   for (const { event } of byTime) {
-    // The loop also visits the causes that it adds. Causes that form a circle end it, because the
+    // The loop also visits the causes that it adds. Causes that form a cycle end it, because the
     // set has each one once.
     const chain = new Set([event]);
     for (const link of chain) {

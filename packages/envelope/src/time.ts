@@ -27,12 +27,13 @@ function twoDigits(time: string, at: number): number {
 }
 
 /**
- * Returns an RFC 3339 date-time in milliseconds since 1970. Second 60, a leap second, counts as
- * second 59, because `Date.parse` rejects it.
+ * Returns an RFC 3339 date-time, such as the `time` of an Event, in milliseconds since 1970.
+ * Returns 0 if the string is not a date-time. Second 60, a leap second, counts as second 59,
+ * because `Date.parse` rejects it.
  */
 export function timeMs(time: string): number {
-  // The seconds start at index 17, after YYYY-MM-DDTHH:MM:. An invalid time gives 0.
-  return (
-    Date.parse(time.startsWith('60', 17) ? `${time.slice(0, 17)}59${time.slice(19)}` : time) || 0
-  );
+  // The seconds start at index 17, after YYYY-MM-DDTHH:MM:.
+  const isLeapSecond = time.startsWith('60', 17);
+  const ms = Date.parse(isLeapSecond ? `${time.slice(0, 17)}59${time.slice(19)}` : time);
+  return Number.isNaN(ms) ? 0 : ms;
 }

@@ -13,22 +13,18 @@ function isDateTime(text: string): boolean {
       text,
     );
   if (parts === null) return false;
-  const [
-    year = 0,
-    month = 0,
-    day = 0,
-    hour = 0,
-    minute = 0,
-    second = 0,
-    zoneHour = 0,
-    zoneMinute = 0,
-  ] = parts.slice(1).map((part) => Number(part));
+  const [year, month, day, hour, minute, second, zoneHour, zoneMinute] = parts.slice(1).map(Number);
+  const isZoneValid = parts[7] === undefined || (zoneHour! < 24 && zoneMinute! < 60);
+  const isTimeValid = hour! < 24 && minute! < 60 && second! <= 60;
+  return isDate(year!, month!, day!) && isTimeValid && isZoneValid;
+}
+
+function isDate(year: number, month: number, day: number): boolean {
   const date = new Date(Date.UTC(2000, month - 1, 1));
   date.setUTCFullYear(year, month - 1, day);
-  const real =
-    date.getUTCFullYear() === year && date.getUTCMonth() === month - 1 && date.getUTCDate() === day;
-  const zone = parts[7] === undefined || (zoneHour < 24 && zoneMinute < 60);
-  return real && hour < 24 && minute < 60 && second <= 60 && zone;
+  return (
+    date.getUTCFullYear() === year && date.getUTCMonth() === month - 1 && date.getUTCDate() === day
+  );
 }
 
 const ajv = new Ajv2020({

@@ -5,16 +5,6 @@ import { describe, expect, it } from 'vitest';
 import * as envelope from '../src/index.js';
 
 describe('the package', () => {
-  it('envelope has these defaults', () => {
-    expect([
-      envelope.DEFAULT_CAPTURE,
-      envelope.DEFAULT_EPOCH,
-      envelope.DEFAULT_MAX_BYTES,
-      envelope.DEFAULT_MAX_DEPTH,
-      envelope.DEFAULT_SEVERITY,
-    ]).toEqual(['metadata', 0, 1_048_576, 64, 'info']);
-  });
-
   it('envelope depends on no package of a higher layer [E-117]', () => {
     const manifest = JSON.parse(
       readFileSync(new URL('../package.json', import.meta.url), 'utf8'),

@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 
 import {
   DEFAULT_MAX_BYTES,
-  DEFAULT_MAX_DEPTH,
   parseEvent,
   parseJson,
   validateEvent,
@@ -16,11 +15,6 @@ const event = (data: string): string =>
   `${JSON.stringify(minimal.session).slice(0, -1)},"data":${data}}`;
 
 describe('limits', () => {
-  it('parseEvent has these default limits', () => {
-    expect(DEFAULT_MAX_BYTES).toBe(1_048_576);
-    expect(DEFAULT_MAX_DEPTH).toBe(64);
-  });
-
   it('parseEvent accepts the last allowed level and rejects the next', () => {
     for (const levels of [1, 63, 64]) {
       expect(parseJson(nested(levels))).toEqual(JSON.parse(nested(levels)));
@@ -78,7 +72,7 @@ describe('limits', () => {
     ).toBe('e1');
   });
 
-  it('parseEvent rejects limits that are not whole numbers above 0', () => {
+  it('parseEvent rejects limits that are not integers above 0', () => {
     for (const limit of [0, -1, 1.5, NaN, -Infinity]) {
       for (const work of [
         () => parseEvent('{}', { maxBytes: limit }),

@@ -95,12 +95,7 @@ describe('comparePositions', () => {
         fc.oneof(position, small),
         fc.oneof(position, small),
         (a, b, c) => {
-          const direct =
-            a.epoch < b.epoch || (a.epoch === b.epoch && a.seq < b.seq)
-              ? -1
-              : a.epoch === b.epoch && a.seq === b.seq
-                ? 0
-                : 1;
+          const direct = Math.sign(a.epoch === b.epoch ? a.seq - b.seq : a.epoch - b.epoch);
           expect(comparePositions(a, b)).toBe(direct);
           expect(comparePositions(a, b) + comparePositions(b, a)).toBe(0);
           if (comparePositions(a, b) <= 0 && comparePositions(b, c) <= 0) {

@@ -135,7 +135,8 @@ describe('the cheap proofs', () => {
     }
     const code = inspectText(text, 64)?.code;
     if (twice && broken) expect(['duplicate-member', 'lone-surrogate']).toContain(code);
-    else expect(code).toBe(twice ? 'duplicate-member' : broken ? 'lone-surrogate' : undefined);
+    else if (twice) expect(code).toBe('duplicate-member');
+    else expect(code).toBe(broken ? 'lone-surrogate' : undefined);
     return { byLength, byCount };
   };
 
