@@ -83,14 +83,14 @@ export type EventTest = (event: AepEvent) => boolean;
  * Returns the test of a single clause. A single string, the usual case, gets a faster test with the
  * same result.
  */
-export function clauseTest(
+export function createClauseTest(
   key: string,
   values: ReadonlySet<FilterScalar>,
   prefixes: readonly string[],
 ): EventTest {
-  if (prefixes.length > 0) return typeTest(values, prefixes);
+  if (prefixes.length > 0) return createTypeTest(values, prefixes);
   const [only] = values;
-  // Compare the value first. The check for an own member takes longer, and matters only if the
+  // Compare the value first. The check for an own property takes longer, and matters only if the
   // value is equal.
   if (values.size === 1 && typeof only === 'string' && !ATTRIBUTE_DEFAULTS.has(key)) {
     return (event) => event[key] === only && Object.hasOwn(event, key);
@@ -101,7 +101,7 @@ export function clauseTest(
   };
 }
 
-function typeTest(values: ReadonlySet<FilterScalar>, prefixes: readonly string[]): EventTest {
+function createTypeTest(values: ReadonlySet<FilterScalar>, prefixes: readonly string[]): EventTest {
   const starts = prefixes.map((prefix) => `${prefix}.`);
   return (event) => {
     const type = attributeValue(event, 'type');
@@ -118,7 +118,6 @@ export function everyClause(clauses: readonly Clause[]): EventTest {
   // Most filters have one or two clauses, and are faster without the loop.
   const [first = () => true, second] = tests;
   if (second === undefined) return first;
-  return tests.length === 2
-    ? (event) => first(event) && second(event)
-    : (event) => tests.every((test) => test(event));
+  if (tests.length === 2) return (event) => first(event) && second(event);
+  return (event) => tests.every((test) => test(event));
 }

@@ -14,7 +14,7 @@ import { defined, isPlainObject, memberPath, resolveLimits, utf8Length } from '@
 import {
   canonicalScalar,
   type Clause,
-  clauseTest,
+  createClauseTest,
   type FilterScalar,
   scalarKind,
   type SeverityRange,
@@ -52,7 +52,7 @@ const NOT_FILTERABLE: ReadonlySet<string> = new Set(['time', 'seq', 'aep', 'trac
 
 /**
  * Compiles an `attr-match` filter (AEP-0003 §6) from a JSON value or from an object built in code.
- * Use bigints for integers beyond ±(2^53−1). Only own members count.
+ * Use bigints for integers beyond ±(2^53−1). Only own properties count.
  *
  * Throws {@link FilterError} if any part of the filter is invalid.
  *
@@ -62,7 +62,7 @@ const NOT_FILTERABLE: ReadonlySet<string> = new Set(['time', 'seq', 'aep', 'trac
  */
 export function compileFilter(value: unknown, limits: FilterLimits = {}): Filter {
   const budget = { ...resolveLimits(limits, DEFAULT_LIMITS), bytes: 0, values: 0 };
-  // Inherited members would be dropped silently, and the filter would match more than it should.
+  // Inherited properties would be dropped silently, and the filter would match more than it should.
   if (!isPlainObject(value)) reject('not-an-object', '$', 'a filter must be a plain JSON object');
   const keys = Reflect.ownKeys(value);
   if (keys.length > budget.maxKeys) {
@@ -99,19 +99,19 @@ function compilePredicate(key: string, predicate: unknown, path: string, budget:
     const elements = Array.from({ length }, (_, index): unknown =>
       Object.hasOwn(predicate, index) ? predicate[index] : undefined,
     );
-    return listClause(
-      key,
-      elements.map((element, index) => readScalar(key, element, `${path}[${index}]`, budget)),
+    const scalars = elements.map((element, index) =>
+      readScalar(key, element, `${path}[${index}]`, budget),
     );
+    return compileList(key, scalars);
   }
   if (isPlainObject(predicate)) {
     if (key !== 'severity') {
       reject(misplacedObjectCode(predicate), path, 'only severity can have a comparison');
     }
-    return rangeClause(predicate, path);
+    return compileRange(predicate, path);
   }
   countValues(budget, 1, path);
-  return listClause(key, [readScalar(key, predicate, path, budget)]);
+  return compileList(key, [readScalar(key, predicate, path, budget)]);
 }
 
 function readScalar(key: string, value: unknown, path: string, budget: Budget): FilterScalar {
@@ -145,17 +145,23 @@ function readScalar(key: string, value: unknown, path: string, budget: Budget): 
   return scalar;
 }
 
-function listClause(key: string, given: readonly FilterScalar[]): Clause {
+function compileList(key: string, given: readonly FilterScalar[]): Clause {
   const scalars = [...new Set(given)].sort(compareScalars);
-  const prefixOf = (scalar: FilterScalar): string | undefined => patternPrefix(String(scalar));
-  const prefixes = scalars.flatMap((scalar) => prefixOf(scalar) ?? []);
-  const values = new Set(scalars.filter((scalar) => prefixOf(scalar) === undefined));
+  const prefixes: string[] = [];
+  const values = new Set<FilterScalar>();
+  for (const scalar of scalars) {
+    const prefix = patternPrefix(String(scalar));
+    if (prefix === undefined) values.add(scalar);
+    else prefixes.push(prefix);
+  }
+
   const [only, ...others] = scalars;
   const predicate = only !== undefined && others.length === 0 ? only : Object.freeze(scalars);
-  return { key, predicate, values, prefixes, test: clauseTest(key, values, prefixes) };
+  return { key, predicate, values, prefixes, test: createClauseTest(key, values, prefixes) };
 }
 
-function rangeClause(range: Record<string, unknown>, path: string): Clause {
+/** Returns the bounds of a comparison, in an object without a prototype. */
+function readBounds(range: Record<string, unknown>, path: string): SeverityRange {
   // `bounds` has no prototype, so that it cannot inherit `gte` or `lte` from a polluted
   // Object.prototype.
   const bounds = Object.create(null) as { gte?: Severity; lte?: Severity };
@@ -172,7 +178,11 @@ function rangeClause(range: Record<string, unknown>, path: string): Clause {
   if (operators.length === 0) {
     reject('invalid-comparison', path, 'a comparison needs gte, lte or both');
   }
-  const { gte, lte } = bounds;
+  return bounds;
+}
+
+function compileRange(range: Record<string, unknown>, path: string): Clause {
+  const { gte, lte } = readBounds(range, path);
   // Copy the bounds in a fixed order, so that the text of the filter does not depend on how it was
   // written.
   const normal: SeverityRange = Object.assign(
@@ -181,15 +191,15 @@ function rangeClause(range: Record<string, unknown>, path: string): Clause {
   );
   // If `gte` is above `lte`, the set is empty. Such a filter is valid and matches nothing (AEP-0003
   // §6).
-  const values = new Set(
-    SEVERITIES.slice(severityRank(gte ?? 'debug'), severityRank(lte ?? 'critical') + 1),
-  );
+  const lowest = severityRank(gte ?? 'debug');
+  const highest = severityRank(lte ?? 'critical');
+  const values = new Set(SEVERITIES.slice(lowest, highest + 1));
   return {
     key: 'severity',
     predicate: Object.freeze(normal),
     values,
     prefixes: [],
-    test: clauseTest('severity', values, []),
+    test: createClauseTest('severity', values, []),
   };
 }
 

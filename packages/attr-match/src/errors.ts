@@ -1,8 +1,8 @@
 import { CodedError } from '@aepkit/utils';
 
 /**
- * Code of a {@link FilterError}. Answers to subscribers use `invalid-filter` for all except the
- * three limits (AEP-0003 §6.1, §6.5).
+ * Code of a {@link FilterError}. Error responses to subscribers use `invalid-filter` for all except
+ * the three limits (AEP-0003 §6.1, §6.5).
  *
  * - `invalid-json`: the text is not strict JSON.
  * - `duplicate-key`: an object has the same member twice, so two programs could read two different
@@ -49,7 +49,7 @@ export class FilterError extends CodedError<FilterErrorCode> {
   override readonly name = 'FilterError';
   /** Place of the problem, such as `$.severity.gte` or `$.agent[1]`. `$` is the filter itself. */
   readonly path: string;
-  /** Code for the answer to the subscriber (AEP-0003 §6.5). */
+  /** Code for the error response to the subscriber (AEP-0003 §6.5). */
   readonly wireCode: 'invalid-filter' | 'limit-exceeded';
 
   constructor(code: FilterErrorCode, path: string, detail: string, options?: ErrorOptions) {

@@ -51,7 +51,6 @@ export function createFilter(unordered: readonly Clause[]): Filter {
   const clauses = unordered.toSorted((a, b) => (a.key < b.key ? -1 : 1));
   const source = Object.create(null) as Record<string, FilterPredicate>;
   for (const clause of clauses) source[clause.key] = clause.predicate;
-  const sessionClause = clauses.find((clause) => clause.key === 'session');
   const matches = everyClause(clauses);
   const filter: Filter = Object.freeze({
     matches,
@@ -59,15 +58,18 @@ export function createFilter(unordered: readonly Clause[]): Filter {
       matches: matches(event),
       clauses: clauses.map((clause) => explainClause(clause, event)),
     }),
-    sessions:
-      sessionClause === undefined
-        ? undefined
-        : new Set([...sessionClause.values].filter((value) => typeof value === 'string')),
+    sessions: namedSessions(clauses),
     source: Object.freeze(source),
     text: stringifyFilter(source),
   });
   compiled.set(filter, clauses);
   return filter;
+}
+
+function namedSessions(clauses: readonly Clause[]): ReadonlySet<string> | undefined {
+  const clause = clauses.find(({ key }) => key === 'session');
+  if (clause === undefined) return undefined;
+  return new Set([...clause.values].filter((value) => typeof value === 'string'));
 }
 
 /**
@@ -138,10 +140,10 @@ function explainClause(clause: Clause, event: AepEvent): ClauseExplanation {
   const matches = clause.test(event);
   const defaulted =
     ATTRIBUTE_DEFAULTS.has(key) && (!Object.hasOwn(event, key) || event[key] === undefined);
-  return { key, matches, reason: reasonOf(clause, matches, actual), expected, actual, defaulted };
+  return { key, matches, reason: findReason(clause, matches, actual), expected, actual, defaulted };
 }
 
-function reasonOf(
+function findReason(
   clause: Clause,
   matches: boolean,
   actual: FilterScalar | undefined,

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import * as attrMatch from '../src/index.js';
 
 describe('@aepkit/attr-match', () => {
-  it('FilterError has exactly these codes', () => {
+  it('FilterError is limit-exceeded on the wire for the three limits, and otherwise invalid-filter', () => {
     const wireCodes: Record<attrMatch.FilterErrorCode, string> = {
       'invalid-json': 'invalid-filter',
       'duplicate-key': 'invalid-filter',
