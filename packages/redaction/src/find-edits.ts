@@ -1,4 +1,5 @@
-import { applyEdits, decode, type Edit, SECRET, uniteEdits } from './edit.js';
+import { decode } from './decode.js';
+import { applyEdits, type Edit, SECRET, uniteEdits } from './edit.js';
 import { JsonReader, MAX_DEPTH } from './json-reader.js';
 import { matchAt, type Rule, type Span, writtenValue } from './rule.js';
 
@@ -66,31 +67,40 @@ export function findEdits(text: string, pipeline: Pipeline, level = 0, depth = 0
       edits.push({ ...decoded.original(edit), text: edit.text.replaceAll('"', decoded.quote) });
     }
   }
-  for (const { replacement, groups } of pipeline.steps) {
-    const found: Edit[] = [];
-    for (const [needs, rules] of groups) {
-      const starts = needs === undefined ? [0] : startsOf(needs, masked);
-      if (starts.length === 0) continue;
-      for (const rule of rules) {
-        for (const { start, end } of findSecrets(rule, masked, starts)) {
-          found.push({ start, end, text: replacement });
-        }
-      }
-    }
+
+  for (const step of pipeline.steps) {
+    const found = runStep(step, masked);
     // Not `push(...found)`: a long list of arguments overflows the stack.
     for (const edit of found) edits.push(edit);
     // Later steps must not see the replaced text. Otherwise, `pw@db.example.com` in an address
     // would also count as an e-mail address.
-    masked = applyEdits(
-      masked,
-      uniteEdits(found).map(({ start, end }) => ({
-        start,
-        end,
-        text: REDACTED_MASK.repeat(end - start),
-      })),
-    );
+    masked = maskRedacted(masked, found);
   }
   return edits;
+}
+
+/** Returns the edits of all rules of a step. */
+function runStep({ replacement, groups }: Step, text: string): Edit[] {
+  const found: Edit[] = [];
+  for (const [needs, rules] of groups) {
+    const starts = needs === undefined ? [0] : findStarts(needs, text);
+    if (starts.length === 0) continue;
+    for (const rule of rules) {
+      for (const { start, end } of findSecrets(rule, text, starts)) {
+        found.push({ start, end, text: replacement });
+      }
+    }
+  }
+  return found;
+}
+
+function maskRedacted(text: string, edits: readonly Edit[]): string {
+  const masks = uniteEdits(edits).map(({ start, end }) => ({
+    start,
+    end,
+    text: REDACTED_MASK.repeat(end - start),
+  }));
+  return applyEdits(text, masks);
 }
 
 /** Reads all JSON in a string. Returns the string with JSON and placeholders masked. */
@@ -100,44 +110,38 @@ function maskJson(text: string, reader: JsonReader): string {
   );
   let masked = '';
   let at = 0;
-  let next = 0;
-  for (
-    let match = matchAt(JSON_START, text, 0);
-    match !== null;
-    match = matchAt(JSON_START, text, next)
-  ) {
+  let match = matchAt(JSON_START, text, 0);
+  while (match !== null) {
     const { index: start } = match;
     const part = reader.read(start);
+    if (part !== undefined && !isIndex(text, part)) {
+      masked += source.slice(at, start) + JSON_MASK.repeat(part.end - start);
+      at = part.end;
+    }
     // In `{"a":"{"b":1}"`, where escapes are missing, the inner JSON begins a few characters before
     // the error. So go back by 8.
-    next = part?.end ?? Math.max(start + 1, reader.at - 8);
-    // In `env["TOKEN"] = …`, the brackets are an index and not a JSON list. Leave them unmasked for
-    // the rules.
-    if (
-      part === undefined ||
-      (text[start] === '[' &&
-        (/[\w)\]$]/.test(text.charAt(start - 1)) || matchAt(ASSIGNED, text, part.end) !== null))
-    ) {
-      continue;
-    }
-    masked += source.slice(at, start) + JSON_MASK.repeat(part.end - start);
-    at = part.end;
+    const next = part?.end ?? Math.max(start + 1, reader.at - 8);
+    match = matchAt(JSON_START, text, next);
   }
   return masked + source.slice(at);
+}
+
+/** Whether brackets are an index and not a JSON list, as in `env["TOKEN"] = …`. */
+function isIndex(text: string, { start, end }: Span): boolean {
+  if (text[start] !== '[') return false;
+  return /[\w)\]$]/.test(text.charAt(start - 1)) || matchAt(ASSIGNED, text, end) !== null;
 }
 
 /**
  * Returns where a pattern matches: the first place, or for a global pattern all places, even if the
  * matches overlap.
  */
-function startsOf(pattern: RegExp, text: string): number[] {
+function findStarts(pattern: RegExp, text: string): number[] {
   const starts: number[] = [];
-  for (
-    let match = matchAt(pattern, text, 0);
-    match !== null;
-    match = pattern.global ? matchAt(pattern, text, match.index + 1) : null
-  ) {
+  let match = matchAt(pattern, text, 0);
+  while (match !== null) {
     starts.push(match.index);
+    match = pattern.global ? matchAt(pattern, text, match.index + 1) : null;
   }
   return starts;
 }
@@ -154,41 +158,51 @@ function findSecrets(rule: Rule, text: string, starts: readonly number[]): Span[
   let tried = 0;
   const nextMatch = (from: number): RegExpExecArray | null => {
     if (!pattern.sticky) return matchAt(pattern, text, from);
-    for (let start = starts[tried]; start !== undefined; start = starts[(tried += 1)]) {
+    for (; tried < starts.length; tried += 1) {
+      const start = starts[tried] ?? 0;
       const match = start < from ? null : matchAt(pattern, text, start);
       if (match !== null) return match;
     }
     return null;
   };
+
   for (let match = nextMatch(0); match !== null; match = nextMatch(pattern.lastIndex)) {
-    const { index } = match;
-    const from = pattern.lastIndex;
-    if (rule.command?.test(commandBefore(text, index)) === false) continue;
-    for (const span of rule.match === undefined
-      ? valuesAt(text, from, rule.value)
-      : [{ start: index, end: from }]) {
-      const { start, end } = span;
-      const value = text.slice(start, end);
-      const context = {
-        match: match[0],
-        before: text.slice(Math.max(0, index - CONTEXT_CHARS), index),
-        after: text.slice(end, end + CONTEXT_CHARS),
-      };
-      // Redacting twice must change nothing. A value that starts with a placeholder is redacted
-      // already. If the placeholder is further inside, `accepts` did not take the whole value in
-      // the first run. Do not ask it again about the changed value.
-      const isSecret =
-        start < end &&
-        text[start] !== REDACTED_MASK &&
-        (rule.accepts === undefined ||
-          (!value.includes(REDACTED_MASK) && rule.accepts(value, context)));
+    const matchEnd = pattern.lastIndex;
+    if (rule.command?.test(commandBefore(text, match.index)) === false) continue;
+
+    const values =
+      rule.match === undefined
+        ? valuesAt(text, matchEnd, rule.value)
+        : [{ start: match.index, end: matchEnd }];
+    for (const span of values) {
+      const isSecret = isAccepted(rule, match, span);
       if (isSecret) found.push(span);
-      if (isSecret || end - start > MAX_REREAD_CHARS) {
-        pattern.lastIndex = Math.max(pattern.lastIndex, end);
+      if (isSecret || span.end - span.start > MAX_REREAD_CHARS) {
+        pattern.lastIndex = Math.max(pattern.lastIndex, span.end);
       }
     }
   }
   return found;
+}
+
+/** Whether a rule takes a value that it has found as a secret. */
+function isAccepted(rule: Rule, match: RegExpExecArray, { start, end }: Span): boolean {
+  const { input: text, index } = match;
+  // Redacting twice must change nothing. A value that starts with a placeholder is redacted
+  // already.
+  if (start >= end || text[start] === REDACTED_MASK) return false;
+  if (rule.accepts === undefined) return true;
+
+  // If the placeholder is further inside, `accepts` did not take the whole value in the first run.
+  // Do not ask it again about the changed value.
+  const value = text.slice(start, end);
+  if (value.includes(REDACTED_MASK)) return false;
+
+  return rule.accepts(value, {
+    match: match[0],
+    before: text.slice(Math.max(0, index - CONTEXT_CHARS), index),
+    after: text.slice(end, end + CONTEXT_CHARS),
+  });
 }
 
 function valuesAt(text: string, at: number, value: RegExp | undefined): Span[] {
@@ -196,7 +210,7 @@ function valuesAt(text: string, at: number, value: RegExp | undefined): Span[] {
   return matchAt(value, text, at) === null ? [] : [{ start: at, end: value.lastIndex }];
 }
 
-/** Returns the part of the same command line in front of a place. */
+/** Returns the part of the same command line before a place. */
 function commandBefore(text: string, at: number): string {
   // A separator in quotes, as in `mysql -e "select 1;" -p…`, does not end the command.
   const before = text

@@ -55,6 +55,11 @@ const CLEAR =
   /(?:SECRET|SESSION|OTP|MFA|2FA|WALLET|LOGIN|LICEN[CS]E|DEPLOY|CLIENT|SERVICE|AUTH|JWT)S?_[A-Z]+$/;
 /** Paths, addresses and variables. */
 const REFERENCE = /^(?:[~./\\$<{%]|[A-Za-z]:[\\/]|[a-z][a-z0-9+.-]*:\/\/)/;
+/** Files with keys, certificates or settings. */
+const KEY_FILE = /\.(?:pem|key|crt|cer|p12|pfx|jks|json|txt|ya?ml)$/;
+/** Keys of databases and caches, and others that are not secret. */
+const HARMLESS_KEY =
+  /(?:foreign|primary|public|cache|sort|partition|object|dedupe|idempotency)[-_]?key$/i;
 
 /**
  * Whether the value of a vague name is a secret. `assigned`: the value follows an equals sign or is
@@ -65,19 +70,31 @@ export function isVagueSecret(
   value: string,
   { assigned }: { readonly assigned: boolean },
 ): boolean {
-  // The last word of the name: `DB_PASS` and `dbPass`, but not `compass`.
-  const word = /(?:^|[^a-zA-Z])([a-zA-Z][a-z]*|[A-Z]+)$|[a-z]([A-Z][a-z]*)$/.exec(name);
-  const last = (word?.[1] ?? word?.[2] ?? '').toLowerCase();
-  if (last === 'pin' && /^\d{4,12}$/.test(value)) return true;
-  if (last === '' || SETTING.test(value) || CODE.test(value)) return false;
-  if (CLEAR.test(name)) {
-    return (
-      !REFERENCE.test(value) && !/\.(?:pem|key|crt|cer|p12|pfx|jks|json|txt|ya?ml)$/.test(value)
-    );
-  }
-  // The numbers are minimum lengths. They are estimates, which the examples in rules/named.ts and
-  // in the test folder check.
-  switch (last) {
+  const word = lastWord(name);
+  if (word === 'pin' && /^\d{4,12}$/.test(value)) return true;
+  if (word === '' || SETTING.test(value) || CODE.test(value)) return false;
+  if (CLEAR.test(name)) return !REFERENCE.test(value) && !KEY_FILE.test(value);
+  if (word === 'key') return isSecretKey(name, value);
+  return isSecretAfterWord(word, value, assigned);
+}
+
+/** Returns the last word of a name in lower case: `pass` for `DB_PASS`, but not for `compass`. */
+function lastWord(name: string): string {
+  const match = /(?:^|[^a-zA-Z])([a-zA-Z][a-z]*|[A-Z]+)$|[a-z]([A-Z][a-z]*)$/.exec(name);
+  return (match?.[1] ?? match?.[2] ?? '').toLowerCase();
+}
+
+// The numbers in the next two functions are minimum lengths. They are estimates, which the examples
+// in rules/named.ts and in the test folder check.
+
+function isSecretKey(name: string, value: string): boolean {
+  if (HARMLESS_KEY.test(name)) return false;
+  const isVariable = /[A-Z0-9]_?KEY$/.test(name);
+  return looksSecret(value, isVariable ? 10 : 20);
+}
+
+function isSecretAfterWord(word: string, value: string, assigned: boolean): boolean {
+  switch (word) {
     case 'pin':
       return false;
     case 'pass':
@@ -90,15 +107,6 @@ export function isVagueSecret(
     case 'pwd':
       // `PWD` is also the current folder of a shell.
       return !/^(?:[~./\\$<{%]|[A-Za-z]:)/.test(value) && (assigned || looksSecret(value, 4));
-    case 'key':
-      if (
-        /(?:foreign|primary|public|cache|sort|partition|object|dedupe|idempotency)[-_]?key$/i.test(
-          name,
-        )
-      ) {
-        return false;
-      }
-      return looksSecret(value, /[A-Z0-9]_?KEY$/.test(name) ? 10 : 20);
     case 'auth':
       // Docker and npm store `name:password` in base64.
       return /^[\x20-\x7e]+:/.test(decodeBase64(value) ?? '') || looksSecret(value, 20);
@@ -121,24 +129,19 @@ export function decodeBase64(word: string): string | undefined {
 /** Whether a value has both small and capital letters. */
 export const hasBothCases = (value: string): boolean => /[a-z]/.test(value) && /[A-Z]/.test(value);
 
+/** A number, a date or a version. */
+const NUMBER_OR_VERSION = /^v?\d+(?:[.:,/_-]\d+)*[a-z]{0,3}$/i;
+const UUID_OR_ULID = /^(?:[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|0[0-9A-HJKMNP-TV-Z]{25})$/i;
+const CAMEL_CASE = /[a-z][A-Z][a-z]+[A-Z][a-z]/;
+
 /** Whether a value is more than a word, a number, a version, an id, a path or a variable. */
 export function looksSecret(value: string, minLength: number): boolean {
   if (value.length < minLength || /\s/.test(value) || REFERENCE.test(value)) return false;
-  // A number, date or version, or else a UUID or ULID.
-  if (
-    /^v?\d+(?:[.:,/_-]\d+)*[a-z]{0,3}$/i.test(value) ||
-    /^(?:[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|0[0-9A-HJKMNP-TV-Z]{25})$/i.test(value)
-  ) {
-    return false;
-  }
+  if (NUMBER_OR_VERSION.test(value) || UUID_OR_ULID.test(value)) return false;
   if (!/[a-zA-Z]/.test(value)) return false;
-  // A digit or one of these symbols is enough. A value of letters alone must be long, have both
-  // cases, and not look like a name in camel case.
-  return (
-    /[\d!@#$%^&*+=?~]/.test(value) ||
-    (value.length >= 24 &&
-      /^[a-zA-Z]+$/.test(value) &&
-      hasBothCases(value) &&
-      !/[a-z][A-Z][a-z]+[A-Z][a-z]/.test(value))
-  );
+  // A digit or one of these symbols is enough.
+  if (/[\d!@#$%^&*+=?~]/.test(value)) return true;
+  // A value of letters alone must be long, have both cases, and not look like a name in code.
+  const isLongWord = value.length >= 24 && /^[a-zA-Z]+$/.test(value);
+  return isLongWord && hasBothCases(value) && !CAMEL_CASE.test(value);
 }

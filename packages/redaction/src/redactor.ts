@@ -63,18 +63,46 @@ export interface Redactor {
  * redactor.text('curl -H "X-Api-Key: 12345"'); // curl -H "X-Api-Key: [REDACTED:secret]"
  */
 export function createRedactor(options: RedactorOptions = {}): Redactor {
-  const { names = [], tokenPrefixes = [], homes = [], pii = true, ...unknown } = options;
-  for (const name of Object.keys(unknown)) throw new TypeError(`unknown option: ${name}`);
-  for (const list of [names, tokenPrefixes, homes] as unknown[]) {
-    if (!Array.isArray(list) || !list.every((item) => typeof item === 'string')) {
-      throw new TypeError('names, tokenPrefixes and homes must be lists of strings');
-    }
+  const pipeline = createPipeline(resolveOptions(options));
+  return {
+    text: (text) => applyEdits(text, findEdits(text, pipeline)),
+    value: (value) => redactValue(value, pipeline),
+  };
+}
+
+function redactValue(value: JsonValue, pipeline: Pipeline): JsonValue {
+  const source = JSON.stringify(value) as string | undefined;
+  if (source === undefined) throw new TypeError('the value must be JSON');
+
+  const reader = new JsonReader(source, (text) => findEdits(text, pipeline));
+  // The source is valid JSON, so only its depth can stop the reader.
+  if (reader.read(0) === undefined) throw new RangeError('the value is nested too deeply');
+
+  if (reader.edits.length === 0) return value;
+  return JSON.parse(applyEdits(source, reader.edits)) as JsonValue;
+}
+
+/** Fills in the defaults. Throws TypeError or RangeError for invalid options. */
+function resolveOptions(options: RedactorOptions): Required<RedactorOptions> {
+  const { names = [], tokenPrefixes = [], homes = [], pii = true, ...others } = options;
+  const [unknown] = Object.keys(others);
+  if (unknown !== undefined) throw new TypeError(`unknown option: ${unknown}`);
+  if (![names, tokenPrefixes, homes].every(isStringList)) {
+    throw new TypeError('names, tokenPrefixes and homes must be lists of strings');
   }
   if (!tokenPrefixes.every((prefix) => /^[A-Za-z0-9][\w-]{2,63}$/.test(prefix))) {
     throw new RangeError(
       'a token prefix must have 3 to 64 letters, digits, hyphens and underscores',
     );
   }
+  return { names, tokenPrefixes, homes, pii };
+}
+
+function isStringList(value: unknown): boolean {
+  return Array.isArray(value) && value.every((item) => typeof item === 'string');
+}
+
+function createPipeline({ names, tokenPrefixes, homes, pii }: Required<RedactorOptions>): Pipeline {
   const tokens = tokenRule([
     ...tokenPrefixes.map((prefix) => String.raw`${prefix}[\w-]{16,}`),
     ...TOKENS.map(({ match }) => match?.source ?? ''),
@@ -84,37 +112,28 @@ export function createRedactor(options: RedactorOptions = {}): Redactor {
     [SECRET]: [tokens, ...rulesFor('configured values', values)],
     [HOME]: homeRules(homes),
   };
-  const steps = RULES.filter(({ replacement }) => pii || replacement !== PII).map(
-    ({ replacement, rules }): Step => {
-      // Leave out the rules of `TOKENS`, because `tokens` has joined them into one search.
-      const all = [
-        ...(configured[replacement] ?? []),
-        ...rules.filter((rule) => !TOKENS.includes(rule)),
-      ];
-      // Not Map.groupBy: hook commands also run on Node 20.
-      const keys = [...new Set(all.map(({ needs }) => needs))];
-      return {
-        replacement,
-        groups: new Map(keys.map((key) => [key, all.filter(({ needs }) => needs === key)])),
-      };
-    },
-  );
+
+  const enabled = RULES.filter(({ replacement }) => pii || replacement !== PII);
+  const steps = enabled.map(({ replacement, rules }): Step => {
+    // Leave out the rules of `TOKENS`, because `tokens` has joined them into one search.
+    const builtIn = rules.filter((rule) => !TOKENS.includes(rule));
+    return { replacement, groups: groupByNeeds([...(configured[replacement] ?? []), ...builtIn]) };
+  });
+
   // A configured secret can be any word of 4 characters or more. So with `names`, only shorter
   // strings may skip the rules.
-  const pipeline: Pipeline = { steps, harmless: names.length === 0 ? SHORT_WORD : /^.{0,3}$/ };
-  return {
-    text: (text) => applyEdits(text, findEdits(text, pipeline)),
-    value(value) {
-      const source = JSON.stringify(value) as string | undefined;
-      if (source === undefined) throw new TypeError('the value must be JSON');
-      const reader = new JsonReader(source, (text) => findEdits(text, pipeline));
-      // The source is valid JSON, so only its depth can stop the reader.
-      if (reader.read(0) === undefined) throw new RangeError('the value is nested too deeply');
-      return reader.edits.length === 0
-        ? value
-        : (JSON.parse(applyEdits(source, reader.edits)) as JsonValue);
-    },
-  };
+  return { steps, harmless: names.length === 0 ? SHORT_WORD : /^.{0,3}$/ };
+}
+
+/** Avoids `Map.groupBy`, because hook commands also run on Node 20. */
+function groupByNeeds(rules: readonly Rule[]): Step['groups'] {
+  const groups = new Map<RegExp | undefined, Rule[]>();
+  for (const rule of rules) {
+    const group = groups.get(rule.needs) ?? [];
+    group.push(rule);
+    groups.set(rule.needs, group);
+  }
+  return groups;
 }
 
 const MIN_NAME_LENGTH = 4;
@@ -128,19 +147,22 @@ function homeRules(homes: readonly string[]): Rule[] {
   const folders = homes
     .map((home) => home.replace(/[\\/]+$/, ''))
     .filter((home) => home.length > 1 && !/^[A-Za-z]:$/.test(home));
-  return rulesFor(
-    'configured home folders',
-    folders.flatMap((home) => [home, home.replaceAll('\\', '/')]),
-    PATH_START,
-    String.raw`(?![\w-]|\.\w)`,
-  );
+  const spellings = folders.flatMap((home) => [home, home.replaceAll('\\', '/')]);
+  return rulesFor('configured home folders', spellings, {
+    before: PATH_START,
+    after: String.raw`(?![\w-]|\.\w)`,
+  });
 }
 
 /**
  * Returns a rule for all strings, or none if the list is empty. `before` and `after` are patterns
  * for the text around them.
  */
-function rulesFor(finds: string, strings: readonly string[], before = '', after = ''): Rule[] {
+function rulesFor(
+  finds: string,
+  strings: readonly string[],
+  { before = '', after = '' } = {},
+): Rule[] {
   if (strings.some((string) => string.length > MAX_LENGTH)) {
     throw new RangeError(`names and homes must have at most ${MAX_LENGTH} characters`);
   }
@@ -149,14 +171,8 @@ function rulesFor(finds: string, strings: readonly string[], before = '', after 
   const sources = strings
     .toSorted((a, b) => b.length - a.length)
     .map((string) => string.replace(/[\\^$.*+?()[\]{}|/-]/g, String.raw`\$&`));
-  return sources.length === 0
-    ? []
-    : [
-        {
-          finds,
-          match: new RegExp(`${before}(?:${sources.join('|')})${after}`, 'g'),
-          secret: [],
-          harmless: [],
-        },
-      ];
+  if (sources.length === 0) return [];
+
+  const match = new RegExp(`${before}(?:${sources.join('|')})${after}`, 'g');
+  return [{ finds, match, secret: [], harmless: [] }];
 }

@@ -97,7 +97,9 @@ export function matchAt(pattern: RegExp, text: string, at: number): RegExpExecAr
 export function writtenValue(text: string, at: number): Span[] {
   const block = matchAt(BLOCK, text, at);
   if (block !== null) {
-    return [{ start: text.indexOf('\n', at) + 1 + (block[1] ?? '').length, end: BLOCK.lastIndex }];
+    const indent = block[1] ?? '';
+    const secondLine = text.indexOf('\n', at) + 1;
+    return [{ start: secondLine + indent.length, end: BLOCK.lastIndex }];
   }
   let part = partAt(text, at);
   const parts = [part];
@@ -124,9 +126,8 @@ function partAt(text: string, at: number): Value {
   const end = closingAt(text, start, mark);
   const next = end + (text.startsWith(CLOSING[mark] ?? mark, end) ? mark.length : 0);
   // A shell reads `"a b"c` as one word.
-  return mark.length === 1 && next > end && /[\w$]/.test(text.charAt(next))
-    ? wordAt(text, at, next)
-    : { start, end, next };
+  const continues = mark.length === 1 && next > end && /[\w$]/.test(text.charAt(next));
+  return continues ? wordAt(text, at, next) : { start, end, next };
 }
 
 /** Returns the start of the closing mark. Without one, the value ends with its line. */
@@ -158,6 +159,7 @@ function wordAt(text: string, start: number, from: number): Value {
     at = closing > 0 && text[closing] === character ? closing + 1 : at + 1;
   }
   // Up to 8 punctuation marks at the end belong to the text around the value.
-  const end = at - (TRAILING.exec(text.slice(Math.max(from + 1, at - 8), at))?.[0].length ?? 0);
+  const tail = text.slice(Math.max(from + 1, at - 8), at);
+  const end = at - (TRAILING.exec(tail)?.[0].length ?? 0);
   return { start, end, next: end };
 }

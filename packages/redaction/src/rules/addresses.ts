@@ -1,7 +1,7 @@
 // `before` matches the text before a secret, and `value` or `match` the secret. ../rule.ts
-// describes all members of a rule. `accepts` checks a found value. `isLiteral` rules out variables,
-// flags and prose. `isStrong` means that it looks secret even without a name. `secret` and
-// `harmless` are examples that the tests run. `⟦…⟧` marks the secret, and `{a20}` stands for 20
+// describes all properties of a rule. `accepts` checks a found value. `isLiteral` rules out
+// variables, flags and prose. `isStrong` means that it looks secret even without a name. `secret`
+// and `harmless` are examples that the tests run. `⟦…⟧` marks the secret, and `{a20}` stands for 20
 // characters of a token.
 import { looksSecret } from '../names.js';
 import type { Rule } from '../rule.js';

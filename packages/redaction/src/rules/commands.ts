@@ -1,6 +1,6 @@
 // `before` matches the text before a secret, and `value` or `match` the secret. ../rule.ts
-// describes all members of a rule. `secret` and `harmless` are examples that the tests run. `⟦…⟧`
-// marks the secret, and `{a20}` stands for 20 characters of a token.
+// describes all properties of a rule. `secret` and `harmless` are examples that the tests run.
+// `⟦…⟧` marks the secret, and `{a20}` stands for 20 characters of a token.
 import { CREDENTIAL } from '../names.js';
 import type { Rule } from '../rule.js';
 import { isLiteral } from './named.js';

@@ -1,7 +1,7 @@
 // `before` matches the text before a secret, and `value` or `match` the secret. ../rule.ts
-// describes all members of a rule. `secret` and `harmless` are examples that the tests run. `⟦…⟧`
-// marks the secret, and `{a20}` stands for 20 characters of a token. "Such a name" is the name of a
-// credential, such as `password`. ../names.ts lists them.
+// describes all properties of a rule. `secret` and `harmless` are examples that the tests run.
+// `⟦…⟧` marks the secret, and `{a20}` stands for 20 characters of a token. "Such a name" is the
+// name of a credential, such as `password`. ../names.ts lists them.
 import {
   CREDENTIAL,
   decodeBase64,
@@ -69,7 +69,7 @@ export const isStrong = (value: string): boolean =>
   /\d/.test(value) &&
   (/[!@#$%^&*+=?~]/.test(value) || hasBothCases(value));
 
-/** Secrets that are known by a name in front of them. */
+/** Secrets that are known by a name before them. */
 export const NAMED_VALUES: readonly Rule[] = [
   {
     finds: 'values of names such as password, secret, api_key and token',
@@ -110,13 +110,12 @@ export const NAMED_VALUES: readonly Rule[] = [
   {
     finds: 'values of names such as pass, pin and key that look like a secret',
     before: new RegExp(`${VAGUE}${MARKS}${ASSIGNS}`, 'gi'),
-    // The match has only the end of the name, so take its start from the text before.
-    accepts: (value, { match, before }) =>
-      isVagueSecret(
-        `${/[\w.-]{0,64}$/.exec(before)?.[0] ?? ''}${/^\w+/.exec(match)?.[0] ?? ''}`,
-        value,
-        { assigned: /[='"]/.test(match) },
-      ),
+    accepts: (value, { match, before }) => {
+      // The match has only the end of the name, so take its start from the text before.
+      const nameStart = /[\w.-]{0,64}$/.exec(before)?.[0] ?? '';
+      const nameEnd = /^\w+/.exec(match)?.[0] ?? '';
+      return isVagueSecret(nameStart + nameEnd, value, { assigned: /[='"]/.test(match) });
+    },
     secret: [
       'SECRETS_PIN=⟦483920⟧ openssl enc',
       'TOTP_SEED=⟦JBSWY3DPEHPK3PXP⟧',

@@ -1,5 +1,5 @@
 // `secret` and `harmless` are examples that the tests run. `⟦…⟧` marks the text to replace.
-// ../rule.ts describes all members of a rule.
+// ../rule.ts describes all properties of a rule.
 import type { Rule } from '../rule.js';
 
 const { raw } = String;

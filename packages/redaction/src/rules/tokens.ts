@@ -1,7 +1,7 @@
 // Each rule ends with examples that the tests run: first secrets, then harmless strings. `⟦…⟧`
 // marks a secret that is only a part of its example. `{a20}` stands for 20 letters and digits.
-// `{x20}` is hexadecimal, and `{u20}` has capitals and digits. ../rule.ts describes all members of
-// a rule.
+// `{x20}` is hexadecimal, and `{u20}` has capitals and digits. ../rule.ts describes all properties
+// of a rule.
 import type { Rule } from '../rule.js';
 
 /**

@@ -1,0 +1,102 @@
+// An escape such as `%3D` or `\u0074` could hide a secret from the rules. So they also read the
+// decoded text, and their edits are moved back to the original.
+import type { Span } from './rule.js';
+
+/** A string without one level of escapes. */
+export interface Decoded {
+  readonly text: string;
+  /**
+   * A quotation mark as the original writes it, such as `&quot;`. A replacement with quotes needs
+   * the same form.
+   */
+  readonly quote: string;
+  /** Returns the same place in the original. */
+  original(span: Span): Span;
+}
+
+/** An escape that was decoded. */
+interface Escape {
+  /** Its end in the decoded text. */
+  readonly end: number;
+  /** Its end in the original. */
+  readonly originalEnd: number;
+  /** Its decoded length. That is 0 for a colour. */
+  readonly length: number;
+}
+
+/** Escapes in JSON strings. */
+const JSON_STRING = /\\u([0-9a-fA-F]{4})|\\(["\\/bfnrt])/g;
+/**
+ * Escapes of strings, addresses and HTML, colours, invisible characters, and the marks and line
+ * numbers of diffs and listings.
+ */
+const ANY =
+  /\\u([0-9a-fA-F]{4})|\\(["'`\\/nrt])|%([2-7][0-9a-fA-F])|&(quot|amp|lt|gt|#34|#39);|\u001b\[[\d;]{0,16}[mK]|[\u200b-\u200d\u2060\ufeff]|(?<=\n|^)(?:[+>] ?|[ \t]{0,8}\d{1,6}(?:→|\t))/g;
+const CHARACTERS: Readonly<Record<string, string>> = {
+  b: '\b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  quot: '"',
+  amp: '&',
+  lt: '<',
+  gt: '>',
+  '#34': '"',
+  '#39': "'",
+};
+
+/** Removes one level of escapes. Returns undefined if the string has none. */
+export function decode(text: string, kind: 'json' | 'any'): Decoded | undefined {
+  const escapes: Escape[] = [];
+  let result = '';
+  let at = 0;
+  let quote = '"';
+  for (const match of text.matchAll(kind === 'json' ? JSON_STRING : ANY)) {
+    const character = decodeEscape(match);
+    if (character === '"') quote = match[0];
+    result += text.slice(at, match.index) + character;
+    at = match.index + match[0].length;
+    escapes.push({ end: result.length, originalEnd: at, length: character.length });
+  }
+
+  if (escapes.length === 0) return undefined;
+  return { text: result + text.slice(at), quote, original: (span) => originalSpan(escapes, span) };
+}
+
+function decodeEscape(match: RegExpExecArray): string {
+  const [_all, unicode, escaped, percent, entity] = match;
+  const hex = unicode ?? percent;
+  if (hex !== undefined) return String.fromCharCode(parseInt(hex, 16));
+
+  // Colours, invisible characters and line marks match no group, so they become the empty string.
+  const name = escaped ?? entity ?? '';
+  return CHARACTERS[name] ?? name;
+}
+
+function originalSpan(escapes: readonly Escape[], { start, end }: Span): Span {
+  // If the last character was an escape, include all of it.
+  const next = escapes[countEscapes(escapes, end - 1)];
+  const endsWithEscape = next?.end === end && next.length > 0;
+  return {
+    start: originalOffset(escapes, start),
+    end: endsWithEscape ? next.originalEnd : originalOffset(escapes, end - 1) + 1,
+  };
+}
+
+function originalOffset(escapes: readonly Escape[], offset: number): number {
+  const last = escapes[countEscapes(escapes, offset) - 1];
+  return last === undefined ? offset : last.originalEnd + offset - last.end;
+}
+
+/** Counts the escapes up to an offset in the decoded text, by binary search. */
+function countEscapes(escapes: readonly Escape[], offset: number): number {
+  let low = 0;
+  let high = escapes.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((escapes[middle]?.end ?? 0) <= offset) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
