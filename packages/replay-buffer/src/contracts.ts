@@ -1,5 +1,5 @@
 import type { Position, SeqPosition, WireEvent } from '@aepkit/envelope';
-import { checkLimit, resolveLimits } from '@aepkit/utils';
+import { checkLimit, CodedError, resolveLimits } from '@aepkit/utils';
 
 const DEFAULT_LIMITS = {
   perSession: 10_000,
@@ -23,7 +23,7 @@ export interface ReplayBufferOptions {
   readonly chunk?: number;
   /**
    * Maximum number of completely evicted sessions whose last position is remembered. Default
-   * 10,000. With 0, a consumer that asks for an evicted session is answered as if the session were
+   * 10,000. With 0, a consumer that asks for an evicted session is treated as if the session were
    * unknown: see `after` of {@link Replayed}.
    */
   readonly evictedSessions?: number;
@@ -104,12 +104,12 @@ export type Replayed =
  * The next Event of a running replay has been evicted (AEP-0003 §5). Disconnect the consumer as a
  * slow one. Its next resume gets the gap marker.
  */
-export class ReplayEvictedError extends Error {
+export class ReplayEvictedError extends CodedError<'replay-evicted'> {
   override readonly name: string = 'ReplayEvictedError';
-  readonly code = 'replay-evicted';
 
   constructor() {
     super(
+      'replay-evicted',
       'the next Event of this replay has been evicted. Resume from the last position that you received',
     );
   }

@@ -84,7 +84,7 @@ export class TypeNames {
    * Returns the stored string for a type, or `undefined` if there are too many types or this one is
    * too long.
    */
-  of(type: string): string | undefined {
+  intern(type: string): string | undefined {
     const known = this.#names.get(type);
     if (known !== undefined || this.#names.size >= MAX_TYPES || type.length > MAX_TYPE_CHARS) {
       return known;

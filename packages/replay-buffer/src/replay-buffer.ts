@@ -8,6 +8,7 @@ import {
 } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
+import { AdmissionLog } from './admission-log.js';
 import {
   type Admission,
   type ReplayBufferOptions,
@@ -17,11 +18,12 @@ import {
   type ResolvedOptions,
   resolveOptions,
 } from './contracts.js';
-import { AdmissionLog, SeenIds } from './event-indexes.js';
+import { EvictedSessions } from './evicted-sessions.js';
 import { ANCHOR_OVERHEAD_BYTES, detached, TypeNames } from './memory.js';
 import { Replay } from './replay.js';
+import { SeenIds } from './seen-ids.js';
 import {
-  EvictedSessions,
+  isSessionStart,
   SessionBuffer,
   sessionBytes,
   type SessionGroup,
@@ -57,7 +59,8 @@ export interface ReplayBufferStats {
  * @example
  * const buffer = new ReplayBuffer({ perSession: 1000 });
  * buffer.admit(wire);
- * for (const chunk of buffer.replay({ type: 'positions', positions: [{ session: 's1', epoch: 0, seq: 7 }] }, buffer.offset)) send(chunk);
+ * const positions = [{ session: 's1', epoch: 0, seq: 7 }];
+ * for (const chunk of buffer.replay({ type: 'positions', positions }, buffer.offset)) send(chunk);
  */
 export class ReplayBuffer {
   /** Number of Events that each session can replay. Announce it as `replay.buffer`. */
@@ -132,10 +135,9 @@ export class ReplayBuffer {
     if (from.type === 'offset') return replay.byArrival(from.offset);
     if (from.type === 'positions') return replay.bySession(lowestPositions(from.positions));
     // Sessions that will be evicted first come first, so that fewer are lost during the replay.
-    const names = Array.from(this.#recency.values(), ({ group }) => group.name).filter(
-      (name) => hint.sessions?.has(name) !== false,
-    );
-    return replay.bySession(new Map(names.map((name) => [name, undefined])));
+    const names = Array.from(this.#recency.values(), ({ group }) => group.name);
+    const wanted = names.filter((name) => hint.sessions?.has(name) !== false);
+    return replay.bySession(new Map(wanted.map((name) => [name, undefined])));
   }
 
   /**
@@ -168,6 +170,11 @@ export class ReplayBuffer {
     return this.#bytes + this.#ids.bytes + this.#evicted.bytes;
   }
 
+  /** The part of `bytes` that Events may take. */
+  get #maxEventBytes(): number {
+    return this.#options.bytes * (1 - EVICTED_SHARE);
+  }
+
   #admitNumbered(session: string, position: SeqPosition, wire: WireEvent): Admission {
     const { source } = wire.event;
     const known = this.#find(session, source);
@@ -175,35 +182,28 @@ export class ReplayBuffer {
     // Events up to `evictedTo` are gone. If this one were stored, a replay would return it and skip
     // the others silently (AEP-0003 §5).
     if (evictedTo !== undefined && comparePositions(position, evictedTo) <= 0) return 'late';
-    if (
-      known !== undefined &&
-      known.events.size >= this.perSession &&
-      isBelow(position, known.events.first)
-    ) {
-      // The session is full, and this Event would be evicted first. It counts as evicted, so a
-      // resume from before it gets a gap marker.
+    if (known !== undefined && this.#wouldEvictFirst(known, position)) {
+      // The Event counts as evicted, so a resume from before it gets a gap marker.
       known.raiseEvicted(position);
       return 'late';
     }
-    const owner = known?.owner ?? {
-      session: this.#groups.get(session)?.name ?? detached(session),
-      source: detached(source),
-    };
-    const event = new StoredEvent(
+
+    const owner = known?.owner ?? this.#createOwner(session, source);
+    const event = new StoredEvent(wire, {
       owner,
       position,
-      this.#offset + 1,
-      wire,
-      this.#options.copy,
-      this.#types.of(wire.event.type),
-    );
-    if (event.bytes + sessionBytes(owner) > this.#options.bytes * (1 - EVICTED_SHARE)) {
+      offset: this.#offset + 1,
+      copy: this.#options.copy,
+      type: this.#types.intern(wire.event.type),
+    });
+    if (event.bytes + sessionBytes(owner) > this.#maxEventBytes) {
       // An Event that is too large counts as evicted, with all before it. Otherwise a replay would
       // return those and skip it silently.
       if (known === undefined) this.#evicted.remember(session, source, position);
       else this.#evictBefore(known, position, position);
       return 'unbuffered';
     }
+
     const buffer = known ?? this.#createBuffer(owner, wire, position);
     this.#recency.touch(buffer.key);
     buffer.events.add(event);
@@ -215,6 +215,18 @@ export class ReplayBuffer {
     return event.isStored ? this.#recordAdmitted(event) : 'late';
   }
 
+  /** Whether a session is full, and an Event at this position would be the first to be evicted. */
+  #wouldEvictFirst({ events }: SessionBuffer, position: SeqPosition): boolean {
+    return events.size >= this.perSession && isBelow(position, events.first);
+  }
+
+  #createOwner(session: string, source: string): Owner {
+    return {
+      session: this.#groups.get(session)?.name ?? detached(session),
+      source: detached(source),
+    };
+  }
+
   /**
    * Stores an Event without a position, such as a command. An anchor places it after the latest
    * Event of the session.
@@ -223,17 +235,16 @@ export class ReplayBuffer {
     const group = this.#groups.get(session);
     if (group === undefined) return 'unbuffered';
     const { source } = wire.event;
-    // The position is a placeholder. Only those of its anchors are used.
-    const event = new ForeignEvent(
-      { session: group.name, source: detached(source) },
-      { epoch: 0, seq: 0 },
-      this.#offset + 1,
-      wire,
-      this.#options.copy,
-    );
+    const event = new ForeignEvent(wire, {
+      owner: { session: group.name, source: detached(source) },
+      // A placeholder. Only the positions of its anchors are used.
+      position: { epoch: 0, seq: 0 },
+      offset: this.#offset + 1,
+      copy: this.#options.copy,
+    });
     const owners = [...group.buffers.values()];
     const cost = event.bytes + owners.length * ANCHOR_OVERHEAD_BYTES;
-    if (cost > this.#options.bytes * (1 - EVICTED_SHARE)) return 'unbuffered';
+    if (cost > this.#maxEventBytes) return 'unbuffered';
     this.#ids.add(source, event.id);
     this.#bytes += cost;
     const anchors = event.anchorAt(owners.flatMap(({ events }) => events.last ?? []));
@@ -249,7 +260,8 @@ export class ReplayBuffer {
   #find(session: string, source: string): SessionBuffer | undefined {
     const latest = this.#latest;
     if (latest?.owner.source === source && latest.owner.session === session) return latest;
-    return (this.#latest = this.#groups.get(session)?.buffers.get(source));
+    this.#latest = this.#groups.get(session)?.buffers.get(source);
+    return this.#latest;
   }
 
   #recordAdmitted(event: StoredEvent): Admission {
@@ -270,13 +282,10 @@ export class ReplayBuffer {
       buffers: new Map<string, SessionBuffer>(),
       evictedOffset,
     };
-    const buffer = new SessionBuffer(
-      group,
-      owner,
-      this.#evicted.take(session, source),
-      wire.event,
-      position,
-    );
+    const buffer = new SessionBuffer(group, owner, {
+      evictedTo: this.#evicted.take(session, source),
+      isStartKnown: isSessionStart(wire.event, position),
+    });
     this.#groups.set(group.name, group);
     group.buffers.set(source, buffer);
     this.#recency.set(buffer.key, buffer);

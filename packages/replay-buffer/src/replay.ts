@@ -2,9 +2,10 @@
 // (`exhausted`) says that Events are missing.
 import { comparePositions, compareStored, type SeqPosition } from '@aepkit/envelope';
 
+import type { AdmissionLog } from './admission-log.js';
 import { type Replayed, ReplayEvictedError, type ReplayHint } from './contracts.js';
-import type { AdmissionLog } from './event-indexes.js';
-import type { EvictedSessions, SessionGroup } from './session-buffer.js';
+import type { EvictedSessions } from './evicted-sessions.js';
+import type { SessionGroup } from './session-buffer.js';
 import type { SortedList } from './sorted-list.js';
 import type { Anchor, StoredEvent } from './stored-event.js';
 
@@ -78,7 +79,9 @@ export class Replay {
     for (const [session, after] of starts) {
       if (this.#sessions?.has(session) === false) {
         this.#steps.push({ type: 'session-end', session });
-      } else yield* this.#session(session, after);
+      } else {
+        yield* this.#session(session, after);
+      }
       if (this.#isFull()) yield this.#take();
     }
     if (this.#steps.length > 0) yield this.#take();
@@ -93,6 +96,7 @@ export class Replay {
       after === undefined ? 1 : comparePositions(item, after);
     const events = (upTo: number): SortedRun[] =>
       buffers.map((buffer) => startRun(buffer.events, (event) => compare(event) <= 0, upTo));
+
     const evicted = this.#contents.evicted.positions(session);
     const hasGap =
       after !== undefined &&
@@ -100,28 +104,35 @@ export class Replay {
         evicted.some((position) => compare(position) > 0));
     // The gap marker names the first Event after the gap. If there is none up to the offset
     // `#upTo`, it names one that arrived later.
-    const first = hasGap
-      ? (lowestRun(events(this.#upTo)) ?? lowestRun(events(Infinity)))?.next
+    const firstRun = hasGap
+      ? (lowestRun(events(this.#upTo)) ?? lowestRun(events(Infinity)))
       : undefined;
+    const first = firstRun?.next;
     if (first !== undefined) {
       this.#steps.push({ type: 'exhausted', session, epoch: first.epoch, seq: first.seq });
     }
+
     // Skip Events up to and including `after`, but anchors only below it: an anchored Event comes
     // after the Event at its position.
-    yield* this.#merge([
-      ...events(this.#upTo),
-      ...buffers.map(({ anchors }) =>
-        startRun(anchors, (anchor) => compare(anchor) < 0, this.#upTo),
-      ),
-    ]);
-    // Read again, since the buffer may have changed between the chunks. `Replayed` explains `gap`
-    // and `after` of a `session-end`.
-    const isKnown =
-      this.#contents.groups.has(session) || this.#contents.evicted.positions(session).length > 0;
+    const anchors = buffers.map((buffer) =>
+      startRun(buffer.anchors, (anchor) => compare(anchor) < 0, this.#upTo),
+    );
+    yield* this.#merge([...events(this.#upTo), ...anchors]);
+
+    const isGapUnreported = hasGap && first === undefined;
+    this.#steps.push(this.#sessionEnd(session, after, isGapUnreported));
+  }
+
+  /** Returns the last step of a session. {@link Replayed} explains its `gap` and `after`. */
+  #sessionEnd(session: string, after: SeqPosition | undefined, isGapUnreported: boolean): Replayed {
     const end = { type: 'session-end', session } as const;
-    if (hasGap && first === undefined) this.#steps.push({ ...end, gap: true });
-    else if (after === undefined || isKnown) this.#steps.push(end);
-    else this.#steps.push({ ...end, gap: true, after: { epoch: after.epoch, seq: after.seq } });
+    if (isGapUnreported) return { ...end, gap: true };
+
+    // Read again, since the buffer may have changed between the chunks.
+    const { groups, evicted } = this.#contents;
+    const isKnown = groups.has(session) || evicted.positions(session).length > 0;
+    if (after === undefined || isKnown) return end;
+    return { ...end, gap: true, after: { epoch: after.epoch, seq: after.seq } };
   }
 
   /**
@@ -195,12 +206,8 @@ function nextWanted(items: SortedRun['items'], upTo: number): SortedRun['next'] 
 function lowestRun(runs: readonly SortedRun[]): SortedRun | undefined {
   let lowest: SortedRun | undefined;
   for (const run of runs) {
-    if (
-      run.next !== undefined &&
-      (lowest?.next === undefined || compareStored(run.next, lowest.next) < 0)
-    ) {
-      lowest = run;
-    }
+    if (run.next === undefined) continue;
+    if (lowest?.next === undefined || compareStored(run.next, lowest.next) < 0) lowest = run;
   }
   return lowest;
 }

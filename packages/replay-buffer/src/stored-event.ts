@@ -25,7 +25,20 @@ export interface Owner {
   readonly source: string;
 }
 
-/** A stored Event: its text, and the members that are needed to find it again. */
+/** Where and how to store an Event. */
+interface Placement {
+  readonly owner: Owner;
+  readonly position: SeqPosition;
+  readonly offset: number;
+  /**
+   * Whether to copy the text. Without a copy, a line of a batch keeps the whole batch in memory.
+   */
+  readonly copy: boolean;
+  /** Type of the Event. Without it, each replay has to parse the Event. */
+  readonly type?: string | undefined;
+}
+
+/** A stored Event: its text, and the attributes that are needed to find it again. */
 export class StoredEvent implements StoredPosition {
   readonly owner: Owner;
   readonly id: string;
@@ -39,19 +52,7 @@ export class StoredEvent implements StoredPosition {
   #text: StoredText;
   readonly #type: string | undefined;
 
-  /**
-   * @param copy whether to copy the text. Without a copy, a line of a batch keeps the whole batch
-   *   in memory
-   * @param type type of the Event. Without it, each replay has to parse the Event
-   */
-  constructor(
-    owner: Owner,
-    position: SeqPosition,
-    offset: number,
-    wire: WireEvent,
-    copy: boolean,
-    type?: string,
-  ) {
+  constructor(wire: WireEvent, { owner, position, offset, copy, type }: Placement) {
     const { text, bytes } = storeText(wire.json, copy);
     this.owner = owner;
     this.epoch = position.epoch;
@@ -105,7 +106,8 @@ class ReplayedEvent implements WireEvent {
   }
 
   get event(): AepEvent {
-    return (this.#event ??= parseStored(this.json));
+    this.#event ??= parseStored(this.json);
+    return this.#event;
   }
 }
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { AdmissionLog } from '../src/event-indexes.js';
+import { AdmissionLog } from '../src/admission-log.js';
 
 it('AdmissionLog finds the next stored item, whichever were removed in between', () => {
   const range = fc.record({ from: fc.nat(400), count: fc.nat(300) });

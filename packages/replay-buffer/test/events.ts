@@ -73,7 +73,8 @@ export function word(step: Replayed): string {
     case 'exhausted':
       return `!${step.session} ${step.epoch}:${step.seq}`;
     case 'session-end':
-      return `.${step.session}${step.gap === true ? (step.after === undefined ? '?' : '~') : ''}`;
+      if (step.gap !== true) return `.${step.session}`;
+      return `.${step.session}${step.after === undefined ? '?' : '~'}`;
   }
 }
 

@@ -187,15 +187,13 @@ describe('a replay buffer', () => {
               break;
             case 'start': {
               const upTo = Math.min(each.upTo, buffer.offset);
+              const { from } = each;
+              const starts = (): Parameters<typeof bySession>[0] =>
+                from.type === 'positions'
+                  ? lowest(from.positions)
+                  : model.sessions().map((session) => [session, undefined]);
               const expected =
-                each.from.type === 'all'
-                  ? bySession(
-                      model.sessions().map((session) => [session, undefined]),
-                      upTo,
-                    )
-                  : each.from.type === 'offset'
-                    ? byOrder(each.from.offset, upTo)
-                    : bySession(lowest(each.from.positions), upTo);
+                from.type === 'offset' ? byOrder(from.offset, upTo) : bySession(starts(), upTo);
               replays.push({ real: buffer.replay(each.from, each.upTo), expected });
               break;
             }

@@ -38,7 +38,8 @@ interface Pair {
 export type Snapshot = readonly { readonly word: string; readonly held: () => boolean }[];
 
 const less = (a: Pair, b: Pair) => a.epoch < b.epoch || (a.epoch === b.epoch && a.seq < b.seq);
-const cmp = (a: Pair, b: Pair) => (less(a, b) ? -1 : less(b, a) ? 1 : 0);
+const cmp = (a: Pair, b: Pair) =>
+  Math.sign(a.epoch === b.epoch ? a.seq - b.seq : a.epoch - b.epoch);
 
 /**
  * The rules of AEP-0003 §5 in their simplest form: one list that is searched and sorted each time.
@@ -85,47 +86,53 @@ export class Model {
   }
 
   admit(wire: WireEvent): Admission {
-    const { session, source, id, seq, epoch = 0, type } = wire.event;
+    const { session, source, id, seq, epoch = 0 } = wire.event;
     if (session === undefined) return 'unbuffered';
     if (this.held.some(({ wire: { event } }) => event.source === source && event.id === id)) {
       return 'duplicate';
     }
+    if (seq === undefined) return this.#admitForeign(wire, session);
+    return this.#admitNumbered(wire, session, { epoch, seq });
+  }
+
+  #admitForeign(wire: WireEvent, session: string): Admission {
     const order = this.order + 1;
-    if (seq === undefined) {
-      const owners = this.buffers.filter((buffer) => buffer.session === session);
-      if (owners.length === 0) return 'unbuffered';
-      const places = new Map(
-        owners.map((buffer) => [buffer, this.sequenced(buffer).at(-1)!] as const),
-      );
-      const one: Held = { wire, epoch: 0, seq: 0, order, places };
-      if (
-        wire.json.length + EVENT_OVERHEAD_BYTES + owners.length * ANCHOR_OVERHEAD_BYTES >
-        this.#options.bytes * 0.875
-      ) {
-        return 'unbuffered';
-      }
-      this.held.push(one);
-      for (const buffer of owners) {
-        if (this.#foreign(buffer).length > this.#options.perSession) {
-          this.#lift(this.#foreign(buffer)[0]!, buffer);
-        }
-      }
-      while (this.bytes > this.#options.bytes) {
-        const other = this.buffers.find((buffer) => buffer.session !== session);
-        if (other !== undefined) {
-          this.#evictWhole(other);
-          continue;
-        }
-        const first = owners
-          .flatMap((buffer) => this.#foreign(buffer))
-          .sort((a, b) => a.order - b.order)[0];
-        if (first === undefined) break;
-        for (const buffer of [...first.places.keys()]) this.#lift(first, buffer);
-      }
-      return this.#close(one, 'unbuffered');
+    const owners = this.buffers.filter((buffer) => buffer.session === session);
+    if (owners.length === 0) return 'unbuffered';
+    const places = new Map(
+      owners.map((buffer) => [buffer, this.sequenced(buffer).at(-1)!] as const),
+    );
+    const one: Held = { wire, epoch: 0, seq: 0, order, places };
+    if (
+      wire.json.length + EVENT_OVERHEAD_BYTES + owners.length * ANCHOR_OVERHEAD_BYTES >
+      this.#options.bytes * 0.875
+    ) {
+      return 'unbuffered';
     }
-    const place = { epoch, seq };
-    let buffer = this.buffers.find((each) => each.session === session && each.source === source);
+    this.held.push(one);
+    for (const buffer of owners) {
+      if (this.#foreign(buffer).length > this.#options.perSession) {
+        this.#lift(this.#foreign(buffer)[0]!, buffer);
+      }
+    }
+    while (this.bytes > this.#options.bytes) {
+      const other = this.buffers.find((buffer) => buffer.session !== session);
+      if (other !== undefined) {
+        this.#evictWhole(other);
+        continue;
+      }
+      const first = owners
+        .flatMap((buffer) => this.#foreign(buffer))
+        .sort((a, b) => a.order - b.order)[0];
+      if (first === undefined) break;
+      for (const buffer of [...first.places.keys()]) this.#lift(first, buffer);
+    }
+    return this.#close(one, 'unbuffered');
+  }
+
+  #admitNumbered(wire: WireEvent, session: string, place: Pair): Admission {
+    const { source } = wire.event;
+    const buffer = this.buffers.find((each) => each.session === session && each.source === source);
     const gone = this.gone.find((each) => each.session === session && each.source === source);
     const evictedTo = buffer === undefined ? gone?.place : buffer.evictedTo;
     if (evictedTo !== undefined && !less(evictedTo, place)) return 'late';
@@ -153,21 +160,25 @@ export class Model {
       }
       return 'unbuffered';
     }
-    if (buffer === undefined) {
-      if (this.buffers.length >= this.#options.sessions) this.#evictWhole(this.buffers[0]!);
-      const known = this.gone.find((each) => each.session === session && each.source === source);
-      this.gone = this.gone.filter((each) => each !== known);
-      buffer = {
-        session,
-        source,
-        born: order,
-        startKnown: type === 'session.started' || (epoch === 0 && seq === 0),
-        evictedTo: known?.place,
-      };
-    }
-    const own = buffer;
+    return this.#store(wire, buffer ?? this.#createBuffer(wire, session, place), place);
+  }
+
+  #createBuffer({ event: { source, type } }: WireEvent, session: string, place: Pair): Buffer {
+    if (this.buffers.length >= this.#options.sessions) this.#evictWhole(this.buffers[0]!);
+    const known = this.gone.find((each) => each.session === session && each.source === source);
+    this.gone = this.gone.filter((each) => each !== known);
+    return {
+      session,
+      source,
+      born: this.order + 1,
+      startKnown: type === 'session.started' || (place.epoch === 0 && place.seq === 0),
+      evictedTo: known?.place,
+    };
+  }
+
+  #store(wire: WireEvent, own: Buffer, place: Pair): Admission {
     this.buffers = [...this.buffers.filter((each) => each !== own), own];
-    const one: Held = { wire, epoch, seq, order, places: new Map([[own, place]]) };
+    const one: Held = { wire, ...place, order: this.order + 1, places: new Map([[own, place]]) };
     this.held.push(one);
     if (this.sequenced(own).length > this.#options.perSession) this.#evictLowest(own);
     while (this.bytes > this.#options.bytes) {

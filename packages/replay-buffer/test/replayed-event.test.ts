@@ -46,12 +46,14 @@ it('replayed Events have the head that their text says, parsed or not', () => {
 
 it('TypeNames stores one string per type, up to its limits', () => {
   const names = new TypeNames();
-  const first = names.of('x.acme.a.b');
-  expect(names.of(['x', 'acme', 'a', 'b'].join('.'))).toBe(first);
-  expect(names.of(`x.acme.${'a'.repeat(300)}.b`)).toBeUndefined();
-  for (let at = 1; at < 1_000; at += 1) expect(names.of(`x.acme.a.b${at}`)).toBe(`x.acme.a.b${at}`);
-  expect(names.of('x.acme.a.other')).toBeUndefined();
-  expect(names.of('x.acme.a.b')).toBe('x.acme.a.b');
+  const first = names.intern('x.acme.a.b');
+  expect(names.intern(['x', 'acme', 'a', 'b'].join('.'))).toBe(first);
+  expect(names.intern(`x.acme.${'a'.repeat(300)}.b`)).toBeUndefined();
+  for (let at = 1; at < 1_000; at += 1) {
+    expect(names.intern(`x.acme.a.b${at}`)).toBe(`x.acme.a.b${at}`);
+  }
+  expect(names.intern('x.acme.a.other')).toBeUndefined();
+  expect(names.intern('x.acme.a.b')).toBe('x.acme.a.b');
 });
 
 it('buffer returns Events of more types than it stores', () => {

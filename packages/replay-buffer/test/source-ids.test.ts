@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { SourceIds } from '../src/event-indexes.js';
+import { SourceIds } from '../src/seen-ids.js';
 
 /** Compares with a plain set. */
 function sameAsSet(steps: readonly (readonly ['add' | 'delete' | 'has', string])[]): void {

@@ -1,5 +1,4 @@
-// Two indexes of the stored Events: by id, to find duplicates, and by offset, which counts Events
-// as they arrive.
+// The index of stored Events by id, which finds duplicates.
 import { detached, SOURCE_OVERHEAD_BYTES } from './memory.js';
 import { SortedList } from './sorted-list.js';
 
@@ -16,36 +15,37 @@ export class SeenIds {
   #ids: SourceIds | undefined;
 
   has(source: string, id: string): boolean {
-    return this.#idsOf(source)?.has(id) === true;
+    return this.#find(source)?.has(id) === true;
   }
 
   add(source: string, id: string): void {
-    if (this.#idsOf(source) === undefined) {
+    if (this.#find(source) === undefined) {
       // A copy, since the string may be a part of a whole batch and would keep that in memory.
       this.#bySource.set(detached(source), new SourceIds());
-      this.bytes += costOf(source);
+      this.bytes += sourceBytes(source);
     }
-    this.#idsOf(source)?.add(id);
+    this.#find(source)?.add(id);
   }
 
   delete(source: string, id: string): void {
-    const ids = this.#idsOf(source);
+    const ids = this.#find(source);
     ids?.delete(id);
     if (ids === undefined || ids.size > 0) return;
     this.#bySource.delete(source);
     this.#ids = undefined;
-    this.bytes -= costOf(source);
+    this.bytes -= sourceBytes(source);
   }
 
-  #idsOf(source: string): SourceIds | undefined {
+  #find(source: string): SourceIds | undefined {
     if (this.#ids !== undefined && this.#source === source) return this.#ids;
     this.#source = source;
-    return (this.#ids = this.#bySource.get(source));
+    this.#ids = this.#bySource.get(source);
+    return this.#ids;
   }
 }
 
 /** Returns the memory for a source. A character may need two bytes. */
-function costOf(source: string): number {
+function sourceBytes(source: string): number {
   return SOURCE_OVERHEAD_BYTES + 2 * source.length;
 }
 
@@ -72,8 +72,12 @@ export class SourceIds {
   /** Adds an id that is not in it. */
   add(id: string): void {
     const { last } = this.#rising;
-    if (last === undefined || id > last) this.#rising.add(id);
-    else (this.#others ??= new Set()).add(id);
+    if (last === undefined || id > last) {
+      this.#rising.add(id);
+    } else {
+      this.#others ??= new Set();
+      this.#others.add(id);
+    }
   }
 
   /** Removes an id that is in it. */
@@ -85,47 +89,4 @@ export class SourceIds {
 function compareIds(a: string, b: string): number {
   if (a === b) return 0;
   return a < b ? -1 : 1;
-}
-
-/** Offsets per chunk. Small, because a single remaining Event keeps its whole chunk in memory. */
-const CHUNK = 64;
-
-/**
- * Stored Events by offset. Offsets increase by one, so the place of each Event is known and no
- * search is needed.
- */
-export class AdmissionLog<T extends { readonly offset: number }> {
-  readonly #chunks = new Map<number, { readonly items: (T | undefined)[]; count: number }>();
-  size = 0;
-
-  add(item: T): void {
-    const number = Math.floor(item.offset / CHUNK);
-    let chunk = this.#chunks.get(number);
-    if (chunk === undefined) this.#chunks.set(number, (chunk = { items: [], count: 0 }));
-    chunk.items[item.offset % CHUNK] = item;
-    chunk.count += 1;
-    this.size += 1;
-  }
-
-  remove({ offset }: T): void {
-    const number = Math.floor(offset / CHUNK);
-    const chunk = this.#chunks.get(number);
-    if (chunk === undefined) return;
-    chunk.items[offset % CHUNK] = undefined;
-    chunk.count -= 1;
-    this.size -= 1;
-    if (chunk.count === 0) this.#chunks.delete(number);
-  }
-
-  /** Returns the first item after an offset, up to another. */
-  after(offset: number, upTo: number): T | undefined {
-    for (let next = offset + 1; next <= upTo; next++) {
-      const chunk = this.#chunks.get(Math.floor(next / CHUNK));
-      const item = chunk?.items[next % CHUNK];
-      if (item !== undefined) return item;
-      // Skip the rest of an empty chunk.
-      if (chunk === undefined) next += CHUNK - 1 - (next % CHUNK);
-    }
-    return undefined;
-  }
 }

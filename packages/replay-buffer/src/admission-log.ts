@@ -1,0 +1,45 @@
+/** Offsets per chunk. Small, because a single remaining Event keeps its whole chunk in memory. */
+const CHUNK = 64;
+
+/**
+ * Stored Events by offset. Offsets increase by one, so the place of each Event is known and no
+ * search is needed.
+ */
+export class AdmissionLog<T extends { readonly offset: number }> {
+  readonly #chunks = new Map<number, { readonly items: (T | undefined)[]; count: number }>();
+  size = 0;
+
+  add(item: T): void {
+    const number = Math.floor(item.offset / CHUNK);
+    let chunk = this.#chunks.get(number);
+    if (chunk === undefined) {
+      chunk = { items: [], count: 0 };
+      this.#chunks.set(number, chunk);
+    }
+    chunk.items[item.offset % CHUNK] = item;
+    chunk.count += 1;
+    this.size += 1;
+  }
+
+  remove({ offset }: T): void {
+    const number = Math.floor(offset / CHUNK);
+    const chunk = this.#chunks.get(number);
+    if (chunk === undefined) return;
+    chunk.items[offset % CHUNK] = undefined;
+    chunk.count -= 1;
+    this.size -= 1;
+    if (chunk.count === 0) this.#chunks.delete(number);
+  }
+
+  /** Returns the first item after an offset, up to another. */
+  after(offset: number, upTo: number): T | undefined {
+    for (let next = offset + 1; next <= upTo; next++) {
+      const chunk = this.#chunks.get(Math.floor(next / CHUNK));
+      const item = chunk?.items[next % CHUNK];
+      if (item !== undefined) return item;
+      // Skip the rest of an empty chunk.
+      if (chunk === undefined) next += CHUNK - 1 - (next % CHUNK);
+    }
+    return undefined;
+  }
+}
