@@ -96,7 +96,7 @@ export function eventItem(event: WireEvent, verdict: Exclude<Verdict, 'duplicate
 export function exhaustedItems(
   { session, epoch, seq }: Position,
   asked: readonly Position[],
-): [ExhaustedItem, GapItem] {
+): [marker: ExhaustedItem, gap: GapItem] {
   const from = asked.find((position) => position.session === session);
   const after = from === undefined ? {} : { after: { epoch: from.epoch, seq: from.seq } };
   return [

@@ -133,7 +133,7 @@ export class Memory {
   /** Throws `RangeError` for an invalid limit. */
   constructor(options: MemoryOptions = {}) {
     const { maxSeen, maxSessions } = resolveLimits(options, MEMORY_LIMITS);
-    this.#seen = new BoundedMap(maxSeen, { onEvict: forget });
+    this.#seen = new BoundedMap(maxSeen, { onEvict: markForgotten });
     this.#seenWithoutPosition = new BoundedMap(maxSeen);
     this.#sessions = new BoundedMap(maxSessions);
   }
@@ -175,14 +175,11 @@ export class Memory {
    */
   judge(wire: WireEvent): { readonly verdict: Verdict; readonly missing?: Missing } {
     const position = positionOf(wire.event);
-    const progress =
-      position === undefined
-        ? undefined
-        : this.#sessions.get(sessionKey({ source: wire.event.source, session: position.session }));
-    const missing =
-      position === undefined || progress === undefined
-        ? undefined
-        : this.#checkForGap(progress, position);
+    if (position === undefined) return { verdict: this.#verdict(wire, undefined, undefined) };
+
+    const key = sessionKey({ source: wire.event.source, session: position.session });
+    const progress = this.#sessions.get(key);
+    const missing = progress === undefined ? undefined : this.#checkForGap(progress, position);
     const verdict = this.#verdict(wire, position, progress);
     return missing === undefined ? { verdict } : { verdict, missing };
   }
@@ -190,17 +187,19 @@ export class Memory {
   /** Records that the Event was handled, and moves its position. */
   taken({ event }: WireEvent): void {
     const position = positionOf(event);
-    const seen = position === undefined ? this.#seenWithoutPosition : this.#seen;
+    const seen = this.#seenEvents(position);
     const key = dedupeKey(event);
     const rank = Math.max(captureRank(captureOf(event)), seen.get(key)?.rank ?? 0);
+    const connection = this.#connection;
+    if (position === undefined) {
+      seen.set(key, { rank, connection, progress: undefined, reached: undefined });
+      return;
+    }
+
+    const progress = this.#advance(event.source, position);
     // Copy only the numbers, so that the name of the session is not stored once per Event.
-    const reached = position && { epoch: position.epoch, seq: position.seq };
-    seen.set(key, {
-      rank,
-      connection: this.#connection,
-      progress: position && this.#advance(event.source, position),
-      reached,
-    });
+    const reached = { epoch: position.epoch, seq: position.seq };
+    seen.set(key, { rank, connection, progress, reached });
   }
 
   /** Returns the position of each session of each source. */
@@ -225,15 +224,17 @@ export class Memory {
     return Array.from(lowest.values(), ({ session, epoch, seq }) => ({ session, epoch, seq }));
   }
 
+  #seenEvents(position: Position | undefined): BoundedMap<SeenEvent> {
+    return position === undefined ? this.#seenWithoutPosition : this.#seen;
+  }
+
   #verdict(
     wire: WireEvent,
     position: Position | undefined,
     progress: SessionProgress | undefined,
   ): Verdict {
     const { event } = wire;
-    const seen = (position === undefined ? this.#seenWithoutPosition : this.#seen).get(
-      dedupeKey(event),
-    );
+    const seen = this.#seenEvents(position).get(dedupeKey(event));
     if (seen !== undefined) {
       if (captureRank(captureOf(event)) > seen.rank) return 'replaces';
       const isRedelivery = seen.connection === this.#connection || this.#isLive(position, progress);
@@ -241,17 +242,23 @@ export class Memory {
       return isRedelivery ? 'redelivered' : 'duplicate';
     }
     if (position === undefined || this.#resume !== 'all') return 'new';
+    return this.#isBeforeStart(position, progress) ? 'duplicate' : 'new';
+  }
+
+  /**
+   * Whether an Event with an unknown id, in a replay of everything, was received before or was
+   * never wanted.
+   */
+  #isBeforeStart(position: Position, progress: SessionProgress | undefined): boolean {
     if (progress === undefined) {
       const given = this.#given.get(position.session);
-      return given !== undefined && comparePositions(position, given) <= 0 ? 'duplicate' : 'new';
+      return given !== undefined && comparePositions(position, given) <= 0;
     }
-    if (progress.replay === 'over') return 'new';
-    if (progress.forgotten !== undefined && comparePositions(position, progress.forgotten) <= 0) {
-      return 'duplicate';
-    }
-    return progress.low !== undefined && comparePositions(position, progress.low) < 0
-      ? 'duplicate'
-      : 'new';
+
+    const { replay, forgotten, low } = progress;
+    if (replay === 'over') return false;
+    if (forgotten !== undefined && comparePositions(position, forgotten) <= 0) return true;
+    return low !== undefined && comparePositions(position, low) < 0;
   }
 
   /** Whether a known Event cannot come from the replay of this connection. */
@@ -315,7 +322,7 @@ export class Memory {
  * Called when the id of an Event is evicted. From now on, only the position can show that this
  * Event is a duplicate.
  */
-function forget({ progress, reached }: SeenEvent): void {
+function markForgotten({ progress, reached }: SeenEvent): void {
   if (progress === undefined || reached === undefined) return;
   if (progress.forgotten === undefined || comparePositions(progress.forgotten, reached) < 0) {
     progress.forgotten = reached;

@@ -1,5 +1,5 @@
 import { comparePositions, positionOf, sessionKey, type WireEvent } from '@aepkit/envelope';
-import { BoundedMap, resolveLimits } from '@aepkit/utils';
+import { BoundedMap, isObject, resolveLimits } from '@aepkit/utils';
 
 import { SubscriptionError } from './errors.js';
 import { MEMORY_LIMITS, type MemoryOptions, type SavedPosition } from './memory.js';
@@ -29,8 +29,9 @@ export class ProcessedPositions {
   #failure: Error | undefined;
 
   constructor(options: MemoryOptions & { readonly positions?: PositionStore }) {
-    this.#positions = new BoundedMap(resolveLimits(options, MEMORY_LIMITS).maxSessions, {
-      onEvict: (_, key) => void this.#changed.delete(key),
+    const { maxSessions } = resolveLimits(options, MEMORY_LIMITS);
+    this.#positions = new BoundedMap(maxSessions, {
+      onEvict: (_, key) => this.#changed.delete(key),
     });
     this.#store = options.positions;
   }
@@ -107,9 +108,8 @@ export class ProcessedPositions {
 }
 
 function isSaved(value: unknown): value is SavedPosition {
-  const { source, session, epoch, seq } = (value ?? {}) as Partial<
-    Record<keyof SavedPosition, unknown>
-  >;
+  if (!isObject(value)) return false;
+  const { source, session, epoch, seq } = value;
   return (
     typeof source === 'string' &&
     typeof session === 'string' &&

@@ -59,7 +59,8 @@ export class Reconnector {
       retryAfterMs === undefined
         ? 0
         : Math.min(retryAfterMs, MAX_RETRY_AFTER_MS) + Math.round(minMs * Math.random());
-    const delayMs = Math.max(requestedMs, backoffMs(this.#failures++, { minMs, maxMs }));
+    const delayMs = Math.max(requestedMs, backoffMs(this.#failures, { minMs, maxMs }));
+    this.#failures += 1;
     this.#cancel = after(systemTimers, delayMs, this.#connect);
     return delayMs;
   }

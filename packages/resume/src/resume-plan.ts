@@ -56,17 +56,20 @@ export interface ResumeOptions {
  * the client drops duplicates (AEP-0003 §7).
  *
  * @example
- * resumePlan({ resuming: true, positions: [{ session: 'a', epoch: 0, seq: 7 }] }).map(({ resume }) => resume) // ['all', 'positions', 'live']
+ * const plan = resumePlan({ resuming: true, positions: [{ session: 'a', epoch: 0, seq: 7 }] });
+ * plan.map(({ resume }) => resume); // ['all', 'positions', 'live']
  */
 export function resumePlan(options: ResumeOptions): ResumeRequest[] {
   const { positions, isComplete } = wantedPositions(options);
   if (isComplete && positions.length === 0) {
     return [{ resume: 'live', positions: [], unlisted: false }];
   }
+
   const fitting = positions.slice(0, options.fit?.(positions));
   const isExact = isComplete && fitting.length === positions.length;
   const prefersPositions =
     options.resuming && options.sessions === undefined && options.prefer === 'positions';
+
   const listed: ResumeRequest[] =
     fitting.length === 0 ? [] : [{ resume: 'positions', positions: fitting, unlisted: !isExact }];
   const all: ResumeRequest[] =

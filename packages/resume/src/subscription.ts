@@ -174,13 +174,14 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
 
   /** Loads the saved positions, if there is a store, and connects. */
   protected start(): void {
-    if (this.#options.positions === undefined) this.#startAt([]);
-    else {
-      this.#processed.load().then(
-        (saved) => this.#startAt(saved),
-        (error: unknown) => this.end({ error }),
-      );
+    if (this.#options.positions === undefined) {
+      this.#startAt([]);
+      return;
     }
+    this.#processed.load().then(
+      (saved) => this.#startAt(saved),
+      (error: unknown) => this.end({ error }),
+    );
   }
 
   /** Returns the best request for a new connection. */
@@ -222,9 +223,14 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
   protected receive(event: WireEvent): boolean {
     const { verdict, missing } = this.#memory.judge(event);
     const isNew = verdict === 'new' || verdict === 'replaces';
-    this.counts[isNew ? 'events' : 'duplicates'] += 1;
+    if (isNew) {
+      this.counts.events += 1;
+      this.#memory.taken(event);
+    } else {
+      this.counts.duplicates += 1;
+    }
     if (verdict === 'replaces') this.counts.replaced += 1;
-    if (isNew) this.#memory.taken(event);
+
     if (missing !== undefined) this.push({ type: 'gap', reason: 'not-stored', ...missing });
     if (isNew || (verdict === 'redelivered' && this.#options.redeliveries === true)) {
       this.push(eventItem(event, verdict));
@@ -275,7 +281,7 @@ export abstract class Subscription<Reason extends string> implements AsyncIterab
 
   #beginRequest(): ResumeRequest | undefined {
     const [request] = this.#requests;
-    // Events can arrive before the answer to the request.
+    // Events can arrive before the response to the request.
     if (request !== undefined) this.#memory.connected(request.resume, request.positions);
     return request;
   }
