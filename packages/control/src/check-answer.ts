@@ -63,30 +63,44 @@ export function checkAnswer(
     return invalid('answer.text: expected a string');
   }
 
-  const kind = own(request.data, 'kind');
-  const offered = elementsOf(own(request.data, 'options'));
-  const isOffered = (id: string): boolean => offered.some((each) => own(each, 'id') === id);
   // An option decides alone, also for a form. `values` beside it are left out.
   if (option !== undefined) {
-    return isOffered(option)
-      ? valid(defined({ option, text }))
-      : invalid('answer.option: not one of the options');
+    if (!isOffered(request, option)) return invalid('answer.option: not one of the options');
+    return valid(defined({ option, text }));
   }
   if (values !== undefined) {
-    if (kind !== 'form') return invalid('answer.values: allowed only for a form');
+    if (own(request.data, 'kind') !== 'form') {
+      return invalid('answer.values: allowed only for a form');
+    }
     return checkForm(formOf(own(request.data, 'fields')), values, text);
   }
   if (text === undefined) return invalid('answer: expected option, text or values');
-  const matched = matchOption(offered, text);
+  return checkText(request, text, refusing);
+}
+
+/** Checks an answer that has only text. */
+function checkText(
+  request: Pick<AepEvent, 'data'>,
+  text: string,
+  refusing: string | undefined,
+): AnswerVerdict {
+  const matched = matchOption(elementsOf(own(request.data, 'options')), text);
   // The text was the decision, so it is not repeated as a reason.
   if (matched !== undefined) return valid({ option: matched });
+
+  const kind = own(request.data, 'kind');
   if (kind === 'form') return invalid('answer.values: required for a form');
   if (kind !== 'permission') {
     return text.trim() === '' ? invalid('answer.text: empty') : valid({ text });
   }
-  return refusing !== undefined && isOffered(refusing)
-    ? valid({ option: refusing, text })
-    : invalid('answer.text: not one of the options');
+  if (refusing === undefined || !isOffered(request, refusing)) {
+    return invalid('answer.text: not one of the options');
+  }
+  return valid({ option: refusing, text });
+}
+
+function isOffered(request: Pick<AepEvent, 'data'>, id: string): boolean {
+  return elementsOf(own(request.data, 'options')).some((option) => own(option, 'id') === id);
 }
 
 function valid(answer: EffectiveAnswer): AnswerVerdict {
@@ -107,7 +121,7 @@ function checkForm(
   text: string | undefined,
 ): AnswerVerdict {
   if (!isObject(values)) return invalid('answer.values: expected an object');
-  const kept: [string, JsonValue][] = [];
+  const kept: [id: string, value: JsonValue][] = [];
   for (const [index, [id, field]] of [...form].entries()) {
     const value = own(values, id);
     const issue = fieldIssue(field, value);
@@ -130,18 +144,24 @@ function fieldIssue(field: FormField, value: JsonValue | undefined): string | un
     case 'boolean':
       return typeof value === 'boolean' ? undefined : 'must be true or false';
     case 'number':
-      if (typeof value !== 'number') return 'takes a number';
-      if (field.min !== undefined && value < field.min) return `must be at least ${field.min}`;
-      return field.max !== undefined && value > field.max
-        ? `must be at most ${field.max}`
-        : undefined;
+      return numberIssue(field, value);
     case 'select':
-      if (Array.isArray(value) && !field.multi) return 'must be a single choice';
-      return [value]
-        .flat()
-        .map((element: JsonValue) => choiceIssue(field, element))
-        .find((issue) => issue !== undefined);
+      return selectIssue(field, value);
   }
+}
+
+function numberIssue({ min, max }: FormField, value: JsonValue): string | undefined {
+  if (typeof value !== 'number') return 'takes a number';
+  if (min !== undefined && value < min) return `must be at least ${min}`;
+  if (max !== undefined && value > max) return `must be at most ${max}`;
+  return undefined;
+}
+
+function selectIssue(field: FormField, value: JsonValue): string | undefined {
+  if (!Array.isArray(value)) return choiceIssue(field, value);
+  if (!field.multi) return 'must be a single choice';
+  const issues = elementsOf(value).map((element) => choiceIssue(field, element));
+  return issues.find((issue) => issue !== undefined);
 }
 
 function choiceIssue(field: FormField, value: JsonValue): string | undefined {
@@ -163,6 +183,7 @@ function matchOption(options: readonly JsonValue[], text: string): string | unde
     );
     return matching.flatMap((option) => ownString(option, 'id') ?? []);
   };
-  const found = idsBy('id').length > 0 ? idsBy('id') : idsBy('label');
+  const byId = idsBy('id');
+  const found = byId.length > 0 ? byId : idsBy('label');
   return found.length === 1 ? found[0] : undefined;
 }

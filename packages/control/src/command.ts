@@ -68,39 +68,29 @@ export function draftCommand(
       `type: ${JSON.stringify(type.slice(0, 100))} is not a command. Use one such as control.cancel`,
     );
   }
-  const capture = captureFor(type, request, author);
+
+  const capture = chooseCapture(type, request, author);
   const data = dataAt(capture, type, request, author);
-  const { run, subject, cause, severity, traceparent, session } = request;
-  const { source, agent, createId: nextId = createId } = author;
-  const attributes = {
-    id: nextId(),
-    type,
-    subject,
-    time: new Date().toISOString(),
-    source,
-    agent,
-    session,
-    run,
-    cause,
-    traceparent,
-    severity,
-  };
-  const event = defined({
-    aep: '0.1',
-    ...attributes,
-    capture: capture === 'metadata' ? undefined : capture,
-    data,
-  });
-  let wire: WireEvent;
-  try {
-    wire = wireEvent(event);
-  } catch (error) {
-    throw new ControlError(
-      'invalid-command',
-      error instanceof Error ? error.message : 'the command is not a valid Event',
-      { cause: error },
-    );
-  }
+  const nextId = author.createId ?? createId;
+  const wire = serialise(
+    defined({
+      aep: '0.1',
+      id: nextId(),
+      type,
+      subject: request.subject,
+      time: new Date().toISOString(),
+      source: author.source,
+      agent: author.agent,
+      session: request.session,
+      run: request.run,
+      cause: request.cause,
+      traceparent: request.traceparent,
+      severity: request.severity,
+      capture: capture === 'metadata' ? undefined : capture,
+      data,
+    }),
+  );
+
   const [issue] = validatePayload(wire.event);
   const problem =
     issue === undefined ? missingMember(wire.event) : `${issue.path}: ${issue.message}`;
@@ -108,7 +98,16 @@ export function draftCommand(
   return wire;
 }
 
-function captureFor(
+function serialise(command: AepEvent): WireEvent {
+  try {
+    return wireEvent(command);
+  } catch (cause) {
+    const detail = cause instanceof Error ? cause.message : 'the command is not a valid Event';
+    throw new ControlError('invalid-command', detail, { cause });
+  }
+}
+
+function chooseCapture(
   type: string,
   request: CommandRequest,
   { redact, agent }: CommandAuthor,
@@ -148,11 +147,21 @@ function dataAt(
     return { ...data, reason: redact(reason) };
   }
   if (type !== 'control.attention.respond' || !isObject(answer)) return data;
-  const choiceIds = new Set(fields.flatMap((field) => (field.choices ?? []).map(({ id }) => id)));
+  return { ...data, answer: redactAnswer(answer, fields, redact) };
+}
+
+function redactAnswer(
+  answer: JsonObject,
+  fields: readonly FieldSpec[],
+  redact: (text: string) => string,
+): JsonObject {
+  const choices = fields.flatMap((field) => field.choices ?? []);
+  const choiceIds = new Set(choices.map(({ id }) => id));
   const redactValue = (value: JsonValue): JsonValue => {
     if (Array.isArray(value)) return (value as readonly JsonValue[]).map(redactValue);
     return typeof value === 'string' && !choiceIds.has(value) ? redact(value) : value;
   };
+
   const redacted = { ...answer };
   if (answer.text !== undefined) redacted.text = redactValue(answer.text);
   if (isObject(answer.values)) {
@@ -160,7 +169,7 @@ function dataAt(
       Object.entries(answer.values).map(([id, value]) => [id, redactValue(value)]),
     );
   }
-  return { ...data, answer: redacted };
+  return redacted;
 }
 
 /**
@@ -170,12 +179,13 @@ function dataAt(
 export function checkCommand(command: AepEvent): string | undefined {
   const [issue] = validatePayload(command);
   if (issue !== undefined) return `${issue.path}: ${issue.code}`;
-  const hasAnswer = ['option', 'text', 'values'].some(
-    (name) => own(own(command.data, 'answer'), name) !== undefined,
-  );
-  return command.type === 'control.attention.respond' && !hasAnswer
-    ? 'answer: expected option, text or values'
-    : missingMember(command);
+
+  const answer = own(command.data, 'answer');
+  const hasAnswer = ['option', 'text', 'values'].some((name) => own(answer, name) !== undefined);
+  if (command.type === 'control.attention.respond' && !hasAnswer) {
+    return 'answer: expected option, text or values';
+  }
+  return missingMember(command);
 }
 
 /**

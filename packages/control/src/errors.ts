@@ -10,7 +10,7 @@ import { CodedError } from '@aepkit/utils';
  *   is `redacted` without the option `redact` (AEP-0004 §5).
  * - `unknown-command`: `retry` found no command with this id. A sender drops old commands that have
  *   an outcome, to make room for new ones.
- * - `too-many-commands`: too many commands wait for an answer.
+ * - `too-many-commands`: too many commands wait for their ack.
  * - `closed`: the sender was closed.
  */
 export type ControlErrorCode =

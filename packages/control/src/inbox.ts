@@ -11,7 +11,8 @@ import {
 } from '@aepkit/envelope';
 import { after, BoundedMap, checkInteger, MAX_TIMER_MS, systemTimers } from '@aepkit/utils';
 
-import { DEFAULT_ACK_WINDOW_MS, type RejectReason } from './acks.js';
+import type { RejectReason } from './acks.js';
+import { DEFAULT_ACK_WINDOW_MS } from './capabilities.js';
 import { checkCommand } from './command.js';
 
 /** Maximum number of remembered decisions. */
@@ -72,7 +73,7 @@ export type Received =
   /** The target has not decided yet. One ack will answer all copies of the command. */
   | 'pending'
   /** The command was received before. Its ack was sent again. */
-  | 'repeated'
+  | 'duplicate'
   /** The session belongs to another target, so there is no position for an ack (AEP-0004 §3). */
   | 'not-owned'
   /** The Event is not a command. */
@@ -144,8 +145,13 @@ type Entry = { readonly ack: WireEvent; readonly at: number } | 'pending';
  *   commands.
  *
  * @example
- * const inbox = createInbox({ accepts: ['control.cancel'], owns: (session) => session === mine, createAck, emit,
- *   decide: () => ({ type: 'accepted', execute: (ack) => cancel(ack.event.id) }) });
+ * const inbox = createInbox({
+ *   accepts: ['control.cancel'],
+ *   owns: (session) => session === mine,
+ *   decide: () => ({ type: 'accepted', execute: (ack) => cancel(ack.event.id) }),
+ *   createAck,
+ *   emit,
+ * });
  */
 export function createInbox(options: InboxOptions): Inbox {
   return new Inbox(options);
@@ -192,7 +198,7 @@ export class Inbox {
     if (known === 'pending') return 'pending';
     if (known !== undefined) {
       this.#emit(event, known.ack);
-      return 'repeated';
+      return 'duplicate';
     }
     if (!this.#options.owns(session)) return 'not-owned';
     if (!this.#entries.set(key, 'pending', key.length)) return 'overloaded';
@@ -235,15 +241,17 @@ export class Inbox {
     void this.#attempt('emit-failed', command, () => this.#options.emit(ack));
   }
 
+  /** The target can still take an acceptance back. If that check throws, the ack says `busy`. */
+  #confirm(command: AepEvent, decision: AnyDecision): AnyDecision {
+    if (decision.type !== 'accepted') return decision;
+    return this.#attempt('decide-failed', command, () => decision.confirm?.() ?? decision) ?? BUSY;
+  }
+
   /** Ends a decision with its ack. */
   #settle(key: string, command: AepEvent, made: AnyDecision): void {
-    // The target can still take an acceptance back. If that check throws, the answer is `busy`.
-    const decision =
-      made.type === 'accepted'
-        ? (this.#attempt('decide-failed', command, () => made.confirm?.() ?? made) ?? BUSY)
-        : made;
+    const decision = this.#confirm(command, made);
     const ack = this.#attempt('ack-failed', command, () =>
-      this.#options.createAck(this.#draftOf(command, decision)),
+      this.#options.createAck(this.#draftAck(command, decision)),
     );
     if (ack === undefined) {
       // Without an ack there is no decision. Nothing is executed, and the next copy of the command
@@ -259,8 +267,8 @@ export class Inbox {
     }
   }
 
-  #draftOf(command: AepEvent, decision: AnyDecision): AckDraft {
-    const { capture = 'metadata', redact } = this.#options;
+  #draftAck(command: AepEvent, decision: AnyDecision): AckDraft {
+    const { capture = 'metadata' } = this.#options;
     const draft = {
       type: `control.${decision.type}` as const,
       session: command.session ?? '',
@@ -270,13 +278,16 @@ export class Inbox {
     if (decision.type === 'accepted') return draft;
     // Callers without TypeScript may leave the reason out.
     const { reason = 'refused' } = decision as { readonly reason?: RejectReason };
-    // The detail is content. It is sent as it is at `full`, redacted at `redacted`, and otherwise
-    // not at all.
-    const text = captureRank(capture) < captureRank('redacted') ? undefined : decision.detail;
-    const detail = text === undefined || capture === 'full' ? text : redact?.(text);
-    return detail === undefined
-      ? { ...draft, data: { reason } }
-      : { ...draft, capture, data: { reason, detail } };
+    const detail = this.#detailAt(capture, decision.detail);
+    if (detail === undefined) return { ...draft, data: { reason } };
+    return { ...draft, capture, data: { reason, detail } };
+  }
+
+  /** A detail is content: unchanged at `full`, redacted at `redacted`, and otherwise not sent. */
+  #detailAt(capture: Capture, detail: string | undefined): string | undefined {
+    if (detail === undefined || captureRank(capture) < captureRank('redacted')) return undefined;
+    const { redact } = this.#options;
+    return capture === 'full' ? detail : redact?.(detail);
   }
 
   /** Returns the decision if `decide` need not be called. */
@@ -302,15 +313,13 @@ export class Inbox {
       this.#settle(key, command, decision);
       return 'decided';
     }
+
     const finish = (found: Decision): void => {
       cancelTimeout();
       if (this.#pending.delete(cancelTimeout) && !this.#closed) this.#settle(key, command, found);
     };
-    const cancelTimeout = after(
-      systemTimers,
-      Math.floor(this.control.ack_window_ms * DECISION_SHARE),
-      () => finish(BUSY),
-    );
+    const timeoutMs = Math.floor(this.control.ack_window_ms * DECISION_SHARE);
+    const cancelTimeout = after(systemTimers, timeoutMs, () => finish(BUSY));
     this.#pending.add(cancelTimeout);
     decision.then(finish, () => finish(BUSY));
     return 'pending';

@@ -1,20 +1,17 @@
-export {
-  acceptsOf,
-  ackWindowOf,
-  createCorrelation,
-  DEFAULT_ACK_WINDOW_MS,
-  REJECT_REASONS,
-} from './acks.js';
+export { REJECT_REASONS } from './acks.js';
+export { parseAccepts, parseAckWindow, DEFAULT_ACK_WINDOW_MS } from './capabilities.js';
 export { checkAnswer } from './check-answer.js';
+export { createCorrelation } from './correlation.js';
 export { ControlError } from './errors.js';
 export { createInbox } from './inbox.js';
 export { isAnswerable, isSameRequest, OpenRequests, REQUEST_TYPES } from './open-requests.js';
 export { createRouter } from './router.js';
 export { createSender } from './sender.js';
 
-export type { CommandOutcome, Correlation, Link, RejectReason } from './acks.js';
+export type { CommandOutcome, RejectReason } from './acks.js';
 export type { AnswerVerdict, CheckAnswerOptions, EffectiveAnswer } from './check-answer.js';
 export type { CommandRequest } from './command.js';
+export type { Correlation, Link } from './correlation.js';
 export type { ControlErrorCode } from './errors.js';
 export type {
   AckDraft,

@@ -11,7 +11,7 @@ import {
 import type { Commands, Handed, PeerConnection, Refused, RosterEntry } from '@aepkit/hub';
 import { BoundedMap, defined, ignoreErrors, own } from '@aepkit/utils';
 
-import { acceptsOf } from './acks.js';
+import { parseAccepts } from './capabilities.js';
 
 /**
  * Maximum number of sessions that one connection claims. The router remembers as many ended
@@ -98,7 +98,9 @@ interface Peer {
  * is sent to the one connection that claims its session, or to none.
  *
  * @example
- * const router = createRouter({ allow: ({ principal }) => (principal.name === 'ops' ? 'allow' : 'deny') });
+ * const router = createRouter({
+ *   allow: ({ principal }) => (principal.name === 'ops' ? 'allow' : 'deny'),
+ * });
  * const hub = new Hub({ log, id: 'relay-1', commands: router });
  */
 export function createRouter(options: RouterOptions = {}): Router {
@@ -142,7 +144,7 @@ export class Router implements Commands {
   #add(connection: PeerConnection): Peer {
     const peer: Peer = {
       connection,
-      accepts: acceptsOf(connection.capabilities),
+      accepts: parseAccepts(connection.capabilities),
       claims: new BoundedMap(MAX_CLAIMS, {
         maxSize: MAX_LENGTH,
         onEvict: (_, session) => this.#release(peer, session),
@@ -159,28 +161,22 @@ export class Router implements Commands {
     const peer = this.#peers.get(connection.id);
     const { session, type } = event;
     if (peer === undefined || connection.role === 'consumer' || session === undefined) return;
-    // Only Events with a `seq` count. Inherited members do not, since any code can change
+    // Only Events with a `seq` count. Inherited properties do not, since any code can change
     // `Object.prototype`.
     if (!Object.hasOwn(event, 'seq') || !Object.hasOwn(event, 'session')) return;
+
     const position = { epoch: epochOf(event), seq: event.seq ?? 0 };
     const end = peer.ended.get(session);
     // An Event from before the last end is late, or was sent again. It neither ends nor claims the
     // session.
     if (end !== undefined && comparePositions(position, end) <= 0) return;
+
     if (type === 'session.ended') {
-      if (peer.claims.delete(session)) this.#release(peer, session);
-      peer.ended.set(session, position, session.length);
-      this.#options.onChange?.(connection);
-    } else if (!peer.claims.has(session)) {
+      this.#endClaim(peer, session, position);
+    } else if (end === undefined || type === 'session.started') {
       // Agents resume sessions under their old names. Only `session.started` proves a resume,
       // because an ended session can still send acks.
-      if (end !== undefined && type !== 'session.started') return;
-      const others = [...(this.#claimants.get(session) ?? [])];
-      if (!this.#claim(peer, session)) return;
-      this.#options.onChange?.(connection);
-      // The older connections may be half-open ones of the same emitter. The router must not merge
-      // the claims or pick one (AEP-0004 §4.5).
-      this.#probe(others);
+      this.#startClaim(peer, session);
     }
   }
 
@@ -215,6 +211,23 @@ export class Router implements Commands {
       });
       return [...claims.keys()].map((session) => ({ session, ...declared }));
     });
+  }
+
+  #startClaim(peer: Peer, session: string): void {
+    if (peer.claims.has(session)) return;
+    const others = [...(this.#claimants.get(session) ?? [])];
+    if (!this.#claim(peer, session)) return;
+
+    this.#options.onChange?.(peer.connection);
+    // The older connections may be half-open ones of the same emitter. The router must not merge
+    // the claims or pick one (AEP-0004 §4.5).
+    this.#probe(others);
+  }
+
+  #endClaim(peer: Peer, session: string, position: SeqPosition): void {
+    if (peer.claims.delete(session)) this.#release(peer, session);
+    peer.ended.set(session, position, session.length);
+    this.#options.onChange?.(peer.connection);
   }
 
   #release(peer: Peer, session: string): void {
@@ -256,10 +269,8 @@ export class Router implements Commands {
       run: command.event.run,
       claimants: owners.map(({ connection }) => connection),
     });
-    return (
-      ignoreErrors(() => this.#options.allow?.({ principal: from.principal, command, target })) ===
-      'allow'
-    );
+    const request = { principal: from.principal, command, target };
+    return ignoreErrors(() => this.#options.allow?.(request)) === 'allow';
   }
 
   /** Checks in the order of AEP-0004 §4: sender, command, policy, claims, `accepts`. */
@@ -275,6 +286,7 @@ export class Router implements Commands {
     if (!isCommand(type) || !isAddressed || Object.hasOwn(command.event, 'seq')) {
       return rejection('no-route', 'the Event is not a command for a session');
     }
+
     const live = this.#claimants.get(session);
     const owners = live === undefined ? this.#handedTo(handedKey(command.event)) : [...live];
     if (!this.#isAllowed(command, from, session, owners)) {
@@ -287,21 +299,13 @@ export class Router implements Commands {
         'the token is restricted to other agents or sessions. Use another token',
       );
     }
+
     if (target === undefined) return rejection('no-route', 'no connected emitter owns the session');
     if (owners.length > 1) {
       this.#probe(owners);
       return rejection('ambiguous', `${owners.length} connections claim the session`);
     }
-    if (!target.connection.principal.authenticated) {
-      return rejection('unauthorized', 'the owner of the session is not authenticated');
-    }
-    if (target.accepts === undefined) {
-      return rejection('unsupported', 'the owner of the session does not accept commands');
-    }
-    if (!target.accepts.has(type)) {
-      return rejection('unsupported', 'the owner of the session does not accept this type');
-    }
-    return target;
+    return checkTarget(target, type) ?? target;
   }
 
   #send(command: WireEvent, { connection, handed }: Peer): Handed | Refused {
@@ -309,7 +313,8 @@ export class Router implements Commands {
     const key = handedKey(command.event);
     const known = handed.has(key);
     if (!known) {
-      handed.set(key, this.#handOvers++, key.length);
+      handed.set(key, this.#handOvers, key.length);
+      this.#handOvers += 1;
       this.#options.onChange?.(connection);
     }
     // Only `false` means that nothing was written. If `send` throws, the target may have the
@@ -321,6 +326,20 @@ export class Router implements Commands {
     if (!known) handed.delete(key);
     return rejection('no-route', 'the connection of the owner no longer accepts commands');
   }
+}
+
+/** Returns why the owner of a session cannot get a command of this type, if there is a reason. */
+function checkTarget({ connection, accepts }: Peer, type: string): Refused | undefined {
+  if (!connection.principal.authenticated) {
+    return rejection('unauthorized', 'the owner of the session is not authenticated');
+  }
+  if (accepts === undefined) {
+    return rejection('unsupported', 'the owner of the session does not accept commands');
+  }
+  if (!accepts.has(type)) {
+    return rejection('unsupported', 'the owner of the session does not accept this type');
+  }
+  return undefined;
 }
 
 /** The key contains the session. A copy for another session is another command. */

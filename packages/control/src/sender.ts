@@ -12,15 +12,10 @@ import {
   systemTimers,
 } from '@aepkit/utils';
 
-import {
-  type CommandOutcome,
-  createCorrelation,
-  DEFAULT_ACK_WINDOW_MS,
-  type Link,
-  MAX_COMMANDS,
-  REJECT_REASONS,
-} from './acks.js';
+import { type CommandOutcome, REJECT_REASONS } from './acks.js';
+import { DEFAULT_ACK_WINDOW_MS } from './capabilities.js';
 import { type CommandAuthor, type CommandRequest, draftCommand } from './command.js';
+import { createCorrelation, type Link, MAX_COMMANDS } from './correlation.js';
 import { ControlError } from './errors.js';
 
 /** Options of {@link createSender}. */
@@ -38,7 +33,9 @@ export interface SendRequest extends CommandRequest {
    * `source` of the target, if known. Acks from others are reported as misrouted (AEP-0004 §4.5).
    */
   readonly target?: string;
-  /** Ack window of the target in milliseconds, see `ackWindowOf`. Default: that of the sender. */
+  /**
+   * Ack window of the target in milliseconds, see `parseAckWindow`. Default: that of the sender.
+   */
   readonly ackWindowMs?: number;
 }
 
@@ -67,7 +64,7 @@ export type Observation =
       readonly late: boolean;
     }
   /** The same ack again. */
-  | { readonly type: 'repeated'; readonly command: string }
+  | { readonly type: 'duplicate'; readonly command: string }
   /** An ack from another source, or a second one. It is not an answer (AEP-0004 §4.5). */
   | { readonly type: 'misrouted'; readonly command: string }
   /** An Event with the result of the command. */
@@ -215,14 +212,10 @@ export class Sender {
     if (command === undefined) return false;
     // An ack of the target is final, whatever happened to a retry.
     if (hasAck(command.state) || command.state?.type === 'refused') return true;
-    this.#settle(
-      command,
-      defined({
-        type: 'refused',
-        code: ownString(frame, 'code') ?? 'unknown',
-        detail: ownString(frame, 'detail'),
-      }),
-    );
+
+    const code = ownString(frame, 'code') ?? 'unknown';
+    const detail = ownString(frame, 'detail');
+    this.#settle(command, defined({ type: 'refused', code, detail }));
     return true;
   }
 
@@ -270,19 +263,17 @@ export class Sender {
     if (command === undefined) return undefined;
     const { id, session } = command.wire.event;
     const before = command.state;
-    if (
-      ack.session !== session ||
-      (command.target !== undefined && ack.source !== command.target)
-    ) {
+    const isFromTarget = command.target === undefined || ack.source === command.target;
+    if (ack.session !== session || !isFromTarget) {
       return { type: 'misrouted', command: id };
     }
     if (hasAck(before)) {
       return {
-        type: dedupeKey(before.ack) === dedupeKey(ack) ? 'repeated' : 'misrouted',
+        type: dedupeKey(before.ack) === dedupeKey(ack) ? 'duplicate' : 'misrouted',
         command: id,
       };
     }
-    const outcome = outcomeOf(ack);
+    const outcome = toOutcome(ack);
     this.#settle(command, outcome);
     // After the checks above, so that an Event caused by a misrouted ack does not count as the
     // outcome of the command.
@@ -297,7 +288,7 @@ function hasAck(
   return state?.type === 'accepted' || state?.type === 'rejected';
 }
 
-function outcomeOf(ack: AepEvent): CommandOutcome {
+function toOutcome(ack: AepEvent): CommandOutcome {
   if (ack.type === 'control.accepted') return { type: 'accepted', ack };
   const reason = REJECT_REASONS.find((known) => known === own(ack.data, 'reason'));
   return { type: 'rejected', reason, ...defined({ detail: ownString(ack.data, 'detail') }), ack };

@@ -2,7 +2,7 @@ import { buildEvent, buildWire } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { afterEach, describe, expect, it } from 'vitest';
 
-import { MAX_COMMANDS } from '../src/acks.js';
+import { MAX_COMMANDS } from '../src/correlation.js';
 import {
   checkAnswer,
   createCorrelation,
@@ -63,7 +63,10 @@ describe('hostile names', () => {
     const inbox = createInbox({
       accepts: CORE,
       owns: () => true,
-      decide: () => (decided++, { type: 'accepted' }),
+      decide: () => {
+        decided++;
+        return { type: 'accepted' };
+      },
       createAck: () => buildWire({ type: 'control.accepted', data: undefined }),
       emit: () => undefined,
     });

@@ -10,6 +10,7 @@ import {
   type AckDraft,
   createInbox,
   type Decision,
+  DEFAULT_ACK_WINDOW_MS,
   type InboxIncident,
   type InboxOptions,
 } from '../src/index.js';
@@ -200,7 +201,10 @@ describe('a command', () => {
 
 describe('a hello', () => {
   it('inbox announces its types and its ack window [C-061, E-114]', () => {
-    expect(testTarget().inbox.control).toEqual({ accepts: [...CORE], ack_window_ms: 10_000 });
+    expect(testTarget().inbox.control).toEqual({
+      accepts: [...CORE],
+      ack_window_ms: DEFAULT_ACK_WINDOW_MS,
+    });
     expect(
       testTarget({ accepts: ['control.pause', 'control.pause'], ackWindowMs: 500 }).inbox.control,
     ).toEqual({ accepts: ['control.pause'], ack_window_ms: 500 });
@@ -220,7 +224,7 @@ describe('a second delivery', () => {
     const command = commandOf();
     target.inbox.receive(command);
     await target.clock.advance(5_000);
-    for (let i = 0; i < 3; i++) expect(target.inbox.receive(command)).toBe('repeated');
+    for (let i = 0; i < 3; i++) expect(target.inbox.receive(command)).toBe('duplicate');
     expect(new Set(target.sent.map(({ json }) => json)).size).toBe(1);
     expect(target.sent).toHaveLength(4);
     expect([target.asked.length, target.executed.length]).toEqual([1, 1]);
@@ -250,7 +254,7 @@ describe('a second delivery', () => {
       target.inbox.receive(
         commandOf({ id: 'same', source: 'aep://one/agent/x', data: { other: 'bytes' } }),
       ),
-    ).toBe('repeated');
+    ).toBe('duplicate');
     expect(target.executed).toHaveLength(2);
     expect(new Set(target.sent.map(({ event }) => event.id)).size).toBe(2);
   });
@@ -258,7 +262,12 @@ describe('a second delivery', () => {
   it('inbox sends one ack for all copies that arrive during a decision [C-021]', async () => {
     const decision = Promise.withResolvers<Decision>();
     let asked = 0;
-    const target = testTarget({ decide: () => (asked++, decision.promise) });
+    const target = testTarget({
+      decide: () => {
+        asked++;
+        return decision.promise;
+      },
+    });
     const command = commandOf();
     expect([1, 2, 3].map(() => target.inbox.receive(command))).toEqual([
       'pending',
@@ -278,7 +287,7 @@ describe('a second delivery', () => {
     const command = commandOf();
     target.inbox.receive(command);
     owned = false;
-    expect(target.inbox.receive(command)).toBe('repeated');
+    expect(target.inbox.receive(command)).toBe('duplicate');
     expect(target.sent).toHaveLength(2);
     expect(target.inbox.receive(commandOf())).toBe('not-owned');
   });
@@ -289,7 +298,7 @@ describe('a second delivery', () => {
         type: 'accepted',
         execute: () => {
           expect(target.inbox.receive(commandOf({ id: command.id, source: command.source }))).toBe(
-            'repeated',
+            'duplicate',
           );
         },
       }),
@@ -388,7 +397,7 @@ describe('memory', () => {
     expect(target.inbox.receive(three)).toBe('overloaded');
     await target.clock.advance(600);
     expect(target.inbox.receive(three)).toBe('decided');
-    expect(target.inbox.receive(two)).toBe('repeated');
+    expect(target.inbox.receive(two)).toBe('duplicate');
     expect(target.inbox.receive(one)).toBe('decided');
     expect(target.executed.filter((id) => id === one.event.id)).toHaveLength(2);
     expect(new Set(target.sent.map(({ event }) => event.id)).size).toBe(MAX_DECISIONS + 2);
@@ -505,7 +514,7 @@ describe('failures', () => {
     target.inbox.receive(command);
     await tick();
     broken = false;
-    expect(target.inbox.receive(command)).toBe('repeated');
+    expect(target.inbox.receive(command)).toBe('duplicate');
     expect([sent.length, target.executed.length]).toEqual([1, 1]);
     expect(target.incidents.map(({ type }) => type)).toEqual(['emit-failed']);
   });
@@ -573,6 +582,15 @@ describe('any order and number of copies', () => {
     fc.record({ do: fc.constant('wait' as const), ms: fc.constantFrom(1, 500, 900) }),
   );
 
+  /** Checks all acks of one command, and how often it was executed. */
+  function expectOneDecision(id: string, acks: readonly WireEvent[], executions: number): void {
+    const first = acks[0]?.event;
+    expect(new Set(acks.map(({ json }) => json)).size).toBeLessThanOrEqual(1);
+    expect(executions).toBe(first?.type === 'control.accepted' ? 1 : 0);
+    expect(first?.data?.reason).not.toBe('timeout');
+    expect(first?.data?.reason === 'unsupported').toBe(acks.length > 0 && id.endsWith('resume'));
+  }
+
   it('inbox sends one ack and executes a command at most once, for any order and number of copies [C-016, C-018, C-019, C-020, C-021, C-025]', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(act, { maxLength: 40 }), async (acts) => {
@@ -626,14 +644,8 @@ describe('any order and number of copies', () => {
           }
         }
         for (const id of delivered.keys()) {
-          const mine = target.sent.filter(({ event }) => event.cause === id);
-          expect(new Set(mine.map(({ json }) => json)).size).toBeLessThanOrEqual(1);
-          const accepted = mine[0]?.event.type === 'control.accepted';
-          expect(executed.get(id) ?? 0).toBe(accepted ? 1 : 0);
-          expect(mine[0]?.event.data?.reason).not.toBe('timeout');
-          expect(mine[0]?.event.data?.reason === 'unsupported').toBe(
-            mine.length > 0 && id.endsWith('resume'),
-          );
+          const acks = target.sent.filter(({ event }) => event.cause === id);
+          expectOneDecision(id, acks, executed.get(id) ?? 0);
         }
         const validator = new StreamValidator();
         const issues = [...delivered.values()].flatMap(({ wire }) => validator.push(wire.event));

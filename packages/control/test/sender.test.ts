@@ -4,11 +4,12 @@ import { buildEvent, tick } from '@aepkit/testkit';
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
-import { MAX_COMMANDS } from '../src/acks.js';
+import { MAX_COMMANDS } from '../src/correlation.js';
 import {
   type CommandOutcome,
   ControlError,
   createSender,
+  DEFAULT_ACK_WINDOW_MS,
   REJECT_REASONS,
   type Sender,
   type SenderOptions,
@@ -307,7 +308,7 @@ describe('an ack', () => {
     expect(sender.observe(ack(id, { type: 'control.rejected', data: { reason: 'busy' } }))).toEqual(
       { type: 'misrouted', command: id },
     );
-    expect(sender.observe(first)).toEqual({ type: 'repeated', command: id });
+    expect(sender.observe(first)).toEqual({ type: 'duplicate', command: id });
     expect(await now(outcome)).toMatchObject({ type: 'accepted' });
     expect(sender.outcome(id)).toMatchObject({ type: 'accepted' });
   });
@@ -355,7 +356,7 @@ describe('silence', () => {
   it('sender reports an ack that arrives after the timeout', async () => {
     const { sender, clock } = testSender();
     const { id, outcome } = pause(sender);
-    await clock.advance(10_000);
+    await clock.advance(DEFAULT_ACK_WINDOW_MS);
     const event = ack(id);
     expect(sender.observe(event)).toEqual({
       type: 'ack',
@@ -373,7 +374,7 @@ describe('a retry', () => {
   it('sender.retry returns the same bytes, and a new outcome after a timeout [C-008]', async () => {
     const { sender, clock } = testSender();
     const first = pause(sender);
-    await clock.advance(10_000);
+    await clock.advance(DEFAULT_ACK_WINDOW_MS);
     const again = sender.retry(first.id);
     expect(again.wire).toBe(first.wire);
     expect(again.wire.event).toMatchObject({ id: 'c-1', source: SOURCE });
@@ -408,7 +409,7 @@ describe('a retry', () => {
   it('sender.retry returns an answer that arrived late', async () => {
     const { sender, clock } = testSender();
     const first = pause(sender);
-    await clock.advance(10_000);
+    await clock.advance(DEFAULT_ACK_WINDOW_MS);
     sender.observe(ack(first.id));
     expect(await now(sender.retry(first.id).outcome)).toMatchObject({ type: 'accepted' });
   });

@@ -1,9 +1,9 @@
 import { SseConsumer } from '@aepkit/binding-sse/client';
 import { connectSocket, type SocketClient, type SocketStatus } from '@aepkit/binding-ws/client';
 import {
-  ackWindowOf,
   type CommandOutcome,
   createSender,
+  parseAckWindow,
   type Sender,
   type SentCommand,
 } from '@aepkit/control';
@@ -144,7 +144,7 @@ async function windowOf(client: SocketClient, session: string): Promise<number |
   const claims = (await client.roster().catch(() => [])).filter(
     (entry) => entry.session === session,
   );
-  return claims.length === 1 ? ackWindowOf(claims[0]?.control) : undefined;
+  return claims.length === 1 ? parseAckWindow(claims[0]?.control) : undefined;
 }
 
 /** Yields all stored Events that match a filter. Throws CliError. */

@@ -1,0 +1,31 @@
+// Reads what a target, the agent that receives commands, declares in its `hello`.
+import { MAX_TIMER_MS, own } from '@aepkit/utils';
+
+/**
+ * Default time for an ack, in milliseconds, if the `hello` of the target does not state one
+ * (AEP-0004 §3).
+ */
+export const DEFAULT_ACK_WINDOW_MS = 10_000;
+
+/**
+ * Returns the command types that a `hello` lists in `capabilities.control.accepts`, or `undefined`
+ * if there is no list.
+ */
+export function parseAccepts(capabilities: unknown): ReadonlySet<string> | undefined {
+  const accepts = own(own(capabilities, 'control'), 'accepts');
+  if (!Array.isArray(accepts)) return undefined;
+  return new Set((accepts as readonly unknown[]).filter((type) => typeof type === 'string'));
+}
+
+/**
+ * Returns the ack window of a `hello` or a roster entry, `control.ack_window_ms`, as an integer
+ * of milliseconds, limited to what a timer can count. Default {@link DEFAULT_ACK_WINDOW_MS}, also
+ * for an invalid value (AEP-0004 §3).
+ *
+ * @param control the `control` object as received
+ */
+export function parseAckWindow(control: unknown): number {
+  const window = own(control, 'ack_window_ms');
+  const isValid = typeof window === 'number' && Number.isFinite(window) && window > 0;
+  return isValid ? Math.min(Math.ceil(window), MAX_TIMER_MS) : DEFAULT_ACK_WINDOW_MS;
+}

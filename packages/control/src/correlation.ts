@@ -1,0 +1,74 @@
+// Finds the command to which a later Event belongs: its ack, or an Event with its result.
+import { type AepEvent, dedupeKey, isAck, isCommand } from '@aepkit/envelope';
+import { BoundedMap } from '@aepkit/utils';
+
+/**
+ * Maximum number of remembered commands. Acks and `attention.answered` Events share a second limit
+ * of this size.
+ */
+export const MAX_COMMANDS = 1_000;
+/** Maximum total length of the ids in each map of a {@link Correlation}, in UTF-16 units. */
+const MAX_LENGTH = 1024 * 1024;
+
+/** Relation between an Event and a command (AEP-0004 §6). */
+export interface Link {
+  /** `id` of the command. */
+  readonly command: string;
+  /** `ack`: whether the target will try. `outcome`: the result. */
+  readonly role: 'ack' | 'outcome';
+  /** The Event that `cause` names: the command, its ack, or its `attention.answered`. */
+  readonly via: 'command' | 'ack' | 'answered';
+}
+
+/** Finds the command of acks and results. */
+export interface Correlation {
+  /**
+   * Adds the next Event of a stream, including commands. Returns the earlier command that it
+   * belongs to, if there is one.
+   */
+  push(event: AepEvent): Link | undefined;
+}
+
+/**
+ * Creates a {@link Correlation}. An Event belongs to a command if its `cause` is the command or its
+ * ack. `attention.resolved` may also name the `attention.answered` of the command. All of them have
+ * to be in the addressed session (AEP-0004 §6).
+ *
+ * @example
+ * const correlation = createCorrelation();
+ * for await (const event of stream) if (correlation.push(event)?.role === 'outcome') show(event);
+ */
+export function createCorrelation(): Correlation {
+  const commands = new BoundedMap<Cause>(MAX_COMMANDS, { maxSize: MAX_LENGTH });
+  // Acks and answers have their own limit, so that they do not evict commands.
+  const steps = new BoundedMap<Cause>(MAX_COMMANDS, { maxSize: MAX_LENGTH });
+
+  return {
+    push({ type, session, id, cause }) {
+      if (session === undefined) return undefined;
+      const remember = (causes: BoundedMap<Cause>, command: string, via: Link['via']): void => {
+        const size = session.length + id.length + command.length;
+        causes.set(dedupeKey({ source: session, id }), { command, via }, size);
+      };
+      if (isCommand(type)) {
+        remember(commands, id, 'command');
+        return undefined;
+      }
+      if (cause === undefined) return undefined;
+
+      const key = dedupeKey({ source: session, id: cause });
+      // An ack has to name the command itself.
+      const found = commands.get(key) ?? (isAck(type) ? undefined : steps.get(key));
+      if (found === undefined) return undefined;
+      // Only `attention.resolved` may belong to a command through its `attention.answered`.
+      if (found.via === 'answered' && type !== 'attention.resolved') return undefined;
+
+      if (isAck(type)) remember(steps, found.command, 'ack');
+      if (type === 'attention.answered') remember(steps, found.command, 'answered');
+      return { ...found, role: isAck(type) ? 'ack' : 'outcome' };
+    },
+  };
+}
+
+/** An Event that later ones can name as their cause. */
+type Cause = Omit<Link, 'role'>;
