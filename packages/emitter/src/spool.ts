@@ -219,7 +219,7 @@ class SpoolTransport implements Required<Transport> {
     // The spool reports how many lines it has stored, but not which. To know whether a missing line
     // was expendable, each append has lines of only one kind.
     for (const lines of groupAdjacent(all, (first, line) => first.expendable === line.expendable)) {
-      const { kept, dropped } = await this.#spool.append(lines).catch((cause: unknown) => {
+      const { stored, dropped } = await this.#spool.append(lines).catch((cause: unknown) => {
         const isTooLong = cause instanceof SpoolError && cause.code === 'line-too-long';
         throw new TransportError('cannot write to the spool', {
           retryable: !isTooLong,
@@ -229,7 +229,7 @@ class SpoolTransport implements Required<Transport> {
       });
       // Lines without room that must not be dropped stay in the queue of the emitter. The spool
       // still counts them in `dropped`.
-      const returned = lines[0].expendable ? 0 : lines.length - kept;
+      const returned = lines[0].expendable ? 0 : lines.length - stored;
       this.#waiting += lines.length - dropped;
       accepted += lines.length - returned;
       if (dropped > returned) ignoreErrors(() => this.#options.onDropped?.(dropped - returned));

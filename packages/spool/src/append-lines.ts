@@ -1,7 +1,15 @@
 import { replaceFile, syncFolder } from '@aepkit/utils/files';
 
 import { SpoolError } from './errors.js';
-import { BLOCK_BYTES, diskBytes, entryName, firstThatFit, type Folder, totalOf } from './folder.js';
+import {
+  BLOCK_BYTES,
+  diskBytes,
+  type Entry,
+  entryName,
+  firstThatFit,
+  type Folder,
+  totalOf,
+} from './folder.js';
 
 /** Maximum size of a file in bytes. A single line may be larger. */
 const ENTRY_BYTES = 262_144;
@@ -19,7 +27,7 @@ export interface SpoolLine {
 /** Result of {@link Spool.append}. */
 export interface AppendOutcome {
   /** Number of stored lines of this call. */
-  readonly kept: number;
+  readonly stored: number;
   /**
    * Number of lines dropped by this call: stored expendable ones, and lines of this call without
    * room.
@@ -45,78 +53,112 @@ export async function appendLines(
   lines: readonly SpoolLine[],
   label: string,
 ): Promise<AppendOutcome> {
-  const { maxBytes, maxLineBytes, fsync } = folder.options;
-  for (const { text } of lines) {
-    // A line must not be empty or contain a line break, because it would be read as none or as two.
-    if (typeof text !== 'string' || text === '' || /[\n\r]/.test(text)) {
-      throw new SpoolError(
-        'invalid-line',
-        'a line must be a string that is not empty and has no line breaks',
-      );
-    }
-    if (Buffer.byteLength(text) > maxLineBytes) {
-      throw new SpoolError(
-        'line-too-long',
-        `a line has more than ${maxLineBytes} bytes. Raise maxLineBytes`,
-      );
-    }
-  }
+  for (const { text } of lines) checkLine(text, folder.options.maxLineBytes);
+
   const { entries } = await folder.list();
-  const expendables = entries.filter(({ expendable }) => expendable);
-  const outcome = { kept: 0, dropped: 0 };
-  let seq = entries.at(-1)?.seq ?? 0;
-  let freeBytes = maxBytes - totalOf(entries).bytes;
+  const append = new Append(folder, entries, label);
   try {
-    for (const group of groupsOf(lines)) {
-      const expendable = group[0]?.expendable === true;
-      // Lines that are not expendable may also take the room of stored expendable ones.
-      const room = freeBytes + (expendable ? 0 : totalOf(expendables).bytes);
-      // A file takes whole blocks on disk, so a part of a block is no room.
-      const kept = firstThatFit(group, Math.floor(room / BLOCK_BYTES) * BLOCK_BYTES, bytesOf);
-      outcome.dropped += group.length - kept.length;
-      if (kept.length === 0) continue;
-      const content = Buffer.from(kept.map(({ text }) => `${text}\n`).join(''));
-      const name = entryName({
-        seq: (seq += 1),
-        expendable,
-        lines: kept.length,
-        bytes: content.length,
-        label,
-      });
-      freeBytes -= diskBytes(content.length);
-      while (freeBytes < 0) {
-        const oldest = expendables.shift();
-        if (oldest === undefined) break;
-        freeBytes += diskBytes(oldest.bytes);
-        // If the file is gone, another process has delivered or counted its lines. Its room is free
-        // in both cases.
-        if (await folder.remove(oldest.name)) outcome.dropped += totalOf([oldest]).lines;
-      }
-      await replaceFile(folder.pathOf(name), content, { sync: fsync });
-      if (fsync) await syncFolder(folder.options.path);
-      outcome.kept += kept.length;
-    }
+    for (const group of splitIntoGroups(lines)) await append.write(group);
   } finally {
-    await folder.countDropped(outcome.dropped);
+    await folder.countDropped(append.outcome.dropped);
   }
-  return outcome;
+  return append.outcome;
+}
+
+function checkLine(text: unknown, maxLineBytes: number): void {
+  // A line must not be empty or contain a line break, because it would be read as none or as two.
+  if (typeof text !== 'string' || text === '' || /[\n\r]/.test(text)) {
+    throw new SpoolError(
+      'invalid-line',
+      'a line must be a string that is not empty and has no line breaks',
+    );
+  }
+  if (Buffer.byteLength(text) > maxLineBytes) {
+    throw new SpoolError(
+      'line-too-long',
+      `a line has more than ${maxLineBytes} bytes. Raise maxLineBytes`,
+    );
+  }
+}
+
+/** One call of {@link appendLines}, with the room that it has counted. */
+class Append {
+  readonly outcome = { stored: 0, dropped: 0 };
+  readonly #folder: Folder;
+  readonly #label: string;
+  /** Stored entries that may be dropped, oldest first. */
+  readonly #expendables: Entry[];
+  #seq: number;
+  #freeBytes: number;
+
+  constructor(folder: Folder, entries: readonly Entry[], label: string) {
+    this.#folder = folder;
+    this.#label = label;
+    this.#expendables = entries.filter(({ expendable }) => expendable);
+    this.#seq = entries.at(-1)?.seq ?? 0;
+    this.#freeBytes = folder.options.maxBytes - totalOf(entries).bytes;
+  }
+
+  /** Writes as many lines of a group as fit, as one entry. */
+  async write(group: readonly SpoolLine[]): Promise<void> {
+    const expendable = group[0]?.expendable === true;
+    const fitting = firstThatFit(group, this.#room(expendable), lineBytes);
+    this.outcome.dropped += group.length - fitting.length;
+    if (fitting.length === 0) return;
+
+    const content = Buffer.from(fitting.map(({ text }) => `${text}\n`).join(''));
+    this.#seq += 1;
+    const name = entryName({
+      seq: this.#seq,
+      expendable,
+      lines: fitting.length,
+      bytes: content.length,
+      label: this.#label,
+    });
+    await this.#takeRoom(diskBytes(content.length));
+
+    const { path, fsync } = this.#folder.options;
+    await replaceFile(this.#folder.pathOf(name), content, { sync: fsync });
+    if (fsync) await syncFolder(path);
+    this.outcome.stored += fitting.length;
+  }
+
+  #room(expendable: boolean): number {
+    // Lines that are not expendable may also take the room of stored expendable ones.
+    const bytes = this.#freeBytes + (expendable ? 0 : totalOf(this.#expendables).bytes);
+    // A file takes whole blocks on disk, so a part of a block is no room.
+    return Math.floor(bytes / BLOCK_BYTES) * BLOCK_BYTES;
+  }
+
+  /** Drops the oldest expendable entries until there is room for these bytes. */
+  async #takeRoom(bytes: number): Promise<void> {
+    this.#freeBytes -= bytes;
+    while (this.#freeBytes < 0) {
+      const oldest = this.#expendables.shift();
+      if (oldest === undefined) return;
+      this.#freeBytes += diskBytes(oldest.bytes);
+      // If the file is gone, another process has delivered or counted its lines. Its room is free
+      // in both cases.
+      if (await this.#folder.remove(oldest.name)) this.outcome.dropped += totalOf([oldest]).lines;
+    }
+  }
 }
 
 /**
  * Splits lines into groups for one file each. The lines of a group are all expendable, or none is.
  */
-function* groupsOf(lines: readonly SpoolLine[]): Generator<readonly SpoolLine[]> {
+function* splitIntoGroups(lines: readonly SpoolLine[]): Generator<readonly SpoolLine[]> {
   for (let start = 0; start < lines.length;) {
     const next = lines.slice(start, start + ENTRY_LINES);
     // A line of the other kind never fits, so it ends the group.
     const sizeOf = (line: SpoolLine): number =>
-      Boolean(line.expendable) === Boolean(next[0]?.expendable) ? bytesOf(line) : Infinity;
+      Boolean(line.expendable) === Boolean(next[0]?.expendable) ? lineBytes(line) : Infinity;
     const count = Math.max(1, firstThatFit(next, ENTRY_BYTES, sizeOf).length);
     yield next.slice(0, count);
     start += count;
   }
 }
 
-function bytesOf({ text }: SpoolLine): number {
+function lineBytes({ text }: SpoolLine): number {
   return Buffer.byteLength(text) + 1;
 }

@@ -5,6 +5,7 @@ import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 
+import { CodedError } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 import { type Entry, firstThatFit, type Folder, type Listing, nonce } from './folder.js';
@@ -70,8 +71,8 @@ export async function drainLines(
   deliver: (lines: readonly string[]) => Promise<void>,
   bounds: Bounds,
 ): Promise<DrainOutcome> {
-  const { maxLines, maxBytes } = bounds;
-  for (let delivered = 0; ;) {
+  let delivered = 0;
+  for (;;) {
     const found = await folder.list();
     await clean(folder, found);
     const left = found.entries.length > 0;
@@ -79,26 +80,28 @@ export async function drainLines(
       return { delivered, left, busy: false };
     }
     await folder.touch(lock);
-    // Read the entries that together stay below both limits, and one more, which fills the batch.
-    const withinLines = firstThatFit(
-      found.entries,
-      maxLines - 1,
-      ({ lines, skipped }) => lines - skipped,
-    );
-    const needed = found.entries.slice(
-      0,
-      firstThatFit(withinLines, maxBytes - 1, ({ bytes }) => bytes).length + 1,
-    );
+
+    const needed = entriesForBatch(found.entries, bounds);
     const files = (await inParallel(needed, (entry) => readEntry(folder, entry))).flat();
-    const lines = files.flatMap((file) => file.lines).slice(0, maxLines);
-    const batch = lines.slice(
-      0,
-      Math.max(1, firstThatFit(lines, maxBytes, (line) => Buffer.byteLength(line) + 1).length),
-    );
+    const batch = cutBatch(files, bounds);
     if (batch.length > 0) await deliver(batch);
     await removeLines(folder, files, batch.length);
     delivered += batch.length;
   }
+}
+
+/** Returns the entries that together stay below both limits, and one more to fill the batch. */
+function entriesForBatch(entries: readonly Entry[], { maxLines, maxBytes }: Bounds): Entry[] {
+  const withinLines = firstThatFit(entries, maxLines - 1, ({ lines, skipped }) => lines - skipped);
+  const withinBoth = firstThatFit(withinLines, maxBytes - 1, ({ bytes }) => bytes);
+  return entries.slice(0, withinBoth.length + 1);
+}
+
+/** Returns the first lines within both limits. The first line may exceed `maxBytes` alone. */
+function cutBatch(files: readonly EntryContent[], { maxLines, maxBytes }: Bounds): string[] {
+  const lines = files.flatMap((file) => file.lines).slice(0, maxLines);
+  const fitting = firstThatFit(lines, maxBytes, (line) => Buffer.byteLength(line) + 1);
+  return lines.slice(0, Math.max(1, fitting.length));
 }
 
 /** Returns the complete lines of an entry, or nothing if it is gone. */
@@ -106,20 +109,22 @@ async function readEntry(folder: Folder, entry: Entry): Promise<EntryContent[]> 
   try {
     const content = await readOwnFile(folder.pathOf(entry.name), entry.bytes);
     const all = content.toString().split('\n');
+    const unterminated = all.pop();
     const isIntact =
-      all.pop() === '' && content.length === entry.bytes && all.length === entry.lines;
+      unterminated === '' && content.length === entry.bytes && all.length === entry.lines;
     // An entry differs from the numbers in its name only after a power cut. Blocks that never
     // reached the disk read as zeros.
     const lines = isIntact ? all : all.filter((line) => line !== '' && !line.includes('\0'));
-    return [
-      { entry, lines: lines.slice(entry.skipped), lost: Math.max(0, entry.lines - lines.length) },
-    ];
+    const lost = Math.max(0, entry.lines - lines.length);
+    return [{ entry, lines: lines.slice(entry.skipped), lost }];
   } catch (error) {
     // A file that we cannot read would block the spool for ever. It may belong to another user, so
     // we only rename it. No drain reads `odd-…` files.
     if (FOREIGN_FILE_CODES.has(errorCode(error) ?? '')) {
       await folder.rename(entry.name, `odd-${nonce()}-${entry.name}`);
-    } else if (errorCode(error) !== 'ENOENT') throw error;
+    } else if (errorCode(error) !== 'ENOENT') {
+      throw error;
+    }
     return [];
   }
 }
@@ -136,7 +141,7 @@ async function readOwnFile(path: string, bytes: number): Promise<Buffer> {
     const stats = await file.stat();
     const isOwn = stats.isFile() && stats.uid === (process.getuid?.() ?? stats.uid);
     if (!isOwn || bytes === 0 || bytes > MAX_STRING_BYTES) {
-      throw Object.assign(new Error('not a file of this spool'), { code: 'EFTYPE' });
+      throw new CodedError('EFTYPE', 'not a file of this spool');
     }
     return await (stats.size > bytes
       ? buffer(file.createReadStream({ end: bytes - 1 }))
@@ -152,14 +157,16 @@ async function removeLines(
   files: readonly EntryContent[],
   count: number,
 ): Promise<void> {
-  const whole = firstThatFit(files, count, ({ lines }) => lines.length);
+  const complete = firstThatFit(files, count, ({ lines }) => lines.length);
   // If a file is gone, an append that needed room has dropped it during its delivery, and counted
   // its lines. Those lines have arrived after all, so a negative number takes that count back.
-  await inParallel(whole, async ({ entry, lines, lost }) =>
-    folder.countDropped((await folder.remove(entry.name)) ? lost : -lines.length),
-  );
-  const rest = count - whole.flatMap(({ lines }) => lines).length;
-  const partial = files[whole.length]?.entry;
+  await inParallel(complete, async ({ entry, lines, lost }) => {
+    const wasThere = await folder.remove(entry.name);
+    await folder.countDropped(wasThere ? lost : -lines.length);
+  });
+
+  const rest = count - complete.flatMap(({ lines }) => lines).length;
+  const partial = files[complete.length]?.entry;
   // Entries are never rewritten. The name of an empty file records how many of their lines were
   // delivered.
   if (partial !== undefined && rest > 0) {

@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 
 import { errorCode } from '@aepkit/utils/files';
 
-import { type Folder, nonce } from './folder.js';
+import { type Folder, nonce, type StateFile } from './folder.js';
 
 /**
  * Time without a sign of life after which the holder of the lock counts as dead if we cannot check
@@ -29,23 +29,11 @@ export async function withDrainLock<T>(
   folder: Folder,
   task: (lock: string) => Promise<T>,
 ): Promise<T | undefined> {
-  let [lock] = (await folder.list()).locks;
-  if (lock === undefined) {
-    // The file was removed, or is being renamed.
-    await folder.create('lock-0-free');
-    [lock] = (await folder.list()).locks;
-  }
+  const lock = await findLock(folder);
   // A listing can miss a file while another process renames it. Then that process is using the
   // lock.
-  if (lock === undefined) return undefined;
-  const isReleased = lock.subject === 'free' || unreleased.has(lock.subject);
-  // If its process cannot be checked, the age of the lock decides.
-  if (
-    !isReleased &&
-    ((await isAlive(lock.subject)) ?? !(await folder.isOlder(lock.name, LOCK_TIMEOUT_MS)))
-  ) {
-    return undefined;
-  }
+  if (lock === undefined || (await isHeld(folder, lock))) return undefined;
+
   const holder = await holderName();
   const mine = `lock-${lock.number + 1}-${holder}`;
   if (!(await folder.rename(lock.name, mine))) return undefined;
@@ -69,11 +57,29 @@ export async function withDrainLock<T>(
 }
 
 /**
+ * Returns the newest lock file. If there is none, because it was removed or is being renamed, it
+ * creates one.
+ */
+async function findLock(folder: Folder): Promise<StateFile | undefined> {
+  const [lock] = (await folder.list()).locks;
+  if (lock !== undefined) return lock;
+
+  await folder.create('lock-0-free');
+  return (await folder.list()).locks[0];
+}
+
+async function isHeld(folder: Folder, { name, subject: holder }: StateFile): Promise<boolean> {
+  if (holder === 'free' || unreleased.has(holder)) return false;
+  // If its process cannot be checked, the age of the lock decides.
+  return (await isAlive(holder)) ?? !(await folder.isOlder(name, LOCK_TIMEOUT_MS));
+}
+
+/**
  * Returns a name that no other process has, on any machine and at any time: machine and boot,
  * process id, start time and random digits. Process ids alone are used again.
  */
 async function holderName(): Promise<string> {
-  const [machine, start] = await Promise.all([machineName(), startOf(process.pid)]);
+  const [machine, start] = await Promise.all([machineName(), readStartTime(process.pid)]);
   return `${machine}.${process.pid}.${start ?? 'unknown'}.${nonce()}`;
 }
 
@@ -82,7 +88,7 @@ async function isAlive(holder: string): Promise<boolean | undefined> {
   const [machine, pidText, start] = holder.split('.');
   const pid = Number(pidText);
   if (machine !== (await machineName()) || !Number.isSafeInteger(pid) || pid <= 0) return undefined;
-  if (start !== undefined && start !== 'unknown') return (await startOf(pid)) === start;
+  if (start !== undefined && start !== 'unknown') return (await readStartTime(pid)) === start;
   try {
     process.kill(pid, 0);
   } catch (error) {
@@ -111,10 +117,12 @@ async function machineName(): Promise<string> {
  * Returns the start time of a process in ticks since the boot, or undefined if it has ended or the
  * system does not say.
  */
-async function startOf(pid: number): Promise<string | undefined> {
+async function readStartTime(pid: number): Promise<string | undefined> {
   const text = await readFile(`/proc/${pid}/stat`, 'latin1').catch(() => '');
   // The second field is the name of the program. It may contain anything, including parentheses.
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-  // `fields[0]` is the state (Z: zombie, X: dead), and `fields[19]` the start time.
-  return fields[0] === 'Z' || fields[0] === 'X' ? undefined : fields[19];
+  const state = fields[0];
+  const startTime = fields[19];
+  const isZombieOrDead = state === 'Z' || state === 'X';
+  return isZombieOrDead ? undefined : startTime;
 }

@@ -1,4 +1,5 @@
 // A spool is a folder on disk in which lines wait until they can be delivered.
+import { CodedError } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 
 /**
@@ -17,14 +18,8 @@ export type SpoolErrorCode =
   'line-too-long' | 'invalid-line' | 'not-a-spool' | 'no-space' | 'unavailable' | 'closed';
 
 /** Thrown by a {@link Spool}. Messages name the folder, but never contain a line. */
-export class SpoolError extends Error {
+export class SpoolError extends CodedError<SpoolErrorCode> {
   override readonly name = 'SpoolError';
-  readonly code: SpoolErrorCode;
-
-  constructor(code: SpoolErrorCode, message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
 }
 
 const NO_SPACE = new Set(['ENOSPC', 'EDQUOT', 'EFBIG']);

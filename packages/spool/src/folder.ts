@@ -56,7 +56,11 @@ export function entryName({
   bytes,
   label,
 }: Omit<Entry, 'name' | 'skipped'>): string {
-  const name = `${String(seq).padStart(13, '0')}-${nonce()}-${expendable ? 'x' : 'k'}-${lines}-${bytes}${label && `-${label}`}.lines`;
+  const number = String(seq).padStart(13, '0');
+  const parts = [number, nonce(), expendable ? 'x' : 'k', lines, bytes];
+  if (label !== '') parts.push(label);
+
+  const name = `${parts.join('-')}.lines`;
   if (!ENTRY_NAME.test(name)) {
     throw new SpoolError(
       'unavailable',
@@ -97,7 +101,7 @@ export function nonce(): string {
 }
 
 /** An empty file whose name stores state: `{kind}-{number}-{subject}`. */
-interface StateFile {
+export interface StateFile {
   readonly name: string;
   readonly number: number;
   readonly subject: string;
@@ -116,7 +120,7 @@ export interface Listing {
    * several, because a process that sees no lock creates one.
    */
   readonly locks: readonly StateFile[];
-  /** Entries that are being written. Earlier versions named them `tmp-…`. */
+  /** Entries that are being written. */
   readonly drafts: readonly string[];
   readonly hasOtherFiles: boolean;
 }
@@ -167,23 +171,10 @@ export class Folder {
     // stays the same.
     const names = (await readdir(this.options.path)).toSorted();
     const skips = stateFiles(names, /^skip-(\d{1,9})-(.+\.lines)$/);
-    const entries = matchesOf(names, ENTRY_NAME).map(
-      ([name, seq, kind, lines, bytes, label = '']) => {
-        const skipped = skips.find(({ subject }) => subject === name)?.number ?? 0;
-        return {
-          name,
-          seq: Number(seq),
-          expendable: kind === 'x',
-          lines: Number(lines),
-          bytes: Number(bytes),
-          label,
-          skipped,
-        };
-      },
-    );
+    const entries = findMatches(names, ENTRY_NAME).map((match) => toEntry(match, skips));
     const counters = stateFiles(names, /^dropped-(\d{1,15})-([0-9a-f]{12})$/);
     const locks = stateFiles(names, /^lock-(\d{1,15})-(.+)$/);
-    const drafts = names.filter((name) => /^tmp-|\.lines\..+\.tmp$/.test(name));
+    const drafts = names.filter((name) => /\.lines\..+\.tmp$/.test(name));
     const known = entries.length + skips.length + counters.length + locks.length + drafts.length;
     return { entries, skips, counters, locks, drafts, hasOtherFiles: known < names.length };
   }
@@ -231,16 +222,16 @@ export class Folder {
    * delivered after all.
    */
   async countDropped(lines: number): Promise<void> {
+    if (lines === 0) return;
     // If another process renames the counter first, try again.
-    while (lines !== 0) {
-      const counter = (await this.list()).counters.find(({ number }) => number + lines >= 0);
-      if (counter === undefined && lines > 0) await this.create(`dropped-${lines}-${nonce()}`);
-      if (
-        counter === undefined ||
-        (await this.rename(counter.name, `dropped-${counter.number + lines}-${nonce()}`))
-      ) {
+    for (;;) {
+      const { counters } = await this.list();
+      const counter = counters.find(({ number }) => number + lines >= 0);
+      if (counter === undefined) {
+        if (lines > 0) await this.create(`dropped-${lines}-${nonce()}`);
         return;
       }
+      if (await this.rename(counter.name, `dropped-${counter.number + lines}-${nonce()}`)) return;
     }
   }
 
@@ -254,9 +245,22 @@ export class Folder {
   }
 }
 
+function toEntry(match: RegExpExecArray, skips: readonly StateFile[]): Entry {
+  const [name, seq, kind, lines, bytes, label = ''] = match;
+  return {
+    name,
+    seq: Number(seq),
+    expendable: kind === 'x',
+    lines: Number(lines),
+    bytes: Number(bytes),
+    label,
+    skipped: skips.find(({ subject }) => subject === name)?.number ?? 0,
+  };
+}
+
 /** Returns the files of one kind, highest number first. */
 function stateFiles(names: readonly string[], pattern: RegExp): StateFile[] {
-  const files = matchesOf(names, pattern).map(([name, number, subject = '']) => ({
+  const files = findMatches(names, pattern).map(([name, number, subject = '']) => ({
     name,
     number: Number(number),
     subject,
@@ -264,7 +268,7 @@ function stateFiles(names: readonly string[], pattern: RegExp): StateFile[] {
   return files.sort((a, b) => b.number - a.number);
 }
 
-function matchesOf(names: readonly string[], pattern: RegExp): RegExpExecArray[] {
+function findMatches(names: readonly string[], pattern: RegExp): RegExpExecArray[] {
   return names.map((name) => pattern.exec(name)).filter((match) => match !== null);
 }
 
@@ -297,6 +301,9 @@ export function firstThatFit<T>(
   sizeOf: (item: T) => number,
 ): readonly T[] {
   let total = 0;
-  const end = items.findIndex((item) => (total += sizeOf(item)) > room);
-  return end < 0 ? items : items.slice(0, end);
+  for (const [index, item] of items.entries()) {
+    total += sizeOf(item);
+    if (total > room) return items.slice(0, index);
+  }
+  return items;
 }

@@ -16,9 +16,8 @@ export function targetName(url: URL): string {
   );
   // If a long name were only shortened, two endpoints could have the same one, and calls would go
   // to the wrong endpoint. So its last 17 characters are `_` and a hash.
-  return name.length <= MAX_NAME_LENGTH
-    ? name
-    : `${name.slice(0, MAX_NAME_LENGTH - 17)}_${fnv(name)}`;
+  if (name.length <= MAX_NAME_LENGTH) return name;
+  return `${name.slice(0, MAX_NAME_LENGTH - 17)}_${fnv(name)}`;
 }
 
 /** Maximum length of a name. File systems allow 255 bytes. */

@@ -68,8 +68,10 @@ export class Spool {
       isStopped: () => this.#isClosed || signal?.aborted === true,
     };
     let delivery: Promise<void> | undefined;
-    const track = (lines: readonly string[]): Promise<void> =>
-      (delivery = Promise.resolve(lines).then(deliver));
+    const track = (lines: readonly string[]): Promise<void> => {
+      delivery = Promise.resolve(lines).then(deliver);
+      return delivery;
+    };
     try {
       this.#draining = this.#use(() =>
         withDrainLock(this.#folder, (lock) => drainLines(this.#folder, lock, track, bounds)),
@@ -97,12 +99,8 @@ export class Spool {
    */
   async linesByLabel(): Promise<ReadonlyMap<string, number>> {
     const { entries } = await this.#use(() => this.#folder.list());
-    return new Map(
-      Array.from(
-        Map.groupBy(entries, ({ label }) => label),
-        ([label, group]) => [label, totalOf(group).lines],
-      ),
-    );
+    const groups = Map.groupBy(entries, ({ label }) => label);
+    return new Map(Array.from(groups, ([label, group]) => [label, totalOf(group).lines]));
   }
 
   /** Returns the number of dropped lines and resets it to 0. */

@@ -18,7 +18,7 @@ it('spool rejects a line that is too long in bytes', async () => {
   await using dir = await tempDir();
   const spool = await openSpool({ path: dir.file('s'), maxLineBytes: 4 });
   await expect(spool.append(lines('ok', 'äöü'))).rejects.toMatchObject({ code: 'line-too-long' });
-  expect(await spool.append(lines('äö'))).toEqual({ kept: 1, dropped: 0 });
+  expect(await spool.append(lines('äö'))).toEqual({ stored: 1, dropped: 0 });
 });
 
 it.each([{ maxBytes: 0 }, { maxLineBytes: 0 }, { maxBytes: NaN }, { path: '' }])(
@@ -51,20 +51,20 @@ it('spool reports a full disk, keeps stored lines, and continues when there is r
   }
   try {
     const spool = await openSpool({ path: `${mount}/s` });
-    const kept: string[] = [];
+    const stored: string[] = [];
     let refusal: unknown;
     for (let n = 0; refusal === undefined && n < 100; n += 1) {
       const text = `${n}:${'x'.repeat(5000)}`;
       await spool.append(lines(text)).then(
-        () => kept.push(text),
+        () => stored.push(text),
         (error: unknown) => (refusal = error),
       );
     }
     expect(refusal).toMatchObject({ code: 'no-space' });
-    expect(kept.length).toBeGreaterThan(5);
-    expect((await spool.stats()).lines).toBe(kept.length);
-    expect(await drainAll(spool)).toEqual(kept);
-    expect(await spool.append(lines('again'))).toEqual({ kept: 1, dropped: 0 });
+    expect(stored.length).toBeGreaterThan(5);
+    expect((await spool.stats()).lines).toBe(stored.length);
+    expect(await drainAll(spool)).toEqual(stored);
+    expect(await spool.append(lines('again'))).toEqual({ stored: 1, dropped: 0 });
     expect(await drainAll(spool)).toEqual(['again']);
   } finally {
     execFileSync('umount', [mount]);
@@ -120,7 +120,7 @@ it('spool rejects an append after the last possible place, and continues when th
   await writeFile(`${path}/9999999999999-aaaaaaaaaaaa-k-1-2.lines`, 'x\n');
   await expect(spool.append(lines('mine'))).rejects.toMatchObject({ code: 'unavailable' });
   expect(await drainAll(spool)).toEqual(['x']);
-  expect(await spool.append(lines('mine'))).toEqual({ kept: 1, dropped: 0 });
+  expect(await spool.append(lines('mine'))).toEqual({ stored: 1, dropped: 0 });
   expect(await drainAll(spool)).toEqual(['mine']);
 });
 

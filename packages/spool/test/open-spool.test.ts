@@ -22,7 +22,7 @@ describe('append and drain', () => {
     await using dir = await tempDir();
     const path = dir.file('a/b/spool');
     const first = await openSpool({ path });
-    expect(await first.append(lines('1', '2'))).toEqual({ kept: 2, dropped: 0 });
+    expect(await first.append(lines('1', '2'))).toEqual({ stored: 2, dropped: 0 });
     const second = await openSpool({ path });
     await second.append(lines('3'));
     await first.append([...expendable('4'), ...lines('5')]);
@@ -43,10 +43,16 @@ describe('append and drain', () => {
       await spool.append(lines('häß', '2'), label);
     }
     const stop = new AbortController();
-    await spool.drain(() => (stop.abort(), Promise.resolve()), {
-      maxLines: 1,
-      signal: stop.signal,
-    });
+    await spool.drain(
+      () => {
+        stop.abort();
+        return Promise.resolve();
+      },
+      {
+        maxLines: 1,
+        signal: stop.signal,
+      },
+    );
     await expect(spool.append(lines('x'), '/../../x')).rejects.toMatchObject({
       code: 'unavailable',
     });
@@ -83,11 +89,23 @@ describe('append and drain', () => {
     await spool.append(lines('1', '2', '3', '4', '5'));
     await spool.append(lines('6', '77777777'));
     const batches: string[][] = [];
-    await spool.drain((batch) => (batches.push([...batch]), Promise.resolve()), { maxLines: 2 });
+    await spool.drain(
+      (batch) => {
+        batches.push([...batch]);
+        return Promise.resolve();
+      },
+      { maxLines: 2 },
+    );
     expect(batches).toEqual([['1', '2'], ['3', '4'], ['5', '6'], ['77777777']]);
     await spool.append(lines('1', '22', '333333333', '4'));
     batches.length = 0;
-    await spool.drain((batch) => (batches.push([...batch]), Promise.resolve()), { maxBytes: 5 });
+    await spool.drain(
+      (batch) => {
+        batches.push([...batch]);
+        return Promise.resolve();
+      },
+      { maxBytes: 5 },
+    );
     expect(batches).toEqual([['1', '22'], ['333333333'], ['4']]);
   });
 
@@ -129,14 +147,26 @@ describe('append and drain', () => {
     const spool = await openSpool({ path: dir.file('s') });
     await spool.append(lines('1', '2', '3'));
     const abort = new AbortController();
-    const outcome = await spool.drain(() => (abort.abort(), Promise.resolve()), {
-      maxLines: 1,
-      signal: abort.signal,
-    });
+    const outcome = await spool.drain(
+      () => {
+        abort.abort();
+        return Promise.resolve();
+      },
+      {
+        maxLines: 1,
+        signal: abort.signal,
+      },
+    );
     expect(outcome).toEqual({ delivered: 1, left: true, busy: false });
     const begun = Promise.withResolvers<undefined>();
     const go = Promise.withResolvers<undefined>();
-    const running = spool.drain(() => (begun.resolve(undefined), go.promise), { maxLines: 1 });
+    const running = spool.drain(
+      () => {
+        begun.resolve(undefined);
+        return go.promise;
+      },
+      { maxLines: 1 },
+    );
     await begun.promise;
     const closed = spool.close();
     go.resolve(undefined);
@@ -172,7 +202,7 @@ describe('append and drain', () => {
     const path = dir.file('s');
     const spool = await openSpool({ path });
     await rm(path, { recursive: true });
-    expect(await spool.append(lines('1'))).toEqual({ kept: 1, dropped: 0 });
+    expect(await spool.append(lines('1'))).toEqual({ stored: 1, dropped: 0 });
     expect(await drainAll(spool)).toEqual(['1']);
   });
 });
@@ -185,10 +215,10 @@ describe('a spool that is full', () => {
     await spool.append(expendable('2', '3'));
     await spool.append(expendable('4'));
     await spool.append(lines('5'));
-    expect(await spool.append(expendable('6'))).toEqual({ kept: 0, dropped: 1 });
-    expect(await spool.append(lines('7'))).toEqual({ kept: 1, dropped: 2 });
-    expect(await spool.append(lines('8'))).toEqual({ kept: 1, dropped: 1 });
-    expect(await spool.append(lines('9'))).toEqual({ kept: 0, dropped: 1 });
+    expect(await spool.append(expendable('6'))).toEqual({ stored: 0, dropped: 1 });
+    expect(await spool.append(lines('7'))).toEqual({ stored: 1, dropped: 2 });
+    expect(await spool.append(lines('8'))).toEqual({ stored: 1, dropped: 1 });
+    expect(await spool.append(lines('9'))).toEqual({ stored: 0, dropped: 1 });
     expect(await spool.stats()).toEqual({ lines: 4, bytes: 4 * 4096, dropped: 5 });
     expect(await drainAll(spool)).toEqual(['1', '5', '7', '8']);
     expect([await spool.takeDropped(), await spool.takeDropped()]).toEqual([5, 0]);
@@ -198,7 +228,7 @@ describe('a spool that is full', () => {
     await using dir = await tempDir();
     const spool = await openSpool({ path: dir.file('s'), maxBytes: 2 * 4096 });
     await spool.append(expendable('1'));
-    expect(await spool.append(lines('x'.repeat(9000)))).toEqual({ kept: 0, dropped: 1 });
+    expect(await spool.append(lines('x'.repeat(9000)))).toEqual({ stored: 0, dropped: 1 });
     expect(await drainAll(spool)).toEqual(['1']);
   });
 
@@ -206,7 +236,7 @@ describe('a spool that is full', () => {
     await using dir = await tempDir();
     const spool = await openSpool({ path: dir.file('s'), maxBytes: 4096 });
     expect(await spool.append(lines('a'.repeat(2000), 'b'.repeat(2000), 'c'.repeat(2000)))).toEqual(
-      { kept: 2, dropped: 1 },
+      { stored: 2, dropped: 1 },
     );
     expect((await drainAll(spool)).map((text) => text[0])).toEqual(['a', 'b']);
   });
@@ -218,7 +248,9 @@ describe('a spool that is full', () => {
     const got: string[] = [];
     await spool.drain(async (batch) => {
       got.push(...batch);
-      if (got.length === 2) expect(await spool.append(lines('3'))).toEqual({ kept: 1, dropped: 2 });
+      if (got.length === 2) {
+        expect(await spool.append(lines('3'))).toEqual({ stored: 1, dropped: 2 });
+      }
     });
     expect([got, await spool.stats()]).toEqual([
       ['1', '2', '3'],
@@ -381,7 +413,7 @@ it('spool behaves like a list (model)', async () => {
         const spool = spools[index % 2]!;
         if ('append' in current) {
           expect(await spool.append(current.append)).toEqual({
-            kept: current.append.length,
+            stored: current.append.length,
             dropped: 0,
           });
           model.push(...current.append.map(({ text }) => text));

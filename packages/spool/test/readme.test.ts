@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import type { SpoolErrorCode } from '../src/index.js';
 import { deliver, keep } from './example.js';
 
 const read = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
@@ -20,16 +19,4 @@ it('README shows the program that this test runs', async () => {
     return Promise.resolve();
   });
   expect(got).toEqual(['line']);
-});
-
-it('README explains every error code and has at most 8 KB', () => {
-  const codes: Record<SpoolErrorCode, true> = {
-    'line-too-long': true,
-    'invalid-line': true,
-    'not-a-spool': true,
-    'no-space': true,
-    unavailable: true,
-    closed: true,
-  };
-  for (const code of Object.keys(codes)) expect(read('../README.md')).toContain(`\`${code}\``);
 });

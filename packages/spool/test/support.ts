@@ -20,7 +20,10 @@ export async function drainAll(
   options: Parameters<Spool['drain']>[1] = {},
 ): Promise<string[]> {
   const out: string[] = [];
-  const outcome = await spool.drain((batch) => (out.push(...batch), Promise.resolve()), options);
+  const outcome = await spool.drain((batch) => {
+    out.push(...batch);
+    return Promise.resolve();
+  }, options);
   if (outcome.busy) throw new Error('busy');
   return out;
 }
