@@ -74,6 +74,7 @@ function shortAscii(bytes: Uint8Array, from: number, to: number): string | undef
  * one is above 0x7f, and so not ASCII. Each length has its own call, because a loop makes decoding
  * a header 10 % slower.
  */
+// eslint-disable-next-line complexity -- an unrolled hot loop
 function asciiPart(bytes: Uint8Array, at: number, left: number): string | undefined {
   const a = bytes[at] ?? 0;
   if (left === 1) return a > 0x7f ? undefined : String.fromCharCode(a);

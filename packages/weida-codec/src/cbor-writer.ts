@@ -96,7 +96,7 @@ export class CborWriter {
   }
 
   /** Writes a nested map of unsigned integers, unless it is empty. */
-  map(key: number, entries: readonly (readonly [number, Uint])[]): void {
+  map(key: number, entries: readonly (readonly [key: number, value: Uint])[]): void {
     if (entries.length > 0) this.#entry(key, MAJOR.map, entries.length);
     for (const value of entries.flat()) this.#head(MAJOR.uint, value);
   }

@@ -26,36 +26,40 @@ const reader = new CborReader();
  * A member of a frame and the function that reads its value. Its index in a list of fields is its
  * key.
  */
-type Field = readonly [name: string, read: () => unknown, presence?: 'optional'];
+interface Field {
+  readonly name: string;
+  readonly read: () => unknown;
+  readonly isOptional?: true;
+}
 
 const readUint = (): Uint => reader.uint();
 const readUints = (): readonly Uint[] => reader.uints();
 const readEndpoint = (): string => reader.text(MAX_TEXT_BYTES.endpoint);
 
 const HELLO: readonly Field[] = [
-  ['versions', readUints],
-  ['maxHeaderBytes', readUint],
-  ['maxTransfers', readUint],
-  ['capabilities', readUints],
-  ['requiredCapabilities', readUints],
-  ['guaranteesOffered', readGuarantees, 'optional'],
-  ['guaranteesRequired', readGuarantees, 'optional'],
+  { name: 'versions', read: readUints },
+  { name: 'maxHeaderBytes', read: readUint },
+  { name: 'maxTransfers', read: readUint },
+  { name: 'capabilities', read: readUints },
+  { name: 'requiredCapabilities', read: readUints },
+  { name: 'guaranteesOffered', read: readGuarantees, isOptional: true },
+  { name: 'guaranteesRequired', read: readGuarantees, isOptional: true },
 ];
 const ERROR: readonly Field[] = [
-  ['code', readUint],
-  ['message', () => reader.text(MAX_TEXT_BYTES.message), 'optional'],
+  { name: 'code', read: readUint },
+  { name: 'message', read: () => reader.text(MAX_TEXT_BYTES.message), isOptional: true },
 ];
 const CREDIT: readonly Field[] = [
-  ['endpoint', readEndpoint],
-  ['filter', readFilter],
-  ['limit', readUint],
+  { name: 'endpoint', read: readEndpoint },
+  { name: 'filter', read: readFilter },
+  { name: 'limit', read: readUint },
 ];
-const CURSOR: readonly Field[] = [['reportId', readUint]];
-const GUARANTEES = DIMENSIONS.map(({ name, max, clause }): Field => [
+const CURSOR: readonly Field[] = [{ name: 'reportId', read: readUint }];
+const GUARANTEES = DIMENSIONS.map(({ name, max, clause }): Field => ({
   name,
-  () => reader.choice(name, max, clause),
-  'optional',
-]);
+  read: () => reader.choice(name, max, clause),
+  isOptional: true,
+}));
 
 /**
  * Decodes the CBOR header of a frame of a known kind. Pass exactly the bytes of the header. The
@@ -106,11 +110,11 @@ function readEntries(
   for (let left = count; left > 0; left--) {
     key = reader.key(key);
     const field = fields[Number(key)];
-    if (field === undefined) reader.skip();
-    else {
-      const [name, read] = field;
-      offsets[name] = reader.at;
-      values[name] = read();
+    if (field === undefined) {
+      reader.skip();
+    } else {
+      offsets[field.name] = reader.at;
+      values[field.name] = field.read();
     }
   }
   return values;
@@ -125,12 +129,10 @@ function readFields(
   const start = reader.at;
   const values = readEntries(reader.headerMap(), fields, offsets);
   reader.finish();
-  const missing = fields.findIndex(
-    ([name, , presence]) => presence !== 'optional' && !(name in values),
-  );
-  return missing < 0
-    ? ({ kind, ...values } as Frame)
-    : reader.failAt(start, 'missing-key', 'W-122', `${kind} without key ${missing}`);
+
+  const missing = fields.findIndex(({ name, isOptional }) => !isOptional && !(name in values));
+  if (missing >= 0) reader.failAt(start, 'missing-key', 'W-122', `${kind} without key ${missing}`);
+  return { kind, ...values } as Frame;
 }
 
 function readHello(): HelloFrame {
@@ -199,8 +201,11 @@ function readFilter(): string {
   );
 }
 
+/** A DATA frame that is being read. */
+type DataDraft = { -readonly [K in keyof DataFrame]: DataFrame[K] };
+
 function readData(): DataFrame {
-  const frame: { -readonly [K in keyof DataFrame]: DataFrame[K] } = { kind: 'DATA' };
+  const frame: DataDraft = { kind: 'DATA' };
   // Byte offset of `reportId` (key 9) or `report` (key 10), for errors. Each requires the other. 0
   // means neither, because no value starts at byte 0.
   let reportAt = 0;
@@ -208,22 +213,7 @@ function readData(): DataFrame {
   for (let left = reader.headerMap(); left > 0; left--) {
     key = reader.key(key);
     if (key === 9 || key === 10) reportAt = reader.at;
-    if (key === 0) frame.endpoint = readEndpoint();
-    else if (key === 1) frame.contentLen = reader.uint();
-    else if (key === 2) frame.contentType = reader.text(MAX_TEXT_BYTES.contentType);
-    else if (key === 3) frame.traceparent = reader.text(MAX_TEXT_BYTES.traceparent);
-    else if (key === 4) frame.tracestate = reader.text(MAX_TEXT_BYTES.tracestate);
-    else if (key === 5) frame.topic = reader.text(MAX_TEXT_BYTES.topic);
-    else if (key === 6) frame.sequence = reader.uint();
-    else if (key === 7) frame.producer = reader.bytes(PRODUCER_BYTES);
-    else if (key === 8) {
-      frame.achieved = reader.choice('achieved', LEVEL.processed, 'W-232') as CompletionLevel;
-    } else if (key === 9) frame.reportId = reader.uint();
-    else if (key === 10) frame.report = readReport();
-    else if (key === 11) frame.reportMode = reader.choice('report_mode', 1, 'W-205') as 0 | 1;
-    // 0 is not a valid number of deliveries and is read as the first one (OPEN-6).
-    else if (key === 12) frame.deliveryAttempt = reader.uint() || 1;
-    else reader.skip();
+    readDataValue(frame, key);
   }
   reader.finish();
   if (reportAt > 0 && frame.reportId === undefined) {
@@ -233,6 +223,53 @@ function readData(): DataFrame {
     return reader.failAt(reportAt, 'report-pairing', 'W-234', 'report_id without report');
   }
   return frame;
+}
+
+function readDataValue(frame: DataDraft, key: Uint): void {
+  switch (key) {
+    case 0:
+      frame.endpoint = readEndpoint();
+      break;
+    case 1:
+      frame.contentLen = reader.uint();
+      break;
+    case 2:
+      frame.contentType = reader.text(MAX_TEXT_BYTES.contentType);
+      break;
+    case 3:
+      frame.traceparent = reader.text(MAX_TEXT_BYTES.traceparent);
+      break;
+    case 4:
+      frame.tracestate = reader.text(MAX_TEXT_BYTES.tracestate);
+      break;
+    case 5:
+      frame.topic = reader.text(MAX_TEXT_BYTES.topic);
+      break;
+    case 6:
+      frame.sequence = reader.uint();
+      break;
+    case 7:
+      frame.producer = reader.bytes(PRODUCER_BYTES);
+      break;
+    case 8:
+      frame.achieved = reader.choice('achieved', LEVEL.processed, 'W-232') as CompletionLevel;
+      break;
+    case 9:
+      frame.reportId = reader.uint();
+      break;
+    case 10:
+      frame.report = readReport();
+      break;
+    case 11:
+      frame.reportMode = reader.choice('report_mode', 1, 'W-205') as 0 | 1;
+      break;
+    case 12:
+      // 0 is not a valid number of deliveries and is read as the first one (OPEN-6).
+      frame.deliveryAttempt = reader.uint() || 1;
+      break;
+    default:
+      reader.skip();
+  }
 }
 
 /** Reads the levels of progress about which the sender wants a report. */

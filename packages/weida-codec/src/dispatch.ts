@@ -70,7 +70,7 @@ const SERVES: Readonly<Record<NonNullable<Registration>, readonly TransferKind[]
 
 /**
  * Decides what to do with a transfer (weida §9.4; §2.1 for local transports). On a local
- * connection, the path determines whether an answer is expected.
+ * connection, the path determines whether a reply is expected.
  *
  * @throws `TypeError` for an unknown transfer, registration or authorization, so that a typing
  *   error never grants access

@@ -89,14 +89,28 @@ function encode(frame: Frame, options: EncodeOptions | undefined, kind?: number)
 }
 
 function writeFields(writer: CborWriter, frame: Frame): void {
-  if (frame.kind === 'DATA') writeData(writer, frame);
-  else if (frame.kind === 'HELLO') writeHello(writer, frame);
-  else if (frame.kind === 'CURSOR') writeReportId(writer, 0, frame.reportId);
-  else if (frame.kind === 'ERROR') {
-    writer.uint(0, 'code', frame.code);
-    if (frame.message !== undefined) writer.text(1, 'message', frame.message);
-  } else if (FRAME_KINDS.includes(frame.kind)) writeSubscription(writer, frame);
-  else throw invalidField('kind', 'W-141', `the kind must be one of ${FRAME_KINDS.join(', ')}`);
+  switch (frame.kind) {
+    case 'DATA':
+      writeData(writer, frame);
+      break;
+    case 'HELLO':
+      writeHello(writer, frame);
+      break;
+    case 'CURSOR':
+      writeReportId(writer, 0, frame.reportId);
+      break;
+    case 'ERROR':
+      writer.uint(0, 'code', frame.code);
+      if (frame.message !== undefined) writer.text(1, 'message', frame.message);
+      break;
+    case 'SUBSCRIBE':
+    case 'UNSUBSCRIBE':
+    case 'CREDIT':
+      writeSubscription(writer, frame);
+      break;
+    default:
+      throw invalidField('kind', 'W-141', `the kind must be one of ${FRAME_KINDS.join(', ')}`);
+  }
 }
 
 /** Writes SUBSCRIBE, UNSUBSCRIBE or CREDIT. */
@@ -147,29 +161,19 @@ function writeGuarantees(
     );
   }
   const written = withoutDefaults(set);
-  writer.map(
-    key,
-    DIMENSIONS.flatMap(({ name }, index) =>
-      written[name] === undefined ? [] : [[index, written[name]] as const],
-    ),
-  );
+  const entries = DIMENSIONS.flatMap(({ name }, index) => {
+    const value = written[name];
+    return value === undefined ? [] : [[index, value] as const];
+  });
+  writer.map(key, entries);
   return written;
 }
 
 function writeData(writer: CborWriter, frame: DataFrame): void {
+  // Read these once, because a getter could return another value after the check.
   const { producer, achieved, reportMode, deliveryAttempt = 1 } = frame;
-  if (producer !== undefined && !(isBytes(producer) && producer.length === PRODUCER_BYTES)) {
-    throw invalidField('producer', 'W-200', 'the value must have 32 bytes');
-  }
-  if (achieved !== undefined && !Object.values(LEVEL).includes(achieved)) {
-    throw invalidField('achieved', 'W-202', 'the level must be from 0 to 5');
-  }
-  if (reportMode !== undefined && ![0, 1].includes(reportMode)) {
-    throw invalidField('reportMode', 'W-205', 'the mode must be 0 or 1');
-  }
-  if (normalizeUint(deliveryAttempt) === 0) {
-    throw invalidField('deliveryAttempt', 'W-244', 'the number must be at least 1');
-  }
+  checkData({ producer, achieved, reportMode, deliveryAttempt });
+
   if (frame.endpoint !== undefined) writer.text(0, 'endpoint', frame.endpoint);
   if (frame.contentLen !== undefined) writer.uint(1, 'contentLen', frame.contentLen);
   if (frame.contentType !== undefined) writer.text(2, 'contentType', frame.contentType);
@@ -183,6 +187,27 @@ function writeData(writer: CborWriter, frame: DataFrame): void {
   // The defaults, mode 0 and attempt 1, are never written.
   if (reportMode === 1) writer.uint(11, 'reportMode', reportMode);
   if (normalizeUint(deliveryAttempt) !== 1) writer.uint(12, 'deliveryAttempt', deliveryAttempt);
+}
+
+/** Checks the members for which the writer has no rule. */
+function checkData({
+  producer,
+  achieved,
+  reportMode,
+  deliveryAttempt = 1,
+}: Omit<DataFrame, 'kind'>): void {
+  if (producer !== undefined && !(isBytes(producer) && producer.length === PRODUCER_BYTES)) {
+    throw invalidField('producer', 'W-200', 'the value must have 32 bytes');
+  }
+  if (achieved !== undefined && !Object.values(LEVEL).includes(achieved)) {
+    throw invalidField('achieved', 'W-202', 'the level must be from 0 to 5');
+  }
+  if (reportMode !== undefined && ![0, 1].includes(reportMode)) {
+    throw invalidField('reportMode', 'W-205', 'the mode must be 0 or 1');
+  }
+  if (normalizeUint(deliveryAttempt) === 0) {
+    throw invalidField('deliveryAttempt', 'W-244', 'the number must be at least 1');
+  }
 }
 
 function writeReport(writer: CborWriter, { reportId, report }: DataFrame): void {

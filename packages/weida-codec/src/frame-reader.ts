@@ -177,7 +177,7 @@ export class FrameReader {
     if (at === 0 && byte !== MAGIC) {
       throw new WeidaDecodeError('bad-magic', 0, 'W-119', 'the first byte is not 0x57');
     }
-    if (at === 1) this.#kind = kindOf(byte, this.#role);
+    if (at === 1) this.#kind = readKind(byte, this.#role);
     const length = at > 1 ? this.#varint.push(byte) : undefined;
     if (length === undefined) return;
     // Check the length first, so that a peer cannot make us allocate memory (weida §3.1).
@@ -254,7 +254,7 @@ export class FrameReader {
 }
 
 /** Returns the kind that a byte stands for. Throws unless it can start a stream of this role. */
-function kindOf(byte: number, role: StreamRole | undefined): FrameKind {
+function readKind(byte: number, role: StreamRole | undefined): FrameKind {
   const kind = FRAME_KINDS[byte];
   if (kind === undefined) {
     throw new WeidaDecodeError('unknown-kind', 1, 'W-120', `unknown frame kind ${byte}`);

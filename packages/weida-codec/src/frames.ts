@@ -88,8 +88,8 @@ export interface DataFrame {
    */
   readonly achieved?: CompletionLevel | undefined;
   /**
-   * Asks the receiver for a progress report, which it sends as a CURSOR stream with this id. From 1.
-   * Requires `report`.
+   * Asks the receiver for a progress report, which it sends as a CURSOR stream with this id. At
+   * least 1. Requires `report`.
    */
   readonly reportId?: Uint | undefined;
   /** The levels of progress to report (see {@link LEVEL}), ascending, at most 16. */

@@ -115,25 +115,14 @@ export function guaranteeIssue(set: GuaranteeSet): GuaranteeIssue | undefined {
       return { dimension: name, clause, isCombination: false, detail: 'the value is not defined' };
     }
   }
-  const combination = (
-    dimension: GuaranteeDimension,
-    clause: string,
-    detail: string,
-  ): GuaranteeIssue => ({ dimension, clause, isCombination: true, detail });
-  const {
-    acknowledgement,
-    durability,
-    replicas,
-    deduplication,
-    dedupWindowMs,
-    backpressure,
-    ordering,
-  } = withoutDefaults(set);
-  if (
-    durability !== undefined &&
-    acknowledgement !== LEVEL.stored &&
-    acknowledgement !== LEVEL.replicated
-  ) {
+  const checked = withoutDefaults(set);
+  return storageIssue(checked) ?? deduplicationIssue(checked) ?? backpressureIssue(checked);
+}
+
+function storageIssue(set: GuaranteeSet): GuaranteeIssue | undefined {
+  const { acknowledgement, durability, replicas } = set;
+  const isStored = acknowledgement === LEVEL.stored || acknowledgement === LEVEL.replicated;
+  if (durability !== undefined && !isStored) {
     return combination('durability', 'W-300', 'requires acknowledgement 3 or 4');
   }
   if (replicas !== undefined && acknowledgement !== LEVEL.replicated) {
@@ -142,16 +131,33 @@ export function guaranteeIssue(set: GuaranteeSet): GuaranteeIssue | undefined {
   if (replicas !== undefined && replicas < 2) {
     return combination('replicas', 'W-302', 'must be at least 2');
   }
+  return undefined;
+}
+
+function deduplicationIssue(set: GuaranteeSet): GuaranteeIssue | undefined {
+  const { deduplication, dedupWindowMs } = set;
   if (deduplication === DEDUPLICATION.bounded && dedupWindowMs === undefined) {
     return combination('dedupWindowMs', 'W-303', 'required with deduplication 1');
   }
   if (dedupWindowMs !== undefined && deduplication !== DEDUPLICATION.bounded) {
     return combination('dedupWindowMs', 'W-304', 'requires deduplication 1');
   }
+  return undefined;
+}
+
+function backpressureIssue({ backpressure, ordering }: GuaranteeSet): GuaranteeIssue | undefined {
   if (backpressure === BACKPRESSURE.coalesce && ordering === ORDERING.perProducerReassemble) {
     return combination('backpressure', 'W-305', '4 is not allowed with ordering 2');
   }
   return undefined;
+}
+
+function combination(
+  dimension: GuaranteeDimension,
+  clause: string,
+  detail: string,
+): GuaranteeIssue {
+  return { dimension, clause, isCombination: true, detail };
 }
 
 /**

@@ -19,7 +19,10 @@ export function normalizeUint(value: Uint): Uint {
 }
 
 /** Compares two integers, for `sort`. */
-export const ascending = (a: Uint, b: Uint): number => (a < b ? -1 : Number(a > b));
+export function ascending(a: Uint, b: Uint): number {
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
+}
 
 /** Combines two 32-bit halves. A `number` has 53 exact bits, which leaves 21 for the high half. */
 export function joinUint(high: number, low: number): Uint {
@@ -66,8 +69,10 @@ export class VarintReader {
 export function encodeVarint(value: Uint): number[] {
   const size = [1, 2, 4].find((bytes) => value < 2 ** (8 * bytes - 2)) ?? 8;
   // The two highest bits state the size.
-  const bits = BigInt(value) | (BigInt(Math.log2(size)) << BigInt(8 * size - 2));
-  return Array.from({ length: size }, (_, i) =>
-    Number((bits >> BigInt(8 * (size - 1 - i))) & 0xffn),
-  );
+  const sizeBits = BigInt(Math.log2(size)) << BigInt(8 * size - 2);
+  const bits = BigInt(value) | sizeBits;
+  return Array.from({ length: size }, (_, index) => {
+    const shift = BigInt(8 * (size - 1 - index));
+    return Number((bits >> shift) & 0xffn);
+  });
 }

@@ -189,7 +189,8 @@ export class PipeReader {
         this.#left -= bytes.length;
         continue;
       }
-      const end = this.#readHead(input[i] ?? 0, this.#position + i++);
+      const end = this.#readHead(input[i] ?? 0, this.#position + i);
+      i += 1;
       if (end !== undefined) events.push(end);
       this.#end = end?.type;
     }
@@ -202,12 +203,8 @@ export class PipeReader {
     const length = this.#head.push(byte);
     const kind = this.#head[0] ?? 0;
     if (kind > CHUNK.reset) {
-      throw (this.#failure = new WeidaDecodeError(
-        'pipe-chunk',
-        at,
-        'W-054',
-        `unknown chunk kind ${kind}`,
-      ));
+      this.#failure = new WeidaDecodeError('pipe-chunk', at, 'W-054', `unknown chunk kind ${kind}`);
+      throw this.#failure;
     }
     if (kind === CHUNK.fin) return { type: 'fin' };
     if (kind === CHUNK.reset && length === 1 + 8) {

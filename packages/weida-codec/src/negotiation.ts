@@ -58,8 +58,8 @@ export function hello(options: HelloOptions = {}): HelloFrame {
     maxTransfers: options.maxTransfers ?? DEFAULT_CONNECTION_LIMITS.maxConcurrentBidiStreams,
     capabilities: [],
     requiredCapabilities: [],
-    ...(offered && { guaranteesOffered: offered }),
-    ...(required && { guaranteesRequired: required }),
+    ...(offered === undefined ? {} : { guaranteesOffered: offered }),
+    ...(required === undefined ? {} : { guaranteesRequired: required }),
   };
 }
 
@@ -100,15 +100,14 @@ const FAILED = { ok: false, applicationCode: APPLICATION_CODE.negotiationFailed 
  */
 export function negotiate(ours: HelloFrame, theirs: HelloFrame): Negotiation {
   const known = new Set(ours.versions.map(normalizeUint));
-  const version = theirs.versions
-    .map(normalizeUint)
-    .filter((each) => known.has(each))
-    .sort(ascending)
-    .at(-1);
+  const common = theirs.versions.map(normalizeUint).filter((each) => known.has(each));
+  const version = common.sort(ascending).at(-1);
   if (version === undefined) return { ...FAILED, reason: 'no-common-version' };
+
   // No capabilities are defined, so none can be supported.
   const [capability] = theirs.requiredCapabilities;
   if (capability !== undefined) return { ...FAILED, reason: 'required-capability', capability };
+
   const combined = combine(
     withoutDefaults(ours.guaranteesOffered ?? {}),
     withoutDefaults(theirs.guaranteesOffered ?? {}),
@@ -116,6 +115,7 @@ export function negotiate(ours: HelloFrame, theirs: HelloFrame): Negotiation {
   if (typeof combined === 'string') {
     return { ...FAILED, reason: 'incomparable', dimension: combined };
   }
+
   const unmet = firstUnmet(combined, withoutDefaults(theirs.guaranteesRequired ?? {}));
   if (unmet !== undefined) {
     return { ...FAILED, reason: 'requirement-not-reached', dimension: unmet };

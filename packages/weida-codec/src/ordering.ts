@@ -20,9 +20,13 @@ export function sequenceScope({ endpoint, topic }: Pick<DataFrame, 'endpoint' | 
 function remember<T>(map: Map<string, T>, max: number, key: string, value: T): T | undefined {
   map.delete(key);
   map.set(key, value);
-  const oldest = map.size > max ? map.entries().next().value : undefined;
-  if (oldest !== undefined) map.delete(oldest[0]);
-  return oldest?.[1];
+  if (map.size <= max) return undefined;
+
+  const [oldest] = map;
+  if (oldest === undefined) return undefined;
+  const [oldestKey, oldestValue] = oldest;
+  map.delete(oldestKey);
+  return oldestValue;
 }
 
 /**
@@ -120,6 +124,7 @@ export class ReorderBuffer<T> {
       state,
     );
     const released = forgotten === undefined ? [] : this.#skipGaps(forgotten, MAX_UINT);
+
     if (number === state.next) state.next++;
     // The message is the expected one, or late. Only a new scope can fill `released`, and its first
     // message always returns here.
@@ -130,13 +135,14 @@ export class ReorderBuffer<T> {
         ...this.#releaseFrom(state, state.next),
       ];
     }
+
     const item: Waiting<T> = { value, scope: state, sequence: number };
     this.#waiting.add(item);
     state.waiting.set(number, [...(state.waiting.get(number) ?? []), item]);
+    if (this.#waiting.size <= this.#maxWaiting) return [];
+
     const [oldest = item] = this.#waiting;
-    return this.#waiting.size > this.#maxWaiting
-      ? this.#skipGaps(oldest.scope, oldest.sequence)
-      : [];
+    return this.#skipGaps(oldest.scope, oldest.sequence);
   }
 
   /** Returns all waiting messages, in order within each scope. */

@@ -70,7 +70,8 @@ export interface SubscriptionTableOptions {
   readonly maxSubscriptions?: number | undefined;
 }
 
-const keyOf = (endpoint: string, filter: string): string => JSON.stringify([endpoint, filter]);
+const subscriptionKey = (endpoint: string, filter: string): string =>
+  JSON.stringify([endpoint, filter]);
 
 /**
  * The subscriptions of a connection (weida §6.4, §6.6). They do not depend on what is registered at
@@ -105,7 +106,7 @@ export class SubscriptionTable {
    * `APPLICATION_CODE.limitExceeded`.
    */
   subscribe(endpoint: string, filter: string): 'added' | 'unchanged' | 'limit-exceeded' {
-    const key = keyOf(endpoint, filter);
+    const key = subscriptionKey(endpoint, filter);
     if (this.#entries.has(key)) return 'unchanged';
     if (this.size >= this.#max) return 'limit-exceeded';
     const subscription = { endpoint, filter: TopicFilter.parse(filter), credit: new Credit() };
@@ -119,7 +120,7 @@ export class SubscriptionTable {
    * Handles an UNSUBSCRIBE. Returns false if there was no such subscription, which is not an error.
    */
   unsubscribe(endpoint: string, filter: string): boolean {
-    const key = keyOf(endpoint, filter);
+    const key = subscriptionKey(endpoint, filter);
     const entry = this.#entries.get(key);
     if (entry !== undefined) this.#index.delete(entry);
     this.#earlyCredit.delete(key);
@@ -131,7 +132,7 @@ export class SubscriptionTable {
    * subscription.
    */
   grant(endpoint: string, filter: string, limit: Uint): boolean {
-    const key = keyOf(endpoint, filter);
+    const key = subscriptionKey(endpoint, filter);
     const entry = this.#entries.get(key);
     if (entry !== undefined) return entry.value.credit.grant(limit);
     if (limit > (this.#earlyCredit.get(key) ?? 0)) this.#earlyCredit.set(key, limit);
@@ -152,8 +153,7 @@ export class SubscriptionTable {
 
   /** Returns all subscriptions at a path. */
   at(endpoint: string): StoredSubscription[] {
-    return Array.from(this.#entries.values(), ({ value }) => value).filter(
-      (each) => each.endpoint === endpoint,
-    );
+    const all = Array.from(this.#entries.values(), ({ value }) => value);
+    return all.filter((each) => each.endpoint === endpoint);
   }
 }

@@ -173,7 +173,8 @@ export class TopicFilterIndex<T> {
   add(filter: TopicFilter, value: T): TopicFilterEntry<T> {
     const entry: TopicFilterEntry<T> = { filter, value };
     // The empty filter matches every topic, as `#` does.
-    const node = (filter.text || '#').split('.').reduce(childOf, this.#root);
+    const segments = filter.text === '' ? ['#'] : filter.text.split('.');
+    const node = segments.reduce(ensureChild, this.#root);
     node.entries.add(entry);
     this.#nodes.set(entry, node);
     return entry;
@@ -199,7 +200,7 @@ export class TopicFilterIndex<T> {
 }
 
 /** Returns a child of a node, and creates it if it is missing. */
-function childOf<T>(parent: Node<T>, segment: string): Node<T> {
+function ensureChild<T>(parent: Node<T>, segment: string): Node<T> {
   const child: Node<T> = parent.children.get(segment) ?? {
     parent,
     segment,

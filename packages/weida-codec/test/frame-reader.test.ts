@@ -80,7 +80,10 @@ describe('the preamble', () => {
 
   it('reader allocates no memory before it has checked the length [W-116]', () => {
     const asked: number[] = [];
-    const allocate = (length: number): Uint8Array => (asked.push(length), new Uint8Array(length));
+    const allocate = (length: number): Uint8Array => {
+      asked.push(length);
+      return new Uint8Array(length);
+    };
     for (const length of ['80004001', 'ffffffffffffffff', 'c000000000004001']) {
       const octets = hex(`5701${length}`);
       for (const pieces of allSplits(octets)) {
@@ -98,7 +101,10 @@ describe('the preamble', () => {
   it('reader allocates no memory if the header arrives in one chunk', () => {
     const asked: number[] = [];
     readPieces([hex('570105'), hex('a100622f74')], {
-      allocate: (length) => (asked.push(length), new Uint8Array(length)),
+      allocate: (length) => {
+        asked.push(length);
+        return new Uint8Array(length);
+      },
     });
     expect(asked).toEqual([]);
   });
@@ -128,7 +134,10 @@ describe('payload', () => {
 
   it('payload can differ from the announced length, for which no memory is allocated [W-211, W-212]', () => {
     const asked: number[] = [];
-    const allocate = (length: number): Uint8Array => (asked.push(length), new Uint8Array(length));
+    const allocate = (length: number): Uint8Array => {
+      asked.push(length);
+      return new Uint8Array(length);
+    };
     const octets = hex('57010ba1011bffffffffffffffff6869');
     expect(readPieces([octets.subarray(0, 8), octets.subarray(8)], { allocate })).toMatchObject({
       frame: { contentLen: 2n ** 64n - 1n },
@@ -370,12 +379,8 @@ it('reader returns the same frames for any chunks', () => {
       fc.array(arbitraryRecord, { maxLength: 4 }),
       fc.array(fc.nat(3000), { maxLength: 5 }),
       (frame, payload, records, cuts) => {
-        const tail =
-          frame.kind === 'DATA'
-            ? [payload]
-            : frame.kind === 'CURSOR'
-              ? records.map(encodeRecord)
-              : [];
+        const tail = frame.kind === 'CURSOR' ? records.map(encodeRecord) : [];
+        if (frame.kind === 'DATA') tail.push(payload);
         const octets = Uint8Array.from([encodeFrame(frame), ...tail].flatMap((part) => [...part]));
         const places = [
           0,

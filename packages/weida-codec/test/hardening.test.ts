@@ -167,7 +167,10 @@ describe('memory', () => {
           const reader = watchedReader({
             stream,
             maxHeaderBytes,
-            allocate: (length) => (asked.push(length), new Uint8Array(length)),
+            allocate: (length) => {
+              asked.push(length);
+              return new Uint8Array(length);
+            },
           });
           let frame: Frame | undefined;
           try {
@@ -313,7 +316,10 @@ describe('the codecs of local transports', () => {
 it('invalid header does not affect the next one', () => {
   for (const { hex: octets, frame } of VECTORS.reject) {
     if (frame !== 'RECORD') {
-      errorOf(() => (new FrameReader().push(hex(octets)), new FrameReader().push(hex('00'))));
+      errorOf(() => {
+        new FrameReader().push(hex(octets));
+        return new FrameReader().push(hex('00'));
+      });
     }
   }
   expect(decodeHeader('SUBSCRIBE', hex('a200632f6d64016370782e'))).toEqual({

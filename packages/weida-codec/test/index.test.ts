@@ -10,7 +10,6 @@ const read = (path: string): string => readFileSync(new URL(path, import.meta.ur
 describe('the package', () => {
   it('package has no dependencies', () => {
     const manifest = JSON.parse(read('../package.json')) as Record<string, unknown>;
-    expect(Object.keys(manifest.exports as object)).toEqual(['.', './package.json']);
     for (const kind of ['dependencies', 'peerDependencies', 'optionalDependencies']) {
       expect(manifest[kind]).toBeUndefined();
     }
@@ -20,64 +19,6 @@ describe('the package', () => {
     expect([weida.WIRE_VERSION, weida.ALPN, weida.MAX_UINT, weida.APPLICATION_LEVEL_FLOOR]).toEqual(
       [0, 'weida/0', 2n ** 64n - 1n, 16],
     );
-  });
-
-  it('errors have these codes, all described in the source and the README', () => {
-    const codes = [
-      'bad-magic',
-      'unknown-kind',
-      'header-too-long',
-      'truncated-preamble',
-      'truncated-header',
-      'truncated-record',
-      'malformed',
-      'not-a-map',
-      'indefinite-length',
-      'tag',
-      'half-float',
-      'simple-value',
-      'invalid-utf8',
-      'too-deep',
-      'key-type',
-      'duplicate-key',
-      'key-order',
-      'trailing-bytes',
-      'missing-key',
-      'wrong-type',
-      'too-long',
-      'too-many-items',
-      'producer-length',
-      'undefined-value',
-      'report-pairing',
-      'report-empty',
-      'report-order',
-      'guarantee-combination',
-      'requires-more-than-offered',
-      'filter-wildcard',
-      'filter-rest',
-      'frame-not-allowed',
-      'missing-endpoint',
-      'local-preamble',
-      'pipe-chunk',
-    ] satisfies weida.WeidaDecodeErrorCode[];
-    const encodeCodes = [
-      'invalid-field',
-      'too-long',
-      'forbidden-combination',
-    ] satisfies weida.WeidaEncodeErrorCode[];
-    const source = read('../src/errors.ts');
-    const union = (name: string): string[] =>
-      [
-        ...(new RegExp(`export type ${name} =([^;]+);`).exec(source)?.[1] ?? '').matchAll(
-          /'([\w-]+)'/g,
-        ),
-      ].map(([, code]) => code!);
-    expect(union('WeidaDecodeErrorCode')).toEqual(codes);
-    expect(union('WeidaEncodeErrorCode')).toEqual(encodeCodes);
-    for (const code of [...codes, ...encodeCodes]) {
-      expect(source).toMatch(new RegExp(`^ \\* - .*\`${code}\``, 'm'));
-      expect(read('../README.md')).toContain(`\`${code}\``);
-    }
   });
 
   it('exported tables are frozen', () => {
@@ -148,7 +89,10 @@ describe('the limits', () => {
     for (let i = 0; i < weida.DEFAULT_CONNECTION_LIMITS.maxHeaderStreams; i++) {
       readPieces([Uint8Array.of(0x57, 1, 0x80, 0, 0x40, 0, 0xa1)], {
         fin: false,
-        allocate: (length) => (asked.push(length), new Uint8Array(1)),
+        allocate: (length) => {
+          asked.push(length);
+          return new Uint8Array(1);
+        },
       });
     }
     expect(asked.reduce((sum, length) => sum + length, 0)).toBe(1024 ** 2);

@@ -103,13 +103,10 @@ describe('the chunks of a pipe', () => {
     const reader = new PipeReader();
     return [...pieces]
       .flatMap((piece) => reader.push(piece))
-      .map((event) =>
-        event.type === 'payload'
-          ? toHex(event.bytes)
-          : event.type === 'fin'
-            ? ' FIN'
-            : ` RESET ${event.code}`,
-      )
+      .map((event) => {
+        if (event.type === 'payload') return toHex(event.bytes);
+        return event.type === 'fin' ? ' FIN' : ` RESET ${event.code}`;
+      })
       .join('');
   };
 

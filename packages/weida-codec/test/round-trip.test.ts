@@ -158,7 +158,8 @@ const extension: fc.Arbitrary<unknown> = fc.letrec((tie) => ({
 })).value;
 
 const depthOf = (value: unknown): number => {
-  const inside = value instanceof Map ? [...value.values()] : Array.isArray(value) ? value : [];
+  const isContainer = value instanceof Map || Array.isArray(value);
+  const inside = isContainer ? [...value.values()] : [];
   return inside.length === 0 ? 0 : 1 + Math.max(...inside.map(depthOf));
 };
 
@@ -244,10 +245,9 @@ describe('an independent CBOR library', () => {
         arbitraryFrame.map((frame) => [frame.kind, encodeHeader(frame)] as const),
         fc.constantFrom(...seeds).map((octets) => {
           const stream = hex(octets);
-          return [
-            FRAME_KINDS[stream[1]!]!,
-            stream.subarray(stream[2]! < 64 ? 3 : stream[2]! < 128 ? 4 : 6),
-          ] as const;
+          // The two highest bits of the length state its size.
+          const lengthBytes = 1 << (stream[2]! >> 6);
+          return [FRAME_KINDS[stream[1]!]!, stream.subarray(2 + lengthBytes)] as const;
         }),
       );
       const changes = fc.array(

@@ -166,7 +166,10 @@ describe('a topic filter', () => {
       let looks = 0;
       const counting = {
         length: text.length,
-        charCodeAt: (i: number) => (looks++, text.charCodeAt(i)),
+        charCodeAt: (i: number) => {
+          looks++;
+          return text.charCodeAt(i);
+        },
         startsWith: () => false,
         split: undefined,
         slice: undefined,
@@ -182,7 +185,10 @@ describe('a topic filter', () => {
       let looks = 0;
       long.matches({
         length: text.length,
-        charCodeAt: (i: number) => (looks++, text.charCodeAt(i)),
+        charCodeAt: (i: number) => {
+          looks++;
+          return text.charCodeAt(i);
+        },
       } as unknown as string);
       return looks;
     };
