@@ -3,7 +3,7 @@ import { backoffMs } from '@aepkit/utils/http';
 import { APPLICATION_CODE } from '@aepkit/weida-codec';
 
 import { toWeidaError, WeidaError, type WeidaErrorCode } from './errors.js';
-import { answer, Session, type Transfer } from './session.js';
+import { respond, Session, type Transfer } from './session.js';
 import type { Link, Transport } from './transport/link.js';
 import type { Stream } from './transport/stream.js';
 import type { Cancellation } from './waiting.js';
@@ -76,7 +76,8 @@ export class Dialer {
 
   /** Returns the session, after one attempt to connect if there is none. */
   session(): Promise<Session> {
-    return (this.#attempt ??= this.#connect());
+    this.#attempt ??= this.#connect();
+    return this.#attempt;
   }
 
   /**
@@ -109,15 +110,16 @@ export class Dialer {
     try {
       // If the server said that it restarts, skip the delay. Do so only once, so that it cannot
       // cause a busy loop.
-      const mustWait =
-        this.#failures > (this.lastError?.code === 'restarting' ? 1 : 0) &&
-        options.reconnect !== false;
+      const freeFailures = this.lastError?.code === 'restarting' ? 1 : 0;
+      const mustWait = this.#failures > freeFailures && options.reconnect !== false;
       // This timer keeps the process alive, which a subscriber needs while its server is not
       // running.
       if (mustWait) {
         await delay(systemTimers, backoffMs(this.#failures - 1, BACKOFF), this.#closed.signal);
       }
-      const session = await this.#start(await this.#transport.connect());
+
+      const link = await this.#transport.connect();
+      const session = await this.#start(link);
       const startedAt = performance.now();
       void session.ended.then((reason) => {
         if (performance.now() - startedAt >= STABLE_MS) this.#failures = 0;
@@ -138,7 +140,9 @@ export class Dialer {
     const onTransfer = (transfer: Transfer): void => {
       if (this.#onTransfer !== undefined && transfer.header.endpoint === this.#path) {
         this.#onTransfer(transfer);
-      } else answer(transfer, undefined, APPLICATION_CODE.unknownEndpoint);
+      } else {
+        respond(transfer, undefined, APPLICATION_CODE.unknownEndpoint);
+      }
     };
     const session = new Session(link, { onTransfer });
     if (this.isClosed) link.close(new WeidaError('shutdown'));

@@ -8,37 +8,11 @@ import {
   SubscriptionTable,
 } from '@aepkit/weida-codec';
 
+import { ByteBudget } from './byte-budget.js';
 import { fromWire, toWeidaError, WeidaError } from './errors.js';
 import type { Settings } from './options.js';
 import { checkPath } from './payload.js';
-import { answer, type Session, type SessionHandler, type Transfer } from './session.js';
-
-/**
- * A stored message counts as this many bytes more than it has, so that tiny ones cannot fill the
- * memory (weida §10).
- */
-export const MESSAGE_OVERHEAD_BYTES = 1024;
-
-/** Limits the bytes that a queue or a subscriber keeps in memory. */
-export class ByteBudget {
-  usedBytes = 0;
-  readonly #maxBytes: number;
-
-  constructor(maxBytes: number) {
-    this.#maxBytes = maxBytes;
-  }
-
-  /** Counts the bytes if they fit. Returns whether they did. */
-  tryTake(bytes: number): boolean {
-    if (this.usedBytes + bytes > this.#maxBytes) return false;
-    this.usedBytes += bytes;
-    return true;
-  }
-
-  release(bytes: number): void {
-    this.usedBytes -= bytes;
-  }
-}
+import { respond, type Session, type SessionHandler, type Transfer } from './session.js';
 
 /**
  * The handler at a path of a server. Its pattern says what it does: reply to requests, pull
@@ -119,15 +93,17 @@ export class Endpoints implements SessionHandler {
     const decision = dispatch('local', endpoint?.pattern, {
       authorization: this.#authorization(transfer.session, path),
     });
-    if (decision.action === 'accept') endpoint?.onTransfer?.(transfer);
-    else {
-      answer(transfer, decision.reply, decision.code);
-      // If the pattern of the path has no replies, a socket cannot carry the error to the sender.
-      // So report the loss on this side (OPEN-27).
+    if (decision.action === 'accept') {
+      endpoint?.onTransfer?.(transfer);
+      return;
+    }
+
+    respond(transfer, decision.reply, decision.code);
+    // If the pattern of the path has no replies, a socket cannot carry the error to the sender. So
+    // report the loss on this side (OPEN-27).
+    if (decision.reply === undefined) {
       const message = `dropped a message for ${path}: the path does not take it from this sender. Check its pattern and the option authorize`;
-      if (decision.reply === undefined) {
-        this.settings.options.onError?.(fromWire('application', decision.code, message));
-      }
+      this.settings.options.onError?.(fromWire('application', decision.code, message));
     }
   }
 
@@ -192,7 +168,8 @@ export class Endpoints implements SessionHandler {
     const { authorize } = this.settings.options;
     if (authorize === undefined) return 'allowed';
     try {
-      const result = authorize(identity && { uid: identity.uid, gid: identity.gid }, path);
+      const user = identity === undefined ? undefined : { uid: identity.uid, gid: identity.gid };
+      const result = authorize(user, path);
       return result === 'allowed' || result === 'hidden' ? result : 'rejected';
     } catch (error) {
       this.settings.options.onError?.(toWeidaError(error));

@@ -45,7 +45,7 @@ export class WeidaError extends CodedError<WeidaErrorCode> {
   /** The number that the other side sent for this error, if it sent one. */
   readonly wireCode: Uint | undefined;
   /**
-   * True if the message was sent but no complete answer came. The server may have processed it, so
+   * True if the message was sent but no complete reply came. The server may have processed it, so
    * a retry can repeat its effect.
    */
   readonly indeterminate: boolean;
@@ -68,7 +68,7 @@ export class WeidaError extends CodedError<WeidaErrorCode> {
 export type Failure = WeidaError | WeidaErrorCode;
 
 /** Returns the error of a failure. */
-export const errorOf = (failure: Failure): WeidaError =>
+export const toError = (failure: Failure): WeidaError =>
   typeof failure === 'string' ? new WeidaError(failure) : failure;
 
 /**
@@ -88,7 +88,7 @@ const codecName = (code: WeidaErrorCode): string =>
  * Returns the number to send when this error aborts a stream or a connection. Codes without a
  * number, such as `timeout`, become `canceled`.
  */
-export const applicationCodeOf = (error: WeidaError): number =>
+export const toApplicationCode = (error: WeidaError): number =>
   WIRE_CODES.application[codecName(error.code)] ?? APPLICATION_CODE.canceled;
 
 /**

@@ -4,7 +4,7 @@ import { APPLICATION_CODE } from '@aepkit/weida-codec';
 import { WeidaError } from './errors.js';
 import type { Message } from './message.js';
 import type { Settings } from './options.js';
-import { answer, type Transfer } from './session.js';
+import { respond, type Transfer } from './session.js';
 import { Semaphore } from './waiting.js';
 
 /** Incoming messages for `for await`. Leaving the loop calls `close`. */
@@ -42,7 +42,7 @@ export class Inbox<M> implements Messages<M> {
   add(transfer: Transfer): void {
     const { stream, session } = transfer;
     if (this.#isClosed) {
-      answer(transfer, undefined, APPLICATION_CODE.rejected);
+      respond(transfer, undefined, APPLICATION_CODE.rejected);
       return;
     }
     let isQueued = false;

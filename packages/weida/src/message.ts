@@ -49,10 +49,9 @@ export class Message implements AsyncIterable<Uint8Array> {
       const discardIfUnused = (): void => {
         if (!this.#hasReader) this.discard();
       };
-      // `after` starts the timer now, and returns a function that stops the timer.
-      transfer.stream.onClose(
-        after(systemTimers, transfer.session.link.settings.idleTimeoutMs, discardIfUnused),
-      );
+      const { idleTimeoutMs } = transfer.session.link.settings;
+      const cancelTimer = after(systemTimers, idleTimeoutMs, discardIfUnused);
+      transfer.stream.onClose(cancelTimer);
     }
   }
 
@@ -120,24 +119,24 @@ export class Message implements AsyncIterable<Uint8Array> {
   async collect(checkLength: (length: number) => void): Promise<Uint8Array> {
     const { stream, session } = this.transfer;
     this.#startReading();
-    let whole = stream.readNow() ?? Buffer.alloc(0);
-    this.bytesRead = whole.length;
+    let payload = stream.readNow() ?? Buffer.alloc(0);
+    this.bytesRead = payload.length;
     const cancelTimer = stream.isReadEnded
       ? undefined
       : stream.abortAfter(session.link.settings.idleTimeoutMs);
     try {
       checkLength(this.bytesRead);
-      if (stream.isFullyRead) return whole;
+      if (stream.isFullyRead) return payload;
       for (let chunk = await this.#next(); chunk !== undefined; chunk = await this.#next()) {
         checkLength(this.bytesRead);
         // One growing buffer, because a list of tiny chunks would take far more memory than their
         // bytes.
-        if (this.bytesRead > whole.length) {
-          whole = Buffer.concat([whole], Math.max(this.bytesRead, 2 * whole.length));
+        if (this.bytesRead > payload.length) {
+          payload = Buffer.concat([payload], Math.max(this.bytesRead, 2 * payload.length));
         }
-        whole.set(chunk, this.bytesRead - chunk.length);
+        payload.set(chunk, this.bytesRead - chunk.length);
       }
-      return whole.subarray(0, this.bytesRead);
+      return payload.subarray(0, this.bytesRead);
     } catch (error) {
       this.discard();
       throw error;

@@ -44,7 +44,7 @@ export interface CommonOptions extends Partial<Limits> {
 }
 
 /**
- * Decides whether a user may use a path. `hidden` answers as if the path did not exist. `user` is
+ * Decides whether a user may use a path. `hidden` responds as if the path did not exist. `user` is
  * `undefined` for `weida+inproc://`.
  */
 export type Authorize = (
@@ -114,7 +114,7 @@ export const DEFAULT_TIMEOUT_MS = 30_000;
  * Returns the settings, with a default for each missing limit. Throws `RangeError` for an invalid
  * limit.
  */
-export function settingsOf(
+export function resolveSettings(
   options: Settings['options'],
   guarantees: Settings['guarantees'],
 ): Settings {
@@ -137,7 +137,7 @@ export function settingsOf(
 }
 
 /** Returns the guarantees that a side offers. Throws `RangeError` for an invalid ordering. */
-export function guaranteesOf(
+export function toGuarantees(
   { coalesce }: CommonOptions,
   ordering: 'none' | 'detect' | 'reassemble' = 'none',
 ): GuaranteeSet {

@@ -39,12 +39,9 @@ export function toOutgoing(
   if (payload instanceof Readable) payload.on('error', ignoreError);
   const raw = isStreamed(payload) ? payload : asBytes(payload);
   const body = raw ?? toJson(payload);
-  const {
-    topic,
-    traceparent,
-    tracestate,
-    contentType = raw === undefined ? 'application/json' : undefined,
-  } = metadata;
+
+  const defaultType = raw === undefined ? 'application/json' : undefined;
+  const { topic, traceparent, tracestate, contentType = defaultType } = metadata;
   const contentLen = isStreamed(body) ? undefined : body.length;
   return {
     header: { kind: 'DATA', endpoint, contentLen, contentType, traceparent, tracestate, topic },
@@ -97,7 +94,7 @@ export function checkPath(path: string): void {
 }
 
 /** Yields a body in pieces of limited size. */
-export async function* piecesOf(body: Outgoing['body']): AsyncGenerator<Uint8Array> {
+export async function* splitIntoPieces(body: Outgoing['body']): AsyncGenerator<Uint8Array> {
   for await (const chunk of isStreamed(body) ? body : [body]) {
     const bytes = asBytes(chunk);
     if (bytes === undefined) {
@@ -119,9 +116,10 @@ export async function writeTransfer(
   body: Outgoing['body'],
 ): Promise<void> {
   try {
-    if (!isStreamed(body) && body.length <= PIECE_BYTES) await stream.write([head, body], 'fin');
-    // Also watch the stream, because it can fail while we wait for the next piece of the source.
-    else {
+    if (!isStreamed(body) && body.length <= PIECE_BYTES) {
+      await stream.write([head, body], 'fin');
+    } else {
+      // Also watch the stream, because it can fail while we wait for the next piece of the source.
       await Promise.race([
         writePieces(stream, head, body),
         stream.failed().then((error) => Promise.reject(error)),
@@ -131,7 +129,7 @@ export async function writeTransfer(
     const error = toWeidaError(cause);
     if (body instanceof Readable) body.destroy();
     // `cancel` gives up both directions, `reset` only ours. If the other side has declined the
-    // payload (`failure` is set), its answer may still arrive.
+    // payload (`failure` is set), its reply may still arrive.
     if (stream.failure === undefined) stream.cancel(error);
     else stream.reset();
     throw error;
@@ -146,6 +144,6 @@ async function writePieces(
   // The loop must start even if this write fails, because only leaving a `for await` closes the
   // source. The next write then throws the error.
   await stream.write([head], 'more').catch(ignoreError);
-  for await (const piece of piecesOf(body)) await stream.write([piece], 'more');
+  for await (const piece of splitIntoPieces(body)) await stream.write([piece], 'more');
   await stream.write([], 'fin');
 }

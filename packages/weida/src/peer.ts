@@ -2,9 +2,14 @@ import { checkDuration, MAX_TIMER_MS } from '@aepkit/utils';
 import type { CursorRecord, DataFrame } from '@aepkit/weida-codec';
 
 import { Dialer } from './dialer.js';
-import { asIndeterminate, errorOf, ignoreError, toWeidaError, WeidaError } from './errors.js';
+import { asIndeterminate, ignoreError, toError, toWeidaError, WeidaError } from './errors.js';
 import { Message } from './message.js';
-import { type ConnectOptions, DEFAULT_TIMEOUT_MS, guaranteesOf, settingsOf } from './options.js';
+import {
+  type ConnectOptions,
+  DEFAULT_TIMEOUT_MS,
+  resolveSettings,
+  toGuarantees,
+} from './options.js';
 import {
   checkPath,
   encodeHead,
@@ -16,7 +21,7 @@ import {
 } from './payload.js';
 import type { Session } from './session.js';
 import { Subscriber, type SubscriberOptions, type Subscription } from './subscription.js';
-import { transportOf } from './transport/address.js';
+import { createTransport } from './transport/address.js';
 import type { Transport } from './transport/link.js';
 import type { Stream } from './transport/stream.js';
 import { Cancellation, Condition, onAbort } from './waiting.js';
@@ -75,10 +80,9 @@ export function connect(address: string, options: ConnectOptions = {}): Peer {
   if (![undefined, 'chunks', 'plain'].includes(options.framing)) {
     throw new RangeError('framing must be chunks or plain');
   }
-  const guarantees = guaranteesOf(options, options.ordering);
-  return new Peer(
-    transportOf(address, settingsOf(options, { offered: guarantees, required: guarantees })),
-  );
+  const guarantees = toGuarantees(options, options.ordering);
+  const settings = resolveSettings(options, { offered: guarantees, required: guarantees });
+  return new Peer(createTransport(address, settings));
 }
 
 /** A client of one server. It never sends a message twice. Its calls throw {@link WeidaError}. */
@@ -101,10 +105,10 @@ export class Peer implements AsyncDisposable {
     return this.#call(path, payload, options, async ({ session, stream, header, upload }) => {
       // If the upload fails, reading the reply reports the reason.
       upload(encodeHead(header, session.agreed)).catch(ignoreError);
-      if (await stream.hasAnswer()) return new Message(await session.readReply(stream));
+      if (await stream.hasResponse()) return new Message(await session.readReply(stream));
       const silence = `the connection ended without a reply. Check that the server still runs and that ${path} takes requests`;
       // The server may or may not have processed the request.
-      throw asIndeterminate(errorOf(stream.failure ?? new WeidaError('connection-lost', silence)));
+      throw asIndeterminate(toError(stream.failure ?? new WeidaError('connection-lost', silence)));
     });
   }
 
@@ -207,24 +211,17 @@ export class Peer implements AsyncDisposable {
         `${MAX_CALLS} calls to ${path} are unfinished. Await some before you start more`,
       );
     }
+
     const cancellation = new Cancellation();
     // The default timeout does not count a streamed upload, and starts again after it.
     let isTimerPaused = false;
+    const onTimeout = (): void => {
+      if (isTimerPaused || timeoutMs === Infinity) return;
+      cancellation.cancel(timeoutError(path, timeoutMs, dialer.lastError));
+    };
     // The timer also runs without a timeout: it keeps the process alive while the call waits.
-    const timer = setTimeout(
-      () => {
-        if (isTimerPaused || timeoutMs === Infinity) return;
-        const advice = dialer.lastError?.message ?? 'check the server, or allow more time';
-        cancellation.cancel(
-          new WeidaError(
-            'timeout',
-            `the call to ${path} took more than ${timeoutMs} ms: ${advice}`,
-            { cause: dialer.lastError },
-          ),
-        );
-      },
-      Math.min(timeoutMs, MAX_TIMER_MS),
-    );
+    const timer = setTimeout(onTimeout, Math.min(timeoutMs, MAX_TIMER_MS));
+
     const stopListening = onAbort(options.signal, (error) => cancellation.cancel(error));
     const forget = (): void => {
       stopListening();
@@ -233,6 +230,7 @@ export class Peer implements AsyncDisposable {
       this.#changed.notify();
     };
     calls.add(cancellation);
+
     let opened: Stream | undefined;
     try {
       const { session, stream } = await dialer.open(cancellation);
@@ -265,10 +263,8 @@ export class Peer implements AsyncDisposable {
       this.#routes.delete(path);
       void route.dialer.drain(0);
     };
-    const idleTimer = setTimeout(
-      closeIfUnused,
-      Math.min(this.#transport.settings.idleTimeoutMs, MAX_TIMER_MS),
-    ).unref();
+    const idleMs = Math.min(this.#transport.settings.idleTimeoutMs, MAX_TIMER_MS);
+    const idleTimer = setTimeout(closeIfUnused, idleMs).unref();
     const route: Route = { dialer: new Dialer(this.#transport, path), calls: new Set(), idleTimer };
     this.#routes.set(path, route);
     return route;
@@ -279,6 +275,13 @@ export class Peer implements AsyncDisposable {
       throw new WeidaError('shutdown', 'the client is closed. Call connect() again');
     }
   }
+}
+
+/** `cause` is the reason why there is no connection, if there is none. */
+function timeoutError(path: string, timeoutMs: number, cause: WeidaError | undefined): WeidaError {
+  const advice = cause?.message ?? 'check the server, or allow more time';
+  const message = `the call to ${path} took more than ${timeoutMs} ms: ${advice}`;
+  return new WeidaError('timeout', message, { cause });
 }
 
 async function pushWithReport(

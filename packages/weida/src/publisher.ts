@@ -3,14 +3,15 @@ import { setImmediate } from 'node:timers/promises';
 import { checkDuration, serial } from '@aepkit/utils';
 import { BACKPRESSURE, type DataFrame, SequenceCounter, sequenceScope } from '@aepkit/weida-codec';
 
-import { type Client, type Endpoints, MESSAGE_OVERHEAD_BYTES } from './endpoints.js';
+import { type ByteBudget, MESSAGE_OVERHEAD_BYTES } from './byte-budget.js';
+import type { Client, Endpoints } from './endpoints.js';
 import { ignoreError, toWeidaError, WeidaError } from './errors.js';
 import {
   encodeHead,
   isStreamed,
   type Metadata,
   type Payload,
-  piecesOf,
+  splitIntoPieces,
   toOutgoing,
   writeTransfer,
 } from './payload.js';
@@ -32,8 +33,18 @@ interface Copy {
   readonly body: Uint8Array;
 }
 
+/** One subscriber's copy of a streamed message. */
+interface StreamedCopy {
+  readonly stream: Stream;
+  /** The encoded header. */
+  readonly head: Uint8Array;
+  readonly buffer: ByteBudget;
+  /** Runs the writes one after the other. */
+  readonly inOrder: ReturnType<typeof serial>;
+}
+
 /** Returns the part of `subscriberBufferBytes` that an unsent copy takes. */
-const bytesOf = ({ head, body }: Copy): number =>
+const unsentBytes = ({ head, body }: Copy): number =>
   MESSAGE_OVERHEAD_BYTES + head.length + body.length;
 
 /**
@@ -94,7 +105,7 @@ export class Publisher {
       );
     }
     // The caller may reuse its memory when we return.
-    const copies = this.#copiesOf(header, Buffer.from(body));
+    const copies = this.#createCopies(header, Buffer.from(body));
     const taken = copies.filter((copy) => this.#send(copy) || this.#keep(copy, topic)).length;
     this.#dropped += copies.length - taken;
     return taken;
@@ -110,33 +121,17 @@ export class Publisher {
     metadata?: Omit<Metadata, 'topic'>,
   ): Promise<void> {
     const { header, body } = toOutgoing(this.#path, source, { ...metadata, topic });
-    const copies = this.#copiesOf(header).flatMap(({ client, head }) => {
-      const stream = this.#open(client, 0);
-      if (stream === undefined) this.#dropped++;
-      return stream === undefined ? [] : { stream, head, buffer: client.buffer, inOrder: serial() };
-    });
-    // Queues a write, which takes `size` bytes of the subscriber's buffer until it is done.
-    const append = (
-      { stream, buffer, inOrder }: (typeof copies)[number],
-      parts: Uint8Array[],
-      size: number,
-      next: Next,
-    ): void => {
-      const write = (): Promise<void> => stream.write(parts, next).catch(() => stream.cancel());
-      if (stream.isClosed || !buffer.tryTake(size)) stream.cancel();
-      else void inOrder(write).then(() => buffer.release(size));
-    };
+    const copies = this.#openStreams(header);
     try {
-      for (const copy of copies) append(copy, [copy.head], 0, 'more');
-      for await (const piece of piecesOf(body)) {
+      for (const copy of copies) queueWrite(copy, [copy.head], 'more');
+      for await (const piece of splitIntoPieces(body)) {
         const bytes = Buffer.from(piece);
-        for (const copy of copies) {
-          append(copy, [bytes], Math.max(bytes.length, MIN_PIECE_BYTES), 'more');
-        }
+        const size = Math.max(bytes.length, MIN_PIECE_BYTES);
+        for (const copy of copies) queueWrite(copy, [bytes], 'more', size);
         // Let the sockets work, even if the source never waits.
         await setImmediate();
       }
-      for (const copy of copies) append(copy, [], 0, 'fin');
+      for (const copy of copies) queueWrite(copy, [], 'fin');
     } catch (error) {
       for (const copy of copies) copy.stream.cancel();
       throw toWeidaError(error);
@@ -174,7 +169,7 @@ export class Publisher {
    * Returns a copy for each matching subscriber that accepts its header. A streamed message has no
    * `body` yet.
    */
-  #copiesOf(header: DataFrame, body: Uint8Array = new Uint8Array()): Copy[] {
+  #createCopies(header: DataFrame, body: Uint8Array = new Uint8Array()): Copy[] {
     if (this.#isClosed) {
       throw new WeidaError('shutdown', 'the publisher is closed. Create a new one');
     }
@@ -192,6 +187,17 @@ export class Publisher {
       const head = client.session.isNumbered ? numbered : plain;
       if (fitsPeer(head, client.session)) copies.push({ client, head, body });
       else this.#dropped++;
+    }
+    return copies;
+  }
+
+  /** Opens a stream to each matching subscriber that has a free one. */
+  #openStreams(header: DataFrame): StreamedCopy[] {
+    const copies: StreamedCopy[] = [];
+    for (const { client, head } of this.#createCopies(header)) {
+      const stream = this.#open(client, 0);
+      if (stream === undefined) this.#dropped++;
+      else copies.push({ stream, head, buffer: client.buffer, inOrder: serial() });
     }
     return copies;
   }
@@ -222,9 +228,8 @@ export class Publisher {
     if (client.session.agreed?.guarantees.backpressure !== BACKPRESSURE.coalesce) return false;
     const unsent = this.#unsent.get(client) ?? new Map<string, Copy>();
     const older = unsent.get(topic);
-    if (!client.buffer.tryTake(bytesOf(copy) - (older === undefined ? 0 : bytesOf(older)))) {
-      return false;
-    }
+    const freedBytes = older === undefined ? 0 : unsentBytes(older);
+    if (!client.buffer.tryTake(unsentBytes(copy) - freedBytes)) return false;
     if (older !== undefined) this.#dropped++;
     // `set` keeps the place of the topic in the order of sending. Otherwise, a busy topic would
     // move to the end again and again.
@@ -241,12 +246,27 @@ export class Publisher {
     for (const [topic, copy] of this.#unsent.get(client) ?? []) {
       if (!isGone && !client.session.link.canOpen) break;
       this.#unsent.get(client)?.delete(topic);
-      client.buffer.release(bytesOf(copy));
+      client.buffer.release(unsentBytes(copy));
       if (isGone || !this.#send(copy)) this.#dropped++;
     }
     if (isGone) this.#unsent.delete(client);
     this.#changed.notify();
   }
+}
+
+/** Queues a write, which takes `size` bytes of the subscriber's buffer until it is done. */
+function queueWrite(
+  { stream, buffer, inOrder }: StreamedCopy,
+  parts: Uint8Array[],
+  next: Next,
+  size = 0,
+): void {
+  if (stream.isClosed || !buffer.tryTake(size)) {
+    stream.cancel();
+    return;
+  }
+  const write = (): Promise<void> => stream.write(parts, next).catch(() => stream.cancel());
+  void inOrder(write).then(() => buffer.release(size));
 }
 
 /**
@@ -256,5 +276,6 @@ export class Publisher {
  * 2 bytes.
  */
 function fitsPeer(head: Uint8Array, { agreed }: Session): boolean {
-  return head.length - (head.length < 3 + 64 ? 3 : 4) <= (agreed?.sendMaxHeaderBytes ?? 0);
+  const preambleBytes = head.length < 3 + 64 ? 3 : 4;
+  return head.length - preambleBytes <= (agreed?.sendMaxHeaderBytes ?? 0);
 }

@@ -1,9 +1,9 @@
 import { ERROR_CODE, NO_REPLY } from '@aepkit/weida-codec';
 
-import { errorOf, toWeidaError, type WeidaErrorCode } from './errors.js';
+import { toError, toWeidaError, type WeidaErrorCode } from './errors.js';
 import { Message } from './message.js';
 import { encodeHead, type Metadata, type Payload, toOutgoing, writeTransfer } from './payload.js';
-import { answer, type Transfer } from './session.js';
+import { respond, type Transfer } from './session.js';
 
 /**
  * Maximum length of the reason for a rejection. Each UTF-16 unit takes up to 3 bytes in UTF-8, and
@@ -31,8 +31,9 @@ export class IncomingRequest extends Message {
     const { stream } = this.transfer;
     const controller = new AbortController();
     if (stream.failure === undefined) void stream.failed().then((error) => controller.abort(error));
-    else controller.abort(errorOf(stream.failure));
-    return (this.#signal = controller.signal);
+    else controller.abort(toError(stream.failure));
+    this.#signal = controller.signal;
+    return this.#signal;
   }
 }
 
@@ -46,7 +47,7 @@ export async function handleRequest(transfer: Transfer, handler: RequestHandler)
   try {
     const payload = await handler(request);
     if (payload === undefined) {
-      answer(transfer, NO_REPLY);
+      respond(transfer, NO_REPLY);
       return;
     }
     // A reply has no path, because it uses the stream of its request.
@@ -55,7 +56,7 @@ export async function handleRequest(transfer: Transfer, handler: RequestHandler)
     // Discard any part of the request that the handler has not read.
     stream.stop();
   } catch (cause) {
-    answerError(transfer, cause);
+    respondWithError(transfer, cause);
   }
 }
 
@@ -63,16 +64,16 @@ export async function handleRequest(transfer: Transfer, handler: RequestHandler)
  * Answers a request with the ERROR frame for a thrown value. The requester gets the message of a
  * rejection, but of no other error.
  */
-export function answerError(transfer: Transfer, cause: unknown): void {
+export function respondWithError(transfer: Transfer, cause: unknown): void {
   const error = toWeidaError(cause);
   if (REJECTIONS.includes(error.code)) {
-    answer(transfer, {
+    respond(transfer, {
       kind: 'ERROR',
       code: ERROR_CODE.rejected,
       message: error.message.slice(0, MAX_REASON_LENGTH).toWellFormed(),
     });
   } else {
-    answer(transfer, { kind: 'ERROR', code: ERROR_CODE.internal });
+    respond(transfer, { kind: 'ERROR', code: ERROR_CODE.internal });
     transfer.session.warn(error);
   }
 }

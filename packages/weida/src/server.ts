@@ -4,11 +4,11 @@ import { Endpoints } from './endpoints.js';
 import { WeidaError } from './errors.js';
 import { Inbox, type Messages } from './inbox.js';
 import { Message } from './message.js';
-import { DEFAULT_TIMEOUT_MS, guaranteesOf, type ServeOptions, settingsOf } from './options.js';
+import { DEFAULT_TIMEOUT_MS, resolveSettings, type ServeOptions, toGuarantees } from './options.js';
 import { Publisher } from './publisher.js';
 import { handleRequest, type RequestHandler } from './replier.js';
 import { Session } from './session.js';
-import { transportOf } from './transport/address.js';
+import { createTransport } from './transport/address.js';
 import type { Link, StopListening } from './transport/link.js';
 import { onAbort } from './waiting.js';
 
@@ -26,10 +26,10 @@ export async function serve(
   // Offer the strongest ordering that we can. A connection uses the weaker of the two offers, so
   // the client's offer decides. `detect` counts missed messages. `reassemble` also restores their
   // order, so it would wait for the messages that `coalesce` drops.
-  const settings = settingsOf(options, {
-    offered: guaranteesOf(options, options.coalesce ? 'detect' : 'reassemble'),
+  const settings = resolveSettings(options, {
+    offered: toGuarantees(options, options.coalesce ? 'detect' : 'reassemble'),
   });
-  const transports = [addresses].flat().map((address) => transportOf(address, settings));
+  const transports = [addresses].flat().map((address) => createTransport(address, settings));
   if (transports.length === 0) {
     throw new WeidaError('invalid-argument', 'serve() needs at least one address');
   }
@@ -42,7 +42,9 @@ export async function serve(
     links.add(link);
     void link.closed().then(() => links.delete(link));
     // The session attaches itself to the link, and passes its messages to the endpoints.
-    void started.promise.then(() => link.endReason === undefined && new Session(link, endpoints));
+    void started.promise.then(() => {
+      if (link.endReason === undefined) new Session(link, endpoints);
+    });
   };
   try {
     for (const transport of transports) stopFunctions.push(await transport.listen(onLink));
@@ -125,7 +127,8 @@ export class Server implements AsyncDisposable {
    */
   async drain(timeoutMs: number = DEFAULT_TIMEOUT_MS): Promise<boolean> {
     checkDuration('timeoutMs', timeoutMs, 0);
-    await (this.#stopping ??= Promise.all(this.#stopFunctions.map(async (stop) => stop())));
+    this.#stopping ??= Promise.all(this.#stopFunctions.map(async (stop) => stop()));
+    await this.#stopping;
     const results = await Promise.all([...this.#links].map((link) => link.drain(timeoutMs)));
     this.endpoints.close();
     return results.every(Boolean);

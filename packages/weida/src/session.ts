@@ -29,9 +29,9 @@ import {
 
 import {
   asIndeterminate,
-  errorOf,
   fromWire,
   ignoreError,
+  toError,
   toWeidaError,
   WeidaError,
 } from './errors.js';
@@ -149,7 +149,8 @@ export class Session {
    */
   async send(frame: SubscriptionFrame | CreditFrame): Promise<void> {
     const head = encodeHead(frame, this.agreed);
-    await this.finish(await this.link.open(), [head]);
+    const stream = await this.link.open();
+    await this.finish(stream, [head]);
   }
 
   /** Writes the end of a one-way stream, and waits until the other side has taken it. */
@@ -166,8 +167,8 @@ export class Session {
    */
   async untilTaken(stream: Stream): Promise<void> {
     try {
-      if (await stream.hasAnswer()) await this.readReply(stream);
-      else if (stream.failure !== undefined) throw errorOf(stream.failure);
+      if (await stream.hasResponse()) await this.readReply(stream);
+      else if (stream.failure !== undefined) throw toError(stream.failure);
     } finally {
       // This drops a reply that nobody will read. It does nothing if the stream has closed.
       stream.cancel();
@@ -193,7 +194,8 @@ export class Session {
     handler: ReportHandler,
   ): { reportId: number; report: readonly Uint[] } {
     const report = [...new Set(levels)].sort((a, b) => (a < b ? -1 : 1));
-    const reportId = ++this.#lastReportId;
+    this.#lastReportId++;
+    const reportId = this.#lastReportId;
     this.#reports.set(reportId, { ...handler, cursor: new Cursor(report) });
     return { reportId, report };
   }
@@ -234,11 +236,12 @@ export class Session {
         this.#deliverInOrder({ session: this, stream, header: frame });
         return;
       }
-      if (frame.kind === 'HELLO') this.#negotiate(frame);
-      else if (frame.kind === 'CURSOR') await this.#readReport(stream, frame.reportId, head);
-      // The reader allows ERROR only in a reply, so it cannot arrive here. The comparison only
-      // narrows the type.
-      else if (frame.kind !== 'ERROR' && this.link.endReason === undefined) {
+      if (frame.kind === 'HELLO') {
+        this.#negotiate(frame);
+      } else if (frame.kind === 'CURSOR') {
+        await this.#readReport(stream, frame.reportId, head);
+      } else if (frame.kind !== 'ERROR' && this.link.endReason === undefined) {
+        // The reader allows ERROR only in a reply. The comparison above only narrows the type.
         this.#handler.onSubscription?.(this, frame);
       }
       stream.stop();
@@ -262,7 +265,7 @@ export class Session {
     try {
       const head = await this.#readHead(stream);
       // The link may have closed with a violation while this stream waited.
-      if (stream.isClosed) throw errorOf(stream.failure ?? 'canceled');
+      if (stream.isClosed) throw toError(stream.failure ?? 'canceled');
       return head;
     } finally {
       this.#headerSlots.release();
@@ -384,7 +387,7 @@ export class Session {
  * Ends our side of an incoming transfer, with a frame if one is given. Discards any unread payload,
  * with `stopCode` as the reason.
  */
-export function answer(
+export function respond(
   { session, stream }: Transfer,
   frame?: DataFrame | ErrorFrame,
   stopCode?: number,

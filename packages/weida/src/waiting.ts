@@ -126,19 +126,17 @@ export function onAbort(
   callback: (error: WeidaError) => void,
 ): () => void {
   // Many calls can share a signal. A derived one avoids Node's warning about too many listeners.
-  const derived = signal && AbortSignal.any([signal]);
-  const listener = (): void => {
-    const cause: unknown = signal?.reason;
-    const isTimeout = cause instanceof Error && cause.name === 'TimeoutError';
-    callback(
-      isTimeout
-        ? new WeidaError('timeout', 'the signal timed out. Check the server, or allow more time', {
-            cause,
-          })
-        : new WeidaError('canceled', undefined, { cause }),
-    );
-  };
+  const derived = signal === undefined ? undefined : AbortSignal.any([signal]);
+  const listener = (): void => callback(abortError(signal?.reason));
   if (derived?.aborted === true) listener();
   else derived?.addEventListener('abort', listener, { once: true });
   return () => derived?.removeEventListener('abort', listener);
+}
+
+function abortError(cause: unknown): WeidaError {
+  const isTimeout = cause instanceof Error && cause.name === 'TimeoutError';
+  if (!isTimeout) return new WeidaError('canceled', undefined, { cause });
+  return new WeidaError('timeout', 'the signal timed out. Check the server, or allow more time', {
+    cause,
+  });
 }

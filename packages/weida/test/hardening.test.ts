@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 
 import { consume } from '../src/broker/index.js';
 import { WeidaError } from '../src/index.js';
-import { settingsOf } from '../src/options.js';
+import { resolveSettings } from '../src/options.js';
 import { Session } from '../src/session.js';
-import { transportOf } from '../src/transport/address.js';
+import { createTransport } from '../src/transport/address.js';
 import {
   chunk,
   codeOf,
@@ -475,7 +475,7 @@ describe('hostile servers', () => {
       const { address, client } = await place('inproc');
       stopTimers();
       let count = 0;
-      await transportOf(address, settingsOf({}, {})).listen((link) => {
+      await createTransport(address, resolveSettings({}, {})).listen((link) => {
         count++;
         new Session(link, {
           onTransfer() {},

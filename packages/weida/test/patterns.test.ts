@@ -105,7 +105,10 @@ describe.each(TRANSPORTS)('requests over %s', (transport) => {
   it('canceled request aborts the signal of its handler and is indeterminate [W-366]', async () => {
     const { server, peer } = await pair(transport);
     let request: IncomingRequest | undefined;
-    server.reply('/r', (each) => ((request = each), never));
+    server.reply('/r', (each) => {
+      request = each;
+      return never;
+    });
     const controller = new AbortController();
     const call = peer.request('/r', 'x', { signal: controller.signal });
     await until(() => request?.signal.aborted === false);

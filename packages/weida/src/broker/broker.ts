@@ -12,19 +12,14 @@ import {
   type Uint,
 } from '@aepkit/weida-codec';
 
-import {
-  ByteBudget,
-  type Client,
-  type Endpoint,
-  type Endpoints,
-  MESSAGE_OVERHEAD_BYTES,
-} from '../endpoints.js';
+import { ByteBudget, MESSAGE_OVERHEAD_BYTES } from '../byte-budget.js';
+import type { Client, Endpoint, Endpoints } from '../endpoints.js';
 import { toWeidaError, WeidaError } from '../errors.js';
 import { Message } from '../message.js';
 import { toOutgoing, writeTransfer } from '../payload.js';
-import { answerError } from '../replier.js';
+import { respondWithError } from '../replier.js';
 import type { Server } from '../server.js';
-import { answer, type Transfer } from '../session.js';
+import { respond, type Transfer } from '../session.js';
 import { Reporter } from './reporter.js';
 
 /** Options of a queue. */
@@ -139,7 +134,7 @@ class Queue implements Endpoint {
   }
 
   onTransfer(transfer: Transfer): void {
-    this.#accept(transfer).catch((error: unknown) => answerError(transfer, error));
+    this.#accept(transfer).catch((error: unknown) => respondWithError(transfer, error));
   }
 
   onChange(client: Client): void {
@@ -162,9 +157,8 @@ class Queue implements Endpoint {
         : undefined;
     // A consumer's claim to have stored a message says nothing about this queue, so pass on only
     // the levels that applications define.
-    const relayed =
-      reporter &&
-      report?.filter((level) => level >= APPLICATION_LEVEL_FLOOR).slice(0, MAX_RELAYED_LEVELS);
+    const levels = reporter === undefined ? [] : (report ?? []);
+    const relayed = levels.filter((level) => level >= APPLICATION_LEVEL_FLOOR);
     const entry: Entry = {
       header: toOutgoing(this.#path, body, { topic, contentType, ...upload.trace }).header,
       body,
@@ -172,13 +166,14 @@ class Queue implements Endpoint {
         MESSAGE_OVERHEAD_BYTES +
         body.length +
         Buffer.byteLength(`${topic ?? ''}${contentType ?? ''}`),
-      levels: [LEVEL.processed, ...(relayed ?? [])],
+      levels: [LEVEL.processed, ...relayed.slice(0, MAX_RELAYED_LEVELS)],
       reporter,
       attempts: 0,
     };
     if (!this.#budget.tryTake(entry.bytes)) throw new WeidaError('rejected', NO_SPACE);
+
     // Accepted means that the whole message is in the queue, so it must not be sent earlier.
-    answer(transfer, { kind: 'DATA', achieved: LEVEL.accepted });
+    respond(transfer, { kind: 'DATA', achieved: LEVEL.accepted });
     reporter?.record({ level: LEVEL.accepted, offset: body.length });
     // If the producer wants no level that a consumer reports, its report is complete.
     if (report?.some((level) => level >= LEVEL.processed) === false) void reporter?.end();
@@ -192,9 +187,8 @@ class Queue implements Endpoint {
       if (!this.#arriving.tryTake(length - counted)) throw new WeidaError('rejected', NO_SPACE);
       counted = length;
     };
-    return new Uint8Array(
-      await upload.collect(count).finally(() => this.#arriving.release(counted)),
-    );
+    const body = await upload.collect(count).finally(() => this.#arriving.release(counted));
+    return new Uint8Array(body);
   }
 
   /** Adds a message to the waiting ones, and offers it to the consumers in turn. */
@@ -202,7 +196,8 @@ class Queue implements Endpoint {
     this.#waiting.add(entry);
     const clients = [...this.#endpoints.subscribersOf(this.#path)];
     for (let left = clients.length; left > 0 && this.#waiting.has(entry); left--) {
-      const client = clients[this.#nextConsumer++ % clients.length];
+      const client = clients[this.#nextConsumer % clients.length];
+      this.#nextConsumer++;
       if (client !== undefined) this.#deliver(entry, client);
     }
   }
@@ -210,15 +205,17 @@ class Queue implements Endpoint {
   /** Sends a message if the client has a matching subscription with credit, and a free stream. */
   #deliver(entry: Entry, client: Client): void {
     const { session } = client;
-    const credit = client.subscriptions
-      .match(this.#path, entry.header.topic ?? '')
-      .find((each) => each.credit.available)?.credit;
-    const stream = credit && session.link.tryOpen?.();
-    if (credit === undefined || stream === undefined) return;
+    const matching = client.subscriptions.match(this.#path, entry.header.topic ?? '');
+    const credit = matching.find((each) => each.credit.available)?.credit;
+    if (credit === undefined) return;
+    const stream = session.link.tryOpen?.();
+    if (stream === undefined) return;
+
     credit.deliver();
     this.#waiting.delete(entry);
     this.#unsettled++;
     entry.attempts++;
+
     let isProcessed = false;
     const reportFields = session.requestReport(entry.levels, {
       onRecord: (record) => {
@@ -232,17 +229,10 @@ class Queue implements Endpoint {
         // If the consumer has not read the payload, the open stream would keep it in memory, even
         // after its bytes are released from the budget.
         stream.cancel();
-        if (isProcessed) {
-          this.#budget.release(entry.bytes);
-          void entry.reporter?.end();
-        } else this.#waiting.add(entry);
-        // A failed message is now the last in `#waiting`, so one that always fails does not block
-        // the queue. Attempts have no limit.
-        this.onChange(client);
-        // If this consumer has not taken it again, offer it to the others.
-        if (this.#waiting.has(entry)) this.#enqueue(entry);
+        this.#settle(entry, client, isProcessed);
       },
     });
+
     // A consumer reads a large message only after it has processed the earlier ones, which can take
     // any time.
     stream.idleTimeoutMs = Infinity;
@@ -260,9 +250,25 @@ class Queue implements Endpoint {
             'closed a consumer that cannot take the header of a message. Raise its maxHeaderBytes',
           ),
         );
+      } else if (error.code !== 'rejected') {
+        // A consumer that only discards the payload can still settle the message.
+        session.endReport(reportFields.reportId);
       }
-      // A consumer that only discards the payload can still settle the message.
-      else if (error.code !== 'rejected') session.endReport(reportFields.reportId);
     });
+  }
+
+  /** Removes a message that a consumer has processed, and otherwise delivers it again. */
+  #settle(entry: Entry, client: Client, isProcessed: boolean): void {
+    if (isProcessed) {
+      this.#budget.release(entry.bytes);
+      void entry.reporter?.end();
+    } else {
+      // The message is now the last in `#waiting`, so one that always fails does not block the
+      // queue. Attempts have no limit.
+      this.#waiting.add(entry);
+    }
+    this.onChange(client);
+    // If this consumer has not taken it again, offer it to the others.
+    if (this.#waiting.has(entry)) this.#enqueue(entry);
   }
 }

@@ -66,16 +66,21 @@ export class Delivery extends Message {
    * Processed.
    */
   #settle(): Promise<boolean> {
-    return (this.#settling ??= this.#reporter.end().then((isTaken) => {
-      if (!this.transfer.stream.isReadEnded) this.discard();
-      if (isTaken) this.#onSettled();
+    this.#settling ??= this.#endReport();
+    return this.#settling;
+  }
+
+  async #endReport(): Promise<boolean> {
+    const isTaken = await this.#reporter.end();
+    if (!this.transfer.stream.isReadEnded) this.discard();
+    if (isTaken) {
+      this.#onSettled();
+    } else if (this.header.reportId !== undefined) {
       // The queue would wait for the failed report for ever. Closing the connection returns the
       // message to the queue.
-      else if (this.header.reportId !== undefined) {
-        this.transfer.session.link.close(new WeidaError('connection-lost'));
-      }
-      return isTaken;
-    }));
+      this.transfer.session.link.close(new WeidaError('connection-lost'));
+    }
+    return isTaken;
   }
 }
 

@@ -39,15 +39,14 @@ export class Reporter {
 
   /** Ends the report. Resolves to true if the other side has taken it. */
   end(): Promise<boolean> {
-    return (this.#ending ??= this.#flush());
+    this.#ending ??= this.#flush();
+    return this.#ending;
   }
 
   /** Resolves to false if no report was requested, or if this or an earlier write has failed. */
   async #write(): Promise<boolean> {
-    const {
-      session,
-      header: { reportId },
-    } = this.#transfer;
+    const { session, header } = this.#transfer;
+    const { reportId } = header;
     if (reportId === undefined || this.#hasFailed) return false;
     const isLast = this.#ending !== undefined;
     try {
@@ -61,7 +60,8 @@ export class Reporter {
         ...Array.from(this.#unsent, ([level, offset]) => encodeRecord({ level, offset })),
       ];
       this.#unsent.clear();
-      await (isLast ? session.finish(this.#stream, parts) : this.#stream.write(parts, 'more'));
+      if (isLast) await session.finish(this.#stream, parts);
+      else await this.#stream.write(parts, 'more');
       return true;
     } catch {
       // Every cause has the same effect: the other side lacks the report. `end` tells the caller.

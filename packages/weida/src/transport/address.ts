@@ -21,7 +21,7 @@ export function unixAddress(path: string): string {
  * Returns the transport that an address names. It never falls back to another transport (weida
  * §2.1).
  */
-export function transportOf(address: string, settings: Settings): Transport {
+export function createTransport(address: string, settings: Settings): Transport {
   if (address.startsWith('weida://')) {
     throw new WeidaError(
       'unavailable',
@@ -34,7 +34,8 @@ export function transportOf(address: string, settings: Settings): Transport {
       `weida+pipe:// is not supported, because Node.js cannot identify the user of a Windows pipe. ${EXAMPLES}`,
     );
   }
-  const [, scheme, encoded = ''] = /^weida\+(unix|inproc):\/\/([^/]+)$/.exec(address) ?? [];
+  const match = /^weida\+(?<scheme>unix|inproc):\/\/(?<encoded>[^/]+)$/.exec(address);
+  const { scheme, encoded = '' } = match?.groups ?? {};
   // Unlike `decodeURIComponent`, this does not throw for a stray `%`.
   const name = unescape(encoded);
   if (scheme === undefined || name.includes('\0')) {

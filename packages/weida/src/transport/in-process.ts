@@ -1,4 +1,4 @@
-import { applicationCodeOf, fromWire, ignoreError, WeidaError } from '../errors.js';
+import { fromWire, ignoreError, toApplicationCode, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
 import { Link, type LinkHandler, type Transport } from './link.js';
 import { type Next, Stream } from './stream.js';
@@ -32,7 +32,10 @@ export function inProcessTransport(name: string, settings: Settings): Transport 
         );
       }
       servers.set(name, { name, settings, onLink, links: 0 });
-      return Promise.resolve(() => void servers.delete(name));
+      return Promise.resolve(() => {
+        servers.delete(name);
+        return undefined;
+      });
     },
     connect() {
       const server = servers.get(name);
@@ -95,7 +98,7 @@ class MemoryLink extends Link {
   protected disconnect(reason: WeidaError): void {
     this.#control.abort(reason);
     if (this.other.endReason === undefined) {
-      this.other.close(fromWire('application', applicationCodeOf(reason)));
+      this.other.close(fromWire('application', toApplicationCode(reason)));
     }
   }
 

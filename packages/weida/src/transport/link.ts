@@ -83,7 +83,8 @@ export abstract class Link {
     if (!this.slots.tryAcquire()) await this.slots.wait(cancellation);
     try {
       if (this.endReason !== undefined) throw this.endReason;
-      return this.track(this.releaseSlotOnClose(await this.createStream()));
+      const stream = await this.createStream();
+      return this.track(this.releaseSlotOnClose(stream));
     } catch (error) {
       this.slots.release();
       throw error;

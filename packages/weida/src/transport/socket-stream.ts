@@ -1,6 +1,5 @@
 import type { Socket } from 'node:net';
 
-import { after, systemTimers, Wakeup } from '@aepkit/utils';
 import { encodePipeChunk, PipeReader, type StreamRole } from '@aepkit/weida-codec';
 
 import { fromWire, toWeidaError, type WeidaError } from '../errors.js';
@@ -23,7 +22,7 @@ const FIN = encodePipeChunk({ type: 'fin' });
  * Returns the form of a stream from its first byte. Chunks start with 0, 1 or 2, and a plain stream
  * with 0x57.
  */
-const framingOf = (bytes: Uint8Array): Framing => ((bytes[0] ?? 0) > 2 ? 'plain' : 'chunks');
+const detectFraming = (bytes: Uint8Array): Framing => ((bytes[0] ?? 0) > 2 ? 'plain' : 'chunks');
 
 /** Returns the bytes for one write. Unlike `encodePipeChunk`, it copies the payload only once. */
 export function toWire(
@@ -34,11 +33,9 @@ export function toWire(
 ): Buffer {
   if (framing === 'plain') return Buffer.concat([prefix, ...parts]);
   // A payload chunk starts with the byte 0, and its length in four bytes.
+  const length = parts.reduce((sum, part) => sum + part.length, 0);
   const head = Buffer.alloc(5);
-  head.writeUInt32LE(
-    parts.reduce((sum, part) => sum + part.length, 0),
-    1,
-  );
+  head.writeUInt32LE(length, 1);
   return Buffer.concat([prefix, head, ...parts, next === 'fin' ? FIN : NOTHING]);
 }
 
@@ -78,17 +75,16 @@ export class SocketStream extends Stream {
 
   push(bytes: Uint8Array): void {
     if (bytes.length === 0 || this.isReadEnded) return;
-    this.framing ??= framingOf(bytes);
+    this.framing ??= detectFraming(bytes);
     if (!this.#hasBytes) this.onFirstBytes?.(this.framing);
     this.#hasBytes = true;
     try {
       const events =
         this.framing === 'plain' ? [{ type: 'payload', bytes } as const] : this.#reader.push(bytes);
       const parts = events.filter((event) => event.type === 'payload').map((event) => event.bytes);
-      const hasSpace = this.receive(
-        parts.length > 1 ? Buffer.concat(parts) : (parts[0] ?? NOTHING),
-        bytes.length,
-      );
+      const payload = parts.length > 1 ? Buffer.concat(parts) : (parts[0] ?? NOTHING);
+      const hasSpace = this.receive(payload, bytes.length);
+
       const last = events.at(-1);
       if (last?.type === 'fin') this.receiveEnd('fin');
       else if (last?.type === 'reset') this.receiveEnd(fromWire('application', last.code));
@@ -125,14 +121,11 @@ export class SocketStream extends Stream {
 
   protected send(parts: readonly Uint8Array[], next: Next): boolean {
     const socket = this.#socket;
-    const hasLeft = writeNow(
-      socket,
-      toWire(this.framing ?? 'chunks', parts, next, this.preamble),
-      (error) => {
-        if (error) this.fail('connection-lost');
-        else if (!socket.destroyed && socket.writableLength === 0) this.flushed();
-      },
-    );
+    const bytes = toWire(this.framing ?? 'chunks', parts, next, this.preamble);
+    const hasLeft = writeNow(socket, bytes, (error) => {
+      if (error) this.fail('connection-lost');
+      else if (!socket.destroyed && socket.writableLength === 0) this.flushed();
+    });
     this.preamble = NOTHING;
     if (next === 'fin' && this.framing === 'plain') socket.end();
     return hasLeft;
@@ -162,56 +155,4 @@ export class SocketStream extends Stream {
     else if (this.closeAfter === undefined) setImmediate(() => this.#socket.destroy());
     else void this.closeAfter.then(() => this.#socket.destroy());
   }
-}
-
-// Closing and opening sockets takes much longer than delivering a message. These functions let that
-// work wait for a better moment.
-
-/** A burst has ended if no message has arrived for this long, in milliseconds. */
-const PAUSE_MS = 5;
-/**
- * A burst also ends after this time, in milliseconds. Otherwise a series of new peers could keep
- * sockets open for ever.
- */
-const MAX_BURST_MS = 100;
-/**
- * A parked socket carries one stream, and the client then opens a new one. All subscriptions
- * together replace at most this many in one tick.
- */
-const REPLACEMENTS_PER_TICK = 32;
-
-const pause = new Wakeup();
-const replacements: (() => void)[] = [];
-let cancelPause: (() => void) | undefined;
-let cancelLimit: (() => void) | undefined;
-
-/**
- * Call this for each message. Resolves when there was no further call for 5 ms, and after 100 ms at
- * the latest.
- */
-export function endOfBurst(): Promise<void> {
-  cancelPause?.();
-  cancelPause = after(systemTimers, PAUSE_MS, endBurst);
-  cancelLimit ??= after(systemTimers, MAX_BURST_MS, endBurst);
-  return pause.wait();
-}
-
-function endBurst(): void {
-  cancelLimit?.();
-  cancelLimit = undefined;
-  pause.wake();
-}
-
-/**
- * Resolves when the caller may replace a used socket. Only a few callers continue per tick, so the
- * client reads messages in between.
- */
-export function nextReplacementTick(): Promise<void> {
-  if (replacements.length === 0) setImmediate(startReplacements);
-  return new Promise((resolve) => replacements.push(resolve));
-}
-
-function startReplacements(): void {
-  for (const start of replacements.splice(0, REPLACEMENTS_PER_TICK)) start();
-  if (replacements.length > 0) setImmediate(startReplacements);
 }

@@ -1,7 +1,7 @@
 import { after, systemTimers } from '@aepkit/utils';
 import { APPLICATION_CODE, type StreamRole } from '@aepkit/weida-codec';
 
-import { errorOf, type Failure, WeidaError } from '../errors.js';
+import { type Failure, toError, WeidaError } from '../errors.js';
 import { Condition } from '../waiting.js';
 
 /** A stream stops reading from its transport when this many bytes are unread. */
@@ -80,14 +80,14 @@ export abstract class Stream {
   /** Resolves to the error when `failure` is set. It never resolves for a stream that succeeds. */
   async failed(): Promise<WeidaError> {
     await this.#changed.until(() => this.failure !== undefined);
-    return errorOf(this.failure ?? 'canceled');
+    return toError(this.failure ?? 'canceled');
   }
 
   /**
    * Waits for data or the end. Resolves to true if data has arrived, or if the end is a failure
    * with details, such as the code of a reset.
    */
-  async hasAnswer(): Promise<boolean> {
+  async hasResponse(): Promise<boolean> {
     await this.#changed.until(() => this.#isReadable());
     // A failure without details, such as a closed socket, is stored as a string.
     return this.#chunks.length > 0 || typeof this.#readEnd === 'object';
@@ -98,15 +98,16 @@ export abstract class Stream {
    * looks like the whole.
    */
   async read(timeoutMs: number = this.idleTimeoutMs): Promise<Uint8Array | undefined> {
-    if (!this.#isReadable() && !(await this.#changed.until(() => this.#isReadable(), timeoutMs))) {
-      this.abort('timeout');
+    if (!this.#isReadable()) {
+      const isInTime = await this.#changed.until(() => this.#isReadable(), timeoutMs);
+      if (!isInTime) this.abort('timeout');
     }
     if (this.#isDiscarding) {
       throw new WeidaError('canceled', 'the payload was discarded. Read it earlier');
     }
     const chunk = this.readNow();
     if (chunk !== undefined || this.#readEnd === 'fin') return chunk;
-    throw errorOf(this.#readEnd ?? 'canceled');
+    throw toError(this.#readEnd ?? 'canceled');
   }
 
   /** Returns the next bytes if they have already arrived. */
@@ -125,7 +126,7 @@ export abstract class Stream {
    * Writes bytes. Resolves when the transport of the other side has them. Writes must not overlap.
    */
   async write(parts: readonly Uint8Array[], next: Next): Promise<void> {
-    if (this.failure !== undefined || this.#isWriteEnded) throw errorOf(this.failure ?? 'canceled');
+    if (this.failure !== undefined || this.#isWriteEnded) throw toError(this.failure ?? 'canceled');
     this.#isFlushing = !this.send(parts, next);
     if (this.#isFlushing) await this.#flush();
     if (next === 'fin') this.endWriting();
@@ -229,15 +230,10 @@ export abstract class Stream {
   }
 
   async #flush(): Promise<void> {
-    if (
-      !(await this.#changed.until(
-        () => !this.#isFlushing || this.failure !== undefined,
-        this.idleTimeoutMs,
-      ))
-    ) {
-      this.abort('timeout');
-    }
-    if (this.#isFlushing) throw errorOf(this.failure ?? 'canceled');
+    const isOver = (): boolean => !this.#isFlushing || this.failure !== undefined;
+    const isInTime = await this.#changed.until(isOver, this.idleTimeoutMs);
+    if (!isInTime) this.abort('timeout');
+    if (this.#isFlushing) throw toError(this.failure ?? 'canceled');
   }
 
   #isReadable(): boolean {

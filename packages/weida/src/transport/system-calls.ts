@@ -44,9 +44,9 @@ export type Identify = (socket: Socket) => PeerIdentity | undefined;
  * Level and name of the socket option: `SO_PEERCRED` on Linux, `LOCAL_PEERCRED` on macOS. The
  * numbers are from their C headers, and differ on PowerPC.
  */
-function socketOption(): readonly [number, number] {
-  if (process.platform === 'darwin') return [0, 1];
-  if (process.platform === 'linux') return [1, process.arch === 'ppc64' ? 21 : 17];
+function socketOption(): { readonly level: number; readonly name: number } {
+  if (process.platform === 'darwin') return { level: 0, name: 1 };
+  if (process.platform === 'linux') return { level: 1, name: process.arch === 'ppc64' ? 21 : 17 };
   throw new WeidaError(
     'unavailable',
     'weida+unix:// works on Linux and macOS only. Use weida+inproc://',
@@ -63,11 +63,12 @@ let loading: Promise<Identify> | undefined;
  * guesses who a peer is.
  */
 export function loadIdentify(): Promise<Identify> {
-  return (loading ??= load());
+  loading ??= load();
+  return loading;
 }
 
 async function load(): Promise<Identify> {
-  const [level, name] = socketOption();
+  const { level, name } = socketOption();
   const { default: koffi } = await import('koffi').catch((cause: unknown) => {
     throw new WeidaError(
       'unavailable',

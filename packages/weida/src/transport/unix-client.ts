@@ -15,13 +15,8 @@ import { ignoreError, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
 import { Semaphore } from '../waiting.js';
 import { Link, type LinkHandler, type PeerIdentity } from './link.js';
-import {
-  endOfBurst,
-  type Framing,
-  nextReplacementTick,
-  SocketStream,
-  toWire,
-} from './socket-stream.js';
+import { endOfBurst, nextReplacementTick } from './pacing.js';
+import { type Framing, SocketStream, toWire } from './socket-stream.js';
 import type { Stream } from './stream.js';
 import { type Identify, loadIdentify, writeNow } from './system-calls.js';
 
@@ -61,7 +56,8 @@ function openSocket(
     socket.on('error', (cause) => reject(connectError(path, cause)));
     const check = (identity: PeerIdentity | undefined): void => {
       if (identity !== undefined && (uid === undefined || identity.uid === uid)) {
-        resolve((connection = { socket, identity }));
+        connection = { socket, identity };
+        resolve(connection);
       } else {
         socket.destroy();
         reject(
@@ -177,7 +173,7 @@ class ClientLink extends Link {
    * `reply`.
    */
   protected async createStream(): Promise<Stream> {
-    const stream = this.#streamOf(await this.#openSocket(), 'reply');
+    const stream = this.#createSocketStream(await this.#openSocket(), 'reply');
     stream.preamble = this.#preamble('transfer');
     return stream;
   }
@@ -187,12 +183,11 @@ class ClientLink extends Link {
   }
 
   #preamble(role: 'transfer' | 'reverse'): Buffer {
-    return (this.#preambles[role] ??= Buffer.from(
-      encodeLocalPreamble({ role, token: this.#token }),
-    ));
+    this.#preambles[role] ??= Buffer.from(encodeLocalPreamble({ role, token: this.#token }));
+    return this.#preambles[role];
   }
 
-  #streamOf(connection: Connection, role: StreamRole): SocketStream {
+  #createSocketStream(connection: Connection, role: StreamRole): SocketStream {
     const stream = new SocketStream(connection.socket, role, this.settings, this.#framing);
     connection.onBytes = (bytes) => stream.push(bytes);
     return stream;
@@ -224,18 +219,21 @@ class ClientLink extends Link {
     else socket.destroy();
     this.#parked.add(socket);
     return new Promise((resolve) => {
-      socket.on('end', () => this.#parked.has(socket) && socket.destroy());
-      socket.on('close', () => this.#parked.delete(socket) && resolve('unused'));
+      socket.on('end', () => {
+        if (this.#parked.has(socket)) socket.destroy();
+      });
+      socket.on('close', () => {
+        if (this.#parked.delete(socket)) resolve('unused');
+      });
       connection.onBytes = (bytes) => {
         // Replacing a socket is slow. If all other sockets of this link are still parked, it can
         // wait, so that other subscriptions get their messages first.
         const hasReserve =
           this.#parked.size === this.settings.maxParkedReverse && this.#parked.size > 1;
         this.#parked.delete(socket);
-        const stream = this.#streamOf(connection, 'reverse');
-        stream.closeAfter = (hasReserve ? endOfBurst() : nextReplacementTick()).then(() =>
-          resolve('used'),
-        );
+        const stream = this.#createSocketStream(connection, 'reverse');
+        const timeToReplace = hasReserve ? endOfBurst() : nextReplacementTick();
+        stream.closeAfter = timeToReplace.then(() => resolve('used'));
         stream.onClose(onStreamClose);
         stream.push(bytes);
         this.handler?.onStream(this.track(stream));

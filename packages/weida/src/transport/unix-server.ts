@@ -22,12 +22,13 @@ import {
   type LocalPreamble,
 } from '@aepkit/weida-codec';
 
-import { applicationCodeOf, toWeidaError, WeidaError } from '../errors.js';
+import { toApplicationCode, toWeidaError, WeidaError } from '../errors.js';
 import type { Settings } from '../options.js';
 import { Semaphore } from '../waiting.js';
 import { Link, type LinkHandler, type PeerIdentity, type StopListening } from './link.js';
+import { endOfBurst } from './pacing.js';
 import { bindSocketFile } from './socket-file.js';
-import { endOfBurst, NOTHING, SocketStream, toWire } from './socket-stream.js';
+import { NOTHING, SocketStream, toWire } from './socket-stream.js';
 import type { Stream } from './stream.js';
 import { type Identify, loadIdentify } from './system-calls.js';
 
@@ -105,22 +106,8 @@ class Acceptor {
 
   accept(socket: Socket): void {
     this.#accepted++;
-    // Drop the oldest, so that silent connections cannot lock out a peer that speaks promptly.
-    if (
-      this.#pendingSockets.size >=
-      Math.max(MIN_WAITING, this.#settings.maxConnections * WAITING_PER_CONNECTION)
-    ) {
-      const [oldest] = this.#pendingSockets;
-      if (oldest !== undefined) {
-        this.#drop(
-          oldest,
-          new WeidaError(
-            'limit-exceeded',
-            'closed a connection because too many are waiting. Check the clients, or raise maxConnections',
-          ),
-        );
-      }
-    }
+    this.#makeRoom();
+
     const pending: PendingSocket = {
       socket,
       rest: NOTHING,
@@ -159,6 +146,17 @@ class Acceptor {
     for (const pending of this.#pendingSockets) this.#drop(pending);
   }
 
+  /** Drops the oldest waiting socket, so that silent ones cannot lock out a prompt peer. */
+  #makeRoom(): void {
+    const max = Math.max(MIN_WAITING, this.#settings.maxConnections * WAITING_PER_CONNECTION);
+    if (this.#pendingSockets.size < max) return;
+
+    const [oldest] = this.#pendingSockets;
+    const message =
+      'closed a connection because too many are waiting. Check the clients, or raise maxConnections';
+    if (oldest !== undefined) this.#drop(oldest, new WeidaError('limit-exceeded', message));
+  }
+
   #route(pending: PendingSocket, preamble: LocalPreamble): void {
     const identity = this.#identify(pending.socket);
     if (identity === undefined) {
@@ -171,26 +169,19 @@ class Acceptor {
       this.#admit(pending, this.#slots, () => this.#addLink(pending, identity));
       return;
     }
+
     const link = this.#links.get(groupKey(preamble.token));
-    if (
-      link === undefined ||
-      !belongsToGroup(preamble.token, { user: identity.uid, pid: identity.pid }, link)
-    ) {
-      // A subscriber that has just left may have parked this connection. Nothing is lost then.
-      const isHarmless = link === undefined && preamble.role === 'reverse';
-      this.#drop(
-        pending,
-        isHarmless
-          ? undefined
-          : new WeidaError(
-              'rejected',
-              `closed a connection of user ${identity.uid}: its token has expired or belongs to another process`,
-            ),
-      );
-    } else {
+    const credentials = { user: identity.uid, pid: identity.pid };
+    if (link !== undefined && belongsToGroup(preamble.token, credentials, link)) {
       this.#admit(pending, link.slots, () =>
         preamble.role === 'transfer' ? link.add(pending) : link.park(pending.socket),
       );
+    } else if (link === undefined && preamble.role === 'reverse') {
+      // A subscriber that has just left may have parked this connection. Nothing is lost then.
+      this.#drop(pending);
+    } else {
+      const message = `closed a connection of user ${identity.uid}: its token has expired or belongs to another process`;
+      this.#drop(pending, new WeidaError('rejected', message));
     }
   }
 
@@ -248,12 +239,8 @@ class Acceptor {
     // A silent close would look as if we had taken the message. Only a stream in chunks can carry a
     // reset. Its first byte is 0, the type of a payload chunk.
     if (role === 'transfer' && rest[0] === 0 && socket.writable) {
-      socket.write(
-        encodePipeChunk({
-          type: 'reset',
-          code: error ? applicationCodeOf(error) : APPLICATION_CODE.shutdown,
-        }),
-      );
+      const code = error === undefined ? APPLICATION_CODE.shutdown : toApplicationCode(error);
+      socket.write(encodePipeChunk({ type: 'reset', code }));
     }
     socket.destroy();
     if (error !== undefined) this.#settings.options.onError?.(error);
@@ -317,7 +304,9 @@ class ServerLink extends Link implements LocalGroup {
     if (this.live) {
       feed(stream, pending);
       this.handler?.onStream(this.track(stream));
-    } else stream.cancel();
+    } else {
+      stream.cancel();
+    }
   }
 
   /**
@@ -327,8 +316,13 @@ class ServerLink extends Link implements LocalGroup {
     this.#parked.add(socket);
     // `end` does not say whether the peer has closed the socket, or only stopped writing. An empty
     // write fails only in the first case.
-    socket.on('end', () => this.#parked.has(socket) && socket.write(NOTHING)).resume();
-    socket.on('close', () => this.#parked.delete(socket) && this.slots.release());
+    socket.on('end', () => {
+      if (this.#parked.has(socket)) socket.write(NOTHING);
+    });
+    socket.on('close', () => {
+      if (this.#parked.delete(socket)) this.slots.release();
+    });
+    socket.resume();
     if (socket.readableEnded) socket.write(NOTHING);
     if (this.live) this.handler?.onCapacity();
     else socket.destroy();
@@ -342,7 +336,9 @@ class ServerLink extends Link implements LocalGroup {
       new SocketStream(socket, 'reverse', this.settings, this.#helloStream.framing),
     );
     if (!this.#hasDelayedClose) {
-      stream.closeAfter = endOfBurst().then(() => (this.#hasDelayedClose = false));
+      stream.closeAfter = endOfBurst().then(() => {
+        this.#hasDelayedClose = false;
+      });
     }
     this.#hasDelayedClose = true;
     // The client sends nothing back, so the stream closes after our last write.

@@ -1,7 +1,7 @@
 import { fakeClock } from '@aepkit/testkit/fake-clock';
 import { expect, it, vi } from 'vitest';
 
-import { endOfBurst } from '../src/transport/socket-stream.js';
+import { endOfBurst } from '../src/transport/pacing.js';
 
 it('a burst ends after 100 ms although new peers keep arriving', async () => {
   // Other test files share the module, and may have left a real timer.
