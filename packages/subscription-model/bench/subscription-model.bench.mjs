@@ -144,7 +144,13 @@ function producerOf(count) {
   });
   let sent = 0;
   for (let i = 0; i < count; i += 1) {
-    const connection = producer.connect({ transport: 'bench', send: () => ((sent += 1), true) });
+    const connection = producer.connect({
+      transport: 'bench',
+      send: () => {
+        sent += 1;
+        return true;
+      },
+    });
     const say = (type, payload) =>
       connection.receive(
         JSON.stringify({

@@ -1,5 +1,4 @@
-// Marks such as §2.2 and S-O3 refer to spec/subscription-model.md, a separate AEP draft with its
-// own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { EnvelopeError, type JsonValue, parseJson } from '@aepkit/envelope';
 import {
   deepFreeze,
@@ -85,9 +84,9 @@ export function parseFilter(text: string | Uint8Array, options: CompileOptions =
   const budget = { ...resolveFilterLimits(options), lenient: options.lenient ?? false, values: 0 };
   const source = deepFreeze(readJson(text, budget.maxFilterBytes));
   if (!isObject(source)) throw new FilterError('not-an-object', '$', 'a filter must be an object');
-  const clauses = FILTER_FIELDS.filter((field) => Object.hasOwn(source, field)).map((field) =>
-    clauseOf(field, source[field], budget),
-  );
+
+  const fields = FILTER_FIELDS.filter((field) => Object.hasOwn(source, field));
+  const clauses = fields.map((field) => compileClause(field, source[field], budget));
   const fromCursor = optionalString(source, 'from_cursor');
   const mode = optionalString(source, 'delivery_mode') ?? 'best_effort';
   if (!isDeliveryMode(mode)) {
@@ -106,6 +105,7 @@ export function parseFilter(text: string | Uint8Array, options: CompileOptions =
       'subscription must include at least one filter criterion',
     );
   }
+
   // `types` is the first field. Check it last, because patterns cost more than equality.
   const cheapestFirst = clauses.toReversed();
   return Object.freeze({
@@ -139,7 +139,7 @@ function readJson(text: string | Uint8Array, maxBytes: number): JsonValue {
 }
 
 /** Compiles one field. `budget.values` counts the values of all fields so far. */
-function clauseOf(
+function compileClause(
   field: FilterField,
   given: unknown,
   budget: Required<CompileOptions> & { values: number },

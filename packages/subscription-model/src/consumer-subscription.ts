@@ -1,5 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
-// own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { defined } from '@aepkit/utils';
 
 import type { Filter } from './filter.js';

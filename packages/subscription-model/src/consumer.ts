@@ -1,5 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
-// own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { createId, decodeUtf8, type JsonValue } from '@aepkit/envelope';
 import { BoundedMap, defined, own, ownString, Wakeup } from '@aepkit/utils';
 
@@ -47,7 +46,8 @@ type Outcome = ConsumerItem | 'handled' | undefined;
  * @throws RangeError or TypeError for invalid options
  *
  * @example
- * const consumer = new SubscriptionConsumer({ source: 'agent:researcher', send: (text) => socket.send(text), onItem });
+ * const send = (text: string) => socket.send(text);
+ * const consumer = new SubscriptionConsumer({ source: 'agent:researcher', send, onItem });
  * consumer.open();
  * const memory = consumer.subscribe({ types: 'memory.*', delivery_mode: 'replayable' });
  * function onItem(item: ConsumerItem) {
@@ -218,7 +218,8 @@ export class SubscriptionConsumer {
     const isForThisSession =
       parsed.session_id === undefined || parsed.session_id === this.#sessionId;
     const outcome = isForThisSession ? this.#handleControl(parsed) : undefined;
-    return outcome === 'handled' ? undefined : (outcome ?? { type: 'ignored', message: parsed });
+    if (outcome === 'handled') return undefined;
+    return outcome ?? { type: 'ignored', message: parsed };
   }
 
   /**
@@ -230,23 +231,11 @@ export class SubscriptionConsumer {
     const needsAck = mode !== 'best_effort';
     const isDuplicate = this.#seen.has(message.id);
     const isPending = this.#pending.has(message.id);
-    // `matching` includes a cancelled subscription until the producer confirms the cancellation,
-    // because its events may be in flight.
-    const matching = [...this.#subscriptions].filter(
-      ({ id, filter }) => id !== undefined && filter.matches(message),
-    );
-    const subscriptions = matching.filter(({ state }) => state === 'active');
-    // During a replay, subscriptions are at different places of the stream, and an event does not
-    // say for which one it was sent (S-O25).
-    const isAmbiguous = matching.length > 1 && matching.some(({ isReplaying }) => isReplaying);
     // A `best_effort` event is settled on arrival. Any other is settled once it was processed.
     const isSettled = isDuplicate ? !isPending : !needsAck;
-    // A duplicate may be new for one of these subscriptions, whose cursor must then move past the
-    // event too.
-    for (const subscription of subscriptions) {
-      subscription.track(message, isAmbiguous);
-      if (isSettled) subscription.settle(message.id);
-    }
+    // A duplicate may be new for one of the subscriptions, whose cursor must then move past it too.
+    const subscriptions = this.#track(message, isSettled);
+
     if (isDuplicate || subscriptions.length === 0) {
       // Without an acknowledgement, the producer would send the event again. `processed`
       // acknowledges a pending event.
@@ -256,6 +245,7 @@ export class SubscriptionConsumer {
     if (needsAck && this.#pending.size >= this.#settings.maxPending) {
       return { type: 'postponed', message };
     }
+
     this.#seen.set(message.id, true);
     if (needsAck) this.#pending.add(message.id);
     return {
@@ -266,6 +256,25 @@ export class SubscriptionConsumer {
       mode,
       cursor,
     };
+  }
+
+  /** Records an event in the active subscriptions that match it, and returns them. */
+  #track(message: Message, isSettled: boolean): TrackedSubscription[] {
+    // `matching` includes a cancelled subscription until the producer confirms the cancellation,
+    // because its events may be in flight.
+    const matching = [...this.#subscriptions].filter(
+      ({ id, filter }) => id !== undefined && filter.matches(message),
+    );
+    // During a replay, subscriptions are at different places of the stream, and an event does not
+    // say for which one it was sent (S-O25).
+    const isAmbiguous = matching.length > 1 && matching.some(({ isReplaying }) => isReplaying);
+
+    const active = matching.filter(({ state }) => state === 'active');
+    for (const subscription of active) {
+      subscription.track(message, isAmbiguous);
+      if (isSettled) subscription.settle(message.id);
+    }
+    return active;
   }
 
   #handleControl(message: Message): Outcome {
@@ -289,24 +298,17 @@ export class SubscriptionConsumer {
       case 'subscription.rejected':
         return this.#handleRejected(this.#findRequester(message), error);
       case 'subscription.cancelled':
-        return subscription && this.#finish({ type: 'cancelled', subscription });
+        if (subscription === undefined) return undefined;
+        return this.#finish({ type: 'cancelled', subscription });
       case 'subscription.expired':
-        return (
-          subscription &&
-          this.#finish({ type: 'expired', subscription, reason: ownString(payload, 'reason') })
-        );
+        if (subscription === undefined) return undefined;
+        return this.#finish({
+          type: 'expired',
+          subscription,
+          reason: ownString(payload, 'reason'),
+        });
       case 'event.replayed':
-        // Our producer names the subscription. The draft does not require that, so the fallback is
-        // the oldest subscription that is replaying.
-        (
-          subscription ?? this.#find(({ id, isReplaying }) => id !== undefined && isReplaying)
-        )?.endReplay(message.id, ownString(payload, 'to_cursor'));
-        return {
-          type: 'replayed',
-          fromCursor: ownString(payload, 'from_cursor'),
-          toCursor: ownString(payload, 'to_cursor'),
-          count: ownNumber(payload, 'events_replayed'),
-        };
+        return this.#handleReplayed(message, subscription);
       case 'event.redelivered':
         return { type: 'redelivered', eventId, attempt: ownNumber(payload, 'attempt') };
       case 'event.dead_lettered':
@@ -324,6 +326,20 @@ export class SubscriptionConsumer {
       default:
         return undefined;
     }
+  }
+
+  #handleReplayed({ id, payload }: Message, named: TrackedSubscription | undefined): Outcome {
+    // Our producer names the subscription. The draft does not require that, so the fallback is the
+    // oldest subscription that is replaying.
+    const subscription = named ?? this.#find((each) => each.id !== undefined && each.isReplaying);
+    const toCursor = ownString(payload, 'to_cursor');
+    subscription?.endReplay(id, toCursor);
+    return {
+      type: 'replayed',
+      fromCursor: ownString(payload, 'from_cursor'),
+      toCursor,
+      count: ownNumber(payload, 'events_replayed'),
+    };
   }
 
   #handleReady(payload: Message['payload']): Outcome {
@@ -382,10 +398,8 @@ export class SubscriptionConsumer {
   }
 
   #handleRejected(subscription: TrackedSubscription | undefined, error: WireError): Outcome {
-    return (
-      subscription &&
-      this.#finish({ type: 'rejected', subscription, error, resumed: subscription.resumed })
-    );
+    if (subscription === undefined) return undefined;
+    return this.#finish({ type: 'rejected', subscription, error, resumed: subscription.resumed });
   }
 
   /**
@@ -425,7 +439,8 @@ export class SubscriptionConsumer {
     // All subscriptions end with the session (§6). Those without a final state wait for the next
     // one.
     for (const subscription of this.#subscriptions) {
-      subscription.id = subscription.requestId = undefined;
+      subscription.id = undefined;
+      subscription.requestId = undefined;
       if (subscription.isFinal) this.#subscriptions.delete(subscription);
       else if (subscription.state !== 'waiting') subscription.state = 'ended';
     }

@@ -1,5 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
-// own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { type WireError, wireError } from './errors.js';
 import type { StreamEntry } from './event-stream.js';
 import { type DeliveryMode, strongestMode } from './message.js';
@@ -46,7 +45,7 @@ export class DeliveryWindow {
   }
 
   /** Returns the number of events that a subscription has not acknowledged. */
-  pendingOf(subscription: ActiveSubscription): number {
+  countPending(subscription: ActiveSubscription): number {
     return [...this.#entries.values()].filter(
       ({ state, subscriptions }) => state === 'waiting' && subscriptions.has(subscription),
     ).length;
@@ -97,7 +96,9 @@ export class DeliveryWindow {
     if (pending?.state !== 'waiting') return;
     if (error.retryable && pending.attempts < this.#session.core.settings.retry.maxAttempts) {
       this.#retryAfter(pending, 0);
-    } else this.#giveUp(pending, error);
+    } else {
+      this.#giveUp(pending, error);
+    }
   }
 
   /** Removes a subscription that has ended. */
@@ -125,13 +126,14 @@ export class DeliveryWindow {
     const { retry } = this.#session.core.settings;
     this.#overdue.delete(pending);
     pending.cancelTimer?.();
-    // The draft has no error code for a missing acknowledgement (C3), so we use `internal_error`.
-    pending.cancelTimer =
-      pending.attempts < retry.maxAttempts
-        ? schedule(waitMs + retryDelayMs(retry, pending.attempts), () => this.#redeliver(pending))
-        : schedule(waitMs, () =>
-            this.#giveUp(pending, wireError('internal_error', 'not acknowledged in time')),
-          );
+    if (pending.attempts < retry.maxAttempts) {
+      const delayMs = waitMs + retryDelayMs(retry, pending.attempts);
+      pending.cancelTimer = schedule(delayMs, () => this.#redeliver(pending));
+    } else {
+      // The draft has no error code for a missing acknowledgement (C3), so we use `internal_error`.
+      const error = wireError('internal_error', 'not acknowledged in time');
+      pending.cancelTimer = schedule(waitMs, () => this.#giveUp(pending, error));
+    }
   }
 
   #redeliver(pending: Pending): void {

@@ -1,5 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
-// own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import type { SubscriptionConsumer } from './consumer.js';
 import type { Incoming } from './peer.js';
 import type { SubscriptionProducer } from './producer.js';
@@ -24,11 +23,13 @@ export interface TextDuplex {
 
 /**
  * Serves a consumer over a transport until it closes. Does not read while the transport is full, so
- * answers cannot pile up for a peer that only sends. Errors of the transport are passed on after
+ * responses cannot pile up for a peer that only sends. Errors of the transport are passed on after
  * its sessions have ended.
  *
  * @example
- * server.on('connection', (socket) => runProducer(producer, webSocketDuplex(socket), { transport: 'websocket' }));
+ * server.on('connection', (socket) => {
+ *   void runProducer(producer, webSocketDuplex(socket), { transport: 'websocket' });
+ * });
  */
 export async function runProducer<I>(
   producer: SubscriptionProducer<I>,
@@ -74,7 +75,10 @@ export async function runProducer<I>(
  * transport. Errors of the transport are passed on after the session has ended.
  *
  * @example
- * for (;;) await runConsumer(consumer, (duplex = await connect()));
+ * for (;;) {
+ *   duplex = await connect();
+ *   await runConsumer(consumer, duplex);
+ * }
  */
 export async function runConsumer(
   consumer: SubscriptionConsumer,
@@ -91,7 +95,10 @@ export async function runConsumer(
   };
   try {
     // The session can also end by a call or a timeout, while the transport is silent.
-    await Promise.race([consumer.whenEnded().then(() => (hasEnded = true)), read()]);
+    const ended = consumer.whenEnded().then(() => {
+      hasEnded = true;
+    });
+    await Promise.race([ended, read()]);
   } finally {
     consumer.disconnected();
     duplex.close();

@@ -1,11 +1,10 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
-// own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import type { WireEvent } from '@aepkit/envelope';
 import { isObject } from '@aepkit/utils';
 
 import { isEvicted, StreamError } from './errors.js';
 import type { EventStream, StreamEntry, StreamPosition, StreamReader } from './event-stream.js';
-import { type Message, messageOfEvent } from './message.js';
+import { eventToMessage, type Message } from './message.js';
 import { memberText, withMember } from './message-text.js';
 
 /**
@@ -55,7 +54,7 @@ export interface EventLogStreamOptions {
    */
   readonly id: string;
   /**
-   * Converts an Event to a message, or returns `undefined` to omit it. Default: `messageOfEvent`.
+   * Converts an Event to a message, or returns `undefined` to omit it. Default: `eventToMessage`.
    */
   readonly toMessage?: (event: WireEvent['event']) => Message | undefined;
 }
@@ -82,7 +81,8 @@ interface LogPosition {
  * mode.
  *
  * @example
- * const producer = new SubscriptionProducer({ source: 'harness:relay', stream: eventLogStream(history, { id: 'history_1' }) });
+ * const stream = eventLogStream(history, { id: 'history_1' });
+ * const producer = new SubscriptionProducer({ source: 'harness:relay', stream });
  */
 export function eventLogStream(log: EventLogLike, options: EventLogStreamOptions): EventStream {
   return new LogStream(log, options);
@@ -149,11 +149,8 @@ class LogStream implements EventStream {
 
   read({ cursor, order }: StreamPosition): StreamReader {
     // Only cursors of this stream get here, so parsing succeeds. `open` checks those of consumers.
-    const chunks = this.#readEntries(
-      parseCursor(cursor, this.#options.id) ?? { offset: this.#offset, count: 0 },
-      order,
-      this.#offset,
-    );
+    const from = parseCursor(cursor, this.#options.id) ?? { offset: this.#offset, count: 0 };
+    const chunks = this.#readEntries(from, order, this.#offset);
     return {
       upTo: this.head(),
       next: async () => (await chunks.next()).value,
@@ -190,22 +187,17 @@ class LogStream implements EventStream {
     // The log can only start at an offset. The Events between it and the cursor are counted, but
     // skipped.
     let sinceCursor = -from.count;
+    const commits = this.#offsets.filter((known) => known > from.offset && known < upTo);
     try {
-      for (const stop of [
-        ...this.#offsets.filter((known) => known > from.offset && known < upTo),
-        upTo,
-      ]) {
-        for await (const steps of this.#log.replay(
-          { type: 'offset', offset: position.offset },
-          stop,
-        )) {
+      for (const stop of [...commits, upTo]) {
+        const replay = this.#log.replay({ type: 'offset', offset: position.offset }, stop);
+        for await (const steps of replay) {
           yield steps.flatMap((step) => {
             if (step.type !== 'event') return [];
             position.count += 1;
             sinceCursor += 1;
-            return sinceCursor > 0
-              ? (this.#createEntry(step.event, order + sinceCursor, position, stop) ?? [])
-              : [];
+            if (sinceCursor <= 0) return [];
+            return this.#createEntry(step.event, order + sinceCursor, position, stop) ?? [];
           });
         }
         position = { offset: stop, count: 0 };
@@ -226,7 +218,7 @@ class LogStream implements EventStream {
     { offset, count }: LogPosition,
     nextOffset: number,
   ): StreamEntry | undefined {
-    const { id, toMessage = messageOfEvent } = this.#options;
+    const { id, toMessage = eventToMessage } = this.#options;
     const message = toMessage(event);
     if (message === undefined) return undefined;
     // Offsets need not grow by one per Event. `sequence` must never decrease, so it is limited to
@@ -241,15 +233,11 @@ class LogStream implements EventStream {
     };
     if (event.data === undefined || message.payload !== event.data) return entry;
     // Use the original text of `data`, so that numbers above 2^53 stay exact.
-    return {
-      ...entry,
-      text: () =>
-        withMember(
-          JSON.stringify({ ...message, payload: null }),
-          'payload',
-          memberText(json, 'data') ?? 'null',
-        ),
+    const text = (): string => {
+      const withoutPayload = JSON.stringify({ ...message, payload: null });
+      return withMember(withoutPayload, 'payload', memberText(json, 'data') ?? 'null');
     };
+    return { ...entry, text };
   }
 }
 

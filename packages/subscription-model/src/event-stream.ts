@@ -1,5 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
-// own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { createId } from '@aepkit/envelope';
 import { addListener, BoundedMap, checkLimit } from '@aepkit/utils';
 
@@ -106,7 +105,8 @@ export interface MemoryStreamOptions {
  * @throws RangeError for an invalid option
  *
  * @example
- * const producer = new SubscriptionProducer({ source: 'memory:main', stream: memoryStream({ maxEvents: 100 }) });
+ * const stream = memoryStream({ maxEvents: 100 });
+ * const producer = new SubscriptionProducer({ source: 'memory:main', stream });
  */
 export function memoryStream(
   options: MemoryStreamOptions = {},
@@ -130,8 +130,12 @@ export function memoryStream(
   const read = ({ order }: StreamPosition): StreamReader => {
     const upTo = positionAt(newest);
     const next = (): StreamEntry[] | undefined => {
-      const length = Math.min(upTo.order - order, CHUNK_EVENTS);
-      return length > 0 ? Array.from({ length }, () => entryAt(++order)) : undefined;
+      const entries: StreamEntry[] = [];
+      while (order < upTo.order && entries.length < CHUNK_EVENTS) {
+        order += 1;
+        entries.push(entryAt(order));
+      }
+      return entries.length > 0 ? entries : undefined;
     };
     return { upTo, next, close: () => undefined };
   };

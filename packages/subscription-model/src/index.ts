@@ -17,7 +17,7 @@ export {
   checkMessage,
   DELIVERY_MODES,
   MESSAGE_VERSION,
-  messageOfEvent,
+  eventToMessage,
   parseMessage,
 } from './message.js';
 export { SubscriptionProducer } from './producer.js';

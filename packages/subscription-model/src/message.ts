@@ -1,5 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
-// own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import {
   type AepEvent,
   dedupeKey,
@@ -33,22 +32,16 @@ export function effectiveMode(
   requested: DeliveryMode,
   supported: readonly DeliveryMode[],
 ): DeliveryMode {
-  return (
-    DELIVERY_MODES.slice(0, DELIVERY_MODES.indexOf(requested) + 1).findLast((mode) =>
-      supported.includes(mode),
-    ) ?? 'best_effort'
-  );
+  const allowed = DELIVERY_MODES.slice(0, DELIVERY_MODES.indexOf(requested) + 1);
+  return allowed.findLast((mode) => supported.includes(mode)) ?? 'best_effort';
 }
 
 /** Returns the strongest mode of several subscriptions. */
 export function strongestMode(
   subscriptions: readonly { readonly mode: DeliveryMode }[],
 ): DeliveryMode {
-  return (
-    DELIVERY_MODES.findLast((mode) =>
-      subscriptions.some((subscription) => subscription.mode === mode),
-    ) ?? 'best_effort'
-  );
+  const isUsed = (mode: DeliveryMode): boolean => subscriptions.some((each) => each.mode === mode);
+  return DELIVERY_MODES.findLast(isUsed) ?? 'best_effort';
 }
 
 /** Value of `aep_version` in all messages of this draft (C1). */
@@ -233,11 +226,11 @@ export function checkMessage(value: unknown): Message {
 const isString = (value: unknown): value is string => typeof value === 'string';
 const isExpiry = (value: unknown): boolean =>
   value === null || (isString(value) && isRfc3339(value));
-// The draft sets no upper limit for `sequence`. So unlike `isCount` of envelope, this accepts
+// The draft sets no upper limit for `sequence`. So unlike `isCount` of utils, this accepts
 // integers above 2^53.
 const isCount = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= 0;
 
-/** Returns the parts of a message that an answer needs. The message may be invalid. */
+/** Returns the parts of a message that a response needs. The message may be invalid. */
 function readableParts(value: JsonObject): MessageParts {
   const names = ['id', 'type', 'session_id', 'correlation_id'].filter(
     (name) => (ownString(value, name) ?? '') !== '',
@@ -254,7 +247,7 @@ function readableParts(value: JsonObject): MessageParts {
  * only unique within a source (C4). Control types get the prefix `agent.`: `session.started`
  * becomes `agent.session.started` (S-O29).
  */
-export function messageOfEvent(event: AepEvent): Message | undefined {
+export function eventToMessage(event: AepEvent): Message | undefined {
   const type = isControlType(event.type) ? `agent.${event.type}` : event.type;
   if (!TYPE.test(type)) return undefined;
   return {

@@ -133,11 +133,9 @@ const MISSED_HEARTBEATS = 3;
  */
 export function schedule(ms: number, callback: () => void): () => void {
   if (ms <= MAX_TIMER_MS || ms === Infinity) return after(backgroundTimers, ms, callback);
-  let cancel = after(
-    backgroundTimers,
-    MAX_TIMER_MS,
-    () => (cancel = schedule(ms - MAX_TIMER_MS, callback)),
-  );
+  let cancel = after(backgroundTimers, MAX_TIMER_MS, () => {
+    cancel = schedule(ms - MAX_TIMER_MS, callback);
+  });
   return () => cancel();
 }
 
@@ -147,9 +145,8 @@ export function schedule(ms: number, callback: () => void): () => void {
  */
 export function agreedHeartbeat(ours: number, payload: JsonValue): number {
   const theirs = own(own(payload, 'capabilities'), 'heartbeat_interval_ms');
-  return ours > 0 && typeof theirs === 'number' && Number.isFinite(theirs) && theirs > 0
-    ? Math.max(ours, theirs)
-    : 0;
+  const isValid = typeof theirs === 'number' && Number.isFinite(theirs) && theirs > 0;
+  return ours > 0 && isValid ? Math.max(ours, theirs) : 0;
 }
 
 /** The heartbeats of a session. */

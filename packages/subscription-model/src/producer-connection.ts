@@ -1,5 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
-// own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { decodeUtf8 } from '@aepkit/envelope';
 import { ignoreErrors, ownString } from '@aepkit/utils';
 
@@ -114,11 +113,9 @@ export class ConnectionCore implements ProducerConnection, Link {
   }
 
   endSession(sessionId: string, reason = 'ended by the producer'): boolean {
-    return (
-      this.sessions
-        .get(sessionId)
-        ?.end({ type: 'session.closed', payload: { session_id: sessionId, reason } }) ?? false
-    );
+    const session = this.sessions.get(sessionId);
+    if (session === undefined) return false;
+    return session.end({ type: 'session.closed', payload: { session_id: sessionId, reason } });
   }
 
   close(): void {
@@ -147,7 +144,9 @@ export class ConnectionCore implements ProducerConnection, Link {
     // `event.rejected`. Two peers could reject each other's rejections forever.
     if (type === 'session.error' || type?.startsWith('event.') === true) {
       this.#core.counts.ignored += 1;
-    } else this.send({ ...rejectionMessage(id, error), session_id, correlation_id });
+    } else {
+      this.send({ ...rejectionMessage(id, error), session_id, correlation_id });
+    }
   }
 
   fail(incident: ProducerIncident): void {
@@ -169,12 +168,12 @@ export class ConnectionCore implements ProducerConnection, Link {
       return wireError('session_error', 'no such session');
     }
     if (session?.ended === true) return wireError('session_error', 'the session has ended');
-    if (isControl) session?.receive(message);
-    else {
-      this.#core.settings.onMessage(message, {
-        identity: this.options.identity,
-        text: typeof input === 'string' ? input : decodeUtf8(input),
-      });
+
+    if (isControl) {
+      session?.receive(message);
+    } else {
+      const text = typeof input === 'string' ? input : decodeUtf8(input);
+      this.#core.settings.onMessage(message, { identity: this.options.identity, text });
     }
     return undefined;
   }

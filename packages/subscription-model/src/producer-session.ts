@@ -1,5 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
-// own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import type { JsonObject } from '@aepkit/envelope';
 import { defined, own, ownString } from '@aepkit/utils';
 
@@ -27,8 +26,11 @@ import { SessionDelivery } from './session-delivery.js';
 /** The latest time that a Date can have. */
 const LATEST_MS = 8.64e15;
 
-/** The parts of a request that its answer needs. */
+/** The parts of a request that its response needs. */
 type Request = Pick<Message, 'id' | 'source' | 'payload' | 'correlation_id'>;
+
+/** A reader after a cursor, or `undefined` if the stream does not have that cursor. */
+type OpenedCursor = StreamReader | undefined | 'failed';
 
 /** A session at its producer, with its state, subscriptions and undelivered events (§3, §6, C2). */
 export class ProducerSession implements Session {
@@ -72,7 +74,7 @@ export class ProducerSession implements Session {
       expiresAt: subscription.expiresAt,
       lastSequence: subscription.lastSequence,
       acknowledgedCursor: subscription.acknowledgedCursor,
-      pending: this.delivery.window.pendingOf(subscription),
+      pending: this.delivery.window.countPending(subscription),
     }));
   }
 
@@ -115,7 +117,7 @@ export class ProducerSession implements Session {
         onSilence,
       );
     }
-    this.#answer(request, 'session.ready', {
+    this.#respond(request, 'session.ready', {
       ...payload,
       capabilities: this.#capabilities(intervalMs),
     });
@@ -127,35 +129,39 @@ export class ProducerSession implements Session {
     this.#expireDue();
     // Reporting an expiry can close the connection.
     if (this.ended) return;
-    const { type, payload } = message;
-    if (type === 'event.acknowledged' || type === 'event.rejected') {
-      const id = ownString(payload, 'acknowledged_event_id');
-      if (id === undefined) this.core.counts.ignored += 1;
-      else if (type === 'event.acknowledged') this.delivery.window.acknowledge(id);
-      else this.delivery.window.reject(id, readWireError(own(payload, 'error')));
-    } else if (type === 'session.ready') {
-      // The session is ready already. If the consumer sends this too, we check it, but use none of
-      // its capabilities.
-      const isValid =
-        ownString(payload, 'session_id') === this.id &&
-        typeof own(payload, 'capabilities') === 'object';
-      if (!isValid) {
+
+    switch (message.type) {
+      case 'event.acknowledged':
+      case 'event.rejected':
+        this.#settleEvent(message);
+        break;
+      case 'subscription.requested':
+        this.#request(message);
+        break;
+      case 'subscription.cancelled':
+        this.#cancel(message);
+        break;
+      case 'capabilities.requested':
+        this.send({
+          type: 'capabilities.declared',
+          payload: this.#capabilities(this.core.settings.heartbeatIntervalMs),
+          causation_id: message.id,
+        });
+        break;
+      case 'session.ready':
+        this.#checkReady(message);
+        break;
+      case 'session.heartbeat':
+        break;
+      case 'session.closed':
+      case 'session.error':
+        this.end();
+        break;
+      default:
         this.link.reject(
           message,
-          wireError('invalid_envelope', 'session.ready must have session_id and capabilities'),
+          wireError('protocol_error', `${message.type} is not for a producer`),
         );
-      }
-    } else if (type === 'capabilities.requested') {
-      this.send({
-        type: 'capabilities.declared',
-        payload: this.#capabilities(this.core.settings.heartbeatIntervalMs),
-        causation_id: message.id,
-      });
-    } else if (type === 'subscription.requested') this.#request(message);
-    else if (type === 'subscription.cancelled') this.#cancel(message);
-    else if (type === 'session.closed' || type === 'session.error') this.end();
-    else if (type !== 'session.heartbeat') {
-      this.link.reject(message, wireError('protocol_error', `${type} is not for a producer`));
     }
   }
 
@@ -170,6 +176,29 @@ export class ProducerSession implements Session {
     for (const subscription of this.subscriptions.values()) this.#remove(subscription);
     if (lastMessage !== undefined) this.send(lastMessage);
     return true;
+  }
+
+  /** Handles `event.acknowledged` and `event.rejected` (C4). */
+  #settleEvent({ type, payload }: Message): void {
+    const id = ownString(payload, 'acknowledged_event_id');
+    if (id === undefined) this.core.counts.ignored += 1;
+    else if (type === 'event.acknowledged') this.delivery.window.acknowledge(id);
+    else this.delivery.window.reject(id, readWireError(own(payload, 'error')));
+  }
+
+  /**
+   * The session is ready already. If the consumer sends `session.ready` too, we check it, but use
+   * none of its capabilities.
+   */
+  #checkReady(message: Message): void {
+    const { payload } = message;
+    const isValid =
+      ownString(payload, 'session_id') === this.id &&
+      typeof own(payload, 'capabilities') === 'object';
+    if (isValid) return;
+
+    const detail = 'session.ready must have session_id and capabilities';
+    this.link.reject(message, wireError('invalid_envelope', detail));
   }
 
   #modes(): readonly DeliveryMode[] {
@@ -189,13 +218,8 @@ export class ProducerSession implements Session {
   }
 
   sendEvent(entry: StreamEntry, mode: DeliveryMode): void {
-    this.link.sendText(
-      this.core.encoder.encode(
-        entry,
-        mode,
-        this.link.replay && entry.stored ? entry.cursor : undefined,
-      ),
-    );
+    const cursor = this.link.replay && entry.stored ? entry.cursor : undefined;
+    this.link.sendText(this.core.encoder.encode(entry, mode, cursor));
   }
 
   send(outgoing: Outgoing): void {
@@ -211,7 +235,7 @@ export class ProducerSession implements Session {
       const { code, path, detail } = error;
       // Do not send back a filter that was too large to check.
       const echoed = code === 'too-large' || code === 'too-deep' ? {} : { filter: request.payload };
-      this.#answer(request, 'subscription.rejected', {
+      this.#respond(request, 'subscription.rejected', {
         ...echoed,
         error: { ...wireError('subscription_rejected', detail, { reason: code, path }) },
       });
@@ -275,34 +299,15 @@ export class ProducerSession implements Session {
       this.link.filterBytes +=
         change * (filter.bytes + id.length + source.length + (correlation_id?.length ?? 0));
     };
-    const opened = (reader: StreamReader | undefined | 'failed'): void => {
+    const opened = (reader: OpenedCursor): void => {
       count(-1);
-      if (this.ended && typeof reader === 'object') reader.close();
-      if (this.ended) return;
-      if (reader === 'failed') {
-        this.#reject(request, wireError('internal_error', 'the stream cannot be read'));
-      } else if (reader === undefined) {
-        this.#reject(
-          request,
-          wireError('subscription_rejected', 'cursor not available', {
-            reason: 'cursor not available',
-          }),
-        );
-      }
-      // Also read events that arrived in the meantime, because live delivery only starts with the
-      // subscription.
-      else {
-        this.#create(
-          request,
-          filter,
-          stream.head().order > reader.upTo.order ? [reader, stream.read(reader.upTo)] : [reader],
-        );
-      }
+      this.#startReplay(request, filter, reader);
     };
     const reportFailure = (error: unknown): 'failed' => {
       onIncident({ type: 'stream-failed', sessionId: this.id, error });
       return 'failed';
     };
+
     count(1);
     let reader;
     try {
@@ -312,11 +317,32 @@ export class ProducerSession implements Session {
     }
     if (reader instanceof Promise) {
       reader.then(opened, (error: unknown) => opened(reportFailure(error)));
-    } else opened(reader);
+    } else {
+      opened(reader);
+    }
+  }
+
+  /** Responds to a request after the stream has tried to open its cursor. */
+  #startReplay(request: Request, filter: Filter, reader: OpenedCursor): void {
+    if (this.ended) {
+      if (typeof reader === 'object') reader.close();
+    } else if (reader === 'failed') {
+      this.#reject(request, wireError('internal_error', 'the stream cannot be read'));
+    } else if (reader === undefined) {
+      const reason = 'cursor not available';
+      this.#reject(request, wireError('subscription_rejected', reason, { reason }));
+    } else {
+      // Also read events that arrived in the meantime, because live delivery only starts with the
+      // subscription.
+      const { stream } = this.core.settings;
+      const readers = [reader];
+      if (stream.head().order > reader.upTo.order) readers.push(stream.read(reader.upTo));
+      this.#create(request, filter, readers);
+    }
   }
 
   #reject(request: Request, error: WireError): void {
-    this.#answer(request, 'subscription.rejected', {
+    this.#respond(request, 'subscription.rejected', {
       filter: request.payload,
       error: { ...error },
     });
@@ -340,11 +366,11 @@ export class ProducerSession implements Session {
     };
     this.subscriptions.set(subscription.id, subscription);
     this.link.filterBytes += filter.bytes;
-    // Start before the answer: a consumer in the same process can publish or cancel as soon as it
-    // has the answer.
+    // Start before the response: a consumer in the same process can publish or cancel as soon as it
+    // has the response.
     subscription.indexed = index.add(filter, subscription);
     if (readers.length > 0) this.delivery.addReplay(subscription, readers);
-    this.#answer(request, 'subscription.created', {
+    this.#respond(request, 'subscription.created', {
       subscription_id: subscription.id,
       filter: request.payload,
       created_at: new Date(now).toISOString(),
@@ -359,7 +385,7 @@ export class ProducerSession implements Session {
     this.delivery.catchUp();
   }
 
-  #answer(request: Request, type: string, payload: JsonObject): void {
+  #respond(request: Request, type: string, payload: JsonObject): void {
     this.send({
       type,
       payload,
@@ -382,7 +408,7 @@ export class ProducerSession implements Session {
     }
     if (subscription === undefined) return;
     this.#remove(subscription);
-    this.#answer(request, 'subscription.cancelled', { subscription_id: id });
+    this.#respond(request, 'subscription.cancelled', { subscription_id: id });
   }
 
   expire(subscription: ActiveSubscription, reason?: string): void {

@@ -1,5 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
-// own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { StreamError } from './errors.js';
 import type { StreamEntry, StreamPosition } from './event-stream.js';
 import { isControlType, type Message, parseMessage } from './message.js';
@@ -43,7 +42,8 @@ export interface ProducerStats {
  *
  * @example
  * const producer = new SubscriptionProducer({ source: 'memory:main' });
- * const connection = producer.connect({ transport: 'websocket', send });   // send returns false if the socket is full
+ * // `send` returns false if the socket is full.
+ * const connection = producer.connect({ transport: 'websocket', send });
  * socket.on('message', (text) => connection.receive(text));
  * producer.publish({ type: 'memory.fact.added', payload: { fact: 'x' } });
  */

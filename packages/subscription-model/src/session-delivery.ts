@@ -1,5 +1,4 @@
-// Marks such as S-O16 refer to spec/subscription-model.md, a separate AEP draft with its own
-// message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import { DeliveryWindow } from './delivery-window.js';
 import { isEvicted } from './errors.js';
 import type { StreamEntry, StreamPosition, StreamReader } from './event-stream.js';
@@ -119,8 +118,7 @@ export class SessionDelivery {
           this.#take(backlog, entry);
           continue;
         }
-        const { stream } = this.#session.core.settings;
-        const reader = (backlog.readers[0] ??= stream.read(this.#catchUpFrom ?? stream.head()));
+        const reader = this.#currentReader(backlog);
         const next = reader.next();
         const entries = next instanceof Promise ? await next : next;
         if (entries !== undefined) backlog.rest = entries.toReversed();
@@ -131,6 +129,13 @@ export class SessionDelivery {
       }
     }
     this.#isReading = false;
+  }
+
+  /** A backlog of missed events gets its reader only now, so that it reads as far as possible. */
+  #currentReader({ readers }: Backlog): StreamReader {
+    const { stream } = this.#session.core.settings;
+    readers[0] ??= stream.read(this.#catchUpFrom ?? stream.head());
+    return readers[0];
   }
 
   /** Delivers an event that was read from the stream, if a subscription needs it. */
@@ -188,9 +193,9 @@ export class SessionDelivery {
     this.#discard(backlog);
     if (backlog.replayOf === undefined) this.#catchUpFrom = undefined;
     if (!isEvicted(error)) core.settings.onIncident({ type: 'stream-failed', sessionId, error });
-    for (const subscription of backlog.replayOf === undefined
-      ? this.#lossless()
-      : [backlog.replayOf]) {
+
+    const affected = backlog.replayOf === undefined ? this.#lossless() : [backlog.replayOf];
+    for (const subscription of affected) {
       // `expire` sends a message. A consumer in the same process can react immediately, and end a
       // later subscription of this loop.
       if (!subscriptions.has(subscription.id)) continue;

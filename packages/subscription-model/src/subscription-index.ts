@@ -1,5 +1,4 @@
-// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md, a separate AEP draft with its
-// own message format.
+// Marks such as §3, C2 and S-O15 refer to spec/subscription-model.md.
 import {
   clauseMatches,
   fieldOf,
@@ -88,7 +87,7 @@ export class SubscriptionIndex<T> {
    */
   add(filter: Filter, value: T): IndexEntry<T> {
     const costs = filter.clauses.map((clause) =>
-      pathsOf(clause).reduce((sum, path) => sum + this.#cost(clause.field, path), 0),
+      listPaths(clause).reduce((sum, path) => sum + this.#cost(clause.field, path), 0),
     );
     const chosen = filter.clauses[costs.indexOf(Math.min(...costs))];
     const entry = {
@@ -98,24 +97,22 @@ export class SubscriptionIndex<T> {
       lastEvent: 0,
     };
     const nodes =
-      chosen === undefined ? [] : pathsOf(chosen).map((path) => path.reduce(childOf, this.#root));
-    for (const node of nodes) (node.entries ??= new Set()).add(entry);
+      chosen === undefined
+        ? []
+        : listPaths(chosen).map((path) => path.reduce(ensureChild, this.#root));
+    for (const node of nodes) {
+      node.entries ??= new Set();
+      node.entries.add(entry);
+    }
     this.#nodes.set(entry, nodes);
     return entry;
   }
 
   /** Removes an entry. Returns whether it existed. */
   delete(entry: IndexEntry<T>): boolean {
-    for (let node of this.#nodes.get(entry) ?? []) {
+    for (const node of this.#nodes.get(entry) ?? []) {
       node.entries?.delete(entry as Entry<T>);
-      // Remove the nodes that have become empty, up to the root.
-      for (
-        ;
-        node.parent !== undefined && !node.entries?.size && !node.children?.size;
-        node = node.parent
-      ) {
-        node.parent.children?.delete(node.key);
-      }
+      prune(node);
     }
     return this.#nodes.delete(entry);
   }
@@ -123,7 +120,8 @@ export class SubscriptionIndex<T> {
   /** Returns the values of all entries whose filters match, in no particular order. */
   match(event: Routable): T[] {
     const found: T[] = [];
-    const eventNumber = (this.#eventNumber += 1);
+    this.#eventNumber += 1;
+    const eventNumber = this.#eventNumber;
     const collect = (node: Node<T> | undefined): void => {
       if (node?.entries === undefined) return;
       for (const entry of node.entries) {
@@ -158,7 +156,7 @@ export class SubscriptionIndex<T> {
   }
 }
 
-function pathsOf({ field, values, patterns }: FilterClause): string[][] {
+function listPaths({ field, values, patterns }: FilterClause): string[][] {
   const exact = [...values].map((value) =>
     field === 'types' ? [field, ...value.split('.')] : [field, value],
   );
@@ -173,10 +171,20 @@ function createNode<T>(key: string, parent: Node<T> | undefined): Node<T> {
 }
 
 /** Returns a child of a node, and creates it if it is missing. */
-function childOf<T>(parent: Node<T>, key: string): Node<T> {
+function ensureChild<T>(parent: Node<T>, key: string): Node<T> {
   const child = parent.children?.get(key) ?? createNode(key, parent);
-  (parent.children ??= new Map()).set(key, child);
+  parent.children ??= new Map();
+  parent.children.set(key, child);
   return child;
+}
+
+/** Removes a node if it is empty, and then each parent that has become empty. */
+function prune<T>(leaf: Node<T>): void {
+  let node = leaf;
+  while (node.parent !== undefined && !node.entries?.size && !node.children?.size) {
+    node.parent.children?.delete(node.key);
+    node = node.parent;
+  }
 }
 
 /**

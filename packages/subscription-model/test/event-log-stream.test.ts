@@ -7,7 +7,7 @@ import {
   type ConsumerItem,
   type EventLogLike,
   eventLogStream,
-  messageOfEvent,
+  eventToMessage,
   parseMessage,
   type ProducerConnection,
   SubscriptionConsumer,
@@ -304,8 +304,8 @@ describe('the stream of an event log', () => {
 });
 
 describe('an Event as a message', () => {
-  it('messageOfEvent returns a valid message', () => {
-    const made = messageOfEvent(buildEvent({ id: 'e-1', run: 'r1', cause: 'e-0' }));
+  it('eventToMessage returns a valid message', () => {
+    const made = eventToMessage(buildEvent({ id: 'e-1', run: 'r1', cause: 'e-0' }));
     expect(made).toEqual({
       aep_version: '0.1',
       id: expect.stringContaining('e-1'),
@@ -318,22 +318,22 @@ describe('an Event as a message', () => {
       causation_id: 'e-0',
     });
     expect(parseMessage(JSON.stringify(made))).toEqual(made);
-    expect(messageOfEvent(buildEvent({ data: undefined }))?.payload).toEqual({});
+    expect(eventToMessage(buildEvent({ data: undefined }))?.payload).toEqual({});
   });
 
-  it('messageOfEvent returns an id that no other source can have', () => {
+  it('eventToMessage returns an id that no other source can have', () => {
     const [one, two] = ['aep://a', 'aep://b'].map(
-      (source) => messageOfEvent(buildEvent({ id: 'same', source }))?.id,
+      (source) => eventToMessage(buildEvent({ id: 'same', source }))?.id,
     );
     expect(one).not.toBe(two);
   });
 
-  it('messageOfEvent never returns a control message, and omits types that are not valid here', () => {
-    expect(messageOfEvent(buildEvent({ type: 'session.started' }))?.type).toBe(
+  it('eventToMessage never returns a control message, and omits types that are not valid here', () => {
+    expect(eventToMessage(buildEvent({ type: 'session.started' }))?.type).toBe(
       'agent.session.started',
     );
-    expect(messageOfEvent(buildEvent({ type: 'x.acme-corp.build.done' }))).toBeUndefined();
-    expect(messageOfEvent(buildEvent({ type: 'x.acme.build.done' }))?.type).toBe(
+    expect(eventToMessage(buildEvent({ type: 'x.acme-corp.build.done' }))).toBeUndefined();
+    expect(eventToMessage(buildEvent({ type: 'x.acme.build.done' }))?.type).toBe(
       'x.acme.build.done',
     );
   });

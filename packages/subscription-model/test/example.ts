@@ -16,7 +16,10 @@ const consumer = new SubscriptionConsumer({
 });
 const connection: ProducerConnection = producer.connect({
   transport: 'here',
-  send: (text) => (consumer.receive(text), true),
+  send: (text) => {
+    consumer.receive(text);
+    return true;
+  },
 });
 consumer.open();
 consumer.subscribe({ types: ['memory.*'], delivery_mode: 'replayable' });

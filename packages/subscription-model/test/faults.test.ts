@@ -56,7 +56,9 @@ describe('a transport that throws', () => {
         },
       });
       peer.open();
-      throwAt = course === 'replay' ? 3 : course === 'redelivery' ? 4 : 1;
+      throwAt = 1;
+      if (course === 'replay') throwAt = 3;
+      if (course === 'redelivery') throwAt = 4;
       peer.say('subscription.requested', { ...DURABLE, from_cursor: 'stream_01:0' });
       await clock.advance(100_000);
       expect(incidents.map(({ type }) => type)).toEqual(['connection-failed']);

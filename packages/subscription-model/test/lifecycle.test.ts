@@ -138,7 +138,12 @@ describe('subscription.requested', () => {
   });
 
   it('subscription receives no event before its answer, even if the transport answers immediately [S-052]', () => {
-    const { producer, publish } = rig({ authorize: (): boolean => (publish('too early'), true) });
+    const { producer, publish } = rig({
+      authorize: (): boolean => {
+        publish('too early');
+        return true;
+      },
+    });
     const seen: string[] = [];
     const connection = producer.connect({
       transport: 'test',

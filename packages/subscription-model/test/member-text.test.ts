@@ -131,7 +131,10 @@ describe('what comes as text', () => {
     let commit: (batch: LogBatch) => void = () => undefined;
     const log: EventLogLike = {
       offset: () => 0,
-      onCommit: (listener) => ((commit = listener), () => undefined),
+      onCommit: (listener) => {
+        commit = listener;
+        return () => undefined;
+      },
       replay: () => ({}) as never,
     };
     const { peer } = rig({ stream: eventLogStream(log, { id: 'log' }) });

@@ -174,7 +174,24 @@ async function play(steps: readonly Step[], window: number): Promise<void> {
   };
   connect();
 
-  for (const now of steps) {
+  /** The process ends with its unprocessed events. The next one starts with the stored cursors. */
+  const restart = (): void => {
+    connection?.close();
+    consumer.disconnected();
+    given.length = 0;
+    processed = [];
+    processes.push(processed);
+    consumer = begin();
+    for (const one of watched) {
+      const { cursor, state, filter } = one.subscription;
+      if (state !== 'ended') continue;
+      const stored = cursor === undefined ? {} : { from_cursor: cursor };
+      one.subscription = consumer.subscribe({ ...filter.source, ...stored });
+      one.created &&= cursor !== undefined;
+    }
+    connect();
+  };
+  const perform = async (now: Step): Promise<void> => {
     switch (now.do) {
       case 'publish':
         publish(now.kind);
@@ -222,22 +239,7 @@ async function play(steps: readonly Step[], window: number): Promise<void> {
         connect();
         break;
       case 'restart':
-        // The process ends with its unprocessed events. The next one starts with the stored
-        // cursors.
-        connection?.close();
-        consumer.disconnected();
-        given.length = 0;
-        processed = [];
-        processes.push(processed);
-        consumer = begin();
-        for (const one of watched) {
-          const { cursor, state, filter } = one.subscription;
-          if (state !== 'ended') continue;
-          const kept = cursor === undefined ? {} : { from_cursor: cursor };
-          one.subscription = consumer.subscribe({ ...filter.source, ...kept });
-          one.created &&= cursor !== undefined;
-        }
-        connect();
+        restart();
         break;
       case 'fill':
         full = true;
@@ -246,7 +248,8 @@ async function play(steps: readonly Step[], window: number): Promise<void> {
         drain();
         break;
     }
-  }
+  };
+  for (const now of steps) await perform(now);
 
   // From here on nothing is lost, everything is processed, and time passes for rejected events.
   for (let quiet = 0; quiet < 4;) {
@@ -267,6 +270,21 @@ async function play(steps: readonly Step[], window: number): Promise<void> {
     }
   }
 
+  expectPromisesKept(published, watched, processes);
+  // The producer waits for no acknowledgement.
+  for (const info of producer.subscriptions()) expect(info.pending).toBe(0);
+  consumer.close();
+  connection?.close();
+  producer.close();
+  expect(clock.pending()).toBe(0);
+}
+
+/** `processes` has the events that each process of the consumer has handled. */
+function expectPromisesKept(
+  published: readonly Message[],
+  watched: readonly Watched[],
+  processes: readonly EventItem[][],
+): void {
   // A process handles an id once, whatever the mode and the number of subscriptions (C4).
   for (const of of processes) {
     expect(of.map(({ message }) => message.id).toSorted()).toEqual(
@@ -293,12 +311,6 @@ async function play(steps: readonly Step[], window: number): Promise<void> {
     );
   }
   for (const { mode, message } of all) expect(message.delivery?.mode).toBe(mode);
-  // The producer waits for no acknowledgement.
-  for (const info of producer.subscriptions()) expect(info.pending).toBe(0);
-  consumer.close();
-  connection?.close();
-  producer.close();
-  expect(clock.pending()).toBe(0);
 }
 
 describe('any course of events', () => {

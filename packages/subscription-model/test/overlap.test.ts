@@ -22,7 +22,10 @@ function pair() {
     consumer.disconnected();
     connection = producer.connect({
       transport: 'test',
-      send: (text) => (consumer.receive(text), true),
+      send: (text) => {
+        consumer.receive(text);
+        return true;
+      },
     });
     consumer.open();
   };
