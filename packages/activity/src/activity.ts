@@ -1,6 +1,7 @@
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
 import { own } from '@aepkit/utils';
 
+import type { RecentInput } from './recent-inputs.js';
 import { type Call, NO_TOKENS, type Request, type Tokens, type Turn, type Usage } from './rows.js';
 
 /**
@@ -16,7 +17,7 @@ export interface SessionActivity extends Tokens {
   /** Such as `claude-code`. Empty before the first Event. */
   agent: string;
   /** Position of the last Event in the order of the session. */
-  last: readonly [epoch: number, seq: number, id: string] | null;
+  last: EventOrder | null;
   startedAt: number;
   lastAt: number;
   /** Null while the session can continue. */
@@ -47,22 +48,19 @@ export interface SessionActivity extends Tokens {
   recentTurns: Turn[];
   /** Calls without a reported end, oldest first. */
   openCalls: Call[];
-  /**
-   * Latest calls that ended, but whose agent cannot say whether they failed. `number` and `turn`
-   * are those of the `Call` row.
-   */
-  unclearCalls: [callId: string, number: number, turn: number | null][];
+  /** Latest calls that ended, but whose agent cannot say whether they failed. */
+  unclearCalls: UnclearCall[];
   /** Requests without an answer, oldest first. */
   openRequests: Request[];
   /** Inputs of the latest calls, oldest first. */
   recentInputs: RecentInput[];
 }
 
-/**
- * Input of a tool: its digest, the number of the first call with it, how many calls had it, and how
- * long the last one took.
- */
-export type RecentInput = [digest: string, first: number, times: number, ms: number | null];
+/** A call that has ended, but may turn out to have failed. It names its `Call` row. */
+export type UnclearCall = [callId: string, number: number, turn: number | null];
+
+/** Place of an Event in the order of its session. */
+export type EventOrder = readonly [epoch: number, seq: number, id: string];
 
 /**
  * A row that an Event added or changed. Rows of one kind have numbers from 1. Later Events change

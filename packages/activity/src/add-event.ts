@@ -5,13 +5,14 @@ import { type AepEvent, epochOf, timeMs } from '@aepkit/envelope';
 import {
   type Change,
   emptyActivity,
+  type EventOrder,
   type SessionActivity,
   type Step,
   stringAt,
 } from './activity.js';
 import { endCall, failCall, startCall } from './calls.js';
 import { endRequest, settleRequest, startRequest } from './requests.js';
-import { continueTurn, endOpenTurns, endTurn, startTurn, turnOf } from './turns.js';
+import { continueTurn, endOpenTurns, endTurn, findTurn, startTurn } from './turns.js';
 import { addUsage } from './usage.js';
 
 /**
@@ -48,9 +49,11 @@ export function addEvent(activity: SessionActivity, event: AepEvent): Change[] {
   activity.agent = event.agent;
   activity.startedAt = activity.startedAt === 0 ? time : Math.min(activity.startedAt, time);
   activity.lastAt = Math.max(activity.lastAt, time);
+
   // One Event can change a row several times. The map returns each row once.
   const changes = new Map<Change['row'], Change>();
-  const read = READERS.get(VENDOR.exec(event.type)?.[1] ?? event.type);
+  const type = VENDOR.exec(event.type)?.[1] ?? event.type;
+  const read = READERS.get(type);
   read?.({
     activity,
     event,
@@ -84,9 +87,7 @@ export function activityOf(
   return activity;
 }
 
-type Order = NonNullable<SessionActivity['last']>;
-
-function orderOf(event: AepEvent): Order {
+function orderOf(event: AepEvent): EventOrder {
   return [epochOf(event), event.seq ?? 0, event.id];
 }
 
@@ -94,8 +95,11 @@ function orderOf(event: AepEvent): Order {
  * Compares by epoch, `seq` and id. Two Events at one position break the rules, but their ids give
  * every reader the same order.
  */
-function compareOrder(a: Order, b: Order): number {
-  return a[0] - b[0] || a[1] - b[1] || Number(a[2] > b[2]) - Number(a[2] < b[2]);
+function compareOrder([epochA, seqA, idA]: EventOrder, [epochB, seqB, idB]: EventOrder): number {
+  if (epochA !== epochB) return epochA - epochB;
+  if (seqA !== seqB) return seqA - seqB;
+  if (idA === idB) return 0;
+  return idA < idB ? -1 : 1;
 }
 
 /**
@@ -108,10 +112,7 @@ const VENDOR =
 /** Effect of each type of Event. Other types only show that the session is alive. */
 const READERS = new Map<string, (step: Step) => void>([
   ['session.started', startSession],
-  [
-    'session.branch',
-    ({ activity, data }) => (activity.branch = stringAt(data, 'branch') ?? activity.branch),
-  ],
+  ['session.branch', setBranch],
   ['session.ended', endSession],
   ['run.started', startRun],
   ['run.finished', finishRun],
@@ -130,6 +131,10 @@ const READERS = new Map<string, (step: Step) => void>([
   ['attention.resolved', endRequest],
   ['attention.timeout', endRequest],
 ]);
+
+function setBranch({ activity, data }: Step): void {
+  activity.branch = stringAt(data, 'branch') ?? activity.branch;
+}
 
 function endSession(step: Step): void {
   endOpenTurns(step);
@@ -187,7 +192,7 @@ function endRun(step: Step, outcome: 'finished' | 'failed' | 'cancelled'): void 
  * it was cancelled.
  */
 function correctEnd(step: Step): void {
-  const turn = turnOf(step);
+  const turn = findTurn(step);
   if (turn === undefined || turn.outcome === 'failed') return;
   // `endTurn` ignores a turn that already has an end.
   turn.endEvent = null;

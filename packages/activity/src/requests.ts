@@ -5,7 +5,7 @@ import { elementsOf } from '@aepkit/utils';
 
 import { type Step, stringAt } from './activity.js';
 import type { Request } from './rows.js';
-import { addToTotal, turnOf } from './turns.js';
+import { addToTotal, findTurn } from './turns.js';
 
 /**
  * Keeps an activity from growing with its session. If more requests are open, the oldest counts as
@@ -21,7 +21,7 @@ export function startRequest(step: Step): void {
   const prompt = stringAt(data, 'prompt');
   const request: Request = {
     number: activity.requests,
-    turn: turnOf(step)?.number ?? null,
+    turn: findTurn(step)?.number ?? null,
     event: event.id,
     kind: stringAt(data, 'kind') ?? 'other',
     tool: event.subject ?? null,
@@ -55,7 +55,8 @@ export function readPermission(prompt: string): {
   readonly why: string | null;
 } {
   const [first = '', ...lines] = prompt.split('\n');
-  const [, tool, details] = /^Permission requested: (.*?)(?: — (.*))?$/.exec(first) ?? [];
+  const heading = /^Permission requested: (?<tool>.*?)(?: — (?<details>.*))?$/.exec(first);
+  const { tool, details } = heading?.groups ?? {};
   if (tool === undefined) return { what: prompt, why: null };
   return lines.length === 0
     ? { what: details ?? tool, why: null }
@@ -74,14 +75,12 @@ export function endRequest(step: Step): void {
     request.answeredBy = stringAt(data, 'by');
     request.answeredVia = stringAt(data, 'via');
     settleRequest(step, request, 'answered');
-  } else if (event.type === 'attention.timeout') settleRequest(step, request, 'expired');
-  else {
+  } else if (event.type === 'attention.timeout') {
+    settleRequest(step, request, 'expired');
+  } else {
     const resolution = stringAt(data, 'resolution');
-    settleRequest(
-      step,
-      request,
-      resolution === 'answered' || resolution === 'auto' ? resolution : 'dismissed',
-    );
+    const outcome = resolution === 'answered' || resolution === 'auto' ? resolution : 'dismissed';
+    settleRequest(step, request, outcome);
   }
 }
 

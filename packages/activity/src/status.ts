@@ -1,4 +1,5 @@
 import type { SessionActivity } from './activity.js';
+import { findLastDuration } from './recent-inputs.js';
 import type { Call, Request, Tokens, Turn } from './rows.js';
 
 /** State of a session, for the person who runs the agent. */
@@ -32,20 +33,19 @@ export const QUIET_AFTER_MS = 1_800_000;
  * @param seenAt when a person last looked at the session, in milliseconds since 1970
  */
 export function statusOf(activity: SessionActivity, now: number, seenAt = 0): SessionStatus {
-  const { endedAt, lastAt, recentTurns, openCalls } = activity;
+  const { endedAt, lastAt, recentTurns } = activity;
   if (endedAt !== null) return { state: 'ended', since: endedAt, inferred: false };
-  const open = waitingRequest(activity, now);
+  const open = findWaitingRequest(activity, now);
   if (open !== undefined) return { state: 'asks-you', since: open.askedAt, inferred: false };
+
   const isSilent = now - lastAt >= QUIET_AFTER_MS;
-  // A running call outside of any turn is work, too.
-  const work =
-    recentTurns.findLast(({ outcome }) => outcome === 'working') ??
-    openCalls.findLast((call) => call.turn === null && call.outcome === 'running');
+  const work = findOpenWork(activity);
   if (work !== undefined) {
     return isSilent
       ? { state: 'quiet', since: lastAt, inferred: true }
       : { state: 'working', since: work.startedAt, inferred: false };
   }
+
   const turn = recentTurns.at(-1);
   const since = turn?.endedAt ?? lastAt;
   if (turn?.outcome === 'failed') return { state: 'failed', since, inferred: false };
@@ -54,11 +54,19 @@ export function statusOf(activity: SessionActivity, now: number, seenAt = 0): Se
   return { state: 'your-turn', since, inferred: turn?.outcome === 'unfinished' };
 }
 
+/** Returns the open turn. A running call outside of any turn is work, too. */
+function findOpenWork({ recentTurns, openCalls }: SessionActivity): Turn | Call | undefined {
+  return (
+    recentTurns.findLast(({ outcome }) => outcome === 'working') ??
+    openCalls.findLast(({ turn, outcome }) => turn === null && outcome === 'running')
+  );
+}
+
 /**
  * Returns the oldest request that has not expired. An agent does not always report that it has
  * stopped waiting.
  */
-function waitingRequest({ openRequests }: SessionActivity, now: number): Request | undefined {
+function findWaitingRequest({ openRequests }: SessionActivity, now: number): Request | undefined {
   return openRequests.find(({ expiresAt }) => expiresAt === null || expiresAt > now);
 }
 
@@ -91,59 +99,47 @@ const SHORT_ID_LENGTH = 8;
 
 /** Returns what a list of sessions shows. For the parameters see {@link statusOf}. */
 export function overviewOf(activity: SessionActivity, now: number, seenAt = 0): SessionOverview {
-  const {
-    source,
-    session,
-    agent,
-    label,
-    folder,
-    branch,
-    model,
-    startedAt,
-    lastAt,
-    recentTurns,
-    openCalls,
-    openRequests,
-  } = activity;
-  const {
-    turns,
-    calls,
-    failedCalls,
-    toolMs,
-    waitedMs,
-    inputTokens,
-    outputTokens,
-    cacheReadTokens,
-    cacheWriteTokens,
-  } = activity;
-  const running = openCalls.findLast(({ outcome }) => outcome === 'running');
-  const [, , , usualMs = null] =
-    activity.recentInputs.find(([digest]) => digest === running?.inputDigest) ?? [];
-  const asked = waitingRequest(activity, now);
+  const request = findWaitingRequest(activity, now);
   return {
-    ...{ source, session, agent, folder, branch, model, startedAt, lastAt },
-    name:
-      label ??
-      folder?.split(/[\\/]/).findLast((part) => part !== '') ??
-      session.slice(0, SHORT_ID_LENGTH),
+    source: activity.source,
+    session: activity.session,
+    agent: activity.agent,
+    folder: activity.folder,
+    branch: activity.branch,
+    model: activity.model,
+    startedAt: activity.startedAt,
+    lastAt: activity.lastAt,
+    name: chooseName(activity),
+
     ...statusOf(activity, now, seenAt),
-    turn: recentTurns.at(-1) ?? null,
-    doing:
-      running === undefined
-        ? null
-        : { tool: running.tool, text: running.text, startedAt: running.startedAt, usualMs },
-    asks: asked === undefined ? null : { tool: asked.tool, text: asked.text },
-    openRequests: openRequests.length,
-    ...{
-      turns,
-      calls,
-      failedCalls,
-      toolMs,
-      waitedMs,
-      inputTokens,
-      outputTokens,
-      cacheReadTokens,
-      cacheWriteTokens,
-    },
+    turn: activity.recentTurns.at(-1) ?? null,
+    doing: describeRunningCall(activity),
+    asks: request === undefined ? null : { tool: request.tool, text: request.text },
+    openRequests: activity.openRequests.length,
+
+    turns: activity.turns,
+    calls: activity.calls,
+    failedCalls: activity.failedCalls,
+    toolMs: activity.toolMs,
+    waitedMs: activity.waitedMs,
+    inputTokens: activity.inputTokens,
+    outputTokens: activity.outputTokens,
+    cacheReadTokens: activity.cacheReadTokens,
+    cacheWriteTokens: activity.cacheWriteTokens,
   };
+}
+
+function chooseName({ label, folder, session }: SessionActivity): string {
+  const folderName = folder?.split(/[\\/]/).findLast((part) => part !== '');
+  return label ?? folderName ?? session.slice(0, SHORT_ID_LENGTH);
+}
+
+function describeRunningCall({
+  openCalls,
+  recentInputs,
+}: SessionActivity): SessionOverview['doing'] {
+  const call = openCalls.findLast(({ outcome }) => outcome === 'running');
+  if (call === undefined) return null;
+  const { tool, text, startedAt, inputDigest } = call;
+  return { tool, text, startedAt, usualMs: findLastDuration(recentInputs, inputDigest) };
 }

@@ -67,14 +67,10 @@ export function textOfEvent({ type, data }: AepEvent): EventText | undefined {
     const isFile =
       place === 'command' &&
       FILE_MEMBERS.some((name) => memberAt(data, ...path, name) !== undefined);
+    const line = shorten(parts.join(' ')).replace(/[\s\0]+/g, ' ');
     // macOS writes accents in file names as separate characters. `normalize` joins them, so that a
     // typed name matches.
-    return {
-      place: isFile ? 'path' : place,
-      text: shorten(parts.join(' '))
-        .replace(/[\s\0]+/g, ' ')
-        .normalize(),
-    };
+    return { place: isFile ? 'path' : place, text: line.normalize() };
   }
   return undefined;
 }
@@ -89,5 +85,7 @@ function collectStrings(value: JsonValue | undefined, parts: string[]): void {
 function shorten(text: string): string {
   if (text.length <= MAX_CHARS) return text;
   // A cut must not leave half a character.
-  return `${text.slice(0, MAX_CHARS / 2).replace(/[\uD800-\uDBFF]$/, '')}…${text.slice(-MAX_CHARS / 2).replace(/^[\uDC00-\uDFFF]/, '')}`;
+  const start = text.slice(0, MAX_CHARS / 2).replace(/[\uD800-\uDBFF]$/, '');
+  const end = text.slice(-MAX_CHARS / 2).replace(/^[\uDC00-\uDFFF]/, '');
+  return `${start}…${end}`;
 }

@@ -13,7 +13,7 @@ const MAX_RECENT_TURNS = 4;
 type Total = 'calls' | 'failedCalls' | 'toolMs' | 'waitedMs';
 
 /** Returns the turn of an Event: the one of its run, or the latest one if it names no run. */
-export function turnOf({ activity, event }: Step): Turn | undefined {
+export function findTurn({ activity, event }: Step): Turn | undefined {
   return event.run === undefined
     ? activity.recentTurns.at(-1)
     : activity.recentTurns.findLast(({ run }) => run === event.run);
@@ -35,8 +35,8 @@ export function addToTotal(
 
 /** Handles `run.started`. */
 export function startTurn(step: Step): void {
-  // Without a run, `turnOf` would return the previous turn.
-  const known = step.event.run === undefined ? undefined : turnOf(step);
+  // Without a run, `findTurn` would return the previous turn.
+  const known = step.event.run === undefined ? undefined : findTurn(step);
   const turn = known ?? addTurn(step, step.time);
   turn.prompt = stringAt(step.data, 'prompt') ?? turn.prompt;
   turn.startEvent ??= step.event.id;
@@ -48,7 +48,7 @@ export function startTurn(step: Step): void {
  * {@link endOpenTurns} ended it as `unfinished`.
  */
 export function continueTurn(step: Step): void {
-  const turn = turnOf(step);
+  const turn = findTurn(step);
   if (turn === undefined && step.event.run !== undefined) {
     setOutcome(step, addTurn(step, step.time), 'working');
   }
@@ -64,7 +64,7 @@ export function endTurn(
   outcome: 'finished' | 'failed' | 'cancelled',
 ): Turn | undefined {
   const { event, data, time } = step;
-  const turn = turnOf(step) ?? addTurn(step, time - (numberAt(data, 'duration_ms') ?? 0));
+  const turn = findTurn(step) ?? addTurn(step, time - (numberAt(data, 'duration_ms') ?? 0));
   if (turn.endEvent !== null) return undefined;
   turn.endEvent = event.id;
   turn.answer = stringAt(data, 'summary');
@@ -92,9 +92,9 @@ function setOutcome({ activity, time, changed }: Step, turn: Turn, outcome: Turn
   turn.endedAt = outcome === 'working' ? null : time;
   changed({ kind: 'turn', row: turn });
   if (outcome === 'working') return;
-  for (const call of activity.openCalls.filter(
-    (open) => open.turn === turn.number && open.outcome === 'running',
-  )) {
+
+  for (const call of activity.openCalls) {
+    if (call.turn !== turn.number || call.outcome !== 'running') continue;
     call.outcome = 'unfinished';
     changed({ kind: 'call', row: call });
   }

@@ -2,7 +2,7 @@ import type { JsonValue } from '@aepkit/envelope';
 
 import { memberAt, numberAt, type Step, stringAt } from './activity.js';
 import type { Tokens, Usage } from './rows.js';
-import { turnOf } from './turns.js';
+import { findTurn } from './turns.js';
 
 /** Maximum number of models in one Event. Further ones are ignored. */
 const MAX_MODELS = 100;
@@ -12,7 +12,7 @@ const MAX_MODELS = 100;
  * a plugin.
  */
 export function addUsage(step: Step): void {
-  const turn = turnOf(step);
+  const turn = findTurn(step);
   const { activity, data, time } = step;
   const models = memberAt(data, 'models');
   const parts = Array.isArray(models)

@@ -45,7 +45,8 @@ export function formatCost(usd: number | null | undefined): string {
 /** Returns a count with its noun: `1 call`, `12 calls`. */
 export function formatCount(count: number, noun: string): string {
   // The first use of a locale takes 20 ms, which is a quarter of `aep status`.
-  return `${count < 1000 ? count : count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+  const digits = count < 1000 ? String(count) : count.toLocaleString('en');
+  return count === 1 ? `${digits} ${noun}` : `${digits} ${noun}s`;
 }
 
 /**

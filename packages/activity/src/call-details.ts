@@ -1,0 +1,100 @@
+// Reads details from the input and the result of a call. Each agent has its own forms.
+import type { JsonValue } from '@aepkit/envelope';
+import { elementsOf } from '@aepkit/utils';
+
+import { memberAt, numberAt, stringAt } from './activity.js';
+import type { Call } from './rows.js';
+import { FILE_MEMBERS } from './texts.js';
+
+/** Members of an input that tell people what a call does, the best first. */
+const DESCRIPTIVE_MEMBERS = [
+  'command',
+  'cmd',
+  'commands',
+  ...FILE_MEMBERS,
+  'files',
+  'pattern',
+  'path',
+  'dir_path',
+  'query',
+  'queries',
+  'url',
+  'prompt',
+  'task',
+  'question',
+  'questions',
+  'message',
+  'description',
+  'input',
+];
+
+/** Returns the member of an input that says most: a command, a file, a query. */
+export function describeInput(input: JsonValue | undefined): string | null {
+  // Without a path, `stringAt` cuts the string itself to the length for rows.
+  if (typeof input === 'string') return stringAt(input);
+  for (const name of DESCRIPTIVE_MEMBERS) {
+    const value = memberAt(input, name);
+    if (typeof value === 'string' && value !== '') return stringAt(value);
+    if (!Array.isArray(value)) continue;
+    // `commands`, `files` and `questions` list several things. `command` lists the words of one.
+    const separator = name.endsWith('s') ? '; ' : ' ';
+    const parts = elementsOf(value).flatMap(
+      (part) => stringAt(part) ?? stringAt(part, 'path') ?? stringAt(part, 'question') ?? [],
+    );
+    if (parts.length > 0) return stringAt(parts.join(separator));
+  }
+  return null;
+}
+
+/**
+ * Claude Code and Codex report the exit code in the first lines of the output, Gemini CLI in the
+ * last ones.
+ */
+const EXIT_CODE = /^(?:Exit code:?|Process exited with code) (\d{1,3})$/gim;
+
+/** Returns the exit code of a command that failed, if the agent states it. */
+export function findExitCode(result: JsonValue | undefined, error: string | null): number | null {
+  const codesIn = (text: unknown): number[] =>
+    typeof text === 'string'
+      ? Array.from(text.matchAll(EXIT_CODE), (match) => Number(match[1]))
+      : [];
+  // `llmContent` is the output of Gemini CLI. `stringAt` would cut off its end.
+  return (
+    codesIn(error ?? stringAt(result)).at(0) ??
+    codesIn(memberAt(result, 'llmContent')).at(-1) ??
+    null
+  );
+}
+
+/**
+ * Returns how many lines a tool has added to files and removed from them. Null unless its input or
+ * its result says so.
+ */
+export function countChangedLines(
+  value: JsonValue | undefined,
+): Pick<Call, 'linesAdded' | 'linesRemoved'> {
+  const lines = findPatchLines(value);
+  if (lines.length > 0) {
+    const count = (sign: string): number =>
+      lines.filter((line) => typeof line === 'string' && line.startsWith(sign)).length;
+    return { linesAdded: count('+'), linesRemoved: count('-') };
+  }
+  // Gemini CLI counts the lines itself.
+  const counts = memberAt(value, 'returnDisplay', 'diffStat');
+  return {
+    linesAdded: numberAt(counts, 'model_added_lines'),
+    linesRemoved: numberAt(counts, 'model_removed_lines'),
+  };
+}
+
+/** Codex has a patch in the input of a call, and Claude Code in the result. */
+function findPatchLines(value: JsonValue | undefined): readonly unknown[] {
+  const command = memberAt(value, 'command');
+  if (typeof command === 'string' && command.startsWith('*** Begin Patch')) {
+    return command.split('\n');
+  }
+  const hunks = memberAt(value, 'structuredPatch');
+  return Array.isArray(hunks)
+    ? hunks.flatMap((hunk: JsonValue) => elementsOf(memberAt(hunk, 'lines')))
+    : [];
+}

@@ -1,0 +1,55 @@
+// Remembers the inputs of the latest calls, so that a row can say that an agent repeats itself.
+
+/** Keeps an activity from growing with its session. An older input counts as new. */
+const MAX_RECENT_INPUTS = 40;
+
+/** Input of a tool. It is a tuple, because each commit stores all recent inputs as JSON. */
+export type RecentInput = [
+  digest: string,
+  firstCall: number,
+  timesSeen: number,
+  lastMs: number | null,
+];
+
+/** Counts the input of a call, and makes it the latest one. */
+export function countInput(
+  inputs: RecentInput[],
+  digest: string,
+  call: number,
+): { readonly firstCall: number; readonly timesSeen: number } {
+  const known = findInput(inputs, digest);
+  if (known !== undefined) inputs.splice(inputs.indexOf(known), 1);
+
+  const [_digest, firstCall, timesBefore, lastMs] = known ?? [digest, call, 0, null];
+  const timesSeen = timesBefore + 1;
+  inputs.push([digest, firstCall, timesSeen, lastMs]);
+  if (inputs.length > MAX_RECENT_INPUTS) inputs.shift();
+  return { firstCall, timesSeen };
+}
+
+/** Stores how long a call with this input took, if the input is a recent one. */
+export function setLastDuration(
+  inputs: RecentInput[],
+  digest: string | null,
+  ms: number | null,
+): void {
+  const known = findInput(inputs, digest);
+  if (known === undefined) return;
+  const [knownDigest, firstCall, timesSeen] = known;
+  inputs[inputs.indexOf(known)] = [knownDigest, firstCall, timesSeen, ms];
+}
+
+/** Returns how long the last call with this input took, in milliseconds. Null if unknown. */
+export function findLastDuration(
+  inputs: readonly RecentInput[],
+  digest: string | null,
+): number | null {
+  const known = findInput(inputs, digest);
+  if (known === undefined) return null;
+  const [_digest, _firstCall, _timesSeen, lastMs] = known;
+  return lastMs;
+}
+
+function findInput(inputs: readonly RecentInput[], digest: string | null): RecentInput | undefined {
+  return inputs.find(([known]) => known === digest);
+}
