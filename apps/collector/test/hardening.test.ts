@@ -408,12 +408,12 @@ describe('a data folder in a bad state', () => {
     });
   });
 
-  it('a history of schema version 1 is upgraded, and the log names the copy of the old one', async () => {
+  it('a history of an earlier schema is upgraded, and the log names the copy of the old one', async () => {
     await using folder = await tempDir();
     const db = new DatabaseSync(folder.file('history.sqlite'));
     db.exec(
       await readFile(
-        new URL('../../../packages/history/test/fixtures/schema-1.sql', import.meta.url),
+        new URL('../../../packages/history/test/fixtures/schema-4.sql', import.meta.url),
         'utf8',
       ),
     );
@@ -423,8 +423,8 @@ describe('a data folder in a bad state', () => {
       { port: 0, data: folder.path },
       { ...log, info: (info) => void messages.push(info) },
     );
-    expect(messages).toEqual([{ copy: folder.file('history.sqlite.v1.bak') }]);
-    expect((await readReplay(upgraded.url)).data).toHaveLength(16);
+    expect(messages).toEqual([{ copy: folder.file('history.sqlite.v4.bak') }]);
+    expect((await readReplay(upgraded.url)).data).toHaveLength(9);
     await upgraded.close();
   });
 

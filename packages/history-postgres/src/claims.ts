@@ -1,6 +1,5 @@
 // A claim says which connection receives the commands for a session. A replica is one of the
-// processes that share the database. Replicas send each other messages through the
-// table `messages`.
+// processes that share the database. Replicas reach each other through the table `messages`.
 import { randomUUID } from 'node:crypto';
 
 import type { Claims, Router } from '@aepkit/control';
@@ -62,7 +61,8 @@ export class SharedClaims {
 
   /** Marks the row of a connection for the next write. */
   change(id: string): void {
-    this.#changed.set(id, ++this.#version);
+    this.#version += 1;
+    this.#changed.set(id, this.#version);
   }
 
   /** Resolves when the database has all changes. */
@@ -80,18 +80,19 @@ export class SharedClaims {
     await this.#inOrder(() => this.#query('DELETE FROM replicas WHERE replica = $1', this.replica));
   }
 
+  /** Returns a local connection with its claims as JSON text. Null if it has closed. */
+  #encode(id: string): string | null {
+    const connection = this.local.get(id);
+    if (connection === undefined) return null;
+    return encodePeer({ ...connection, id, ...this.#router.claimsOf(connection) });
+  }
+
   async #write(): Promise<void> {
-    const rows = Array.from(this.#changed, ([id, version]) => {
-      const connection = this.local.get(id);
-      return {
-        id,
-        version,
-        json:
-          connection === undefined
-            ? null
-            : encodePeer({ ...connection, id, ...this.#router.claimsOf(connection) }),
-      };
-    });
+    const rows = Array.from(this.#changed, ([id, version]) => ({
+      id,
+      version,
+      json: this.#encode(id),
+    }));
     await this.#query(
       WRITE,
       this.replica,
@@ -117,7 +118,7 @@ export class SharedClaims {
     for (const { connection: id, version, json } of rows) {
       // If a row of this process differs from what it wrote, the database has lost that write.
       // Write the row again.
-      if (replicaOf(id) === this.replica) this.change(id);
+      if (findReplica(id) === this.replica) this.change(id);
       else if (json === null) {
         this.#router.closed({ id });
         this.#known.delete(id);
@@ -132,7 +133,7 @@ export class SharedClaims {
 }
 
 /** Returns the process that has a connection. */
-export function replicaOf(id: string): string {
+export function findReplica(id: string): string {
   return id.slice(0, id.indexOf('/'));
 }
 
@@ -161,15 +162,20 @@ export function encodePeer(peer: PeerConnection): string {
 export function decodePeer(json: string): PeerConnection {
   // Not `parseJson`: it throws for a row above its limits, and that would stop the commands for all
   // connections.
-  const peer = JSON.parse(
-    json,
-    (_name, member: unknown, { source = '' }: { source?: string } = {}) => {
-      return /^-?\d+$/.test(source) && !Number.isSafeInteger(member) ? BigInt(source) : member;
-    },
-  ) as PeerConnection;
+  const peer = JSON.parse(json, reviveLargeInteger) as PeerConnection;
   return {
     ...peer,
     principal: { ...peer.principal, scopes: new Set(peer.principal.scopes) },
     send: () => true,
   };
+}
+
+function reviveLargeInteger(
+  _name: string,
+  member: unknown,
+  context?: { source?: string },
+): unknown {
+  const source = context?.source ?? '';
+  const isLargeInteger = /^-?\d+$/.test(source) && !Number.isSafeInteger(member);
+  return isLargeInteger ? BigInt(source) : member;
 }

@@ -1,13 +1,9 @@
-import { hash } from 'node:crypto';
-
 import { HistoryError } from '@aepkit/history';
 import pg from 'pg';
 
 const CONNECT_MS = 5000;
 const STATEMENT_MS = 30_000;
 const POOL_CONNECTIONS = 5;
-/** Size after which a page of Events ends, in bytes. */
-const PAGE_BYTES = 262_144;
 
 /**
  * Runs one statement as its own transaction. So a process that stops between statements holds no
@@ -47,31 +43,20 @@ export function connect(url: URL, password: string | undefined): Database {
     // of the client ends the wait.
     query_timeout: STATEMENT_MS + CONNECT_MS,
   };
+
   // The next query replaces an idle connection that broke.
   const createPool = (): pg.Pool =>
     new pg.Pool({ ...config, max: POOL_CONNECTIONS }).on('error', () => undefined);
-  const [readers, writers] = [createPool(), createPool()];
-  const queryOn =
-    (pool: pg.Pool): Query =>
-    async <Row>(sql: string, ...values: readonly unknown[]) => {
-      try {
-        return (await pool.query(sql, [...values])).rows as Row[];
-      } catch (error) {
-        // Without the cause: its details can quote Events.
-        const { message, code } = error as NodeJS.ErrnoException;
-        throw new HistoryError(
-          pool.ending ? 'closed' : 'unavailable',
-          `PostgreSQL: ${message || code}`,
-        );
-      }
-    };
+  const readers = createPool();
+  const writers = createPool();
   let listener: pg.Client | undefined;
   return {
     read: queryOn(readers),
     log: queryOn(writers),
     listen(onNotice) {
       if (listener !== undefined) return;
-      const client = (listener = new pg.Client(config));
+      const client = new pg.Client(config);
+      listener = client;
       const forget = (): void => {
         if (listener === client) listener = undefined;
         void client.end();
@@ -85,6 +70,22 @@ export function connect(url: URL, password: string | undefined): Database {
     async close() {
       await Promise.all([listener?.end(), readers.end(), writers.end()]);
     },
+  };
+}
+
+function queryOn(pool: pg.Pool): Query {
+  return async <Row>(sql: string, ...values: readonly unknown[]) => {
+    try {
+      const { rows } = await pool.query(sql, [...values]);
+      return rows as Row[];
+    } catch (error) {
+      // Without the cause: its details can quote Events.
+      const { message, code } = error as NodeJS.ErrnoException;
+      throw new HistoryError(
+        pool.ending ? 'closed' : 'unavailable',
+        `PostgreSQL: ${message || code}`,
+      );
+    }
   };
 }
 
@@ -104,73 +105,9 @@ export async function checkDurability(
   warn: ((message: string) => void) | undefined,
 ): Promise<void> {
   // A hosted database may hide its standbys.
-  if ((await query(MAY_LOSE_COMMITS).catch(() => [])).length === 0) return;
+  const risks = await query(MAY_LOSE_COMMITS).catch(() => []);
+  if (risks.length === 0) return;
   warn?.(
     'PostgreSQL can lose acknowledged Events in a failover or a crash. Set synchronous_commit = on there, and name your standbys in synchronous_standby_names',
   );
-}
-
-/**
- * Returns a name as the tables have it. PostgreSQL cannot store U+0000 or half a character, so
- * names are escaped as in JSON.
- */
-export function escaped(name: string | undefined): string | null {
-  return name === undefined ? null : JSON.stringify(name).slice(1, -1);
-}
-
-/** Returns the name that {@link escaped} has stored. */
-export function unescaped(stored: string): string {
-  return JSON.parse(`"${stored}"`) as string;
-}
-
-/**
- * Returns the key of a name in indexes, which cannot have long strings. Its 128 bits fit a column
- * of the type `uuid`.
- */
-export function digestOf(name: string | undefined): string | null {
-  return name === undefined ? null : hash('sha256', JSON.stringify(name)).slice(0, 32);
-}
-
-/**
- * Returns JSON text that `jsonb` accepts. It replaces the characters that PostgreSQL cannot store.
- */
-export function jsonb(value: unknown): string {
-  return JSON.stringify(value, (_name, member: unknown) =>
-    typeof member === 'string' ? member.replace(/[\0\p{Surrogate}]/gu, '\ufffd') : member,
-  );
-}
-
-/**
- * Wraps an ordered query so that it ends with the row at which the column `json` adds up to
- * `PAGE_BYTES`. The first row is returned, however large.
- */
-export function limitBytes(sql: string): string {
-  return `SELECT * FROM (
-    SELECT *, coalesce(sum(octet_length(json)) OVER (ROWS UNBOUNDED PRECEDING), 0) - coalesce(octet_length(json), 0) AS earlier FROM (${sql}) AS found
-  ) AS sized WHERE earlier < ${PAGE_BYTES}`;
-}
-
-/**
- * Returns a number that fits into `bigint`, also for `Infinity`. Rounding up keeps the meaning of
- * `>=` and `<`.
- */
-export function sqlInteger(value: number): number {
-  if (Number.isNaN(value)) throw new RangeError('times and limits must be numbers');
-  return Math.ceil(Math.min(Math.max(value, Number.MIN_SAFE_INTEGER), Number.MAX_SAFE_INTEGER));
-}
-
-/**
- * Joins the conditions that have a value with `AND`. Each `?` stands for the value of its
- * condition.
- */
-export function conditions(parts: Readonly<Record<string, unknown>>): {
-  sql: string;
-  values: unknown[];
-} {
-  const given = Object.entries(parts).filter(([, value]) => value !== undefined && value !== null);
-  const numbered = given.map(([sql], index) => sql.replaceAll('?', () => `$${index + 1}`));
-  return {
-    sql: ['true', ...numbered].join(' AND '),
-    values: given.map(([, value]) => (typeof value === 'number' ? sqlInteger(value) : value)),
-  };
 }

@@ -10,11 +10,12 @@ import {
   type Usage,
 } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
-import { recencyOf, SEQUENCED, TIME_COLUMNS } from '@aepkit/history/internal';
+import { SEQUENCED, TIME_COLUMNS, toRecency } from '@aepkit/history/internal';
 
-import { jsonb, limitBytes, type Query } from './database.js';
+import type { Query } from './database.js';
 import { folded } from './search.js';
 import type { Head } from './shared-log.js';
+import { jsonb, limitBytes } from './sql.js';
 
 const STEP_EVENTS = 500;
 const TOKENS = ['inputTokens', 'outputTokens', 'cacheReadTokens', 'cacheWriteTokens'] as const;
@@ -101,26 +102,36 @@ class Step {
       time: number;
       json: string;
     }>(limitBytes(sql), after, upTo);
+    const unloaded = rows.filter(
+      ({ kind, session }) => kind === SEQUENCED && !this.#sessions.has(session),
+    );
     await this.#load(
       'session = ANY ($1)',
-      rows
-        .filter(({ kind, session }) => kind === SEQUENCED && !this.#sessions.has(session))
-        .map(({ session }) => session),
+      unloaded.map(({ session }) => session),
     );
+
     for (const { pos, session, kind, time, json } of rows) {
       const event = JSON.parse(json) as AepEvent;
       const text = textOfEvent(event)?.text;
-      this.#search.push({ pos, recency: recencyOf(time, pos), text: text && folded(text) });
+      const indexed = text === undefined ? undefined : folded(text);
+      this.#search.push({ pos, recency: toRecency(time, pos), text: indexed });
       // Events without a position of their own, such as commands, change no activity.
-      if (kind !== SEQUENCED) continue;
-      const empty = (): SessionActivity => emptyActivity(event.source, event.session ?? '');
-      const stored = this.#sessions.get(session) ?? { activity: empty(), behind: false };
-      const isLate = !isNext(stored.activity, event);
-      this.#sessions.set(session, isLate ? { activity: empty(), behind: true } : stored);
-      if (isLate) this.#cleared.add(session);
-      else if (!stored.behind) await this.#add(session, stored.activity, event);
+      if (kind === SEQUENCED) await this.#readEvent(session, event);
     }
     return rows.at(-1)?.pos ?? upTo;
+  }
+
+  /** Adds an Event to its activity. If it is out of order, its session starts again. */
+  async #readEvent(session: number, event: AepEvent): Promise<void> {
+    const empty = (): SessionActivity => emptyActivity(event.source, event.session ?? '');
+    const stored = this.#sessions.get(session) ?? { activity: empty(), behind: false };
+    if (!isNext(stored.activity, event)) {
+      this.#sessions.set(session, { activity: empty(), behind: true });
+      this.#cleared.add(session);
+      return;
+    }
+    this.#sessions.set(session, stored);
+    if (!stored.behind) await this.#add(session, stored.activity, event);
   }
 
   /**
@@ -181,7 +192,7 @@ class Step {
   async #add(session: number, activity: SessionActivity, event: AepEvent): Promise<void> {
     for (const change of addEvent(activity, event)) {
       if (change.kind === 'failure') {
-        const call = await this.#find(session, 'calls', 'number', change.row.number);
+        const call = await this.#find(session, 'calls', { number: change.row.number });
         if (call !== undefined) Object.assign(call.data, { outcome: 'failed' });
         continue;
       }
@@ -200,33 +211,27 @@ class Step {
 
   /** An activity remembers the latest turns only, but transcripts bring the tokens of any turn. */
   async #addToOldTurn(session: number, usage: Readonly<Usage>): Promise<Readonly<Usage>> {
-    const turn =
-      usage.turn === null && usage.run !== null
-        ? await this.#find(session, 'turns', 'run', usage.run)
-        : undefined;
+    if (usage.turn !== null || usage.run === null) return usage;
+    const turn = await this.#find(session, 'turns', { run: usage.run });
     if (turn === undefined) return usage;
     for (const name of TOKENS) (turn.data as Turn)[name] += usage[name];
     return { ...usage, turn: turn.number };
   }
 
   /**
-   * Returns the latest fact of a kind whose `data[member]` is `value`. The step saves any change
-   * that the caller makes to this fact.
+   * Returns the latest fact of a kind whose data has these values. The step saves any change that
+   * the caller makes to this fact.
    */
-  async #find(
-    session: number,
-    kind: string,
-    member: string,
-    value: unknown,
-  ): Promise<Fact | undefined> {
+  async #find(session: number, kind: string, values: object): Promise<Fact | undefined> {
+    const hasValues = ({ data }: Fact): boolean =>
+      Object.entries(values).every(([name, value]) => Reflect.get(data, name) === value);
     const changed = [...this.#facts.values()].findLast(
-      (fact) =>
-        fact.session === session && fact.kind === kind && Reflect.get(fact.data, member) === value,
+      (fact) => fact.session === session && fact.kind === kind && hasValues(fact),
     );
     if (changed !== undefined) return changed;
     const sql =
       'SELECT * FROM facts WHERE session = $1 AND kind = $2 AND data @> $3 ORDER BY number DESC LIMIT 1';
-    const [stored] = await this.#query<Fact>(sql, session, kind, jsonb({ [member]: value }));
+    const [stored] = await this.#query<Fact>(sql, session, kind, jsonb(values));
     if (stored !== undefined) this.#put(stored);
     return stored;
   }

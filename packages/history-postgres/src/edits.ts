@@ -4,7 +4,8 @@ import { type Deleted, HistoryError, type Retention, type SessionMarks } from '@
 import { QUIET_MS } from '@aepkit/history/internal';
 import { checkLimit } from '@aepkit/utils';
 
-import { escaped, type Query, sqlInteger } from './database.js';
+import type { Query } from './database.js';
+import { escaped, sqlInteger } from './sql.js';
 
 /** Maximum number of sessions that one statement deletes. Commits wait while the statement runs. */
 const STEP_SESSIONS = 20;
@@ -15,7 +16,7 @@ const STEP_SESSIONS = 20;
  */
 export async function deleteSessions(
   query: Query,
-  keys: readonly number[],
+  sessionIds: readonly number[],
   keepAfter?: number,
 ): Promise<Deleted> {
   const deleted = { sessions: 0, events: 0 };
@@ -23,11 +24,11 @@ export async function deleteSessions(
   // and than the last Event of that session. A retention passes `null`, so that only the last Event
   // counts: it must not drop Events that are in flight.
   const time = keepAfter === undefined ? Date.now() : null;
-  for (let from = 0; from < keys.length; from += STEP_SESSIONS) {
+  for (let from = 0; from < sessionIds.length; from += STEP_SESSIONS) {
     const sql = 'SELECT total AS sessions, total_events AS events FROM aep_delete($1, $2, $3)';
     const [step] = await query<Deleted>(
       sql,
-      keys.slice(from, from + STEP_SESSIONS),
+      sessionIds.slice(from, from + STEP_SESSIONS),
       time,
       keepAfter ?? null,
     );
@@ -72,7 +73,10 @@ export async function prune(
 export async function tidy(query: Query): Promise<void> {
   // `aep_delete` leaves the Events in their table. Each `aep_erase` removes some of them, and
   // returns false if none were left.
-  while ((await query<{ more: boolean }>('SELECT aep_erase() AS more'))[0]?.more === true);
+  for (;;) {
+    const [step] = await query<{ more: boolean }>('SELECT aep_erase() AS more');
+    if (step?.more !== true) break;
+  }
   await query('SELECT aep_tidy()');
   for (const table of ['replicas', 'messages']) {
     await query(`DELETE FROM ${table} WHERE at < now() - interval '1 minute'`);
@@ -110,13 +114,13 @@ export async function mark(
  */
 export async function setCheckpoint(
   query: Query,
-  name: string,
-  value: number,
+  { name, value }: { readonly name: string; readonly value: number },
   tag: string,
 ): Promise<void> {
   const sql =
     'INSERT INTO checkpoints SELECT $1, $2 FROM commits WHERE tag = $3 ON CONFLICT (name) DO UPDATE SET value = excluded.value RETURNING name';
-  if ((await query(sql, escaped(name), value, tag)).length === 0) {
+  const stored = await query(sql, escaped(name), value, tag);
+  if (stored.length === 0) {
     throw new HistoryError('unavailable', 'the database has lost its last commits. Try again');
   }
 }

@@ -1,21 +1,21 @@
-import { randomUUID } from 'node:crypto';
-import { once, setMaxListeners } from 'node:events';
+import { setMaxListeners } from 'node:events';
 
 import type { RouterOptions } from '@aepkit/control';
 import type { History, HistoryOptions } from '@aepkit/history';
 import { REPLAY_LIMITS } from '@aepkit/history/internal';
 import type { Commands } from '@aepkit/hub';
-import { delay, resolveLimits, systemTimers, withDeadline } from '@aepkit/utils';
+import { resolveLimits } from '@aepkit/utils';
 
-import { checkDurability, connect, type Database, escaped, sqlInteger } from './database.js';
-import { derive } from './derive.js';
-import { deleteSessions, mark, prune, setCheckpoint, tidy } from './edits.js';
-import { changes, event, events, gaps, rows, sessions } from './queries.js';
+import { checkDurability, connect, type Database } from './database.js';
+import { deleteSessions, mark, prune, setCheckpoint } from './edits.js';
+import { follow, waitFor } from './follow.js';
+import { migrate } from './migrations.js';
+import { changes, checkpoint, event, events, gaps, rows, sessions, sizes } from './queries.js';
 import { deletedPosition, replay } from './replay.js';
-import { migrate } from './schema.js';
 import { search } from './search.js';
 import { SharedLog } from './shared-log.js';
 import { SharedRouter } from './shared-router.js';
+import { sqlInteger } from './sql.js';
 import { tools, usage, waits } from './trends.js';
 
 /** Options of {@link openPostgresHistory}. */
@@ -49,27 +49,12 @@ export interface PostgresHistory extends History {
   readonly createRouter: (options?: Omit<RouterOptions, 'onChange'>) => Commands;
 }
 
-const POLL_MS = 1000;
-const TIDY_MS = 600_000;
-/**
- * If commits arrive during a round of `derive`, the pause after it is this many times as long as
- * the round, up to `POLL_MS`.
- */
-const COMMIT_SHARE = 3;
-
-/**
- * `head` and `state` have one row each. `count(last_time)` leaves out rows that have only commands
- * for an unknown session.
- */
-const STATS = `SELECT events - erased AS events, (SELECT count(last_time) FROM sessions) AS sessions, pg_database_size(current_database()) AS "databaseBytes"
-  FROM (SELECT events FROM head LIMIT 1) AS head, (SELECT erased FROM state LIMIT 1) AS state`;
-
 /**
  * Opens a history in PostgreSQL 15 or later, and creates or upgrades its tables. Any number of
  * processes can open the same one.
  *
- * Rejects with HistoryError `unavailable` or `newer-schema`, and with TypeError or RangeError for
- * invalid options.
+ * Rejects with HistoryError `unavailable`, `newer-schema` or `older-schema`, and with TypeError or
+ * RangeError for invalid options.
  *
  * @example
  * const history = await openPostgresHistory({ url: 'postgres://aepkit@127.0.0.1/aepkit' });
@@ -101,11 +86,13 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
   // Despite its name, `read` also runs edits. `db.log` has separate connections, so slow queries
   // and edits cannot use them up.
   const { read } = db;
+
   await migrate(db.log);
   const [head] = await read<{ id: string }>('SELECT id FROM head');
   const log = new SharedLog(db.log, limits.buffer);
   await log.sync();
   await checkDurability(read, options.onWarning);
+
   const closing = new AbortController();
   setMaxListeners(0, closing.signal);
   let router: SharedRouter | undefined;
@@ -114,7 +101,8 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
     // An error can be ignored here: `follow` also calls `sync`, and reports its errors.
     else log.sync().catch(() => undefined);
   };
-  const following = follow(db, log, closing.signal, onNotice, options);
+  const { onError, onWarning } = options;
+  const following = follow(db, log, { signal: closing.signal, onNotice, onError, onWarning });
   let closed: Promise<void> | undefined;
 
   /** Waits for a change, then tells the other processes, and the listeners of this one. */
@@ -124,11 +112,23 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
     await log.sync();
     return result;
   };
-  const listen =
-    (name: 'commit' | 'change' | 'reset') => (listener: (...values: never) => void) => {
-      log.on(name, listener);
-      return () => void log.off(name, listener);
+
+  function listen(
+    name: 'commit' | 'change' | 'reset',
+    listener: (...values: never) => void,
+  ): () => void {
+    log.on(name, listener);
+    return () => {
+      log.off(name, listener);
     };
+  }
+
+  async function close(): Promise<void> {
+    closing.abort();
+    await Promise.all([following, router?.close()]);
+    await log.drained();
+    await db.close();
+  }
 
   return {
     id: head?.id ?? '',
@@ -139,13 +139,13 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
     revision: () => log.head.revision,
     append: (batch) => log.append(batch),
     sync: () => log.sync(),
-    onCommit: listen('commit'),
-    onChange: listen('change'),
-    onReset: listen('reset'),
+    onCommit: (listener) => listen('commit', listener),
+    onChange: (listener) => listen('change', listener),
+    onReset: (listener) => listen('reset', listener),
     replay: (from, upTo, hint) =>
       replay(read, from, { ...limits, upTo: Math.min(upTo, log.offset), wanted: hint?.sessions }),
     sessions: (query) => sessions(read, query),
-    changes: (after, limit) => changes(read, after, log.head.revision, limit),
+    changes: (after, limit) => changes(read, { after, upTo: log.head.revision }, limit),
     rows: (table, query) => rows(read, table, query),
     events: (query) => events(read, query),
     event: (source, id) => event(read, source, id),
@@ -156,25 +156,12 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
     waits: (period) => waits(read, period),
     tools: (period) => tools(read, period),
     deletedPosition: (session) => deletedPosition(read, session),
-    checkpoint: async (name) =>
-      (
-        await db.log<{ value: number }>(
-          'SELECT value FROM checkpoints WHERE name = $1',
-          escaped(name),
-        )
-      )[0]?.value,
-    setCheckpoint: (name, value) => setCheckpoint(db.log, name, value, log.head.tag),
+    checkpoint: (name) => checkpoint(db.log, name),
+    setCheckpoint: (name, value) => setCheckpoint(db.log, { name, value }, log.head.tag),
     mark: (session, marks) => announced(mark(read, session, marks)),
-    delete: (keys) => announced(deleteSessions(read, keys)),
+    delete: (sessionIds) => announced(deleteSessions(read, sessionIds)),
     prune: (retention) => announced(prune(read, retention, log.offset)),
-    stats: async () => ({
-      events: 0,
-      sessions: 0,
-      databaseBytes: 0,
-      walBytes: 0,
-      ...(await read<object>(STATS))[0],
-      ...log.counts,
-    }),
+    stats: async () => ({ ...(await sizes(read)), walBytes: 0, ...log.counts }),
     // Ignores the parameter `part`, because rows and the search are derived together here.
     async caughtUp() {
       await log.sync();
@@ -189,74 +176,12 @@ export async function historyOn(db: Database, options: PostgresOptions): Promise
       if (router !== undefined) {
         throw new TypeError('this history has a router already. Open one history for each hub');
       }
-      return (router = new SharedRouter(db.log, log, routing));
+      router = new SharedRouter(db.log, log, routing);
+      return router;
     },
     close() {
-      closing.abort();
-      return (closed ??= Promise.all([following, router?.close()])
-        .then(() => log.drained())
-        .then(() => db.close()));
+      closed ??= close();
+      return closed;
     },
   };
-}
-
-/** Follows the commits of other processes, and derives tables, until the signal comes. */
-async function follow(
-  db: Database,
-  log: SharedLog,
-  signal: AbortSignal,
-  onNotice: Parameters<Database['listen']>[0],
-  { onError, onWarning }: PostgresOptions,
-): Promise<void> {
-  const worker = randomUUID();
-  let tidyAt = performance.now() + TIDY_MS;
-  let hasFailed = false;
-  while (!signal.aborted) {
-    const start = performance.now();
-    try {
-      db.listen(onNotice);
-      await log.sync();
-      const { head } = log;
-      // `derive` adds Events to the activities and the search. It returns false if another process
-      // has the lease for this work.
-      if (head.derived >= head.pos) await waitFor(log, 'commit', signal);
-      else if (await derive(db.log, worker, head)) {
-        log.notify();
-        if (log.head.pos > head.pos) {
-          await delay(
-            systemTimers,
-            Math.min(POLL_MS, COMMIT_SHARE * (performance.now() - start)),
-            signal,
-          );
-        }
-      } else await delay(systemTimers, POLL_MS, signal);
-      if (start > tidyAt) {
-        tidyAt = start + TIDY_MS;
-        Promise.all([tidy(db.read), checkDurability(db.read, onWarning)]).catch((error: unknown) =>
-          onError?.(error),
-        );
-      }
-      hasFailed = false;
-    } catch (error) {
-      if (!hasFailed) onError?.(error);
-      hasFailed = true;
-      await delay(systemTimers, POLL_MS, signal);
-    }
-  }
-  // Release the lease, so that another process can derive now. If the update fails, the lease
-  // expires instead.
-  await db
-    .log("UPDATE state SET lease = '-infinity' WHERE worker = $1", worker)
-    .catch(() => undefined);
-}
-
-/** Resolves when the log emits this name, or when it is time to poll. */
-async function waitFor(
-  log: SharedLog,
-  name: 'commit' | 'change',
-  signal: AbortSignal,
-): Promise<void> {
-  await withDeadline(systemTimers, POLL_MS, signal, (deadline) =>
-    once(log, name, { signal: deadline }).catch(() => undefined),
-  );
 }

@@ -5,6 +5,7 @@ import type {
   Changes,
   EventGap,
   EventQuery,
+  HistoryStats,
   RowQuery,
   Rows,
   SessionQuery,
@@ -12,25 +13,31 @@ import type {
   StoredEvent,
 } from '@aepkit/history';
 import {
+  DEFAULT_LIMIT,
   LogEvent,
   SEQUENCED,
-  summaryOf,
   type SummaryRow,
+  toSummary,
   UNANCHORED,
 } from '@aepkit/history/internal';
 import { checkLimit } from '@aepkit/utils';
 
+import type { Query } from './database.js';
 import {
   conditions,
-  digestOf,
+  digestName,
   escaped,
   limitBytes,
-  type Query,
   sqlInteger,
+  sqlLimit,
   unescaped,
-} from './database.js';
+} from './sql.js';
 
 const PAGE_EVENTS = 256;
+const ORDERS = {
+  ascending: { sign: '>', sort: 'ASC', start: -1 },
+  descending: { sign: '<', sort: 'DESC', start: Number.MAX_SAFE_INTEGER },
+} as const;
 
 /** Condition for a row of `activities`: its agent works in one of some folders, or below it. */
 export const IN_FOLDER =
@@ -46,11 +53,12 @@ const SUMMARIES = `SELECT session AS key, source, name AS session, agent, first_
  */
 export async function sessions(
   query: Query,
-  { before, limit = 100, ...wanted }: SessionQuery = {},
+  { before, limit = DEFAULT_LIMIT, ...wanted }: SessionQuery = {},
 ): Promise<SessionSummary[]> {
+  const start = before === undefined ? undefined : [before.lastTime, before.key];
   const where = conditions({
     'source = ?': escaped(wanted.source),
-    'name_key = ?': digestOf(wanted.session),
+    'name_key = ?': digestName(wanted.session),
     'starts_with(name, ?)': escaped(wanted.prefix),
     'session = ?': wanted.key,
     'first_time >= ?': wanted.since,
@@ -58,19 +66,19 @@ export async function sessions(
     // unknown session.
     'last_time < ?': wanted.until ?? Infinity,
     // A condition has one value, so the pair is an array.
-    '(last_time, session) < ((?::bigint[])[1], (?)[2])': before && [before.lastTime, before.key],
+    '(last_time, session) < ((?::bigint[])[1], (?)[2])': start,
     [IN_FOLDER]: wanted.folders,
   });
-  const sql = `${SUMMARIES} WHERE ${where.sql} ORDER BY last_time DESC, key DESC LIMIT ${sqlInteger(checkLimit('limit', limit, 0))}`;
-  return (await query<SummaryRow>(sql, ...where.values)).map((row) => summaryOf(row, unescaped));
+  const sql = `${SUMMARIES} WHERE ${where.sql} ORDER BY last_time DESC, key DESC LIMIT ${sqlLimit(limit)}`;
+  const found = await query<SummaryRow>(sql, ...where.values);
+  return found.map((row) => toSummary(row, unescaped));
 }
 
 /** Returns the sessions that changed between two revisions. */
 export async function changes(
   query: Query,
-  after: number,
-  upTo: number,
-  limit = 100,
+  { after, upTo }: { readonly after: number; readonly upTo: number },
+  limit: number = DEFAULT_LIMIT,
 ): Promise<Changes> {
   const range = 'WHERE revision > $1 AND revision <= $2';
   // An activity that is `behind` is being rebuilt, and has a past state. The end of the rebuild
@@ -79,7 +87,7 @@ export async function changes(
     `${SUMMARIES} ${range} AND NOT behind ORDER BY activities.revision LIMIT $3`,
     after,
     upTo,
-    sqlInteger(checkLimit('limit', limit)),
+    sqlLimit(limit, 1),
   );
   const deleted = await query<{ session: number }>(
     `SELECT session FROM deleted ${range}`,
@@ -87,7 +95,7 @@ export async function changes(
     upTo,
   );
   return {
-    sessions: found.map((row) => summaryOf(row, unescaped)),
+    sessions: found.map((row) => toSummary(row, unescaped)),
     deleted: deleted.map(({ session }) => session),
     revision: found[limit - 1]?.revision ?? upTo,
   };
@@ -97,8 +105,9 @@ export async function changes(
 export async function rows<Row>(
   query: Query,
   table: keyof Rows,
-  { columns, order, limit = 100, ...wanted }: RowQuery<PropertyKey> = {},
+  { columns, order = 'ascending', limit = DEFAULT_LIMIT, ...wanted }: RowQuery<PropertyKey> = {},
 ): Promise<Row[]> {
+  const { sign, sort } = ORDERS[order];
   const where = conditions({
     'kind = ?': table,
     'session = ?': wanted.session,
@@ -107,62 +116,86 @@ export async function rows<Row>(
     "data ->> 'outcome' = ANY (?)": wanted.outcomes,
     'time >= ?': wanted.since,
     'time < ?': wanted.until,
-    [order === 'descending' ? 'number < ?' : 'number > ?']: wanted.after,
+    [`number ${sign} ?`]: wanted.after,
   });
-  const by = `${wanted.session === undefined ? 'time' : 'number'} ${order === 'descending' ? 'DESC' : 'ASC'}`;
-  const sql = `SELECT session, data FROM facts WHERE ${where.sql} ORDER BY ${by} LIMIT ${sqlInteger(checkLimit('limit', limit, 0))}`;
+  const sortColumn = wanted.session === undefined ? 'time' : 'number';
+  const sql = `SELECT session, data FROM facts WHERE ${where.sql} ORDER BY ${sortColumn} ${sort} LIMIT ${sqlLimit(limit)}`;
   const found = await query<{ session: number; data: object }>(sql, ...where.values);
-  return found.map(
-    ({ session, data }) =>
-      Object.fromEntries(
-        Object.entries({ session, ...data }).filter(([name]) => columns?.includes(name) !== false),
-      ) as Row,
-  );
+  return found.map(({ session, data }) => {
+    const all = Object.entries({ session, ...data });
+    const selected = all.filter(([name]) => columns?.includes(name) !== false);
+    return Object.fromEntries(selected) as Row;
+  });
+}
+
+/** Position and offset of the Event after which a page begins. */
+interface Cursor {
+  readonly epoch: number;
+  readonly seq: number;
+  readonly pos: number;
 }
 
 /** Returns Events. Each statement looks at a bounded number of them, whether they match or not. */
 export async function* events(
   query: Query,
-  { session, after, order, limit = Infinity, ...wanted }: EventQuery = {},
+  { session, after, order = 'ascending', limit = Infinity, ...wanted }: EventQuery = {},
 ): AsyncGenerator<StoredEvent> {
   let left = checkLimit('limit', limit, 0);
   const filter = conditions({
-    'source_key = ?': digestOf(wanted.source),
+    'source_key = ?': digestName(wanted.source),
     'time >= ?': wanted.since,
     'time < ?': wanted.until,
     'type = ANY (?)': wanted.types,
   });
-  const [sign, direction, start] =
-    order === 'descending' ? ['<', 'DESC', Number.MAX_SAFE_INTEGER] : ['>', 'ASC', -1];
-  const select = `SELECT epoch, seq, pos, CASE WHEN ${filter.sql} THEN json END AS json FROM events`;
-  const byPosition = `ORDER BY epoch ${direction}, seq ${direction}, pos ${direction} LIMIT ${PAGE_EVENTS}`;
-  let last: { epoch: number; seq: number; pos: number } | undefined = {
-    epoch: start,
-    seq: start,
-    pos: sqlInteger(after ?? start),
-  };
-  if (session !== undefined && after !== undefined) {
-    [last] = await query<typeof last>('SELECT epoch, seq, pos FROM events WHERE pos = $1', after);
-  }
-  if (last === undefined) throw new RangeError('after must be the offset of a stored Event');
+
+  const { start } = ORDERS[order];
+  let last: Cursor | undefined =
+    session !== undefined && after !== undefined
+      ? await findCursor(query, after)
+      : { epoch: start, seq: start, pos: sqlInteger(after ?? start) };
   while (last !== undefined && left > 0) {
-    // Only numbers and a hexadecimal digest are put into the SQL. The index is sorted within each
-    // source and `kind` (sequenced, anchored or unanchored). So `inSession` reads a page for each
-    // source and kind, and merges the pages.
-    const inLog = `${select} WHERE pos ${sign} ${last.pos} ORDER BY pos ${direction} LIMIT ${PAGE_EVENTS}`;
-    const inSession = `SELECT e.* FROM sessions AS s, generate_series(${SEQUENCED}, ${UNANCHORED}) AS each, LATERAL (
-      ${select} WHERE session = s.session AND kind = each AND (epoch, seq, pos) ${sign} (${last.epoch}, ${last.seq}, ${last.pos}) ${byPosition}
-    ) AS e WHERE name_key = '${digestOf(session)}' ${byPosition}`;
-    const found: { epoch: number; seq: number; pos: number; json: string | null }[] = await query(
-      limitBytes(session === undefined ? inLog : inSession),
-      ...filter.values,
-    );
+    const sql = limitBytes(selectPage(last, { session, order, filter: filter.sql }));
+    const found: (Cursor & { json: string | null })[] = await query(sql, ...filter.values);
     for (const { json, pos } of found) {
-      if (json !== null && left-- > 0) yield new LogEvent(json, pos);
+      if (json === null || left === 0) continue;
+      left -= 1;
+      yield new LogEvent(json, pos);
     }
     // `limitBytes` can shorten a page, so only an empty page means the end.
     last = found.at(-1);
   }
+}
+
+async function findCursor(query: Query, offset: number): Promise<Cursor> {
+  const [cursor] = await query<Cursor>('SELECT epoch, seq, pos FROM events WHERE pos = $1', offset);
+  if (cursor === undefined) throw new RangeError('after must be the offset of a stored Event');
+  return cursor;
+}
+
+/**
+ * Returns the statement for the Events after a cursor. Those that fail `filter` come without
+ * `json`. Only numbers and a hexadecimal digest are put into the SQL.
+ */
+function selectPage(
+  { epoch, seq, pos }: Cursor,
+  {
+    session,
+    order,
+    filter,
+  }: { session: string | undefined; order: keyof typeof ORDERS; filter: string },
+): string {
+  const { sign, sort } = ORDERS[order];
+  const select = `SELECT epoch, seq, pos, CASE WHEN ${filter} THEN json END AS json FROM events`;
+  if (session === undefined) {
+    return `${select} WHERE pos ${sign} ${pos} ORDER BY pos ${sort} LIMIT ${PAGE_EVENTS}`;
+  }
+
+  // The index is sorted within each source and `kind` (sequenced, anchored or unanchored). So this
+  // reads a page for each source and kind, and merges the pages.
+  const byPosition = `ORDER BY epoch ${sort}, seq ${sort}, pos ${sort} LIMIT ${PAGE_EVENTS}`;
+  return `SELECT e.* FROM sessions AS s, generate_series(${SEQUENCED}, ${UNANCHORED}) AS each, LATERAL (
+    ${select} WHERE session = s.session AND kind = each AND (epoch, seq, pos) ${sign} (${epoch}, ${seq}, ${pos}) ${byPosition}
+  ) AS e WHERE name_key = '${digestName(session)}' ${byPosition}`;
 }
 
 /** Returns the Event with an id. Without a source: from any source. */
@@ -171,12 +204,31 @@ export async function event(
   source: string | undefined,
   id: string,
 ): Promise<StoredEvent | undefined> {
-  const where = conditions({ 'id_key = ?': digestOf(id), 'source_key = ?': digestOf(source) });
+  const where = conditions({ 'id_key = ?': digestName(id), 'source_key = ?': digestName(source) });
   const [row] = await query<{ pos: number; json: string }>(
     `SELECT pos, json FROM events WHERE ${where.sql} LIMIT 1`,
     ...where.values,
   );
-  return row && new LogEvent(row.json, row.pos);
+  return row === undefined ? undefined : new LogEvent(row.json, row.pos);
+}
+
+/** Returns the value of a checkpoint. */
+export async function checkpoint(query: Query, name: string): Promise<number | undefined> {
+  const sql = 'SELECT value FROM checkpoints WHERE name = $1';
+  const [row] = await query<{ value: number }>(sql, escaped(name));
+  return row?.value;
+}
+
+type Sizes = Pick<HistoryStats, 'events' | 'sessions' | 'databaseBytes'>;
+
+/** Returns how much the database contains. */
+export async function sizes(query: Query): Promise<Sizes> {
+  // `head` and `state` have one row each. `count(last_time)` leaves out rows that have only
+  // commands for an unknown session.
+  const sql = `SELECT events - erased AS events, (SELECT count(last_time) FROM sessions) AS sessions, pg_database_size(current_database()) AS "databaseBytes"
+    FROM (SELECT events FROM head LIMIT 1) AS head, (SELECT erased FROM state LIMIT 1) AS state`;
+  const [row] = await query<Sizes>(sql);
+  return row ?? { events: 0, sessions: 0, databaseBytes: 0 };
 }
 
 /** Returns the first 100 places where Events of a session are missing, within each epoch. */

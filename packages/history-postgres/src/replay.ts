@@ -10,14 +10,15 @@ import {
   highest,
   isExhausted,
   LogEvent,
+  planRuns,
   type ReplayBounds,
   type ReplayWindow,
-  runsOf,
   SEQUENCED,
 } from '@aepkit/history/internal';
 import type { Replayed, ReplayFrom } from '@aepkit/hub';
 
-import { digestOf, limitBytes, type Query, unescaped } from './database.js';
+import type { Query } from './database.js';
+import { digestName, limitBytes, unescaped } from './sql.js';
 
 const PAGE_EVENTS = 256;
 
@@ -57,21 +58,33 @@ export async function* replay(
   from: ReplayFrom,
   bounds: ReplayBounds,
 ): AsyncGenerator<readonly Replayed[]> {
-  if (from.type === 'offset') yield* replayLog(query, from.offset, bounds);
-  else if (from.type === 'positions') {
-    for (const [name, after] of lowestPositions(from.positions)) {
-      yield* replaySession(query, name, after, bounds);
-    }
-  } else {
-    const sql =
-      'SELECT name FROM sessions WHERE last_pos IS NOT NULL AND first_pos <= $1 GROUP BY name ORDER BY max(last_pos) DESC LIMIT $2';
-    const names = (await query<{ name: string }>(sql, bounds.upTo, bounds.sessions)).map(
-      ({ name }) => unescaped(name),
-    );
-    for (const name of names.reverse()) {
-      if (bounds.wanted?.has(name) !== false) yield* replaySession(query, name, undefined, bounds);
-    }
+  switch (from.type) {
+    case 'offset':
+      yield* replayLog(query, from.offset, bounds);
+      break;
+    case 'positions':
+      for (const [session, after] of lowestPositions(from.positions)) {
+        yield* replaySession(query, { session, after }, bounds);
+      }
+      break;
+    case 'all':
+      for (const session of await recentNames(query, bounds)) {
+        yield* replaySession(query, { session }, bounds);
+      }
+      break;
   }
+}
+
+/** Returns the names with the latest commits, the oldest of these first. */
+async function recentNames(
+  query: Query,
+  { sessions, upTo, wanted }: ReplayBounds,
+): Promise<string[]> {
+  const sql =
+    'SELECT name FROM sessions WHERE last_pos IS NOT NULL AND first_pos <= $1 GROUP BY name ORDER BY max(last_pos) DESC LIMIT $2';
+  const rows = await query<{ name: string }>(sql, upTo, sessions);
+  const names = rows.map(({ name }) => unescaped(name));
+  return names.filter((name) => wanted?.has(name) !== false).reverse();
 }
 
 /** Returns the highest position that was deleted of a session. */
@@ -81,7 +94,7 @@ export async function deletedPosition(
 ): Promise<SeqPosition | undefined> {
   const [position] = await query<SeqPosition>(
     'SELECT epoch, seq FROM deleted WHERE name_key = $1 ORDER BY epoch DESC, seq DESC LIMIT 1',
-    digestOf(name),
+    digestName(name),
   );
   return position;
 }
@@ -96,8 +109,9 @@ async function* replayLog(
   const sql =
     limitBytes(`SELECT pos, CASE WHEN admission = 'admitted' AND ($3::uuid[] IS NULL OR session IN (SELECT session FROM sessions WHERE name_key = ANY ($3)))
     THEN json END AS json FROM events WHERE pos > $1 AND pos <= $2 ORDER BY pos LIMIT ${PAGE_EVENTS}`);
-  const names = wanted === undefined ? null : Array.from(wanted, digestOf);
-  for (let after = from; after < upTo;) {
+  const names = wanted === undefined ? null : Array.from(wanted, digestName);
+  let after = from;
+  while (after < upTo) {
     const rows = await query<{ pos: number; json: string | null }>(sql, after, upTo, names);
     await checkDeleted(query, 'last_pos > $1', after);
     after = rows.at(-1)?.pos ?? upTo;
@@ -109,15 +123,14 @@ async function* replayLog(
 
 async function* replaySession(
   query: Query,
-  session: string,
-  after: SeqPosition | undefined,
+  { session, after }: { readonly session: string; readonly after?: SeqPosition },
   { buffer, upTo, wanted }: ReplayBounds,
 ): AsyncGenerator<readonly Replayed[]> {
   const isWanted = wanted?.has(session) !== false;
   const windows = isWanted
-    ? await query<ReplayWindow>(WINDOWS, digestOf(session), upTo, buffer)
+    ? await query<ReplayWindow>(WINDOWS, digestName(session), upTo, buffer)
     : [];
-  let runs = windows.flatMap((window) => runsOf(window, after));
+  let runs = windows.flatMap((window) => planRuns(window, after));
   if (after !== undefined && windows.some((window) => isExhausted(window, after))) {
     // The gap marker names the first position that follows. Anchored Events have none of their own.
     const earliest = await query<StoredPosition>(
@@ -128,6 +141,8 @@ async function* replaySession(
     );
     yield earliest.map(({ epoch, seq }) => ({ type: 'exhausted', session, epoch, seq }));
   }
+
+  const sessionIds = windows.map((window) => window.session);
   while (runs.length > 0) {
     const rows = await query<StoredPosition & { json: string }>(
       MERGE,
@@ -135,16 +150,13 @@ async function* replaySession(
       upTo,
       PAGE_EVENTS,
     );
-    await checkDeleted(
-      query,
-      'session = ANY ($1)',
-      windows.map((window) => window.session),
-    );
+    await checkDeleted(query, 'session = ANY ($1)', sessionIds);
     const last = rows.at(-1);
     if (last === undefined) break;
     runs = runs.map((run) => ({ ...run, ...highest(run, last) }));
     yield rows.map(({ json, offset }) => ({ type: 'event', event: new LogEvent(json, offset) }));
   }
+
   const isUnknown = isWanted && windows.length === 0 && after !== undefined;
   yield [
     isUnknown

@@ -1,6 +1,4 @@
-import { HistoryError } from '@aepkit/history';
-
-import type { Query } from './database.js';
+// The tables and functions of a history. `migrations.ts` changes them.
 
 /**
  * `head` has one row. A commit locks it, so offsets (`pos`) have the order of commits. `commits`
@@ -46,8 +44,8 @@ const TABLES = `
   CREATE INDEX ON deleted (revision);
   CREATE INDEX ON deleted (last_pos);
   CREATE INDEX ON deleted (session) WHERE NOT erased;
-  CREATE TABLE notes (name text PRIMARY KEY, value bigint NOT NULL);
-  INSERT INTO notes VALUES ('seenAt', extract(epoch FROM now()) * 1000);
+  CREATE TABLE checkpoints (name text PRIMARY KEY, value bigint NOT NULL);
+  INSERT INTO checkpoints VALUES ('seenAt', extract(epoch FROM now()) * 1000);
   CREATE TABLE state (derived bigint NOT NULL, revision bigint NOT NULL, erased bigint NOT NULL, worker uuid, lease timestamptz NOT NULL);
   INSERT INTO state VALUES (0, 0, 0, NULL, '-infinity');
   CREATE TABLE activities (session bigint PRIMARY KEY, json text NOT NULL, folder text, behind boolean NOT NULL, revision bigint NOT NULL);
@@ -174,33 +172,33 @@ const COMMIT = `
 const DELETE = `
   -- Revisions follow the clock, so that they also grow after a failover that lost some.
   CREATE FUNCTION aep_after(revision bigint) RETURNS bigint LANGUAGE sql AS 'SELECT greatest(revision, extract(epoch FROM now()) * 1e6)::bigint + 1';
-  CREATE FUNCTION aep_delete(keys bigint[], deleted_at bigint, keep_after bigint, OUT total bigint, OUT total_events bigint) ${FUNCTION} AS $$
+  CREATE FUNCTION aep_delete(ids bigint[], deleted_at bigint, keep_after bigint, OUT total bigint, OUT total_events bigint) ${FUNCTION} AS $$
   DECLARE changed bigint;
   BEGIN
     PERFORM FROM head FOR UPDATE;
     UPDATE state SET revision = aep_after(revision) RETURNING revision INTO changed;
     -- A session may have got an Event or a pin since a retention chose it.
-    SELECT array_agg(session), count(*), coalesce(sum(events), 0) INTO keys, total, total_events FROM sessions AS s
-    WHERE session = ANY (keys) AND (keep_after IS NULL OR NOT pinned AND NOT EXISTS (SELECT FROM events WHERE session = s.session AND pos + 0 > keep_after));
-    keys := keys || ARRAY(SELECT session FROM sessions WHERE source IS NULL AND name_key IN (SELECT name_key FROM sessions WHERE session = ANY (keys)));
+    SELECT array_agg(session), count(*), coalesce(sum(events), 0) INTO ids, total, total_events FROM sessions AS s
+    WHERE session = ANY (ids) AND (keep_after IS NULL OR NOT pinned AND NOT EXISTS (SELECT FROM events WHERE session = s.session AND pos + 0 > keep_after));
+    ids := ids || ARRAY(SELECT session FROM sessions WHERE source IS NULL AND name_key IN (SELECT name_key FROM sessions WHERE session = ANY (ids)));
     INSERT INTO deleted SELECT s.session, name_key, greatest(last_time, deleted_at), coalesce(epoch, 0), coalesce(seq, 0),
       (SELECT max(pos + 0) FROM events WHERE session = s.session), changed
     FROM sessions AS s LEFT JOIN LATERAL (SELECT epoch, seq FROM events WHERE session = s.session AND kind = 0 ORDER BY epoch DESC, seq DESC LIMIT 1) AS top ON true
-    WHERE s.session = ANY (keys);
-    DELETE FROM repeats WHERE name_key IN (SELECT name_key FROM sessions WHERE session = ANY (keys));
-    DELETE FROM sessions WHERE session = ANY (keys);
-    DELETE FROM activities WHERE session = ANY (keys);
-    DELETE FROM facts WHERE session = ANY (keys);
+    WHERE s.session = ANY (ids);
+    DELETE FROM repeats WHERE name_key IN (SELECT name_key FROM sessions WHERE session = ANY (ids));
+    DELETE FROM sessions WHERE session = ANY (ids);
+    DELETE FROM activities WHERE session = ANY (ids);
+    DELETE FROM facts WHERE session = ANY (ids);
   END $$;
   CREATE FUNCTION aep_erase() RETURNS boolean ${FUNCTION} AS $$
-  DECLARE key bigint; some_events bigint[];
+  DECLARE deleted_id bigint; some_events bigint[];
   BEGIN
-    SELECT session INTO key FROM deleted WHERE NOT erased LIMIT 1 FOR UPDATE;
+    SELECT session INTO deleted_id FROM deleted WHERE NOT erased LIMIT 1 FOR UPDATE;
     IF NOT FOUND THEN RETURN false; END IF;
-    some_events := ARRAY(SELECT pos FROM events WHERE session = key LIMIT 2000);
+    some_events := ARRAY(SELECT pos FROM events WHERE session = deleted_id LIMIT 2000);
     DELETE FROM search WHERE pos = ANY (some_events);
     DELETE FROM events WHERE pos = ANY (some_events);
-    UPDATE deleted SET erased = cardinality(some_events) < 2000 WHERE session = key;
+    UPDATE deleted SET erased = cardinality(some_events) < 2000 WHERE session = deleted_id;
     UPDATE state SET erased = erased + cardinality(some_events);
     RETURN true;
   END $$;
@@ -221,57 +219,14 @@ const DELETE = `
 
 /**
  * `replicas` has the heartbeat of each process, `claims` a row for each connection of an emitter,
- * and `mail` the messages between processes. These tables are unlogged: a crash or a failover
- * empties them, so no mail is read twice. Processes write their claims again.
+ * and `messages` the messages between processes. These tables are unlogged: a crash or a failover
+ * empties them, so no message is read twice. Processes write their claims again.
  */
 const COMMANDS = `
   CREATE UNLOGGED TABLE replicas (replica uuid PRIMARY KEY, at timestamptz NOT NULL);
   CREATE UNLOGGED TABLE claims (connection text PRIMARY KEY, replica uuid NOT NULL REFERENCES replicas ON DELETE CASCADE, version bigint NOT NULL, json text NOT NULL);
-  CREATE UNLOGGED TABLE mail (replica uuid NOT NULL, at timestamptz NOT NULL, json text NOT NULL);
+  CREATE UNLOGGED TABLE messages (replica uuid NOT NULL, at timestamptz NOT NULL, json text NOT NULL);
 `;
 
-/**
- * Renames `notes`, `mail` and the member `helper` of calls. An activity contains its open calls.
- * JSON escapes the quotes inside a string, so `replace` finds only the name of a member.
- */
-const STANDARD_NAMES = `
-  ALTER TABLE notes RENAME TO checkpoints;
-  ALTER TABLE mail RENAME TO messages;
-  UPDATE facts SET data = data - 'helper' || jsonb_build_object('subagent', data -> 'helper') WHERE kind = 'calls';
-  UPDATE activities SET json = replace(json, ',"helper":', ',"subagent":');
-  UPDATE aep_version SET oldest = 4;
-`;
-
-/**
- * To change the schema, add an entry. Older collectors keep using the database. If the entry would
- * break them, it must also raise `aep_version.oldest`: `migrate` rejects if it knows fewer entries
- * than that number.
- */
-export const MIGRATIONS: readonly string[] = [TABLES + DELETE, COMMANDS, COMMIT, STANDARD_NAMES];
-
-/**
- * Creates or upgrades the tables. Several processes may do it at the same time. Rejects with
- * HistoryError `newer-schema` or `unavailable`.
- */
-export async function migrate(
-  query: Query,
-  migrations: readonly string[] = MIGRATIONS,
-): Promise<void> {
-  const steps = migrations.map(
-    (sql, from) =>
-      `IF (SELECT version FROM aep_version) = ${from} THEN ${sql} UPDATE aep_version SET version = ${from + 1}; END IF;`,
-  );
-  await query(`DO $migrate$ BEGIN
-    IF getdatabaseencoding() <> 'UTF8' THEN RAISE 'create the database with the encoding UTF8'; END IF;
-    PERFORM pg_advisory_xact_lock(hashtext('aepkit'));
-    CREATE TABLE IF NOT EXISTS aep_version AS SELECT 0 AS version, 0 AS oldest;
-    ${steps.join('\n')}
-  END $migrate$`);
-  const newer = await query('SELECT FROM aep_version WHERE oldest > $1', migrations.length);
-  if (newer.length > 0) {
-    throw new HistoryError(
-      'newer-schema',
-      'a newer version of aepkit has changed the database. Update this one',
-    );
-  }
-}
+/** Creates the schema in an empty database. */
+export const SCHEMA: string = TABLES + DELETE + COMMANDS + COMMIT;

@@ -1,11 +1,18 @@
 // Searches Events from the newest to the oldest. `recency` orders them by hour, and then by offset
 // (`pos`). So an imported Event sorts by its age, and one number marks the end of a page. LIKE
-// finds candidates with the index, and `matchOf` decides.
+// finds candidates with the index, and `matchEvent` decides.
 import type { SearchHit, SearchPage, SearchQuery } from '@aepkit/history';
-import { LogEvent, matchOf, planSearch } from '@aepkit/history/internal';
+import {
+  hasWantedOutcome,
+  LogEvent,
+  matchEvent,
+  planSearch,
+  type SearchPlan,
+} from '@aepkit/history/internal';
 
-import { conditions, jsonb, limitBytes, type Query } from './database.js';
+import type { Query } from './database.js';
 import { IN_FOLDER } from './queries.js';
+import { conditions, jsonb, limitBytes } from './sql.js';
 
 /** Maximum number of steps for one page. A step is one query for candidates. */
 const PAGE_STEPS = 10;
@@ -37,59 +44,95 @@ export function folded(text: string): string {
   return text.toUpperCase();
 }
 
+/** An Event that the index does not rule out. */
+interface Candidate {
+  readonly recency: number;
+  readonly pos: number;
+  readonly session: number | null;
+  readonly time: number;
+  readonly json: string;
+}
+
+/** A query, and its words. */
+interface Sought {
+  readonly wanted: SearchQuery;
+  readonly words: SearchPlan['words'];
+}
+
 /** See `History.search` in `@aepkit/history`. */
 export async function search(query: Query, wanted: SearchQuery): Promise<SearchPage> {
-  // The query covers the values of `recency` from below `top` down to `floor`.
   const { words, limit, floor, top } = planSearch(wanted);
-  const filter = {
-    'session = ?': wanted.session,
-    'time >= ?': wanted.since,
-    'time < ?': wanted.until,
-    [OF_FOLDER]: wanted.folders,
-  };
-  let before = top;
-  const hits: SearchHit[] = [];
-  let looked = 0;
   const endSql = `SELECT recency FROM search WHERE recency < $1 AND recency >= $2 ORDER BY recency DESC OFFSET ${PAGE_ENTRIES} LIMIT 1`;
-  const end = (await query<{ recency: number }>(endSql, before, floor))[0]?.recency ?? floor;
+  const [endRow] = await query<{ recency: number }>(endSql, top, floor);
+  const end = endRow?.recency ?? floor;
+
+  const hits: SearchHit[] = [];
+  let before = top;
+  let looked = 0;
   for (let step = 0; step < PAGE_STEPS; step += 1) {
-    const where = conditions({ ...filter, 'recency < ?': before, 'recency >= ?': end });
-    for (const word of words?.words ?? []) {
-      where.values.push(`%${folded(word).replace(/[\\%_]/g, '\\$&')}%`);
-      where.sql += ` AND text LIKE $${where.values.length}`;
-    }
-    const sql = `SELECT recency, pos, session, time, json FROM search JOIN events USING (pos) WHERE ${where.sql} ORDER BY recency DESC LIMIT ${STEP_EVENTS}`;
-    const rows = await query<{
-      recency: number;
-      pos: number;
-      session: number | null;
-      time: number;
-      json: string;
-    }>(limitBytes(sql), ...where.values);
-    looked += rows.length;
+    const candidates = await readCandidates(query, { wanted, words }, { before, end });
+    looked += candidates.length;
     // `limitBytes` can cut a step short, so only an empty step shows that the range has ended.
-    const last = rows.at(-1);
+    const last = candidates.at(-1);
     if (last === undefined) return { hits, looked, next: end === floor ? undefined : end };
-    const matching = rows.flatMap((row) => {
-      const event = new LogEvent(row.json, row.pos);
-      const match = matchOf(event.event, wanted, words);
-      return match === undefined ? [] : [{ ...row, event, ...match }];
-    });
-    const hitKeys = matching.map(({ session, time, event: { event } }) => ({
-      session,
-      time,
-      id: event.id,
-      run: event.run,
-    }));
-    const contexts = await query<Pick<SearchHit, 'call' | 'turn'>>(CONTEXT, jsonb(hitKeys));
-    for (const [index, { event, session, found, recency }] of matching.entries()) {
-      const [call, turn] = [contexts[index]?.call ?? undefined, contexts[index]?.turn ?? undefined];
-      if (wanted.outcomes?.includes(call?.outcome ?? turn?.outcome ?? '') === false) continue;
-      if (hits.push({ event, session: session ?? undefined, call, turn, found }) === limit) {
-        return { hits, looked, next: recency };
-      }
+
+    for (const { hit, recency } of await findHits(query, { wanted, words }, candidates)) {
+      hits.push(hit);
+      if (hits.length === limit) return { hits, looked, next: recency };
     }
     before = last.recency;
   }
   return { hits, looked, next: before };
+}
+
+/** Returns the newest candidates with a recency from below `before` down to `end`. */
+function readCandidates(
+  query: Query,
+  { wanted, words }: Sought,
+  { before, end }: { readonly before: number; readonly end: number },
+): Promise<Candidate[]> {
+  const where = conditions({
+    'session = ?': wanted.session,
+    'time >= ?': wanted.since,
+    'time < ?': wanted.until,
+    [OF_FOLDER]: wanted.folders,
+    'recency < ?': before,
+    'recency >= ?': end,
+  });
+  for (const word of words?.words ?? []) {
+    const literal = folded(word).replace(/[\\%_]/g, '\\$&');
+    where.values.push(`%${literal}%`);
+    where.sql += ` AND text LIKE $${where.values.length}`;
+  }
+  const sql = `SELECT recency, pos, session, time, json FROM search JOIN events USING (pos) WHERE ${where.sql} ORDER BY recency DESC LIMIT ${STEP_EVENTS}`;
+  return query(limitBytes(sql), ...where.values);
+}
+
+/** Returns the candidates that match, each with its turn and call. */
+async function findHits(
+  query: Query,
+  { wanted, words }: Sought,
+  candidates: readonly Candidate[],
+): Promise<{ hit: SearchHit; recency: number }[]> {
+  const matching = candidates.flatMap((candidate) => {
+    const stored = new LogEvent(candidate.json, candidate.pos);
+    const match = matchEvent(stored.event, wanted, words);
+    return match === undefined ? [] : [{ ...candidate, stored, found: match.found }];
+  });
+
+  const lookups = matching.map(({ session, time, stored: { event } }) => ({
+    session,
+    time,
+    id: event.id,
+    run: event.run,
+  }));
+  const contexts = await query<Pick<SearchHit, 'call' | 'turn'>>(CONTEXT, jsonb(lookups));
+
+  const all = matching.map(({ stored, session, found, recency }, index) => {
+    // SQL returns NULL where a hit has undefined.
+    const call = contexts[index]?.call ?? undefined;
+    const turn = contexts[index]?.turn ?? undefined;
+    return { hit: { event: stored, session: session ?? undefined, call, turn, found }, recency };
+  });
+  return all.filter(({ hit }) => hasWantedOutcome(hit, wanted));
 }

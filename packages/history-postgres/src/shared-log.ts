@@ -6,7 +6,8 @@ import { BatchQueue, LogEvent } from '@aepkit/history/internal';
 import type { Admission, CommittedBatch } from '@aepkit/hub';
 import { coalesced, serial } from '@aepkit/utils';
 
-import { digestOf, escaped, limitBytes, type Query } from './database.js';
+import type { Query } from './database.js';
+import { digestName, escaped, limitBytes } from './sql.js';
 
 /** Maximum number of Events in one read of new commits. */
 const FEED_EVENTS = 1000;
@@ -45,30 +46,37 @@ type FeedRow = Head & {
   readonly json: string | null;
 };
 
+/** An argument of `aep_commit`: a list with one value per Event. */
+interface Column {
+  readonly type: 'uuid' | 'text' | 'bigint';
+  readonly read: (wire: WireEvent, digest: (name: string | undefined) => string | null) => unknown;
+}
+
 /**
- * Types of the lists of {@link columnsOf}. Each is sent as one string, which is faster than an
- * array. Character 30 separates the values: JSON text and escaped names cannot contain it. An empty
- * value is NULL.
+ * The lists that `aep_commit` takes, in its order. Each is sent as one string, which is faster than
+ * an array. Character 30 separates the values: JSON text and escaped names cannot contain it. An
+ * empty value is NULL.
  */
-const COLUMN_TYPES = [
-  'uuid',
-  'uuid',
-  'uuid',
-  'text',
-  'text',
-  'text',
-  'bigint',
-  'bigint',
-  'bigint',
-  'text',
-  'text',
+const COLUMNS: readonly Column[] = [
+  { type: 'uuid', read: ({ event }) => digestName(event.id) },
+  { type: 'uuid', read: ({ event }, digest) => digest(event.source) },
+  { type: 'uuid', read: ({ event }, digest) => digest(event.session) },
+  { type: 'text', read: ({ event }) => escaped(event.source) },
+  { type: 'text', read: ({ event }) => escaped(event.session) },
+  { type: 'text', read: ({ event }) => escaped(event.agent) },
+  { type: 'bigint', read: ({ event }) => epochOf(event) },
+  { type: 'bigint', read: ({ event }) => event.seq },
+  { type: 'bigint', read: ({ event }) => timeMs(event.time) },
+  { type: 'text', read: ({ event }) => event.type },
+  { type: 'text', read: ({ json }) => json },
 ];
+
 /**
  * `aep_commit` in schema.ts stores a group of Events. It returns an admission for each, such as
  * `admitted` or `duplicate`.
  */
 const COMMIT = `SELECT to_json(admissions) AS admissions, commit_tag, previous_tag
-  FROM aep_commit($1, ${COLUMN_TYPES.map((type, index) => `string_to_array($${index + 2}, chr(30), '')::${type}[]`).join(', ')})`;
+  FROM aep_commit($1, ${COLUMNS.map(({ type }, index) => `string_to_array($${index + 2}, chr(30), '')::${type}[]`).join(', ')})`;
 
 /** One statement, so that Events and head belong to the same state of the same server. */
 const FEED = `
@@ -142,14 +150,16 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
     if (group.length === 0) return;
     const events = group.flatMap((batch) => batch.events);
     const fail = (error: unknown): void => group.forEach(({ reject }) => reject(error));
-    const commit = () =>
-      this.#query<Commit>(
-        COMMIT,
-        this.#buffer,
-        ...columnsOf(events).map((values) => values.join('\x1e')),
-      );
-    const [result] = (await this.beforeCommit().then(commit).catch(fail)) ?? [];
+
+    let result: Commit | undefined;
+    try {
+      await this.beforeCommit();
+      [result] = await this.#query<Commit>(COMMIT, this.#buffer, ...encodeColumns(events));
+    } catch (error) {
+      fail(error);
+    }
     if (result === undefined) return;
+
     this.notify();
     this.counts.commits += 1;
     this.counts.appended += events.length;
@@ -169,11 +179,8 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
     events: readonly WireEvent[],
     { admissions, commit_tag, previous_tag }: Commit,
   ): Promise<void> {
-    if (
-      previous_tag === this.head.tag &&
-      this.offset === this.head.pos &&
-      !admissions.includes('duplicate')
-    ) {
+    const isNext = previous_tag === this.head.tag && this.offset === this.head.pos;
+    if (isNext && !admissions.includes('duplicate')) {
       this.offset += events.length;
       this.head = { ...this.head, pos: this.offset, tag: commit_tag };
       this.emit('commit', { events, admissions, offset: this.offset });
@@ -197,6 +204,7 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
           'the table commits or state is empty. Restore a backup of the database',
         );
       }
+
       const { pos, tag, revision, derived, intact, json } = last;
       const hasChanged = revision !== this.head.revision;
       this.head = { pos, tag, revision, derived };
@@ -209,6 +217,7 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
           'the database has lost its last commits. Send the Events again',
         );
       }
+
       if (json !== null) {
         const events = rows.map((row) => new LogEvent(row.json ?? '', row.at));
         this.emit('commit', {
@@ -225,27 +234,13 @@ export class SharedLog extends EventEmitter<{ commit: [CommittedBatch]; change: 
   }
 }
 
-/** Returns the lists that `aep_commit` takes, each with one value per Event. */
-function columnsOf(wires: readonly WireEvent[]): unknown[][] {
-  const events = wires.map(({ event }) => event);
-  return [
-    events.map(({ id }) => digestOf(id)),
-    ...(['source', 'session'] as const).map((name) =>
-      digestsOf(events.map((event) => event[name])),
-    ),
-    ...(['source', 'session', 'agent'] as const).map((name) =>
-      events.map((event) => escaped(event[name])),
-    ),
-    events.map(epochOf),
-    events.map(({ seq }) => seq),
-    events.map(({ time }) => timeMs(time)),
-    events.map(({ type }) => type),
-    wires.map(({ json }) => json),
-  ];
-}
-
-/** Hashes each name only once, since a group has few different ones. */
-function digestsOf(names: readonly (string | undefined)[]): unknown[] {
-  const digests = new Map(Array.from(new Set(names), (name) => [name, digestOf(name)]));
-  return names.map((name) => digests.get(name));
+/** Returns a string for each of {@link COLUMNS}. */
+function encodeColumns(events: readonly WireEvent[]): string[] {
+  // A group has few different sources and sessions, so each name is hashed only once.
+  const digests = new Map<string | undefined, string | null>();
+  const digest = (name: string | undefined): string | null => {
+    if (!digests.has(name)) digests.set(name, digestName(name));
+    return digests.get(name) ?? null;
+  };
+  return COLUMNS.map(({ read }) => events.map((wire) => read(wire, digest)).join('\x1e'));
 }

@@ -7,13 +7,13 @@ import { parseEvent, type WireEvent } from '@aepkit/envelope';
 import type { Commands, PeerConnection, Refused, RosterEntry, Routed } from '@aepkit/hub';
 import { coalesced, ignoreErrors, serial, systemTimers, within } from '@aepkit/utils';
 
-import { decodePeer, encodePeer, notify, RECENT, replicaOf, SharedClaims } from './claims.js';
+import { decodePeer, encodePeer, findReplica, notify, RECENT, SharedClaims } from './claims.js';
 import type { Query } from './database.js';
 import type { SharedLog } from './shared-log.js';
 
 const HEARTBEAT_MS = 1000;
 /** Longest wait for the process that got a forwarded command. */
-const ANSWER_MS = 5000;
+const RESPONSE_MS = 5000;
 /** A message is deleted when it is read, so no command is passed on twice. */
 const TAKE_MESSAGES = `WITH taken AS (DELETE FROM messages WHERE replica = $1 RETURNING *) SELECT json FROM taken WHERE at > ${RECENT}`;
 const MOVED: Refused = {
@@ -22,7 +22,7 @@ const MOVED: Refused = {
   detail: 'the session has moved to another connection. Send the command again',
 };
 
-type Answer = Routed | Refused;
+type RouteResult = Routed | Refused;
 /**
  * A message to another process, through the table `messages`. `probe` asks it to check that a
  * connection is alive.
@@ -35,7 +35,7 @@ type ReplicaMessage =
       readonly command: string;
       readonly from: string;
     }
-  | { readonly type: 'answer'; readonly id: string; readonly answer: Answer }
+  | { readonly type: 'response'; readonly id: string; readonly result: RouteResult }
   | { readonly type: 'probe'; readonly connection: string };
 
 /**
@@ -53,7 +53,7 @@ export class SharedRouter implements Commands {
    */
   readonly #router: Router;
   readonly #claims: SharedClaims;
-  readonly #waiting = new Map<string, (answer: Answer) => void>();
+  readonly #waiting = new Map<string, (result: RouteResult) => void>();
   /** Connections of other processes that have to be checked. */
   readonly #probes = new Set<string>();
   readonly #inOrder = serial();
@@ -96,7 +96,7 @@ export class SharedRouter implements Commands {
     return this.#router.roster();
   }
 
-  async route(command: WireEvent, from: PeerConnection): Promise<Answer> {
+  async route(command: WireEvent, from: PeerConnection): Promise<RouteResult> {
     await this.#sync();
     return await this.#decide(command, from, (replica) => this.#forward(replica, command, from));
   }
@@ -119,12 +119,12 @@ export class SharedRouter implements Commands {
   async #decide(
     command: WireEvent,
     from: PeerConnection,
-    elsewhere: (replica: string) => Answer | Promise<Answer>,
-  ): Promise<Answer> {
+    elsewhere: (replica: string) => RouteResult | Promise<RouteResult>,
+  ): Promise<RouteResult> {
     const decision = this.#router.route(command, from);
     if (decision.type === 'refused') return decision;
     const target = this.#claims.local.get(this.#claims.idOf({ id: decision.connection }));
-    if (target === undefined) return await elsewhere(replicaOf(decision.connection));
+    if (target === undefined) return await elsewhere(findReplica(decision.connection));
     const admissions = await this.#log.append([command]);
     // A stored command cannot be rejected any more (AEP-0004 §4.5). If the target has left, the
     // sender gets no ack.
@@ -136,9 +136,9 @@ export class SharedRouter implements Commands {
    * Neither an error nor silence is a rejection: the command may be executed, so its sender waits
    * for the ack.
    */
-  async #forward(replica: string, command: WireEvent, from: PeerConnection): Promise<Answer> {
+  async #forward(replica: string, command: WireEvent, from: PeerConnection): Promise<RouteResult> {
     const id = randomUUID();
-    const answered = new Promise<Answer>((resolve) => this.#waiting.set(id, resolve));
+    const responded = new Promise<RouteResult>((resolve) => this.#waiting.set(id, resolve));
     this.#post(replica, {
       type: 'command',
       id,
@@ -146,21 +146,21 @@ export class SharedRouter implements Commands {
       command: command.received ?? command.json,
       from: encodePeer(from),
     });
-    const answer = await within(systemTimers, ANSWER_MS, answered);
+    const result = await within(systemTimers, RESPONSE_MS, responded);
     this.#waiting.delete(id);
-    return answer ?? { type: 'routed', admissions: [] };
+    return result ?? { type: 'routed', admissions: [] };
   }
 
   async #exchange(): Promise<void> {
     for (const connection of this.#probes) {
-      this.#post(replicaOf(connection), { type: 'probe', connection });
+      this.#post(findReplica(connection), { type: 'probe', connection });
     }
     this.#probes.clear();
-    // Read the messages before the claims, so that the claims are newer than each command in the
-    // messages.
+
+    // Read the messages first, so that the claims are newer than each command in them.
     const messages = await this.#query<{ json: string }>(TAKE_MESSAGES, this.#claims.replica);
     await this.#claims.sync();
-    // After an error no answer is sent. `#forward` handles that, and lost messages, with its
+    // After an error no response is sent. `#forward` handles that, and lost messages, with its
     // timeout.
     for (const { json } of messages) {
       this.#receive(JSON.parse(json) as ReplicaMessage).catch(() => undefined);
@@ -168,20 +168,23 @@ export class SharedRouter implements Commands {
   }
 
   async #receive(message: ReplicaMessage): Promise<void> {
-    if (message.type === 'answer') this.#waiting.get(message.id)?.(message.answer);
-    if (message.type === 'probe') {
-      const connection = this.#claims.local.get(message.connection);
-      if (connection !== undefined) this.#options.probe?.(connection);
-    }
-    if (message.type === 'command') {
-      // The first process has checked the size. A command is forwarded only once, so that it cannot
-      // go round in a loop.
-      const answer = await this.#decide(
-        parseEvent(message.command, { maxBytes: Infinity }),
-        decodePeer(message.from),
-        () => MOVED,
-      );
-      this.#post(message.replyTo, { type: 'answer', id: message.id, answer });
+    switch (message.type) {
+      case 'response':
+        this.#waiting.get(message.id)?.(message.result);
+        break;
+      case 'probe': {
+        const connection = this.#claims.local.get(message.connection);
+        if (connection !== undefined) this.#options.probe?.(connection);
+        break;
+      }
+      case 'command': {
+        // The first process has checked the size.
+        const command = parseEvent(message.command, { maxBytes: Infinity });
+        // A command is forwarded only once, so that it cannot go round in a loop.
+        const result = await this.#decide(command, decodePeer(message.from), () => MOVED);
+        this.#post(message.replyTo, { type: 'response', id: message.id, result });
+        break;
+      }
     }
   }
 

@@ -3,7 +3,8 @@
 import type { PeriodQuery, SessionOfPeriod, ToolTotals, TurnUsage, Wait } from '@aepkit/history';
 import { LONG_REQUEST_STEP, QUARTER_MS, TOKENS } from '@aepkit/history/internal';
 
-import { conditions, escaped, type Query, sqlInteger, unescaped } from './database.js';
+import type { Query } from './database.js';
+import { conditions, escaped, sqlInteger, unescaped } from './sql.js';
 
 /** Number of sessions that one statement reads. */
 const STEP_SESSIONS = 100;
@@ -47,7 +48,7 @@ export function waits(query: Query, period: PeriodQuery): AsyncIterable<Wait> {
 /** Adds up the calls of a period by tool. */
 export function tools(query: Query, period: PeriodQuery): Promise<ToolTotals[]> {
   const where = conditions({
-    ...sessionsOf(period),
+    ...selectSessions(period),
     'time >= ?': period.since,
     'time < ?': period.until,
   });
@@ -61,7 +62,7 @@ export function tools(query: Query, period: PeriodQuery): Promise<ToolTotals[]> 
  * Returns the SQL conditions for the sessions of a period. `conditions` leaves out those without a
  * value.
  */
-function sessionsOf({
+function selectSessions({
   since,
   until,
   agent,
@@ -85,21 +86,19 @@ async function* bySession<Row extends SessionOfPeriod>(
   sql: string,
   period: PeriodQuery,
 ): AsyncGenerator<Row> {
-  for (let after: number | undefined = 0; after !== undefined;) {
-    const where = conditions({ ...sessionsOf(period), 'session > ?': after });
+  const since = sqlInteger(period.since);
+  const until = sqlInteger(period.until);
+  let after: number | undefined = 0;
+  while (after !== undefined) {
+    const where = conditions({ ...selectSessions(period), 'session > ?': after });
     const next = `SELECT session, agent, folder FROM sessions JOIN activities USING (session) WHERE ${where.sql} ORDER BY session LIMIT ${STEP_SESSIONS}`;
     const found: SessionOfPeriod[] = await query(next, ...where.values);
     const sessions = new Map(
       found.map((each) => [each.session, { ...each, agent: unescaped(each.agent) }]),
     );
-    for (const row of await query<Row>(
-      sql,
-      [...sessions.keys()],
-      sqlInteger(period.since),
-      sqlInteger(period.until),
-    )) {
-      yield { ...row, ...sessions.get(row.session) };
-    }
+
+    const rows = await query<Row>(sql, [...sessions.keys()], since, until);
+    for (const row of rows) yield { ...row, ...sessions.get(row.session) };
     after = found[STEP_SESSIONS - 1]?.session;
   }
 }

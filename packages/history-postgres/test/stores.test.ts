@@ -11,8 +11,8 @@ import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { topology } from '../../control/test/topology.js';
 import { at, tested, testStore } from '../../history/test/support.js';
 import { checkDurability, type Query } from '../src/database.js';
+import { migrate, MIGRATIONS } from '../src/migrations.js';
 import { historyOn } from '../src/open-history.js';
-import { migrate, MIGRATIONS } from '../src/schema.js';
 
 // PostgreSQL in this process, so that these tests need no server.
 const db = await PGlite.create({ extensions: { pg_trgm } });
@@ -223,13 +223,46 @@ it('retention drops the partitions that it has emptied', async () => {
   await db.exec('DROP TABLE events_3; DELETE FROM partitions; UPDATE head SET room = 0');
 });
 
+it('an upgrade of schema version 3 keeps checkpoints, and the subagents of all calls', async () => {
+  await using store = await testStore();
+  const start = (seq: number) =>
+    at(seq, { id: `call-${seq}`, type: 'tool.requested', data: { subagent: 'a1' } });
+  await store.history.append([start(0), start(1)]);
+  await store.history.caughtUp();
+  await store.history.setCheckpoint('sent', 2);
+  await store.history.close();
+  await db.exec(`
+    ALTER TABLE checkpoints RENAME TO notes;
+    ALTER TABLE messages RENAME TO mail;
+    UPDATE facts SET data = replace(data::text, '"subagent"', '"helper"')::jsonb;
+    UPDATE activities SET json = replace(json, '"subagent"', '"helper"');
+    UPDATE aep_version SET version = 3, oldest = 0`);
+
+  const history = await store.reopen();
+  await history.append([at(2, { type: 'tool.completed', cause: 'call-1' })]);
+  await history.caughtUp();
+  expect(await history.checkpoint('sent')).toBe(2);
+  expect(await history.rows('calls')).toMatchObject([
+    { subagent: 'a1', outcome: 'running' },
+    { subagent: 'a1', outcome: 'completed' },
+  ]);
+});
+
+it('a database that is too old for an upgrade is rejected', async () => {
+  await query('UPDATE aep_version SET version = -version');
+  await expect(migrate(query)).rejects.toMatchObject({ code: 'older-schema' });
+  await query('UPDATE aep_version SET version = -version');
+});
+
 it('an older version works beside a newer one, unless an upgrade says that it cannot', async () => {
   await using store = await testStore();
-  const next = [...MIGRATIONS, 'ALTER TABLE sessions ADD COLUMN later text;'];
+  const latest = Math.max(...MIGRATIONS.map(({ to }) => to));
+  const sql = 'ALTER TABLE sessions ADD COLUMN later text;';
+  const next = [...MIGRATIONS, { from: latest, to: latest + 1, sql }];
   await store.history.append([at(0)]);
   await migrate(query, next);
   expect(await store.history.append([at(1)])).toEqual(['admitted']);
   await store.reopen();
-  await migrate(query, [...next, `UPDATE aep_version SET oldest = ${next.length};`]);
+  await migrate(query, [...next, { from: latest + 1, to: latest + 2, sql: '', isBreaking: true }]);
   await expect(store.reopen()).rejects.toMatchObject({ code: 'newer-schema' });
 });

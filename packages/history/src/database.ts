@@ -1,11 +1,10 @@
-/* eslint-disable @typescript-eslint/no-unnecessary-type-parameters -- only the caller knows what its SQL returns */
-import { fdatasync, fstatSync, openSync } from 'node:fs';
-import { performance } from 'node:perf_hooks';
+// Only the caller knows what its SQL returns.
+/* eslint-disable @typescript-eslint/no-unnecessary-type-parameters */
 import { DatabaseSync, type SQLInputValue } from 'node:sqlite';
 
 import { checkLimit } from '@aepkit/utils';
 
-import { HistoryError, NO_SHARED_MEMORY } from './errors.js';
+import { ADVICE, HistoryError } from './errors.js';
 import type { HistoryOptions } from './options.js';
 
 /**
@@ -14,12 +13,12 @@ import type { HistoryOptions } from './options.js';
  */
 export const PAGE_BYTES = 8192;
 /** Longest wait for another program that uses the file, in milliseconds. */
-const BUSY_TIMEOUT_MS = 5000;
+export const BUSY_TIMEOUT_MS = 5000;
 /**
  * Size of the write-ahead log at which the writer moves its content into the database, between two
  * commits.
  */
-const CHECKPOINT_BYTES = 16 * 1024 ** 2;
+export const CHECKPOINT_BYTES: number = 16 * 1024 ** 2;
 /**
  * Writing needs few pages, at the ends of the B-trees. A larger cache only takes fresh memory for
  * every page: with 64 MiB, inserts took three times as long.
@@ -58,7 +57,7 @@ interface Prepared {
 export class Database extends DatabaseSync {
   readonly #statements = new Map<string, Prepared>();
 
-  /** Returns the number of changed rows. */
+  /** Runs a statement, and returns the number of changed rows. */
   run(sql: string, ...values: Values): number {
     return this.#prepared(sql).statement.run(...values).changes;
   }
@@ -67,7 +66,7 @@ export class Database extends DatabaseSync {
   get<Row>(sql: string, ...values: Values): Row | undefined {
     const { statement, names } = this.#prepared(sql);
     const row = statement.get(...values);
-    return row && (objectOf(names, row) as Row);
+    return row === undefined ? undefined : (toObject(names, row) as Row);
   }
 
   /** Returns the first value of the first row. Undefined if there is no row, or for `NULL`. */
@@ -75,9 +74,16 @@ export class Database extends DatabaseSync {
     return (this.#prepared(sql).statement.get(...values)?.[0] ?? undefined) as T | undefined;
   }
 
+  /** Returns all rows. */
   all<Row>(sql: string, ...values: Values): Row[] {
     const { statement, names } = this.#prepared(sql);
-    return statement.all(...values).map((row) => objectOf(names, row) as Row);
+    return statement.all(...values).map((row) => toObject(names, row) as Row);
+  }
+
+  /** Returns the first value of each row. */
+  column<T = number>(sql: string, ...values: Values): T[] {
+    const rows = this.#prepared(sql).statement.all(...values);
+    return rows.map(([first]) => first as T);
   }
 
   /** Returns rows one by one, as arrays. End the loop before the transaction ends. */
@@ -112,10 +118,18 @@ export class Database extends DatabaseSync {
   }
 }
 
-function objectOf(names: readonly string[], values: readonly unknown[]): object {
+function toObject(names: readonly string[], values: readonly unknown[]): object {
   const row: Record<string, unknown> = {};
-  names.forEach((name, index) => (row[name] = values[index]));
+  names.forEach((name, index) => {
+    row[name] = values[index];
+  });
   return row;
+}
+
+/** A part of a statement, and the values for its `?`. */
+export interface Conditions {
+  readonly sql: string;
+  readonly values: readonly SQLInputValue[];
 }
 
 /**
@@ -124,11 +138,11 @@ function objectOf(names: readonly string[], values: readonly unknown[]): object 
  */
 export function conditions(
   parts: Readonly<Record<string, string | number | readonly unknown[] | undefined>>,
-): { sql: string; values: SQLInputValue[] } {
+): Conditions {
   const where = { sql: 'true', values: [] as SQLInputValue[] };
   for (const [sql, value] of Object.entries(parts)) {
     if (value === undefined) continue;
-    if (Number.isNaN(value)) throw new RangeError('times and keys must be numbers');
+    if (Number.isNaN(value)) throw new RangeError('times and ids must be numbers');
     where.sql += ` AND ${sql}`;
     for (const _ of sql.matchAll(/\?/g)) {
       where.values.push(typeof value === 'object' ? JSON.stringify(value) : value);
@@ -153,7 +167,7 @@ export function openWriter({
 }: HistoryOptions): Database {
   const db = new Database(path, { timeout: BUSY_TIMEOUT_MS });
   // A negative cache size is in KiB. The automatic checkpoint delays a commit, so its limit is
-  // above that of `createCheckpoint`.
+  // above that of `createWalCheckpoint`.
   db.exec(`
     PRAGMA synchronous = ${synchronous};
     PRAGMA cache_size = ${-WRITER_CACHE_KIB};
@@ -163,7 +177,7 @@ export function openWriter({
   `);
   if (db.value<string>('PRAGMA journal_mode = WAL') !== 'wal') {
     db.close();
-    throw new HistoryError('unavailable', `${path}: ${NO_SHARED_MEMORY}`);
+    throw new HistoryError('unavailable', `${path}: ${ADVICE['no-shared-memory']}`);
   }
   if (maxBytes !== Infinity) {
     db.exec(`PRAGMA max_page_count = ${Math.floor(maxBytes / PAGE_BYTES)}`);
@@ -198,47 +212,4 @@ export function withDatabase<T>(
   } finally {
     db.close();
   }
-}
-
-/**
- * The write-ahead log is synced after this much work of the thread, so that a checkpoint finds
- * little left to wait for.
- */
-const SYNC_WORK_MS = 30;
-/** Above this size a checkpoint waits for readers. */
-const MAX_WAL_BYTES = 4 * CHECKPOINT_BYTES;
-/**
- * Longest wait of a checkpoint for readers. Our own readers finish sooner. Another program may read
- * for a long time, and must not stop the commits.
- */
-const READER_WAIT_MS = 50;
-
-/**
- * Returns a function that keeps the write-ahead log small, by moving its content into the database.
- * Call it after the result of a commit was sent, so that only the next commit waits for the disk.
- * The log file stays open until the thread ends.
- */
-export function createCheckpoint(db: Database, path: string): () => void {
-  const file = openSync(`${path}-wal`, 'r+');
-  const workedMs = (): number => performance.eventLoopUtilization().active;
-  let syncAt = SYNC_WORK_MS;
-  return () => {
-    if (workedMs() > syncAt) {
-      // No second sync starts until this one has ended.
-      syncAt = Infinity;
-      // It may fail: the checkpoint syncs anyway, and then has more to do.
-      fdatasync(file, () => (syncAt = workedMs() + SYNC_WORK_MS));
-    }
-    // SQLite cuts the file back to CHECKPOINT_BYTES when the log starts over. So only a larger file
-    // proves that the log has passed that size.
-    const { size } = fstatSync(file);
-    if (size <= CHECKPOINT_BYTES) return;
-    const pages = db.get<{ log: number; checkpointed: number }>('PRAGMA wal_checkpoint(PASSIVE)');
-    // The log starts over only when no reader uses it.
-    if (size > MAX_WAL_BYTES && pages?.log === pages?.checkpointed) {
-      db.exec(
-        `PRAGMA busy_timeout = ${READER_WAIT_MS}; PRAGMA wal_checkpoint(TRUNCATE); PRAGMA busy_timeout = ${BUSY_TIMEOUT_MS}`,
-      );
-    }
-  };
 }

@@ -4,10 +4,10 @@ import { rmSync, statSync } from 'node:fs';
 
 import type { Database } from './database.js';
 import { clearDerived } from './derive.js';
-import { HistoryError, historyError } from './errors.js';
-import { hashOf, NEWEST, nthHighest } from './positions.js';
-import { copiesOf } from './prepare-file.js';
-import { ANCHORED, NO_SOURCE, SEQUENCED, stateOf } from './schema.js';
+import { HistoryError, toHistoryError } from './errors.js';
+import { hashName, NEWEST, nthHighest } from './positions.js';
+import { listCopies } from './prepare-file.js';
+import { ANCHORED, NO_SOURCE, readState, SEQUENCED } from './schema.js';
 
 /** Events that one step deletes. */
 const STEP_EVENTS = 200;
@@ -41,7 +41,7 @@ const STEP_SESSIONS = 20;
 export const QUIET_MS = 3_600_000;
 
 /**
- * Returns the keys of some sessions that a retention does not keep, the oldest first. Empty: all
+ * Returns the ids of some sessions that a retention does not keep, the oldest first. Empty: all
  * others stay.
  */
 export function expiredSessions(
@@ -63,7 +63,7 @@ export function expiredSessions(
     before: bytes > maxBytes ? Math.max(before, Date.now() - QUIET_MS) : before,
     keepAfter,
   };
-  return Array.from(db.arrays<[number]>(sql, limits), ([key]) => key);
+  return db.column(sql, limits);
 }
 
 /**
@@ -82,40 +82,46 @@ export function startDeletion(
   // No later Event may get the offset of a deleted one.
   db.run(
     'UPDATE state SET lastOffset = ?, revision = revision + 1, erase = max(erase, ?)',
-    stateOf(db).offset,
+    readState(db).offset,
     Number(reason === 'request'),
   );
-  for (const session of sessions) {
-    // The name is read as bytes, because Node 22 ends a string at U+0000.
-    const [row] = db.arrays<[Uint8Array, number, number]>(
-      'SELECT CAST(name AS BLOB), events, last_time FROM sessions WHERE session = ?',
-      session,
-    );
-    if (row === undefined) continue;
-    const [name, events, lastTime] = row;
+  for (const sessionId of sessions) {
+    const events = unlistSession(db, sessionId, reason);
+    if (events === undefined) continue;
     deleted.sessions += 1;
     deleted.events += events;
-    // Events of this session up to `time` are dropped from now on. So a request also drops the
-    // Events in flight, but a retention does not.
-    const time = Math.max(lastTime, reason === 'request' ? Date.now() : 0);
-    // If the session continues, its emitter has to start after this position.
-    const { epoch = 0, seq = 0 } = nthHighest(db, session, SEQUENCED, 1) ?? {};
-    // Commands that came before the first Event of the session have a row without a source.
-    const rows = `sessions WHERE session = ? OR (name = CAST(? AS TEXT) AND source = ${NO_SOURCE})`;
-    const lastOffset = 'SELECT ifnull(max(offset), 0) FROM events WHERE session = sessions.session';
-    db.run(
-      `INSERT INTO deleted SELECT session, ?, ?, ?, ?, (${lastOffset}), revision, 0 FROM state, ${rows}`,
-      hashOf(name),
-      time,
-      epoch,
-      seq,
-      session,
-      name,
-    );
-    db.run(`DELETE FROM ${rows}`, session, name);
-    clearDerived(db, session);
   }
   return deleted;
+}
+
+/**
+ * Moves a session to `deleted`. Returns the number of its Events, or undefined if it is unknown.
+ */
+function unlistSession(db: Database, sessionId: number, reason: DeleteReason): number | undefined {
+  // The name is read as bytes, because Node 22 ends a string at U+0000.
+  const session = db.get<{ name: Uint8Array; events: number; lastTime: number }>(
+    'SELECT CAST(name AS BLOB) AS name, events, last_time AS lastTime FROM sessions WHERE session = ?',
+    sessionId,
+  );
+  if (session === undefined) return undefined;
+  const { name, events, lastTime } = session;
+
+  // Events of this session up to `time` are dropped from now on. So a request also drops the Events
+  // in flight, but a retention does not.
+  const time = Math.max(lastTime, reason === 'request' ? Date.now() : 0);
+  // If the session continues, its emitter has to start after this position.
+  const { epoch, seq } = nthHighest(db, 1, { sessionId, kind: SEQUENCED }) ?? { epoch: 0, seq: 0 };
+
+  // Commands that came before the first Event of the session have a row without a source.
+  const rows = `sessions WHERE session = :sessionId OR (name = CAST(:name AS TEXT) AND source = ${NO_SOURCE})`;
+  const lastOffset = 'SELECT ifnull(max(offset), 0) FROM events WHERE session = sessions.session';
+  db.run(
+    `INSERT INTO deleted SELECT session, :hash, :time, :epoch, :seq, (${lastOffset}), revision, 0 FROM state, ${rows}`,
+    { hash: hashName(name), time, epoch, seq, sessionId, name },
+  );
+  db.run(`DELETE FROM ${rows}`, { sessionId, name });
+  clearDerived(db, sessionId);
+  return events;
 }
 
 /**
@@ -123,17 +129,13 @@ export function startDeletion(
  * erasing takes about a second per GB.
  */
 export function* finishDeletion(db: Database, path: string): Generator<void, void, void> {
-  for (const { session } of db.all<{ session: number }>(
-    'SELECT session FROM deleted WHERE erased = 0',
-  )) {
-    while (db.transaction('write', () => deleteEvents(db, session)) > 0) yield;
-    // `startDeletion` has done this. But an earlier version that was killed during a deletion may
-    // have left rows.
-    clearDerived(db, session);
-    db.run('UPDATE deleted SET erased = 1 WHERE session = ?', session);
+  for (const sessionId of db.column('SELECT session FROM deleted WHERE erased = 0')) {
+    while (db.transaction('write', () => deleteEvents(db, sessionId)) > 0) yield;
+    db.run('UPDATE deleted SET erased = 1 WHERE session = ?', sessionId);
   }
+
   // `erase` is set by a deletion on request, and stays set until the text has left the file.
-  if (stateOf(db).erase === 0) return;
+  if (readState(db).erase === 0) return;
   // The index keeps the words of deleted Events until its parts are merged. A negative number of
   // pages tells SQLite to start a merge of all parts.
   mergeIndex(db, -MERGE_PAGES);
@@ -167,12 +169,12 @@ function rewriteFile(db: Database, path: string): void {
   // The address of a source can contain the name of its session.
   db.exec('DELETE FROM sources WHERE source NOT IN (SELECT source FROM events)');
   // Copies that an upgrade or a restore has left can contain the text, too.
-  for (const copy of copiesOf(path)) rmSync(copy, { force: true });
+  for (const copy of listCopies(path)) rmSync(copy, { force: true });
   try {
     // VACUUM makes a temporary copy of the database, which may not fit into memory.
     db.exec('PRAGMA temp_store = FILE; VACUUM; PRAGMA temp_store = MEMORY');
   } catch (error) {
-    const { code, message } = historyError(error, path);
+    const { code, message } = toHistoryError(error, path);
     const space = Math.ceil((2 * statSync(path).size) / 1024 ** 2);
     const remedy = `The next start removes it, and needs ${space} MB of free space for that`;
     throw new HistoryError(

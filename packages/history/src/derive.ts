@@ -16,7 +16,7 @@ import {
 import { type AepEvent, epochOf } from '@aepkit/envelope';
 
 import type { Database } from './database.js';
-import { DERIVED_TABLES, SEQUENCED, type State, stateOf } from './schema.js';
+import { DERIVED_TABLES, readState, SEQUENCED, type State } from './schema.js';
 
 /**
  * `rows`: activities with their turns, calls, requests and usages. `search`: these, and the index
@@ -47,17 +47,23 @@ const READING_AGAIN = 2;
 
 const NEXT_BEHIND = 'SELECT session FROM activities WHERE behind > 0 LIMIT 1';
 
+/** What has to be derived, and up to which offset. */
+export interface DeriveGoal {
+  readonly part: Derived;
+  readonly upTo: number;
+}
+
 /** Returns whether all Events up to an offset are derived. */
-export function isDerived(db: Database, part: Derived, upTo: number): boolean {
+export function isDerived(db: Database, { part, upTo }: DeriveGoal): boolean {
   // The offsets up to which the tables `activities` and `texts` (the index of words) are filled.
-  const { activities, texts } = stateOf(db);
+  const { activities, texts } = readState(db);
   return (
     activities >= upTo && (part === 'rows' || texts >= upTo) && db.value(NEXT_BEHIND) === undefined
   );
 }
 
-/** A stored Event with the key of its session. */
-export type SessionEvent = readonly [session: number, json: string];
+/** A stored Event with the id of its session. */
+export type SessionEvent = readonly [sessionId: number, json: string];
 
 /**
  * Adds the Events of a commit to their activities and rows. Call it in the transaction of the
@@ -68,10 +74,9 @@ export type SessionEvent = readonly [session: number, json: string];
 export function deriveCommit(
   db: Database,
   events: readonly SessionEvent[],
-  before: number,
-  after: number,
+  { before, after }: { readonly before: number; readonly after: number },
 ): void {
-  if (after === before || !isDerived(db, 'rows', before)) return;
+  if (after === before || !isDerived(db, { part: 'rows', upTo: before })) return;
   const step = new Step(db);
   step.addEvents(events, after);
   step.save();
@@ -81,7 +86,7 @@ export function deriveCommit(
  * Derives Events up to an offset for about `ms` milliseconds. Rows come first, since people watch
  * them. Returns whether all is done.
  */
-export function deriveSome(db: Database, part: Derived, upTo: number, ms: number): boolean {
+export function deriveSome(db: Database, { part, upTo }: DeriveGoal, ms: number): boolean {
   return db.transaction('write', () => {
     const until = performance.now() + ms;
     const step = new Step(db);
@@ -113,7 +118,7 @@ class Step {
 
   constructor(db: Database) {
     this.#db = db;
-    this.#state = stateOf(db);
+    this.#state = readState(db);
   }
 
   /** Adds stored Events to their activities, in the order of arrival. */
@@ -144,26 +149,24 @@ class Step {
 
   /** Reads a session again that had an Event out of order, in the order of its positions. */
   readAgain(): boolean {
-    // The query has to see the sessions that `readLog` has just marked. No session has the key 0.
+    // The query has to see the sessions that `readLog` has just marked.
     this.save();
-    const session = this.#db.value(NEXT_BEHIND) ?? 0;
+    const session = this.#db.value(NEXT_BEHIND);
+    if (session === undefined) return false;
     const stored = this.#load(session);
     if (stored === undefined) return false;
     if (stored.behind === START_AGAIN) {
       clearDerived(this.#db, session);
       stored.activity = emptyActivity(stored.activity.source, stored.activity.session);
     }
+
     // The `+` keeps SQLite from searching by offset instead of by position.
     // Events after `state.activities` are left to `readLog`.
     const sql = `SELECT json FROM events WHERE session = ? AND kind = ${SEQUENCED} AND (epoch, seq, id) > (?, ?, ?) AND +offset <= ?
       ORDER BY epoch, seq, id LIMIT ${PAGE_EVENTS}`;
-    const rows = this.#db.all<{ json: string }>(
-      sql,
-      session,
-      ...(stored.activity.last ?? [0, 0, '']),
-      this.#state.activities,
-    );
-    for (const { json } of rows) {
+    const [epoch, seq, id] = stored.activity.last ?? [0, 0, ''];
+    const rows = this.#db.column<string>(sql, session, epoch, seq, id, this.#state.activities);
+    for (const json of rows) {
       const event = JSON.parse(json) as AepEvent;
       // SQLite and JavaScript order some ids differently. So of two Events at one position,
       // `isNext` may reject the second. Skip that Event, but move `last` to it, so that the next
@@ -189,11 +192,12 @@ class Step {
       'SELECT offset, recency, json FROM events WHERE offset > ? AND offset <= ? ORDER BY offset';
     const texts: [recency: number, text: string][] = [];
     let chars = 0;
-    for (const [offset, recency, json] of this.#db.arrays<[number, number, string]>(
+    const rows = this.#db.arrays<[offset: number, recency: number, json: string]>(
       sql,
       this.#state.texts,
       end,
-    )) {
+    );
+    for (const [offset, recency, json] of rows) {
       const text = textOfEvent(JSON.parse(json) as AepEvent)?.text;
       if (text !== undefined) texts.push([recency, text + PADDING]);
       chars += text?.length ?? 0;
@@ -201,11 +205,13 @@ class Step {
       end = offset;
       break;
     }
+
     // FTS5 writes a part of the index to the disk whenever a rowid is lower than the one before. So
     // the rows are inserted in ascending order. The CAST is there because numbers of JavaScript are
     // bound as REAL.
-    for (const text of texts.sort(([a], [b]) => a - b)) {
-      this.#db.run('INSERT INTO texts (rowid, text) VALUES (CAST(? AS INTEGER), ?)', ...text);
+    texts.sort(([a], [b]) => a - b);
+    for (const [recency, text] of texts) {
+      this.#db.run('INSERT INTO texts (rowid, text) VALUES (CAST(? AS INTEGER), ?)', recency, text);
     }
     this.#state.texts = end;
     return true;
@@ -245,7 +251,8 @@ class Step {
       'SELECT json, behind FROM activities WHERE session = ?',
       session,
     );
-    return row && { activity: JSON.parse(row.json) as SessionActivity, behind: row.behind };
+    if (row === undefined) return undefined;
+    return { activity: JSON.parse(row.json) as SessionActivity, behind: row.behind };
   }
 
   #add(session: number, activity: SessionActivity, event: AepEvent): void {
@@ -293,17 +300,10 @@ function addToOldTurn(
   session: number,
   { run, inputTokens, outputTokens, cacheReadTokens, cacheWriteTokens }: Usage,
 ): number | null {
+  if (run === null) return null;
   const sql = `UPDATE turns SET inputTokens = inputTokens + :inputTokens, outputTokens = outputTokens + :outputTokens,
       cacheReadTokens = cacheReadTokens + :cacheReadTokens, cacheWriteTokens = cacheWriteTokens + :cacheWriteTokens
     WHERE session = :session AND number = (SELECT max(number) FROM turns WHERE session = :session AND run = :run) RETURNING number`;
-  return run === null
-    ? null
-    : (db.value(sql, {
-        session,
-        run,
-        inputTokens,
-        outputTokens,
-        cacheReadTokens,
-        cacheWriteTokens,
-      }) ?? null);
+  const values = { session, run, inputTokens, outputTokens, cacheReadTokens, cacheWriteTokens };
+  return db.value(sql, values) ?? null;
 }

@@ -120,7 +120,7 @@ export interface History extends EventLog, HistoryReader {
   /** Changes marks of a session, by its {@link SessionSummary.key}. {@link changes} reports it. */
   mark(session: number, marks: Partial<SessionMarks>): Promise<void>;
   /**
-   * Stores a whole number beside the Events, such as the offset that a reader has reached. Backups
+   * Stores an integer beside the Events, such as the offset that a reader has reached. Backups
    * have it as well.
    *
    * A rescue (`aep rescue`) saves the readable parts of a damaged file. It treats a checkpoint

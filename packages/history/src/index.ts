@@ -1,15 +1,16 @@
-export { backupHistory, rescueHistory, restoreHistory } from './backup.js';
+export { backupHistory, restoreHistory } from './backup.js';
 export { HistoryError } from './errors.js';
 export { openHistory } from './open-history.js';
 export { readHistory } from './read-history.js';
+export { rescueHistory } from './rescue.js';
 
-export type { Rescued } from './backup.js';
 export type { Deleted, Retention } from './deletion.js';
 export type { HistoryErrorCode } from './errors.js';
 export type { EventGap, EventQuery, StoredEvent } from './event-queries.js';
 export type { History, HistoryReader, HistoryStats } from './history.js';
 export type { HistoryOptions } from './options.js';
 export type { ReadOnlyHistory } from './read-history.js';
+export type { Rescued } from './rescue.js';
 export type { SearchHit, SearchPage, SearchQuery } from './search-queries.js';
 export type { Excerpt } from './search-words.js';
 export type {

@@ -11,9 +11,15 @@ export {
   isExhausted,
   type ReplayBounds,
   type ReplayWindow,
-  runsOf,
+  planRuns,
 } from './replay-rules.js';
 export { ANCHORED, SEQUENCED, UNANCHORED } from './schema.js';
-export { matchOf, planSearch, recencyOf } from './search-queries.js';
-export { summaryOf, type SummaryRow, TIME_COLUMNS } from './session-queries.js';
+export {
+  hasWantedOutcome,
+  matchEvent,
+  planSearch,
+  toRecency,
+  type SearchPlan,
+} from './search-queries.js';
+export { DEFAULT_LIMIT, toSummary, type SummaryRow, TIME_COLUMNS } from './session-queries.js';
 export { LONG_REQUEST_STEP, QUARTER_MS, TOKENS } from './trend-queries.js';

@@ -20,15 +20,22 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { makeFolder } from '@aepkit/utils/files';
 
 import { Database, withDatabase } from './database.js';
-import { BUSY, DAMAGED, HistoryError, historyError, problemOf, withFileErrors } from './errors.js';
 import {
-  APPLICATION_ID,
+  damagedError,
+  findProblem,
+  HistoryError,
+  toHistoryError,
+  withFileErrors,
+} from './errors.js';
+import {
   latestVersion,
   migrate,
   type Migration,
   MIGRATIONS,
+  OLDEST_VERSION,
   SCHEMA_VERSION,
-} from './schema.js';
+} from './migrations.js';
+import { APPLICATION_ID } from './schema.js';
 
 /** First bytes of every SQLite file. */
 const MAGIC = 'SQLite format 3\0';
@@ -70,14 +77,14 @@ export function lockFile(path: string): () => void {
     db.exec('PRAGMA busy_timeout = 0; PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE');
   } catch (error) {
     db?.close();
-    if (problemOf(error) === BUSY) {
+    if (findProblem(error) === 'busy') {
       throw new HistoryError(
         'locked',
         `${path} is already open, in this process or another one. Close it there first`,
         { cause: error },
       );
     }
-    throw historyError(error, file);
+    throw toHistoryError(error, file);
   }
   return () => db.close();
 }
@@ -87,21 +94,21 @@ export function lockFile(path: string): () => void {
  * after copying it. Returns the path of the copy. Call it under the lock. Only tests pass
  * `migrations`, to try an upgrade to a future schema.
  *
- * Throws HistoryError `not-a-history`, `newer-schema`, `migration-failed`, `corrupt`, and errors of
- * the disk. The file is unchanged then.
+ * Throws HistoryError `not-a-history`, `newer-schema`, `older-schema`, `migration-failed`,
+ * `corrupt`, and errors of the disk. The file is unchanged then.
  */
 export function prepareFile(
   path: string,
   migrations: readonly Migration[] = MIGRATIONS,
 ): string | undefined {
   if (!hasContent(path)) {
-    writeWhole(path, (draft) => withDatabase(draft, (db) => migrate(db, 0)));
+    writeAtomically(path, (draft) => withDatabase(draft, (db) => migrate(db, 0)));
     return undefined;
   }
-  const found = withDatabase(path, (db) => schemaVersionOf(db, path), { readOnly: true });
+  const found = withDatabase(path, (db) => readSchemaVersion(db, path), { readOnly: true });
   if (found === latestVersion(migrations)) return undefined;
   const backup = freeName(`${path}.v${found}.bak`);
-  writeWhole(backup, (draft) => withDatabase(path, (db) => db.run('VACUUM INTO ?', draft)));
+  writeAtomically(backup, (draft) => withDatabase(path, (db) => db.run('VACUUM INTO ?', draft)));
   try {
     withDatabase(path, (db) => migrate(db, found, migrations));
   } catch (error) {
@@ -122,21 +129,33 @@ export function prepareFile(
  */
 export function hasContent(path: string): boolean {
   const head = readHead(path);
-  if (head === '\0'.repeat(MAGIC.length)) throw new HistoryError('corrupt', `${path}: ${DAMAGED}`);
+  if (head === '\0'.repeat(MAGIC.length)) throw damagedError(path);
   if (head !== '' && head !== MAGIC) throw notAHistory(path);
   return head !== '';
 }
 
-/** Returns the schema version of an open history. Throws `not-a-history` and `newer-schema`. */
-export function schemaVersionOf(db: Database, path: string): number {
+/**
+ * Returns the schema version of an open history. Throws `not-a-history`, `newer-schema` and
+ * `older-schema`.
+ */
+export function readSchemaVersion(db: Database, path: string): number {
   if (db.value('PRAGMA application_id') !== APPLICATION_ID) throw notAHistory(path);
   const found = db.value('PRAGMA user_version') ?? 0;
-  if (found <= SCHEMA_VERSION) return found;
-  const problem = `${path} was written by a newer version (schema ${found}, this version knows ${SCHEMA_VERSION})`;
-  throw new HistoryError(
-    'newer-schema',
-    `${problem}. Update, or restore the copy that was made beside it before the upgrade`,
-  );
+  if (found < OLDEST_VERSION) {
+    const problem = `${path} is too old to be upgraded (schema ${found}, this version needs ${OLDEST_VERSION} or later)`;
+    throw new HistoryError(
+      'older-schema',
+      `${problem}. Export its Events with the version that wrote it, or move it away to start a new history`,
+    );
+  }
+  if (found > SCHEMA_VERSION) {
+    const problem = `${path} was written by a newer version (schema ${found}, this version knows ${SCHEMA_VERSION})`;
+    throw new HistoryError(
+      'newer-schema',
+      `${problem}. Update, or restore the copy that was made beside it before the upgrade`,
+    );
+  }
+  return found;
 }
 
 function readHead(path: string): string {
@@ -159,7 +178,7 @@ function notAHistory(path: string): HistoryError {
 /**
  * Returns the copies that are left of earlier states: from upgrades, and from a restore or rescue.
  */
-export function copiesOf(path: string): readonly string[] {
+export function listCopies(path: string): readonly string[] {
   const folder = dirname(path);
   const start = `${basename(path)}.`;
   return readdirSync(folder)
@@ -172,7 +191,7 @@ export function copiesOf(path: string): readonly string[] {
 /**
  * Writes a file that only its owner can read. If the process dies meanwhile, the path is as it was.
  */
-export function writeWhole(path: string, write: (draft: string) => void): void {
+export function writeAtomically(path: string, write: (draft: string) => void): void {
   const draft = createDraft(path);
   try {
     write(draft);
@@ -184,7 +203,7 @@ export function writeWhole(path: string, write: (draft: string) => void): void {
 }
 
 /** Returns the size of a file in bytes. 0 if there is none. */
-export function sizeOf(path: string): number {
+export function fileSize(path: string): number {
   return statSync(path, { throwIfNoEntry: false })?.size ?? 0;
 }
 

@@ -5,14 +5,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 
 import { type Database, openReader, openWriter } from './database.js';
-import { type Derived, deriveSome, isDerived } from './derive.js';
-import { BUSY, HistoryError, NOT_WRITABLE, problemOf, withFileErrors } from './errors.js';
+import { type DeriveGoal, deriveSome, isDerived } from './derive.js';
+import { findProblem, HistoryError, withFileErrors } from './errors.js';
 import { event, events, gaps } from './event-queries.js';
 import type { HistoryReader } from './history.js';
+import { SCHEMA_VERSION } from './migrations.js';
 import { deletedPosition } from './positions.js';
-import { hasContent, schemaVersionOf, sizeOf } from './prepare-file.js';
+import { fileSize, hasContent, readSchemaVersion } from './prepare-file.js';
 import { Reader } from './reader.js';
-import { SCHEMA_VERSION, stateOf } from './schema.js';
+import { readState } from './schema.js';
 import { search } from './search-queries.js';
 import { changes, rows, sessions } from './session-queries.js';
 import { tools, usage, waits } from './trend-queries.js';
@@ -34,9 +35,9 @@ export interface ReadOnlyHistory extends HistoryReader {
  * store. Another process may write meanwhile. The reader also sees Events that a process committed
  * before it was killed. SQLite may create `-wal` and `-shm` files beside the store.
  *
- * Throws HistoryError `not-a-history`, `newer-schema`, `corrupt` or `unavailable`. The last one
- * also means that there is no file, or one with an older schema, which {@link openHistory}
- * upgrades.
+ * Throws HistoryError `not-a-history`, `newer-schema`, `older-schema`, `corrupt` or `unavailable`.
+ * The last one also means that there is no file, or one that {@link openHistory} has to upgrade
+ * first.
  *
  * @example
  * const stored = readHistory('data/history.db');
@@ -47,27 +48,21 @@ export function readHistory(path: string): ReadOnlyHistory {
   const db = withFileErrors(path, () => openStored(path));
   const reader = new Reader(path, db);
   return {
-    ...queriesOf(reader),
+    ...createQueries(reader),
     async caughtUp(part = 'search') {
-      const { offset } = reader.once(() => stateOf(db));
-      if (!reader.once(() => isDerived(db, part, offset))) {
-        await derive(path, part, offset, () => db.isOpen);
-      }
+      const { offset } = reader.once(() => readState(db));
+      const goal = { part, upTo: offset };
+      if (!reader.once(() => isDerived(db, goal))) await derive(path, goal, () => db.isOpen);
     },
     close: () => db.close(),
   };
 }
 
 /** Does the work that the writer has not done yet, for example because it was killed. */
-async function derive(
-  path: string,
-  part: Derived,
-  upTo: number,
-  isWanted: () => boolean,
-): Promise<void> {
+async function derive(path: string, goal: DeriveGoal, isWanted: () => boolean): Promise<void> {
   const db = withFileErrors(path, () => openWriter({ path }));
   try {
-    while (isWanted() && !withFileErrors(path, () => deriveSome(db, part, upTo, STEP_MS))) {
+    while (isWanted() && !withFileErrors(path, () => deriveSome(db, goal, STEP_MS))) {
       await sleep(PAUSE_MS);
     }
   } finally {
@@ -76,11 +71,11 @@ async function derive(
 }
 
 /** Returns all queries on a connection. */
-export function queriesOf(reader: Reader): Omit<HistoryReader, 'caughtUp'> {
+export function createQueries(reader: Reader): Omit<HistoryReader, 'caughtUp'> {
   const { db } = reader;
   return {
-    offset: () => reader.once(() => stateOf(db).offset),
-    revision: () => reader.once(() => stateOf(db).revision),
+    offset: () => reader.once(() => readState(db).offset),
+    revision: () => reader.once(() => readState(db).revision),
     checkpoint: (name) =>
       reader.ask(() => db.value('SELECT value FROM checkpoints WHERE name = ?', name)),
     sessions: (query) => reader.ask(() => sessions(db, query)),
@@ -105,7 +100,7 @@ export function openStored(path: string): Database {
   }
   const db = openReadable(path);
   try {
-    if (schemaVersionOf(db, path) < SCHEMA_VERSION) {
+    if (readSchemaVersion(db, path) < SCHEMA_VERSION) {
       throw new HistoryError(
         'unavailable',
         `${path} was written by an older version. Start a collector on it once to upgrade it`,
@@ -129,8 +124,8 @@ function openReadable(path: string): Database {
     // If the file is damaged or not a database, `hasContent` throws a clearer error than SQLite.
     // Call it only after SQLite has failed: it opens and closes the file, and closing a file
     // releases all locks that this process has on it.
-    if (problemOf(error) !== BUSY) hasContent(path);
-    if (problemOf(error) !== NOT_WRITABLE || sizeOf(`${path}-wal`) > 0) throw error;
+    if (findProblem(error) !== 'busy') hasContent(path);
+    if (findProblem(error) !== 'not-writable' || fileSize(`${path}-wal`) > 0) throw error;
     // `immutable` makes SQLite read without those files and without locks, as on a read-only disk.
     return openReader(new URL('?immutable=1', pathToFileURL(path)));
   }

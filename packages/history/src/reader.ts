@@ -1,7 +1,7 @@
 import { setImmediate as nextTick } from 'node:timers/promises';
 
 import type { Database } from './database.js';
-import { closedError, type HistoryError, historyError, isSqliteError } from './errors.js';
+import { closedError, type HistoryError, isSqliteError, toHistoryError } from './errors.js';
 
 /**
  * A long read runs in steps. A step ends when it has found this many items, or this many
@@ -40,7 +40,7 @@ export class Reader {
       return this.db.transaction('read', read);
     } catch (error) {
       if (!isSqliteError(error)) throw error;
-      const failure = historyError(error, this.#path);
+      const failure = toHistoryError(error, this.#path);
       if (failure.code === 'corrupt') this.damage = failure;
       throw failure;
     }
@@ -52,15 +52,15 @@ export class Reader {
   }
 
   /**
-   * Returns the items of a read in chunks, and then its result. `charsOf` measures an item. Without
-   * it, `STEP_CHARS` does not apply.
+   * Returns the items of a read in chunks, and then its result. `countChars` measures an item.
+   * Without it, `STEP_CHARS` does not apply.
    */
   async *chunks<Item, Result>(
     read: Read<Item, Result>,
-    charsOf?: (item: Item) => number,
+    countChars?: (item: Item) => number,
   ): AsyncGenerator<readonly Item[], Result, void> {
     for (;;) {
-      const { items, end } = this.once(() => step(read, charsOf));
+      const { items, end } = this.once(() => step(read, countChars));
       if (items.length > 0) yield items;
       // Also after the last step, so that many short reads in a row do not stop other work.
       await nextTick();
@@ -71,9 +71,9 @@ export class Reader {
   /** Returns the items of a read one by one. */
   async *items<Item>(
     read: Read<Item>,
-    charsOf?: (item: Item) => number,
+    countChars?: (item: Item) => number,
   ): AsyncGenerator<Item, void, void> {
-    for await (const chunk of this.chunks(read, charsOf)) yield* chunk;
+    for await (const chunk of this.chunks(read, countChars)) yield* chunk;
   }
 
   /**
@@ -87,7 +87,7 @@ export class Reader {
 
 function step<Item, Result>(
   read: Read<Item, Result>,
-  charsOf?: (item: Item) => number,
+  countChars?: (item: Item) => number,
 ): { items: Item[]; end?: IteratorReturnResult<Result> } {
   const until = performance.now() + STEP_MS;
   const items: Item[] = [];
@@ -97,7 +97,7 @@ function step<Item, Result>(
     if (next.done === true) return { items, end: next };
     if (next.value !== undefined) {
       items.push(next.value);
-      chars += charsOf?.(next.value) ?? 0;
+      chars += countChars?.(next.value) ?? 0;
     } else if (performance.now() > until) break;
   }
   return { items };

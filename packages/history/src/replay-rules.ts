@@ -33,7 +33,7 @@ type Landmark = StoredPosition | null | undefined;
 
 /** The part of one `(source, session)` that can be replayed. */
 export interface ReplayWindow {
-  /** Key of the session in the database. */
+  /** Id of the session in the database. */
   readonly session: number;
   /** The earliest Event, unless it is known to be the start of the session. */
   readonly unknownBefore: Landmark;
@@ -58,19 +58,18 @@ export interface ReplayRun extends StoredPosition {
  * Returns where a replay begins. A foreign-emitter Event is evicted together with its anchor. If
  * its anchor is exactly at `after`, it is replayed.
  */
-export function runsOf(
+export function planRuns(
   { session, first, evicted, evictedForeign }: ReplayWindow,
   after: SeqPosition = START,
 ): readonly [sequenced: ReplayRun, anchored: ReplayRun] {
   // A run begins after a row. The offset NEWEST skips all rows at that position, and -1 includes
   // them.
+  const firstAnchor = first ? { ...first, offset: -1 } : undefined;
+  const sequencedStart = highest({ ...after, offset: NEWEST }, evicted);
+  const anchoredStart = highest({ ...after, offset: -1 }, evictedForeign, firstAnchor);
   return [
-    { session, kind: SEQUENCED, ...highest({ ...after, offset: NEWEST }, evicted) },
-    {
-      session,
-      kind: ANCHORED,
-      ...highest({ ...after, offset: -1 }, evictedForeign, first && { ...first, offset: -1 }),
-    },
+    { session, kind: SEQUENCED, ...sequencedStart },
+    { session, kind: ANCHORED, ...anchoredStart },
   ];
 }
 
@@ -90,11 +89,8 @@ export function isExhausted(
 
 /** Returns the highest of the landmarks. A missing one counts as `START`. */
 export function highest(...rows: readonly Landmark[]): StoredPosition {
-  const { epoch, seq, offset } =
-    rows
-      .map((row) => row ?? START)
-      .sort(compareStored)
-      .at(-1) ?? START;
+  const sorted = rows.map((row) => row ?? START).sort(compareStored);
+  const { epoch, seq, offset } = sorted.at(-1) ?? START;
   return { epoch, seq, offset };
 }
 

@@ -8,15 +8,15 @@ import type { LogOffset, Replayed, ReplayFrom } from '@aepkit/hub';
 import { conditions, type Database, IN_LIST } from './database.js';
 import { evictedError } from './errors.js';
 import { LogEvent } from './event-queries.js';
-import { deletedPosition, keysOf, nthHighest, START } from './positions.js';
+import { deletedPosition, findSessionIds, nthHighest, START } from './positions.js';
 import type { Read } from './reader.js';
 import {
   endOfUnknown,
   isExhausted,
+  planRuns,
   type ReplayBounds,
   type ReplayRun,
   type ReplayWindow,
-  runsOf,
 } from './replay-rules.js';
 import { ANCHORED, NO_SOURCE, SEQUENCED } from './schema.js';
 import { Merge, type SortedRow, sortedRun } from './sorted-run.js';
@@ -52,9 +52,9 @@ function* replayLog(
   after: LogOffset,
   { upTo, wanted }: ReplayBounds,
 ): Read<Replayed> {
-  const where = conditions({
-    [`session ${IN_LIST}`]: wanted && [...wanted].flatMap((name) => keysOf(db, name)),
-  });
+  const wantedIds =
+    wanted === undefined ? undefined : [...wanted].flatMap((name) => findSessionIds(db, name));
+  const where = conditions({ [`session ${IN_LIST}`]: wantedIds });
   // Unwanted Events come as rows without `json`, so that the caller can pause. If WHERE left them
   // out, SQLite could read the whole log without a pause.
   const sql = `SELECT offset, iif(late = 0 AND kind IN (${SEQUENCED}, ${ANCHORED}) AND ${where.sql}, json, NULL) FROM events WHERE offset > ? AND offset <= ? ORDER BY offset`;
@@ -80,12 +80,10 @@ function* replaySessions(db: Database, from: ReplayFrom, bounds: ReplayBounds): 
     const after = positions?.get(session);
     const isWanted = bounds.wanted?.has(session) !== false;
     const owners = isWanted ? db.all<Owner>(OWNERS, session, bounds.upTo) : [];
-    const merge = yield* openSession(db, session, owners, after, bounds);
+    const merge = yield* openSession(db, { session, owners, after }, bounds);
     for (let next = merge.take(); next !== undefined; next = merge.take()) {
-      const {
-        row: { json, offset, type, epoch, seq },
-        source,
-      } = next;
+      const { row, source } = next;
+      const { json, offset, type, epoch, seq } = row;
       // `head` saves the hub from parsing the Event. Anchored Events get no `head`, since the
       // position in their row is not their own.
       const head = source === undefined ? undefined : { type, source, session, epoch, seq };
@@ -98,25 +96,32 @@ function* replaySessions(db: Database, from: ReplayFrom, bounds: ReplayBounds): 
   }
 }
 
+/** A session to replay, and the position of the consumer in it. */
+interface WantedSession {
+  readonly session: string;
+  readonly owners: readonly Owner[];
+  readonly after: SeqPosition | undefined;
+}
+
 /**
  * Returns the Events of all sources as a merge, and yields a gap marker if some are missing. There
  * can be any number of sources, so it pauses after each.
  */
 function* openSession(
   db: Database,
-  session: string,
-  owners: readonly Owner[],
-  after: SeqPosition | undefined,
-  bounds: ReplayBounds,
+  { session, owners, after }: WantedSession,
+  { buffer, upTo }: ReplayBounds,
 ): Read<Replayed, Merge> {
+  const read = (run: ReplayRun): Iterator<SortedRow> =>
+    readRun(db, run, { runs: owners.length, upTo });
   const merge = new Merge();
   const foreign: ReplayRun[] = [];
   let hasGap = false;
   for (const owner of owners) {
-    const window = windowOf(db, owner, after, bounds);
-    const [sequenced, anchored] = runsOf(window, after);
+    const window = findWindow(db, owner, { after, buffer, upTo });
+    const [sequenced, anchored] = planRuns(window, after);
     hasGap ||= after !== undefined && isExhausted(window, after);
-    merge.add(readRun(db, sequenced, owners.length, bounds.upTo), owner.source);
+    merge.add(read(sequenced), owner.source);
     foreign.push(anchored);
     yield;
   }
@@ -126,7 +131,7 @@ function* openSession(
     yield { type: 'exhausted', session, epoch: merge.first.epoch, seq: merge.first.seq };
   }
   for (const run of foreign) {
-    merge.add(readRun(db, run, owners.length, bounds.upTo));
+    merge.add(read(run));
     yield;
   }
   return merge;
@@ -136,30 +141,27 @@ function* openSession(
  * Finds where the last `buffer` Events of a session begin. It searches only down to `after`, so a
  * consumer that missed little costs little.
  */
-function windowOf(
+function findWindow(
   db: Database,
   { session, events, startKnown }: Owner,
-  after: SeqPosition | undefined,
-  { buffer, upTo }: ReplayBounds,
+  { after, buffer, upTo }: Pick<WantedSession, 'after'> & Pick<ReplayBounds, 'buffer' | 'upTo'>,
 ): ReplayWindow {
-  const hasForeign = nthHighest(db, session, ANCHORED, 1, after, upTo) !== undefined;
+  const sequenced = { sessionId: session, kind: SEQUENCED, floor: after, upTo };
+  const anchored = { ...sequenced, kind: ANCHORED };
+  const hasForeign = nthHighest(db, 1, anchored) !== undefined;
   return {
     session,
     unknownBefore: startKnown === 1 ? undefined : db.get(EARLIEST, session, upTo),
-    first: hasForeign ? nthHighest(db, session, SEQUENCED, buffer, after, upTo) : undefined,
-    evicted:
-      events > buffer ? nthHighest(db, session, SEQUENCED, buffer + 1, after, upTo) : undefined,
-    evictedForeign: hasForeign
-      ? nthHighest(db, session, ANCHORED, buffer + 1, after, upTo)
-      : undefined,
+    first: hasForeign ? nthHighest(db, buffer, sequenced) : undefined,
+    evicted: events > buffer ? nthHighest(db, buffer + 1, sequenced) : undefined,
+    evictedForeign: hasForeign ? nthHighest(db, buffer + 1, anchored) : undefined,
   };
 }
 
 function readRun(
   db: Database,
   { session, kind, ...start }: ReplayRun,
-  runs: number,
-  upTo: LogOffset,
+  { runs, upTo }: { readonly runs: number; readonly upTo: LogOffset },
 ): Iterator<SortedRow> {
   const sql = `SELECT offset, json, epoch, seq, type FROM events
     WHERE session = ? AND kind = ? AND (epoch, seq, offset) > (?, ?, ?) AND offset <= ? ORDER BY epoch, seq, offset`;
@@ -178,7 +180,8 @@ function recentNames(db: Database, { sessions, upTo, wanted }: ReplayBounds): re
     'SELECT json_quote(name) FROM sessions WHERE last_offset IS NOT NULL AND first_offset <= ? ORDER BY last_offset DESC';
   const names = new Set<string>();
   for (const [name] of db.arrays<[string]>(sql, upTo)) {
-    if (names.add(JSON.parse(name) as string).size >= sessions) break;
+    names.add(JSON.parse(name) as string);
+    if (names.size >= sessions) break;
   }
   return [...names].filter((name) => wanted?.has(name) !== false).reverse();
 }

@@ -5,11 +5,11 @@ import { textOfEvent, type TextPlace } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
 import { checkLimit, own } from '@aepkit/utils';
 
-import { conditions, type Database } from './database.js';
+import { type Conditions, conditions, type Database } from './database.js';
 import { LogEvent, type StoredEvent } from './event-queries.js';
 import { NEWEST } from './positions.js';
 import type { Read } from './reader.js';
-import { stateOf } from './schema.js';
+import { readState } from './schema.js';
 import { type Excerpt, SearchWords } from './search-words.js';
 import { IN_FOLDER, type StoredRow } from './session-queries.js';
 
@@ -88,6 +88,7 @@ const RECENCY_PER_HOUR = 2 ** 32;
  */
 const LAST_HOUR = 2 ** 20 - 1;
 
+/** An Event that the indexes do not rule out. `json` is null if it fails another condition. */
 type Candidate = readonly [
   recency: number,
   offset: number,
@@ -115,57 +116,48 @@ const CALL = 'SELECT * FROM calls WHERE +session = ? AND (startEvent = ? OR endE
 const TURN = `SELECT * FROM (SELECT * FROM turns WHERE session = :session AND startedAt <= :time ORDER BY startedAt DESC LIMIT ${RECENT_TURNS})
   WHERE run = :run OR run IS NULL OR :run IS NULL`;
 
-/**
- * Checks a query. Returns its words, and the range of `events.recency` to read: from below `top`
- * down to `floor`. `maxOffset` is the most that an offset adds to a recency. Throws RangeError.
- */
+/** A checked query. It covers the values of `events.recency` from below `top` down to `floor`. */
+export interface SearchPlan {
+  readonly words: SearchWords | undefined;
+  readonly limit: number;
+  readonly floor: number;
+  readonly top: number;
+}
+
+/** Checks a query. `maxOffset` is the most that an offset adds to a recency. Throws RangeError. */
 export function planSearch(
   query: SearchQuery,
   maxOffset: number = RECENCY_PER_HOUR - 1,
-): { words: SearchWords | undefined; limit: number; floor: number; top: number } {
-  const { text, since = 0, until = NEWEST, before = NEWEST, limit = DEFAULT_LIMIT } = query;
+): SearchPlan {
+  const { text, since, until, before, limit = DEFAULT_LIMIT } = query;
   const words = text === undefined ? undefined : new SearchWords(text);
   return {
     words,
     limit: checkLimit('limit', limit),
-    floor: recencyOf(since),
-    top: Math.min(before, recencyOf(until) + maxOffset + 1),
+    floor: toRecency(since ?? 0),
+    top: Math.min(before ?? NEWEST, toRecency(until ?? NEWEST) + maxOffset + 1),
   };
 }
 
 /** See {@link History.search}. */
 export function* search(db: Database, query: SearchQuery): Read<never, SearchPage> {
-  const { session, folders, since, until } = query;
-  const { words, limit, floor, top } = planSearch(query, stateOf(db).offset);
+  const { words, limit, floor, top } = planSearch(query, readState(db).offset);
   // A word of one or two characters has no trigram. It is sought as any trigram of the index that
   // begins with it.
   const match = words?.match((from) =>
     db.value('SELECT term FROM trigrams WHERE term >= ? LIMIT 1', from),
   );
-  const inFolder = `(SELECT ${IN_FOLDER} FROM activities WHERE session = events.session)`;
-  const where = conditions({
-    'session = ?': session,
-    'time >= ?': since,
-    'time < ?': until,
-    [inFolder]: folders,
-  });
-  // In WHERE, conditions that few Events meet could make one statement read the whole log. With
-  // `iif`, Events that fail them count for the LIMIT too.
-  const sql = `SELECT recency, offset, session, time, iif(${where.sql}, json, NULL) ${match === undefined ? ALL : MATCHING} LIMIT ${STEP_EVENTS}`;
-  const values = match === undefined ? where.values : [...where.values, match];
-  let before = top;
+  const { sql, values } = selectCandidates(query, match);
+
   const hits: SearchHit[] = [];
+  let before = top;
   let looked = 0;
   for (let step = 0; step < PAGE_STEPS; step += 1) {
     // The index of words may work long between two candidates, so a step gives it a limited range.
-    const end =
-      match === undefined
-        ? floor
-        : (db.value(`SELECT recency ${ALL} LIMIT 1 OFFSET ${STEP_ENTRIES}`, before, floor) ??
-          floor);
+    const end = match === undefined ? floor : findEndOfStep(db, before, floor);
     const lookedBefore = looked;
     let chars = 0;
-    for (const [recency, offset, key, time, json] of db.arrays<Candidate>(
+    for (const [recency, offset, sessionId, time, json] of db.arrays<Candidate>(
       sql,
       ...values,
       before,
@@ -174,13 +166,21 @@ export function* search(db: Database, query: SearchQuery): Read<never, SearchPag
       before = recency;
       looked += 1;
       if (json === null) continue;
-      const hit = hitOf(db, new LogEvent(json, offset), key, time, query, words);
-      if (hit !== undefined && hits.push(hit) === limit) return { hits, looked, next: before };
+
+      const hit = toHit(
+        db,
+        { event: new LogEvent(json, offset), sessionId, time },
+        { query, words },
+      );
+      if (hit !== undefined) hits.push(hit);
+      if (hits.length === limit) return { hits, looked, next: before };
+
       chars += json.length;
       if (chars >= STEP_CHARS) break;
     }
-    // If no limit has ended the step, it has read its whole range.
-    if (looked - lookedBefore < STEP_EVENTS && chars < STEP_CHARS) {
+
+    const hasReadRange = looked - lookedBefore < STEP_EVENTS && chars < STEP_CHARS;
+    if (hasReadRange) {
       if (end === floor) return { hits, looked, next: undefined };
       before = end;
     }
@@ -190,28 +190,66 @@ export function* search(db: Database, query: SearchQuery): Read<never, SearchPag
   return { hits, looked, next: before };
 }
 
-function hitOf(
+/**
+ * Returns the statement for the candidates of one step. After `values`, it takes the upper and the
+ * lower end of a range of recencies. `match` is the query for the index of words.
+ */
+function selectCandidates(query: SearchQuery, match: string | undefined): Conditions {
+  const inFolder = `(SELECT ${IN_FOLDER} FROM activities WHERE session = events.session)`;
+  const where = conditions({
+    'session = ?': query.session,
+    'time >= ?': query.since,
+    'time < ?': query.until,
+    [inFolder]: query.folders,
+  });
+  // In WHERE, conditions that few Events meet could make one statement read the whole log. With
+  // `iif`, Events that fail them count for the LIMIT too.
+  const select = `SELECT recency, offset, session, time, iif(${where.sql}, json, NULL)`;
+  return match === undefined
+    ? { sql: `${select} ${ALL} LIMIT ${STEP_EVENTS}`, values: where.values }
+    : { sql: `${select} ${MATCHING} LIMIT ${STEP_EVENTS}`, values: [...where.values, match] };
+}
+
+/** Returns the recency that is `STEP_ENTRIES` Events below `before`, and at least `floor`. */
+function findEndOfStep(db: Database, before: number, floor: number): number {
+  return db.value(`SELECT recency ${ALL} LIMIT 1 OFFSET ${STEP_ENTRIES}`, before, floor) ?? floor;
+}
+
+/** Returns an Event with its turn and call, or undefined if it does not match. */
+function toHit(
   db: Database,
-  stored: StoredEvent,
-  session: number | null,
-  time: number,
-  query: SearchQuery,
-  words: SearchWords | undefined,
+  candidate: {
+    readonly event: StoredEvent;
+    readonly sessionId: number | null;
+    readonly time: number;
+  },
+  { query, words }: { readonly query: SearchQuery; readonly words: SearchWords | undefined },
 ): SearchHit | undefined {
+  const { event: stored, sessionId, time } = candidate;
   const { event } = stored;
-  const match = matchOf(event, query, words);
+  const match = matchEvent(event, query, words);
   if (match === undefined) return undefined;
-  const call = db.get<StoredRow<'calls'>>(CALL, session, event.id, event.id);
-  const turn = db.get<StoredRow<'turns'>>(TURN, { session, time, run: event.run ?? null });
-  if (query.outcomes?.includes(call?.outcome ?? turn?.outcome ?? '') === false) return undefined;
-  return { event: stored, session: session ?? undefined, turn, call, ...match };
+
+  const call = db.get<StoredRow<'calls'>>(CALL, sessionId, event.id, event.id);
+  const turn = db.get<StoredRow<'turns'>>(TURN, {
+    session: sessionId,
+    time,
+    run: event.run ?? null,
+  });
+  const hit = { event: stored, session: sessionId ?? undefined, turn, call, found: match.found };
+  return hasWantedOutcome(hit, query) ? hit : undefined;
+}
+
+/** Checks `outcomes` of a query against the call of a hit, or else against its turn. */
+export function hasWantedOutcome({ call, turn }: SearchHit, { outcomes }: SearchQuery): boolean {
+  return outcomes?.includes(call?.outcome ?? turn?.outcome ?? '') ?? true;
 }
 
 /**
  * Checks the conditions that an Event alone decides. Returns where the words are, or undefined if
  * it does not match.
  */
-export function matchOf(
+export function matchEvent(
   event: AepEvent,
   { agent, tool, matches }: SearchQuery,
   words: SearchWords | undefined,
@@ -220,21 +258,27 @@ export function matchOf(
   if (tool !== undefined && (own(event.data?.tool, 'name') ?? event.subject) !== tool) {
     return undefined;
   }
-  const text = words && textOfEvent(event);
-  const excerpt = text && words.find(text.text);
-  if (words !== undefined && excerpt === undefined) return undefined;
-  return matches?.(event) === false
-    ? undefined
-    : { found: text && excerpt && { ...excerpt, place: text.place } };
+
+  let found: SearchHit['found'];
+  if (words !== undefined) {
+    found = findWords(event, words);
+    if (found === undefined) return undefined;
+  }
+  return matches?.(event) === false ? undefined : { found };
+}
+
+function findWords(event: AepEvent, words: SearchWords): SearchHit['found'] {
+  const searched = textOfEvent(event);
+  if (searched === undefined) return undefined;
+  const excerpt = words.find(searched.text);
+  return excerpt === undefined ? undefined : { ...excerpt, place: searched.place };
 }
 
 /**
  * Returns the recency of the Event with this time and offset. Without an offset, that is the lowest
  * recency of the hour. The offset wraps at 2^32, which only changes the order within that hour.
  */
-export function recencyOf(time: number, offset = 0): number {
-  return (
-    Math.min(Math.max(Math.trunc(time / HOUR_MS), 0), LAST_HOUR) * RECENCY_PER_HOUR +
-    (offset % RECENCY_PER_HOUR)
-  );
+export function toRecency(time: number, offset = 0): number {
+  const hour = Math.min(Math.max(Math.trunc(time / HOUR_MS), 0), LAST_HOUR);
+  return hour * RECENCY_PER_HOUR + (offset % RECENCY_PER_HOUR);
 }

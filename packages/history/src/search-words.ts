@@ -57,9 +57,9 @@ export class SearchWords {
    *   it
    */
   match(firstFrom: (from: string) => string | undefined): string | undefined {
-    const trigrams = new Set(this.words.flatMap(trigramsOf));
+    const trigrams = new Set(this.words.flatMap(toTrigrams));
     const short = this.words
-      .filter((word) => trigramsOf(word).length === 0)
+      .filter((word) => toTrigrams(word).length === 0)
       .slice(0, MAX_SHORT_WORDS);
     const conditions = [
       ...[...trigrams].slice(0, MAX_TRIGRAMS).map(quoted),
@@ -80,13 +80,13 @@ export class SearchWords {
       text: excerpt,
       matches: Array.from(
         excerpt.matchAll(this.#any),
-        ({ 0: word, index }) => [index, index + word.length] as const,
+        (match) => [match.index, match.index + match[0].length] as const,
       ),
     };
   }
 }
 
-function trigramsOf(word: string): string[] {
+function toTrigrams(word: string): string[] {
   const characters = Array.from(word);
   return characters
     .slice(2)
@@ -108,13 +108,12 @@ function startsWith(
   // The list starts with the word padded with spaces, so that the condition is not empty if no text
   // has the word.
   const trigrams = [`${start}${' '.repeat(3 - Array.from(start).length)}`];
-  // With a space added, the string sorts after this trigram and before the next one.
-  for (
-    let trigram = firstFrom(start);
-    trigram?.startsWith(start) === true;
-    trigram = firstFrom(`${trigram} `)
-  ) {
-    if (trigrams.push(trigram) > MAX_TRIGRAMS_PER_SHORT_WORD) return undefined;
+  let trigram = firstFrom(start);
+  while (trigram?.startsWith(start) === true) {
+    trigrams.push(trigram);
+    if (trigrams.length > MAX_TRIGRAMS_PER_SHORT_WORD) return undefined;
+    // With a space added, the string sorts after this trigram and before the next one.
+    trigram = firstFrom(`${trigram} `);
   }
   return `(${trigrams.map(quoted).join(' OR ')})`;
 }

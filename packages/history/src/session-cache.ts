@@ -3,7 +3,7 @@
 import { comparePositions, type SeqPosition } from '@aepkit/envelope';
 
 import type { Database } from './database.js';
-import { hashOf, nthHighest, START } from './positions.js';
+import { hashName, nthHighest, START } from './positions.js';
 import { SEQUENCED } from './schema.js';
 
 /** Size at which the cache is full, in characters. */
@@ -13,7 +13,7 @@ const ENTRY_CHARS = 400;
 
 /** One `(source, session)`. */
 export interface Session {
-  readonly key: number;
+  readonly id: number;
   /** Number of its sequenced Events, and their highest position. */
   events: number;
   highest: SeqPosition | undefined;
@@ -32,8 +32,8 @@ interface Named {
 }
 
 /**
- * Adds a session with a new key. The key of a deleted session is not used again, because Events
- * with that key may still wait to be erased.
+ * Adds a session with a new id. The id of a deleted session is not used again, because Events with
+ * that id may still wait to be erased.
  */
 const OPEN = `INSERT INTO sessions (session, name, source, agent, first_offset, start_known)
   VALUES (1 + max((SELECT ifnull(max(session), 0) FROM sessions), (SELECT ifnull(max(session), 0) FROM deleted)), ?, ?, ?, ?, ?) RETURNING session`;
@@ -56,7 +56,7 @@ export class SessionCache {
     return this.#chars > CACHE_CHARS;
   }
 
-  /** Returns the key of a source, and adds the source if it is new. */
+  /** Returns the id of a source, and adds the source if it is new. */
   source(uri: string): number {
     let source = this.#sources.get(uri);
     if (source === undefined) {
@@ -73,26 +73,27 @@ export class SessionCache {
    * deleted.
    */
   named(name: string): Named {
-    let named = this.#names.get(name);
-    if (named === undefined) {
-      named = {
-        bySource: new Map(),
-        deletedAt: this.#db.value('SELECT max(time) FROM deleted WHERE name = ?', hashOf(name)),
-      };
-      for (const [source, key, events] of this.#db.arrays<[number, number, number]>(
-        'SELECT source, session, events FROM sessions WHERE name = ?',
-        name,
-      )) {
-        named.bySource.set(source, {
-          key,
-          events,
-          highest: nthHighest(this.#db, key, SEQUENCED, 1),
-          lateBelow: undefined,
-        });
-      }
-      this.#names.set(name, named);
-      this.#chars += name.length + ENTRY_CHARS * (1 + named.bySource.size);
+    return this.#names.get(name) ?? this.#load(name);
+  }
+
+  #load(name: string): Named {
+    const rows = this.#db.all<{ source: number; id: number; events: number }>(
+      'SELECT source, session AS id, events FROM sessions WHERE name = ?',
+      name,
+    );
+    const bySource = new Map<number, Session>();
+    for (const { source, id, events } of rows) {
+      const highest = nthHighest(this.#db, 1, { sessionId: id, kind: SEQUENCED });
+      bySource.set(source, { id, events, highest, lateBelow: undefined });
     }
+
+    const deletedAt = this.#db.value(
+      'SELECT max(time) FROM deleted WHERE name = ?',
+      hashName(name),
+    );
+    const named = { bySource, deletedAt };
+    this.#names.set(name, named);
+    this.#chars += name.length + ENTRY_CHARS * (1 + bySource.size);
     return named;
   }
 
@@ -107,17 +108,9 @@ export class SessionCache {
   ): Session {
     const { bySource, deletedAt } = this.named(name);
     // If a session of this name was deleted, it had earlier Events, even if `isStart` is true.
-    const key = Number(
-      this.#db.value(
-        OPEN,
-        name,
-        source,
-        first.agent,
-        first.offset,
-        Number(first.isStart && deletedAt === undefined),
-      ),
-    );
-    const session = { key, events: 0, highest: undefined, lateBelow: undefined };
+    const isStartKnown = first.isStart && deletedAt === undefined;
+    const id = this.#db.value(OPEN, name, source, first.agent, first.offset, Number(isStartKnown));
+    const session = { id: Number(id), events: 0, highest: undefined, lateBelow: undefined };
     bySource.set(source, session);
     this.#chars += ENTRY_CHARS;
     return session;

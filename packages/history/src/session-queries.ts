@@ -3,7 +3,7 @@ import type { LogOffset } from '@aepkit/hub';
 
 import { conditions, type Database, IN_LIST, sqlLimit } from './database.js';
 import { NEWEST } from './positions.js';
-import { stateOf } from './schema.js';
+import { readState } from './schema.js';
 
 /**
  * Summary of one `(source, session)`. Times are those in the Events, in milliseconds since 1970.
@@ -83,7 +83,8 @@ export interface SessionQuery {
   readonly limit?: number | undefined;
 }
 
-const DEFAULT_LIMIT = 100;
+/** Default of `limit` for sessions, changes and rows. */
+export const DEFAULT_LIMIT = 100;
 
 /**
  * Condition for a row of `activities`: its agent works in one of some folders, or below it. `?` is
@@ -114,22 +115,18 @@ export interface SummaryRow extends Omit<SessionSummary, 'ended' | 'activity' | 
 }
 
 /** Returns the summary of a row. `decode` returns a name as it was before the store escaped it. */
-export function summaryOf(
+export function toSummary(
   { json, label, pinned, seenAt, ...row }: SummaryRow,
   decode: (name: string) => string,
 ): SessionSummary {
-  const names = {
+  return {
+    ...row,
     source: decode(row.source),
     session: decode(row.session),
     agent: decode(row.agent),
-  };
-  const activity = json === null ? undefined : (JSON.parse(json) as SessionActivity);
-  return {
-    ...row,
-    ...names,
     ended: Boolean(row.ended),
-    activity,
-    marks: { name: label && decode(label), pinned: Boolean(pinned), seenAt },
+    activity: json === null ? undefined : (JSON.parse(json) as SessionActivity),
+    marks: { name: label === null ? null : decode(label), pinned: Boolean(pinned), seenAt },
   };
 }
 
@@ -152,15 +149,15 @@ export function sessions(
   // `CROSS JOIN` makes SQLite read the tables in this order.
   const sql = `SELECT ${SUMMARY} FROM sessions CROSS JOIN sources USING (source) LEFT JOIN activities USING (session)
     WHERE (last_time, session) < (?, ?) AND ${where.sql} ORDER BY last_time DESC, key DESC LIMIT ?`;
-  return db
-    .all<SummaryRow>(
-      sql,
-      before?.lastTime ?? NEWEST,
-      before?.key ?? NEWEST,
-      ...where.values,
-      sqlLimit(limit),
-    )
-    .map((row) => summaryOf(row, JSON.parse));
+  const start = before ?? { lastTime: NEWEST, key: NEWEST };
+  const found = db.all<SummaryRow>(
+    sql,
+    start.lastTime,
+    start.key,
+    ...where.values,
+    sqlLimit(limit),
+  );
+  return found.map((row) => toSummary(row, JSON.parse));
 }
 
 /** See {@link History.changes}. */
@@ -170,15 +167,12 @@ export function changes(db: Database, after: number, limit: number = DEFAULT_LIM
   const sql = `SELECT ${SUMMARY} FROM activities CROSS JOIN sessions USING (session) CROSS JOIN sources USING (source)
     WHERE activities.revision > ? AND behind = 0 ORDER BY activities.revision LIMIT ?`;
   const found = db.all<SummaryRow>(sql, after, sqlLimit(limit, 1));
-  const deleted = Array.from(
-    db.arrays<[number]>('SELECT session FROM deleted WHERE revision > ?', after),
-    ([key]) => key,
-  );
+  const deleted = db.column('SELECT session FROM deleted WHERE revision > ?', after);
   // After a full page more may follow, so the next page starts after the last session of this page.
   return {
-    sessions: found.map((row) => summaryOf(row, JSON.parse)),
+    sessions: found.map((row) => toSummary(row, JSON.parse)),
     deleted,
-    revision: found[limit - 1]?.revision ?? stateOf(db).revision,
+    revision: found[limit - 1]?.revision ?? readState(db).revision,
   };
 }
 
@@ -246,9 +240,10 @@ export function rows<Row>(
     [`${start} < ?`]: wanted.until,
     [order === 'descending' ? 'number < ?' : 'number > ?']: wanted.after,
   });
-  const by = `${wanted.session === undefined ? start : 'number'} ${order === 'descending' ? 'DESC' : 'ASC'}`;
+  const sortColumn = wanted.session === undefined ? start : 'number';
+  const direction = order === 'descending' ? 'DESC' : 'ASC';
   return db.all(
-    `SELECT ${columns?.join(', ') ?? '*'} FROM ${table} WHERE ${where.sql} ORDER BY ${by} LIMIT ?`,
+    `SELECT ${columns?.join(', ') ?? '*'} FROM ${table} WHERE ${where.sql} ORDER BY ${sortColumn} ${direction} LIMIT ?`,
     ...where.values,
     sqlLimit(limit),
   );

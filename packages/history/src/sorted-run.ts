@@ -37,7 +37,8 @@ export function* sortedRun(
   read: (after: StoredPosition) => Iterable<Columns>,
 ): Generator<SortedRow, void, void> {
   let rows: SortedRow[] = [];
-  for (let isFull = true; isFull;) {
+  let isFull = true;
+  while (isFull) {
     const last = rows.at(-1) ?? after;
     let chars = 0;
     rows = [];
@@ -85,9 +86,9 @@ export class Merge {
     let high = this.#heads.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.#direction * compareStored(next.value, this.#heads[middle]?.row ?? START) < 0) {
-        low = middle + 1;
-      } else high = middle;
+      const order = this.#direction * compareStored(next.value, this.#heads[middle]?.row ?? START);
+      if (order < 0) low = middle + 1;
+      else high = middle;
     }
     this.#heads.splice(low, 0, { row: next.value, rest: run, source });
   }

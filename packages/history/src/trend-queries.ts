@@ -98,9 +98,24 @@ const TURNS_WITHOUT_TOKENS = `SELECT number AS turn, startedAt AS time, NULL AS 
     ${TOKENS.map((name) => `0 AS ${name}`).join(', ')}, calls
   FROM turns WHERE session = :session AND startedAt >= :since AND startedAt < :until AND inputTokens + outputTokens = 0`;
 
+const CALLS_BETWEEN = 'FROM calls WHERE startedAt >= ? AND startedAt < ?';
+const CALLS = `SELECT session, tool, ms, outcome = 'failed' ${CALLS_BETWEEN}`;
+
+/** A row of `CALLS`. */
+type CallRow = readonly [sessionId: number, tool: string, ms: number | null, failed: 0 | 1];
+
+/** The calls of one tool that were read so far. */
+interface Tally {
+  calls: number;
+  failed: number;
+  ms: number;
+  /** Number of calls by their duration. Empty buckets are holes in the array. */
+  readonly histogram: (number | undefined)[];
+}
+
 /** See {@link History.usage}. */
 export function* usage(db: Database, query: PeriodQuery): Read<TurnUsage> {
-  for (const owner of sessionsOf(db, query)) {
+  for (const owner of readSessions(db, query)) {
     const period = { session: owner.session, since: query.since, until: query.until };
     yield* withSession(owner, db.all<TurnUsage>(TURNS_WITHOUT_TOKENS, period));
     const last = db.value('SELECT max(number) FROM usages WHERE session = ?', owner.session) ?? 0;
@@ -114,62 +129,67 @@ export function* usage(db: Database, query: PeriodQuery): Read<TurnUsage> {
 export function* waits(db: Database, query: PeriodQuery): Read<Wait> {
   const sql =
     'SELECT askedAt, settledAt, expiresAt, outcome FROM requests WHERE session = ? AND askedAt >= ? AND askedAt < ?';
-  for (const owner of sessionsOf(db, query)) {
+  for (const owner of readSessions(db, query)) {
     yield* withSession(owner, db.all<Wait>(sql, owner.session, query.since, query.until));
   }
 }
 
 /** See {@link History.tools}. Adding up here takes a third of the time that `GROUP BY` needs. */
 export function* tools(db: Database, query: PeriodQuery): Read<never, readonly ToolTotals[]> {
-  const keys = new Set<number>();
-  for (const { session } of sessionsOf(db, query)) {
-    keys.add(session);
+  const sessionIds = new Set<number>();
+  for (const { session } of readSessions(db, query)) {
+    sessionIds.add(session);
     yield;
   }
-  const totals = new Map<
-    string,
-    { calls: number; failed: number; ms: number; histogram: number[] }
-  >();
-  const between = 'FROM calls WHERE startedAt >= ? AND startedAt < ?';
-  for (let { since } = query; since < query.until;) {
-    const next =
-      db.value(
-        `SELECT startedAt ${between} ORDER BY startedAt LIMIT 1 OFFSET ${STEP_ROWS}`,
-        since,
-        query.until,
-      ) ?? query.until;
-    // If more than `STEP_ROWS` calls start in one millisecond, `next` can equal `since`. The loop
-    // must still advance.
-    const until = Math.max(next, since + 1);
-    const calls = db.arrays<[number, string, number | null, 0 | 1]>(
-      `SELECT session, tool, ms, outcome = 'failed' ${between}`,
-      since,
-      until,
-    );
-    for (const [session, name, ms, failed] of calls) {
-      if (!keys.has(session)) continue;
-      let tool = totals.get(name);
-      if (tool === undefined) {
-        totals.set(name, (tool = { calls: 0, failed: 0, ms: 0, histogram: [] }));
-      }
-      tool.calls += 1;
-      tool.failed += failed;
-      if (ms === null) continue;
-      tool.ms += ms;
-      const bucket = Math.floor(Math.log10(Math.max(1, ms)) * BUCKETS);
-      tool.histogram[bucket] = (tool.histogram[bucket] ?? 0) + 1;
+
+  const tallies = new Map<string, Tally>();
+  let { since } = query;
+  while (since < query.until) {
+    const until = findEndOfStep(db, since, query.until);
+    for (const [sessionId, tool, ms, failed] of db.arrays<CallRow>(CALLS, since, until)) {
+      if (sessionIds.has(sessionId)) addCall(tallyFor(tallies, tool), ms, failed);
     }
     since = until;
     yield;
   }
-  return Array.from(totals, ([tool, { histogram, ...sums }]) => ({
+
+  const totals = Array.from(tallies, ([tool, { histogram, ...sums }]) => ({
     tool,
     ...sums,
-    medianMs: medianOf(histogram),
-  })).sort((a, b) => b.ms - a.ms || b.calls - a.calls);
+    medianMs: estimateMedian(histogram),
+  }));
+  return totals.sort((a, b) => b.ms - a.ms || b.calls - a.calls);
 }
 
-function* sessionsOf(
+/** Returns the end of a period that has about `STEP_ROWS` calls. */
+function findEndOfStep(db: Database, since: number, until: number): number {
+  const sql = `SELECT startedAt ${CALLS_BETWEEN} ORDER BY startedAt LIMIT 1 OFFSET ${STEP_ROWS}`;
+  const next = db.value(sql, since, until) ?? until;
+  // If more than `STEP_ROWS` calls start in one millisecond, `next` can equal `since`. The report
+  // must still advance.
+  return Math.max(next, since + 1);
+}
+
+function tallyFor(tallies: Map<string, Tally>, tool: string): Tally {
+  let tally = tallies.get(tool);
+  if (tally === undefined) {
+    tally = { calls: 0, failed: 0, ms: 0, histogram: [] };
+    tallies.set(tool, tally);
+  }
+  return tally;
+}
+
+function addCall(tally: Tally, ms: number | null, failed: 0 | 1): void {
+  tally.calls += 1;
+  tally.failed += failed;
+  if (ms === null) return;
+
+  tally.ms += ms;
+  const bucket = Math.floor(Math.log10(Math.max(1, ms)) * BUCKETS);
+  tally.histogram[bucket] = (tally.histogram[bucket] ?? 0) + 1;
+}
+
+function* readSessions(
   db: Database,
   { since, until, agent, folders, session }: PeriodQuery,
 ): Generator<SessionOfPeriod> {
@@ -182,7 +202,8 @@ function* sessionsOf(
   });
   const sql = `SELECT session, agent, json ->> '$.folder' AS folder FROM sessions LEFT JOIN activities USING (session)
     WHERE session > ? AND ${where.sql} ORDER BY session LIMIT ${STEP_SESSIONS}`;
-  for (let after: number | undefined = 0; after !== undefined;) {
+  let after: number | undefined = 0;
+  while (after !== undefined) {
     const page: SessionOfPeriod[] = db.all(sql, after, ...where.values);
     yield* page;
     after = page[STEP_SESSIONS - 1]?.session;
@@ -197,13 +218,13 @@ function* withSession<Row extends SessionOfPeriod>(
   yield;
 }
 
-/**
- * Returns the middle of the bucket that has the median, in milliseconds. Empty buckets are holes in
- * the array.
- */
-function medianOf(histogram: readonly number[]): number | null {
-  const half = histogram.reduce((sum, count) => sum + count, 0) / 2;
+/** Returns the middle of the bucket that has the median, in milliseconds. */
+function estimateMedian(histogram: Tally['histogram']): number | null {
+  const total = histogram.reduce<number>((sum, count = 0) => sum + count, 0);
   let seen = 0;
-  const found = histogram.findIndex((count) => (seen += count || 0) >= half && half > 0);
-  return found < 0 ? null : Math.round(10 ** ((found + 0.5) / BUCKETS));
+  for (const [bucket, count = 0] of histogram.entries()) {
+    seen += count;
+    if (seen >= total / 2) return Math.round(10 ** ((bucket + 0.5) / BUCKETS));
+  }
+  return null;
 }

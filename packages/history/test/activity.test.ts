@@ -5,10 +5,10 @@ import { expect, it } from 'vitest';
 
 import { Database } from '../src/database.js';
 import { deriveSome } from '../src/derive.js';
-import { rowsOf } from '../src/group-commit.js';
+import { toEventRows } from '../src/group-commit.js';
 import type { Changes } from '../src/index.js';
+import { migrate } from '../src/migrations.js';
 import { resolveOptions } from '../src/options.js';
-import { migrate } from '../src/schema.js';
 import { Writer } from '../src/writer.js';
 import { at, tested, testStore } from './support.js';
 
@@ -80,11 +80,13 @@ if (tested.isFile) {
           using db = new Database(':memory:');
           const writer = writerOn(db);
           for (const [index, event] of arriving.entries()) {
-            writer.commit([rowsOf([event])]);
+            writer.commit([toEventRows([event])]);
             // One step, which may stop before the latest Event, or in a session that is read again.
-            if (index % period === 0) deriveSome(db, 'rows', index - (index % 3), 0);
+            if (index % period === 0) {
+              deriveSome(db, { part: 'rows', upTo: index - (index % 3) }, 0);
+            }
           }
-          deriveSome(db, 'rows', writer.offset, Infinity);
+          deriveSome(db, { part: 'rows', upTo: writer.offset }, Infinity);
           expect(tables(db)).toEqual(expected(events));
         },
       ),
@@ -98,11 +100,11 @@ if (tested.isFile) {
     using db = new Database(':memory:');
     const writer = writerOn(db);
     const events = TYPES.map((type, seq) => at(seq, { type, data }));
-    writer.commit([rowsOf(events.slice(0, 2))]);
+    writer.commit([toEventRows(events.slice(0, 2))]);
     db.exec(
       "CREATE TRIGGER broken BEFORE INSERT ON calls BEGIN SELECT raise(FAIL, 'no room'); END",
     );
-    expect(writer.commit([rowsOf(events.slice(2))])).toMatchObject({
+    expect(writer.commit([toEventRows(events.slice(2))])).toMatchObject({
       batches: [{ code: 'unavailable' }],
       offset: 2,
     });
@@ -111,7 +113,7 @@ if (tested.isFile) {
       expected(events.slice(0, 2)),
     ]);
     db.exec('DROP TRIGGER broken');
-    writer.commit([rowsOf(events.slice(2))]);
+    writer.commit([toEventRows(events.slice(2))]);
     expect(tables(db)).toEqual(expected(events));
     expect(JSON.parse(db.value<string>('SELECT json FROM activities') ?? '')).toEqual(
       activityOf(
@@ -131,16 +133,16 @@ if (tested.isFile) {
       at(seq, { type: 'tool.completed', data }),
     );
     const early = events.slice(0, 50);
-    writer.commit([rowsOf(events.slice(50, -1))]);
-    writer.commit([rowsOf(early.splice(-1))]);
+    writer.commit([toEventRows(events.slice(50, -1))]);
+    writer.commit([toEventRows(early.splice(-1))]);
     const upTo = writer.offset;
-    while (!deriveSome(db, 'rows', upTo, 0) && early.length > 0) {
-      writer.commit([rowsOf(early.splice(-1))]);
+    while (!deriveSome(db, { part: 'rows', upTo: upTo }, 0) && early.length > 0) {
+      writer.commit([toEventRows(early.splice(-1))]);
     }
     expect(early).not.toEqual([]);
-    writer.commit([rowsOf(early)]);
-    deriveSome(db, 'rows', writer.offset, Infinity);
-    writer.commit([rowsOf(events.slice(-1))]);
+    writer.commit([toEventRows(early)]);
+    deriveSome(db, { part: 'rows', upTo: writer.offset }, Infinity);
+    writer.commit([toEventRows(events.slice(-1))]);
     expect(tables(db)).toEqual(expected(events));
   });
 }
@@ -186,8 +188,9 @@ if (tested.isFile) {
           const writer = writerOn(db);
           for (const [seq, [type, [plain, nested]]] of steps.entries()) {
             expect(
-              writer.commit([rowsOf([at(seq, { type, run: 'r', data: { ...plain, ...nested } })])])
-                .batches,
+              writer.commit([
+                toEventRows([at(seq, { type, run: 'r', data: { ...plain, ...nested } })]),
+              ]).batches,
             ).toEqual([['admitted']]);
           }
         },

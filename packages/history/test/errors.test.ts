@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { historyError } from '../src/errors.js';
+import { toHistoryError } from '../src/errors.js';
 import { openHistory } from '../src/index.js';
 import { at, query, testStore } from './support.js';
 
@@ -19,7 +19,7 @@ it.each([
   [14, 'permissions'],
   [1032, 'permissions'],
 ])('an error says what helps where SQLite says little (result code %i)', (errcode, advice) => {
-  const error = historyError(
+  const error = toHistoryError(
     Object.assign(new Error('disk I/O error'), { errcode }),
     'data/history.db',
   );

@@ -1,5 +1,5 @@
 import type { WireEvent } from '@aepkit/envelope';
-import { type EventLog, memoryLog, type ReplayFrom } from '@aepkit/hub';
+import { type EventLog, memoryLog, type Replayed, type ReplayFrom } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -52,8 +52,10 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 );
 
-function inShort(text: string, session: string): string {
-  return `${session} ${text}`;
+function describeStep(step: Replayed): string {
+  if (step.type === 'event') return step.event.event.id;
+  if (step.type === 'exhausted') return `! ${step.epoch}:${step.seq}`;
+  return JSON.stringify([step.gap, step.after]);
 }
 
 /**
@@ -64,13 +66,8 @@ async function shown(log: EventLog, start: ReplayFrom, upTo?: number): Promise<s
   const bySession = new Map<string, string[]>();
   for (const each of await replay(log, start, upTo)) {
     const session = each.type === 'event' ? (each.event.event.session ?? '') : each.session;
-    const text =
-      each.type === 'event'
-        ? each.event.event.id
-        : each.type === 'exhausted'
-          ? `! ${each.epoch}:${each.seq}`
-          : JSON.stringify([each.gap, each.after]);
-    bySession.set(session, [...(bySession.get(session) ?? []), inShort(text, session)]);
+
+    bySession.set(session, [...(bySession.get(session) ?? []), `${session} ${describeStep(each)}`]);
   }
   return [...bySession].sort(([a], [b]) => (a < b ? -1 : 1)).flatMap(([, steps]) => steps);
 }

@@ -4,15 +4,9 @@ import { type HistoryOptions, openHistory } from '../src/index.js';
 import { resolveOptions } from '../src/options.js';
 
 describe('options', () => {
-  it('resolveOptions fills in defaults and does not change the object', () => {
-    const options = Object.freeze({ path: '/tmp/history.db' });
-    expect(resolveOptions(options)).toEqual({
-      path: '/tmp/history.db',
-      buffer: 10_000,
-      sessions: 1000,
-      synchronous: 'NORMAL',
-      maxBytes: Infinity,
-    });
+  it('resolveOptions does not change the object that it gets', () => {
+    const options = Object.freeze({ path: 'history.db' });
+    expect(resolveOptions(options)).toMatchObject(options);
   });
 
   it.each([

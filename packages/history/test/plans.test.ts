@@ -5,12 +5,12 @@ import { expect, it } from 'vitest';
 import { Database } from '../src/database.js';
 import { startDeletion } from '../src/deletion.js';
 import { deriveSome } from '../src/derive.js';
-import { rowsOf } from '../src/group-commit.js';
+import { toEventRows } from '../src/group-commit.js';
+import { migrate } from '../src/migrations.js';
 import { resolveOptions } from '../src/options.js';
-import { queriesOf } from '../src/read-history.js';
+import { createQueries } from '../src/read-history.js';
 import { Reader } from '../src/reader.js';
 import { replay } from '../src/replay.js';
-import { migrate } from '../src/schema.js';
 import { Writer } from '../src/writer.js';
 import { ALL, at, command, from, position } from './support.js';
 
@@ -30,7 +30,7 @@ it('no query scans all Events or sessions to find a few', async () => {
   migrate(db, 0);
   const writer = new Writer(db, resolveOptions({ path: 'unused', buffer: 1 }));
   writer.commit([
-    rowsOf([
+    toEventRows([
       at(2),
       at(3),
       at(1, { type: 'run.started', data: { prompt: 'word' } }),
@@ -38,7 +38,7 @@ it('no query scans all Events or sessions to find a few', async () => {
       command('s2'),
     ]),
   ]);
-  deriveSome(db, 'search', writer.offset, Infinity);
+  deriveSome(db, { part: 'search', upTo: writer.offset }, Infinity);
   for (const start of [
     ALL,
     from(position(0), position(0, 0, 'unknown')),
@@ -48,7 +48,7 @@ it('no query scans all Events or sessions to find a few', async () => {
       replay(db, start, { buffer: 1, sessions: 1, upTo: writer.offset, wanted: undefined }),
     );
   }
-  const history = queriesOf(new Reader('unused', db));
+  const history = createQueries(new Reader('unused', db));
   for (const query of [{}, { key: 1 }, { session: 's1' }, { prefix: 's' }]) {
     await history.sessions(query);
   }

@@ -5,8 +5,9 @@ import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
 import { openHistory } from '../src/index.js';
+import { type Migration, MIGRATIONS, OLDEST_VERSION, SCHEMA_VERSION } from '../src/migrations.js';
 import { prepareFile } from '../src/prepare-file.js';
-import { APPLICATION_ID, type Migration, MIGRATIONS, SCHEMA_VERSION } from '../src/schema.js';
+import { APPLICATION_ID } from '../src/schema.js';
 import { at, query, testStore } from './support.js';
 
 function inFile<T>(path: string, use: (db: DatabaseSync) => T): T {
@@ -18,7 +19,7 @@ function inFile<T>(path: string, use: (db: DatabaseSync) => T): T {
   }
 }
 
-function versionOf(path: string): unknown {
+function readVersion(path: string): unknown {
   return inFile(path, (db) => db.prepare('PRAGMA user_version').get()?.user_version);
 }
 
@@ -110,6 +111,17 @@ describe('another schema', () => {
     expect(readFileSync(store.path)).toEqual(before);
   });
 
+  it('a history that is too old for an upgrade is rejected and not changed', async () => {
+    await using store = await testStore();
+    await store.history.close();
+    inFile(store.path, (db) => {
+      db.exec(`PRAGMA user_version = ${OLDEST_VERSION - 1}`);
+    });
+    const before = readFileSync(store.path);
+    await expect(openHistory({ path: store.path })).rejects.toMatchObject({ code: 'older-schema' });
+    expect(readFileSync(store.path)).toEqual(before);
+  });
+
   it('an upgrade first makes a copy of the history that only its owner can read', async () => {
     await using store = await testStore();
     const event = at(0);
@@ -117,7 +129,7 @@ describe('another schema', () => {
     await store.history.close();
     const backup = prepareFile(store.path, [...MIGRATIONS, nextVersion]);
     expect(backup).toBe(`${store.path}.v${SCHEMA_VERSION}.bak`);
-    expect(versionOf(store.path)).toBe(SCHEMA_VERSION + 1);
+    expect(readVersion(store.path)).toBe(SCHEMA_VERSION + 1);
     expect(inFile(store.path, (db) => db.prepare('SELECT note FROM sessions').all())).toHaveLength(
       1,
     );
@@ -168,7 +180,7 @@ describe('another schema', () => {
     expect(() => prepareFile(store.path, [...MIGRATIONS, second])).toThrow(
       expect.objectContaining({ code: 'migration-failed' }) as Error,
     );
-    expect(versionOf(store.path)).toBe(SCHEMA_VERSION);
+    expect(readVersion(store.path)).toBe(SCHEMA_VERSION);
     prepareFile(store.path, [second, ...MIGRATIONS, nextVersion]);
     expect(inFile(store.path, (db) => db.prepare('SELECT x FROM extras').get())).toEqual({ x: 7 });
   });

@@ -5,8 +5,8 @@ import type { Worker } from 'node:worker_threads';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { WriterClient } from '../src/open-history.js';
 import { resolveOptions } from '../src/options.js';
+import { WriterClient } from '../src/writer-client.js';
 import { at, testStore } from './support.js';
 
 it('append rejects with unavailable when the writing thread dies, and continues with a new one', async () => {

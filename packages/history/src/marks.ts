@@ -1,0 +1,23 @@
+import type { Database } from './database.js';
+import type { SessionMarks } from './session-queries.js';
+
+/** Changes the marks of a session. Call it in a transaction. */
+export function setMarks(
+  db: Database,
+  sessionId: number,
+  { name, pinned, seenAt }: Partial<SessionMarks>,
+): void {
+  const set = (column: string, value: string | number | null): void => {
+    db.run(`UPDATE sessions SET ${column} = ? WHERE session = ?`, value, sessionId);
+  };
+  if (name !== undefined) set('label', name);
+  if (pinned !== undefined) set('pinned', Number(pinned));
+  if (seenAt !== undefined) set('seen_at', seenAt);
+
+  // `History.changes` finds sessions by the revision of their activity.
+  db.run('UPDATE state SET revision = revision + 1');
+  db.run(
+    'UPDATE activities SET revision = (SELECT revision FROM state) WHERE session = ?',
+    sessionId,
+  );
+}

@@ -1,0 +1,61 @@
+import { type Database, PAGE_BYTES } from './database.js';
+import { APPLICATION_ID, TABLES } from './schema.js';
+
+/**
+ * Renames `notes` and `calls.helper`. An activity contains its open calls. JSON escapes the quotes
+ * inside a string, so `replace` finds only the name of a member.
+ */
+const VERSION_4_TO_5 = `
+  ALTER TABLE notes RENAME TO checkpoints;
+  ALTER TABLE calls RENAME COLUMN helper TO subagent;
+  UPDATE activities SET json = replace(json, ',"helper":', ',"subagent":');
+`;
+
+/** Changes a schema from one version to a later one. */
+export interface Migration {
+  /** 0: an empty file. */
+  readonly from: number;
+  readonly to: number;
+  readonly sql: string;
+}
+
+/**
+ * To change the schema, add an entry that leads from the latest version to the next one. New files
+ * take the same way.
+ */
+export const MIGRATIONS: readonly Migration[] = [
+  { from: 0, to: 5, sql: TABLES },
+  { from: 4, to: 5, sql: VERSION_4_TO_5 },
+];
+
+/** The version that this package writes. */
+export const SCHEMA_VERSION: number = latestVersion(MIGRATIONS);
+
+/** The oldest version that this package can upgrade. */
+export const OLDEST_VERSION = 4;
+
+/** Returns the version that a list of migrations leads to. */
+export function latestVersion(migrations: readonly Migration[]): number {
+  return Math.max(...migrations.map(({ to }) => to));
+}
+
+/**
+ * Brings a database from a version to the latest one in a single transaction. If it throws, closing
+ * the connection undoes everything.
+ */
+export function migrate(
+  db: Database,
+  from: number,
+  migrations: readonly Migration[] = MIGRATIONS,
+): void {
+  if (from === 0) db.exec(`PRAGMA page_size = ${PAGE_BYTES}`);
+  db.exec('BEGIN IMMEDIATE');
+  let version = from;
+  while (version !== latestVersion(migrations)) {
+    const next = migrations.find((migration) => migration.from === version);
+    if (next === undefined) throw new Error(`no migration starts at version ${version}`);
+    db.exec(next.sql);
+    version = next.to;
+  }
+  db.exec(`PRAGMA application_id = ${APPLICATION_ID}; PRAGMA user_version = ${version}; COMMIT`);
+}

@@ -1,0 +1,166 @@
+// Saves what is readable of a damaged history.
+import { ignoreErrors } from '@aepkit/utils';
+
+import { replaceHistory } from './backup.js';
+import { type Database, withDatabase } from './database.js';
+import { findProblem, HistoryError } from './errors.js';
+import { migrate, SCHEMA_VERSION } from './migrations.js';
+import { hasContent, locateFile, readSchemaVersion } from './prepare-file.js';
+import { NO_SOURCE, SEQUENCED, UNANCHORED } from './schema.js';
+
+/** Result of {@link rescueHistory}. */
+export interface Rescued {
+  /** Events that were saved. */
+  readonly events: number;
+  /** Events that could not be read. */
+  readonly lost: number;
+  /**
+   * Where the damaged file is now. To keep it, move it to another folder. {@link History.delete}
+   * removes this file, and so does a start that finishes an interrupted deletion.
+   */
+  readonly damaged: string | undefined;
+}
+
+/** Rows that a rescue tries to copy with one statement. */
+const STEP_ROWS = 1000;
+/** The columns of `events` without `recency`, which SQLite computes. */
+const STORED_EVENT_COLUMNS =
+  'offset, source, id, session, kind, late, epoch, seq, type, time, json';
+/**
+ * Places outside `events` that store an offset of the log. No new Event may get an old offset, or a
+ * reader would skip it.
+ */
+const LAST_OFFSETS = [
+  'SELECT max(last_offset) FROM damaged.sessions',
+  'SELECT max(last_offset) FROM damaged.deleted',
+  'SELECT max(lastOffset, activities) FROM damaged.state',
+  // Such a checkpoint is the offset up to which Events were sent to another collector.
+  "SELECT max(value) FROM main.checkpoints WHERE name GLOB 'sent to *'",
+];
+
+/**
+ * Creates the lost rows of sources and sessions from their Events. `SEQUENCED` Events have their
+ * own position. `UNANCHORED` ones, such as commands, have none and arrived before their session had
+ * Events.
+ */
+const RESTORE_SESSIONS = `
+  INSERT OR IGNORE INTO sources (source, uri) SELECT source, json ->> '$.source' FROM events GROUP BY source;
+  INSERT OR IGNORE INTO sessions (session, name, source, agent, first_offset, start_known)
+    SELECT session, json ->> '$.session', iif(kind = ${SEQUENCED}, source, ${NO_SOURCE}), json ->> '$.agent', min(offset), 0
+    FROM events WHERE kind IN (${SEQUENCED}, ${UNANCHORED}) AND session NOT IN (SELECT session FROM deleted) GROUP BY session`;
+
+/** Computes the summaries of all sessions again. */
+const SUMMARISE_SESSIONS = `
+  UPDATE sessions SET events = 0, first_time = NULL, last_time = NULL, last_offset = NULL, last_type = NULL, ended = 0;
+  UPDATE sessions SET events = total, first_time = earliest, last_time = latest, last_offset = newest,
+    last_type = (SELECT type FROM events WHERE offset = newest), ended = ends
+  FROM (
+    SELECT session AS session_id, count(*) AS total, min(time) AS earliest, max(time) AS latest, max(offset) AS newest,
+      max(type = 'session.ended') AS ends
+    FROM events WHERE kind = ${SEQUENCED} GROUP BY session
+  ) WHERE session = session_id`;
+
+/**
+ * Saves what is readable of a damaged history, and continues with that. The history must not be in
+ * use. Search and activities are built again when it is opened. Names and pins of sessions,
+ * checkpoints and deletions stay. If Events are lost, checkpoints that begin with `received from `
+ * are removed, so that senders start again.
+ *
+ * Throws HistoryError: `locked`, or `corrupt` if nothing can be read. The file is unchanged then.
+ */
+export function rescueHistory(path: string): Rescued {
+  const file = locateFile(path);
+  let found = { events: 0, lost: 0 };
+  const damaged = replaceHistory(file, (draft) => {
+    if (!hasContent(file)) {
+      throw new HistoryError('not-a-history', `${file} is empty. Check its path`);
+    }
+    withDatabase(draft, (db) => {
+      migrate(db, 0);
+      db.run('ATTACH ? AS damaged', file);
+      found = copyReadable(db, file);
+    });
+  });
+  return { ...found, damaged };
+}
+
+function copyReadable(
+  db: Database,
+  path: string,
+): { readonly events: number; readonly lost: number } {
+  const version = withDatabase(path, (damaged) => readSchemaVersion(damaged, path), {
+    readOnly: true,
+  });
+  if (version !== SCHEMA_VERSION) {
+    throw new HistoryError(
+      'unavailable',
+      `${path} was written by another version. Use that one to rescue it`,
+    );
+  }
+
+  // A query that meets damage counts as 0.
+  const ask = (sql: string): number => ignoreErrors(() => db.value(sql)) ?? 0;
+  // If the end of a table is damaged, `+` makes SQLite read an index instead.
+  const lastRowId = (table: string): number =>
+    ask(`SELECT max(rowid) FROM damaged.${table}`) ||
+    ask(`SELECT max(+rowid) FROM damaged.${table}`);
+
+  tryCopy(db, 'INSERT OR REPLACE INTO main.checkpoints SELECT * FROM damaged.checkpoints');
+  const last = Math.max(lastRowId('events'), ...LAST_OFFSETS.map(ask));
+  copyRows(db, 'events', last);
+  for (const table of ['sources', 'sessions', 'deleted']) copyRows(db, table, lastRowId(table));
+  const events = ask('SELECT count(*) FROM events');
+  if (events === 0) {
+    throw new HistoryError(
+      'corrupt',
+      `${path}: nothing can be read. Restore a backup, or try ".recover" in the SQLite shell`,
+    );
+  }
+
+  // Each offset up to the last one was given to an Event.
+  const lost = Math.max(0, last - events - ask('SELECT deletedEvents FROM damaged.state'));
+  // `erase` is set while a deletion is unfinished. `revision` continues, because readers ask for
+  // the changes after one.
+  tryCopy(
+    db,
+    'UPDATE main.state SET revision = old.revision + 1, erase = old.erase FROM damaged.state AS old',
+  );
+  // Without these checkpoints, senders start again and bring the lost Events back.
+  if (lost > 0) db.exec("DELETE FROM main.checkpoints WHERE name GLOB 'received from *'");
+
+  db.exec(RESTORE_SESSIONS);
+  db.exec(SUMMARISE_SESSIONS);
+  // Lost Events count as deleted from now on, since `stats` subtracts that number from the last
+  // offset.
+  db.run('UPDATE state SET lastOffset = ?, deletedEvents = ?', last, last - events);
+  return { events, lost };
+}
+
+/**
+ * Copies the rows of a table up to a key. Parts with an error are copied in smaller and smaller
+ * steps, so that only damaged rows are missing.
+ */
+function copyRows(db: Database, table: string, lastRowId: number): void {
+  const columns = table === 'events' ? STORED_EVENT_COLUMNS : '*';
+  const sql = `INSERT OR IGNORE INTO main.${table} SELECT ${columns} FROM damaged.${table} WHERE rowid > ? AND rowid <= ?`;
+  const copyRange = (after: number, upTo: number): void => {
+    if (tryCopy(db, sql, after, upTo) || upTo - after <= 1) return;
+    const middle = Math.floor((after + upTo) / 2);
+    copyRange(after, middle);
+    copyRange(middle, upTo);
+  };
+  for (let after = 0; after < lastRowId; after += STEP_ROWS) {
+    copyRange(after, Math.min(lastRowId, after + STEP_ROWS));
+  }
+}
+
+/** Returns false if the statement meets damage. Throws other errors, such as a full disk. */
+function tryCopy(db: Database, sql: string, ...values: readonly number[]): boolean {
+  try {
+    db.run(sql, ...values);
+    return true;
+  } catch (error) {
+    if (findProblem(error) !== 'damaged') throw error;
+    return false;
+  }
+}
