@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-import { gatesSource, validatorsSource } from './checks.mjs';
+import { gatesSource } from './gates.mjs';
 import { payloadsSource } from './payloads.mjs';
 
 const HEAD = '// Made by scripts/generate.mjs from the payload table. Do not edit.\n';
@@ -13,7 +13,6 @@ export function generate(schemas, registry) {
   return {
     'payloads.ts': HEAD + payloadsSource(schemas, registry),
     'gates.ts': HEAD + gatesSource(schemas),
-    'validators.ts': HEAD + validatorsSource(schemas),
   };
 }
 

@@ -46,15 +46,19 @@ function objectType(schema, shared, indent) {
   const lines = members.map(([name, member]) => {
     const key = /^[a-z_]+$/.test(name) ? name : `'${name}'`;
     const optional = schema.required?.includes(name) ? '' : '?';
-    return `${comment(member, inner)}${inner}readonly ${key}${optional}: ${typeOf(member, shared, inner)};\n`;
+    return `${comment(member, inner)}${inner}readonly ${key}${optional}: ${typeSource(member, shared, inner)};\n`;
   });
   return `{\n${lines.join('')}${indent}}`;
 }
 
-function typeOf(schema, shared, indent) {
+function typeSource(schema, shared, indent) {
   if (schema.enum !== undefined) return schema.enum.map((value) => `'${value}'`).join(' | ');
   if (schema.title !== undefined) {
-    shared.set(schema.title, objectType(schema, shared, ''));
+    const source = objectType(schema, shared, '');
+    if (shared.has(schema.title) && shared.get(schema.title) !== source) {
+      throw new Error(`two different schemas have the title ${schema.title}`);
+    }
+    shared.set(schema.title, source);
     return schema.title;
   }
   if (schema.type === 'object') return objectType(schema, shared, indent);
@@ -62,7 +66,7 @@ function typeOf(schema, shared, indent) {
   if (schema.type !== 'array') {
     return [schema.type].flat().join(' | ').replace('object', 'JsonObject');
   }
-  const item = typeOf(schema.items, shared, indent);
+  const item = typeSource(schema.items, shared, indent);
   return `readonly ${item.includes('|') ? `(${item})` : item}[]`;
 }
 

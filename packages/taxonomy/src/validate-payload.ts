@@ -1,9 +1,16 @@
 import type { AepEvent } from '@aepkit/envelope';
-import { own } from '@aepkit/utils';
+import { memberPath, own } from '@aepkit/utils';
+
+import { payloadChecks, type SchemaError } from '#payload-checks';
 
 import type { PayloadOf, PayloadType } from './generated/payloads.js';
-import { validators } from './generated/validators.js';
-import { issueList, type IssueOptions, type PayloadIssue } from './payload-issue.js';
+import {
+  type IssueList,
+  issueList,
+  type IssueOptions,
+  type PayloadIssue,
+  report,
+} from './payload-issue.js';
 
 /**
  * Checks `data` against the schema of its type (AEP-0002 §5). Returns an empty list if it is valid,
@@ -18,8 +25,49 @@ import { issueList, type IssueOptions, type PayloadIssue } from './payload-issue
 export function validatePayload(event: AepEvent, options?: IssueOptions): readonly PayloadIssue[] {
   const list = issueList(options);
   const data = own(event, 'data');
-  if (data !== undefined) validators.get(event.type)?.(data, list, '$.data');
+  const check = payloadChecks.get(event.type);
+  if (data === undefined || check === undefined) return list.issues;
+
+  // One issue above the limit shows that there are more. An issue can stand for two errors.
+  const maxErrors = 2 * (list.max + 1);
+  if (check.call({ maxErrors }, data)) return list.issues;
+
+  for (const error of check.errors) reportError(list, error);
   return list.issues;
+}
+
+function reportError(list: IssueList, { keyword, params, instancePath }: SchemaError): void {
+  const path = toPath(instancePath);
+  switch (keyword) {
+    case 'required':
+      report(list, 'missing-member', memberPath(params.missingProperty, path), 'is required');
+      break;
+    case 'type':
+      report(list, 'wrong-type', path, `must be of type ${[params.type].flat().join(' or ')}`);
+      break;
+    case 'enum':
+      report(list, 'unknown-value', path, `must be one of ${params.allowedValues.join(', ')}`);
+      break;
+    case 'minimum':
+    case 'maximum':
+      report(list, 'out-of-range', path, `must be ${params.comparison} ${params.limit}`);
+      break;
+    case 'format':
+      report(list, 'invalid-format', path, `is not a ${params.format}`);
+      break;
+    case 'if':
+      // The keyword that failed in `then` has its own error.
+      break;
+  }
+}
+
+/** Turns `/fields/0/id` into `$.data.fields[0].id`. No schema has a number or a slash in a name. */
+function toPath(pointer: string): string {
+  let path = '$.data';
+  for (const step of pointer.split('/').slice(1)) {
+    path = /^\d+$/.test(step) ? `${path}[${step}]` : memberPath(step, path);
+  }
+  return path;
 }
 
 /**

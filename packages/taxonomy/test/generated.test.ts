@@ -2,10 +2,13 @@ import { readFileSync } from 'node:fs';
 
 import { describe, expect, it } from 'vitest';
 
+import { payloadChecks } from '#payload-checks';
+
+// @ts-expect-error The generator is plain JavaScript.
+import { checksSource } from '../scripts/checks.mjs';
 // @ts-expect-error The generator is plain JavaScript.
 import { generate } from '../scripts/generate.mjs';
 import { gates } from '../src/generated/gates.js';
-import { validators } from '../src/generated/validators.js';
 import { type PayloadSchema, payloadSchemas, registry } from '../src/index.js';
 
 const current = (name: string): string =>
@@ -14,15 +17,14 @@ const current = (name: string): string =>
 describe('generated code', () => {
   const files = generate(payloadSchemas, registry) as Record<string, string>;
 
-  it.each(['payloads.ts', 'gates.ts', 'validators.ts'])(
-    '%s is up to date with the payload table',
-    (name) => {
-      expect(files[name]).toBe(current(name));
-    },
-  );
+  it.each(['payloads.ts', 'gates.ts'])('%s is up to date with the payload table', (name) => {
+    expect(files[name]).toBe(current(name));
+  });
 
-  it('generated code does not use eval or require', () => {
-    expect(current('validators.ts')).not.toMatch(/\brequire\(|\beval\(|new Function/);
+  it('the payload checks stop collecting errors in a long list', () => {
+    const check = payloadChecks.get('resource.retrieval.returned')!;
+    check.call({ maxErrors: 10 }, { documents: Array<number>(1000).fill(1) });
+    expect(check.errors).toHaveLength(10);
   });
 
   it('the generator fails for a keyword without a code', () => {
@@ -30,7 +32,7 @@ describe('generated code', () => {
       type: 'object',
       properties: { a: { type: 'string', pattern: 'x' } as PayloadSchema },
     };
-    expect(() => generate({ 'tool.denied': schema }, registry) as unknown).toThrow(/pattern|ajv/);
+    expect(() => checksSource({ 'tool.denied': schema }) as unknown).toThrow(/pattern/);
   });
 
   it('the generator rejects gated members inside a gated member', () => {
@@ -62,6 +64,6 @@ describe('generated code', () => {
       .filter(([, schema]) => schema.properties !== undefined)
       .map(([type]) => type);
     expect([...gates.keys()]).toEqual(withMembers);
-    expect([...validators.keys()]).toEqual(withMembers);
+    expect([...payloadChecks.keys()]).toEqual(withMembers);
   });
 });

@@ -16,7 +16,7 @@ import {
   verbatim,
 } from './nodes.js';
 
-// Payload objects that several types use (AEP-0002 §5.2). The generated types and checks share them
+// Payload objects that several types use (AEP-0002 §5.2). The generated types share them
 // by title. Read `named(title, required, members)`. nodes.ts explains the other building blocks and
 // their capture levels.
 
