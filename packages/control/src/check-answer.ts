@@ -1,5 +1,5 @@
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
-import { type FormField, formOf } from '@aepkit/taxonomy';
+import { type FormField, parseForm } from '@aepkit/taxonomy';
 import { defined, elementsOf, isObject, own, ownString } from '@aepkit/utils';
 
 /**
@@ -72,7 +72,7 @@ export function checkAnswer(
     if (own(request.data, 'kind') !== 'form') {
       return invalid('answer.values: allowed only for a form');
     }
-    return checkForm(formOf(own(request.data, 'fields')), values, text);
+    return checkForm(parseForm(own(request.data, 'fields')), values, text);
   }
   if (text === undefined) return invalid('answer: expected option, text or values');
   return checkText(request, text, refusing);

@@ -5,6 +5,8 @@ import { elementsOf, own, ownString } from '@aepkit/utils';
 
 import type { Choice } from './generated/payloads.js';
 
+const FIELD_TYPES = ['string', 'number', 'boolean', 'select'] as const;
+
 /** Rules for the answer to one field of a form. Missing flags count as false (AEP-0002 §5.2). */
 export interface FormField {
   readonly type: 'string' | 'number' | 'boolean' | 'select';
@@ -24,7 +26,7 @@ export interface FormField {
  * Returns the `options` of a request, or the `choices` of a field, without other members. Skips
  * items without an id. The id stands in for a missing label.
  */
-export function choicesOf(list: unknown): Choice[] {
+export function parseChoices(list: unknown): Choice[] {
   return elementsOf(list).flatMap((choice) => {
     const id = ownString(choice, 'id');
     return id === undefined ? [] : { id, label: ownString(choice, 'label') ?? id };
@@ -32,29 +34,32 @@ export function choicesOf(list: unknown): Choice[] {
 }
 
 /** Returns the fields of a form by id. Skips invalid fields. */
-export function formOf(fields: unknown): ReadonlyMap<string, FormField> {
+export function parseForm(fields: unknown): ReadonlyMap<string, FormField> {
   const form = new Map<string, FormField>();
   for (const field of elementsOf(fields)) {
-    const id = own(field, 'id');
-    const type = own(field, 'type');
-    if (
-      typeof id !== 'string' ||
-      !(type === 'string' || type === 'number' || type === 'boolean' || type === 'select')
-    ) {
-      continue;
-    }
-    const [min, max] = [own(field, 'min'), own(field, 'max')];
-    form.set(id, {
-      type,
-      required: own(field, 'required') === true,
-      multi: own(field, 'multi') === true,
-      other: own(field, 'other') === true,
-      choices: new Set(choicesOf(own(field, 'choices')).map((choice) => choice.id)),
-      ...(typeof min === 'number' ? { min } : {}),
-      ...(typeof max === 'number' ? { max } : {}),
-    });
+    const id = ownString(field, 'id');
+    const rules = parseField(field);
+    if (id !== undefined && rules !== undefined) form.set(id, rules);
   }
   return form;
+}
+
+function parseField(field: JsonValue): FormField | undefined {
+  const type = FIELD_TYPES.find((known) => known === own(field, 'type'));
+  if (type === undefined) return undefined;
+
+  const min = own(field, 'min');
+  const max = own(field, 'max');
+  const choices = parseChoices(own(field, 'choices'));
+  return {
+    type,
+    required: own(field, 'required') === true,
+    multi: own(field, 'multi') === true,
+    other: own(field, 'other') === true,
+    choices: new Set(choices.map(({ id }) => id)),
+    ...(typeof min === 'number' ? { min } : {}),
+    ...(typeof max === 'number' ? { max } : {}),
+  };
 }
 
 /**

@@ -3,17 +3,17 @@
 import type { Capture, JsonObject, JsonValue } from '@aepkit/envelope';
 import { isObject } from '@aepkit/utils';
 
-import { formOf, isStructural, isStructuralAnswer } from './form.js';
+import { isStructural, isStructuralAnswer, parseForm } from './form.js';
 import {
+  buildLabel,
+  buildPrompt,
+  findNode,
   FULL,
   type GateNode,
   type GateTree,
-  labelOf,
   levelRank,
   METADATA,
-  nodeOf,
   NONE,
-  promptOf,
   REDACTED,
 } from './gate-tree.js';
 import { gates } from './generated/gates.js';
@@ -71,11 +71,12 @@ interface Pruning {
  * has no `id`, `index + 1` becomes the label.
  */
 function prune(tree: GateTree, data: JsonObject, index: number, pruning: Pruning): JsonObject {
+  const parent = { data, index };
   let changed = false;
-  const kept: [string, JsonValue][] = [];
+  const kept: [name: string, value: JsonValue][] = [];
   for (const [name, value] of Object.entries(data)) {
-    const node = nodeOf(tree, name);
-    const next = node === undefined ? value : pruneNode(node, value, data, index, pruning);
+    const node = findNode(tree, name);
+    const next = node === undefined ? value : pruneNode(node, value, parent, pruning);
     if (next !== undefined) kept.push([name, next]);
     changed ||= next !== value;
   }
@@ -86,8 +87,7 @@ function prune(tree: GateTree, data: JsonObject, index: number, pruning: Pruning
 function pruneNode(
   node: GateNode,
   value: JsonValue,
-  owner: JsonObject,
-  index: number,
+  parent: { readonly data: JsonObject; readonly index: number },
   pruning: Pruning,
 ): JsonValue | undefined {
   const { rank, context } = pruning;
@@ -97,23 +97,25 @@ function pruneNode(
   if (typeof node === 'string') {
     if (node === 'values') return pruneValues(value, pruning);
     if (rank >= REDACTED) return value;
-    return node === 'label' ? labelOf(owner, index) : (context.prompt ?? promptOf(context, owner));
+    if (node === 'label') return buildLabel(parent.data, parent.index);
+    return context.prompt ?? buildPrompt(context, parent.data);
   }
-  if ('elements' in node) {
-    if (!Array.isArray(value)) return pruneUnexpected(value, rank);
-    const elements = value as readonly JsonValue[];
-    const kept = elements.map((element, at) =>
-      isObject(element)
-        ? prune(node.elements, element, at, pruning)
-        : pruneUnexpected(element, rank),
-    );
-    return kept.every((element, at) => element === elements[at])
-      ? elements
-      : kept.filter((element) => element !== undefined);
-  }
-  return isObject(value)
-    ? prune(node.members, value, index, pruning)
-    : pruneUnexpected(value, rank);
+  if ('elements' in node) return pruneList(node.elements, value, pruning);
+  if (!isObject(value)) return pruneUnexpected(value, rank);
+  return prune(node.members, value, parent.index, pruning);
+}
+
+function pruneList(tree: GateTree, value: JsonValue, pruning: Pruning): JsonValue | undefined {
+  if (!Array.isArray(value)) return pruneUnexpected(value, pruning.rank);
+
+  const elements = value as readonly JsonValue[];
+  const pruned = elements.map((element, index) =>
+    isObject(element)
+      ? prune(tree, element, index, pruning)
+      : pruneUnexpected(element, pruning.rank),
+  );
+  const isUnchanged = pruned.every((element, index) => element === elements[index]);
+  return isUnchanged ? elements : pruned.filter((element) => element !== undefined);
 }
 
 /**
@@ -123,7 +125,7 @@ function pruneNode(
  */
 function pruneValues(values: JsonValue, { rank, context }: Pruning): JsonValue | undefined {
   if (!isObject(values)) return pruneUnexpected(values, rank);
-  const form = context.fields && formOf(context.fields);
+  const form = context.fields === undefined ? undefined : parseForm(context.fields);
   const kept = Object.entries(values).filter(([id, value]) => {
     if (form === undefined) return rank > METADATA || isStructural(value);
     const field = form.get(id);

@@ -6,10 +6,13 @@ import { own, ownString } from '@aepkit/utils';
 import { GateError } from './errors.js';
 import type { Degraded } from './table/nodes.js';
 
-// Ranks of the capture levels.
+/** Rank of `none`, the lowest capture level. */
 export const NONE = 0;
+/** Rank of `metadata`. */
 export const METADATA = 1;
+/** Rank of `redacted`. */
 export const REDACTED = 2;
+/** Rank of `full`. */
 export const FULL = 3;
 
 /**
@@ -44,7 +47,7 @@ export type GateTree = readonly (readonly [name: string, node: GateNode])[];
  * Returns the rule for a member. A tree is a list, so a name from the sender such as `constructor`
  * finds nothing inherited.
  */
-export function nodeOf(tree: GateTree, name: string): GateNode | undefined {
+export function findNode(tree: GateTree, name: string): GateNode | undefined {
   for (const entry of tree) if (entry[0] === name) return entry[1];
   return undefined;
 }
@@ -53,7 +56,7 @@ export function nodeOf(tree: GateTree, name: string): GateNode | undefined {
  * Returns the prompt of `attention.requested` below `redacted`: only structure, no content
  * (AEP-0002 §5.3, AEP-0003 §9.2).
  */
-export function promptOf(
+export function buildPrompt(
   { agent, subject }: { readonly agent: string; readonly subject?: string | undefined },
   request: JsonValue | undefined,
 ): string {
@@ -65,7 +68,7 @@ export function promptOf(
  * Returns the label of an option, field or choice below `redacted`: its `id`, otherwise its number
  * in the list, from 1.
  */
-export function labelOf(owner: JsonValue | undefined, index: number): string {
+export function buildLabel(owner: JsonValue | undefined, index: number): string {
   const id = own(owner, 'id');
   return String(typeof id === 'string' || typeof id === 'number' ? id : index + 1);
 }

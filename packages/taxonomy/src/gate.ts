@@ -12,15 +12,15 @@ import { elementsOf, isObject, JsonEditor, own } from '@aepkit/utils';
 
 import { GateError } from './errors.js';
 import {
+  buildLabel,
+  buildPrompt,
+  findNode,
   FULL,
   type GateNode,
   type GateTree,
-  labelOf,
   levelRank,
   METADATA,
-  nodeOf,
   NONE,
-  promptOf,
 } from './gate-tree.js';
 import { gates } from './generated/gates.js';
 
@@ -58,6 +58,7 @@ export function gate(wire: WireEvent, ceiling: Capture): WireEvent {
       ? lower(wire, undefined, NONE, 'none')
       : lower(wire, tree, METADATA, 'metadata');
   }
+
   // The Event claims an allowed level, but its payload may contain more than that.
   if (event.data === undefined) return wire;
   if (limit === NONE) return lower(wire, undefined, NONE);
@@ -115,17 +116,18 @@ function lower(
       if (name !== 'data') return true;
       if (tree === undefined) return false;
       const lowering = { editor, event, rank, isLevelLowered: capture !== undefined };
-      data = JSON.parse(
-        editor.edited(() => lowerMembers(lowering, tree, event.data, 0)),
-      ) as JsonObject;
+      const edited = editor.edited(() => lowerMembers(lowering, tree, event.data, 0));
+      data = JSON.parse(edited) as JsonObject;
       return true;
     });
   } catch {
     throw new GateError('text-mismatch', 'json must be the text of one JSON object');
   }
+
   // An Event without the attribute `capture` counts as `metadata`, so `none` has to be added to its
   // text.
   if (capture === 'none' && own(event, 'capture') === undefined) editor.append('capture', '"none"');
+
   const lowered: AepEvent & { capture?: Capture } =
     data === undefined ? withoutData(event) : { ...event, data };
   if (capture !== undefined) lowered.capture = capture;
@@ -140,7 +142,7 @@ function withoutData({ data: _, ...attributes }: AepEvent): AepEvent {
 
 /**
  * Lowers the next object of the text. `parsed` is its value, and `index` its place in a list, which
- * `labelOf` needs if the object has no id.
+ * `buildLabel` needs if the object has no id.
  */
 function lowerMembers(
   lowering: Lowering,
@@ -150,14 +152,13 @@ function lowerMembers(
 ): void {
   const { editor, event, rank, isLevelLowered } = lowering;
   editor.filter('{', (name) => {
-    const node = nodeOf(tree, name);
+    const node = findNode(tree, name);
     if (typeof node === 'number') return node <= rank;
     if (typeof node === 'object') return lowerContainer(lowering, node, own(parsed, name), 0);
     if (node === undefined || !isLevelLowered) return true;
     if (node === 'values') return lowerContainer(lowering, node, undefined, 0);
-    editor.replace(
-      JSON.stringify(node === 'label' ? labelOf(parsed, index) : promptOf(event, parsed)),
-    );
+    const replacement = node === 'label' ? buildLabel(parsed, index) : buildPrompt(event, parsed);
+    editor.replace(JSON.stringify(replacement));
     return true;
   });
 }
@@ -176,6 +177,7 @@ function lowerContainer(
   const open = node !== 'values' && 'elements' in node ? '[' : '{';
   // Text or structure of another type cannot be classified. Numbers, booleans and null stay.
   if (editor.peek() !== open) return !isLevelLowered || !'"{['.includes(editor.peek());
+
   // `values` are the answers to a form. We do not have that form here, so any string could be free
   // text (AEP-0006). Only numbers and booleans stay. Their JSON starts with a minus sign, a digit,
   // `t` or `f`.

@@ -1,6 +1,6 @@
 export { checkEmission } from './check-emission.js';
 export { GateError } from './errors.js';
-export { choicesOf, formOf } from './form.js';
+export { parseChoices, parseForm } from './form.js';
 export { gateData } from './gate-data.js';
 export { gate } from './gate.js';
 export { lowerData } from './lower-data.js';

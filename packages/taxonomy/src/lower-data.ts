@@ -4,7 +4,7 @@ import { type Capture, digest, type JsonObject } from '@aepkit/envelope';
 import { elementsOf, isObject, own } from '@aepkit/utils';
 
 import { type GateContext, gateData } from './gate-data.js';
-import { promptOf } from './gate-tree.js';
+import { buildPrompt } from './gate-tree.js';
 import { fitContent, redactContent, type Redactor } from './redactor.js';
 
 /** Options of {@link lowerData}. */
@@ -49,6 +49,7 @@ export function lowerData(
   context: LowerContext,
 ): LoweredData {
   if (level === 'none') return { capture: 'none', data: undefined };
+
   const { redactor, maxBytes } = context;
   const data = withDerived(type, original, context);
   const fallback: LoweredData = {
@@ -56,12 +57,14 @@ export function lowerData(
     data: gateData(type, data, 'metadata', context),
   };
   if (level === 'metadata' || (level === 'redacted' && redactor === undefined)) return fallback;
-  const content =
-    gateData(type, level === 'full' ? data : withRedactedCopies(type, data), level, context) ?? {};
+
+  const source = level === 'full' ? data : withRedactedCopies(type, data);
+  const content = gateData(type, source, level, context) ?? {};
   // Only values that are missing or different in `atMetadata` have to be redacted or cut.
   // If there are none, `gateData` returns the same object, and `metadata` shows everything.
   const atMetadata = gateData(type, content, 'metadata', context);
   if (atMetadata === undefined || atMetadata === content) return fallback;
+
   const pipeline = level === 'full' ? undefined : redactor;
   try {
     const lowered =
@@ -78,11 +81,11 @@ export function lowerData(
 }
 
 /** Members whose original goes into a digest (AEP-0003 §9.3), by type. */
-const DIGESTS: ReadonlyMap<string, readonly [content: string, digest: string]> = new Map([
-  ['tool.requested', ['args', 'args_digest']],
-  ['tool.completed', ['result', 'result_digest']],
-  ['resource.retrieval.requested', ['query', 'query_digest']],
-  ['resource.retrieval.reranked', ['query', 'query_digest']],
+const DIGESTED_MEMBERS: ReadonlyMap<string, string> = new Map([
+  ['tool.requested', 'args'],
+  ['tool.completed', 'result'],
+  ['resource.retrieval.requested', 'query'],
+  ['resource.retrieval.reranked', 'query'],
 ]);
 
 /** Adds what follows from the original: its digest, and the prompt of a request that has none. */
@@ -92,13 +95,14 @@ function withDerived(
   { agent, subject, prompt }: GateContext,
 ): JsonObject {
   if (type === 'attention.requested' && !Object.hasOwn(data, 'prompt')) {
-    return { ...data, prompt: prompt ?? promptOf({ agent, subject }, data) };
+    return { ...data, prompt: prompt ?? buildPrompt({ agent, subject }, data) };
   }
-  const names = DIGESTS.get(type);
-  if (names === undefined || !Object.hasOwn(data, names[0])) return data;
-  const [name, digestName] = names;
+
+  const name = DIGESTED_MEMBERS.get(type);
+  if (name === undefined || !Object.hasOwn(data, name)) return data;
+
   const { [name]: content = null, ...others } = data;
-  const derived = { ...others, [digestName]: digest(content) };
+  const derived = { ...others, [`${name}_digest`]: digest(content) };
   // `args` must be an object, and `result` an object or a string (AEP-0002 §8). Agents may send
   // other types. If the content is `null`, or `args` is not an object, only the digest stays.
   // `withValidResult` converts other invalid results after redaction.
@@ -111,20 +115,24 @@ function withDerived(
  * Members that exist verbatim for `full`, and with the suffix `_redacted` for `redacted` (AEP-0002
  * §6). Some are in the elements of lists.
  */
-const VERBATIM_MEMBERS: ReadonlyMap<string, readonly [member: string, ...lists: string[]]> =
+const VERBATIM_MEMBERS: ReadonlyMap<string, { member: string; lists?: readonly string[] }> =
   new Map([
-    ['tool.requested', ['args']],
-    ['tool.completed', ['result']],
-    ['resource.retrieval.returned', ['content', 'documents']],
-    ['resource.retrieval.reranked', ['content', 'input_documents', 'output_documents']],
-    ['resource.citation.recorded', ['cited_text', 'citations']],
+    ['tool.requested', { member: 'args' }],
+    ['tool.completed', { member: 'result' }],
+    ['resource.retrieval.returned', { member: 'content', lists: ['documents'] }],
+    [
+      'resource.retrieval.reranked',
+      { member: 'content', lists: ['input_documents', 'output_documents'] },
+    ],
+    ['resource.citation.recorded', { member: 'cited_text', lists: ['citations'] }],
   ]);
 
 /** Copies each verbatim member to the name that it has at `redacted`. */
 function withRedactedCopies(type: string, data: JsonObject): JsonObject {
-  const [member, ...lists] = VERBATIM_MEMBERS.get(type) ?? [];
+  const { member, lists } = VERBATIM_MEMBERS.get(type) ?? {};
   if (member === undefined) return data;
-  if (lists.length === 0) return withRedactedCopy(data, member);
+  if (lists === undefined) return withRedactedCopy(data, member);
+
   const result = { ...data };
   for (const list of lists) {
     if (Array.isArray(own(data, list))) {

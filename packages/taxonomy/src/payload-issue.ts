@@ -85,7 +85,7 @@ export interface IssueList {
 }
 
 /** Creates an empty list. Throws RangeError for an invalid `maxIssues`. */
-export function issueList(options: IssueOptions | undefined): IssueList {
+export function createIssueList(options: IssueOptions | undefined): IssueList {
   return { issues: [], max: checkLimit('maxIssues', options?.maxIssues ?? 100) };
 }
 

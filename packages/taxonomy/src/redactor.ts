@@ -60,11 +60,10 @@ export function redactContent(
   atMetadata: JsonObject,
   redactor: Redactor | undefined,
 ): JsonObject {
-  return redactor === undefined
-    ? content
-    : (mapContent(content, atMetadata, (value, name) =>
-        redactMember(value, name, redactor),
-      ) as JsonObject);
+  if (redactor === undefined) return content;
+  return mapContent(content, atMetadata, (value, name) =>
+    redactMember(value, name, redactor),
+  ) as JsonObject;
 }
 
 function redactMember(value: JsonValue, name: string | undefined, redactor: Redactor): JsonValue {
@@ -122,6 +121,7 @@ export function fitContent(
     const cut = mapContent(content, atMetadata, cutAll) as JsonObject;
     if (utf8Length(JSON.stringify(cut)) > maxBytes) continue;
     if (redactor === undefined) return cut;
+
     // `cut` only showed that this length can fit. Redact the original instead, because the cut may
     // have split a secret.
     const cutWithMargin = (text: string): string => {

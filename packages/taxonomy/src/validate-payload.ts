@@ -5,8 +5,8 @@ import { payloadChecks, type SchemaError } from '#payload-checks';
 
 import type { PayloadOf, PayloadType } from './generated/payloads.js';
 import {
+  createIssueList,
   type IssueList,
-  issueList,
   type IssueOptions,
   type PayloadIssue,
   report,
@@ -23,7 +23,7 @@ import {
  * validatePayload(event).map((issue) => issue.message); // ['$.data.tool.name: is required']
  */
 export function validatePayload(event: AepEvent, options?: IssueOptions): readonly PayloadIssue[] {
-  const list = issueList(options);
+  const list = createIssueList(options);
   const data = own(event, 'data');
   const check = payloadChecks.get(event.type);
   if (data === undefined || check === undefined) return list.issues;

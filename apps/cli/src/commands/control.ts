@@ -1,6 +1,6 @@
 import { checkAnswer, type CommandRequest, isSameRequest } from '@aepkit/control';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
-import { choicesOf } from '@aepkit/taxonomy';
+import { parseChoices } from '@aepkit/taxonomy';
 import { defined, elementsOf, own, systemTimers, within } from '@aepkit/utils';
 
 import {
@@ -131,7 +131,7 @@ async function respond(
   }
   const verdict = question && checkAnswer(question, answer);
   if (verdict?.type === 'invalid') {
-    const offered = choicesOf(question?.data?.options).map((choice) => choice.id);
+    const offered = parseChoices(question?.data?.options).map((choice) => choice.id);
     throw new CliError(
       `${verdict.detail}${offered.length === 0 ? '' : `. Options: ${offered.join(', ')}`}`,
       EXIT.usage,

@@ -2,7 +2,7 @@ import { createInterface } from 'node:readline';
 
 import { checkAnswer } from '@aepkit/control';
 import type { AepEvent, JsonObject, JsonValue } from '@aepkit/envelope';
-import { type Choice, choicesOf, type FormField, formOf } from '@aepkit/taxonomy';
+import { type Choice, type FormField, parseChoices, parseForm } from '@aepkit/taxonomy';
 import { elementsOf, own, ownString, type Wakeup } from '@aepkit/utils';
 
 import { EXIT } from '../command.js';
@@ -68,7 +68,7 @@ function questionOf(
 }
 
 function listChoices(list: unknown, dialogue: Dialogue): readonly Choice[] {
-  const choices = choicesOf(list);
+  const choices = parseChoices(list);
   for (const [index, choice] of choices.entries()) {
     dialogue.tell(`  ${index + 1}  ${choiceText(choice)}`);
   }
@@ -99,8 +99,8 @@ function readOption(
 
 async function askForm(fields: unknown, dialogue: Dialogue): Promise<Reply> {
   const values = new Map<string, JsonValue>();
-  for (const [id, field] of formOf(fields)) {
-    // `formOf` has the rules of a field, but not its labels.
+  for (const [id, field] of parseForm(fields)) {
+    // `parseForm` has the rules of a field, but not its labels.
     const spec = elementsOf(fields).findLast((each) => own(each, 'id') === id);
     const label = ownString(spec, 'label') ?? '';
     dialogue.tell(`${escapeText(label || id)}${field.required ? ' (required)' : ''}`);

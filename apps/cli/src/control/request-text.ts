@@ -1,7 +1,7 @@
 // Shows the questions of agents to people.
 import { formatDuration } from '@aepkit/activity';
 import { type AepEvent, captureOf, type JsonValue, timeMs } from '@aepkit/envelope';
-import { type Choice, choicesOf } from '@aepkit/taxonomy';
+import { type Choice, parseChoices } from '@aepkit/taxonomy';
 import { elementsOf, own, ownString } from '@aepkit/utils';
 
 import { clip, escapeText, paint, stringWidth } from '../terminal.js';
@@ -20,7 +20,7 @@ export function requestLines(event: AepEvent, now: number): string[] {
     const context = escapeText(JSON.stringify(data.context));
     lines.push(paint.dim(`  ${clip(context, MAX_CONTEXT_COLUMNS)}`));
   }
-  const options = choicesOf(data.options);
+  const options = parseChoices(data.options);
   if (options.length > 0) lines.push(`  options: ${options.map(choiceText).join(', ')}`);
   const level = captureOf(event);
   if (level === 'none' || level === 'metadata') {
@@ -66,7 +66,7 @@ function fieldLine(field: JsonValue): string {
   const label = clip(read('label'), MAX_LINE_COLUMNS);
   const marks = ['required', 'multi', 'other'].filter((mark) => own(field, mark) === true);
   const line = `  ${read('id')}: ${label} (${[read('type'), ...marks].join(', ')})`;
-  const choices = choicesOf(own(field, 'choices')).map(choiceText);
+  const choices = parseChoices(own(field, 'choices')).map(choiceText);
   return choices.length === 0 ? line : `${line}: ${choices.join(', ')}`;
 }
 

@@ -3,7 +3,7 @@
 import { digest, type JsonObject } from '@aepkit/envelope';
 import { BoundedMap, defined, own, ownString } from '@aepkit/utils';
 
-import { choicesOf } from '../form.js';
+import { parseChoices } from '../form.js';
 import { gateData } from '../gate-data.js';
 import type { Choice, FieldSpec } from '../generated/payloads.js';
 
@@ -335,7 +335,7 @@ export function requestOf({ id = '', subject, run, data }: EventInfo): RequestMe
 
 /** Undefined if a request has no list of options, so that any answer fits. */
 function optionsOf(data: JsonObject | undefined): readonly Choice[] | undefined {
-  return Array.isArray(own(data, 'options')) ? choicesOf(own(data, 'options')) : undefined;
+  return Array.isArray(own(data, 'options')) ? parseChoices(own(data, 'options')) : undefined;
 }
 
 /** Returns the length of the options and fields of a request, as JSON. */

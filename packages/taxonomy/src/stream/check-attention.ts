@@ -8,16 +8,16 @@ import {
 } from '@aepkit/envelope';
 import { isObject, memberPath, own, ownString } from '@aepkit/utils';
 
-import { type FormField, formOf, isChoice, isStructuralAnswer } from '../form.js';
+import { type FormField, isChoice, isStructuralAnswer, parseForm } from '../form.js';
 import type { StreamIssue } from './stream-issue.js';
 import {
   type Check,
-  keyOf,
-  quoted,
+  quote,
   type Report,
   type RequestState,
-  shortened,
+  shorten,
   type StreamState,
+  toMapKey,
 } from './stream-state.js';
 
 const FOLLOW_UP_TYPES: ReadonlySet<string> = new Set([
@@ -43,64 +43,68 @@ export function checkAttentionLinks(event: AepEvent, report: Report): void {
 
 /** Checks the requests to people in one session (AEP-0002 §7). */
 export function checkAttention(check: Check): void {
-  const { state, event, session, position, report } = check;
+  const { state, event, session, report } = check;
   if (event.type === 'attention.requested') recordRequest(check);
   if (!FOLLOW_UP_TYPES.has(event.type) || event.subject === undefined) return;
-  const named = state.events.touch(keyOf(event.source, event.subject));
+
+  const named = state.events.touch(toMapKey(event.source, event.subject));
   if (named?.nameKey === session.nameKey && named.type !== 'attention.requested') {
     report(
       'wrong-subject',
-      `subject ${quoted(event.subject)} is an Event of type ${named.type}`,
+      `subject ${quote(event.subject)} is an Event of type ${named.type}`,
       '$.subject',
     );
     return;
   }
-  const request = requestOf(check, event.subject);
-  if (event.type === 'attention.answered') {
-    checkAnswers(check, request);
-  } else if (request.terminal === undefined) {
+
+  const request = findOrCreateRequest(check, event.subject);
+  if (event.type === 'attention.answered') checkAnswers(check, request);
+  else closeRequest(check, request);
+}
+
+function closeRequest({ event, session, position, report }: Check, request: RequestState): void {
+  const { terminal } = request;
+  if (terminal === undefined) {
     request.terminal = { type: event.type, at: position };
     session.open?.delete(request);
-  } else {
-    // The diagram in AEP-0002 §7 leads from timeout to resolved, although its rules forbid that. So
-    // this order is only a warning.
-    const severity =
-      request.terminal.type === 'attention.timeout' && event.type === 'attention.resolved'
-        ? 'warning'
-        : 'error';
-    report(
-      'second-attention-terminal',
-      `request ${quoted(event.subject)} was already closed by ${request.terminal.type}`,
-      '$.type',
-      severity,
-    );
+    return;
   }
+
+  // The diagram in AEP-0002 §7 leads from timeout to resolved, although its rules forbid that. So
+  // this order is only a warning.
+  const isInDiagram = terminal.type === 'attention.timeout' && event.type === 'attention.resolved';
+  const message = `request ${quote(request.id)} was already closed by ${terminal.type}`;
+  report('second-attention-terminal', message, '$.type', isInDiagram ? 'warning' : 'error');
 }
 
 function recordRequest(check: Check): void {
   const { event, session, position } = check;
   const fields = own(event.data, 'fields');
-  const form = Array.isArray(fields) ? formOf(fields) : undefined;
+  const form = Array.isArray(fields) ? parseForm(fields) : undefined;
   let size = 1;
   for (const field of form?.values() ?? []) size += 1 + field.choices.size;
-  const request = requestOf(check, event.id, size);
+
+  const request = findOrCreateRequest(check, event.id, size);
   request.raised = position;
   // Without a `kind`, we cannot tell that it is not a form. `validatePayload` reports the missing
   // member.
   request.isOtherKind = (ownString(event.data, 'kind') ?? 'form') !== 'form';
   request.form = form;
-  if (request.terminal === undefined) (session.open ??= new Set()).add(request);
+  if (request.terminal !== undefined) return;
+
+  session.open ??= new Set();
+  session.open.add(request);
 }
 
 /**
  * Returns the state of a request, and creates it if necessary. `size` is how much it counts towards
  * `maxRequests`.
  */
-function requestOf({ state, session }: Check, id: string, size?: number): RequestState {
-  const key = keyOf(session.key, id);
+function findOrCreateRequest({ state, session }: Check, id: string, size?: number): RequestState {
+  const key = toMapKey(session.key, id);
   const known = state.requests.touch(key);
   if (known !== undefined && size === undefined) return known;
-  const request = known ?? { id: shortened(id), sessionKey: session.key };
+  const request = known ?? { id: shorten(id), sessionKey: session.key };
   // `state.requests` would reject a form that is larger than `maxRequests`. With the capped size,
   // the form stays until the next request evicts it.
   state.requests.set(key, request, Math.min(size ?? 1, state.options.maxRequests));
@@ -121,7 +125,7 @@ export function* openRequests(state: StreamState): Generator<StreamIssue> {
     yield {
       code: 'open-attention',
       severity: 'error',
-      message: `request ${quoted(id)} was never closed`,
+      message: `request ${quote(id)} was never closed`,
       source: end.source,
       eventId: end.id,
     };
@@ -166,10 +170,9 @@ function checkAnswer(
       report('not-a-choice', 'is not one of the choices of its field', at);
     }
   }
-  if (
-    captureRank(captureOf(event)) < captureRank('redacted') &&
-    !isStructuralAnswer(field, value)
-  ) {
+
+  const mayHaveText = captureRank(captureOf(event)) >= captureRank('redacted');
+  if (!mayHaveText && !isStructuralAnswer(field, value)) {
     report('ungated-answer', 'contains free text, which needs capture redacted or full', at);
   }
 }

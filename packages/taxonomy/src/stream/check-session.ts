@@ -4,7 +4,7 @@
 import { type AepEvent, comparePositions, isAck, type JsonValue } from '@aepkit/envelope';
 import { own } from '@aepkit/utils';
 
-import { type Check, keyOf, quoted, shortened, type StreamState } from './stream-state.js';
+import { type Check, quote, shorten, toMapKey, type UnitState } from './stream-state.js';
 
 /** Checks that positions of a session increase and are never used twice (AEP-0001 §7.1, §7.4). */
 export function checkOrder({ state, session, position, report }: Check): void {
@@ -12,7 +12,7 @@ export function checkOrder({ state, session, position, report }: Check): void {
   const { highest } = session;
   // With `arrival`, Events may come in any order, so only a position that is used twice is wrong.
   if (state.options.order === 'arrival') {
-    const key = keyOf(session.key, String(epoch), String(seq));
+    const key = toMapKey(session.key, String(epoch), String(seq));
     if (state.positions.touch(key) === true) {
       report('position-taken', `another Event has epoch ${epoch}, seq ${seq}`, '$.seq');
     }
@@ -71,9 +71,11 @@ const UNITS: readonly Unit[] = [
  * Checks starts and ends (AEP-0002 §2.1, §2.5). A run ends only once, also over several epochs.
  * Units without an end are valid, and so are Events after an end.
  */
-export function checkUnits({ state, event, session, report }: Check): void {
+export function checkUnits(check: Check): void {
+  const { state, event, session, report } = check;
   const unit = UNITS.find(({ start, ends }) => start === event.type || ends.includes(event.type));
   if (unit === undefined) return;
+
   const id = unit.id(event);
   if (typeof id !== 'string') {
     if (unit.kind === 'run') {
@@ -86,37 +88,46 @@ export function checkUnits({ state, event, session, report }: Check): void {
     }
     return;
   }
+
   // The name of a step is unique only within its run.
   const inRun = unit.kind === 'step' ? (event.run ?? '') : '';
-  const key = keyOf(unit.kind, session.key, inRun, id);
+  const key = toMapKey(unit.kind, session.key, inRun, id);
   const known = state.units.touch(key) ?? {};
   if (unit.start === event.type) {
-    known.start = keyOf(event.id);
+    known.start = toMapKey(event.id);
   } else {
-    if (known.hasEnded && unit.kind === 'run') {
-      report('second-run-terminal', `run ${quoted(id)} has already ended`, '$.type');
-    } else if (known.hasEnded && unit.kind === 'tool') {
-      report('second-tool-terminal', `call ${quoted(id)} has already ended`, '$.type', 'warning');
-    }
+    checkUnitEnd(check, { kind: unit.kind, id, ...known });
     known.hasEnded = true;
-    if (known.start !== undefined && !isLinked(state, event, known.start, session.nameKey)) {
-      report(
-        'unlinked-terminal',
-        `cause is not the Event that started ${unit.kind} ${quoted(id)}`,
-        '$.cause',
-        'warning',
-      );
-    }
   }
   state.units.set(key, known);
 }
 
+function checkUnitEnd(check: Check, unit: UnitState & { kind: Unit['kind']; id: string }): void {
+  const { kind, id, start, hasEnded = false } = unit;
+  if (hasEnded && kind === 'run') {
+    check.report('second-run-terminal', `run ${quote(id)} has already ended`, '$.type');
+  }
+  if (hasEnded && kind === 'tool') {
+    check.report(
+      'second-tool-terminal',
+      `call ${quote(id)} has already ended`,
+      '$.type',
+      'warning',
+    );
+  }
+  if (start !== undefined && !isLinked(check, start)) {
+    const message = `cause is not the Event that started ${kind} ${quote(id)}`;
+    check.report('unlinked-terminal', message, '$.cause', 'warning');
+  }
+}
+
 /** Whether `cause` names the start, or the command or ack that led to the end (AEP-0004 §6). */
-function isLinked(state: StreamState, event: AepEvent, start: string, nameKey: string): boolean {
+function isLinked({ state, event, session }: Check, start: string): boolean {
   const { cause, source } = event;
   if (cause === undefined) return false;
-  if (keyOf(cause) === start || state.commands.touch(keyOf(nameKey, cause)) === true) return true;
-  const named = state.events.touch(keyOf(source, cause))?.type;
+  if (toMapKey(cause) === start) return true;
+  if (state.commands.touch(toMapKey(session.nameKey, cause)) === true) return true;
+  const named = state.events.touch(toMapKey(source, cause))?.type;
   return named === 'control.accepted' || named === 'control.rejected';
 }
 
@@ -130,12 +141,12 @@ export function checkSessionEnd({ state, event, session, position, report }: Che
     report('second-session-end', 'the session has already ended', '$.type');
     return;
   }
-  session.end = { id: shortened(event.id), source: shortened(event.source), at: position };
+  session.end = { id: shorten(event.id), source: shorten(event.source), at: position };
   // In the order of arrival, the end of a request may still follow. Such requests are checked at
   // the end of the stream.
   if (state.options.order === 'arrival') return;
   for (const request of session.open ?? []) {
-    report('open-attention', `request ${quoted(request.id)} was never closed`);
+    report('open-attention', `request ${quote(request.id)} was never closed`);
   }
 }
 
@@ -149,21 +160,21 @@ export function checkAck({ state, event, session, report }: Check): void {
     report('missing-cause', 'does not name the command that it answers', '$.cause');
     return;
   }
-  const named = state.events.touch(keyOf(event.source, event.cause));
+  const named = state.events.touch(toMapKey(event.source, event.cause));
   // Ids are unique only within a source. So a command may have the same id as an Event of its
   // target, and then `cause` means the command.
-  const isKnownCommand = state.commands.touch(keyOf(session.nameKey, event.cause)) === true;
+  const isKnownCommand = state.commands.touch(toMapKey(session.nameKey, event.cause)) === true;
   if (!isKnownCommand && named?.nameKey === session.nameKey && !named.isCommand) {
     report(
       'wrong-cause',
-      `cause ${quoted(event.cause)} is an Event of type ${named.type}`,
+      `cause ${quote(event.cause)} is an Event of type ${named.type}`,
       '$.cause',
     );
     return;
   }
-  const key = keyOf(event.source, event.cause);
+  const key = toMapKey(event.source, event.cause);
   if (state.acks.touch(key) === true) {
-    report('second-ack', `command ${quoted(event.cause)} has another ack`, '$.cause');
+    report('second-ack', `command ${quote(event.cause)} has another ack`, '$.cause');
   }
   state.acks.set(key, true);
 }

@@ -89,6 +89,13 @@ interface SessionState {
   open?: Set<RequestState>;
 }
 
+/** A run, tool call, step, task or subagent. */
+export interface UnitState {
+  /** Map key of the id of the Event that started it. */
+  start?: string;
+  hasEnded?: boolean;
+}
+
 /** A request to a person. Also created if a later Event refers to it first. */
 export interface RequestState {
   readonly id: string;
@@ -102,18 +109,14 @@ export interface RequestState {
   terminal?: { readonly type: string; readonly at: SeqPosition };
 }
 
-/** Everything that a {@link StreamValidator} remembers. All keys come from {@link keyOf}. */
+/** Everything that a {@link StreamValidator} remembers. All keys come from {@link toMapKey}. */
 export interface StreamState {
   readonly options: Required<StreamOptions>;
   readonly events: BoundedMap<KnownEvent>;
   /** Positions that are taken. Only for the order `arrival`. */
   readonly positions: BoundedMap<true>;
   readonly sessions: BoundedMap<SessionState>;
-  /**
-   * Runs, tool calls, steps, tasks and subagents. `start` is the key of the id of the Event that
-   * started one.
-   */
-  readonly units: BoundedMap<{ start?: string; hasEnded?: boolean }>;
+  readonly units: BoundedMap<UnitState>;
   readonly requests: BoundedMap<RequestState>;
   readonly commands: BoundedMap<true>;
   /** Commands that were acknowledged. */
@@ -156,11 +159,15 @@ export function createStreamState({
 }
 
 /** Returns the state of a session, and creates it at its first Event. */
-export function sessionOf(state: StreamState, source: string, name: string): SessionState {
-  const key = keyOf(source, name);
+export function findOrCreateSession(
+  state: StreamState,
+  source: string,
+  name: string,
+): SessionState {
+  const key = toMapKey(source, name);
   const session = state.sessions.get(key) ?? {
     key,
-    nameKey: keyOf(name),
+    nameKey: toMapKey(name),
     highest: { epoch: -1, seq: -1 },
   };
   state.sessions.set(key, session);
@@ -178,20 +185,20 @@ const STABLE_ATTRIBUTES: ReadonlySet<string> = new Set(
  * Returns one key for several strings. The lengths keep the parts apart. Long keys are hashed, so
  * that a limit on entries also limits memory.
  */
-export function keyOf(...parts: readonly string[]): string {
+export function toMapKey(...parts: readonly string[]): string {
   let key = '';
   for (const part of parts) key += `${part.length}:${part}`;
   return key.length <= MAX_KEY_CHARS ? key : digest(key);
 }
 
 /** Returns a name from the sender, short enough to store. */
-export function shortened(name: string, maxLength: number = MAX_KEY_CHARS): string {
+export function shorten(name: string, maxLength: number = MAX_KEY_CHARS): string {
   return name.length <= maxLength ? name : `${name.slice(0, maxLength)}…`.toWellFormed();
 }
 
 /** Returns a name from the sender, quoted for a sentence. */
-export function quoted(name: string): string {
-  return JSON.stringify(shortened(name, MAX_QUOTED_CHARS));
+export function quote(name: string): string {
+  return JSON.stringify(shorten(name, MAX_QUOTED_CHARS));
 }
 
 /**
@@ -202,7 +209,7 @@ export function quoted(name: string): string {
  * a string. It is only compared for the same `(source, id)`, so a difference is missed once in
  * 2^52.
  */
-export function fingerprintOf(event: AepEvent, { merged }: Required<StreamOptions>): number {
+export function computeFingerprint(event: AepEvent, { merged }: Required<StreamOptions>): number {
   const members = Object.entries(event).filter(
     ([name, value]) => value !== undefined && (!merged || STABLE_ATTRIBUTES.has(name)),
   );

@@ -6,15 +6,36 @@ import { checkAttention, checkAttentionLinks, openRequests } from './check-atten
 import { checkAck, checkOrder, checkSessionEnd, checkUnits } from './check-session.js';
 import type { StreamIssue } from './stream-issue.js';
 import {
+  type Check,
+  computeFingerprint,
   createStreamState,
-  fingerprintOf,
-  keyOf,
+  findOrCreateSession,
   type Report,
-  sessionOf,
-  shortened,
+  shorten,
   type StreamOptions,
   type StreamState,
+  toMapKey,
 } from './stream-state.js';
+
+const SESSION_RULES = [checkOrder, checkUnits, checkAttention, checkAck, checkSessionEnd];
+
+/** Applies the rules of a session to an Event that has a position. Returns that session. */
+function checkInSession(
+  state: StreamState,
+  event: AepEvent,
+  report: Report,
+): Check['session'] | undefined {
+  const found = positionOf(event);
+  if (found === undefined) return undefined;
+
+  const session = findOrCreateSession(state, event.source, found.session);
+  // The rules store the position, so it must not contain the name of the session, whose length has
+  // no limit.
+  const position = { epoch: found.epoch, seq: found.seq };
+  const check = { state, event, session, position, report };
+  for (const rule of SESSION_RULES) rule(check);
+  return session;
+}
 
 /**
  * Checks rules that concern several Events: order, ends, requests to people, answers to forms, and
@@ -46,8 +67,9 @@ export class StreamValidator {
     const issues: StreamIssue[] = [];
     const report: Report = (code, message, path, severity = 'error') =>
       issues.push(defined({ code, severity, message, source, eventId: id, path }));
-    const key = keyOf(source, id);
-    const fingerprint = fingerprintOf(event, state.options);
+
+    const key = toMapKey(source, id);
+    const fingerprint = computeFingerprint(event, state.options);
     const known = state.events.touch(key);
     if (known !== undefined) {
       if (known.fingerprint !== fingerprint) {
@@ -57,33 +79,19 @@ export class StreamValidator {
     }
 
     checkAttentionLinks(event, report);
-    const position = positionOf(event);
-    const session = position && sessionOf(state, source, position.session);
-    if (position !== undefined && session !== undefined) {
-      // The rules store `check.position`, so it must not contain the name of the session, whose
-      // length has no limit.
-      const check = {
-        state,
-        event,
-        session,
-        position: { epoch: position.epoch, seq: position.seq },
-        report,
-      };
-      for (const rule of [checkOrder, checkUnits, checkAttention, checkAck, checkSessionEnd]) {
-        rule(check);
-      }
-    }
+    const session = checkInSession(state, event, report);
+
     // Reuse the strings of the session and the registry. A parser creates new ones for every Event,
     // and those would take more memory.
     const nameKey =
-      session?.nameKey ?? (event.session === undefined ? undefined : keyOf(event.session));
+      session?.nameKey ?? (event.session === undefined ? undefined : toMapKey(event.session));
     state.events.set(key, {
       fingerprint,
-      type: typeEntry(type)?.type ?? shortened(type),
+      type: typeEntry(type)?.type ?? shorten(type),
       isCommand: isCommand(type),
       nameKey,
     });
-    if (isCommand(type) && nameKey !== undefined) state.commands.set(keyOf(nameKey, id), true);
+    if (isCommand(type) && nameKey !== undefined) state.commands.set(toMapKey(nameKey, id), true);
     return issues;
   }
 
