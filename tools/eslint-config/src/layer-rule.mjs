@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { findPackageJSON } from 'node:module';
 import { basename, dirname, resolve, sep } from 'node:path';
+import { pathToFileURL } from 'node:url';
 
 import { mayImport } from './layers.mjs';
 
@@ -19,7 +20,7 @@ export const layerRule = {
     },
   },
   create({ filename, report }) {
-    const manifest = findPackageJSON(filename);
+    const manifest = findPackageJSON(pathToFileURL(filename));
     const name = basename(JSON.parse(readFileSync(manifest, 'utf8')).name);
     return {
       [IMPORTS]({ source: node }) {
