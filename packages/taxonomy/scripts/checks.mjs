@@ -62,11 +62,16 @@ export function checksSource(schemas) {
     rows.push(`  ['${type}', ${name}],`);
   }
 
-  return `// Made by scripts/checks.mjs from the payload table. Do not edit.
-const formats = { 'date-time': isRfc3339 };
-${standaloneCode(ajv, exports)}
-export const payloadChecks = new Map([\n${rows.join('\n')}\n]);
-`;
+  const lines = [
+    '// Made by scripts/checks.mjs from the payload table. Do not edit.',
+    "import { isRfc3339 } from '@aepkit/envelope';",
+    "const formats = { 'date-time': isRfc3339 };",
+    standaloneCode(ajv, exports),
+    'export const payloadChecks = new Map([',
+    ...rows,
+    ']);',
+  ];
+  return `${lines.join('\n')}\n`;
 }
 
 if (process.argv[1] === import.meta.filename) {
