@@ -66,11 +66,11 @@ export function encodeName(id: string): string {
   if (!id.isWellFormed()) {
     throw new JsonlWriteError('invalid-name', 'the id contains half of a surrogate pair');
   }
-  if (id.length > MAX_NAME_LENGTH) return hashed(id);
+  if (id.length > MAX_NAME_LENGTH) return hashName(id);
   let name = id.replace(/[^\w.-]|^[.-]|\.$/gu, percentEncode);
   if (DEVICE.test(id)) name = name.replace(/^./, percentEncode);
-  name += caseMark(name);
-  return name.length > MAX_NAME_LENGTH ? hashed(id) : name;
+  name += createCaseMark(name);
+  return name.length > MAX_NAME_LENGTH ? hashName(id) : name;
 }
 
 /**
@@ -89,15 +89,15 @@ function percentEncode(char: string): string {
 }
 
 /** Returns the suffix that marks capital letters, or an empty string if there are none. */
-function caseMark(name: string): string {
+function createCaseMark(name: string): string {
   const letters = name.replace(/%[0-9a-f]{2}/g, '').replace(/[^A-Za-z]/g, '');
-  const digitOf = (four: string): number =>
+  const toDigit = (four: string): number =>
     Array.from(four).reduce((sum, letter, bit) => (/[A-Z]/.test(letter) ? sum + 2 ** bit : sum), 0);
-  const mask = letters.replace(/.{1,4}/g, (four) => digitOf(four).toString(16)).replace(/0+$/, '');
+  const mask = letters.replace(/.{1,4}/g, (four) => toDigit(four).toString(16)).replace(/0+$/, '');
   return mask === '' ? '' : `${CASE_MARK}${mask}`;
 }
 
-function hashed(id: string): string {
+function hashName(id: string): string {
   return `${HASH_MARK}${createHash('sha256').update(id, 'utf8').digest('hex')}`;
 }
 

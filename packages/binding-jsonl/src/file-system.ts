@@ -24,12 +24,8 @@ export function fileId({ dev, ino }: BigIntStats): string {
  * shorter.
  */
 export async function readRange(file: FileHandle, start: number, end: number): Promise<Buffer> {
-  const { buffer, bytesRead } = await file.read(
-    Buffer.allocUnsafe(end - start),
-    0,
-    end - start,
-    start,
-  );
+  const buffer = Buffer.allocUnsafe(end - start);
+  const { bytesRead } = await file.read(buffer, 0, buffer.length, start);
   return buffer.subarray(0, bytesRead);
 }
 

@@ -77,7 +77,8 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     const late = this.#late.map((tail) => tail.position());
     // Between two files, continue after the earlier one.
     const own = this.#current?.position() ?? late.pop();
-    return own === undefined || late.length === 0 ? own : { ...own, late };
+    if (own === undefined || late.length === 0) return own;
+    return { ...own, late };
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<FollowItem, void, void> {
@@ -104,10 +105,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
         if (this.#scans.length === 0) yield* this.#begin();
         yield this.#watcher.failures.splice(0);
         yield* this.#readCurrent();
-        for (const tail of this.#late) {
-          const isExpired = performance.now() >= tail.lateUntil;
-          if ((yield* tail.read()) === 'truncated' || isExpired) yield* this.#closeLate(tail);
-        }
+        yield* this.#readLate();
         yield* this.#checkPath(reason);
         if (this.#settings.once === true) return;
       }
@@ -131,7 +129,8 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     const { from } = this.#settings;
     const rotated = await this.#scan();
     if (typeof from === 'object') return yield* this.#resume(from, rotated);
-    this.#current = (await this.#stat()) && (await Tail.open(this.#path, from, this.#settings));
+    if ((await this.#stat()) === undefined) return;
+    this.#current = await Tail.open(this.#path, from, this.#settings);
     if (this.#current !== undefined) yield this.#current.opened();
   }
 
@@ -146,6 +145,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
       const tail = await this.#find(position, files);
       if (tail !== undefined) yield* this.#readRotated(tail);
     }
+
     const own = await this.#find(from, files);
     if (own?.path === this.#path) {
       this.#current = own;
@@ -171,7 +171,8 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
       .reverse();
     const sameInode = candidates.filter(({ stats }) => fileId(stats) === position.file);
     // At offset 0, every file has the right content.
-    for (const { path } of new Set([...sameInode, ...(position.offset === 0 ? [] : candidates)])) {
+    const others = position.offset === 0 ? [] : candidates;
+    for (const { path } of new Set([...sameInode, ...others])) {
       const tail = await Tail.open(path, position, this.#settings);
       if (tail !== undefined) return tail;
     }
@@ -187,15 +188,19 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
       // A rotated file can be moved back.
       this.#next = this.#late.find((tail) => tail.id === id) ?? (await this.#openNew(this.#path));
       this.#late = this.#late.filter((tail) => tail !== this.#next);
-      if (this.#next !== undefined) yield* this.#switchFile(await this.#scan());
-      // The file has moved since `stat`. Let the caller abort before the next attempt.
-      else yield [];
+      if (this.#next === undefined) {
+        // The file has moved since `stat`. Let the caller abort before the next attempt.
+        yield [];
+      } else {
+        yield* this.#switchFile(await this.#scan());
+      }
     }
+
     // During a rotation the file is missing for a moment, so only a poll reports that.
     if (reason === 'poll' && !this.#isReportedMissing) {
       yield [{ type: 'missing', path: this.#path }];
+      this.#isReportedMissing = true;
     }
-    this.#isReportedMissing ||= reason === 'poll';
     const rotated = await this.#scan();
     if (rotated.length > 0) yield* this.#switchFile(rotated);
   }
@@ -211,12 +216,14 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
       this.#addLate(this.#current);
       this.#current = undefined;
     }
+
     for (const file of between) {
       if (this.#isOpen(file)) continue;
       const tail = await this.#openNew(file.path);
       if (tail === undefined) yield [{ type: 'lost', file: fileId(file.stats), offset: 0 }];
       else yield* this.#readRotated(tail);
     }
+
     const next = this.#next;
     this.#current = next ?? this.#late.pop();
     this.#next = undefined;
@@ -234,15 +241,23 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     }
   }
 
+  /** Reads the late lines of rotated files, and closes those whose time is over. */
+  async *#readLate(): Batches {
+    for (const tail of this.#late) {
+      const isExpired = performance.now() >= tail.lateUntil;
+      const ending = yield* tail.read();
+      if (ending === 'truncated' || isExpired) yield* this.#closeLate(tail);
+    }
+  }
+
   /**
    * Programs that truncate a log copy it first. The copy contains the lines written after our last
    * read.
    */
   async *#readCopy(position: JsonlPosition): Batches {
-    const copy = await this.#find(
-      position,
-      (await this.#scan()).filter(({ stats }) => stats.size > position.offset),
-    );
+    const rotated = await this.#scan();
+    const longer = rotated.filter(({ stats }) => stats.size > position.offset);
+    const copy = await this.#find(position, longer);
     if (copy === undefined) return;
     try {
       yield copy.opened();
@@ -268,7 +283,8 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
 
   /** Reads and closes the oldest rotated files until `maxFiles` are left. */
   async *#limitLate(maxFiles: number): Batches {
-    for (const tail of this.#late.slice(0, Math.max(0, this.#late.length - maxFiles))) {
+    const excess = Math.max(0, this.#late.length - maxFiles);
+    for (const tail of this.#late.slice(0, excess)) {
       yield* tail.read();
       yield* this.#closeLate(tail);
     }
@@ -286,10 +302,8 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     const appeared = rotated.filter(
       (file) => !this.#isOpen(file) && !this.#scans.some((ids) => ids.has(lastingId(file))),
     );
-    this.#scans = [
-      ...this.#scans.slice(-1),
-      new Set([...rotated, ...this.#openFiles()].map(lastingId)),
-    ];
+    const ids = new Set([...rotated, ...this.#openFiles()].map(lastingId));
+    this.#scans = [...this.#scans.slice(-1), ids];
     return appeared;
   }
 

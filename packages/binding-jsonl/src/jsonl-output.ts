@@ -23,9 +23,8 @@ export function outgoingLines(
   events: Writable | readonly Writable[],
   maxLineBytes: number,
 ): OutgoingLine[] {
-  return (Array.isArray(events) ? (events as readonly Writable[]) : [events as Writable]).map(
-    (event) => outgoingLine(event, maxLineBytes),
-  );
+  const list = Array.isArray(events) ? (events as readonly Writable[]) : [events as Writable];
+  return list.map((event) => outgoingLine(event, maxLineBytes));
 }
 
 /**
@@ -122,8 +121,9 @@ export class JsonlOutput {
     const text = lines.map(({ json }) => `${json}\n`).join('');
     await new Promise<void>((resolve, reject) => {
       this.#stream.write(text, 'utf8', (error) => {
-        if (error === undefined || error === null) resolve();
-        else reject((this.#failure ??= writeError(error)));
+        if (error === undefined || error === null) return resolve();
+        this.#failure ??= writeError(error);
+        reject(this.#failure);
       });
     });
   }

@@ -139,17 +139,21 @@ export class JsonlReader {
     // invalid ones.
     if (!(chunk instanceof Uint8Array)) throw new TypeError('a chunk must be a Uint8Array');
     const items: JsonlItem[] = [];
-    splitLines(chunk, this.#pending, this.#maxLineBytes, (size, text) => {
-      const range = { line: this.#line, start: this.#offset, end: this.#offset + size + 1 };
-      const item =
-        text === undefined
-          ? this.#unreadable(size, range)
-          : this.#read(this.#trim(text, range, items), range);
-      if (item.type === 'skipped-version') this.#skipped += 1;
-      if (item.type !== 'skipped-version' || this.#isNewVersion(item.version)) items.push(item);
-      this.#line += 1;
-      this.#offset = range.end;
-    });
+    splitLines(
+      chunk,
+      { pending: this.#pending, maxLineBytes: this.#maxLineBytes },
+      (size, text) => {
+        const range = { line: this.#line, start: this.#offset, end: this.#offset + size + 1 };
+        const item =
+          text === undefined
+            ? this.#unreadable(size, range)
+            : this.#read(this.#trim(text, range, items), range);
+        if (item.type === 'skipped-version') this.#skipped += 1;
+        if (item.type !== 'skipped-version' || this.#isNewVersion(item.version)) items.push(item);
+        this.#line += 1;
+        this.#offset = range.end;
+      },
+    );
     return items;
   }
 
@@ -171,7 +175,8 @@ export class JsonlReader {
     if (hasMark) items.push({ type: 'note', code: 'byte-order-mark', ...range });
     if (hasCr && !this.#hasReportedCrlf) items.push({ type: 'note', code: 'crlf', ...range });
     this.#hasReportedCrlf ||= hasCr;
-    return hasMark || hasCr ? text.slice(hasMark ? 1 : 0, hasCr ? -1 : undefined) : text;
+    const withoutMark = hasMark ? text.slice(1) : text;
+    return hasCr ? withoutMark.slice(0, -1) : withoutMark;
   }
 
   #read(text: string, range: JsonlLineRange): CompleteLine {
@@ -179,15 +184,13 @@ export class JsonlReader {
     try {
       // The line is within `maxLineBytes`. `parseEvent` is faster without options, so lift its own
       // size limit only if that is the lower one.
-      const event = parseEvent(
-        text,
-        this.#maxLineBytes > DEFAULT_MAX_BYTES ? { maxBytes: Infinity } : undefined,
-      );
+      const options = this.#maxLineBytes > DEFAULT_MAX_BYTES ? { maxBytes: Infinity } : undefined;
+      const event = parseEvent(text, options);
       return { type: 'event', event, line: range.line, start: range.start, end: range.end };
     } catch (error) {
       if (!(error instanceof EnvelopeError)) throw error;
       const { code, path, message } = error;
-      const version = otherVersion(text, code);
+      const version = findOtherVersion(text, code);
       return version === undefined
         ? { type: 'bad', code, path, message, ...range }
         : { type: 'skipped-version', version, ...range };
@@ -226,14 +229,12 @@ export class JsonlReader {
  * (AEP-0003 §3.1). Another version may allow deeper nesting or lone surrogates, so these errors
  * count too. A duplicate member is always invalid, because the line could name two versions.
  */
-function otherVersion(text: string, code: EnvelopeError['code']): string | undefined {
+function findOtherVersion(text: string, code: EnvelopeError['code']): string | undefined {
   if (code !== 'unsupported-version' && code !== 'too-deep' && code !== 'lone-surrogate') {
     return undefined;
   }
-  const aep = own(
-    ignoreErrors((): unknown => JSON.parse(text)),
-    'aep',
-  );
+  const value = ignoreErrors((): unknown => JSON.parse(text));
+  const aep = own(value, 'aep');
   if (typeof aep !== 'string' || isSupportedVersion(aep)) return undefined;
   return aep.length <= MAX_VERSION_LENGTH ? aep : `${aep.slice(0, MAX_VERSION_LENGTH)}…`;
 }
@@ -265,7 +266,8 @@ export async function* readJsonl(
   options: JsonlReaderOptions = {},
 ): AsyncGenerator<JsonlItem, void, void> {
   const reader = new JsonlReader(options);
-  for await (const chunk of 'getReader' in source ? chunksOf(source) : source) {
+  const chunks = 'getReader' in source ? readChunks(source) : source;
+  for await (const chunk of chunks) {
     for (let at = 0; at < chunk.length; at += STEP_BYTES) {
       for (const item of reader.push(chunk.subarray(at, at + STEP_BYTES))) yield item;
     }
@@ -275,7 +277,7 @@ export async function* readJsonl(
 }
 
 /** Some browsers cannot iterate over a web stream. */
-async function* chunksOf(
+async function* readChunks(
   stream: ReadableStream<Uint8Array>,
 ): AsyncGenerator<Uint8Array, void, void> {
   const reader: ReadableStreamDefaultReader<Uint8Array> = stream.getReader();

@@ -56,16 +56,18 @@ abstract class Appender implements AsyncDisposable {
     const lines = call.map(({ event, json, size }): QueuedLine => ({
       json,
       size,
-      path: this.pathOf(event),
+      path: this.selectPath(event),
       call,
     }));
     const size = checkRoom(call, this.#queuedBytes, this.#settings.maxQueuedBytes);
+
     // The first waiting call plans a write. Later calls join it until it starts.
     if (this.#waiting.length === 0) this.#written = this.enqueue(() => this.#writeWaiting());
     for (const line of lines) this.#waiting.push(line);
     this.#queuedBytes += size;
     await this.#written;
     this.#queuedBytes -= size;
+
     const first = lines.find(({ error }) => error !== undefined)?.error;
     if (first === undefined) return;
     const failed = lines.flatMap(({ error }, index) => (error === undefined ? [] : [index]));
@@ -87,11 +89,10 @@ abstract class Appender implements AsyncDisposable {
    * Rejects with {@link JsonlWriteError} `sync-failed`.
    */
   close(): Promise<void> {
-    this.#closing ??= this.enqueue(() => {
+    this.#closing ??= this.enqueue(async () => {
       this.#cancelSync?.();
-      return settleAll(Array.from(this.#files.values(), (file) => file.close())).finally(() =>
-        this.#files.clear(),
-      );
+      const closings = Array.from(this.#files.values(), (file) => file.close());
+      await settleAll(closings).finally(() => this.#files.clear());
     });
     return this.#closing;
   }
@@ -100,7 +101,7 @@ abstract class Appender implements AsyncDisposable {
     return this.close();
   }
 
-  protected abstract pathOf(event: AepEvent): string;
+  protected abstract selectPath(event: AepEvent): string;
 
   protected checkOpen(): void {
     if (this.#closing !== undefined) {
@@ -134,6 +135,7 @@ abstract class Appender implements AsyncDisposable {
       }
       await Promise.all(writes.map(({ file, lines }) => file.write(lines)));
     }
+
     if (typeof fsync !== 'number') return;
     // This timer need not keep the program running, because the system already has the lines.
     this.#cancelSync ??= after(backgroundTimers, fsync, () => {
@@ -176,7 +178,7 @@ export class JsonlWriter extends Appender {
     return this.enqueue(() => this.use(this.path).rotate());
   }
 
-  protected pathOf(): string {
+  protected selectPath(): string {
     return this.path;
   }
 }
@@ -201,7 +203,7 @@ export class JsonlLog extends Appender {
     this.root = pathOption('root', options.root);
   }
 
-  protected pathOf(event: AepEvent): string {
+  protected selectPath(event: AepEvent): string {
     return logPath(this.root, event);
   }
 }

@@ -20,8 +20,7 @@ type OnLine = (size: number, text: string | undefined) => void;
 /** Calls back for each line that a chunk completes. The rest of the chunk stays in `pending`. */
 export function splitLines(
   chunk: Uint8Array,
-  pending: LineBuffer,
-  maxLineBytes: number,
+  { pending, maxLineBytes }: { readonly pending: LineBuffer; readonly maxLineBytes: number },
   onLine: OnLine,
 ): void {
   let start = 0;
@@ -102,16 +101,20 @@ export class LineReader {
    */
   push(chunk: Uint8Array): LineItem[] {
     const items: LineItem[] = [];
-    splitLines(chunk, this.#pending, this.#maxLineBytes, (size, line) => {
-      const text = line?.replace(this.#isFirstLine ? /^\ufeff|\r$/g : /\r$/, '');
-      this.#isFirstLine = false;
-      if (text === undefined) {
-        items.push({
-          type: 'bad',
-          code: size > this.#maxLineBytes ? 'line-too-long' : 'invalid-utf8',
-        });
-      } else if (!isBlank(text)) items.push({ type: 'line', text });
-    });
+    splitLines(
+      chunk,
+      { pending: this.#pending, maxLineBytes: this.#maxLineBytes },
+      (size, line) => {
+        const text = line?.replace(this.#isFirstLine ? /^\ufeff|\r$/g : /\r$/, '');
+        this.#isFirstLine = false;
+        if (text === undefined) {
+          const code = size > this.#maxLineBytes ? 'line-too-long' : 'invalid-utf8';
+          items.push({ type: 'bad', code });
+        } else if (!isBlank(text)) {
+          items.push({ type: 'line', text });
+        }
+      },
+    );
     return items;
   }
 }

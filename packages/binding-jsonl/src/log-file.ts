@@ -89,7 +89,8 @@ export class LogFile {
     const to = rotatedPath(this.#path, Date.now(), randomBytes(6).toString('hex'));
     try {
       const size = (await statPath(this.#path))?.size ?? 0;
-      const isRenamed = size > 0 && (await orMissing(rename(this.#path, to).then(() => true)));
+      if (size <= 0) return undefined;
+      const isRenamed = await orMissing(rename(this.#path, to).then(() => true));
       if (!isRenamed) return undefined;
     } catch (error) {
       throw writeError(error, this.#path, 'rotate-failed');
@@ -102,9 +103,11 @@ export class LogFile {
 
   async sync(): Promise<void> {
     if (this.#isSynced) return;
-    await this.#open?.file
-      .datasync()
-      .catch((error: unknown) => Promise.reject(writeError(error, this.#path, 'sync-failed')));
+    try {
+      await this.#open?.file.datasync();
+    } catch (error) {
+      throw writeError(error, this.#path, 'sync-failed');
+    }
     this.#isSynced = true;
   }
 
@@ -138,10 +141,10 @@ export class LogFile {
       reached = await this.#writeFrom(open, bytes, end.torn ? 0 : 1);
       if (reached === bytes.length) {
         open.end = { size: end.size + size + (end.torn ? 1 : 0), torn: false };
-      }
-      // After a short write, try once more.
-      else {
-        reached = Math.max(reached, await this.#writeFrom(open, bytes, retryStart(bytes, reached)));
+      } else {
+        // After a short write, try once more.
+        const retried = await this.#writeFrom(open, bytes, retryStart(bytes, reached));
+        reached = Math.max(reached, retried);
       }
       if (reached < bytes.length) {
         throw new JsonlWriteError('short-write', 'the system wrote only a part of the lines', {
@@ -151,18 +154,14 @@ export class LogFile {
     } catch (error) {
       failure = writeError(error, this.#path);
     }
+
     // Also after a partial write, because its complete lines count as written.
     if (this.#settings.fsync === 'always' && reached > 0) {
-      await this.sync().catch((error: unknown) => (failure = writeError(error, this.#path)));
+      await this.sync().catch((error: unknown) => {
+        failure = writeError(error, this.#path);
+      });
     }
-    // Only lines that were not written completely have failed. After a failed sync, all have.
-    let lineEnd = 1;
-    for (const line of lines) {
-      lineEnd += line.size;
-      if (failure !== undefined && (lineEnd > reached || failure.code === 'sync-failed')) {
-        line.error = failure;
-      }
-    }
+    if (failure !== undefined) markFailed(lines, failure, reached);
   }
 
   /** Returns a line feed, followed by the lines. */
@@ -170,7 +169,10 @@ export class LogFile {
     const bytes = size < this.#buffer.length ? this.#buffer : Buffer.allocUnsafe(size + 1);
     if (size <= MAX_BATCH_BYTES) this.#buffer = bytes;
     let at = bytes.writeUInt8(LF);
-    for (const { json } of lines) at = bytes.writeUInt8(LF, at + bytes.write(json, at));
+    for (const { json } of lines) {
+      at += bytes.write(json, at);
+      at = bytes.writeUInt8(LF, at);
+    }
     return bytes.subarray(0, at);
   }
 
@@ -187,9 +189,12 @@ export class LogFile {
     // After a rotation, the next round opens the new file.
     for (;;) {
       const stats = await statPath(this.#path);
+      const id = stats === undefined ? undefined : fileId(stats);
       // The file was renamed or deleted, so continue in a new one.
-      if ((stats && fileId(stats)) !== this.#open?.id) await this.release();
-      const open = (this.#open ??= await openForAppend(this.#path, this.#settings));
+      if (id !== this.#open?.id) await this.release();
+      this.#open ??= await openForAppend(this.#path, this.#settings);
+      const open = this.#open;
+
       // Another process may have died while writing.
       const end = open.end?.size === Number(stats?.size) ? open.end : await fileEnd(open.file);
       if (end.size === 0 || end.size + size <= rotateBytes || end.size < this.#rotateAgainAt) {
@@ -201,6 +206,19 @@ export class LogFile {
         onError(writeError(error, this.#path));
       });
     }
+  }
+}
+
+/**
+ * Sets the error of the lines that end after the offset `reached`. After a failed sync, all lines
+ * get it.
+ */
+function markFailed(lines: readonly QueuedLine[], failure: JsonlWriteError, reached: number): void {
+  // The bytes of a batch start with a line feed.
+  let lineEnd = 1;
+  for (const line of lines) {
+    lineEnd += line.size;
+    if (lineEnd > reached || failure.code === 'sync-failed') line.error = failure;
   }
 }
 
@@ -242,19 +260,22 @@ async function openForAppend(
       throw new JsonlWriteError('unwritable', 'the path must be a regular file', { path });
     }
     if (fsync !== 'never' && (stats.size === 0n || newFolder !== undefined)) {
-      const topmost = newFolder ?? resolve(path);
-      // A new file or folder is only safe on the disk after its parent was synced.
-      for (
-        let created = resolve(path);
-        created.length >= topmost.length;
-        created = dirname(created)
-      ) {
-        await syncFolder(dirname(created));
-      }
+      await syncParents(resolve(path), newFolder);
     }
     return { file, id: fileId(stats) };
   } catch (error) {
     await file.close();
     throw error;
+  }
+}
+
+/**
+ * A new file or folder is only safe on the disk after its parent was synced.
+ *
+ * @param topmost the outermost folder that was created for the file
+ */
+async function syncParents(file: string, topmost = file): Promise<void> {
+  for (let created = file; created.length >= topmost.length; created = dirname(created)) {
+    await syncFolder(dirname(created));
   }
 }

@@ -7,6 +7,7 @@ import { orMissing } from '@aepkit/utils/files';
 import { fileId, LF, readRange } from './file-system.js';
 import type { FollowItem, FollowSettings, JsonlPosition } from './follow-options.js';
 import { JsonlReader } from './jsonl-reader.js';
+import type { FoundFile } from './watcher.js';
 
 /**
  * Number of bytes before an offset that are compared to recognise a file. They usually contain ids
@@ -47,7 +48,7 @@ export class Tail {
     window: this.#window,
   };
 
-  private constructor(path: string, stats: BigIntStats, file: FileHandle, maxLineBytes: number) {
+  private constructor({ path, stats }: FoundFile, file: FileHandle, maxLineBytes: number) {
     this.path = path;
     this.stats = stats;
     this.file = file;
@@ -66,16 +67,24 @@ export class Tail {
     if (file === undefined) return undefined;
     let isFound = false;
     try {
-      const tail = new Tail(path, await file.stat({ bigint: true }), file, maxLineBytes);
-      if (typeof from === 'object') await tail.seek(from.offset, from.line);
-      else await tail.seek(from === 'end' ? await lastLineStart(file, Number(tail.stats.size)) : 0);
-      isFound =
-        typeof from === 'string' ||
-        (from.offset <= tail.stats.size && from.check === tail.position().check);
+      const stats = await file.stat({ bigint: true });
+      const tail = new Tail({ path, stats }, file, maxLineBytes);
+      isFound = await tail.#startAt(from);
       return isFound ? tail : undefined;
     } finally {
       if (!isFound) await file.close();
     }
+  }
+
+  /** Returns false if this file does not have the content of the position. */
+  async #startAt(from: FollowSettings['from']): Promise<boolean> {
+    if (typeof from === 'object') {
+      await this.seek(from.offset, from.line);
+      return from.offset <= this.stats.size && from.check === this.position().check;
+    }
+    const offset = from === 'end' ? await lastLineStart(this.file, Number(this.stats.size)) : 0;
+    await this.seek(offset);
+    return true;
   }
 
   get id(): string {
@@ -110,12 +119,13 @@ export class Tail {
   /** Returns the position after the last item that the caller received. */
   position(): JsonlPosition {
     const { offset, line, window } = this.#delivered;
-    return (this.#delivered.position ??= {
+    this.#delivered.position ??= {
       file: this.id,
       offset,
       line,
       check: createHash('sha256').update(window).digest('hex').slice(0, 32),
-    });
+    };
+    return this.#delivered.position;
   }
 
   /** Returns the item that says where reading starts. */
@@ -138,14 +148,12 @@ export class Tail {
     const file = this.id;
     const start = this.offset - known;
     const moveTo = (offset: number, line: number): void => {
-      if (offset > this.#delivered.offset) {
-        this.#delivered = {
-          offset,
-          line,
-          window: bytes.subarray(Math.max(0, offset - start - WINDOW_BYTES), offset - start),
-        };
-      }
+      if (offset <= this.#delivered.offset) return;
+      const end = offset - start;
+      const window = bytes.subarray(Math.max(0, end - WINDOW_BYTES), end);
+      this.#delivered = { offset, line, window };
     };
+
     this.offset = start + bytes.length;
     this.#window = bytes.subarray(-WINDOW_BYTES);
     for (const item of this.#reader.push(bytes.subarray(known))) {

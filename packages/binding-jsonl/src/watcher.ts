@@ -81,20 +81,14 @@ export class Watcher {
   }
 
   async #watchFolders(): Promise<void> {
-    const [target, folder = ''] = await Promise.all(
-      [this.#path, dirname(this.#path)].map((path) => orMissing(realpath(path))),
-    );
-    this.#paths =
-      target === undefined || target === join(folder, basename(this.#path))
-        ? [this.#path]
-        : [this.#path, target];
+    this.#paths = await findPaths(this.#path);
     if (this.#settings.watch === false) return;
+
     const folders = await Promise.all(this.#paths.map((path) => statPath(dirname(path))));
-    const watched = JSON.stringify([
-      this.#paths,
-      folders.map((stats) => stats && lastingId({ stats })),
-    ]);
+    const folderIds = folders.map((stats) => (stats === undefined ? null : lastingId({ stats })));
+    const watched = JSON.stringify([this.#paths, folderIds]);
     if (watched === this.#watched) return;
+
     this.#watched = watched;
     this.#unwatch.abort();
     this.#unwatch = new AbortController();
@@ -104,8 +98,9 @@ export class Watcher {
   }
 
   #watch(directory: string, logName: string): void {
-    const fail = (error: unknown): void =>
-      void this.failures.push({ type: 'polling', directory, errno: errorCode(error) });
+    const fail = (error: unknown): void => {
+      this.failures.push({ type: 'polling', directory, errno: errorCode(error) });
+    };
     try {
       watch(directory, { signal: this.#unwatch.signal }, (_event, name) => {
         // Some systems do not name the file. Rotated files with other names are found by the next
@@ -116,6 +111,16 @@ export class Watcher {
       fail(error);
     }
   }
+}
+
+/** Returns the path and, for a symbolic link, its target. */
+async function findPaths(path: string): Promise<string[]> {
+  const [target, folder = ''] = await Promise.all([
+    orMissing(realpath(path)),
+    orMissing(realpath(dirname(path))),
+  ]);
+  const isLink = target !== undefined && target !== join(folder, basename(path));
+  return isLink ? [path, target] : [path];
 }
 
 /** Returns an id that also differs from that of a deleted file with the same inode. */

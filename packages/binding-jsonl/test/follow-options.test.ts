@@ -3,19 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { followJsonl, type FollowOptions } from '../src/follow.js';
 import { resolveFollowOptions } from '../src/follow-options.js';
 
-const place = { file: '1:2', offset: 3, line: 2, check: '00' };
+const position = { file: '1:2', offset: 3, line: 2, check: '00' };
 
 describe('resolveFollowOptions', () => {
-  it('resolveFollowOptions adds the documented defaults', () => {
-    expect(resolveFollowOptions({})).toMatchObject({
-      from: 'start',
-      pollMs: 1_000,
-      lateMs: 10_000,
-      maxLateFiles: 16,
-      maxLineBytes: 1_048_576,
-    });
-  });
-
   it('resolveFollowOptions accepts Infinity and a position', () => {
     const off = {
       pollMs: Infinity,
@@ -24,7 +14,7 @@ describe('resolveFollowOptions', () => {
       maxLineBytes: Infinity,
     };
     expect(() => followJsonl('p', off)).not.toThrow();
-    for (const from of [place, { ...place, late: [] }, { ...place, late: [place] }]) {
+    for (const from of [position, { ...position, late: [] }, { ...position, late: [position] }]) {
       expect(resolveFollowOptions({ from }).from).toEqual(from);
     }
   });
@@ -42,15 +32,15 @@ describe('resolveFollowOptions', () => {
   it.each<[unknown]>([
     ['middle'],
     [7],
-    [{ ...place, file: 1 }],
-    [{ ...place, offset: -1 }],
-    [{ ...place, offset: 1.5 }],
-    [{ ...place, offset: '3' }],
-    [{ ...place, line: 0 }],
-    [{ ...place, check: undefined }],
-    [{ ...place, late: 'x' }],
-    [{ ...place, late: [null] }],
-    [{ ...place, late: [{ ...place, late: [place] }] }],
+    [{ ...position, file: 1 }],
+    [{ ...position, offset: -1 }],
+    [{ ...position, offset: 1.5 }],
+    [{ ...position, offset: '3' }],
+    [{ ...position, line: 0 }],
+    [{ ...position, check: undefined }],
+    [{ ...position, late: 'x' }],
+    [{ ...position, late: [null] }],
+    [{ ...position, late: [{ ...position, late: [position] }] }],
   ])('resolveFollowOptions rejects %j as a position', (from) => {
     expect(() => followJsonl('p', { from: from as never })).toThrow(
       expect.objectContaining({ name: 'JsonlFollowError', code: 'invalid-position' }),

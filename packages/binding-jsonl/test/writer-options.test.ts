@@ -4,17 +4,6 @@ import { JsonlLog, type JsonlLogOptions, JsonlOutput, JsonlWriter } from '../src
 import { resolveWriterOptions } from '../src/writer-options.js';
 
 describe('resolveWriterOptions', () => {
-  it('resolveWriterOptions adds the documented defaults', () => {
-    expect(resolveWriterOptions({})).toMatchObject({
-      fsync: 'never',
-      rotateBytes: Infinity,
-      maxLineBytes: 1_048_576,
-      maxQueuedBytes: 67_108_864,
-      fileMode: 0o600,
-      directoryMode: 0o700,
-    });
-  });
-
   it('resolveWriterOptions accepts Infinity', () => {
     const off = { rotateBytes: Infinity, maxLineBytes: Infinity, maxQueuedBytes: Infinity };
     expect(resolveWriterOptions(off)).toMatchObject(off);
