@@ -83,10 +83,10 @@ const atLeast =
     return value;
   };
 
-/** Parses the value of a flag: a whole number of at least 1. */
+/** Parses the value of a flag: an integer of at least 1. */
 export const positive = atLeast(1);
-/** Parses the value of a flag: a whole number of at least 0. */
-export const whole = atLeast(0);
+/** Parses the value of a flag: an integer of at least 0. */
+export const nonNegative = atLeast(0);
 
 const UNITS_MS: Readonly<Record<string, number | undefined>> = {
   s: 1000,
@@ -101,18 +101,18 @@ const UNITS_MS: Readonly<Record<string, number | undefined>> = {
  * Returns milliseconds since 1970.
  */
 export function pastTime(text: string): number {
-  return Math.max(0, timeOf(text, -1));
+  return Math.max(0, parseTime(text, -1));
 }
 
 /** Like {@link pastTime}, but a duration leads into the future, and a past time is an error. */
 export function futureTime(text: string): number {
-  const time = timeOf(text, 1);
+  const time = parseTime(text, 1);
   if (time <= Date.now()) throw new InvalidArgumentError('Use a time in the future, such as 90d.');
   return time;
 }
 
 /** @param direction -1 if a duration counts back from now, 1 if it counts forward */
-function timeOf(text: string, direction: -1 | 1): number {
+function parseTime(text: string, direction: -1 | 1): number {
   const [, count, unit = ''] = /^(\d{1,9})(\w)$/.exec(text) ?? [];
   const unitMs = UNITS_MS[unit];
   if (unitMs !== undefined) return Date.now() + direction * Number(count) * unitMs;
@@ -160,7 +160,7 @@ export function filterCommand(name: string) {
  * Returns the filter of the flags as JSON text, in the language of `@aepkit/attr-match`.
  * Without other flags, `--filter` is returned unchanged, and the collector checks it.
  */
-export function filterOf(flags: FlagsOf<ReturnType<typeof filterCommand>>): string | undefined {
+export function toFilter(flags: FlagsOf<ReturnType<typeof filterCommand>>): string | undefined {
   const clauses: Record<string, JsonObject[string]> = {};
   for (const key of ['type', 'session', 'agent', 'source'] as const) {
     const values = flags[key];
@@ -168,6 +168,7 @@ export function filterOf(flags: FlagsOf<ReturnType<typeof filterCommand>>): stri
   }
   if (flags.severity !== undefined) clauses.severity = { gte: flags.severity };
   if (Object.keys(clauses).length === 0) return flags.filter;
+
   const base = jsonObjectFlag('filter', flags.filter ?? '{}');
   for (const key of Object.keys(clauses)) {
     if (Object.hasOwn(base, key)) {

@@ -6,8 +6,7 @@ import { createServer } from 'node:net';
 import { dirname, join, resolve } from 'node:path';
 
 import { formatCount, formatDuration } from '@aepkit/activity';
-import { AGENTS } from '@aepkit/agents';
-import { type HookStatus, lostCalls } from '@aepkit/agents/hooks';
+import { lostCalls } from '@aepkit/agents/hooks';
 import { historyFile } from '@aepkit/collector/data-folder';
 import { checkNotifySettings } from '@aepkit/collector/notify-settings';
 import { findCollector } from '@aepkit/collector/running';
@@ -17,8 +16,8 @@ import { isListening } from '@aepkit/hook-client';
 import { readCommandSettings } from '@aepkit/hook-client/protocol';
 
 import { serviceStatus } from './collector-service.js';
-import { bothStatuses } from './commands/hooks.js';
-import { findSpools, statsOf } from './commands/spool.js';
+import { checkAgents } from './doctor/check-agents.js';
+import { type Finding, ok, problem, warning } from './doctor/finding.js';
 import { fetchJson, findEndpoint } from './endpoint.js';
 import { HistoryClient } from './history.js';
 import {
@@ -31,26 +30,7 @@ import {
   variable,
   VERSION,
 } from './installation.js';
-
-/** Result of a check of `aep doctor`. */
-export interface Finding {
-  /**
-   * With a `problem`, aepkit does not work. With a `warning` it does, but less well than it could.
-   */
-  readonly level: 'ok' | 'warning' | 'problem';
-  readonly text: string;
-  /** Action that helps. Missing if the level is `ok`. */
-  readonly remedy?: string;
-}
-
-/** Returns a finding that needs no action. */
-const ok = (text: string): Finding => ({ level: 'ok', text });
-
-/** Returns a finding that does not change the exit code. */
-const warning = (text: string, remedy: string): Finding => ({ level: 'warning', text, remedy });
-
-/** Returns a finding that makes the exit code 1. */
-const problem = (text: string, remedy: string): Finding => ({ level: 'problem', text, remedy });
+import { findSpools, readSpoolStats } from './spools.js';
 
 /** Checks by topic. */
 const CHECKS: Readonly<
@@ -68,7 +48,7 @@ const CHECKS: Readonly<
 };
 
 /** Runs all checks, and yields each finding with its topic. */
-export async function* checkAll(): AsyncGenerator<[topic: string, Finding]> {
+export async function* checkAll(): AsyncGenerator<[topic: string, finding: Finding]> {
   yield [
     'versions',
     ok(`aepkit ${VERSION}, Node.js ${process.versions.node}, ${process.platform} ${process.arch}`),
@@ -182,7 +162,7 @@ async function checkAddress({ host, port, autostart }: CollectorValues): Promise
 }
 
 /**
- * Checks that your collector can send its history to the centre, the collector of a team. Finds
+ * Checks that your collector can send its history to the central collector of a team. Finds
  * nothing without an uplink, or if the collector does not answer.
  */
 async function* checkUplink({ data }: CollectorValues): AsyncGenerator<Finding> {
@@ -197,7 +177,7 @@ async function* checkUplink({ data }: CollectorValues): AsyncGenerator<Finding> 
   else {
     yield problem(
       `cannot send to ${url}: ${error} (${left})`,
-      'Check that the centre runs, and the settings uplink and uplink-token-file. Events wait until then.',
+      'Check that the central collector runs, and the settings uplink and uplink-token-file. Events wait until then.',
     );
   }
 }
@@ -244,69 +224,6 @@ async function* checkClock({ data }: CollectorValues): AsyncGenerator<Finding> {
   } else yield ok('agrees with the collector and the latest Events');
 }
 
-/** Checks the hooks of each agent on this machine, also those of the project in this folder. */
-async function* checkAgents(): AsyncGenerator<Finding> {
-  let isConnected = false;
-  for (const agent of AGENTS.keys()) {
-    const [user, project] = await bothStatuses(agent);
-    const inProject = project.file !== user.file && project.hooks.length > 0;
-    isConnected ||= inProject || user.hooks.length > 0;
-    yield* checkHooks(user, `aep hooks install ${agent}`);
-    if (inProject) yield* checkHooks(project, `aep hooks install ${agent} --project`);
-    if (inProject && user.hooks.length > 0) {
-      yield warning(
-        `${user.title} reports each call twice: you and this project both have hooks`,
-        `Run: aep hooks uninstall ${agent} --project`,
-      );
-    }
-    if (!inProject && user.found && user.hooks.length === 0) {
-      yield warning(`${user.title} is not connected`, `Run: aep hooks install ${agent}`);
-    }
-  }
-  if (!isConnected) yield problem('no agent is connected', 'Run: aep setup');
-}
-
-function* checkHooks(
-  { title, file, hooks, holdS, outdated, problems, notes }: HookStatus,
-  command: string,
-): Generator<Finding> {
-  // Installing without --hold would turn off the wait that the user has chosen.
-  const install = holdS === undefined ? command : `${command} --hold ${holdS}`;
-  for (const text of problems) {
-    // Some problems end with their remedy.
-    const [, fact = text, remedy = remedyFor(text, file, install)] =
-      /^(.*)\. ((?:Run|Install it): .*)$/.exec(text) ?? [];
-    yield problem(fact.includes(title) ? fact : `${title}: ${fact}`, remedy);
-  }
-  if (outdated) {
-    yield warning(
-      `${title} lacks some hooks, or has those of an earlier version`,
-      `Run: ${install}`,
-    );
-  } else {
-    for (const note of notes) {
-      yield warning(note, `In a terminal where ${title} starts, run: ${install}`);
-    }
-  }
-  if (hooks.length > 0 && problems.length === 0) yield ok(`${title} is connected in ${file}`);
-}
-
-/** Problems have no codes, so this recognises the sentences that `hookStatus` returns. */
-function remedyFor(text: string, file: string, install: string): string {
-  if (text.startsWith('your organization')) {
-    return 'Ask your administrator to allow the hooks of aepkit.';
-  }
-  if (text.includes('/hooks there') || text.endsWith('enter /hooks')) {
-    return 'In that list, trust the hooks of aepkit and turn them on.';
-  }
-  if (text.includes('turned off')) return 'Remove this setting, and start the agent again.';
-  if (text.startsWith('hooks need')) return `Run: ${install}`;
-  if (text.includes('not know the hook')) {
-    return `Run: ${install}. If that hook is not one of aepkit, remove it from ${file}, or update the agent.`;
-  }
-  return `Correct ${/^([/\\].*|\w:.*) is not valid$/.exec(text)?.[1] ?? file}, and start the agent again.`;
-}
-
 /** Checks whether hook calls wait on disk, or were lost. */
 async function* checkCalls({ data }: CollectorValues): AsyncGenerator<Finding> {
   const lost = lostCalls(hookFolder(data));
@@ -318,17 +235,15 @@ async function* checkCalls({ data }: CollectorValues): AsyncGenerator<Finding> {
       fillGaps,
     );
   }
-  for (const [target, path] of await findSpools(data)) {
-    const { lines, dropped } = await statsOf(path);
+  for (const { target, path } of await findSpools(data)) {
+    const { lines, dropped } = await readSpoolStats(path);
     const remedy =
       target === 'collector'
         ? 'They arrive when the collector runs.'
         : `Start the collector of ${target}, and run: aep spool flush --url URL. If it is gone, delete that folder.`;
+    const full = dropped > 0 ? `. It is full, and has dropped ${dropped}` : '';
     if (lines > 0) {
-      yield warning(
-        `${path} has ${formatCount(lines, 'waiting call')}${dropped > 0 ? `. It is full, and has dropped ${dropped}` : ''}`,
-        remedy,
-      );
+      yield warning(`${path} has ${formatCount(lines, 'waiting call')}${full}`, remedy);
     }
   }
 }
@@ -353,13 +268,9 @@ async function* checkDisk({
   // If the data folder does not exist yet, check its nearest parent.
   while (!existsSync(folder) && folder !== dirname(folder)) folder = dirname(folder);
   const move = `Set data in ${SETTINGS_FILE} to a folder of yours on a local disk.`;
-  const isWritable =
-    (await stat(folder)).isDirectory() &&
-    (await access(folder, constants.W_OK).then(
-      () => true,
-      () => false,
-    ));
-  if (!isWritable) yield problem(`you cannot create files in ${folder}`, move);
+  if (!(await isWritableFolder(folder))) {
+    yield problem(`you cannot create files in ${folder}`, move);
+  }
 
   const { bavail, bsize, type } = await statfs(folder);
   const freeMb = Math.floor((bavail * bsize) / MB);
@@ -370,7 +281,11 @@ async function* checkDisk({
       `${room}. The collector stores nothing below ${minFreeMb.toLocaleString('en')} MB (min-free-mb)`,
       remedy,
     );
-  } else yield freeMb < minFreeMb + SPARE_MB ? warning(`only ${room}`, remedy) : ok(room);
+  } else if (freeMb < minFreeMb + SPARE_MB) {
+    yield warning(`only ${room}`, remedy);
+  } else {
+    yield ok(room);
+  }
 
   const remote = REMOTE_FILE_SYSTEMS.get(type);
   if (remote !== undefined) {
@@ -379,15 +294,26 @@ async function* checkDisk({
       move,
     );
   }
-  const history = await stat(historyFile(data)).catch(() => undefined);
-  // Group or others may read the file (0o044), and enter its folder (0o011).
-  const isOpen =
-    history !== undefined &&
-    (history.mode & 0o044) !== 0 &&
-    ((await stat(folder)).mode & 0o011) !== 0;
-  if (isOpen && process.platform !== 'win32') {
+  if (await isReadableByOthers(historyFile(data))) {
     yield problem('other users can read the history', `Run: chmod 700 ${data}`);
   }
+}
+
+async function isWritableFolder(path: string): Promise<boolean> {
+  const stats = await stat(path);
+  if (!stats.isDirectory()) return false;
+  return await access(path, constants.W_OK).then(
+    () => true,
+    () => false,
+  );
+}
+
+async function isReadableByOthers(path: string): Promise<boolean> {
+  const file = await stat(path).catch(() => undefined);
+  if (file === undefined || process.platform === 'win32') return false;
+  const folder = await stat(dirname(path));
+  // Group or others may read the file (0o044), and enter its folder (0o011).
+  return (file.mode & 0o044) !== 0 && (folder.mode & 0o011) !== 0;
 }
 
 /** Checks the proxy of the environment. Its address can contain a password, so it is not shown. */

@@ -37,16 +37,16 @@ export function eventLine(event: AepEvent): string {
     COLOURS[severityOf(event)](event.type),
   ];
   if (event.subject !== undefined) parts.push(paint.bold(escapeText(event.subject)));
-  const summary = scalarsOf(event.data ?? {}).join(' ');
+  const summary = formatScalars(event.data ?? {}).join(' ');
   if (summary !== '') parts.push(paint.dim(clip(escapeText(summary), MAX_SUMMARY_COLUMNS)));
   return parts.join(' ');
 }
 
 /** Returns the scalar members of a payload as `name=value`, two levels deep. */
-function scalarsOf(data: JsonObject, prefix = ''): string[] {
+function formatScalars(data: JsonObject, prefix = ''): string[] {
   return Object.entries(data).flatMap(([name, value]) => {
     if (typeof value !== 'object') return `${prefix}${name}=${value}`;
-    return isObject(value) && prefix === '' ? scalarsOf(value, `${name}.`) : [];
+    return isObject(value) && prefix === '' ? formatScalars(value, `${name}.`) : [];
   });
 }
 

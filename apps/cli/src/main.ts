@@ -31,4 +31,7 @@ if (proxyVariable() !== undefined) {
   };
 }
 
-void runProgram(process.argv).then((code) => (process.exitCode = code));
+// The bundle is CommonJS, which has no `await` at the top level.
+void runProgram(process.argv).then((code) => {
+  process.exitCode = code;
+});

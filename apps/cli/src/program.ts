@@ -8,11 +8,12 @@ import {
 import { EXIT } from './command.js';
 import { toCliError } from './errors.js';
 import { VERSION } from './installation.js';
+import { DESCRIPTION, formatOverview } from './overview.js';
 import { say } from './terminal.js';
 
 /**
- * All commands, by their heading in the help. The file of a command has its flags, its help and its
- * work.
+ * All commands, by their heading in `aep help all`. The file of a command has its flags, its help
+ * and its work.
  */
 const COMMANDS: Record<string, Record<string, () => Promise<CommandUnknownOpts>>> = {
   'Start:': {
@@ -33,11 +34,11 @@ const COMMANDS: Record<string, Record<string, () => Promise<CommandUnknownOpts>>
   'Answer agents:': {
     inbox: async () => (await import('./commands/inbox.js')).inboxCommand,
     notify: async () => (await import('./commands/notify.js')).notifyCommand,
-    respond: async () => (await import('./commands/control.js')).respondCommand,
-    cancel: async () => (await import('./commands/control.js')).cancelCommand,
-    pause: async () => (await import('./commands/control.js')).pauseCommand,
-    resume: async () => (await import('./commands/control.js')).resumeCommand,
-    roster: async () => (await import('./commands/control.js')).rosterCommand,
+    respond: async () => (await import('./commands/respond.js')).respondCommand,
+    cancel: async () => (await import('./commands/cancel.js')).cancelCommand,
+    pause: async () => (await import('./commands/pause.js')).pauseCommand,
+    resume: async () => (await import('./commands/resume.js')).resumeCommand,
+    roster: async () => (await import('./commands/roster.js')).rosterCommand,
   },
   'Manage the history:': {
     import: async () => (await import('./commands/import.js')).importCommand,
@@ -45,8 +46,8 @@ const COMMANDS: Record<string, Record<string, () => Promise<CommandUnknownOpts>>
     delete: async () => (await import('./commands/delete.js')).deleteCommand,
     prune: async () => (await import('./commands/delete.js')).pruneCommand,
     backup: async () => (await import('./commands/backup.js')).backupCommand,
-    restore: async () => (await import('./commands/backup.js')).restoreCommand,
-    rescue: async () => (await import('./commands/backup.js')).rescueCommand,
+    restore: async () => (await import('./commands/restore.js')).restoreCommand,
+    rescue: async () => (await import('./commands/rescue.js')).rescueCommand,
   },
   'Look after aepkit:': {
     doctor: async () => (await import('./commands/doctor.js')).doctorCommand,
@@ -66,16 +67,9 @@ const COMMANDS: Record<string, Record<string, () => Promise<CommandUnknownOpts>>
     token: async () => (await import('./commands/token.js')).tokenCommand,
     keys: async () => (await import('./commands/keys.js')).keysCommand,
     spool: async () => (await import('./commands/spool.js')).spoolCommand,
-    hook: async () => (await import('./commands/hooks.js')).hookCommand,
+    hook: async () => (await import('./commands/hook.js')).hookCommand,
   },
 };
-
-const AFTER_HELP = `
-Start with: aep setup
-If something does not work: aep doctor
-
-Exit codes: 0 done; 1 failed, or the answer is no; 2 wrong usage or settings; 3 rejected by an agent; 4 no answer in time; 130 interrupted.
-Environment: AEP_URL (URL of the collector), AEP_TOKEN (its token), NO_COLOR (no colours).`;
 
 /** Runs `aep`. Returns its exit code. */
 export async function runProgram(argv: readonly string[]): Promise<number> {
@@ -93,6 +87,7 @@ export async function runProgram(argv: readonly string[]): Promise<number> {
  * `completion` completes. An empty name loads all.
  */
 function neededCommands([name = '', ...rest]: readonly string[]): readonly string[] {
+  if (name === '--help' || name === '-h') return [];
   if (name === 'help') return [name, rest[0] ?? ''];
   if (name !== 'completion' || !rest.includes('--')) return [name];
   // A shell calls: aep completion bash --word=… -- aep COMMAND …
@@ -106,9 +101,9 @@ function neededCommands([name = '', ...rest]: readonly string[]): readonly strin
  */
 async function createProgram(names: readonly string[]): Promise<CommandUnknownOpts> {
   const program = new Command('aep')
-    .description('See what your AI coding agents do, search it, and answer them.')
-    .version(VERSION, '-V, --version', 'Print the version')
-    .addHelpText('after', AFTER_HELP);
+    .description(DESCRIPTION)
+    .version(VERSION, '-V, --version', 'Print the version');
+
   const isKnown = names.every((name) =>
     Object.values(COMMANDS).some((group) => Object.hasOwn(group, name)),
   );
@@ -118,9 +113,11 @@ async function createProgram(names: readonly string[]): Promise<CommandUnknownOp
       if (!isKnown || names.includes(each)) program.addCommand(await load());
     }
   }
+
   // `aep help` is our own command, which also explains words.
   program.helpCommand(false);
   configure(program);
+  program.configureHelp({ formatHelp: formatOverview });
   return program;
 }
 

@@ -25,8 +25,9 @@ export async function confirm(message: string): Promise<boolean> {
 }
 
 /**
- * Lets a person choose from a menu, and returns the key of the choice. A script writes that key as
- * a line, or an empty line for the default. Throws CliError at the end of the input, and at Ctrl-C.
+ * Lets a person choose from a menu, and returns the value of the choice. A script writes that value
+ * as a line, or an empty line for the default. Throws CliError at the end of the input, and at
+ * Ctrl-C.
  */
 export async function choose(
   question: string,
@@ -38,6 +39,7 @@ export async function choose(
   if (process.stdin.isTTY && process.stdout.isTTY) {
     return unlessCancelled(await clack.select({ message, options, initialValue }));
   }
+
   lines ??= createInterface({ input: process.stdin })[Symbol.asyncIterator]();
   await print([
     `${message} [${initialValue}]`,
@@ -50,10 +52,8 @@ export async function choose(
     );
   }
   if (line === '') return initialValue;
-  return (
-    options.find(({ value, label }) => line === value || line === label.toLowerCase())?.value ??
-    (await choose(question, labels, initialValue))
-  );
+  const chosen = options.find(({ value, label }) => line === value || line === label.toLowerCase());
+  return chosen?.value ?? (await choose(question, labels, initialValue));
 }
 
 function unlessCancelled<T>(answer: T | typeof clack.CANCEL_SYMBOL): T {

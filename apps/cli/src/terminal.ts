@@ -13,7 +13,8 @@ export async function print(
   lines: string | readonly string[],
   signal?: AbortSignal,
 ): Promise<void> {
-  const text = typeof lines === 'string' ? `${lines}\n` : lines.map((line) => `${line}\n`).join('');
+  const all = typeof lines === 'string' ? [lines] : lines;
+  const text = all.map((line) => `${line}\n`).join('');
   if (!process.stdout.write(text)) await once(process.stdout, 'drain', { signal });
 }
 
@@ -27,10 +28,10 @@ export function say(text: string): void {
 const MAX_REPORTED = 1000;
 const reported = new BoundedMap<true>(MAX_REPORTED);
 
-/** Like {@link say}, but only the first time for each key. */
-export function sayOnce(text: string, key = text): void {
-  if (!reported.has(key)) say(text);
-  reported.set(key, true);
+/** Like {@link say}, but only the first time for each topic. */
+export function sayOnce(text: string, topic = text): void {
+  if (!reported.has(topic)) say(text);
+  reported.set(topic, true);
 }
 
 let progress = '';
@@ -131,5 +132,6 @@ export function formatTime(ms: number): string {
  * UUIDv7 and timestamps begin with the time, `ses_…` with a prefix.
  */
 export function shortId(id: string): string {
-  return escapeText(id.slice(0, /^(?:[\da-f]{8}-[\da-f]{4}-7|[a-z]+_|\d{13})/.test(id) ? 13 : 8));
+  const hasLongPrefix = /^(?:[\da-f]{8}-[\da-f]{4}-7|[a-z]+_|\d{13})/.test(id);
+  return escapeText(id.slice(0, hasLongPrefix ? 13 : 8));
 }

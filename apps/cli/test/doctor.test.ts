@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { launch, type Launched, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
-import type { Finding } from '../src/doctor-checks.js';
+import type { Finding } from '../src/doctor/finding.js';
 import { type Aep, aepIn, bin, cleanEnv, lines, silentServer, startCollector } from './support.js';
 import { startSession, writeFiles } from './user.js';
 

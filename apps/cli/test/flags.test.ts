@@ -1,16 +1,16 @@
 import { describe, expect, it, vi } from 'vitest';
 
-import { CliError, filterOf, pastTime } from '../src/command.js';
+import { CliError, pastTime, toFilter } from '../src/command.js';
 
-describe('filterOf', () => {
-  it('filterOf returns no filter without flags', () => {
-    expect(filterOf({})).toBeUndefined();
+describe('toFilter', () => {
+  it('toFilter returns no filter without flags', () => {
+    expect(toFilter({})).toBeUndefined();
   });
 
-  it('filterOf combines flags with AND', () => {
+  it('toFilter combines flags with AND', () => {
     expect(
       JSON.parse(
-        filterOf({ type: ['tool.*', 'run.failed'], session: ['s1'], severity: 'warning' }) ?? '',
+        toFilter({ type: ['tool.*', 'run.failed'], session: ['s1'], severity: 'warning' }) ?? '',
       ),
     ).toEqual({
       type: ['tool.*', 'run.failed'],
@@ -19,19 +19,19 @@ describe('filterOf', () => {
     });
   });
 
-  it('filterOf returns --filter unchanged, with all digits', () => {
+  it('toFilter returns --filter unchanged, with all digits', () => {
     const text = '{"acmeorder": 9007199254740993}';
-    expect(filterOf({ filter: text })).toBe(text);
+    expect(toFilter({ filter: text })).toBe(text);
   });
 
-  it('filterOf adds flags to --filter, and rejects two conditions for one attribute', () => {
-    expect(JSON.parse(filterOf({ filter: '{"agent":"a"}', type: ['run.*'] }) ?? '')).toEqual({
+  it('toFilter adds flags to --filter, and rejects two conditions for one attribute', () => {
+    expect(JSON.parse(toFilter({ filter: '{"agent":"a"}', type: ['run.*'] }) ?? '')).toEqual({
       agent: 'a',
       type: 'run.*',
     });
-    expect(() => filterOf({ filter: '{"type":"a"}', type: ['run.*'] })).toThrow(CliError);
-    expect(() => filterOf({ filter: '[]', type: ['run.*'] })).toThrow(CliError);
-    expect(() => filterOf({ filter: '{', type: ['run.*'] })).toThrow(CliError);
+    expect(() => toFilter({ filter: '{"type":"a"}', type: ['run.*'] })).toThrow(CliError);
+    expect(() => toFilter({ filter: '[]', type: ['run.*'] })).toThrow(CliError);
+    expect(() => toFilter({ filter: '{', type: ['run.*'] })).toThrow(CliError);
   });
 });
 

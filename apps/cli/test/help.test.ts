@@ -9,7 +9,41 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
+/** Returns what a successful command prints. */
+async function output(...args: string[]): Promise<string> {
+  let text = '';
+  vi.spyOn(process.stdout, 'write').mockImplementation((chunk) => {
+    text += String(chunk);
+    return true;
+  });
+  expect(await runProgram(['node', 'aep', ...args])).toBe(0);
+  return text;
+}
+
+const listedCommands = (help: string): string[] => help.match(/(?<=^ {2})[a-z]+(?= {2})/gm) ?? [];
+
 describe('help', () => {
+  it('aep --help fits a screen, lists only real commands, and points to the others', async () => {
+    const overview = await output('--help');
+    const lines = overview.split('\n');
+    expect(lines.length).toBeLessThan(24);
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
+    expect(overview).toContain('aep help all');
+    expect(await output('help')).toBe(overview);
+
+    const everyday = listedCommands(overview);
+    expect(everyday).toContain('status');
+    expect(everyday).not.toContain('weida');
+    expect(listedCommands(await output('help', 'all'))).toEqual(expect.arrayContaining(everyday));
+  });
+
+  it('aep help all lists, by heading, every command that completion knows', async () => {
+    const all = await output('help', 'all');
+    const suggestions = await output('completion', 'bash', '--word=', '--', 'aep');
+    expect(listedCommands(all)).toEqual(suggestions.match(/^\w+/gm));
+    expect(all).toMatch(/^Answer agents:\n {2}inbox[^]*^ {2}weida/m);
+  });
+
   it.each([
     ['Your turn', 'waits for your next prompt'],
     ['subagents', 'another agent has started'],
@@ -17,10 +51,8 @@ describe('help', () => {
     ['host-not-allowed', '`Host` header'],
     ['hooks install', 'Usage: aep hooks install'],
     ['words', 'capture-level'],
-  ])('aep help explains %s', { timeout: 60_000 }, async (words, text) => {
-    const out = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
-    expect(await runProgram(['node', 'aep', 'help', ...words.split(' ')])).toBe(0);
-    expect(out.mock.calls.map(([written]) => String(written)).join('')).toContain(text);
+  ])('aep help explains %s', async (words, text) => {
+    expect(await output('help', ...words.split(' '))).toContain(text);
   });
 
   it('aep help suggests similar words for one that it does not know', async () => {
@@ -30,10 +62,10 @@ describe('help', () => {
   });
 
   it('aep help explains the code of every error response', () => {
-    const sources = globSync(`${import.meta.dirname}/../../../{apps,packages}/*/src/**/*.ts`).map(
-      (file) => readFileSync(file, 'utf8'),
-    );
-    const codes = new Set(sources.join('').match(/(?<=new RouteError\(\w+, ')[a-z-]+/g));
+    const sources = globSync(
+      `${import.meta.dirname}/../../../{apps,packages,packages/plugins}/*/src/**/*.ts`,
+    ).map((file) => readFileSync(file, 'utf8'));
+    const codes = new Set(sources.join('').match(/(?<=new RouteError\(\s*\w+,\s+')[a-z-]+/g));
     expect(codes.size).toBeGreaterThan(20);
     expect(
       [...codes].filter((code) => !helpWords().includes(code)),
@@ -60,16 +92,10 @@ describe('help', () => {
     'hooks uninstall',
     'hooks status',
   ])('help of %s has an example', async (verb) => {
-    const out = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
-    expect(await runProgram(['node', 'aep', ...verb.split(' '), '--help'])).toBe(0);
-    expect(out.mock.calls.map(([text]) => String(text)).join('')).toMatch(/\nExamples?: +aep /);
+    expect(await output(...verb.split(' '), '--help')).toMatch(/\nExamples?: +aep /);
   });
 
   it.each([['pause'], ['respond']])('help of %s lists the exit codes', async (verb) => {
-    const out = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
-    await runProgram(['node', 'aep', verb, '--help']);
-    expect(out.mock.calls.map(([text]) => String(text)).join('')).toContain(
-      '3 rejected; 4 no answer in time',
-    );
+    expect(await output(verb, '--help')).toContain('3 rejected; 4 no answer in time');
   });
 });

@@ -26,3 +26,4 @@ export type {
   SubscriptionErrorCode,
 } from '@aepkit/resume';
 export type { WebSocketConstructor, WebSocketLike, WebSocketSettings } from './client-socket.js';
+export type { RosterEntry } from '@aepkit/hub';

@@ -94,18 +94,18 @@ async function suggest(
   if (word.startsWith('-')) {
     return help.visibleOptions(command).map(({ long = '', description }) => [long, description]);
   }
-  if (option === undefined && command.commands.length > 0) return commandsOf(command);
+  if (option === undefined && command.commands.length > 0) return suggestCommands(command);
   if (command.name() === 'help') {
-    return [...commandsOf(program), ...helpWords().map((name): Suggestion => [name, ''])];
+    return [...suggestCommands(program), ...helpWords().map((name): Suggestion => [name, ''])];
   }
+
   const wanted =
     option ??
     command.registeredArguments[position] ??
     command.registeredArguments.find(({ variadic }) => variadic);
   if (wanted?.name() === 'session') {
-    return await suggestSessions(before.find((_, index) => before[index - 1] === '--url')).catch(
-      () => [],
-    );
+    const url = before.find((_, index) => before[index - 1] === '--url');
+    return await suggestSessions(url).catch(() => []);
   }
   return (wanted?.argChoices ?? []).map((choice) => [choice, '']);
 }
@@ -129,14 +129,18 @@ function parseWords(
       option = command.options.find(
         ({ long, short, required }) => required && (word === long || word === short),
       );
-    } else if (option !== undefined) option = option.variadic ? option : undefined;
-    else if (inner === undefined) position += 1;
-    else command = inner;
+    } else if (option !== undefined) {
+      if (!option.variadic) option = undefined;
+    } else if (inner === undefined) {
+      position += 1;
+    } else {
+      command = inner;
+    }
   }
   return { command, option, position };
 }
 
-function commandsOf({ commands }: CommandUnknownOpts): readonly Suggestion[] {
+function suggestCommands({ commands }: CommandUnknownOpts): readonly Suggestion[] {
   return commands.map((command) => [command.name(), command.description()]);
 }
 

@@ -9,7 +9,7 @@ import { createId } from '@aepkit/envelope';
 import type { PayloadOf } from '@aepkit/taxonomy';
 import { Command, Option } from '@commander-js/extra-typings';
 
-import { type FlagsOf, interruptSignal, URL_FLAG, whole } from '../command.js';
+import { type FlagsOf, interruptSignal, nonNegative, URL_FLAG } from '../command.js';
 import { checkOpen } from '../control/control-link.js';
 import { type EndpointFlags, findEndpoint, request, routeOf } from '../endpoint.js';
 import { say } from '../terminal.js';
@@ -25,7 +25,7 @@ export const demoCommand = new Command('demo')
       .choices([...SCENARIOS, 'all'])
       .default('all'),
   )
-  .option('--pace <ms>', 'Time between hook calls in milliseconds', whole, 300)
+  .option('--pace <ms>', 'Time between hook calls in milliseconds', nonNegative, 300)
   .option(
     '--accepts',
     'Play an agent that asks questions and obeys commands instead, to try aep inbox, respond, cancel, pause and resume',

@@ -2,7 +2,8 @@ import { formatCount } from '@aepkit/activity';
 import { Command } from '@commander-js/extra-typings';
 
 import { EXIT } from '../command.js';
-import { checkAll, type Finding } from '../doctor-checks.js';
+import type { Finding } from '../doctor/finding.js';
+import { checkAll } from '../doctor-checks.js';
 import { escapeText, paint, print } from '../terminal.js';
 
 const COLOURS = { ok: paint.green, warning: paint.yellow, problem: paint.red };
@@ -19,17 +20,11 @@ export const doctorCommand = new Command('doctor')
     const findings: (Finding & { readonly topic: string })[] = [];
     for await (const [topic, finding] of checkAll()) {
       findings.push({ topic, ...finding });
-      if (json === true) continue;
-      await print(
-        `${COLOURS[finding.level](finding.level.padEnd(9))}${topic.padEnd(11)}${escapeText(finding.text)}`,
-      );
-      if (finding.remedy !== undefined) {
-        await print(`${' '.repeat(20)}${paint.bold(escapeText(finding.remedy))}`);
-      }
+      if (json !== true) await print(findingLines(topic, finding));
     }
-    const [problems = 0, warnings = 0] = ['problem', 'warning'].map(
-      (wanted) => findings.filter(({ level }) => level === wanted).length,
-    );
+
+    const problems = findings.filter(({ level }) => level === 'problem').length;
+    const warnings = findings.filter(({ level }) => level === 'warning').length;
     await print(
       json === true
         ? JSON.stringify({ problems, warnings, findings })
@@ -37,3 +32,8 @@ export const doctorCommand = new Command('doctor')
     );
     if (problems > 0) process.exitCode = EXIT.failure;
   });
+
+function findingLines(topic: string, { level, text, remedy }: Finding): string[] {
+  const line = COLOURS[level](level.padEnd(9)) + topic.padEnd(11) + escapeText(text);
+  return remedy === undefined ? [line] : [line, ' '.repeat(20) + paint.bold(escapeText(remedy))];
+}

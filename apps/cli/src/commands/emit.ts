@@ -18,7 +18,7 @@ import { defined } from '@aepkit/utils';
 import { Command, Option } from '@commander-js/extra-typings';
 
 import { inBatches } from '../batches.js';
-import { CliError, EXIT, type FlagsOf, jsonObjectFlag, URL_FLAG, whole } from '../command.js';
+import { CliError, EXIT, type FlagsOf, jsonObjectFlag, nonNegative, URL_FLAG } from '../command.js';
 import { findEndpoint, routeOf, sendErrorText } from '../endpoint.js';
 import { toCliError } from '../errors.js';
 import { eventIssues, issueText, unknownMembers } from '../event-text.js';
@@ -35,11 +35,11 @@ export const emitCommand = new Command('emit')
   .option('--run <run>', 'Id of its turn')
   .addOption(new Option('--severity <level>', 'Its severity').choices(SEVERITIES))
   .option('--data <json>', 'Its payload, a JSON object')
-  .option('--seq <n>', 'Its number in the session (default: 0)', whole)
+  .option('--seq <n>', 'Its number in the session (default: 0)', nonNegative)
   .option(
     '--epoch <n>',
     'Epoch of that number (default: the time in milliseconds, so that each call starts a new epoch)',
-    whole,
+    nonNegative,
   )
   .option('--strict', 'Send nothing that aep validate would report (default: warn, and send it)')
   .option('--dry-run', 'Print the Events instead of sending them')

@@ -10,10 +10,10 @@ import {
   CliError,
   EXIT,
   filterCommand,
-  filterOf,
   type FlagsOf,
   interruptSignal,
   SINCE_FLAG,
+  toFilter,
   UNTIL_FLAG,
 } from '../command.js';
 import { type Endpoint, findEndpoint, request, withQuery } from '../endpoint.js';
@@ -67,7 +67,7 @@ async function exportEvents(
     );
   }
 
-  const selection = { filter: filterOf(await withWholeIds(flags)), since, until };
+  const selection = { filter: toFilter(await withWholeIds(flags)), since, until };
   const events =
     data === undefined
       ? collectorEvents(await findEndpoint(flags), selection, signal)

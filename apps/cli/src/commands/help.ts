@@ -2,13 +2,14 @@ import { collectorSettings, flagHelp } from '@aepkit/config';
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
 
 import { CliError, EXIT } from '../command.js';
+import { WORDS } from '../glossary.js';
 import { load, SETTINGS_FILE } from '../installation.js';
 import { print } from '../terminal.js';
 
 /** `aep help`. */
 export const helpCommand = new Command('help')
   .description(
-    'Explain a command, a word, a setting or an error code. aep help words lists the words.',
+    'Explain a command, a word, a setting or an error code. aep help all lists the commands, and aep help words the words.',
   )
   .argument('[word...]', 'Command, word, setting or error code')
   .addHelpText(
@@ -20,6 +21,11 @@ helpCommand.action(explain);
 /** Maximum number of similar words that an error names. */
 const MAX_SIMILAR = 8;
 
+const AFTER_ALL_COMMANDS = `Exit codes: 0 done; 1 failed, or the answer is no; 2 wrong usage or settings;
+            3 rejected by an agent; 4 no answer in time; 130 interrupted.
+Environment: AEP_URL (URL of the collector), AEP_TOKEN (its token),
+             NO_COLOR (no colours).`;
+
 interface Entry {
   readonly word: string;
   readonly text: string;
@@ -27,7 +33,8 @@ interface Entry {
 
 /** Returns all that `aep help` explains, except commands. */
 export function helpWords(): readonly string[] {
-  return [...new Set(entries().map(({ word }) => word))];
+  const words = entries().map(({ word }) => word);
+  return [...new Set(['all', 'words', ...words])];
 }
 
 function glossary(): readonly Entry[] {
@@ -49,95 +56,54 @@ function entries(): readonly Entry[] {
 }
 
 async function explain(words: readonly string[]): Promise<void> {
+  const program = helpCommand.parent ?? helpCommand;
   const wanted = words.join(' ').trim().toLowerCase().replace(/\s+/g, '-');
-  const all = entries();
-  const named = (name: string): readonly Entry[] =>
-    all.filter(({ word }) => word.toLowerCase() === name);
-  // If the word is unknown, try it without a plural s.
-  const found =
-    wanted === 'words'
-      ? glossary()
-      : named(named(wanted).length > 0 ? wanted : wanted.replace(/s$/, ''));
-  for (const [word, texts] of Map.groupBy(found, (entry) => entry.word)) {
-    await print(`${word}\n${texts.map(({ text }) => `  ${text}\n`).join('')}`);
+  if (wanted === 'all') return await print([formatAllCommands(program), AFTER_ALL_COMMANDS]);
+
+  const found = findEntries(wanted);
+  for (const [word, meanings] of Map.groupBy(found, (entry) => entry.word)) {
+    await print([word, ...meanings.map(({ text }) => `  ${text}`), '']);
   }
 
-  // A word can also be a command, as `spool` is.
-  // Without words, `command` stays the parent, so the help of `aep` is printed.
-  let command: CommandUnknownOpts | null | undefined = helpCommand.parent;
-  for (const word of words) command = command?.commands.find((each) => each.name() === word);
+  // A word can also be a command, as `spool` is. Without words, this is the help of `aep`.
+  const command = findCommand(program, words);
   command?.outputHelp();
   if (command !== undefined || found.length > 0) return;
-  const known = [
-    ...(helpCommand.parent?.commands.map((each) => each.name()) ?? []),
-    ...helpWords(),
-  ];
-  const similar = [...new Set(known)]
-    .filter((word) => word.includes(wanted) || word.startsWith(wanted.slice(0, 4)))
-    .slice(0, MAX_SIMILAR);
-  const advice =
-    similar.length > 0
-      ? `Did you mean one of these? ${similar.join(', ')}`
-      : 'aep --help lists the commands, and aep help words lists the words';
-  throw new CliError(`there is no help for "${words.join(' ')}". ${advice}`, EXIT.usage);
+  throw new CliError(
+    `there is no help for "${words.join(' ')}". ${suggest(program, wanted)}`,
+    EXIT.usage,
+  );
 }
 
-/** Words that aepkit uses, for `aep help`. */
-const WORDS: Readonly<Record<string, string>> = {
-  agent:
-    'A program that writes code with a model, such as Claude Code. To connect yours, run: aep setup',
-  session:
-    'One conversation with an agent. Most commands accept the first characters of its id. To list sessions, run: aep sessions',
-  turn: 'One prompt, and all that the agent does until it stops. To see the turns of a session, run: aep show SESSION',
-  run: 'The name that Events have for a turn: one prompt, and all that the agent does until it stops.',
-  call: 'One use of a tool by an agent, such as a shell command or an edit.',
-  subagent:
-    'An agent that another agent has started. Its calls belong to the session of that agent.',
-  'asks-you': 'State of a session whose agent needs your decision. To answer, run: aep inbox',
-  'your-turn': 'State of a session whose agent has finished, and waits for your next prompt.',
-  working: 'State of a session whose agent is in the middle of a turn.',
-  failed:
-    'State of a session whose last turn ended with an error. To see why, run: aep show SESSION',
-  quiet:
-    'State of a session that has reported nothing for 30 minutes or more. Its terminal may be closed.',
-  ended:
-    'State of a session that was closed. If you resume it in the agent, it continues here, too.',
-  'permission-prompt': 'The question of an agent before it uses a tool. To answer, run: aep inbox',
-  'pending-approval':
-    'A permission prompt that you can answer in aepkit. To list them, run: aep inbox',
-  event:
-    'One step of an agent, as a JSON object of the Agent Event Protocol. To see Events as they happen, run: aep tail',
-  aep: 'The Agent Event Protocol, in which programs report what agents do. This command has its name from it.',
-  hook: 'A command that an agent runs at each step. Hooks tell aepkit what the agent does. To check them, run: aep hooks status',
-  launcher:
-    'The small script that hooks run. Its path stays the same when you upgrade or move aepkit.',
-  collector: 'The program that stores what your agents do, and serves the page.',
-  relay: 'A program that passes Events on to more readers. It stores nothing on disk.',
-  history:
-    'All stored Events: one SQLite file in your data folder. To copy it, run: aep backup FILE',
-  transcript:
-    'The file in which an agent keeps a session. aepkit reads tokens and past sessions from it: aep import --from all',
-  spool:
-    'The folder in which hook calls wait while the collector does not run. They arrive later, in order.',
-  'capture-level':
-    'How much content aepkit stores: none, metadata, redacted or full. To choose, run: aep setup',
-  none: 'The capture level that stores which steps happened and when, without any details.',
-  metadata:
-    'The capture level that stores names and numbers: which tool ran, how long, and whether it failed.',
-  redacted:
-    'The capture level that stores prompts, commands and output, without the secrets that aepkit recognizes.',
-  full: 'The capture level that stores content as it is, including secrets.',
-  token:
-    'In costs: the unit in which models count text (aep usage). For access: the secret in AEP_TOKEN that lets a program use a collector.',
-  key: 'The secret that lets one browser read text and answer agents. To let a browser in, run: aep console',
-  scope:
-    'A right of a token, such as emit (send Events), observe (read them) or control (answer agents).',
-  position:
-    'The place of an Event in its session: epoch and seq. Readers use it to continue after a break.',
-  seq: 'The number of an Event in its session and epoch. A missing number means a missing Event.',
-  epoch: 'A number that rises when the sender of a session starts to count its Events anew.',
-  'gap-marker':
-    'Tells a reader that some Events are no longer stored. Its name in the protocol is replay-exhausted.',
-  'replay-exhausted': 'You asked for Events that are no longer stored. Later Events still arrive.',
-  upstream: 'A collector or relay from which another one reads Events.',
-};
+/** Returns the ordinary help of Commander, which `aep --help` has replaced with an overview. */
+function formatAllCommands(program: CommandUnknownOpts): string {
+  return program.configureHelp({ subcommandTerm: (command) => command.name() }).helpInformation();
+}
+
+function findEntries(wanted: string): readonly Entry[] {
+  if (wanted === 'words') return glossary();
+  const byWord = Map.groupBy(entries(), ({ word }) => word.toLowerCase());
+  // If the word is unknown, try it without a plural s.
+  return byWord.get(wanted) ?? byWord.get(wanted.replace(/s$/, '')) ?? [];
+}
+
+function findCommand(
+  program: CommandUnknownOpts,
+  words: readonly string[],
+): CommandUnknownOpts | undefined {
+  let command: CommandUnknownOpts | undefined = program;
+  for (const word of words) command = command?.commands.find((each) => each.name() === word);
+  return command;
+}
+
+/** Returns what to try instead of an unknown word. */
+function suggest(program: CommandUnknownOpts, wanted: string): string {
+  const known = new Set([...program.commands.map((command) => command.name()), ...helpWords()]);
+  const similar = [...known].filter(
+    (word) => word.includes(wanted) || word.startsWith(wanted.slice(0, 4)),
+  );
+  if (similar.length === 0) {
+    return 'aep help all lists the commands, and aep help words lists the words';
+  }
+  return `Did you mean one of these? ${similar.slice(0, MAX_SIMILAR).join(', ')}`;
+}

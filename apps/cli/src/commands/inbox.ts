@@ -3,8 +3,10 @@ import { type AepEvent, dedupeKey, type WireEvent } from '@aepkit/envelope';
 import { defined, Wakeup } from '@aepkit/utils';
 
 import { clientCommand, CliError, EXIT, type FlagsOf, TOKEN_FLAG } from '../command.js';
-import { askAnswer, type Dialogue, openInput } from '../control/ask-answer.js';
-import { openLink, outcomeText, storedEvents } from '../control/control-link.js';
+import { openInput } from '../control/answer-input.js';
+import { askAnswer, type Dialogue } from '../control/ask-answer.js';
+import { openLink, storedEvents } from '../control/control-link.js';
+import { outcomeText } from '../control/outcome-text.js';
 import { requestLines } from '../control/request-text.js';
 import { type Endpoint, findEndpoint } from '../endpoint.js';
 import { withWholeIds } from '../history.js';
@@ -43,13 +45,10 @@ async function inbox(flags: InboxFlags): Promise<void> {
   }
   const endpoint = await findEndpoint(flags);
   if (flags.interactive ?? (isTerminal() && !onlyLists)) return answerAll(endpoint, flags);
+
   const requests = new OpenRequests();
-  for await (const wire of storedEvents(endpoint, {
-    type: REQUEST_TYPES,
-    session: flags.session,
-  })) {
-    requests.push(wire);
-  }
+  const filter = { type: REQUEST_TYPES, session: flags.session };
+  for await (const wire of storedEvents(endpoint, filter)) requests.push(wire);
   for (const { json, event } of requests.list()) {
     await (flags.json === true ? print(json) : show(event, requests));
   }
@@ -60,6 +59,12 @@ async function show(event: AepEvent, requests: OpenRequests): Promise<void> {
   await print(requestLines(event, Date.now()));
   if (requests.isDisputed(event)) await print(paint.red(DISPUTED));
   if (isAnswerable(event) === false) await print('  answer it in the terminal of the agent');
+}
+
+/** Returns why a question can no longer be answered. */
+function explainEnd(event: AepEvent, requests: OpenRequests): string {
+  if (requests.isDisputed(event)) return DISPUTED;
+  return ENDS[requests.endOf(event)?.type ?? ''] ?? 'the question was answered elsewhere';
 }
 
 /** Asks for the answer to each open question, oldest first. */
@@ -100,12 +105,8 @@ async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Pr
       // After an invalid answer, the question stays open.
       if (outcome.type !== 'rejected' || outcome.reason !== 'invalid') return true;
     }
-    await print([
-      '',
-      requests.isDisputed(event)
-        ? DISPUTED
-        : (ENDS[requests.endOf(event)?.type ?? ''] ?? 'the question was answered elsewhere'),
-    ]);
+
+    await print(['', explainEnd(event, requests)]);
     // Input for this question must not answer the next one.
     if (isTerminal()) await input.ask('Press Enter to continue: ');
     return true;
@@ -117,22 +118,18 @@ async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Pr
   while (!input.hasEnded()) {
     const event = unseen();
     if (event === undefined) {
-      say(
-        `${seen.size === 0 ? 'no agent waits' : 'no other agent waits'} for an answer${watch === true ? '. Press Ctrl-C to end' : ''}`,
-      );
-      if (watch !== true) return;
+      const nobody = seen.size === 0 ? 'no agent' : 'no other agent';
+      if (watch !== true) return say(`${nobody} waits for an answer`);
+      say(`${nobody} waits for an answer. Press Ctrl-C to end`);
       while (!input.hasEnded() && unseen() === undefined) await changed.wait();
-    } else {
-      seen.add(dedupeKey(event));
-      await show(event, requests);
-      // If a question does not say whether it takes commands, try it.
-      if (
-        isAnswerable(event) !== false &&
-        !requests.isDisputed(event) &&
-        !(await answerOne(event))
-      ) {
-        return;
-      }
+      continue;
     }
+
+    seen.add(dedupeKey(event));
+    await show(event, requests);
+    // If a question does not say whether it takes commands, try it.
+    if (isAnswerable(event) === false || requests.isDisputed(event)) continue;
+    const wantsMore = await answerOne(event);
+    if (!wantsMore) return;
   }
 }

@@ -3,10 +3,10 @@ import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 
 import {
   filterCommand,
-  filterOf,
   type FlagsOf,
   positive,
   SINCE_FLAG,
+  toFilter,
   UNTIL_FLAG,
 } from '../command.js';
 import { folderNames, HistoryClient } from '../history.js';
@@ -89,7 +89,7 @@ async function search(
     text: words
       .map((word) => (/\s/.test(word) && !word.includes('"') ? `"${word}"` : word))
       .join(' '),
-    filter: filterOf(session === undefined ? flags : { ...flags, session }),
+    filter: toFilter(session === undefined ? flags : { ...flags, session }),
     folder: folderNames(flags.folder),
   };
   let left = flags.limit;

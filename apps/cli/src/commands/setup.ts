@@ -5,13 +5,13 @@ import type { Transcripts } from '@aepkit/console/schemas';
 import { collectorLog, launchCollector } from '@aepkit/hook-client';
 import { Command } from '@commander-js/extra-typings';
 
+import { findAgents, paintedDiff } from '../agent-hooks.js';
 import { CliError, pastTime } from '../command.js';
 import { fetchJson, findEndpoint } from '../endpoint.js';
 import { HOOK_PROGRAM, MAIN_PROGRAM, SETTINGS_FILE, USER_SOURCES } from '../installation.js';
 import { choose } from '../prompts.js';
 import { escapeText, print } from '../terminal.js';
 import { printConsoleAddress } from './console.js';
-import { foundAgents, paintedDiff } from './hooks.js';
 import { importPast } from './import.js';
 
 /** `aep setup`. */
@@ -76,7 +76,7 @@ async function setup(): Promise<void> {
 }
 
 async function connectAgents(data: string): Promise<void> {
-  const found = await foundAgents();
+  const found = await findAgents();
   if (found.length === 0) {
     await print('No agent was found on this machine. Install one, and run this command again.');
   }

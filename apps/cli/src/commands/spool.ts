@@ -1,16 +1,14 @@
-// A spool is a queue on disk. The hook command puts its calls there if no collector answers.
-import { existsSync } from 'node:fs';
-import { readdir } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { basename } from 'node:path';
 
-import { hookFolder, spoolFolder } from '@aepkit/config/folders';
+import { spoolFolder } from '@aepkit/config/folders';
 import { deliverSpool, findHookTarget } from '@aepkit/hook-client';
-import { hasLines, openSpool, SpoolError, type SpoolStats } from '@aepkit/spool';
+import { hasLines, openSpool, SpoolError } from '@aepkit/spool';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, URL_FLAG } from '../command.js';
 import { endpointOf, notReached } from '../endpoint.js';
 import { userSettings } from '../installation.js';
+import { findSpools, readSpoolStats } from '../spools.js';
 import { escapeText, print, say } from '../terminal.js';
 
 /** `aep spool`. */
@@ -55,8 +53,8 @@ const ANY_AGENT = 'claude-code';
 /** Shows the number of calls that wait for each collector. */
 async function spoolStatus({ json }: { readonly json?: boolean }): Promise<void> {
   const spools = await findSpools(userSettings().data);
-  for (const [target, path] of spools) {
-    const stats = await statsOf(path).catch((error: unknown) => {
+  for (const { target, path } of spools) {
+    const stats = await readSpoolStats(path).catch((error: unknown) => {
       if (!(error instanceof SpoolError)) throw error;
       say(`aep: ${error.message}`);
     });
@@ -71,28 +69,6 @@ async function spoolStatus({ json }: { readonly json?: boolean }): Promise<void>
         : 'no hook calls are waiting',
     );
   }
-}
-
-/**
- * Returns the spools of this user. The spool in the data folder has the target `collector`. Other
- * targets are named after a URL, such as `local-8787`.
- */
-export async function findSpools(
-  data: string,
-): Promise<readonly (readonly [target: string, path: string])[]> {
-  const root = spoolFolder();
-  if (root === undefined) return [];
-  const own = join(hookFolder(data), 'spool');
-  const names = await readdir(join(root, 'hooks')).catch((): string[] => []);
-  return [
-    ...(existsSync(own) ? [['collector', own] as const] : []),
-    ...names.sort().map((name) => [name, join(root, 'hooks', name)] as const),
-  ];
-}
-
-/** Returns how many calls wait in a spool. Throws SpoolError. */
-export async function statsOf(path: string): Promise<SpoolStats> {
-  return (await openSpool({ path })).stats();
 }
 
 /** Delivers the calls that wait for one collector. */
@@ -110,6 +86,7 @@ async function flushSpool(options: { readonly url?: string }): Promise<void> {
     say(`no hook calls are waiting for ${url}`);
     return;
   }
+
   const spool = await openSpool({ path: target.spool });
   const { delivered, busy } = await deliverSpool(
     spool,

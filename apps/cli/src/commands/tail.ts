@@ -14,11 +14,11 @@ import {
   CliError,
   EXIT,
   filterCommand,
-  filterOf,
   type FlagsOf,
   interruptSignal,
+  nonNegative,
   positive,
-  whole,
+  toFilter,
 } from '../command.js';
 import {
   closedError,
@@ -52,7 +52,7 @@ export const tailCommand = filterCommand('tail')
   )
   .option('--live', 'Show new Events only')
   .option('--from-start', 'Start with the first stored Event, even if an earlier run has shown it')
-  .option('-n, --lines <n>', 'Start with the last N Events of a log', whole)
+  .option('-n, --lines <n>', 'Start with the last N Events of a log', nonNegative)
   .option('--no-follow', 'Stop after the stored Events')
   .option('--no-resume', 'Show all stored Events, and do not remember where this run stopped')
   .option(
@@ -87,7 +87,7 @@ interface TailOptions extends Omit<TailFlags, 'filter'> {
 export async function tail(logOrUrl: string | undefined, flags: TailFlags): Promise<void> {
   const source = await findSource(logOrUrl, flags);
   const isLog = typeof source === 'string';
-  const filter = filterOf(isLog ? flags : await withWholeIds({ ...flags, url: source.url }));
+  const filter = toFilter(isLog ? flags : await withWholeIds({ ...flags, url: source.url }));
   const positionFile = await findPositionFile(source, filter, flags);
   if (positionFile?.isResumed === true) {
     say('continuing after the last run (--from-start shows everything)');

@@ -39,25 +39,21 @@ export const uninstallCommand = new Command('uninstall')
   .addHelpText('after', '\nExample: aep uninstall --yes --delete-data');
 uninstallCommand.action(uninstall);
 
-async function uninstall({ yes, deleteData }: FlagsOf<typeof uninstallCommand>): Promise<void> {
+type UninstallFlags = FlagsOf<typeof uninstallCommand>;
+
+async function uninstall(flags: UninstallFlags): Promise<void> {
   const data = resolve(userSettings().data);
-  if (yes !== true && !(await confirm('Disconnect all agents and stop aepkit?'))) {
+  if (flags.yes !== true && !(await confirm('Disconnect all agents and stop aepkit?'))) {
     throw new CliError('nothing was changed');
   }
+
   const failures = await removeHooks();
-  // A running agent still calls the removed hooks. Without their programs, the hooks do nothing and
-  // cannot start the collector again.
-  for (const folder of new Set([hookFolder(data), hookFolder()])) {
-    for (const name of await readdir(folder).catch(() => [])) {
-      if (HOOK_PROGRAMS.includes(name)) await rm(join(folder, name), { force: true });
-    }
-  }
+  await removeHookPrograms(data);
   if (await uninstallService(data)) say('Removed the service.');
   if (await stopCollector(data)) say('Stopped the collector.');
 
   const places = await dataPlaces(data);
-  const isDeleting =
-    places.length > 0 && (deleteData === true || (yes !== true && (await confirmDeletion(places))));
+  const isDeleting = places.length > 0 && (await wantsDeletion(places, flags));
   if (isDeleting) {
     // The default data folder is deleted too. If `data` is another folder, a second collector may
     // run on the default one.
@@ -66,23 +62,38 @@ async function uninstall({ yes, deleteData }: FlagsOf<typeof uninstallCommand>):
     say('Deleted history and settings.');
   }
 
-  const chosen = [process.env.AEP_CONFIG, process.env.AEP_STATE, process.env.AEP_SPOOL].filter(
-    (path) => path !== undefined && isAbsolute(path) && existsSync(path),
-  );
-  const reason = isDeleting
+  sayList('Left on this machine:', [...failures, ...describeRemains(places, isDeleting)]);
+  if (failures.length > 0) process.exitCode = EXIT.failure;
+}
+
+/** Returns what is left of aepkit, and how to remove it. */
+function describeRemains(places: readonly string[], isDataDeleted: boolean): string[] {
+  const reason = isDataDeleted
     ? 'has files that may not belong to aepkit'
     : 'history or settings. To delete them, run: aep uninstall --delete-data';
-  sayList('Left on this machine:', [
-    ...failures,
+  const chosen = [process.env.AEP_CONFIG, process.env.AEP_STATE, process.env.AEP_SPOOL]
+    .filter((path) => path !== undefined)
+    .filter((path) => isAbsolute(path) && existsSync(path));
+  return [
     ...places.filter((place) => existsSync(place)).map((place) => `${place}: ${reason}`),
     ...chosen.map(
-      (path = '') =>
-        `${path}: named by a variable of your shell. Delete it if you no longer need it`,
+      (path) => `${path}: named by a variable of your shell. Delete it if you no longer need it`,
     ),
     programLeft(),
     'lines about aep in the profile of your shell, if you have added any',
-  ]);
-  if (failures.length > 0) process.exitCode = EXIT.failure;
+  ];
+}
+
+/**
+ * A running agent still calls the removed hooks. Without their programs, the hooks do nothing and
+ * cannot start the collector again.
+ */
+async function removeHookPrograms(data: string): Promise<void> {
+  for (const folder of new Set([hookFolder(data), hookFolder()])) {
+    for (const name of await readdir(folder).catch(() => [])) {
+      if (HOOK_PROGRAMS.includes(name)) await rm(join(folder, name), { force: true });
+    }
+  }
 }
 
 /**
@@ -127,7 +138,12 @@ function defaultFolders(): readonly string[] {
   ];
 }
 
-async function confirmDeletion(places: readonly string[]): Promise<boolean> {
+async function wantsDeletion(
+  places: readonly string[],
+  { yes, deleteData }: UninstallFlags,
+): Promise<boolean> {
+  if (deleteData === true) return true;
+  if (yes === true) return false;
   sayList('Your history and settings are in:', places);
   return await confirm('Delete them for good?');
 }
@@ -183,5 +199,7 @@ function programLeft(): string {
 }
 
 function sayList(heading: string, items: readonly string[]): void {
-  ['', heading, ...items.map((item) => `  ${item}`)].forEach(say);
+  say('');
+  say(heading);
+  for (const item of items) say(`  ${item}`);
 }

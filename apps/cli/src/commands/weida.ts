@@ -106,10 +106,8 @@ function withAddress<Args extends unknown[]>(
 ) {
   return async (fileOrAddress: string, ...args: Args): Promise<void> => {
     try {
-      await run(
-        fileOrAddress.includes('://') ? fileOrAddress : unixAddress(fileOrAddress),
-        ...args,
-      );
+      const address = fileOrAddress.includes('://') ? fileOrAddress : unixAddress(fileOrAddress);
+      await run(address, ...args);
     } catch (error) {
       if (!(error instanceof WeidaError)) throw error;
       const warning = error.indeterminate ? '. The server may have processed the message' : '';
@@ -147,20 +145,24 @@ function request(
       ...flags,
       timeoutMs,
     });
-    const decoder = new StringDecoder();
-    let isLineOpen = false;
-    for await (const chunk of reply) {
-      // A file or pipe gets the exact bytes. A terminal would obey control characters.
-      const output = process.stdout.isTTY
-        ? decoder.write(chunk).replace(/[^\n\t]+/g, escapeText)
-        : chunk;
-      isLineOpen = typeof output === 'string' && !output.endsWith('\n');
-      if (!process.stdout.write(output)) await once(process.stdout, 'drain');
-    }
-    if (isLineOpen) await print('');
+    await printReply(reply);
     // A queue replies without a payload. Its header says that it has the message.
     if ((reply.header.achieved ?? 0) >= LEVEL.accepted) say('accepted');
   });
+}
+
+async function printReply(reply: AsyncIterable<Uint8Array>): Promise<void> {
+  const decoder = new StringDecoder();
+  let isLineOpen = false;
+  for await (const chunk of reply) {
+    // A file or pipe gets the exact bytes. A terminal would obey control characters.
+    const output = process.stdout.isTTY
+      ? decoder.write(chunk).replace(/[^\n\t]+/g, escapeText)
+      : chunk;
+    isLineOpen = typeof output === 'string' && !output.endsWith('\n');
+    if (!process.stdout.write(output)) await once(process.stdout, 'drain');
+  }
+  if (isLineOpen) await print('');
 }
 
 function push(
@@ -213,6 +215,7 @@ async function runServer(address: string, flags: FlagsOf<typeof serveCommand>): 
       EXIT.usage,
     );
   }
+
   const signal = interruptSignal();
   const stopped = once(signal, 'abort');
   await using server = await serve(address, { onError: warn });
@@ -266,6 +269,7 @@ async function printMessages(
         : escapeText(line),
     );
     if ('processed' in message) await message.processed();
-    if (++printed === flags.count) return;
+    printed += 1;
+    if (printed === flags.count) return;
   }
 }

@@ -12,7 +12,6 @@ import { defined } from '@aepkit/utils';
 
 import { CliError, EXIT } from '../command.js';
 import { closedError, type Endpoint, routeOf } from '../endpoint.js';
-import { escapeText, exactJson } from '../terminal.js';
 
 /**
  * Agent name of `aep` in its commands. A repeated command must have the same source as the first
@@ -59,7 +58,9 @@ export async function openLink(
     ...routeOf(endpoint, 'socket'),
     role: 'consumer',
     onStatus: opened.resolve,
-    onRejected: (frame) => void sender.refused(frame),
+    onRejected: (frame) => {
+      sender.refused(frame);
+    },
   });
   const subscription = client.subscribe({ filter });
 
@@ -80,13 +81,12 @@ export async function openLink(
     // A repeated command may have its answer already.
     const earlier =
       id === undefined ? [] : await Array.fromAsync(storedEvents(endpoint, { session }));
-    let sent = create(
-      sender,
-      defined({ ackWindowMs: ackWindow ?? (await windowOf(client, session)) }),
-    );
+    const ackWindowMs = ackWindow ?? (await findAckWindow(client, session));
+    let sent = create(sender, defined({ ackWindowMs }));
     // This must follow `create`, because the sender ignores Events of a command that it has not
     // created yet.
     earlier.forEach(observe);
+
     for (let left = retries; ; left -= 1) {
       const receipt = await client.command(sent.wire);
       if (receipt.type === 'rejected') {
@@ -140,59 +140,24 @@ function rejectedError(
  * Returns how long the agent of a session may take to accept a command, in milliseconds. Undefined
  * unless exactly one agent has the session.
  */
-async function windowOf(client: SocketClient, session: string): Promise<number | undefined> {
-  const claims = (await client.roster().catch(() => [])).filter(
-    (entry) => entry.session === session,
-  );
+async function findAckWindow(client: SocketClient, session: string): Promise<number | undefined> {
+  const roster = await client.roster().catch(() => []);
+  const claims = roster.filter((entry) => entry.session === session);
   return claims.length === 1 ? parseAckWindow(claims[0]?.control) : undefined;
 }
 
 /** Yields all stored Events that match a filter. Throws CliError. */
 export async function* storedEvents(endpoint: Endpoint, filter: object): AsyncGenerator<WireEvent> {
-  for await (const item of new SseConsumer({
+  const consumer = new SseConsumer({
     ...routeOf(endpoint, 'stream'),
     filter: JSON.stringify(filter),
     from: 'all',
     live: false,
-  })) {
+  });
+  for await (const item of consumer) {
     if (item.type === 'event') yield item.event;
     if (item.type === 'rejected') throw rejectedError(endpoint, item);
     // `retryInMs` is set only if the stream broke off before its end.
     if (item.type === 'closed' && item.retryInMs !== undefined) throw closedError(endpoint, item);
   }
-}
-
-/**
- * Returns the outcome of a command for people. `rejected` comes from the agent, `refused` from the
- * collector or relay.
- */
-export function outcomeText(outcome: CommandOutcome): string {
-  if (outcome.type === 'accepted') return 'accepted';
-  if (outcome.type === 'timeout') return 'no answer in time. The agent may still obey the command';
-  const { detail = '' } = outcome;
-  if (outcome.type === 'rejected') {
-    return escapeText(
-      `rejected by the agent: ${outcome.reason ?? 'no reason given'}${detail && `: ${detail}`}`,
-    );
-  }
-  return escapeText(
-    `rejected: ${outcome.code}${HINTS[outcome.code] ?? ''}${detail && ` (${detail})`}`,
-  );
-}
-
-/** Explanations of the codes for people (AEP-0004 §4.2). */
-const HINTS: Readonly<Record<string, string | undefined>> = {
-  unauthorized: ': this needs a token with the scope control. Set AEP_TOKEN or --token-file',
-  unsupported: ': the agent does not accept this command. aep roster lists what it accepts',
-  ambiguous: ': several connections claim this session. End one of them',
-  'no-route': ': no connected agent has this session. aep roster lists the sessions',
-};
-
-/** Returns the outcome of a command as JSON. */
-export function outcomeJson(
-  id: string,
-  session: string,
-  { type, ...rest }: CommandOutcome,
-): string {
-  return exactJson({ command: id, session, result: type, ...rest });
 }

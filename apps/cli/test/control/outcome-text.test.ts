@@ -2,7 +2,7 @@ import { parseEvent, parseJson } from '@aepkit/envelope';
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { outcomeJson } from '../../src/control/control-link.js';
+import { outcomeJson } from '../../src/control/outcome-text.js';
 import { exactJson } from '../../src/terminal.js';
 
 const BIG = '123456789012345678901';

@@ -1,0 +1,134 @@
+import { existsSync } from 'node:fs';
+
+import { formatCount } from '@aepkit/activity';
+import { AGENTS } from '@aepkit/agents';
+import { lostCalls } from '@aepkit/agents/hooks';
+import { hookFolder } from '@aepkit/config/folders';
+import { collectorLog, isListening } from '@aepkit/hook-client';
+
+import { type AgentStatus, describeHooks, readStatuses } from '../agent-hooks.js';
+import { EXIT } from '../command.js';
+import { endpointOf } from '../endpoint.js';
+import { hookSocket, userSettings, variable } from '../installation.js';
+import { escapeText, paint, print } from '../terminal.js';
+
+type ScopeStatus = AgentStatus & { readonly scope: 'user' | 'project' };
+
+/** Longest wait for the collector, in milliseconds. */
+const HEALTH_TIMEOUT_MS = 1000;
+
+/**
+ * `aep hooks status`. Fails if no hooks are installed, if an agent has a problem in every file with
+ * hooks, or if hook calls go to a relay. A stopped collector is not a failure, because hook calls
+ * wait for it in the spool.
+ */
+export async function showStatus(
+  name: string | undefined,
+  { json }: { readonly json?: boolean },
+): Promise<void> {
+  const scopes = await readScopes(name === undefined ? AGENTS.keys() : [name]);
+  const collector = await findCollectorStatus();
+  const lost = lostCalls(hookFolder(userSettings().data));
+
+  if (json === true) {
+    await print(JSON.stringify({ scopes, collector, lost }));
+  } else {
+    await print([...scopes.flatMap(scopeLines), ...collectorLines(collector).map(escapeText)]);
+    if (lost !== undefined) {
+      await print(
+        `  ${formatCount(lost.count, 'hook call')} got lost lately. For details, run: aep doctor`,
+      );
+    }
+  }
+  if (!areHooksWorking(scopes) || collector.relay === true) process.exitCode = EXIT.failure;
+}
+
+async function readScopes(agents: Iterable<string>): Promise<ScopeStatus[]> {
+  const scopes: ScopeStatus[] = [];
+  for (const agent of agents) {
+    const { user, project } = await readStatuses(agent);
+    scopes.push({ agent, scope: 'user', ...user });
+    // In the home folder, the settings of the project can be the same file as those of the user.
+    if (project.file !== user.file) scopes.push({ agent, scope: 'project', ...project });
+  }
+  return scopes;
+}
+
+function areHooksWorking(scopes: readonly ScopeStatus[]): boolean {
+  const installed = scopes.filter(({ hooks }) => hooks.length > 0);
+  const working = installed.filter(({ problems }) => problems.length === 0);
+  const workingAgents = new Set(working.map(({ agent }) => agent));
+  return installed.length > 0 && installed.every(({ agent }) => workingAgents.has(agent));
+}
+
+/** Server that hooks send to. */
+interface CollectorStatus {
+  /** Socket or URL. */
+  readonly address: string;
+  readonly answers: boolean;
+  /** A relay accepts Events, but no hook calls. */
+  readonly relay?: true;
+}
+
+async function findCollectorStatus(): Promise<CollectorStatus> {
+  const { url } = endpointOf(undefined);
+  if (variable('AEP_URL') === undefined && (await isListening(hookSocket()))) {
+    return { address: hookSocket(), answers: true };
+  }
+  try {
+    const response = await fetch(new URL('.well-known/aep', url), {
+      signal: AbortSignal.timeout(HEALTH_TIMEOUT_MS),
+      redirect: 'error',
+    });
+    // A collector that wants a token answers with an error, in JSON as well.
+    const { role } = (await response.json()) as { readonly role?: unknown };
+    if (role === 'relay') return { address: url, answers: true, relay: true };
+    return { address: url, answers: true };
+  } catch {
+    return { address: url, answers: false };
+  }
+}
+
+function scopeLines({
+  agent,
+  scope,
+  file,
+  hooks,
+  missing,
+  problems,
+  notes,
+}: ScopeStatus): string[] {
+  const installed = hooks.length === 0 ? 'not installed' : describeHooks(hooks);
+  const without = missing.length === 0 ? '' : `, without ${missing.join(', ')}`;
+  return [
+    escapeText(`${agent}  ${scope}  ${file}: ${installed}${without}`),
+    ...commandLines(hooks).map((line) => paint.dim(escapeText(line))),
+    ...problems.map((problem) => paint.red(escapeText(`  problem: ${problem}`))),
+    ...notes.map((note) => escapeText(`  ${note}`)),
+  ];
+}
+
+/** Returns each command, with the hooks that run it. */
+function commandLines(hooks: ScopeStatus['hooks']): string[] {
+  const byCommand = Map.groupBy(hooks, ({ command }) => command);
+  return Array.from(byCommand, ([command, group]) => {
+    const names = group.map(({ event, matcher }) =>
+      matcher === undefined ? event : `${event} (only for ${matcher})`,
+    );
+    return `  ${byCommand.size === 1 ? 'all' : names.join(', ')}: ${command}`;
+  });
+}
+
+function collectorLines({ address, answers, relay }: CollectorStatus): string[] {
+  const start = `collector  ${address}:`;
+  if (relay === true) {
+    return [`${start} is a relay, which does not accept hook calls. Set AEP_URL to a collector`];
+  }
+  if (answers) return [`${start} answers`];
+
+  const lines = [`${start} does not answer. Hook calls are saved until it does (aep spool)`];
+  if (existsSync(collectorLog())) {
+    lines.push(`  log of the last collector that a hook has started: ${collectorLog()}`);
+  }
+  return lines;
+}

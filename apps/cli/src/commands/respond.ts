@@ -1,0 +1,101 @@
+import { checkAnswer, isSameRequest } from '@aepkit/control';
+import type { AepEvent, JsonObject, WireEvent } from '@aepkit/envelope';
+import { parseChoices } from '@aepkit/taxonomy';
+import { defined } from '@aepkit/utils';
+
+import { CliError, EXIT, type FlagsOf, jsonObjectFlag } from '../command.js';
+import { type CreateCommand, storedEvents } from '../control/control-link.js';
+import { controlCommand, type IsAwaited, sendCommand } from '../control/send-command.js';
+import { type Endpoint, findEndpoint } from '../endpoint.js';
+import { HistoryClient } from '../history.js';
+
+/** `aep respond`. */
+export const respondCommand = controlCommand('respond')
+  .description('Answer a question of an agent, from a script.')
+  .argument('<request...>', 'Id of the question, or id of its session and id of the question')
+  .option('--option <id>', 'Id of the option to choose')
+  .option('--text <text>', 'Answer in words, or reason for the option')
+  .option('--values <json>', 'Answers to a form, a JSON object')
+  .addHelpText(
+    'after',
+    '\nExample: aep respond 01JC8Z5W3V0000000000000000 --option allow --wait 10',
+  );
+respondCommand.action(respond);
+
+type RespondFlags = FlagsOf<typeof respondCommand>;
+
+/** Answers a question of an agent. */
+async function respond(targets: readonly string[], flags: RespondFlags): Promise<void> {
+  // The question is always the last argument.
+  const [request = '', sessionId] = targets.toReversed();
+  if (targets.length > 2) {
+    throw new CliError(
+      'give the id of the question, or the id of its session and the id of the question',
+      EXIT.usage,
+    );
+  }
+  const answer = readAnswer(flags);
+
+  const namedSession = sessionId && (await new HistoryClient(flags).wholeId(sessionId));
+  const question = await findQuestion(await findEndpoint(flags), request, namedSession);
+  const session = question?.session ?? namedSession;
+  if (session === undefined) {
+    throw new CliError(
+      `found no question ${request}. aep inbox lists them. If you know its session, run: aep respond <session> ${request}`,
+    );
+  }
+  if (question !== undefined) rejectInvalidAnswer(question, answer);
+
+  const create: CreateCommand = (sender, window) => {
+    if (question !== undefined) return sender.respond(question, answer, window);
+    // The endpoint may not have stored the question. Then only the agent can check the answer.
+    return sender.command('control.attention.respond', {
+      session,
+      subject: request,
+      cause: request,
+      data: { answer },
+      ...window,
+    });
+  };
+  const isAwaited: IsAwaited = ({ type, subject }) =>
+    subject === request && (type === 'attention.resolved' || type === 'attention.timeout');
+  await sendCommand(session, create, { flags, isAwaited });
+}
+
+function readAnswer({ option, text, values }: RespondFlags): JsonObject {
+  if ((option ?? text ?? values) === undefined) {
+    throw new CliError('add your answer: --option, --text or --values', EXIT.usage);
+  }
+  const form = values === undefined ? undefined : jsonObjectFlag('values', values);
+  return defined({ option, text, values: form });
+}
+
+function rejectInvalidAnswer(question: AepEvent, answer: JsonObject): void {
+  const verdict = checkAnswer(question, answer);
+  if (verdict.type !== 'invalid') return;
+  const offered = parseChoices(question.data?.options).map(({ id }) => id);
+  const advice = offered.length === 0 ? '' : `. Options: ${offered.join(', ')}`;
+  throw new CliError(verdict.detail + advice, EXIT.usage);
+}
+
+async function findQuestion(
+  endpoint: Endpoint,
+  id: string,
+  session: string | undefined,
+): Promise<AepEvent | undefined> {
+  let found: WireEvent | undefined;
+  for await (const wire of storedEvents(endpoint, { type: 'attention.requested', session })) {
+    const { event } = wire;
+    if (event.id !== id) continue;
+    // If two different questions have this id, the user may have read one of them while the answer
+    // goes to the other.
+    if (
+      found !== undefined &&
+      (found.event.source !== event.source || !isSameRequest(found, wire))
+    ) {
+      throw new CliError(`two questions have the id ${id}. Answer in the terminal of the agent`);
+    }
+    found = wire;
+  }
+  return found?.event;
+}

@@ -1,0 +1,54 @@
+import { createInterface } from 'node:readline';
+
+import type { Wakeup } from '@aepkit/utils';
+
+import { EXIT } from '../command.js';
+
+/**
+ * Opens standard input for answers. In a terminal, only a line that is typed after a question
+ * answers it. In a script, the lines answer the questions in their order. There is no menu with a
+ * preselected option, because one stray Enter would then allow a command.
+ *
+ * @param changed is woken by each line, and by the end of the input
+ */
+export function openInput(isTerminal: boolean, changed: Wakeup) {
+  const reader = createInterface({
+    input: process.stdin,
+    output: process.stdout,
+    terminal: isTerminal,
+  });
+  const lines: string[] = [];
+  let isClosed = false;
+  reader.on('line', (line) => {
+    lines.push(line);
+    changed.wake();
+  });
+  reader.on('close', () => {
+    isClosed = true;
+    changed.wake();
+  });
+  reader.on('SIGINT', () => {
+    process.exitCode = EXIT.interrupted;
+    process.stdout.write('\n');
+    reader.close();
+  });
+  const hasEnded = (): boolean => isClosed && (isTerminal || lines.length === 0);
+
+  /** Returns the next line. Undefined if the input ends first, or `isOver` becomes true. */
+  async function ask(question: string, isOver = () => false): Promise<string | undefined> {
+    if (hasEnded()) return undefined;
+    reader.setPrompt(question);
+    if (isTerminal) {
+      lines.length = 0;
+      // Ctrl-E and Ctrl-U delete the unfinished line.
+      for (const name of ['e', 'u']) reader.write(null, { ctrl: true, name });
+      reader.prompt();
+    } else {
+      process.stdout.write(question);
+    }
+    while (lines.length === 0 && !isClosed && !isOver()) await changed.wait();
+    return lines.shift();
+  }
+
+  return { ask, hasEnded, [Symbol.dispose]: () => reader.close() };
+}

@@ -1,0 +1,118 @@
+// Parts that `aep respond`, `aep cancel`, `aep pause` and `aep resume` share.
+import type { CommandRequest } from '@aepkit/control';
+import type { AepEvent, WireEvent } from '@aepkit/envelope';
+import { systemTimers, within } from '@aepkit/utils';
+
+import {
+  clientCommand,
+  CliError,
+  EXIT,
+  type FlagsOf,
+  nonNegative,
+  positive,
+  TOKEN_FLAG,
+} from '../command.js';
+import { findEndpoint } from '../endpoint.js';
+import { eventLine } from '../event-text.js';
+import { HistoryClient } from '../history.js';
+import { escapeText, print, say } from '../terminal.js';
+import { type CreateCommand, openLink } from './control-link.js';
+import { outcomeJson, outcomeText } from './outcome-text.js';
+
+/** Creates a command with the flags of all commands that control an agent. */
+export function controlCommand(name: string) {
+  return clientCommand(name)
+    .option(...TOKEN_FLAG)
+    .option('--id <id>', 'Id of an earlier command, to send it again. The agent obeys it once')
+    .option(
+      '--ack-window <ms>',
+      'Time for the agent to accept, in milliseconds (default: as the agent declares, or 10000)',
+      positive,
+    )
+    .option(
+      '--retries <n>',
+      'How often to send the command again after that time (default: 1)',
+      nonNegative,
+    )
+    .option(
+      '--wait <seconds>',
+      'Wait up to this many seconds for the result, and print it',
+      positive,
+    )
+    .addHelpText(
+      'after',
+      '\nExit codes: 0 accepted; 1 no collector, or unknown question; 2 wrong usage; 3 rejected; 4 no answer in time.',
+    );
+}
+
+/** Like {@link controlCommand}, with a session as its argument. */
+export const sessionCommand = (name: string) =>
+  controlCommand(name).argument('<session>', 'Id of the session, or its first characters');
+
+type CommandFlags = FlagsOf<ReturnType<typeof controlCommand>>;
+
+/**
+ * Returns whether `--wait` waits for this Event. `isResult`: the Event names the command as its
+ * cause.
+ */
+export type IsAwaited = (event: AepEvent, isResult: boolean) => boolean;
+
+interface SendOptions {
+  readonly flags: CommandFlags;
+  /** Default: the first result. */
+  readonly isAwaited?: IsAwaited;
+}
+
+/** Like {@link sendCommand}, but completes the id of the session first. */
+export async function sendToSession(
+  type: string,
+  request: CommandRequest,
+  options: SendOptions,
+): Promise<void> {
+  const session = await new HistoryClient(options.flags).wholeId(request.session);
+  const create: CreateCommand = (sender, window) =>
+    sender.command(type, { ...request, session, ...window });
+  await sendCommand(session, create, options);
+}
+
+/**
+ * Sends a command, and prints the answer of the agent. With `--wait` it also prints the awaited
+ * Event.
+ */
+export async function sendCommand(
+  session: string,
+  create: CreateCommand,
+  { flags, isAwaited = (_event, isResult) => isResult }: SendOptions,
+): Promise<void> {
+  const awaited = Promise.withResolvers<WireEvent>();
+  const onEvent = (wire: WireEvent, isResult: boolean): void => {
+    if (isAwaited(wire.event, isResult)) awaited.resolve(wire);
+  };
+  await using link = await openLink(await findEndpoint(flags), {
+    ...flags,
+    filter: { session },
+    onEvent,
+  });
+
+  const { id, outcome } = await link.send(session, create);
+  if (flags.json === true) await print(outcomeJson(id, session, outcome));
+  else if (outcome.type === 'accepted') await print(`accepted  ${escapeText(id)}`);
+  else say(`aep: ${outcomeText(outcome)}`);
+  if (outcome.type === 'timeout') {
+    throw new CliError(`to send the same command again, add --id ${id}`, EXIT.timeout);
+  }
+  if (outcome.type !== 'accepted') {
+    process.exitCode = EXIT.rejected;
+    return;
+  }
+
+  if (flags.wait === undefined) return;
+  const wire = await within(systemTimers, flags.wait * 1000, awaited.promise);
+  if (wire === undefined) {
+    throw new CliError(
+      `no result within ${flags.wait} s. To wait again, add --id ${id}`,
+      EXIT.timeout,
+    );
+  }
+  await print(flags.json === true ? wire.json : eventLine(wire.event));
+}
