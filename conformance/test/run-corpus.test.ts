@@ -38,8 +38,14 @@ describe('runCorpus', () => {
     await runCorpus({
       implementation: {
         name: 'x',
-        payload: (event) => (seen.push(event), 'accept'),
-        envelope: (given) => (seen.push([...given]), 'reject'),
+        payload: (event) => {
+          seen.push(event);
+          return 'accept';
+        },
+        envelope: (given) => {
+          seen.push([...given]);
+          return 'reject';
+        },
       },
       cases: [accept, reject, bytes],
     });

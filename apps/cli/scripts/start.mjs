@@ -54,4 +54,6 @@ const child = spawn(node, ['apps/cli/bin/aep.js', 'collector', ...process.argv.s
 // The terminal sends Ctrl-C to the collector too. So this script ignores it, and waits until the
 // collector has ended.
 process.on('SIGINT', () => undefined).on('SIGTERM', () => child.kill('SIGTERM'));
-child.on('close', (code) => (process.exitCode = code ?? 1));
+child.on('close', (code) => {
+  process.exitCode = code ?? 1;
+});

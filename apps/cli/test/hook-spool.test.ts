@@ -132,9 +132,10 @@ describe('the hook command', () => {
     const [name] = await readdir(root).catch(() => []);
     if (name === undefined) return [];
     const got: string[] = [];
-    await (
-      await openSpool({ path: `${root}/${name}` })
-    ).drain((batch) => (got.push(...batch), Promise.resolve()));
+    const spool = await openSpool({ path: `${root}/${name}` });
+    await spool.drain(async (batch) => {
+      got.push(...batch);
+    });
     return got;
   };
 

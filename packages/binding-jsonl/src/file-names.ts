@@ -23,7 +23,8 @@ export const AGENT_LOG_NAME = '%agent.jsonl';
  * @throws {@link JsonlWriteError} `invalid-name`
  *
  * @example
- * logPath('/var/log/agents', { agent: 'claude', session: '../x' })   // /var/log/agents/claude/%2e.%2fx.jsonl
+ * logPath('/var/log/agents', { agent: 'claude', session: '../x' })
+ * // /var/log/agents/claude/%2e.%2fx.jsonl
  */
 export function logPath(
   root: string,

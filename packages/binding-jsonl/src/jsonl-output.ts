@@ -121,7 +121,10 @@ export class JsonlOutput {
     const text = lines.map(({ json }) => `${json}\n`).join('');
     await new Promise<void>((resolve, reject) => {
       this.#stream.write(text, 'utf8', (error) => {
-        if (error === undefined || error === null) return resolve();
+        if (error === undefined || error === null) {
+          resolve();
+          return;
+        }
         this.#failure ??= writeError(error);
         reject(this.#failure);
       });

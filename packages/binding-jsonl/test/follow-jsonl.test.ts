@@ -1,5 +1,4 @@
-import fs from 'node:fs';
-import {
+import fs, {
   appendFileSync,
   chmodSync,
   copyFileSync,

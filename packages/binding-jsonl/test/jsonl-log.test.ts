@@ -106,7 +106,7 @@ describe('JsonlLog', () => {
       );
       expect(files().filter((file) => file.startsWith('..'))).toEqual([]);
       for (const { event } of events) {
-        expect(read(event as { agent: string; session: string })).toEqual([event.id]);
+        expect(read(event)).toEqual([event.id]);
       }
       const named = new Set(files().map((file) => decodeName(file.split('/')[0]!)));
       expect(named).toEqual(new Set([...hostile.filter((name) => name.length < 100), undefined]));

@@ -20,16 +20,15 @@ function read(
   return tail === undefined ? items : [...items, tail];
 }
 
+function describeItem(item: JsonlItem): string {
+  if (item.type === 'event') return item.event.event.id;
+  if ('code' in item) return item.code;
+  return 'version' in item ? item.version : '';
+}
+
 /** An item as a short string. */
 function short(item: JsonlItem): string {
-  const detail =
-    item.type === 'event'
-      ? item.event.event.id
-      : 'code' in item
-        ? item.code
-        : 'version' in item
-          ? item.version
-          : '';
+  const detail = describeItem(item);
   return `${item.type}${detail === '' ? '' : ` ${detail}`} ${String(item.line)}:${String(item.start)}-${String(item.end)}`;
 }
 

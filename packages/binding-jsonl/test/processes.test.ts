@@ -95,7 +95,6 @@ describe('several processes on one file', () => {
       await using dir = await tempDir();
       const path = dir.file('a.jsonl');
       const script = await program('writer-program', dir.path);
-      let acknowledged = 0;
       const total: string[] = [];
       for (const name of ['a', 'b', 'c']) {
         const writer = launchNode(script, { args: [path, name] });
@@ -103,7 +102,7 @@ describe('several processes on one file', () => {
         await writer.output(/^\d{3}$/m);
         const { signal, stdout } = await writer.stop('SIGKILL');
         expect(signal).toBe('SIGKILL');
-        acknowledged = Number(stdout.match(/^\d+$/gm)!.at(-1));
+        const acknowledged = Number(stdout.match(/^\d+$/gm)!.at(-1));
         total.push(...Array.from({ length: acknowledged }, (_, at) => `${name}-${String(at)}`));
       }
       await using writer = new JsonlWriter({ path });

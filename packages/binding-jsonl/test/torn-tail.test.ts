@@ -50,7 +50,10 @@ describe('fileEnd', () => {
     const end = await withFile('a', async (file) =>
       fileEnd({
         read: file.read.bind(file),
-        stat: async () => (await file.write(Buffer.from('x')), file.stat()),
+        async stat() {
+          await file.write(Buffer.from('x'));
+          return await file.stat();
+        },
       } as FileHandle),
     );
     expect(end.torn).toBe(true);

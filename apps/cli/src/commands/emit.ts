@@ -123,7 +123,7 @@ function createEvent({
     severity,
     data,
   };
-  const wire = checkEvent(defined(members) as AepEvent);
+  const wire = checkEvent(defined(members));
 
   const unknown = unknownMembers(wire.event).map(
     (path) => `unknown-member at ${path}: the schema of ${type} does not list it`,

@@ -58,7 +58,7 @@ function entries(): readonly Entry[] {
 async function explain(words: readonly string[]): Promise<void> {
   const program = helpCommand.parent ?? helpCommand;
   const wanted = words.join(' ').trim().toLowerCase().replace(/\s+/g, '-');
-  if (wanted === 'all') return await print([formatAllCommands(program), AFTER_ALL_COMMANDS]);
+  if (wanted === 'all') return print([formatAllCommands(program), AFTER_ALL_COMMANDS]);
 
   const found = findEntries(wanted);
   for (const [word, meanings] of Map.groupBy(found, (entry) => entry.word)) {

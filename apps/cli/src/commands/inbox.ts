@@ -119,8 +119,9 @@ async function answerAll(endpoint: Endpoint, { session, watch }: InboxFlags): Pr
     const event = unseen();
     if (event === undefined) {
       const nobody = seen.size === 0 ? 'no agent' : 'no other agent';
-      if (watch !== true) return say(`${nobody} waits for an answer`);
-      say(`${nobody} waits for an answer. Press Ctrl-C to end`);
+      const hint = watch === true ? '. Press Ctrl-C to end' : '';
+      say(`${nobody} waits for an answer${hint}`);
+      if (watch !== true) return;
       while (!input.hasEnded() && unseen() === undefined) await changed.wait();
       continue;
     }

@@ -18,10 +18,14 @@ export const rosterCommand = clientCommand('roster')
     });
     const entries = await link.client.roster();
 
-    if (entries.length === 0) return say('no agent with a session is connected');
-    if (flags.json === true) return await print(entries.map(exactJson));
-    if (process.stdout.isTTY) await print(paint.dim('session  agent  instance  accepts'));
-    await print(entries.map(entryLine));
+    if (entries.length === 0) {
+      say('no agent with a session is connected');
+    } else if (flags.json === true) {
+      await print(entries.map(exactJson));
+    } else {
+      if (process.stdout.isTTY) await print(paint.dim('session  agent  instance  accepts'));
+      await print(entries.map(entryLine));
+    }
   });
 
 function entryLine({ session, agent, instance, control }: RosterEntry): string {

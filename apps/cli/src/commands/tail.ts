@@ -189,30 +189,35 @@ async function* followLog(
 function reportNote(log: string, note: LogNote): void {
   switch (note.type) {
     case 'bad':
-      return say(`${log}:${note.line}: invalid Event: ${issueText(note)}`);
+      say(`${log}:${note.line}: invalid Event: ${issueText(note)}`);
+      break;
     case 'skipped-version':
-      return sayOnce(
+      sayOnce(
         `${log}:${note.line}: unknown protocol version ${JSON.stringify(note.version)}. Its lines are skipped`,
         `${log}\n${note.version}`,
       );
+      break;
     case 'unreadable':
-      return sayOnce(note.error.message);
+      sayOnce(note.error.message);
+      break;
     case 'missing':
-      return say(`waiting for ${log}`);
+      say(`waiting for ${log}`);
+      break;
     case 'truncated':
-      return say(`${log} was truncated. Continuing from its beginning`);
+      say(`${log} was truncated. Continuing from its beginning`);
+      break;
     case 'lost':
-      return say(
+      say(
         note.offset === 0
           ? `a rotated file of ${log} was removed before it was read. Its Events are missing`
           : `${log} was replaced since the last run. Continuing from its beginning. Earlier Events may be missing`,
       );
+      break;
     case 'polling':
-      return sayOnce(
-        `the system does not report changes in ${note.directory}. Checking it every second`,
-      );
+      sayOnce(`the system does not report changes in ${note.directory}. Checking it every second`);
+      break;
     default:
-      return;
+      break;
   }
 }
 
