@@ -162,7 +162,7 @@ export function closedError(
   { reason, detail }: { readonly reason: string; readonly detail?: string | undefined },
 ): CliError {
   return new CliError(
-    reason === 'no-answer'
+    reason === 'no-response'
       ? notReached(url, detail)
       : `the connection to ${url} broke: ${detail ?? reason}. Run the command again`,
   );

@@ -276,7 +276,7 @@ describe('an incomplete import', () => {
     const input = `${buildWire().json}\n`;
     for (const [status, reason] of [
       [404, 'does not accept imports'],
-      [200, 'unexpected-answer'],
+      [200, 'unexpected-response'],
       [401, 'unauthorized'],
     ] as const) {
       await using fake = await fakeCollector((response) => response.writeHead(status).end('{}'));

@@ -11,7 +11,7 @@ import { CodedError } from '@aepkit/utils';
  * - `unsupported-media-type`: 415.
  * - `unsupported-version`: 426. `versions` lists the versions of the endpoint.
  * - `rejected`: another 4xx, for example 404 for a wrong URL.
- * - `unexpected-answer`: neither 202 nor an error, for example a redirect or a page of a proxy.
+ * - `unexpected-response`: neither 202 nor an error, for example a redirect or a page of a proxy.
  * - `overloaded`: 429, until no attempts or time were left.
  * - `unavailable`: 5xx, until no attempts or time were left.
  * - `network`: no response or 408, until no attempts or time were left.
@@ -29,7 +29,7 @@ const STATUSES = {
   'unsupported-media-type': 415,
   'unsupported-version': 426,
   rejected: undefined,
-  'unexpected-answer': undefined,
+  'unexpected-response': undefined,
   overloaded: 429,
   unavailable: undefined,
   network: 408,
@@ -38,12 +38,12 @@ const STATUSES = {
 } as const;
 
 /** Returns the code for a response with another status than 202. */
-export function errorCodeOf(status: number): HttpEmitErrorCode {
+export function toEmitErrorCode(status: number): HttpEmitErrorCode {
   if (status >= 500 && status <= 599) return 'unavailable';
-  const exact = (Object.keys(STATUSES) as HttpEmitErrorCode[]).find(
-    (code) => STATUSES[code] === status,
-  );
-  return exact ?? (status >= 400 && status <= 499 ? 'rejected' : 'unexpected-answer');
+  const codes = Object.keys(STATUSES) as HttpEmitErrorCode[];
+  const exact = codes.find((code) => STATUSES[code] === status);
+  if (exact !== undefined) return exact;
+  return status >= 400 && status <= 499 ? 'rejected' : 'unexpected-response';
 }
 
 /** Details of an {@link HttpEmitError}. */

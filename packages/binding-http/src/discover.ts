@@ -75,7 +75,8 @@ export async function discover(
   const { timeoutMs, maxBytes } = resolveLimits(options, LIMITS);
   const target = endpointUrl(url).href;
   const headers = { accept: 'application/json', ...bearer(token) };
-  return withDeadline(systemTimers, timeoutMs, signal, async (deadline) => {
+
+  async function request(deadline: AbortSignal): Promise<Discovery> {
     const response = await fetch(target, {
       method: 'GET',
       headers,
@@ -85,27 +86,30 @@ export async function discover(
     const { status } = response;
     if (status !== 200) {
       await response.body?.cancel();
-      throw new DiscoverError(codeOf(status), `the endpoint answered ${status}`, { status });
+      throw new DiscoverError(toErrorCode(status), `the endpoint answered ${status}`, { status });
     }
     const text = await responseText(response, maxBytes);
     if (text === undefined) throw invalid('is too large');
     return readDocument(text, response.url || target);
-  }).catch((cause: unknown) => {
-    if (cause instanceof DiscoverError) throw cause;
-    if (signal?.aborted === true) {
-      throw new DiscoverError('aborted', 'the caller aborted the request', {
-        cause: signal.reason,
-      });
-    }
-    throw new DiscoverError(
-      'network',
-      'the endpoint did not answer. Check its URL, and that it runs',
-      { cause },
-    );
-  });
+  }
+
+  try {
+    return await withDeadline(systemTimers, timeoutMs, signal, request);
+  } catch (error) {
+    throw toDiscoverError(error, signal);
+  }
 }
 
-function codeOf(status: number): DiscoverErrorCode {
+function toDiscoverError(cause: unknown, signal: AbortSignal | undefined): DiscoverError {
+  if (cause instanceof DiscoverError) return cause;
+  if (signal?.aborted === true) {
+    return new DiscoverError('aborted', 'the caller aborted the request', { cause: signal.reason });
+  }
+  const message = 'the endpoint did not answer. Check its URL, and that it runs';
+  return new DiscoverError('network', message, { cause });
+}
+
+function toErrorCode(status: number): DiscoverErrorCode {
   if (status === 401 || status === 403) return 'unauthorized';
   return isTemporaryStatus(status) ? 'unavailable' : 'not-found';
 }
@@ -126,6 +130,7 @@ function readDocument(text: string, url: string): Discovery {
   if (capabilities !== undefined && !isObject(capabilities)) {
     throw invalid('needs an object as capabilities');
   }
+
   const events = resolve(endpoints, 'events', url);
   const stream = resolve(endpoints, 'stream', url);
   const socket = resolve(endpoints, 'socket', url)?.replace(/^http/, 'ws');

@@ -5,24 +5,16 @@ import { defined, ignoreErrors, resolveLimits } from '@aepkit/utils';
 import { type RouteError } from '@aepkit/utils/http';
 import { Hono } from 'hono';
 
-import { type HttpRejection, rejection, rejectionOf } from './http-statuses.js';
+import { type HttpRejection, rejection, toRejection } from './http-statuses.js';
 import {
   type BodyReaderOptions,
-  EVENT_LIMITS,
-  type EventBounds,
   type ReadBody,
-  readEvents,
   resolveBodyOptions,
   sharedBodyReader,
 } from './read-body.js';
-import {
-  bodyShape,
-  corsHeaders,
-  errorResponse,
-  preflightHeaders,
-  type RequestView,
-  requestView,
-} from './request.js';
+import { EVENT_LIMITS, type EventBounds, readEvents } from './read-events.js';
+import { bodyShape, type RequestView, requestView } from './request.js';
+import { corsHeaders, errorResponse, preflightHeaders } from './response.js';
 
 /**
  * URL references of the routes in the discovery document (AEP-0003 §3.4). Each has to start with
@@ -100,14 +92,14 @@ export function httpBinding(options: HttpBindingOptions): Hono {
   const settings = { ...resolved, readBody: sharedBodyReader(resolved) };
   // Use one handler per path, because Hono calls a single handler directly, which is faster.
   const app = new Hono();
-  app.all('/events', (c) => answer(requestView(c), 'events', settings));
-  app.all('/.well-known/aep', (c) => answer(requestView(c), 'discovery', settings));
+  app.all('/events', (c) => respond(requestView(c), 'events', settings));
+  app.all('/.well-known/aep', (c) => respond(requestView(c), 'discovery', settings));
   return app;
 }
 
 type Settings = Required<HttpBindingOptions> & { readonly readBody: ReadBody };
 
-async function answer(
+async function respond(
   request: RequestView,
   route: HttpRejection['route'],
   settings: Settings,
@@ -116,6 +108,9 @@ async function answer(
   const { method, info } = request;
   const origin = request.header('origin') === undefined ? undefined : access.crossOrigin(info);
   const cors = corsHeaders(origin);
+  // `GET /events` asks for the discovery document, too.
+  const isDiscovery = method === 'GET' || method === 'HEAD';
+
   try {
     if (method === 'POST' && route === 'events') {
       const accepted = await ingest(request, settings);
@@ -124,27 +119,25 @@ async function answer(
         headers: { 'content-type': 'application/json', ...cors },
       });
     }
-    if (method === 'GET' || method === 'HEAD') {
+
+    if (isDiscovery) {
       access.checkDiscovery(info);
       const { versions: aep, role, capabilities } = hub.info();
       return new Response(JSON.stringify({ aep, role, endpoints, capabilities }), {
         headers: { 'content-type': 'application/json', 'cache-control': 'no-store', ...cors },
       });
     }
+
     access.checkOrigin(info);
     if (method === 'OPTIONS' && origin !== undefined) {
       return new Response(null, { status: 204, headers: preflightHeaders(origin) });
     }
     const allow = route === 'events' ? 'GET, HEAD, POST' : 'GET, HEAD';
-    throw rejection('method-not-allowed', `the methods here are ${allow}`, {}, { allow });
+    throw rejection('method-not-allowed', `the methods here are ${allow}`, { headers: { allow } });
   } catch (thrown) {
-    const error = rejectionOf(thrown);
-    // `GET /events` asks for the discovery document, too.
+    const error = toRejection(thrown);
     ignoreErrors(() =>
-      onRejection({
-        route: method === 'GET' || method === 'HEAD' ? 'discovery' : route,
-        ...error.describe(thrown),
-      }),
+      onRejection({ route: isDiscovery ? 'discovery' : route, ...error.describe(thrown) }),
     );
     return errorResponse(request, error, cors);
   }
@@ -157,20 +150,19 @@ function ingest(request: RequestView, settings: Settings): Promise<number> {
   const version = request.header('aep-version');
   if (!isSupportedVersion(version)) throw unsupportedVersion(version, hub.info().versions);
   const shape = bodyShape(request.header('content-type'));
-  return readBody(
-    request,
-    shape === 'single' ? Math.min(maxEventBytes, maxBodyBytes) : maxBodyBytes,
-    async (body) => {
-      const { events, lines } = await readEvents(body, shape, settings);
-      try {
-        await hub.ingest(events, { principal, via: 'post' });
-        return events.length;
-      } catch (error) {
-        const index = error instanceof HubError ? error.index : undefined;
-        throw index === undefined ? error : rejectionOf(error, { index, line: lines[index] ?? 1 });
-      }
-    },
-  );
+  const maxBytes = shape === 'single' ? Math.min(maxEventBytes, maxBodyBytes) : maxBodyBytes;
+
+  return readBody(request, maxBytes, async (body) => {
+    const { events, lines } = await readEvents(body, shape, settings);
+    try {
+      await hub.ingest(events, { principal, via: 'post' });
+      return events.length;
+    } catch (error) {
+      const index = error instanceof HubError ? error.index : undefined;
+      if (index === undefined) throw error;
+      throw toRejection(error, { index, line: lines[index] ?? 1 });
+    }
+  });
 }
 
 function unsupportedVersion(given: string | undefined, versions: readonly string[]): RouteError {

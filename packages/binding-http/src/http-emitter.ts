@@ -25,7 +25,7 @@ import {
   responseObject,
 } from '@aepkit/utils/http';
 
-import { errorCodeOf, HttpEmitError, type HttpEmitErrorCode } from './client-errors.js';
+import { HttpEmitError, type HttpEmitErrorCode, toEmitErrorCode } from './client-errors.js';
 
 /** Default limits of {@link HttpEmitter}. */
 const LIMITS = {
@@ -152,16 +152,18 @@ export class HttpEmitter {
         `more than ${maxQueuedBytes} bytes are waiting. Wait for earlier calls, or raise maxQueuedBytes`,
       );
     }
+
     this.#queuedBytes += bytes;
+    const batches = splitBatches(lines, { maxEvents: maxBatchEvents, maxBytes: maxBatchBytes });
     // An aborted call settles immediately, but later calls still wait for earlier ones.
-    const sending = within(systemTimers, Infinity, this.#tail, signal).then(() =>
-      this.#sendBatches(splitBatches(lines, maxBatchEvents, maxBatchBytes), signal),
-    );
+    const earlierCalls = within(systemTimers, Infinity, this.#tail, signal);
+    const sending = earlierCalls.then(() => this.#sendBatches(batches, signal));
     this.#tail = Promise.allSettled([this.#tail, sending]).then(() => undefined);
-    return {
-      accepted: lines.length,
-      requests: await sending.finally(() => (this.#queuedBytes -= bytes)),
-    };
+    try {
+      return { accepted: lines.length, requests: await sending };
+    } finally {
+      this.#queuedBytes -= bytes;
+    }
   }
 
   /** Returns the number of requests. */
@@ -175,14 +177,9 @@ export class HttpEmitter {
   }
 
   async #sendBatch(batch: OutgoingBatch, signal: AbortSignal | undefined): Promise<number> {
-    const {
-      minBackoffMs: minMs,
-      maxBackoffMs: maxMs,
-      maxAttempts,
-      maxRetryMs,
-      requestTimeoutMs,
-      onRetry,
-    } = this.#settings;
+    const { minBackoffMs, maxBackoffMs, maxAttempts, maxRetryMs, requestTimeoutMs, onRetry } =
+      this.#settings;
+    const backoff = { minMs: minBackoffMs, maxMs: maxBackoffMs };
     const isAborted = (): boolean => signal?.aborted === true;
     const startedAt = Date.now();
     let attempt = 0;
@@ -193,23 +190,13 @@ export class HttpEmitter {
       );
       if (error === undefined) return attempt;
       if (error.status === 413 && batch.lines.length > 1) {
-        const halves = splitBatches(
-          batch.lines,
-          Math.ceil(batch.lines.length / 2),
-          Infinity,
-          batch.offset,
-        );
-        return attempt + (await this.#sendBatches(halves, signal));
+        return attempt + (await this.#sendBatches(halve(batch), signal));
       }
       if (isAborted()) break;
-      const delayMs = (error.retryAfterMs ?? 0) + backoffMs(attempt - 1, { minMs, maxMs });
-      if (
-        !TEMPORARY.has(error.code) ||
-        attempt >= maxAttempts ||
-        Date.now() - startedAt + delayMs > maxRetryMs
-      ) {
-        throw error;
-      }
+
+      const delayMs = (error.retryAfterMs ?? 0) + backoffMs(attempt - 1, backoff);
+      const hasTime = Date.now() - startedAt + delayMs <= maxRetryMs;
+      if (!TEMPORARY.has(error.code) || attempt >= maxAttempts || !hasTime) throw error;
       ignoreErrors(() => onRetry?.(defined({ attempt, delayMs, status: error.status })));
       await delay(systemTimers, delayMs, signal);
     }
@@ -236,18 +223,15 @@ export class HttpEmitter {
     };
     try {
       // A redirected POST becomes a GET, and its 200 would look like success.
-      return await this.#readResponse(
-        await fetch(url, {
-          method: 'POST',
-          headers,
-          body,
-          signal,
-          redirect: 'manual',
-          credentials: 'omit',
-        }),
-        batch,
-        attempts,
-      );
+      const response = await fetch(url, {
+        method: 'POST',
+        headers,
+        body,
+        signal,
+        redirect: 'manual',
+        credentials: 'omit',
+      });
+      return await this.#readResponse(response, batch, attempts);
     } catch (cause) {
       return new HttpEmitError('network', 'the endpoint did not answer', {
         accepted: batch.offset,
@@ -267,7 +251,9 @@ export class HttpEmitter {
     // Read the body of a 202 as well, so that the connection can be reused.
     const body = await responseObject(response);
     if (status === 202) return undefined;
-    const [reason, detail] = [body.error, body.detail].map((text) => safeText(text, token));
+
+    const reason = safeText(body.error, token);
+    const detail = safeText(body.detail, token);
     const problem = [reason, detail].filter((text) => text !== undefined).join(': ');
     // If the request had only one Event, that one is invalid.
     const onlyEvent = lines.length === 1 && (status === 400 || status === 413) ? offset : undefined;
@@ -277,7 +263,7 @@ export class HttpEmitter {
       : undefined;
     const retryAfterMs = parseRetryAfter(response.headers.get('retry-after'));
     const message = `the endpoint answered ${status}${problem === '' ? '' : `, ${problem}`}`;
-    return new HttpEmitError(errorCodeOf(status), message, {
+    return new HttpEmitError(toEmitErrorCode(status), message, {
       status,
       accepted: offset,
       attempts,
@@ -314,22 +300,28 @@ export function encodeEvent(event: WireEvent | AepEvent): string {
   return (isWireEvent(event) ? event : wireEvent(event)).json;
 }
 
+function halve({ lines, offset }: OutgoingBatch): OutgoingBatch[] {
+  const middle = Math.ceil(lines.length / 2);
+  return [
+    { lines: lines.slice(0, middle), offset },
+    { lines: lines.slice(middle), offset: offset + middle },
+  ];
+}
+
 /**
  * Splits Events by number and size, in order. A line that is larger than a batch is sent alone. The
  * endpoint decides whether it is too large.
  */
 export function splitBatches(
   lines: readonly string[],
-  maxEvents: number,
-  maxBytes: number,
-  firstOffset = 0,
+  { maxEvents, maxBytes }: { readonly maxEvents: number; readonly maxBytes: number },
 ): OutgoingBatch[] {
   const batches: { lines: string[]; offset: number; bytes: number }[] = [];
   for (const [index, line] of lines.entries()) {
     const bytes = utf8Length(line) + 1;
     const last = batches.at(-1);
     if (last === undefined || last.lines.length >= maxEvents || last.bytes + bytes > maxBytes) {
-      batches.push({ lines: [line], offset: firstOffset + index, bytes });
+      batches.push({ lines: [line], offset: index, bytes });
     } else {
       last.lines.push(line);
       last.bytes += bytes;

@@ -22,15 +22,22 @@ const STATUSES = {
   overloaded: 503,
 } as const;
 
+/** Optional parts of an error response. */
+interface RejectionDetails extends Partial<EventLocation> {
+  /** A more exact code than that of the status. */
+  readonly code?: string;
+  readonly versions?: readonly string[];
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
 /**
- * Returns an error with the status of its code. The client sees the message, the members and the
- * headers.
+ * Returns an error with the status of its code. The client sees the message, and the `headers`. All
+ * other details become members of the body.
  */
 export function rejection(
   code: keyof typeof STATUSES,
   message: string,
-  members?: RouteError['members'],
-  headers?: RouteError['headers'],
+  { headers, ...members }: RejectionDetails = {},
 ): RouteError {
   return new RouteError(STATUSES[code], code, message, headers, members);
 }
@@ -51,7 +58,7 @@ export interface EventLocation {
  * Returns the error response for an error, with the location of the Event in the request. An
  * unknown error becomes a 500 without details.
  */
-export function rejectionOf(error: unknown, location?: EventLocation): RouteError {
+export function toRejection(error: unknown, location?: EventLocation): RouteError {
   if (error instanceof RouteError) return error;
   if (error instanceof EnvelopeError) {
     const { status, code, message, path } = error;

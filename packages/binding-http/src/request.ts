@@ -1,9 +1,7 @@
-// Reads the headers of a request, and creates its CORS headers and its error response.
+// Reads the headers of a request.
 import type { IncomingMessage } from 'node:http';
-import { setImmediate as nextTick } from 'node:timers/promises';
 
 import { honoRequestInfo, type RequestInfo } from '@aepkit/access';
-import { systemTimers, within } from '@aepkit/utils';
 import { type RouteError } from '@aepkit/utils/http';
 import type { Context } from 'hono';
 
@@ -79,20 +77,18 @@ export function bodyShape(header: string | null | undefined): BodyShape {
     throw unsupported('Content-Type is neither application/json nor application/x-ndjson');
   }
   const charsets = parameters.filter((parameter) => parameter.startsWith('charset='));
-  // In a quoted value, a backslash can escape any character (RFC 9110 §5.6.4).
-  if (
-    charsets.some(
-      (charset) =>
-        charset !== 'charset=utf-8' && charset.replace(/\\(.)/g, '$1') !== 'charset="utf-8"',
-    )
-  ) {
-    throw unsupported('the only supported charset is utf-8');
-  }
+  if (!charsets.every(isUtf8Parameter)) throw unsupported('the only supported charset is utf-8');
   return shape;
 }
 
+function isUtf8Parameter(parameter: string): boolean {
+  // In a quoted value, a backslash can escape any character (RFC 9110 §5.6.4).
+  return parameter === 'charset=utf-8' || parameter.replace(/\\(.)/g, '$1') === 'charset="utf-8"';
+}
+
 function unsupported(detail: string): RouteError {
-  return rejection('unsupported-media-type', detail, {}, { accept: [...SHAPES.keys()].join(', ') });
+  const accept = [...SHAPES.keys()].join(', ');
+  return rejection('unsupported-media-type', detail, { headers: { accept } });
 }
 
 /** A compression of request bodies that the binding accepts. */
@@ -109,101 +105,7 @@ export function contentCoding(header: string | null | undefined): Coding | undef
   if (coding === '' || coding === 'identity') return undefined;
   if (coding === 'gzip' || coding === 'deflate' || coding === 'br') return coding;
   if (coding === 'x-gzip') return 'gzip';
-  throw rejection(
-    'unsupported-content-encoding',
-    `Content-Encoding is not one of ${CODINGS}`,
-    {},
-    { 'accept-encoding': CODINGS },
-  );
-}
-
-/**
- * Returns the headers of a response to a page of an allowed origin. They do not allow cookies,
- * because a page sends its token in a header.
- */
-export function corsHeaders(origin: string | undefined): Record<string, string> | undefined {
-  if (origin === undefined) return undefined;
-  return {
-    'access-control-allow-origin': origin,
-    'access-control-expose-headers': 'retry-after',
-    vary: 'origin',
-  };
-}
-
-/** Returns the headers of the response to a preflight request. */
-export function preflightHeaders(origin: string): Record<string, string> {
-  return {
-    ...corsHeaders(origin),
-    'access-control-allow-methods': 'GET, HEAD, POST',
-    'access-control-allow-headers': 'authorization, content-type, content-encoding, aep-version',
-    'access-control-max-age': '600',
-  };
-}
-
-/** How much of a rejected body is read, and for how long. */
-const LINGER_BYTES = 64 * 1024 ** 2;
-const LINGER_MS = 3_000;
-
-/**
- * Returns an error response. If the body of the request may still arrive, the whole response is
- * sent immediately. But the connection closes only after the rest of the body was read, up to a
- * limit. If it closed on unread data, the system of the client would drop the response.
- */
-export async function errorResponse(
-  { incoming, header }: RequestView,
-  error: RouteError,
-  cors: Record<string, string> | undefined,
-): Promise<Response> {
-  const {
-    status,
-    members: { index, line, path, code, versions },
-  } = error;
-  const text = JSON.stringify({
-    error: error.code,
-    detail: error.message,
-    index,
-    line,
-    path,
-    code,
-    versions,
-  });
-  const headers = {
-    'content-type': 'application/json',
-    ...error.headers,
-    ...(status === 503 ? { 'retry-after': '1' } : {}),
-    ...cors,
-  };
-  const hasBody =
-    header('transfer-encoding') !== undefined || Number(header('content-length') ?? 0) > 0;
-  // A body that arrived together with its head is complete one tick later. Then the connection can
-  // stay open.
-  if (hasBody && incoming?.complete === false) await nextTick();
-  // HTTP/2 can end a request without closing the connection.
-  const mustLinger =
-    hasBody && incoming?.complete === false && !incoming.destroyed && incoming.httpVersionMajor < 2;
-  if (!mustLinger) return new Response(text, { status, headers });
-  const bytes = Buffer.from(text);
-  const body = new ReadableStream<Uint8Array>({
-    async start(controller) {
-      controller.enqueue(bytes);
-      await within(systemTimers, LINGER_MS, discardBody(incoming));
-      controller.close();
-    },
-  });
-  return new Response(body, {
-    status,
-    headers: { ...headers, 'content-length': String(bytes.length), connection: 'close' },
-  });
-}
-
-/** Reads and drops data until the end or the limit. */
-function discardBody(incoming: IncomingMessage): Promise<unknown> {
-  return new Promise((resolve) => {
-    let size = 0;
-    incoming.on('data', (chunk: Buffer) => {
-      size += chunk.length;
-      if (size > LINGER_BYTES) resolve(undefined);
-    });
-    incoming.on('end', resolve).on('close', resolve).on('error', resolve).resume();
+  throw rejection('unsupported-content-encoding', `Content-Encoding is not one of ${CODINGS}`, {
+    headers: { 'accept-encoding': CODINGS },
   });
 }

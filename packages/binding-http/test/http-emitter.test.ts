@@ -244,9 +244,9 @@ describe('HttpEmitter', () => {
     [415, 'unsupported-media-type'],
     [421, 'rejected'],
     [426, 'unsupported-version'],
-    [200, 'unexpected-answer'],
-    [207, 'unexpected-answer'],
-    [302, 'unexpected-answer'],
+    [200, 'unexpected-response'],
+    [207, 'unexpected-response'],
+    [302, 'unexpected-response'],
   ])('HttpEmitter treats %i as final: %s', async (status, code) => {
     const { emitter, seen } = setup([says(status, { error: 'token', detail: 'text' })]);
     expect(await failure(emitter.send(buildWire()))).toMatchObject({
@@ -263,7 +263,7 @@ describe('HttpEmitter', () => {
     const opaque = Object.defineProperty(new Response(null), 'status', { value: 0 });
     const { emitter } = setup([opaque]);
     expect(await failure(emitter.send(buildWire()))).toMatchObject({
-      code: 'unexpected-answer',
+      code: 'unexpected-response',
       status: 0,
     });
   });

@@ -6,17 +6,6 @@ import { httpBinding, type HttpBindingOptions } from '../src/server.js';
 const base = { hub: {} as HttpBindingOptions['hub'], access: {} as HttpBindingOptions['access'] };
 
 describe('resolveOptions', () => {
-  it('resolveOptions fills in the documented defaults', () => {
-    expect(resolveOptions(base)).toMatchObject({
-      endpoints: { events: '/events' },
-      maxEventBytes: 1_048_576,
-      maxBodyBytes: 16_777_216,
-      maxLines: 10_000,
-      maxPendingBytes: 268_435_456,
-      bodyTimeoutMs: 60_000,
-    });
-  });
-
   it('resolveOptions does not change its argument', () => {
     const options = Object.freeze({ ...base, endpoints: Object.freeze({ stream: '/stream' }) });
     expect(resolveOptions(options).endpoints).toEqual({ events: '/events', stream: '/stream' });

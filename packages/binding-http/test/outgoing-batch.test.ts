@@ -11,7 +11,7 @@ const shape = (
   maxEvents: number,
   maxBytes: number,
 ): [number, number[]][] =>
-  splitBatches(lines, maxEvents, maxBytes).map(({ offset, lines: own }) => [
+  splitBatches(lines, { maxEvents, maxBytes }).map(({ offset, lines: own }) => [
     offset,
     own.map(({ length }) => length),
   ]);
@@ -59,11 +59,11 @@ describe('splitBatches', () => {
   });
 
   it('splitBatches counts bytes, not characters', () => {
-    expect(splitBatches(['日本', '日本'], 10, 13)).toHaveLength(2);
+    expect(splitBatches(['日本', '日本'], { maxEvents: 10, maxBytes: 13 })).toHaveLength(2);
   });
 
   it('splitBatches returns no batch for no Event', () => {
-    expect(splitBatches([], 10, 10)).toEqual([]);
+    expect(splitBatches([], { maxEvents: 10, maxBytes: 10 })).toEqual([]);
   });
 
   it('splitBatches loses nothing, keeps the order, and keeps its limits', () => {
@@ -74,7 +74,7 @@ describe('splitBatches', () => {
         fc.integer({ min: 1, max: 120 }),
         (sizes, maxEvents, maxBytes) => {
           const lines = linesOf(...sizes);
-          const batches = splitBatches(lines, maxEvents, maxBytes);
+          const batches = splitBatches(lines, { maxEvents, maxBytes });
           expect(batches.flatMap((batch) => batch.lines)).toEqual(lines);
           let offset = 0;
           for (const batch of batches) {

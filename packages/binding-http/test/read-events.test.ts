@@ -1,7 +1,7 @@
 import { buildEvent, buildWire, tick } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { type EventBounds, readEvents } from '../src/read-body.js';
+import { type EventBounds, readEvents } from '../src/read-events.js';
 import type { BodyShape } from '../src/request.js';
 import { outcome } from './support.js';
 
@@ -12,8 +12,7 @@ async function read(
   shape: BodyShape,
   bounds: Partial<EventBounds> = {},
 ): Promise<unknown> {
-  const chunks =
-    typeof body === 'string' ? [Buffer.from(body)] : body instanceof Uint8Array ? [body] : body;
+  const chunks = [body].flat().map((chunk) => Buffer.from(chunk));
   return await outcome(async () =>
     (await readEvents(Buffer.concat(chunks), shape, { ...BOUNDS, ...bounds })).events.map(
       ({ json }) => json,

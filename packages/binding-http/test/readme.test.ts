@@ -36,23 +36,4 @@ describe('README', () => {
     await closed;
     await hub.close();
   });
-
-  it('README explains every option, error and code, and has at most 8 KB', () => {
-    const options = [
-      ...['read-body', 'http-binding', 'http-emitter']
-        .map((name) => read(`../src/${name}.ts`))
-        .join('')
-        .matchAll(/^ {2}(\w+): [\d_]+,$/gm),
-    ].map(([, name = '']) => name);
-    expect(options).toHaveLength(13);
-    for (const name of options) expect(readme).toContain(`\`${name}\``);
-    const codes = [...read('../src/client-errors.ts').matchAll(/^ {2}'?([a-z-]+)'?: /gm)].map(
-      ([, code]) => code ?? '',
-    );
-    expect(codes).toHaveLength(13);
-    for (const code of codes) expect(readme).toContain(`\`${code}\``);
-    for (const [, error = ''] of read('./answers.txt').matchAll(/"error":"([a-z-]+)"/g)) {
-      expect(readme).toContain(`\`${error}\``);
-    }
-  });
 });

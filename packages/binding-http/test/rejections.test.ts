@@ -3,11 +3,11 @@ import { ENVELOPE_ERROR_CODES, EnvelopeError } from '@aepkit/envelope';
 import { HubError, type HubErrorCode } from '@aepkit/hub';
 import { describe, expect, it } from 'vitest';
 
-import { rejectionOf } from '../src/http-statuses.js';
+import { toRejection } from '../src/http-statuses.js';
 
-describe('rejectionOf', () => {
+describe('toRejection', () => {
   it.each(ENVELOPE_ERROR_CODES.map((code) => [code, code === 'too-large' ? 413 : 400] as const))(
-    'rejectionOf answers the envelope code %s with %i',
+    'toRejection answers the envelope code %s with %i',
     (code, status) => {
       const error = new EnvelopeError({
         code,
@@ -15,7 +15,7 @@ describe('rejectionOf', () => {
         section: 'AEP-0001 §5',
         message: 'says',
       });
-      expect(rejectionOf(error, { index: 3, line: 5 })).toMatchObject({
+      expect(toRejection(error, { index: 3, line: 5 })).toMatchObject({
         status,
         code: status === 413 ? 'too-large' : 'invalid-event',
         message: 'says',
@@ -33,8 +33,8 @@ describe('rejectionOf', () => {
     ['unavailable', 503, 'unavailable'],
     ['overloaded', 503, 'overloaded'],
     ['closing', 503, 'closing'],
-  ])('rejectionOf answers the hub code %s with %i %s', (code, status, error) => {
-    expect(rejectionOf(new HubError(code, 'says'), { index: 1, line: 2 })).toMatchObject({
+  ])('toRejection answers the hub code %s with %i %s', (code, status, error) => {
+    expect(toRejection(new HubError(code, 'says'), { index: 1, line: 2 })).toMatchObject({
       status,
       code: error,
       message: 'says',
@@ -50,10 +50,10 @@ describe('rejectionOf', () => {
     ['host-not-allowed', 421, 'host-not-allowed'],
     ['origin-not-allowed', 403, 'origin-not-allowed'],
     ['proxied-without-token', 403, 'proxied-without-token'],
-  ])('rejectionOf answers the access code %s with %i %s', (code, status, error) => {
+  ])('toRejection answers the access code %s with %i %s', (code, status, error) => {
     const thrown = new AccessError(code, 'says');
     expect(thrown.status).toBe(status);
-    expect(rejectionOf(thrown)).toMatchObject({
+    expect(toRejection(thrown)).toMatchObject({
       status,
       code: error,
       message: 'says',
@@ -62,10 +62,10 @@ describe('rejectionOf', () => {
     });
   });
 
-  it('rejectionOf hides an unknown error', () => {
+  it('toRejection hides an unknown error', () => {
     const secret = Object.assign(new Error('secret'), { code: 'invalid-event' });
     for (const thrown of [secret, undefined]) {
-      expect(rejectionOf(thrown)).toMatchObject({
+      expect(toRejection(thrown)).toMatchObject({
         status: 500,
         code: 'internal-error',
         message: 'the request could not be handled',

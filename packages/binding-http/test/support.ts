@@ -115,11 +115,8 @@ export function post(
     ...headers,
   };
   const set = Object.entries(all).filter((entry): entry is [string, string] => entry[1] !== null);
-  const bytes = batch
-    ? lines(body as readonly WireEvent[])
-    : typeof body === 'string'
-      ? body
-      : new Uint8Array(body as Uint8Array);
+  const content = batch ? lines(body as readonly WireEvent[]) : (body as string | Uint8Array);
+  const bytes = typeof content === 'string' ? content : new Uint8Array(content);
   return fetch(`${url}/events`, {
     method: 'POST',
     headers: Object.fromEntries(set),

@@ -71,11 +71,8 @@ export function readLastEventId(header: string | undefined): Position | 'malform
 /** Browsers send UTF-8, but Node returns one character per byte. */
 function fromLatin1(header: string): string {
   if (/[^\0-\u00ff]/.test(header)) return header;
-  return (
-    ignoreErrors(() =>
-      decodeUtf8(Uint8Array.from(header, (character) => character.charCodeAt(0))),
-    ) ?? header
-  );
+  const bytes = Uint8Array.from(header, (character) => character.charCodeAt(0));
+  return ignoreErrors(() => decodeUtf8(bytes)) ?? header;
 }
 
 /**
@@ -88,31 +85,23 @@ function fromLatin1(header: string): string {
  * formatExhausted({ session: 'build 7', epoch: 0, seq: 12 }) // 'replay-exhausted build 7 0:12'
  */
 export function formatExhausted({ session, epoch, seq }: Position): string {
-  return `replay-exhausted ${session.replace(/[\0\r\n]|%(?=0[0adAD]|25)/g, encodeURIComponent)} ${epoch}:${seq}`;
+  const escaped = session.replace(/[\0\r\n]|%(?=0[0adAD]|25)/g, encodeURIComponent);
+  return `replay-exhausted ${escaped} ${epoch}:${seq}`;
 }
 
 /** Reads a comment that {@link formatExhausted} wrote. Returns `undefined` for other comments. */
 export function parseExhausted(comment: string): Position | undefined {
   const position = matchedPosition(/^replay-exhausted (.+) (\d{1,16}):(\d{1,16})$/s.exec(comment));
-  return (
-    position && {
-      ...position,
-      session: position.session.replace(/%(?:0[0adAD]|25)/g, decodeURIComponent),
-    }
-  );
+  if (position === undefined) return undefined;
+  const session = position.session.replace(/%(?:0[0adAD]|25)/g, decodeURIComponent);
+  return { ...position, session };
 }
 
-/**
- * Takes session, epoch and seq from the groups of a match. Without a match the numbers are NaN, so
- * the result is undefined.
- */
+/** Takes session, epoch and seq from the three groups of a match. */
 function matchedPosition(match: RegExpExecArray | null): Position | undefined {
-  const position = {
-    session: match?.[1] ?? '',
-    epoch: Number(match?.[2]),
-    seq: Number(match?.[3]),
-  };
-  return Number.isSafeInteger(position.epoch) && Number.isSafeInteger(position.seq)
-    ? position
-    : undefined;
+  if (match === null) return undefined;
+  const [_all, session = '', epoch, seq] = match;
+  const position = { session, epoch: Number(epoch), seq: Number(seq) };
+  const isExact = Number.isSafeInteger(position.epoch) && Number.isSafeInteger(position.seq);
+  return isExact ? position : undefined;
 }

@@ -44,7 +44,9 @@ export class ResponseWriter {
     this.#pullBelowBytes = outgoing === undefined ? LOW_WATER_MARK_BYTES : 0;
     this.body = new ReadableStream<Uint8Array>(
       {
-        start: (controller) => (this.#controller = controller),
+        start: (controller) => {
+          this.#controller = controller;
+        },
         pull: () => this.#pull(),
         cancel: () => this.#close(),
       },

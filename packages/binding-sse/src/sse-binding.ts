@@ -1,4 +1,10 @@
-import { type Access, honoRequestInfo, type Principal, streamRejection } from '@aepkit/access';
+import {
+  type Access,
+  honoRequestInfo,
+  type Principal,
+  type RequestInfo,
+  streamRejection,
+} from '@aepkit/access';
 import type { Position } from '@aepkit/envelope';
 import { type Connection, type Hub, HubError } from '@aepkit/hub';
 import { checkInteger, defined, ignoreErrors, resolveLimits } from '@aepkit/utils';
@@ -80,48 +86,54 @@ export function sseBinding(options: SseBindingOptions): Hono {
   }
   const app = new Hono();
   app.all('/stream', (c) => {
-    const cors: Record<string, string> = {};
+    let cors: CorsHeaders;
     try {
-      return answer(c, resolved, cors);
+      const info = honoRequestInfo(c);
+      // Error responses need these headers, too. Otherwise a page from another origin could not
+      // read the status.
+      cors = corsHeaders(resolved.access.crossOrigin(info));
+      if (cors !== undefined && c.req.method === 'OPTIONS') {
+        return c.body(null, 204, { ...cors, ...PREFLIGHT_HEADERS });
+      }
+      return c.body(openStream(c, info, resolved), 200, { ...STREAM_HEADERS, ...cors });
     } catch (thrown) {
-      return reject(c, thrown, resolved, cors);
+      const error = toRejection(thrown);
+      ignoreErrors(() => options.onRejection?.(error.describe(thrown)));
+      return errorResponse(c, error, cors);
     }
   });
   return app;
 }
 
-/**
- * Answers a request for a stream. Adds the CORS headers to `cors`, so that the caller has them if
- * this throws.
- */
-function answer(
+/** Undefined unless the request comes from a page of another, allowed origin. */
+type CorsHeaders = Readonly<Record<string, string>> | undefined;
+
+function corsHeaders(origin: string | undefined): CorsHeaders {
+  return origin === undefined
+    ? undefined
+    : { 'Access-Control-Allow-Origin': origin, Vary: 'Origin' };
+}
+
+/** Checks a request, subscribes, and returns the body of the response. Throws to reject it. */
+function openStream(
   c: Context,
+  info: RequestInfo,
   options: SseBindingOptions & typeof LIMITS,
-  cors: Record<string, string>,
-): Response {
-  const { outgoing } = (c.env ?? {}) as { readonly outgoing?: NodeResponse };
+): ReadableStream<Uint8Array> {
   const { url, method } = c.req;
-  const info = honoRequestInfo(c);
-  const origin = options.access.crossOrigin(info);
-  // Error responses need these headers, too. Otherwise a page from another origin could not read
-  // the status.
-  if (origin !== undefined) {
-    Object.assign(cors, { 'Access-Control-Allow-Origin': origin, Vary: 'Origin' });
-  }
-  if (origin !== undefined && method === 'OPTIONS') {
-    return c.body(null, 204, { ...cors, ...PREFLIGHT_HEADERS });
-  }
   // This rejects HEAD, too. Hono would discard the body, and the subscription would never end.
   if (method !== 'GET') {
     throw new RouteError(405, 'method-not-allowed', 'Use GET.', { Allow: 'GET' });
   }
-  if (url.includes('?') && url.length - url.indexOf('?') - 1 > options.maxQueryChars) {
+  const queryChars = url.includes('?') ? url.length - url.indexOf('?') - 1 : 0;
+  if (queryChars > options.maxQueryChars) {
     throw new RouteError(
       400,
       'limit-exceeded',
       `The query string is longer than ${options.maxQueryChars} characters.`,
     );
   }
+
   const parameters = Object.fromEntries(queryParameters(url, PARAMETERS, 'invalid-filter'));
   const principal = options.access.admit(
     { ...info, queryToken: parameters.access_token },
@@ -135,18 +147,17 @@ function answer(
   // With `from`, `Last-Event-ID` is ignored (AEP-0003 §3.3).
   const last =
     parameters.from === undefined ? readLastEventId(c.req.header('last-event-id')) : undefined;
+  const { outgoing } = (c.env ?? {}) as { readonly outgoing?: NodeResponse };
   const sink = new SseSink(
     options.heartbeatMs,
     outgoing?.headersSent === false ? outgoing : undefined,
   );
   const connection = connect(options, sink, principal);
   subscribe(connection, parameters, typeof last === 'object' ? [last] : undefined);
+
   // The comment `stream` gives the client a first byte, even if no Event follows for a long time.
-  const body = sink.start(
-    last === 'malformed' ? ['stream', 'last-event-id-ignored'] : ['stream'],
-    () => connection.close(),
-  );
-  return c.body(body, 200, { ...STREAM_HEADERS, ...cors });
+  const comments = last === 'malformed' ? ['stream', 'last-event-id-ignored'] : ['stream'];
+  return sink.start(comments, () => connection.close());
 }
 
 function subscribe(
@@ -184,31 +195,21 @@ function connect(options: SseBindingOptions, sink: SseSink, principal: Principal
   }
 }
 
-function reject(
-  c: Context,
-  thrown: unknown,
-  options: SseBindingOptions,
-  cors: Readonly<Record<string, string>>,
-): Response {
-  const error = rejectionOf(thrown);
-  ignoreErrors(() => options.onRejection?.(error.describe(thrown)));
+function errorResponse(c: Context, error: RouteError, cors: CorsHeaders): Response {
   const { status, code, message, headers, members } = error;
   // `members.code` is the more exact code of hub or access. Leave it out if it only repeats
   // `error`.
-  return c.json(
-    { error: code, detail: message, ...(members.code === code ? {} : members) },
-    status as ContentfulStatusCode,
-    {
-      'Cache-Control': 'no-store',
-      ...(status === 503 ? { 'Retry-After': '1' } : {}),
-      ...cors,
-      ...headers,
-    },
-  );
+  const body = { error: code, detail: message, ...(members.code === code ? {} : members) };
+  return c.json(body, status as ContentfulStatusCode, {
+    'Cache-Control': 'no-store',
+    ...(status === 503 ? { 'Retry-After': '1' } : {}),
+    ...cors,
+    ...headers,
+  });
 }
 
 /** Returns the error response for an error before the stream starts. */
-function rejectionOf(thrown: unknown): RouteError<SseRejectionError> {
+function toRejection(thrown: unknown): RouteError<SseRejectionError> {
   if (!(thrown instanceof HubError)) {
     return streamRejection(thrown) as RouteError<SseRejectionError>;
   }
@@ -233,6 +234,9 @@ const RANGES = [['text/event-stream'], ['text/*'], ['*/*', '*']];
 export function acceptsEventStream(accept: string | undefined): boolean {
   if (accept === undefined || accept.trim() === '') return true;
   const entries = parseAccept(accept.toLowerCase());
-  const byRange = RANGES.map((names) => entries.filter(({ type }) => names.includes(type)));
-  return byRange.find((matching) => matching.length > 0)?.some(({ q }) => q > 0) ?? false;
+  for (const names of RANGES) {
+    const matching = entries.filter(({ type }) => names.includes(type));
+    if (matching.length > 0) return matching.some(({ q }) => q > 0);
+  }
+  return false;
 }

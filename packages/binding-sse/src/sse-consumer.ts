@@ -20,6 +20,9 @@ import {
   streamUrl,
 } from './stream-request.js';
 
+/** Statuses for a request that is malformed or too long. Only then can another request help. */
+const FALLBACK_STATUSES: ReadonlySet<number | undefined> = new Set([400, 413, 414, 431]);
+
 /**
  * Reads an event stream (AEP-0003 §3.3). Reconnects after each break, and continues where it was or
  * reports what is missing. Runs in browsers and Node.
@@ -84,12 +87,11 @@ export class SseConsumer extends Subscription<ClosedReason> {
 
   /** Returns how many of these positions fit into the URL of one request. */
   protected fit(positions: readonly Position[]): number {
-    let length = streamUrl(this.#settings, this.filter, {
-      resume: 'positions',
-      positions: [],
-    }).length;
+    const emptyUrl = streamUrl(this.#settings, this.filter, { resume: 'positions', positions: [] });
+    let { length } = emptyUrl;
     for (const [index, position] of positions.entries()) {
-      length += encodeURIComponent(`${index === 0 ? '' : ','}${JSON.stringify(position)}`).length;
+      const separator = index === 0 ? '' : ',';
+      length += encodeURIComponent(separator + JSON.stringify(position)).length;
       if (length > this.#settings.maxUrlChars) return index;
     }
     return positions.length;
@@ -103,18 +105,15 @@ export class SseConsumer extends Subscription<ClosedReason> {
     this.#request = new AbortController();
     await this.#waitForReader();
     if (this.ended.aborted) return { type: 'closed', reason: 'ended' };
+
     let rejection: Rejected | undefined;
     for (let request = this.firstRequest(); request !== undefined; request = this.nextRequest()) {
-      const answer = await openStream(
-        this.#settings,
-        streamUrl(this.#settings, this.filter, request),
-        this.#request,
-      );
-      if (answer.type === 'closed') return answer;
-      if (answer.type === 'stream') return this.#readStream(request, answer.body.getReader());
-      rejection ??= answer;
-      // Another request can only help if this one was malformed or too long.
-      if (![400, 413, 414, 431].includes(answer.status ?? 0)) break;
+      const url = streamUrl(this.#settings, this.filter, request);
+      const result = await openStream(this.#settings, url, this.#request);
+      if (result.type === 'closed') return result;
+      if (result.type === 'stream') return this.#readStream(request, result.body.getReader());
+      rejection ??= result;
+      if (!FALLBACK_STATUSES.has(result.status)) break;
     }
     return (
       rejection ?? {
@@ -149,7 +148,7 @@ export class SseConsumer extends Subscription<ClosedReason> {
     this.counts.opened += 1;
     this.accept(request);
     const reason = await this.#readChunks(source);
-    void source.cancel().catch(() => undefined);
+    source.cancel().catch(() => undefined);
     const detail = this.#closingComment;
     this.#closingComment = undefined;
     // Other endpoints may send no closing comment, so a normal end without one completes a replay,
@@ -169,7 +168,9 @@ export class SseConsumer extends Subscription<ClosedReason> {
       onDamage: (code) =>
         this.push({ type: 'invalid', code, detail: 'cannot read the data of a message' }),
       onComment: (text) => this.#handleComment(text),
-      onRetry: (ms) => (this.#reconnector.retryMs = ms),
+      onRetry: (ms) => {
+        this.#reconnector.retryMs = ms;
+      },
     });
     try {
       for (;;) {
@@ -198,11 +199,14 @@ export class SseConsumer extends Subscription<ClosedReason> {
   #handleMessage(data: string): void {
     try {
       // `sseReader` has already limited the size.
-      if (this.receive(parseEvent(data, { maxBytes: Infinity }))) this.#reconnector.reset();
+      const wire = parseEvent(data, { maxBytes: Infinity });
+      if (this.receive(wire)) this.#reconnector.reset();
     } catch (error) {
       if (error instanceof EnvelopeError) {
         this.push({ type: 'invalid', code: error.code, detail: error.message });
-      } else this.end({ error });
+      } else {
+        this.end({ error });
+      }
     }
   }
 

@@ -42,6 +42,7 @@ export function sseReader(
       }
     },
   });
+
   const decode = ({ bytes, size }: BufferedLine): string => {
     const isTooLong = size > maxMessageBytes;
     const text = isTooLong ? undefined : ignoreErrors(() => decodeUtf8(bytes));
@@ -53,17 +54,18 @@ export function sseReader(
     // Pass empty data, so that the loss is reported at the end of the message.
     return 'data';
   };
+
   const feedLines = (chunk: Uint8Array): void => {
     let start = 0;
     for (let end = 0; end < chunk.length; end += 1) {
       if (chunk[end] !== LF && chunk[end] !== CR) continue;
-      parser.feed(
-        decode(line.finish(chunk.subarray(start, end))) + (chunk[end] === LF ? '\n' : '\r'),
-      );
+      const text = decode(line.finish(chunk.subarray(start, end)));
+      parser.feed(text + (chunk[end] === LF ? '\n' : '\r'));
       start = end + 1;
     }
     line.append(chunk.subarray(start));
   };
+
   return (chunk) => {
     const start = chunk.indexOf(LF) + 1;
     const end = chunk.lastIndexOf(LF) + 1;

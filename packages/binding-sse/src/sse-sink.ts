@@ -67,11 +67,9 @@ export class SseSink implements Sink {
 
   close(reason: CloseReason): void {
     if (!this.#writer.isOpen) return;
-    const last = comment(
-      (reason === 'shutdown'
-        ? 'shutting-down'
-        : reason) satisfies (typeof CLOSING_COMMENTS)[number],
-    );
+    const text: (typeof CLOSING_COMMENTS)[number] =
+      reason === 'shutdown' ? 'shutting-down' : reason;
+    const last = comment(text);
     this.#cancelTimer?.();
     this.#destroyLater(reason, this.#writer.buffered + last.length);
     this.#writer.end(last);
@@ -89,13 +87,9 @@ export class SseSink implements Sink {
       // Pings to a client that does not read must not pile up above the limit.
       if (!this.#writer.isFull) this.#writer.write(comment('ping'));
     }
-    if (this.#writer.isOpen) {
-      this.#cancelTimer = after(
-        backgroundTimers,
-        Math.max(1, this.#idleSince + this.#heartbeatMs - now),
-        () => this.#heartbeat(),
-      );
-    }
+    if (!this.#writer.isOpen) return;
+    const dueInMs = Math.max(1, this.#idleSince + this.#heartbeatMs - now);
+    this.#cancelTimer = after(backgroundTimers, dueInMs, () => this.#heartbeat());
   }
 
   /**
@@ -105,9 +99,9 @@ export class SseSink implements Sink {
   #destroyLater(reason: CloseReason, buffered: number): void {
     const isReplay = reason === 'replay-done';
     this.#cancelTimer = after(backgroundTimers, isReplay ? REPLAY_GRACE_MS : CLOSE_GRACE_MS, () => {
-      if (isReplay && this.#writer.buffered < buffered) {
-        this.#destroyLater(reason, this.#writer.buffered);
-      } else this.#writer.destroy();
+      const isReading = this.#writer.buffered < buffered;
+      if (isReplay && isReading) this.#destroyLater(reason, this.#writer.buffered);
+      else this.#writer.destroy();
     });
   }
 }
@@ -138,7 +132,8 @@ function sseMessage(wire: WireEvent): string {
   const { type, session, epoch, seq } = headOf(wire);
   const id =
     session === undefined || seq === undefined ? undefined : formatEventId({ session, epoch, seq });
-  return `event: ${oneLine(type)}\ndata: ${json}\n${id === undefined ? '' : `id: ${id}\n`}\n`;
+  const idLine = id === undefined ? '' : `id: ${id}\n`;
+  return `event: ${oneLine(type)}\ndata: ${json}\n${idLine}\n`;
 }
 
 /**

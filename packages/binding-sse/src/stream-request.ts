@@ -24,7 +24,7 @@ import {
  * - `ended`: the endpoint ended it. `detail` has its last comment, for example `slow-consumer` or
  *   `shutting-down`.
  * - `cut`: the connection broke.
- * - `no-answer`: there was no connection, or no response in time.
+ * - `no-response`: there was no connection, or no response in time.
  * - `silent`: there was no data for `heartbeatTimeoutMs`.
  * - `unavailable`: 408, 425, 429 or 5xx.
  * - `protocol`: the data is not a valid event stream, for example a message whose lines never end.
@@ -32,7 +32,14 @@ import {
  * - `no-content`: 204. The endpoint wants no further requests. The subscription has ended.
  */
 export type ClosedReason =
-  'ended' | 'cut' | 'no-answer' | 'silent' | 'unavailable' | 'protocol' | 'complete' | 'no-content';
+  | 'ended'
+  | 'cut'
+  | 'no-response'
+  | 'silent'
+  | 'unavailable'
+  | 'protocol'
+  | 'complete'
+  | 'no-content';
 
 /** Item of an {@link SseConsumer}. */
 export type SseItem = ResumeItem<ClosedReason>;
@@ -112,14 +119,15 @@ export function streamUrl(
     defined({ filter, capture, live: live ? undefined : '0', from }),
   );
   const query = parameters.map(([name, value]) => `${name}=${encodeURIComponent(value)}`).join('&');
-  return query === '' ? url : `${url}${url.includes('?') ? '&' : '?'}${query}`;
+  if (query === '') return url;
+  return url.includes('?') ? `${url}&${query}` : `${url}?${query}`;
 }
 
 /** The end of an attempt, with the `Retry-After` of the endpoint in milliseconds. */
 export type Ending = Closed<ClosedReason> & { readonly retryAfterMs?: number | undefined };
 
 /** Result of one request. */
-type Answer =
+type OpenResult =
   { readonly type: 'stream'; readonly body: ReadableStream<Uint8Array> } | Rejected | Ending;
 
 /** Sends one request. Never rejects. `abort` ends it, and the stream that it opened. */
@@ -127,18 +135,19 @@ export async function openStream(
   settings: ConsumerSettings,
   url: string,
   abort: AbortController,
-): Promise<Answer> {
+): Promise<OpenResult> {
   const { fetch = globalThis.fetch, headers, connectTimeoutMs } = settings;
   const cancel = after(systemTimers, connectTimeoutMs, () => abort.abort());
   try {
-    return await readAnswer(await fetch(url, { headers, cache: 'no-store', signal: abort.signal }));
+    const response = await fetch(url, { headers, cache: 'no-store', signal: abort.signal });
+    return await readResponse(response);
   } catch (thrown) {
     // Do not pass on the message, because it can contain the URL, and the caller may have put a
     // secret into its query.
     const code = (thrown as { cause?: { code?: unknown } } | undefined)?.cause?.code;
     return {
       type: 'closed',
-      reason: 'no-answer',
+      reason: 'no-response',
       detail: abort.signal.aborted ? 'no answer in time' : (shorten(code) ?? 'no connection'),
     };
   } finally {
@@ -146,7 +155,7 @@ export async function openStream(
   }
 }
 
-async function readAnswer(response: Response): Promise<Answer> {
+async function readResponse(response: Response): Promise<OpenResult> {
   const { status, headers, body } = response;
   if (status === 204) return { type: 'closed', reason: 'no-content' };
   if (isTemporaryStatus(status)) {

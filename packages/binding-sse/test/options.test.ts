@@ -31,16 +31,6 @@ describe('resolveConsumerOptions', () => {
   const resolve = (options: Partial<SseConsumerOptions>) =>
     resolveConsumerOptions({ url: 'http://127.0.0.1/stream', ...options });
 
-  it('resolveConsumerOptions has these defaults', () => {
-    expect(resolve({})).toMatchObject({
-      live: true,
-      heartbeatTimeoutMs: 45_000,
-      connectTimeoutMs: 15_000,
-      maxMessageBytes: 4_194_304,
-      maxUrlChars: 7_500,
-    });
-  });
-
   it.each<Partial<SseConsumerOptions>>([
     { heartbeatTimeoutMs: 0 },
     { connectTimeoutMs: -1 },

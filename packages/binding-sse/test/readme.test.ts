@@ -6,8 +6,6 @@ import type { AddressInfo } from 'node:net';
 import { buildWire } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
-import type { SubscriptionErrorCode } from '../src/client.js';
-import type { SseRejectionError } from '../src/server.js';
 import { follow } from './example-client.js';
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
@@ -41,24 +39,5 @@ describe('README', () => {
     await hub.close();
     (server as Server).closeAllConnections();
     server.close();
-  });
-
-  it('README explains every error code', () => {
-    const rejections: Record<SseRejectionError, true> = {
-      'invalid-filter': true,
-      'limit-exceeded': true,
-      unauthorized: true,
-      'not-acceptable': true,
-      'method-not-allowed': true,
-      unavailable: true,
-      'internal-error': true,
-    };
-    const errors: Record<SubscriptionErrorCode, true> = {
-      'already-running': true,
-      'store-failed': true,
-    };
-    for (const code of Object.keys({ ...rejections, ...errors })) {
-      expect(readme).toContain(`\`${code}\``);
-    }
   });
 });

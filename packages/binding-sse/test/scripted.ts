@@ -69,13 +69,8 @@ export function scriptedFetch() {
         fail: reject,
         send(...parts) {
           for (const part of parts) {
-            controller!.enqueue(
-              typeof part === 'string'
-                ? new TextEncoder().encode(part)
-                : part instanceof Uint8Array
-                  ? part
-                  : sseEncoder(part),
-            );
+            const given = typeof part === 'string' ? new TextEncoder().encode(part) : part;
+            controller!.enqueue(given instanceof Uint8Array ? given : sseEncoder(given));
           }
         },
         end: () => controller!.close(),

@@ -251,10 +251,10 @@ describe('SseConsumer', () => {
       }
       await settle();
       expect(of('closed')).toEqual([
-        { type: 'closed', reason: 'no-answer', detail: 'no answer in time', retryInMs: 375 },
+        { type: 'closed', reason: 'no-response', detail: 'no answer in time', retryInMs: 375 },
         ...[750, 1500, 3000, 6000].map((retryInMs) => ({
           type: 'closed',
-          reason: 'no-answer',
+          reason: 'no-response',
           detail: 'ECONNREFUSED',
           retryInMs,
         })),

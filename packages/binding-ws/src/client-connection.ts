@@ -1,6 +1,6 @@
 import { isLargerThan, type WireEvent } from '@aepkit/envelope';
 import { type Closed, Reconnector, type Rejected } from '@aepkit/resume';
-import { after, defined, ignoreErrors, systemTimers } from '@aepkit/utils';
+import { after, defined, ignoreErrors, isNonEmptyString, systemTimers } from '@aepkit/utils';
 import { isTemporaryStatus } from '@aepkit/utils/http';
 
 import type { ClosedReason, EndpointHello, SocketClientSettings } from './client-options.js';
@@ -46,6 +46,7 @@ const PERMANENT_REJECTIONS: ReadonlySet<string> = new Set([
 ]);
 /** Maximum length of a string from the endpoint that is passed on. */
 const MAX_DETAIL_LENGTH = 1_000;
+const MAX_CODE_LENGTH = 200;
 /** The `t` of automatic pings. It distinguishes their pongs from those that confirm Events. */
 const KEEPALIVE_PING = 'alive';
 /** Pings are not answered above this number of unsent bytes. */
@@ -147,6 +148,7 @@ export class ClientConnection {
     this.reconnector.cancel();
     this.#state = this.#events.isBusy?.() === true ? 'busy' : 'opening';
     if (this.#state === 'busy') return;
+
     // `ws` uses 0 for no limit.
     const maxPayload = Number.isFinite(maxMessageBytes) ? maxMessageBytes : 0;
     // Do not pass on an error, because it can contain the URL with the token.
@@ -154,50 +156,48 @@ export class ClientConnection {
       () => new webSocket(String(url), [], { headers, maxPayload, perMessageDeflate: false }),
     );
     if (socket === undefined) {
-      this.#fail({ reason: 'no-answer', detail: 'cannot open the connection' });
+      this.#fail({ reason: 'no-response', detail: 'cannot open the connection' });
       return;
     }
+
     this.#socket = socket;
     socket.binaryType = 'arraybuffer';
     socket.onopen = () => this.send({ type: 'hello', versions, ...this.#hello });
     socket.onmessage = ({ data }: { readonly data: unknown }) => this.#handleMessage(data);
     onSocketEnd(socket, (end) => {
-      socket.onopen = socket.onmessage = socket.onclose = null;
+      socket.onopen = null;
+      socket.onmessage = null;
+      socket.onclose = null;
       this.#socket = undefined;
-      this.#handleEnd(end);
+      if (this.#state === 'open') this.#handleEnd(end);
+      else this.#handleFailedOpening(end);
     });
     this.#setTimer(connectTimeoutMs, () =>
-      this.#fail({ reason: 'no-answer', detail: 'no hello in time' }),
+      this.#fail({ reason: 'no-response', detail: 'no hello in time' }),
     );
   }
 
   #handleMessage(data: unknown): void {
-    const { maxMessageBytes } = this.#settings;
     this.#hasReceived = true;
     if (typeof data !== 'string') {
       // AEP 0.1 has no binary messages (AEP-0003 §3.5).
-      this.#fail(
-        { reason: 'protocol', detail: 'the endpoint sent a binary message' },
-        CLOSE_CODES.binary,
-      );
-    } else if (isLargerThan(data, maxMessageBytes)) {
-      this.#fail(
-        {
-          reason: 'protocol',
-          detail: 'a message of the endpoint is too large. Raise maxMessageBytes',
-        },
-        CLOSE_CODES.tooLarge,
-      );
-    } else {
-      // `maxMessageBytes` is the only limit here. A roster can be longer than any frame of a
-      // client.
-      const message = decodeMessage(data, { maxEventBytes: Infinity, maxFrameLength: Infinity });
-      if (this.#state === 'opening') this.#handleFirst(message);
-      else if (message.type === 'event') this.#events.event(message.wire);
-      else if (message.type === 'frame') this.#handleFrame(message.frame);
-      else if (message.type === 'invalid') {
-        this.#events.invalid(message.code, message.detail.slice(0, MAX_DETAIL_LENGTH));
-      }
+      const detail = 'the endpoint sent a binary message';
+      this.#fail({ reason: 'protocol', detail }, CLOSE_CODES.binary);
+      return;
+    }
+    if (isLargerThan(data, this.#settings.maxMessageBytes)) {
+      const detail = 'a message of the endpoint is too large. Raise maxMessageBytes';
+      this.#fail({ reason: 'protocol', detail }, CLOSE_CODES.tooLarge);
+      return;
+    }
+
+    // `maxMessageBytes` is the only limit here. A roster can be longer than any frame of a client.
+    const message = decodeMessage(data, { maxEventBytes: Infinity, maxFrameLength: Infinity });
+    if (this.#state === 'opening') this.#handleFirst(message);
+    else if (message.type === 'event') this.#events.event(message.wire);
+    else if (message.type === 'frame') this.#handleFrame(message.frame);
+    else if (message.type === 'invalid') {
+      this.#events.invalid(message.code, shorten(message.detail));
     }
   }
 
@@ -215,7 +215,7 @@ export class ClientConnection {
     } else if (message.type === 'invalid' && message.frame === 'hello') {
       this.#rejectOpening(
         message.code,
-        `the hello of the endpoint is invalid: ${message.detail}`.slice(0, MAX_DETAIL_LENGTH),
+        shorten(`the hello of the endpoint is invalid: ${message.detail}`),
       );
     } else {
       this.#rejectOpening('hello-required', 'the first message of the endpoint must be a hello');
@@ -245,7 +245,7 @@ export class ClientConnection {
 
   #handleFrame(frame: Frame): void {
     if (frame.type === 'ping') {
-      // An endpoint that does not read the answers must not fill our memory.
+      // An endpoint that does not read the pongs must not fill our memory.
       if ((this.#socket?.bufferedAmount ?? 0) <= MAX_PONG_BACKLOG) {
         this.send({ type: 'pong', t: frame.t });
       }
@@ -254,7 +254,7 @@ export class ClientConnection {
       // delay.
       this.reconnector.reset();
     } else if (frame.type === 'closing') {
-      this.#closingReason = frame.reason.slice(0, MAX_DETAIL_LENGTH);
+      this.#closingReason = shorten(frame.reason);
       // The endpoint should close the connection now. Otherwise, do it ourselves.
       this.#setTimer(CLOSE_TIMEOUT_MS, () =>
         this.#fail({ reason: 'ended', detail: this.#closingReason }),
@@ -286,29 +286,32 @@ export class ClientConnection {
     this.#cancelTimer = after(systemTimers, ms, callback);
   }
 
-  #handleEnd({ code, reason, status, errno }: SocketEnd): void {
-    if (this.#state === 'open') {
-      const detail =
-        this.#closingReason ??
-        (typeof reason === 'string' && reason !== ''
-          ? reason.slice(0, MAX_DETAIL_LENGTH)
-          : undefined);
-      // 1005 and 1006 mean that the endpoint sent no close code (RFC 6455 §7.4.1).
-      const isCut =
-        this.#closingReason === undefined && (code === undefined || code === 1005 || code === 1006);
-      if (code === CLOSE_CODES.overload) this.#fail({ reason: 'unavailable', code, detail });
-      else this.#fail({ reason: isCut ? 'cut' : 'ended', code, detail });
-    } else if (status !== undefined && status >= 400 && !isTemporaryStatus(status)) {
+  /** Handles the end of a socket after both sides have sent `hello`. */
+  #handleEnd({ code, reason }: SocketEnd): void {
+    const closeReason = isNonEmptyString(reason) ? shorten(reason) : undefined;
+    const detail = this.#closingReason ?? closeReason;
+    // 1005 and 1006 mean that the endpoint sent no close code (RFC 6455 §7.4.1).
+    const hasCloseCode = code !== undefined && code !== 1005 && code !== 1006;
+    const isCut = this.#closingReason === undefined && !hasCloseCode;
+
+    if (code === CLOSE_CODES.overload) this.#fail({ reason: 'unavailable', code, detail });
+    else this.#fail({ reason: isCut ? 'cut' : 'ended', code, detail });
+  }
+
+  /** Handles the end of a socket before the endpoint has sent `hello`. */
+  #handleFailedOpening({ code, status, errno }: SocketEnd): void {
+    const isErrorStatus = status !== undefined && status >= 400;
+    if (isErrorStatus && !isTemporaryStatus(status)) {
       this.#handleRejection({
         type: 'rejected',
         code: status === 401 || status === 403 ? 'unauthorized' : 'rejected',
         detail: `the endpoint answered ${status}`,
         status,
       });
-    } else if (code === CLOSE_CODES.overload || (status !== undefined && status >= 400)) {
+    } else if (code === CLOSE_CODES.overload || isErrorStatus) {
       this.#fail({ reason: 'unavailable', status, code });
     } else {
-      this.#fail({ reason: 'no-answer', status, code, detail: errno ?? 'no connection' });
+      this.#fail({ reason: 'no-response', status, code, detail: errno ?? 'no connection' });
     }
   }
 
@@ -329,16 +332,17 @@ export class ClientConnection {
   #fail(ending: Ending, closeCode: number = CLOSE_CODES.normal): void {
     void this.#release(closeCode);
     this.#state = 'waiting';
-    this.#events.closed(
-      defined({ type: 'closed', ...ending, retryInMs: this.reconnector.schedule() }),
-    );
+    const retryInMs = this.reconnector.schedule();
+    this.#events.closed(defined({ type: 'closed', ...ending, retryInMs }));
   }
 
   /** Forgets the current socket, and closes it. */
   async #release(closeCode: number): Promise<void> {
     const socket = this.#socket;
     this.#cancelTimer();
-    this.#socket = this.endpoint = this.#closingReason = undefined;
+    this.#socket = undefined;
+    this.endpoint = undefined;
+    this.#closingReason = undefined;
     this.#isPaused = false;
     if (socket !== undefined) await closeSocket(socket, closeCode);
   }
@@ -346,5 +350,9 @@ export class ClientConnection {
 
 /** Returns the item for an `error` frame, with strings of limited length. */
 export function rejectedItem({ code, detail = '' }: ErrorFrame): Rejected {
-  return { type: 'rejected', code: code.slice(0, 200), detail: detail.slice(0, MAX_DETAIL_LENGTH) };
+  return { type: 'rejected', code: code.slice(0, MAX_CODE_LENGTH), detail: shorten(detail) };
+}
+
+function shorten(detail: string): string {
+  return detail.slice(0, MAX_DETAIL_LENGTH);
 }

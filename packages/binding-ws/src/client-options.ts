@@ -12,7 +12,7 @@ import type { ErrorFrame, HelloFrame, Identity, Role } from './frame.js';
  * - `ended`: the endpoint closed it. `detail` is its reason, for example `slow-consumer` or
  *   `shutdown`.
  * - `cut`: the connection was lost.
- * - `no-answer`: it could not be opened, or there was no `hello` in time.
+ * - `no-response`: it could not be opened, or there was no `hello` in time.
  * - `silent`: nothing arrived for `silenceTimeoutMs`.
  * - `unavailable`: the endpoint answered 408, 425, 429, 5xx, or close code 1013.
  * - `protocol`: one side violated AEP-0003, for example with a binary message.
@@ -20,7 +20,7 @@ import type { ErrorFrame, HelloFrame, Identity, Role } from './frame.js';
  *   client reconnects when there is space.
  */
 export type ClosedReason =
-  'ended' | 'cut' | 'no-answer' | 'silent' | 'unavailable' | 'protocol' | 'overrun';
+  'ended' | 'cut' | 'no-response' | 'silent' | 'unavailable' | 'protocol' | 'overrun';
 
 /** An item of a subscription. */
 export type SocketItem = ResumeItem<ClosedReason>;
@@ -43,7 +43,7 @@ const LIMITS = {
    * Default: 90 s.
    */
   silenceTimeoutMs: 90_000,
-  /** Time for the answer to a `roster` request, in milliseconds. Default: 10 s. */
+  /** Time for the response to a `roster` request, in milliseconds. Default: 10 s. */
   requestTimeoutMs: 10_000,
   /**
    * Maximum size of received Events that you have not read yet, in bytes per subscription.
@@ -123,30 +123,36 @@ export type SocketClientSettings = SocketClientOptions &
  * its own. Throws `RangeError` or `TypeError` for invalid options.
  */
 export function resolveClientOptions(options: SocketClientOptions): SocketClientSettings {
-  const platform = globalThis as { readonly WebSocket?: unknown };
-  const {
-    token,
-    identity,
-    tokenIn = 'query',
-    webSocket = platform.WebSocket as WebSocketConstructor | undefined,
-    versions = SUPPORTED_VERSIONS,
-  } = options;
-  const role = options.role ?? (identity?.agent === undefined ? 'consumer' : 'both');
+  const { token, tokenIn = 'query', versions = SUPPORTED_VERSIONS } = options;
   const limits = resolveLimits(options, LIMITS);
   const authorization = bearer(token);
-  if (webSocket === undefined) {
-    throw new TypeError('this platform has no WebSocket. Pass one as webSocket');
-  }
-  if (role !== 'consumer' && (identity?.agent ?? '') === '') {
-    throw new TypeError(`role ${role} requires identity.agent`);
-  }
+  const webSocket = options.webSocket ?? findGlobalWebSocket();
+  const role = resolveRole(options);
   if (versions.length === 0) throw new RangeError('versions must not be empty');
   if (limits.pingIntervalMs > limits.silenceTimeoutMs) {
     throw new RangeError('pingIntervalMs must not exceed silenceTimeoutMs');
   }
+
   const url = socketUrl(options.url, tokenIn === 'query' ? token : undefined);
   const headers = { ...options.headers, ...(tokenIn === 'query' ? {} : authorization) };
   return { ...options, ...limits, url, headers, role, versions, webSocket };
+}
+
+function findGlobalWebSocket(): WebSocketConstructor {
+  const { WebSocket } = globalThis as { readonly WebSocket?: unknown };
+  if (WebSocket === undefined) {
+    throw new TypeError('this platform has no WebSocket. Pass one as webSocket');
+  }
+  return WebSocket as WebSocketConstructor;
+}
+
+function resolveRole(options: SocketClientOptions): Role {
+  const agent = options.identity?.agent;
+  const role = options.role ?? (agent === undefined ? 'consumer' : 'both');
+  if (role !== 'consumer' && (agent ?? '') === '') {
+    throw new TypeError(`role ${role} requires identity.agent`);
+  }
+  return role;
 }
 
 function socketUrl(given: string | URL, token: string | undefined): string {

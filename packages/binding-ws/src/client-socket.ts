@@ -19,19 +19,18 @@ export interface SocketEnd {
  * the URL with the token.
  */
 export function onSocketEnd(socket: WebSocketLike, callback: (end: SocketEnd) => void): void {
-  let failure: SocketEnd = {};
-  socket.onerror = (event?: {
-    readonly message?: unknown;
-    readonly error?: { readonly code?: unknown };
-  }) => {
-    // The error of `ws` has the HTTP status only in its message. Browsers do not reveal the status.
-    const status = /^Unexpected server response: ([1-5]\d\d)$/.exec(String(event?.message))?.[1];
-    failure = {
-      status: status === undefined ? undefined : Number(status),
-      errno: /^[A-Z0-9_]{1,40}$/.exec(String(event?.error?.code))?.[0],
-    };
+  let status: number | undefined;
+  let errno: string | undefined;
+  // Browsers do not reveal the status of a rejected upgrade.
+  socket.on?.('unexpected-response', (_request, response) => {
+    status = response.statusCode;
+    // With this listener, `ws` no longer ends the handshake itself.
+    socket.terminate?.();
+  });
+  socket.onerror = (event?: { readonly error?: { readonly code?: unknown } }) => {
+    errno = /^[A-Z0-9_]{1,40}$/.exec(String(event?.error?.code))?.[0];
   };
-  socket.onclose = ({ code, reason }: SocketEnd) => callback({ ...failure, code, reason });
+  socket.onclose = ({ code, reason }: SocketEnd) => callback({ status, errno, code, reason });
 }
 
 /** The WebSocket functions that the client needs. Browsers, Node and `ws` have them. */
@@ -46,6 +45,11 @@ export interface WebSocketLike {
   onerror: ((event: never) => void) | null;
   send(text: string): void;
   close(code?: number, reason?: string): void;
+  /** Listens for the HTTP response that rejects the upgrade, if supported. */
+  on?(
+    name: 'unexpected-response',
+    listener: (request: unknown, response: { readonly statusCode?: number | undefined }) => void,
+  ): unknown;
   /** Destroys the connection, if supported. */
   terminate?(): void;
   /** Stops reading, if supported. Unread data then stays in the network. */
@@ -72,7 +76,9 @@ export type WebSocketConstructor = new (
  * when it is closed.
  */
 export async function closeSocket(socket: WebSocketLike, code: number): Promise<void> {
-  const closed = new Promise((resolve) => (socket.onclose = () => resolve(true)));
+  const closed = new Promise<true>((resolve) => {
+    socket.onclose = () => resolve(true);
+  });
   socket.onopen = null;
   socket.onmessage = null;
   // Keep an error handler, because `ws` throws errors without one.
@@ -85,5 +91,6 @@ export async function closeSocket(socket: WebSocketLike, code: number): Promise<
     // Browsers only allow 1000 and application codes here.
     socket.close();
   }
-  if (!(await within(systemTimers, CLOSE_TIMEOUT_MS, closed))) socket.terminate?.();
+  const hasClosed = await within(systemTimers, CLOSE_TIMEOUT_MS, closed);
+  if (!hasClosed) socket.terminate?.();
 }

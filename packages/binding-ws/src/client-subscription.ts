@@ -50,7 +50,7 @@ export class SocketSubscription extends Subscription<ClosedReason> {
   readonly #capture: Capture | undefined;
   readonly #maxBytes: number;
   readonly #connection: ClientConnection;
-  /** The request that waits for its answer. */
+  /** The request that waits for its response. */
   #request: ResumeRequest | undefined;
   /** The first rejection on this connection. */
   #rejection: Rejected | undefined;
@@ -94,22 +94,25 @@ export class SocketSubscription extends Subscription<ClosedReason> {
   }
 
   protected fit(positions: readonly Position[]): number {
+    const candidates = positions.slice(0, MAX_POSITIONS);
     let length = 0;
-    return positions
-      .slice(0, MAX_POSITIONS)
-      .filter(
-        ({ session }) => (length += session.length + POSITION_OVERHEAD) <= MAX_POSITIONS_LENGTH,
-      ).length;
+    for (const [index, { session }] of candidates.entries()) {
+      length += session.length + POSITION_OVERHEAD;
+      if (length > MAX_POSITIONS_LENGTH) return index;
+    }
+    return candidates.length;
   }
 
   /** Stops or continues reading, so that unread items stay below `maxReceivedBytes`. */
   protected override onQueueChange(): void {
     const load = this.queuedBytes / this.#maxBytes;
     if (load <= RESUME_BELOW) this.#connection.resume();
-    if (load <= PAUSE_ABOVE || this.#connection.pause()) return;
+    if (load <= PAUSE_ABOVE) return;
+
+    const isPaused = this.#connection.pause();
     // A socket that cannot be paused must be closed. The next one resumes at the last received
     // Event (AEP-0003 §7).
-    if (load > 1) {
+    if (!isPaused && load > 1) {
       this.#connection.drop(
         'overrun',
         'Events were not read in time. Read faster, or raise maxReceivedBytes',
@@ -150,9 +153,8 @@ export class SocketSubscription extends Subscription<ClosedReason> {
     } else if (frame.type === 'error' && frame.id === SUBSCRIPTION_ID) {
       // Report the first rejection, because later requests are only alternatives.
       this.#rejection ??= rejectedItem(frame);
-      if (!FALLBACK_CODES.has(frame.code) || !this.#sendRequest(this.nextRequest())) {
-        this.push(this.#rejection);
-      }
+      const isRetried = FALLBACK_CODES.has(frame.code) && this.#sendRequest(this.nextRequest());
+      if (!isRetried) this.push(this.#rejection);
     }
   }
 }

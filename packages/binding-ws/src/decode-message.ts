@@ -8,7 +8,7 @@ import {
 } from '@aepkit/envelope';
 import { defined, ignoreErrors, isCount, isNonEmptyString, isObject } from '@aepkit/utils';
 
-import type { Frame } from './frame.js';
+import type { Frame, Identity } from './frame.js';
 
 /**
  * Why a message is invalid. This is also the `code` of the `error` frame that answers it.
@@ -60,7 +60,7 @@ type DecodeLimits = Partial<Readonly<Record<'maxEventBytes' | 'maxFrameLength', 
 
 /** Maximum length of a frame from a client, in UTF-16 units. Enough for ten thousand positions. */
 const MAX_FRAME_LENGTH = 1024 * 1024;
-/** Maximum length of a ping, which is copied into the answer. */
+/** Maximum length of a ping, which is copied into the pong. */
 const MAX_PING_LENGTH = 64 * 1024;
 /** Maximum length of an `id` that is copied into an error frame. */
 const MAX_ECHOED_ID_LENGTH = 1024;
@@ -95,8 +95,9 @@ function decodeText(text: string, maxEventBytes: number, maxFrameLength: number)
   const asEvent = isLong || text.includes('"aep"') ? readEvent(text, maxEventBytes) : undefined;
   if (asEvent?.type === 'event') return asEvent;
   if (isLong) return describeInvalid(text, asEvent?.detail, 'limit-exceeded');
+
   const value = parseJson(text, { bigints: true, maxBytes: Infinity });
-  const members = membersOf(value);
+  const members = ownMembers(value);
   const { type } = members;
   if (typeof type !== 'string') {
     return invalid(
@@ -108,10 +109,13 @@ function decodeText(text: string, maxEventBytes: number, maxFrameLength: number)
     const read = asEvent ?? readEvent(text, maxEventBytes);
     return read.type === 'event' ? read : defined({ ...read, cause: echoed(members.id) });
   }
-  if (!isFrameType(type)) return { type: 'unknown' };
-  // Pings have a lower limit, because the answer copies `t`, and can be longer than the ping: 1e20
-  // is written back as 21 digits.
-  const isLongPing = type === 'ping' && text.length > MAX_PING_LENGTH;
+  return isFrameType(type) ? readFrame(type, members, text.length) : { type: 'unknown' };
+}
+
+function readFrame(type: Frame['type'], members: Members, length: number): DecodedMessage {
+  // Pings have a lower limit, because the pong copies `t`, and can be longer than the ping: 1e20 is
+  // written back as 21 digits.
+  const isLongPing = type === 'ping' && length > MAX_PING_LENGTH;
   const frame = isLongPing
     ? invalid('invalid-request', `$: more than ${MAX_PING_LENGTH} characters`)
     : FRAME_READERS[type](members);
@@ -119,7 +123,7 @@ function decodeText(text: string, maxEventBytes: number, maxFrameLength: number)
 }
 
 /**
- * Handles text that is too long or not strict JSON. Parses it again leniently, because the answer
+ * Handles text that is too long or not strict JSON. Parses it again leniently, because the response
  * depends on the intended type. `subscribeCode` is the error code for a `subscribe`, which only
  * allows certain codes (AEP-0003 §6.5).
  */
@@ -128,7 +132,7 @@ function describeInvalid(
   reason: unknown,
   subscribeCode: 'invalid-filter' | 'limit-exceeded',
 ): DecodedMessage {
-  const { type, id } = membersOf(ignoreErrors((): unknown => JSON.parse(text)));
+  const { type, id } = ownMembers(ignoreErrors((): unknown => JSON.parse(text)));
   if (typeof type !== 'string') return invalid('invalid-message', reason);
   if (type.includes('.')) {
     return defined({ ...invalid('invalid-event', reason), cause: echoed(id) });
@@ -202,7 +206,7 @@ export const FRAME_READERS: Readonly<
     if (entries === undefined || !isNonEmptyString(id)) return withId('roster', id);
     if (
       Array.isArray(entries) &&
-      entries.every((entry) => typeof membersOf(entry).session === 'string')
+      entries.every((entry) => typeof ownMembers(entry).session === 'string')
     ) {
       return { type: 'roster', id, entries };
     }
@@ -223,7 +227,7 @@ export const FRAME_READERS: Readonly<
     });
   },
   'replay-exhausted'({ sub, session, earliest }) {
-    const { epoch, seq } = membersOf(earliest);
+    const { epoch, seq } = ownMembers(earliest);
     if (typeof sub === 'string' && isNonEmptyString(session) && isCount(epoch) && isCount(seq)) {
       return { type: 'replay-exhausted', sub, session, earliest: { epoch, seq } };
     }
@@ -239,7 +243,7 @@ export const FRAME_READERS: Readonly<
 function readHello({
   versions,
   role,
-  identity = null,
+  identity,
   capabilities = null,
 }: Members): Frame | InvalidMessage {
   if (!isStrings(versions) || versions.length === 0) {
@@ -248,16 +252,8 @@ function readHello({
   if (role !== 'emitter' && role !== 'consumer' && role !== 'both') {
     return invalid('invalid-hello', '$.role: expected emitter, consumer or both');
   }
-  if (identity !== null && !isObject(identity)) {
-    return invalid('invalid-hello', '$.identity: expected an object');
-  }
-  const { agent, instance, card } = membersOf(identity);
-  if (agent !== undefined && !isNonEmptyString(agent)) {
-    return invalid('invalid-hello', '$.identity.agent: expected a non-empty string');
-  }
-  if (instance !== undefined && !isNonEmptyString(instance)) {
-    return invalid('invalid-hello', '$.identity.instance: expected a non-empty string');
-  }
+  const peer = readIdentity(identity);
+  if (peer !== undefined && 'type' in peer) return peer;
   if (capabilities !== null && !isObject(capabilities)) {
     return invalid('invalid-hello', '$.capabilities: expected an object');
   }
@@ -265,9 +261,23 @@ function readHello({
     type: 'hello',
     versions,
     role,
-    identity: identity === null ? undefined : defined({ agent, instance, card }),
+    identity: peer,
     capabilities: capabilities ?? undefined,
   });
+}
+
+function readIdentity(identity: unknown): Identity | InvalidMessage | undefined {
+  if (identity === undefined || identity === null) return undefined;
+  if (!isObject(identity)) return invalid('invalid-hello', '$.identity: expected an object');
+
+  const { agent, instance, card } = ownMembers(identity);
+  if (agent !== undefined && !isNonEmptyString(agent)) {
+    return invalid('invalid-hello', '$.identity.agent: expected a non-empty string');
+  }
+  if (instance !== undefined && !isNonEmptyString(instance)) {
+    return invalid('invalid-hello', '$.identity.instance: expected a non-empty string');
+  }
+  return defined({ agent, instance, card });
 }
 
 function withId(
@@ -281,7 +291,7 @@ function withId(
  * Returns the own members of a parsed object, so that no inherited one is read. Other values have
  * none.
  */
-function membersOf(value: unknown): Members {
+function ownMembers(value: unknown): Members {
   return Object.assign(Object.create(null) as Members, isObject(value) ? value : {});
 }
 

@@ -11,7 +11,7 @@ import { CodedError } from '@aepkit/utils';
  * - `too-large`: an Event exceeds `maxEventBytes`, or the endpoint closed the connection because of
  *   its size.
  * - `not-offered`: the endpoint does not support the request (AEP-0003 §4.1).
- * - `timeout`: there was no answer in time.
+ * - `timeout`: there was no response in time.
  */
 export type SocketClientErrorCode =
   'closed' | 'rejected' | 'disconnected' | 'queue-full' | 'too-large' | 'not-offered' | 'timeout';

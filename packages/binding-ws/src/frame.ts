@@ -43,7 +43,7 @@ export interface SubscribeFrame {
 
 /**
  * Requests the claims: the sessions for which a connected emitter receives commands. With
- * `entries`, it is the answer (AEP-0003 §4.1).
+ * `entries`, it is the response (AEP-0003 §4.1).
  */
 interface RosterFrame {
   readonly type: 'roster';
@@ -71,7 +71,7 @@ export interface ErrorFrame {
  */
 export interface PingFrame {
   readonly type: 'ping' | 'pong';
-  /** Any value. The answer contains a copy. */
+  /** Any value. The `pong` contains a copy. */
   readonly t?: unknown;
 }
 

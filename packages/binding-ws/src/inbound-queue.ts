@@ -5,7 +5,7 @@ import { after, backgroundTimers, Fifo } from '@aepkit/utils';
 import type { ResolvedBindingOptions } from './binding-options.js';
 import { type DecodedMessage, decodeMessage } from './decode-message.js';
 import type { Frame, PingFrame } from './frame.js';
-import { errorFrameOf } from './server-frames.js';
+import { toErrorFrame } from './server-frames.js';
 import type { Message, Wire } from './wire.js';
 
 /** Maximum number of Events, and their maximum length in UTF-16 units, in a batch for the hub. */
@@ -36,7 +36,7 @@ interface InboundHost {
   onProgress(): void;
 }
 
-/** Events for one call of the hub, and the answers to the pings that follow them. */
+/** Events for one call of the hub, and the pongs for the pings that follow them. */
 interface Batch {
   readonly events: WireEvent[];
   readonly pongs: PingFrame[];
@@ -50,7 +50,7 @@ interface Batch {
  *
  * Consecutive Events of a tick become one batch for the hub; a command is a batch of its own. The
  * next batch does not wait until the previous one is stored. A `pong` does wait, so it confirms all
- * earlier Events (AEP-0003 §3.5). All other messages wait for earlier pings, so that answers keep
+ * earlier Events (AEP-0003 §3.5). All other messages wait for earlier pings, so that responses keep
  * their order.
  */
 export class InboundQueue {
@@ -78,7 +78,7 @@ export class InboundQueue {
   push(message: Message): void {
     if (this.#isStopped) return;
     this.#messages.push(message);
-    this.pendingBytes += sizeOf(message);
+    this.pendingBytes += countBytes(message);
     this.wake();
   }
 
@@ -105,17 +105,14 @@ export class InboundQueue {
 
   #run(): void {
     this.#isScheduled = false;
-    // Combine all answers of this tick into one write.
+    // Combine all responses of this tick into one write.
     this.#host.wire.cork();
     try {
       while (!this.#isStopped && this.#offered === undefined) {
         const next = this.#peek();
         if (next === undefined || this.#mustWait(next)) break;
         this.#next = undefined;
-        if (next.type === 'event') this.#ingest(next.wire);
-        else if (next.type === 'frame' && next.frame.type === 'ping') {
-          this.#answerPing({ type: 'pong', t: next.frame.t });
-        } else this.#host.handle(next);
+        this.#dispatch(next);
       }
     } catch (error) {
       this.#host.fail('internal-error', error);
@@ -124,7 +121,19 @@ export class InboundQueue {
     this.#host.onProgress();
   }
 
-  /** A message that gets an answer waits while too many bytes are unsent, and for earlier pongs. */
+  #dispatch(message: InboundMessage): void {
+    if (message.type === 'event') {
+      this.#ingest(message.wire);
+    } else if (message.type === 'frame' && message.frame.type === 'ping') {
+      this.#sendPong({ type: 'pong', t: message.frame.t });
+    } else {
+      this.#host.handle(message);
+    }
+  }
+
+  /**
+   * A message that gets a response waits while too many bytes are unsent, and for earlier pongs.
+   */
   #mustWait(next: InboundMessage): boolean {
     if (next.type === 'leaving' || (next.type === 'event' && !isCommand(next.wire.event.type))) {
       return false;
@@ -136,22 +145,20 @@ export class InboundQueue {
 
   #take(): Message | undefined {
     const message = this.#messages.shift();
-    if (message !== undefined) this.pendingBytes -= sizeOf(message);
+    if (message !== undefined) this.pendingBytes -= countBytes(message);
     return message;
   }
 
   #peek(): InboundMessage | undefined {
-    const message = this.#next === undefined ? this.#take() : undefined;
-    if (message !== undefined) {
-      this.#next =
-        typeof message === 'string'
-          ? { type: message }
-          : decodeMessage(message, this.#host.options);
-    }
+    if (this.#next !== undefined) return this.#next;
+    const message = this.#take();
+    if (message === undefined) return undefined;
+    this.#next =
+      typeof message === 'string' ? { type: message } : decodeMessage(message, this.#host.options);
     return this.#next;
   }
 
-  #answerPing(pong: PingFrame): void {
+  #sendPong(pong: PingFrame): void {
     const last = this.#batches.at(-1);
     if (last === undefined) this.#host.send(pong);
     else last.pongs.push(pong);
@@ -209,7 +216,7 @@ export class InboundQueue {
     } else {
       // The hub rejects a batch as a whole, so each of its Events gets the error.
       for (const { event } of batch.events) {
-        this.#host.send({ type: 'error', ...errorFrameOf(error), cause: event.id });
+        this.#host.send({ type: 'error', ...toErrorFrame(error), cause: event.id });
       }
       this.#settle(batch);
     }
@@ -233,6 +240,6 @@ export class InboundQueue {
   }
 }
 
-function sizeOf(message: Message): number {
+function countBytes(message: Message): number {
   return MESSAGE_OVERHEAD_BYTES + (typeof message === 'string' ? 0 : message.length);
 }

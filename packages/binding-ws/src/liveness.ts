@@ -9,7 +9,10 @@ interface LivenessHost {
   readonly options: ResolvedBindingOptions;
   /** Whether the connection is not being read now. */
   paused(): boolean;
-  /** Sends a `ping` frame of AEP. `t` is the time of `performance.now()`, in whole milliseconds. */
+  /**
+   * Sends a `ping` frame of AEP. `t` is the time of `performance.now()`, in milliseconds, as an
+   * integer.
+   */
   ping(t: number): void;
   /** Ends the connection because the peer is silent or sends an endless message. */
   end(reason: 'idle-timeout' | 'message-timeout'): void;
@@ -42,7 +45,7 @@ export class Liveness {
 
   /** Called when data has arrived. */
   alive(): void {
-    this.#arrivals++;
+    this.#arrivals += 1;
     this.#aliveAt = performance.now();
   }
 
@@ -62,7 +65,7 @@ export class Liveness {
     const { buffered } = this.#host.wire;
     this.#ping();
     this.#stopProbe = after(backgroundTimers, probeTimeoutMs, () => {
-      // If this process was blocked, the answer may be unread. So decide one tick later.
+      // If this process was blocked, the pong may be unread. So decide one tick later.
       this.#stopProbe = after(backgroundTimers, 1, () => {
         this.#stopProbe = undefined;
         // With a full buffer, no ping can be sent. But if the buffer shrinks, the peer is still
@@ -80,6 +83,7 @@ export class Liveness {
     // we stopped because the peer does not read. Such a pause lasts until the unsent bytes fall to
     // half of `maxBufferedBytes`: see `#limitReading` in `server-connection.ts`.
     if (this.#host.paused() && wire.buffered < maxBufferedBytes / 2) this.alive();
+
     // `unfinished` is an incoming message of which only a part has arrived.
     const { unfinished } = wire;
     const isIdle = performance.now() - this.#aliveAt >= idleTimeoutMs;
@@ -91,6 +95,7 @@ export class Liveness {
       this.#host.end(isIdle ? 'idle-timeout' : 'message-timeout');
       return;
     }
+
     // If this process was blocked, data may have arrived but not been read. So check twice.
     this.#isSuspected = isIdle || isLate;
     if (!this.#isSuspected && performance.now() >= this.#pingAt) {

@@ -89,6 +89,7 @@ export class SendQueue {
         'the queue is full. Wait for earlier calls, or raise maxQueuedBytes',
       );
     }
+
     this.bytes += bytes;
     for (const entry of entries) this.#waiting.push(entry);
     const abort = (): void => this.#giveUp(entries, signal?.reason);
@@ -130,10 +131,13 @@ export class SendQueue {
 
   /** Confirms the Events before the ping with this `t`. */
   pong(t: unknown): void {
-    const ping = typeof t === 'string' ? Number(/^kept-(\d+)$/.exec(t)?.[1]) : Number.NaN;
+    const number = typeof t === 'string' ? /^kept-(\d+)$/.exec(t)?.[1] : undefined;
+    if (number === undefined) return;
+    const ping = Number(number);
     // A pong for a ping that we have not sent confirms nothing.
-    const count =
-      ping <= this.#lastPing ? this.#written.findLastIndex((entry) => entry.ping <= ping) + 1 : 0;
+    if (ping > this.#lastPing) return;
+
+    const count = this.#written.findLastIndex((entry) => entry.ping <= ping) + 1;
     if (count === 0) return;
     if (this.#isSuspect(this.#written[0])) this.#suspectBytes = Infinity;
     this.#connection.reconnector.reset();
@@ -142,7 +146,7 @@ export class SendQueue {
 
   /** Handles an `error` frame about an Event. */
   reject(frame: ErrorFrame): void {
-    // Take the oldest Event with this id, because answers arrive in order.
+    // Take the oldest Event with this id, because responses arrive in order.
     const index = this.#written.findIndex(({ id }) => id === frame.cause);
     if (index >= 0) this.#settle(index, 1, rejectedItem(frame));
   }
@@ -192,22 +196,28 @@ export class SendQueue {
     if (this.#connection.endpoint === undefined) return;
     const before = this.#written.length;
     for (const entry of this.#waiting) {
-      const maxBytes =
-        this.#isSuspect(entry) || this.#isSuspect(this.#written[0])
-          ? 0
-          : this.#settings.maxUnconfirmedBytes;
-      const isFull = this.#written.length > 0 && this.#writtenBytes + entry.bytes > maxBytes;
-      if (isFull || !this.#connection.send(entry.text)) break;
+      if (!this.#hasRoomFor(entry)) break;
+      const isSent = this.#connection.send(entry.text);
+      if (!isSent) break;
       entry.ping = this.#lastPing + 1;
       this.#written.push(entry);
       this.#writtenBytes += entry.bytes;
     }
     this.#waiting.splice(0, this.#written.length - before);
+    if (this.#written.length === before) return;
+
     // If the socket does not accept the ping, it is closing. Then the next connection sends the
     // Events again.
-    if (this.#written.length > before) {
-      this.#connection.send({ type: 'ping', t: `kept-${++this.#lastPing}` });
-    }
+    this.#lastPing += 1;
+    this.#connection.send({ type: 'ping', t: `kept-${this.#lastPing}` });
+  }
+
+  /** One Event may always be in flight. A suspect must be the only one. */
+  #hasRoomFor(entry: Entry): boolean {
+    const [first] = this.#written;
+    if (first === undefined) return true;
+    if (this.#isSuspect(entry) || this.#isSuspect(first)) return false;
+    return this.#writtenBytes + entry.bytes <= this.#settings.maxUnconfirmedBytes;
   }
 
   /** Removes written Events that the endpoint has stored or rejected. */
@@ -227,7 +237,8 @@ export class SendQueue {
           { reason: code, index },
         );
       }
-      if (--call.left > 0) continue;
+      call.left -= 1;
+      if (call.left > 0) continue;
       if (call.rejection === undefined) call.settle.resolve(undefined);
       else call.settle.reject(call.rejection);
     }
@@ -240,7 +251,9 @@ export class SendQueue {
       call.isAbandoned = true;
       call.settle.reject(reason);
     }
-    for (const { call, bytes } of this.#waiting) if (call.isAbandoned) this.bytes -= bytes;
+    for (const { call, bytes } of this.#waiting) {
+      if (call.isAbandoned) this.bytes -= bytes;
+    }
     this.#waiting = this.#waiting.filter(({ call }) => !call.isAbandoned);
   }
 }

@@ -4,7 +4,7 @@ import type { Connection, DeliveredPosition, PeerConnection, Sink } from '@aepki
 import { after, backgroundTimers, defined, ignoreErrors, Wakeup } from '@aepkit/utils';
 
 import type { ResolvedBindingOptions } from './binding-options.js';
-import { decodeMessage, type InvalidMessage } from './decode-message.js';
+import { type DecodedMessage, decodeMessage, type InvalidMessage } from './decode-message.js';
 import {
   CLOSE_CODES,
   type CloseCode,
@@ -20,10 +20,10 @@ import {
   closingText,
   END_CODES,
   type EndReason,
-  errorFrameOf,
   rosterText,
   selectVersion,
   textFrame,
+  toErrorFrame,
   wsEncoder,
   type WsErrorCode,
 } from './server-frames.js';
@@ -117,9 +117,8 @@ export class ServerConnection implements WireListener {
   /** Ends the connection with a `closing` frame and the close handshake (AEP-0003 §3.5). */
   end(reason: EndReason, delivered?: readonly DeliveredPosition[]): void {
     if (this.#state === 'open') {
-      this.#wire.write(
-        textFrame(closingText(reason, delivered ?? this.#connection?.delivered() ?? [])),
-      );
+      const positions = delivered ?? this.#connection?.delivered() ?? [];
+      this.#wire.write(textFrame(closingText(reason, positions)));
     }
     if (this.#state === 'open' || this.#state === 'opening') {
       this.#hangUp(END_CODES[reason], reason);
@@ -136,29 +135,32 @@ export class ServerConnection implements WireListener {
   #handleFirst(message: Message): void {
     const { maxHelloBytes } = this.#options;
     // `leaving` means that the peer has started to close, or has violated the WebSocket protocol.
-    if (message === 'leaving') this.#leave();
-    else if (message === 'binary') this.#rejectOpening('hello-required', 'a binary message');
-    else if (message.length > maxHelloBytes) {
+    if (message === 'leaving') {
+      this.#leave();
+    } else if (message === 'binary') {
+      this.#rejectOpening('hello-required', 'a binary message');
+    } else if (message.length > maxHelloBytes) {
       this.#rejectOpening(
         'limit-exceeded',
         `the first message has more than ${maxHelloBytes} bytes`,
       );
     } else {
-      const decoded = decodeMessage(message, this.#options);
-      if (decoded.type === 'frame' && decoded.frame.type === 'hello') {
-        this.#handleHello(decoded.frame);
-      } else if (decoded.type === 'invalid' && decoded.frame === 'hello') {
-        this.#rejectOpening(decoded.code, decoded.detail);
-      } else this.#rejectOpening('hello-required', 'the first message must be a hello');
+      this.#handleFirstText(decodeMessage(message, this.#options));
     }
   }
 
-  #handleHello({
-    versions,
-    role,
-    identity: { agent, instance } = {},
-    capabilities,
-  }: HelloFrame): void {
+  #handleFirstText(message: DecodedMessage): void {
+    if (message.type === 'frame' && message.frame.type === 'hello') {
+      this.#handleHello(message.frame);
+    } else if (message.type === 'invalid' && message.frame === 'hello') {
+      this.#rejectOpening(message.code, message.detail);
+    } else {
+      this.#rejectOpening('hello-required', 'the first message must be a hello');
+    }
+  }
+
+  #handleHello({ versions, role, identity, capabilities }: HelloFrame): void {
+    const { agent, instance } = identity ?? {};
     const { id, principal } = this.#init;
     const version = selectVersion(versions, this.#options.hub.info().versions);
     if (version === undefined) {
@@ -185,12 +187,13 @@ export class ServerConnection implements WireListener {
     try {
       this.#connection = options.hub.connect({ sink: this.#sink(), principal, peer });
     } catch (error) {
-      this.#rejectOpening('unavailable', errorFrameOf(error).detail);
+      this.#rejectOpening('unavailable', toErrorFrame(error).detail);
       return;
     }
     this.#state = 'open';
     this.#stopHelloTimer();
     this.#init.opened();
+
     const { id, capabilities } = options.hub.info();
     const identity = options.identity ?? { agent: 'aepkit', instance: id };
     this.#send({
@@ -200,6 +203,7 @@ export class ServerConnection implements WireListener {
       identity,
       capabilities: capabilities as unknown as ExactJsonObject,
     });
+
     this.#liveness = new Liveness({
       wire,
       options,
@@ -234,11 +238,23 @@ export class ServerConnection implements WireListener {
   }
 
   #handle(message: InboundMessage): void {
-    if (message.type === 'frame') this.#handleFrame(message.frame);
-    else if (message.type === 'leaving') this.#leave();
-    else if (message.type === 'binary') {
-      this.#endWithError('binary-unsupported', 'AEP 0.1 has no binary messages');
-    } else if (message.type === 'invalid') this.#handleInvalid(message);
+    switch (message.type) {
+      case 'frame':
+        this.#handleFrame(message.frame);
+        break;
+      case 'leaving':
+        this.#leave();
+        break;
+      case 'binary':
+        this.#endWithError('binary-unsupported', 'AEP 0.1 has no binary messages');
+        break;
+      case 'invalid':
+        this.#handleInvalid(message);
+        break;
+      default:
+        // Unknown frames are ignored (AEP-0003 §2). Events do not come here.
+        break;
+    }
   }
 
   #handleInvalid({ code, detail, id, cause }: InvalidMessage): void {
@@ -250,29 +266,47 @@ export class ServerConnection implements WireListener {
         'too-many-faults',
         `there were more than ${maxInvalidMessages} unreadable messages`,
       );
-    } else this.#sendError(defined({ code, detail, id, cause }));
+    } else {
+      this.#sendError(defined({ code, detail, id, cause }));
+    }
   }
 
-  /** Ignores `pong`, and frames that only an endpoint sends. {@link InboundQueue} answers pings. */
   #handleFrame(frame: Frame): void {
     try {
-      if (frame.type === 'hello') {
+      this.#serve(frame);
+    } catch (thrown) {
+      const error = toErrorFrame(thrown);
+      // `unavailable` means a shutdown, so the `closing` frame is the only response. An error for a
+      // `subscribe` (AEP-0003 §6.5) would make a client give up.
+      if (error.code === 'unavailable') return;
+      this.#sendError('id' in frame ? { ...error, id: frame.id } : error);
+    }
+  }
+
+  #serve(frame: Frame): void {
+    switch (frame.type) {
+      case 'hello':
         this.#sendError({
           code: 'invalid-request',
           detail: 'a connection can have only one hello',
         });
-      } else if (frame.type === 'subscribe') this.#subscribe(frame);
-      else if (frame.type === 'unsubscribe') this.#unsubscribe(frame.id);
-      else if (frame.type === 'roster') this.#sendRoster(frame.id);
-      // The peer should now start the close handshake. Wait at most `closeGraceMs` for it.
-      else if (frame.type === 'closing') this.#destroyLater();
-    } catch (error) {
-      const answer = errorFrameOf(error);
-      // `unavailable` means a shutdown, so the `closing` frame is the only answer. An error for a
-      // `subscribe` (AEP-0003 §6.5) would make a client give up.
-      if (answer.code !== 'unavailable') {
-        this.#sendError({ ...answer, ...('id' in frame && { id: frame.id }) });
-      }
+        break;
+      case 'subscribe':
+        this.#subscribe(frame);
+        break;
+      case 'unsubscribe':
+        this.#unsubscribe(frame.id);
+        break;
+      case 'roster':
+        this.#sendRoster(frame.id);
+        break;
+      case 'closing':
+        // The peer should now start the close handshake. Wait at most `closeGraceMs` for it.
+        this.#destroyLater();
+        break;
+      default:
+        // A `pong`, or a frame that only an endpoint sends. `InboundQueue` handles pings.
+        break;
     }
   }
 
@@ -298,8 +332,10 @@ export class ServerConnection implements WireListener {
   #sendRoster(id: string): void {
     const { hub, maxRosterBytes } = this.#options;
     // Without the capability, treat it like an unknown frame.
-    const entries = hub.info().capabilities.roster && this.#connection?.roster();
+    if (hub.info().capabilities.roster === undefined) return;
+    const entries = this.#connection?.roster();
     if (entries === undefined) return;
+
     const text = rosterText(id, entries, maxRosterBytes);
     if (text === undefined) {
       this.#sendError({
@@ -307,7 +343,9 @@ export class ServerConnection implements WireListener {
         id,
         detail: `the roster is larger than ${maxRosterBytes} bytes`,
       });
-    } else this.#wire.write(textFrame(text));
+    } else {
+      this.#wire.write(textFrame(text));
+    }
   }
 
   #sink(): Sink {
@@ -369,7 +407,7 @@ export class ServerConnection implements WireListener {
     this.#inbound?.stop();
     this.#connection?.close();
     this.#drained.wake();
-    // Continue reading, to receive the answer to the close frame.
+    // Continue reading, to receive the close frame of the peer.
     if (this.#isPaused) this.#wire.resume();
     this.#destroyLater();
   }

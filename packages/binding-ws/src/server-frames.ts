@@ -152,7 +152,7 @@ export type WsErrorCode =
  * Returns `code` and `detail` of the `error` frame for an error of the hub. Rethrows other errors,
  * and the hub's `unavailable` and `overloaded`.
  */
-export function errorFrameOf(thrown: unknown): {
+export function toErrorFrame(thrown: unknown): {
   readonly code: WsErrorCode;
   readonly detail: string;
 } {

@@ -17,7 +17,7 @@ import type { Frame } from './frame.js';
 import { type SendOptions, SendQueue } from './send-queue.js';
 
 /**
- * Result of sending a command. The answer of its target arrives as Events (AEP-0004 §3).
+ * Result of sending a command. The response of its target arrives as Events (AEP-0004 §3).
  *
  * - `sent`: the endpoint has accepted it.
  * - `rejected`: the endpoint has rejected it. `code` is the error code of the endpoint, and can be
@@ -51,7 +51,7 @@ export class SocketClient implements AsyncDisposable {
   readonly #subscriptions = new Map<SocketSubscription, ClientConnection>();
   readonly #connection: ClientConnection;
   readonly #queue: SendQueue;
-  /** Requests for the roster without an answer, by id. */
+  /** Requests for the roster without a response, by id. */
   readonly #rosters = new Map<string, PromiseWithResolvers<readonly RosterEntry[]>>();
   #lastRoster = 0;
   /** Set if the client was closed, or the endpoint has rejected it. */
@@ -69,25 +69,25 @@ export class SocketClient implements AsyncDisposable {
         if (isCommand(wire.event.type)) ignoreErrors(() => onCommand?.(wire));
       },
       frame: (frame) => this.#handleFrame(frame),
-      invalid: () => this.#counts.invalid++,
+      invalid: () => {
+        this.#counts.invalid += 1;
+      },
     });
     this.#queue = new SendQueue(settings, this.#connection);
-    // A client that only subscribes does not need this connection.
-    if (
-      role !== 'consumer' ||
-      capabilities !== undefined ||
-      onCommand !== undefined ||
-      onStatus !== undefined
-    ) {
-      this.#connection.connect();
-    }
+
+    const onlySubscribes =
+      role === 'consumer' &&
+      capabilities === undefined &&
+      onCommand === undefined &&
+      onStatus === undefined;
+    // Each subscription has a connection of its own.
+    if (!onlySubscribes) this.#connection.connect();
   }
 
   /** The `hello` of the endpoint, or `undefined` while no connection is open. */
   get endpoint(): EndpointHello | undefined {
-    return [this.#connection, ...this.#subscriptions.values()].find(
-      ({ endpoint }) => endpoint !== undefined,
-    )?.endpoint;
+    const open = this.#allConnections().find(({ endpoint }) => endpoint !== undefined);
+    return open?.endpoint;
   }
 
   /**
@@ -160,15 +160,15 @@ export class SocketClient implements AsyncDisposable {
         new SocketClientError('disconnected', 'there is no connection. Try again later')
       );
     }
-    const id = `r-${++this.#lastRoster}`;
-    const answer = Promise.withResolvers<readonly RosterEntry[]>();
-    this.#rosters.set(id, answer);
+
+    this.#lastRoster += 1;
+    const id = `r-${this.#lastRoster}`;
+    const request = Promise.withResolvers<readonly RosterEntry[]>();
+    this.#rosters.set(id, request);
     this.#requestRoster(id);
-    const entries = await within(
-      systemTimers,
-      this.#settings.requestTimeoutMs,
-      answer.promise,
-    ).finally(() => this.#rosters.delete(id));
+
+    const response = within(systemTimers, this.#settings.requestTimeoutMs, request.promise);
+    const entries = await response.finally(() => this.#rosters.delete(id));
     if (entries === undefined) {
       throw new SocketClientError(
         'timeout',
@@ -185,9 +185,7 @@ export class SocketClient implements AsyncDisposable {
 
   /** Closes all connections and subscriptions. Unconfirmed Events are rejected with `closed`. */
   async close(): Promise<void> {
-    const closing = [this.#connection, ...this.#subscriptions.values()].map((connection) =>
-      connection.close('client-closed'),
-    );
+    const closing = this.#allConnections().map((connection) => connection.close('client-closed'));
     for (const subscription of this.#subscriptions.keys()) subscription.close();
     this.#fail(new SocketClientError('closed', 'the client was closed. Create a new one'));
     await Promise.all(closing);
@@ -197,19 +195,21 @@ export class SocketClient implements AsyncDisposable {
     return this.close();
   }
 
+  #allConnections(): ClientConnection[] {
+    return [this.#connection, ...this.#subscriptions.values()];
+  }
+
   #requestRoster(id: string): void {
     const { endpoint } = this.#connection;
-    // Unknown frames are ignored, so an endpoint without this capability would not answer.
-    if (isObject(endpoint?.capabilities?.roster)) this.#connection.send({ type: 'roster', id });
-    else if (endpoint !== undefined) {
-      this.#rosters
-        .get(id)
-        ?.reject(
-          new SocketClientError(
-            'not-offered',
-            'the endpoint has no roster. Check endpoint.capabilities.roster first',
-          ),
-        );
+    // `#handleStatus` sends the request when the connection opens.
+    if (endpoint === undefined) return;
+
+    // Unknown frames are ignored, so an endpoint without this capability would not respond.
+    if (isObject(endpoint.capabilities?.roster)) {
+      this.#connection.send({ type: 'roster', id });
+    } else {
+      const message = 'the endpoint has no roster. Check endpoint.capabilities.roster first';
+      this.#rosters.get(id)?.reject(new SocketClientError('not-offered', message));
     }
   }
 

@@ -41,14 +41,16 @@ export function webSocketBinding(options: WebSocketBindingOptions): WebSocketBin
   return new WebSocketBinding(resolveBindingOptions(options));
 }
 
+interface Peer {
+  readonly connection: ServerConnection;
+  readonly wire: Wire;
+}
+
 /** The WebSocket part of an endpoint. */
 export class WebSocketBinding {
   readonly #options: ResolvedBindingOptions;
   readonly #server: WebSocketServer;
-  readonly #peers = new Map<
-    string,
-    { readonly connection: ServerConnection; readonly wire: Wire }
-  >();
+  readonly #peers = new Map<string, Peer>();
   readonly #empty = new Wakeup();
   /** Number of connections that have not sent `hello` yet. */
   #opening = 0;
@@ -71,37 +73,16 @@ export class WebSocketBinding {
    * first. A rejected upgrade gets an HTTP response: 400, 401, 403, 405, 414, 421 or 503.
    */
   readonly handleUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
-    const { access, maxOpening, maxUrlChars, onRejection } = this.#options;
-    const { url = '' } = request;
     // Without a listener, a reset socket would end the process.
     socket.on('error', () => socket.destroy());
     try {
-      if (this.#isClosed) {
-        throw new RouteError(503, 'unavailable', 'The endpoint is shutting down.', RETRY_AFTER);
-      }
-      if (this.#opening >= maxOpening) {
-        throw new RouteError(
-          503,
-          'unavailable',
-          'too many connections are being opened. Try again later',
-          RETRY_AFTER,
-        );
-      }
-      if (url.length > maxUrlChars) {
-        throw new RouteError(
-          414,
-          'invalid-request',
-          `The URL is longer than ${maxUrlChars} characters.`,
-        );
-      }
-      const token = queryParameters(url, ['access_token'], 'invalid-request').get('access_token');
-      const principal = access.authenticate(requestInfo(request, token), { queryToken: true });
+      const principal = this.#admit(request);
       this.#server.handleUpgrade(request, socket, head, (ws) =>
         this.#accept(ws, socket, principal),
       );
     } catch (thrown) {
       const error = streamRejection(thrown) as RouteError<WsRejectionError>;
-      ignoreErrors(() => onRejection?.(error.describe(thrown)));
+      ignoreErrors(() => this.#options.onRejection?.(error.describe(thrown)));
       rejectUpgrade(socket, error);
     }
   };
@@ -116,27 +97,48 @@ export class WebSocketBinding {
     if (this.#peers.size > 0) await this.#empty.wait();
   }
 
+  /** Returns the caller of an upgrade. Throws to reject it. */
+  #admit(request: IncomingMessage): Principal {
+    const { access, maxOpening, maxUrlChars } = this.#options;
+    const { url = '' } = request;
+    if (this.#isClosed) {
+      throw new RouteError(503, 'unavailable', 'The endpoint is shutting down.', RETRY_AFTER);
+    }
+    if (this.#opening >= maxOpening) {
+      const message = 'too many connections are being opened. Try again later';
+      throw new RouteError(503, 'unavailable', message, RETRY_AFTER);
+    }
+    if (url.length > maxUrlChars) {
+      const message = `The URL is longer than ${maxUrlChars} characters.`;
+      throw new RouteError(414, 'invalid-request', message);
+    }
+
+    const token = queryParameters(url, ['access_token'], 'invalid-request').get('access_token');
+    return access.authenticate(requestInfo(request, token), { queryToken: true });
+  }
+
   #accept(ws: WebSocket, socket: Duplex, principal: Principal): void {
-    const id = `ws${++lastId}`;
+    lastId += 1;
+    const id = `ws${lastId}`;
     const gone = (): void => {
       this.#peers.delete(id);
       if (this.#peers.size === 0) this.#empty.wake();
     };
-    const wire: Wire = nodeWire(
-      ws,
-      socket,
-      () => connection,
-      (change) => this.#countUnfinished(change),
-    );
+    const wire: Wire = nodeWire(ws, socket, {
+      listener: () => connection,
+      onUnfinished: (change) => this.#countUnfinished(change),
+    });
     const connection = new ServerConnection({
       id,
       principal,
       wire,
       options: this.#options,
-      opened: () => this.#opening--,
+      opened: () => {
+        this.#opening -= 1;
+      },
       gone,
     });
-    this.#opening++;
+    this.#opening += 1;
     this.#peers.set(id, { connection, wire });
   }
 
@@ -148,9 +150,9 @@ export class WebSocketBinding {
   #countUnfinished(change: number): void {
     this.#unfinishedBytes += change;
     if (this.#unfinishedBytes <= this.#options.maxUnfinishedBytes) return;
-    const largest = [...this.#peers.values()].reduce((a, b) =>
-      (b.wire.unfinished?.bytes ?? 0) > (a.wire.unfinished?.bytes ?? 0) ? b : a,
-    );
+
+    const sizeOf = ({ wire }: Peer): number => wire.unfinished?.bytes ?? 0;
+    const largest = [...this.#peers.values()].reduce((a, b) => (sizeOf(b) > sizeOf(a) ? b : a));
     largest.connection.end('limit-exceeded');
     largest.wire.destroy();
   }
@@ -203,7 +205,9 @@ export function attachWebSocket(
     }
   };
   server.on('upgrade', listener);
-  return () => void server.off('upgrade', listener);
+  return () => {
+    server.off('upgrade', listener);
+  };
 }
 
 /** Rejects an upgrade with a plain HTTP response and ends the socket. */
@@ -221,8 +225,7 @@ export function rejectUpgrade(
     ...headers,
   };
   const lines = Object.entries(head).map(([name, value]) => `${name}: ${value}\r\n`);
+  const statusLine = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'Rejected'}\r\n`;
   socket.once('finish', () => socket.destroy());
-  socket.end(
-    `HTTP/1.1 ${String(status)} ${STATUS_CODES[status] ?? 'Rejected'}\r\n${lines.join('')}\r\n${body}`,
-  );
+  socket.end(`${statusLine}${lines.join('')}\r\n${body}`);
 }

@@ -47,6 +47,14 @@ export interface WireListener {
   receive(message: Message): void;
 }
 
+/** Options of {@link nodeWire}. */
+interface NodeWireOptions {
+  /** Returns the listener, which is created after its wire. */
+  readonly listener: () => WireListener;
+  /** Receives every change of the size in `unfinished`, for a sum over all connections. */
+  readonly onUnfinished: (change: number) => void;
+}
+
 /** Size of a masked control frame without its payload (RFC 6455 §5.2). */
 const CONTROL_HEADER_BYTES = 6;
 
@@ -56,13 +64,11 @@ const CONTROL_HEADER_BYTES = 6;
  *
  * The size in `unfinished` is the number of bytes received since the last complete message, without
  * control frames. If a chunk completes a message, the rest of this chunk is not counted.
- * `onUnfinished` receives every change of that size, for a sum over all connections.
  */
 export function nodeWire(
   ws: WebSocket,
   socket: Duplex,
-  listener: () => WireListener,
-  onUnfinished: (change: number) => void,
+  { listener, onUnfinished }: NodeWireOptions,
 ): Wire {
   let unfinished: Wire['unfinished'];
   /** Bytes of the current chunk that do not count. */
@@ -73,13 +79,16 @@ export function nodeWire(
     unfinished = bytes === 0 ? undefined : { bytes, since: unfinished?.since ?? performance.now() };
     onUnfinished(change);
   };
+
   ws.on('message', (data, isBinary) => {
     // With Infinity, the `data` listener below computes 0 unfinished bytes for this chunk.
     finishedBytes = Infinity;
     listener().receive(isBinary ? 'binary' : (data as Buffer));
   });
   for (const name of ['ping', 'pong'] as const) {
-    ws.on(name, (data) => (finishedBytes += CONTROL_HEADER_BYTES + data.length));
+    ws.on(name, (data) => {
+      finishedBytes += CONTROL_HEADER_BYTES + data.length;
+    });
   }
   // Runs after the listener of `ws`, when all messages of the chunk are complete.
   socket.on('data', (chunk: Uint8Array) => {
@@ -95,6 +104,7 @@ export function nodeWire(
     setUnfinished(0);
     listener().gone();
   });
+
   return {
     get buffered() {
       return socket.writableLength;
@@ -112,7 +122,7 @@ export function nodeWire(
     resume() {
       ws.resume();
       // The time in which we did not read does not count.
-      unfinished &&= { ...unfinished, since: performance.now() };
+      if (unfinished !== undefined) unfinished = { ...unfinished, since: performance.now() };
     },
     close: (code, reason) => ws.close(code, reason),
     destroy() {

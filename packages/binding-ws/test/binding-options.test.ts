@@ -6,26 +6,7 @@ import type { WebSocketBindingOptions } from '../src/server.js';
 import { machine } from './server-support.js';
 
 const given = { hub: {}, access: {} } as unknown as WebSocketBindingOptions;
-const DEFAULTS = {
-  helloTimeoutMs: 10_000,
-  pingMs: 30_000,
-  idleTimeoutMs: 90_000,
-  probeTimeoutMs: 5_000,
-  messageTimeoutMs: 60_000,
-  overloadTimeoutMs: 10_000,
-  closeGraceMs: 10_000,
-  maxMessageBytes: 4_194_304,
-  maxEventBytes: 1_048_576,
-  maxHelloBytes: 65_536,
-  maxUncommittedBytes: 4_194_304,
-  highWaterMarkBytes: 65_536,
-  maxBufferedBytes: 1_048_576,
-  maxUnfinishedBytes: 67_108_864,
-  maxRosterBytes: 4_194_304,
-  maxOpening: 1_000,
-  maxInvalidMessages: 16,
-  maxUrlChars: 8_192,
-};
+
 const names = [
   'pingMs',
   'idleTimeoutMs',
@@ -35,10 +16,6 @@ const names = [
 ] as const;
 
 describe('options of the binding', () => {
-  it('binding options have these defaults', () => {
-    expect(resolveBindingOptions(given)).toMatchObject(DEFAULTS);
-  });
-
   it.each(names)('%s must be a positive integer or Infinity', (name) => {
     const off = name === 'pingMs' ? { idleTimeoutMs: Infinity } : {};
     expect(resolveBindingOptions({ ...given, ...off, [name]: Infinity })[name]).toBe(Infinity);

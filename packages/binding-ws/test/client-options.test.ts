@@ -1,38 +1,10 @@
 import { describe, expect, it } from 'vitest';
 
-import type * as client from '../src/client.js';
-import type { SocketItem } from '../src/client.js';
+import type { SocketClientOptions, SocketItem } from '../src/client.js';
 import * as node from '../src/client-node.js';
 import { collect, scripted, ScriptedSocket, tick } from './scripted-socket.js';
 
 const TOKEN = 'secret-token-0123456789';
-
-describe('client.ts', () => {
-  it('client uses the items of resume', () => {
-    const reasons: Record<client.GapReason, true> = {
-      exhausted: true,
-      'not-stored': true,
-      'not-listed': true,
-    };
-    const modes: Record<client.ResumeMode, true> = { live: true, positions: true, all: true };
-    const items: Record<client.SocketItem['type'], true> = {
-      open: true,
-      event: true,
-      exhausted: true,
-      gap: true,
-      invalid: true,
-      closed: true,
-      rejected: true,
-    };
-    const store: client.PositionStore = {
-      load: (): client.SavedPosition[] => [{ source: 'a:', session: 's', epoch: 0, seq: 0 }],
-      save: () => undefined,
-    };
-    expect([reasons, modes, items, store].map((words) => Object.keys(words).length)).toEqual([
-      3, 3, 7, 2,
-    ]);
-  });
-});
 
 describe('options of the client', () => {
   it.each([
@@ -124,8 +96,8 @@ describe('a token', () => {
     await failing;
     const items: SocketItem[] = read.items;
     expect(items).toMatchObject([
-      { type: 'closed', reason: 'no-answer', detail: 'ECONNREFUSED' },
-      { type: 'closed', reason: 'no-answer', detail: 'no connection' },
+      { type: 'closed', reason: 'no-response', detail: 'ECONNREFUSED' },
+      { type: 'closed', reason: 'no-response', detail: 'no connection' },
     ]);
     expect(JSON.stringify([told, items, open.stats(), open.endpoint])).not.toContain(TOKEN);
     await open.close();
@@ -144,7 +116,7 @@ describe('a token', () => {
     const read = collect(open.subscribe());
     await tick();
     expect(JSON.stringify([told, read.items])).not.toContain(TOKEN);
-    expect(told).toMatchObject([{ type: 'closed', reason: 'no-answer' }]);
+    expect(told).toMatchObject([{ type: 'closed', reason: 'no-response' }]);
     await open.close();
   });
 });

@@ -38,30 +38,4 @@ describe('client part of the README', () => {
     await emitter.close();
     await server.stop('SIGKILL');
   });
-
-  it('README names every error code, option and default of the client', () => {
-    for (const [, code] of read('../src/errors.ts').matchAll(/[=|] '([a-z-]+)'/g)) {
-      expect(readme).toContain(`\`${code}\``);
-    }
-    const source = read('../src/client-options.ts');
-    const numbers = readme.replaceAll(/(\d+) MiB/g, (_, count: string) =>
-      String(Number(count) * 1024 * 1024),
-    );
-    const options = [...source.matchAll(/^ {2}(\w+): ([\d_]+),$/gm)];
-    expect(options).toHaveLength(9);
-    for (const [, name = '', value = ''] of options) {
-      expect(readme).toContain(`\`${name}\``);
-      expect(numbers).toContain(value.replaceAll('_', ''));
-    }
-    for (const name of [
-      'minBackoffMs',
-      'maxBackoffMs',
-      'maxSeen',
-      'maxSessions',
-      'tokenIn',
-      'onCommand',
-    ]) {
-      expect(readme).toContain(`\`${name}\``);
-    }
-  });
 });

@@ -51,7 +51,8 @@ describe('textFrame', () => {
       const text = 'x'.repeat(length);
       const frame = textFrame(text);
       expect(textsOf(frame)).toEqual([text]);
-      expect(frame.length - length).toBe(length < 126 ? 2 : length < 65_536 ? 4 : 10);
+      const lengthBytes = length < 65_536 ? 2 : 8;
+      expect(frame.length - length).toBe(length < 126 ? 2 : 2 + lengthBytes);
     },
   );
 

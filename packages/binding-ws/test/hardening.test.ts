@@ -340,9 +340,9 @@ describe('a flood', () => {
       if (i % 7 === 0) await tick();
     }
     await peer.until(({ id, type }) => type === 'error' && id === 's99');
-    const answers = peer.said.flatMap(({ type, t, id }) =>
-      type === 'pong' ? [`pong ${String(t)}`] : type === 'error' ? [`error ${String(id)}`] : [],
-    );
+    const answers = peer.said
+      .filter(({ type }) => type === 'pong' || type === 'error')
+      .map(({ type, t, id }) => (type === 'pong' ? `pong ${String(t)}` : `error ${String(id)}`));
     expect(answers).toEqual(
       Array.from({ length: 100 }, (_, i) => [`pong ${String(i)}`, `error s${String(i)}`]).flat(),
     );

@@ -47,7 +47,7 @@ describe('liveness', () => {
       peer.connection.alive();
     }
     expect(peer.wire.closed).toBeUndefined();
-    peer.connection.probe();
+    peer.probe();
     await peer.clock.advance(5_000);
     peer.connection.alive();
     await peer.clock.advance(10);
@@ -102,7 +102,7 @@ describe('liveness', () => {
       },
     });
     expect(peer.clock.pending()).toBe(0);
-    peer.connection.probe();
+    peer.probe();
     expect(peer.clock.pending()).toBe(0);
     const silent = machine({ binding: { helloTimeoutMs: Infinity } });
     expect(silent.clock.pending()).toBe(0);
@@ -112,8 +112,8 @@ describe('liveness', () => {
 describe('a probe', () => {
   it('probe pings immediately, and closes a peer that does not answer', async () => {
     const peer = await opened({ hello: EMITTER });
-    peer.connection.probe();
-    peer.connection.probe();
+    peer.probe();
+    peer.probe();
     expect(peer.heard()).toEqual([{ type: 'ping', t: expect.any(Number) }]);
     expect(peer.wire.pings).toBe(1);
     await peer.clock.advance(5_000);
@@ -130,7 +130,7 @@ describe('a probe', () => {
     ] as const) {
       const peer = await opened({ hello: EMITTER });
       peer.wire.buffered = full;
-      peer.connection.probe();
+      peer.probe();
       expect(peer.wire.pings).toBe(full > 65_536 ? 0 : 1);
       peer.wire.buffered = left;
       await peer.clock.advance(5_001);
@@ -141,14 +141,14 @@ describe('a probe', () => {
   it('probe accepts an answer in the same millisecond, and can be repeated', async () => {
     const peer = await opened({ hello: EMITTER });
     for (let i = 0; i < 2; i++) {
-      peer.connection.probe();
+      peer.probe();
       peer.connection.alive();
       await peer.clock.advance(5_001);
       expect(peer.wire.closed).toBeUndefined();
     }
     peer.connection.end('shutdown');
     peer.heard();
-    peer.connection.probe();
+    peer.probe();
     await settle();
     expect(peer.heard()).toEqual([]);
   });

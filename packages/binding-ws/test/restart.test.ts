@@ -45,7 +45,11 @@ function flood(
     return seq;
   };
   const done = run();
-  return { stop: () => ((going = false), done), sent: () => seq };
+  const stop = () => {
+    going = false;
+    return done;
+  };
+  return { stop, sent: () => seq };
 }
 
 /** Resolves when the condition is true, which is checked after each item. */

@@ -93,6 +93,13 @@ export class ScriptedSocket implements WebSocketLike {
     this.#call(this.onmessage, { data: new ArrayBuffer(2) });
   }
 
+  on(_name: string, listener: (request: unknown, response: { statusCode: number }) => void): void {
+    this.rejectUpgrade = (statusCode) => listener(undefined, { statusCode });
+  }
+
+  /** Responds to the upgrade with this status, as `ws` reports it. */
+  rejectUpgrade: (status: number) => void = () => undefined;
+
   error(event: object): void {
     this.#call(this.onerror, event);
   }

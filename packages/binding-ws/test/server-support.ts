@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 
 import { Access, type AccessOptions, type Principal, type Scope } from '@aepkit/access';
 import type { WireEvent } from '@aepkit/envelope';
-import { Hub, type HubOptions, memoryLog } from '@aepkit/hub';
+import { Hub, type HubOptions, memoryLog, type PeerConnection } from '@aepkit/hub';
 import { ReplayBuffer, type ReplayBufferOptions } from '@aepkit/replay-buffer';
 import { type RawClient, rawClient, tick, upgradeRequest } from '@aepkit/testkit';
 import { type FakeClock, fakeClock } from '@aepkit/testkit/fake-clock';
@@ -149,6 +149,8 @@ export interface MachineOptions {
 
 /** A peer and its connection, without sockets. */
 export interface Machine {
+  /** Probes the peer, as a router does. */
+  probe(): void;
   readonly hub: Hub;
   readonly wire: FakeWire;
   readonly connection: ServerConnection;
@@ -178,12 +180,17 @@ export function machine(options: MachineOptions = {}): Machine {
   const clock = fakeClock();
   const wire = new FakeWire();
   const calls = { opened: 0, gone: 0 };
+  let peer: PeerConnection | undefined;
+  const connect: Hub['connect'] = (given) => {
+    ({ peer } = given);
+    return hub.connect(given);
+  };
   const connection = new ServerConnection({
     id: `m${String(++made)}`,
     principal: options.principal ?? principal(),
     wire,
     options: withLimits({
-      hub,
+      hub: { connect, ingest: (events, from) => hub.ingest(events, from), info: () => hub.info() },
       access: { authenticate: () => principal() },
       ...options.binding,
     }),
@@ -201,6 +208,7 @@ export function machine(options: MachineOptions = {}): Machine {
     connection,
     clock,
     calls,
+    probe: () => peer?.probe?.(),
     async say(...messages) {
       for (const message of messages) {
         connection.alive();

@@ -146,7 +146,7 @@ describe('opening of a connection', () => {
     socket().accept();
     await clock.advance(1_000);
     expect(statuses).toEqual([
-      { type: 'closed', reason: 'no-answer', detail: 'no hello in time', retryInMs: 250 },
+      { type: 'closed', reason: 'no-response', detail: 'no hello in time', retryInMs: 250 },
     ]);
     await clock.advance(250);
     expect(sockets).toHaveLength(2);
@@ -156,7 +156,7 @@ describe('opening of a connection', () => {
   it.each([401, 403, 404, 426])('client gives up after the HTTP status %i', async (status) => {
     const { client, socket } = scripted();
     const read = collect(client.subscribe());
-    socket().error({ message: `Unexpected server response: ${String(status)}` });
+    socket().rejectUpgrade(status);
     socket().end();
     await read.done;
     expect(read.items).toMatchObject([{ type: 'rejected', status }]);
@@ -165,7 +165,7 @@ describe('opening of a connection', () => {
 
   it('client with retryRejected reconnects after a rejection', async () => {
     const { client, socket, sockets, clock } = scripted({ ...peer, retryRejected: true });
-    socket().error({ message: 'Unexpected server response: 401' });
+    socket().rejectUpgrade(401);
     socket().end();
     await clock.advance(250);
     expect(sockets).toHaveLength(2);

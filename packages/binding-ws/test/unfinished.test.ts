@@ -16,12 +16,10 @@ describe('incomplete messages', () => {
     const events = { receive: vi.fn(), alive: vi.fn(), sent: vi.fn(), gone: vi.fn() };
     const clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
     onTestFinished(() => clock.mockRestore());
-    const wire = nodeWire(
-      ws as never,
-      socket as never,
-      () => events,
-      (change) => (sum += change),
-    );
+    const wire = nodeWire(ws as never, socket as never, {
+      listener: () => events,
+      onUnfinished: (change) => (sum += change),
+    });
     const peer = {
       received: (bytes: number) => socket.emit('data', Buffer.alloc(bytes)),
       control: (bytes: number) => ws.emit('ping', Buffer.alloc(bytes - 6)),

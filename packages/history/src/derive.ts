@@ -47,7 +47,7 @@ const READING_AGAIN = 2;
 
 const NEXT_BEHIND = 'SELECT session FROM activities WHERE behind > 0 LIMIT 1';
 
-/** What has to be derived, and up to which offset. */
+/** The part to derive, and the offset up to which it has to be complete. */
 export interface DeriveGoal {
   readonly part: Derived;
   readonly upTo: number;

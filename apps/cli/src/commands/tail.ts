@@ -274,7 +274,7 @@ async function reportClosed(
   if (!follow) throw closedError(endpoint, item);
 
   const problem =
-    reason === 'no-answer' ? `no answer from ${endpoint.url}` : `stream closed (${reason})`;
+    reason === 'no-response' ? `no answer from ${endpoint.url}` : `stream closed (${reason})`;
   const cause = detail === undefined ? '' : `: ${tlsHint(detail) ?? detail}`;
   say(`${problem}${cause}, next attempt in ${Math.ceil(retryInMs / 1000)} s`);
 }
