@@ -82,7 +82,7 @@ export interface StrictVersions {
   readonly program: string;
   /** First version that skips unknown hooks. */
   readonly before: string;
-  /** Hooks that older versions know. The key is the first version that knows them. */
+  /** Hooks that older versions know. They are listed under the first version that knows them. */
   readonly hooks: Readonly<Record<string, readonly string[]>>;
 }
 
@@ -96,7 +96,7 @@ export interface AgentPlace {
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-/** Facts that decide whether installed hooks run. */
+/** Info that decides whether installed hooks run. */
 export interface HookSituation {
   /** Content of the settings file. */
   readonly settings: Readonly<Record<string, unknown>>;

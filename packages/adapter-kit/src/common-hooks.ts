@@ -140,13 +140,13 @@ export function permissionAnswer(tool: ToolCall, option: 'allow' | 'deny'): Hook
 }
 
 function usage(agent: string, call: HookCall): HookEvent {
-  const [input = 0, output = 0, cacheRead, cacheWrite] = [
-    'input',
-    'output',
-    'cacheRead',
-    'cacheWrite',
-  ].map((name) => call.count(name));
-  return usageEvent(agent, { model: call.token('model'), input, output, cacheRead, cacheWrite });
+  return usageEvent(agent, {
+    model: call.token('model'),
+    input: call.count('input') ?? 0,
+    output: call.count('output') ?? 0,
+    cacheRead: call.count('cacheRead'),
+    cacheWrite: call.count('cacheWrite'),
+  });
 }
 
 function subagentEvent(
@@ -180,5 +180,8 @@ export function permissionRequest(tool: ToolCall, what?: string, why?: string): 
  */
 export function permissionPrompt(name: string, what?: string, why?: string): string {
   const reason = why?.replace(/\s+/g, ' ').trim() ?? '';
-  return `Permission requested: ${name}${reason === '' ? '' : ` — ${reason}`}${what === undefined ? '' : `\n${what}`}`;
+  let prompt = `Permission requested: ${name}`;
+  if (reason !== '') prompt += ` — ${reason}`;
+  if (what !== undefined) prompt += `\n${what}`;
+  return prompt;
 }

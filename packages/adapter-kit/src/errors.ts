@@ -7,7 +7,7 @@ import { CodedError } from '@aepkit/utils';
  *   member of the wrong kind, or is nested too deeply.
  * - `invalid-record`: not a `HookRecord` of this agent. A record is the form in which a hook call
  *   is stored and sent.
- * - `invalid-key`: the option `key` of `read`, which identifies a hook call, is not a ULID.
+ * - `invalid-key`: the option `idempotencyKey` of `read` is not a ULID.
  * - `invalid-definition`: `defineAdapter` was given a table that cannot work.
  * - `unknown-session`: `createEvent` was called for a session that the adapter does not know.
  */

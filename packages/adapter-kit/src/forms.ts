@@ -1,7 +1,7 @@
 // Turns the questions of agents into the fields of a form, and converts the answers in both
 // directions.
 import { digest, type JsonObject, type JsonValue } from '@aepkit/envelope';
-import { isObject, own, ownString } from '@aepkit/utils';
+import { defined, elementsOf, isNonEmptyString, isObject, own, ownString } from '@aepkit/utils';
 
 import { objects } from './read-json.js';
 
@@ -15,9 +15,13 @@ export const MAX_FORM_ITEMS = 100;
 const MAX_ID_CHARS = 50_000;
 
 /** Returns a function that accepts ids until their total length reaches the limit. */
-export function idBudget(): (text: string) => boolean {
+export function createIdBudget(): (id: string) => boolean {
   let left = MAX_ID_CHARS;
-  return (text) => text.length <= left && (left -= text.length) >= 0;
+  return (id) => {
+    if (id.length > left) return false;
+    left -= id.length;
+    return true;
+  };
 }
 
 /**
@@ -25,21 +29,28 @@ export function idBudget(): (text: string) => boolean {
  * positions from 1 (AEP-0002 Annex A.1).
  */
 export function questionFields(input: JsonObject | undefined): readonly JsonObject[] {
-  return objects(own(input, 'questions'), MAX_FORM_ITEMS).map((question, index) => ({
-    id: String(index + 1),
-    type: 'select',
-    label:
-      [ownString(question, 'header'), ownString(question, 'question')]
-        .filter((part) => part !== undefined && part !== '')
-        .join(': ') || String(index + 1),
-    required: true,
-    ...(own(question, 'multiSelect') === true ? { multi: true } : {}),
-    other: true,
-    choices: optionsOf(question).map((option, position) => ({
-      id: String(position + 1),
-      label: labelOr(own(option, 'label'), String(position + 1)),
-    })),
-  }));
+  return questionsOf(input).map((question, index) => {
+    const id = toId(index);
+    const labelParts = [ownString(question, 'header'), ownString(question, 'question')];
+    const choices = optionsOf(question).map((option, position) => ({
+      id: toId(position),
+      label: labelOr(own(option, 'label'), toId(position)),
+    }));
+    return defined({
+      id,
+      type: 'select',
+      label: labelOr(labelParts.filter(isNonEmptyString).join(': '), id),
+      required: true,
+      multi: own(question, 'multiSelect') === true ? true : undefined,
+      other: true,
+      choices,
+    });
+  });
+}
+
+/** Returns the id of the question or choice at an index. */
+function toId(index: number): string {
+  return String(index + 1);
 }
 
 /**
@@ -50,32 +61,33 @@ export function questionAnswers(
   input: JsonObject | undefined,
   answers: JsonValue | undefined,
 ): JsonObject {
-  return Object.fromEntries(
-    objects(own(input, 'questions'), MAX_FORM_ITEMS).flatMap((question, index) => {
-      const answer = ownString(answers, ownString(question, 'question') ?? '');
-      return answer === undefined ? [] : [[String(index + 1), answerOf(question, answer)]];
-    }),
-  );
+  const values: Record<string, JsonValue> = {};
+  for (const [index, question] of questionsOf(input).entries()) {
+    const answer = ownString(answers, ownString(question, 'question') ?? '');
+    if (answer !== undefined) values[toId(index)] = toFieldValue(question, answer);
+  }
+  return values;
 }
 
 /**
  * Claude Code joins several chosen labels with a comma. If a part is not a label, the whole answer
  * is free text.
  */
-function answerOf(question: JsonObject, answer: string): JsonValue {
+function toFieldValue(question: JsonObject, answer: string): JsonValue {
   const labels = optionsOf(question).map((option) => own(option, 'label'));
-  const multi = own(question, 'multiSelect') === true;
-  const chosen = (multi && !labels.includes(answer) ? answer.split(', ') : [answer]).map((label) =>
-    labels.indexOf(label),
-  );
-  // An answer that equals the id of a choice means that choice (AEP-0006). A space keeps free text
-  // such as `2` apart from it.
-  const text = labels.some((_, position) => String(position + 1) === answer)
-    ? `${answer} `
-    : answer;
-  if (chosen.includes(-1)) return multi ? [text] : text;
-  const ids = chosen.slice(0, MAX_FORM_ITEMS).map((position) => String(position + 1));
-  return multi ? ids : (ids[0] ?? answer);
+  const isMulti = own(question, 'multiSelect') === true;
+  const parts = isMulti && !labels.includes(answer) ? answer.split(', ') : [answer];
+  const chosen = parts.map((label) => labels.indexOf(label));
+
+  if (chosen.includes(-1)) {
+    // An answer that equals the id of a choice means that choice (AEP-0006). A space keeps free
+    // text such as `2` apart from it.
+    const looksLikeId = labels.some((_, position) => toId(position) === answer);
+    const freeText = looksLikeId ? `${answer} ` : answer;
+    return isMulti ? [freeText] : freeText;
+  }
+  const ids = chosen.slice(0, MAX_FORM_ITEMS).map(toId);
+  return isMulti ? ids : (ids[0] ?? answer);
 }
 
 /**
@@ -83,23 +95,23 @@ function answerOf(question: JsonObject, answer: string): JsonValue {
  * It is the inverse of {@link questionAnswers}.
  */
 export function questionReplies(input: JsonObject | undefined, values: JsonObject): JsonObject {
-  return Object.fromEntries(
-    objects(own(input, 'questions'), MAX_FORM_ITEMS).flatMap((question, index) => {
-      const chosen = [own(values, String(index + 1)) ?? []]
-        .flat()
-        .filter((answer) => typeof answer === 'string');
-      const labels = chosen.map(
-        (answer) =>
-          ownString(
-            optionsOf(question).find((_, position) => String(position + 1) === answer),
-            'label',
-          ) ?? answer,
-      );
-      return labels.length === 0
-        ? []
-        : [[ownString(question, 'question') ?? '', labels.join(', ')]];
-    }),
-  );
+  const replies = new Map<string, string>();
+  for (const [index, question] of questionsOf(input).entries()) {
+    const chosen = [own(values, toId(index))].flat().filter((answer) => typeof answer === 'string');
+    if (chosen.length === 0) continue;
+    const labels = chosen.map((answer) => findLabel(question, answer) ?? answer);
+    replies.set(ownString(question, 'question') ?? '', labels.join(', '));
+  }
+  return Object.fromEntries(replies);
+}
+
+function findLabel(question: JsonObject, id: string): string | undefined {
+  const option = optionsOf(question).find((_, position) => toId(position) === id);
+  return ownString(option, 'label');
+}
+
+function questionsOf(input: JsonObject | undefined): readonly JsonObject[] {
+  return objects(own(input, 'questions'), MAX_FORM_ITEMS);
 }
 
 function optionsOf(question: JsonObject): readonly JsonObject[] {
@@ -112,36 +124,39 @@ function optionsOf(question: JsonObject): readonly JsonObject[] {
  */
 export function schemaFields(schema: JsonObject | undefined): readonly JsonObject[] {
   const properties = own(schema, 'properties');
-  const required = own(schema, 'required');
-  const fits = idBudget();
-  return (isObject(properties) ? Object.entries(properties).slice(0, MAX_FORM_ITEMS) : []).flatMap(
-    ([id, spec]): readonly JsonObject[] => {
-      if (id === '' || !fits(id)) return [];
-      const label = labelOr(own(spec, 'title'), id);
-      const common = { id, label, required: Array.isArray(required) && required.includes(id) };
-      const values = own(spec, 'enum');
-      if (!Array.isArray(values)) return [{ ...common, type: fieldType(own(spec, 'type')) }];
-      const names = own(spec, 'enumNames');
-      const choices = (values as readonly JsonValue[])
-        .flatMap((value, index) =>
-          typeof value === 'string'
-            ? [
-                {
-                  id: value,
-                  label: labelOr(Array.isArray(names) ? names[index] : undefined, value),
-                },
-              ]
-            : [],
-        )
-        .slice(0, MAX_FORM_ITEMS)
-        .filter((choice) => fits(choice.id));
-      return [{ ...common, type: 'select', choices }];
-    },
+  if (!isObject(properties)) return [];
+  const required = elementsOf(own(schema, 'required'));
+  const fits = createIdBudget();
+
+  const fields: JsonObject[] = [];
+  for (const [id, property] of Object.entries(properties).slice(0, MAX_FORM_ITEMS)) {
+    if (id === '' || !fits(id)) continue;
+    const field = {
+      id,
+      label: labelOr(own(property, 'title'), id),
+      required: required.includes(id),
+    };
+    if (Array.isArray(own(property, 'enum'))) {
+      const choices = enumChoices(property).filter((choice) => fits(choice.id));
+      fields.push({ ...field, type: 'select', choices });
+    } else {
+      fields.push({ ...field, type: fieldType(own(property, 'type')) });
+    }
+  }
+  return fields;
+}
+
+/** Returns a choice for each string in the `enum` of a property. */
+function enumChoices(property: JsonValue): { id: string; label: string }[] {
+  const names = elementsOf(own(property, 'enumNames'));
+  const choices = elementsOf(own(property, 'enum')).flatMap((id, index) =>
+    typeof id === 'string' ? { id, label: labelOr(names[index], id) } : [],
   );
+  return choices.slice(0, MAX_FORM_ITEMS);
 }
 
 function labelOr(label: unknown, id: string): string {
-  return typeof label === 'string' && label !== '' ? label : id;
+  return isNonEmptyString(label) ? label : id;
 }
 
 function fieldType(type: unknown): 'number' | 'boolean' | 'string' {
@@ -151,7 +166,7 @@ function fieldType(type: unknown): 'number' | 'boolean' | 'string' {
 
 /** Returns the answers that a form can have: strings, numbers and booleans by id of their field. */
 export function formAnswers(values: JsonObject | undefined): JsonObject {
-  const fits = idBudget();
+  const fits = createIdBudget();
   const simple = Object.entries(values ?? {}).filter(
     ([id, value]) => id !== '' && ['string', 'number', 'boolean'].includes(typeof value),
   );
@@ -165,14 +180,15 @@ export function formAnswers(values: JsonObject | undefined): JsonObject {
  * to reveal free text.
  */
 export function answerMarks(values: JsonValue | undefined): JsonObject {
-  return Object.fromEntries(
-    (isObject(values) ? Object.entries(values) : []).flatMap(([id, value]) =>
-      typeof value === 'string' ? [[id, markOf(value)]] : [],
-    ),
-  );
+  if (!isObject(values)) return {};
+  const marks = new Map<string, string>();
+  for (const [id, value] of Object.entries(values)) {
+    if (typeof value === 'string') marks.set(id, toMark(value));
+  }
+  return Object.fromEntries(marks);
 }
 
-function markOf(text: string): string {
+function toMark(text: string): string {
   return digest(text).slice(0, 4);
 }
 
@@ -182,18 +198,26 @@ export function answersByField(
   values: JsonValue | undefined,
   marks: JsonObject,
 ): JsonObject {
-  return Object.fromEntries(
-    objects(fields).flatMap((field): [string, JsonValue][] => {
-      const id = own(field, 'id') as string;
-      if (own(field, 'type') === 'select') {
-        const found = objects(own(field, 'choices')).filter(
-          (choice) => markOf(own(choice, 'id') as string) === own(marks, id),
-        );
-        // Two choices with the same mark cannot be told apart.
-        return found.length === 1 ? [[id, own(found[0], 'id') as string]] : [];
-      }
+  const answers = new Map<string, JsonValue>();
+  for (const field of objects(fields)) {
+    const id = own(field, 'id') as string;
+    const type = own(field, 'type');
+    if (type === 'select') {
+      const choice = findChoice(field, own(marks, id));
+      if (choice !== undefined) answers.set(id, choice);
+    } else {
       const value = own(values, id);
-      return value !== undefined && typeof value === own(field, 'type') ? [[id, value]] : [];
-    }),
-  );
+      if (value !== undefined && typeof value === type) answers.set(id, value);
+    }
+  }
+  return Object.fromEntries(answers);
+}
+
+/**
+ * Returns the id of the choice with a mark. Two choices with the same mark cannot be told apart.
+ */
+function findChoice(field: JsonObject, mark: JsonValue | undefined): string | undefined {
+  const ids = objects(own(field, 'choices')).map((choice) => own(choice, 'id') as string);
+  const found = ids.filter((id) => toMark(id) === mark);
+  return found.length === 1 ? found[0] : undefined;
 }

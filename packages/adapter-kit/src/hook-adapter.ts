@@ -11,7 +11,7 @@ import type { HookRecord } from './hook-record.js';
  */
 export type TerminalPrompt = 'meanwhile' | 'afterwards' | 'either';
 
-/** The answer to a question of an agent. */
+/** The decision of a person about a question of an agent. */
 export interface Decision {
   readonly behavior: 'allow' | 'deny';
   /** Tells the agent why it was denied. */
@@ -50,8 +50,8 @@ export interface AdapterOptions extends CeilingOptions {
 /** How a call is read. */
 export interface ReadOptions {
   /**
-   * ULID of this call. The ids of its Events follow from the key, so a repeated call gives the same
-   * ids.
+   * ULID of this call. The ids of its Events follow from it, so a duplicate of the call gives the
+   * same ids.
    */
   readonly idempotencyKey?: string | undefined;
   /** Whether the agent waits for an answer, so that a command can answer its request (AEP-0008). */
@@ -132,7 +132,7 @@ export interface HookAdapter {
   handle(payload: unknown, options?: ReadOptions): readonly WireEvent[];
   /**
    * Returns source and id of the first Event of a record. If a log has it, the call was stored
-   * before. Restore its session first. Undefined without a `key`.
+   * before. Restore its session first. Undefined without an idempotency key.
    */
   identify(record: HookRecord): { readonly source: string; readonly id: string } | undefined;
   /**

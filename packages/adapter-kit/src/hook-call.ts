@@ -43,7 +43,7 @@ export function isRunId(value: unknown): value is string {
  * `identifier`, `token`, `count` and `flag` return what `metadata` may show. `text`, `value` and
  * `object` return content.
  */
-export interface Members {
+export interface MemberReader {
   /** Returns an identifier that must exist. Throws {@link AdapterError}. */
   required(name: string): string;
   /**
@@ -53,7 +53,7 @@ export interface Members {
   identifier(name: string): string | undefined;
   /** Returns a short name that {@link isToken} accepts, or undefined. */
   token(name: string): string | undefined;
-  /** Returns a whole number of at least 0, or undefined. */
+  /** Returns an integer of at least 0, or undefined. */
   count(name: string): number | undefined;
   flag(name: string): boolean;
   /** Returns a string that is not empty, or undefined. */
@@ -68,7 +68,7 @@ export interface Members {
 }
 
 /** One hook call, as a `HookMapping` of an adapter gets it. */
-export interface HookCall extends Members {
+export interface HookCall extends MemberReader {
   readonly hook: string;
   readonly session: string;
 }
@@ -82,15 +82,15 @@ export interface PayloadNames {
 }
 
 /** Reads a payload. Throws {@link AdapterError} `invalid-payload`. */
-export function hookCall(payload: unknown, { session, hook }: PayloadNames = {}): HookCall {
-  const members = membersOf(payload, '$', 'invalid-payload');
+export function parseHookCall(payload: unknown, { session, hook }: PayloadNames = {}): HookCall {
+  const members = createMemberReader(payload, '$', 'invalid-payload');
   // The copy has no inherited members, so `session` and `hook` can read it directly.
   const plain = { ...(payload as object) };
   const names = {
     session_id: session ? session(plain) : own(plain, 'session_id'),
     hook_event_name: hook ? hook(plain) : own(plain, 'hook_event_name'),
   };
-  const named = membersOf(names, '$', 'invalid-payload');
+  const named = createMemberReader(names, '$', 'invalid-payload');
   return {
     session: named.required('session_id'),
     hook: named.required('hook_event_name'),
@@ -102,7 +102,11 @@ export function hookCall(payload: unknown, { session, hook }: PayloadNames = {})
  * Returns a reader of an object at a path. Throws {@link AdapterError} with the code unless the
  * value is an object.
  */
-export function membersOf(object: unknown, path: string, code: AdapterErrorCode): Members {
+export function createMemberReader(
+  object: unknown,
+  path: string,
+  code: AdapterErrorCode,
+): MemberReader {
   const reject = (name: string | undefined, message: string): never => {
     throw new AdapterError(code, name === undefined ? path : `${path}.${name}`, message);
   };
@@ -117,7 +121,7 @@ export function membersOf(object: unknown, path: string, code: AdapterErrorCode)
     return value.toWellFormed();
   };
   const value = (name: string): JsonValue =>
-    jsonOf(own(object, name), 0, (message) => reject(name, message));
+    toJson(own(object, name), 0, (message) => reject(name, message));
   const ifValid = <T>(name: string, isValid: (item: unknown) => item is T): T | undefined => {
     const item: unknown = own(object, name);
     return isValid(item) ? item : undefined;
@@ -138,7 +142,7 @@ export function membersOf(object: unknown, path: string, code: AdapterErrorCode)
 }
 
 /** Returns a copy without lone surrogates. A `bigint`, NaN and infinities become strings. */
-function jsonOf(value: unknown, depth: number, reject: (message: string) => never): JsonValue {
+function toJson(value: unknown, depth: number, reject: (message: string) => never): JsonValue {
   if (depth > MAX_PAYLOAD_DEPTH) return reject(`is nested deeper than ${MAX_PAYLOAD_DEPTH}`);
   switch (typeof value) {
     case 'undefined':
@@ -155,13 +159,13 @@ function jsonOf(value: unknown, depth: number, reject: (message: string) => neve
     case 'object':
       if (value === null) return null;
       if (Array.isArray(value)) {
-        return value.map((item: unknown) => jsonOf(item, depth + 1, reject));
+        return value.map((item: unknown) => toJson(item, depth + 1, reject));
       }
-      // fromEntries defines members; assigning would let a key of `__proto__` set the prototype.
+      // fromEntries defines members; assigning would let the name `__proto__` set the prototype.
       return Object.fromEntries(
-        Object.entries(value).map(([key, item]: [string, unknown]) => [
-          key.toWellFormed(),
-          jsonOf(item, depth + 1, reject),
+        Object.entries(value).map(([name, item]) => [
+          name.toWellFormed(),
+          toJson(item, depth + 1, reject),
         ]),
       );
     default:

@@ -7,7 +7,7 @@ import {
   type JsonValue,
   type Severity,
 } from '@aepkit/envelope';
-import { gateData, lowerData, type Redactor } from '@aepkit/taxonomy';
+import { type FieldSpec, gateData, lowerData, type Redactor } from '@aepkit/taxonomy';
 import {
   type AgentType,
   ceilingOf,
@@ -93,10 +93,14 @@ export interface RecordedEvent extends Omit<HookEvent, 'type' | 'data' | 'tool' 
 /** The data of an Event, and its capture level. */
 export type Payload = Pick<RecordedEvent, 'capture' | 'data'>;
 
-/** The members of an Event that decide what remains of its data at a lower level. */
-export type LowerContext = {
-  readonly [Name in 'subject' | 'prompt' | 'fields']?: HookEvent[Name] | undefined;
-};
+/** A payload, with the properties of its Event that decide what remains at a lower level. */
+export interface LowerInput {
+  readonly type: string;
+  readonly data: JsonObject;
+  readonly subject?: string | undefined;
+  readonly prompt?: string | undefined;
+  readonly fields?: readonly JsonObject[] | undefined;
+}
 
 /** Capture levels and redaction of an adapter. */
 export interface LowerOptions {
@@ -107,16 +111,18 @@ export interface LowerOptions {
 }
 
 /** Severity of Events that need attention. Others have none. */
-export const SEVERITIES: Readonly<Record<string, Severity>> = {
+export const DEFAULT_SEVERITIES: Readonly<Record<string, Severity>> = {
   'attention.requested': 'notice',
   'run.failed': 'error',
   'tool.failed': 'warning',
   'tool.denied': 'warning',
 };
 
-/** Members that the Events of one hook call share. */
-export interface CallMembers {
-  /** Members that every request gets. */
+/** Info that the Events of one hook call share. */
+export interface CallContext {
+  /** Type of an Event that names none. */
+  readonly defaultType: string;
+  /** Members that the `data` of every request gets. */
   readonly request: JsonObject;
   /** Id of the subagent that called the hook. */
   readonly subagent: string | undefined;
@@ -125,87 +131,89 @@ export interface CallMembers {
 /** Lowers an Event of a mapping to its capture level. */
 export function recordEvent(
   event: HookEvent,
-  defaultType: string,
-  common: CallMembers,
+  context: CallContext,
   options: LowerOptions,
 ): RecordedEvent {
-  const { type = defaultType, tool, prompt, unless, endsCalls, outsideRun } = event;
+  const { type = context.defaultType, tool, prompt } = event;
   const subject = event.subject ?? tool?.name;
   const level = ceilingOf(options.ceilings, type);
-  const data = payloadOf(event, type, common);
-  // Keep only the metadata of the fields. `agent` can be empty, because `gateData` uses it only to
-  // make a prompt.
-  const fields =
-    event.fields === undefined
-      ? undefined
-      : (gateData('attention.requested', { fields: event.fields }, 'metadata', { agent: '' })
-          ?.fields as readonly JsonObject[]);
-  const isShown = level !== 'none';
+  const data = buildData(event, type, context);
+  const fields = event.fields === undefined ? undefined : withoutContent(event.fields);
+  const input = { type, data, subject, prompt, fields };
+  const payload =
+    event.isContent === true
+      ? lowerContent(data, level, options)
+      : lowerPayload(input, level, options);
+  const hints = level === 'none' ? {} : { prompt, fields, marks: findMarks(input) };
+
   return defined({
     type,
     subject,
-    severity: event.severity ?? SEVERITIES[type],
-    ...(event.isContent === true
-      ? loweredContent(data, level, options)
-      : lowered(type, data, level, { subject, prompt, fields }, options)),
-    // At `none` there is no digest and no id of a call. `tool` serves to find an earlier call, so
-    // `tool.requested`, which starts a call, has none.
-    tool:
-      tool === undefined || type === 'tool.requested'
-        ? undefined
-        : {
-            name: tool.name,
-            ...(isShown ? defined({ call: tool.call, input: digest(tool.input) }) : {}),
-          },
-    prompt: isShown ? prompt : undefined,
-    fields: isShown ? fields : undefined,
-    marks:
-      isShown && type === 'attention.answered' && fields === undefined
-        ? answerMarks(own(own(data, 'answer'), 'values'))
-        : undefined,
-    unless,
-    ...(endsCalls === true ? { endsCalls } : {}),
-    ...(outsideRun === true ? { outsideRun } : {}),
+    severity: event.severity ?? DEFAULT_SEVERITIES[type],
+    ...payload,
+    // `tool` serves to find an earlier call, so `tool.requested`, which starts a call, has none.
+    tool: type === 'tool.requested' ? undefined : recordTool(tool, level),
+    ...hints,
+    unless: event.unless,
+    endsCalls: onlyTrue(event.endsCalls),
+    outsideRun: onlyTrue(event.outsideRun),
   });
 }
 
-function payloadOf(
+/** Returns a flag in the form of a record, which leaves out false. */
+export function onlyTrue(flag: boolean | undefined): true | undefined {
+  return flag === true ? true : undefined;
+}
+
+function withoutContent(fields: readonly JsonObject[]): readonly JsonObject[] {
+  // `agent` can be empty, because `gateData` uses it only to make a prompt.
+  const shown = gateData('attention.requested', { fields }, 'metadata', { agent: '' });
+  return shown?.fields as readonly JsonObject[];
+}
+
+/** At `none` there is no digest and no id of a call. */
+function recordTool(tool: ToolCall | undefined, level: Capture): RecordedEvent['tool'] {
+  if (tool === undefined) return undefined;
+  const { name, call, input } = tool;
+  return level === 'none' ? { name } : defined({ name, call, input: digest(input) });
+}
+
+/** Only an answer that comes without the fields of its form needs marks. */
+function findMarks({ type, data, fields }: LowerInput): JsonObject | undefined {
+  if (type !== 'attention.answered' || fields !== undefined) return undefined;
+  return answerMarks(own(own(data, 'answer'), 'values'));
+}
+
+function buildData(
   { data = {}, tool }: HookEvent,
   type: string,
-  { request, subagent }: CallMembers,
+  { request, subagent }: CallContext,
 ): JsonObject {
   const given = withoutUndefined(data) as JsonObject;
   if (type === 'attention.requested') return { ...given, ...request };
   if (tool === undefined || !type.startsWith('tool.')) return given;
   return defined({
     tool: defined({ name: tool.name, call_id: tool.call }),
-    ...(type === 'tool.requested' ? { args: tool.input } : {}),
-    subagent: subagent,
+    args: type === 'tool.requested' ? tool.input : undefined,
+    subagent,
     ...given,
   });
 }
 
 /** Returns a payload without content above `level`, and the capture level of the result. */
-export function lowered(
-  type: string,
-  data: JsonObject,
+export function lowerPayload(
+  { type, data, ...context }: LowerInput,
   level: Capture,
-  context: LowerContext,
   options: LowerOptions,
 ): Payload {
   const { agent, redactor, maxContentBytes: maxBytes } = options;
-  const { capture, data: shown } = lowerData(type, data, level, {
-    ...context,
-    fields: context.fields as never,
-    agent,
-    redactor,
-    maxBytes,
-  });
-  return defined({ capture, data: shown });
+  const fields = context.fields as readonly FieldSpec[] | undefined;
+  const lowered = lowerData(type, data, level, { ...context, fields, agent, redactor, maxBytes });
+  return defined({ capture: lowered.capture, data: lowered.data });
 }
 
-/** Like {@link lowered}, for a payload that is content as a whole. */
-export function loweredContent(
+/** Like {@link lowerPayload}, for a payload that is content as a whole. */
+export function lowerContent(
   data: JsonObject,
   capture: Capture,
   { redactor }: LowerOptions,
@@ -217,9 +225,6 @@ export function loweredContent(
 function withoutUndefined(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(withoutUndefined);
-  return Object.fromEntries(
-    Object.entries(value).flatMap(([name, item]: [string, unknown]) =>
-      item === undefined ? [] : [[name, withoutUndefined(item)]],
-    ),
-  );
+  const members = Object.entries(value).filter(([, item]) => item !== undefined);
+  return Object.fromEntries(members.map(([name, item]) => [name, withoutUndefined(item)]));
 }

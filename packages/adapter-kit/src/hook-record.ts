@@ -6,12 +6,13 @@ import { defined } from '@aepkit/utils';
 
 import { AdapterError } from './errors.js';
 import { MAX_FORM_ITEMS } from './forms.js';
-import { isRunId, type Members, membersOf } from './hook-call.js';
+import { createMemberReader, isRunId, type MemberReader } from './hook-call.js';
 import {
-  type LowerContext,
-  lowered,
-  loweredContent,
+  lowerContent,
+  type LowerInput,
   type LowerOptions,
+  lowerPayload,
+  onlyTrue,
   type Payload,
   type RecordedEvent,
 } from './hook-event.js';
@@ -43,7 +44,7 @@ export interface HookRecord extends Ceilings {
   readonly session: string;
   /** When the hook was called, in milliseconds since 1970. */
   readonly time: number;
-  /** ULID of this call, and id of its first Event. */
+  /** Idempotency key of this call: a ULID, and the id of its first Event. */
   readonly key?: string;
   /** The run that the agent names. */
   readonly run?: string;
@@ -85,17 +86,16 @@ const EVENT_MEMBERS = [
  * Throws {@link AdapterError} `invalid-record`.
  */
 export function parseRecord(value: unknown, options: LowerOptions): HookRecord {
-  const record = readerOf(value, '$', RECORD_MEMBERS);
+  const record = createStrictReader(value, '$', RECORD_MEMBERS);
   if (record.count('v') !== RECORD_VERSION) return reject('$.v', `must be ${RECORD_VERSION}`);
   if (record.required('agent') !== options.agent) {
     return reject('$.agent', `must be ${options.agent}`);
   }
-  const ceilings = lowerCeilings(options.ceilings, ceilingsOf(record));
-  const [key, run, time] = [
-    record.identifier('key'),
-    record.identifier('run'),
-    record.count('time') ?? Infinity,
-  ];
+  const ceilings = lowerCeilings(options.ceilings, parseCeilings(record));
+
+  const key = record.identifier('key');
+  const run = record.identifier('run');
+  const time = record.count('time') ?? Infinity;
   if (key !== undefined && !isIdempotencyKey(key)) return reject('$.key', 'must be a ULID');
   if (run !== undefined && !isRunId(run)) return reject('$.run', 'must be the name of a run');
   if (time > MAX_TIME_MS) return reject('$.time', 'must be milliseconds since 1970');
@@ -103,7 +103,8 @@ export function parseRecord(value: unknown, options: LowerOptions): HookRecord {
   if (!Array.isArray(events) || events.length > MAX_RECORD_EVENTS) {
     return reject('$.events', `must be a list of at most ${MAX_RECORD_EVENTS}`);
   }
-  const calls = record.value('endedCalls');
+  const endedCalls = onlyStrings(record.value('endedCalls'))?.slice(0, MAX_CALLS);
+
   return defined({
     v: RECORD_VERSION,
     agent: options.agent,
@@ -116,19 +117,22 @@ export function parseRecord(value: unknown, options: LowerOptions): HookRecord {
     events: events.map((event: unknown, index) =>
       parseEvent(event, `$.events[${index}]`, { ...options, ceilings }),
     ),
-    ...(Array.isArray(calls)
-      ? { endedCalls: calls.filter((id: unknown) => typeof id === 'string').slice(0, MAX_CALLS) }
-      : {}),
+    endedCalls,
   });
 }
 
-function ceilingsOf(record: Members): Ceilings {
+/** Returns the strings of a list. Undefined for any other value. */
+function onlyStrings(list: unknown): string[] | undefined {
+  return Array.isArray(list) ? list.filter((item: unknown) => typeof item === 'string') : undefined;
+}
+
+function parseCeilings(record: MemberReader): Ceilings {
   const categories = record.object('ceilings') ?? {};
-  const levels = membersOf(categories, '$.ceilings', 'invalid-record');
+  const levels = createMemberReader(categories, '$.ceilings', 'invalid-record');
   return {
-    ceiling: levelOf(record, 'ceiling', '$'),
+    ceiling: parseLevel(record, 'ceiling', '$'),
     ceilings: Object.fromEntries(
-      Object.keys(categories).map((name) => [name, levelOf(levels, name, '$.ceilings')]),
+      Object.keys(categories).map((name) => [name, parseLevel(levels, name, '$.ceilings')]),
     ),
   };
 }
@@ -138,40 +142,40 @@ function ceilingsOf(record: Members): Ceilings {
 const TYPE = /^(?!control\.|attention\.(?!requested$|answered$|resolved$))[a-z0-9_.-]{1,256}$/;
 
 function parseEvent(value: unknown, path: string, options: LowerOptions): RecordedEvent {
-  const event = readerOf(value, path, EVENT_MEMBERS);
+  const event = createStrictReader(value, path, EVENT_MEMBERS);
   const type = event.required('type');
   if (!TYPE.test(type)) return reject(`${path}.type`, 'must be a type that hooks can report');
-  const [subject, prompt] = [event.identifier('subject'), event.text('prompt')];
-  const [tool, unless, list] = [event.object('tool'), event.value('unless'), event.value('fields')];
-  const called =
-    tool === undefined ? undefined : readerOf(tool, `${path}.tool`, ['name', 'call', 'input']);
-  const fields = Array.isArray(list) ? objects(list, MAX_FORM_ITEMS) : undefined;
+
+  const subject = event.identifier('subject');
+  const prompt = event.text('prompt');
+  const tool = parseTool(event.object('tool'), `${path}.tool`);
+  const givenFields = event.value('fields');
+  const fields = Array.isArray(givenFields) ? objects(givenFields, MAX_FORM_ITEMS) : undefined;
+  const data = event.object('data') ?? {};
+  const capture = parseLevel(event, 'capture', path);
+
   return defined({
     type,
     subject,
     severity: SEVERITIES.find((severity) => severity === event.text('severity')),
-    ...shownData(
-      type,
-      event.object('data') ?? {},
-      levelOf(event, 'capture', path),
-      { subject, prompt, fields },
-      options,
-    ),
-    tool:
-      called &&
-      defined({
-        name: called.required('name'),
-        call: called.identifier('call'),
-        input: called.identifier('input'),
-      }),
+    ...lowerAgain({ type, data, subject, prompt, fields }, capture, options),
+    tool,
     prompt,
     fields,
     marks: event.object('marks'),
-    ...(Array.isArray(unless)
-      ? { unless: unless.filter((kind: unknown) => typeof kind === 'string') }
-      : {}),
-    ...(event.flag('endsCalls') ? { endsCalls: true } : {}),
-    ...(event.flag('outsideRun') ? { outsideRun: true } : {}),
+    unless: onlyStrings(event.value('unless')),
+    endsCalls: onlyTrue(event.flag('endsCalls')),
+    outsideRun: onlyTrue(event.flag('outsideRun')),
+  });
+}
+
+function parseTool(value: JsonObject | undefined, path: string): RecordedEvent['tool'] {
+  if (value === undefined) return undefined;
+  const tool = createStrictReader(value, path, ['name', 'call', 'input']);
+  return defined({
+    name: tool.required('name'),
+    call: tool.identifier('call'),
+    input: tool.identifier('input'),
   });
 }
 
@@ -181,20 +185,15 @@ const DIGEST = /^[0-9a-f]{32}$/;
  * Returns the part of a payload that `options.ceilings` allow. Redacted content is redacted again,
  * because `options.redactor` may know more secrets.
  */
-function shownData(
-  type: string,
-  data: JsonObject,
-  capture: Capture,
-  context: LowerContext,
-  options: LowerOptions,
-): Payload {
+function lowerAgain(input: LowerInput, capture: Capture, options: LowerOptions): Payload {
+  const { type, data } = input;
   const level = lowerLevel(capture, ceilingOf(options.ceilings, type));
   if (level === 'none') return { capture: level };
   if (level === capture && level !== 'redacted') return { capture, data };
   // A vendor type has no schema that says which members are content. So above `metadata`, all of
   // them count as content.
-  if (type.startsWith('x.')) return loweredContent(data, level, options);
-  const shown = lowered(type, data, level, context, options);
+  if (type.startsWith('x.')) return lowerContent(data, level, options);
+  const shown = lowerPayload(input, level, options);
   // Keep the original digests, because the content may have been cut since they were taken.
   const digests = Object.entries(data).filter(
     ([name, value]) => name.endsWith('_digest') && typeof value === 'string' && DIGEST.test(value),
@@ -202,7 +201,7 @@ function shownData(
   return { ...shown, data: { ...shown.data, ...Object.fromEntries(digests) } };
 }
 
-function levelOf(members: Members, name: string, path: string): Capture {
+function parseLevel(members: MemberReader, name: string, path: string): Capture {
   return (
     CAPTURES.find((level) => level === members.text(name)) ??
     reject(`${path}.${name}`, `must be one of ${CAPTURES.join(', ')}`)
@@ -213,8 +212,8 @@ function levelOf(members: Members, name: string, path: string): Capture {
  * Returns a reader of an object that may have only these members. An unknown member could contain
  * content, so it is rejected.
  */
-function readerOf(value: unknown, path: string, names: readonly string[]): Members {
-  const members = membersOf(value, path, 'invalid-record');
+function createStrictReader(value: unknown, path: string, names: readonly string[]): MemberReader {
+  const members = createMemberReader(value, path, 'invalid-record');
   if (Object.keys(value as object).some((name) => !names.includes(name))) {
     return reject(path, 'has a member that records do not have');
   }
@@ -230,12 +229,12 @@ function reject(path: string, message: string): never {
  * all its Events are `info` or less, and none is about a session, a run or a request.
  */
 export function isExpendable({ events, endedCalls }: HookRecord): boolean {
+  return endedCalls === undefined && events.every(isMinor);
+}
+
+function isMinor({ type, severity = 'info' }: RecordedEvent): boolean {
   return (
-    endedCalls === undefined &&
-    events.every(
-      ({ type, severity = 'info' }) =>
-        (severity === 'info' || severity === 'debug') && !/^(?:session|run|attention)\./.test(type),
-    )
+    (severity === 'info' || severity === 'debug') && !/^(?:session|run|attention)\./.test(type)
   );
 }
 

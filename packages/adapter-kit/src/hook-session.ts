@@ -28,6 +28,9 @@ const MAX_REMEMBERED = 1000;
  */
 const SAME_START_MS = 5000;
 
+/** The parts of the source of a session. */
+type SessionNames = Readonly<Record<'host' | 'agent' | 'session', string>>;
+
 /** Attributes of an Event besides its payload. */
 type Placement = Pick<EventInfo, 'run' | 'cause'> & { readonly id: string; readonly time: number };
 
@@ -47,7 +50,7 @@ export class HookSession extends SessionState {
    * unknown.
    */
   permissionAnsweredAt: number = Number.NaN;
-  readonly #names: Readonly<Record<'host' | 'agent' | 'session', string>>;
+  readonly #names: SessionNames;
   /** The last `session.started`, until a run or the session ends. */
   #start: { readonly time: number; readonly digest: string } | undefined;
   #epoch = 0;
@@ -56,16 +59,14 @@ export class HookSession extends SessionState {
   /**
    * @param deleted highest position of the Events that were deleted. The session continues after it
    */
-  constructor(
-    agent: string,
-    host: string,
-    session: string,
-    deleted?: Pick<Position, 'epoch' | 'seq'>,
-  ) {
+  constructor(names: SessionNames, deleted?: Pick<Position, 'epoch' | 'seq'>) {
     super(MAX_REMEMBERED);
-    this.#names = { host, agent, session };
-    this.source = sourceUri(this.#names);
-    if (deleted !== undefined) [this.#epoch, this.#nextSeq] = [deleted.epoch, deleted.seq + 1];
+    this.#names = names;
+    this.source = sourceUri(names);
+    if (deleted !== undefined) {
+      this.#epoch = deleted.epoch;
+      this.#nextSeq = deleted.seq + 1;
+    }
   }
 
   /**
@@ -73,29 +74,40 @@ export class HookSession extends SessionState {
    * Event may come twice: a restore reads it again for its `seq`.
    */
   restore(event: AepEvent): void {
-    const { type, id, run, seq } = event;
-    if (seq === undefined) return;
-    const time = Date.parse(event.time);
+    if (event.seq === undefined) return;
     this.source = event.source;
     this.#epoch = event.epoch ?? 0;
-    this.#nextSeq = seq + 1;
+    this.#nextSeq = event.seq + 1;
     this.apply(event);
-    if (startsUnit(event) || type === 'session.started' || type === 'attention.requested') {
-      this.resumed = this.ended;
+
+    const time = Date.parse(event.time);
+    this.#trackLifecycle(event, time);
+    this.#trackRun(event, time);
+    if (event.type === 'attention.answered' && this.request(event.subject)?.kind === 'permission') {
+      this.permissionAnsweredAt = time;
     }
+  }
+
+  #trackLifecycle(event: AepEvent, time: number): void {
+    const { type } = event;
     // This includes `x.{agent}.session.ended`, the end of a resumed session.
-    if (type.endsWith('session.ended')) this.resumed = false;
+    const isEnd = type.endsWith('session.ended');
+    const isActivity =
+      startsUnit(event) || type === 'session.started' || type === 'attention.requested';
+    if (isActivity) this.resumed = this.ended;
+    if (isEnd) this.resumed = false;
+
     if (type === 'session.started') this.#start = { time, digest: dataDigest(event) };
-    if (RUN_ENDS.has(type) || type.endsWith('session.ended')) this.#start = undefined;
+    if (isEnd || RUN_ENDS.has(type)) this.#start = undefined;
+  }
+
+  #trackRun({ type, id, run }: AepEvent, time: number): void {
     // An import adds past runs after the present one, which stays open.
     const isPast = this.run !== undefined && time < this.run.time;
     if (type === 'run.started' && run !== undefined && !isPast) {
       this.run = { id: run, event: id, time };
     }
     if (RUN_ENDS.has(type) && this.run?.id === run) this.run = undefined;
-    if (type === 'attention.answered' && this.request(event.subject)?.kind === 'permission') {
-      this.permissionAnsweredAt = time;
-    }
   }
 
   /**
@@ -103,15 +115,10 @@ export class HookSession extends SessionState {
    * position.
    */
   place(
-    {
-      type,
-      subject,
-      severity,
-      capture,
-      data,
-    }: Pick<RecordedEvent, 'type' | 'subject' | 'severity' | 'capture' | 'data'>,
+    event: Pick<RecordedEvent, 'type' | 'subject' | 'severity' | 'capture' | 'data'>,
     { id, time, run, cause }: Placement,
   ): WireEvent {
+    const { type, subject, severity, capture, data } = event;
     const { host, agent, session } = this.#names;
     const position = type.startsWith('agent.')
       ? { source: sourceUri({ host, agent }), agent }
@@ -121,7 +128,7 @@ export class HookSession extends SessionState {
           session,
           run,
           seq: this.#nextSeq,
-          epoch: this.#epoch || undefined,
+          epoch: this.#epoch === 0 ? undefined : this.#epoch,
           cause,
         };
     const wire = wireEvent(
@@ -160,9 +167,9 @@ export class HookSession extends SessionState {
         Math.abs(time - this.#start.time) <= SAME_START_MS
       );
     }
-    // A unit is something with a start and an end, such as a run or a call. `unitOf` returns its
+    // A unit is something with a start and an end, such as a run or a call. `findUnit` returns its
     // last Event.
-    const unit = this.unitOf(event);
+    const unit = this.findUnit(event);
     return unit?.type === event.type || isFinal(unit);
   }
 
@@ -179,6 +186,7 @@ export class HookSession extends SessionState {
     const open = [...this.calls.values()];
     const named = call === undefined ? undefined : open.findLast(({ callId }) => callId === call);
     if (named !== undefined) return named;
+
     // At capture `none` an Event has no digest, so the name has to do.
     const agree = (one?: string, other?: string): boolean =>
       one === undefined || other === undefined || one === other;
@@ -186,14 +194,13 @@ export class HookSession extends SessionState {
       (other) => other.name === name && agree(other.callId, call) && agree(other.digest, input),
     );
     const alive = alike.filter(({ unfinished }) => !unfinished);
-    return (
-      (preferUnasked ? alive.find(({ id }) => this.requestsAbout(id).length === 0) : undefined) ??
-      alive[0] ??
-      alike[0]
-    );
+    const unasked = preferUnasked
+      ? alive.find(({ id }) => this.requestsAbout(id).length === 0)
+      : undefined;
+    return unasked ?? alive[0] ?? alike[0];
   }
 
-  /** The open requests about a tool call. */
+  /** Returns the open requests about a tool call. */
   requestsAbout(call: string): readonly OpenRequest[] {
     return this.requests().filter((request) => request.call === call);
   }

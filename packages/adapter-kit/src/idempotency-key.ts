@@ -1,21 +1,22 @@
-// Each hook call has a key: a ULID, which is an id of 26 characters that starts with a time.
+// Each hook call has an idempotency key: a ULID, which is an id of 26 characters that starts with a
+// time.
 import { digest } from '@aepkit/envelope';
 
 // Crockford's base 32, as ULIDs have it.
 const DIGITS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
-const KEY = /^[0-7][0-9A-HJKMNP-TV-Z]{25}$/;
+const ULID = /^[0-7][0-9A-HJKMNP-TV-Z]{25}$/;
 const TIME_DIGITS = 10;
 const RANDOM_DIGITS = 16;
 
-/** Whether a value can name a call: a ULID in capitals. */
+/** Returns whether a value can be an idempotency key: a ULID in capitals. */
 export function isIdempotencyKey(value: unknown): value is string {
-  return typeof value === 'string' && KEY.test(value);
+  return typeof value === 'string' && ULID.test(value);
 }
 
 /**
- * Returns a key that depends only on `name`: a ULID with the time 0, made of the digest of the
- * name. For a hook call that is rebuilt from a transcript, the name is the agent and the id of the
- * step in the transcript. So each import gives that call the same key.
+ * Returns an idempotency key that depends only on `name`: a ULID with the time 0, made of the
+ * digest of the name. For a hook call that is rebuilt from a transcript, the name is the agent and
+ * the id of the step in the transcript. So each import gives that call the same key.
  */
 export function deriveIdempotencyKey(name: string): string {
   const hash = BigInt(`0x${digest(name)}`);
@@ -29,11 +30,9 @@ export function deriveIdempotencyKey(name: string): string {
  * wraps after its highest value.
  */
 export function idAfter(key: string, steps: number): string {
-  const value = Array.from(key.slice(TIME_DIGITS)).reduce(
-    (sum, digit) => sum * 32n + BigInt(DIGITS.indexOf(digit)),
-    0n,
-  );
-  return key.slice(0, TIME_DIGITS) + lowestDigits(value + BigInt(steps)).join('');
+  let random = 0n;
+  for (const digit of key.slice(TIME_DIGITS)) random = random * 32n + BigInt(DIGITS.indexOf(digit));
+  return key.slice(0, TIME_DIGITS) + lowestDigits(random + BigInt(steps)).join('');
 }
 
 /** Returns the digits of a number that fit after the time of a ULID. */

@@ -8,9 +8,9 @@ import {
   ceilingOf,
   type OpenCall,
   type OpenRequest,
-  requestOf,
   RUN_ENDS,
   TOOL_ENDS,
+  toRequestMemory,
   UNFINISHED,
   unfinishedCall,
 } from '@aepkit/taxonomy/producer';
@@ -49,6 +49,12 @@ export function linkEvents(record: HookRecord, options: LinkOptions): readonly W
 
 type Link = Readonly<Partial<Record<'run' | 'cause', string | undefined>>>;
 
+/** Attributes of an Event that no hook reports. */
+interface InferredAttributes extends Link {
+  readonly subject?: string | undefined;
+  readonly capture?: RecordedEvent['capture'];
+}
+
 /** Collects the Events of one hook call. */
 class Linker {
   readonly events: WireEvent[] = [];
@@ -70,29 +76,14 @@ class Linker {
 
   add(event: RecordedEvent): void {
     const { type } = event;
-    const { run, time } = this.#record;
-    // If the run ended after the time of this hook call, an import of the transcript has added the
-    // run already.
-    const isImportedRun =
-      type.startsWith('run.') &&
-      run !== undefined &&
-      run !== this.#session.run?.id &&
-      this.#session.hasEndedAfter(run, time);
-    if (isImportedRun) return;
+    if (type.startsWith('run.') && this.#isImportedRun()) return;
+
     if (type === 'run.started') this.#startRun(event);
     else if (RUN_ENDS.has(type)) this.#endRun(event);
     else if (type === 'session.ended') this.#endSession(event);
-    // Hooks that are installed twice report a call twice, with the same ids.
-    else if (this.#session.isDuplicate(event, time)) return;
-    else if (type === 'tool.requested' && this.#isNextCallRepeated) return;
-    else if (TOOL_ENDS.has(type)) this.#endCall(event);
-    else if (type === 'attention.requested') this.#openRequest(event);
-    else if (isPermissionAnswer(event)) this.#answerPermission(event);
-    else if (type === 'attention.answered' || type === 'attention.resolved') {
-      this.#answerForm(event);
-    } else if (type === 'delegation.subagent.stopped') {
-      this.#emit(event, { run: this.#runOf(event), cause: this.#session.causeOf(event) });
-    } else this.#emit(event, { run: this.#runOf(event) });
+    else if (this.#isDuplicate(event)) return;
+    else this.#addOther(event);
+
     // If too many calls are open, give up the oldest one.
     const overdue = this.#session.overdueCall();
     if (overdue !== undefined) this.#markUnfinished(overdue);
@@ -112,16 +103,48 @@ class Linker {
     }
   }
 
+  /**
+   * If the run ended after the time of this hook call, an import of the transcript has added the
+   * run already.
+   */
+  #isImportedRun(): boolean {
+    const { run, time } = this.#record;
+    if (run === undefined || run === this.#session.run?.id) return false;
+    return this.#session.hasEndedAfter(run, time);
+  }
+
+  #isDuplicate(event: RecordedEvent): boolean {
+    if (event.type === 'tool.requested' && this.#isNextCallRepeated) return true;
+    // Hooks that are installed twice report a call twice, with the same ids.
+    return this.#session.isDuplicate(event, this.#record.time);
+  }
+
+  #addOther(event: RecordedEvent): void {
+    const { type } = event;
+    if (TOOL_ENDS.has(type)) {
+      this.#endCall(event);
+    } else if (type === 'attention.requested') {
+      this.#openRequest(event);
+    } else if (isPermissionAnswer(event)) {
+      this.#answerPermission(event);
+    } else if (type === 'attention.answered' || type === 'attention.resolved') {
+      this.#answerForm(event);
+    } else if (type === 'delegation.subagent.stopped') {
+      this.#emit(event, { run: this.#findRun(event), cause: this.#session.findCause(event) });
+    } else {
+      this.#emit(event, { run: this.#findRun(event) });
+    }
+  }
+
   #startRun(event: RecordedEvent): void {
     const { run } = this.#record;
     // The user's prompt starts no run if it adds to the open run, was reported twice, or names a
     // run that has ended.
-    if (
-      run !== undefined &&
-      (run === this.#session.run?.id || (this.#options.namedRuns && this.#session.hasEnded(run)))
-    ) {
-      return;
+    if (run !== undefined) {
+      if (run === this.#session.run?.id) return;
+      if (this.#options.namedRuns && this.#session.hasEnded(run)) return;
     }
+
     for (const request of this.#session.requests()) {
       // The user's prompt answers a request for input. The user has left any other request without
       // an answer.
@@ -131,8 +154,8 @@ class Linker {
     this.#markAllUnfinished();
     // An interrupted turn has no hook for its end.
     this.#cancelRun();
-    // If the agent has no new name for the run, use the key of the hook call. It stays the same if
-    // the call arrives again.
+    // If the agent has no new name for the run, use the idempotency key of the hook call. It stays
+    // the same if the call arrives again.
     this.#emit(event, {
       run: this.#namedRunUnlessEnded() ?? this.#record.key ?? this.#options.createId(),
     });
@@ -143,18 +166,21 @@ class Linker {
     const run = this.#exactRun() ?? open?.id ?? this.#namedRunUnlessEnded();
     if (run === undefined || this.#session.hasEnded(run)) return;
     // The end of another run says nothing about what is open in this one.
-    if (open === undefined || open.id === run) {
-      const endsCalls = event.endsCalls === true || event.type === 'run.cancelled';
-      // Tool calls can outlast their run, and so can their requests. A permission prompt without a
-      // call ends with the run.
-      for (const request of this.#session.requests()) {
-        if (endsCalls || (request.call === undefined && request.memory.kind === 'permission')) {
-          this.#dismiss(request);
-        }
-      }
-      if (endsCalls) this.#markAllUnfinished();
-    }
+    if (open === undefined || open.id === run) this.#closeWithRun(event);
     this.#emit(event, { run, cause: open?.id === run ? open.event : undefined });
+  }
+
+  /**
+   * Tool calls can outlast their run, and so can their requests. A permission prompt without a call
+   * ends with the run.
+   */
+  #closeWithRun(end: RecordedEvent): void {
+    const endsCalls = end.endsCalls === true || end.type === 'run.cancelled';
+    for (const request of this.#session.requests()) {
+      const isWithoutCall = request.call === undefined && request.memory.kind === 'permission';
+      if (endsCalls || isWithoutCall) this.#dismiss(request);
+    }
+    if (endsCalls) this.#markAllUnfinished();
   }
 
   /**
@@ -172,13 +198,13 @@ class Linker {
   }
 
   #endCall(event: RecordedEvent): void {
-    const call = this.#callOf(event);
-    const run = call?.run ?? this.#runOf(event);
+    const call = this.#findCall(event);
+    const run = call?.run ?? this.#findRun(event);
     for (const request of this.#requestsAbout(event, call)) {
       // A rule of the agent has denied the call, so no person was needed.
       if (event.type === 'tool.denied') this.#dismiss(request, 'auto', run);
       // A tool that ran was allowed to.
-      else this.#settle(request, answerTo(request, 'allow'), run);
+      else this.#settle(request, answerTo(request, 'allow'), { run });
     }
     this.#emit(event, { run, cause: call?.id });
   }
@@ -198,20 +224,13 @@ class Linker {
     const { tool, subject } = event;
     const isReminder = event.unless !== undefined;
     const isBare = !isReminder && tool === undefined && subject === undefined;
+    const askedCall =
+      tool === undefined ? undefined : this.#session.findCall(tool, { preferUnasked: true });
     // A bare request is about the call that was reported last.
-    const call = isBare
-      ? this.#session.openCalls().at(-1)
-      : tool && this.#session.findCall(tool, { preferUnasked: true });
-    // Drop a duplicate, but only if it is certain. Different requests look the same at `none`, or
-    // if their calls were not reported yet.
-    const isComparable = event.data !== undefined && (call !== undefined || tool === undefined);
-    if (
-      isComparable &&
-      this.#session.requests().some((open) => open.call === call?.id && asksSame(open, event))
-    ) {
-      return;
-    }
-    const run = this.#runOf(event);
+    const call = isBare ? this.#session.openCalls().at(-1) : askedCall;
+    if (this.#isDuplicateRequest(event, call)) return;
+
+    const run = this.#findRun(event);
     // If the reminder came first, this request replaces it, because it says more.
     if (!isReminder) {
       for (const reminder of this.#openReminders(tool === undefined ? 'input' : 'permission')) {
@@ -219,6 +238,16 @@ class Linker {
       }
     }
     this.#emit(defined({ subject: call?.name, ...event }), { run, cause: call?.id });
+  }
+
+  /**
+   * Returns true only if it is certain. Different requests look the same at `none`, or if their
+   * calls were not reported yet.
+   */
+  #isDuplicateRequest(event: RecordedEvent, call: OpenCall | undefined): boolean {
+    if (event.data === undefined) return false;
+    if (event.tool !== undefined && call === undefined) return false;
+    return this.#session.requests().some((open) => open.call === call?.id && asksSame(open, event));
   }
 
   /**
@@ -251,18 +280,19 @@ class Linker {
    * data, so `option` is undefined and the call stays open.
    */
   #answerPermission(event: RecordedEvent): void {
-    const call = this.#callOf(event);
+    const call = this.#findCall(event);
     const option = ownString(own(event.data, 'answer'), 'option');
     const [request] = this.#requestsAbout(event, call);
-    if (request !== undefined) this.#settle(request, answerTo(request, option), call?.run);
+    if (request !== undefined) this.#settle(request, answerTo(request, option), { run: call?.run });
     if (call === undefined || call.unfinished) return;
-    if (option === 'deny') this.#markUnfinished(call);
+    if (option === 'deny') {
+      this.#markUnfinished(call);
+      return;
+    }
     // Without a request or a digest, only the name of the tool has matched. That could be another
     // call.
-    else {
-      this.#isNextCallRepeated =
-        call.callId === undefined && (request !== undefined || call.digest !== undefined);
-    }
+    const isCertain = request !== undefined || call.digest !== undefined;
+    this.#isNextCallRepeated = call.callId === undefined && isCertain;
   }
 
   /**
@@ -271,7 +301,7 @@ class Linker {
    */
   #answerForm(event: RecordedEvent): void {
     const { type, subject, tool, marks } = event;
-    const call = this.#callOf(event);
+    const call = this.#findCall(event);
     const request =
       tool === undefined
         ? this.#session
@@ -279,11 +309,12 @@ class Linker {
             .findLast((open) => open.call === undefined && open.memory.subject === subject)
         : this.#requestsAbout(event, call).find(({ memory }) => memory.kind === 'form');
     if (request === undefined) return;
-    const run = call?.run ?? this.#runOf(event);
+    const run = call?.run ?? this.#findRun(event);
     if (type === 'attention.resolved') {
       this.#dismiss(request, 'dismissed', run);
       return;
     }
+
     const { fields = [] } = request.memory;
     const given = own(own(event.data, 'answer'), 'values');
     // The record may lack the chosen strings. Their marks, which are short digests, find them among
@@ -296,7 +327,8 @@ class Linker {
     // `gateData` returns the same object if it finds no content to remove.
     const isOnlyMetadata =
       gateData(type, data, 'metadata', { agent: this.#record.agent, fields }) === data;
-    this.#settle(request, data.answer, run, isOnlyMetadata ? 'metadata' : event.capture);
+    const capture = isOnlyMetadata ? 'metadata' : event.capture;
+    this.#settle(request, data.answer, { run, capture });
   }
 
   /**
@@ -306,8 +338,7 @@ class Linker {
   #settle(
     { memory: { id } }: OpenRequest,
     answer: JsonObject,
-    run = this.#session.run?.id,
-    capture: RecordedEvent['capture'] = 'metadata',
+    { run = this.#session.run?.id, capture = 'metadata' }: InferredAttributes = {},
   ): void {
     const cause = this.#emitInferred(
       'attention.answered',
@@ -355,30 +386,24 @@ class Linker {
   #emitInferred(
     type: string,
     data: JsonObject,
-    {
-      subject,
-      capture = 'metadata',
-      ...link
-    }: Link & {
-      readonly subject?: string | undefined;
-      readonly capture?: RecordedEvent['capture'];
-    },
+    { subject, capture = 'metadata', ...link }: InferredAttributes,
   ): string {
-    const shown = ceilingOf(this.#record, type) !== 'none';
-    return this.#emit(
-      defined({ type, subject, capture: shown ? capture : 'none', data: shown ? data : undefined }),
-      link,
-    );
+    const isHidden = ceilingOf(this.#record, type) === 'none';
+    const payload = isHidden ? { capture: 'none' as const } : { capture, data };
+    return this.#emit(defined({ type, subject, ...payload }), link);
   }
 
   #emit(event: RecordedEvent, link: Link = {}): string {
-    const { key, time } = this.#record;
-    const id = key === undefined ? this.#options.createId() : idAfter(key, this.events.length);
+    const { key: idempotencyKey, time } = this.#record;
+    const id =
+      idempotencyKey === undefined
+        ? this.#options.createId()
+        : idAfter(idempotencyKey, this.events.length);
     this.events.push(this.#session.place(event, { ...link, id, time }));
     return id;
   }
 
-  #callOf({ tool }: RecordedEvent): OpenCall | undefined {
+  #findCall({ tool }: RecordedEvent): OpenCall | undefined {
     return tool === undefined ? undefined : this.#session.findCall(tool);
   }
 
@@ -404,10 +429,9 @@ class Linker {
    * Returns the run of an Event. A reliable name comes first, then the open run, then any other
    * name.
    */
-  #runOf({ type, outsideRun }: RecordedEvent): string | undefined {
-    return outsideRun === true || type === 'session.started'
-      ? undefined
-      : (this.#exactRun() ?? this.#session.run?.id ?? this.#namedRunUnlessEnded());
+  #findRun({ type, outsideRun }: RecordedEvent): string | undefined {
+    if (outsideRun === true || type === 'session.started') return undefined;
+    return this.#exactRun() ?? this.#session.run?.id ?? this.#namedRunUnlessEnded();
   }
 
   /** Returns the run that the hook names, if this agent's names are reliable. */
@@ -435,7 +459,7 @@ function answerTo({ memory: { kind } }: OpenRequest, option: string | undefined)
 }
 
 function asksSame({ memory, prompt }: OpenRequest, event: RecordedEvent): boolean {
-  const { kind, subject, fields } = requestOf(event);
+  const { kind, subject, fields } = toRequestMemory(event);
   return (
     memory.kind === kind &&
     memory.subject === subject &&

@@ -64,7 +64,8 @@ function withoutCutMember(text: string): string {
     const character = text.charAt(at);
     if (character === '"') at = endOfString(text, at);
     if (!',{}[]'.includes(character)) continue;
-    if (character === '{' || character === '[') closing.push(character === '{' ? '}' : ']');
+    if (character === '{') closing.push('}');
+    if (character === '[') closing.push(']');
     if (character === '}' || character === ']') closing.pop();
     end = character === ',' ? at : at + 1;
   }

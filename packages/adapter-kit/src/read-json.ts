@@ -8,7 +8,7 @@ export function objects(value: unknown, max?: number): readonly JsonObject[] {
   return Array.isArray(value) ? (value as readonly JsonValue[]).filter(isObject).slice(0, max) : [];
 }
 
-/** Returns an own member that is a whole number above 0. Returns 0 for anything else. */
+/** Returns an own member that is an integer above 0. Returns 0 for anything else. */
 export function ownCount(value: unknown, name: string): number {
   const member = own(value, name);
   return isCount(member) && member > 0 ? member : 0;
@@ -19,14 +19,15 @@ export function ownCount(value: unknown, name: string): number {
  * calls are left out.
  */
 export function messageText(content: unknown): string | undefined {
-  const parts = objects(content).filter(
-    (part) => (part.type ?? 'text') === 'text' && part.thought !== true,
-  );
-  const text =
-    typeof content === 'string'
-      ? content
-      : parts.flatMap((part) => ownString(part, 'text') ?? []).join('\n');
+  const text = typeof content === 'string' ? content : joinTextParts(objects(content));
   return text === '' ? undefined : text;
+}
+
+function joinTextParts(parts: readonly JsonObject[]): string {
+  return parts
+    .filter((part) => (part.type ?? 'text') === 'text' && part.thought !== true)
+    .flatMap((part) => ownString(part, 'text') ?? [])
+    .join('\n');
 }
 
 /** Returns the first of these own members that is a string and not empty. */

@@ -58,7 +58,7 @@ export class SessionCalls {
    * Otherwise an import drops them as duplicates.
    */
   report(hook: string, members: Members = {}, id = ''): void {
-    const all = {
+    const payload = {
       session_id: this.#session,
       hook_event_name: hook,
       time: this.#time,
@@ -66,13 +66,8 @@ export class SessionCalls {
       agent_id: this.#subagent,
       ...members,
     };
-    this.#send(
-      transcriptStep(
-        [this.#session, this.#turn, this.#subagent, hook, id].join(' '),
-        all.time,
-        all,
-      ),
-    );
+    const stepId = [this.#session, this.#turn, this.#subagent, hook, id].join(' ');
+    this.#send(transcriptStep(stepId, payload.time, payload));
   }
 
   /** Ends the open turn and starts the next. */
@@ -157,7 +152,7 @@ export class SessionCalls {
   }
 
   /**
-   * Reports the tokens of one answer of a model, if there are any. `tokens.cacheWrite1h` does not
+   * Reports the tokens of one response of a model, if there are any. `tokens.cacheWrite1h` does not
    * reach the Event.
    */
   usage(id: string | undefined, tokens: ResponseTokens): void {

@@ -3,7 +3,7 @@
 import type { JsonValue } from '@aepkit/envelope';
 
 import { type CommonHook, commonSpec } from './common-hooks.js';
-import { hookCall } from './hook-call.js';
+import { parseHookCall } from './hook-call.js';
 import type { HookEvent } from './hook-event.js';
 import { parsePayload } from './parse-payload.js';
 import { SessionCalls } from './session-calls.js';
@@ -32,7 +32,7 @@ export type LineReader = (calls: SessionCalls, line: JsonValue, header: SessionH
  */
 export function sessionReader(
   agent: string,
-  headerOf: (line: JsonValue) => SessionHeader,
+  parseHeader: (line: JsonValue) => SessionHeader,
   readLine: LineReader,
 ): TranscriptReader {
   const { hooks } = commonSpec(agent);
@@ -40,7 +40,7 @@ export function sessionReader(
   let known: { readonly calls: SessionCalls; readonly header: SessionHeader } | undefined;
 
   const add = (step: TranscriptStep): void => {
-    const call = hookCall(step.payload);
+    const call = parseHookCall(step.payload);
     // Leave out hooks that are not common, such as Cline's `Question`. Nobody can answer a past
     // question.
     if (Object.hasOwn(hooks, call.hook)) {
@@ -63,10 +63,10 @@ export function sessionReader(
     read(text) {
       try {
         const line = parsePayload(text) as JsonValue;
-        known ??= start(headerOf(line));
-        return known !== undefined && readLine(known.calls, line, known.header)
-          ? steps.splice(0)
-          : undefined;
+        known ??= start(parseHeader(line));
+        if (known === undefined) return undefined;
+        const isUnderstood = readLine(known.calls, line, known.header);
+        return isUnderstood ? steps.splice(0) : undefined;
       } catch {
         return undefined;
       }

@@ -108,10 +108,11 @@ export function transcriptStep(
   payload: object,
   event?: HookEvent,
 ): TranscriptStep {
-  return defined({ id, time, payload: defined(payload) as JsonObject, events: event && [event] });
+  const events = event === undefined ? undefined : [event];
+  return defined({ id, time, payload: defined(payload) as JsonObject, events });
 }
 
-/** Tokens of one answer of a model. */
+/** Tokens of one response of a model. */
 export interface ResponseTokens {
   readonly model?: string | undefined;
   /** All input, including what came from and went to the cache. */
@@ -127,8 +128,8 @@ export interface ResponseTokens {
 }
 
 /**
- * Returns the Event for the tokens of one answer: `x.{agent}.run.usage`. The hooks of agents do not
- * report them, but transcripts and plugins do.
+ * Returns the Event for the tokens of one response: `x.{agent}.run.usage`. The hooks of agents do
+ * not report them, but transcripts and plugins do.
  */
 export function usageEvent(
   agent: string,

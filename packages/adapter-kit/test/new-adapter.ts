@@ -60,7 +60,8 @@ function toolOf(call: HookCall): ToolCall {
 }
 
 function notification(call: HookCall): HookEvent {
-  const [subject, message] = [call.token('notification_type'), call.text('message')];
+  const subject = call.token('notification_type');
+  const message = call.text('message');
   if (subject === 'idle_prompt') {
     return {
       type: 'attention.requested',

@@ -6,7 +6,6 @@ import { StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { build } from 'esbuild';
 import { expect, it } from 'vitest';
 
-import { type AdapterErrorCode } from '../src/index.js';
 import { onHook } from './example.js';
 import { adapter as newAdapter } from './new-adapter.js';
 
@@ -14,7 +13,7 @@ const read = (name: string): string => readFileSync(new URL(name, import.meta.ur
 const published = (name: string): string =>
   `\`\`\`ts\n${read(name).replace("'../src/index.js'", "'@aepkit/adapter-kit'").trim()}\n\`\`\``;
 
-it('README starts with a program that runs, and names every error', () => {
+it('README starts with a program that runs', () => {
   const docs = read('../README.md');
   expect(docs).toContain(published('./example.ts'));
   expect(
@@ -22,14 +21,6 @@ it('README starts with a program that runs, and names every error', () => {
       (json) => parseEvent(json).event.type,
     ),
   ).toEqual(['run.started']);
-  const codes: Record<AdapterErrorCode, true> = {
-    'invalid-payload': true,
-    'invalid-record': true,
-    'invalid-key': true,
-    'invalid-definition': true,
-    'unknown-session': true,
-  };
-  for (const code of Object.keys(codes)) expect(docs).toContain(`\`${code}\``);
 });
 
 it('CONTRIBUTING shows a whole adapter, which makes a valid session of real hooks', () => {

@@ -70,9 +70,9 @@ export class SessionRules extends SessionState {
         { path: '$.session' },
       );
     }
-    // `isFinal`: the Event ends a run or a tool call. `unitOf` returns the previous Event of that
+    // `isFinal`: the Event ends a run or a tool call. `findUnit` returns the previous Event of that
     // run or call.
-    if (isFinal(event) && isFinal(this.unitOf(event))) {
+    if (isFinal(event) && isFinal(this.findUnit(event))) {
       throw RUN_ENDS.has(type)
         ? secondEnd('run', '$.run')
         : secondEnd('tool call', '$.data.tool.call_id');

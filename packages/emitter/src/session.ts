@@ -6,8 +6,8 @@ import {
   type OpenCall,
   REQUEST_ENDS,
   type RequestMemory,
-  requestOf,
   RUN_ENDS,
+  toRequestMemory,
   UNFINISHED,
   unfinishedCall,
   type VendorType,
@@ -134,7 +134,7 @@ export class OwnedSession implements Session {
       );
     }
     const draft = createDraft('session', type, emission);
-    draft.cause ??= this.state.causeOf(draft);
+    draft.cause ??= this.state.findCause(draft);
     draft.traceparent ??= this.#host.attributes.traceparent;
     draft.extensions = { ...this.#host.attributes.extensions, ...draft.extensions };
     return draft;
@@ -168,7 +168,7 @@ export class OwnedSession implements Session {
 function noteOf(event: EventInfo & { readonly id: string }): SessionNote | undefined {
   const { type, run = '', subject = '' } = event;
   if (type === 'session.ended') return { type: 'ended' };
-  if (type === 'attention.requested') return { type: 'requested', request: requestOf(event) };
+  if (type === 'attention.requested') return { type: 'requested', request: toRequestMemory(event) };
   if (RUN_ENDS.has(type)) return { type: 'run-closed', run };
   return REQUEST_ENDS.has(type) ? { type: 'settled', id: subject } : undefined;
 }

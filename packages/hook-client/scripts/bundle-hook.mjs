@@ -58,6 +58,8 @@ async function bundleHook() {
     ...OPTIONS,
     entryPoints: ['src/run-hook.ts'],
     outdir: 'dist',
+    // Names and layout stay, for readable stack traces.
+    minifySyntax: true,
     banner: { js: REQUIRE },
     plugins: [replacing(/^\.\/hook-record\.js$/, compile)],
   });

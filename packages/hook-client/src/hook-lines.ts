@@ -1,4 +1,4 @@
-import { exitWithParent } from './hook-post.js';
+import { exitWithParent } from './exit-with-parent.js';
 
 /**
  * Maximum size of the calls that wait in memory, in characters. Further calls wait in the agent.
@@ -10,7 +10,7 @@ const MAX_WAITING_CHARS = 67_108_864;
  * ahead, so that the agent can exit while the collector is slow.
  *
  * @param pass never rejects. It calls `onPending` if the collector has the call, and the call waits
- *   for an answer, as a permission prompt does
+ *   for a decision, as a permission prompt does
  */
 export async function passLines(
   pass: (body: Buffer, onPending: () => void) => Promise<void>,
@@ -20,7 +20,8 @@ export async function passLines(
   const lines = createInterface({ input: process.stdin });
   let passed = Promise.resolve();
   let waiting = 0;
-  // The agent may be gone when an answer comes.
+
+  // The agent may be gone when a decision comes.
   process.stdout.on('error', () => undefined);
   lines.on('error', () => lines.close());
   lines.on('line', (line) => {
@@ -28,13 +29,15 @@ export async function passLines(
     waiting += line.length;
     if (waiting > MAX_WAITING_CHARS) process.stdin.pause();
     passed = passed.then(async () => {
-      // The next call starts when this one is done, or as soon as this one waits for an answer.
-      await new Promise<void>((next) => void pass(Buffer.from(line), next).then(next));
+      // The next call starts when this one is done, or as soon as this one waits for a decision.
+      await new Promise<void>((startNext) => {
+        void pass(Buffer.from(line), startNext).then(startNext);
+      });
       waiting -= line.length;
       if (waiting <= MAX_WAITING_CHARS) process.stdin.resume();
     });
   });
-  // After the last call, only questions that wait for an answer keep this process running. They
+  // After the last call, only questions that wait for a decision keep this process running. They
   // must not outlive the agent.
   lines.on('close', () => void passed.then(exitWithParent));
 }

@@ -1,71 +1,81 @@
-// The HTTP client of `aep hook`. Other commands use `endpoint.ts`.
+// The HTTP client of `aep hook`.
 import { connect, isIP, type Socket } from 'node:net';
 
+import { exitWithParent } from './exit-with-parent.js';
 import type { HookCall, HookTarget } from './hook-target.js';
 import { createHookProof, createProofNonce, isSameProof, PROOF_HEADER } from './protocol/proof.js';
+import { report } from './report.js';
+import { ResponseReader } from './response-reader.js';
 
-/** A request to the route for hooks. A new call also has its key, and may wait for an answer. */
-export interface HookRequest extends Partial<Pick<HookCall, 'key' | 'holdMs' | 'onPending'>> {
+/**
+ * A request to the route for hooks. A new call also has its idempotency key, and may wait for a
+ * decision.
+ */
+export interface HookRequest extends Partial<
+  Pick<HookCall, 'idempotencyKey' | 'approvalWaitMs' | 'onPending'>
+> {
   readonly type: 'application/json' | 'application/x-ndjson';
   readonly body: Uint8Array;
 }
 
-/** Maximum size of the head of an HTTP response in bytes. */
-const MAX_HEAD_BYTES = 65_536;
 /** Maximum number of bytes to read from the body of an error response. */
 const MAX_ERROR_BYTES = 500;
-/** Maximum size of the answer to a permission prompt in bytes. */
+/** Maximum size of the decision about a permission prompt in bytes. */
 const MAX_DECISION_BYTES = 262_144;
 /**
- * A permission prompt waits `holdMs` for an answer. The response of the collector may take this
- * many milliseconds longer.
+ * A permission prompt waits `approvalWaitMs` for a decision. The response of the collector may take
+ * this many milliseconds longer.
  */
-export const HOLD_SLACK_MS = 3000;
-const PARENT = process.ppid;
-/**
- * How often a hook command that waits for an answer checks that its parent runs, in milliseconds.
- */
-const PARENT_CHECK_MS = 500;
-
-/** Reports a problem on standard error, if `AEP_HOOK_DEBUG=1`. */
-export function report(problem: unknown): void {
-  const text = problem instanceof Error ? problem.message : String(problem);
-  // The text can contain the response of any server, which must not control the terminal.
-  if (process.env.AEP_HOOK_DEBUG === '1') {
-    process.stderr.write(`aep hook: ${text.replace(/[\p{Cc}\p{Cf}]/gu, ' ')}\n`);
-  }
-}
+export const APPROVAL_SLACK_MS = 3000;
 
 /**
  * Result of sending a call. `rejected` is final. After `failed`, the collector may accept the call
  * later, or with another token.
  */
-export type Sent = 'taken' | 'too-large' | 'rejected' | 'failed';
+export type SendResult = 'taken' | 'too-large' | 'rejected' | 'failed';
 
-/** Sends a new call, and waits for the answer if it is a question that may wait. Never rejects. */
-export async function sendCall(call: HookCall, request: HookRequest): Promise<Sent> {
+/**
+ * Sends a new call, and waits for the decision if it is a question that may wait. Never rejects.
+ */
+export async function sendCall(call: HookCall, request: HookRequest): Promise<SendResult> {
   try {
-    const answer = await postHook(call.target, { ...call, ...request }, call.target.timeoutMs);
-    if (answer !== '') await call.printReply(answer);
+    const response = await postHook(call.target, { ...call, ...request }, call.target.timeoutMs);
+    if (response !== '') await call.printReply(response);
     return 'taken';
   } catch (error) {
     report(error);
-    const { status = 0 } = error as { readonly status?: number };
-    if (status === 413) return 'too-large';
-    // These can pass later: a wrong token (401, 403), a timeout (408), too early (425), too many
-    // requests (429).
-    return status >= 400 && status < 500 && ![401, 403, 408, 425, 429].includes(status)
-      ? 'rejected'
-      : 'failed';
+    return error instanceof StatusError ? classifyStatus(error.status) : 'failed';
   }
 }
 
 /**
- * Posts to the route for hooks. Returns the answer to a question that has waited, or else an empty
- * string. The error for a rejected request has its `status`.
+ * Client errors that can pass later: a wrong token (401, 403), a timeout (408), too early (425),
+ * too many requests (429).
+ */
+const TEMPORARY_STATUSES = [401, 403, 408, 425, 429];
+
+function classifyStatus(status: number): SendResult {
+  if (status === 413) return 'too-large';
+  const isClientError = status >= 400 && status < 500;
+  return isClientError && !TEMPORARY_STATUSES.includes(status) ? 'rejected' : 'failed';
+}
+
+/** An error response of the collector. */
+class StatusError extends Error {
+  readonly status: number;
+
+  constructor(status: number, message: string) {
+    super(message);
+    this.status = status;
+  }
+}
+
+/**
+ * Posts to the route for hooks. Returns the body of the response to a pending approval, or else an
+ * empty string. The error for a rejected request has its `status`.
  *
  * Rejects if there is no response within `timeoutMs`, connecting included. If the collector says in
- * that time that a permission prompt waits for its answer, `holdMs` counts from then on.
+ * that time that a permission prompt waits for its decision, `approvalWaitMs` counts from then on.
  *
  * Nothing is sent before the other side has proved that it is the collector: by its certificate, or
  * on plain HTTP by the secret that both know. While the collector is not running, another user may
@@ -80,40 +90,41 @@ export async function postHook(
   timeoutMs: number,
 ): Promise<string> {
   const { url } = target;
-  const { holdMs = 0 } = request;
-  const head = requestHead(target, request);
+  const { approvalWaitMs = 0 } = request;
+  const requestHead = formatRequestHead(target, request);
   const socket = await open(target);
   // The body follows the head in a second write, which could wait 40 ms for an acknowledgement.
   socket.setNoDelay();
+
   const stopAfter = (ms: number): NodeJS.Timeout =>
     setTimeout(() => socket.destroy(new Error(`no answer from ${url.host} within ${ms} ms`)), ms);
   let timer = stopAfter(timeoutMs);
   let parentCheck: NodeJS.Timeout | undefined;
   try {
-    const answers = readAnswers(socket);
-    if (url.protocol === 'http:') await checkProof(target, socket, answers);
-    socket.write(head, 'latin1');
+    const responses = new ResponseReader(socket);
+    if (url.protocol === 'http:') await checkProof(target, socket, responses);
+    socket.write(requestHead, 'latin1');
     socket.write(request.body);
+
     let isPending = false;
-    let answer = await answers.head();
-    for (; answer.status < 200; answer = await answers.head()) {
+    let head = await responses.head();
+    for (; head.status < 200; head = await responses.head()) {
       // A status below 200 is an interim response (RFC 9110 §15.2). With 102, the collector says
       // that it has the call, and that the question waits.
-      if (answer.status !== 102 || holdMs === 0 || isPending) continue;
+      if (head.status !== 102 || approvalWaitMs === 0 || isPending) continue;
       isPending = true;
       clearTimeout(timer);
-      timer = stopAfter(holdMs + HOLD_SLACK_MS);
+      timer = stopAfter(approvalWaitMs + APPROVAL_SLACK_MS);
       // If the user answers in the terminal, the agent may end only the parent shell of this
       // process. Exiting then loses nothing: the collector has the call.
       if (request.onPending === undefined) parentCheck = exitWithParent();
       else request.onPending();
     }
-    const { status } = answer;
-    if (status < 300) return await answers.body(isPending ? MAX_DECISION_BYTES : 0);
-    throw Object.assign(
-      new Error(`${url.host} answered ${status}: ${await answers.body(MAX_ERROR_BYTES)}`),
-      { status },
-    );
+
+    const { status } = head;
+    if (status < 300) return await responses.body(isPending ? MAX_DECISION_BYTES : 0);
+    const detail = await responses.body(MAX_ERROR_BYTES);
+    throw new StatusError(status, `${url.host} answered ${status}: ${detail}`);
   } finally {
     clearTimeout(timer);
     clearInterval(parentCheck);
@@ -121,33 +132,30 @@ export async function postHook(
   }
 }
 
-/** Ends this process soon after its parent. Returns the timer that checks it. */
-export function exitWithParent(): NodeJS.Timeout {
-  return setInterval(() => process.ppid === PARENT || process.exit(), PARENT_CHECK_MS).unref();
-}
-
 /**
  * Returns the error message for a plain HTTP address whose collector cannot be identified: there is
- * no socket, no key file and no `AEP_TOKEN`.
+ * no socket, no hook key and no `AEP_TOKEN`.
  */
-export function notRunning({ host }: URL): string {
+export function describeNotRunning({ host }: URL): string {
   return `your collector does not run at ${host}. Start it with: aep collector. For a collector elsewhere, set AEP_TOKEN`;
 }
 
 async function open({ url, collector }: HookTarget): Promise<Socket> {
   if (url.protocol === 'https:') {
-    const { host, port } = addressOf(url, 443);
+    const { host, port } = toAddress(url, 443);
     const tls = await import('node:tls');
-    return tls.connect({ host, port, ...(isIP(host) === 0 ? { servername: host } : {}) });
+    // An IP address must not be sent as the name of the server (RFC 6066 §3).
+    const isName = isIP(host) === 0;
+    return tls.connect(isName ? { host, port, servername: host } : { host, port });
   }
   if (url.protocol !== 'http:') throw new Error(`not an http or https URL: ${url.protocol}`);
-  if (collector === undefined) throw new Error(notRunning(url));
+  if (collector === undefined) throw new Error(describeNotRunning(url));
   return 'socket' in collector
     ? connect(collector.socket)
-    : connect(addressOf(new URL(collector.url), 80));
+    : connect(toAddress(new URL(collector.url), 80));
 }
 
-function addressOf(
+function toAddress(
   { hostname, port }: URL,
   defaultPort: number,
 ): { readonly host: string; readonly port: number } {
@@ -161,100 +169,57 @@ function addressOf(
 async function checkProof(
   { url, collector }: HookTarget,
   socket: Socket,
-  answers: Answers,
+  responses: ResponseReader,
 ): Promise<void> {
   if (collector === undefined || 'socket' in collector) return;
   const { host, pathname } = url;
-  const { challenge: ask, response: answer } = createHookProof({
+  const { challenge, response } = createHookProof({
     secret: collector.token,
     host,
     nonce: createProofNonce(),
   });
   socket.write(
-    `GET ${pathname} HTTP/1.1\r\nhost: ${host}\r\n${PROOF_HEADER}: ${ask}\r\n\r\n`,
+    `GET ${pathname} HTTP/1.1\r\nhost: ${host}\r\n${PROOF_HEADER}: ${challenge}\r\n\r\n`,
     'latin1',
   );
-  const { status, fields } = await answers.head();
-  if (status !== 204 || !isSameProof(fields.get(PROOF_HEADER) ?? '', answer)) {
+  const { status, headers } = await responses.head();
+  if (status !== 204 || !isSameProof(headers.get(PROOF_HEADER) ?? '', response)) {
     throw new Error(`${host} does not prove that it is your collector`);
   }
 }
 
-function requestHead(
-  { token, url, capture }: HookTarget,
-  { type, key, body, holdMs = 0 }: HookRequest,
-): string {
-  const basic =
-    url.username === ''
-      ? undefined
-      : `Basic ${btoa(`${decodeURIComponent(url.username)}:${decodeURIComponent(url.password)}`)}`;
-  const authorization = token === undefined ? basic : `Bearer ${token}`;
-  // A line break in a value would begin another header.
-  if (authorization !== undefined && !/^[\t\x20-\x7e\x80-\xff]*$/.test(authorization)) {
-    throw new Error('AEP_TOKEN has characters that are not allowed in a header');
-  }
-  const fields = {
+function formatRequestHead(target: HookTarget, request: HookRequest): string {
+  const { url, capture } = target;
+  const { type, idempotencyKey, body, approvalWaitMs = 0 } = request;
+  const headers = {
     host: url.host,
     'content-type': type,
-    'content-length': String(body.length),
-    ...(key === undefined ? {} : { 'idempotency-key': key }),
+    'content-length': body.length,
+    'idempotency-key': idempotencyKey,
     // With this header, even a collector at `full` redacts the call. For a level below `redacted`,
     // the hook command reduces the call itself: see `mustReduce`.
-    ...(capture.capture === 'redacted' ? { 'aep-capture': 'redacted' } : {}),
-    ...(holdMs === 0 ? {} : { 'aep-hold': String(holdMs) }),
-    ...(authorization === undefined ? {} : { authorization }),
+    'aep-capture': capture.capture === 'redacted' ? 'redacted' : undefined,
+    'aep-hold': approvalWaitMs === 0 ? undefined : approvalWaitMs,
+    authorization: formatAuthorization(target),
     connection: 'close',
   };
-  return `POST ${url.pathname} HTTP/1.1\r\n${Object.entries(fields)
-    .map(([name, value]) => `${name}: ${value}\r\n`)
-    .join('')}\r\n`;
+
+  let head = `POST ${url.pathname} HTTP/1.1\r\n`;
+  for (const [name, value] of Object.entries(headers)) {
+    if (value !== undefined) head += `${name}: ${value}\r\n`;
+  }
+  return `${head}\r\n`;
 }
 
-/** Reads the HTTP responses of a connection, one after the other. */
-export interface Answers {
-  /** Reads the next head. Rejects if the other side does not speak HTTP. */
-  head(): Promise<{ readonly status: number; readonly fields: ReadonlyMap<string, string> }>;
-  /** Reads the body, or the beginning of a longer one. */
-  body(maxBytes: number): Promise<string>;
-}
-
-/** Creates {@link Answers} for the chunks of a connection. */
-export function readAnswers(connection: AsyncIterable<Buffer>): Answers {
-  const chunks = connection[Symbol.asyncIterator]();
-  let received: Buffer = Buffer.alloc(0);
-  let length = Infinity;
-  const more = async (): Promise<boolean> => {
-    const next = await chunks.next();
-    if (next.done === true) return false;
-    received = Buffer.concat([received, next.value]);
-    return true;
-  };
-  return {
-    async head() {
-      for (;;) {
-        const end = received.indexOf('\r\n\r\n');
-        if (end >= 0) {
-          const [start = '', ...lines] = received.toString('latin1', 0, end).split('\r\n');
-          const status = /^HTTP\/1\.[01] ([1-5]\d\d)(?: |$)/.exec(start)?.[1];
-          if (status === undefined) break;
-          received = received.subarray(end + 4);
-          const fields = new Map(
-            lines.map((line) => [
-              line.slice(0, line.indexOf(':')).toLowerCase(),
-              line.slice(line.indexOf(':') + 1).trim(),
-            ]),
-          );
-          length = Number(fields.get('content-length') ?? Infinity);
-          return { status: Number(status), fields };
-        }
-        if (received.length > MAX_HEAD_BYTES || !(await more())) break;
-      }
-      throw new Error('the answer is not HTTP');
-    },
-    async body(maxBytes) {
-      const wanted = Math.min(length, maxBytes);
-      while (received.length < wanted && (await more()));
-      return received.toString('utf8', 0, wanted);
-    },
-  };
+function formatAuthorization({ token, url }: HookTarget): string | undefined {
+  if (token !== undefined) {
+    // A line break in a value would begin another header.
+    if (!/^[\t\x20-\x7e\x80-\xff]*$/.test(token)) {
+      throw new Error('AEP_TOKEN has characters that are not allowed in a header');
+    }
+    return `Bearer ${token}`;
+  }
+  if (url.username === '') return undefined;
+  const credentials = `${decodeURIComponent(url.username)}:${decodeURIComponent(url.password)}`;
+  return `Basic ${btoa(credentials)}`;
 }

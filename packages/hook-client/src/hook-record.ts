@@ -14,9 +14,10 @@ import {
 import { loadAgent } from '@aepkit/agents';
 import { type DrainOutcome, hasLines, openSpool, type Spool, type SpoolLine } from '@aepkit/spool';
 
-import { type HookRequest, postHook, report, sendCall, type Sent } from './hook-post.js';
+import { type HookRequest, postHook, sendCall } from './hook-post.js';
 import type { HookCall, HookTarget } from './hook-target.js';
 import { captureOptions } from './protocol/capture-options.js';
+import { report } from './report.js';
 import { collectorLog, startCollector } from './start-collector.js';
 
 export { loadAgent } from '@aepkit/agents';
@@ -36,41 +37,44 @@ export async function passRecord(
   call: HookCall,
   { maySend }: { readonly maySend: boolean },
 ): Promise<void> {
-  const { agent, target, key } = call;
+  const { agent, target } = call;
+  const { adapter: definition } = await loadAgent(agent);
   // A record has no host, so any name will do. The collector adds its own when it creates the
   // Events.
-  const adapter = (await loadAgent(agent)).adapter.create({
-    host: 'localhost',
-    ...optionsOf(target),
-  });
+  const adapter = definition.create({ host: 'localhost', ...toAdapterOptions(target) });
   const deadline = Date.now() + target.timeoutMs;
-  let record: HookRecord;
-  try {
-    record = adapter.read(await call.payload(), { idempotencyKey: key });
-  } catch (error) {
-    // Put the reason into the spool, so that the collector counts the lost call. The message of an
-    // AdapterError never quotes the call.
-    if (error instanceof AdapterError) {
-      await addToSpool(call, {
-        text: JSON.stringify({ agent, lost: error.message }),
-        expendable: true,
-      });
-    }
-    throw error;
-  }
+  const record = await readRecord(call, adapter);
+
   // Calls in the spool have to arrive first. The user's own collector reads them itself. Any other
   // one gets them from this process.
   const hasBacklog = !target.isOwn && target.spool !== undefined && hasLines(target.spool);
   if (maySend && !hasBacklog && (await sendRecord(call, record, adapter))) return;
+
   const spool = await addToSpool(call, {
     text: JSON.stringify(record),
     expendable: isExpendable(record),
   });
   if (maySend && hasBacklog) await deliverSpool(spool, target, deadline);
   else report(`the call waits in ${String(target.spool)}. To see all that wait, run: aep spool`);
+
   // Start the collector last, so that it finds this call in the spool.
   if (!maySend && (await startCollector(target, process.env))) {
     report(`started the collector. Its log is ${collectorLog()}`);
+  }
+}
+
+async function readRecord(call: HookCall, adapter: HookAdapter): Promise<HookRecord> {
+  const { agent, idempotencyKey } = call;
+  try {
+    return adapter.read(await call.payload(), { idempotencyKey });
+  } catch (error) {
+    // Put the reason into the spool, so that the collector counts the lost call. The message of an
+    // AdapterError never quotes the call.
+    if (error instanceof AdapterError) {
+      const text = JSON.stringify({ agent, lost: error.message });
+      await addToSpool(call, { text, expendable: true });
+    }
+    throw error;
   }
 }
 
@@ -90,51 +94,54 @@ async function sendRecord(
   record: HookRecord,
   adapter: HookAdapter,
 ): Promise<boolean> {
-  const { target, key } = call;
+  const { target, idempotencyKey, approvalWaitMs } = call;
   const payload = await call.payload();
   // On plain HTTP, any machine between this one and the collector could forge the decision.
-  const waits =
-    call.holdMs > 0 &&
-    (target.isOwn || target.url.protocol === 'https:') &&
-    adapter.question(payload) !== undefined;
-  const send = (sent: HookRecord, holdMs: number): Promise<Sent> =>
-    sendCall(call, { ...recordsOf([JSON.stringify(sent)]), holdMs });
-  if (waits) {
-    const result = await send(
-      adapter.read(payload, {
-        idempotencyKey: key,
-        isWaiting: true,
-        expiresAt: Date.now() + call.holdMs,
-      }),
-      call.holdMs,
-    );
+  const isTrusted = target.isOwn || target.url.protocol === 'https:';
+
+  if (approvalWaitMs > 0 && isTrusted && adapter.question(payload) !== undefined) {
+    const expiresAt = Date.now() + approvalWaitMs;
+    const waiting = adapter.read(payload, { idempotencyKey, isWaiting: true, expiresAt });
+    const result = await sendCall(call, {
+      ...toRequest([JSON.stringify(waiting)]),
+      approvalWaitMs,
+    });
     // A collector that does not let the question wait rejects it, and then gets it as an ordinary
     // call.
     if (result !== 'rejected') return result === 'taken';
   }
+
+  const result = await sendCall(call, {
+    ...toRequest([JSON.stringify(record)]),
+    approvalWaitMs: 0,
+  });
   // A record that is rejected or too large is dropped, since another attempt would end the same
   // way.
-  return (await send(record, 0)) !== 'failed';
+  return result !== 'failed';
 }
 
-/** Prints the answer to the question of the agent, if the response of the collector has one. */
+/** Body of the response to a pending approval. `held` says how the wait has ended. */
+interface ApprovalResponse {
+  readonly held?: string;
+  readonly decision?: Decision;
+}
+
+/** Prints the decision for the agent, if the response of the collector has one. */
 export async function printReply({ agent, payload }: HookCall, response: string): Promise<void> {
-  const { held: outcome, decision } = JSON.parse(response) as {
-    readonly held?: string;
-    readonly decision?: Decision;
-  };
+  const { held: outcome, decision } = JSON.parse(response) as ApprovalResponse;
   // Only a clear `allow` or `deny` may reach the agent.
-  if (
-    outcome === 'answered' &&
-    decision !== undefined &&
-    ['allow', 'deny'].includes(decision.behavior)
-  ) {
-    const text = (await loadAgent(agent)).adapter.reply(await payload(), decision);
-    await new Promise((resolve) => process.stdout.write(`${text}\n`, resolve));
-  } else report(`no answer: ${outcome}`);
+  const isClear = decision?.behavior === 'allow' || decision?.behavior === 'deny';
+  if (outcome !== 'answered' || !isClear) {
+    report(`no answer: ${outcome}`);
+    return;
+  }
+
+  const { adapter } = await loadAgent(agent);
+  const reply = adapter.reply(await payload(), decision);
+  await new Promise((resolve) => process.stdout.write(`${reply}\n`, resolve));
 }
 
-function recordsOf(lines: readonly string[]): HookRequest {
+function toRequest(lines: readonly string[]): HookRequest {
   return { type: 'application/x-ndjson', body: Buffer.from(`${lines.join('\n')}\n`) };
 }
 
@@ -142,7 +149,7 @@ function recordsOf(lines: readonly string[]): HookRequest {
  * Returns the options of an adapter. If the environment has an invalid setting, the call is stored
  * without content.
  */
-function optionsOf({ capture, collectorCapture }: HookTarget): Partial<AdapterOptions> {
+function toAdapterOptions({ capture, collectorCapture }: HookTarget): Partial<AdapterOptions> {
   try {
     return collectorCapture === undefined
       ? captureOptions(capture)
@@ -168,15 +175,13 @@ export async function deliverSpool(
   const drain = (maxLines: number, isDone: () => boolean): Promise<DrainOutcome> => {
     const stop = new AbortController();
     const deliver = async (lines: readonly string[]): Promise<void> => {
-      await postHook(
-        target,
-        recordsOf(lines),
-        Math.min(target.timeoutMs, Math.max(MIN_REQUEST_MS, deadline - Date.now())),
-      );
+      const leftMs = Math.max(MIN_REQUEST_MS, deadline - Date.now());
+      await postHook(target, toRequest(lines), Math.min(target.timeoutMs, leftMs));
       if (isDone()) stop.abort();
     };
     return spool.drain(deliver, { maxLines, signal: stop.signal });
   };
+
   // One line shows whether the collector answers, before the others are read from the disk.
   const first = await drain(1, () => true);
   // `left`: more lines wait. `busy`: another process reads the spool.

@@ -1,20 +1,10 @@
-import { ignoreErrors } from '@aepkit/utils';
-
 import { passLines } from './hook-lines.js';
-import { HOLD_SLACK_MS, notRunning, report, sendCall } from './hook-post.js';
-import { createIdempotencyKey, findHookTarget, type HookCall } from './hook-target.js';
+import { APPROVAL_SLACK_MS, describeNotRunning, sendCall } from './hook-post.js';
+import { findHookTarget, type HookCall } from './hook-target.js';
+import { createIdempotencyKey, readSentIdempotencyKey } from './idempotency-key.js';
+import { readInput } from './read-input.js';
+import { report } from './report.js';
 
-/** Maximum size of a hook call in bytes. The rest of a larger one is ignored. */
-const MAX_HOOK_BYTES = 67_108_864;
-/** How long an agent may take to write its call, in milliseconds. */
-const MAX_INPUT_MS = 10_000;
-/** How long the agent may be silent before its call is complete, in milliseconds. */
-const MAX_SILENCE_MS = 1000;
-/**
- * How long the agent may be silent after a complete call, in milliseconds. Some agents never close
- * the pipe.
- */
-const MAX_FINAL_SILENCE_MS = 50;
 /** How long writing a call to the spool may take, in milliseconds. */
 const MAX_DISK_MS = 5000;
 /** A plugin does not block its agent, so its questions wait as long as the collector allows. */
@@ -24,7 +14,7 @@ const PLUGIN_OPTIONS = ['--hold', '3600'];
  * Loads adapters, redaction and spool. A usual call does not need them, so import them only here:
  * see `scripts/bundle-hook.mjs`.
  */
-const slowPart = () => import('./hook-record.js');
+const loadSlowPart = () => import('./hook-record.js');
 
 /**
  * Runs `aep hook AGENT [--hold SECONDS [--hold-subagents SECONDS]]`: sends a hook call from
@@ -38,82 +28,109 @@ const slowPart = () => import('./hook-record.js');
  */
 export async function runHook([agent = '', ...options]: readonly string[]): Promise<void> {
   if (options[0] === '--lines') {
-    await passLines((line, onPending) => takeCall(agent, PLUGIN_OPTIONS, line, onPending));
-  } else await takeCall(agent, options);
+    await passLines((line, onPending) => takeCall(agent, PLUGIN_OPTIONS, { line, onPending }));
+  } else {
+    await takeCall(agent, options);
+  }
 }
 
-/** Passes on one call: a line, or else all of standard input. Never rejects. */
+/** A call that a plugin has written on one line. */
+interface PluginCall {
+  readonly line: Buffer;
+  readonly onPending: () => void;
+}
+
+/** Passes on one call: that of a plugin, or else all of standard input. Never rejects. */
 async function takeCall(
   agent: string,
   options: readonly string[],
-  line?: Buffer,
-  onPending?: () => void,
+  pluginCall?: PluginCall,
 ): Promise<void> {
+  let watchdog: NodeJS.Timeout | undefined;
   try {
     // Read the input before anything can fail. If an agent cannot write its call, it reports a
     // broken hook.
-    const body = line ?? (await readInput(process.stdin));
-    let parsed: Promise<unknown> | undefined;
-    const payload = (): Promise<unknown> =>
-      (parsed ??= slowPart().then(({ parsePayload }) => parsePayload(body)));
-    const holdMs = options.length === 0 ? 0 : await holdTimeMs(agent, payload, options);
+    const body = pluginCall?.line ?? (await readInput(process.stdin));
+    const payload = parseOnDemand(body);
+    const approvalWaitMs =
+      options.length === 0 ? 0 : await findApprovalWait(agent, payload, options);
     const target = await findHookTarget(agent, process.env);
-    // A disk that hangs must not hang the agent. `process.exit` would wait for the blocked threads,
-    // so only a signal helps. `timeoutMs` counts twice, because `pass` may send twice: the whole
-    // call, and a reduced one if that was too large.
-    const giveUp = setTimeout(
-      () => process.kill(process.pid, 'SIGKILL'),
-      2 * target.timeoutMs + MAX_DISK_MS + (holdMs === 0 ? 0 : holdMs + HOLD_SLACK_MS),
-    );
-    // If `AEP_HOOK_KEY` is set, the launcher has sent the call already, and the collector may have
-    // taken it. With the same key, the call is stored only once.
-    const sentKey = /^[0-9A-Z]{26}$/.exec(process.env.AEP_HOOK_KEY ?? '')?.[0];
-    const printReply = async (answer: string): Promise<void> =>
-      (await slowPart()).printReply(call, answer);
+    const sentIdempotencyKey = readSentIdempotencyKey(process.env);
+
     const call: HookCall = {
       agent,
       target,
       payload,
-      key: sentKey ?? createIdempotencyKey(),
-      holdMs,
-      onPending,
-      printReply,
+      idempotencyKey: sentIdempotencyKey ?? createIdempotencyKey(),
+      approvalWaitMs,
+      onPending: pluginCall?.onPending,
+      printReply: async (response) => (await loadSlowPart()).printReply(call, response),
     };
-    await pass(call, body, { wasSent: sentKey !== undefined }).finally(() => clearTimeout(giveUp));
+    watchdog = startWatchdog(call);
+    await pass(call, body, { wasSent: sentIdempotencyKey !== undefined });
   } catch (error) {
     report(error);
+  } finally {
+    clearTimeout(watchdog);
   }
 }
 
+/** Returns a function that parses the body at its first call. */
+function parseOnDemand(body: Buffer): HookCall['payload'] {
+  let parsed: Promise<unknown> | undefined;
+  return () => {
+    parsed ??= loadSlowPart().then(({ parsePayload }) => parsePayload(body));
+    return parsed;
+  };
+}
+
 /**
- * Returns how long a call may wait for an answer. A call with a problem does not wait, but is still
- * passed on.
+ * Kills this process if a call takes too long. A disk that hangs must not hang the agent.
+ * `process.exit` would wait for the blocked threads, so only a signal helps.
  */
-async function holdTimeMs(
+function startWatchdog({ target, approvalWaitMs }: HookCall): NodeJS.Timeout {
+  // `pass` may send twice: the whole call, and a reduced one if that was too large.
+  const sendingMs = 2 * target.timeoutMs;
+  const waitingMs = approvalWaitMs === 0 ? 0 : approvalWaitMs + APPROVAL_SLACK_MS;
+  return setTimeout(
+    () => process.kill(process.pid, 'SIGKILL'),
+    sendingMs + MAX_DISK_MS + waitingMs,
+  );
+}
+
+/** Installed hooks may still have `--hold-helpers`, the former name of `--hold-subagents`. */
+const WAIT_OPTIONS = /^--hold[ =](\d{1,4})(?: --hold-(?:subagents|helpers) (\d{1,4}))?$/;
+
+/**
+ * Returns how long a call may wait for a decision, in milliseconds. A call with a problem does not
+ * wait, but is still passed on.
+ */
+async function findApprovalWait(
   agent: string,
   payload: HookCall['payload'],
   options: readonly string[],
 ): Promise<number> {
   try {
-    // Installed hooks may still have `--hold-helpers`, the former name of `--hold-subagents`.
-    const [, seconds, subagentSeconds = 0] =
-      /^--hold[ =](\d{1,4})(?: --hold-(?:subagents|helpers) (\d{1,4}))?$/.exec(options.join(' ')) ??
-      [];
-    if (seconds === undefined) {
+    const match = WAIT_OPTIONS.exec(options.join(' '));
+    if (match === null) {
       throw new Error(
         'the options are --hold SECONDS and then --hold-subagents SECONDS, each at most 9999',
       );
     }
-    const { adapter, hookSettings } = await (await slowPart()).loadAgent(agent);
-    // Without a person at its terminal, the agent continues without an answer, and must not wait
+    const waitS = Number(match[1]);
+    const subagentWaitS = Number(match[2] ?? 0);
+
+    const { loadAgent } = await loadSlowPart();
+    const { adapter, hookSettings } = await loadAgent(agent);
+    // Without a person at its terminal, the agent continues without a decision, and must not wait
     // for one.
     if (hookSettings.isAttended?.(process.env) === false) return 0;
+
     const terminal = adapter.question(await payload());
+    if (terminal === undefined) return 0;
     // `either`: the agent may ask in its terminal only after this wait, so a separate limit
     // applies. This is so for subagents of Claude Code.
-    return terminal === undefined
-      ? 0
-      : 1000 * Number(terminal === 'either' ? subagentSeconds : seconds);
+    return 1000 * (terminal === 'either' ? subagentWaitS : waitS);
   } catch (error) {
     report(error);
     return 0;
@@ -129,7 +146,7 @@ async function pass(
   // Without TLS, a call goes only to a collector whose identity can be checked: see
   // `HookTarget.collector`.
   let maySend = !wasSent && (target.collector !== undefined || target.url.protocol === 'https:');
-  if (!maySend && !wasSent) report(notRunning(target.url));
+  if (!maySend && !wasSent) report(describeNotRunning(target.url));
   // Only the user's own collector gets a payload as it came. It reduces the payload to its capture
   // level.
   if (maySend && target.isOwn && !target.mustReduce) {
@@ -139,36 +156,6 @@ async function pass(
     // large.
     maySend = sent === 'too-large';
   }
-  const { passRecord } = await slowPart();
+  const { passRecord } = await loadSlowPart();
   await passRecord(call, { maySend });
-}
-
-/**
- * Reads standard input, and discards what is too large. If we stopped reading there, the agent
- * could report the broken pipe as a broken hook.
- */
-async function readInput(input: NodeJS.ReadStream): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  let silence: NodeJS.Timeout | undefined;
-  await new Promise<void>((resolve) => {
-    const isWhole = (): boolean =>
-      ignoreErrors<unknown>(() => JSON.parse(Buffer.concat(chunks).toString())) !== undefined;
-    silence = setTimeout(resolve, MAX_SILENCE_MS);
-    setTimeout(resolve, MAX_INPUT_MS).unref();
-    input.on('data', (chunk: Buffer) => {
-      clearTimeout(silence);
-      silence = setTimeout(
-        () => (isWhole() ? resolve() : (silence = setTimeout(resolve, MAX_SILENCE_MS))),
-        MAX_FINAL_SILENCE_MS,
-      );
-      if (size < MAX_HOOK_BYTES) chunks.push(chunk);
-      size += chunk.length;
-    });
-    input.on('error', resolve).on('end', resolve);
-  });
-  clearTimeout(silence);
-  // An open pipe would keep this process running.
-  input.destroy();
-  return Buffer.concat(chunks);
 }

@@ -7,7 +7,8 @@ import { dirname, join } from 'node:path';
 import { AGENTS } from '@aepkit/agents';
 import { hookFolder, stateFolder } from '@aepkit/config/folders';
 
-import type { Environment, HookTarget } from './hook-target.js';
+import type { Environment } from './environment.js';
+import type { HookTarget } from './hook-target.js';
 
 /**
  * Minimum time between two starts, in milliseconds. Otherwise each hook call would start a process
@@ -46,29 +47,29 @@ export async function startCollector(
   { folder, start, collector }: Pick<HookTarget, 'folder' | 'start' | 'collector'>,
   env: Environment,
 ): Promise<boolean> {
-  if (folder === undefined || start === undefined || !['', '0', 'false'].includes(env.CI ?? '')) {
-    return false;
-  }
-  // A socket can be left over from a collector that was killed. A collector with a URL is assumed
-  // to run.
-  if (
-    collector !== undefined &&
-    (!('socket' in collector) || (await isListening(collector.socket)))
-  ) {
-    return false;
-  }
+  const isCi = !['', '0', 'false'].includes(env.CI ?? '');
+  if (folder === undefined || start === undefined || isCi) return false;
+  if (await isRunning(collector)) return false;
   if (!(await claimStart(join(folder, 'started')))) return false;
+
   const agentFolders = await agentFolderVariables();
-  const user = Object.fromEntries(
+  const userEnv = Object.fromEntries(
     Object.entries(env).filter(([name]) => USER_VARIABLE.test(name) || agentFolders.includes(name)),
   );
   // `folder` is the hook folder. Unless it is the default one, it is directly inside the data
   // folder.
-  await launchCollector(
-    start,
-    folder === hookFolder() ? user : { ...user, AEP_DATA: dirname(folder) },
-  );
+  if (folder !== hookFolder()) userEnv.AEP_DATA = dirname(folder);
+  await launchCollector(start, userEnv);
   return true;
+}
+
+/**
+ * A socket can be left over from a collector that was killed. A collector with a URL is assumed to
+ * run.
+ */
+async function isRunning(collector: HookTarget['collector']): Promise<boolean> {
+  if (collector === undefined) return false;
+  return 'socket' in collector ? await isListening(collector.socket) : true;
 }
 
 /**
@@ -80,11 +81,9 @@ export async function launchCollector(
   env: Environment,
 ): Promise<void> {
   await mkdir(dirname(collectorLog()), { recursive: true, mode: 0o700 });
-  const size = await stat(collectorLog()).then(
-    (file) => file.size,
-    () => 0,
-  );
-  const log = await open(collectorLog(), size > MAX_LOG_BYTES ? 'w' : 'a', 0o600);
+  const oldLog = await stat(collectorLog()).catch(() => undefined);
+  const isTooLarge = (oldLog?.size ?? 0) > MAX_LOG_BYTES;
+  const log = await open(collectorLog(), isTooLarge ? 'w' : 'a', 0o600);
   try {
     const { spawn } = await import('node:child_process');
     // Detached, because agents end the process group of their hooks. In the home folder, because a
@@ -108,36 +107,30 @@ export async function launchCollector(
  * started the collector within {@link MIN_INTERVAL_MS}.
  */
 async function claimStart(marker: string): Promise<boolean> {
-  const { mtimeMs } = await stat(marker).catch(() => ({ mtimeMs: undefined }));
-  if (mtimeMs !== undefined) {
-    if (Math.abs(Date.now() - mtimeMs) < MIN_INTERVAL_MS) return false;
+  const lastStart = await stat(marker).catch(() => undefined);
+  if (lastStart !== undefined) {
+    if (Math.abs(Date.now() - lastStart.mtimeMs) < MIN_INTERVAL_MS) return false;
     // If several hook commands get here together, usually only one renames the old marker and
     // creates the new one. A slow one can still rename the new marker. Its collector then ends,
     // because the data folder is in use.
     const old = `${marker}.${process.pid}`;
-    if (
-      !(await rename(marker, old).then(
-        () => true,
-        () => false,
-      ))
-    ) {
-      return false;
-    }
+    if (!(await succeeds(rename(marker, old)))) return false;
     await rm(old, { force: true });
   }
-  return await writeFile(marker, '', { flag: 'wx', mode: 0o600 }).then(
-    () => true,
-    () => false,
-  );
+  return await succeeds(writeFile(marker, '', { flag: 'wx', mode: 0o600 }));
 }
 
 /** Returns whether a program listens on a socket. */
-export function isListening(path: string): Promise<boolean> {
+export async function isListening(path: string): Promise<boolean> {
   const socket = connect(path);
-  return once(socket, 'connect')
-    .then(
-      () => true,
-      () => false,
-    )
-    .finally(() => socket.destroy());
+  const isConnected = await succeeds(once(socket, 'connect'));
+  socket.destroy();
+  return isConnected;
+}
+
+function succeeds(operation: Promise<unknown>): Promise<boolean> {
+  return operation.then(
+    () => true,
+    () => false,
+  );
 }

@@ -5,10 +5,11 @@ import { tempDir } from '@aepkit/testkit';
 import { fakeClock, fakeRandom } from '@aepkit/testkit/fake-clock';
 import { describe, expect, it } from 'vitest';
 
-import { readAnswers } from '../src/hook-post.js';
-import { createIdempotencyKey, findHookTarget } from '../src/hook-target.js';
+import { findHookTarget } from '../src/hook-target.js';
+import { createIdempotencyKey } from '../src/idempotency-key.js';
+import { ResponseReader } from '../src/response-reader.js';
 
-describe('an answer', () => {
+describe('a response', () => {
   const inPieces = (text: string, cut = text.length): AsyncIterable<Buffer> =>
     ReadableStream.from([Buffer.from(text.slice(0, cut)), Buffer.from(text.slice(cut))]);
 
@@ -23,21 +24,24 @@ describe('an answer', () => {
     ' HTTP/1.1 202 OK\r\n\r\n',
     'x'.repeat(70_000),
   ])('a response that starts with %j is not HTTP', async (text) => {
-    await expect(readAnswers(inPieces(text)).head()).rejects.toThrow('not HTTP');
+    await expect(new ResponseReader(inPieces(text)).head()).rejects.toThrow('not HTTP');
   });
 
   it('an HTTP response is read correctly if it is split at any byte', async () => {
     const text =
       'HTTP/1.1 102 Processing\r\n\r\nHTTP/1.1 503 Away\r\nContent-Length: 4\r\nRetry-After: 1\r\n\r\nlater';
     for (let cut = 0; cut <= text.length; cut += 1) {
-      const answers = readAnswers(inPieces(text, cut));
-      const [{ status: first }, { status, fields }] = [await answers.head(), await answers.head()];
+      const responses = new ResponseReader(inPieces(text, cut));
+      const [{ status: first }, { status, headers }] = [
+        await responses.head(),
+        await responses.head(),
+      ];
       expect([
         first,
         status,
-        fields.get('retry-after'),
-        await answers.body(3),
-        await answers.body(500),
+        headers.get('retry-after'),
+        await responses.body(3),
+        await responses.body(500),
       ]).toEqual([102, 503, '1', 'lat', 'late']);
     }
   });

@@ -12,7 +12,7 @@ export {
   isFinal,
   MAX_REQUESTS,
   REQUEST_ENDS,
-  requestOf,
+  toRequestMemory,
   requestSize,
   RUN_ENDS,
   SessionState,

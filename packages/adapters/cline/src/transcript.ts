@@ -24,7 +24,7 @@ export const transcript: TranscriptFormat = {
   // `{session}/{session}.messages.json` stands for the whole folder.
   files: /^([^/]+)\/\1\.messages\.json$/,
   documentsToLines,
-  createReader: () => sessionReader(AGENT, headerOf, readMessage),
+  createReader: () => sessionReader(AGENT, parseHeader, readMessage),
 };
 
 /** Returns the description, and then all messages in the order of their times. */
@@ -39,7 +39,7 @@ function documentsToLines(documents: readonly unknown[]): readonly unknown[] {
     : [description ?? {}, ...messages.sort((a, b) => ownCount(a, 'ts') - ownCount(b, 'ts'))];
 }
 
-function headerOf(line: JsonValue): SessionHeader {
+function parseHeader(line: JsonValue): SessionHeader {
   return {
     session: ownString(line, 'session_id'),
     time: ownTime(line, 'started_at'),
@@ -53,7 +53,7 @@ function headerOf(line: JsonValue): SessionHeader {
 function readMessage(calls: SessionCalls, message: JsonValue, header: SessionHeader): boolean {
   const id = ownString(message, 'id');
   const time = ownCount(message, 'ts');
-  // The description has no `id`, and `headerOf` has read it.
+  // The description has no `id`, and `parseHeader` has read it.
   if (id === undefined) return ownString(message, 'session_id') !== undefined;
   // Messages from before the session are copies from another one.
   if (time < header.time) return true;

@@ -37,10 +37,10 @@ export const transcript: TranscriptFormat = {
   // No hook reports an interruption, an error or your answer to a prompt. So the collector reads
   // this file during each turn.
   followedFile: (session) => `${session}/events.jsonl`,
-  createReader: () => sessionReader(AGENT, headerOf, readLine),
+  createReader: () => sessionReader(AGENT, parseHeader, readLine),
 };
 
-function headerOf(line: JsonValue): SessionHeader {
+function parseHeader(line: JsonValue): SessionHeader {
   const data = own(line, 'data');
   return {
     session: ownString(data, 'sessionId'),

@@ -46,10 +46,10 @@ export const transcript: TranscriptFormat = {
   folders: ['~/.local/share/opencode'],
   files: /^opencode[\w-]*\.db$/,
   database: { sessions: SESSIONS, lines: LINES },
-  createReader: () => sessionReader(AGENT, headerOf, readMessage),
+  createReader: () => sessionReader(AGENT, parseHeader, readMessage),
 };
 
-function headerOf(line: JsonValue): SessionHeader {
+function parseHeader(line: JsonValue): SessionHeader {
   const info = own(line, 'info');
   return {
     session: ownString(line, 'session'),

@@ -16,10 +16,10 @@ import { readMessage } from './messages.js';
 export const transcript: TranscriptFormat = {
   folders: ['sessions'],
   files: /^[^/]+\/[^/]+\.jsonl$/,
-  createReader: () => sessionReader(AGENT, headerOf, readLine),
+  createReader: () => sessionReader(AGENT, parseHeader, readLine),
 };
 
-function headerOf(line: JsonValue): SessionHeader {
+function parseHeader(line: JsonValue): SessionHeader {
   return {
     session: ownString(line, 'type') === 'session' ? ownString(line, 'id') : undefined,
     time: ownTime(line),

@@ -21,10 +21,10 @@ import { AGENT } from './adapter.js';
 export const transcript: TranscriptFormat = {
   folders: ['projects'],
   files: /^[^/]+\/chats\/[^/]+\.jsonl$/,
-  createReader: () => sessionReader(AGENT, headerOf, readLine),
+  createReader: () => sessionReader(AGENT, parseHeader, readLine),
 };
 
-function headerOf(line: JsonValue): SessionHeader {
+function parseHeader(line: JsonValue): SessionHeader {
   return {
     session: ownString(line, 'sessionId'),
     time: ownTime(line),

@@ -40,27 +40,29 @@ export function captureOptions(
 ): Ceilings & Required<Pick<AdapterOptions, 'redactor'>> {
   const redactor = createRedactor({
     // `names` takes the secret values themselves, not the names of variables.
-    names: all.flatMap(secretsOf),
+    names: all.flatMap(readSecrets),
     homes: [homedir(), ...all.flatMap((settings) => settings['redact-home'])],
     pii: all.some((settings) => settings['redact-pii']),
     tokenPrefixes: all.flatMap((settings) => settings['redact-prefix']),
   });
-  return { ...all.map(ceilingsOf).reduce(lowerCeilings), redactor };
+  return { ...all.map(parseCeilings).reduce(lowerCeilings), redactor };
 }
 
-function secretsOf({ 'redact-env': variables, 'redact-file': file }: CaptureSettings): string[] {
+function readSecrets({ 'redact-env': variables, 'redact-file': file }: CaptureSettings): string[] {
   const inFile = file === undefined ? [] : readFileSync(file, 'utf8').split(/\r?\n/);
   return [...variables.map((name) => process.env[name] ?? ''), ...inFile].filter(
     (value) => value !== '',
   );
 }
 
-function ceilingsOf({ capture, 'capture-category': categories }: CaptureSettings): Ceilings {
+const CATEGORY_LEVEL = /^(?<category>[a-z0-9][a-z0-9_-]{0,63})=(?<level>.+)$/;
+
+function parseCeilings({ capture, 'capture-category': categories }: CaptureSettings): Ceilings {
   // By default the folder of a session is readable. Otherwise people would see only the id of the
   // session.
   const ceilings: Record<string, Capture> = capture === 'default' ? { session: 'redacted' } : {};
   for (const item of categories) {
-    const [, category, level] = /^([a-z0-9][a-z0-9_-]{0,63})=(.+)$/.exec(item) ?? [];
+    const { category, level } = CATEGORY_LEVEL.exec(item)?.groups ?? {};
     if (category === undefined) {
       throw new RangeError('write capture-category as category=level, such as tool=redacted');
     }

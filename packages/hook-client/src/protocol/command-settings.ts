@@ -31,9 +31,6 @@ export async function writeCommandSettings(
  * its own environment, and starts no collector.
  */
 export function readCommandSettings(folder: string): CommandSettings {
-  return (
-    ignoreErrors(() => JSON.parse(readFileSync(join(folder, FILE), 'utf8')) as CommandSettings) ?? {
-      env: {},
-    }
-  );
+  const read = () => JSON.parse(readFileSync(join(folder, FILE), 'utf8')) as CommandSettings;
+  return ignoreErrors(read) ?? { env: {} };
 }

@@ -47,11 +47,11 @@ export function createProofNonce(): string {
 export function createHookProof({ secret, host, nonce }: HookProofOptions): HookProof {
   // A collector has only the hash of a token, and a hook command has the token. So both use the
   // hash as the HMAC key.
-  const key = secret.startsWith('sha256:')
+  const hmacKey = secret.startsWith('sha256:')
     ? secret
     : `sha256:${createHash('sha256').update(secret).digest('hex')}`;
   const prove = (side: 'hook' | 'collector'): string =>
-    createHmac('sha256', key).update(`${side} ${nonce} ${host}`).digest('hex');
+    createHmac('sha256', hmacKey).update(`${side} ${nonce} ${host}`).digest('hex');
   return { challenge: `${nonce} ${prove('hook')}`, response: prove('collector') };
 }
 

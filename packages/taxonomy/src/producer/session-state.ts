@@ -48,27 +48,28 @@ export interface EventInfo extends Readonly<
 interface UnitKind {
   readonly start: string;
   readonly ends: Iterable<string>;
-  readonly idOf: (event: EventInfo) => string | undefined;
+  readonly findId: (event: EventInfo) => string | undefined;
 }
 
 const UNIT_KINDS: readonly UnitKind[] = [
-  { start: 'run.started', ends: RUN_ENDS, idOf: ({ run }) => run },
-  { start: 'run.step.started', ends: ['run.step.finished'], idOf: ({ step }) => step },
+  { start: 'run.started', ends: RUN_ENDS, findId: ({ run }) => run },
+  { start: 'run.step.started', ends: ['run.step.finished'], findId: ({ step }) => step },
   // If a call has no id, its ends are known by their cause.
   {
     start: 'tool.requested',
     ends: TOOL_ENDS,
-    idOf: (event) => callIdOf(event) ?? (event.type === 'tool.requested' ? undefined : event.cause),
+    findId: (event) =>
+      callIdOf(event) ?? (event.type === 'tool.requested' ? undefined : event.cause),
   },
   {
     start: 'progress.task.planned',
     ends: ['progress.task.completed'],
-    idOf: ({ data }) => ownString(own(data, 'task'), 'id'),
+    findId: ({ data }) => ownString(own(data, 'task'), 'id'),
   },
   {
     start: 'delegation.subagent.started',
     ends: ['delegation.subagent.stopped'],
-    idOf: ({ subject }) => subject,
+    findId: ({ subject }) => subject,
   },
 ];
 
@@ -161,6 +162,7 @@ export class SessionState {
     return this.openRequests.get(id)?.memory;
   }
 
+  /** Returns whether a run has ended. */
   hasEnded(run: string): boolean {
     return isFinal(this.runs.get(run));
   }
@@ -184,41 +186,53 @@ export class SessionState {
    * Returns the id of the Event that led to this one, if the session knows it: the start of what it
    * ends or answers (AEP-0002 §2.1).
    */
-  causeOf(event: EventInfo): string | undefined {
+  findCause(event: EventInfo): string | undefined {
     const { type, subject = '' } = event;
     if (type === 'attention.resolved') return this.openRequests.get(subject)?.answer ?? subject;
     if (type === 'attention.answered' || type === 'attention.timeout') return subject;
-    const unit = this.unitOf(event);
+    const unit = this.findUnit(event);
     return unit !== undefined && startsUnit(unit) && !startsUnit(event) ? unit.id : undefined;
   }
 
   /** Updates the state with the next Event of the session. */
   apply(event: EventInfo & { readonly id: string }): void {
-    const { type, id, time, run, subject = '', cause = '' } = event;
+    const { type, id, time, run } = event;
+    if (type === 'session.ended') this.ended = true;
     if (run !== undefined && !this.runs.has(run)) this.runs.set(run, undefined);
-    const slot = this.#slotOf(event);
+
+    const slot = this.#findSlot(event);
     if (slot !== undefined && !isFinal(slot.units.get(slot.key))) {
       slot.units.set(slot.key, { type, id, time });
     }
-    const request = this.openRequests.get(subject);
-    if (type === 'session.ended') this.ended = true;
-    else if (type === 'tool.requested') this.calls.set(id, callOf(event));
+    this.#applyToCalls(event);
+    this.#applyToRequests(event);
+  }
+
+  #applyToCalls(event: EventInfo & { readonly id: string }): void {
+    const { type, id, cause = '' } = event;
+    if (type === 'tool.requested') this.calls.set(id, toOpenCall(event));
     else if (TOOL_ENDS.has(type)) this.#endCall(cause, callIdOf(event));
     else if (type.startsWith('x.') && type.endsWith(`.${UNFINISHED}`)) this.#markCall(cause);
-    // The real labels of the options stay in memory only. The epoch store gets the result of
-    // `requestOf`, which has no content.
-    else if (type === 'attention.requested') {
-      this.addRequest(
-        { ...requestOf(event), ...defined({ options: optionsOf(event.data) }) },
-        event,
-      );
-    } else if (type === 'attention.answered' && request !== undefined) request.answer = id;
-    else if (REQUEST_ENDS.has(type)) this.openRequests.delete(subject);
+  }
+
+  #applyToRequests(event: EventInfo & { readonly id: string }): void {
+    const { type, id, subject = '' } = event;
+    const request = this.openRequests.get(subject);
+    if (type === 'attention.requested') {
+      // The real labels of the options stay in memory only. The epoch store gets the result of
+      // `toRequestMemory`, which has no content.
+      const options = optionsOf(event.data);
+      this.addRequest({ ...toRequestMemory(event), ...defined({ options }) }, event);
+    } else if (type === 'attention.answered' && request !== undefined) {
+      request.answer = id;
+    } else if (REQUEST_ENDS.has(type)) {
+      this.openRequests.delete(subject);
+    }
   }
 
   /** Returns the unit that an Event starts or ends, if the session knows it. */
-  protected unitOf(event: EventInfo): Unit | undefined {
-    const slot = this.#slotOf(event);
+  protected findUnit(event: EventInfo): Unit | undefined {
+    const slot = this.#findSlot(event);
     return slot?.units.get(slot.key);
   }
 
@@ -232,11 +246,11 @@ export class SessionState {
   }
 
   /** Returns the map and the key under which the unit of an Event is stored. */
-  #slotOf(
+  #findSlot(
     event: EventInfo,
   ): { readonly units: BoundedMap<Unit | undefined>; readonly key: string } | undefined {
     const kind = UNITS.get(event.type);
-    const id = kind?.idOf(event);
+    const id = kind?.findId(event);
     if (kind === undefined || id === undefined) return undefined;
     return kind.start === 'run.started'
       ? { units: this.runs, key: id }
@@ -284,7 +298,7 @@ export function isFinal(event: EventInfo | undefined): boolean {
 const callIdOf = ({ data }: EventInfo): string | undefined =>
   ownString(own(data, 'tool'), 'call_id');
 
-function callOf(event: EventInfo): OpenCall {
+function toOpenCall(event: EventInfo): OpenCall {
   const { id = '', subject, run, data } = event;
   const name = ownString(own(data, 'tool'), 'name') ?? subject ?? '';
   return {
@@ -318,9 +332,12 @@ export function unfinishedCall({
 }
 
 /** Returns an `attention.requested` without content, so that a store can write it to the disk. */
-export function requestOf({ id = '', subject, run, data }: EventInfo): RequestMemory {
+export function toRequestMemory({ id = '', subject, run, data }: EventInfo): RequestMemory {
   // The name of the agent is used only for the prompt, which is not stored.
-  const shown = data && gateData('attention.requested', data, 'metadata', { agent: '' });
+  const shown =
+    data === undefined
+      ? undefined
+      : gateData('attention.requested', data, 'metadata', { agent: '' });
   const form = own(shown, 'fields');
   const fields = Array.isArray(form) ? (form as unknown as readonly FieldSpec[]) : undefined;
   return defined({

@@ -1,0 +1,126 @@
+// The first step of an adapter: from the payload of a hook call to its record.
+import type { JsonObject } from '@aepkit/envelope';
+import {
+  ceilingOf,
+  type Ceilings,
+  lowerCeilings,
+  MAX_IDENTIFIER_LENGTH,
+  resolveCeilings,
+} from '@aepkit/taxonomy/producer';
+import { defined, isNonEmptyString } from '@aepkit/utils';
+
+import type { AdapterSpec } from './define-adapter.js';
+import { AdapterError } from './errors.js';
+import { createIdBudget } from './forms.js';
+import type { ReadOptions, TerminalPrompt } from './hook-adapter.js';
+import { type HookCall, isRunId, parseHookCall } from './hook-call.js';
+import { type EndedCalls, type HookEvent, type LowerOptions, recordEvent } from './hook-event.js';
+import { type HookRecord, MAX_CALLS, MAX_TIME_MS, RECORD_VERSION } from './hook-record.js';
+import { isIdempotencyKey } from './idempotency-key.js';
+import { findTerminalPrompt } from './questions.js';
+
+/** The parts of an adapter that {@link readCall} needs. */
+export interface CallReader {
+  readonly spec: AdapterSpec;
+  readonly lowering: LowerOptions;
+  readonly now: () => number;
+}
+
+/**
+ * Returns the record of a hook call. Throws {@link AdapterError} `invalid-payload`, `invalid-key`.
+ */
+export function readCall(
+  payload: unknown,
+  options: ReadOptions,
+  { spec, lowering, now }: CallReader,
+): HookRecord {
+  const { idempotencyKey } = options;
+  if (idempotencyKey !== undefined && !isIdempotencyKey(idempotencyKey)) {
+    throw new AdapterError('invalid-key', '$', 'the idempotency key of a call must be a ULID');
+  }
+
+  const call = parseHookCall(payload, spec);
+  const { events, endedCalls } =
+    options.events === undefined ? mapCall(spec, call) : { events: options.events };
+  const terminal = options.isWaiting === true ? findTerminalPrompt(spec, payload) : undefined;
+  const ceilings = limitCeilings(lowering.ceilings, options);
+  const run = spec.run?.(call);
+  const time = options.time ?? spec.time?.(call);
+  const context = {
+    defaultType: toVendorType(spec.agent, call.hook),
+    request: describeResponding(terminal, options.expiresAt),
+    subagent: spec.subagent?.(call),
+  };
+  const kept = context.subagent === undefined ? events : events.filter(isAllowedForSubagent);
+
+  return defined({
+    v: RECORD_VERSION,
+    agent: spec.agent,
+    hook: call.hook,
+    session: call.session,
+    time: Math.floor(isValidTime(time) ? time : now()),
+    key: idempotencyKey,
+    ...ceilings,
+    run: isRunId(run) ? run : undefined,
+    events: kept.map((event) => recordEvent(event, context, { ...lowering, ceilings })),
+    endedCalls: recordCallIds(endedCalls, ceilings),
+  });
+}
+
+function limitCeilings(own: Ceilings, { ceiling, ceilings }: ReadOptions): Ceilings {
+  return ceiling === undefined ? own : lowerCeilings(own, resolveCeilings({ ceiling, ceilings }));
+}
+
+/** The turns and the end of a subagent are not those of the session. */
+function isAllowedForSubagent({ type }: HookEvent): boolean {
+  return !/^(?:run|session)\./.test(type ?? '');
+}
+
+function isValidTime(time: number | undefined): time is number {
+  return time !== undefined && time >= 0 && time <= MAX_TIME_MS;
+}
+
+/** Returns the result of the table for a call. */
+function mapCall(
+  { hooks }: AdapterSpec,
+  call: HookCall,
+): Partial<EndedCalls> & { readonly events: readonly HookEvent[] } {
+  // An unknown hook becomes an empty Event of the default type.
+  if (!Object.hasOwn(hooks, call.hook)) return { events: [{}] };
+  const mapped = hooks[call.hook]?.(call) ?? [];
+  return 'endedCalls' in mapped ? { ...mapped, events: [] } : { events: [mapped].flat() };
+}
+
+/**
+ * Returns how and until when a request can be answered. `terminal` is undefined if no hook waits
+ * for the answer.
+ */
+function describeResponding(
+  terminal: TerminalPrompt | undefined,
+  expiresAt: number | undefined,
+): JsonObject {
+  // `oob` is out of band: only the terminal of the agent can answer.
+  if (terminal === undefined) return { respond_via: ['oob'] };
+  // A question that the terminal shows as well does not expire.
+  if (terminal === 'meanwhile' || expiresAt === undefined) return { respond_via: ['control'] };
+  return { respond_via: ['control'], expires_at: new Date(expiresAt).toISOString() };
+}
+
+/**
+ * Returns `x.{agent}.session.` and the name of the hook in snake case, where each inner capital
+ * starts a word (AEP-0002 Annex A).
+ */
+function toVendorType(agent: string, hook: string): string {
+  const words = hook.replace(/(?<!^)(?=[A-Z])/g, '_').toLowerCase();
+  return `x.${agent}.session.${words.replace(/[^a-z0-9_]/g, '_').slice(0, 64)}`;
+}
+
+/** Returns the valid ids of tool calls, as many as fit into a record. At `none`, it has no ids. */
+function recordCallIds(
+  ids: readonly unknown[] | undefined,
+  ceilings: Ceilings,
+): readonly string[] | undefined {
+  if (ids === undefined || ceilingOf(ceilings, 'tool.requested') === 'none') return undefined;
+  const valid = ids.filter(isNonEmptyString).filter((id) => id.length <= MAX_IDENTIFIER_LENGTH);
+  return valid.slice(0, MAX_CALLS).filter(createIdBudget());
+}

@@ -1,0 +1,202 @@
+import {
+  type AepEvent,
+  captureOf,
+  createId,
+  type JsonObject,
+  type Position,
+  sourceUri,
+  timeMs,
+  type WireEvent,
+} from '@aepkit/envelope';
+import { createRedactor } from '@aepkit/redaction';
+import {
+  ceilingOf,
+  lowerLevel,
+  REQUEST_ENDS,
+  type RequestMemory,
+  resolveCeilings,
+  UNFINISHED,
+  UNITS,
+} from '@aepkit/taxonomy/producer';
+import { BoundedMap, checkLimit, defined } from '@aepkit/utils';
+
+import type { AdapterSpec } from './define-adapter.js';
+import { AdapterError } from './errors.js';
+import type {
+  AdapterOptions,
+  Decision,
+  EventDraft,
+  HookAdapter,
+  ReadOptions,
+  TerminalPrompt,
+} from './hook-adapter.js';
+import { DEFAULT_SEVERITIES, lowerPayload } from './hook-event.js';
+import { type HookRecord, parseRecord } from './hook-record.js';
+import { HookSession } from './hook-session.js';
+import { linkEvents } from './link-events.js';
+import { createReply, findTerminalPrompt } from './questions.js';
+import { type CallReader, readCall } from './read-call.js';
+
+const DEFAULT_MAX_CONTENT_BYTES = 262_144;
+const DEFAULT_MAX_SESSIONS = 1000;
+
+/** The {@link HookAdapter} of a table of hooks. */
+export class TableAdapter implements HookAdapter {
+  readonly agent: string;
+  readonly stateTypes: readonly string[];
+  readonly #host: string;
+  readonly #reader: CallReader;
+  readonly #createId: () => string;
+  readonly #namedRuns: boolean;
+  readonly #sessions: BoundedMap<HookSession>;
+
+  constructor(spec: AdapterSpec, options: AdapterOptions) {
+    const { agent } = spec;
+    if (options.host === '') throw new RangeError('host must not be empty');
+    const lowering = {
+      agent,
+      ceilings: resolveCeilings(options),
+      redactor: options.redactor ?? createRedactor(),
+      maxContentBytes: checkLimit(
+        'maxContentBytes',
+        options.maxContentBytes ?? DEFAULT_MAX_CONTENT_BYTES,
+      ),
+    };
+    const maxSessions = checkLimit('maxSessions', options.maxSessions ?? DEFAULT_MAX_SESSIONS);
+
+    this.agent = agent;
+    this.stateTypes = [
+      ...UNITS.keys(),
+      ...REQUEST_ENDS,
+      'attention.requested',
+      'session.started',
+      'session.ended',
+      `x.${agent}.${UNFINISHED}`,
+      `x.${agent}.session.ended`,
+    ];
+    this.#host = options.host;
+    this.#reader = { spec, lowering, now: options.now ?? Date.now };
+    this.#createId = options.createId ?? (() => createId());
+    this.#namedRuns = options.namedRuns ?? spec.namedRuns ?? false;
+    this.#sessions = new BoundedMap(maxSessions);
+  }
+
+  knows(session: string): boolean {
+    return this.#sessions.has(session);
+  }
+
+  async restore(
+    name: string,
+    events: Iterable<AepEvent> | AsyncIterable<AepEvent>,
+    deleted?: Pick<Position, 'epoch' | 'seq'>,
+  ): Promise<void> {
+    const session = this.#createSession(name, deleted);
+    for await (const event of events) {
+      if (event.session === name && event.agent === this.agent) session.restore(event);
+    }
+    this.#sessions.set(name, session);
+  }
+
+  forget(session: string): void {
+    this.#sessions.delete(session);
+  }
+
+  read(payload: unknown, options: ReadOptions = {}): HookRecord {
+    return readCall(payload, options, this.#reader);
+  }
+
+  parse(record: unknown): HookRecord {
+    return parseRecord(record, this.#reader.lowering);
+  }
+
+  place(record: HookRecord): readonly WireEvent[] {
+    return this.#update(record.session, (session) =>
+      linkEvents(record, { session, createId: this.#createId, namedRuns: this.#namedRuns }),
+    );
+  }
+
+  handle(payload: unknown, options?: ReadOptions): readonly WireEvent[] {
+    return this.place(this.read(payload, options));
+  }
+
+  identify({ key: id, session, events }: HookRecord): ReturnType<HookAdapter['identify']> {
+    if (id === undefined) return undefined;
+    // An Event about the agent has the source of the agent, not of the session.
+    if (events[0]?.type.startsWith('agent.') === true) {
+      return { source: sourceUri({ host: this.#host, agent: this.agent }), id };
+    }
+    return { source: this.#findOrCreate(session).source, id };
+  }
+
+  append(name: string, events: readonly AepEvent[]): readonly WireEvent[] {
+    return this.#update(name, (session) =>
+      events.map((event) => {
+        const { id, time, run, cause } = event;
+        const placement = { id, time: timeMs(time), run, cause };
+        return session.place({ ...event, capture: captureOf(event) }, placement);
+      }),
+    );
+  }
+
+  createEvent(name: string, { type, subject, run, cause, data }: EventDraft): WireEvent {
+    const { lowering, now } = this.#reader;
+    const session = this.#sessions.get(name);
+    if (session === undefined) {
+      throw new AdapterError(
+        'unknown-session',
+        '$.session',
+        'this session is not in memory. Restore it first',
+      );
+    }
+
+    const level = ceilingOf(lowering.ceilings, type);
+    // If the Event answers a form, the fields of that form decide which values are content.
+    const fields = session.request(subject)?.fields as readonly JsonObject[] | undefined;
+    const shown =
+      data === undefined
+        ? { capture: lowerLevel(level, 'metadata') }
+        : lowerPayload({ type, data, subject, fields }, level, lowering);
+
+    const event = defined({ type, subject, severity: DEFAULT_SEVERITIES[type], ...shown });
+    const placement = { id: this.#createId(), time: now(), run: run ?? session.run?.id, cause };
+    return session.place(event, placement);
+  }
+
+  requests(session: string): readonly RequestMemory[] {
+    const open = this.#sessions.get(session)?.requests() ?? [];
+    return open.map(({ memory }) => memory);
+  }
+
+  question(payload: unknown): TerminalPrompt | undefined {
+    return findTerminalPrompt(this.#reader.spec, payload);
+  }
+
+  reply(payload: unknown, decision: Decision): string {
+    return createReply(this.#reader.spec, payload, decision);
+  }
+
+  #update(
+    name: string,
+    createEvents: (session: HookSession) => readonly WireEvent[],
+  ): readonly WireEvent[] {
+    const session = this.#findOrCreate(name);
+    try {
+      const events = createEvents(session);
+      this.#sessions.set(name, session);
+      return events;
+    } catch (error) {
+      // The session may have counted positions for Events that are now discarded. Forget it, so
+      // that these positions can be used again.
+      this.#sessions.delete(name);
+      throw error;
+    }
+  }
+
+  #findOrCreate(name: string): HookSession {
+    return this.#sessions.get(name) ?? this.#createSession(name);
+  }
+
+  #createSession(session: string, deleted?: Pick<Position, 'epoch' | 'seq'>): HookSession {
+    return new HookSession({ host: this.#host, agent: this.agent, session }, deleted);
+  }
+}

@@ -1,0 +1,53 @@
+import { ignoreErrors } from '@aepkit/utils';
+
+/** Maximum size of a hook call in bytes. The rest of a larger one is ignored. */
+const MAX_HOOK_BYTES = 67_108_864;
+/** How long an agent may take to write its call, in milliseconds. */
+const MAX_INPUT_MS = 10_000;
+/** How long the agent may be silent before its call is complete, in milliseconds. */
+const MAX_SILENCE_MS = 1000;
+/**
+ * How long the agent may be silent after a complete call, in milliseconds. Some agents never close
+ * the pipe.
+ */
+const MAX_FINAL_SILENCE_MS = 50;
+
+/**
+ * Reads standard input, and discards what is too large. If we stopped reading there, the agent
+ * could report the broken pipe as a broken hook.
+ */
+export async function readInput(input: NodeJS.ReadStream): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  let silence: NodeJS.Timeout | undefined;
+
+  function afterSilence(ms: number, callback: () => void): void {
+    clearTimeout(silence);
+    silence = setTimeout(callback, ms);
+  }
+
+  await new Promise<void>((finish) => {
+    function finishIfComplete(): void {
+      if (isJson(Buffer.concat(chunks))) finish();
+      else afterSilence(MAX_SILENCE_MS, finish);
+    }
+
+    afterSilence(MAX_SILENCE_MS, finish);
+    setTimeout(finish, MAX_INPUT_MS).unref();
+    input.on('data', (chunk: Buffer) => {
+      if (size < MAX_HOOK_BYTES) chunks.push(chunk);
+      size += chunk.length;
+      afterSilence(MAX_FINAL_SILENCE_MS, finishIfComplete);
+    });
+    input.on('error', finish).on('end', finish);
+  });
+
+  clearTimeout(silence);
+  // An open pipe would keep this process running.
+  input.destroy();
+  return Buffer.concat(chunks);
+}
+
+function isJson(bytes: Buffer): boolean {
+  return ignoreErrors<unknown>(() => JSON.parse(bytes.toString())) !== undefined;
+}

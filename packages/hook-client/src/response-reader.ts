@@ -1,0 +1,66 @@
+/** Maximum size of the head of an HTTP response in bytes. */
+const MAX_HEAD_BYTES = 65_536;
+const END_OF_HEAD = '\r\n\r\n';
+
+/** Status and headers of an HTTP response. Names of headers are in lower case. */
+export interface ResponseHead {
+  readonly status: number;
+  readonly headers: ReadonlyMap<string, string>;
+}
+
+/** Reads the HTTP responses of a connection, one after the other. */
+export class ResponseReader {
+  readonly #chunks: AsyncIterator<Buffer>;
+  #received: Buffer = Buffer.alloc(0);
+  #contentLength = Infinity;
+
+  constructor(connection: AsyncIterable<Buffer>) {
+    this.#chunks = connection[Symbol.asyncIterator]();
+  }
+
+  /** Reads the next head. Rejects if the other side does not speak HTTP. */
+  async head(): Promise<ResponseHead> {
+    while (!this.#received.includes(END_OF_HEAD)) {
+      if (this.#received.length > MAX_HEAD_BYTES || !(await this.#readMore())) throw notHttp();
+    }
+    const end = this.#received.indexOf(END_OF_HEAD);
+    const head = parseHead(this.#received.toString('latin1', 0, end));
+    this.#received = this.#received.subarray(end + END_OF_HEAD.length);
+    this.#contentLength = Number(head.headers.get('content-length') ?? Infinity);
+    return head;
+  }
+
+  /** Reads the body, or the beginning of a longer one. */
+  async body(maxBytes: number): Promise<string> {
+    const wanted = Math.min(this.#contentLength, maxBytes);
+    while (this.#received.length < wanted) {
+      if (!(await this.#readMore())) break;
+    }
+    return this.#received.toString('utf8', 0, wanted);
+  }
+
+  /** Returns false at the end of the connection. */
+  async #readMore(): Promise<boolean> {
+    const next = await this.#chunks.next();
+    if (next.done === true) return false;
+    this.#received = Buffer.concat([this.#received, next.value]);
+    return true;
+  }
+}
+
+function parseHead(text: string): ResponseHead {
+  const [statusLine = '', ...lines] = text.split('\r\n');
+  const status = /^HTTP\/1\.[01] ([1-5]\d\d)(?: |$)/.exec(statusLine)?.[1];
+  if (status === undefined) throw notHttp();
+
+  const headers = new Map<string, string>();
+  for (const line of lines) {
+    const colon = line.indexOf(':');
+    headers.set(line.slice(0, colon).toLowerCase(), line.slice(colon + 1).trim());
+  }
+  return { status: Number(status), headers };
+}
+
+function notHttp(): Error {
+  return new Error('the response is not HTTP');
+}
