@@ -34,7 +34,7 @@ it.runIf(process.platform === 'linux')(
           hooks: [
             {
               type: 'command',
-              command: `${process.execPath} ${bin} hook claude-code || exit 0`,
+              command: `${process.execPath} ${bin} hook claude-code`,
               timeout: 5,
             },
           ],

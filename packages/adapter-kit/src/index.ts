@@ -53,6 +53,7 @@ export type { HookCall } from './hook-call.js';
 export type { HookRecord } from './hook-record.js';
 export type {
   ResponseTokens,
+  StepParts,
   SubagentFiles,
   TranscriptFormat,
   TranscriptReader,

@@ -58,16 +58,17 @@ export class SessionCalls {
    * Otherwise an import drops them as duplicates.
    */
   report(hook: string, members: Members = {}, id = ''): void {
-    const payload = {
+    const common = {
       session_id: this.#session,
       hook_event_name: hook,
       time: this.#time,
       turn_id: this.#turn,
       agent_id: this.#subagent,
-      ...members,
     };
     const stepId = [this.#session, this.#turn, this.#subagent, hook, id].join(' ');
-    this.#send(transcriptStep(stepId, payload.time, payload));
+    // The end of a turn brings its own time.
+    const time = typeof members.time === 'number' ? members.time : this.#time;
+    this.#send(transcriptStep(common, { id: stepId, time, members }));
   }
 
   /** Ends the open turn and starts the next. */

@@ -101,13 +101,24 @@ export interface TranscriptStep {
   readonly events?: readonly HookEvent[];
 }
 
-/** Creates a {@link TranscriptStep}. Members of the payload that are undefined are left out. */
+/** The parts of a {@link TranscriptStep} that a reader finds. */
+export interface StepParts extends Pick<TranscriptStep, 'id' | 'time'> {
+  /** Members of the payload, besides those that every hook call of the session has. */
+  readonly members?: object;
+  /** Replaces the mapping of the hook. So the hook can have a name of our own, such as `Answer`. */
+  readonly event?: HookEvent | undefined;
+}
+
+/**
+ * Creates a {@link TranscriptStep}. Members of the payload that are undefined are left out.
+ *
+ * @param common members that name the session, the hook and the run
+ */
 export function transcriptStep(
-  id: string,
-  time: number,
-  payload: object,
-  event?: HookEvent,
+  common: object,
+  { id, time, members, event }: StepParts,
 ): TranscriptStep {
+  const payload = { ...common, ...members };
   const events = event === undefined ? undefined : [event];
   return defined({ id, time, payload: defined(payload) as JsonObject, events });
 }

@@ -32,9 +32,10 @@ export function parseJson(text: string): Node {
   if (first === undefined && root !== undefined) return root;
   const lines = text.slice(0, first?.offset).split('\n');
   const reason = first === undefined ? 'ValueExpected' : printParseErrorCode(first.error);
+  const column = (lines.at(-1)?.length ?? 0) + 1;
   throw new HookError(
     'invalid-settings',
-    `is not valid JSON: ${reason} in line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}`,
+    `is not valid JSON: ${reason} in line ${lines.length}, column ${column}`,
   );
 }
 
@@ -43,43 +44,62 @@ export function parseJson(text: string): Node {
  * text. The library's own `modify` formats the lines around it as well, and moves comments.
  */
 export function appendChild(text: string, container: Node, value: unknown, name?: string): string {
-  const [first, last] = [container.children?.[0], container.children?.at(-1)];
+  const last = container.children?.at(-1);
   const end = last === undefined ? container.offset + 1 : endOf(last);
-  const rest = text.slice(end, endOf(container) - 1);
   // Comments after the last child belong to it.
-  const at = end + rest.trimEnd().length;
+  const tail = text.slice(end, endOf(container) - 1);
   const hasTrailingComma = last !== undefined && commaAfter(text, last) !== undefined;
 
-  // In a block, each child has a line of its own. An empty container becomes a block if the file
-  // has several lines, or is only `{}`.
-  const isBlock =
-    first === undefined
-      ? text.trim().includes('\n') || text.trim() === '{}'
-      : text.slice(container.offset, first.offset).includes('\n');
+  const { before, json, after } = layOutChild(text, container, { value, tail });
+  const prefix = name === undefined ? '' : `${JSON.stringify(name)}: `;
+  const content = before + prefix + json + (hasTrailingComma ? ',' : '') + after;
+
+  const edits: Edit[] = [];
+  if (last !== undefined && !hasTrailingComma) edits.push({ offset: end, length: 0, content: ',' });
+  edits.push({ offset: end + tail.trimEnd().length, length: 0, content });
+  return applyEdits(text, edits);
+}
+
+/** A new child of a list or an object. */
+interface NewChild {
+  readonly value: unknown;
+  /** Text between the last child of the container and its closing bracket. */
+  readonly tail: string;
+}
+
+/** Returns the JSON of a new child and the white space around it, in the layout of the text. */
+function layOutChild(
+  text: string,
+  container: Node,
+  { value, tail }: NewChild,
+): Record<'before' | 'json' | 'after', string> {
+  const first = container.children?.[0];
   const eol = text.includes('\r\n') ? '\r\n' : '\n';
   const indent = /\n([ \t]+)\S/.exec(text)?.[1] ?? '  ';
   const closingBreak = eol + indentAt(text, container.offset);
-  const childBreak =
-    isBlock && first !== undefined ? eol + indentAt(text, first.offset) : closingBreak + indent;
 
-  // Outside a block, we indent the value and then join its lines, to get a space after each colon
-  // and comma.
-  const json = isBlock
-    ? JSON.stringify(value, null, indent).replaceAll('\n', childBreak)
-    : JSON.stringify(value, null, 1).replace(/\n */g, ' ');
-  const space = last === undefined ? '' : ' ';
+  if (isBlock(text, container)) {
+    const before = first === undefined ? closingBreak + indent : eol + indentAt(text, first.offset);
+    const json = JSON.stringify(value, null, indent).replaceAll('\n', before);
+    const needsClosingBreak = first === undefined && !tail.includes('\n');
+    return { before, json, after: needsClosingBreak ? closingBreak : '' };
+  }
+
+  // Indent the value and then join its lines, to get a space after each colon and comma.
+  const json = JSON.stringify(value, null, 1).replace(/\n */g, ' ');
   // After a line comment, the child needs a new line.
-  const before = isBlock || rest.includes('//') ? childBreak : space;
-  const after =
-    (hasTrailingComma ? ',' : '') +
-    (isBlock && first === undefined && !rest.includes('\n') ? closingBreak : '');
-  const key = name === undefined ? '' : `${JSON.stringify(name)}: `;
-  const comma: Edit[] =
-    last === undefined || hasTrailingComma ? [] : [{ offset: end, length: 0, content: ',' }];
-  return applyEdits(text, [
-    ...comma,
-    { offset: at, length: 0, content: before + key + json + after },
-  ]);
+  if (tail.includes('//')) return { before: closingBreak + indent, json, after: '' };
+  return { before: first === undefined ? '' : ' ', json, after: '' };
+}
+
+/**
+ * Returns whether each child of a container has a line of its own. An empty container becomes such
+ * a block if the file has several lines, or is only `{}`.
+ */
+function isBlock(text: string, container: Node): boolean {
+  const first = container.children?.[0];
+  if (first === undefined) return text.trim().includes('\n') || text.trim() === '{}';
+  return text.slice(container.offset, first.offset).includes('\n');
 }
 
 /**
@@ -91,7 +111,8 @@ export function removeAt(text: string, root: Node, path: JSONPath): string {
   const child = value?.parent?.type === 'property' ? value.parent : value;
   const container = child?.parent;
   if (child === undefined || container?.children === undefined) return text;
-  const [open, close] = [container.offset + 1, endOf(container) - 1];
+  const open = container.offset + 1;
+  const close = endOf(container) - 1;
   // An only child without comments leaves `[]` or `{}`.
   if (text.slice(open, close).trim() === text.slice(child.offset, endOf(child))) {
     return text.slice(0, open) + text.slice(close);

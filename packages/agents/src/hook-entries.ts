@@ -1,5 +1,8 @@
-// Finds, adds and removes our hooks in settings of this form: { hooks: { EVENT: [{ matcher, hooks:
-// [{ command, timeout }] }] } }. `group` is an index in the outer list, and `handler` in the inner
+// Finds, adds and removes our hooks in settings of this form:
+//
+//     { hooks: { EVENT: [{ matcher, hooks: [{ command, timeout }] }] } }
+//
+// `group` is an index in the outer list, and `handler` in the inner
 // one. Callers put the path of the file before each error message.
 import type { HookSettings, InstalledHook } from '@aepkit/adapter-kit';
 import { elementsOf, isObject } from '@aepkit/utils';
@@ -12,8 +15,8 @@ import { parseHookCommand } from './hook-command.js';
 /** A hook to install. */
 export type WantedHook = Pick<InstalledHook, 'event' | 'command' | 'timeout'>;
 
-/** Members of a JSON object. Empty for any other value. */
-export function membersOf(value: unknown): Readonly<Record<string, unknown>> {
+/** Returns the members of a JSON object. Empty for any other value. */
+export function asObject(value: unknown): Readonly<Record<string, unknown>> {
   return isObject(value) ? value : {};
 }
 
@@ -23,53 +26,58 @@ export function membersOf(value: unknown): Readonly<Record<string, unknown>> {
  */
 function parseSettings(text: string): Node {
   const root = parseJson(text.trim() === '' ? '{}' : text);
+  if (root.type !== 'object') throw new HookError('invalid-settings', 'is not a JSON object');
+  rejectDuplicateMembers(root);
+
   const hooks = findNodeAtLocation(root, ['hooks']);
-  for (const object of [root, ...(hooks === undefined ? [] : [hooks])]) {
-    if (object.type !== 'object') {
-      throw new HookError(
-        'invalid-settings',
-        object === root ? 'is not a JSON object' : 'has a member "hooks" that is not an object',
-      );
-    }
-    const names = (object.children ?? []).map((member) => String(member.children?.[0]?.value));
-    const twice = names.find((name, index) => names.indexOf(name) !== index);
-    // Parsers differ in which one counts.
-    if (twice !== undefined) {
-      throw new HookError('invalid-settings', `has the member ${JSON.stringify(twice)} twice`);
-    }
+  if (hooks === undefined) return root;
+  if (hooks.type !== 'object') {
+    throw new HookError('invalid-settings', 'has a member "hooks" that is not an object');
   }
+  rejectDuplicateMembers(hooks);
   return root;
+}
+
+/** Parsers differ in which of two members with the same name counts. */
+function rejectDuplicateMembers(object: Node): void {
+  const names = (object.children ?? []).map((member) => String(member.children?.[0]?.value));
+  const twice = names.find((name, index) => names.indexOf(name) !== index);
+  if (twice !== undefined) {
+    throw new HookError('invalid-settings', `has the member ${JSON.stringify(twice)} twice`);
+  }
 }
 
 /** Returns the content of a settings file. Throws {@link HookError} `invalid-settings`. */
 export function readSettingsText(text: string): Readonly<Record<string, unknown>> {
-  return membersOf(getNodeValue(parseSettings(text)));
+  return asObject(getNodeValue(parseSettings(text)));
 }
 
 /** Returns the hooks of aepkit, in the order of the file. */
 export function findHooks(text: string, agent: string): readonly InstalledHook[] {
-  return Object.entries(membersOf(readSettingsText(text).hooks)).flatMap(([event, groups]) =>
-    elementsOf(groups).flatMap((entry, group) => {
-      const { hooks, matcher } = membersOf(entry);
-      return elementsOf(hooks).flatMap((item, handler): InstalledHook[] => {
-        const { command, timeout } = membersOf(item);
-        if (typeof command !== 'string' || parseHookCommand(command, agent) === undefined) {
-          return [];
-        }
-        const isLimited = typeof matcher === 'string' && matcher !== '' && matcher !== '*';
-        return [
-          {
-            event,
-            command,
-            timeout: typeof timeout === 'number' ? timeout : undefined,
-            matcher: isLimited ? matcher : undefined,
-            group,
-            handler,
-          },
-        ];
-      });
-    }),
-  );
+  const found: InstalledHook[] = [];
+  for (const [event, groups] of Object.entries(asObject(readSettingsText(text).hooks))) {
+    for (const [group, entry] of elementsOf(groups).entries()) {
+      for (const { handler, ...hook } of findHooksInGroup(entry, agent)) {
+        found.push({ event, ...hook, group, handler });
+      }
+    }
+  }
+  return found;
+}
+
+function findHooksInGroup(entry: unknown, agent: string): Omit<InstalledHook, 'event' | 'group'>[] {
+  const { hooks, matcher } = asObject(entry);
+  const isLimited = typeof matcher === 'string' && matcher !== '' && matcher !== '*';
+  return elementsOf(hooks).flatMap((item, handler) => {
+    const { command, timeout } = asObject(item);
+    if (typeof command !== 'string' || parseHookCommand(command, agent) === undefined) return [];
+    return {
+      command,
+      timeout: typeof timeout === 'number' ? timeout : undefined,
+      matcher: isLimited ? matcher : undefined,
+      handler,
+    };
+  });
 }
 
 /**
@@ -122,11 +130,11 @@ function removablePath(
   const isOnlyChild = (path: JSONPath): boolean =>
     findNodeAtLocation(root, path.slice(0, -1))?.children?.length === 1;
   const isNew = (path: JSONPath): boolean => findNodeAtLocation(before, path) === undefined;
-  if (!isOnlyChild(['hooks', event, group, 'hooks', handler])) {
-    return ['hooks', event, group, 'hooks', handler];
-  }
-  if (!isOnlyChild(['hooks', event, group]) || !isNew(['hooks', event])) {
-    return ['hooks', event, group];
-  }
-  return isOnlyChild(['hooks', event]) && isNew(['hooks']) ? ['hooks'] : ['hooks', event];
+
+  const eventPath = ['hooks', event];
+  const groupPath = [...eventPath, group];
+  const hookPath = [...groupPath, 'hooks', handler];
+  if (!isOnlyChild(hookPath)) return hookPath;
+  if (!isOnlyChild(groupPath) || !isNew(eventPath)) return groupPath;
+  return isOnlyChild(eventPath) && isNew(['hooks']) ? ['hooks'] : eventPath;
 }

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync, realpathSync, type Stats, writeFileSync } from 'node:fs';
+import { realpathSync, type Stats } from 'node:fs';
 import { chmod, readdir, readFile, realpath, rename, rm, stat, symlink } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
@@ -56,10 +56,12 @@ export async function writeHookFolder(folder: string, program: string): Promise<
  */
 async function rejectShared(folder: string): Promise<void> {
   // Root, this user, and the owner of the home folder, who may differ under sudo.
-  const owners = [0, process.getuid?.(), (await stat(homedir()).catch(() => undefined))?.uid];
+  const home = await stat(homedir()).catch(() => undefined);
+  const owners = [0, process.getuid?.(), home?.uid];
   const homes = [homedir(), await realpath(homedir()).catch(() => homedir())];
   const containsHome = (path: string): boolean =>
-    path === dirname(path) || homes.some((home) => `${home}/`.startsWith(`${path}/`));
+    path === dirname(path) || homes.some((each) => `${each}/`.startsWith(`${path}/`));
+
   for (const start of [folder, await realpath(folder)]) {
     for (let path = start; !containsHome(path); path = dirname(path)) {
       const stats = await stat(path);
@@ -121,49 +123,11 @@ export function nodePath({
   const folders = (env.PATH ?? '')
     .split(delimiter)
     .filter((folder) => isAbsolute(folder) && !/[\\/]node_modules[\\/]/.test(folder));
-  return (
-    folders
-      .map((folder) => join(folder, platform === 'win32' ? 'node.exe' : 'node'))
-      .find((file) => realPath(file) === realPath(execPath)) ?? execPath
-  );
+  const name = platform === 'win32' ? 'node.exe' : 'node';
+  const candidates = folders.map((folder) => join(folder, name));
+  return candidates.find((file) => realPath(file) === realPath(execPath)) ?? execPath;
 }
 
 function realPath(path: string): string {
   return ignoreErrors(() => realpathSync(path)) ?? path;
-}
-
-/** The count of lost calls starts again after this long without a loss, in milliseconds. */
-const WEEK_MS = 7 * 86_400_000;
-
-/** Hook calls that a collector could not store. */
-export interface LostCalls {
-  readonly count: number;
-  /** Time of the last loss, in milliseconds since 1970. */
-  readonly time: number;
-  /** Cause of the last loss, for people. It does not quote the call. */
-  readonly reason: string;
-}
-
-/**
- * Returns the calls that the collector of a hook folder has lost. Undefined if it has lost none for
- * a week.
- */
-export function lostCalls(folder: string): LostCalls | undefined {
-  const lost = ignoreErrors(
-    () => JSON.parse(readFileSync(join(folder, 'lost.json'), 'utf8')) as LostCalls,
-  );
-  return Date.now() - (lost?.time ?? 0) < WEEK_MS ? lost : undefined;
-}
-
-/** Adds to {@link lostCalls}. Never throws. */
-export function countLostCalls(folder: string, count: number, reason: string): void {
-  const lost: LostCalls = {
-    count: count + (lostCalls(folder)?.count ?? 0),
-    time: Date.now(),
-    reason,
-  };
-  // A failed write is ignored, because the collector also logs each loss.
-  ignoreErrors(() =>
-    writeFileSync(join(folder, 'lost.json'), JSON.stringify(lost), { mode: 0o600 }),
-  );
 }

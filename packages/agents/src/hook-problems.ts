@@ -5,9 +5,10 @@ import type { AgentPlace, HookSettings, HookSituation, InstalledHook } from '@ae
 import { ignoreErrors, own } from '@aepkit/utils';
 import { parse } from 'smol-toml';
 
-import { parseHookCommand, pluginParts } from './hook-command.js';
-import { membersOf, readSettingsText } from './hook-entries.js';
-import { acceptsHook } from './installed-agent.js';
+import { parseHookCommand } from './hook-command.js';
+import { asObject, readSettingsText } from './hook-entries.js';
+import { acceptsHook, loadsPlugin } from './installed-agent.js';
+import { pluginParts } from './plugin-file.js';
 
 /** Installed hooks, and what decides whether they work. */
 interface CheckedHooks {
@@ -23,71 +24,106 @@ interface CheckedHooks {
 
 /** Returns the reasons why installed hooks do not work, for people. */
 export async function hookProblems(checked: CheckedHooks): Promise<readonly string[]> {
-  const { name, settings, file, text, hooks, place } = checked;
-  const isPlugin = settings.emptyPlugin !== undefined;
-  const ignored = isPlugin ? undefined : reasonToIgnore(checked);
-  const problems =
-    ignored === undefined ? [] : [`${settings.title} ignores this whole file, because ${ignored}`];
+  return [
+    ...findIgnoredFile(checked),
+    ...(await findOffSwitches(checked)),
+    ...(await findMissingPrograms(checked)),
+    ...findWrongTimeouts(checked),
+  ];
+}
 
-  // Switches are settings that can turn hooks off. If several files have one, the last file counts.
+function findIgnoredFile(checked: CheckedHooks): string[] {
+  const { settings } = checked;
+  const reason = loadsPlugin(settings) ? undefined : reasonToIgnore(checked);
+  return reason === undefined
+    ? []
+    : [`${settings.title} ignores this whole file, because ${reason}`];
+}
+
+/**
+ * Switches are settings that can turn hooks off. If several files have one, the last one counts.
+ */
+async function findOffSwitches({
+  settings,
+  file,
+  text,
+  hooks,
+  place,
+}: CheckedHooks): Promise<string[]> {
+  const isPlugin = loadsPlugin(settings);
   const switches = await readSwitches(settings.switchFiles?.(place) ?? (isPlugin ? [] : [file]));
+  const problems: string[] = [];
   for (const [path, content] of switches) {
     if (content === undefined) problems.push(`${path} is not valid`);
   }
-  const findValues: HookSituation['findValues'] = (...names) =>
-    [...switches].flatMap(([path, content]) => {
-      const value = names
-        .map((dotted) => dotted.split('.').reduce<unknown>(own, content))
-        .find((found) => found !== undefined);
-      return value === undefined ? [] : [{ file: path, value }];
-    });
+
+  const situation: HookSituation = {
+    settings: isPlugin ? {} : readSettingsText(text),
+    findValues: (...names) => findValues(switches, names),
+    files: [file, await realpath(file)],
+    hooks,
+  };
   for (const [setting, off] of Object.entries(settings.offSwitches ?? {})) {
-    const strongest = findValues(setting).at(-1);
+    const strongest = situation.findValues(setting).at(-1);
     if (strongest?.value === off) {
       problems.push(`hooks are turned off: "${setting}" in ${strongest.file}`);
     }
   }
-  const files = [file, await realpath(file)];
-  problems.push(
-    ...(settings.problems?.({
-      settings: isPlugin ? {} : readSettingsText(text),
-      findValues,
-      files,
-      hooks,
-    }) ?? []),
-  );
+  return [...problems, ...(settings.problems?.(situation) ?? [])];
+}
 
+/** Returns the value of a setting in each file that has one of its dotted names. */
+function findValues(
+  contents: ReadonlyMap<string, unknown>,
+  names: readonly string[],
+): ReturnType<HookSituation['findValues']> {
+  return [...contents].flatMap(([file, content]) => {
+    const values = names.map((dotted) => dotted.split('.').reduce<unknown>(own, content));
+    const value = values.find((found) => found !== undefined);
+    return value === undefined ? [] : { file, value };
+  });
+}
+
+async function findMissingPrograms({ name, settings, hooks }: CheckedHooks): Promise<string[]> {
+  const isPlugin = loadsPlugin(settings);
   const commands = hooks.flatMap(
     ({ command }) => (isPlugin ? pluginParts(command) : parseHookCommand(command, name)) ?? [],
   );
+  const problems: string[] = [];
+
   for (const file of new Set(commands.flatMap(({ files }) => files))) {
     const remedy = isAbsolute(file)
       ? `is missing. Run: aep hooks install ${name}`
       : 'is not on the search path. Install it: npm install -g @aepkit/cli';
     if (!(await exists(file))) problems.push(`hooks need ${file}, which ${remedy}`);
   }
+
   for (const folder of new Set(commands.flatMap(({ folder = [] }) => folder))) {
     // The folder of the launcher can have its own `node`.
     if ((await exists(join(folder, 'node'))) || (await exists('node'))) continue;
     // The launcher reaches a running collector with Perl alone. A plugin always needs Node.
+    const when = isPlugin ? '' : ' while the collector is not running';
     problems.push(
-      `hooks need Node.js, which is not on the search path. Without it, calls are lost${isPlugin ? '' : ' while the collector is not running'}`,
+      `hooks need Node.js, which is not on the search path. Without it, calls are lost${when}`,
     );
   }
-  for (const { event, command, timeout } of hooks) {
-    // Without a timeout, agents wait a minute. Less than a second or more than a day suggests the
-    // wrong unit.
-    const seconds =
-      timeout === undefined ? 60 : (timeout * (settings.timeoutUnitMs ?? 1000)) / 1000;
-    const holdS = parseHookCommand(command, name)?.holdS ?? 0;
-    // The agent must also wait longer than the hook waits for an answer.
-    if (seconds < 1 || seconds > 86_400 || seconds <= holdS) {
-      problems.push(
-        `the timeout of ${event} is ${seconds} seconds. Run: aep hooks install ${name}`,
-      );
-    }
-  }
   return problems;
+}
+
+/** Without a timeout, agents wait this many seconds. */
+const DEFAULT_TIMEOUT_S = 60;
+
+function findWrongTimeouts({ name, settings, hooks }: CheckedHooks): string[] {
+  const { timeoutUnitMs = 1000 } = settings;
+  return hooks.flatMap(({ event, command, timeout }) => {
+    const seconds = timeout === undefined ? DEFAULT_TIMEOUT_S : (timeout * timeoutUnitMs) / 1000;
+    // Less than a second or more than a day suggests the wrong unit.
+    const isPlausible = seconds >= 1 && seconds <= 86_400;
+    // The agent must also wait longer than the hook waits for a decision.
+    const approvalWaitS = parseHookCommand(command, name)?.approvalWaitS ?? 0;
+    if (isPlausible && seconds > approvalWaitS) return [];
+    return `the timeout of ${event} is ${seconds} seconds. Run: aep hooks install ${name}`;
+  });
 }
 
 /** Returns why the agent ignores its whole settings file, if it does. */
@@ -97,7 +133,7 @@ function reasonToIgnore({ settings, text, version }: CheckedHooks): string | und
   if (ignoreErrors<unknown>(() => JSON.parse(text.replace(/^\ufeff/, ''))) === undefined) {
     return 'it contains comments or trailing commas';
   }
-  for (const [event, groups] of Object.entries(membersOf(readSettingsText(text).hooks))) {
+  for (const [event, groups] of Object.entries(asObject(readSettingsText(text).hooks))) {
     // Some tools turn a hook off by renaming it, for example to "_Stop". No version of the agent
     // knows such a name.
     const isName = /^[A-Z][A-Za-z]*$/.test(event);
@@ -106,7 +142,8 @@ function reasonToIgnore({ settings, text, version }: CheckedHooks): string | und
     // If the version is unknown, a real name passes, and one like "_Stop" is checked against the
     // oldest version.
     if (acceptsHook(settings, event, version ?? (isName ? undefined : '0'))) continue;
-    return `${version === undefined ? 'older versions do' : `version ${version} does`} not know the hook ${JSON.stringify(event)}`;
+    const versionsDo = version === undefined ? 'older versions do' : `version ${version} does`;
+    return `${versionsDo} not know the hook ${JSON.stringify(event)}`;
   }
   return undefined;
 }
@@ -120,16 +157,14 @@ function invalidPart(groups: unknown, { acceptsNull = false }: HookSettings): st
     value === undefined || (acceptsNull && value === null);
   if (!Array.isArray(groups)) return '';
   for (const [index, group] of groups.entries()) {
-    const { matcher, hooks } = membersOf(group);
+    const { matcher, hooks } = asObject(group);
     if (!isMissing(matcher) && typeof matcher !== 'string') return `[${index}].matcher`;
     if (!Array.isArray(hooks)) return `[${index}]`;
     const handler = hooks.findIndex((item) => {
-      const { type, command, timeout } = membersOf(item);
-      return (
-        typeof type !== 'string' ||
-        (type === 'command' && typeof command !== 'string') ||
-        !(isMissing(timeout) || (typeof timeout === 'number' && timeout > 0))
-      );
+      const { type, command, timeout } = asObject(item);
+      if (typeof type !== 'string') return true;
+      if (type === 'command' && typeof command !== 'string') return true;
+      return !isMissing(timeout) && (typeof timeout !== 'number' || timeout <= 0);
     });
     if (handler !== -1) return `[${index}].hooks[${handler}]`;
   }
@@ -143,33 +178,32 @@ function invalidPart(groups: unknown, { acceptsNull = false }: HookSettings): st
 async function readSwitches(paths: readonly string[]): Promise<ReadonlyMap<string, unknown>> {
   const contents = new Map<string, unknown>();
   for (const path of paths) {
-    const names = path.endsWith('/')
-      ? (await readdir(path).catch(() => [])).filter((name) => name.endsWith('.json'))
-      : [''];
-    for (const name of names.sort()) {
-      const text = await readFile(path + name, 'utf8').catch(() => '');
+    for (const file of await listSwitchFiles(path)) {
+      const text = await readFile(file, 'utf8').catch(() => '');
+      const parseText = file.endsWith('.toml') ? parse : readSettingsText;
       contents.set(
-        path + name,
-        ignoreErrors(() => (path.endsWith('.toml') ? parse(text) : readSettingsText(text))),
+        file,
+        ignoreErrors(() => parseText(text)),
       );
     }
   }
   return contents;
 }
 
+async function listSwitchFiles(path: string): Promise<string[]> {
+  if (!path.endsWith('/')) return [path];
+  const names = await readdir(path).catch(() => []);
+  return names
+    .filter((name) => name.endsWith('.json'))
+    .sort()
+    .map((name) => path + name);
+}
+
 /** Returns whether there is a file that is not empty, or a program on the search path. */
 async function exists(word: string): Promise<boolean> {
   const folders = isAbsolute(word) ? [''] : (process.env.PATH ?? '').split(delimiter);
   const names = process.platform === 'win32' ? [word, `${word}.exe`, `${word}.cmd`] : [word];
-  const found = await Promise.all(
-    folders.flatMap((folder) =>
-      names.map((file) =>
-        stat(join(folder, file)).then(
-          ({ size }) => size > 0,
-          () => false,
-        ),
-      ),
-    ),
-  );
-  return found.includes(true);
+  const paths = folders.flatMap((folder) => names.map((name) => join(folder, name)));
+  const files = await Promise.all(paths.map((path) => stat(path).catch(() => undefined)));
+  return files.some((file) => file !== undefined && file.size > 0);
 }

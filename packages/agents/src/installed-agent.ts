@@ -18,6 +18,11 @@ export function agentFolder({
   return chosen === undefined || chosen === '' ? inHome(folder) : join(chosen, subfolder);
 }
 
+/** Returns whether an agent loads a plugin in place of hook commands. */
+export function loadsPlugin({ emptyPlugin }: HookSettings): boolean {
+  return emptyPlugin !== undefined;
+}
+
 /** Returns the file that gets our hooks: that of a project, or else that of the user. */
 export function settingsFile(settings: HookSettings, project: string | undefined): string {
   const { file, folder = dirname(file), projectFile = file } = settings;
@@ -59,10 +64,12 @@ export async function agentVersion({ strictVersions }: HookSettings): Promise<st
     timeout: MAX_WAIT_MS,
     shell: process.platform === 'win32',
   };
-  // `execFile` can also throw immediately. The async function turns that into a rejection.
-  const ask = async (): Promise<string> =>
-    (await promisify(execFile)(strictVersions.program, ['--version'], options)).stdout;
-  return /\d+(\.\d+)+/.exec(await ask().catch(() => ''))?.[0];
+  try {
+    const { stdout } = await promisify(execFile)(strictVersions.program, ['--version'], options);
+    return /\d+(\.\d+)+/.exec(stdout)?.[0];
+  } catch {
+    return undefined;
+  }
 }
 
 /**
@@ -74,14 +81,9 @@ export function acceptsHook(
   event: string,
   version: string | undefined,
 ): boolean {
+  if (strictVersions === undefined || version === undefined) return true;
   // Versions older than `before` ignore the whole file if it has a hook that they do not know.
-  if (
-    strictVersions === undefined ||
-    version === undefined ||
-    !isOlder(version, strictVersions.before)
-  ) {
-    return true;
-  }
+  if (!isOlder(version, strictVersions.before)) return true;
   return Object.entries(strictVersions.hooks).some(
     ([since, hooks]) => hooks.includes(event) && !isOlder(version, since),
   );

@@ -17,50 +17,55 @@ export interface Agent {
   readonly coverage: Coverage;
 }
 
-type Entry = readonly [
-  name: string,
-  load: () => Promise<Agent>,
-  loadTranscript?: () => Promise<{ readonly transcript: TranscriptFormat }>,
-];
+/** An agent, and how to load the entries of its package. */
+interface RegistryEntry {
+  readonly name: string;
+  readonly load: () => Promise<Agent>;
+  readonly loadTranscript?: () => Promise<{ readonly transcript: TranscriptFormat }>;
+}
 
-/** Add an agent with one line here. */
-export const REGISTRY: readonly Entry[] = [
-  [
-    'claude-code',
-    () => import('@aepkit/adapter-claude-code'),
-    () => import('@aepkit/adapter-claude-code/transcript'),
-  ],
-  [
-    'codex',
-    () => import('@aepkit/adapter-codex'),
-    () => import('@aepkit/adapter-codex/transcript'),
-  ],
-  [
-    'gemini-cli',
-    () => import('@aepkit/adapter-gemini-cli'),
-    () => import('@aepkit/adapter-gemini-cli/transcript'),
-  ],
-  [
-    'opencode',
-    () => import('@aepkit/adapter-opencode'),
-    () => import('@aepkit/adapter-opencode/transcript'),
-  ],
-  ['pi', () => import('@aepkit/adapter-pi'), () => import('@aepkit/adapter-pi/transcript')],
-  [
-    'copilot-cli',
-    () => import('@aepkit/adapter-copilot-cli'),
-    () => import('@aepkit/adapter-copilot-cli/transcript'),
-  ],
-  [
-    'cline',
-    () => import('@aepkit/adapter-cline'),
-    () => import('@aepkit/adapter-cline/transcript'),
-  ],
-  [
-    'qwen-code',
-    () => import('@aepkit/adapter-qwen-code'),
-    () => import('@aepkit/adapter-qwen-code/transcript'),
-  ],
+/** All agents. Add a new one here. */
+export const REGISTRY: readonly RegistryEntry[] = [
+  {
+    name: 'claude-code',
+    load: () => import('@aepkit/adapter-claude-code'),
+    loadTranscript: () => import('@aepkit/adapter-claude-code/transcript'),
+  },
+  {
+    name: 'codex',
+    load: () => import('@aepkit/adapter-codex'),
+    loadTranscript: () => import('@aepkit/adapter-codex/transcript'),
+  },
+  {
+    name: 'gemini-cli',
+    load: () => import('@aepkit/adapter-gemini-cli'),
+    loadTranscript: () => import('@aepkit/adapter-gemini-cli/transcript'),
+  },
+  {
+    name: 'opencode',
+    load: () => import('@aepkit/adapter-opencode'),
+    loadTranscript: () => import('@aepkit/adapter-opencode/transcript'),
+  },
+  {
+    name: 'pi',
+    load: () => import('@aepkit/adapter-pi'),
+    loadTranscript: () => import('@aepkit/adapter-pi/transcript'),
+  },
+  {
+    name: 'copilot-cli',
+    load: () => import('@aepkit/adapter-copilot-cli'),
+    loadTranscript: () => import('@aepkit/adapter-copilot-cli/transcript'),
+  },
+  {
+    name: 'cline',
+    load: () => import('@aepkit/adapter-cline'),
+    loadTranscript: () => import('@aepkit/adapter-cline/transcript'),
+  },
+  {
+    name: 'qwen-code',
+    load: () => import('@aepkit/adapter-qwen-code'),
+    loadTranscript: () => import('@aepkit/adapter-qwen-code/transcript'),
+  },
 ];
 
 /**
@@ -68,7 +73,7 @@ export const REGISTRY: readonly Entry[] = [
  * one agent, so that a hook call loads no other.
  */
 export const AGENTS: ReadonlyMap<string, () => Promise<Agent>> = new Map(
-  REGISTRY.map(([name, load]) => [name, load]),
+  REGISTRY.map(({ name, load }) => [name, load]),
 );
 
 /** Loads the package of an agent. Rejects with `HookError` `unsupported` if the name is unknown. */

@@ -43,7 +43,8 @@ export function createPluginHost(agent: string, url: string): PluginHost {
     if (input?.writable !== true) input = startHookCommand(agent, url, listeners);
     if (input.writableLength > MAX_WAITING_CHARS) return;
     // For `node:readline`, U+2028 and U+2029 end a line, too.
-    const line = `${JSON.stringify(payload).replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')}\n`;
+    const json = JSON.stringify(payload);
+    const line = `${json.replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')}\n`;
     written = new Promise((resolve) => input?.write(line, resolve)).catch(ignore);
     clearTimeout(idle);
     idle = setTimeout(() => input?.end(), IDLE_MS).unref();
@@ -51,10 +52,9 @@ export function createPluginHost(agent: string, url: string): PluginHost {
 
   // Fill the buffer of Bun, so that it writes the last calls.
   if ('bun' in process.versions) {
-    process.once(
-      'exit',
-      () => input?.writable === true && input.write(' '.repeat(BUN_BUFFER_BYTES)),
-    );
+    process.once('exit', () => {
+      if (input?.writable === true) input.write(' '.repeat(BUN_BUFFER_BYTES));
+    });
   }
 
   return {
@@ -75,15 +75,15 @@ function startHookCommand(
   url: string,
   listeners: Iterable<(line: string) => Promise<void>>,
 ): Writable {
-  const pathOf = (name: string): string => fileURLToPath(new URL(name, url));
+  const resolvePath = (name: string): string => fileURLToPath(new URL(name, url));
   // Not `process.execPath`: that is the agent itself, if it is one compiled file.
-  const node = existsSync(pathOf('node')) ? pathOf('node') : 'node';
-  const child = spawn(node, [pathOf('aep.mjs'), 'hook', agent, '--lines'], {
+  const node = existsSync(resolvePath('node')) ? resolvePath('node') : 'node';
+  const child = spawn(node, [resolvePath('aep.mjs'), 'hook', agent, '--lines'], {
     // Windows would look for `node` in the project first.
-    cwd: pathOf('.'),
+    cwd: resolvePath('.'),
     // The data folder contains the hook folder. `slice` drops the final slash. The agent's options
     // for Node are not meant for this process.
-    env: { ...process.env, AEP_DATA: pathOf('..').slice(0, -1), NODE_OPTIONS: '' },
+    env: { ...process.env, AEP_DATA: resolvePath('..').slice(0, -1), NODE_OPTIONS: '' },
     stdio: ['pipe', 'pipe', 'ignore'],
     // Ctrl-C in the agent's terminal must not end the hook command.
     detached: true,

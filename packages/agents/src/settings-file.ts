@@ -1,22 +1,9 @@
-// Reads and replaces settings files, and records how to restore them. Error messages have no
+// Reads and replaces settings files. Error messages have no
 // subject: callers start them with the path of the file.
-import { createHash } from 'node:crypto';
-import { constants, readFileSync } from 'node:fs';
-import {
-  access,
-  chown,
-  readdir,
-  readFile,
-  readlink,
-  realpath,
-  rm,
-  rmdir,
-  stat,
-} from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
+import { constants } from 'node:fs';
+import { access, chown, readFile, readlink, realpath, rm, rmdir, stat } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
 
-import { stateFolder } from '@aepkit/config/folders';
-import { ignoreErrors } from '@aepkit/utils';
 import { errorCode, makeFolder, replaceFile } from '@aepkit/utils/files';
 import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';
 
@@ -71,7 +58,7 @@ export async function replaceSettings(
     }
   };
   try {
-    const target = await targetOf(path);
+    const target = await resolveLinks(path);
     const stats = before === undefined ? undefined : await stat(target);
     // `replaceFile` and `rm` would succeed even for a read-only file, so check the permission here.
     if (stats !== undefined) await access(target, constants.W_OK);
@@ -97,25 +84,22 @@ export async function replaceSettings(
 }
 
 /** Follows links, of which the last may lead to a file that does not exist yet. */
-async function targetOf(path: string): Promise<string> {
+async function resolveLinks(path: string): Promise<string> {
   try {
     return await realpath(path);
   } catch (error) {
     if (errorCode(error) !== 'ENOENT') throw error;
     const link = await readlink(path).catch(() => undefined);
-    return link === undefined ? path : targetOf(resolve(dirname(path), link));
+    return link === undefined ? path : resolveLinks(resolve(dirname(path), link));
   }
 }
 
 /** Removes the empty parent folders of a file, up to and including `outermost`. */
 export async function removeFolders(file: string, outermost: string): Promise<void> {
   for (let folder = dirname(file); folder.length >= outermost.length; folder = dirname(folder)) {
-    if (
-      !(await rmdir(folder).then(
-        () => true,
-        () => false,
-      ))
-    ) {
+    try {
+      await rmdir(folder);
+    } catch {
       return;
     }
   }
@@ -140,70 +124,4 @@ export function textDiff({
       headerOptions: FILE_HEADERS_ONLY,
     },
   );
-}
-
-/** Name of the file with an {@link InstallRecord}. */
-export const RECORD_FILE = 'record.json';
-
-/**
- * Change that an installation made to a settings file. With it, uninstalling restores the file
- * exactly.
- */
-export interface InstallRecord {
-  /** Text from before. Null if there was no file. */
-  readonly before: string | null;
-  /** Text that was written. */
-  readonly after: string;
-  /** Outermost folder that was created. */
-  readonly folder?: string | undefined;
-  /** Folder of the project. Missing for the settings of the user. */
-  readonly project?: string | undefined;
-}
-
-/** Returns the folder with the {@link InstallRecord} and the latest backup of a settings file. */
-export function recordFolder(agent: string, file: string): string {
-  return join(
-    stateFolder(),
-    'hooks',
-    `${agent}-${createHash('sha256').update(file).digest('hex').slice(0, 16)}`,
-  );
-}
-
-/** Returns the record in a {@link recordFolder}, or undefined if it is missing or damaged. */
-export function readRecord(folder: string): InstallRecord | undefined {
-  const record = ignoreErrors(
-    () => JSON.parse(readFileSync(join(folder, RECORD_FILE), 'utf8')) as InstallRecord,
-  );
-  return typeof record?.after === 'string' ? record : undefined;
-}
-
-/**
- * Creates a {@link recordFolder}. Call it before the settings change. Throws {@link HookError}
- * `unwritable`.
- */
-export async function makeRecordFolder(folder: string): Promise<void> {
-  try {
-    makeFolder(folder);
-    await access(folder, constants.W_OK);
-  } catch (error) {
-    throw new HookError(
-      'unwritable',
-      `cannot be backed up: ${(error as Error).message}. Set AEP_STATE to a folder that you can write to`,
-    );
-  }
-}
-
-/** Writes a private file into an existing {@link recordFolder}, and returns its path. */
-export async function saveIn(folder: string, name: string, text: string): Promise<string> {
-  await replaceFile(join(folder, name), text);
-  return join(folder, name);
-}
-
-/** Returns the folders of the projects in which this user has installed hooks of an agent. */
-export async function hookedProjects(agent: string): Promise<readonly string[]> {
-  const root = join(stateFolder(), 'hooks');
-  const names = (await readdir(root).catch((): string[] => [])).filter(
-    (name) => name.replace(/-\w+$/, '') === agent,
-  );
-  return names.flatMap((name) => readRecord(join(root, name))?.project ?? []);
 }

@@ -30,14 +30,16 @@ export async function* readTranscript(path: string, from = 0): AsyncGenerator<Tr
   try {
     const line = new PartialLine();
     let offset = from;
-    for await (const chunk of path.endsWith('.zst') ? unpacked(file) : chunksOf(file, from)) {
+    for await (const chunk of path.endsWith('.zst') ? unpacked(file) : readChunks(file, from)) {
       const lines: string[] = [];
       let start = 0;
       for (let end = chunk.indexOf(NEWLINE); end >= 0; end = chunk.indexOf(NEWLINE, start)) {
         if (line.bytes > 0) {
           line.add(chunk.subarray(start, end));
           lines.push(line.take());
-        } else if (end > start) lines.push(chunk.toString('utf8', start, end));
+        } else if (end > start) {
+          lines.push(chunk.toString('utf8', start, end));
+        }
         start = end + 1;
       }
       if (lines.length > 0) yield { lines, end: offset + start };
@@ -50,7 +52,7 @@ export async function* readTranscript(path: string, from = 0): AsyncGenerator<Tr
 }
 
 /** All chunks share one buffer: each is valid until the next one is read. */
-async function* chunksOf(file: FileHandle, from: number): AsyncGenerator<Buffer> {
+async function* readChunks(file: FileHandle, from: number): AsyncGenerator<Buffer> {
   const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
   for (let offset = from; ;) {
     const { bytesRead } = await file.read(buffer, 0, CHUNK_BYTES, offset);
@@ -84,6 +86,17 @@ const LETTER_U = 0x75;
 /** Bytes after the backslash of the longest escape sequence, such as `\u00e4`. */
 const ESCAPE_BYTES = 5;
 
+/** Place in the JSON of a long line. */
+interface ScanState {
+  /** Size of the line at which the open string is cut. Outside of strings it is infinite. */
+  readonly limit: number;
+  /** Maximum number of bytes that are left of an escape sequence. */
+  readonly escapeRest: number;
+  readonly isCut: boolean;
+}
+
+const SCAN_START: ScanState = { limit: Infinity, escapeRest: 0, isCut: false };
+
 /**
  * Collects a line of JSON that spans chunks. All lines use the same memory: otherwise a large file
  * leaves garbage faster than it is freed.
@@ -92,17 +105,14 @@ export class PartialLine {
   /** Size of the line so far, without what was cut. */
   bytes = 0;
   #buffer: Buffer | undefined;
-  /**
-   * Place in the JSON of a long line. `limit` is the size of the line at which the open string is
-   * cut. Outside of strings it is infinite.
-   */
-  #scan:
-    { readonly limit: number; readonly escapeRest: number; readonly isCut: boolean } | undefined;
+  /** Undefined while the line is short. */
+  #scan: ScanState | undefined;
 
   add(part: Buffer): void {
     if (part.length === 0) return;
     // The buffer is large, but the system provides memory only for the parts that are written.
-    const buffer = (this.#buffer ??= Buffer.allocUnsafe(MAX_LINE_BYTES));
+    this.#buffer ??= Buffer.allocUnsafe(MAX_LINE_BYTES);
+    const buffer = this.#buffer;
     if (this.#scan === undefined) this.bytes += part.copy(buffer, this.bytes);
     else this.#shorten(part, buffer, this.bytes);
     // The line has just become long: shorten what is there, in place. That sets `#scan`.
@@ -124,7 +134,7 @@ export class PartialLine {
    * that do not fit into `target` are lost, but still count in `bytes`.
    */
   #shorten(source: Buffer, target: Buffer, start: number): void {
-    let { limit = Infinity, escapeRest = 0, isCut = false } = this.#scan ?? {};
+    let { limit, escapeRest, isCut } = this.#scan ?? SCAN_START;
     // Usually this is the middle of an image.
     if (isCut && escapeRest === 0 && !source.includes(QUOTE) && !source.includes(BACKSLASH)) return;
     let end = start;

@@ -13,7 +13,7 @@ export type { TranscriptLines } from './transcript-lines.js';
 
 /** The agents whose transcripts aepkit reads, by name. */
 export const TRANSCRIPT_FORMATS: ReadonlyMap<string, () => Promise<TranscriptFormat>> = new Map(
-  REGISTRY.flatMap(([name, , load]) =>
+  REGISTRY.flatMap(({ name, loadTranscript: load }) =>
     load === undefined ? [] : [[name, async () => (await load()).transcript]],
   ),
 );
@@ -39,7 +39,7 @@ export interface Transcript {
  * agent's folder.
  */
 export async function findTranscripts(agent: string): Promise<readonly Transcript[]> {
-  const { format, roots } = await storeOf(agent);
+  const { format, roots } = await findStore(agent);
   const found: Transcript[] = [];
   for (const root of roots) {
     // The folders beside a database have copies of whole projects, so they are not searched.
@@ -68,7 +68,7 @@ export async function* transcriptLines({
 }: Transcript): AsyncGenerator<TranscriptLines> {
   const { database, documentsToLines } = (await TRANSCRIPT_FORMATS.get(agent)?.()) ?? {};
   if (database !== undefined) {
-    for await (const { line } of rowsOf(path, database.lines, session ?? '')) {
+    for await (const { line } of queryRows(path, database.lines, session ?? '')) {
       yield { lines: [String(line)], end: bytes };
     }
   } else if (documentsToLines !== undefined) {
@@ -78,7 +78,9 @@ export async function* transcriptLines({
     for (const line of documentsToLines(documents)) {
       yield { lines: [JSON.stringify(line)], end: bytes };
     }
-  } else yield* readTranscript(path);
+  } else {
+    yield* readTranscript(path);
+  }
 }
 
 /** Maximum size of a file that contains one path, in bytes. */
@@ -92,10 +94,9 @@ export async function readCwd({ agent, path }: Transcript): Promise<string | und
   const name = (await TRANSCRIPT_FORMATS.get(agent)?.())?.cwdFile;
   const file = name === undefined ? undefined : await describe(agent, join(dirname(path), name));
   if (file === undefined || file.bytes > MAX_PATH_BYTES) return undefined;
-  return await readFile(file.path, 'utf8').then(
-    (text) => text.trim() || undefined,
-    () => undefined,
-  );
+  const text = await readFile(file.path, 'utf8').catch(() => '');
+  const cwd = text.trim();
+  return cwd === '' ? undefined : cwd;
 }
 
 /**
@@ -118,13 +119,10 @@ export async function followedTranscript(
   agent: string,
   session: string,
 ): Promise<Transcript | undefined> {
-  const {
-    format,
-    roots: [root],
-  } = await storeOf(agent);
-  return root === undefined || format?.followedFile === undefined
-    ? undefined
-    : await transcriptAt(agent, join(root, format.followedFile(session)));
+  const { format, roots } = await findStore(agent);
+  const [root] = roots;
+  if (root === undefined || format?.followedFile === undefined) return undefined;
+  return await transcriptAt(agent, join(root, format.followedFile(session)));
 }
 
 /**
@@ -132,7 +130,7 @@ export async function followedTranscript(
  * inside the agent's own folder.
  */
 export async function transcriptAt(agent: string, path: string): Promise<Transcript | undefined> {
-  const { format, roots } = await storeOf(agent);
+  const { format, roots } = await findStore(agent);
   // Any sender can name the path. To resolve `\\host\share`, Windows would sign in to that host as
   // this user.
   if (/^[\\/][\\/?]/.test(path) && !roots.some((root) => parse(root).root === parse(path).root)) {
@@ -155,20 +153,20 @@ export async function findSubagentTranscripts(
   { folder, ids = [''] }: SubagentFiles,
 ): Promise<readonly Transcript[]> {
   const start = join(path, '..', folder);
-  if (!(await storeOf(agent)).roots.some((root) => (start + sep).startsWith(root + sep))) return [];
+  const { roots } = await findStore(agent);
+  if (!roots.some((root) => (start + sep).startsWith(root + sep))) return [];
+
+  const files = await filesIn(start, { recursive: true });
   // Without ids, all files count: each name includes the empty string.
-  const named = (await filesIn(start, { recursive: true })).filter((file) =>
-    ids.some((id) => basename(file).includes(id)),
-  );
-  return (await Promise.all(named.map((file) => transcriptAt(agent, file)))).filter(
-    (transcript) => transcript !== undefined,
-  );
+  const named = files.filter((file) => ids.some((id) => basename(file).includes(id)));
+  const transcripts = await Promise.all(named.map((file) => transcriptAt(agent, file)));
+  return transcripts.filter((transcript) => transcript !== undefined);
 }
 
 /**
  * Returns the format of an agent's transcripts, and those of its folders that exist, without links.
  */
-async function storeOf(
+async function findStore(
   agent: string,
 ): Promise<{ readonly format?: TranscriptFormat; readonly roots: readonly string[] }> {
   const format = await TRANSCRIPT_FORMATS.get(agent)?.();
@@ -177,10 +175,8 @@ async function storeOf(
   const paths = format.folders.map((folder) =>
     folder.startsWith('~/') ? inHome(folder.slice(2)) : join(agentFolder(settings), folder),
   );
-  return {
-    format,
-    roots: (await Promise.all(paths.map((path) => realpath(path).catch(() => [])))).flat(),
-  };
+  const roots = await Promise.all(paths.map((path) => realpath(path).catch(() => undefined)));
+  return { format, roots: roots.filter((root) => root !== undefined) };
 }
 
 /** Returns a transcript for each session of a database. Any other file is one transcript. */
@@ -189,19 +185,18 @@ async function sessionsIn(
   format: TranscriptFormat | undefined,
 ): Promise<readonly Transcript[]> {
   if (format?.database === undefined) return [file];
-  const rows = await Array.fromAsync(rowsOf(file.path, format.database.sessions)).catch(
+  const rows = await Array.fromAsync(queryRows(file.path, format.database.sessions)).catch(
     () => undefined,
   );
   // If the query fails, return the file itself. The import then fails to read it, and counts it as
   // unreadable.
-  return (
-    rows?.map(({ id, bytes, modifiedAt }) => ({
-      ...file,
-      session: String(id),
-      bytes: Number(bytes),
-      modifiedAt: Number(modifiedAt),
-    })) ?? [file]
-  );
+  if (rows === undefined) return [file];
+  return rows.map(({ id, bytes, modifiedAt }) => ({
+    ...file,
+    session: String(id),
+    bytes: Number(bytes),
+    modifiedAt: Number(modifiedAt),
+  }));
 }
 
 function nameIn(root: string, path: string): string {
@@ -237,7 +232,7 @@ async function filesIn(
 const MAX_DOCUMENT_BYTES = 67_108_864;
 
 /** Returns the rows of a query. The agent may write to its database meanwhile. */
-async function* rowsOf(
+async function* queryRows(
   path: string,
   query: string,
   ...values: readonly string[]
@@ -257,10 +252,9 @@ async function* rowsOf(
 /** Returns the JSON files in the folder of a transcript, parsed. Links are not followed. */
 async function documentsBeside(path: string): Promise<readonly unknown[]> {
   const documents: unknown[] = [];
+  const names = await readdir(dirname(path));
   let bytes = 0;
-  for (const name of (await readdir(dirname(path)))
-    .filter((name) => name.endsWith('.json'))
-    .sort()) {
+  for (const name of names.filter((each) => each.endsWith('.json')).sort()) {
     const file = join(dirname(path), name);
     const stats = await lstat(file);
     bytes += stats.size;

@@ -82,9 +82,10 @@ function summary({
   const link = `[${title}](#${title.toLowerCase().replaceAll(' ', '-')})`;
   return row([
     link,
-    ...SUBJECTS.map((subject) =>
-      subject in missing ? 'no' : subject in partly ? 'partly' : 'yes',
-    ),
+    ...SUBJECTS.map((subject) => {
+      if (subject in missing) return 'no';
+      return subject in partly ? 'partly' : 'yes';
+    }),
   ]);
 }
 

@@ -27,9 +27,14 @@ it.each([
     9,
     'node "C:/hook/aep.mjs" hook codex --hold 9',
   ],
-])('hookCommand runs the launcher, or on Windows Node: %o %s %s', (system, folder, holdS, line) => {
-  expect(hookCommand({ agent: 'codex', folder, shared: false, holdS }, system)).toBe(line);
-});
+])(
+  'hookCommand runs the launcher, or on Windows Node: %o %s %s',
+  (system, folder, approvalWaitS, line) => {
+    expect(hookCommand({ agent: 'codex', folder, shared: false, approvalWaitS }, system)).toBe(
+      line,
+    );
+  },
+);
 
 it('hookCommand names no path of this machine in shared settings', () => {
   const shared = { agent: 'codex', folder: '/home/me/.local/share/aepkit/hook', shared: true };
@@ -83,8 +88,11 @@ it('a shell and parseHookCommand read the words of hookCommand as they were, wha
         })
         .map((text) => `/x${text}x/hook`),
       (folder) => {
-        const line = hookCommand({ agent: 'claude-code', folder, shared: false, holdS: 7 }, linux);
-        expect(parseHookCommand(line, 'claude-code')).toMatchObject({ folder, holdS: 7 });
+        const line = hookCommand(
+          { agent: 'claude-code', folder, shared: false, approvalWaitS: 7 },
+          linux,
+        );
+        expect(parseHookCommand(line, 'claude-code')).toMatchObject({ folder, approvalWaitS: 7 });
         expect(
           spawnSync(
             '/bin/sh',
@@ -116,14 +124,13 @@ it('nodePath prefers the name that Node has on the search path, which an upgrade
 });
 
 it.each([
-  ['aep hook codex || exit 0', ['aep'], undefined],
-  ['/usr/bin/node /opt/aep hook codex || exit 0', ['/usr/bin/node', '/opt/aep'], undefined],
+  ['/usr/bin/node /opt/aep hook codex', ['/usr/bin/node', '/opt/aep'], undefined],
   ['/usr/local/bin/aep  hook codex --hold 55', ['/usr/local/bin/aep'], 55],
   ['aep hook codex --hold 55 --hold-helpers 9', ['aep'], 55],
   ['node "C:/A B/aep.js" hook codex', ['node', 'C:/A B/aep.js'], undefined],
   ['AEP.cmd hook codex', ['AEP.cmd'], undefined],
-])('parseHookCommand recognizes %j of an earlier version', (line, files, holdS) => {
-  expect(parseHookCommand(line, 'codex')).toEqual({ files, holdS });
+])('parseHookCommand recognizes %j of an earlier version', (line, files, approvalWaitS) => {
+  expect(parseHookCommand(line, 'codex')).toEqual({ files, approvalWaitS });
 });
 
 it.each([

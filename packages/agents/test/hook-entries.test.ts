@@ -16,7 +16,7 @@ import { hookStatus, installHooks, uninstallHooks } from '../src/hooks.js';
 import { emptyHome } from './recorded.js';
 
 const settings: HookSettings = { title: 'Claude Code', file: 'x', timeoutUnitMs: 1000 };
-const AEP = '/usr/bin/node /opt/aep.js hook claude-code || exit 0';
+const AEP = '/usr/bin/node /opt/aep.js hook claude-code';
 const wanted = (...events: string[]): WantedHook[] =>
   events.map((event) => ({ event, command: AEP, timeout: 5 }));
 const entry = (command = AEP): object => ({ hooks: [{ type: 'command', command, timeout: 5 }] });
@@ -50,8 +50,10 @@ function scribble(
   const pick = (share: number): boolean => next() % 100 < share;
   const line = (level: number): string =>
     style.eol + style.unit.repeat(style.odd && pick(20) ? level + 1 : level);
-  const comment = (): string =>
-    !style.comments || !pick(15) ? '' : pick(50) ? ' // "hooks": { [' + style.eol : ' /* ,}] */ ';
+  const comment = (): string => {
+    if (!style.comments || !pick(15)) return '';
+    return pick(50) ? ' // "hooks": { [' + style.eol : ' /* ,}] */ ';
+  };
   if (typeof value === 'number') return ODD_VALUES[next() % ODD_VALUES.length] ?? '';
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
   const items = Array.isArray(value)
@@ -65,7 +67,8 @@ function scribble(
     return open + comment() + (style.odd && pick(30) ? line(depth) : '') + close;
   }
   const flat = style.unit === '' || (style.odd && pick(20));
-  const gap = (level: number): string => (flat ? (style.odd ? ' ' : '') : line(level));
+  const space = style.odd ? ' ' : '';
+  const gap = (level: number): string => (flat ? space : line(level));
   const body = items
     .map(
       (item, index) =>
@@ -117,9 +120,10 @@ const values = (min: number): fc.Arbitrary<object> =>
       }),
       fc.boolean(),
     )
-    .map(([rest, hooks, first]) =>
-      hooks === undefined ? rest : first ? { hooks, ...rest } : { ...rest, hooks },
-    )
+    .map(([rest, hooks, first]) => {
+      if (hooks === undefined) return rest;
+      return first ? { hooks, ...rest } : { ...rest, hooks };
+    })
     .filter((value) => Object.keys(value).length >= min);
 const texts = (min: number): fc.Arbitrary<string> =>
   fc

@@ -18,7 +18,8 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 
 import { type HookStatus, hookStatus, installHooks, uninstallHooks } from '../src/hooks.js';
 import { type Agent, AGENTS } from '../src/index.js';
-import { RECORD_FILE, recordFolder, replaceSettings, saveIn } from '../src/settings-file.js';
+import { RECORD_FILE, recordFolder, saveIn } from '../src/install-record.js';
+import { replaceSettings } from '../src/settings-file.js';
 import { connect } from './connect.js';
 import { eventsOf } from './example.js';
 
@@ -148,7 +149,7 @@ describe('installHooks and uninstallHooks', () => {
       const { after = '' } = await installHooks('claude-code', { program });
       const old = after.replace(
         /test -s \S+ && sh .*? claude-code .*?null"/g,
-        '/usr/bin/node /opt/aep.js hook claude-code || exit 0"',
+        '/usr/bin/node /opt/aep.js hook claude-code"',
       );
       await writeFile(file, old);
       await saveIn(

@@ -56,6 +56,13 @@ export function subjectIdentifier(value: unknown): string {
  */
 const VALUE_LENGTH = 16;
 
+/** Limits of {@link snapshot}. */
+interface SnapshotLimits {
+  readonly maxDepth: number;
+  /** Characters in all names and strings, plus `VALUE_LENGTH` for each value. */
+  readonly maxLength: number;
+}
+
 /**
  * Returns a copy of a value as a JSON object. Each member is read once, so that a getter or proxy
  * cannot return another value after the check. Undefined members are left out. Halves of surrogate
@@ -65,14 +72,11 @@ const VALUE_LENGTH = 16;
  * (`NaN`, a `bigint`, a `Date`, a cycle).
  *
  * @param name start of the path in errors
- * @param maxLength maximum number of characters in all names and strings, plus `VALUE_LENGTH` for
- *   each value
  */
 export function snapshot(
   root: unknown,
   name: string,
-  maxDepth: number,
-  maxLength: number,
+  { maxDepth, maxLength }: SnapshotLimits,
 ): JsonObject {
   const path: (string | number)[] = [];
   let length = 0;
@@ -81,10 +85,9 @@ export function snapshot(
 
   function copyMember(key: string | number, value: unknown): JsonValue {
     path.push(key);
-    length +=
-      VALUE_LENGTH +
-      (typeof key === 'string' ? key.length : 0) +
-      (typeof value === 'string' ? value.length : 0);
+    length += VALUE_LENGTH;
+    if (typeof key === 'string') length += key.length;
+    if (typeof value === 'string') length += value.length;
     if (length > maxLength) {
       throw new EmitterError('too-large', `the payload must have at most ${maxLength} characters`, {
         path: formatPath(path),
@@ -105,6 +108,10 @@ export function snapshot(
       throw invalid(`must have at most ${maxDepth} levels, and must not contain itself`);
     }
     if (Array.isArray(value)) return Array.from(value, (item, index) => copyMember(index, item));
+    return copyObject(value);
+  }
+
+  function copyObject(value: object): JsonValue {
     const result: Record<string, JsonValue> = {};
     for (const key of Object.keys(value)) {
       if (!key.isWellFormed()) throw invalid('must not have a name with half of a surrogate pair');
@@ -120,7 +127,9 @@ export function snapshot(
           configurable: true,
           writable: true,
         });
-      } else result[key] = member;
+      } else {
+        result[key] = member;
+      }
     }
     return result;
   }

@@ -34,7 +34,7 @@ export function commandInbox(
 ): Inbox | undefined {
   const { accepts, onCommand, ackWindowMs, onIssue } = settings;
   if (accepts === undefined || onCommand === undefined) return undefined;
-  const sessionOf = (name = ''): OwnedSession => {
+  const requireSession = (name = ''): OwnedSession => {
     const session = findSession(name);
     if (session === undefined) {
       throw new EmitterError(
@@ -51,8 +51,8 @@ export function commandInbox(
     // capture level that the emitter may send.
     capture: 'full',
     owns: (name) => findSession(name) !== undefined,
-    decide: (command) => decide(command, sessionOf(command.session), onCommand),
-    createAck: (draft) => sessionOf(draft.session).createAck(draft),
+    decide: (command) => decide(command, requireSession(command.session), onCommand),
+    createAck: (draft) => requireSession(draft.session).createAck(draft),
     emit: (ack) => sender.add(ack),
     onIncident: ({ error }) => onIssue({ type: 'command', error }),
   });

@@ -24,8 +24,8 @@ import { EmitterError } from './errors.js';
 /** Name of the extension attribute that counts dropped Events (AEP-0003 §8.4). */
 export const DROPS_ATTRIBUTE = 'aepkitdrops';
 
-/** Maximum size of a payload in characters, before content is removed. */
-const MAX_PAYLOAD_LENGTH = 16_777_216;
+/** Limits of a payload before content is removed. `data` is one level below the Event. */
+const PAYLOAD_LIMITS = { maxDepth: DEFAULT_MAX_DEPTH - 1, maxLength: 16_777_216 };
 
 /** Arguments of `emit` for any type. */
 export type AnyEmission = {
@@ -52,57 +52,58 @@ export function createDraft(
   emission: AnyEmission | undefined,
 ): Draft {
   const given = copyArgument(emission, 'invalid-payload');
-  if (!isKnownType(type)) {
-    throw new EmitterError(
-      'unknown-type',
-      'must be a registered type or x.{vendor}.{category}.{rest}',
-      { path: '$.type' },
-    );
-  }
-  // A foreign emitter is not the owner of the session: it sends commands, or routes requests.
-  if (isAgentScoped(type) !== (scope === 'agent') || isForeignEmitter(type)) {
-    throw new EmitterError('wrong-scope', `must be a type that the ${scope} itself emits`, {
-      path: '$.type',
-    });
-  }
+  checkType(scope, type);
   if (given.capture !== undefined && !isCapture(given.capture)) {
     throw new EmitterError('invalid-attribute', 'must be none, metadata, redacted or full', {
       path: '$.capture',
     });
   }
-  const { subject, run, step, cause, capture, traceparent, late, requests } = given;
+  checkIdentifiers(type, given);
+
+  // `attention.*` Events are `notice` by default, so that a full queue does not drop them to make
+  // room (AEP-0003 §8.4).
+  const defaultSeverity = type.startsWith('attention.') ? 'notice' : undefined;
+  return {
+    type,
+    subject: given.subject,
+    time: formatTime(given.time),
+    run: given.run,
+    step: given.step,
+    cause: given.cause,
+    traceparent: given.traceparent,
+    severity: given.severity ?? defaultSeverity,
+    capture: given.capture,
+    extensions: copyExtensions(given.extensions),
+    data: copyPayload(given),
+    late: given.late,
+    requests: given.requests,
+  };
+}
+
+function checkType(scope: 'agent' | 'session', type: unknown): asserts type is string {
+  const path = '$.type';
+  if (!isKnownType(type)) {
+    throw new EmitterError(
+      'unknown-type',
+      'must be a registered type or x.{vendor}.{category}.{rest}',
+      { path },
+    );
+  }
+  // A foreign emitter is not the owner of the session: it sends commands, or routes requests.
+  if (isAgentScoped(type) !== (scope === 'agent') || isForeignEmitter(type)) {
+    throw new EmitterError('wrong-scope', `must be a type that the ${scope} itself emits`, {
+      path,
+    });
+  }
+}
+
+function checkIdentifiers(type: string, { subject, run, step, cause }: AnyEmission): void {
+  const isAboutRequest = type.startsWith('attention.') && type !== 'attention.requested';
   if (subject !== undefined) subjectIdentifier(subject);
   checkIdentifier('run', run, type.startsWith('run.'));
   checkIdentifier('step', step, type.startsWith('run.step.'));
-  checkIdentifier(
-    'subject',
-    subject,
-    type.startsWith('attention.') && type !== 'attention.requested',
-  );
+  checkIdentifier('subject', subject, isAboutRequest);
   checkIdentifier('cause', cause, isAck(type));
-  // `attention.*` Events are `notice` by default, so that a full queue does not drop them to make
-  // room (AEP-0003 §8.4).
-  const severity = given.severity ?? (type.startsWith('attention.') ? 'notice' : undefined);
-  const [time, extensions, data] = [
-    timeOf(given.time),
-    extensionsOf(given.extensions),
-    payloadOf(given),
-  ];
-  return {
-    type,
-    subject,
-    time,
-    run,
-    step,
-    cause,
-    traceparent,
-    severity,
-    capture,
-    data,
-    extensions,
-    late,
-    requests,
-  };
 }
 
 function checkIdentifier(
@@ -137,7 +138,7 @@ function currentTime(): string {
   return lastTime.text;
 }
 
-function timeOf(time: unknown = currentTime()): string {
+function formatTime(time: unknown = currentTime()): string {
   if (typeof time === 'string') return time;
   if (time instanceof Date && !Number.isNaN(time.getTime())) return time.toISOString();
   throw new EmitterError('invalid-attribute', 'must be an RFC 3339 string or a Date', {
@@ -145,16 +146,10 @@ function timeOf(time: unknown = currentTime()): string {
   });
 }
 
-function payloadOf(given: AnyEmission): JsonObject | undefined {
-  // `data` is one level below the Event.
-  const data =
-    given.data === undefined
-      ? undefined
-      : snapshot(given.data, 'data', DEFAULT_MAX_DEPTH - 1, MAX_PAYLOAD_LENGTH);
+function copyPayload(given: AnyEmission): JsonObject | undefined {
+  const data = given.data === undefined ? undefined : snapshot(given.data, 'data', PAYLOAD_LIMITS);
   const members =
-    given.members === undefined
-      ? undefined
-      : snapshot(given.members, 'members', DEFAULT_MAX_DEPTH - 1, MAX_PAYLOAD_LENGTH);
+    given.members === undefined ? undefined : snapshot(given.members, 'members', PAYLOAD_LIMITS);
   if (data === undefined || members === undefined) return data ?? members;
   const twice = Object.keys(members).find((name) => Object.hasOwn(data, name));
   if (twice !== undefined) {
@@ -169,7 +164,7 @@ function payloadOf(given: AnyEmission): JsonObject | undefined {
  * Returns a checked copy of extension attributes. Without the check, an extension such as `id`
  * would replace the core attribute (AEP-0001 §5.4).
  */
-export function extensionsOf(given: object | undefined): Record<string, ExtensionValue> {
+export function copyExtensions(given: object | undefined): Record<string, ExtensionValue> {
   if (given === undefined) return {};
   const copy = copyArgument(given, 'invalid-extension', '$.extensions') as Record<
     string,

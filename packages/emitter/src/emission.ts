@@ -41,14 +41,14 @@ export interface EmissionAttributes {
   readonly late?: boolean;
 }
 
-/** The member `data`. It is optional if an empty object would be valid. */
-type DataMember<Data> =
+/** The property `data`. It is optional if an empty object would be valid. */
+type DataProperty<Data> =
   Record<string, never> extends Data ? { readonly data?: Data } : { readonly data: Data };
 
 /** `data` of a type. A vendor type can have any. */
 type EmissionData<Type extends PayloadType | VendorType> = Type extends PayloadType
-  ? DataMember<PayloadOf<Type>>
-  : DataMember<JsonObject>;
+  ? DataProperty<PayloadOf<Type>>
+  : DataProperty<JsonObject>;
 
 /** Attributes that a type requires. */
 type EmissionNeeds<Type extends string> = (Type extends `run.${string}`
@@ -65,7 +65,7 @@ export type Emission<Type extends PayloadType | VendorType> = EmissionAttributes
   EmissionData<Type> &
   EmissionNeeds<Type>;
 
-/** A list of one argument. It is optional if all its members are. */
+/** A list of one argument. It is optional if all its properties are. */
 type OneArgument<Value> = object extends Value ? [emission?: Value] : [emission: Value];
 
 /** Arguments of `emit` after the type. */
@@ -104,7 +104,8 @@ export interface Session {
    * `session.ended` closes open requests first, as `end` does.
    *
    * @example
-   * const call = session.emit('tool.requested', { run, data: { tool: { name: 'Bash', call_id: 'c1' }, args } });
+   * const tool = { name: 'Bash', call_id: 'c1' };
+   * const call = session.emit('tool.requested', { run, data: { tool, args } });
    */
   emit<Type extends SessionType | VendorType>(
     type: Type,

@@ -1,11 +1,11 @@
 import type { Inbox } from '@aepkit/control';
-import { type AepEvent, createId, epochOf } from '@aepkit/envelope';
+import { type AepEvent, createId, epochOf, type WireEvent } from '@aepkit/envelope';
 import type { AgentType } from '@aepkit/taxonomy/producer';
 import { BoundedMap, checkDuration } from '@aepkit/utils';
 
 import { identifier } from './check-input.js';
 import { commandInbox } from './commands.js';
-import { createDraft, extensionsOf } from './draft.js';
+import { copyExtensions, createDraft } from './draft.js';
 import type { AgentEmissionArguments, Session, SessionAttributes } from './emission.js';
 import type { SessionMemory } from './epoch-store.js';
 import { EmitterError } from './errors.js';
@@ -69,11 +69,14 @@ export class Emitter implements AsyncDisposable {
     });
     const inbox = commandInbox(settings, this.#sender, (name) => this.#find(name));
     this.#inbox = inbox;
-    settings.transport.attach?.({
-      agent: settings.agent,
-      openSessions: this.#open,
-      ...(inbox && { control: inbox.control, onCommand: (command) => void inbox.receive(command) }),
-    });
+
+    const peer = { agent: settings.agent, openSessions: this.#open };
+    if (inbox === undefined) {
+      settings.transport.attach?.(peer);
+    } else {
+      const onCommand = (command: WireEvent): void => void inbox.receive(command);
+      settings.transport.attach?.({ ...peer, control: inbox.control, onCommand });
+    }
   }
 
   /**
@@ -86,11 +89,12 @@ export class Emitter implements AsyncDisposable {
   async session(name?: string, options: SessionOptions = {}): Promise<Session> {
     const { epochs, maxSessions } = this.#settings;
     this.#checkOpen();
-    const extensions = extensionsOf(options.extensions);
+    const extensions = copyExtensions(options.extensions);
     const isNew = name === undefined;
     const session = isNew ? createId() : identifier('session', name);
     const known = this.#open.get(session) ?? this.#ended.get(session);
     if (known !== undefined) return known;
+
     if (!isNew && epochs === undefined) {
       throw new EmitterError('no-epoch-memory', 'a session by name needs the option epochs', {
         path: '$.session',
@@ -103,6 +107,7 @@ export class Emitter implements AsyncDisposable {
         `${maxSessions} sessions are open. End or release one, or raise maxSessions`,
       );
     }
+
     // Store the promise, so that two calls with the same name get the same session.
     const opening = this.#openSession(session, { ...options, extensions }, isNew);
     this.#open.set(session, opening);
@@ -182,6 +187,7 @@ export class Emitter implements AsyncDisposable {
       usedEpoch = Math.max(usedEpoch, epochOf(event));
       state.apply(event);
     }
+
     const memory: SessionMemory =
       settings.epochs === undefined
         ? { epoch: 0 }
@@ -192,6 +198,7 @@ export class Emitter implements AsyncDisposable {
         path: '$.epoch',
       });
     }
+
     this.#checkOpen();
     this.#epochs.set(name, epoch);
     state.remember(memory);
@@ -214,6 +221,7 @@ export class Emitter implements AsyncDisposable {
   #register(session: OwnedSession): void {
     this.#open.delete(session.name);
     if (session.isReleased) this.#ended.delete(session.name);
-    else (session.ended ? this.#ended : this.#open).set(session.name, session);
+    else if (session.ended) this.#ended.set(session.name, session);
+    else this.#open.set(session.name, session);
   }
 }

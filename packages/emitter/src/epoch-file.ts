@@ -1,5 +1,5 @@
-// An epoch store on disk: one shared counter, and a file of notes for each session. An epoch is a
-// number that grows each time a session is opened, so that `seq` can start at 0 again. A note is
+// An epoch store on disk: one shared counter, and a file of changes for each session. An epoch is a
+// number that grows each time a session is opened, so that `seq` can start at 0 again. A change is
 // one line of JSON. It says that the session or a run has ended, or that a request was opened or
 // settled.
 import { appendFileSync } from 'node:fs';
@@ -11,7 +11,7 @@ import type { RequestMemory } from '@aepkit/taxonomy/producer';
 import { checkLimit, defined, ignoreErrors, own, ownString } from '@aepkit/utils';
 import { errorCode, makeFolder, orMissing, replaceFile, syncFolder } from '@aepkit/utils/files';
 
-import type { EpochStore, SessionMemory, SessionNote } from './epoch-store.js';
+import type { EpochStore, SessionChange, SessionMemory } from './epoch-store.js';
 import { EpochStoreError } from './errors.js';
 
 export { EpochStoreError, type EpochStoreErrorCode } from './errors.js';
@@ -40,7 +40,8 @@ export interface FileEpochsOptions {
  * {@link EpochStoreError}.
  *
  * @example
- * const emitter = createEmitter({ agent, transport, epochs: fileEpochs({ path: '/var/lib/me/epochs' }) });
+ * const epochs = fileEpochs({ path: '/var/lib/me/epochs' });
+ * const emitter = createEmitter({ agent, transport, epochs });
  */
 export function fileEpochs(options: FileEpochsOptions): EpochStore {
   const { path, maxSessions = 10_000 } = options;
@@ -79,16 +80,18 @@ export function fileEpochs(options: FileEpochsOptions): EpochStore {
       }
     },
 
-    note(session: string, note: SessionNote) {
+    record(session: string, change: SessionChange) {
       const file = files.get(session);
       if (file === undefined) return;
       // Start a new line, because a full disk may have left half of one. Use one call, so that
-      // other processes never see half of a note.
-      appendFileSync(file, `\n${JSON.stringify(note)}\n`, { mode: 0o600 });
-      if (note.type === 'ended') files.delete(session);
+      // other processes never see half of a change.
+      appendFileSync(file, `\n${JSON.stringify(change)}\n`, { mode: 0o600 });
+      if (change.type === 'ended') files.delete(session);
     },
 
-    release: (session) => void files.delete(session),
+    release(session) {
+      files.delete(session);
+    },
 
     close() {
       isClosed = true;
@@ -99,7 +102,7 @@ export function fileEpochs(options: FileEpochsOptions): EpochStore {
 }
 
 /**
- * Returns the notes of a session, and shortens their file. For a new session, it creates the file
+ * Returns the changes of a session, and shortens their file. For a new session, it creates the file
  * and returns undefined.
  */
 async function loadSession(
@@ -108,7 +111,7 @@ async function loadSession(
   source: string,
 ): Promise<Omit<SessionMemory, 'epoch'> | undefined> {
   const text = (await orMissing(readFile(file, 'utf8'))) ?? '';
-  const memory = readNotes(text, session);
+  const memory = parseChanges(text, session);
   const next = compacted(session, memory ?? { source });
   if (next !== text) await replaceFile(file, next, { sync: true });
   return memory;
@@ -136,52 +139,56 @@ async function prune(
   }
 }
 
-/** Returns the shortest file of notes for a session. */
+/** Returns the shortest file of changes for a session. */
 function compacted(
   session: string,
   { source, ended, closedRuns = [], requests = [] }: Omit<SessionMemory, 'epoch'>,
 ): string {
-  const notes = [
+  const changes = [
     { type: 'session', session, source },
     ...closedRuns.map((run) => ({ type: 'run-closed', run })),
     ...requests.map((request) => ({ type: 'requested', request })),
     ...(ended === true ? [{ type: 'ended' }] : []),
   ];
-  return notes.map((note) => `${JSON.stringify(note)}\n`).join('');
+  return changes.map((change) => `${JSON.stringify(change)}\n`).join('');
 }
 
 /**
- * Parses a file of notes. Undefined if it belongs to another session. Skips an incomplete line,
+ * Parses a file of changes. Undefined if it belongs to another session. Skips an incomplete line,
  * which a crash may have left.
  */
-function readNotes(text: string, session: string): Omit<SessionMemory, 'epoch'> | undefined {
-  const notes = text.split('\n').map((line) => ignoreErrors((): unknown => JSON.parse(line)));
-  const ofType = (type: string): unknown[] => notes.filter((note) => own(note, 'type') === type);
-  const source = ownString(
-    ofType('session').findLast((note) => own(note, 'session') === session),
-    'source',
-  );
+function parseChanges(text: string, session: string): Omit<SessionMemory, 'epoch'> | undefined {
+  const changes = text.split('\n').map((line) => ignoreErrors((): unknown => JSON.parse(line)));
+  const ofType = (type: string): unknown[] =>
+    changes.filter((change) => own(change, 'type') === type);
+  const header = ofType('session').findLast((change) => own(change, 'session') === session);
+  const source = ownString(header, 'source');
   if (source === undefined) return undefined;
-  const closedRuns = [
-    ...new Set(ofType('run-closed').flatMap((note) => ownString(note, 'run') ?? [])),
-  ].slice(-MAX_CLOSED_RUNS);
-  const settled = new Set(ofType('settled').map((note) => ownString(note, 'id')));
+
+  const runs = new Set(ofType('run-closed').flatMap((change) => ownString(change, 'run') ?? []));
+  const closedRuns = [...runs].slice(-MAX_CLOSED_RUNS);
+  const settled = new Set(ofType('settled').map((change) => ownString(change, 'id')));
   const requests = ofType('requested')
-    .flatMap((note) => readRequest(own(note, 'request')))
+    .flatMap((change) => readRequest(own(change, 'request')))
     .filter(({ id }) => !settled.has(id));
   return { source, ended: ofType('ended').length > 0, closedRuns, requests };
 }
 
 function readRequest(value: unknown): RequestMemory[] {
-  const [id, kind, subject, run] = ['id', 'kind', 'subject', 'run'].map((name) =>
-    ownString(value, name),
-  );
-  const [options, fields] = [own(value, 'options'), own(value, 'fields')].map((list) =>
-    Array.isArray(list) ? list : undefined,
-  );
-  return id === undefined || kind === undefined
-    ? []
-    : [defined({ id, kind, subject, run, options, fields })];
+  const id = ownString(value, 'id');
+  const kind = ownString(value, 'kind');
+  if (id === undefined || kind === undefined) return [];
+  const options = own(value, 'options');
+  const fields = own(value, 'fields');
+  const request = defined({
+    id,
+    kind,
+    subject: ownString(value, 'subject'),
+    run: ownString(value, 'run'),
+    options: Array.isArray(options) ? options : undefined,
+    fields: Array.isArray(fields) ? fields : undefined,
+  });
+  return [request];
 }
 
 // Accept only the form that this file writes. `nextEpoch` builds the name from the number, so it

@@ -16,7 +16,7 @@ export interface SessionMemory {
 }
 
 /** Change that the store must remember. */
-export type SessionNote =
+export type SessionChange =
   | { readonly type: 'ended' }
   | { readonly type: 'run-closed'; readonly run: string }
   | { readonly type: 'requested'; readonly request: RequestMemory }
@@ -34,9 +34,9 @@ export interface EpochStore {
    * Called in the tick in which an Event is created, before it is sent, so that an end is never
    * emitted twice after a crash. Its errors are passed to `onIssue`.
    */
-  note?(session: string, note: SessionNote): void;
+  record?(session: string, change: SessionChange): void;
   /**
-   * Called when this process releases a session. No more notes follow until it is opened again.
+   * Called when this process releases a session. No more changes follow until it is opened again.
    * Must not throw.
    */
   release?(session: string): void;

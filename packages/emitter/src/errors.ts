@@ -90,7 +90,7 @@ export class EmitterError extends CodedError<EmitterErrorCode> {
   }
 }
 
-/** Members of a {@link TransportError}. */
+/** Properties of a {@link TransportError}. */
 export type TransportErrorInfo = Pick<TransportError, 'retryable'> &
   Partial<Pick<TransportError, 'accepted' | 'index' | 'retryAfterMs' | 'code' | 'cause'>>;
 
@@ -127,7 +127,7 @@ export class TransportError extends Error {
 }
 
 /**
- * Returns the valid members of a {@link TransportError}, also from another copy of this package.
+ * Returns the valid properties of a {@link TransportError}, also from another copy of this package.
  * Other errors count as `retryable`. `events` is the length of the batch. The numbers are checked,
  * because programs can pass their own transport.
  */
@@ -136,12 +136,9 @@ export function transportErrorInfo(
   events: number,
 ): Pick<TransportError, 'retryable' | 'accepted' | 'index' | 'retryAfterMs'> {
   const isKnown = error instanceof Error && error.name === 'TransportError';
-  const {
-    retryable,
-    accepted = 0,
-    index = -1,
-    retryAfterMs,
-  } = (isKnown ? error : {}) as Partial<TransportErrorInfo>;
+  const info = (isKnown ? error : {}) as Partial<TransportErrorInfo>;
+  const { retryable, accepted = 0, index = -1, retryAfterMs } = info;
+
   const taken = Number.isInteger(accepted) ? Math.max(0, Math.min(accepted, events)) : 0;
   const isIndexValid = Number.isInteger(index) && index >= taken && index < events;
   // If only one Event was not accepted, it must be the rejected one. The transport then need not

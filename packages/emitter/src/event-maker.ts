@@ -12,6 +12,7 @@ import {
   checkEmission,
   type FieldSpec,
   lowerData,
+  type LoweredData,
   type PayloadIssue,
   validatePayload,
 } from '@aepkit/taxonomy';
@@ -55,17 +56,38 @@ export class EventMaker {
    * @param fields fields of the form that the Event answers
    */
   make(draft: Draft, fields?: readonly FieldSpec[]): WireEvent {
+    const { maxEventBytes } = this.#settings;
+    const event = this.#assemble(draft, this.#lower(draft, fields));
+    throwIssues(checkEmission(event));
+    checkEnvelope(event);
+
+    // `wireEvent` is slower, because it parses the text again. But `JSON.stringify` cannot write a
+    // `bigint`.
+    const hasBigint = Object.values(draft.extensions ?? {}).some(
+      (value) => typeof value === 'bigint',
+    );
+    const wire = hasBigint
+      ? wireEvent(event, { maxBytes: Infinity })
+      : { event, json: JSON.stringify(event) };
+    if (isLargerThan(wire.json, maxEventBytes)) {
+      throw new EmitterError(
+        'too-large',
+        `the Event has more than ${maxEventBytes} bytes. Shorten it, or raise maxEventBytes`,
+      );
+    }
+    return wire;
+  }
+
+  #assemble(draft: Draft, { capture, data }: LoweredData): AepEvent {
     const { type, subject, time, run, step, cause, traceparent, severity } = draft;
     const { source, session, epoch = 0 } = this.#origin;
-    const { agent, maxEventBytes } = this.#settings;
-    const { capture, data } = this.#lower(draft, fields);
     // The order is that of AEP-0001 §5.1. Attributes with their default value are left out. Single
     // assignments are much faster than `defined`.
     const attributes: Record<string, unknown> = { aep: AEP_VERSION, id: createId(), type };
     if (subject !== undefined) attributes.subject = subject;
     attributes.time = time;
     attributes.source = source;
-    attributes.agent = agent;
+    attributes.agent = this.#settings.agent;
     if (session !== undefined) attributes.session = session;
     if (run !== undefined) attributes.run = run;
     if (step !== undefined) attributes.step = step;
@@ -76,26 +98,11 @@ export class EventMaker {
     if (severity !== undefined) attributes.severity = severity;
     if (capture !== 'metadata') attributes.capture = capture;
     if (data !== undefined) attributes.data = data;
-    // Extensions cannot replace the attributes above, because `extensionsOf` in `draft.ts` has
+    // Extensions cannot replace the attributes above, because `copyExtensions` in `draft.ts` has
     // checked their names.
     Object.assign(attributes, draft.extensions);
     if (this.drops !== this.#reportedDrops) attributes[DROPS_ATTRIBUTE] = this.drops;
-    const event = attributes as AepEvent;
-    throwIssues(checkEmission(event));
-    checkEnvelope(event);
-    // `wireEvent` is slower, because it parses the text again. But `JSON.stringify` cannot write a
-    // `bigint`.
-    const hasBigint = Object.values(draft.extensions ?? {}).some(
-      (value) => typeof value === 'bigint',
-    );
-    const wire = hasBigint
-      ? wireEvent(event, { maxBytes: Infinity })
-      : { event, json: JSON.stringify(event) };
-    if (!isLargerThan(wire.json, maxEventBytes)) return wire;
-    throw new EmitterError(
-      'too-large',
-      `the Event has more than ${maxEventBytes} bytes. Shorten it, or raise maxEventBytes`,
-    );
+    return attributes as AepEvent;
   }
 
   /**
@@ -111,7 +118,7 @@ export class EventMaker {
   #lower(
     { type, subject, capture = 'full', data }: Draft,
     fields: readonly FieldSpec[] | undefined,
-  ): ReturnType<typeof lowerData> {
+  ): LoweredData {
     const { agent, redactor, onIssue } = this.#settings;
     const ceiling = lowerLevel(capture, ceilingOf(this.#settings, type));
     if (data === undefined) return { capture: lowerLevel(ceiling, 'metadata'), data };

@@ -18,7 +18,7 @@ type Priority = 0 | 1 | 2;
  * Returns the priority of an Event. `control.*` Events are never dropped, because the sender of a
  * command waits for its ack.
  */
-export function priorityOf({ event }: WireEvent): Priority {
+export function rankPriority({ event }: WireEvent): Priority {
   const rank = severityRank(severityOf(event));
   if (rank >= NOTICE || event.type.startsWith('control.')) return 2;
   return rank === 0 ? 0 : 1;
@@ -26,7 +26,7 @@ export function priorityOf({ event }: WireEvent): Priority {
 
 /** Returns whether a full queue or spool may drop an Event. */
 export function isDroppable(wire: WireEvent): boolean {
-  return priorityOf(wire) < 2;
+  return rankPriority(wire) < 2;
 }
 
 /** A queued Event. */
@@ -76,11 +76,12 @@ export class EventQueue {
    * nothing if there is not enough room.
    */
   offer(wire: WireEvent, size: number): readonly QueueEntry[] | undefined {
-    const priority = priorityOf(wire);
+    const priority = rankPriority(wire);
     const bytes = size + ENTRY_OVERHEAD_BYTES;
     const dropped = this.#hasRoom(1, bytes) ? [] : this.#makeRoom(bytes, priority);
     if (dropped === undefined) return undefined;
-    this.#levels[priority].entries.push({ wire, bytes, order: ++this.newest });
+    this.newest += 1;
+    this.#levels[priority].entries.push({ wire, bytes, order: this.newest });
     this.#levels[priority].bytes += bytes;
     this.count += 1;
     this.bytes += bytes;
@@ -93,7 +94,8 @@ export class EventQueue {
    */
   take(maxEvents: number, maxBytes: number): readonly QueueEntry[] {
     const batch: QueueEntry[] = [];
-    for (let bytes = 0; batch.length < maxEvents;) {
+    let bytes = 0;
+    while (batch.length < maxEvents) {
       const level = this.#oldestLevel();
       const entry = level.entries.first;
       if (entry === undefined) break;

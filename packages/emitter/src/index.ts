@@ -19,7 +19,7 @@ export type {
 } from './emission.js';
 export type { CeilingOptions } from '@aepkit/taxonomy/producer';
 export type { RequestMemory } from '@aepkit/taxonomy/producer';
-export type { EpochStore, SessionMemory, SessionNote } from './epoch-store.js';
+export type { EpochStore, SessionMemory, SessionChange } from './epoch-store.js';
 export type { Emitter, SessionOptions } from './emitter.js';
 export type { EmitterStats, FlushOptions, FlushOutcome } from './sender.js';
 export type { EmitterErrorCode, TransportErrorInfo } from './errors.js';

@@ -11,7 +11,7 @@ import type { Loss } from './losses.js';
 import type { Transport, TransportFailure } from './transport.js';
 
 /** Limits of an emitter, with their defaults. `Infinity` turns one off. */
-export const LIMITS = {
+const LIMITS = {
   /** Events in the queue, those in flight included. Default 10,000. */
   maxQueuedEvents: 10_000,
   /**
@@ -23,7 +23,8 @@ export const LIMITS = {
   /** Size of a batch in bytes. A larger Event is sent alone. Default 1 MiB. */
   maxBatchBytes: 1_048_576,
   /** Attempts to send a batch. Default: no limit. */
-  // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-assertion -- the declaration file needs the type
+  // The declaration file needs the type.
+  // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-assertion
   maxAttempts: Infinity as number,
   /** Size of an Event in bytes. Default 1 MiB, the limit of endpoints. */
   maxEventBytes: 1_048_576,
@@ -131,7 +132,23 @@ const CLOCK_EPOCHS = clockEpochs();
 export function resolveOptions(options: EmitterOptions): EmitterSettings {
   const agent = identifier('agent', options.agent);
   const host = identifier('host', options.host ?? 'localhost');
-  const { transport, accepts, onCommand, whenFull = 'report', epochs, redactor } = options;
+  const { epochs, redactor } = options;
+  checkOptions(options);
+
+  return {
+    ...options,
+    ...resolveLimits(options, LIMITS),
+    ...resolveTimes(options, TIMES),
+    ...resolveCeilings(options),
+    source: options.source ?? ((session) => sourceUri(defined({ host, agent, session }))),
+    redactor: redactor === false ? undefined : (redactor ?? createRedactor()),
+    epochs: epochs === 'clock' ? CLOCK_EPOCHS : epochs,
+    onIssue: (issue) => ignoreErrors(() => options.onIssue?.(issue)),
+  };
+}
+
+function checkOptions(options: EmitterOptions): void {
+  const { transport, accepts, onCommand, whenFull = 'report', epochs } = options;
   for (const category of Object.keys(options.ceilings ?? {})) {
     if (!CATEGORIES.includes(category)) {
       throw new RangeError(`ceilings: unknown category ${JSON.stringify(category)}`);
@@ -156,16 +173,6 @@ export function resolveOptions(options: EmitterOptions): EmitterSettings {
   ) {
     throw new TypeError("epochs must be a store, such as fileEpochs returns, or 'clock'");
   }
-  return {
-    ...options,
-    ...resolveLimits(options, LIMITS),
-    ...resolveTimes(options, TIMES),
-    ...resolveCeilings(options),
-    source: options.source ?? ((session) => sourceUri(defined({ host, agent, session }))),
-    redactor: redactor === false ? undefined : (redactor ?? createRedactor()),
-    epochs: epochs === 'clock' ? CLOCK_EPOCHS : epochs,
-    onIssue: (issue) => ignoreErrors(() => options.onIssue?.(issue)),
-  };
 }
 
 /**

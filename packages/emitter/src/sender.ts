@@ -17,7 +17,7 @@ import { EmitterError, transportErrorInfo } from './errors.js';
 import { EventQueue, isDroppable } from './event-queue.js';
 import { Losses, type LossReason } from './losses.js';
 import type { EmitterSettings } from './options.js';
-import { describeFailure, OUT_OF_TIME, pendingOf, type TransportIssue } from './transport.js';
+import { countPending, describeFailure, OUT_OF_TIME, type TransportIssue } from './transport.js';
 
 /** Options of `flush` and `close`. */
 export interface FlushOptions {
@@ -140,7 +140,7 @@ export class Sender {
   }
 
   stats(): Omit<EmitterStats, 'sessions'> {
-    const spooled = pendingOf(this.#settings.transport);
+    const spooled = countPending(this.#settings.transport);
     return {
       emitted: this.#emitted,
       // A spool is first in, first out, so the latest Events are the ones that wait there.
@@ -213,10 +213,11 @@ export class Sender {
     const isFull = this.#queue.count >= maxBatchEvents || this.#queue.bytes >= maxBatchBytes;
     if (isFull || batchDelayMs === 0 || this.#flushes > 0 || this.#queue.inFlight.length > 0) {
       this.#start();
+    } else {
+      // This timer keeps the program running. It is short, and the last Events are often the
+      // important ones.
+      this.#cancelDelay ??= after(systemTimers, batchDelayMs, () => this.#start());
     }
-    // This timer keeps the program running. It is short, and the last Events are often the
-    // important ones.
-    else this.#cancelDelay ??= after(systemTimers, batchDelayMs, () => this.#start());
   }
 
   async #flushTransport(signal: AbortSignal): Promise<void> {
@@ -264,32 +265,31 @@ export class Sender {
     if (accepted > 0) this.#accept(accepted);
     const events = batchLength - accepted;
     if (events === 0) return;
+
     const attempt = this.#attempts + 1;
     const willRetry = retryable && attempt < maxAttempts;
     const maxMs = this.#flushes > 0 ? Math.min(retryMaxMs, FLUSH_PAUSE_MS) : retryMaxMs;
     const delayMs = willRetry
       ? Math.max(retryAfterMs, backoffMs(attempt - 1, { minMs, maxMs }))
       : 0;
+
     if (retryable) this.#attempts = willRetry ? attempt : 0;
     this.#failures += 1;
     this.#errors.send = describeFailure(error);
     ignoreErrors(() => onError?.({ error, attempt, delayMs, events }));
     this.#retryNow = new AbortController();
-    if (willRetry) await delay(backgroundTimers, delayMs, this.#retryNow.signal);
-    else if (retryable) {
-      this.#lose(
-        'gave-up',
-        this.#queue.settle((at) => at < events),
-        error,
-      );
-    } else if (index === undefined) this.#isOneByOne = true;
-    // `index` counts from the start of the batch, but the accepted Events have left the queue.
-    else {
-      this.#lose(
-        'rejected',
-        this.#queue.settle((at) => at === index - accepted),
-        error,
-      );
+
+    if (willRetry) {
+      await delay(backgroundTimers, delayMs, this.#retryNow.signal);
+    } else if (retryable) {
+      const givenUp = this.#queue.settle((at) => at < events);
+      this.#lose('gave-up', givenUp, error);
+    } else if (index === undefined) {
+      this.#isOneByOne = true;
+    } else {
+      // `index` counts from the start of the batch, but the accepted Events have left the queue.
+      const rejected = this.#queue.settle((at) => at === index - accepted);
+      this.#lose('rejected', rejected, error);
     }
   }
 
@@ -297,7 +297,8 @@ export class Sender {
     this.#queue.settle((index) => index < count);
     this.#attempts = 0;
     this.#accepted += count;
-    this.#maybeSpooled = pendingOf(this.#settings.transport) === 0 ? 0 : this.#maybeSpooled + count;
+    this.#maybeSpooled =
+      countPending(this.#settings.transport) === 0 ? 0 : this.#maybeSpooled + count;
     this.#errors.send = undefined;
   }
 

@@ -61,7 +61,29 @@ export class SessionRules extends SessionState {
 
   /** Throws {@link EmitterError} if the Event would break a rule of the session. */
   check(event: Draft): void {
-    const { type, subject = '', cause = '', late } = event;
+    const { type, cause = '' } = event;
+    this.#checkEnds(event);
+    if (isAck(type) && this.#ackedCommands.has(cause)) {
+      throw new EmitterError('second-ack', 'a command can have only one ack', { path: '$.cause' });
+    }
+    if (type === 'state.delta') this.#checkDelta(event);
+    if (type === 'attention.requested') this.#checkRoom(event);
+    else if (type.startsWith('attention.')) this.#checkRequestIsOpen(event);
+  }
+
+  override apply(event: EventInfo & { readonly id: string }): void {
+    super.apply(event);
+    const { type, subject = '', cause = '' } = event;
+    if (REQUEST_ENDS.has(type)) this.#closedRequests.set(subject, true);
+    if (isAck(type)) this.#ackedCommands.set(cause, true);
+    if (type !== 'state.snapshot' && type !== 'state.delta') return;
+    const { key, revision } = parseStateKey(event);
+    const previous = type === 'state.delta' ? this.#revisions.get(key) : undefined;
+    this.#revisions.set(key, revision ?? previous ?? -1);
+  }
+
+  #checkEnds(event: Draft): void {
+    const { type, late } = event;
     if (this.ended && type === 'session.ended') throw secondEnd('session', '$.type');
     if (this.ended && late !== true) {
       throw new EmitterError(
@@ -77,32 +99,14 @@ export class SessionRules extends SessionState {
         ? secondEnd('run', '$.run')
         : secondEnd('tool call', '$.data.tool.call_id');
     }
-    if (isAck(type) && this.#ackedCommands.has(cause)) {
-      throw new EmitterError('second-ack', 'a command can have only one ack', { path: '$.cause' });
-    }
-    if (type === 'state.delta') this.#checkDelta(event);
-    if (type === 'attention.requested') this.#checkRoom(event);
-    else if (type.startsWith('attention.') && !this.openRequests.has(subject)) {
-      if (this.#closedRequests.has(subject)) throw secondEnd('request', '$.subject');
-      throw new EmitterError(
-        'unknown-request',
-        'must be the id of an open request of this session',
-        { path: '$.subject' },
-      );
-    }
   }
 
-  override apply(event: EventInfo & { readonly id: string }): void {
-    super.apply(event);
-    const { type, subject = '', cause = '' } = event;
-    if (REQUEST_ENDS.has(type)) this.#closedRequests.set(subject, true);
-    if (isAck(type)) this.#ackedCommands.set(cause, true);
-    if (type !== 'state.snapshot' && type !== 'state.delta') return;
-    const { key, revision } = stateOf(event);
-    this.#revisions.set(
-      key,
-      revision ?? (type === 'state.delta' ? this.#revisions.get(key) : undefined) ?? -1,
-    );
+  #checkRequestIsOpen({ subject = '' }: EventInfo): void {
+    if (this.openRequests.has(subject)) return;
+    if (this.#closedRequests.has(subject)) throw secondEnd('request', '$.subject');
+    throw new EmitterError('unknown-request', 'must be the id of an open request of this session', {
+      path: '$.subject',
+    });
   }
 
   #checkRoom({ data }: EventInfo): void {
@@ -128,7 +132,7 @@ export class SessionRules extends SessionState {
         path: `$.data.delta[${invalid}]`,
       });
     }
-    const { key, revision = Infinity } = stateOf(event);
+    const { key, revision = Infinity } = parseStateKey(event);
     const reached = this.#revisions.get(key);
     if (reached === undefined) {
       throw new EmitterError('invalid-delta', 'emit a state.snapshot with this key first', {
@@ -152,7 +156,7 @@ function secondEnd(unit: string, path: string): EmitterError {
 /**
  * Returns `key` and `rev` of a `state.*` Event. All Events without a `key` describe the same state.
  */
-function stateOf({ data }: EventInfo): {
+function parseStateKey({ data }: EventInfo): {
   readonly key: string;
   readonly revision: number | undefined;
 } {

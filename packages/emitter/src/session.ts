@@ -17,7 +17,7 @@ import { defined } from '@aepkit/utils';
 import { snapshot } from './check-input.js';
 import { type AnyEmission, createDraft, type Draft } from './draft.js';
 import type { Session, SessionAttributes } from './emission.js';
-import type { SessionNote } from './epoch-store.js';
+import type { SessionChange } from './epoch-store.js';
 import { EmitterError } from './errors.js';
 import { EventMaker } from './event-maker.js';
 import type { EmitterSettings } from './options.js';
@@ -148,24 +148,26 @@ export class OwnedSession implements Session {
     if (request !== undefined) checkAnswered(wire.event, request);
     sender.add(wire);
     this.events.advance(wire);
+
     // Remember the request as it was sent, so that answers are compared with the options that
     // consumers saw. If no data was sent, the original options count.
     if (draft.type === 'attention.requested') draft.data = wire.event.data ?? draft.data;
     const event = Object.assign(draft, { id: wire.event.id });
     this.state.apply(event);
-    const note = noteOf(event);
+
+    const change = toSessionChange(event);
     try {
-      if (note !== undefined) settings.epochs?.note?.(this.name, note);
+      if (change !== undefined) settings.epochs?.record?.(this.name, change);
     } catch (error) {
       settings.onIssue({ type: 'memory', error });
     }
-    if (note?.type === 'ended') this.#host.onChange();
+    if (change?.type === 'ended') this.#host.onChange();
     return event.id;
   }
 }
 
 /** Returns what an epoch store must remember of an Event. */
-function noteOf(event: EventInfo & { readonly id: string }): SessionNote | undefined {
+function toSessionChange(event: EventInfo & { readonly id: string }): SessionChange | undefined {
   const { type, run = '', subject = '' } = event;
   if (type === 'session.ended') return { type: 'ended' };
   if (type === 'attention.requested') return { type: 'requested', request: toRequestMemory(event) };
@@ -217,20 +219,15 @@ const MODEL_LIMITS = { maxDepth: 16, maxLength: 65_536 };
  * Emits the Event that a model has passed to an `emit_event` tool. Returns its id. The Event is the
  * same as with `session.emit` (AEP-0001 §9).
  *
- * The input can have these members: `{ type, subject?, run?, step?, severity?, data?
- * }`. Throws {@link EmitterError} `not-for-models` for types that the program itself reports, and
- * the errors of `session.emit`. You can return the message to the model.
+ * The input can have the members `type`, `subject`, `run`, `step`, `severity` and `data`. Throws
+ * {@link EmitterError} `not-for-models` for types that the program itself reports, and the errors
+ * of `session.emit`. You can return the message to the model.
  *
  * @example
  * emitFromModel(session, { type: 'progress.status', data: { phase: 'build', percent: 40 } });
  */
 export function emitFromModel(session: Session, input: unknown): string {
-  const { type, ...emission } = snapshot(
-    input,
-    'input',
-    MODEL_LIMITS.maxDepth,
-    MODEL_LIMITS.maxLength,
-  );
+  const { type, ...emission } = snapshot(input, 'input', MODEL_LIMITS);
   if (Object.keys(emission).some((name) => !MODEL_MEMBERS.includes(name))) {
     throw new EmitterError('invalid-payload', `can only have ${MODEL_MEMBERS.join(', ')}`, {
       path: '$.input',

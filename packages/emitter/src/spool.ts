@@ -75,7 +75,8 @@ export interface SpoolTransportOptions extends SpoolOptions, Partial<Readonly<ty
  * Rejects with `SpoolError` if the folder is unusable.
  *
  * @example
- * const transport = await spoolTransport({ path: '/var/lib/me/spool', transport: httpTransport({ url }) });
+ * const http = httpTransport({ url });
+ * const transport = await spoolTransport({ path: '/var/lib/me/spool', transport: http });
  */
 export async function spoolTransport(options: SpoolTransportOptions): Promise<Required<Transport>> {
   const transport = new SpoolTransport(options, await openSpool(options));
@@ -140,21 +141,21 @@ class SpoolTransport implements Required<Transport> {
     this.#rejection = undefined;
     try {
       while (!isOver()) {
-        const hasMoved =
-          this.#hanging === undefined &&
-          (await this.#endsInTime(Promise.race([this.#drain(), this.#progress.wait()]), signal));
+        if (this.#hanging !== undefined) throw tookTooLong();
+        const progress = Promise.race([this.#drain(), this.#progress.wait()]);
+        const hasMoved = await this.#endsInTime(progress, signal);
         if (!hasMoved && !isOver()) throw tookTooLong();
       }
       if (this.#rejection instanceof Error) throw this.#rejection;
     } finally {
-      // If the spool is closed or unreadable, the last count stays.
-      if (this.#hasBacklog) {
-        await this.#spool.stats().then(
-          ({ lines }) => (this.#waiting = this.#hasBacklog ? lines : 0),
-          () => undefined,
-        );
-      }
+      if (this.#hasBacklog) await this.#updateWaiting();
     }
+  }
+
+  /** If the spool is closed or unreadable, the last count stays. */
+  async #updateWaiting(): Promise<void> {
+    const stats = await this.#spool.stats().catch(() => undefined);
+    if (stats !== undefined) this.#waiting = this.#hasBacklog ? stats.lines : 0;
   }
 
   pending(): number {
@@ -187,7 +188,9 @@ class SpoolTransport implements Required<Transport> {
       if (await this.#endsInTime(sending)) return batch.length;
       // The call may still succeed. Its Events then arrive twice, because the spool sends them
       // again.
-      this.#hanging = Promise.allSettled([sending]).then(() => (this.#hanging = undefined));
+      this.#hanging = Promise.allSettled([sending]).then(() => {
+        this.#hanging = undefined;
+      });
       timeout.abort();
       throw tookTooLong();
     } catch (error) {
@@ -257,7 +260,9 @@ class SpoolTransport implements Required<Transport> {
   /** Returns the running drain, or starts one. If it fails, the next one is planned. */
   #drain(): Promise<void> {
     if (this.#draining !== undefined) return this.#draining;
-    this.#draining = this.#deliverAll().finally(() => (this.#draining = undefined));
+    this.#draining = this.#deliverAll().finally(() => {
+      this.#draining = undefined;
+    });
     this.#draining.catch((error: unknown) => {
       if (this.#closed.signal.aborted) return;
       ignoreErrors(() => this.#options.onError?.(error));
@@ -268,12 +273,10 @@ class SpoolTransport implements Required<Transport> {
 
   #drainLater(): void {
     const { retryBaseMs: minMs, retryMaxMs: maxMs } = this.#options;
+    const delayMs = backoffMs(this.#failures, { minMs, maxMs });
+    this.#failures += 1;
     this.#cancelRetry?.();
-    this.#cancelRetry = after(
-      backgroundTimers,
-      backoffMs(this.#failures++, { minMs, maxMs }),
-      () => void this.#drain(),
-    );
+    this.#cancelRetry = after(backgroundTimers, delayMs, () => void this.#drain());
   }
 
   async #deliverAll(): Promise<void> {
@@ -285,7 +288,8 @@ class SpoolTransport implements Required<Transport> {
     });
     while (this.#hasBacklog && !signal.aborted) {
       const { busy } = await this.#spool.drain((lines) => this.#deliver(lines), limits);
-      await (busy ? delay(backgroundTimers, BUSY_PAUSE_MS, signal) : this.#count());
+      if (busy) await delay(backgroundTimers, BUSY_PAUSE_MS, signal);
+      else await this.#count();
     }
   }
 

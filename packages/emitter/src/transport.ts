@@ -48,7 +48,7 @@ export interface Transport {
 /**
  * Returns the number of Events that a transport has stored. 0 if it does not return a valid number.
  */
-export function pendingOf(transport: Transport): number {
+export function countPending(transport: Transport): number {
   const pending = ignoreErrors(() => transport.pending?.()) ?? 0;
   return Number.isSafeInteger(pending) && pending > 0 ? pending : 0;
 }
@@ -68,7 +68,7 @@ export interface TransportFailure {
 export interface TransportIssue {
   /**
    * Code of the transport. For HTTP: `unauthorized`, `forbidden`, `rejected` (a wrong path) or
-   * `network`. `timeout` if there was no answer in time. `failed` for other errors.
+   * `network`. `timeout` if there was no response in time. `failed` for other errors.
    */
   readonly code: string;
   /**
@@ -90,7 +90,7 @@ const MAX_CAUSES = 5;
 
 /** Converts any error of a transport. Never throws. */
 export function describeFailure(error: unknown): TransportIssue {
-  const [code = 'failed', ...inner] = ignoreErrors(() => codesOf(error, MAX_CAUSES)) ?? [];
+  const [code = 'failed', ...inner] = ignoreErrors(() => collectCodes(error, MAX_CAUSES)) ?? [];
   const message = ignoreErrors(() => (error instanceof Error ? error.message : error));
   const detail = typeof message === 'string' && message !== '' ? message : 'the transport failed';
   // For HTTP, only the innermost cause has the reason, such as ECONNREFUSED.
@@ -102,9 +102,9 @@ export function describeFailure(error: unknown): TransportIssue {
 }
 
 /** Returns the codes of an error and of its causes, from the outside in. */
-function codesOf(error: unknown, depth: number): string[] {
+function collectCodes(error: unknown, depth: number): string[] {
   if (depth === 0 || !(error instanceof Error)) return [];
-  const inner = codesOf(error.cause, depth - 1);
+  const inner = collectCodes(error.cause, depth - 1);
   return 'code' in error && typeof error.code === 'string' && error.code !== ''
     ? [error.code, ...inner]
     : inner;

@@ -57,7 +57,8 @@ export interface WebSocketTransportOptions extends Omit<SocketClientOptions, Res
  *
  * @example
  * const transport = webSocketTransport({ url: 'ws://127.0.0.1:8787/socket', token });
- * const emitter = createEmitter({ agent: 'my-agent', transport, accepts: ['control.cancel'], onCommand });
+ * const accepts = ['control.cancel'];
+ * const emitter = createEmitter({ agent: 'my-agent', transport, accepts, onCommand });
  */
 export function webSocketTransport(options: WebSocketTransportOptions): Transport {
   const { instance, card, emits, onStatus, ...socket } = options;
@@ -75,6 +76,19 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
 
   function dropClosedClaims(): void {
     for (const session of claims.keys()) if (!targets.has(session)) claims.delete(session);
+  }
+
+  function updateClaims(batch: readonly WireEvent[]): void {
+    for (const wire of batch) {
+      const { session, seq } = wire.event;
+      // Only an Event with a position claims a session.
+      if (session === undefined || seq === undefined) continue;
+      claims.delete(session);
+      if (targets.has(session)) claims.set(session, wire);
+    }
+    // No Event says that a session was released. Checking all claims after each batch would be
+    // slow, so wait until most of them are outdated.
+    if (claims.size > 2 * targets.size) dropClosedClaims();
   }
 
   function handleStatus(status: SocketStatus): void {
@@ -95,7 +109,8 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
       }
       if (onCommand !== undefined) targets = openSessions;
       const identity = defined({ agent, instance, card });
-      const capabilities = (emits ?? control) && defined({ emits, control });
+      const hasCapabilities = emits !== undefined || control !== undefined;
+      const capabilities = hasCapabilities ? defined({ emits, control }) : undefined;
       client = connectSocket({
         ...socket,
         ...defined({ identity, capabilities, onCommand }),
@@ -123,16 +138,7 @@ export function webSocketTransport(options: WebSocketTransportOptions): Transpor
           throw error instanceof SocketClientError ? transportError(error, lastStatus) : error;
         });
       });
-      for (const wire of batch) {
-        const { session, seq } = wire.event;
-        // Only an Event with a position claims a session.
-        if (session === undefined || seq === undefined) continue;
-        claims.delete(session);
-        if (targets.has(session)) claims.set(session, wire);
-      }
-      // No Event says that a session was released. Checking all claims after each batch would be
-      // slow, so wait until most of them are outdated.
-      if (claims.size > 2 * targets.size) dropClosedClaims();
+      updateClaims(batch);
     },
 
     close: async () => client?.close(),
@@ -161,8 +167,11 @@ function transportError(
   // The error only says that the connection has ended. `lastStatus` says why. Use the same codes as
   // over HTTP.
   const { detail = message, status = 0 } = lastStatus?.type === 'closed' ? lastStatus : {};
-  const httpCode =
-    { 401: 'unauthorized', 403: 'forbidden' }[status] ??
-    (status >= 400 && status < 500 ? 'rejected' : 'network');
-  return new TransportError(detail, { retryable: true, code: httpCode, cause: error });
+  return new TransportError(detail, { retryable: true, code: toHttpCode(status), cause: error });
+}
+
+function toHttpCode(status: number): string {
+  if (status === 401) return 'unauthorized';
+  if (status === 403) return 'forbidden';
+  return status >= 400 && status < 500 ? 'rejected' : 'network';
 }

@@ -69,8 +69,8 @@ describe('fileEpochs', () => {
     };
     const { store, memory } = await open('s');
     expect(memory).toEqual({ epoch: 1, source: SOURCE });
-    store.note!('s', { type: 'run-closed', run: 'r1' });
-    store.note!('s', {
+    store.record!('s', { type: 'run-closed', run: 'r1' });
+    store.record!('s', {
       type: 'requested',
       request: {
         id: 'a',
@@ -79,8 +79,8 @@ describe('fileEpochs', () => {
         fields: [{ id: 'f', type: 'string', label: 'f' }],
       },
     });
-    store.note!('s', { type: 'requested', request: { id: 'b', kind: 'input' } });
-    store.note!('s', { type: 'settled', id: 'b' });
+    store.record!('s', { type: 'requested', request: { id: 'b', kind: 'input' } });
+    store.record!('s', { type: 'settled', id: 'b' });
     const second = await open('s', 'aep://elsewhere');
     expect(second.memory).toEqual({
       epoch: 2,
@@ -91,17 +91,17 @@ describe('fileEpochs', () => {
         { id: 'a', kind: 'form', subject: 'x', fields: [{ id: 'f', type: 'string', label: 'f' }] },
       ],
     });
-    second.store.note!('s', { type: 'ended' });
+    second.store.record!('s', { type: 'ended' });
     expect((await open('s')).memory).toMatchObject({ epoch: 3, ended: true });
     expect((await open('other')).memory).toEqual({ epoch: 4, source: SOURCE });
-    store.note!('unknown', { type: 'ended' });
+    store.record!('unknown', { type: 'ended' });
   });
 
-  it('fileEpochs skips an incomplete note after a crash, and repairs the file', async () => {
+  it('fileEpochs skips an incomplete change after a crash, and repairs the file', async () => {
     await using dir = await tempDir();
     const first = fileEpochs({ path: dir.path });
     await first.open('s', SOURCE);
-    first.note!('s', { type: 'run-closed', run: 'r1' });
+    first.record!('s', { type: 'run-closed', run: 'r1' });
     const [name] = await readdir(dir.file('sessions'));
     const file = dir.file('sessions', name!);
     const whole = await readFile(file, 'utf8');
@@ -126,7 +126,7 @@ describe('fileEpochs', () => {
     });
   });
 
-  it('fileEpochs reads a note after one that was cut by a full disk', async (context) => {
+  it('fileEpochs reads a change after one that was cut by a full disk', async (context) => {
     await using dir = await tempDir();
     const mount = dir.file('mount');
     await mkdir(mount);
@@ -139,7 +139,7 @@ describe('fileEpochs', () => {
       const store = fileEpochs({ path: `${mount}/e` });
       await store.open('s', SOURCE);
       const request = (id: string, subject: string): void =>
-        store.note!('s', { type: 'requested', request: { id, kind: 'input', subject } });
+        store.record!('s', { type: 'requested', request: { id, kind: 'input', subject } });
       request('r1', 'fits');
       expect(() => {
         request('r2', 'x'.repeat(100_000));
@@ -147,7 +147,7 @@ describe('fileEpochs', () => {
       // Makes room: what is cut off stays cut off.
       const [name] = await readdir(`${mount}/e/sessions`);
       await truncate(`${mount}/e/sessions/${name!}`, 500);
-      store.note!('s', { type: 'ended' });
+      store.record!('s', { type: 'ended' });
       expect(await fileEpochs({ path: `${mount}/e` }).open('s', SOURCE)).toMatchObject({
         ended: true,
         requests: [{ id: 'r1' }],

@@ -283,9 +283,8 @@ describe('a flood', () => {
     const session = await emitter.session();
     const total = 4_000;
     for (let count = 0; count < total; count += 1) {
-      session.emit('progress.status', {
-        severity: count % 100 === 0 ? 'notice' : count % 3 === 0 ? 'debug' : 'info',
-      });
+      const minor = count % 3 === 0 ? 'debug' : 'info';
+      session.emit('progress.status', { severity: count % 100 === 0 ? 'notice' : minor });
     }
     await Promise.resolve();
     const stats = emitter.stats();

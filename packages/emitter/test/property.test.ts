@@ -140,19 +140,19 @@ async function play(
     (sessions[at] ??= await emitter.session(`s${String(life)}-${String(at)}`));
   const note = (id: string, severity: Severity): void => void emitted.set(id, severity);
 
+  const emitStatuses = (to: Session, { times, severity }: Extract<Step, { do: 'emit' }>): void => {
+    for (let percent = 0; percent < times; percent += 1) {
+      const data = { message: 'secret', percent };
+      const id = to.emit('progress.status', severity === undefined ? { data } : { severity, data });
+      note(id, severity ?? 'info');
+    }
+  };
+
   for (const next of steps) {
     switch (next.do) {
       case 'emit': {
         const to = await session(next.session);
-        for (let count = 0; count < next.times; count += 1) {
-          note(
-            to.emit('progress.status', {
-              ...(next.severity === undefined ? {} : { severity: next.severity }),
-              data: { message: 'secret', percent: count },
-            }),
-            next.severity ?? 'info',
-          );
-        }
+        emitStatuses(to, next);
         break;
       }
       case 'ask':

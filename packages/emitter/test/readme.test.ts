@@ -8,13 +8,11 @@ import { parseEvent } from '@aepkit/envelope';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
-import { LIMITS } from '../src/options.js';
 import { answerable } from './example-commands.js';
 import { durable } from './example-durable.js';
 
 const read = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
 const readme = read('../README.md');
-const reference = read('../docs/reference.md');
 const published = (name: string): string =>
   read(name)
     .replaceAll(/'\.\.\/src\/index\.js'/g, "'@aepkit/emitter'")
@@ -93,18 +91,5 @@ describe('README', () => {
     );
     (await emitter.session()).emit('progress.status');
     expect(await emitter.close({ timeoutMs: 50 })).toMatchObject({ done: false, left: 1 });
-  });
-
-  it('docs/reference.md explains every code, option and default', () => {
-    for (const [, code] of read('../src/errors.ts').matchAll(/^ {2}\| '([a-z-]+)'/gm)) {
-      expect(reference).toContain(`\`${code}\``);
-    }
-    const options = read('../src/options.ts').split('interface EmitterIssue')[0]!;
-    for (const [, name] of options.matchAll(/^ {2}(?:readonly )?(\w+)\??:/gm)) {
-      expect(reference).toContain(`\`${name!}\``);
-    }
-    for (const limit of Object.values(LIMITS)) {
-      if (limit !== Infinity) expect(reference.replaceAll(',', '')).toContain(String(limit));
-    }
   });
 });

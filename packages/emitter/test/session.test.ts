@@ -2,7 +2,7 @@ import { captureOf, isRfc3339, isVendorType, validateEvent } from '@aepkit/envel
 import { checkEmission, type PayloadType, typeEntry, validatePayload } from '@aepkit/taxonomy';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import type { EpochStore, SessionNote } from '../src/index.js';
+import type { EpochStore, SessionChange } from '../src/index.js';
 import { collect, emitAny, faults, thrownCode } from './support.js';
 
 const tool = { name: 'Bash', call_id: 'c1' };
@@ -625,13 +625,13 @@ describe('a form', () => {
 describe('a session by name', () => {
   const store = (
     memory: Partial<Awaited<ReturnType<EpochStore['open']>>> = {},
-  ): EpochStore & { notes: [string, SessionNote][] } => {
-    const notes: [string, SessionNote][] = [];
+  ): EpochStore & { changes: [string, SessionChange][] } => {
+    const changes: [string, SessionChange][] = [];
     let epoch = 4;
     return {
-      notes,
+      changes,
       open: (_name, source) => Promise.resolve({ source, ...memory, epoch: (epoch += 1) }),
-      note: (name, note) => void notes.push([name, note]),
+      record: (name, change) => void changes.push([name, change]),
     };
   };
 
@@ -677,7 +677,7 @@ describe('a session by name', () => {
     });
     session.end();
     expect(transport.events).toEqual([]);
-    expect(epochs.notes).toEqual([
+    expect(epochs.changes).toEqual([
       ['s', { type: 'run-closed', run: 'r' }],
       [
         's',
@@ -744,11 +744,11 @@ describe('a session by name', () => {
     }
   });
 
-  it('a session by name continues if the store cannot save a note', async () => {
+  it('a session by name continues if the store cannot save a change', async () => {
     const issues: unknown[] = [];
     const epochs: EpochStore = {
       open: () => Promise.resolve({ epoch: 1 }),
-      note: () => {
+      record: () => {
         throw new Error('disk full');
       },
     };

@@ -34,6 +34,12 @@ export const coverage: Coverage = {
   missing: {},
 };
 
+/** Folders with the settings of an organization, on platforms other than Linux. */
+const MANAGED_FOLDERS: Readonly<Record<string, string>> = {
+  darwin: '/Library/Application Support/ClaudeCode',
+  win32: 'C:/Program Files/ClaudeCode',
+};
+
 /** How Claude Code runs hooks. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'Claude Code',
@@ -81,10 +87,7 @@ export const hookSettings: HookSettings = {
   // Files that can turn hooks off with one of the `offSwitches`. The last file that has the setting
   // counts.
   switchFiles: ({ folder, project, platform }) => {
-    const managed =
-      { darwin: '/Library/Application Support/ClaudeCode', win32: 'C:/Program Files/ClaudeCode' }[
-        platform
-      ] ?? '/etc/claude-code';
+    const managed = MANAGED_FOLDERS[platform] ?? '/etc/claude-code';
     const ofProject =
       project === undefined
         ? []
@@ -116,7 +119,7 @@ const QUESTION_TOOL = 'AskUserQuestion';
  *
  * @example
  * const claude = adapter.create({ host: 'laptop' });
- * const events = claude.handle({ session_id: 's1', hook_event_name: 'SessionStart', source: 'startup' });
+ * const events = claude.handle({ session_id: 's1', hook_event_name: 'SessionStart' });
  */
 export const adapter: AdapterDefinition = defineAdapter({
   agent: AGENT,
@@ -176,28 +179,16 @@ export const adapter: AdapterDefinition = defineAdapter({
     }),
     Notification: notification,
     Elicitation: elicitation,
-    // `oob` is out of band: the answer did not come through aepkit.
-    ElicitationResult: (call) =>
-      call.token('action') === 'accept'
-        ? {
-            type: 'attention.answered',
-            subject: elicitationId(call),
-            data: { answer: { values: formAnswers(call.object('content')) }, via: 'oob' },
-          }
-        : {
-            type: 'attention.resolved',
-            subject: elicitationId(call),
-            data: { resolution: 'dismissed' },
-          },
+    ElicitationResult: elicitationResult,
     TaskCreated: (call) => ({
       type: 'progress.task.planned',
       subject: call.identifier('task_id'),
-      data: { task: taskOf(call) },
+      data: { task: readTask(call) },
     }),
     TaskCompleted: (call) => ({
       type: 'progress.task.completed',
       subject: call.identifier('task_id'),
-      data: { task: taskOf(call), status: 'completed' },
+      data: { task: readTask(call), status: 'completed' },
     }),
     TeammateIdle: () => ({ type: 'agent.idle', data: { reason: 'awaiting_input' } }),
     // Compaction is reported once, when it is done.
@@ -237,16 +228,13 @@ function replyToPermission(call: HookCall, decision: Decision): string | undefin
   if (call.required('tool_name') !== QUESTION_TOOL || behavior === 'deny') {
     return permissionOutput(call, decision);
   }
+  if (values === undefined) return undefined;
   const input = call.object('tool_input');
-  return (
-    values &&
-    hookOutput(call, {
-      decision: { behavior, updatedInput: { ...input, answers: questionReplies(input, values) } },
-    })
-  );
+  const updatedInput = { ...input, answers: questionReplies(input, values) };
+  return hookOutput(call, { decision: { behavior, updatedInput } });
 }
 
-function taskOf(call: HookCall): {
+function readTask(call: HookCall): {
   readonly id: string | undefined;
   readonly title: string | undefined;
 } {
@@ -339,6 +327,16 @@ function elicitation(call: HookCall): HookEvent {
     prompt: `${AGENT} requests input (${count(fields.length, 'field')})`,
     data: { kind: 'form', prompt, fields },
   };
+}
+
+function elicitationResult(call: HookCall): HookEvent {
+  const subject = elicitationId(call);
+  if (call.token('action') !== 'accept') {
+    return { type: 'attention.resolved', subject, data: { resolution: 'dismissed' } };
+  }
+  const answer = { values: formAnswers(call.object('content')) };
+  // `oob` is out of band: the answer did not come through aepkit.
+  return { type: 'attention.answered', subject, data: { answer, via: 'oob' } };
 }
 
 /** An elicitation can be a page to visit, which has no fields. */

@@ -8,25 +8,22 @@ import {
   ownString,
   type SessionCalls,
 } from '@aepkit/adapter-kit';
+import type { JsonObject } from '@aepkit/envelope';
 
 /**
  * Returns what a person has typed. Undefined for results of tools, and for reminders that Cline
  * adds.
  */
-export function promptOf(message: unknown): string | undefined {
-  const text =
-    ownString(message, 'role') === 'user' ? messageText(own(message, 'content')) : undefined;
-  if (
-    text?.startsWith('[SYSTEM]') === true ||
-    ownString(own(message, 'metadata'), 'displayRole') === 'system'
-  ) {
-    return undefined;
-  }
+export function findPrompt(message: unknown): string | undefined {
+  if (ownString(message, 'role') !== 'user') return undefined;
+  if (ownString(own(message, 'metadata'), 'displayRole') === 'system') return undefined;
+  const text = messageText(own(message, 'content'));
+  if (text?.startsWith('[SYSTEM]') === true) return undefined;
   return text?.replace(/^<user_input[^>]*>|<\/user_input>$/g, '');
 }
 
 /** Reports the tokens and tool calls of an answer of the model. */
-export function readAnswer(calls: SessionCalls, message: unknown): void {
+export function readResponse(calls: SessionCalls, message: unknown): void {
   const metrics = own(message, 'metrics');
   calls.usage(ownString(message, 'id'), {
     model: ownString(own(message, 'modelInfo'), 'id'),
@@ -53,27 +50,27 @@ export function readAnswer(calls: SessionCalls, message: unknown): void {
 export function readResults(calls: SessionCalls, message: unknown): void {
   for (const part of objects(own(message, 'content'))) {
     const id = ownString(part, 'toolCallId') ?? ownString(part, 'tool_use_id');
-    const output = part.output ?? part.content;
-    const error =
-      (part.isError ?? part.is_error) === true
-        ? (ownString(output, 'error') ?? messageText(output) ?? '')
-        : failureIn(output);
-    if (id === undefined) continue;
+    if (id !== undefined) readResult(calls, id, part);
+  }
+}
+
+/** Cline says only in the text of an error that a call was aborted or denied. */
+function readResult(calls: SessionCalls, id: string, part: JsonObject): void {
+  const output = part.output ?? part.content;
+  const isError = (part.isError ?? part.is_error) === true;
+  const error = isError
+    ? (ownString(output, 'error') ?? messageText(output) ?? '')
+    : failureIn(output);
+
+  if (error === undefined) {
     // A call with several commands or files has a list of results. Join them into one string.
-    if (error === undefined) {
-      calls.endCall(
-        id,
-        'completed',
-        messageText(objects(output).map(({ result }) => ({ text: result }))) ?? output,
-      );
-    } else if (error === 'Command failed: Command was aborted') calls.endCall(id, 'unfinished');
-    else {
-      calls.endCall(
-        id,
-        error.includes('tool call was rejected by the user') ? 'denied' : 'failed',
-        error,
-      );
-    }
+    const joined = messageText(objects(output).map(({ result }) => ({ text: result })));
+    calls.endCall(id, 'completed', joined ?? output);
+  } else if (error === 'Command failed: Command was aborted') {
+    calls.endCall(id, 'unfinished');
+  } else {
+    const isDenied = error.includes('tool call was rejected by the user');
+    calls.endCall(id, isDenied ? 'denied' : 'failed', error);
   }
 }
 

@@ -7,7 +7,7 @@ import {
   type SessionCalls,
 } from '@aepkit/adapter-kit';
 
-import { promptOf, readAnswer, readResults } from './messages.js';
+import { findPrompt, readResponse, readResults } from './messages.js';
 
 /** A plugin of Cline. Each session loads its own copy. */
 export interface Plugin {
@@ -40,6 +40,7 @@ export function createPlugin(host: PluginHost): Plugin {
       const { calls, cwd } = session;
       if (!session.isStarted) calls.at(host.now()).report('SessionStart', { cwd });
       session.isStarted = true;
+
       const snapshot = own(context, 'snapshot');
       const subagent =
         ownString(snapshot, 'parentAgentId') === undefined
@@ -50,6 +51,7 @@ export function createPlugin(host: PluginHost): Plugin {
       for (const message of latestMessages(context)) {
         readResults(calls.at(ownCount(message, 'createdAt'), subagent), message);
       }
+
       calls.at(host.now(), subagent);
       if (subagent !== undefined && subagentHook !== undefined) calls.report(subagentHook);
       else handle(calls, context);
@@ -67,7 +69,7 @@ export function createPlugin(host: PluginHost): Plugin {
     }),
     hooks: {
       beforeRun: hook(startRun, 'SubagentStart'),
-      afterModel: hook((calls, context) => readAnswer(calls, own(context, 'assistantMessage'))),
+      afterModel: hook((calls, context) => readResponse(calls, own(context, 'assistantMessage'))),
       afterRun: hook(endRun, 'SubagentStop'),
     },
   };
@@ -80,11 +82,11 @@ function latestMessages(context: unknown): readonly unknown[] {
 }
 
 function startRun(calls: SessionCalls, context: unknown): void {
-  const message = latestMessages(context).findLast((each) => promptOf(each) !== undefined);
+  const message = latestMessages(context).findLast((each) => findPrompt(each) !== undefined);
   // An import of the transcript also uses the id of the prompt as the turn id. So it does not add
   // the turn again.
   const id = ownString(message, 'id') ?? ownString(own(context, 'snapshot'), 'runId');
-  if (id !== undefined) calls.startTurn(id, promptOf(message));
+  if (id !== undefined) calls.startTurn(id, findPrompt(message));
 }
 
 function endRun(calls: SessionCalls, context: unknown): void {
@@ -93,7 +95,10 @@ function endRun(calls: SessionCalls, context: unknown): void {
   // If `submit_and_exit` ended the turn, Cline puts this prefix before the summary.
   if (status === 'completed') {
     calls.answered(ownString(result, 'outputText')?.replace(/^Submission recorded \(\w+\): /, ''));
-  } else if (status === 'failed') calls.failed(ownString(own(context, 'snapshot'), 'lastError'));
-  else calls.unfinished();
+  } else if (status === 'failed') {
+    calls.failed(ownString(own(context, 'snapshot'), 'lastError'));
+  } else {
+    calls.unfinished();
+  }
   calls.endTurn();
 }

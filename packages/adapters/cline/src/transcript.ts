@@ -13,7 +13,7 @@ import {
 import type { JsonValue } from '@aepkit/envelope';
 
 import { AGENT } from './adapter.js';
-import { promptOf, readAnswer, readResults } from './messages.js';
+import { findPrompt, readResponse, readResults } from './messages.js';
 
 /**
  * The transcripts of Cline: a folder of JSON files for each session. They have its description, the
@@ -59,10 +59,10 @@ function readMessage(calls: SessionCalls, message: JsonValue, header: SessionHea
   if (time < header.time) return true;
   calls.at(time, ownString(message, 'subagent'));
   readResults(calls, message);
-  const prompt = promptOf(message);
+  const prompt = findPrompt(message);
+  const isError = ownString(own(message, 'metadata'), 'displayRole') === 'error';
   if (prompt !== undefined) calls.startTurn(id, prompt);
-  else if (ownString(own(message, 'metadata'), 'displayRole') === 'error') {
-    calls.failed(messageText(own(message, 'content')));
-  } else if (ownString(message, 'role') === 'assistant') readAnswer(calls, message);
+  else if (isError) calls.failed(messageText(own(message, 'content')));
+  else if (ownString(message, 'role') === 'assistant') readResponse(calls, message);
   return true;
 }

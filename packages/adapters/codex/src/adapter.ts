@@ -8,6 +8,7 @@ import {
   type HookCall,
   type HookEvent,
   type HookSettings,
+  type HookSituation,
   own,
   permissionOutput,
   permissionRequest,
@@ -44,49 +45,56 @@ export const hookSettings: HookSettings = {
     '/etc/codex/managed_config.toml',
     '/etc/codex/requirements.toml',
   ],
-  problems({ settings, findValues, files, hooks }) {
-    const problems: string[] = [];
-    const unknown = Object.keys(settings).find(
-      (name) => name !== 'hooks' && name !== 'description',
-    );
-    if (unknown !== undefined) {
-      problems.push(
-        `Codex ignores this whole file, because it does not know ${JSON.stringify(unknown)}`,
-      );
-    }
-
-    const feature = findValues('features.hooks', 'features.codex_hooks').at(-1);
-    if (feature?.value === false) {
-      problems.push(`hooks are turned off: [features] hooks = false in ${feature.file}`);
-    }
-    const policy = findValues('allow_managed_hooks_only').find(({ value }) => value === true);
-    if (policy !== undefined) {
-      problems.push(
-        `your organization allows only its own hooks: allow_managed_hooks_only in ${policy.file}`,
-      );
-    }
-
-    // Codex stores the state of a hook under its file, event and two list indexes. `files` has the
-    // path with and without symbolic links.
-    const states = hooks.map(({ event, group, handler }) => {
-      const places = files.map((file) => `${file}:${snakeCase(event)}:${group}:${handler}`);
-      return findValues('hooks.state')
-        .flatMap(({ value }) => places.flatMap((place) => own(value, place) ?? []))
-        .at(-1);
-    });
-    const off = states.filter((state) => own(state, 'enabled') === false).length;
-    const untrusted = states.filter((state) => own(state, 'trusted_hash') === undefined).length;
-    if (off > 0) {
-      problems.push(`${off} of ${hooks.length} hooks are turned off in Codex: enter /hooks there`);
-    }
-    if (untrusted > 0) {
-      problems.push(
-        `Codex skips ${untrusted} of ${hooks.length} hooks until you trust them: start codex and enter /hooks`,
-      );
-    }
-    return problems;
-  },
+  problems: (situation) => [...findDisablingSettings(situation), ...findSkippedHooks(situation)],
 };
+
+/** Returns the settings because of which Codex runs none of our hooks. */
+function findDisablingSettings({ settings, findValues }: HookSituation): string[] {
+  const problems: string[] = [];
+  const unknown = Object.keys(settings).find((name) => name !== 'hooks' && name !== 'description');
+  if (unknown !== undefined) {
+    problems.push(
+      `Codex ignores this whole file, because it does not know ${JSON.stringify(unknown)}`,
+    );
+  }
+
+  const feature = findValues('features.hooks', 'features.codex_hooks').at(-1);
+  if (feature?.value === false) {
+    problems.push(`hooks are turned off: [features] hooks = false in ${feature.file}`);
+  }
+  const policy = findValues('allow_managed_hooks_only').find(({ value }) => value === true);
+  if (policy !== undefined) {
+    problems.push(
+      `your organization allows only its own hooks: allow_managed_hooks_only in ${policy.file}`,
+    );
+  }
+  return problems;
+}
+
+/** Reports single hooks that the user has turned off, or has not trusted yet. */
+function findSkippedHooks({ findValues, files, hooks }: HookSituation): string[] {
+  // Codex stores the state of a hook under its file, event and two list indexes. `files` has the
+  // path with and without symbolic links.
+  const states = hooks.map(({ event, group, handler }) => {
+    const places = files.map((file) => `${file}:${snakeCase(event)}:${group}:${handler}`);
+    return findValues('hooks.state')
+      .flatMap(({ value }) => places.flatMap((place) => own(value, place) ?? []))
+      .at(-1);
+  });
+  const off = states.filter((state) => own(state, 'enabled') === false).length;
+  const untrusted = states.filter((state) => own(state, 'trusted_hash') === undefined).length;
+
+  const problems: string[] = [];
+  if (off > 0) {
+    problems.push(`${off} of ${hooks.length} hooks are turned off in Codex: enter /hooks there`);
+  }
+  if (untrusted > 0) {
+    problems.push(
+      `Codex skips ${untrusted} of ${hooks.length} hooks until you trust them: start codex and enter /hooks`,
+    );
+  }
+  return problems;
+}
 
 function snakeCase(event: string): string {
   return event.replace(/(?<=[a-z])[A-Z]/g, (letter) => `_${letter}`).toLowerCase();
@@ -97,7 +105,7 @@ function snakeCase(event: string): string {
  *
  * @example
  * const codex = adapter.create({ host: 'laptop' });
- * const events = codex.handle({ session_id: 's1', hook_event_name: 'SessionStart', source: 'startup' });
+ * const events = codex.handle({ session_id: 's1', hook_event_name: 'SessionStart' });
  */
 export const adapter: AdapterDefinition = defineAdapter({
   agent: AGENT,
@@ -126,7 +134,7 @@ export const adapter: AdapterDefinition = defineAdapter({
     PostToolUse: (call) => ({
       type: 'tool.completed',
       tool: commonTool(call),
-      data: { result: call.value('tool_response'), status: statusOf(call) },
+      data: { result: call.value('tool_response'), status: readStatus(call) },
     }),
     PermissionRequest: permission,
     // Compaction is reported once, when it is done.
@@ -174,7 +182,7 @@ function permission(call: HookCall): HookEvent {
  * The hook does not say whether a command failed, so the status is `unknown`. A call without a
  * status would count as a success (AEP-0002 §8).
  */
-function statusOf(call: HookCall): 'success' | 'error' | 'unknown' {
+function readStatus(call: HookCall): 'success' | 'error' | 'unknown' {
   // Only the response of an MCP tool says whether the call failed.
   const failed = call.object('tool_response')?.isError;
   if (typeof failed !== 'boolean') return 'unknown';

@@ -22,10 +22,10 @@ const STATUSES = { failed: 'error', completed: 'success', declined: 'declined' }
 const SHELLS = new Set(['exec_command', 'shell_command', 'shell', 'local_shell', 'container.exec']);
 
 /** Returns the call that an item of the conversation starts. Undefined for other items. */
-export function callIn(item: JsonValue | undefined): ToolUse | undefined {
+export function parseToolUse(item: JsonValue | undefined): ToolUse | undefined {
   const type = ownString(item, 'type');
   if (type === 'local_shell_call') {
-    return { name: 'Bash', input: { command: commandOf(own(own(item, 'action'), 'command')) } };
+    return { name: 'Bash', input: { command: unwrapCommand(own(own(item, 'action'), 'command')) } };
   }
   const name = ownString(item, 'name');
   if (name === undefined || (type !== 'function_call' && type !== 'custom_tool_call')) {
@@ -36,39 +36,34 @@ export function callIn(item: JsonValue | undefined): ToolUse | undefined {
   if (SHELLS.has(name)) {
     return {
       name: 'Bash',
-      input: { command: commandOf(own(input, 'cmd') ?? own(input, 'command')) },
+      input: { command: unwrapCommand(own(input, 'cmd') ?? own(input, 'command')) },
     };
   }
   if (name === 'apply_patch') return { name, input: { command: own(input, 'input') ?? input } };
   // Hooks name the tool of an MCP server `mcp__{server}__{tool}`. Transcripts can have the two
   // parts separately.
   const server = ownString(item, 'namespace');
-  return {
-    name:
-      server?.startsWith('mcp__') === true && !name.startsWith('mcp__')
-        ? `${server.replace(/_+$/, '')}__${name}`
-        : name,
-    input,
-  };
+  if (server?.startsWith('mcp__') !== true || name.startsWith('mcp__')) return { name, input };
+  return { name: `${server.replace(/_+$/, '')}__${name}`, input };
 }
 
 /** Hooks report the command without the shell that runs it: `ls` for `["bash", "-lc", "ls"]`. */
-function commandOf(command: JsonValue | undefined): string {
+function unwrapCommand(command: JsonValue | undefined): string {
   if (!Array.isArray(command)) return typeof command === 'string' ? command : '';
   const words = command.filter((word) => typeof word === 'string');
   const [program = '', flag = '', script = ''] = words;
-  return words.length === 3 && /(?:sh|shell)(?:\.exe)?$/.test(program) && /^-\w*c$/.test(flag)
-    ? script
-    : words.join(' ');
+  const isShell = /(?:sh|shell)(?:\.exe)?$/.test(program) && /^-\w*c$/.test(flag);
+  return words.length === 3 && isShell ? script : words.join(' ');
 }
 
 /**
  * Returns how a call ended, from the item of an `item_completed` line. Older versions of Codex do
  * not write that line.
  */
-export function outcomeOfItem(item: JsonValue | undefined): CallOutcome {
+export function parseOutcome(item: JsonValue | undefined): CallOutcome {
   const duration = own(item, 'duration');
-  const [seconds, nanos] = [own(duration, 'secs'), own(duration, 'nanos')];
+  const seconds = own(duration, 'secs');
+  const nanos = own(duration, 'nanos');
   const ms =
     typeof seconds === 'number' && typeof nanos === 'number'
       ? Math.round(seconds * 1000 + nanos / 1e6)
@@ -84,7 +79,7 @@ const EXIT_REPORT =
   /^(?:[A-Z][\w ]{0,30}: .{0,100}\n){0,3}(?:Process exited with code|Exit code:) (-?\d{1,10})\n/;
 
 /** Returns how a call ended, from the output for the model. */
-export function statusOfOutput(output: JsonValue): 'success' | 'error' | 'unknown' {
+export function parseStatus(output: JsonValue): 'success' | 'error' | 'unknown' {
   const success = own(output, 'success');
   if (typeof success === 'boolean') return success ? 'success' : 'error';
   const text = typeof output === 'string' ? output : (ownString(output, 'content') ?? '');
@@ -105,7 +100,7 @@ function parseIfJson(text: JsonValue | undefined): JsonValue {
 export type Tokens = Readonly<Record<'input' | 'output' | 'cacheRead' | 'cacheWrite', number>>;
 
 /** Returns the tokens of a usage object. Undefined if there are none. */
-export function tokensIn(usage: unknown): Tokens | undefined {
+export function parseTokens(usage: unknown): Tokens | undefined {
   const count = (name: string): number => ownCount(usage, `${name}_tokens`);
   const tokens = {
     input: count('input'),

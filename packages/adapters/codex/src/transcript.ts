@@ -8,6 +8,7 @@ import {
   ownString,
   ownTime,
   parsePayload,
+  type StepParts,
   type SubagentFiles,
   type TranscriptFormat,
   type TranscriptReader,
@@ -21,12 +22,12 @@ import { BoundedMap, ignoreErrors } from '@aepkit/utils';
 import { AGENT } from './adapter.js';
 import {
   addedTokens,
-  callIn,
   type CallOutcome,
-  outcomeOfItem,
-  statusOfOutput,
+  parseOutcome,
+  parseStatus,
+  parseTokens,
+  parseToolUse,
   type Tokens,
-  tokensIn,
   type ToolUse,
 } from './transcript-line.js';
 
@@ -93,10 +94,13 @@ class Reader implements TranscriptReader {
 
   read(text: string): readonly TranscriptStep[] | undefined {
     const line = ignoreErrors(() => parsePayload(text));
-    const [type, payload, time] = [ownString(line, 'type'), own(line, 'payload'), ownTime(line)];
+    const type = ownString(line, 'type');
+    const payload = own(line, 'payload');
+    const time = ownTime(line);
     if (type === undefined || Number.isNaN(time) || time < 0) return undefined;
     if (type === 'session_meta') return this.#openSession(payload, time);
     if (this.#session === '') return undefined;
+
     if (time < this.#endOfCopy.time) this.#findEndOfCopy(ownString(payload, 'turn_id') ?? '');
     const ordinal = own(line, 'ordinal');
     const isCopy =
@@ -115,7 +119,7 @@ class Reader implements TranscriptReader {
   end(): readonly TranscriptStep[] {
     return this.#lastMessage === undefined
       ? []
-      : this.#endTurn(this.#lastMessage.time, 'Stop', endOf(this.#lastMessage.text));
+      : this.#endTurn(this.#lastMessage.time, 'Stop', createTurnEnd(this.#lastMessage.text));
   }
 
   /**
@@ -189,7 +193,7 @@ class Reader implements TranscriptReader {
         return this.#readUsage(payload, time);
       case 'compacted':
         return this.#prompts > 0
-          ? [this.#step(`compact ${this.#session} ${time}`, time, 'PostCompact')]
+          ? [this.#step('PostCompact', { id: `compact ${this.#session} ${time}`, time })]
           : [];
       case 'task_started':
       case 'turn_started':
@@ -223,16 +227,15 @@ class Reader implements TranscriptReader {
       if (typeof subagent === 'string') this.#subagents.set(subagent, true);
     }
     const call = this.#calls.get(ownString(item, 'id') ?? '');
-    if (call !== undefined) call.ended = outcomeOfItem(item);
+    if (call !== undefined) call.ended = parseOutcome(item);
     return [];
   }
 
   #startTurn(event: JsonValue | undefined): readonly TranscriptStep[] {
     const steps = this.end();
     // The calls of a subagent belong to the turn that waits for it.
-    const run =
-      (this.#subagent === undefined ? undefined : ownString(event, 'root_turn_id')) ??
-      ownString(event, 'turn_id');
+    const rootTurn = this.#subagent === undefined ? undefined : ownString(event, 'root_turn_id');
+    const run = rootTurn ?? ownString(event, 'turn_id');
     this.#isNamed = run !== undefined && !MIGRATED_TURN.test(run);
     if (this.#isNamed) this.#run = run;
     return steps;
@@ -247,16 +250,30 @@ class Reader implements TranscriptReader {
     this.#isTurnOpen = true;
     if (this.#prompts === 1) {
       steps.push(
-        this.#step(`session ${this.#session}`, this.#startedAt, 'SessionStart', {
-          cwd: this.#cwd,
-          model: this.#model,
+        this.#step('SessionStart', {
+          id: `session ${this.#session}`,
+          time: this.#startedAt,
+          members: {
+            cwd: this.#cwd,
+            model: this.#model,
+          },
         }),
       );
     }
-    steps.push(this.#step(`prompt ${String(this.#run)}`, time, 'UserPromptSubmit', { prompt }));
+    steps.push(
+      this.#step('UserPromptSubmit', {
+        id: `prompt ${String(this.#run)}`,
+        time,
+        members: { prompt },
+      }),
+    );
     if (this.#prompts === 1 && this.#branch !== undefined) {
       steps.push(
-        this.#step(`branch ${this.#session}`, time, 'Branch', {}, branchEvent(AGENT, this.#branch)),
+        this.#step('Branch', {
+          id: `branch ${this.#session}`,
+          time,
+          event: branchEvent(AGENT, this.#branch),
+        }),
       );
     }
     return steps;
@@ -269,16 +286,17 @@ class Reader implements TranscriptReader {
 
   #finishTurn(event: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const message = ownString(own(event, 'error'), 'message');
-    const steps = this.#endTurn(
-      time,
-      'Stop',
-      endOf(ownString(event, 'last_agent_message') ?? this.#lastMessage?.text, message),
-    );
+    const summary = ownString(event, 'last_agent_message') ?? this.#lastMessage?.text;
+    const steps = this.#endTurn(time, 'Stop', createTurnEnd(summary, message));
     if (message === undefined || steps.length === 0) return steps;
     // No hook reports that a turn has failed.
     return [
       ...steps,
-      this.#step(`error ${String(this.#run)}`, time, 'Status', {}, errorEvent(AGENT, message)),
+      this.#step('Status', {
+        id: `error ${String(this.#run)}`,
+        time,
+        event: errorEvent(AGENT, message),
+      }),
     ];
   }
 
@@ -286,112 +304,94 @@ class Reader implements TranscriptReader {
     this.#lastMessage = undefined;
     if (!this.#isTurnOpen) return [];
     this.#isTurnOpen = false;
-    return [this.#step(`end ${String(this.#run)}`, time, hook, {}, event)];
+    return [this.#step(hook, { id: `end ${String(this.#run)}`, time, event })];
   }
 
   #readToolItem(item: JsonValue | undefined, time: number): readonly TranscriptStep[] {
     const id = ownString(item, 'call_id');
     if (id === undefined) return [];
-    const ids = { tool_use_id: id, agent_id: this.#subagent, root_turn_id: this.#run };
-    const call = callIn(item);
-    if (call !== undefined) {
-      this.#calls.set(id, call);
-      this.#lastMessage = undefined;
-      return [
-        this.#step(`call ${String(this.#run)} ${id}`, time, 'PreToolUse', {
-          ...ids,
-          tool_name: call.name,
-          tool_input: call.input,
-        }),
-      ];
-    }
-    const known = this.#calls.get(id);
-    const output = own(item, 'output');
-    if (known === undefined || output === undefined) return [];
-    const { status = statusOfOutput(output), ms } = known.ended ?? {};
+    const call = parseToolUse(item);
+    if (call === undefined) return this.#endCall(id, own(item, 'output'), time);
+
+    this.#calls.set(id, call);
+    this.#lastMessage = undefined;
+    const members = this.#describeCall(id, call);
+    return [this.#step('PreToolUse', { id: `call ${String(this.#run)} ${id}`, time, members })];
+  }
+
+  #endCall(id: string, output: JsonValue | undefined, time: number): readonly TranscriptStep[] {
+    const call = this.#calls.get(id);
+    if (call === undefined || output === undefined) return [];
     this.#calls.delete(id);
+    const status = call.ended?.status ?? parseStatus(output);
     // A denied call has no result. `Stop` ends it, as with hooks.
     if (status === 'declined') return [];
-    const event: HookEvent = {
-      type: 'tool.completed',
-      tool: { name: known.name, input: known.input, call: id },
-      data: { result: output, status, duration_ms: ms },
-    };
-    const members = {
-      ...ids,
-      tool_name: known.name,
-      tool_input: known.input,
-      tool_response: output,
-    };
-    const result = this.#step(
-      `result ${String(this.#run)} ${id}`,
+
+    const { name, input } = call;
+    const runAndCall = `${String(this.#run)} ${id}`;
+    const result = this.#step('PostToolUse', {
+      id: `result ${runAndCall}`,
       time,
-      'PostToolUse',
-      members,
-      event,
-    );
+      members: { ...this.#describeCall(id, call), tool_response: output },
+      event: {
+        type: 'tool.completed',
+        tool: { name, input, call: id },
+        data: { result: output, status, duration_ms: call.ended?.ms },
+      },
+    });
     if (status !== 'error') return [result];
+
     // If hooks have reported this call, `result` is dropped as a duplicate. Hooks miss failures, so
     // the failure needs a step of its own.
     const failure: HookEvent = {
       type: `x.${AGENT}.tool.status`,
-      subject: known.name,
-      data: { tool: { name: known.name, call_id: id }, status },
+      subject: name,
+      data: { tool: { name, call_id: id }, status },
     };
-    return [result, this.#step(`status ${String(this.#run)} ${id}`, time, 'Status', {}, failure)];
+    return [result, this.#step('Status', { id: `status ${runAndCall}`, time, event: failure })];
+  }
+
+  /** Returns the members that both hooks of a tool call have. */
+  #describeCall(id: string, { name, input }: ToolUse): object {
+    return {
+      tool_use_id: id,
+      agent_id: this.#subagent,
+      root_turn_id: this.#run,
+      tool_name: name,
+      tool_input: input,
+    };
   }
 
   /** Newer versions report the tokens of each answer of the model once. */
   #readUsage(record: JsonValue | undefined, time: number): readonly TranscriptStep[] | undefined {
-    const tokens = tokensIn(own(record, 'usage'));
+    const tokens = parseTokens(own(record, 'usage'));
     if (tokens === undefined) return undefined;
-    this.#total = tokensIn(own(record, 'thread_token_usage')) ?? this.#total;
+    this.#total = parseTokens(own(record, 'thread_token_usage')) ?? this.#total;
     return [this.#usage(tokens, time, ownString(record, 'response_id'))];
   }
 
   /** Older versions repeat the totals, with each answer and at other times. */
   #readTotals(info: JsonValue | undefined, time: number): readonly TranscriptStep[] {
-    const [before, total] = [this.#total, tokensIn(own(info, 'total_token_usage'))];
+    const before = this.#total;
+    const total = parseTokens(own(info, 'total_token_usage'));
     if (total === undefined || (total.input === before?.input && total.output === before.output)) {
       return [];
     }
     this.#total = total;
-    const tokens = addedTokens(before, total) ?? tokensIn(own(info, 'last_token_usage'));
+    const tokens = addedTokens(before, total) ?? parseTokens(own(info, 'last_token_usage'));
     return tokens === undefined ? [] : [this.#usage(tokens, time)];
   }
 
-  /** Older versions do not name an answer. Then the totals after it serve as its id. */
-  #usage(
-    tokens: Tokens,
-    time: number,
-    answer = `${this.#subagent ?? this.#session} ${this.#total?.input} ${this.#total?.output}`,
-  ): TranscriptStep {
-    return this.#step(
-      `answer ${answer}`,
-      time,
-      'Answer',
-      {},
-      usageEvent(AGENT, { ...tokens, model: this.#model }),
-    );
+  #usage(tokens: Tokens, time: number, responseId?: string): TranscriptStep {
+    // Older versions do not name a response. Then the totals after it serve as its id.
+    const totals = `${this.#subagent ?? this.#session} ${this.#total?.input} ${this.#total?.output}`;
+    const event = usageEvent(AGENT, { ...tokens, model: this.#model });
+    return this.#step('Answer', { id: `answer ${responseId ?? totals}`, time, event });
   }
 
-  /**
-   * Steps with the same `id` count once. `event` replaces the mapping of `hook`, so `hook` can be a
-   * name of our own, such as `Answer`.
-   */
-  #step(
-    id: string,
-    time: number,
-    hook: string,
-    members: object = {},
-    event?: HookEvent,
-  ): TranscriptStep {
-    return transcriptStep(
-      id,
-      time,
-      { session_id: this.#session, hook_event_name: hook, turn_id: this.#run, ...members },
-      event,
-    );
+  #step(hook: string, parts: StepParts): TranscriptStep {
+    const common = { session_id: this.#session, hook_event_name: hook, turn_id: this.#run };
+    return transcriptStep(common, parts);
   }
 }
 
@@ -399,7 +399,7 @@ class Reader implements TranscriptReader {
  * Returns the Event that ends a turn, with its answer or error. The mapping of the hook `Stop` has
  * neither.
  */
-function endOf(summary: string | undefined, error?: string): HookEvent {
+function createTurnEnd(summary: string | undefined, error?: string): HookEvent {
   return error === undefined
     ? { type: 'run.finished', data: { summary }, endsCalls: true }
     : { type: 'run.failed', data: { reason: 'error', error: { message: error } }, endsCalls: true };

@@ -21,7 +21,7 @@ describe('README', () => {
     expect(parseEvent(event ?? '').event.type).toBe('session.started');
   });
 
-  it('README names every mapped hook and each deviation, and stays short [T-187]', () => {
+  it('README names every mapped hook and each deviation [T-187]', () => {
     for (const name of api.adapter.hooks) expect(read('../README.md')).toContain(`\`${name}\``);
     expect(read('../README.md')).toContain('## Deviations');
   });

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 
 import { adapter } from '../src/index.js';
 import { transcript } from '../src/transcript.js';
-import { callIn } from '../src/transcript-line.js';
+import { parseToolUse } from '../src/transcript-line.js';
 
 const root = new URL('../recordings/transcripts/', import.meta.url);
 const files = readdirSync(root, { recursive: true, encoding: 'utf8' })
@@ -170,7 +170,7 @@ it.each([
   [['/bin/bash', '-lc', 'ls'], 'ls'],
   [['wc', '-c', 'file'], 'wc -c file'],
 ])('a command in a transcript loses only the shell that runs it: %j', (words, command) => {
-  expect(callIn({ type: 'local_shell_call', action: { command: words } })?.input).toEqual({
+  expect(parseToolUse({ type: 'local_shell_call', action: { command: words } })?.input).toEqual({
     command,
   });
 });

@@ -66,69 +66,65 @@ function readLine(calls: SessionCalls, line: JsonValue, header: SessionHeader): 
   return true;
 }
 
-/** Reports what a line means, by its type. */
-const READERS: Readonly<Record<string, (calls: SessionCalls, data: unknown, id: string) => void>> =
-  {
-    // `steer` starts a turn with a prompt that may have been typed while the agent worked.
-    'user.message': (calls, data, id) => calls.steer(id, ownString(data, 'content')),
-    'assistant.message'(calls, data) {
-      if (objects(own(data, 'toolRequests')).length === 0) {
-        calls.answered(ownString(data, 'content'));
-      }
-    },
-    // The transcript also lists hook calls. `agentStop` ends the turn, unless it has the `agentId`
-    // of a subagent.
-    'hook.start'(calls, data) {
-      if (
-        ownString(data, 'hookType') === 'agentStop' &&
-        own(own(data, 'input'), 'agentId') === undefined
-      ) {
-        calls.endTurn();
-      }
-    },
-    abort(calls) {
-      calls.unfinished();
-      calls.endTurn();
-    },
-    'session.error'(calls, data) {
-      calls.failed(ownString(data, 'message'), ownString(data, 'errorType'));
-      calls.endTurn();
-    },
-    'tool.execution_start'(calls, data) {
-      const name = ownString(data, 'toolName');
-      calls.startCall(
-        ownString(data, 'toolCallId'),
-        ownString(TOOL_NAMES, name ?? '') ?? name,
-        own(data, 'arguments'),
-      );
-    },
-    'permission.completed'(calls, data) {
-      const call = ownString(data, 'toolCallId');
-      if (ownString(own(data, 'result'), 'kind')?.startsWith('approved') === true) {
-        calls.reportCall(call, 'PermissionReply', { allowed: true });
-      } else calls.endCall(call, 'denied');
-    },
-    'tool.execution_complete'(calls, data) {
-      const result = ownString(own(data, 'result'), 'content');
-      const error =
-        own(data, 'success') === false
-          ? (ownString(own(data, 'error'), 'message') ?? '')
-          : commandError(result);
-      calls.endCall(
-        ownString(data, 'toolCallId'),
-        error === undefined ? 'completed' : 'failed',
-        error ?? result,
-      );
-    },
-    'session.usage_record'(calls, data, id) {
-      const usage = own(data, 'usage');
-      const count = (kind: string): number => ownCount(usage, `${kind}Tokens`);
-      calls.usage(id, {
-        model: ownString(usage, 'model'),
-        input: count('input'),
-        output: count('output'),
-        cacheRead: count('cacheRead'),
-        cacheWrite: count('cacheWrite'),
-      });
-    },
-  };
+/** Reports what the `data` of a line means. `id` is the id of the line. */
+type DataReader = (calls: SessionCalls, data: unknown, id: string) => void;
+
+/** Readers by the type of the line. */
+const READERS: Readonly<Record<string, DataReader>> = {
+  // `steer` starts a turn with a prompt that may have been typed while the agent worked.
+  'user.message': (calls, data, id) => calls.steer(id, ownString(data, 'content')),
+  'assistant.message'(calls, data) {
+    if (objects(own(data, 'toolRequests')).length === 0) {
+      calls.answered(ownString(data, 'content'));
+    }
+  },
+  // The transcript also lists hook calls. `agentStop` ends the turn, unless it has the `agentId`
+  // of a subagent.
+  'hook.start'(calls, data) {
+    const isSubagent = own(own(data, 'input'), 'agentId') !== undefined;
+    if (ownString(data, 'hookType') === 'agentStop' && !isSubagent) calls.endTurn();
+  },
+  abort(calls) {
+    calls.unfinished();
+    calls.endTurn();
+  },
+  'session.error'(calls, data) {
+    calls.failed(ownString(data, 'message'), ownString(data, 'errorType'));
+    calls.endTurn();
+  },
+  'tool.execution_start'(calls, data) {
+    const name = ownString(data, 'toolName');
+    calls.startCall(
+      ownString(data, 'toolCallId'),
+      ownString(TOOL_NAMES, name ?? '') ?? name,
+      own(data, 'arguments'),
+    );
+  },
+  'permission.completed'(calls, data) {
+    const call = ownString(data, 'toolCallId');
+    const kind = ownString(own(data, 'result'), 'kind') ?? '';
+    if (kind.startsWith('approved')) calls.reportCall(call, 'PermissionReply', { allowed: true });
+    else calls.endCall(call, 'denied');
+  },
+  'tool.execution_complete'(calls, data) {
+    const result = ownString(own(data, 'result'), 'content');
+    const error =
+      own(data, 'success') === false
+        ? (ownString(own(data, 'error'), 'message') ?? '')
+        : commandError(result);
+    const call = ownString(data, 'toolCallId');
+    if (error === undefined) calls.endCall(call, 'completed', result);
+    else calls.endCall(call, 'failed', error);
+  },
+  'session.usage_record'(calls, data, id) {
+    const usage = own(data, 'usage');
+    const count = (kind: string): number => ownCount(usage, `${kind}Tokens`);
+    calls.usage(id, {
+      model: ownString(usage, 'model'),
+      input: count('input'),
+      output: count('output'),
+      cacheRead: count('cacheRead'),
+      cacheWrite: count('cacheWrite'),
+    });
+  },
+};

@@ -30,6 +30,12 @@ export const coverage: Coverage = {
   },
 };
 
+/** Folders with the settings of the system, on platforms other than Linux. */
+const SYSTEM_FOLDERS: Readonly<Record<string, string>> = {
+  darwin: '/Library/Application Support/GeminiCli',
+  win32: 'C:/ProgramData/gemini-cli',
+};
+
 /** How Gemini CLI runs hooks. Read by `@aepkit/agents`. */
 export const hookSettings: HookSettings = {
   title: 'Gemini CLI',
@@ -45,10 +51,7 @@ export const hookSettings: HookSettings = {
   isLenient: true,
   // Files that can turn hooks off, in rising order of precedence.
   switchFiles: ({ folder, project, platform, env }) => {
-    const system =
-      { darwin: '/Library/Application Support/GeminiCli', win32: 'C:/ProgramData/gemini-cli' }[
-        platform
-      ] ?? '/etc/gemini-cli';
+    const system = SYSTEM_FOLDERS[platform] ?? '/etc/gemini-cli';
     const ofProject = project === undefined ? [] : [`${project}/.gemini/settings.json`];
     return [
       env.GEMINI_CLI_SYSTEM_DEFAULTS_PATH ?? `${system}/system-defaults.json`,
@@ -76,7 +79,7 @@ export const hookSettings: HookSettings = {
  *
  * @example
  * const gemini = adapter.create({ host: 'laptop' });
- * const events = gemini.handle({ session_id: 's1', hook_event_name: 'SessionStart', source: 'startup' });
+ * const events = gemini.handle({ session_id: 's1', hook_event_name: 'SessionStart' });
  */
 export const adapter: AdapterDefinition = defineAdapter({
   agent: AGENT,
@@ -99,19 +102,18 @@ export const adapter: AdapterDefinition = defineAdapter({
     // Called for every piece of an answer.
     AfterModel: (call) => ({ ...modelEvent(call), severity: 'debug' }),
     PreCompress: compressed,
-    Notification: (call) =>
-      call.token('notification_type') === 'ToolPermission'
-        ? permission(call)
-        : {
-            type: 'progress.status',
-            subject: call.token('notification_type'),
-            data: { message: call.text('message') },
-          },
+    Notification: notification,
   },
   // Hooks do not name their turn. Only the calls that `transcript.ts` creates have `run`.
   run: (call) => call.token('run'),
   time: (call) => parseTime(call.text('timestamp') ?? ''),
 });
+
+function notification(call: HookCall): HookEvent {
+  const subject = call.token('notification_type');
+  if (subject === 'ToolPermission') return permission(call);
+  return { type: 'progress.status', subject, data: { message: call.text('message') } };
+}
 
 /** The agent asks in its terminal. The hook can neither grant nor deny. */
 function permission(call: HookCall): HookEvent {

@@ -10,6 +10,7 @@ import {
   ownString,
   ownTime,
   parsePayload,
+  type StepParts,
   type SubagentFiles,
   type TranscriptFormat,
   type TranscriptReader,
@@ -113,13 +114,11 @@ class Reader implements TranscriptReader {
     // The mapping of the hook `AfterAgent` leaves out the answer, so this step brings its own
     // Event.
     return [
-      this.#step(
-        `end ${this.#run}`,
-        last.time,
-        'AfterAgent',
-        {},
-        { type: 'run.finished', data: { summary: last.text }, endsCalls: true },
-      ),
+      this.#step('AfterAgent', {
+        id: `end ${this.#run}`,
+        time: last.time,
+        event: { type: 'run.finished', data: { summary: last.text }, endsCalls: true },
+      }),
     ];
   }
 
@@ -136,9 +135,11 @@ class Reader implements TranscriptReader {
 
   /** Returns undefined for a record of an unknown form. */
   #readRecord(record: JsonValue): readonly TranscriptStep[] | undefined {
-    const [id, type, time] = [ownString(record, 'id'), ownString(record, 'type'), ownTime(record)];
+    const id = ownString(record, 'id');
+    const type = ownString(record, 'type');
+    const time = ownTime(record);
     if (id === undefined || Number.isNaN(time) || time < 0) return undefined;
-    if (type === 'gemini') return this.#readAnswer(record, id, time);
+    if (type === 'gemini') return this.#readResponse(record, id, time);
     if (type === 'user') return this.#readUser(record, id, time);
     return type === 'info' || type === 'warning' || type === 'error'
       ? this.#readNotice(record, id, time)
@@ -159,8 +160,8 @@ class Reader implements TranscriptReader {
     };
     // Hooks report this turn as finished, so the error also gets a step of its own.
     return [
-      this.#step(`end ${this.#run}`, time, 'AfterAgent', {}, end),
-      this.#step(`error ${this.#run}`, time, 'Status', {}, errorEvent(AGENT, message)),
+      this.#step('AfterAgent', { id: `end ${this.#run}`, time, event: end }),
+      this.#step('Status', { id: `error ${this.#run}`, time, event: errorEvent(AGENT, message) }),
     ];
   }
 
@@ -177,64 +178,71 @@ class Reader implements TranscriptReader {
     const steps = [...this.end()];
     if (this.#run === undefined) {
       steps.push(
-        this.#step(`session ${String(this.#session)}`, this.#startedAt || time, 'SessionStart', {
-          cwd: this.#cwd,
+        this.#step('SessionStart', {
+          id: `session ${String(this.#session)}`,
+          time: this.#startedAt || time,
+          members: {
+            cwd: this.#cwd,
+          },
         }),
       );
     }
     this.#run = id;
-    return [...steps, this.#step(`prompt ${id}`, time, 'BeforeAgent', { prompt })];
+    return [...steps, this.#step('BeforeAgent', { id: `prompt ${id}`, time, members: { prompt } })];
   }
 
   /**
    * When the calls of an answer have ended, the agent writes its record again, with the calls.
    * After resuming, tokens and calls can be missing.
    */
-  #readAnswer(record: JsonValue, id: string, time: number): readonly TranscriptStep[] {
-    const steps: TranscriptStep[] = [];
-    const tokens = own(record, 'tokens');
-    const known = this.#records.get(id);
-    if (known !== 'counted' && tokens !== undefined && tokens !== null) {
-      const count = (name: string): number => ownCount(tokens, name);
-      const usage = {
-        model: ownString(record, 'model'),
-        input: count('input') + count('tool'),
-        output: count('output') + count('thoughts'),
-        cacheRead: count('cached'),
-      };
-      if (usage.input + usage.output > 0) {
-        steps.push(this.#step(`answer ${id}`, time, 'Answer', {}, usageEvent(AGENT, usage)));
-      }
-      this.#records.set(id, 'counted');
-    } else if (known === undefined) this.#records.set(id, 'seen');
+  #readResponse(record: JsonValue, id: string, time: number): readonly TranscriptStep[] {
+    const isNew = !this.#records.has(id);
+    if (isNew) this.#records.set(id, 'seen');
+    const steps = this.#countTokens(record, id, time);
     // Of a subagent, only the tokens count. Its work appears as one call: that of the tool that
     // started it.
     if (this.#isSubagent) return steps;
+
     const calls = objects(own(record, 'toolCalls'));
-    const text = messageText(own(record, 'content'));
     if (calls.length > 0) return [...steps, ...calls.flatMap((call) => this.#readCall(call, time))];
-    if (known === undefined) {
-      this.#lastMessage =
-        text === undefined || announcesCall(text, ownCount(tokens, 'output'))
-          ? undefined
-          : { time, text };
+    if (isNew) {
+      const text = messageText(own(record, 'content'));
+      const outputTokens = ownCount(own(record, 'tokens'), 'output');
+      const isFinal = text !== undefined && !announcesCall(text, outputTokens);
+      this.#lastMessage = isFinal ? { time, text } : undefined;
     }
     return steps;
   }
 
+  #countTokens(record: JsonValue, id: string, time: number): readonly TranscriptStep[] {
+    const tokens = own(record, 'tokens');
+    if (this.#records.get(id) === 'counted' || tokens === undefined || tokens === null) return [];
+    this.#records.set(id, 'counted');
+
+    const count = (name: string): number => ownCount(tokens, name);
+    const usage = {
+      model: ownString(record, 'model'),
+      input: count('input') + count('tool'),
+      output: count('output') + count('thoughts'),
+      cacheRead: count('cached'),
+    };
+    if (usage.input + usage.output === 0) return [];
+    return [this.#step('Answer', { id: `answer ${id}`, time, event: usageEvent(AGENT, usage) })];
+  }
+
   #readCall(call: JsonValue, time: number): readonly TranscriptStep[] {
-    const [id, name, status] = [
-      ownString(call, 'id'),
-      ownString(call, 'name'),
-      ownString(call, 'status'),
-    ];
+    const id = ownString(call, 'id');
+    const name = ownString(call, 'name');
+    const status = ownString(call, 'status');
     if (id === undefined || name === undefined || this.#calls.has(id)) return [];
     this.#calls.set(id, true);
     this.#lastMessage = undefined;
+
     const tool = { tool_name: name, tool_input: own(call, 'args') ?? null };
-    const start = this.#step(`call ${id}`, time, 'BeforeTool', tool);
+    const start = this.#step('BeforeTool', { id: `call ${id}`, time, members: tool });
     // A denied call has no result. `AfterAgent` ends it, as with hooks.
     if (status === 'cancelled') return [start];
+
     const [result] = [own(call, 'result')].flat();
     const response = own(own(result, 'functionResponse'), 'response');
     const error =
@@ -242,30 +250,20 @@ class Reader implements TranscriptReader {
     const endedAt = ownTime(call) || time;
     return [
       start,
-      this.#step(`result ${id}`, endedAt, 'AfterTool', {
-        ...tool,
-        tool_response: { llmContent: own(response, 'output') ?? null, ...error },
+      this.#step('AfterTool', {
+        id: `result ${id}`,
+        time: endedAt,
+        members: {
+          ...tool,
+          tool_response: { llmContent: own(response, 'output') ?? null, ...error },
+        },
       }),
     ];
   }
 
-  /**
-   * Steps with the same `id` count once. `event` replaces the mapping of `hook`, so `hook` can be a
-   * name of our own, such as `Answer`.
-   */
-  #step(
-    id: string,
-    time: number,
-    hook: string,
-    members: object,
-    event?: HookEvent,
-  ): TranscriptStep {
-    return transcriptStep(
-      id,
-      time,
-      { session_id: this.#session, hook_event_name: hook, run: this.#run, ...members },
-      event,
-    );
+  #step(hook: string, parts: StepParts): TranscriptStep {
+    const common = { session_id: this.#session, hook_event_name: hook, run: this.#run };
+    return transcriptStep(common, parts);
   }
 }
 

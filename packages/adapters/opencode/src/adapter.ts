@@ -57,8 +57,8 @@ export const adapter: AdapterDefinition = defineAdapter({
       prompt: `${AGENT} asks a question`,
       data: {
         kind: 'form',
-        prompt: ownString(questionsOf(call)[0], 'question'),
-        fields: questionFields({ questions: questionsOf(call) }),
+        prompt: ownString(readQuestions(call)[0], 'question'),
+        fields: questionFields({ questions: readQuestions(call) }),
       },
     }),
   },
@@ -77,7 +77,7 @@ export const adapter: AdapterDefinition = defineAdapter({
  * Returns the questions for `questionFields`, which reads `multiSelect` where OpenCode writes
  * `multiple`.
  */
-function questionsOf(call: HookCall): readonly JsonObject[] {
+function readQuestions(call: HookCall): readonly JsonObject[] {
   return objects(call.value('questions')).map((question) => ({
     ...question,
     multiSelect: question.multiple === true,
@@ -91,15 +91,12 @@ function questionsOf(call: HookCall): readonly JsonObject[] {
  */
 function replyToQuestion(call: HookCall, { values }: Decision): string | undefined {
   if (values === undefined) return undefined;
-  const answers = questionsOf(call).map(({ options }, index) => {
+  const answers = readQuestions(call).map(({ options }, index) => {
     const chosen = [own(values, String(index + 1)) ?? []].flat();
-    return chosen.map(
-      (answer) =>
-        ownString(
-          objects(options).find((_, position) => String(position + 1) === answer),
-          'label',
-        ) ?? answer,
-    );
+    return chosen.map((answer) => {
+      const option = objects(options).find((_, position) => String(position + 1) === answer);
+      return ownString(option, 'label') ?? answer;
+    });
   });
   return reply(call, { answers });
 }

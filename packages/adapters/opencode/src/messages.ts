@@ -32,13 +32,17 @@ export function endTool(calls: SessionCalls, part: unknown): void {
   const exit = own(own(state, 'metadata'), 'exit');
   if (status === 'completed' && (exit === undefined || exit === 0)) {
     calls.endCall(id, 'completed', text);
-  } else if (typeof exit === 'number') calls.endCall(id, 'failed', `Exit code ${exit}\n${text}`);
-  else if (ABORTED.test(text)) calls.endCall(id, 'unfinished');
-  else calls.endCall(id, REJECTED.test(text) ? 'denied' : 'failed', text);
+  } else if (typeof exit === 'number') {
+    calls.endCall(id, 'failed', `Exit code ${exit}\n${text}`);
+  } else if (ABORTED.test(text)) {
+    calls.endCall(id, 'unfinished');
+  } else {
+    calls.endCall(id, REJECTED.test(text) ? 'denied' : 'failed', text);
+  }
 }
 
 /** Reports the tokens of a complete answer, and notes what it means for the turn. */
-export function endAnswer(calls: SessionCalls, info: unknown, text: string | undefined): void {
+export function endResponse(calls: SessionCalls, info: unknown, text: string | undefined): void {
   const tokens = own(info, 'tokens');
   const cacheRead = ownCount(own(tokens, 'cache'), 'read');
   const cacheWrite = ownCount(own(tokens, 'cache'), 'write');
@@ -52,6 +56,7 @@ export function endAnswer(calls: SessionCalls, info: unknown, text: string | und
     cacheRead,
     cacheWrite,
   });
+
   const error = own(info, 'error');
   if (error !== undefined) noteError(calls, error);
   else if (ownString(info, 'finish') === 'tool-calls') calls.unfinished();

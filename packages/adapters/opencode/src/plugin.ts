@@ -2,7 +2,7 @@ import { own, ownCount, ownString, type PluginHost, type SessionCalls } from '@a
 import type { JsonValue } from '@aepkit/envelope';
 import { BoundedMap } from '@aepkit/utils';
 
-import { endAnswer, endTool, noteError, textIn } from './messages.js';
+import { endResponse, endTool, noteError, textIn } from './messages.js';
 
 /** Maximum number of sessions, prompts, requests and answers that the plugin remembers, each. */
 const MAX_ITEMS = 1000;
@@ -31,7 +31,7 @@ export type PluginHooks = Readonly<
 
 /**
  * Creates the plugin that OpenCode loads. It does not use `chat.params` and `chat.headers`, which
- * contain the key of the provider.
+ * contain the API key of the provider.
  */
 export function createPlugin(host: PluginHost): (input: PluginInput) => Promise<PluginHooks> {
   return (input) => {
@@ -73,6 +73,15 @@ interface Request {
   readonly name: string;
 }
 
+/** Members of a hook call. */
+type Members = Readonly<Record<string, JsonValue | undefined>>;
+
+/** The kind of a new request, and the members that describe it. */
+interface Asking {
+  readonly kind: 'permission' | 'question';
+  readonly members: Members;
+}
+
 /** The sessions of one folder. */
 class Project {
   readonly #host: PluginHost;
@@ -91,13 +100,15 @@ class Project {
     'permission.replied': ({ calls }, data) =>
       this.#answered(calls, data, { allowed: ownString(data, 'reply') !== 'reject' }),
     'question.asked': ({ calls }, data) =>
-      this.#ask(calls, data, 'question', { questions: own(data, 'questions') }),
+      this.#ask(calls, data, { kind: 'question', members: { questions: own(data, 'questions') } }),
     'question.replied': ({ calls }, data) => this.#answered(calls, data, { allowed: true }),
     'question.rejected': ({ calls }, data) => this.#answered(calls, data, { allowed: false }),
     'session.error': ({ calls }, data) => noteError(calls, own(data, 'error')),
     'session.compacted': ({ calls }) => calls.report('PostCompact'),
-    'session.idle': ({ calls, subagent }) =>
-      subagent === undefined ? calls.endTurn() : calls.report('SubagentStop'),
+    'session.idle': ({ calls, subagent }) => {
+      if (subagent === undefined) calls.endTurn();
+      else calls.report('SubagentStop');
+    },
   };
 
   constructor(host: PluginHost, input: PluginInput) {
@@ -115,12 +126,16 @@ class Project {
       this.#session(name) ?? this.#start(name, ownString(own(message, 'model'), 'modelID'));
     if (subagent !== undefined) {
       calls.report('SubagentStart', { agent_type: ownString(message, 'agent') });
-    } else if (calls.isWorking) this.#queued.set(id, textIn(parts) ?? '');
-    else calls.startTurn(id, textIn(parts));
+    } else if (calls.isWorking) {
+      this.#queued.set(id, textIn(parts) ?? '');
+    } else {
+      calls.startTurn(id, textIn(parts));
+    }
   }
 
   startTool(call: unknown, input: JsonValue | undefined): void {
-    const [session, tool] = [ownString(call, 'sessionID'), ownString(call, 'tool')];
+    const session = ownString(call, 'sessionID');
+    const tool = ownString(call, 'tool');
     this.#session(session)?.calls.startCall(ownString(call, 'callID'), tool, input);
     // With `task_id`, the agent continues a subagent. Another process may have started that
     // subagent, so it can be unknown here.
@@ -136,6 +151,7 @@ class Project {
     }
     // Older versions do not call `dispose`.
     if (type === 'server.instance.disposed') this.end();
+
     const name = ownString(data, 'sessionID') ?? ownString(item, 'sessionID');
     const session = this.#session(name);
     if (session === undefined) return;
@@ -148,9 +164,8 @@ class Project {
   /** Passes on an answer that a person gave in aepkit, unless the terminal was first. */
   reply(reply: JsonValue): unknown {
     const request = this.#requests.get(ownString(reply, 'request') ?? '');
-    return (
-      request && this.#input.client._client.post({ url: request.url, body: own(reply, 'body') })
-    );
+    if (request === undefined) return undefined;
+    return this.#input.client._client.post({ url: request.url, body: own(reply, 'body') });
   }
 
   end(): void {
@@ -203,13 +218,10 @@ class Project {
       session.calls.steer(turn, this.#queued.get(turn));
       this.#queued.delete(turn);
     }
-    if (
-      ownCount(own(info, 'time'), 'completed') === 0 ||
-      !this.#isNew(ownString(info, 'id') ?? '')
-    ) {
-      return;
-    }
-    endAnswer(session.calls, info, session.text);
+
+    const isComplete = ownCount(own(info, 'time'), 'completed') > 0;
+    if (!isComplete || !this.#isNew(ownString(info, 'id') ?? '')) return;
+    endResponse(session.calls, info, session.text);
     session.text = undefined;
   }
 
@@ -222,15 +234,11 @@ class Project {
     // The name of the permission serves as the reason. `bash` would only repeat the name of the
     // tool.
     const why = permission === 'bash' ? undefined : permission?.replaceAll('_', ' ');
-    this.#ask(calls, data, 'permission', { what: command ?? patterns.join('\n'), why });
+    const members = { what: command ?? patterns.join('\n'), why };
+    this.#ask(calls, data, { kind: 'permission', members });
   }
 
-  #ask(
-    calls: SessionCalls,
-    data: unknown,
-    kind: 'permission' | 'question',
-    members: Record<string, JsonValue | undefined>,
-  ): void {
+  #ask(calls: SessionCalls, data: unknown, { kind, members }: Asking): void {
     const id = ownString(data, 'id');
     if (id === undefined) return;
     const url = `/${kind}/${encodeURIComponent(id)}/reply`;
@@ -240,17 +248,17 @@ class Project {
       name: ownString(data, 'permission') ?? kind,
     };
     this.#requests.set(id, request);
-    reportRequest(calls, request, kind === 'permission' ? 'PermissionRequest' : 'Question', {
-      request_id: id,
-      ...members,
-    });
+    const hook = kind === 'permission' ? 'PermissionRequest' : 'Question';
+    reportRequest(calls, request, { hook, members: { request_id: id, ...members } });
   }
 
   #answered(calls: SessionCalls, data: unknown, answer: { readonly allowed: boolean }): void {
     const id = ownString(data, 'requestID') ?? '';
     const request = this.#requests.get(id);
     this.#requests.delete(id);
-    if (request !== undefined) reportRequest(calls, request, 'PermissionReply', answer);
+    if (request !== undefined) {
+      reportRequest(calls, request, { hook: 'PermissionReply', members: answer });
+    }
   }
 
   #isNew(key: string): boolean {
@@ -267,8 +275,7 @@ class Project {
 function reportRequest(
   calls: SessionCalls,
   { call, name }: Request,
-  hook: string,
-  members: Record<string, JsonValue | undefined>,
+  { hook, members }: { readonly hook: string; readonly members: Members },
 ): void {
   if (!calls.reportCall(call, hook, members)) calls.report(hook, { tool_name: name, ...members });
 }

@@ -11,7 +11,7 @@ import {
 import type { JsonValue } from '@aepkit/envelope';
 
 import { AGENT } from './adapter.js';
-import { endAnswer, endTool, textIn } from './messages.js';
+import { endResponse, endTool, textIn } from './messages.js';
 
 /**
  * A row for each session without a parent. The others are subagents: `LINES` reads them with their
@@ -82,6 +82,6 @@ function readMessage(calls: SessionCalls, line: JsonValue): boolean {
     );
     endTool(at(part.state, 'end'), part);
   }
-  if (ownCount(own(info, 'time'), 'completed') > 0) endAnswer(at(info, 'completed'), info, text);
+  if (ownCount(own(info, 'time'), 'completed') > 0) endResponse(at(info, 'completed'), info, text);
   return true;
 }

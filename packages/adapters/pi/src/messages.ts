@@ -18,7 +18,7 @@ export function readMessage(calls: SessionCalls, message: unknown): void {
   const role = ownString(message, 'role');
   // `steer` starts a turn with a prompt that may have been typed while pi worked.
   if (role === 'user') calls.steer(id, text);
-  if (role === 'assistant') readAnswer(calls, message, id, text);
+  if (role === 'assistant') readResponse(calls, message, id);
   if (role === 'toolResult') {
     const failure = text?.endsWith('Command aborted') === true ? 'unfinished' : 'failed';
     calls.endCall(
@@ -29,12 +29,7 @@ export function readMessage(calls: SessionCalls, message: unknown): void {
   }
 }
 
-function readAnswer(
-  calls: SessionCalls,
-  message: unknown,
-  id: string,
-  text: string | undefined,
-): void {
+function readResponse(calls: SessionCalls, message: unknown, id: string): void {
   // After an error, pi can try again without a prompt.
   if (!calls.isWorking) calls.startTurn(id, undefined);
   const usage = own(message, 'usage');
@@ -52,14 +47,17 @@ function readAnswer(
 
   const reason = ownString(message, 'stopReason');
   const tools = objects(own(message, 'content')).filter(({ type }) => type === 'toolCall');
-  if (reason === 'error') calls.failed(ownString(message, 'errorMessage'));
-  else if (reason === 'aborted') calls.unfinished();
-  else if (tools.length === 0) calls.answered(text);
-  else {
+  if (reason === 'error') {
+    calls.failed(ownString(message, 'errorMessage'));
+  } else if (reason === 'aborted') {
+    calls.unfinished();
+  } else if (tools.length === 0) {
+    calls.answered(messageText(own(message, 'content')));
+  } else {
     for (const tool of tools) {
       calls.startCall(ownString(tool, 'id'), ownString(tool, 'name'), tool.arguments);
     }
-    // Only an answer with tool calls leaves the turn open.
+    // Only a response with tool calls leaves the turn open.
     return;
   }
   calls.endTurn();

@@ -71,11 +71,14 @@ function readResult(calls: SessionCalls, result: unknown, status: string | undef
   const id = ownString(result, 'id');
   const response = own(result, 'response');
   const error = ownString(response, 'error');
-  if (status === 'cancelled') calls.endCall(id, 'unfinished');
-  // The output gets the name that it has in a real hook call of Qwen Code: `llmContent`.
-  else if (error === undefined) {
+  if (status === 'cancelled') {
+    calls.endCall(id, 'unfinished');
+  } else if (error === undefined) {
+    // The output gets the name that it has in a real hook call of Qwen Code: `llmContent`.
     calls.endCall(id, 'completed', { llmContent: own(response, 'output') ?? null });
-  } else calls.endCall(id, 'failed', error);
+  } else {
+    calls.endCall(id, 'failed', error);
+  }
 }
 
 /** The agent notes each request to a model, also those of subagents. */

@@ -1,0 +1,125 @@
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
+
+import type { InstalledHook } from '@aepkit/adapter-kit';
+
+import { HookError } from './errors.js';
+import { parseHookCommand } from './hook-command.js';
+import { findHooks } from './hook-entries.js';
+import { hookProblems } from './hook-problems.js';
+import { defaultHooks, type HookOptions, MAX_APPROVAL_WAIT_S } from './install-hooks.js';
+import { agentFolder, agentVersion, loadsPlugin, settingsFile } from './installed-agent.js';
+import { type Agent, loadAgent } from './list.js';
+import { findPlugin } from './plugin-file.js';
+import { readSettings } from './settings-file.js';
+
+/** Options of {@link hookStatus}. */
+export interface StatusOptions extends HookOptions {
+  /**
+   * Folder in which the agent runs. The settings of that project can turn hooks off, too. Default:
+   * `project`.
+   */
+  readonly folder?: string | undefined;
+}
+
+/** Hooks of aepkit in one settings file. */
+export interface HookStatus {
+  /** Name of the agent for people. */
+  readonly title: string;
+  readonly file: string;
+  /** Whether the folder of the agent exists. Agents create it when they run for the first time. */
+  readonly found: boolean;
+  /** A plugin counts as one hook with the name `plugin`. */
+  readonly hooks: readonly InstalledHook[];
+  /** Names of hooks that an installation would add. */
+  readonly missing: readonly string[];
+  /** Whether {@link installHooks} would add hooks, or replace some by better ones. */
+  readonly outdated: boolean;
+  /** The `holdS` that the hooks were installed with. Pass it to {@link installHooks} to keep it. */
+  readonly holdS?: number | undefined;
+  /** Reasons why hooks do not work, for people. */
+  readonly problems: readonly string[];
+  /** Other information for people. */
+  readonly notes: readonly string[];
+}
+
+/**
+ * Returns which hooks are installed, and whether they can work. A file that cannot be read is a
+ * problem.
+ */
+export async function hookStatus(name: string, options: StatusOptions = {}): Promise<HookStatus> {
+  const agent = await loadAgent(name);
+  const settings = agent.hookSettings;
+  const file = settingsFile(settings, options.project);
+  const folder = agentFolder(settings);
+  const found = existsSync(options.project === undefined ? folder : dirname(file));
+  const about = { title: settings.title, file, found };
+  const none = { ...about, hooks: [], missing: [], outdated: false, problems: [], notes: [] };
+
+  try {
+    const text = (await readSettings(file)) ?? '';
+    const hooks = loadsPlugin(settings) ? findPlugin(text, name) : findHooks(text, name);
+    if (hooks.length === 0) return none;
+
+    const version = await agentVersion(settings);
+    const installed = new Set(hooks.map(({ event }) => event));
+    const missing = defaultHooks(agent, version).filter((event) => !installed.has(event));
+    const project = options.folder ?? options.project;
+    const place = { folder, project, platform: process.platform, env: process.env };
+    const problems = await hookProblems({ name, settings, file, text, hooks, version, place });
+    const upgrade = suggestUpgrade(agent, hooks);
+    const notes = [upgrade, warnOfUnknownVersion(agent, version)].filter(
+      (note) => note !== undefined,
+    );
+
+    return {
+      ...about,
+      hooks,
+      missing,
+      holdS: findApprovalWait(agent, hooks),
+      outdated: upgrade !== undefined || missing.length > 0,
+      problems,
+      notes,
+    };
+  } catch (error) {
+    if (error instanceof HookError) return { ...none, problems: [`the file ${error.message}`] };
+    throw error;
+  }
+}
+
+/** Returns what the user gains by installing the hooks again, if anything. */
+function suggestUpgrade(
+  { adapter, hookSettings }: Agent,
+  hooks: readonly InstalledHook[],
+): string | undefined {
+  const { agent: name, questions } = adapter;
+  const parsed = hooks.map(({ event, command }) => ({ event, ...parseHookCommand(command, name) }));
+
+  const canUseLauncher = !loadsPlugin(hookSettings) && process.platform !== 'win32';
+  if (canUseLauncher && parsed.some(({ folder }) => folder === undefined)) {
+    return `hooks of this version take less time. Run: aep hooks install ${name}`;
+  }
+  // `meanwhile`: the terminal shows the prompt while the hook waits, so waiting costs nothing.
+  const neverWaits = parsed.some(
+    ({ event, approvalWaitS }) => questions[event] === 'meanwhile' && approvalWaitS === undefined,
+  );
+  if (!neverWaits) return undefined;
+  return `to answer permission prompts in aepkit as well, run: aep hooks install ${name}`;
+}
+
+function warnOfUnknownVersion(
+  { hookSettings }: Agent,
+  version: string | undefined,
+): string | undefined {
+  const { title, strictVersions } = hookSettings;
+  if (strictVersions === undefined || version !== undefined) return undefined;
+  return `cannot find ${title} to check its version. Versions before ${strictVersions.before} ignore all settings because of hooks that they do not know`;
+}
+
+/** Returns the wait that the user chose. Only a hook that delays the terminal's prompt has it. */
+function findApprovalWait({ adapter }: Agent, hooks: readonly InstalledHook[]): number | undefined {
+  const waiting = hooks.find(({ event }) => adapter.questions[event] === 'afterwards');
+  if (waiting === undefined) return undefined;
+  const seconds = parseHookCommand(waiting.command, adapter.agent)?.approvalWaitS;
+  return seconds === undefined ? undefined : Math.min(seconds, MAX_APPROVAL_WAIT_S);
+}

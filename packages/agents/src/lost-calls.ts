@@ -1,0 +1,40 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { ignoreErrors } from '@aepkit/utils';
+
+/** The count of lost calls starts again after this long without a loss, in milliseconds. */
+const WEEK_MS = 7 * 86_400_000;
+
+/** Hook calls that a collector could not store. */
+export interface LostCalls {
+  readonly count: number;
+  /** Time of the last loss, in milliseconds since 1970. */
+  readonly time: number;
+  /** Cause of the last loss, for people. It does not quote the call. */
+  readonly reason: string;
+}
+
+/**
+ * Returns the calls that the collector of a hook folder has lost. Undefined if it has lost none for
+ * a week.
+ */
+export function lostCalls(folder: string): LostCalls | undefined {
+  const lost = ignoreErrors(
+    () => JSON.parse(readFileSync(join(folder, 'lost.json'), 'utf8')) as LostCalls,
+  );
+  return Date.now() - (lost?.time ?? 0) < WEEK_MS ? lost : undefined;
+}
+
+/** Adds to {@link lostCalls}. Never throws. */
+export function countLostCalls(folder: string, count: number, reason: string): void {
+  const lost: LostCalls = {
+    count: count + (lostCalls(folder)?.count ?? 0),
+    time: Date.now(),
+    reason,
+  };
+  // A failed write is ignored, because the collector also logs each loss.
+  ignoreErrors(() =>
+    writeFileSync(join(folder, 'lost.json'), JSON.stringify(lost), { mode: 0o600 }),
+  );
+}
