@@ -13,6 +13,7 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const OPTIONS = {
   absWorkingDir: ROOT,
   bundle: true,
+  minify: true,
   // `import` would load each module of Node with its lazy parts, such as Web Crypto.
   format: 'cjs',
   supported: { 'dynamic-import': false },
@@ -46,7 +47,6 @@ async function bundleHook() {
     ...OPTIONS,
     entryPoints: ['src/hook-record.ts'],
     plugins: [withoutTranscripts],
-    minify: true,
     metafile: true,
     write: false,
   });
@@ -58,8 +58,6 @@ async function bundleHook() {
     ...OPTIONS,
     entryPoints: ['src/run-hook.ts'],
     outdir: 'dist',
-    // Names and layout stay, for readable stack traces.
-    minifySyntax: true,
     banner: { js: REQUIRE },
     plugins: [replacing(/^\.\/hook-record\.js$/, compile)],
   });

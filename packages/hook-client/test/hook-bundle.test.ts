@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 
+import { transform } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 
 const dist = (path: string): string => fileURLToPath(new URL(`../dist/${path}`, import.meta.url));
@@ -13,9 +14,13 @@ describe('the bundled hook command', () => {
   });
 
   it('the bundled hook command parses the adapters only when it needs them', async () => {
-    expect(await readFile(dist('run-hook.js'), 'utf8')).not.toMatch(
-      /^\/\/ .*(?:packages\/(?:adapter|emitter|redaction)|node_modules)/m,
-    );
+    const text = await readFile(dist('run-hook.js'), 'utf8');
+    // Without `minify`, esbuild prints each statement on its own line. The slow part is one string.
+    const { code } = await transform(text);
+    const parsedAtStart = code.split('\n').filter((line) => !line.includes('compileFunction('));
+    expect(code).toContain('session.started');
+    expect(parsedAtStart.join('\n')).toContain('AEP_HOOK_DEBUG');
+    expect(parsedAtStart.join('\n')).not.toContain('session.started');
   });
 
   it('the bundled hook command has the licences of the libraries in it', async () => {
