@@ -124,7 +124,7 @@ describe('a command', () => {
     ['a command with invalid text', 'control.pause', { session: 's1', data: { x: '\ud800' } }],
   ])('sender rejects %s [C-049, C-052, C-004]', (_, type, request) => {
     const { sender, clock } = testSender();
-    expect(() => sender.command(type, request as SendRequest)).toThrow(
+    expect(() => sender.command(type, request)).toThrow(
       expect.objectContaining({ name: 'ControlError', code: 'invalid-command' }),
     );
     expect(clock.pending()).toBe(0);

@@ -133,9 +133,13 @@ export class SessionDelivery {
 
   /** A backlog of missed events gets its reader only now, so that it reads as far as possible. */
   #currentReader({ readers }: Backlog): StreamReader {
+    const [current] = readers;
+    if (current !== undefined) return current;
+
     const { stream } = this.#session.core.settings;
-    readers[0] ??= stream.read(this.#catchUpFrom ?? stream.head());
-    return readers[0];
+    const reader = stream.read(this.#catchUpFrom ?? stream.head());
+    readers.push(reader);
+    return reader;
   }
 
   /** Delivers an event that was read from the stream, if a subscription needs it. */

@@ -213,7 +213,51 @@ function readData(): DataFrame {
   for (let left = reader.headerMap(); left > 0; left--) {
     key = reader.key(key);
     if (key === 9 || key === 10) reportAt = reader.at;
-    readDataValue(frame, key);
+    // A function for this switch would make decoding a header 8 % slower.
+    switch (key) {
+      case 0:
+        frame.endpoint = readEndpoint();
+        break;
+      case 1:
+        frame.contentLen = reader.uint();
+        break;
+      case 2:
+        frame.contentType = reader.text(MAX_TEXT_BYTES.contentType);
+        break;
+      case 3:
+        frame.traceparent = reader.text(MAX_TEXT_BYTES.traceparent);
+        break;
+      case 4:
+        frame.tracestate = reader.text(MAX_TEXT_BYTES.tracestate);
+        break;
+      case 5:
+        frame.topic = reader.text(MAX_TEXT_BYTES.topic);
+        break;
+      case 6:
+        frame.sequence = reader.uint();
+        break;
+      case 7:
+        frame.producer = reader.bytes(PRODUCER_BYTES);
+        break;
+      case 8:
+        frame.achieved = reader.choice('achieved', LEVEL.processed, 'W-232') as CompletionLevel;
+        break;
+      case 9:
+        frame.reportId = reader.uint();
+        break;
+      case 10:
+        frame.report = readReport();
+        break;
+      case 11:
+        frame.reportMode = reader.choice('report_mode', 1, 'W-205') as 0 | 1;
+        break;
+      case 12:
+        // 0 is not a valid number of deliveries and is read as the first one (OPEN-6).
+        frame.deliveryAttempt = reader.uint() || 1;
+        break;
+      default:
+        reader.skip();
+    }
   }
   reader.finish();
   if (reportAt > 0 && frame.reportId === undefined) {
@@ -223,53 +267,6 @@ function readData(): DataFrame {
     return reader.failAt(reportAt, 'report-pairing', 'W-234', 'report_id without report');
   }
   return frame;
-}
-
-function readDataValue(frame: DataDraft, key: Uint): void {
-  switch (key) {
-    case 0:
-      frame.endpoint = readEndpoint();
-      break;
-    case 1:
-      frame.contentLen = reader.uint();
-      break;
-    case 2:
-      frame.contentType = reader.text(MAX_TEXT_BYTES.contentType);
-      break;
-    case 3:
-      frame.traceparent = reader.text(MAX_TEXT_BYTES.traceparent);
-      break;
-    case 4:
-      frame.tracestate = reader.text(MAX_TEXT_BYTES.tracestate);
-      break;
-    case 5:
-      frame.topic = reader.text(MAX_TEXT_BYTES.topic);
-      break;
-    case 6:
-      frame.sequence = reader.uint();
-      break;
-    case 7:
-      frame.producer = reader.bytes(PRODUCER_BYTES);
-      break;
-    case 8:
-      frame.achieved = reader.choice('achieved', LEVEL.processed, 'W-232') as CompletionLevel;
-      break;
-    case 9:
-      frame.reportId = reader.uint();
-      break;
-    case 10:
-      frame.report = readReport();
-      break;
-    case 11:
-      frame.reportMode = reader.choice('report_mode', 1, 'W-205') as 0 | 1;
-      break;
-    case 12:
-      // 0 is not a valid number of deliveries and is read as the first one (OPEN-6).
-      frame.deliveryAttempt = reader.uint() || 1;
-      break;
-    default:
-      reader.skip();
-  }
 }
 
 /** Reads the levels of progress about which the sender wants a report. */

@@ -172,7 +172,10 @@ function writeGuarantees(
 function writeData(writer: CborWriter, frame: DataFrame): void {
   // Read these once, because a getter could return another value after the check.
   const { producer, achieved, reportMode, deliveryAttempt = 1 } = frame;
-  checkData({ producer, achieved, reportMode, deliveryAttempt });
+  checkProducer(producer);
+  checkAchieved(achieved);
+  checkReportMode(reportMode);
+  checkDeliveryAttempt(deliveryAttempt);
 
   if (frame.endpoint !== undefined) writer.text(0, 'endpoint', frame.endpoint);
   if (frame.contentLen !== undefined) writer.uint(1, 'contentLen', frame.contentLen);
@@ -189,22 +192,25 @@ function writeData(writer: CborWriter, frame: DataFrame): void {
   if (normalizeUint(deliveryAttempt) !== 1) writer.uint(12, 'deliveryAttempt', deliveryAttempt);
 }
 
-/** Checks the members for which the writer has no rule. */
-function checkData({
-  producer,
-  achieved,
-  reportMode,
-  deliveryAttempt = 1,
-}: Omit<DataFrame, 'kind'>): void {
+function checkProducer(producer: DataFrame['producer']): void {
   if (producer !== undefined && !(isBytes(producer) && producer.length === PRODUCER_BYTES)) {
     throw invalidField('producer', 'W-200', 'the value must have 32 bytes');
   }
+}
+
+function checkAchieved(achieved: DataFrame['achieved']): void {
   if (achieved !== undefined && !Object.values(LEVEL).includes(achieved)) {
     throw invalidField('achieved', 'W-202', 'the level must be from 0 to 5');
   }
+}
+
+function checkReportMode(reportMode: DataFrame['reportMode']): void {
   if (reportMode !== undefined && ![0, 1].includes(reportMode)) {
     throw invalidField('reportMode', 'W-205', 'the mode must be 0 or 1');
   }
+}
+
+function checkDeliveryAttempt(deliveryAttempt: Uint): void {
   if (normalizeUint(deliveryAttempt) === 0) {
     throw invalidField('deliveryAttempt', 'W-244', 'the number must be at least 1');
   }
