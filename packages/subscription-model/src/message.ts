@@ -213,12 +213,7 @@ export function checkMessage(value: unknown): Message {
     isDeliveryMode,
     'best_effort, at_least_once or replayable',
   );
-  checkOptional(
-    'delivery.sequence',
-    own(delivery, 'sequence'),
-    isCount,
-    'a whole number, 0 or more',
-  );
+  checkOptional('delivery.sequence', own(delivery, 'sequence'), isCount, 'an integer, 0 or more');
   checkOptional('delivery.cursor', own(delivery, 'cursor'), isString, 'a string');
   return value as Message;
 }

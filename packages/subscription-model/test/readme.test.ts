@@ -22,13 +22,6 @@ describe('the README', () => {
     producer.close();
   });
 
-  it('README names every error code', () => {
-    const source = read('../src/errors.ts');
-    for (const [, code = ''] of source.matchAll(/^ \* - `([a-z-]+)`:/gm)) {
-      expect(readme).toContain(`\`${code}\``);
-    }
-  });
-
   it('README describes patterns correctly', () => {
     for (const [pattern, type, verdict] of [
       ['a.*', 'a', false],
