@@ -4,6 +4,12 @@ import { load, startServer, warmUp } from './lib/http-load.mjs';
 
 const ROUNDS = Number(args[0] ?? size(11, 1));
 const SPAN_MS = Number(args[1] ?? size(500, 30));
+const TITLES = {
+  stub: 'binding alone',
+  relay: 'relay',
+  filtered: 'relay with a filtered consumer',
+  collector: 'collector, durable',
+};
 
 const { say, row, done } = openBench('ingest');
 const servers = [];
@@ -13,7 +19,7 @@ for (const mode of size(
 )) {
   servers.push(await startServer(mode));
 }
-const [, ...ours] = servers;
+const ours = servers.filter(({ mode }) => mode !== 'bare');
 
 /** Rates of both servers per round, with one Event per POST, or 100 in a batch. */
 for (const [perBatch, title, targets] of [
@@ -43,20 +49,11 @@ for (const [perBatch, title, targets] of [
   );
   for (const { mode } of ours) {
     const note = `by processor time ${ratio(mode, 'cpu').toFixed(2)}×, without the system's part ${ratio(mode, 'user').toFixed(2)}×; ${rate(mode, 'wall')} k Events/s`;
-    row(`${title}: ${names(mode)}`, ratio(mode, 'wall'), {
-      ...(targets[mode] === undefined ? {} : { atLeast: targets[mode] }),
+    row(`${title}: ${TITLES[mode]}`, ratio(mode, 'wall'), {
+      atLeast: targets[mode],
       note,
     });
   }
-}
-
-function names(mode) {
-  return {
-    stub: 'binding alone',
-    relay: 'relay',
-    filtered: 'relay with a filtered consumer',
-    collector: 'collector, durable',
-  }[mode];
 }
 
 for (const server of servers) server.stop();

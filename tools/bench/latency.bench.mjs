@@ -2,6 +2,7 @@
 // That server parses each Event and writes it to its one response. Each part is a separate process.
 // The servers take turns after every Event.
 import { connect } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
 
 import { median, openBench, size } from './lib/bench.mjs';
 import { eventText } from './lib/events.mjs';
@@ -37,7 +38,9 @@ async function open(mode) {
       seq += 1;
       const id = `01J9ZK3V5M${String(seq).padStart(16, '0')}`;
       const body = eventText(seq, { id });
-      const came = new Promise((resolve) => (waiting = { id, came: resolve }));
+      const came = new Promise((resolve) => {
+        waiting = { id, came: resolve };
+      });
       const start = performance.now();
       post.write(
         `POST /events HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\nAEP-Version: 0.1\r\nContent-Length: ${body.length}\r\n\r\n${body}`,
@@ -54,7 +57,6 @@ async function open(mode) {
 
 const percentile = (values, share) =>
   values.toSorted((a, b) => a - b)[Math.min(values.length - 1, Math.floor(values.length * share))];
-const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
 const modes = ['bare', 'relay', 'collector'];
 const sides = [];

@@ -18,14 +18,14 @@ import { serve } from '@hono/node-server';
 import { cpuSince, median, openBench, size } from './lib/bench.mjs';
 import { eventText } from './lib/events.mjs';
 
-const HELD = size(10_000, 200);
+const STORED = size(10_000, 200);
 const ROUNDS = size(9, 1);
 const HOST = '127.0.0.1';
 const WRITE_BYTES = 65_536;
 const SEVERITIES = ['debug', 'info', 'notice', 'warning', 'error', 'critical'];
 
 const { row, done } = openBench('replay');
-const events = Array.from({ length: HELD }, (_, seq) =>
+const events = Array.from({ length: STORED }, (_, seq) =>
   parseEvent(Buffer.from(eventText(seq, { severity: SEVERITIES[seq % 6] }))),
 );
 const frames = events.map(sseEncoder);
@@ -52,7 +52,7 @@ async function bare() {
 
 async function endpoint(log, end) {
   const hub = new Hub({ id: 'bench', log });
-  for (let at = 0; at < HELD; at += 100) await hub.ingest(events.slice(at, at + 100), from);
+  for (let at = 0; at < STORED; at += 100) await hub.ingest(events.slice(at, at + 100), from);
   // Measures a reader who may see everything. Reducing Events for a reader without a token halves
   // the speed.
   const server = serve({
@@ -73,15 +73,16 @@ async function replay({ server }) {
     '/stream?from=all',
   ]);
   let longest = 0;
-  let last = 0;
   let running = true;
   await once(child, 'message');
   const over = new Promise((resolve) =>
-    child.on('message', (step) => step === 'done' && resolve()),
+    child.on('message', (step) => {
+      if (step === 'done') resolve();
+    }),
   );
   const cpu = process.cpuUsage();
   const start = performance.now();
-  last = start;
+  let last = start;
   const tick = () => {
     const now = performance.now();
     longest = Math.max(longest, now - last);
@@ -117,9 +118,9 @@ for (const [name, title] of [
 ]) {
   const ratio = (measure) =>
     median(found[name].map((result, round) => found.bare[round][measure] / result[measure]));
-  const rate = Math.round(HELD / median(found[name].map(({ wall }) => wall)));
+  const rate = Math.round(STORED / median(found[name].map(({ wall }) => wall)));
   const longest = median(found[name].map((each) => each.longest)).toFixed(1);
-  row(`replay of ${HELD}, ${title}, of writing the same bytes`, ratio('wall'), {
+  row(`replay of ${STORED}, ${title}, of writing the same bytes`, ratio('wall'), {
     atLeast: 0.5,
     note: `by processor time ${ratio('cpu').toFixed(2)}×; ${rate} k Events/s; others wait ${longest} ms at most`,
   });

@@ -1,7 +1,9 @@
 // Runs a collector at half of its capacity while consumers come and go. Its memory, handles and
 // latency must not grow.
 //
-//   node tools/bench/soak.bench.mjs [MINUTES]     default 1. The history takes about 1 GB for a million Events
+//   node tools/bench/soak.bench.mjs [MINUTES]
+//
+// The default is 1 minute. The history takes about 1 GB for a million Events
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -65,7 +67,8 @@ async function open(path, body) {
 
 /** Sends Events at a rate, or as fast as possible. Returns the rate that was reached. */
 async function emit(ms, perSecond = Infinity) {
-  const [start, before] = [performance.now(), sent];
+  const start = performance.now();
+  const before = sent;
   const pauseMs = (1000 * BATCH_EVENTS * emitters.length) / perSecond;
   const sending = emitters.map(async (emitter) => {
     for (
@@ -160,7 +163,8 @@ bench.row(`capacity with consumers, ${BATCH_EVENTS} Events per POST`, capacity, 
 const samples = [];
 while (samples.length < SAMPLES) {
   const figures = await sample(capacity / 2);
-  if (samples.push(figures) === 1) {
+  samples.push(figures);
+  if (samples.length === 1) {
     bench.say(
       Object.keys(figures)
         .map((name) => name.padStart(11))

@@ -5,11 +5,8 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import {
-  createHookProof,
-  hookKeyFile,
-  PROOF_HEADER,
-} from '../../packages/hook-client/dist/protocol.js';
+import { createHookProof, hookKeyFile, PROOF_HEADER } from '@aepkit/hook-client/protocol';
+
 import { median, openBench, size } from './lib/bench.mjs';
 
 const ROUNDS = size(25, 1);
@@ -48,7 +45,7 @@ writeFileSync(keyFile, JSON.stringify({ url: env.AEP_URL, token: secret, pid: pr
 });
 
 /** Returns a recorded call of a tool. */
-function callOf(agent) {
+function readRecordedCall(agent) {
   const recorded = readFileSync(
     join(import.meta.dirname, `../../packages/adapters/${agent}/recordings/sessions.jsonl`),
     'utf8',
@@ -102,14 +99,14 @@ const sides = {
   'aep --version': { args: [AEP, '--version'] },
   'hook command, collector answers': {
     args: [AEP, 'hook', 'claude-code'],
-    input: callOf('claude-code'),
+    input: readRecordedCall('claude-code'),
   },
 };
 // Nothing listens on port 9, so each call goes to the spool, after those of earlier rounds.
 for (const agent of ['claude-code', 'codex', 'gemini-cli']) {
   sides[`hook command of ${agent}, call waits in the spool`] = {
     args: [AEP, 'hook', agent],
-    input: callOf(agent),
+    input: readRecordedCall(agent),
     more: { AEP_URL: 'http://127.0.0.1:9', AEP_SPOOL: join(folder, agent) },
   };
 }

@@ -1,6 +1,5 @@
 // Compares parseEvent and validateEvent with common libraries, for Events of 650 bytes.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
@@ -111,7 +110,7 @@ const sides = {
 };
 const rounds = await inTurns(ROUNDS, EVENTS, Object.values(sides));
 if (seen !== EVENTS * (ROUNDS + 1) * rounds.length) {
-  throw new Error('a library refuses a good Event');
+  throw new Error('a library rejects a valid Event');
 }
 const [ours, ...others] = rounds;
 say(`validateEvent: ${ours.wall.toFixed(0)} ns per Event`);

@@ -28,23 +28,13 @@ try {
   rmSync(folder, { recursive: true, force: true });
 }
 
-const passed = results.numPassedTests;
-const skipped = results.numPendingTests + results.numTodoTests;
-// A file that cannot be loaded has no failed test, but counts as a failure.
-const failed =
-  results.numFailedTests +
-  results.testResults.filter(
-    (suite) => suite.status === 'failed' && suite.assertionResults.length === 0,
-  ).length;
-for (const suite of results.testResults) {
-  for (const test of suite.assertionResults) {
-    if (test.status === 'pending' || test.status === 'skipped') {
-      console.log(`skipped: ${test.fullName}`);
-    }
-  }
+const suites = results.testResults;
+for (const { status, fullName } of suites.flatMap((suite) => suite.assertionResults)) {
+  if (status === 'pending' || status === 'skipped') console.log(`skipped: ${fullName}`);
 }
+
 // List the slowest files, so that a new slow test is noticed early.
-const slowest = results.testResults
+const slowest = suites
   .map((suite) => ({
     name: relative(process.cwd(), suite.name),
     seconds: (suite.endTime - suite.startTime) / 1000,
@@ -54,7 +44,15 @@ const slowest = results.testResults
 for (const { name, seconds } of slowest) {
   console.log(`slowest: ${seconds.toFixed(1).padStart(6)} s  ${name}`);
 }
-console.log(
-  `tests: ${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`,
+
+// A file that cannot be loaded has no failed test, but counts as a failure.
+const unloaded = suites.filter(
+  (suite) => suite.status === 'failed' && suite.assertionResults.length === 0,
 );
+const passed = results.numPassedTests;
+const failed = results.numFailedTests + unloaded.length;
+const skipped = results.numPendingTests + results.numTodoTests;
+const counts = [`${passed} passed`, `${failed} failed`];
+if (skipped > 0) counts.push(`${skipped} skipped`);
+console.log(`tests: ${counts.join(', ')}`);
 process.exit(run.status !== 0 || failed > 0 || passed === 0 ? 1 : 0);

@@ -5,7 +5,7 @@ import {
   ENDPOINT_REQUESTS,
   ENDPOINT_VARYING,
   httpRequest,
-  recordAnswers,
+  recordResponses,
   tempDir,
 } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
@@ -121,12 +121,12 @@ it('collector answers as recorded in answers.txt, byte for byte', async () => {
     'token-file': tokens,
   });
   const records = [
-    await recordAnswers(
+    await recordResponses(
       open.port,
       { ...ENDPOINT_REQUESTS, ...IMPORT, ...QUERIES, ...HOOKS },
       ENDPOINT_VARYING,
     ),
-    await recordAnswers(closed.port, AUTHORIZED, ENDPOINT_VARYING),
+    await recordResponses(closed.port, AUTHORIZED, ENDPOINT_VARYING),
   ];
   await Promise.all([open.close(), closed.close()]);
   await expect(records.join('')).toMatchFileSnapshot('answers.txt');

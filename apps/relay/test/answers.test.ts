@@ -1,4 +1,4 @@
-import { ENDPOINT_REQUESTS, ENDPOINT_VARYING, recordAnswers } from '@aepkit/testkit';
+import { ENDPOINT_REQUESTS, ENDPOINT_VARYING, recordResponses } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
 import { startRelay } from '../src/index.js';
@@ -8,7 +8,7 @@ it('relay answers as recorded in answers.txt', async () => {
   const relay = await startRelay({ port: 0 });
   try {
     await expect(
-      await recordAnswers(relay.port, ENDPOINT_REQUESTS, ENDPOINT_VARYING),
+      await recordResponses(relay.port, ENDPOINT_REQUESTS, ENDPOINT_VARYING),
     ).toMatchFileSnapshot('answers.txt');
   } finally {
     await relay.close();

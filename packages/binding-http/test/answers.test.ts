@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 
 import type { EventLog } from '@aepkit/hub';
-import { buildEvent, httpRequest, recordAnswers } from '@aepkit/testkit';
+import { buildEvent, httpRequest, recordResponses } from '@aepkit/testkit';
 import { systemTimers } from '@aepkit/utils';
 import { expect, it, vi } from 'vitest';
 
@@ -153,12 +153,12 @@ it('HTTP binding answers as recorded in answers.txt, byte for byte', async () =>
     },
   });
   const records = [
-    await recordAnswers(open.port, { ...ACCEPTED, ...REJECTED, ...DISCOVERY }),
-    await recordAnswers(closed.port, AUTHORIZED),
+    await recordResponses(open.port, { ...ACCEPTED, ...REJECTED, ...DISCOVERY }),
+    await recordResponses(closed.port, AUTHORIZED),
   ];
   state.failing = true;
-  records.push(await recordAnswers(open.port, { 'a log that fails': single(event('e10', 10)) }));
+  records.push(await recordResponses(open.port, { 'a log that fails': single(event('e10', 10)) }));
   await open.hub.close();
-  records.push(await recordAnswers(open.port, { 'a hub that is closing': single(one) }));
+  records.push(await recordResponses(open.port, { 'a hub that is closing': single(one) }));
   await expect(records.join('')).toMatchFileSnapshot('answers.txt');
 });

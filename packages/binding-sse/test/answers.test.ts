@@ -1,4 +1,4 @@
-import { buildWire, httpRequest, recordAnswers } from '@aepkit/testkit';
+import { buildWire, httpRequest, recordResponses } from '@aepkit/testkit';
 import { afterEach, expect, it } from 'vitest';
 
 import { closeAll, endpoint } from './support.js';
@@ -73,14 +73,16 @@ it('SSE binding answers as recorded in answers.txt, byte for byte', async () => 
     ...[0, 1, 2, 3, 4, 5].map((seq) => event(seq)),
     event(0, { id: 'other', session: 's2', epoch: 2, data: { tool: { name: 'größe' } } }),
   );
-  const records = [await recordAnswers(open.port, { ...REPLAYS, ...REJECTED })];
+  const records = [await recordResponses(open.port, { ...REPLAYS, ...REJECTED })];
   const live = {
     'a live stream until the endpoint shuts down': [
       get(''),
       /: stream\n\n/,
       async () =>
         records.push(
-          await recordAnswers(open.port, { 'more connections than the endpoint serves': get('') }),
+          await recordResponses(open.port, {
+            'more connections than the endpoint serves': get(''),
+          }),
         ),
       () =>
         open.emit(
@@ -97,8 +99,8 @@ it('SSE binding answers as recorded in answers.txt, byte for byte', async () => 
     ],
   };
   records.push(
-    await recordAnswers(open.port, live),
-    await recordAnswers(open.port, { 'a hub that is closing': get('') }),
+    await recordResponses(open.port, live),
+    await recordResponses(open.port, { 'a hub that is closing': get('') }),
   );
 
   const closed = await endpoint({
@@ -110,6 +112,6 @@ it('SSE binding answers as recorded in answers.txt, byte for byte', async () => 
       allowedOrigins: ['https://console.example'],
     },
   });
-  records.push(await recordAnswers(closed.port, AUTHORIZED));
+  records.push(await recordResponses(closed.port, AUTHORIZED));
   await expect(records.join('')).toMatchFileSnapshot('answers.txt');
 });

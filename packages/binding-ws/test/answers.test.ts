@@ -4,7 +4,7 @@ import {
   buildWire,
   clientFrame,
   httpRequest,
-  recordAnswers,
+  recordResponses,
   type Step,
   upgradeRequest,
 } from '@aepkit/testkit';
@@ -184,7 +184,7 @@ it('WebSocket binding answers as recorded in answers.txt', async () => {
       maxInvalidMessages: 4,
     },
   });
-  const records = [await recordAnswers(open.port, { ...CONVERSATIONS, ...ENDED, ...UPGRADES })];
+  const records = [await recordResponses(open.port, { ...CONVERSATIONS, ...ENDED, ...UPGRADES })];
   const live = {
     'a shutdown': [
       upgradeRequest(),
@@ -198,15 +198,15 @@ it('WebSocket binding answers as recorded in answers.txt', async () => {
     ],
     'a hub that is closing': ended(CONSUMER),
   };
-  records.push(await recordAnswers(open.port, live));
+  records.push(await recordResponses(open.port, live));
   await open.binding.close();
-  records.push(await recordAnswers(open.port, { 'a binding that is closed': upgradeRequest() }));
+  records.push(await recordResponses(open.port, { 'a binding that is closed': upgradeRequest() }));
 
   const tokens = [
     { name: 'all', token: TOKEN, scopes: ['emit', 'observe', 'control'] as const },
     { name: 'emitter', token: `${TOKEN}-emit`, scopes: ['emit'] as const },
   ];
   const closed = await endpoint({ hub: { commands: createRouter() }, access: { tokens } });
-  records.push(await recordAnswers(closed.port, AUTHORIZED));
+  records.push(await recordResponses(closed.port, AUTHORIZED));
   await expect(records.join('')).toMatchFileSnapshot('answers.txt');
 });

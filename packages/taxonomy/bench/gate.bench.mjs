@@ -85,7 +85,7 @@ function cost(...runs) {
     runs.forEach((run, at) => {
       const from = process.cpuUsage();
       let count = 0;
-      let used = 0;
+      let used;
       do {
         for (let i = 0; i < 500; i++) sink += run();
         count += 500;

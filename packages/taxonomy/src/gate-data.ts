@@ -47,7 +47,8 @@ export interface GateContext {
  * `unknown-level`.
  *
  * @example
- * gateData('run.started', { trigger: 'user', prompt: 'Fix it' }, 'metadata', { agent: 'my-agent' }); // { trigger: 'user' }
+ * const data = { trigger: 'user', prompt: 'Fix it' };
+ * gateData('run.started', data, 'metadata', { agent: 'my-agent' }); // { trigger: 'user' }
  */
 export function gateData(
   type: string,

@@ -39,7 +39,8 @@ export interface LoweredData {
  * Throws {@link GateError} `unknown-level`.
  *
  * @example
- * lowerData('tool.requested', { tool: { name: 'Bash' }, args: { command: 'ls' } }, 'metadata', { agent: 'my-agent' });
+ * const data = { tool: { name: 'Bash' }, args: { command: 'ls' } };
+ * lowerData('tool.requested', data, 'metadata', { agent: 'my-agent' });
  * // { capture: 'metadata', data: { tool: { name: 'Bash' }, args_digest: '…' } }
  */
 export function lowerData(

@@ -14,14 +14,15 @@ type Attributes = Partial<Omit<AepEvent, 'data'>> & { readonly data?: JsonObject
 
 let counter = 0;
 
+function scopeAttributes(type: string): object {
+  if (type.startsWith('agent.')) return {};
+  const isForeign = FOREIGN.has(type) || /^x\.[^.]+\.control\./.test(type);
+  return isForeign ? { session: 's1' } : { session: 's1', seq: counter };
+}
+
 /** A valid Event of a type. `seq` counts up by default. */
 export function event(type: string, attributes: Attributes = {}): AepEvent {
   counter += 1;
-  const scope = type.startsWith('agent.')
-    ? {}
-    : FOREIGN.has(type) || /^x\.[^.]+\.control\./.test(type)
-      ? { session: 's1' }
-      : { session: 's1', seq: counter };
   const made = {
     aep: '0.1',
     id: `e${counter}`,
@@ -29,7 +30,7 @@ export function event(type: string, attributes: Attributes = {}): AepEvent {
     time: '2026-01-02T03:04:05Z',
     source: 'aep://host/agent/a',
     agent: 'a',
-    ...scope,
+    ...scopeAttributes(type),
     ...attributes,
   };
   return Object.fromEntries(

@@ -63,35 +63,35 @@ function prune(
     if (known === undefined) return [name, member];
     if (rank(known['x-aep-capture']!) > limit) return [name, GONE];
     if (lowered !== undefined && known.$comment !== undefined) {
-      if (known.$comment.includes('prompt')) {
-        const kind = typeof object.kind === 'string' ? object.kind : 'attention';
-        return [
-          name,
-          `${lowered.agent} requests ${kind}${lowered.subject === undefined ? '' : `: ${lowered.subject}`}`,
-        ];
-      }
-      if (known.$comment.includes('label')) {
-        const id = Object.hasOwn(object, 'id') ? object.id : undefined;
-        return [
-          name,
-          typeof id === 'string' || typeof id === 'number' ? String(id) : String(index + 1),
-        ];
-      }
-      if (typeof member !== 'object' || member === null || Array.isArray(member)) {
-        return [name, misfit(member, lowered)];
-      }
-      return [
-        name,
-        Object.fromEntries(
-          Object.entries(member).filter(
-            ([, answer]) => typeof answer === 'number' || typeof answer === 'boolean',
-          ),
-        ),
-      ];
+      return [name, degrade(known.$comment, { object, member, index }, lowered)];
     }
     return [name, prune(known, member, limit, lowered, index)];
   });
   return Object.fromEntries(kept.filter(([, member]) => member !== GONE)) as JsonObject;
+}
+
+/** Returns the replacement of a `[metadata*]` member of `object`. */
+function degrade(
+  comment: string,
+  { object, member, index }: { object: JsonObject; member: JsonValue; index: number },
+  lowered: AepEvent,
+): JsonValue | typeof GONE {
+  if (comment.includes('prompt')) {
+    const kind = typeof object.kind === 'string' ? object.kind : 'attention';
+    const subject = lowered.subject === undefined ? '' : `: ${lowered.subject}`;
+    return `${lowered.agent} requests ${kind}${subject}`;
+  }
+  if (comment.includes('label')) {
+    const id = Object.hasOwn(object, 'id') ? object.id : undefined;
+    return typeof id === 'string' || typeof id === 'number' ? String(id) : String(index + 1);
+  }
+  if (typeof member !== 'object' || member === null || Array.isArray(member)) {
+    return misfit(member, lowered);
+  }
+  const answers = Object.entries(member);
+  return Object.fromEntries(
+    answers.filter(([, answer]) => typeof answer === 'number' || typeof answer === 'boolean'),
+  );
 }
 
 function misfit(value: JsonValue, lowered: AepEvent | undefined): JsonValue | typeof GONE {

@@ -1,7 +1,7 @@
 // Shared by all benchmarks: options, rows, and the load during the measurement.
 //
 //   node some.bench.mjs            prints text for people
-//   node some.bench.mjs --json     prints one JSON object on standard output, and the text on standard error
+//   node some.bench.mjs --json     prints one JSON object, and the text on standard error
 //   node some.bench.mjs --smoke    tiny sizes: whether it runs, and nothing about speed
 import { loadavg } from 'node:os';
 
@@ -17,7 +17,7 @@ export const size = (full, tiny) => (smoke ? tiny : full);
 
 /**
  * Creates a benchmark report. `say` prints text. `row` records a size, or the ratio of two
- * measurements from this run; `atLeast` and `atMost` are the targets of DESIGN.md. `done` prints
+ * measurements from this run; `atLeast` and `atMost` are its target. `done` prints
  * the rows if `--json` is set.
  */
 export function openBench(name) {
@@ -29,12 +29,6 @@ export function openBench(name) {
       // With tiny sizes, the clock may measure no time at all.
       if (!smoke && !Number.isFinite(measured)) throw new Error(`${title}: no figure`);
       const value = Number.isFinite(measured) ? measured : 0;
-      const met =
-        atLeast !== undefined
-          ? value >= atLeast
-          : atMost !== undefined
-            ? value <= atMost
-            : undefined;
       const row = {
         bench: name,
         row: title,
@@ -42,14 +36,12 @@ export function openBench(name) {
         unit,
         atLeast,
         atMost,
-        met,
+        met: meetsTarget(value, { atLeast, atMost }),
         note,
         load: Number(loadavg()[0].toFixed(1)),
       };
       rows.push(row);
-      print(
-        `${title}: ${show(row)}${target(row) === '' ? '' : `, target ${target(row)}: ${met ? 'met' : 'missed'}`}${note === undefined ? '' : ` (${note})`}`,
-      );
+      print(formatRow(row));
     },
     done() {
       if (json) {
@@ -61,16 +53,32 @@ export function openBench(name) {
   };
 }
 
+/** Returns whether a value meets its target, or `undefined` without a target. */
+function meetsTarget(value, { atLeast, atMost }) {
+  if (atLeast !== undefined) return value >= atLeast;
+  return atMost === undefined ? undefined : value <= atMost;
+}
+
+function formatRow(row) {
+  let line = `${row.row}: ${formatValue(row)}`;
+  if (row.met !== undefined) line += `, target ${formatTarget(row)}: ${row.met ? 'met' : 'missed'}`;
+  if (row.note !== undefined) line += ` (${row.note})`;
+  return line;
+}
+
 /** Returns the value of a row with its unit. */
-export const show = ({ value, unit }) =>
-  unit === '×'
-    ? `${value.toFixed(2)}×`
-    : `${value >= 100 ? Math.round(value) : value.toFixed(2)} ${unit}`;
+export function formatValue({ value, unit }) {
+  if (unit === '×') return `${value.toFixed(2)}×`;
+  return `${value >= 100 ? Math.round(value) : value.toFixed(2)} ${unit}`;
+}
 
-/** Returns the target of a row as text, or an empty string without a target. */
-export const target = ({ atLeast, atMost }) =>
-  atLeast !== undefined ? `≥ ${atLeast}` : atMost !== undefined ? `≤ ${atMost}` : '';
+/** Returns the target of a row, or an empty string without a target. */
+export function formatTarget({ atLeast, atMost }) {
+  if (atLeast !== undefined) return `≥ ${atLeast}`;
+  return atMost === undefined ? '' : `≤ ${atMost}`;
+}
 
+/** Returns the middle value, or the higher of the two in the middle. */
 export const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
 
 /** Returns the processor time of all threads of this process since `from`, in microseconds. */

@@ -103,7 +103,9 @@ export async function load(server, perBatch, ms) {
         });
       }),
   );
-  setTimeout(() => (stop = true), ms);
+  setTimeout(() => {
+    stop = true;
+  }, ms);
   await Promise.all(posting);
   const events = done * perBatch;
   const seconds = (performance.now() - start) / 1000;

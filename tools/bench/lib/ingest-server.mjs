@@ -104,9 +104,8 @@ function bareServer() {
   });
 }
 
-process.send(
-  await (mode === 'bare' ? bareServer() : mode === 'collector' ? collector() : binding()),
-);
+const start = { bare: bareServer, collector }[mode] ?? binding;
+process.send(await start());
 process.on('message', () => process.send(process.cpuUsage()));
 process.on('disconnect', async () => {
   await end();

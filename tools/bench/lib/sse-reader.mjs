@@ -1,5 +1,8 @@
-// Reads SSE streams with plain sockets in a separate process: sse-reader.mjs PORT READERS BYTES
-// [PATH] Tells its parent 'ready' when all sockets are connected, and requests the streams after
+// Reads SSE streams with plain sockets in a separate process:
+//
+//   sse-reader.mjs PORT READERS BYTES [PATH]
+//
+// Tells its parent 'ready' when all sockets are connected, and requests the streams after
 // 'go'. Reports 'open' when all streams have started, and 'done' when each has received this many
 // bytes.
 import { connect } from 'node:net';

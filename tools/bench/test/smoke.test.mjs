@@ -33,29 +33,6 @@ describe('npm run bench', () => {
     }
   });
 
-  it('npm run bench has a row for every target of the design', async () => {
-    const rows = JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8'))
-      .rows.filter(({ met }) => met !== undefined)
-      .map(({ row }) => row);
-    for (const part of [
-      'relay',
-      'collector',
-      'one Event per POST',
-      'SSE fan-out',
-      'selective',
-      'replay of',
-      'stored Event',
-      'latency',
-      'aep --version',
-      'hook command',
-    ]) {
-      expect(
-        rows.filter((row) => row.includes(part)),
-        part,
-      ).not.toEqual([]);
-    }
-  });
-
   it('npm run bench lists the benchmarks if no name matches', async () => {
     await expect(run('nothing-of-this-name')).rejects.toMatchObject({
       code: 2,

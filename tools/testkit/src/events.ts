@@ -1,7 +1,7 @@
 import { type AepEvent, type WireEvent, wireEvent } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
-/** Members that differ from the default Event. `undefined` removes a member. */
+/** Attributes that differ from the default Event. `undefined` removes one. */
 export type EventOverrides = Readonly<Record<string, unknown>>;
 
 let counter = 0;
@@ -23,7 +23,7 @@ export function buildEvent(overrides: EventOverrides = {}): AepEvent {
     seq: counter,
     data: { tool: { name: 'shell' } },
     ...overrides,
-  }) as AepEvent;
+  });
 }
 
 /** Returns the Event of {@link buildEvent} together with its JSON text. */

@@ -18,7 +18,9 @@ export function fakeClock() {
       toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'],
     });
   }
-  onTestFinished(() => void vi.useRealTimers());
+  onTestFinished(() => {
+    vi.useRealTimers();
+  });
   return {
     now: () => performance.now(),
     advance: (ms: number) => vi.advanceTimersByTimeAsync(ms).then(tick),

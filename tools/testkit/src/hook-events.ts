@@ -16,7 +16,7 @@ export interface RecordedCall {
 }
 
 /**
- * Methods of a `HookAdapter` that the tests use. This package cannot import `@aepkit/emitter`,
+ * Methods of a `HookAdapter` that the tests use. This package cannot import `@aepkit/adapter-kit`,
  * whose tests depend on it.
  */
 interface TestedAdapter<Stored> {
@@ -85,11 +85,17 @@ function eventsAt<Stored>(
     ...(level === 'default' ? {} : { ceiling: level }),
     redactor,
     now: () => Date.UTC(2026, 0, 1) + call * 1000,
-    createId: () => `${call}-${(ids += 1)}`,
+    createId() {
+      ids += 1;
+      return `${call}-${ids}`;
+    },
   };
   // Adapters have state, so `handle`, `read` and `place` each get their own. `ids` is reset before
   // `handle` and before `read`, so that both create the same ids.
-  const [direct, reader, placer] = [create(options), create(options), create(options)];
+  const direct = create(options);
+  const reader = create(options);
+  const placer = create(options);
+
   return calls.map(({ payload, ...reading }) => {
     call += 1;
     ids = 0;
@@ -110,13 +116,13 @@ function eventsAt<Stored>(
 function describeCall(
   results: readonly { readonly level: Level; readonly events: readonly AepEvent[] }[],
 ): string[] {
-  const levelsOf = (some: typeof results): string => some.map(({ level }) => level).join(', ');
-  const heading = results.length < LEVELS.length ? [`  only at ${levelsOf(results)}:`] : [];
+  const listLevels = (some: typeof results): string => some.map(({ level }) => level).join(', ');
+  const heading = results.length < LEVELS.length ? [`  only at ${listLevels(results)}:`] : [];
   const lines = results[0]!.events.flatMap((event, index) => {
     const payloads = Map.groupBy(results, ({ events }) => describePayload(events[index]!));
     return [
       `  ${withoutPayload(event)}`,
-      ...Array.from(payloads, ([payload, same]) => `    ${levelsOf(same)}: ${payload}`),
+      ...Array.from(payloads, ([payload, same]) => `    ${listLevels(same)}: ${payload}`),
     ];
   });
   return [...heading, ...(lines.length === 0 ? ['  no Event'] : lines)];

@@ -1,14 +1,9 @@
+export { ENDPOINT_REQUESTS, ENDPOINT_VARYING } from './endpoint-requests.js';
 export { buildEvent, buildSession, buildWire } from './events.js';
 export { describeHookEvents } from './hook-events.js';
 export { launch, launchNode, tempDir } from './process.js';
-export {
-  clientFrame,
-  ENDPOINT_REQUESTS,
-  ENDPOINT_VARYING,
-  httpRequest,
-  recordAnswers,
-  upgradeRequest,
-} from './record-answers.js';
+export { clientFrame, httpRequest, upgradeRequest } from './raw-requests.js';
+export { recordResponses } from './record-responses.js';
 export { copyTranscripts, readRecording, testHost } from './recordings.js';
 export { selfSigned } from './self-signed.js';
 export { cuttingProxy, rawClient } from './sockets.js';
@@ -17,7 +12,7 @@ export { tick, watchLog } from './waiting.js';
 export type { EventOverrides } from './events.js';
 export type { RecordedCall } from './hook-events.js';
 export type { Exit, Launched, TempDir } from './process.js';
-export type { Step } from './record-answers.js';
+export type { Step } from './record-responses.js';
 export type { RecordedLine } from './recordings.js';
 export type { RawClient } from './sockets.js';
 export type { WatchedLog } from './waiting.js';

@@ -33,9 +33,10 @@ export function copyTranscripts(from: URL, to: string): void {
   for (const name of readdirSync(to, { recursive: true, encoding: 'utf8' })) {
     utimesSync(join(to, name), 1, 1);
     if (!name.endsWith('.sql')) continue;
-    const database = new (process.getBuiltinModule('node:sqlite').DatabaseSync)(
-      join(to, name.slice(0, -'.sql'.length)),
-    );
+
+    // An import at the top would print the warning of `node:sqlite` in every test.
+    const { DatabaseSync } = process.getBuiltinModule('node:sqlite');
+    const database = new DatabaseSync(join(to, name.slice(0, -'.sql'.length)));
     database.exec(readFileSync(join(to, name), 'utf8'));
     database.close();
   }
@@ -45,8 +46,8 @@ export function copyTranscripts(from: URL, to: string): void {
  * Creates a `PluginHost` that collects the calls of a plugin. Unlike the real one, it lets errors
  * through.
  *
- * @param SessionCalls the class of `@aepkit/emitter`. This package cannot import it, since the
- *   tests of the emitter depend on this package
+ * @param SessionCalls the class of `@aepkit/adapter-kit`. This package cannot import it, since
+ *   its tests depend on this package
  */
 export function testHost<Calls>(
   SessionCalls: new (id: string, send: (step: { readonly payload: JsonObject }) => void) => Calls,

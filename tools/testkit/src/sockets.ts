@@ -22,9 +22,13 @@ export async function rawClient(port: number) {
     socket,
     /** Returns everything received so far, as Latin-1 so that every byte is one character. */
     received: () => received,
-    write: (bytes: string | Uint8Array) => void socket.write(bytes),
+    write: (bytes: string | Uint8Array) => {
+      socket.write(bytes);
+    },
     /** Stops sending, and continues to read. */
-    end: () => void socket.end(),
+    end: () => {
+      socket.end();
+    },
     /**
      * Waits until the received bytes match. Rejects if the connection closes first. `exec` returns
      * null to keep waiting.
@@ -34,10 +38,16 @@ export async function rawClient(port: number) {
     /** Waits for the end of the connection. Resolves to everything received. */
     closed: () => watcher.until('close', () => (socket.closed ? received : undefined)),
     /** Stops reading. The buffers of the kernel fill up, and then those of the server. */
-    stall: () => void socket.pause(),
+    stall: () => {
+      socket.pause();
+    },
     /** Continues reading. */
-    resume: () => void socket.resume(),
-    destroy: () => void socket.destroy(),
+    resume: () => {
+      socket.resume();
+    },
+    destroy: () => {
+      socket.destroy();
+    },
   };
 }
 
@@ -57,10 +67,13 @@ export async function cuttingProxy(target: number, marker: string, times: number
     client.pipe(server);
     let received = '';
     server.on('data', (chunk: Buffer) => {
-      if (isHealed) return void client.write(chunk);
-      received += chunk.toString('latin1');
+      if (!isHealed) received += chunk.toString('latin1');
       const parts = received.split(marker);
-      if (parts.length <= times) return void client.write(chunk);
+      if (isHealed || parts.length <= times) {
+        client.write(chunk);
+        return;
+      }
+
       // The client still gets the last marker, and nothing after it.
       const afterCut = parts.slice(times).join(marker);
       cuts += 1;
@@ -74,7 +87,9 @@ export async function cuttingProxy(target: number, marker: string, times: number
     /** Returns the number of connections cut so far. */
     cuts: () => cuts,
     /** Stops cutting connections. */
-    heal: () => void (isHealed = true),
+    heal: () => {
+      isHealed = true;
+    },
     async close() {
       for (const client of clients) client.destroy();
       await once(proxy.close(), 'close');

@@ -35,7 +35,7 @@ export interface PayloadSchema {
     | 'number'
     | 'integer'
     | 'boolean'
-    | readonly ['object', 'string'];
+    | readonly ('object' | 'string')[];
   readonly properties?: Readonly<Record<string, PayloadSchema>>;
   readonly required?: readonly string[];
   readonly items?: PayloadSchema;

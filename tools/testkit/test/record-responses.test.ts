@@ -4,7 +4,7 @@ import { createServer, type Socket } from 'node:net';
 
 import { expect, it } from 'vitest';
 
-import { clientFrame, httpRequest, recordAnswers, upgradeRequest } from '../src/index.js';
+import { clientFrame, httpRequest, recordResponses, upgradeRequest } from '../src/index.js';
 
 /** Records the answer of a server that sends these bytes. */
 async function recordOf(
@@ -15,12 +15,12 @@ async function recordOf(
     (socket: Socket) => void socket.once('data', () => socket.end(answer)),
   ).listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const record = await recordAnswers((server.address() as AddressInfo).port, { it: request });
+  const record = await recordResponses((server.address() as AddressInfo).port, { it: request });
   server.close();
   return record;
 }
 
-it('recordAnswers shows every byte of an answer, and no date', async () => {
+it('recordResponses shows every byte of an answer, and no date', async () => {
   const answer =
     'HTTP/1.1 200 OK\r\nDate: Thu, 01 Jan 2026 00:00:00 GMT\r\nConnection: close\r\n\r\na\nb\r\n\u00ff';
   const record = await recordOf(Buffer.from(answer, 'latin1'));
@@ -35,7 +35,7 @@ it('recordAnswers shows every byte of an answer, and no date', async () => {
   }
 });
 
-it('recordAnswers joins the chunks of a body', async () => {
+it('recordResponses joins the chunks of a body', async () => {
   const head = 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\nConnection: close\r\n\r\n';
   expect(await recordOf(`${head}2\r\nab\r\n1\r\nc\r\n0\r\n\r\n`)).toBe(
     await recordOf(`${head}3\r\nabc\r\n0\r\n\r\n`),
@@ -45,7 +45,7 @@ it('recordAnswers joins the chunks of a body', async () => {
   );
 });
 
-it('recordAnswers shows WebSocket frames with their headers and close codes', async () => {
+it('recordResponses shows WebSocket frames with their headers and close codes', async () => {
   const frames = [
     clientFrame('hi', { mask: false }),
     clientFrame('x'.repeat(126), { mask: false }),
