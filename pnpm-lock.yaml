@@ -1257,9 +1257,6 @@ importers:
       '@aepkit/access':
         specifier: workspace:*
         version: link:../../packages/access
-      '@aepkit/attr-match':
-        specifier: workspace:*
-        version: link:../../packages/attr-match
       '@aepkit/binding-http':
         specifier: workspace:*
         version: link:../../packages/binding-http

@@ -58,16 +58,12 @@ export function readReadme({ folder }: Published): string {
   return existsSync(path) ? readFileSync(path, 'utf8') : '';
 }
 
-/** Returns the names of the packages that may not import a module of Node. */
-async function readPureNames(): Promise<string[]> {
-  const url = pathToFileURL(join(ROOT, 'tools/eslint-config/src/layers.mjs'));
-  const { LAYERS } = (await import(url.href)) as {
-    LAYERS: readonly { pure?: boolean; packages: readonly string[] }[];
-  };
-  return LAYERS.filter((layer) => layer.pure).flatMap((layer) => layer.packages);
+/** The module that says which package may import what. It has no declarations. */
+interface Layers {
+  mayImport(name: string, specifier: string): boolean;
 }
 
-function describePackage(folder: string, pureNames: readonly string[]): Published {
+function describePackage(folder: string, layers: Layers): Published {
   const manifest = readManifest(folder);
   const short = manifest.name.replace(/^@[^/]+\//, '');
   // A file with side effects is a program. An import would run it.
@@ -75,7 +71,7 @@ function describePackage(folder: string, pureNames: readonly string[]): Publishe
   const entries = Object.entries(manifest.exports ?? {})
     .filter(([, target]) => typeof target !== 'string' && !programs.includes(target.default ?? ''))
     .map(([entry]) => entry);
-  const pure = pureNames.includes(short);
+  const pure = !layers.mayImport(short, 'node:fs');
   const browserEntries = manifest.aepkit?.browser ?? (pure ? entries : []);
   return { name: manifest.name, short, folder, manifest, entries, browserEntries, pure };
 }
@@ -83,9 +79,10 @@ function describePackage(folder: string, pureNames: readonly string[]): Publishe
 /** Returns every published package of the workspace, sorted by name. */
 export async function findPublishedPackages(): Promise<Published[]> {
   const { packages } = await getPackages(ROOT);
-  const pureNames = await readPureNames();
+  const url = pathToFileURL(join(ROOT, 'tools/eslint-config/src/layers.mjs'));
+  const layers = (await import(url.href)) as Layers;
   return packages
-    .map(({ dir }) => describePackage(dir, pureNames))
+    .map(({ dir }) => describePackage(dir, layers))
     .filter(({ manifest }) => manifest.private !== true)
     .toSorted((a, b) => a.name.localeCompare(b.name));
 }

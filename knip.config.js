@@ -1,0 +1,57 @@
+// knip finds unused files, exports and dependencies, and files that import each other. It reads
+// tsconfig.build.json of each package, to get from the `dist` of an export to its source.
+//
+// A second run, `--strict`, follows only the patterns that end in `!`. It finds published code that
+// imports a development dependency.
+
+/** Files that nothing imports, because they run as a thread or as a program. */
+const PROGRAMS = [
+  'src/**/*-thread.ts!',
+  'src/main.ts!',
+  'test/**/*.mjs',
+  'test/**/{example,*-program}.ts',
+  '{bench,scripts}/*.mjs',
+];
+
+function workspace({ entry = [], ...others } = {}) {
+  return {
+    entry: [...PROGRAMS, ...entry],
+    project: ['{bin,src}/**/*.{js,mjs,ts,tsx}!', '{bench,lib,scripts,test}/**/*.{mjs,ts}'],
+    ...others,
+  };
+}
+
+export default {
+  include: [
+    'files',
+    'dependencies',
+    'unlisted',
+    'binaries',
+    'unresolved',
+    'exports',
+    'types',
+    'duplicates',
+    'cycles',
+  ],
+  rules: { cycles: 'error' },
+  cycles: { dynamicImports: true },
+  ignoreBinaries: ['mount', 'nats-server', 'umount', 'unshare'],
+  workspaces: {
+    // It gives contributors `npx aep`.
+    '.': { ignoreDependencies: ['@aepkit/cli'] },
+    '{apps,packages,tools}/*': workspace(),
+    'packages/{adapters,plugins}/*': workspace(),
+    conformance: workspace(),
+
+    // The bundle of the CLI loads these at run time, on behalf of other packages.
+    'apps/cli': workspace({ ignoreDependencies: ['@aepkit/prices', 'pg'] }),
+    'packages/agents': workspace({ entry: ['src/plugin-host.ts!'] }),
+    // koffi is optional. A benchmark compares with the other two, if you install them.
+    'packages/weida': workspace({
+      ignoreDependencies: ['koffi', '@nats-io/transport-node', 'zeromq'],
+    }),
+    'tools/bench': workspace({ entry: ['*.mjs', 'lib/{ingest-server,sse-reader}.mjs'] }),
+    'tools/packaging': workspace({ entry: ['drivers/*.mjs', 'src/global-setup.ts'] }),
+    'tools/scripts': workspace({ entry: ['*.mjs'] }),
+  },
+};
