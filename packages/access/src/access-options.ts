@@ -23,9 +23,9 @@ export interface AccessOptions {
    */
   readonly tokens?: readonly TokenEntry[];
   /**
-   * Key of the person who runs the endpoint. It gives all rights, `owner` included. `owner` needs a
-   * request from this machine, to a loopback address. The key alone does not open the endpoint to
-   * other machines: that needs `tokens`. Default: nobody has the right `owner`.
+   * Token of the person who runs the endpoint. It gives all rights, `owner` included. `owner` needs
+   * a request from this machine, to a loopback address. This token alone does not open the endpoint
+   * to other machines: that needs `tokens`. Default: nobody has the right `owner`.
    */
   readonly ownerKey?: string | undefined;
   /**
@@ -93,9 +93,9 @@ function publicUrl(
   servesOthers: boolean,
 ): { host: string; origin: string } {
   const url = webUrl(text);
-  const host = url && parseHost(url.host);
-  const origin = url && originKey(url.origin);
-  if (!host || origin === undefined) {
+  const host = parseHost(url?.host ?? '');
+  const origin = originKey(url?.origin ?? '');
+  if (url === undefined || host === undefined || origin === undefined) {
     throw new AccessConfigError(
       'invalid-url',
       `publicUrls[${index}] must be an absolute http or https URL`,
@@ -145,39 +145,49 @@ function anonymousScopes({ anonymous, tokens = [] }: AccessOptions): readonly Sc
   return ANONYMOUS_SCOPES.filter((scope) => anonymous.includes(scope));
 }
 
+/** An address that other machines can reach needs tokens and TLS (AEP-0003 §8.1). */
+function checkExposure({ tls, tlsTerminatedByProxy }: AccessOptions, servesOthers: boolean): void {
+  if (!servesOthers) {
+    throw new AccessConfigError(
+      'token-required',
+      'a host other than loopback needs a token for every caller. Configure one, or listen on 127.0.0.1',
+    );
+  }
+  if (tls !== true && tlsTerminatedByProxy !== true) {
+    throw new AccessConfigError(
+      'tls-required',
+      'a host other than loopback needs TLS: set tls, or tlsTerminatedByProxy where a proxy does it',
+    );
+  }
+}
+
+function formatAddress({ kind, name }: ParsedHost, port: number | undefined): string {
+  const host = kind === 'ipv6' ? `[${name}]` : name;
+  return port === undefined ? host : `${host}:${port}`;
+}
+
 /** Checks the options and fills in defaults. Throws {@link AccessConfigError}. */
 export function resolveAccess(options: AccessOptions): ResolvedAccess {
   const bound = typeof options.host === 'string' ? parseAddress(options.host) : undefined;
-  if (!bound) {
+  if (bound === undefined) {
     throw new AccessConfigError(
       'invalid-host',
       'host must be a name or an IP address without a port, such as 127.0.0.1',
     );
   }
+
   const anonymous = anonymousScopes(options);
   // If some callers need no token, other machines must not reach the endpoint (AEP-0003 §8.1).
   const servesOthers = (options.tokens?.length ?? 0) > 0 && anonymous.length === 0;
   const hasTlsProxy = options.tlsTerminatedByProxy === true;
-  if (!isLoopback(bound)) {
-    if (!servesOthers) {
-      throw new AccessConfigError(
-        'token-required',
-        'a host other than loopback needs a token for every caller. Configure one, or listen on 127.0.0.1',
-      );
-    }
-    if (options.tls !== true && !hasTlsProxy) {
-      throw new AccessConfigError(
-        'tls-required',
-        'a host other than loopback needs TLS: set tls, or tlsTerminatedByProxy where a proxy does it',
-      );
-    }
-  }
+  if (!isLoopback(bound)) checkExposure(options, servesOthers);
+
   const urls = (options.publicUrls ?? []).map((text, index) =>
     publicUrl(text, index, servesOthers),
   );
   return {
     bound,
-    place: `${bound.kind === 'ipv6' ? `[${bound.name}]` : bound.name}${options.port === undefined ? '' : `:${options.port}`}`,
+    place: formatAddress(bound, options.port),
     hasTlsProxy,
     publicHosts: new Set(urls.map((url) => url.host)),
     publicOrigins: new Set(urls.map((url) => url.origin)),

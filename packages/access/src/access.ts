@@ -31,7 +31,8 @@ export interface AdmitOptions {
  *
  * @throws AccessConfigError at construction; see its codes.
  * @example
- * const access = new Access({ host: '127.0.0.1', tokens: [singleToken(process.env.AEP_TOKEN)] });
+ * const tokens = [singleToken(process.env.AEP_TOKEN)];
+ * const access = new Access({ host: '127.0.0.1', tokens });
  * const principal = access.admit(requestInfo(request), 'observe');
  */
 export class Access {
@@ -96,7 +97,7 @@ export class Access {
    * Checks a request that needs a scope. Returns the caller. First it checks `Host` and `Origin`,
    * then the token, then the scope.
    *
-   * @throws AccessError; answer with its `status` and `wwwAuthenticate`.
+   * @throws AccessError; respond with its `status` and `wwwAuthenticate`.
    */
   admit(request: RequestInfo, scope: Scope, options: AdmitOptions = {}): Principal {
     const principal = this.authenticate(request, options);
@@ -110,9 +111,10 @@ export class Access {
       );
     }
     const caller = principal.authenticated ? 'this token' : 'a caller without a token';
+    const action = scope === 'metrics' ? 'read metrics' : scope;
     throw new AccessError(
       'insufficient-scope',
-      `${caller} has no right to ${scope === 'metrics' ? 'read metrics' : scope}. Use a token with the scope ${scope}`,
+      `${caller} has no right to ${action}. Use a token with the scope ${scope}`,
     );
   }
 
@@ -120,15 +122,16 @@ export class Access {
   authenticate(request: RequestInfo, options: AdmitOptions = {}): Principal {
     this.checkOrigin(request);
     if (!this.#mustCheckToken(request)) return this.#anonymous;
-    const token = this.#tokenOf(request, options);
+    const token = this.#readToken(request, options);
     const configured = this.#tokens.find(token);
     const principal = configured ?? this.#findToken(token);
-    if (!principal) {
+    if (principal === undefined) {
       throw new AccessError(
         'invalid-token',
         'the token is not known. Ask the operator for a new one',
       );
     }
+
     const losesOwner = principal.scopes.has('owner') && !isLocal(request);
     const caller = losesOwner ? withoutOwner(principal) : principal;
     if (configured === undefined) this.#lookups.set(caller, () => this.#findToken(token));
@@ -183,8 +186,8 @@ export class Access {
    * count as an anonymous caller.
    */
   #mustCheckToken(request: RequestInfo): boolean {
-    // `size` includes the owner key. An endpoint that never had a token ignores tokens. If its last
-    // token was removed, `servesOthers` keeps it closed.
+    // `size` includes the owner token. An endpoint that never had a token ignores tokens. If its
+    // last token was removed, `servesOthers` keeps it closed.
     if (this.#tokens.size === 0) return this.#access.servesOthers;
     return (
       this.#access.anonymous.length === 0 ||
@@ -193,7 +196,7 @@ export class Access {
     );
   }
 
-  #tokenOf(request: RequestInfo, route: AdmitOptions): string {
+  #readToken(request: RequestInfo, route: AdmitOptions): string {
     // The header takes precedence over `?access_token=`, even if its token is invalid.
     const header = headerOf(request, 'authorization');
     if (header !== undefined) {

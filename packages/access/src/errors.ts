@@ -36,7 +36,7 @@ const STATUS = {
  */
 export class AccessError extends CodedError<AccessErrorCode> {
   override readonly name: string = 'AccessError';
-  /** HTTP status to answer with. */
+  /** HTTP status to respond with. */
   readonly status: AccessStatus;
   /** Value of the `WWW-Authenticate` response header. Set if {@link AccessError.status} is 401. */
   readonly wwwAuthenticate?: string;
@@ -78,8 +78,8 @@ export function streamRejection(thrown: unknown): RouteError {
  * - `token-required`: other machines can reach the address, but there is no token.
  * - `tls-required`: other machines can reach the address, but neither `tls` nor
  *   `tlsTerminatedByProxy` is set.
- * - `invalid-url`: a member of `publicUrls` is not an absolute `http(s)` URL.
- * - `invalid-origin`: a member of `allowedOrigins` is not a single origin.
+ * - `invalid-url`: an entry of `publicUrls` is not an absolute `http(s)` URL.
+ * - `invalid-origin`: an entry of `allowedOrigins` is not a single origin.
  * - `invalid-name`: the name of a token does not have 1 to 64 characters of `A-Z a-z 0-9 . _ -`.
  * - `invalid-token`: a token is too short, too long, or has characters that a header cannot carry.
  * - `invalid-scope`: there is no scope, or one that is not `emit`, `observe`, `control` or

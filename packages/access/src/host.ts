@@ -14,7 +14,7 @@ export interface ParsedHost {
 const MAX_HOST_CHARS = 262;
 // Checked before the conversion to lower case, which turns some non-ASCII letters into ASCII ones.
 const PRINTABLE = /^[\x21-\x7e]+$/;
-const AUTHORITY = /^(?:\[([0-9a-f:.]+)\]|([^[\]:]+))(?::([0-9]{1,5}))?$/;
+const AUTHORITY = /^(?:\[(?<address>[0-9a-f:.]+)\]|(?<name>[^[\]:]+))(?::(?<digits>[0-9]{1,5}))?$/;
 const NAME = /^[a-z0-9_-]+(?:\.[a-z0-9_-]+)*$/;
 // Some resolvers read `127.1`, `0177.0.0.1`, `2130706433` and `0x7f.1` as addresses, others as
 // names. So `parseHost` rejects them.
@@ -32,7 +32,7 @@ function shortest(address: string): string {
  */
 export function parseHost(text: string): ParsedHost | undefined {
   if (text.length > MAX_HOST_CHARS || !PRINTABLE.test(text)) return undefined;
-  const [, address, name = '', digits] = AUTHORITY.exec(text.toLowerCase()) ?? [];
+  const { address, name = '', digits } = AUTHORITY.exec(text.toLowerCase())?.groups ?? {};
   const port = digits === undefined ? undefined : Number(digits);
   if (port !== undefined && (port === 0 || port > 65_535)) return undefined;
   if (address !== undefined) {
@@ -90,7 +90,8 @@ const OPAQUE_ORIGIN = /^[a-z][a-z0-9+.-]{0,31}:\/\/[A-Za-z0-9._-]{1,253}$/;
  * and is not a URL.
  */
 export function webOriginKey(scheme: string, { name, port }: ParsedHost): string {
-  return `${scheme}://${name} ${port ?? (scheme === 'https' ? 443 : 80)}`;
+  const defaultPort = scheme === 'https' ? 443 : 80;
+  return `${scheme}://${name} ${port ?? defaultPort}`;
 }
 
 /**
@@ -99,7 +100,8 @@ export function webOriginKey(scheme: string, { name, port }: ParsedHost): string
  */
 export function originKey(text: string): string | undefined {
   if (!/^https?:/i.test(text)) return OPAQUE_ORIGIN.test(text) ? text : undefined;
-  const [, scheme = '', authority = ''] = /^(https?):\/\/(.*)$/.exec(text) ?? [];
+  const match = /^(?<scheme>https?):\/\/(?<authority>.*)$/.exec(text);
+  const { scheme = '', authority = '' } = match?.groups ?? {};
   const host = parseHost(authority);
-  return host && webOriginKey(scheme, host);
+  return host === undefined ? undefined : webOriginKey(scheme, host);
 }

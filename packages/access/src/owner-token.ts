@@ -68,7 +68,10 @@ export async function removeOwnerToken(file: string, token: string): Promise<voi
  *
  * @example
  * const owner = await readOwnerToken(ownerTokenFile(folder), { url: 'http://localhost:8787' });
- * if (owner) await fetch(new URL('/api/sessions', owner.url), { headers: { authorization: `Bearer ${owner.token}` } });
+ * if (owner !== undefined) {
+ *   const headers = { authorization: `Bearer ${owner.token}` };
+ *   await fetch(new URL('/api/sessions', owner.url), { headers });
+ * }
  */
 export async function readOwnerToken(
   file: string,

@@ -33,7 +33,7 @@ const PROXY_HEADERS: ReadonlySet<string> = new Set([
 /** {@link rememberLast} does not remember longer strings. */
 const MAX_CHARS = 512;
 
-const hostOf: (text: string) => ParsedHost | undefined = rememberLast(parseHost);
+const parseHostCached: (text: string) => ParsedHost | undefined = rememberLast(parseHost);
 const isLocalPeer: (address: string) => boolean = rememberLast(isLoopbackHost);
 
 /** Returns the value of a header. Undefined if the request does not have it. */
@@ -46,7 +46,7 @@ export function headerOf(request: RequestInfo, name: string): string | undefined
  * itself still passes on a public `Host`.
  */
 export function isLocal(request: RequestInfo): boolean {
-  const host = hostOf(headerOf(request, 'host') ?? '');
+  const host = parseHostCached(headerOf(request, 'host') ?? '');
   return host !== undefined && isLoopback(host) && !isFromElsewhere(request);
 }
 
@@ -63,20 +63,11 @@ function isFromElsewhere(request: RequestInfo): boolean {
   );
 }
 
-/**
- * Returns whether `key`, made from the `Origin` header, names this endpoint. Host and port must be
- * equal: another port is another web application.
- */
-function isSameOrigin(
-  key: string | undefined,
-  host: ParsedHost,
-  request: RequestInfo,
-  access: ResolvedAccess,
-): boolean {
-  return (
-    key === webOriginKey(request.encrypted ? 'https' : 'http', host) ||
-    (access.hasTlsProxy && key === webOriginKey('https', host))
-  );
+/** Returns the origins under which a page of this endpoint has this host, as {@link originKey}s. */
+function ownOrigins(request: RequestInfo, host: ParsedHost, access: ResolvedAccess): string[] {
+  // Host and port must be equal: another port is another web application.
+  const direct = webOriginKey(request.encrypted ? 'https' : 'http', host);
+  return access.hasTlsProxy ? [direct, webOriginKey('https', host)] : [direct];
 }
 
 /** Returns whether this is an address of ours that DNS rebinding cannot imitate. */
@@ -95,52 +86,57 @@ function isOwnHost(host: ParsedHost, access: ResolvedAccess): boolean {
 export function checkHostAndOrigin(request: RequestInfo, access: ResolvedAccess): void {
   // Listening on loopback is not enough: other machines can reach it through a proxy. So their
   // requests are rejected if no token is configured.
-  if (!access.servesOthers && isFromElsewhere(request)) {
-    if (request.remoteAddress === undefined) {
-      throw new AccessError(
-        'proxied-without-token',
-        'no token is configured, and the address of the caller is unknown. The operator has to configure a token',
-      );
-    }
-    throw new AccessError(
-      'proxied-without-token',
-      'no token is configured, and the request was not made on this machine. The operator has to configure a token',
-    );
-  }
-  const host = hostOf(headerOf(request, 'host') ?? '');
+  if (!access.servesOthers) checkFromHere(request);
+
+  const host = parseHostCached(headerOf(request, 'host') ?? '');
   const isOwn = host !== undefined && isOwnHost(host, access);
-  if (!host || !(isOwn || access.publicHosts.has(host.name))) {
+  if (host === undefined || !(isOwn || access.publicHosts.has(host.name))) {
     throw new AccessError(
       'host-not-allowed',
       `the Host header names neither loopback, nor ${access.place}, nor a configured public URL. Use one of these, or add a public URL`,
     );
   }
+
   const origin = headerOf(request, 'origin');
   if (origin === undefined) {
-    // Pages of other sites also send requests without `Origin`: for images, scripts and frames.
-    // Only opening a link is accepted.
-    const site = headerOf(request, 'sec-fetch-site');
-    if (
-      site === undefined ||
-      site === 'same-origin' ||
-      site === 'none' ||
-      headerOf(request, 'sec-fetch-dest') === 'document'
-    ) {
-      return;
-    }
-    throw new AccessError(
-      'origin-not-allowed',
-      'a page of another site sends this request. Open the address directly',
-    );
-  }
-  const key = originKey(origin);
-  if (key !== undefined && (access.publicOrigins.has(key) || access.allowedOrigins.has(key))) {
+    checkFetchSite(request);
     return;
   }
-  if (isOwn && isSameOrigin(key, host, request, access)) return;
+
+  const key = originKey(origin);
+  if (key !== undefined) {
+    if (access.publicOrigins.has(key) || access.allowedOrigins.has(key)) return;
+    if (isOwn && ownOrigins(request, host, access).includes(key)) return;
+  }
   throw new AccessError(
     'origin-not-allowed',
     'the Origin header names another site. The operator can add it to the allowed origins',
+  );
+}
+
+function checkFromHere(request: RequestInfo): void {
+  if (!isFromElsewhere(request)) return;
+  const problem =
+    request.remoteAddress === undefined
+      ? 'the address of the caller is unknown'
+      : 'the request was not made on this machine';
+  throw new AccessError(
+    'proxied-without-token',
+    `no token is configured, and ${problem}. The operator has to configure a token`,
+  );
+}
+
+/**
+ * Pages of other sites also send requests without `Origin`: for images, scripts and frames. Only
+ * opening a link is accepted.
+ */
+function checkFetchSite(request: RequestInfo): void {
+  const site = headerOf(request, 'sec-fetch-site');
+  if (site === undefined || site === 'same-origin' || site === 'none') return;
+  if (headerOf(request, 'sec-fetch-dest') === 'document') return;
+  throw new AccessError(
+    'origin-not-allowed',
+    'a page of another site sends this request. Open the address directly',
   );
 }
 
@@ -149,11 +145,11 @@ export function checkHostAndOrigin(request: RequestInfo, access: ResolvedAccess)
  * have the same `Host`. Callers must not change the result.
  */
 export function rememberLast<T>(compute: (text: string) => T): (text: string) => T {
-  let last: { readonly text: string; readonly answer: T } | undefined;
+  let last: { readonly text: string; readonly result: T } | undefined;
   return (text) => {
-    if (last?.text === text) return last.answer;
-    const answer = compute(text);
-    if (text.length <= MAX_CHARS) last = { text, answer };
-    return answer;
+    if (last?.text === text) return last.result;
+    const result = compute(text);
+    if (text.length <= MAX_CHARS) last = { text, result };
+    return result;
   };
 }

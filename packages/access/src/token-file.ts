@@ -42,6 +42,7 @@ function parseLine(content: string, line: number): TokenEntry {
       `${place}: expected "name scopes token", then at most one each of agent=, session=, expires= and rate=`,
       line,
     );
+
   const [name, scopes, token, ...words] = content.split(/[ \t]+/);
   if (name === undefined || scopes === undefined || token === undefined) throw invalid();
   let entry: TokenEntry = {
@@ -52,21 +53,23 @@ function parseLine(content: string, line: number): TokenEntry {
   const seen = new Set<string>();
   for (const word of words) {
     // If a misspelt limit were ignored, the token would have more rights than intended.
-    const [, key, value = ''] = /^(agent|session|expires|rate)=(.*)$/.exec(word) ?? [];
-    if (key === undefined || seen.has(key)) throw invalid();
-    seen.add(key);
-    // An invalid time or rate becomes NaN, which `checkEntry` rejects.
-    if (key === 'expires') {
-      entry = { ...entry, expiresAt: isRfc3339(value) ? Date.parse(value) : NaN };
-    } else if (key === 'rate') entry = { ...entry, rate: Number(value) };
-    else {
-      entry = {
-        ...entry,
-        only: { ...entry.only, [key]: value.split(',').map((each) => unescape(each)) },
-      };
-    }
+    const match = /^(?<limit>agent|session|expires|rate)=(?<value>.*)$/.exec(word);
+    const { limit, value = '' } = match?.groups ?? {};
+    if (limit === undefined || seen.has(limit)) throw invalid();
+    seen.add(limit);
+    entry = withLimit(entry, limit, value);
   }
   return checkEntry(entry, place, line);
+}
+
+/** An invalid time or rate becomes NaN, which `checkEntry` rejects. */
+function withLimit(entry: TokenEntry, limit: string, value: string): TokenEntry {
+  if (limit === 'expires') {
+    return { ...entry, expiresAt: isRfc3339(value) ? Date.parse(value) : NaN };
+  }
+  if (limit === 'rate') return { ...entry, rate: Number(value) };
+  const values = value.split(',').map((each) => unescape(each));
+  return { ...entry, only: { ...entry.only, [limit]: values } };
 }
 
 /**
@@ -82,8 +85,8 @@ export function tokenLine(entry: TokenEntry): string {
     expires: expiresAt === undefined ? undefined : new Date(expiresAt).toISOString(),
     rate,
   };
-  const words = Object.entries(limits).flatMap(([key, value]) =>
-    value === undefined ? [] : `${key}=${value}`,
+  const words = Object.entries(limits).flatMap(([limit, value]) =>
+    value === undefined ? [] : `${limit}=${value}`,
   );
   return [name, scopes.join(','), token, ...words].join(' ');
 }

@@ -78,8 +78,8 @@ export function hashToken(token: string, place: string, line?: number): string {
 }
 
 /**
- * Checks an entry. `place` names it in errors. Errors quote no member: after a mistake in a token
- * file, any member could contain the token.
+ * Checks an entry. `place` names it in errors. Errors quote no property: after a mistake in a token
+ * file, any of them could contain the token.
  */
 export function checkEntry(entry: TokenEntry, place: string, line?: number): TokenEntry {
   const { name, token, scopes, only, expiresAt, rate } = entry;
@@ -106,7 +106,7 @@ export function checkEntry(entry: TokenEntry, place: string, line?: number): Tok
     throw invalid('invalid-limit', 'expires must be a time such as 2030-01-31T08:00:00Z');
   }
   if (rate !== undefined && !(Number.isSafeInteger(rate) && rate > 0)) {
-    throw invalid('invalid-limit', 'rate must be a whole number of at least 1');
+    throw invalid('invalid-limit', 'rate must be an integer of at least 1');
   }
   return {
     ...entry,
@@ -189,14 +189,8 @@ export class TokenTable {
       // `token` is a hash already, but a secret one: see `Access.tokenHashes`. The id is not
       // secret, so it gets a hash of that hash.
       const tokenId = `${name}#${hash('sha256', token).slice(0, 16)}`;
-      this.#byId.set(
-        tokenId,
-        storedToken(
-          token,
-          { name, scopes: new Set(scopes), authenticated: true, only, tokenId, rate },
-          expiresAt,
-        ),
-      );
+      const principal = { name, scopes: new Set(scopes), authenticated: true, only, tokenId, rate };
+      this.#byId.set(tokenId, storedToken(token, principal, expiresAt));
     }
     this.#all = [...this.#byId.values()];
     // Added after the check for unique names, because a token may have the name `owner`, too.

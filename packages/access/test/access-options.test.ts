@@ -119,8 +119,6 @@ describe('options', () => {
     expect(configured({ host: 'localhost', allowedOrigins: [origin] })).toBe('invalid-origin');
   });
 
-  it('have these defaults', () => {});
-
   it('Access rejects duplicate and invalid tokens', () => {
     const token = 'a-token-0123456789';
     const cases = [

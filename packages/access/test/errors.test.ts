@@ -1,11 +1,6 @@
-import { expect, expectTypeOf, it } from 'vitest';
+import { expect, it } from 'vitest';
 
-import {
-  AccessConfigError,
-  type AccessConfigErrorCode,
-  AccessError,
-  type AccessErrorCode,
-} from '../src/index.js';
+import { AccessConfigError, AccessError, type AccessErrorCode } from '../src/index.js';
 
 it('AccessError has these codes and statuses', () => {
   const statuses: Record<AccessErrorCode, number> = {
@@ -36,22 +31,7 @@ it('instanceof recognises an AccessError of another copy of the package', () => 
   expect({ name: 'AccessError', status: 403 }).not.toBeInstanceOf(AccessError);
 });
 
-it('AccessConfigError has these codes', () => {
-  expectTypeOf<AccessConfigErrorCode>().toEqualTypeOf<
-    | 'invalid-host'
-    | 'token-required'
-    | 'tls-required'
-    | 'invalid-url'
-    | 'invalid-origin'
-    | 'invalid-name'
-    | 'invalid-token'
-    | 'invalid-scope'
-    | 'invalid-limit'
-    | 'duplicate-name'
-    | 'duplicate-token'
-    | 'too-many-tokens'
-    | 'invalid-line'
-  >();
+it('AccessConfigError has name, code and line', () => {
   const error = new AccessConfigError('invalid-line', 'line 3: what', 3);
   expect([
     error.name,

@@ -5,7 +5,10 @@ import { rememberLast } from '../src/request-rules.js';
 describe('rememberLast', () => {
   it('computes the result of a repeated string once, and again after another string', () => {
     const asked: string[] = [];
-    const upper = rememberLast((text) => (asked.push(text), text.toUpperCase()));
+    const upper = rememberLast((text) => {
+      asked.push(text);
+      return text.toUpperCase();
+    });
     expect(['a', 'a', 'b', 'a', ''].map(upper)).toEqual(['A', 'A', 'B', 'A', '']);
     expect(asked).toEqual(['a', 'b', 'a', '']);
   });

@@ -34,7 +34,7 @@ it('requestInfo joins headers that a client sent twice', async () => {
 
 it('requestInfo takes the host of an HTTP/2 request from :authority', async () => {
   const server = createHttp2(
-    (request, response) => void response.end(JSON.stringify(read(requestInfo(request as never)))),
+    (request, response) => void response.end(JSON.stringify(read(requestInfo(request)))),
   ).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const client = connect(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);

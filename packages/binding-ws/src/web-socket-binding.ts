@@ -225,7 +225,8 @@ export function rejectUpgrade(
     ...headers,
   };
   const lines = Object.entries(head).map(([name, value]) => `${name}: ${value}\r\n`);
-  const statusLine = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'Rejected'}\r\n`;
   socket.once('finish', () => socket.destroy());
-  socket.end(`${statusLine}${lines.join('')}\r\n${body}`);
+  socket.end(
+    `HTTP/1.1 ${String(status)} ${STATUS_CODES[status] ?? 'Rejected'}\r\n${lines.join('')}\r\n${body}`,
+  );
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import type { SocketClientOptions, SocketItem } from '../src/client.js';
+import type { SocketItem, WebSocketConstructor, WebSocketSettings } from '../src/client.js';
 import * as node from '../src/client-node.js';
 import { collect, scripted, ScriptedSocket, tick } from './scripted-socket.js';
 
@@ -51,7 +51,7 @@ describe('options of the client', () => {
   it('token is sent as a header in Node by default', async () => {
     const opened: ScriptedSocket[] = [];
     class Socket extends ScriptedSocket {
-      constructor(url: string, _protocols: string[], settings: client.WebSocketSettings) {
+      constructor(url: string, _protocols: string[], settings: WebSocketSettings) {
         super(url, settings, false);
         opened.push(this);
       }
@@ -110,7 +110,7 @@ describe('a token', () => {
     };
     const { client: open } = scripted({
       token: TOKEN,
-      webSocket: Throwing as unknown as client.WebSocketConstructor,
+      webSocket: Throwing as unknown as WebSocketConstructor,
       onStatus: (status) => void told.push(status),
     });
     const read = collect(open.subscribe());

@@ -6,7 +6,7 @@ import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { cpuSince, median, openBench, size as sized } from '../../../tools/bench/lib/bench.mjs';
 import { Hub, memoryLog } from '../dist/index.js';
 
-const { say, row, done } = openBench('hub-fanout');
+const { row, done } = openBench('hub-fanout');
 
 const ROUNDS = sized(5, 1);
 const principal = { name: 'bench', scopes: new Set(['emit', 'observe']), authenticated: true };
@@ -53,7 +53,10 @@ function bareLog() {
   let offset = 0;
   return {
     buffer: 1,
-    onCommit: (listener) => (listeners.push(listener), () => undefined),
+    onCommit: (listener) => {
+      listeners.push(listener);
+      return () => undefined;
+    },
     offset: () => offset,
     async *replay() {},
     append(events) {

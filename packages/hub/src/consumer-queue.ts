@@ -13,7 +13,13 @@ import type { Consumer, LiveSubscription, QueuedBatch } from './fanout.js';
 import type { Counters, HubState } from './hub-state.js';
 import { type GapCondition, PendingGapMarkers } from './pending-gap-markers.js';
 import { DeliveredPositions } from './positions.js';
-import { LiveSegment, readReplay, type ReplaySegment, type Segment } from './segments.js';
+import {
+  LiveSegment,
+  readReplay,
+  type ReplaySegment,
+  type ReplayStep,
+  type Segment,
+} from './segments.js';
 
 /** A consumer keeps up if its queue is at most a quarter full after its sink has drained. */
 const KEEP_UP_DIVISOR = 4;
@@ -101,7 +107,9 @@ export abstract class ConsumerQueue implements Consumer {
 
   get queuedBytes(): number {
     let bytes = 0;
-    for (const segment of this.segments) if (segment.type === 'live') bytes += segment.bytes;
+    for (const segment of this.segments) {
+      if (segment.type === 'live') bytes += segment.bytes;
+    }
     return bytes;
   }
 
@@ -171,7 +179,9 @@ export abstract class ConsumerQueue implements Consumer {
   protected removeQueued(subscription: LiveSubscription): void {
     this.#delivered?.remove(subscription.id);
     this.#gaps.remove(subscription);
-    for (const segment of this.segments) if (segment.type === 'live') segment.remove(subscription);
+    for (const segment of this.segments) {
+      if (segment.type === 'live') segment.remove(subscription);
+    }
   }
 
   /** The last positions written. */
@@ -192,7 +202,9 @@ export abstract class ConsumerQueue implements Consumer {
   protected closeQueue(): void {
     this.isClosed = true;
     this.#stopStallTimer();
-    for (const segment of this.segments) if (segment.type === 'live') segment.take(Infinity);
+    for (const segment of this.segments) {
+      if (segment.type === 'live') segment.take(Infinity);
+    }
     this.#flushed.wake();
   }
 
@@ -206,14 +218,19 @@ export abstract class ConsumerQueue implements Consumer {
   async #pump(): Promise<void> {
     if (this.#isPumping) return;
     this.#isPumping = true;
-    // The binding answers a subscribe before anything is written for it (AEP-0003 §6.5).
+    // The binding responds to a subscribe before anything is written for it (AEP-0003 §6.5).
     await Promise.resolve();
     try {
       while (!this.isClosed) {
         const [segment = this.#last] = this.segments;
-        if (this.#isFull) await this.#drain();
-        else if (segment.type !== 'live') await this.#replay(segment);
-        else if (!this.#advance(segment)) break;
+        if (this.#isFull) {
+          await this.#drain();
+        } else if (segment.type === 'live') {
+          const hasMore = this.#advance(segment);
+          if (!hasMore) break;
+        } else {
+          await this.#replay(segment);
+        }
       }
     } catch (error) {
       this.fail(error);
@@ -255,30 +272,43 @@ export abstract class ConsumerQueue implements Consumer {
    * markers.
    */
   async #replay(segment: ReplaySegment): Promise<void> {
-    const [asked] = segment.type === 'replay' ? segment.wanted : [];
-    const stopped = (): boolean => this.isClosed || segment.wanted.every((each) => each.closed);
+    const asked = segment.type === 'replay' ? segment.wanted[0] : undefined;
+    const isStopped = (): boolean => this.isClosed || segment.wanted.every(({ closed }) => closed);
     try {
       for await (const step of readReplay(this.hub.options, segment)) {
-        if (stopped()) break;
-        if (step.type === 'events' && step.batch.deliveries.length > 0) this.#send([step]);
-        if (step.type === 'exhausted' && asked !== undefined) {
-          this.#sendGap({ session: step.session, epoch: step.epoch, seq: step.seq }, asked);
-        }
-        // `readReplay` passes on the end of a session only if it may have a gap.
-        if (step.type === 'session-end' && asked?.live === true) {
-          this.addGap(step.session, asked, step.after && { after: step.after });
-        }
+        if (isStopped()) break;
+        this.#sendStep(step, asked);
         while (this.#isFull && !this.isClosed) await this.#drain();
-        if (stopped()) break;
+        if (isStopped()) break;
       }
     } catch (error) {
-      const isEviction = isObject(error) && error.code === 'replay-evicted';
-      if (!stopped()) {
-        this.end(isEviction ? 'replay-evicted' : 'unavailable', isEviction ? undefined : error);
-      }
+      if (!isStopped()) this.#failReplay(error);
     }
+
     this.segments.shift();
-    if (asked !== undefined && !stopped()) this.replayed(asked);
+    if (asked !== undefined && !isStopped()) this.replayed(asked);
+  }
+
+  /** `asked` is the subscription that has asked for the replay. A catch-up has none. */
+  #sendStep(step: ReplayStep, asked: LiveSubscription | undefined): void {
+    if (step.type === 'events') {
+      if (step.batch.deliveries.length > 0) this.#send([step]);
+      return;
+    }
+    if (asked === undefined) return;
+
+    if (step.type === 'exhausted') {
+      this.#sendGap({ session: step.session, epoch: step.epoch, seq: step.seq }, asked);
+    } else if (asked.live) {
+      // `readReplay` passes on the end of a session only if it may have a gap.
+      const condition = step.after === undefined ? undefined : { after: step.after };
+      this.addGap(step.session, asked, condition);
+    }
+  }
+
+  #failReplay(error: unknown): void {
+    if (isObject(error) && error.code === 'replay-evicted') this.end('replay-evicted');
+    else this.end('unavailable', error);
   }
 
   #send(batches: readonly QueuedBatch[]): void {
@@ -290,7 +320,8 @@ export abstract class ConsumerQueue implements Consumer {
     if (this.#hasGaps) this.#sendDueGaps(batch);
     if (this.isClosed) return;
     try {
-      if (this.sink.write(batch)) return;
+      const hasRoom = this.sink.write(batch);
+      if (hasRoom) return;
     } catch (error) {
       this.fail(error);
       return;

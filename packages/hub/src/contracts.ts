@@ -88,7 +88,7 @@ export interface Ingress {
   /**
    * Called when the batch was accepted, before its commit. From then on, the next batch cannot
    * overtake this one. `hub.ingest` calls it synchronously, but not for a command that
-   * {@link Commands.route} answers with a promise.
+   * {@link Commands.route} handles asynchronously.
    */
   readonly accepted?: () => void;
 }
@@ -114,7 +114,7 @@ export interface PeerConnection {
   /**
    * Sends a command to the peer, exactly as received (AEP-0004 §4.4). Returns `false` if nothing
    * was written. The sender then gets `no-route`. The command is appended to the log after this
-   * returns, so a peer in the same process must not answer within the call.
+   * returns, so a peer in the same process must not respond within the call.
    */
   send(command: WireEvent): boolean;
   /**
@@ -139,7 +139,7 @@ export interface Handed {
 export interface Routed {
   readonly type: 'routed';
   /**
-   * Result of storing the command. Empty if that process did not answer in time. The command may
+   * Result of storing the command. Empty if that process did not respond in time. The command may
    * then still be executed.
    */
   readonly admissions: readonly Admission[];
@@ -147,7 +147,7 @@ export interface Routed {
 
 /**
  * The endpoint did not pass the command on, and has not stored it. This differs from
- * `control.rejected`, which is an answer of the agent.
+ * `control.rejected`, which is a response of the agent.
  */
 export interface Refused {
   readonly type: 'refused';

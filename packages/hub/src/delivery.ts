@@ -53,7 +53,8 @@ export class SharedDelivery implements Delivery {
 
   /** Memory that it needs in a queue, in bytes. */
   get bytes(): number {
-    return (this.#bytes ??= Buffer.byteLength(this.event.json) + DELIVERY_OVERHEAD_BYTES);
+    this.#bytes ??= Buffer.byteLength(this.event.json) + DELIVERY_OVERHEAD_BYTES;
+    return this.#bytes;
   }
 
   /**
@@ -76,7 +77,10 @@ export class SharedDelivery implements Delivery {
     const cached = this.#frames?.get(encoder);
     if (cached !== undefined) return cached;
     const frame = encoder(this.event);
-    if (this.shares > 1) (this.#frames ??= new Map()).set(encoder, frame);
+    if (this.shares > 1) {
+      this.#frames ??= new Map();
+      this.#frames.set(encoder, frame);
+    }
     return frame;
   }
 }
@@ -97,29 +101,34 @@ export class SharedBatch implements DeliveryBatch {
 
   /** Memory that it needs in a queue, in bytes. */
   get bytes(): number {
-    return (this.#bytes ??= this.deliveries.reduce((sum, { bytes }) => sum + bytes, 0));
+    this.#bytes ??= this.deliveries.reduce((sum, { bytes }) => sum + bytes, 0);
+    return this.#bytes;
   }
 
   /** The highest position of every `(source, session)` in it. */
   get latest(): readonly SourcePosition[] {
-    return (this.#latest ??= latestOf(this.deliveries));
+    this.#latest ??= findLatestPositions(this.deliveries);
+    return this.#latest;
   }
 
   /** The Events that a slow consumer must not lose. The batch itself if that is all of them. */
   get essential(): SharedBatch {
-    return (this.#essential ??= this.#part((delivery) => !delivery.isDroppable));
+    this.#essential ??= this.#part((delivery) => !delivery.isDroppable);
+    return this.#essential;
   }
 
   /** The Events that the log cannot deliver again. The batch itself if that is all of them. */
   get notInLog(): SharedBatch {
-    return (this.#notInLog ??= this.#part((delivery) => !delivery.isInLog));
+    this.#notInLog ??= this.#part((delivery) => !delivery.isInLog);
+    return this.#notInLog;
   }
 
   encoded(encoder: Encoder): Uint8Array {
     const cached = this.#encoded?.get(encoder);
     if (cached !== undefined) return cached;
     const bytes = this.#encode(encoder);
-    (this.#encoded ??= new Map()).set(encoder, bytes);
+    this.#encoded ??= new Map();
+    this.#encoded.set(encoder, bytes);
     return bytes;
   }
 
@@ -161,7 +170,7 @@ export function sourcePositionOf(wire: WireEvent): SourcePosition | undefined {
   return session === undefined || seq === undefined ? undefined : { source, session, epoch, seq };
 }
 
-function latestOf(deliveries: readonly SharedDelivery[]): readonly SourcePosition[] {
+function findLatestPositions(deliveries: readonly SharedDelivery[]): readonly SourcePosition[] {
   const latest = new Map<string, SourcePosition>();
   for (const { event } of deliveries) {
     const position = sourcePositionOf(event);

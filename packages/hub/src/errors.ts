@@ -53,7 +53,7 @@ export interface HubErrorContext {
  */
 export class HubError extends CodedError<HubErrorCode> {
   override readonly name = 'HubError';
-  /** HTTP status to answer with. After a 503 the client may try again. */
+  /** HTTP status to respond with. After a 503 the client may try again. */
   readonly status: 400 | 403 | 503;
   /** Explanation for people. Names the member or the limit, and contains no content of Events. */
   readonly detail: string;

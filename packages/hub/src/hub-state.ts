@@ -1,5 +1,5 @@
-import type { Principal } from '@aepkit/access';
 // Options, counters and state that the hub shares with its connections.
+import type { Principal } from '@aepkit/access';
 import type { JsonObject } from '@aepkit/envelope';
 import { checkDuration, resolveLimits } from '@aepkit/utils';
 
@@ -178,6 +178,13 @@ export function resolveOptions(options: HubOptions): ResolvedOptions {
     role: options.role ?? 'collector',
     replayAll: options.replayAll ?? true,
   };
+}
+
+/** Throws HubError `closing` if the shutdown has started. */
+export function checkNotClosing({ closing }: HubState): void {
+  if (closing !== undefined) {
+    throw new HubError('closing', 'the endpoint is shutting down. Try again later');
+  }
 }
 
 /** Throws HubError `unauthorized` if a caller has lost its rights since it was admitted. */

@@ -1,7 +1,7 @@
-import { mayAccess } from '@aepkit/access/principal';
 import { CAPTURES, isCommand, SUPPORTED_VERSIONS, type WireEvent } from '@aepkit/envelope';
-import { backgroundTimers, isObject, Wakeup, within } from '@aepkit/utils';
+import { backgroundTimers, Wakeup, within } from '@aepkit/utils';
 
+import { checkBatch, rejectedCommand } from './check-batch.js';
 import type {
   CloseReason,
   Connection,
@@ -18,6 +18,7 @@ import type { CommittedBatch, Exhausted } from './event-log.js';
 import { Fanout } from './fanout.js';
 import { HubConnection } from './hub-connection.js';
 import {
+  checkNotClosing,
   checkNotRevoked,
   type HubOptions,
   type HubState,
@@ -72,13 +73,13 @@ export class Hub {
   ingest(events: readonly WireEvent[], from: Ingress): Promise<IngestReceipt> {
     // Everything up to the append happens synchronously, so batches keep their order.
     try {
-      checkNotRevoked(this.#state, from.principal);
+      const bytes = checkBatch(this.#state, events, from);
       const peer = from.via === 'connection' ? from.connection : undefined;
-      const bytes = this.#checkBatch(events, from, peer);
-      const routing = peer && this.#claimAndRoute(events, peer);
+      const routing = peer === undefined ? undefined : this.#claimAndRoute(events, peer);
       // `from.accepted` would let the sender pass its next batch. That batch could overtake the
       // command, which is not in the log yet.
       if (routing !== undefined) return this.#routed(routing, bytes);
+
       const append = async (): Promise<IngestReceipt> => ({
         admissions: await this.#state.options.log.append(events),
       });
@@ -98,22 +99,22 @@ export class Hub {
    */
   connect(options: ConnectOptions): Connection {
     checkNotRevoked(this.#state, options.principal);
-    if (this.#state.closing !== undefined) {
-      throw new HubError('closing', 'the endpoint is shutting down. Try again later');
+    checkNotClosing(this.#state);
+    const { maxConnections } = this.#state.options;
+    if (this.#connections.size >= maxConnections) {
+      const detail = `more than ${maxConnections} connections. Close one, or try again later`;
+      throw new HubError('limit-exceeded', detail);
     }
-    if (this.#connections.size >= this.#state.options.maxConnections) {
-      throw new HubError(
-        'limit-exceeded',
-        `more than ${String(this.#state.options.maxConnections)} connections. Close one, or try again later`,
-      );
-    }
-    const id = options.peer?.id ?? `c${String(++this.#lastConnectionNumber)}`;
+
+    const id = options.peer?.id ?? this.#createConnectionId();
     if (this.#connections.has(id)) {
       throw new TypeError(`peer.id: ${id} is in use. Give each connection its own id`);
     }
-    const connection = new HubConnection(id, options, this.#state, () =>
-      this.#connections.delete(id),
-    );
+    const connection = new HubConnection(this.#state, {
+      ...options,
+      id,
+      onClose: () => this.#connections.delete(id),
+    });
     this.#connections.set(id, connection);
     notifyCommands(this.#state, options.peer, (commands, peer) => commands.hello(peer));
     return connection;
@@ -178,92 +179,13 @@ export class Hub {
    * every sink. Waits at most `closeTimeoutMs`. A second call returns the same promise.
    */
   close(reason: CloseReason = 'shutdown'): Promise<void> {
-    return (this.#state.closing ??= this.#shutDown(reason));
+    this.#state.closing ??= this.#shutDown(reason);
+    return this.#state.closing;
   }
 
-  /** Returns the size of the batch, or throws if it has to be rejected. Changes nothing. */
-  #checkBatch(
-    events: readonly WireEvent[],
-    { principal, via }: Ingress,
-    peer: PeerConnection | undefined,
-  ): number {
-    const { options, counters, closing } = this.#state;
-    if (closing !== undefined) {
-      throw new HubError('closing', 'the endpoint is shutting down. Try again later');
-    }
-    let bytes = 0;
-    for (const [index, wire] of events.entries()) {
-      if (!isWire(wire)) {
-        throw new HubError(
-          'invalid-event',
-          'the batch contains something that is not an Event. Pass results of parseEvent',
-          { index },
-        );
-      }
-      // `link` means that the batch comes from an upstream, an endpoint that this one reads.
-      if (isCommand(wire.event.type) && via !== 'link') {
-        // Commands need an authenticated duplex connection (AEP-0004 §4.1). Those from an upstream
-        // are only stored.
-        if (peer === undefined) {
-          throw new HubError(
-            'command-refused',
-            'commands need a duplex connection. Use the WebSocket',
-            { index },
-          );
-        }
-        if (options.commands === undefined) {
-          throw rejectedCommand(
-            'no-route',
-            'this endpoint routes no commands. Send them to one that does',
-            index,
-          );
-        }
-        const mayControl = principal.authenticated && principal.scopes.has('control');
-        if (!mayControl) {
-          throw rejectedCommand(
-            'unauthorized',
-            'commands need authentication and the scope control. Use a token that has it',
-            index,
-          );
-        }
-        // A command must be rejected before anything is passed on, and a batch is accepted whole or
-        // not at all.
-        if (events.length > 1) {
-          throw new HubError(
-            'command-refused',
-            'a batch must not contain a command. Send the command alone',
-            { index },
-          );
-        }
-      } else {
-        if (!principal.scopes.has('emit')) {
-          throw new HubError('unauthorized', 'the scope emit is needed. Use a token that has it', {
-            index,
-          });
-        }
-        if (!mayAccess(principal, wire.event)) {
-          throw new HubError(
-            'unauthorized',
-            'the token is restricted to other agents or sessions. Use another token',
-            { index },
-          );
-        }
-      }
-      // An estimate: each character counts as one byte.
-      bytes += wire.json.length;
-    }
-    // If nothing waits, accept a batch of any size. Otherwise a batch above the limit would always
-    // be rejected.
-    if (
-      counters.uncommittedBytes > 0 &&
-      counters.uncommittedBytes + bytes > options.maxUncommittedBytes
-    ) {
-      throw new HubError(
-        'overloaded',
-        `more than ${String(options.maxUncommittedBytes)} bytes wait for their commit. Try again later`,
-      );
-    }
-    return bytes;
+  #createConnectionId(): string {
+    this.#lastConnectionNumber += 1;
+    return `c${this.#lastConnectionNumber}`;
   }
 
   /**
@@ -280,22 +202,21 @@ export class Hub {
         notifyCommands(this.#state, peer, (commands) => commands.seen(peer, wire));
       }
     }
+
     const [first] = events;
-    const answer =
-      first !== undefined && isCommand(first.event.type)
-        ? this.#state.options.commands?.route(first, peer)
-        : undefined;
-    if (answer instanceof Promise) return answer;
-    if (answer?.type === 'refused') throw rejectedCommand(answer.code, answer.detail);
+    if (first === undefined || !isCommand(first.event.type)) return undefined;
+    const result = this.#state.options.commands?.route(first, peer);
+    if (result instanceof Promise) return result;
+    if (result?.type === 'refused') throw rejectedCommand(result.code, result.detail);
     return undefined;
   }
 
   /** Waits for a router that stores the command itself. */
   async #routed(routing: Promise<Routed | Refused>, bytes: number): Promise<IngestReceipt> {
-    const answer = await this.#store(() => routing, bytes);
-    if (answer.type === 'routed') return { admissions: answer.admissions };
+    const result = await this.#store(() => routing, bytes);
+    if (result.type === 'routed') return { admissions: result.admissions };
     this.#state.counters.rejected++;
-    throw rejectedCommand(answer.code, answer.detail);
+    throw rejectedCommand(result.code, result.detail);
   }
 
   /** Runs a commit, and counts its bytes until it has ended. */
@@ -350,20 +271,4 @@ export class Hub {
     this.#removeResetListener?.();
     for (const connection of [...this.#connections.values()]) connection.end(reason);
   }
-}
-
-function rejectedCommand(code: Refused['code'], detail: string, index = 0): HubError {
-  return new HubError('command-refused', detail, {
-    index,
-    refusal: { type: 'refused', code, detail },
-  });
-}
-
-function isWire(wire: unknown): wire is WireEvent {
-  return (
-    isObject(wire) &&
-    typeof wire.json === 'string' &&
-    isObject(wire.event) &&
-    typeof wire.event.type === 'string'
-  );
 }

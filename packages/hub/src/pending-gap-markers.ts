@@ -67,15 +67,12 @@ export class PendingGapMarkers {
     const isUncertain = condition.after !== undefined;
     if (isUncertain && (known !== undefined || this.#uncertain >= this.#maxUncertain)) return true;
     // If a certain marker is due no later than the new one, it covers both losses.
-    if (
-      known !== undefined &&
-      known.after === undefined &&
-      isDueFirst(known.from, condition.from)
-    ) {
-      return true;
-    }
+    const isKnownCertain = known !== undefined && known.after === undefined;
+    if (isKnownCertain && isDueFirst(known.from, condition.from)) return true;
+
+    const fits = this.#bySession.set(session, waiting, session.length);
     // Without room, only an uncertain marker may be left out.
-    if (!this.#bySession.set(session, waiting, session.length)) return isUncertain;
+    if (!fits) return isUncertain;
     if (isUncertain) this.#uncertain++;
     else if (known?.after !== undefined) this.#uncertain--;
     waiting.set(subscription, condition);

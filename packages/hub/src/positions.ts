@@ -56,9 +56,10 @@ export class DeliveredPositions {
   record(sub: string, latest: readonly SourcePosition[]): void {
     for (const position of latest) {
       if (this.#entry?.sub !== sub || this.#entry.session !== position.session) {
-        this.#entry = this.#entryOf(sub, position);
+        this.#entry = this.#findOrAddEntry(sub, position);
       }
-      this.#entry.stamp = ++this.#stamp;
+      this.#stamp += 1;
+      this.#entry.stamp = this.#stamp;
       advancePosition(this.#entry, position);
     }
   }
@@ -77,24 +78,24 @@ export class DeliveredPositions {
       .flatMap((sessions) => [...sessions.values()])
       .sort(latestFirst);
     return entries.slice(0, this.#maxSessions).map((entry) => {
-      const [{ epoch, seq } = entry] = [entry, ...(entry.others?.values() ?? [])].sort(
-        comparePositions,
-      );
+      const positions = [entry, ...(entry.others?.values() ?? [])].sort(comparePositions);
+      const { epoch, seq } = positions[0] ?? entry;
       return { sub: entry.sub, session: entry.session, epoch, seq };
     });
   }
 
-  #entryOf(sub: string, { session, source, epoch, seq }: SourcePosition): SessionEntry {
+  #findOrAddEntry(sub: string, { session, source, epoch, seq }: SourcePosition): SessionEntry {
     let sessions = this.#bySubscription.get(sub);
     if (sessions === undefined) {
-      this.#bySubscription.set(sub, (sessions = new Map<string, SessionEntry>()));
+      sessions = new Map();
+      this.#bySubscription.set(sub, sessions);
     }
     const known = sessions.get(session);
     if (known !== undefined) return known;
+
     if (sessions.size >= this.#maxSessions + SLACK) {
-      for (const silent of [...sessions.values()].sort(latestFirst).slice(this.#maxSessions)) {
-        sessions.delete(silent.session);
-      }
+      const sorted = [...sessions.values()].sort(latestFirst);
+      for (const silent of sorted.slice(this.#maxSessions)) sessions.delete(silent.session);
     }
     const entry = { sub, session, source, epoch, seq, stamp: 0, others: undefined };
     sessions.set(session, entry);
@@ -110,7 +111,9 @@ function advancePosition(entry: SessionEntry, position: SourcePosition): void {
     entry.seq = position.seq;
     return;
   }
-  const others = (entry.others ??= new BoundedMap(MAX_SOURCES));
+
+  entry.others ??= new BoundedMap(MAX_SOURCES);
+  const { others } = entry;
   const known = others.get(position.source);
   if (known === undefined || comparePositions(position, known) > 0) {
     others.set(position.source, position);

@@ -68,7 +68,8 @@ export class LiveSegment {
     const before = this.bytes;
     for (const batches of [this.#thinned, this.#batches]) {
       for (let queued = batches.first; queued !== undefined; queued = batches.first) {
-        if (taken.length > 0 && before - this.bytes + queued.batch.bytes > maxBytes) return taken;
+        const takenBytes = before - this.bytes;
+        if (taken.length > 0 && takenBytes + queued.batch.bytes > maxBytes) return taken;
         batches.shift();
         taken.push(queued);
         this.bytes -= queued.batch.bytes;
@@ -104,10 +105,9 @@ export class LiveSegment {
 
   /** Removes the Events that only the given subscription wanted. */
   remove(subscription: LiveSubscription): void {
-    for (const rest of this.take(Infinity).flatMap(
-      (queued) => withoutSubscription(queued, subscription) ?? [],
-    )) {
-      this.push(rest);
+    for (const queued of this.take(Infinity)) {
+      const rest = withoutSubscription(queued, subscription);
+      if (rest !== undefined) this.push(rest);
     }
   }
 }
@@ -148,7 +148,7 @@ function withoutSubscription(
 }
 
 /** Events for one write, or a step of the log that is not an Event. */
-type ReplayStep =
+export type ReplayStep =
   (QueuedBatch & { readonly type: 'events' }) | Exclude<Replayed, { readonly type: 'event' }>;
 
 /**
@@ -173,8 +173,9 @@ export async function* readReplay(
     sole,
     matched: matched.splice(0),
   });
+
   let scannedChars = 0;
-  for await (const chunk of options.log.replay(from, upTo, hintOf(wanted))) {
+  for await (const chunk of options.log.replay(from, upTo, toReplayHint(wanted))) {
     for (const step of chunk) {
       if (step.type !== 'event') {
         // A gap marker (`exhausted`) has to come after the Events of the previous session and
@@ -202,7 +203,7 @@ export async function* readReplay(
   yield take();
 }
 
-function hintOf(subscriptions: readonly LiveSubscription[]): ReplayHint {
+function toReplayHint(subscriptions: readonly LiveSubscription[]): ReplayHint {
   if (subscriptions.some(({ filter }) => filter.sessions === undefined)) return {};
   return { sessions: new Set(subscriptions.flatMap(({ filter }) => [...(filter.sessions ?? [])])) };
 }

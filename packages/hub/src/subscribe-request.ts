@@ -34,10 +34,9 @@ export function checkRequest(
   principal: Principal,
 ): CheckedRequest {
   const id = checkId(request.id);
-  const filter = restrict(
-    request.filter === undefined ? MATCH_ALL : checkFilter(request.filter),
-    principal.only,
-  );
+  const wanted = request.filter === undefined ? MATCH_ALL : checkFilter(request.filter);
+  const filter = restrict(wanted, principal.only);
+
   // A ceiling is the highest capture level to send. CEILINGS ascends, so the lower of the request's
   // and the token's counts.
   const rank = Math.min(
@@ -63,7 +62,7 @@ function checkId(id: unknown): string {
   if (id.length > MAX_ID_LENGTH) {
     throw new HubError(
       'limit-exceeded',
-      `id: longer than ${String(MAX_ID_LENGTH)} characters. Choose a shorter one`,
+      `id: longer than ${MAX_ID_LENGTH} characters. Choose a shorter one`,
     );
   }
   return id;
@@ -85,17 +84,17 @@ function checkFilter(request: FilterRequest): Filter {
 function restrict(filter: Filter, only: Restriction | undefined): Filter {
   if (only === undefined) return filter;
   const value: Record<string, unknown> = { ...filter.source };
-  for (const key of ['agent', 'session'] as const) {
-    const allowed = only[key]?.filter(
-      (each) => value[key] === undefined || [value[key]].flat().includes(each),
+  for (const attribute of ['agent', 'session'] as const) {
+    const allowed = only[attribute]?.filter(
+      (each) => value[attribute] === undefined || [value[attribute]].flat().includes(each),
     );
     if (allowed?.length === 0) {
       throw new HubError(
         'unauthorized',
-        `the token is restricted to other ${key}s. Change the filter, or use another token`,
+        `the token is restricted to other ${attribute}s. Change the filter, or use another token`,
       );
     }
-    if (allowed !== undefined) value[key] = allowed;
+    if (allowed !== undefined) value[attribute] = allowed;
   }
   return checkFilter({ value });
 }
@@ -108,10 +107,7 @@ function checkCapture(capture: unknown): Ceiling {
 
 function checkFrom(from: unknown, options: ResolvedOptions): ReplayFrom | undefined {
   if (from === undefined) return undefined;
-  let value: unknown = from;
-  if (isObject(from) && typeof from.text === 'string') {
-    value = from.text === 'all' ? 'all' : parsePositions(from.text);
-  } else if (isObject(from) && Object.hasOwn(from, 'value')) value = from.value;
+  const value = unwrapFrom(from);
   if (value === 'all') {
     if (!options.replayAll) {
       throw new HubError(
@@ -127,10 +123,18 @@ function checkFrom(from: unknown, options: ResolvedOptions): ReplayFrom | undefi
   if (value.length > options.maxPositions) {
     throw new HubError(
       'limit-exceeded',
-      `from: ${String(value.length)} positions, at most ${String(options.maxPositions)}. Split them over several subscriptions`,
+      `from: ${value.length} positions, at most ${options.maxPositions}. Split them over several subscriptions`,
     );
   }
-  return { type: 'positions', positions: [...lowestPositions(value.map(checkPosition)).values()] };
+  const lowest = lowestPositions(value.map(checkPosition));
+  return { type: 'positions', positions: [...lowest.values()] };
+}
+
+/** Returns the unchecked value of a `FromRequest`, whichever form that has. */
+function unwrapFrom(from: unknown): unknown {
+  if (!isObject(from)) return from;
+  if (typeof from.text === 'string') return from.text === 'all' ? 'all' : parsePositions(from.text);
+  return Object.hasOwn(from, 'value') ? from.value : from;
 }
 
 /**
@@ -150,22 +154,26 @@ function parsePositions(text: string): unknown {
   }
 }
 
-function checkPosition(member: unknown, i: number): Position {
-  const path = `from[${String(i)}]`;
-  if (!isObject(member)) throw new HubError('invalid-filter', `${path}: expected an object`);
-  const session = own(member, 'session');
+function checkPosition(position: unknown, i: number): Position {
+  const path = `from[${i}]`;
+  if (!isObject(position)) throw new HubError('invalid-filter', `${path}: expected an object`);
+  const session = own(position, 'session');
   if (typeof session !== 'string' || session === '') {
     throw new HubError('invalid-filter', `${path}.session: expected a string that is not empty`);
   }
   return {
     session,
-    epoch: checkCount(member, 'epoch', path),
-    seq: checkCount(member, 'seq', path),
+    epoch: checkCount(position, 'epoch', path),
+    seq: checkCount(position, 'seq', path),
   };
 }
 
-function checkCount(member: Record<string, unknown>, name: 'epoch' | 'seq', path: string): number {
-  const value = own(member, name);
+function checkCount(
+  position: Record<string, unknown>,
+  name: 'epoch' | 'seq',
+  path: string,
+): number {
+  const value = own(position, name);
   if (!isCount(value)) {
     throw new HubError('invalid-filter', `${path}.${name}: expected an integer of at least 0`);
   }

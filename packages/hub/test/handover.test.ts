@@ -114,6 +114,31 @@ function positionsOf(sink: TestSink, before: ReadonlyMap<string, Position>): Map
   return positions;
 }
 
+/** Runs a step, unless it waits or changes what a test expects. */
+function runStep(step: Step, writer: Writer, sink: TestSink | undefined): void {
+  if (step.type === 'append') writer.append(step.sessions);
+  if (step.type === 'repeat') writer.repeat(step.pick);
+  if (step.type === 'store') writer.store(step.batches);
+  if (step.type === 'drain') sink?.drain(step.room);
+}
+
+function countById(events: readonly WireEvent[]): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const { event } of events) counts.set(event.id, (counts.get(event.id) ?? 0) + 1);
+  return counts;
+}
+
+function expectFirstCopiesInOrder(events: readonly WireEvent[]): void {
+  for (const name of SESSIONS) {
+    const first = new Map<string, number | undefined>();
+    for (const { event } of events) {
+      if (event.session === name && !first.has(event.id)) first.set(event.id, event.seq);
+    }
+    const seqs = [...first.values()];
+    expect(seqs).toEqual([...seqs].sort((a, b) => a! - b!));
+  }
+}
+
 describe('the change from replay to live', () => {
   it('hub sends each admitted Event once and in order, for any timing of writer, sink and disconnects [B-215, B-225, B-164, B-165, B-181]', async () => {
     await fc.assert(
@@ -150,14 +175,11 @@ describe('the change from replay to live', () => {
           };
           for (const [i, step] of steps.entries()) {
             if (i === subscribeAt) connect();
-            if (step.type === 'append') writer.append(step.sessions);
-            if (step.type === 'repeat') writer.repeat(step.pick);
-            if (step.type === 'store') writer.store(step.batches);
             if (step.type === 'commit') {
               const { repeats } = writer.commit(step.batches);
               if (sink !== undefined) repeatsAfter += repeats.length;
             }
-            if (step.type === 'drain') sink?.drain(step.room);
+            runStep(step, writer, sink);
             if (step.type === 'turn') await settle(step.turns);
             reconnect();
           }
@@ -170,8 +192,7 @@ describe('the change from replay to live', () => {
           }
           got.push(...sink!.events);
           // Every Event was received. There is a second copy only if the writer sent it twice.
-          const counts = new Map<string, number>();
-          for (const { event } of got) counts.set(event.id, (counts.get(event.id) ?? 0) + 1);
+          const counts = countById(got);
           for (const { event } of writer.committed) {
             expect(counts.get(event.id), event.id).toBeGreaterThanOrEqual(1);
           }
@@ -179,14 +200,7 @@ describe('the change from replay to live', () => {
           expect(got.length - writer.committed.length).toBeLessThanOrEqual(
             Math.max(repeatsAfter, writer.repeats.length),
           );
-          for (const name of SESSIONS) {
-            const first = new Map<string, number | undefined>();
-            for (const { event } of got) {
-              if (event.session === name && !first.has(event.id)) first.set(event.id, event.seq);
-            }
-            const seqs = [...first.values()];
-            expect(seqs).toEqual([...seqs].sort((a, b) => a! - b!));
-          }
+          expectFirstCopiesInOrder(got);
           await endpoint.hub.close();
         },
       ),
@@ -231,37 +245,39 @@ describe('the change from replay to live', () => {
               }
             }
           };
+          const subscribe = (id: string, step: Extract<Step, { type: 'subscribe' }>): void => {
+            const positions = SESSIONS.map((name) => ({ session: name, epoch: 0, seq: 2 }));
+            const request: SubscribeRequest = {
+              id,
+              filter: { value: step.session === undefined ? {} : { session: step.session } },
+              ...{ none: {}, all: { from: 'all' as const }, positions: { from: positions } }[
+                step.from
+              ],
+            };
+            connection.subscribe(request);
+            live.set(id, { session: step.session });
+            if (step.from === 'none') return;
+            for (const wire of writer.committed) {
+              const wanted = step.session === undefined || step.session === wire.event.session;
+              if (wanted && (step.from === 'all' || wire.event.seq! > 2)) expect1(wire, 1);
+            }
+          };
+          const check = (): void => {
+            const counts = countById(sink.events);
+            for (const [id, count] of counts) {
+              expect(count, id).toBeLessThanOrEqual(expected.get(id) ?? 0);
+            }
+            if (sink.closing === undefined && !stopped) {
+              for (const [id, count] of expected) expect(counts.get(id) ?? 0, id).toBe(count);
+            }
+            if (sink.closing !== undefined) expect(sink.closing.reason).toBe('slow-consumer');
+          };
           for (const [i, step] of steps.entries()) {
             if (sink.closing !== undefined) break;
-            if (step.type === 'append') writer.append(step.sessions);
-            if (step.type === 'repeat') writer.repeat(step.pick);
-            if (step.type === 'store') writer.store(step.batches);
-            if (step.type === 'drain') sink.drain(step.room);
+            runStep(step, writer, sink);
             if (step.type === 'turn') await settle(step.turns);
             if (step.type === 'commit') commit(step.batches);
-            if (step.type === 'subscribe') {
-              const id = `s${i}`;
-              const request: SubscribeRequest = {
-                id,
-                filter: { value: step.session === undefined ? {} : { session: step.session } },
-                ...(step.from === 'none'
-                  ? {}
-                  : {
-                      from:
-                        step.from === 'all'
-                          ? ('all' as const)
-                          : SESSIONS.map((name) => ({ session: name, epoch: 0, seq: 2 })),
-                    }),
-              };
-              connection.subscribe(request);
-              live.set(id, { session: step.session });
-              if (step.from !== 'none') {
-                for (const wire of writer.committed) {
-                  const wanted = step.session === undefined || step.session === wire.event.session;
-                  if (wanted && (step.from === 'all' || wire.event.seq! > 2)) expect1(wire, 1);
-                }
-              }
-            }
+            if (step.type === 'subscribe') subscribe(`s${i}`, step);
             if (step.type === 'unsubscribe' && live.size > 0) {
               const id = [...live.keys()][step.pick % live.size]!;
               connection.unsubscribe(id);
@@ -275,17 +291,7 @@ describe('the change from replay to live', () => {
             sink.drain(Infinity);
             await settle(10);
           }
-          const counts = new Map<string, number>();
-          for (const { event } of sink.events) {
-            counts.set(event.id, (counts.get(event.id) ?? 0) + 1);
-          }
-          for (const [id, count] of counts) {
-            expect(count, id).toBeLessThanOrEqual(expected.get(id) ?? 0);
-          }
-          if (sink.closing === undefined && !stopped) {
-            for (const [id, count] of expected) expect(counts.get(id) ?? 0, id).toBe(count);
-          }
-          if (sink.closing !== undefined) expect(sink.closing.reason).toBe('slow-consumer');
+          check();
           await endpoint.hub.close();
         },
       ),

@@ -1,5 +1,5 @@
 import type { Principal, Scope } from '@aepkit/access';
-import type { WireEvent } from '@aepkit/envelope';
+import type { Position, WireEvent } from '@aepkit/envelope';
 import { tick } from '@aepkit/testkit';
 
 import {
@@ -232,21 +232,22 @@ export class TestLog implements EventLog {
       from.type === 'all'
         ? [...this.#held.keys()].map((session) => ({ session, epoch: 0, seq: -1 }))
         : from.positions;
-    for (const start of starts) {
-      const { session } = start;
-      const held = (this.#held.get(session) ?? []).filter(({ order }) => order <= upTo);
-      const evicted = this.#evicted.get(session);
-      const first = held[0]?.wire.event;
-      const lost =
-        from.type !== 'all' && evicted !== undefined && before(start, evicted.wire.event);
-      if (lost && first !== undefined) {
-        yield { type: 'exhausted', session, epoch: first.epoch ?? 0, seq: first.seq! };
-      }
-      for (const { wire } of held) if (before(start, wire.event)) yield this.#still(wire);
-      yield lost && first === undefined
-        ? { type: 'session-end', session, gap: true }
-        : { type: 'session-end', session };
+    for (const start of starts) yield* this.#sessionSteps(start, upTo, from.type !== 'all');
+  }
+
+  *#sessionSteps(start: Position, upTo: LogOffset, reportsGaps: boolean): Generator<Replayed> {
+    const { session } = start;
+    const held = (this.#held.get(session) ?? []).filter(({ order }) => order <= upTo);
+    const evicted = this.#evicted.get(session);
+    const first = held[0]?.wire.event;
+    const lost = reportsGaps && evicted !== undefined && before(start, evicted.wire.event);
+    if (lost && first !== undefined) {
+      yield { type: 'exhausted', session, epoch: first.epoch ?? 0, seq: first.seq! };
     }
+    for (const { wire } of held) if (before(start, wire.event)) yield this.#still(wire);
+    yield lost && first === undefined
+      ? { type: 'session-end', session, gap: true }
+      : { type: 'session-end', session };
   }
 
   /** Events that were evicted after the replay began are missing. */

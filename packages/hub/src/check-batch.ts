@@ -1,0 +1,100 @@
+// Decides whether the hub accepts a batch. Nothing here changes the hub.
+import type { Principal } from '@aepkit/access';
+import { mayAccess } from '@aepkit/access/principal';
+import { isCommand, type WireEvent } from '@aepkit/envelope';
+import { isObject } from '@aepkit/utils';
+
+import type { Ingress, Refused } from './contracts.js';
+import { HubError } from './errors.js';
+import { checkNotClosing, checkNotRevoked, type HubState } from './hub-state.js';
+
+/** Returns the size of a batch in bytes, or throws HubError if it has to be rejected. */
+export function checkBatch(hub: HubState, events: readonly WireEvent[], from: Ingress): number {
+  checkNotRevoked(hub, from.principal);
+  checkNotClosing(hub);
+
+  let bytes = 0;
+  for (const [index, wire] of events.entries()) {
+    if (!isWire(wire)) {
+      const detail =
+        'the batch contains something that is not an Event. Pass results of parseEvent';
+      throw new HubError('invalid-event', detail, { index });
+    }
+    // Commands from an upstream (`link`) are only stored, like other Events.
+    if (isCommand(wire.event.type) && from.via !== 'link') {
+      checkCommand(hub, from, { index, isAlone: events.length === 1 });
+    } else {
+      checkMayEmit(from.principal, wire, index);
+    }
+    // An estimate: each character counts as one byte.
+    bytes += wire.json.length;
+  }
+
+  checkRoom(hub, bytes);
+  return bytes;
+}
+
+/** Returns the error for a command that was not passed on. */
+export function rejectedCommand(code: Refused['code'], detail: string, index = 0): HubError {
+  return new HubError('command-refused', detail, {
+    index,
+    refusal: { type: 'refused', code, detail },
+  });
+}
+
+/** Commands need an authenticated duplex connection (AEP-0004 §4.1). */
+function checkCommand(
+  { options }: HubState,
+  { principal, via, connection }: Ingress,
+  { index, isAlone }: { readonly index: number; readonly isAlone: boolean },
+): void {
+  if (via !== 'connection' || connection === undefined) {
+    const detail = 'commands need a duplex connection. Use the WebSocket';
+    throw new HubError('command-refused', detail, { index });
+  }
+  if (options.commands === undefined) {
+    const detail = 'this endpoint routes no commands. Send them to one that does';
+    throw rejectedCommand('no-route', detail, index);
+  }
+  if (!principal.authenticated || !principal.scopes.has('control')) {
+    const detail = 'commands need authentication and the scope control. Use a token that has it';
+    throw rejectedCommand('unauthorized', detail, index);
+  }
+  // A command must be rejected before anything is passed on, and a batch is accepted whole or not
+  // at all.
+  if (!isAlone) {
+    const detail = 'a batch must not contain a command. Send the command alone';
+    throw new HubError('command-refused', detail, { index });
+  }
+}
+
+function checkMayEmit(principal: Principal, { event }: WireEvent, index: number): void {
+  if (!principal.scopes.has('emit')) {
+    const detail = 'the scope emit is needed. Use a token that has it';
+    throw new HubError('unauthorized', detail, { index });
+  }
+  if (!mayAccess(principal, event)) {
+    const detail = 'the token is restricted to other agents or sessions. Use another token';
+    throw new HubError('unauthorized', detail, { index });
+  }
+}
+
+function checkRoom({ counters, options }: HubState, bytes: number): void {
+  const { uncommittedBytes } = counters;
+  const { maxUncommittedBytes } = options;
+  // If nothing waits, accept a batch of any size. Otherwise a batch above the limit would always be
+  // rejected.
+  if (uncommittedBytes > 0 && uncommittedBytes + bytes > maxUncommittedBytes) {
+    const detail = `more than ${maxUncommittedBytes} bytes wait for their commit. Try again later`;
+    throw new HubError('overloaded', detail);
+  }
+}
+
+function isWire(wire: unknown): wire is WireEvent {
+  return (
+    isObject(wire) &&
+    typeof wire.json === 'string' &&
+    isObject(wire.event) &&
+    typeof wire.event.type === 'string'
+  );
+}
