@@ -72,8 +72,8 @@ export interface HookSettings {
    * The last of the `switchFiles` that has the setting counts.
    */
   readonly offSwitches?: Readonly<Record<string, boolean>>;
-  /** Returns further reasons why the agent does not run the installed hooks, for people. */
-  readonly problems?: (situation: HookSituation) => readonly string[];
+  /** Returns further reasons why the agent does not run the installed hooks. */
+  readonly problems?: (situation: HookSituation) => readonly HookProblem[];
 }
 
 /** Versions that ignore the whole settings file because of an unknown hook. */
@@ -146,4 +146,35 @@ export interface Coverage {
   readonly partly: Readonly<Partial<Record<Subject, string>>>;
   /** Subjects that are not seen, each with sentences for people. */
   readonly missing: Readonly<Partial<Record<Subject, string>>>;
+}
+
+/**
+ * Why installed hooks do not work.
+ *
+ * - `invalid-settings`: a settings file of the agent cannot be read, or the agent ignores it.
+ * - `unknown-hook`: the agent ignores its settings, because it does not know one of the hooks.
+ * - `turned-off`: a setting of the agent turns the hooks off.
+ * - `managed-only`: your organization allows only its own hooks.
+ * - `untrusted`: the agent skips hooks until you trust them, or turn them on, in its list of hooks.
+ * - `missing-program`: a file that the hooks run is missing.
+ * - `wrong-timeout`: the agent would end a hook too early, or wait for more than a day.
+ */
+export type HookProblemCode =
+  | 'invalid-settings'
+  | 'unknown-hook'
+  | 'turned-off'
+  | 'managed-only'
+  | 'untrusted'
+  | 'missing-program'
+  | 'wrong-timeout';
+
+/** A reason why installed hooks do not work. */
+export interface HookProblem {
+  readonly code: HookProblemCode;
+  /** The problem, for people. */
+  readonly message: string;
+  /** What to do, as a sentence for people, if the code alone does not say it. */
+  readonly remedy?: string;
+  /** File to correct, if it is not the one with the hooks. */
+  readonly file?: string;
 }

@@ -62,6 +62,8 @@ export type {
 export type {
   AgentPlace,
   Coverage,
+  HookProblem,
+  HookProblemCode,
   HookSettings,
   HookSituation,
   InstalledHook,

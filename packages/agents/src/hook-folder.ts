@@ -45,6 +45,7 @@ export async function writeHookFolder(folder: string, program: string): Promise<
     throw new HookError(
       'unwritable',
       `cannot write ${folder}, which hooks need: ${(error as Error).message}`,
+      { cause: error },
     );
   }
 }

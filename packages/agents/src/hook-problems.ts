@@ -1,7 +1,13 @@
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { delimiter, isAbsolute, join } from 'node:path';
 
-import type { AgentPlace, HookSettings, HookSituation, InstalledHook } from '@aepkit/adapter-kit';
+import type {
+  AgentPlace,
+  HookProblem,
+  HookSettings,
+  HookSituation,
+  InstalledHook,
+} from '@aepkit/adapter-kit';
 import { ignoreErrors, own } from '@aepkit/utils';
 import { parse } from 'smol-toml';
 
@@ -22,8 +28,8 @@ interface CheckedHooks {
   readonly place: AgentPlace;
 }
 
-/** Returns the reasons why installed hooks do not work, for people. */
-export async function hookProblems(checked: CheckedHooks): Promise<readonly string[]> {
+/** Returns the reasons why installed hooks do not work. */
+export async function hookProblems(checked: CheckedHooks): Promise<readonly HookProblem[]> {
   return [
     ...findIgnoredFile(checked),
     ...(await findOffSwitches(checked)),
@@ -32,12 +38,17 @@ export async function hookProblems(checked: CheckedHooks): Promise<readonly stri
   ];
 }
 
-function findIgnoredFile(checked: CheckedHooks): string[] {
+/** Returns a problem as one line for people, with its remedy if it has one. */
+export function describeProblem({ message, remedy }: HookProblem): string {
+  return remedy === undefined ? message : `${message}. ${remedy}`;
+}
+
+function findIgnoredFile(checked: CheckedHooks): HookProblem[] {
   const { settings } = checked;
   const reason = loadsPlugin(settings) ? undefined : reasonToIgnore(checked);
-  return reason === undefined
-    ? []
-    : [`${settings.title} ignores this whole file, because ${reason}`];
+  if (reason === undefined) return [];
+  const message = `${settings.title} ignores this whole file, because ${reason.message}`;
+  return [{ ...reason, message }];
 }
 
 /**
@@ -49,12 +60,14 @@ async function findOffSwitches({
   text,
   hooks,
   place,
-}: CheckedHooks): Promise<string[]> {
+}: CheckedHooks): Promise<HookProblem[]> {
   const isPlugin = loadsPlugin(settings);
   const switches = await readSwitches(settings.switchFiles?.(place) ?? (isPlugin ? [] : [file]));
-  const problems: string[] = [];
+  const problems: HookProblem[] = [];
   for (const [path, content] of switches) {
-    if (content === undefined) problems.push(`${path} is not valid`);
+    if (content === undefined) {
+      problems.push({ code: 'invalid-settings', file: path, message: `${path} is not valid` });
+    }
   }
 
   const situation: HookSituation = {
@@ -66,7 +79,10 @@ async function findOffSwitches({
   for (const [setting, off] of Object.entries(settings.offSwitches ?? {})) {
     const strongest = situation.findValues(setting).at(-1);
     if (strongest?.value === off) {
-      problems.push(`hooks are turned off: "${setting}" in ${strongest.file}`);
+      problems.push({
+        code: 'turned-off',
+        message: `hooks are turned off: "${setting}" in ${strongest.file}`,
+      });
     }
   }
   return [...problems, ...(settings.problems?.(situation) ?? [])];
@@ -84,18 +100,27 @@ function findValues(
   });
 }
 
-async function findMissingPrograms({ name, settings, hooks }: CheckedHooks): Promise<string[]> {
+async function findMissingPrograms({
+  name,
+  settings,
+  hooks,
+}: CheckedHooks): Promise<HookProblem[]> {
   const isPlugin = loadsPlugin(settings);
   const commands = hooks.flatMap(
     ({ command }) => (isPlugin ? pluginParts(command) : parseHookCommand(command, name)) ?? [],
   );
-  const problems: string[] = [];
+  const problems: HookProblem[] = [];
 
   for (const file of new Set(commands.flatMap(({ files }) => files))) {
-    const remedy = isAbsolute(file)
-      ? `is missing. Run: aep hooks install ${name}`
-      : 'is not on the search path. Install it: npm install -g @aepkit/cli';
-    if (!(await exists(file))) problems.push(`hooks need ${file}, which ${remedy}`);
+    if (await exists(file)) continue;
+    const [state, remedy] = isAbsolute(file)
+      ? ['is missing', `Run: aep hooks install ${name}`]
+      : ['is not on the search path', 'Install it: npm install -g @aepkit/cli'];
+    problems.push({
+      code: 'missing-program',
+      message: `hooks need ${file}, which ${state}`,
+      remedy,
+    });
   }
 
   for (const folder of new Set(commands.flatMap(({ folder = [] }) => folder))) {
@@ -103,9 +128,10 @@ async function findMissingPrograms({ name, settings, hooks }: CheckedHooks): Pro
     if ((await exists(join(folder, 'node'))) || (await exists('node'))) continue;
     // The launcher reaches a running collector with Perl alone. A plugin always needs Node.
     const when = isPlugin ? '' : ' while the collector is not running';
-    problems.push(
-      `hooks need Node.js, which is not on the search path. Without it, calls are lost${when}`,
-    );
+    problems.push({
+      code: 'missing-program',
+      message: `hooks need Node.js, which is not on the search path. Without it, calls are lost${when}`,
+    });
   }
   return problems;
 }
@@ -113,7 +139,7 @@ async function findMissingPrograms({ name, settings, hooks }: CheckedHooks): Pro
 /** Without a timeout, agents wait this many seconds. */
 const DEFAULT_TIMEOUT_S = 60;
 
-function findWrongTimeouts({ name, settings, hooks }: CheckedHooks): string[] {
+function findWrongTimeouts({ name, settings, hooks }: CheckedHooks): HookProblem[] {
   const { timeoutUnitMs = 1000 } = settings;
   return hooks.flatMap(({ event, command, timeout }) => {
     const seconds = timeout === undefined ? DEFAULT_TIMEOUT_S : (timeout * timeoutUnitMs) / 1000;
@@ -122,28 +148,34 @@ function findWrongTimeouts({ name, settings, hooks }: CheckedHooks): string[] {
     // The agent must also wait longer than the hook waits for a decision.
     const approvalWaitS = parseHookCommand(command, name)?.approvalWaitS ?? 0;
     if (isPlausible && seconds > approvalWaitS) return [];
-    return `the timeout of ${event} is ${seconds} seconds. Run: aep hooks install ${name}`;
+    const message = `the timeout of ${event} is ${seconds} seconds`;
+    return { code: 'wrong-timeout', message, remedy: `Run: aep hooks install ${name}` };
   });
 }
 
 /** Returns why the agent ignores its whole settings file, if it does. */
-function reasonToIgnore({ settings, text, version }: CheckedHooks): string | undefined {
+function reasonToIgnore({ settings, text, version }: CheckedHooks): HookProblem | undefined {
   if (settings.isLenient === true) return undefined;
   // Our own parser has accepted the text. Beyond JSON, it allows only comments and trailing commas.
   if (ignoreErrors<unknown>(() => JSON.parse(text.replace(/^\ufeff/, ''))) === undefined) {
-    return 'it contains comments or trailing commas';
+    return { code: 'invalid-settings', message: 'it contains comments or trailing commas' };
   }
   for (const [event, groups] of Object.entries(asObject(readSettingsText(text).hooks))) {
     // Some tools turn a hook off by renaming it, for example to "_Stop". No version of the agent
     // knows such a name.
     const isName = /^[A-Z][A-Za-z]*$/.test(event);
     const invalid = isName ? invalidPart(groups, settings) : undefined;
-    if (invalid !== undefined) return `hooks.${event}${invalid} is not valid`;
+    if (invalid !== undefined) {
+      return { code: 'invalid-settings', message: `hooks.${event}${invalid} is not valid` };
+    }
     // If the version is unknown, a real name passes, and one like "_Stop" is checked against the
     // oldest version.
     if (acceptsHook(settings, event, version ?? (isName ? undefined : '0'))) continue;
     const versionsDo = version === undefined ? 'older versions do' : `version ${version} does`;
-    return `${versionsDo} not know the hook ${JSON.stringify(event)}`;
+    return {
+      code: 'unknown-hook',
+      message: `${versionsDo} not know the hook ${JSON.stringify(event)}`,
+    };
   }
   return undefined;
 }

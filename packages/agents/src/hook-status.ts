@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 
-import type { InstalledHook } from '@aepkit/adapter-kit';
+import type { HookProblem, InstalledHook } from '@aepkit/adapter-kit';
 
 import { HookError } from './errors.js';
 import { parseHookCommand } from './hook-command.js';
@@ -37,8 +37,8 @@ export interface HookStatus {
   readonly outdated: boolean;
   /** The `holdS` that the hooks were installed with. Pass it to {@link installHooks} to keep it. */
   readonly holdS?: number | undefined;
-  /** Reasons why hooks do not work, for people. */
-  readonly problems: readonly string[];
+  /** Reasons why hooks do not work. */
+  readonly problems: readonly HookProblem[];
   /** Other information for people. */
   readonly notes: readonly string[];
 }
@@ -82,8 +82,11 @@ export async function hookStatus(name: string, options: StatusOptions = {}): Pro
       notes,
     };
   } catch (error) {
-    if (error instanceof HookError) return { ...none, problems: [`the file ${error.message}`] };
-    throw error;
+    if (!(error instanceof HookError)) throw error;
+    return {
+      ...none,
+      problems: [{ code: 'invalid-settings', message: `the file ${error.message}` }],
+    };
   }
 }
 

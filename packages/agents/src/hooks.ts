@@ -1,12 +1,14 @@
 // Entry `@aepkit/agents/hooks`: installs, checks and removes the hooks of aepkit.
 export { HookError } from './errors.js';
 export { nodePath, writeHookFolder } from './hook-folder.js';
+export { describeProblem } from './hook-problems.js';
 export { hookStatus } from './hook-status.js';
 export { installHooks, uninstallHooks } from './install-hooks.js';
 export { hookedProjects } from './install-record.js';
 export { countLostCalls, lostCalls } from './lost-calls.js';
 export { readSettings, removeFolders, replaceSettings, textDiff } from './settings-file.js';
 
+export type { HookProblem, HookProblemCode } from '@aepkit/adapter-kit';
 export type { HookErrorCode } from './errors.js';
 export type { HookStatus, StatusOptions } from './hook-status.js';
 export type { HookChange, HookOptions, InstallOptions, UninstallOptions } from './install-hooks.js';

@@ -155,7 +155,7 @@ async function changeSettings(
     return { file, before, after, backup };
   } catch (error) {
     throw error instanceof HookError
-      ? new HookError(error.code, `${file} ${error.message}`)
+      ? new HookError(error.code, `${file} ${error.message}`, { cause: error })
       : error;
   }
 }

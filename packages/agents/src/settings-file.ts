@@ -27,7 +27,9 @@ export async function readSettings(path: string): Promise<string | undefined> {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(await readFile(path));
   } catch (error) {
     if (errorCode(error) === 'ENOENT') return undefined;
-    throw new HookError('unreadable', `cannot be read: ${(error as Error).message}`);
+    throw new HookError('unreadable', `cannot be read: ${(error as Error).message}`, {
+      cause: error,
+    });
   }
 }
 
@@ -79,7 +81,9 @@ export async function replaceSettings(
   } catch (error) {
     throw error instanceof HookError
       ? error
-      : new HookError('unwritable', `cannot be written: ${(error as Error).message}`);
+      : new HookError('unwritable', `cannot be written: ${(error as Error).message}`, {
+          cause: error,
+        });
   }
 }
 

@@ -1,7 +1,8 @@
-import { hookStatus, installHooks } from '../src/hooks.js';
+import { describeProblem, hookStatus, installHooks } from '../src/hooks.js';
 
 /** Connects an agent. Returns the reasons why its hooks do not work yet. */
 export async function connect(agent: string, program: string): Promise<readonly string[]> {
   await installHooks(agent, { program });
-  return (await hookStatus(agent)).problems;
+  const { problems } = await hookStatus(agent);
+  return problems.map(describeProblem);
 }

@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { launchNode } from '@aepkit/testkit';
 import { expect, it, vi } from 'vitest';
 
-import { hookStatus, installHooks, uninstallHooks } from '../src/hooks.js';
+import { describeProblem, hookStatus, installHooks, uninstallHooks } from '../src/hooks.js';
 import { agentFolder, inHome } from '../src/installed-agent.js';
 import { transcriptLines } from '../src/transcripts.js';
 import { agents, emptyHome } from './recorded.js';
@@ -54,7 +54,7 @@ it.for(withPlugin)(
     expect([problems, await load()]).toMatchObject([[], { code: 0, stdout: 'real\n', stderr: '' }]);
     await rm(hooks[0]?.command ?? '');
     expect(await load()).toMatchObject({ code: 0, stdout: 'empty\n', stderr: '' });
-    expect((await hookStatus(name)).problems).toEqual([
+    expect((await hookStatus(name)).problems.map(describeProblem)).toEqual([
       expect.stringContaining(`${name}.mjs, which is missing. Run: aep hooks install`),
     ]);
   },

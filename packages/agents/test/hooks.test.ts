@@ -16,7 +16,13 @@ import { dirname, join } from 'node:path';
 import { type TempDir, tempDir } from '@aepkit/testkit';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
-import { type HookStatus, hookStatus, installHooks, uninstallHooks } from '../src/hooks.js';
+import {
+  describeProblem,
+  type HookStatus,
+  hookStatus,
+  installHooks,
+  uninstallHooks,
+} from '../src/hooks.js';
 import { type Agent, AGENTS } from '../src/index.js';
 import { RECORD_FILE, recordFolder, saveIn } from '../src/install-record.js';
 import { replaceSettings } from '../src/settings-file.js';
@@ -319,7 +325,7 @@ describe('installHooks', () => {
     await installHooks('claude-code', { program });
     expect(await hookStatus('claude-code')).toMatchObject({ missing: [], problems: [] });
     await installAgent(dir, 'claude', '2.1.70 (Claude Code)');
-    expect((await hookStatus('claude-code')).problems).toEqual([
+    expect((await hookStatus('claude-code')).problems.map(describeProblem)).toEqual([
       'Claude Code ignores this whole file, because version 2.1.70 does not know the hook "StopFailure"',
     ]);
   });
@@ -377,7 +383,7 @@ describe('installHooks', () => {
         after?.includes(process.execPath),
       ]).toEqual([dir.file('work'), false, false, false]);
       const status = await hookStatus(agent, { project: dir.file('work') });
-      expect([status.hooks[0]?.command, status.problems.join()]).toEqual([
+      expect([status.hooks[0]?.command, status.problems.map(describeProblem).join()]).toEqual([
         expect.stringMatching(/ && sh "\$HOME\/\.local\//),
         expect.not.stringContaining('hooks need'),
       ]);
@@ -429,7 +435,7 @@ describe('hookStatus', () => {
       file,
       JSON.stringify({ ...rest, ...others, hooks: { ...hooks, ...moreHooks } }),
     );
-    return (await hookStatus(agent)).problems;
+    return (await hookStatus(agent)).problems.map(describeProblem);
   }
 
   const command = { type: 'command', command: 'x' };
@@ -532,7 +538,7 @@ describe('hookStatus', () => {
       `[hooks.state."${file}:${event}:0:0"]\n${line}\n`;
     const problems = async (text: string): Promise<readonly string[]> => {
       await writeFile(config, text);
-      return (await hookStatus('codex')).problems;
+      return (await hookStatus('codex')).problems.map(describeProblem);
     };
     const trusted = 'trusted_hash = "sha256:x"';
     expect(await problems('')).toEqual([
@@ -557,7 +563,7 @@ describe('hookStatus', () => {
     await writeFile(dir.file('data/hook/launch'), '');
     await rm(dir.file('data/hook/aep.mjs'));
     await rm(dir.file('data/hook/node'));
-    expect((await hookStatus('claude-code')).problems).toEqual([
+    expect((await hookStatus('claude-code')).problems.map(describeProblem)).toEqual([
       ...['launch', 'aep.mjs'].map(
         (name) =>
           `hooks need ${dir.file('data/hook', name)}, which is missing. Run: aep hooks install claude-code`,
@@ -584,7 +590,7 @@ describe('hookStatus', () => {
       await installHooks(agent, { program });
       await write(dir.file('work', name), text);
       const problems = async (folder?: string) =>
-        (await hookStatus(agent, { folder })).problems.join('\n');
+        (await hookStatus(agent, { folder })).problems.map(describeProblem).join('\n');
       expect(await problems(dir.file('work'))).toContain(`${told} in ${dir.file('work', name)}`);
       expect(await problems()).not.toContain(told);
     },
@@ -600,7 +606,7 @@ describe('hookStatus', () => {
     expect((await hookStatus('claude-code', { folder: dir.path })).problems).toEqual([]);
     await writeFile(dir.file('.claude/remote-settings.json'), '{"allowManagedHooksOnly":true}');
     const { problems } = await hookStatus('claude-code', { folder: dir.path });
-    expect(problems).toEqual([
+    expect(problems.map(describeProblem)).toEqual([
       `your organization allows only its own hooks: "allowManagedHooksOnly" in ${dir.file('.claude/remote-settings.json')}`,
     ]);
   });
@@ -616,7 +622,7 @@ describe('hookStatus', () => {
         .replace('"timeout": 5', '"timeout": 100000')
         .replace('"timeout": 40', '"timeout": 30'),
     );
-    expect((await hookStatus('claude-code')).problems).toEqual([
+    expect((await hookStatus('claude-code')).problems.map(describeProblem)).toEqual([
       'Claude Code ignores this whole file, because it contains comments or trailing commas',
       `hooks need ${dir.file('.local/share/aepkit/hook/launch')}, which is missing. Run: aep hooks install claude-code`,
       'the timeout of SessionStart is 100000 seconds. Run: aep hooks install claude-code',
@@ -637,7 +643,12 @@ describe('hookStatus', () => {
     await write(dir.file('.claude/settings.json'), '{');
     expect(await hookStatus('claude-code')).toMatchObject({
       hooks: [],
-      problems: [expect.stringMatching(/^the file is not valid JSON: .* in line 1, column 2$/)],
+      problems: [
+        {
+          code: 'invalid-settings',
+          message: expect.stringMatching(/^the file is not valid JSON: .* in line 1, column 2$/),
+        },
+      ],
     });
   });
 });

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 
 import { formatCount } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
-import { lostCalls } from '@aepkit/agents/hooks';
+import { describeProblem, lostCalls } from '@aepkit/agents/hooks';
 import { hookFolder } from '@aepkit/config/folders';
 import { collectorLog, isListening } from '@aepkit/hook-client';
 
@@ -31,7 +31,11 @@ export async function showStatus(
   const lost = lostCalls(hookFolder(userSettings().data));
 
   if (json === true) {
-    await print(JSON.stringify({ scopes, collector, lost }));
+    const described = scopes.map((scope) => ({
+      ...scope,
+      problems: scope.problems.map(describeProblem),
+    }));
+    await print(JSON.stringify({ scopes: described, collector, lost }));
   } else {
     await print([...scopes.flatMap(scopeLines), ...collectorLines(collector).map(escapeText)]);
     if (lost !== undefined) {
@@ -103,7 +107,7 @@ function scopeLines({
   return [
     escapeText(`${agent}  ${scope}  ${file}: ${installed}${without}`),
     ...commandLines(hooks).map((line) => paint.dim(escapeText(line))),
-    ...problems.map((problem) => paint.red(escapeText(`  problem: ${problem}`))),
+    ...problems.map((problem) => paint.red(escapeText(`  problem: ${describeProblem(problem)}`))),
     ...notes.map((note) => escapeText(`  ${note}`)),
   ];
 }

@@ -1,5 +1,11 @@
 import { AGENTS, loadAgent } from '@aepkit/agents';
-import { type HookChange, HookError, installHooks, uninstallHooks } from '@aepkit/agents/hooks';
+import {
+  describeProblem,
+  type HookChange,
+  HookError,
+  installHooks,
+  uninstallHooks,
+} from '@aepkit/agents/hooks';
 import { isListening } from '@aepkit/hook-client';
 import { Argument, Command } from '@commander-js/extra-typings';
 
@@ -101,7 +107,7 @@ async function install(agent: string, { project, dryRun, hold, events }: HookFla
   say(
     `${isChanged ? '' : 'nothing to do: '}${title} has ${describeHooks(hooks)} in ${change.file}`,
   );
-  for (const text of [...problems, ...notes]) say(text);
+  for (const text of [...problems.map(describeProblem), ...notes]) say(text);
 
   warnOfDoubleHooks(
     statuses,

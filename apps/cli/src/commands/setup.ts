@@ -1,4 +1,4 @@
-import { hookStatus, installHooks } from '@aepkit/agents/hooks';
+import { describeProblem, hookStatus, installHooks } from '@aepkit/agents/hooks';
 import { findCollector, waitForCollector } from '@aepkit/collector/running';
 import { collectorSettings, loadSettings } from '@aepkit/config';
 import type { Transcripts } from '@aepkit/console/schemas';
@@ -104,7 +104,7 @@ async function offerHooks(agent: string, question: string, data: string): Promis
   }
   const { title, problems, notes } = await hookStatus(agent);
   await print(problems.length === 0 ? `${title} is connected` : `${title} is connected, but:`);
-  await print([...problems, ...notes].map((text) => `  ${escapeText(text)}`));
+  await print([...problems.map(describeProblem), ...notes].map((text) => `  ${escapeText(text)}`));
 }
 
 async function offerImport(): Promise<void> {

@@ -1,5 +1,5 @@
 import { AGENTS } from '@aepkit/agents';
-import type { HookStatus } from '@aepkit/agents/hooks';
+import type { HookProblem, HookStatus } from '@aepkit/agents/hooks';
 
 import { readStatuses } from '../agent-hooks.js';
 import { type Finding, ok, problem, warning } from './finding.js';
@@ -32,11 +32,9 @@ function* checkHooks(
 ): Generator<Finding> {
   // Installing without --hold would turn off the wait that the user has chosen.
   const install = holdS === undefined ? command : `${command} --hold ${holdS}`;
-  for (const text of problems) {
-    // Some problems end with their remedy.
-    const [, fact = text, remedy = remedyFor(text, file, install)] =
-      /^(.*)\. ((?:Run|Install it): .*)$/.exec(text) ?? [];
-    yield problem(fact.includes(title) ? fact : `${title}: ${fact}`, remedy);
+  for (const found of problems) {
+    const text = found.message.includes(title) ? found.message : `${title}: ${found.message}`;
+    yield problem(text, found.remedy ?? suggestRemedy(found, file, install));
   }
   if (outdated) {
     yield warning(
@@ -51,18 +49,20 @@ function* checkHooks(
   if (hooks.length > 0 && problems.length === 0) yield ok(`${title} is connected in ${file}`);
 }
 
-/** Problems have no codes, so this recognises the sentences that `hookStatus` returns. */
-function remedyFor(text: string, file: string, install: string): string {
-  if (text.startsWith('your organization')) {
-    return 'Ask your administrator to allow the hooks of aepkit.';
+function suggestRemedy({ code, file }: HookProblem, hooksFile: string, install: string): string {
+  switch (code) {
+    case 'managed-only':
+      return 'Ask your administrator to allow the hooks of aepkit.';
+    case 'untrusted':
+      return 'In that list, trust the hooks of aepkit and turn them on.';
+    case 'turned-off':
+      return 'Remove this setting, and start the agent again.';
+    case 'missing-program':
+    case 'wrong-timeout':
+      return `Run: ${install}`;
+    case 'unknown-hook':
+      return `Run: ${install}. If that hook is not one of aepkit, remove it from ${hooksFile}, or update the agent.`;
+    case 'invalid-settings':
+      return `Correct ${file ?? hooksFile}, and start the agent again.`;
   }
-  if (text.includes('/hooks there') || text.endsWith('enter /hooks')) {
-    return 'In that list, trust the hooks of aepkit and turn them on.';
-  }
-  if (text.includes('turned off')) return 'Remove this setting, and start the agent again.';
-  if (text.startsWith('hooks need')) return `Run: ${install}`;
-  if (text.includes('not know the hook')) {
-    return `Run: ${install}. If that hook is not one of aepkit, remove it from ${file}, or update the agent.`;
-  }
-  return `Correct ${/^([/\\].*|\w:.*) is not valid$/.exec(text)?.[1] ?? file}, and start the agent again.`;
 }

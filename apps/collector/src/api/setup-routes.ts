@@ -1,5 +1,6 @@
 import { AGENTS, describeLimits } from '@aepkit/agents';
 import {
+  describeProblem,
   type HookChange,
   hookStatus,
   installHooks,
@@ -120,7 +121,16 @@ export function setupRoutes({ api, settings, hookCommand }: CollectorContext): u
 
 async function stateOf(agent: string) {
   const { title, file, found, hooks, outdated, problems, notes } = await hookStatus(agent);
-  return { agent, title, file, found, connected: hooks.length > 0, outdated, problems, notes };
+  return {
+    agent,
+    title,
+    file,
+    found,
+    connected: hooks.length > 0,
+    outdated,
+    problems: problems.map(describeProblem),
+    notes,
+  };
 }
 
 /** Returns the state of the hook calls of an agent. `docs/api.md` explains the members. */

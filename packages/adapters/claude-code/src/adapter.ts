@@ -107,7 +107,12 @@ export const hookSettings: HookSettings = {
     );
     return policy === undefined
       ? []
-      : [`your organization allows only its own hooks: "allowManagedHooksOnly" in ${policy.file}`];
+      : [
+          {
+            code: 'managed-only',
+            message: `your organization allows only its own hooks: "allowManagedHooksOnly" in ${policy.file}`,
+          },
+        ];
   },
 };
 

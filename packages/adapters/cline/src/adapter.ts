@@ -39,7 +39,10 @@ export const hookSettings: HookSettings = {
   problems: ({ findValues, files }) =>
     findValues('disabledPlugins')
       .filter(({ value }) => Array.isArray(value) && files.some((file) => value.includes(file)))
-      .map(({ file }) => `the plugin is turned off: "disabledPlugins" in ${file}`),
+      .map(({ file }) => ({
+        code: 'turned-off',
+        message: `the plugin is turned off: "disabledPlugins" in ${file}`,
+      })),
 };
 
 const common = commonSpec(AGENT);

@@ -50,6 +50,6 @@ it('the status names the setting that turns this plugin off, and no other plugin
     });
   expect([problemsWith('/other.js'), problemsWith('/aepkit.js')]).toEqual([
     [],
-    ['the plugin is turned off: "disabledPlugins" in f'],
+    [{ code: 'turned-off', message: 'the plugin is turned off: "disabledPlugins" in f' }],
   ]);
 });

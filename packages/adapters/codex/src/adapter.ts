@@ -7,6 +7,7 @@ import {
   firstString,
   type HookCall,
   type HookEvent,
+  type HookProblem,
   type HookSettings,
   type HookSituation,
   own,
@@ -49,30 +50,35 @@ export const hookSettings: HookSettings = {
 };
 
 /** Returns the settings because of which Codex runs none of our hooks. */
-function findDisablingSettings({ settings, findValues }: HookSituation): string[] {
-  const problems: string[] = [];
+function findDisablingSettings({ settings, findValues }: HookSituation): HookProblem[] {
+  const problems: HookProblem[] = [];
   const unknown = Object.keys(settings).find((name) => name !== 'hooks' && name !== 'description');
   if (unknown !== undefined) {
-    problems.push(
-      `Codex ignores this whole file, because it does not know ${JSON.stringify(unknown)}`,
-    );
+    problems.push({
+      code: 'invalid-settings',
+      message: `Codex ignores this whole file, because it does not know ${JSON.stringify(unknown)}`,
+    });
   }
 
   const feature = findValues('features.hooks', 'features.codex_hooks').at(-1);
   if (feature?.value === false) {
-    problems.push(`hooks are turned off: [features] hooks = false in ${feature.file}`);
+    problems.push({
+      code: 'turned-off',
+      message: `hooks are turned off: [features] hooks = false in ${feature.file}`,
+    });
   }
   const policy = findValues('allow_managed_hooks_only').find(({ value }) => value === true);
   if (policy !== undefined) {
-    problems.push(
-      `your organization allows only its own hooks: allow_managed_hooks_only in ${policy.file}`,
-    );
+    problems.push({
+      code: 'managed-only',
+      message: `your organization allows only its own hooks: allow_managed_hooks_only in ${policy.file}`,
+    });
   }
   return problems;
 }
 
 /** Reports single hooks that the user has turned off, or has not trusted yet. */
-function findSkippedHooks({ findValues, files, hooks }: HookSituation): string[] {
+function findSkippedHooks({ findValues, files, hooks }: HookSituation): HookProblem[] {
   // Codex stores the state of a hook under its file, event and two list indexes. `files` has the
   // path with and without symbolic links.
   const states = hooks.map(({ event, group, handler }) => {
@@ -84,14 +90,18 @@ function findSkippedHooks({ findValues, files, hooks }: HookSituation): string[]
   const off = states.filter((state) => own(state, 'enabled') === false).length;
   const untrusted = states.filter((state) => own(state, 'trusted_hash') === undefined).length;
 
-  const problems: string[] = [];
+  const problems: HookProblem[] = [];
   if (off > 0) {
-    problems.push(`${off} of ${hooks.length} hooks are turned off in Codex: enter /hooks there`);
+    problems.push({
+      code: 'untrusted',
+      message: `${off} of ${hooks.length} hooks are turned off in Codex: enter /hooks there`,
+    });
   }
   if (untrusted > 0) {
-    problems.push(
-      `Codex skips ${untrusted} of ${hooks.length} hooks until you trust them: start codex and enter /hooks`,
-    );
+    problems.push({
+      code: 'untrusted',
+      message: `Codex skips ${untrusted} of ${hooks.length} hooks until you trust them: start codex and enter /hooks`,
+    });
   }
   return problems;
 }

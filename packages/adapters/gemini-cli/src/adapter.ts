@@ -69,7 +69,10 @@ export const hookSettings: HookSettings = {
       const lists = findValues(name).filter(
         ({ value }) => Array.isArray(value) && value.includes('aepkit'),
       );
-      return lists.map(({ file }) => `hooks are turned off: "${name}" in ${file}`);
+      return lists.map(({ file }) => ({
+        code: 'turned-off',
+        message: `hooks are turned off: "${name}" in ${file}`,
+      }));
     }),
 };
 
