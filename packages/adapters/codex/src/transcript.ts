@@ -128,7 +128,7 @@ class Reader implements TranscriptReader {
    */
   subagents(): SubagentFiles | undefined {
     const ids = [...this.#subagents.keys()];
-    return ids.length === 0 ? undefined : { folder: '../../../..', ids };
+    return ids.length === 0 ? undefined : { folder: '../../..', ids };
   }
 
   /**
