@@ -69,6 +69,9 @@ importers:
       '@aepkit/agents':
         specifier: workspace:^
         version: link:../../packages/agents
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../packages/api
       '@aepkit/attr-match':
         specifier: workspace:^
         version: link:../../packages/attr-match
@@ -178,6 +181,9 @@ importers:
       '@aepkit/agents':
         specifier: workspace:^
         version: link:../../packages/agents
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../packages/api
       '@aepkit/attr-match':
         specifier: workspace:^
         version: link:../../packages/attr-match
@@ -272,6 +278,9 @@ importers:
       '@aepkit/activity':
         specifier: workspace:*
         version: link:../../packages/activity
+      '@aepkit/api':
+        specifier: workspace:*
+        version: link:../../packages/api
       '@aepkit/envelope':
         specifier: workspace:*
         version: link:../../packages/envelope
@@ -622,6 +631,31 @@ importers:
       fast-check:
         specifier: 4.11.0
         version: 4.11.0
+
+  packages/api:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../access
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../utils
+      ajv:
+        specifier: 8.20.0
+        version: 8.20.0
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
+      typebox:
+        specifier: 1.4.7
+        version: 1.4.7
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../tools/testkit
+      '@hono/node-server':
+        specifier: 2.1.9
+        version: 2.1.9(hono@4.13.19)
 
   packages/attr-match:
     dependencies:
@@ -3553,6 +3587,9 @@ packages:
   typebox@1.4.3:
     resolution: {integrity: sha512-u3nyf7ZciAv1GOijVpI0TDt9At5wmEi7lSHSlRrnjuThv1DcB7fgGBqqrz+fGZ54jAfTpOOX0JXwxSIg3pnxQA==}
 
+  typebox@1.4.7:
+    resolution: {integrity: sha512-KonYdBj3gOgG/rH96TlUs/f+eaEDqiKRW7KU4/LE/tEjEnRCcfpYLofBfHfNMBAiBosmY55e4YeCPuE+NXmJtg==}
+
   typescript-eslint@8.77.0:
     resolution: {integrity: sha512-OgpdWVYhYBTY3CTyfe6Wluttp/IMRrwh3SYrn8LUVhBxOfIK/1Jcdu000NXJnEhamyzYF8qCu20VOhXAiEXhng==}
     engines: {node: ^18.18.0 || ^20.9.0 || >=21.1.0}
@@ -5505,6 +5542,8 @@ snapshots:
       prelude-ls: 1.2.1
 
   typebox@1.4.3: {}
+
+  typebox@1.4.7: {}
 
   typescript-eslint@8.77.0(eslint@10.17.0(jiti@2.7.0))(typescript@6.0.3):
     dependencies:

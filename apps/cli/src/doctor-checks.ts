@@ -14,11 +14,13 @@ import { collectorSettings, type CollectorValues, loadSettings } from '@aepkit/c
 import { dataFolder, hookFolder } from '@aepkit/config/folders';
 import { isListening } from '@aepkit/hook-client';
 import { readCommandSettings } from '@aepkit/hook-client/protocol';
+import { ownString } from '@aepkit/utils';
 
+import { connect, request } from './api.js';
 import { serviceStatus } from './collector-service.js';
 import { checkAgents } from './doctor/check-agents.js';
 import { type Finding, ok, problem, warning } from './doctor/finding.js';
-import { fetchJson, findEndpoint } from './endpoint.js';
+import { findEndpoint } from './endpoint.js';
 import { HistoryClient } from './history.js';
 import {
   HOOK_PROGRAM,
@@ -126,13 +128,10 @@ async function* checkCollector(values: CollectorValues): AsyncGenerator<Finding>
 async function checkAnswer(url: string | undefined, remedy: string): Promise<Finding> {
   try {
     const endpoint = await findEndpoint({ url });
-    await fetchJson(endpoint, 'api/sessions?limit=1', {
-      missing: 'stores no sessions',
-      timeoutMs: TIMEOUT_MS,
-    });
-    const { version } = await fetchJson<{ readonly version: string }>(endpoint, 'healthz', {
-      timeoutMs: TIMEOUT_MS,
-    });
+    const api = connect(endpoint, { missing: 'stores no sessions', timeoutMs: TIMEOUT_MS });
+    await api.call('GET /api/sessions', { limit: 1 });
+    const health = await request(endpoint, 'healthz', { timeoutMs: TIMEOUT_MS });
+    const version = ownString(health, 'version') ?? 'unknown';
     return ok(`version ${version} answers at ${endpoint.url}`);
   } catch (error) {
     return problem((error as Error).message, remedy);
@@ -212,7 +211,7 @@ async function* checkClock({ data }: CollectorValues): AsyncGenerator<Finding> {
   const own = await findCollector(data);
   if (!usesOtherCollector() && own?.version === undefined) return;
   const history = new HistoryClient(usesOtherCollector() ? {} : { url: own?.url });
-  const sessions = await history.sessions({}, 50).catch(() => undefined);
+  const sessions = await history.sessions({ limit: 50 }).catch(() => undefined);
   if (sessions === undefined) return;
   const skewMs = Math.abs(history.now - Date.now());
   const aheadMs = Math.max(0, ...sessions.map(({ lastAt }) => lastAt - history.now));

@@ -2,77 +2,77 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 
+import type { Session, UplinkState } from '@aepkit/api';
+import {
+  ApiError,
+  type Client,
+  createClient,
+  listSessions,
+  matchSessions,
+  type SessionQuery,
+} from '@aepkit/api/client';
 import { historyFile } from '@aepkit/collector/data-folder';
 import { withTilde } from '@aepkit/config/folders';
-import type { Session, SessionList, UplinkState } from '@aepkit/console/schemas';
-import { own } from '@aepkit/utils';
 
+import { connect, RequestError } from './api.js';
 import { CliError, EXIT } from './command.js';
-import {
-  type EndpointFlags,
-  fetchJson,
-  findEndpoint,
-  isCreatedToken,
-  NotReachedError,
-  type Query,
-  responseError,
-  withQuery,
-} from './endpoint.js';
+import { type Endpoint, type EndpointFlags, findEndpoint, isCreatedToken } from './endpoint.js';
 import { userSettings, variable } from './installation.js';
 import { say } from './terminal.js';
 
-/** Maximum number of rows that one request returns. */
-export const MAX_PAGE = 500;
-const MAX_SUGGESTIONS = 5;
 /** `wholeId` completes only ids of at least this length. So `s1` does not mean `s10`. */
 const MIN_PREFIX_LENGTH = 4;
 
-/** Says that an answer comes from the data folder. */
+/** Says that a response comes from the data folder. */
 export const NO_COLLECTOR =
   'No collector runs, so the latest work of your agents is missing. Start it with: aep collector';
+
+/** Flags that select a collector, or with `data` a data folder. */
+type HistoryFlags = EndpointFlags & { readonly data?: string };
 
 /**
  * Asks the history: a collector, or the data folder if your own collector does not run. Its methods
  * throw CliError.
  */
 export class HistoryClient {
-  /** Whether the last answer came from the data folder, because no collector runs. */
+  /** Whether the last response came from the data folder, because no collector runs. */
   isOffline = false;
   /** Time of the collector at the last list of sessions, in milliseconds since 1970. */
   now: number = Date.now();
-  readonly #flags: EndpointFlags & { readonly data?: string };
+  readonly #flags: HistoryFlags;
 
-  constructor(flags: EndpointFlags & { readonly data?: string }) {
+  constructor(flags: HistoryFlags) {
     this.#flags = flags;
   }
 
-  /** Returns the answer of a route under `/api/`. */
-  async get<Answer extends object>(route: string, query: Query = {}): Promise<Answer> {
-    const path = withQuery(`api/${route}`, query);
+  /** Returns the data of a route. A data folder has only the routes that read the history. */
+  readonly call: Client['call'] = async (name, ...rest) => {
     const { data } = this.#flags;
-    return (
-      data === undefined ? await this.#askCollector(path) : await askFolder(data, path)
-    ) as Answer;
-  }
+    if (data !== undefined) return await connectToFolder(data).call(name, ...rest);
+
+    // A restart of the collector changes the owner token, so look for it before each request.
+    const endpoint = await findEndpoint(this.#flags);
+    try {
+      const result = await connect(endpoint, { missing: 'has no history' }).call(name, ...rest);
+      this.isOffline = false;
+      return result;
+    } catch (error) {
+      const isUnreachable = error instanceof RequestError && error.cause.code === 'unreachable';
+      if (!isUnreachable || !this.#mayReadFolder(endpoint)) throw error;
+
+      if (!this.isOffline) say(NO_COLLECTOR);
+      this.isOffline = true;
+      return await connectToFolder(userSettings().data).call(name, ...rest);
+    }
+  };
 
   /** Returns sessions, the one with the latest Event first. */
-  async sessions(query: Query, limit = Infinity): Promise<Session[]> {
-    const found: Session[] = [];
-    let before: string | undefined;
-    do {
-      const page = await this.get<SessionList>('sessions', {
-        ...query,
-        before,
-        limit: Math.min(MAX_PAGE, limit - found.length),
-      });
-      if (!Array.isArray(own(page, 'sessions'))) {
-        throw new CliError('the program at this address is not a collector. Check --url');
-      }
-      found.push(...page.sessions);
-      before = page.next;
-      this.now = page.now;
-    } while (before !== undefined && found.length < limit);
-    return found;
+  async sessions(query: SessionQuery): Promise<Session[]> {
+    const { now, sessions } = await listSessions(this, query).catch((error: unknown) => {
+      throw error instanceof ApiError ? new CliError(`${error.message}. Check --url`) : error;
+    });
+    this.now = now;
+    return sessions;
   }
 
   /**
@@ -80,7 +80,8 @@ export class HistoryClient {
    * report that session, there is one for each.
    */
   async find(id: string): Promise<readonly [Session, ...Session[]]> {
-    const [first, ...others] = id === '' ? [] : meantBy(id, await this.sessions({ id }));
+    const found = id === '' ? [] : await this.sessions({ prefix: id });
+    const [first, ...others] = pickSessions(found, id);
     if (first === undefined) {
       throw new CliError(
         `found no session whose id starts with ${id}. List them with: aep sessions`,
@@ -94,46 +95,28 @@ export class HistoryClient {
    * may start later, and a relay cannot list sessions.
    */
   async wholeId(id: string): Promise<string> {
-    const found = id.length < MIN_PREFIX_LENGTH ? [] : await this.sessions({ id }).catch(() => []);
-    return meantBy(id, found)[0]?.session ?? id;
+    if (id.length < MIN_PREFIX_LENGTH) return id;
+    const found = await this.sessions({ prefix: id }).catch(() => []);
+    return pickSessions(found, id)[0]?.session ?? id;
   }
 
   /**
-   * Returns the state of the uplink, which sends the history to the collector of a team. Null if
-   * there is none, or if no collector answers.
+   * Returns the state of the uplink, which sends the history to a central collector. Null if there
+   * is none, or if no collector answers.
    */
-  uplink(query?: { readonly check: 'now' }): Promise<UplinkState | null> {
-    return this.get<{ uplink: UplinkState | null }>('uplink', query).then(
-      ({ uplink }) => uplink,
-      () => null,
-    );
+  async uplink(query: { readonly check?: 'now' } = {}): Promise<UplinkState | null> {
+    const response = await this.call('GET /api/uplink', query).catch(() => undefined);
+    return response?.uplink ?? null;
   }
 
   /**
-   * Calls `findEndpoint` for each request, because a restart of the collector changes the token of
-   * the owner.
+   * The data folder can only stand in for your own collector with SQLite, and a restricted token
+   * must not read all of it.
    */
-  async #askCollector(path: string): Promise<unknown> {
-    const endpoint = await findEndpoint(this.#flags);
-    try {
-      const answer = await fetchJson(endpoint, path, { missing: 'has no history' });
-      this.isOffline = false;
-      return answer;
-    } catch (error) {
-      const { data, store } = userSettings();
-      // The data folder can only stand in for your own collector with SQLite, and a restricted
-      // token must not read all of it.
-      const isOwn =
-        store === undefined &&
-        !isCreatedToken(endpoint.token) &&
-        (this.#flags.url ?? variable('AEP_URL')) === undefined;
-      if (!(error instanceof NotReachedError && isOwn && existsSync(historyFile(data)))) {
-        throw error;
-      }
-      if (!this.isOffline) say(NO_COLLECTOR);
-      this.isOffline = true;
-      return await askFolder(data, path);
-    }
+  #mayReadFolder({ token }: Endpoint): boolean {
+    const { data, store } = userSettings();
+    const isOwn = (this.#flags.url ?? variable('AEP_URL')) === undefined;
+    return isOwn && store === undefined && !isCreatedToken(token) && existsSync(historyFile(data));
   }
 }
 
@@ -141,31 +124,32 @@ export class HistoryClient {
 export async function withWholeIds<Flags extends EndpointFlags & { readonly session?: string[] }>(
   flags: Flags,
 ): Promise<Flags> {
+  if (flags.session === undefined) return flags;
+
   const history = new HistoryClient(flags);
-  return flags.session === undefined
-    ? flags
-    : { ...flags, session: await Promise.all(flags.session.map((id) => history.wholeId(id))) };
+  const session = await Promise.all(flags.session.map((id) => history.wholeId(id)));
+  return { ...flags, session };
 }
 
-async function askFolder(folder: string, path: string): Promise<unknown> {
-  const { askData } = await import('@aepkit/collector/stored-events');
-  const response = await askData(folder, `/${path}`);
-  if (!response.ok) throw responseError('the history', response.status, await response.json());
-  return await response.json();
+/** Returns a client that reads a data folder, without a collector. */
+function connectToFolder(folder: string): Client {
+  return createClient({
+    async fetch(path) {
+      const { askData } = await import('@aepkit/collector/stored-events');
+      return await askData(folder, path);
+    },
+    // If the folder cannot be opened, the cause says why.
+    mapError: (error) =>
+      error.cause instanceof Error ? error.cause : new RequestError('the history', error),
+  });
 }
 
-/**
- * Returns the sessions with exactly this id, or else all that were found. Throws CliError if those
- * have different ids.
- */
-function meantBy(id: string, found: readonly Session[]): readonly Session[] {
-  const ids = new Set(found.map(({ session }) => session));
-  if (ids.has(id)) return found.filter(({ session }) => session === id);
-  if (ids.size <= 1) return found;
-  throw new CliError(
-    `the ids of ${ids.size} sessions start with ${id}. Use more characters: ${[...ids].slice(0, MAX_SUGGESTIONS).join(', ')}`,
-    EXIT.usage,
-  );
+function pickSessions(found: readonly Session[], id: string): readonly Session[] {
+  try {
+    return matchSessions(found, id);
+  } catch (error) {
+    throw error instanceof ApiError ? new CliError(error.message, EXIT.usage) : error;
+  }
 }
 
 /**
@@ -174,6 +158,8 @@ function meantBy(id: string, found: readonly Session[]): readonly Session[] {
  */
 export function folderNames(path: string | undefined): readonly string[] | undefined {
   if (path === undefined) return undefined;
-  const folder = resolve(path === '~' || path.startsWith('~/') ? homedir() + path.slice(1) : path);
+
+  const isInHome = path === '~' || path.startsWith('~/');
+  const folder = resolve(isInHome ? homedir() + path.slice(1) : path);
   return [...new Set([withTilde(folder), folder])];
 }

@@ -23,7 +23,7 @@ it(
       publicKey: Buffer.from(await crypto.subtle.exportKey('spki', publicKey)).toString('base64'),
     });
     const { id } = (await (
-      await fetch(`${url}/api/keys`, {
+      await fetch(`${url}/api/browser-keys`, {
         method: 'POST',
         headers: { origin: url, 'content-type': 'application/json' },
         body,

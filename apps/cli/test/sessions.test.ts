@@ -1,5 +1,5 @@
 import { activityOf, overviewOf } from '@aepkit/activity';
-import type { Session } from '@aepkit/console/schemas';
+import type { Session } from '@aepkit/api';
 import { buildEvent } from '@aepkit/testkit';
 import stringWidth from 'string-width';
 import { expect, it } from 'vitest';
@@ -18,7 +18,7 @@ function session(name: string): Session {
   });
   return {
     ...overviewOf(activityOf(event.source, event.session ?? '', [event]), NOW),
-    key: 1,
+    sessionId: 1,
     pinned: false,
     seenAt: 0,
     name,

@@ -1,4 +1,4 @@
-import type { UsageReport } from '@aepkit/console/schemas';
+import type { UsageReport } from '@aepkit/api';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import stringWidth from 'string-width';
 import { expect, it } from 'vitest';

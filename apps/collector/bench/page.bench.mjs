@@ -124,7 +124,7 @@ if (isEmpty) {
     process.exit(0);
   }
 }
-let nextSeq = 2 * (await get('sessions?id=long')).sessions[0].calls;
+let nextSeq = 2 * (await get('sessions?prefix=long')).sessions[0].calls;
 
 async function extendLong(count) {
   await send(events('long', nextSeq, count, () => Date.now()));

@@ -102,7 +102,7 @@ export async function pageAddress({
   url,
   token,
 }: Pick<OwnerToken, 'url' | 'token'>): Promise<string> {
-  const response = await fetch(new URL('/api/keys/codes', url), {
+  const response = await fetch(new URL('/api/browser-keys/codes', url), {
     method: 'POST',
     headers: { authorization: `Bearer ${token}` },
     redirect: 'error',

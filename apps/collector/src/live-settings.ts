@@ -2,6 +2,7 @@ import { unwatchFile, watchFile } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 
 import { readSettings, replaceSettings } from '@aepkit/agents/hooks';
+import type { Chosen } from '@aepkit/api';
 import {
   changeSettings,
   collectorSettings,
@@ -11,7 +12,6 @@ import {
   type SettingChanges,
   type SettingSources,
 } from '@aepkit/config';
-import type { Chosen } from '@aepkit/console/schemas';
 import { type EndpointLog, RouteError } from '@aepkit/endpoint';
 import { serial } from '@aepkit/utils';
 
@@ -95,18 +95,10 @@ export function createLiveSettings(
       return { capture: choice('capture'), autostart: choice('autostart') };
     },
     /**
-     * Writes settings into the file and applies them. Throws RouteError `invalid-setting` for one
-     * that set-up does not ask for, and `setting-fixed` if a flag or a variable beats the file.
+     * Writes settings that set-up asks for into the file, and applies them. Throws RouteError
+     * `setting-fixed` if a flag or a variable beats the file.
      */
-    async choose(changes: SettingChanges): Promise<void> {
-      const isChoice = (key: string): boolean => CHOICES.some((choice) => choice === key);
-      if (!Object.keys(changes).every(isChoice)) {
-        throw new RouteError(
-          400,
-          'invalid-setting',
-          `set-up changes only ${CHOICES.join(' and ')}`,
-        );
-      }
+    async choose(changes: { capture?: string; autostart?: boolean }): Promise<void> {
       if (sources === undefined || file === undefined) {
         throw new RouteError(409, 'setting-fixed', 'this collector has no settings file');
       }

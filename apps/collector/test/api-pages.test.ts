@@ -4,12 +4,11 @@ import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 
 import { sessionsWith } from '../src/api/find-routes.js';
-import { sessionCursor } from '../src/api/parameters.js';
+import { formatCursor, parseCursor } from '../src/api/parameters.js';
 import { type Collector, ownerTokenFile, startCollector } from '../src/index.js';
 import { ndjson, post } from './support.js';
 
 const START = Date.UTC(2026, 0, 1);
-const PERIOD = `since=${START}&until=${START + 20_000}&step=10000`;
 
 let dir: TempDir;
 let collector: Collector;
@@ -123,8 +122,8 @@ it('sessions are found by words and filters', async () => {
 it('the search in a long session continues on the next page', async () => {
   const search = vi.fn(() => Promise.resolve({ hits: [], looked: 1, next: 77 }));
   const sessions = [{ key: 3, firstTime: 1, lastTime: 2 } as SessionSummary];
-  const { next = '' } = await sessionsWith({ search }, sessions, {}, undefined);
-  await sessionsWith({ search }, sessions, {}, sessionCursor.read([next], 'before'));
+  const { next } = await sessionsWith({ search }, sessions, { cursor: undefined });
+  await sessionsWith({ search }, sessions, { cursor: parseCursor(formatCursor(next!)) });
   expect(search).toHaveBeenLastCalledWith(expect.objectContaining({ session: 3, before: 77 }));
 });
 
@@ -183,19 +182,19 @@ it('Events are counted by type, error and a step of time', async () => {
   });
 });
 
-/** Returns the keys of the sessions in the first message of a stream of changes. */
-async function changedKeys(query: string, headers: Record<string, string> = {}): Promise<number[]> {
+/** Returns the session ids in the first message of a stream of changes. */
+async function changedIds(query: string, headers: Record<string, string> = {}): Promise<number[]> {
   const { body } = await fetch(`${collector.url}/api/changes?${query}`, { headers });
   let text = '';
   for await (const chunk of body!.pipeThrough(new TextDecoderStream())) {
     text += chunk;
     if (text.includes('"deleted"')) break;
   }
-  return Array.from(text.matchAll(/"key":(\d+)/g), ([, key]) => Number(key));
+  return Array.from(text.matchAll(/"sessionId":(\d+)/g), (match) => Number(match[1]));
 }
 
 it('changes can be limited to one session', async () => {
-  expect(await changedKeys('after=0&session=2')).toEqual([2]);
+  expect(await changedIds('after=0&sessionId=2')).toEqual([2]);
 });
 
 it('changes continue after Last-Event-ID, also if the address has an earlier revision', async () => {
@@ -205,26 +204,8 @@ it('changes continue after Last-Event-ID, also if the address has an earlier rev
     body: '{"pinned":true}',
     headers: { authorization },
   });
-  expect(await Promise.all([changedKeys('', headers), changedKeys('after=0', headers)])).toEqual([
+  expect(await Promise.all([changedIds('', headers), changedIds('after=0', headers)])).toEqual([
     [2],
     [2],
   ]);
-});
-
-it.each([
-  ['by=session', [{ key: '1', values: [2, 0] }]],
-  ['agent=other', []],
-  ['measure=failed&by=tool&limit=1', [{ key: 'Read', values: [1, 0] }]],
-  ['measure=toolMs&percentile=p95', [{ key: null, values: [1000, null] }]],
-  ['measure=waitedMs&session=1', [{ key: null, values: [8000, 0] }]],
-  ['measure=cost&by=model', [{ key: 'gpt-5', values: [0.125, 0] }]],
-])('the series %s has a value for each step', async (query, rows) => {
-  expect(await get(`series?${PERIOD}&${query}`)).toMatchObject({
-    times: [START, START + 10_000],
-    rows,
-  });
-});
-
-it('a series with too many steps is rejected', async () => {
-  expect(await get('series?step=1')).toMatchObject({ error: 'invalid-parameter' });
 });

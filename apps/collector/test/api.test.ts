@@ -65,7 +65,7 @@ describe('/api/sessions', () => {
     expect(body).toMatchObject({
       sessions: [
         {
-          key: 1,
+          sessionId: 1,
           name: 'shop',
           folder: '~/code/shop',
           state: 'working',
@@ -93,7 +93,7 @@ describe('/api/sessions', () => {
 
   it('the API returns turns, calls and the Event of a call', async () => {
     expect((await get('sessions/1')).body).toMatchObject({
-      session: { key: 1 },
+      session: { sessionId: 1 },
       turns: [{ number: 1, outcome: 'working' }],
     });
     expect((await get('sessions/1/calls?turn=1&outcome=failed')).body).toMatchObject({
@@ -145,7 +145,7 @@ describe('/api/sessions', () => {
   });
 });
 
-describe('/api/sessions/{key}/turns/{turn}/rows', () => {
+describe('/api/sessions/{sessionId}/turns/{turn}/rows', () => {
   it('the API returns the rows of a turn in windows, and finds the row of a call', async () => {
     const { body } = await get('sessions/1/turns/1/rows?from=1&count=1');
     expect(body).toMatchObject({
@@ -182,7 +182,7 @@ describe('/api/find', () => {
       hits: 1,
       sessions: { 1: { name: 'shop' } },
       by: {
-        session: { 1: 1 },
+        sessionId: { 1: 1 },
         tool: { Bash: 1 },
         outcome: { running: 1 },
         place: { command: 1 },
@@ -202,14 +202,14 @@ describe('/api/find', () => {
       hits: [
         {
           event: 'shop-2',
-          session: 1,
+          sessionId: 1,
           place: 'command',
           text: 'make',
           matches: [[0, 4]],
           call: { outcome: 'running' },
         },
       ],
-      sessions: [{ key: 1, name: 'shop' }],
+      sessions: [{ sessionId: 1, name: 'shop' }],
     });
   });
 
@@ -223,7 +223,7 @@ describe('/api/find', () => {
     expect(JSON.stringify(body)).not.toMatch(/Add a test|make|no rule|code\/shop/);
   });
 
-  it.each(['text=', 'filter=x', 'limit=201', 'session=x'])(
+  it.each(['text=', 'filter=x', 'limit=201', 'sessionId=x'])(
     '/api/find rejects %s',
     async (query) => {
       expect((await get(`find?${query}`)).status).toBe(400);
@@ -252,7 +252,7 @@ describe('/api/requests', () => {
       .poll(async () => (await get('requests')).body.requests)
       .toMatchObject([{ kind: 'permission', name: 'ask', outcome: 'open' }]);
     const [request] = (await get('requests')).body.requests as unknown as {
-      session: number;
+      sessionId: number;
       event: string;
     }[];
     return request!;
@@ -266,10 +266,10 @@ describe('/api/requests', () => {
 
   it('/api/requests lets the owner answer a permission prompt once, and the agent gets the answer', async () => {
     const agent = hold();
-    const { session, event } = await waiting();
-    const path = `sessions/${session}/requests/${event}/answer`;
-    expect((await answer(path, { answer: { option: 'allow' } }, {})).status).toBe(403);
-    expect(await (await answer(path, { answer: { option: 'maybe' } })).json()).toMatchObject({
+    const { sessionId, event } = await waiting();
+    const path = `sessions/${sessionId}/requests/${event}/decision`;
+    expect((await answer(path, { decision: { option: 'allow' } }, {})).status).toBe(403);
+    expect(await (await answer(path, { decision: { option: 'maybe' } })).json()).toMatchObject({
       error: 'invalid-answer',
     });
     expect(await (await answer(path, { option: 'allow' })).json()).toMatchObject({
@@ -279,7 +279,7 @@ describe('/api/requests', () => {
       (
         await answer(
           path,
-          { answer: { option } },
+          { decision: { option } },
           { authorization: `Bearer ${token}`, 'idempotency-key': key },
         )
       ).status;
@@ -287,10 +287,10 @@ describe('/api/requests', () => {
     expect(await (await agent).text()).toContain('allow');
     await expect
       .poll(async () => (await get('requests?state=settled')).body.requests)
-      .toMatchObject([{ outcome: 'answered', answer: 'allow' }]);
-    expect(await (await answer(path, { answer: { option: 'allow' } })).json()).toMatchObject({
+      .toMatchObject([{ outcome: 'answered', decision: 'allow' }]);
+    expect(await (await answer(path, { decision: { option: 'allow' } })).json()).toMatchObject({
       error: 'settled',
-      first: { answer: 'allow', by: 'aepkit' },
+      first: { decision: 'allow', by: 'aepkit' },
     });
     expect(await Promise.all([withKey('allow'), withKey('deny'), withKey('allow', 'k2')])).toEqual([
       200, 409, 409,
@@ -373,14 +373,14 @@ describe('/api/requests', () => {
     const copy = await vi.waitUntil(
       async () =>
         (
-          (await get('requests')).body.requests as unknown as { session: number; agent: string }[]
+          (await get('requests')).body.requests as unknown as { sessionId: number; agent: string }[]
         ).find(({ agent }) => agent === 'a1'),
       30_000,
     );
     expect(
       await (
-        await answer(`sessions/${copy.session}/requests/${event}/answer`, {
-          answer: { option: 'allow' },
+        await answer(`sessions/${copy.sessionId}/requests/${event}/decision`, {
+          decision: { option: 'allow' },
         })
       ).json(),
     ).toMatchObject({ error: 'ambiguous' });
@@ -405,8 +405,10 @@ describe('/api/hour', () => {
       });
     });
     await post(collector.url, ndjson(events));
-    const [{ key }] = (await get('sessions?id=wait')).body.sessions as unknown as [{ key: number }];
-    expect((await get('hour', {})).body.waits).toHaveProperty([key], [[ago(90), ago(30)]]);
+    const [{ sessionId }] = (await get('sessions?prefix=wait')).body.sessions as unknown as [
+      { sessionId: number },
+    ];
+    expect((await get('hour', {})).body.waits).toHaveProperty([sessionId], [[ago(90), ago(30)]]);
   });
 });
 
@@ -481,6 +483,14 @@ describe('names, pins and what was seen', () => {
     });
   });
 
+  it('/api/seen takes a time that is slightly ahead as now', async () => {
+    const before = Date.now();
+    expect((await put('seen', { at: before + 60_000 })).status).toBe(200);
+    const { seenAt } = (await get('seen')).body;
+    expect(seenAt).toBeGreaterThanOrEqual(before);
+    expect(seenAt).toBeLessThanOrEqual(Date.now());
+  });
+
   it.each([
     ['sessions/99/marks', {}, 404],
     ['sessions/1/marks', { name: '' }, 400],
@@ -518,13 +528,16 @@ describe('/api/delete', () => {
     await expect
       .poll(async () => (await get('sessions?folder=/home/me')).body.sessions)
       .toHaveLength(1);
-    const [{ key }] = (await get('sessions?id=private')).body.sessions as unknown as [
-      { key: number },
+    const [{ sessionId }] = (await get('sessions?prefix=private')).body.sessions as unknown as [
+      { sessionId: number },
     ];
-    expect((await remove({ sessions: [key] }, {})).status).toBe(403);
-    expect((await remove({ sessions: ['private'] })).status).toBe(400);
-    expect(await (await remove({ sessions: [key] })).json()).toEqual({ sessions: 1, events: 1 });
-    expect((await get(`sessions/${key}`)).status).toBe(404);
+    expect((await remove({ sessionIds: [sessionId] }, {})).status).toBe(403);
+    expect((await remove({ sessionIds: ['private'] })).status).toBe(400);
+    expect(await (await remove({ sessionIds: [sessionId] })).json()).toEqual({
+      sessions: 1,
+      events: 1,
+    });
+    expect((await get(`sessions/${sessionId}`)).status).toBe(404);
   });
 });
 
@@ -547,10 +560,10 @@ describe('sessions of the past', () => {
         ),
       ),
     );
-    const [{ key }] = (await get(`sessions?id=${session}`)).body.sessions as unknown as [
-      { key: number },
+    const [{ sessionId }] = (await get(`sessions?prefix=${session}`)).body.sessions as unknown as [
+      { sessionId: number },
     ];
-    return `sessions/${key}`;
+    return `sessions/${sessionId}`;
   }
 
   it('a turn with more than 100 questions has a row for each', async () => {

@@ -60,7 +60,7 @@ async function createBrowser(
   const {
     status,
     body: { id = '' },
-  } = await call(url, 'POST', 'keys', {
+  } = await call(url, 'POST', 'browser-keys', {
     origin: page,
     body: {
       code,
@@ -72,7 +72,7 @@ async function createBrowser(
     status,
     id,
     async signIn(at, { origin = at, nonce: given } = {}) {
-      const nonce = given ?? (await call(at, 'POST', 'keys/nonces')).body.nonce ?? '';
+      const nonce = given ?? (await call(at, 'POST', 'browser-keys/nonces')).body.nonce ?? '';
       const signature = base64(
         await crypto.subtle.sign(
           { name: 'ECDSA', hash: 'SHA-256' },
@@ -82,7 +82,10 @@ async function createBrowser(
       );
       return {
         nonce,
-        ...(await call(at, 'POST', `keys/${id}/tokens`, { origin, body: { nonce, signature } })),
+        ...(await call(at, 'POST', `browser-keys/${id}/tokens`, {
+          origin,
+          body: { nonce, signature },
+        })),
       };
     },
   };
@@ -110,17 +113,17 @@ it('a browser trades a code for a key once, signs in after a restart, and loses 
     (await createBrowser(url, 'x')).status,
   ]).toEqual([201, 403, 403]);
   const first = (await browser.signIn(url)).body.token;
-  expect((await call(url, 'GET', 'keys', { token: first })).body.keys).toMatchObject([
-    { id: browser.id, name: 'Firefox on Linux' },
-  ]);
+  expect((await call(url, 'GET', 'browser-keys', { token: first })).body.browserKeys).toMatchObject(
+    [{ id: browser.id, name: 'Firefox on Linux' }],
+  );
   // It could otherwise make keys that outlast its own.
-  expect((await call(url, 'POST', 'keys/codes', { token: first })).status).toBe(403);
+  expect((await call(url, 'POST', 'browser-keys/codes', { token: first })).status).toBe(403);
   await collector.close();
 
   collector = await start(port);
-  expect((await call(url, 'GET', 'keys', { token: first })).status).toBe(401);
+  expect((await call(url, 'GET', 'browser-keys', { token: first })).status).toBe(401);
   const again = await browser.signIn(url);
-  expect((await call(url, 'GET', 'keys', { token: again.body.token })).status).toBe(200);
+  expect((await call(url, 'GET', 'browser-keys', { token: again.body.token })).status).toBe(200);
   expect((await browser.signIn(url, { nonce: again.nonce })).status).toBe(403);
   expect(await readFile(browserKeyFile(dir.path), 'utf8')).not.toMatch(
     new RegExp([code, first, again.body.token].join('|')),
@@ -130,10 +133,11 @@ it('a browser trades a code for a key once, signs in after a restart, and loses 
     ['stream', 'api/changes'].map((path) => fetch(`${url}/${path}`, { headers })),
   );
   expect(
-    (await call(url, 'DELETE', `keys/${browser.id}`, { token: await ownerOf(dir.path) })).status,
+    (await call(url, 'DELETE', `browser-keys/${browser.id}`, { token: await ownerOf(dir.path) }))
+      .status,
   ).toBe(200);
   expect([
-    (await call(url, 'GET', 'keys', { token: again.body.token })).status,
+    (await call(url, 'GET', 'browser-keys', { token: again.body.token })).status,
     (await browser.signIn(url)).status,
   ]).toEqual([401, 403]);
   for (const stream of streams) await expect(stream.text()).rejects.toThrow();
@@ -162,7 +166,7 @@ it('a browser has the rights of the token that let it in, while the collector kn
   const { body } = await browser.signIn(first.url);
   expect([
     (await call(first.url, 'GET', 'sessions', { token: body.token })).status,
-    (await call(first.url, 'GET', 'keys', { token: body.token })).status,
+    (await call(first.url, 'GET', 'browser-keys', { token: body.token })).status,
   ]).toEqual([200, 403]);
   await first.close();
   const second = await startCollector({
@@ -185,7 +189,9 @@ it('neither a stranger on the network nor a guest with many browsers can sign th
   await fetch(url, { headers: { 'service-worker': 'script', 'x-forwarded-for': '192.0.2.1' } });
   for (let count = 0; count < 100; count++) await createBrowser(url, await codeOf(url, token));
   const { body } = await browser.signIn(url);
-  expect((await call(url, 'GET', 'keys', { token: body.token })).body.keys).toHaveLength(100);
+  expect(
+    (await call(url, 'GET', 'browser-keys', { token: body.token })).body.browserKeys,
+  ).toHaveLength(100);
   await collector.close();
 });
 
@@ -205,7 +211,7 @@ it('a phone that the owner lets in can read, but is not the owner, even if a pro
   const { token } = (await phone.signIn(url, { origin })).body;
   expect([
     (await call(url, 'GET', 'sessions', { token })).status,
-    (await call(url, 'GET', 'keys', { token })).status,
+    (await call(url, 'GET', 'browser-keys', { token })).status,
   ]).toEqual([200, 403]);
   await collector.close();
 });

@@ -1,6 +1,6 @@
 import { DatabaseSync } from 'node:sqlite';
 
-import { string } from '@aepkit/console/schemas';
+import { ROUTES } from '@aepkit/api';
 import { HistoryError, type HistoryReader } from '@aepkit/history';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
@@ -50,19 +50,19 @@ it('the API shows each acknowledged Event, and so does a data folder in which no
   });
 });
 
-function answerAfter(caughtUp: HistoryReader['caughtUp']): Promise<unknown> {
+function respondAfter(caughtUp: HistoryReader['caughtUp']): Promise<unknown> {
   return new Promise((resolve) => {
     const api = afterCatchingUp(
-      (_name, _declaration, handle) => resolve(handle({} as never, {} as never, {} as never)),
+      (_contract, handler) => resolve(handler({} as never, {} as never, {} as never)),
       { caughtUp } as HistoryReader,
       1,
     );
-    api('GET /api/rows', { summary: '', scope: 'observe', answer: string }, () => 'rows');
+    api(ROUTES['GET /api/uplink'], () => ({ uplink: null }));
   });
 }
 
 it('a route answers catching-up if the history takes too long', async () => {
-  await expect(answerAfter(() => new Promise(() => undefined))).rejects.toMatchObject({
+  await expect(respondAfter(() => new Promise(() => undefined))).rejects.toMatchObject({
     status: 503,
     code: 'catching-up',
   });
@@ -70,6 +70,6 @@ it('a route answers catching-up if the history takes too long', async () => {
 
 it('a route answers with the rows that are there if the history cannot be written', async () => {
   expect(
-    await answerAfter(() => Promise.reject(new HistoryError('unavailable', 'the disk is full'))),
-  ).toBe('rows');
+    await respondAfter(() => Promise.reject(new HistoryError('unavailable', 'the disk is full'))),
+  ).toEqual({ uplink: null });
 });

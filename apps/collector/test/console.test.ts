@@ -167,7 +167,7 @@ describe.skipIf(!hasChromium)('the page', { timeout: 120_000 }, () => {
     await page.getByRole('button', { name: 'Delete session' }).click();
     await page.getByRole('region', { name: 'Sessions' }).waitFor();
     await page.getByText('Forget this').waitFor({ state: 'detached' });
-    const answer = await fetch(`${test.collector.url}/api/sessions?id=obsolete`);
+    const answer = await fetch(`${test.collector.url}/api/sessions?prefix=obsolete`);
     expect(await answer.json()).toMatchObject({ sessions: [] });
   });
 

@@ -154,7 +154,10 @@ async function press(button: Message['buttons'][number] | undefined): Promise<nu
 
 async function untilState(session: string, state: string): Promise<void> {
   await expect
-    .poll(async () => (await fetch(`${collector.url}/api/sessions?id=${session}`)).json(), PATIENCE)
+    .poll(
+      async () => (await fetch(`${collector.url}/api/sessions?prefix=${session}`)).json(),
+      PATIENCE,
+    )
     .toMatchObject({ sessions: [{ state }] });
 }
 

@@ -15,7 +15,7 @@ import { ndjson, post } from './support.js';
 
 interface Operation {
   readonly summary: string;
-  readonly security: readonly { readonly key: readonly [string] }[];
+  readonly security: readonly { readonly token: readonly [string] }[];
   readonly parameters: readonly {
     readonly name: string;
     readonly in: string;
@@ -81,7 +81,7 @@ beforeAll(async () => {
   // Answers must not have members that the document does not name.
   ajv.addSchema(
     JSON.parse(JSON.stringify(document), (name, value: { readonly properties?: object } | null) =>
-      name !== 'Error' && value?.properties ? { ...value, additionalProperties: false } : value,
+      name !== 'Error' && value?.properties ? { additionalProperties: false, ...value } : value,
     ) as object,
     'api',
   );
@@ -136,7 +136,7 @@ async function ask(name: string, asked: Asked = {}): Promise<Answer> {
     // No member is a list of lists.
     for (const member of Object.keys(asked.body ?? {})) {
       const { status } = await send(name, { ...asked, body: { ...asked.body, [member]: [[]] } });
-      expect([name, member, status]).toEqual([name, member, name.includes('setup') ? 409 : 400]);
+      expect([name, member, status]).toEqual([name, member, 400]);
     }
   }
   const response = await send(name, asked);
@@ -152,7 +152,7 @@ async function ask(name: string, asked: Asked = {}): Promise<Answer> {
   }
   const answer = (await response.json()) as Answer;
   check(name, answer, 'responses', status);
-  if (name.startsWith('GET') && security[0]?.key[0] === 'observe') {
+  if (name.startsWith('GET') && security[0]?.token[0] === 'observe') {
     const open = await send(name, asked, {});
     const text = await open.text();
     check(name, JSON.parse(text), 'responses', open.ok ? status : 'default');
@@ -220,24 +220,30 @@ it('each route answers as the description says', async () => {
     async () => expect((await get('find', 'text=rule')).hits).toHaveLength(1),
     20_000,
   );
-  const key = { key: 1 };
+  const session = { sessionId: 1 };
   expect((await get('sessions', 'folder=~/code')).sessions).toHaveLength(1);
-  for (const name of ['', '/overview']) await get(`sessions/{key}${name}`, undefined, key);
-  for (const table of ['turns', 'calls', 'requests', 'usages']) {
-    expect((await get(`sessions/{key}/${table}`, undefined, key)).rows).not.toHaveLength(0);
+  for (const name of ['', '/overview']) {
+    await get(`sessions/{sessionId}${name}`, undefined, session);
   }
-  const { rows } = await get('sessions/{key}/turns/{turn}/rows', undefined, { ...key, turn: 1 });
+  for (const table of ['turns', 'calls', 'requests', 'usages']) {
+    expect((await get(`sessions/{sessionId}/${table}`, undefined, session)).rows).not.toHaveLength(
+      0,
+    );
+  }
+  const { rows } = await get('sessions/{sessionId}/turns/{turn}/rows', undefined, {
+    ...session,
+    turn: 1,
+  });
   expect(new Set((rows as unknown as { kind: string }[]).map(({ kind }) => kind))).toEqual(
     new Set(['call', 'fold', 'pause', 'gap', 'request']),
   );
-  await get('sessions/{key}/events/{id}', undefined, { ...key, id: 'e5' });
-  await get('sessions/{key}/calls/{call}', undefined, { ...key, call: 4 });
+  await get('sessions/{sessionId}/events/{id}', undefined, { ...session, id: 'e5' });
+  await get('sessions/{sessionId}/calls/{call}', undefined, { ...session, call: 4 });
   await get('find/counts', 'outcome=failed,completed');
   for (const by of ['day', 'model', 'agent', 'folder', 'session', 'turn']) {
     expect((await get('usage', `by=${by}`)).rows).not.toHaveLength(0);
   }
   for (const name of [
-    'series',
     'waits',
     'tools',
     'hour',
@@ -265,22 +271,22 @@ it('each route answers as the description says', async () => {
   const [open] = await vi.waitFor(async () => {
     const { requests } = await get('requests');
     expect(requests).toHaveLength(1);
-    return requests as unknown as [{ session: number; event: string }];
+    return requests as unknown as [{ sessionId: number; event: string }];
   }, 20_000);
   await change(
-    'POST /api/sessions/{key}/requests/{event}/answer',
-    { answer: { option: 'allow' } },
-    { key: open.session, event: open.event },
+    'POST /api/sessions/{sessionId}/requests/{event}/decision',
+    { decision: { option: 'allow' } },
+    { sessionId: open.sessionId, event: open.event },
   );
   await agent;
 
   await change('PUT /api/seen', { at: Date.now() });
   await change(
-    'PUT /api/sessions/{key}/marks',
+    'PUT /api/sessions/{sessionId}/marks',
     { name: 'Shop', pinned: true, seenAt: Date.now() },
-    key,
+    session,
   );
-  await change('POST /api/delete', { sessions: [open.session] });
+  await change('POST /api/delete', { sessionIds: [open.sessionId] });
   await change('POST /api/prune');
   await get('uplink');
   await get('uplinks/{id}', '', { id: 'other' });
@@ -293,19 +299,19 @@ it('each route answers as the description says', async () => {
   await get('import');
   await change('DELETE /api/import');
 
-  const { path } = await change('POST /api/keys/codes');
+  const { path } = await change('POST /api/browser-keys/codes');
   const { publicKey, privateKey } = await crypto.subtle.generateKey(
     { name: 'ECDSA', namedCurve: 'P-256' },
     false,
     ['sign', 'verify'],
   );
   const base64 = (bytes: ArrayBuffer): string => Buffer.from(bytes).toString('base64');
-  const { id } = await change('POST /api/keys', {
+  const { id } = await change('POST /api/browser-keys', {
     code: String(path).split('#code=')[1],
     name: 'Firefox',
     publicKey: base64(await crypto.subtle.exportKey('spki', publicKey)),
   });
-  const { nonce } = await change('POST /api/keys/nonces');
+  const { nonce } = await change('POST /api/browser-keys/nonces');
   const signature = base64(
     await crypto.subtle.sign(
       { name: 'ECDSA', hash: 'SHA-256' },
@@ -313,9 +319,9 @@ it('each route answers as the description says', async () => {
       Buffer.from([id, nonce, collector.url].join('\n')),
     ),
   );
-  await change('POST /api/keys/{id}/tokens', { nonce, signature }, { id: id! });
-  expect((await get('keys')).keys).toHaveLength(1);
-  await change('DELETE /api/keys/{id}', undefined, { id: id! });
+  await change('POST /api/browser-keys/{id}/tokens', { nonce, signature }, { id: id! });
+  expect((await get('browser-keys')).browserKeys).toHaveLength(1);
+  await change('DELETE /api/browser-keys/{id}', undefined, { id: id! });
 
   const webhook = await receiver();
   writeFileSync(
@@ -324,7 +330,7 @@ it('each route answers as the description says', async () => {
   );
   await change('POST /api/notifications/test');
   await change(
-    'POST /api/notifications/answer',
+    'POST /api/notifications/decision',
     JSON.parse((await webhook.next()).json.buttons[0]!.body) as { token: string },
   );
   webhook.close();
@@ -339,7 +345,7 @@ it('each route answers as the description says', async () => {
 });
 
 it('parameters are rejected if they are not what the description says', async () => {
-  const path = { key: 1, turn: 1, call: 1, event: 'x', id: 'x', agent: 'x' };
+  const path = { sessionId: 1, turn: 1, call: 1, event: 'x', id: 'x', agent: 'x' };
   for (const [name, { parameters }] of operations) {
     for (const parameter of parameters.filter(
       ({ schema }) => schema.type === 'integer' || schema.enum !== undefined,
@@ -370,7 +376,7 @@ it('docs/api.md lists the routes of the description', async () => {
     const query = parameters
       .filter((parameter) => parameter.in === 'query')
       .map((parameter) => parameter.name);
-    return `| \`${name}\` | ${summary} | ${code(query)} | ${code(security[0]?.key ?? [])} |\n`;
+    return `| \`${name}\` | ${summary} | ${code(query)} | ${code(security[0]?.token ?? [])} |\n`;
   });
   const file = fileURLToPath(new URL('../docs/api.md', import.meta.url));
   const text = (await readFile(file, 'utf8')).replace(

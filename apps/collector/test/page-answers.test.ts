@@ -34,7 +34,7 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
     ({ page } = await test.open());
     page.on(
       'request',
-      (request) => request.url().endsWith('/answer') && sent.push(request.postDataJSON()),
+      (request) => request.url().endsWith('/decision') && sent.push(request.postDataJSON()),
     );
     await page.getByText('Nobody waits for you').waitFor();
   });
@@ -55,7 +55,7 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
     await button('Allow').click();
     await page.getByText('Allowed here').waitFor();
     expect(await agent).toContain('allow');
-    expect(sent).toEqual([{ answer: { option: 'allow' } }]);
+    expect(sent).toEqual([{ decision: { option: 'allow' } }]);
   });
 
   it('the announcement for screen readers is empty after an answer, so that the same words can be said again', async () => {
@@ -102,8 +102,8 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
     await button('Deny').waitFor();
     const shown = Promise.withResolvers<undefined>();
     await page.route('**/api/requests', (route) => shown.promise.then(() => route.continue()));
-    await page.route('**/answer', async (route) => {
-      await route.fetch({ postData: { answer: { option: 'allow' } } });
+    await page.route('**/decision', async (route) => {
+      await route.fetch({ postData: { decision: { option: 'allow' } } });
       await route.continue();
     });
     await button('Deny').click();
@@ -168,7 +168,7 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
     );
     await page.getByRole('textbox', { name: 'Your answer' }).fill('Otter');
     await button('Answer').click();
-    await expect.poll(() => sent).toEqual([{ answer: { text: 'Otter' } }]);
+    await expect.poll(() => sent).toEqual([{ decision: { text: 'Otter' } }]);
     await test.tell('free', 'attention.answered', { answer: {}, via: 'oob' }, 1, {
       subject: 'which',
     });
@@ -194,7 +194,9 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
       ),
     ).toEqual([1440, 'FIELDSET']);
     await button('Answer').click();
-    await expect.poll(() => sent).toEqual([{ answer: { values: { parentNode: 1.5, pick: 'w' } } }]);
+    await expect
+      .poll(() => sent)
+      .toEqual([{ decision: { values: { parentNode: 1.5, pick: 'w' } } }]);
     await test.tell('form', 'attention.answered', { answer: {}, via: 'oob' }, 1, {
       subject: 'form',
     });
@@ -221,7 +223,7 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
     );
     await page.getByPlaceholder('Something else').fill('2');
     await button('Answer').click();
-    await expect.poll(() => sent).toEqual([{ answer: { values: { count: '2 ' } } }]);
+    await expect.poll(() => sent).toEqual([{ decision: { values: { count: '2 ' } } }]);
     await test.tell('free', 'attention.answered', { answer: {}, via: 'oob' }, 1, {
       subject: 'free',
     });

@@ -152,9 +152,9 @@ export class PageTest {
   /** Returns the number of a session by its id. */
   async keyOf(id: string): Promise<number> {
     for (;;) {
-      const response = await fetch(`${this.collector.url}/api/sessions?id=${id}`);
-      const [session] = ((await response.json()) as { sessions: { key: number }[] }).sessions;
-      if (session !== undefined) return session.key;
+      const response = await fetch(`${this.collector.url}/api/sessions?prefix=${id}`);
+      const [session] = ((await response.json()) as { sessions: { sessionId: number }[] }).sessions;
+      if (session !== undefined) return session.sessionId;
     }
   }
 

@@ -277,15 +277,15 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)(
         const question = async () =>
           (
             (await ask(round + 1, '/api/requests')) as {
-              requests: { session: number; event: string }[];
+              requests: { sessionId: number; event: string }[];
             }
           ).requests[0];
-        const { session, event } = await vi.waitUntil(question, PATIENT);
+        const { sessionId, event } = await vi.waitUntil(question, PATIENT);
         const allow = async () =>
           (
             await postJson(
-              `${replica(round + 1).url}/api/sessions/${session}/requests/${event}/answer`,
-              { answer: { option: 'allow' } },
+              `${replica(round + 1).url}/api/sessions/${sessionId}/requests/${event}/decision`,
+              { decision: { option: 'allow' } },
               headers,
             )
           ).json();
@@ -443,7 +443,7 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)(
       for (const [session, count] of acknowledged) {
         expect(await storedAt(requests, session)).toEqual(numbers(count));
         await expect
-          .poll(() => ask(0, `/api/sessions?id=${session}`), PATIENT)
+          .poll(() => ask(0, `/api/sessions?prefix=${session}`), PATIENT)
           .toHaveProperty(
             'sessions',
             expect.arrayContaining([expect.objectContaining({ session, calls: count })]),

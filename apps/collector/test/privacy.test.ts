@@ -81,7 +81,7 @@ it(
         });
       parts.push(`### \`${capture}\`\n\n\`\`\`text\n${lines.join('\n')}\n\`\`\``);
       expect(textsIn(dir.path)).toEqual(TEXTS.slice(0, texts));
-      await post('/api/delete', { sessions: [1] });
+      await post('/api/delete', { sessionIds: [1] });
       expect(textsIn(dir.path)).toEqual([]);
       await collector.close();
     }

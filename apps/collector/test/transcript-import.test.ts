@@ -13,7 +13,7 @@ import { runInNewContext } from 'node:vm';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import { findTranscripts } from '@aepkit/agents/transcripts';
-import type { ImportProgress } from '@aepkit/console/schemas';
+import type { ImportProgress } from '@aepkit/api';
 import { CAPTURES } from '@aepkit/envelope';
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { tempDir } from '@aepkit/testkit';

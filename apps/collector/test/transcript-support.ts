@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { adapter } from '@aepkit/adapter-claude-code';
 import { adapter as codex } from '@aepkit/adapter-codex';
 import { adapter as gemini } from '@aepkit/adapter-gemini-cli';
-import type { ImportProgress } from '@aepkit/console/schemas';
+import type { ImportProgress } from '@aepkit/api';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import type { AepEvent, Capture, WireEvent } from '@aepkit/envelope';
 import { type History, openHistory } from '@aepkit/history';

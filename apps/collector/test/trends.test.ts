@@ -192,14 +192,14 @@ it('the trends API adds up waits by day, and time and failures by tool', async (
 });
 
 it('the trends API filters by agent, folder and session', async () => {
-  expect((await get('usage?by=turn&session=2')).body).toMatchObject({
+  expect((await get('usage?by=turn&sessionId=2')).body).toMatchObject({
     groups: 2,
     rows: [
       { key: 2, turn: 1 },
       { key: 2, turn: 2 },
     ],
   });
-  expect((await get('tools?session=1')).body).toMatchObject({ total: { calls: 2 } });
+  expect((await get('tools?sessionId=1')).body).toMatchObject({ total: { calls: 2 } });
   expect((await get(`usage?agent=codex&${PERIOD}`)).body).toMatchObject({ total: { turns: 2 } });
   expect((await get(`tools?folder=~/code/blog&${PERIOD}`)).body).toMatchObject({
     total: { calls: 0 },
@@ -239,7 +239,7 @@ it('the trends API knows days that begin at one o’clock, are repeated in part,
     const calendar = new Calendar(zone);
     const since = Date.parse(from);
     return calendar
-      .daysOf(since, since + days * 24 * HOUR)
+      .listDays(since, since + days * 24 * HOUR)
       .map(({ key, since: start, until }) => `${key} ${(until - start) / HOUR}`);
   };
   expect(days('Africa/Cairo', '2026-04-22T22:00:00Z', 3)).toEqual([
@@ -276,14 +276,16 @@ it('the waits since a person looked count a question only until it expires', asy
   expect((await get('seen')).body).toMatchObject({ waitedMs: 60_000 });
 });
 
-it.each(['usage', 'waits', 'series'])(
+it.each(['usage', 'waits'])(
   'the period of /api/%s for one session begins on the first day of that session',
   async (route) => {
-    const [{ key }] = (await get('sessions?id=shop')).body.sessions as unknown as [{ key: number }];
-    const { body } = await get(`${route}?session=${key}&until=${MONDAY + HOUR}&zone=Europe/Berlin`);
-    expect(body).toMatchObject(
-      route === 'series' ? { times: [SUNDAY, MONDAY] } : { since: SUNDAY },
+    const [{ sessionId }] = (await get('sessions?prefix=shop')).body.sessions as unknown as [
+      { sessionId: number },
+    ];
+    const { body } = await get(
+      `${route}?sessionId=${sessionId}&until=${MONDAY + HOUR}&zone=Europe/Berlin`,
     );
+    expect(body).toMatchObject({ since: SUNDAY });
   },
 );
 

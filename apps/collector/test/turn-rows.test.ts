@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 
-import { axisOf } from '../src/api/overview.js';
-import { type CallOutline, countRows, linkRepeated, rowsOf } from '../src/api/turn-rows.js';
+import { buildAxis } from '../src/api/overview.js';
+import { type CallOutline, linkRepeated } from '../src/api/turn-outline.js';
+import { buildRows, countRows } from '../src/api/turn-rows.js';
 
 const MINUTE = 60_000;
 
@@ -24,7 +25,7 @@ function calls(
   return made;
 }
 
-it('rowsOf puts quick calls of one tool into one row, and opens it on demand', () => {
+it('buildRows puts quick calls of one tool into one row, and opens it on demand', () => {
   const reads = calls(
     { at: 0 },
     { at: 1 },
@@ -34,19 +35,18 @@ it('rowsOf puts quick calls of one tool into one row, and opens it on demand', (
     { at: 5, tool: 'Bash' },
     { at: 6, tool: 'Bash' },
   );
-  const closed = rowsOf(reads, [], undefined, new Set());
+  const closed = buildRows(reads, [], {});
   expect(closed.map((row) => row.kind)).toEqual(['fold', 'call', 'call', 'call', 'call']);
   expect(closed[0]).toMatchObject({ number: 1, count: 3, different: 2, ms: 3000 });
-  expect(rowsOf(reads, [], undefined, new Set([1]))).toHaveLength(closed.length + 3);
+  expect(buildRows(reads, [], { open: [1] })).toHaveLength(closed.length + 3);
 });
 
-it('rowsOf shows failures, pauses and missing Events as rows of their own', () => {
+it('buildRows shows failures, pauses and missing Events as rows of their own', () => {
   const request = { kind: 'gap', at: 8 * MINUTE, until: 20 * MINUTE, events: 3 } as const;
-  const rows = rowsOf(
+  const rows = buildRows(
     calls({ at: 0 }, { at: 1, outcome: 'failed' }, { at: 2 }, { at: 7 * 60 }, { at: 20 * 60 }),
     [request],
-    undefined,
-    new Set(),
+    {},
   );
   expect(rows.map((row) => row.kind)).toEqual([
     'call',
@@ -59,7 +59,7 @@ it('rowsOf shows failures, pauses and missing Events as rows of their own', () =
   ]);
 });
 
-it('rowsOf filters calls that failed, were slow, or had the same input before', () => {
+it('buildRows filters calls that failed, were slow, or had the same input before', () => {
   const given = calls(
     { at: 0, tool: 'Bash', inputDigest: 'a', outcome: 'failed' },
     { at: 1, inputDigest: 'a' },
@@ -68,14 +68,14 @@ it('rowsOf filters calls that failed, were slow, or had the same input before', 
     { at: 4, inputDigest: null },
   );
   const numbers = (only: 'failed' | 'repeated' | 'slow'): unknown[] =>
-    rowsOf(given, [], [only], new Set()).map((row) => 'number' in row && row.number);
+    buildRows(given, [], { only: [only] }).map((row) => 'number' in row && row.number);
   expect([numbers('failed'), numbers('repeated'), numbers('slow')]).toEqual([[1], [1, 3], [3]]);
   expect(countRows(given)).toEqual({ failed: 1, repeated: 2, slow: 1 });
   expect(given[2]?.firstSame?.number).toBe(1);
 });
 
-it('axisOf gives little room to pauses and to waiting', () => {
-  const axis = axisOf(
+it('buildAxis gives little room to pauses and to waiting', () => {
+  const axis = buildAxis(
     [
       [0, 10 * MINUTE],
       [500 * MINUTE, 600 * MINUTE],
@@ -94,5 +94,5 @@ it('the axis has room for more waits than a function can have arguments', () => 
     { length: 150_000 },
     (_, index) => [2 * index + 1, 2 * index + 2] as const,
   );
-  expect(axisOf([[0, 400_000]], waits).at(-1)).toEqual([400_000, 1]);
+  expect(buildAxis([[0, 400_000]], waits).at(-1)).toEqual([400_000, 1]);
 });

@@ -170,7 +170,7 @@ it.each([true, false])(
     await centre.close();
     centre = await startCentre({ port: centre.port });
     const answer = () =>
-      ask(centre, `sessions/1/requests/${event}/answer`, { answer: { option: 'allow' } });
+      ask(centre, `sessions/1/requests/${event}/decision`, { decision: { option: 'allow' } });
     await expect
       .poll(answer, PATIENT)
       .toMatchObject({ outcome: { type: answers ? 'accepted' : 'refused' } });
@@ -225,13 +225,16 @@ it('the centre can answer a readable permission prompt, but not one that arrived
       headers: { 'content-type': 'application/json', 'aep-hold': '60000', 'aep-capture': level },
     }).catch(() => undefined);
     const requests = async () =>
-      (await ask<{ requests: { event: string; session: number }[] }>(centre, 'requests')).requests;
-    const { event, session } = await vi.waitUntil(
-      async () => (await requests()).find((each) => each.session === index + 1),
+      (await ask<{ requests: { event: string; sessionId: number }[] }>(centre, 'requests'))
+        .requests;
+    const { event, sessionId } = await vi.waitUntil(
+      async () => (await requests()).find((each) => each.sessionId === index + 1),
       PATIENT,
     );
     outcomes.push(() =>
-      ask(centre, `sessions/${session}/requests/${event}/answer`, { answer: { option: 'allow' } }),
+      ask(centre, `sessions/${sessionId}/requests/${event}/decision`, {
+        decision: { option: 'allow' },
+      }),
     );
   }
   const [hidden, readable] = outcomes;

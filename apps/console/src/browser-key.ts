@@ -1,24 +1,27 @@
-// Signs this browser in. It trades the one-time code from `aep console` for a key pair, and proves
-// with that key that it may have a token.
+// Signs this browser in. It trades the one-time code from `aep console` for a browser key, and
+// proves with that key that it may have a token.
+import { ApiError, createClient } from '@aepkit/api/client';
 import { signal } from '@preact/signals';
 import * as idb from 'idb-keyval';
 
 import { sentence, withQuery } from './format.js';
 
-/** Key of this browser. Scripts can use its private part, but not read it. */
-interface StoredKey {
+/** Scripts can use the private part of a browser key, but not read it. */
+interface BrowserKey {
   readonly id: string;
   readonly privateKey: CryptoKey;
 }
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 
+/** The routes for the sign-in need no token. */
+const openApi = createClient();
 /**
  * IndexedDB is the only storage that takes a key which scripts cannot read. Do not rename the
  * database or the store: browsers would lose their keys.
  */
 const keyStore = idb.createStore('aepkit', 'keys');
-const key = signal<StoredKey | undefined>(undefined);
+const browserKey = signal<BrowserKey | undefined>(undefined);
 /** Why the code in the address gave this browser no key, as a sentence. */
 export const codeError = signal<string | undefined>(undefined);
 /** Access token. It is valid until the collector stops, so it is stored in memory only. */
@@ -33,33 +36,37 @@ let firstNonce: Promise<string> | undefined;
  * Resolves when the browser has looked for its key. Requests wait for this, but the first paint
  * does not.
  */
-export const keyLoaded = loadKey();
+export const browserKeyLoaded = loadBrowserKey();
 
 /** Returns whether this browser may read text and answer agents. */
-export function hasKey(): boolean {
-  return key.value !== undefined;
+export function hasBrowserKey(): boolean {
+  return browserKey.value !== undefined;
 }
 
-/**
- * Loads the key of this browser. If the address of the page has a code, trades it for a new key
- * first.
- */
-async function loadKey(): Promise<void> {
+/** Loads the browser key. If the address of the page has a code, trades it for a new key first. */
+async function loadBrowserKey(): Promise<void> {
   // If an address with a code differs from the open one only after #, the browser does not load the
   // page again.
-  addEventListener('hashchange', () => location.hash.startsWith('#code=') && location.reload());
+  addEventListener('hashchange', () => {
+    if (location.hash.startsWith('#code=')) location.reload();
+  });
+
   firstNonce = createNonce();
   // Avoid an unhandled rejection: a browser without a key never awaits the nonce. `signIn` still
   // gets the error.
   firstNonce.catch(() => undefined);
+
+  const code = new URLSearchParams(location.hash.slice(1)).get('code');
   try {
-    const code = new URLSearchParams(location.hash.slice(1)).get('code');
-    if (code !== null) {
-      await tradeCode(code).catch(
-        (error: unknown) => (codeError.value = sentence((error as Error).message)),
-      );
-    }
-    key.value = await idb.get<StoredKey>('key', keyStore);
+    if (code !== null) await tradeCode(code);
+  } catch (error) {
+    codeError.value = hasCode(error, 'invalid-code')
+      ? 'This address was used before, or it has expired. Get a new one with: npx --no aep console'
+      : sentence((error as Error).message);
+  }
+
+  try {
+    browserKey.value = await idb.get<BrowserKey>('key', keyStore);
   } catch {
     // A browser that stores nothing has no key.
   }
@@ -74,21 +81,12 @@ async function tradeCode(code: string): Promise<void> {
       'a browser can store a key only for an address with https. Start aepkit with TLS',
     );
   }
-  const { publicKey, privateKey } = await crypto.subtle.generateKey(ALGORITHM, false, [
-    'sign',
-    'verify',
-  ]);
-  const added = await post<{ id: string }>('keys', {
-    code,
-    publicKey: base64(await crypto.subtle.exportKey('spki', publicKey)),
-    name: browserName(),
-  });
-  if (added === undefined) {
-    throw new Error(
-      'this address was used before, or it has expired. Get a new one with: npx --no aep console',
-    );
-  }
-  await idb.set('key', { id: added.id, privateKey }, keyStore);
+
+  const pair = await crypto.subtle.generateKey(ALGORITHM, false, ['sign', 'verify']);
+  const publicKey = base64(await crypto.subtle.exportKey('spki', pair.publicKey));
+  const body = { code, publicKey, name: browserName() };
+  const { id } = await openApi.call('POST /api/browser-keys', { body });
+  await idb.set('key', { id, privateKey: pair.privateKey }, keyStore);
 }
 
 /**
@@ -96,10 +94,14 @@ async function tradeCode(code: string): Promise<void> {
  * cannot be reached.
  */
 export async function accessToken(): Promise<string | undefined> {
-  await keyLoaded;
-  if (token !== undefined || key.value === undefined) return token;
-  signingIn ??= signIn(key.value).finally(() => (signingIn = undefined));
-  return (token = await signingIn);
+  await browserKeyLoaded;
+  if (token !== undefined || browserKey.value === undefined) return token;
+
+  signingIn ??= signIn(browserKey.value).finally(() => {
+    signingIn = undefined;
+  });
+  token = await signingIn;
+  return token;
 }
 
 /**
@@ -114,59 +116,52 @@ export function forgetToken(old: string): void {
  * Proves that this browser has the key, without sending anything that another program could use
  * later.
  */
-async function signIn({ id, privateKey }: StoredKey): Promise<string | undefined> {
+async function signIn({ id, privateKey }: BrowserKey): Promise<string | undefined> {
   const requested = firstNonce ?? createNonce();
   firstNonce = undefined;
   const nonce = await requested;
+
   const text = new TextEncoder().encode([id, nonce, location.origin].join('\n'));
-  const signature = base64(
-    await crypto.subtle.sign({ name: ALGORITHM.name, hash: 'SHA-256' }, privateKey, text),
+  const signed = await crypto.subtle.sign(
+    { name: ALGORITHM.name, hash: 'SHA-256' },
+    privateKey,
+    text,
   );
-  const granted = await post<{ token: string }>(`keys/${id}/tokens`, { nonce, signature });
-  if (granted === undefined) {
-    // The collector no longer knows this key. After any other error, the key stays.
+  const body = { nonce, signature: base64(signed) };
+  try {
+    const granted = await openApi.call('POST /api/browser-keys/{id}/tokens', { id, body });
+    return granted.token;
+  } catch (error) {
+    // After any other error, the browser key stays.
+    if (!hasCode(error, 'unknown-key')) throw error;
     await idb.del('key', keyStore);
-    key.value = undefined;
+    browserKey.value = undefined;
+    return undefined;
   }
-  return granted?.token;
 }
 
 async function createNonce(): Promise<string> {
-  return (await post<{ nonce: string }>('keys/nonces', {}))?.nonce ?? '';
+  const { nonce } = await openApi.call('POST /api/browser-keys/nonces');
+  return nonce;
 }
 
-/**
- * Sends a request without a token. Returns undefined if the collector does not know the key or the
- * code.
- */
-async function post<T>(path: string, body: object): Promise<T | undefined> {
-  const response = await fetch(`/api/${path}`, {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify(body),
-  });
-  const answer = (await response.json()) as T & {
-    readonly error?: string;
-    readonly detail?: string;
-  };
-  if (response.ok) return answer;
-  if (answer.error === 'unknown-key' || answer.error === 'invalid-code') return undefined;
-  throw new Error(answer.detail ?? `the collector answered ${response.status}`);
+function hasCode(error: unknown, code: string): boolean {
+  return error instanceof ApiError && error.code === code;
 }
 
 function base64(bytes: ArrayBuffer): string {
   return btoa(String.fromCharCode(...new Uint8Array(bytes)));
 }
 
-/** Returns browser and system, such as `Firefox on Linux`, to tell keys apart. */
+// The order matters: Edge also calls itself Chrome, and Chrome also Safari.
+const BROWSERS = ['Edg', 'Firefox', 'Chrome', 'Safari'];
+const SYSTEMS = ['Android', 'iPhone', 'iPad', 'Windows', 'Mac', 'Linux'];
+
+/** Returns browser and system, such as `Firefox on Linux`, to tell browser keys apart. */
 function browserName(): string {
   const { userAgent } = navigator;
-  // The order matters: Edge also calls itself Chrome, and Chrome also Safari.
-  const browser =
-    ['Edg', 'Firefox', 'Chrome', 'Safari'].find((name) => userAgent.includes(`${name}/`)) ??
-    'Browser';
-  const system = ['Android', 'iPhone', 'iPad', 'Windows', 'Mac', 'Linux'].find((name) =>
-    userAgent.includes(name),
-  );
-  return `${browser === 'Edg' ? 'Edge' : browser}${system === undefined ? '' : ` on ${system}`}`;
+  const product = BROWSERS.find((name) => userAgent.includes(`${name}/`)) ?? 'Browser';
+  const browser = product === 'Edg' ? 'Edge' : product;
+  const system = SYSTEMS.find((name) => userAgent.includes(name));
+  return system === undefined ? browser : `${browser} on ${system}`;
 }

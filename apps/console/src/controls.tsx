@@ -38,13 +38,13 @@ export function Tabs<T>({ label, choices, value, onChoose, countOf }: TabsProps<
  * are local or encrypted.
  */
 export async function copy(text: string): Promise<boolean> {
-  return (
-    isSecureContext &&
-    (await navigator.clipboard.writeText(text).then(
-      () => true,
-      () => false,
-    ))
-  );
+  if (!isSecureContext) return false;
+  try {
+    await navigator.clipboard.writeText(text);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** Copies a string. The button says so for two seconds. */
@@ -84,8 +84,9 @@ interface DialogProps {
 export function Dialog({ label, look = 'text-btn', title, confirm, children }: DialogProps) {
   const [isOpen, setOpen] = useState(false);
   // The box fills the dialog, so only a click beside it has the dialog itself as its target.
-  const closeOnBackdrop = ({ target }: Event): unknown =>
-    target instanceof HTMLDialogElement && target.close();
+  const closeOnBackdrop = ({ target }: Event): void => {
+    if (target instanceof HTMLDialogElement) target.close();
+  };
   return (
     <>
       <button class={look} aria-haspopup="dialog" onClick={() => setOpen(true)}>

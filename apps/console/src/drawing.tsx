@@ -13,6 +13,11 @@ export type Span = readonly [from: number, to: number];
 /** Calls in one step of time. */
 export type Bucket = readonly [step: number, calls: number, failed?: number];
 
+/** Returns the number of calls in a bucket. */
+export function countCalls([_step, calls]: Bucket): number {
+  return calls;
+}
+
 /** Width of one step, in the units of the SVG. */
 export const STEP = 4;
 
@@ -37,7 +42,7 @@ export function bars(buckets: readonly Bucket[], scale: number): string {
  */
 export function crosses(buckets: readonly Bucket[]): string {
   const cross = (step: number): string => `M${(step - (step % 2)) * STEP + 1.5} 4l4 4m0-4l-4 4`;
-  return buckets.map(([step, , failed = 0]) => (failed > 0 ? cross(step) : '')).join('');
+  return buckets.map(([step, _calls, failed = 0]) => (failed > 0 ? cross(step) : '')).join('');
 }
 
 /** Returns the nearest number from `min` to `max`. */

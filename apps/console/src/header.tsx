@@ -1,5 +1,5 @@
 // The header of all views, and the notices below it.
-import { codeError, hasKey } from './browser-key.js';
+import { codeError, hasBrowserKey } from './browser-key.js';
 import { Icon } from './drawing.js';
 import { askCount, formatCount, formatTime, sentence } from './format.js';
 import {
@@ -14,7 +14,7 @@ import {
   questions,
 } from './live.js';
 import { spoken } from './notify.js';
-import { isDrawerOpen } from './requests.js';
+import { isDrawerOpen, toggleDrawer } from './requests.js';
 import { address } from './route.js';
 import { SettingsDialog } from './settings.js';
 
@@ -57,11 +57,7 @@ export function Header() {
       </nav>
       {pathname === '/' && SEARCH_LINK}
       {hasDrawer && (
-        <button
-          class="asking btn"
-          aria-expanded={isDrawerOpen.value}
-          onClick={() => (isDrawerOpen.value = !isDrawerOpen.value)}
-        >
+        <button class="asking btn" aria-expanded={isDrawerOpen.value} onClick={toggleDrawer}>
           {askCount(questions.value.length)}
           <kbd class="desktop">a</kbd>
         </button>
@@ -87,12 +83,12 @@ export function Header() {
 export function Notices() {
   return (
     <div id="notices">
-      {codeError.value !== undefined && !hasKey() && (
+      {codeError.value !== undefined && !hasBrowserKey() && (
         <p class="notice" role="alert">
           {codeError.value}
         </p>
       )}
-      {connection.value.live && !hasKey() && (
+      {connection.value.live && !hasBrowserKey() && (
         <p class="notice">
           Names and numbers only. To read prompts and to answer, open the address that{' '}
           <code>npx --no aep console</code> prints.

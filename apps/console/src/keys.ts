@@ -9,6 +9,8 @@ export type Keys = Readonly<Record<string, (() => void) | undefined>>;
 
 /** The header and the tabs of a list cover the window down to here, in pixels. */
 const COVERED_PX = 140;
+/** Selects the elements that need the keyboard for themselves. */
+const TAKES_KEYS = 'dialog[open], select:focus, input:focus:not([type=checkbox], [type=radio])';
 
 /**
  * Listens to events anywhere in the page while a component is shown. It also gets those that do not
@@ -34,7 +36,9 @@ export function useKeys(keys: Keys): void {
 
 /** Listens to the keys of the whole page, and to those that move among rows. */
 export function listenToKeys(keys: Keys): void {
-  const [next, previous] = [() => moveFocus(1), () => moveFocus(-1)];
+  const next = (): void => moveFocus(1);
+  const previous = (): void => moveFocus(-1);
+
   addEventListener('keydown', (event) => {
     const target = event.target as HTMLElement;
     if (target.matches('[data-row]')) {
@@ -42,9 +46,8 @@ export function listenToKeys(keys: Keys): void {
       // Tab skips the rest of a list: focus its last row (with Shift, its first), and the browser
       // moves on from there.
       if (event.key === 'Tab') {
-        rowsIn(target.closest('ol, ul'))
-          .at(event.shiftKey ? 0 : -1)
-          ?.focus({ preventScroll: true });
+        const rows = rowsIn(target.closest('ol, ul'));
+        rows.at(event.shiftKey ? 0 : -1)?.focus({ preventScroll: true });
       }
     }
     runKey({ ...keys, j: next, k: previous }, event);
@@ -58,23 +61,9 @@ export function listenToKeys(keys: Keys): void {
  */
 function runKey(keys: Keys, event: KeyboardEvent): void {
   const action = keys[event.key];
-  if (
-    action === undefined ||
-    event.defaultPrevented ||
-    event.ctrlKey ||
-    event.metaKey ||
-    event.altKey ||
-    event.isComposing
-  ) {
-    return;
-  }
-  if (
-    document.querySelector(
-      'dialog[open], select:focus, input:focus:not([type=checkbox], [type=radio])',
-    ) !== null
-  ) {
-    return;
-  }
+  const hasModifier = event.ctrlKey || event.metaKey || event.altKey;
+  if (action === undefined || event.defaultPrevented || hasModifier || event.isComposing) return;
+  if (document.querySelector(TAKES_KEYS) !== null) return;
   // If the setting "Single keys" is off, letters, digits and signs do nothing. Escape and the
   // arrows always work.
   if (event.key.length === 1 && !settings.value.keys) return;

@@ -1,9 +1,16 @@
 // Sessions and questions as signals. stream.ts keeps them up to date.
+import type {
+  Changes,
+  KnownAgent,
+  Question as ApiQuestion,
+  Session,
+  SessionList,
+} from '@aepkit/api';
+import type { ApiError, Input } from '@aepkit/api/client';
 import { computed, signal } from '@preact/signals';
 
-import { ApiError, get, type Question, type Session } from './api.js';
-import { formatTime, HOUR_MS, MINUTE_MS, visible, withQuery } from './format.js';
-import type { KnownAgent, SessionList } from './schemas/index.js';
+import { api, asErrorResponse } from './api.js';
+import { formatTime, HOUR_MS, MINUTE_MS, visible } from './format.js';
 
 /** Whether the page is up to date. */
 export interface Connection {
@@ -17,12 +24,10 @@ export interface Connection {
   readonly retryAt?: number;
 }
 
-/** Sessions that have changed, and the keys of those that were deleted. */
-export interface Update extends SessionList {
-  readonly deleted: readonly number[];
-}
+/** A question of an agent, with the session that asks. */
+export type Question = ApiQuestion & { readonly agent: string; readonly name: string };
 
-/** Sessions by key. A session that changes becomes a new object. */
+/** Sessions by session id. A session that changes becomes a new object. */
 export const sessions = signal<ReadonlyMap<number, Session>>(new Map());
 /** Questions that wait for an answer, oldest first. */
 export const questions = signal<readonly Question[]>([]);
@@ -61,7 +66,8 @@ export const isOutdated = signal(false);
  */
 export const ordered = computed(() => {
   return [...sessions.value.values()].sort(
-    (a, b) => Number(b.pinned) - Number(a.pinned) || b.startedAt - a.startedAt || b.key - a.key,
+    (a, b) =>
+      Number(b.pinned) - Number(a.pinned) || b.startedAt - a.startedAt || b.sessionId - a.sessionId,
   );
 });
 
@@ -69,14 +75,10 @@ export const ordered = computed(() => {
  * Returns whether a session is in the main list of the view "Now". The others are under "Earlier".
  */
 export function isRecent({ state, lastAt, pinned }: Session): boolean {
+  if (pinned || state === 'asks-you' || state === 'working') return true;
   // With `now`, the lists would be sorted and drawn each second. `minute` is rounded up here, so
   // that no session stays longer than an hour.
-  return (
-    pinned ||
-    state === 'asks-you' ||
-    state === 'working' ||
-    (state !== 'ended' && minute.value + MINUTE_MS - lastAt < HOUR_MS)
-  );
+  return state !== 'ended' && minute.value + MINUTE_MS - lastAt < HOUR_MS;
 }
 
 const recentByName = computed(() =>
@@ -119,8 +121,8 @@ export let appliedRevision = 0;
 export let clockOffsetMs = 0;
 let loadedAt = 0;
 let wantedPages = 1;
-/** The updates that arrived during each load in flight. They can be newer than its answer. */
-const updatesDuringLoads = new Set<Update[]>();
+/** The updates that arrived during each load in flight. They can be newer than its response. */
+const updatesDuringLoads = new Set<Changes[]>();
 /** ETag of the script that runs. */
 let version: string | null | undefined;
 
@@ -137,32 +139,35 @@ export function loadOlder(): void {
   loadAll().catch(() => undefined);
 }
 
-/** Loads agents, sessions and questions. Rejects as {@link get} does. */
+/** Loads agents, sessions and questions. Rejects with ApiError. */
 export async function loadAll(): Promise<void> {
   loadedAt = Date.now();
-  const updates: Update[] = [];
+  const updates: Changes[] = [];
   updatesDuringLoads.add(updates);
   const loading = Promise.all([
-    get<{ agents: KnownAgent[] }>('agents'),
+    api.call('GET /api/agents'),
     fetchSessions(wantedPages),
     loadQuestions(),
   ]);
   const [known, list] = await loading.finally(() => updatesDuringLoads.delete(updates));
+
   agents.value = new Map(known.agents.map((each) => [each.agent, each]));
   listError.value = undefined;
   hasOlder.value = list.next !== undefined;
   setSessions(list, []);
   hasLoaded.value = true;
-  for (const update of updates) if (update.revision > list.revision) await applyUpdate(update);
+
+  for (const update of updates) {
+    if (update.revision > list.revision) await applyUpdate(update);
+  }
   checkVersion().catch(() => undefined);
 }
 
 /** Returns several pages of sessions as one list. */
 async function fetchSessions(pages: number, before?: string): Promise<SessionList> {
-  const page = await get<SessionList>(
-    withQuery('sessions', { limit: PAGE_SESSIONS, before }),
-  ).catch((error: unknown) => {
-    listError.value = error instanceof ApiError ? error : undefined;
+  const loading = api.call('GET /api/sessions', { limit: PAGE_SESSIONS, before });
+  const page = await loading.catch((error: unknown) => {
+    listError.value = asErrorResponse(error);
     throw error;
   });
   if (pages === 1 || page.next === undefined) return page;
@@ -173,17 +178,20 @@ async function fetchSessions(pages: number, before?: string): Promise<SessionLis
 }
 
 /** Applies an update, and loads the questions if it can concern them. Never rejects. */
-export async function applyUpdate(update: Update): Promise<void> {
+export async function applyUpdate(update: Changes): Promise<void> {
   for (const updates of updatesDuringLoads) updates.push(update);
   // A session asks now, or it did before this update.
   const concernsQuestions = update.sessions.some(
-    ({ key, openRequests }) => openRequests > 0 || sessions.value.get(key)?.openRequests,
+    ({ sessionId, openRequests }) =>
+      openRequests > 0 || sessions.value.get(sessionId)?.openRequests,
   );
   setSessions(update, [...sessions.value.values()], new Set(update.deleted));
   deletions.value += update.deleted.length;
   // Nobody may miss a question. If the questions cannot be loaded, the next tick loads everything.
   if (concernsQuestions || update.deleted.length > 0) {
-    await loadQuestions().catch(() => (loadedAt = 0));
+    await loadQuestions().catch(() => {
+      loadedAt = 0;
+    });
   }
 }
 
@@ -195,24 +203,31 @@ function setSessions(
   clockOffsetMs = list.now - Date.now();
   now.value = list.now;
   appliedRevision = list.revision;
-  const all = [...known, ...list.sessions].filter(({ key }) => !deleted.has(key));
-  sessions.value = new Map(all.map((session) => [session.key, session]));
+  const all = [...known, ...list.sessions].filter(({ sessionId }) => !deleted.has(sessionId));
+  sessions.value = new Map(all.map((session) => [session.sessionId, session]));
 }
 
-/** Loads of questions are numbered, because an older answer can arrive after a newer one. */
+/** Loads of questions are numbered, because an older response can arrive after a newer one. */
 const questionLoads = { started: 0, shown: 0 };
 
 async function loadQuestions(): Promise<void> {
-  const number = ++questionLoads.started;
-  const getQuestions = get<{ requests: Question[] }>;
+  questionLoads.started += 1;
+  const number = questionLoads.started;
   const [waiting, past] = await Promise.all([
-    getQuestions('requests'),
-    getQuestions('requests?state=settled&limit=20'),
+    fetchQuestions({}),
+    fetchQuestions({ state: 'settled', limit: 20 }),
   ]);
   if (number < questionLoads.shown) return;
+
   questionLoads.shown = number;
-  settled.value = past.requests;
-  questions.value = waiting.requests;
+  settled.value = past;
+  questions.value = waiting;
+}
+
+async function fetchQuestions(input: Input<'GET /api/requests'>): Promise<Question[]> {
+  const { requests } = await api.call('GET /api/requests', input);
+  // While the history derives a session again, its questions have neither agent nor name.
+  return requests.map((each) => ({ ...each, agent: each.agent ?? '', name: each.name ?? '' }));
 }
 
 async function checkVersion(): Promise<void> {

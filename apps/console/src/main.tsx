@@ -2,7 +2,7 @@
 import { effect } from '@preact/signals';
 import { render } from 'preact';
 
-import { keyLoaded } from './browser-key.js';
+import { browserKeyLoaded } from './browser-key.js';
 import { copy } from './controls.js';
 import { Find } from './find/find.js';
 import { Header, Notices } from './header.js';
@@ -29,8 +29,8 @@ function View() {
       </main>
     );
   }
-  const session = /^\/s\/(\d+)$/.exec(path)?.[1];
-  if (session !== undefined) return <SessionPage key={session} id={Number(session)} />;
+  const sessionId = /^\/s\/(\d+)$/.exec(path)?.[1];
+  if (sessionId !== undefined) return <SessionPage key={sessionId} sessionId={Number(sessionId)} />;
   if (path === '/find') return <Find />;
   if (path === '/trends') return <Trends />;
   if (path === '/setup') return <Setup />;
@@ -50,12 +50,10 @@ listenToKeys({
   // This button in the header opens the dialog with settings and keys.
   '?': () => document.querySelector<HTMLElement>('.help')?.click(),
   a: focusOldest,
-  c: () =>
-    void copy(
-      document.activeElement instanceof HTMLAnchorElement
-        ? document.activeElement.href
-        : location.href,
-    ),
+  c: () => {
+    const focused = document.activeElement;
+    void copy(focused instanceof HTMLAnchorElement ? focused.href : location.href);
+  },
   Escape: () => {
     if (isDrawerOpen.value) isDrawerOpen.value = false;
     else if (location.pathname !== '/') goBack();
@@ -78,5 +76,5 @@ render(
   </>,
   document.body,
 );
-await keyLoaded;
+await browserKeyLoaded;
 followChanges();

@@ -2,9 +2,8 @@
 // browser.
 import { effect, signal } from '@preact/signals';
 
-import type { Question } from './api.js';
 import { askCount, visible } from './format.js';
-import { hasLoaded, questions } from './live.js';
+import { hasLoaded, type Question, questions } from './live.js';
 import { go } from './route.js';
 import { settings } from './settings.js';
 

@@ -1,10 +1,11 @@
 // The view "Now". Each recent session has a row from strip.tsx.
+import type { Cost, Session } from '@aepkit/api';
 import { after, systemTimers } from '@aepkit/utils';
 import { signal } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
 
-import { send, type Session } from './api.js';
-import { hasKey } from './browser-key.js';
+import { api } from './api.js';
+import { hasBrowserKey } from './browser-key.js';
 import { Tabs } from './controls.js';
 import {
   formatClock,
@@ -30,8 +31,7 @@ import {
   settled,
 } from './live.js';
 import { useAction, useCosts, useLoad } from './load.js';
-import { AllRequests, answerWord, questionKey } from './requests.js';
-import type { Seen } from './schemas/index.js';
+import { AllRequests, describeDecision, questionKey } from './requests.js';
 import { seen, Strip, useHour } from './strip.js';
 
 const TAB_STATES = ['asks-you', 'working', 'your-turn', 'failed'] as const;
@@ -64,7 +64,10 @@ export function Now() {
       ? 'No agent was active in the last hour.'
       : `No session is "${STATE_NAMES[filter.value]}" now.`;
   useHour();
-  useEffect(() => void (hasPainted.value = hasLoaded.value), [hasLoaded.value]);
+  useEffect(() => {
+    hasPainted.value = hasLoaded.value;
+  }, [hasLoaded.value]);
+
   return (
     <main class="now stack">
       <aside class="asks" aria-label="Questions">
@@ -78,7 +81,9 @@ export function Now() {
             label="Show"
             choices={TABS}
             value={filter.value}
-            onChoose={(state) => (filter.value = state)}
+            onChoose={(state) => {
+              filter.value = state;
+            }}
             countOf={(state) => inState(state).length}
           />
           <Axis />
@@ -86,7 +91,7 @@ export function Now() {
         {hasLoaded.value ? (
           <ol class="list">
             {shown.map((session) => (
-              <Strip key={session.key} session={session} />
+              <Strip key={session.sessionId} session={session} />
             ))}
           </ol>
         ) : (
@@ -102,26 +107,30 @@ export function Now() {
 /** News since you looked. The line is always there, so that nothing below it moves. */
 function SinceYouLooked() {
   const { run, alert } = useAction();
-  const { data } = useLoad<Seen>('seen', sessions.value, NEWS_RELOAD_MS);
-  useEffect(() => void (seen.value = data ?? seen.value), [data]);
+  const repetition = { revision: sessions.value, pauseMs: NEWS_RELOAD_MS };
+  const { data } = useLoad('GET /api/seen', {}, repetition);
+  useEffect(() => {
+    if (data !== undefined) seen.value = data;
+  }, [data]);
   if (seen.value === undefined) return <div class="since" />;
+
   const { seenAt, finished, failed, waitedMs } = seen.value;
   const news = [];
   if (finished > 0) {
-    news.push(
-      `${formatCount(finished, 'turn')} finished${failed === 0 ? '' : `, ${failed} failed`}.`,
-    );
+    const failures = failed === 0 ? '' : `, ${failed} failed`;
+    news.push(`${formatCount(finished, 'turn')} finished${failures}.`);
   }
   if (waitedMs >= 1000) news.push(`Agents waited ${formatDuration(waitedMs)} for you.`);
+
   const markSeen = async (): Promise<void> => {
-    const marked = await send<Pick<Seen, 'seenAt'>>('PUT', 'seen', { at: now.value });
+    const marked = await api.call('PUT /api/seen', { body: { at: now.value } });
     seen.value = { ...marked, finished: 0, failed: 0, waitedMs: 0 };
   };
   return (
     <div class="since wrap apart">
       <h1>Since you looked at {formatTime(seenAt, now.value)}</h1>
       <p>{news.join(' ') || 'Nothing new.'}</p>
-      {news.length > 0 && hasKey() && (
+      {news.length > 0 && hasBrowserKey() && (
         <button class="text-btn" onClick={() => run(markSeen)}>
           Mark as seen
         </button>
@@ -174,11 +183,8 @@ function Earlier() {
   const shown = isOpen ? earlier : earlier.slice(0, FIRST_EARLIER);
   const showsAll = shown.length === earlier.length;
   const oldest = Math.min(...shown.map(({ startedAt }) => startedAt));
-  const costs = useCosts(
-    'session',
-    shown.length === 0 ? undefined : `since=${oldest}`,
-    shown[0]?.lastAt,
-  ).each;
+  const period = shown.length === 0 ? undefined : { since: oldest };
+  const costs = useCosts('session', period, shown[0]?.lastAt).each;
   const showOlder = (): void => {
     setOpen(true);
     loadOlder();
@@ -195,23 +201,12 @@ function Earlier() {
         )}
       </header>
       <ul>
-        {shown.map(({ key, lastAt, name, turn, turns, calls, agent, startedAt }) => (
-          <li key={key}>
-            <a data-row class="cells" href={`/s/${key}`}>
-              <span class="quiet">{formatTime(lastAt, minute.value)}</span>
-              <span class="cut desktop">{visible(name)}</span>
-              <h3 class="cut">
-                {visible(
-                  turn?.prompt ?? `${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')}`,
-                )}
-              </h3>
-              <div class="line desktop">
-                <span class="quiet cut">{agentName(agent)}</span>
-                <span class="num push">{formatDuration(lastAt - startedAt)}</span>
-                <span class="num price">{costs.has(key) && formatCost(costs.get(key)?.usd)}</span>
-              </div>
-            </a>
-          </li>
+        {shown.map((session) => (
+          <EarlierRow
+            key={session.sessionId}
+            session={session}
+            cost={costs.get(session.sessionId)}
+          />
         ))}
       </ul>
       {hasOlder.value && showsAll && (
@@ -220,6 +215,26 @@ function Earlier() {
         </button>
       )}
     </section>
+  );
+}
+
+function EarlierRow({ session, cost }: { session: Session; cost: Cost | undefined }) {
+  const { lastAt, turns, calls } = session;
+  const title =
+    session.turn?.prompt ?? `${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')}`;
+  return (
+    <li>
+      <a data-row class="cells" href={`/s/${session.sessionId}`}>
+        <span class="quiet">{formatTime(lastAt, minute.value)}</span>
+        <span class="cut desktop">{visible(session.name)}</span>
+        <h3 class="cut">{visible(title)}</h3>
+        <div class="line desktop">
+          <span class="quiet cut">{agentName(session.agent)}</span>
+          <span class="num push">{formatDuration(lastAt - session.startedAt)}</span>
+          <span class="num price">{cost && formatCost(cost.usd)}</span>
+        </div>
+      </a>
+    </li>
   );
 }
 
@@ -238,7 +253,7 @@ function Answered() {
         {today.slice(0, MAX_ANSWERED).map((question) => (
           <li key={questionKey(question)} class="cells">
             <time>{formatClock(question.settledAt ?? question.askedAt)}</time>
-            <span>{answerWord(question)}</span>
+            <span>{describeDecision(question)}</span>
             <span class="cut">{visible(question.name)}</span>
             <span class="mono cut">{visible(question.text ?? question.tool ?? '')}</span>
           </li>

@@ -4,10 +4,10 @@ import { signal } from '@preact/signals';
 import type { TargetedEvent, VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
-import { type Payload, type Question, send } from './api.js';
+import { api, type Payload } from './api.js';
 import { formatTime } from './format.js';
 import { useListener } from './keys.js';
-import { hasLoaded, now, questions, settled } from './live.js';
+import { hasLoaded, now, type Question, questions, settled } from './live.js';
 import { RequestCard } from './request-card.js';
 import { address } from './route.js';
 import { SessionName } from './strip.js';
@@ -22,21 +22,21 @@ const SETTLE_MS = 500;
  * Questions that wait, the oldest first. While the pointer or the focus is among them, none of them
  * moves: an answered one keeps its place.
  *
- * @param session only questions of this session
+ * @param sessionId only questions of this session
  * @param rowsAbove number of rows of the turn, if the questions are shown below them. A new row
  *   pushes the questions down, which starts the guard against wrong clicks
  */
 export function Requests({
-  session,
+  sessionId,
   rowsAbove,
 }: {
-  session?: number;
+  sessionId?: number;
   rowsAbove?: number | undefined;
 }) {
   const waiting =
-    session === undefined
+    sessionId === undefined
       ? questions.value
-      : questions.value.filter((question) => question.session === session);
+      : questions.value.filter((question) => question.sessionId === sessionId);
   const [hasPointer, setPointer] = useState(false);
   const [hasFocus, setFocus] = useState(false);
   // A map keeps the order in which its keys were first added.
@@ -82,11 +82,9 @@ function useClickGuard(cardKeys: string, rowsAbove: number | undefined) {
   // Another site can open this page below its own window, and close that window in the middle of a
   // double click. So if nobody has clicked or typed in this page yet (`hasBeenActive`), the list
   // ignores clicks just after the window gets the focus.
-  useListener(
-    'focus',
-    ({ target }) =>
-      target === window && !navigator.userActivation.hasBeenActive && setUncoveredAt(Date.now()),
-  );
+  useListener('focus', ({ target }) => {
+    if (target === window && !navigator.userActivation.hasBeenActive) setUncoveredAt(Date.now());
+  });
   useLayoutEffect(
     () => (list.current === null ? undefined : disableAfterMoves(list.current)),
     [cardKeys, top, uncoveredAt],
@@ -109,7 +107,9 @@ function disableAfterMoves(list: HTMLElement): () => void {
   const disable = (): void => {
     list.ariaDisabled = 'true';
     clearTimeout(timer);
-    timer = setTimeout(() => (list.ariaDisabled = null), SETTLE_MS);
+    timer = setTimeout(() => {
+      list.ariaDisabled = null;
+    }, SETTLE_MS);
   };
   const observer = new ResizeObserver(disable);
   for (const element of [list, ...document.querySelectorAll('#notices')]) observer.observe(element);
@@ -121,34 +121,34 @@ function disableAfterMoves(list: HTMLElement): () => void {
 }
 
 /** Returns a string that identifies a question. */
-export function questionKey({ session, event }: Question): string {
-  return `${session} ${event}`;
+export function questionKey({ sessionId, event }: Question): string {
+  return `${sessionId} ${event}`;
 }
 
-/** Returns how a person answered: `Allowed`. */
-export function answerWord({ answer }: Pick<Question, 'answer'>): string {
-  if (answer === 'allow') return 'Allowed';
-  return answer === 'deny' ? 'Denied' : 'Answered';
+/** Returns the decision of a person: `Allowed`. */
+export function describeDecision({ decision }: Pick<Question, 'decision'>): string {
+  if (decision === 'allow') return 'Allowed';
+  return decision === 'deny' ? 'Denied' : 'Answered';
 }
 
-/** Where an answer came from, by the name of its sender. */
+/** Where a decision came from, by the name of its sender. */
 const SENDERS = new Map<string | null, string>([
   ['aep-cli', 'in the terminal'],
   ['aepkit-notification', 'from a notification'],
 ]);
 
 /**
- * Returns how a question ended. `page` is the word for an answer from a browser: `here` for this
+ * Returns how a question ended. `page` is the word for a decision from a browser: `here` for this
  * page, `elsewhere` for another.
  */
-function resultOf(question: Question | undefined, page: 'here' | 'elsewhere'): string {
+function describeResult(question: Question | undefined, page: 'here' | 'elsewhere'): string {
   if (question?.outcome === 'expired') return 'Nobody answered in time';
   if (question?.outcome !== 'answered') return 'No longer asked';
   const where =
-    question.answeredVia === 'control'
-      ? (SENDERS.get(question.answeredBy) ?? page)
+    question.decidedVia === 'control'
+      ? (SENDERS.get(question.decidedBy) ?? page)
       : 'in the terminal';
-  return `${answerWord(question)} ${where}`;
+  return `${describeDecision(question)} ${where}`;
 }
 
 /**
@@ -167,23 +167,25 @@ function Slot({ question, isWaiting }: { question: Question; isWaiting: boolean 
   useLayoutEffect(() => {
     if (hasFocus) slot.current?.querySelector('article')?.focus();
   }, [isWaiting]);
-  const sendAnswer = async (answer: Payload): Promise<void> => {
+
+  const sendDecision = async (decision: Payload): Promise<void> => {
     // A second click can come between the response and the news that the question is settled.
     if (isFromHere) return;
     setFromHere(true);
-    await send(
-      'POST',
-      `sessions/${question.session}/requests/${encodeURIComponent(question.event)}/answer`,
-      { answer },
-    ).catch((error: unknown) => {
+
+    const input = { sessionId: question.sessionId, event: question.event, body: { decision } };
+    try {
+      await api.call('POST /api/sessions/{sessionId}/requests/{event}/decision', input);
+    } catch (error) {
       setFromHere(false);
       throw error;
-    });
+    }
   };
+
   if (isWaiting) {
     return (
       <div ref={slot}>
-        <RequestCard question={question} onAnswer={sendAnswer} />
+        <RequestCard question={question} onDecide={sendDecision} />
       </div>
     );
   }
@@ -193,10 +195,10 @@ function Slot({ question, isWaiting }: { question: Question; isWaiting: boolean 
       <article class="card box settled" tabIndex={-1}>
         <header class="line">
           <h3 class="line">
-            <SessionName name={question.name} id={question.session} />
+            <SessionName name={question.name} id={question.sessionId} />
           </h3>
           <span class="quiet">
-            {resultOf(ended, isFromHere ? 'here' : 'elsewhere')}{' '}
+            {describeResult(ended, isFromHere ? 'here' : 'elsewhere')}{' '}
             {formatTime(ended?.settledAt ?? now.value, now.value)}
           </span>
         </header>
@@ -207,6 +209,11 @@ function Slot({ question, isWaiting }: { question: Question; isWaiting: boolean 
 
 /** Whether {@link Drawer} is shown. */
 export const isDrawerOpen = signal(false);
+
+/** Opens or closes the {@link Drawer}. */
+export function toggleDrawer(): void {
+  isDrawerOpen.value = !isDrawerOpen.value;
+}
 
 /**
  * Focuses the card of the oldest question, not a button, so that Enter answers nothing. Outside the
@@ -245,7 +252,7 @@ export function Drawer() {
   return (
     <aside class="drawer overlay" aria-label="Questions">
       <AllRequests>
-        <button class="text-btn push" onClick={() => (isDrawerOpen.value = false)}>
+        <button class="text-btn push" onClick={toggleDrawer}>
           Close
         </button>
       </AllRequests>

@@ -1,7 +1,7 @@
 // The address of the page. It says which view is shown, and what is chosen in it.
+import type { Call } from '@aepkit/api';
 import { computed, signal } from '@preact/signals';
 
-import type { Call } from './api.js';
 import { type QueryChanges, withQuery } from './format.js';
 
 /** Address of the page: path and query parameters. Links and the browser's buttons change it. */
@@ -13,8 +13,8 @@ export const chosenCall = computed(
 );
 
 /** Returns the address of a call, in the view of its session. */
-export function callAddress({ session, turn, number }: Call): string {
-  return withQuery(`/s/${session}`, { turn, call: number });
+export function callAddress({ sessionId, turn, number }: Call): string {
+  return withQuery(`/s/${sessionId}`, { turn, call: number });
 }
 
 /**
@@ -50,19 +50,16 @@ export function setQuery(changes: QueryChanges, { replace = false } = {}): void 
  * step for the back button.
  */
 export function followLinks(): void {
-  addEventListener('popstate', () => (address.value = new URL(location.href)));
+  addEventListener('popstate', () => {
+    address.value = new URL(location.href);
+  });
+
   addEventListener('click', (event) => {
     const link = (event.target as Element).closest('a');
-    if (
-      link?.origin !== location.origin ||
-      link.hasAttribute('download') ||
-      event.defaultPrevented
-    ) {
-      return;
-    }
-    if (event.button !== 0 || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) {
-      return;
-    }
+    const isOwnView = link?.origin === location.origin && !link.hasAttribute('download');
+    const hasModifier = event.ctrlKey || event.metaKey || event.shiftKey || event.altKey;
+    if (!isOwnView || event.defaultPrevented || event.button !== 0 || hasModifier) return;
+
     event.preventDefault();
     go(link.href, { replace: link.dataset.replace !== undefined });
   });

@@ -30,7 +30,9 @@ function readSettings(): Settings {
 
 /** Applies settings now and when they change, also in another tab. */
 export function applySettings(): void {
-  addEventListener('storage', () => (settings.value = readSettings()));
+  addEventListener('storage', () => {
+    settings.value = readSettings();
+  });
   effect(() => {
     const { theme, density } = settings.value;
     document.documentElement.dataset.theme = theme;
@@ -72,8 +74,11 @@ const KEYS: readonly (readonly [keys: readonly string[], does: string])[] = [
 export function SettingsDialog() {
   const { keys, notify } = settings.value;
   const mayNotify = 'Notification' in globalThis && Notification.permission !== 'denied';
-  const toggleNotify = async (): Promise<void> =>
-    change({ notify: !notify && (await Notification.requestPermission()) === 'granted' });
+  const toggleNotify = async (): Promise<void> => {
+    if (notify) return change({ notify: false });
+    const permission = await Notification.requestPermission();
+    change({ notify: permission === 'granted' });
+  };
   return (
     <Dialog
       label={

@@ -1,9 +1,10 @@
 // Reads the collector's stream of changes. Browsers allow six connections to one address, so one
 // tab reads it and tells the other tabs.
+import type { Changes } from '@aepkit/api';
 import { delay, systemTimers } from '@aepkit/utils';
 
-import { request } from './api.js';
-import { hasKey } from './browser-key.js';
+import { api } from './api.js';
+import { hasBrowserKey } from './browser-key.js';
 import {
   appliedRevision,
   applyUpdate,
@@ -11,7 +12,6 @@ import {
   connection,
   loadAll,
   tick,
-  type Update,
 } from './live.js';
 import { settings } from './settings.js';
 
@@ -27,14 +27,14 @@ const SILENCE_MS = 40_000;
 
 /** Sent by the tab that reads the stream to the others. */
 type Message =
-  { readonly update: Update } | { readonly connection: Connection } | { readonly reload: true };
+  { readonly update: Changes } | { readonly connection: Connection } | { readonly reload: true };
 
 /** Keeps the signals of live.ts up to date while the page is open. */
 export function followChanges(): void {
   setInterval(tick, 1000);
-  // A tab that is signed in with the key of the browser sees more content, so it shares no stream
+  // A tab that is signed in with the browser key sees more content, so it shares no stream
   // with a tab that is not.
-  const tabs = new BroadcastChannel(`aepkit ${hasKey() ? 'key' : 'open'}`);
+  const tabs = new BroadcastChannel(`aepkit ${hasBrowserKey() ? 'key' : 'open'}`);
   let stream = connect(tabs);
   let timer: ReturnType<typeof setTimeout> | undefined;
   const onVisibilityChange = (): void => {
@@ -59,14 +59,18 @@ function connect(tabs: BroadcastChannel): AbortController {
   });
   const firstLoad = loadAll();
   firstLoad.then(
-    () => (connection.value = { live: true, since: Date.now() }),
+    () => {
+      connection.value = { live: true, since: Date.now() };
+    },
     () => undefined,
   );
   const read = (): Promise<void> => readForAllTabs(tabs, firstLoad, stop.signal);
   // Only pages that are local or encrypted have locks.
   if ('locks' in navigator) {
     navigator.locks.request(tabs.name, { signal: stop.signal }, read).catch(() => undefined);
-  } else void read();
+  } else {
+    void read();
+  }
   return stop;
 }
 
@@ -102,12 +106,13 @@ async function readForAllTabs(
         failures = 0;
         // A dot in the pattern would stop at U+2028, which JSON does not escape.
         const data = /\ndata: ([^\n]*)/.exec(block)?.[1];
-        if (data !== undefined) await broadcast({ update: JSON.parse(data) as Update });
+        if (data !== undefined) await broadcast({ update: JSON.parse(data) as Changes });
       }
     } catch {
       // Whatever went wrong, the next attempt shows the latest state.
     }
     if (stop.aborted) return;
+
     const pauseMs = Math.min(MAX_RETRY_MS, MIN_RETRY_MS * 2 ** failures);
     const since = connection.value.live ? Date.now() : connection.value.since;
     await broadcast({ connection: { live: false, since, retryAt: Date.now() + pauseMs } });
@@ -125,11 +130,10 @@ async function* streamBlocks(stop: AbortSignal): AsyncGenerator<string, void> {
     const timer = setTimeout(() => silence.abort(), SILENCE_MS);
     return waiting.finally(() => clearTimeout(timer));
   };
-  const response = await withTimeout(
-    request(`changes?after=${appliedRevision}`, {
-      signal: AbortSignal.any([stop, silence.signal]),
-    }),
-  );
+  const signal = AbortSignal.any([stop, silence.signal]);
+  const opening = api.send('GET /api/changes', { after: appliedRevision }, { signal });
+  const response = await withTimeout(opening);
+
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';
   try {

@@ -1,11 +1,21 @@
 // A strip is the row of one session in a list. It ends with a ribbon: a small chart of the last
 // hour.
+import type { Hour, Seen, Session } from '@aepkit/api';
 import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
 import { useEffect } from 'preact/hooks';
 
-import type { Session } from './api.js';
-import { bars, block, clamp, crosses, Icon, type Span, STEP } from './drawing.js';
+import {
+  bars,
+  block,
+  type Bucket,
+  clamp,
+  countCalls,
+  crosses,
+  Icon,
+  type Span,
+  STEP,
+} from './drawing.js';
 import {
   callCount,
   formatCount,
@@ -17,7 +27,6 @@ import {
 } from './format.js';
 import { agentName, isNameShared, now, sessions } from './live.js';
 import { useLoad } from './load.js';
-import type { Hour, Seen } from './schemas/index.js';
 
 /**
  * After this time without an Event, a working session shows "no sign". It may still run one long
@@ -44,14 +53,18 @@ const hour = signal<Hour>({ from: Date.now(), minutes: {}, waits: {} });
  * same place.
  */
 export function Strip({ session }: { session: Session }) {
-  const { key, state, since, name, agent, turn, pinned, seenAt } = session;
+  const { sessionId, state, since, name, agent, turn, pinned, seenAt } = session;
   const silentMs = now.value - session.lastAt;
   const isSilent = state === 'working' && silentMs > SILENT_MS;
   // You have seen a session if you opened it, or if you marked all news as seen.
   const isNew = state === 'your-turn' && since > Math.max(seenAt, seen.value?.seenAt ?? 0);
   return (
     <li>
-      <a data-row class={`strip sheet cells is-${state}${isNew ? ' new' : ''}`} href={`/s/${key}`}>
+      <a
+        data-row
+        class={`strip sheet cells is-${state}${isNew ? ' new' : ''}`}
+        href={`/s/${sessionId}`}
+      >
         <div class="state">
           <p class="line">
             <Icon shape={state} />
@@ -66,7 +79,7 @@ export function Strip({ session }: { session: Session }) {
         <div class="name">
           <h3 class="line">
             {pinned && <Icon shape="pin" label="Pinned" />}
-            <SessionName name={name} id={key} />
+            <SessionName name={name} id={sessionId} />
           </h3>
           <small class="cut">
             {agentName(agent)}
@@ -75,7 +88,7 @@ export function Strip({ session }: { session: Session }) {
         </div>
         <div class="work">
           <p class="prompt cut">{visible(turn?.prompt ?? titleWithoutPrompt(session))}</p>
-          <p class="doing cut">{doingOf(session)}</p>
+          <p class="doing cut">{describeDoing(session)}</p>
         </div>
         <Ribbon session={session} />
       </a>
@@ -101,30 +114,18 @@ function titleWithoutPrompt({ turns, turn }: Session): string {
 }
 
 /** Returns the second line of a strip: the question, the call that runs, or how the turn went. */
-function doingOf({ state, asks, doing, turn, lastAt, inferred }: Session): VNode | string {
+function describeDoing({ state, asks, doing, turn, lastAt, inferred }: Session): VNode | string {
   if (state === 'asks-you' && asks !== null) {
-    return asks.tool === null ? visible(asks.text ?? '') : callOf(asks.tool, asks.text);
+    return asks.tool === null ? visible(asks.text ?? '') : callLine(asks.tool, asks.text);
   }
-  if (state === 'working' && doing !== null) {
-    const age = doing.text === null && `for ${formatDuration(now.value - doing.startedAt)}`;
-    const lastTime =
-      doing.usualMs !== null &&
-      doing.usualMs >= LONG_CALL_MS &&
-      ` · last time ${formatDuration(doing.usualMs)}`;
-    return (
-      <>
-        {callOf(doing.tool, doing.text)}
-        <span class="note">
-          {age}
-          {lastTime}
-        </span>
-      </>
-    );
-  }
+  if (state === 'working' && doing !== null) return <RunningCall {...doing} />;
   if (state === 'quiet' && inferred) {
     return `No sign for ${formatDuration(now.value - lastAt)}. The end was not reported.`;
   }
-  if (turn === null) return '';
+  return turn === null ? '' : describeTurn(turn, state);
+}
+
+function describeTurn(turn: NonNullable<Session['turn']>, state: Session['state']): string {
   const result = state === 'failed' ? turn.error : turn.answer;
   if (result !== null) return visible(result);
   if (turn.calls === 0) return 'No call yet';
@@ -132,7 +133,20 @@ function doingOf({ state, asks, doing, turn, lastAt, inferred }: Session): VNode
   return turn.prompt === null && turn.failedCalls === 0 ? 'No call failed' : callCount(turn);
 }
 
-function callOf(tool: string, text: string | null): VNode {
+function RunningCall({ tool, text, startedAt, usualMs }: NonNullable<Session['doing']>) {
+  const wasLong = usualMs !== null && usualMs >= LONG_CALL_MS;
+  return (
+    <>
+      {callLine(tool, text)}
+      <span class="note">
+        {text === null && `for ${formatDuration(now.value - startedAt)}`}
+        {wasLong && ` · last time ${formatDuration(usualMs)}`}
+      </span>
+    </>
+  );
+}
+
+function callLine(tool: string, text: string | null): VNode {
   return (
     <code>
       <span class="quiet">{visible(tool)}</span> {visible(text ?? '')}
@@ -145,12 +159,12 @@ function callOf(tool: string, text: string | null): VNode {
  * the sessions change.
  */
 export function useHour(): void {
-  const { data } = useLoad<Hour>(
-    sessions.value.size === 0 ? undefined : 'hour',
-    sessions.value,
-    RIBBON_RELOAD_MS,
-  );
-  useEffect(() => void (hour.value = data ?? hour.value), [data]);
+  const input = sessions.value.size === 0 ? undefined : {};
+  const repetition = { revision: sessions.value, pauseMs: RIBBON_RELOAD_MS };
+  const { data } = useLoad('GET /api/hour', input, repetition);
+  useEffect(() => {
+    if (data !== undefined) hour.value = data;
+  }, [data]);
 }
 
 /**
@@ -159,47 +173,34 @@ export function useHour(): void {
  */
 function Ribbon({ session }: { session: Session }) {
   const { from, minutes, waits } = hour.value;
-  // Each bucket is `[minute, calls, failures]`.
-  const buckets = minutes[session.key] ?? [];
+  const buckets = minutes[session.sessionId] ?? [];
   const { state, since, lastAt, doing } = session;
-  const scale = BAR_HEIGHT / Math.max(FULL_BAR_CALLS, ...buckets.map(([, calls]) => calls));
-  const minuteOf = (time: number): number => clamp(Math.round((time - from) / MINUTE_MS), 0, 59);
+  const scale = BAR_HEIGHT / Math.max(FULL_BAR_CALLS, ...buckets.map(countCalls));
+
+  const toMinute = (time: number): number => clamp(Math.round((time - from) / MINUTE_MS), 0, 59);
   const untilNow = (time: number, height: number): string =>
-    block(minuteOf(time) * STEP, RIBBON_WIDTH - 1, height);
+    block(toMinute(time) * STEP, RIBBON_WIDTH - 1, height);
   // A wait is drawn at its exact times. Rounded to minutes, its block would overlap the bars beside
   // it. The block is at least as wide as a bar.
-  const xOf = (time: number): number => Math.round(clamp((time - from) / MINUTE_MS, 0, 59) * STEP);
+  const toX = (time: number): number => Math.round(clamp((time - from) / MINUTE_MS, 0, 59) * STEP);
   const waitPath = ([start, end]: Span): string =>
-    block(xOf(start), Math.max(xOf(start) + STEP - 1, xOf(end)), 9);
-  const seenMinute = minuteOf(seen.value?.seenAt ?? 0);
+    block(toX(start), Math.max(toX(start) + STEP - 1, toX(end)), 9);
+
+  const seenMinute = toMinute(seen.value?.seenAt ?? 0);
+  const seenBuckets = buckets.filter(([minute]) => minute < seenMinute);
+  const newBuckets = buckets.filter(([minute]) => minute >= seenMinute);
   // A failed turn gets a cross, also if none of its calls failed.
-  const failures = crosses(state === 'failed' ? [...buckets, [minuteOf(since), 0, 1]] : buckets);
-  const calls = buckets.reduce((total, [, each]) => total + each, 0);
-  const notes = [
-    failures !== '' && 'with failures',
-    session.key in waits && 'waited for you',
-    state === 'asks-you' && 'asks you now',
-  ];
-  const label = `Last hour: ${[formatCount(calls, 'call'), ...notes].filter(Boolean).join(', ')}`;
+  const failedTurn: Bucket[] = state === 'failed' ? [[toMinute(since), 0, 1]] : [];
+  const failures = crosses([...buckets, ...failedTurn]);
+  const label = describeHour(session, buckets, failures !== '');
+
   return (
     <svg class="ribbon desktop" viewBox={`0 -26 ${RIBBON_WIDTH} 36`} role="img" aria-label={label}>
       <path class="base" d={`M0 .5h${RIBBON_WIDTH}`} />
       {seenMinute > 0 && <path class="base" d={`M${seenMinute * STEP - 0.5} 0v-22`} />}
-      <path data-tone="waited" d={waits[session.key]?.map(waitPath).join('')} />
-      <path
-        data-tone="grey"
-        d={bars(
-          buckets.filter(([minute]) => minute < seenMinute),
-          scale,
-        )}
-      />
-      <path
-        data-tone="dark"
-        d={bars(
-          buckets.filter(([minute]) => minute >= seenMinute),
-          scale,
-        )}
-      />
+      <path data-tone="waited" d={waits[session.sessionId]?.map(waitPath).join('')} />
+      <path data-tone="grey" d={bars(seenBuckets, scale)} />
+      <path data-tone="dark" d={bars(newBuckets, scale)} />
       {state === 'working' && now.value - lastAt < MINUTE_MS && (
         <path data-tone="live" d={untilNow(now.value, 10)} />
       )}
@@ -210,4 +211,14 @@ function Ribbon({ session }: { session: Session }) {
       <path class="crosses" d={failures} />
     </svg>
   );
+}
+
+/** Returns a ribbon in words, for screen readers. */
+function describeHour(session: Session, buckets: readonly Bucket[], hasFailures: boolean): string {
+  const calls = buckets.reduce((total, bucket) => total + countCalls(bucket), 0);
+  const parts = [formatCount(calls, 'call')];
+  if (hasFailures) parts.push('with failures');
+  if (session.sessionId in hour.value.waits) parts.push('waited for you');
+  if (session.state === 'asks-you') parts.push('asks you now');
+  return `Last hour: ${parts.join(', ')}`;
 }

@@ -20,19 +20,24 @@ const CODE_OR_STRONG = /(`[^`\n]+`|\*\*[^*\n]+\*\*)/;
 /** A longer answer is shown without structure, since each line and mark becomes an element. */
 const MAX_PROSE_CHARS = 50_000;
 
+interface Drawers {
+  readonly match: (part: string) => VNode;
+  readonly between: (part: string) => VNode | string;
+}
+
 /**
  * Splits a string by a pattern with one group. Draws the matches of the group in one way, and the
  * text between them in another.
  */
-function split(
-  text: string,
-  pattern: RegExp,
-  match: (part: string) => VNode,
-  between: (part: string) => VNode | string,
-): VNode {
+function split(text: string, pattern: RegExp, draw: Drawers): VNode {
+  const parts = text.split(pattern);
   return (
-    <>{text.split(pattern).map((part, index) => (index % 2 === 1 ? match(part) : between(part)))}</>
+    <>{parts.map((part, index) => (index % 2 === 1 ? draw.match(part) : draw.between(part)))}</>
   );
+}
+
+function plainText(text: string): VNode {
+  return <Text text={text} />;
 }
 
 /**
@@ -40,17 +45,13 @@ function split(
  * of 200,000 characters.
  */
 export function Text({ text }: { text: string }) {
-  return split(
-    visible(text),
-    LONG_WORD,
-    (part) => (
-      <>
-        {part}
-        <wbr />
-      </>
-    ),
-    (part) => part,
+  const match = (word: string): VNode => (
+    <>
+      {word}
+      <wbr />
+    </>
   );
+  return split(visible(text), LONG_WORD, { match, between: (part) => part });
 }
 
 /** Returns the beginning of a string, with up to `lines` lines and `chars` characters. */
@@ -81,23 +82,14 @@ export function Output({ text }: { text: string }) {
   );
   return (
     <>
-      <pre>
-        {split(
-          shown,
-          ERROR_LINE,
-          (line) => (
-            <span class="fail">
-              <Text text={line} />
-            </span>
-          ),
-          (part) => (
-            <Text text={part} />
-          ),
-        )}
-      </pre>
+      <pre>{split(shown, ERROR_LINE, { match: errorLine, between: plainText })}</pre>
       <More rest={text.slice(shown.length)} onClick={() => setPages(pages + 1)} />
     </>
   );
+}
+
+function errorLine(line: string): VNode {
+  return <span class="fail">{plainText(line)}</span>;
 }
 
 /**
@@ -105,23 +97,11 @@ export function Output({ text }: { text: string }) {
  * code. It never becomes HTML.
  */
 export function Prose({ text }: { text: string }) {
-  if (text.length > MAX_PROSE_CHARS) {
-    return (
-      <p>
-        <Text text={text} />
-      </p>
-    );
-  }
-  return split(
-    text,
-    CODE_BLOCK,
-    (code) => (
-      <pre class="well">
-        <Text text={code} />
-      </pre>
-    ),
-    (part) => <>{part.split('\n').map(paragraph)}</>,
-  );
+  if (text.length > MAX_PROSE_CHARS) return <p>{plainText(text)}</p>;
+  return split(text, CODE_BLOCK, {
+    match: (code) => <pre class="well">{plainText(code)}</pre>,
+    between: (part) => <>{part.split('\n').map(paragraph)}</>,
+  });
 }
 
 /** Returns a line as a paragraph or an item of a list. A heading becomes bold. */
@@ -141,16 +121,9 @@ function paragraph(line: string): VNode {
 
 /** Returns text with its `code` and **bold** parts. */
 function words(text: string): VNode {
-  const marked = (part: string): VNode => {
-    return part.startsWith('`') ? (
-      <code>
-        <Text text={part.slice(1, -1)} />
-      </code>
-    ) : (
-      <b>
-        <Text text={part.slice(2, -2)} />
-      </b>
-    );
+  const match = (part: string): VNode => {
+    if (part.startsWith('`')) return <code>{plainText(part.slice(1, -1))}</code>;
+    return <b>{plainText(part.slice(2, -2))}</b>;
   };
-  return split(text, CODE_OR_STRONG, marked, (part) => <Text text={part} />);
+  return split(text, CODE_OR_STRONG, { match, between: plainText });
 }

@@ -1,27 +1,29 @@
 import { expect, it } from 'vitest';
 
-import { apiQuery, commandOf } from '../src/find/conditions.js';
+import { toApiQuery, toCommand } from '../src/find/conditions.js';
 import { withQuery } from '../src/format.js';
 
-it('commandOf returns an aep search command that finds the same', () => {
-  expect(commandOf("?text=it's+slow&tool=Bash&outcome=failed&session=12&time=7d", 'f3a1')).toBe(
+it('toCommand returns an aep search command that finds the same', () => {
+  expect(toCommand("?text=it's+slow&tool=Bash&outcome=failed&session=12&time=7d", 'f3a1')).toBe(
     "npx --no aep search 'it'\\''s' slow --tool Bash --outcome failed --session f3a1 --since 7d",
   );
-  expect(commandOf('?text=-x+%22no+such+file%22&until=0', undefined)).toBe(
+  expect(toCommand('?text=-x+%22no+such+file%22&until=0', undefined)).toBe(
     "npx --no aep search --until 1970-01-01T00:00:00.000Z -- -x 'no such file'",
   );
 });
 
-it('apiQuery turns a time range into a time, and counts each call once if the query has no words', () => {
-  expect(Object.fromEntries(apiQuery('?text=a&time=1d', 86_400_001))).toEqual({
+it('toApiQuery turns a time range into a time, and counts each call once if the query has no words', () => {
+  expect(toApiQuery('?text=a&time=1d&session=3', 86_400_001)).toEqual({
     text: 'a',
-    since: '1',
+    since: 1,
+    sessionId: 3,
+    folder: [],
   });
-  expect(apiQuery('?tool=Bash', 0).get('filter')).toContain('tool.requested');
+  expect(toApiQuery('?tool=Bash', 0).filter).toContain('tool.requested');
 });
 
-it('commandOf does not let a link smuggle a second command into a terminal', () => {
-  expect(commandOf('?text=a%03&time=1d;reboot&until=never', undefined)).toBe(
+it('toCommand does not let a link smuggle a second command into a terminal', () => {
+  expect(toCommand('?text=a%03&time=1d;reboot&until=never', undefined)).toBe(
     "npx --no aep search 'a\\u0003' --since '1d;reboot'",
   );
 });

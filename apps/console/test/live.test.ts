@@ -1,7 +1,7 @@
+import type { Session } from '@aepkit/api';
 import { effect } from '@preact/signals';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import type { Session } from '../src/api.js';
 import { HOUR_MS } from '../src/format.js';
 import { isRecent, now } from '../src/live.js';
 

@@ -33,6 +33,7 @@ export const LAYERS = [
   { packages: ['access', 'config', 'spool', 'weida'] },
   { packages: ['agents', 'service'] },
   { packages: ['hook-client'] },
+  { packages: ['api'] },
   { packages: ['hub'] },
   { packages: ['control'] },
   { packages: ['history'] },
@@ -50,7 +51,7 @@ const APPS = {
   console: [],
   collector: ['console'],
   relay: [],
-  cli: ['console', 'collector', 'relay'],
+  cli: ['collector', 'relay'],
 };
 
 /** Returns whether a package or app may import a module, such as `@aepkit/hub` or `node:fs`. */

@@ -1,5 +1,4 @@
 import { STATE_NAMES } from '@aepkit/activity';
-import type { SessionList } from '@aepkit/console/schemas';
 import {
   Argument,
   Command,
@@ -7,7 +6,8 @@ import {
   type Option,
 } from '@commander-js/extra-typings';
 
-import { fetchJson, findEndpoint } from '../endpoint.js';
+import { connect } from '../api.js';
+import { findEndpoint } from '../endpoint.js';
 import { escapeText, print } from '../terminal.js';
 import { helpWords } from './help.js';
 
@@ -146,9 +146,8 @@ function suggestCommands({ commands }: CommandUnknownOpts): readonly Suggestion[
 
 async function suggestSessions(url: string | undefined): Promise<readonly Suggestion[]> {
   const endpoint = await findEndpoint({ url });
-  const page = await fetchJson<SessionList>(endpoint, 'api/sessions?limit=100', {
-    timeoutMs: TIMEOUT_MS,
-  });
+  const api = connect(endpoint, { timeoutMs: TIMEOUT_MS });
+  const page = await api.call('GET /api/sessions', { limit: 100 });
   // An id that starts with a dash would be read as a flag.
   return page.sessions
     .filter(({ session }) => !session.startsWith('-'))

@@ -2,8 +2,9 @@ import { styleText } from 'node:util';
 
 import { Command } from '@commander-js/extra-typings';
 
+import { connect } from '../api.js';
 import { CliError, URL_FLAG } from '../command.js';
-import { type EndpointFlags, fetchJson, findEndpoint } from '../endpoint.js';
+import { type EndpointFlags, findEndpoint } from '../endpoint.js';
 import { print, say } from '../terminal.js';
 
 /** `aep console`. */
@@ -22,10 +23,10 @@ export async function printConsoleAddress({
   ...flags
 }: EndpointFlags & { readonly phone?: boolean }): Promise<void> {
   const { url, token } = await findEndpoint(flags);
+  const api = connect({ url, token }, { missing: 'has no page' });
   if (token === undefined) {
-    // This request only checks that a collector answers at `url`. If the endpoint lacks the route,
-    // `missing` goes into the error message.
-    await fetchJson({ url, token }, 'api/sessions?limit=1', { missing: 'has no page' });
+    // This request only checks that a collector answers at `url`.
+    await api.call('GET /api/sessions', { limit: 1 });
     if (phone === true) {
       throw new CliError('--phone needs a token. Set AEP_TOKEN to a token of this collector');
     }
@@ -34,10 +35,8 @@ export async function printConsoleAddress({
     );
     return print(url);
   }
-  const { path, publicUrl } = await fetchJson<{
-    readonly path: string;
-    readonly publicUrl?: string | null;
-  }>({ url, token }, 'api/keys/codes', { method: 'POST', missing: 'has no page' });
+
+  const { path, publicUrl } = await api.call('POST /api/browser-keys/codes');
   const base = phone === true ? publicUrl : url;
   if (typeof base !== 'string') {
     throw new CliError(

@@ -1,7 +1,9 @@
 import { formatCount } from '@aepkit/activity';
+import type { Deleted } from '@aepkit/api';
 
+import { connect } from '../api.js';
 import { clientCommand, CliError, EXIT, type FlagsOf, pastTime } from '../command.js';
-import { type Endpoint, fetchJson, findEndpoint } from '../endpoint.js';
+import { type Endpoint, findEndpoint } from '../endpoint.js';
 import { folderNames, HistoryClient } from '../history.js';
 import { confirm } from '../prompts.js';
 import { print, say } from '../terminal.js';
@@ -32,13 +34,17 @@ export const pruneCommand = clientCommand('prune')
   .description(
     'Delete old sessions now, by the settings keep-days and keep-mb. The collector also does this every hour.',
   )
-  .action(async (flags) => sendDeletions(await findEndpoint(flags), 'api/prune', [{}], flags));
+  .action(async (flags) => {
+    const api = connect(await findEndpoint(flags), DELETING);
+    await printDeleted(await api.call('POST /api/prune'), flags);
+  });
 
 const SESSIONS_PER_REQUEST = 10_000;
 /** Maximum number of sessions that are listed before the question. */
 const MAX_SHOWN = 10;
 /** Time limit of one request, with a wide margin: deleting takes about a second per GB. */
 const TIMEOUT_MS = 30 * 60_000;
+const DELETING = { timeoutMs: TIMEOUT_MS, missing: 'cannot delete sessions' };
 const TRANSCRIPTS_STAY =
   "The agent's own transcript is not deleted. To remove that text too, delete the session in the agent or in its folder, such as ~/.claude/projects.";
 
@@ -64,7 +70,7 @@ async function deleteSessions(ids: readonly string[], flags: DeleteFlags): Promi
     : [await history.sessions({ since, until: before, folder: folderNames(folder) })];
   // Two ids can mean the same session.
   const sessions = [
-    ...new Map(found.flat().map((session) => [session.key, session])).values(),
+    ...new Map(found.flat().map((session) => [session.sessionId, session])).values(),
   ].filter((session) => agent === undefined || session.agent === agent);
   if (!yes && sessions.length > 0) {
     for (const line of sessionLines(sessions.slice(0, MAX_SHOWN), history.now)) {
@@ -75,38 +81,25 @@ async function deleteSessions(ids: readonly string[], flags: DeleteFlags): Promi
       throw new CliError('nothing was deleted');
     }
   }
-  const parts = Map.groupBy(
-    sessions.map(({ key }) => key),
-    (_key, index) => Math.floor(index / SESSIONS_PER_REQUEST),
-  );
-  await sendDeletions(
-    endpoint,
-    'api/delete',
-    Array.from(parts.values(), (keys) => ({ sessions: keys })),
-    flags,
-  );
+
+  const sessionIds = sessions.map(({ sessionId }) => sessionId);
+  await printDeleted(await sendDeletions(endpoint, sessionIds), flags);
   if (sessions.length > 0) say(TRANSCRIPTS_STAY);
 }
 
-/** Posts each body of `requests`, and prints the numbers of deleted sessions and Events. */
-async function sendDeletions(
-  endpoint: Endpoint,
-  path: string,
-  requests: readonly object[],
-  { json }: DeleteFlags,
-): Promise<void> {
+async function sendDeletions(endpoint: Endpoint, all: readonly number[]): Promise<Deleted> {
+  const api = connect(endpoint, DELETING);
   const deleted = { sessions: 0, events: 0 };
-  for (const body of requests) {
-    const init = {
-      method: 'POST',
-      json: body,
-      timeoutMs: TIMEOUT_MS,
-      missing: 'cannot delete sessions',
-    };
-    const { sessions, events } = await fetchJson<typeof deleted>(endpoint, path, init);
+  for (let start = 0; start < all.length; start += SESSIONS_PER_REQUEST) {
+    const sessionIds = all.slice(start, start + SESSIONS_PER_REQUEST);
+    const { sessions, events } = await api.call('POST /api/delete', { body: { sessionIds } });
     deleted.sessions += sessions;
     deleted.events += events;
   }
+  return deleted;
+}
+
+async function printDeleted(deleted: Deleted, { json }: DeleteFlags): Promise<void> {
   await print(
     json === true
       ? JSON.stringify(deleted)

@@ -9,9 +9,10 @@ import { createId } from '@aepkit/envelope';
 import type { PayloadOf } from '@aepkit/taxonomy';
 import { Command, Option } from '@commander-js/extra-typings';
 
+import { request } from '../api.js';
 import { type FlagsOf, interruptSignal, nonNegative, URL_FLAG } from '../command.js';
 import { checkOpen } from '../control/control-link.js';
-import { type EndpointFlags, findEndpoint, request, routeOf } from '../endpoint.js';
+import { type EndpointFlags, findEndpoint, routeOf } from '../endpoint.js';
 import { say } from '../terminal.js';
 
 /** The recorded sessions in the order of the recording. */

@@ -5,6 +5,7 @@ import { JsonlWriteError, LOG_EXTENSION } from '@aepkit/binding-jsonl/writer';
 import type { WireEvent } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
+import { connect } from '../api.js';
 import { inBatches } from '../batches.js';
 import {
   CliError,
@@ -16,7 +17,7 @@ import {
   toFilter,
   UNTIL_FLAG,
 } from '../command.js';
-import { type Endpoint, findEndpoint, request, withQuery } from '../endpoint.js';
+import { type Endpoint, findEndpoint } from '../endpoint.js';
 import { withWholeIds } from '../history.js';
 import { createMatcher } from '../log-input.js';
 import { print, say, showProgress } from '../terminal.js';
@@ -140,17 +141,14 @@ async function* collectorEvents(
 ): AsyncGenerator<WireEvent> {
   const invalid = (reason: string): CliError =>
     new CliError(`cannot export ${endpoint.url}: ${reason}. Check --url, and any proxy on the way`);
+  const api = connect(endpoint, { missing: 'has no export', timeoutMs: PAGE_TIMEOUT_MS });
   // Both are offsets in the history. The first page says where the export ends, so that new Events
   // cannot make it endless.
   let after = 0;
   let through: number | undefined;
   for (;;) {
-    const path = withQuery('api/export', { ...selection, after, through });
-    const { status, headers, body } = await request(endpoint, path, {
-      missing: 'has no export',
-      timeoutMs: PAGE_TIMEOUT_MS,
-      signal,
-    });
+    const page = { ...selection, after, through };
+    const { status, headers, body } = await api.send('GET /api/export', page, { signal });
     if (status !== 200 || headers['content-type'] !== 'application/x-ndjson') {
       throw invalid('the answer is not a list of Events');
     }
@@ -159,7 +157,7 @@ async function* collectorEvents(
       throw invalid('aep-through changes or is missing');
     }
     let count = 0;
-    // Lines need no limit here, since `request` limits the whole page.
+    // Lines need no limit here, since the client limits the whole page.
     for await (const item of readJsonl([body], { maxLineBytes: Infinity })) {
       if (item.type !== 'event') {
         throw invalid(

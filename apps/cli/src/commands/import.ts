@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { formatCount } from '@aepkit/activity';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
+import type { ImportProgress, Transcripts } from '@aepkit/api';
 import { HttpEmitError, HttpEmitter } from '@aepkit/binding-http/client';
 import {
   findLogs,
@@ -12,10 +13,10 @@ import {
   mergeByTime,
   readLines,
 } from '@aepkit/binding-jsonl/logs';
-import type { ImportProgress, Transcripts } from '@aepkit/console/schemas';
 import type { FetchLike } from '@aepkit/utils/http';
 import { Option } from '@commander-js/extra-typings';
 
+import { connect } from '../api.js';
 import { inBatches } from '../batches.js';
 import {
   clientCommand,
@@ -26,7 +27,7 @@ import {
   pastTime,
   positive,
 } from '../command.js';
-import { fetchJson, findEndpoint, routeOf, sendErrorText, withQuery } from '../endpoint.js';
+import { findEndpoint, routeOf, sendErrorText } from '../endpoint.js';
 import { issueText } from '../event-text.js';
 import { MAX_LINE_BYTES } from '../log-input.js';
 import { escapeText, print, say, showProgress } from '../terminal.js';
@@ -269,14 +270,11 @@ export async function importPast({
   ...flags
 }: Partial<ImportFlags>): Promise<'done' | 'stopped'> {
   const endpoint = await findEndpoint({ url });
-  const from = flags.from === 'all' ? undefined : flags.from;
+  const from = flags.from === undefined || flags.from === 'all' ? undefined : [flags.from];
   const project = flags.project === undefined ? undefined : resolve(flags.project);
-  const found = await fetchJson<Transcripts>(
-    endpoint,
-    withQuery('api/transcripts', { from, since, project }),
-    { missing: 'cannot import past sessions' },
-  );
-  if (!Array.isArray(found.agents)) {
+  const api = connect(endpoint, { missing: 'cannot import past sessions' });
+  const found = await api.call('GET /api/transcripts', { from, since, project });
+  if (!Array.isArray(found.agents satisfies object)) {
     throw new CliError(`${endpoint.url} is not a collector. Check --url`);
   }
   if (dryRun === true && json === true) await print(JSON.stringify(found));
@@ -284,14 +282,16 @@ export async function importPast({
   if (dryRun === true) return 'done';
 
   const signal = interruptSignal();
-  const ask = async (method: string, body?: object) =>
-    (await fetchJson<{ import: ImportProgress }>(endpoint, 'api/import', { method, json: body }))
-      .import;
-  let progress = await ask('POST', { from: from && [from], since, project });
+  const started = await api.call('POST /api/import', { body: { from, since, project } });
+  let progress = started.import;
   while (progress.state === 'running') {
     showProgress(progressLine(progress));
     await sleep(POLL_MS);
-    progress = await ask(signal.aborted ? 'DELETE' : 'GET');
+    const latest = await api.call(signal.aborted ? 'DELETE /api/import' : 'GET /api/import');
+    if (latest.import === null) {
+      throw new CliError('the collector was restarted. To continue, run the command again');
+    }
+    progress = latest.import;
   }
   showProgress('');
   await print(json === true ? JSON.stringify(progress) : resultLines(progress));

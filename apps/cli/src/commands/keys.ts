@@ -1,8 +1,9 @@
-import type { Browsers } from '@aepkit/console/schemas';
+import type { BrowserKeyInfo } from '@aepkit/api';
 import { Command } from '@commander-js/extra-typings';
 
+import { connect } from '../api.js';
 import { CliError, EXIT, URL_FLAG } from '../command.js';
-import { type EndpointFlags, fetchJson, findEndpoint, request } from '../endpoint.js';
+import { type EndpointFlags, findEndpoint } from '../endpoint.js';
 import { column, escapeText, formatTime, print, say } from '../terminal.js';
 
 /** `aep keys`. */
@@ -41,17 +42,15 @@ keysCommand
     if (hasIds === all) {
       throw new CliError('name the keys to remove, or use --all (aep keys lists them)', EXIT.usage);
     }
-    const endpoint = await findEndpoint(flags);
+    const api = connect(await findEndpoint(flags));
     for (const id of all ? (await loadKeys(flags)).map((key) => key.id) : ids) {
-      await request(endpoint, `api/keys/${encodeURIComponent(id)}`, { method: 'DELETE' });
+      await api.call('DELETE /api/browser-keys/{id}', { id });
       say(`removed ${id}`);
     }
   });
 
-async function loadKeys(flags: EndpointFlags): Promise<Browsers['keys']> {
-  // `missing` goes into the error message if the endpoint lacks this route.
-  const { keys } = await fetchJson<Browsers>(await findEndpoint(flags), 'api/keys', {
-    missing: 'has no keys of browsers',
-  });
-  return keys;
+async function loadKeys(flags: EndpointFlags): Promise<readonly BrowserKeyInfo[]> {
+  const api = connect(await findEndpoint(flags), { missing: 'has no keys of browsers' });
+  const { browserKeys } = await api.call('GET /api/browser-keys');
+  return browserKeys;
 }

@@ -1,7 +1,8 @@
 import { Command } from '@commander-js/extra-typings';
 
+import { connect } from '../api.js';
 import { CliError, EXIT, URL_FLAG } from '../command.js';
-import { fetchJson, findEndpoint } from '../endpoint.js';
+import { findEndpoint } from '../endpoint.js';
 import { SETTINGS_FILE } from '../installation.js';
 import { escapeText, print } from '../terminal.js';
 
@@ -26,12 +27,8 @@ notifyCommand
   .action(async (flags) => {
     // The collector sends the notifications, since it may have another environment than this
     // terminal.
-    const endpoint = await findEndpoint(flags);
-    const { results } = await fetchJson<{ results: { channel: string; error: string | null }[] }>(
-      endpoint,
-      'api/notifications/test',
-      { method: 'POST', missing: 'cannot notify' },
-    );
+    const api = connect(await findEndpoint(flags), { missing: 'cannot notify' });
+    const { results } = await api.call('POST /api/notifications/test');
     if (results.length === 0) {
       throw new CliError(
         `notifications are off. Add the line "notify-desktop = true" to ${SETTINGS_FILE}. For other ways, see: aep notify --help`,

@@ -1,4 +1,4 @@
-import type { Hit, Hits, Session } from '@aepkit/console/schemas';
+import type { Hit, Session } from '@aepkit/api';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 
 import {
@@ -95,10 +95,10 @@ async function search(
   let left = flags.limit;
   let before: number | undefined;
   do {
-    const { hits, sessions, next } = await history.get<Hits>('find', {
+    const { hits, sessions, next } = await history.call('GET /api/find', {
       ...query,
       tool,
-      outcome,
+      outcome: outcome?.split(','),
       place,
       since,
       until,
@@ -106,7 +106,7 @@ async function search(
       limit: Math.min(MAX_PAGE, left),
     });
     for (const hit of hits) {
-      const session = sessions.find(({ key }) => key === hit.session);
+      const session = sessions.find(({ sessionId }) => sessionId === hit.sessionId);
       await print(
         flags.json === true ? JSON.stringify({ ...hit, session }) : hitLine(hit, session),
       );
@@ -125,7 +125,7 @@ async function search(
  * running collector.
  */
 async function adviceOf(history: HistoryClient): Promise<string> {
-  const turns = (await history.sessions({}, MAX_PAGE)).flatMap(({ turn }) => turn ?? []);
+  const turns = (await history.sessions({ limit: MAX_PAGE })).flatMap(({ turn }) => turn ?? []);
   if (turns.length === 0) return 'To add your past sessions, run: aep import --from all';
   if (turns.some(({ prompt }) => prompt !== null)) return 'Try fewer words, or fewer filters.';
   return 'Your latest sessions have no prompts and no output. To store those of new sessions, run: aep setup';

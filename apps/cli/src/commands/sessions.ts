@@ -1,12 +1,14 @@
 import { formatCount, formatDuration, STATE_NAMES } from '@aepkit/activity';
 import { lostCalls } from '@aepkit/agents/hooks';
+import type { Seen, Session } from '@aepkit/api';
+import { MAX_PAGE_ROWS } from '@aepkit/api/client';
 import { hookFolder } from '@aepkit/config/folders';
-import type { Seen, Session } from '@aepkit/console/schemas';
 import { delay, systemTimers } from '@aepkit/utils';
 
+import { connect } from '../api.js';
 import { clientCommand, CliError, type FlagsOf, interruptSignal, positive } from '../command.js';
-import { findEndpoint, request } from '../endpoint.js';
-import { folderNames, HistoryClient, MAX_PAGE, NO_COLLECTOR } from '../history.js';
+import { findEndpoint } from '../endpoint.js';
+import { folderNames, HistoryClient, NO_COLLECTOR } from '../history.js';
 import { userSettings, variable } from '../installation.js';
 import {
   clip,
@@ -35,7 +37,7 @@ export const sessionsCommand = clientCommand('sessions')
   .addHelpText('after', '\nExample: aep sessions --folder . --limit 5')
   .action(async (flags) => {
     const history = new HistoryClient(flags);
-    const found = await history.sessions({ folder: folderNames(flags.folder) }, flags.limit);
+    const found = await history.sessions({ folder: folderNames(flags.folder), limit: flags.limit });
     if (found.length === 0 && flags.json !== true) {
       say('found no sessions. To add past ones, run: aep import --from all');
     }
@@ -72,15 +74,13 @@ async function status(flags: FlagsOf<typeof statusCommand>): Promise<void> {
   const history = new HistoryClient(flags);
   const isRedrawn = flags.watch === true && flags.json !== true && process.stdout.isTTY;
   if (flags.seen === true) {
-    await request(await findEndpoint(flags), 'api/seen', {
-      method: 'PUT',
-      json: { at: Date.now() },
-    });
+    const api = connect(await findEndpoint(flags));
+    await api.call('PUT /api/seen', { body: { at: Date.now() } });
   }
   const show = async (): Promise<void> => {
     const [all, seen] = await Promise.all([
-      history.sessions({}, MAX_PAGE),
-      history.get<Seen>('seen'),
+      history.sessions({ limit: MAX_PAGE_ROWS }),
+      history.call('GET /api/seen'),
     ]);
     const current = all.filter((session) => isCurrent(session, history.now, seen)).sort(byUrgency);
     const lines =

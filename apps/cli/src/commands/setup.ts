@@ -1,13 +1,13 @@
 import { describeProblem, hookStatus, installHooks } from '@aepkit/agents/hooks';
 import { findCollector, waitForCollector } from '@aepkit/collector/running';
 import { collectorSettings, loadSettings } from '@aepkit/config';
-import type { Transcripts } from '@aepkit/console/schemas';
 import { collectorLog, launchCollector } from '@aepkit/hook-client';
 import { Command } from '@commander-js/extra-typings';
 
 import { findAgents, paintedDiff } from '../agent-hooks.js';
+import { connect } from '../api.js';
 import { CliError, pastTime } from '../command.js';
-import { fetchJson, findEndpoint } from '../endpoint.js';
+import { findEndpoint } from '../endpoint.js';
 import { HOOK_PROGRAM, MAIN_PROGRAM, SETTINGS_FILE, USER_SOURCES } from '../installation.js';
 import { choose } from '../prompts.js';
 import { escapeText, print } from '../terminal.js';
@@ -108,7 +108,7 @@ async function offerHooks(agent: string, question: string, data: string): Promis
 }
 
 async function offerImport(): Promise<void> {
-  const { agents } = await fetchJson<Transcripts>(await findEndpoint({}), 'api/transcripts');
+  const { agents } = await connect(await findEndpoint({})).call('GET /api/transcripts');
   if (agents.every(({ newFiles }) => newFiles === 0)) return;
   const period = await choose(
     'Which past sessions should aepkit bring in?',

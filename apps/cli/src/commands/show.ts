@@ -1,14 +1,9 @@
-import {
-  type Call,
-  formatCallDuration,
-  formatCost,
-  formatCount,
-  type Turn,
-} from '@aepkit/activity';
-import type { Cost, Session, UsageReport } from '@aepkit/console/schemas';
+import { formatCallDuration, formatCost, formatCount } from '@aepkit/activity';
+import type { Call, Cost, Session, Turn } from '@aepkit/api';
+import { type Input, MAX_PAGE_ROWS } from '@aepkit/api/client';
 
 import { clientCommand, CliError, EXIT, type FlagsOf, positive } from '../command.js';
-import { HistoryClient, MAX_PAGE } from '../history.js';
+import { HistoryClient } from '../history.js';
 import { clip, column, formatTime, oneLine, paint, print } from '../terminal.js';
 import { sessionLines } from './sessions.js';
 
@@ -27,8 +22,10 @@ async function show(id: string, flags: FlagsOf<typeof showCommand>): Promise<voi
   const history = new HistoryClient(flags);
   // If several sources report this session, show the one with the latest Event.
   const [session] = await history.find(id);
-  const route = `sessions/${session.key}`;
-  const all = await allRows<Turn>(history, `${route}/turns`);
+  const { sessionId } = session;
+  const all = await allRows((page) =>
+    history.call('GET /api/sessions/{sessionId}/turns', { sessionId, ...page }),
+  );
   // Sort by time, because turns are numbered in order of arrival, and an import can add old turns
   // after newer ones.
   const turns = all
@@ -41,15 +38,12 @@ async function show(id: string, flags: FlagsOf<typeof showCommand>): Promise<voi
       EXIT.usage,
     );
   }
-  const calls = await allRows<Call>(history, `${route}/calls`, { turn: latest?.number });
-  const failures = await allRows<Call>(history, `${route}/calls`, {
-    turn: flags.turn,
-    outcome: 'failed',
-  });
+  const calls = await allCalls(history, { sessionId, turn: latest?.number });
+  const failures = await allCalls(history, { sessionId, turn: flags.turn, outcome: ['failed'] });
   // The route returns at most 1,000 rows. Turns beyond that are shown without a cost.
-  const { rows: usage } = await history.get<UsageReport>('usage', {
+  const { rows: usage } = await history.call('GET /api/usage', {
     by: 'turn',
-    session: session.key,
+    sessionId,
     limit: 1000,
   });
   if (flags.json === true) return print(JSON.stringify({ session, turns, calls, failures, usage }));
@@ -85,20 +79,26 @@ async function show(id: string, flags: FlagsOf<typeof showCommand>): Promise<voi
   }
 }
 
-async function allRows<Row extends Turn | Call>(
+function allCalls(
   history: HistoryClient,
-  route: string,
-  query = {},
+  query: Input<'GET /api/sessions/{sessionId}/calls'>,
+): Promise<Call[]> {
+  return allRows((page) =>
+    history.call('GET /api/sessions/{sessionId}/calls', { ...query, ...page }),
+  );
+}
+
+async function allRows<Row extends Turn | Call>(
+  readPage: (page: {
+    after: number | undefined;
+    limit: number;
+  }) => Promise<{ rows: readonly Row[] }>,
 ): Promise<Row[]> {
   const all: Row[] = [];
   for (;;) {
-    const { rows } = await history.get<{ rows: Row[] }>(route, {
-      ...query,
-      after: all.at(-1)?.number,
-      limit: MAX_PAGE,
-    });
+    const { rows } = await readPage({ after: all.at(-1)?.number, limit: MAX_PAGE_ROWS });
     all.push(...rows);
-    if (rows.length < MAX_PAGE) return all;
+    if (rows.length < MAX_PAGE_ROWS) return all;
   }
 }
 

@@ -7,9 +7,10 @@ import { followLogs, type LogNote } from '@aepkit/binding-jsonl/logs';
 import { SseConsumer, type SseItem } from '@aepkit/binding-sse/client';
 import { CAPTURES, type WireEvent } from '@aepkit/envelope';
 import { gate } from '@aepkit/taxonomy';
-import { defined } from '@aepkit/utils';
+import { defined, ownString } from '@aepkit/utils';
 import { Option } from '@commander-js/extra-typings';
 
+import { request, RequestError, responseError } from '../api.js';
 import {
   CliError,
   EXIT,
@@ -20,15 +21,7 @@ import {
   positive,
   toFilter,
 } from '../command.js';
-import {
-  closedError,
-  type Endpoint,
-  findEndpoint,
-  request,
-  responseError,
-  routeOf,
-  tlsHint,
-} from '../endpoint.js';
+import { closedError, type Endpoint, findEndpoint, routeOf, tlsHint } from '../endpoint.js';
 import { eventLine, issueText } from '../event-text.js';
 import { withWholeIds } from '../history.js';
 import { createMatcher, MAX_LINE_BYTES } from '../log-input.js';
@@ -280,11 +273,11 @@ async function reportClosed(
 }
 
 /**
- * Throws if the history is damaged, because reconnecting does not help then. The error of the
- * health check names `aep rescue` only in that case.
+ * Throws if the history is damaged, because reconnecting does not help then.
  */
 async function throwIfDamaged(endpoint: Endpoint): Promise<void> {
   await request(endpoint, 'healthz').catch((error: unknown) => {
-    if (error instanceof CliError && error.message.includes('aep rescue')) throw error;
+    const body = error instanceof RequestError ? error.cause.body : undefined;
+    if (ownString(body, 'code') === 'corrupt') throw error;
   });
 }

@@ -12,8 +12,8 @@ import { defined, ignoreErrors } from '@aepkit/utils';
 import { makeFolder } from '@aepkit/utils/files';
 import { Command, Option } from '@commander-js/extra-typings';
 
+import { request } from '../api.js';
 import { CliError, DATA_FLAG, EXIT, type FlagsOf, futureTime, positive } from '../command.js';
-import { request } from '../endpoint.js';
 import { USER_SOURCES } from '../installation.js';
 import { column, escapeText, formatTime, print, say } from '../terminal.js';
 

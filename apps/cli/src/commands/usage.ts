@@ -1,5 +1,5 @@
 import { formatCost, formatCount } from '@aepkit/activity';
-import type { UsageReport, UsageRow, UsageSums } from '@aepkit/console/schemas';
+import type { UsageReport, UsageRow, UsageSums } from '@aepkit/api';
 import { Option } from '@commander-js/extra-typings';
 
 import { clientCommand, type FlagsOf, pastTime, positive, UNTIL_FLAG } from '../command.js';
@@ -35,7 +35,7 @@ const MAX_NAME_COLUMNS = 40;
 /** Prints tokens and cost of a period. */
 async function usage(flags: FlagsOf<typeof usageCommand>): Promise<void> {
   const history = new HistoryClient(flags);
-  const answer = await history.get<UsageReport>('usage', {
+  const answer = await history.call('GET /api/usage', {
     by: flags.by === 'project' ? 'folder' : flags.by,
     limit: flags.limit,
     zone: Intl.DateTimeFormat().resolvedOptions().timeZone,

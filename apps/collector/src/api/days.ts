@@ -1,4 +1,4 @@
-import { invalidParameter } from './parameters.js';
+import { invalidParameter } from '@aepkit/api/server';
 
 /** A day of a period. Times are in milliseconds since 1970. */
 export interface Day {
@@ -39,19 +39,20 @@ export class Calendar {
   }
 
   /** Returns the date of a time, such as `2026-01-31`. */
-  dateOf(time: number): string {
+  formatDate(time: number): string {
     return this.#format.format(time);
   }
 
   /** Returns the first moment after a time that has another date. */
   nextDay(time: number): number {
-    const date = this.dateOf(time);
+    const date = this.formatDate(time);
     const second = Math.floor(time / 1000);
     // A binary search for midnight, in seconds after `time`.
-    let [same, other] = [0, LONGEST_DAY_S];
+    let same = 0;
+    let other = LONGEST_DAY_S;
     while (other - same > 1) {
       const middle = Math.floor((same + other) / 2);
-      if (this.dateOf((second + middle) * 1000) === date) same = middle;
+      if (this.formatDate((second + middle) * 1000) === date) same = middle;
       else other = middle;
     }
     return (second + other) * 1000;
@@ -59,11 +60,12 @@ export class Calendar {
 
   /** Returns the start of the day that is a number of days before the day of a time. */
   startOfDay(time: number, daysBefore = 0): number {
-    const [year = 0, month = 1, day = 1] = this.dateOf(time).split('-').map(Number);
-    const wanted = new Date(Date.UTC(year, month - 1, day - daysBefore)).toISOString().slice(0, 10);
+    const midnight = Date.parse(`${this.formatDate(time)}T00:00:00Z`) - daysBefore * DAY_MS;
+    const wanted = new Date(midnight).toISOString().slice(0, 10);
+
     // Starts before that day in every time zone, and walks forward.
-    let start = Date.parse(`${wanted}T00:00:00Z`) - LONGEST_DAY_S * 1000;
-    while (this.dateOf(start) < wanted) start = this.nextDay(start);
+    let start = midnight - LONGEST_DAY_S * 1000;
+    while (this.formatDate(start) < wanted) start = this.nextDay(start);
     return start;
   }
 
@@ -71,14 +73,14 @@ export class Calendar {
    * Returns the days of a period. The first and the last one can be parts of a day. Throws
    * RouteError if there are too many.
    */
-  daysOf(since: number, until: number): Day[] {
+  listDays(since: number, until: number): Day[] {
     if (until - since > MAX_DAYS * DAY_MS) {
       throw invalidParameter(`since and until must be at most ${MAX_DAYS} days apart`);
     }
     const days: Day[] = [];
     for (let start = since; start < until;) {
       const end = Math.min(until, this.nextDay(start));
-      days.push({ key: this.dateOf(start), since: start, until: end });
+      days.push({ key: this.formatDate(start), since: start, until: end });
       start = end;
     }
     return days;

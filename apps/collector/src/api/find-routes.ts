@@ -1,7 +1,8 @@
 import type { Principal } from '@aepkit/access';
 import { textOfEvent } from '@aepkit/activity';
+import { type Hit, type HitCounts, ROUTES, type SearchConditions } from '@aepkit/api';
+import { type AddRoute, invalidParameter } from '@aepkit/api/server';
 import { withTilde } from '@aepkit/config/folders';
-import { HIT_COUNTS, type HitCounts, HITS, type ObjectOf } from '@aepkit/console/schemas';
 import type { AepEvent } from '@aepkit/envelope';
 import type {
   HistoryReader,
@@ -11,95 +12,38 @@ import type {
   SessionSummary,
 } from '@aepkit/history';
 
-import type { AddRoute } from './api.js';
-import {
-  filter,
-  folders,
-  invalidParameter,
-  limit,
-  type SessionCursor,
-  text,
-  texts,
-  whole,
-  withDefault,
-} from './parameters.js';
-import { checkKey, eventFor, mayReadTexts, viewSessions, visibleTo } from './views.js';
-
-/**
- * "Needs a key" means that the caller must have the right to read content. The `key` of a session
- * is unrelated: its number in the history.
- */
-const CONDITIONS = {
-  text: text('words in the Event; needs a key'),
-  session: whole('`key` of a session'),
-  agent: text('name of an agent'),
-  tool: text('name of a tool'),
-  folder: folders('folder of the session, or one above it; needs a key'),
-  outcome: texts('outcomes of the call, or of the turn'),
-  place: text('where the words are, such as `prompt`, `command` or `error`; needs a key'),
-  since: whole('earliest time'),
-  until: whole('Events before this time'),
-  filter,
-  before: whole('`next` of the answer before'),
-};
+import { expandFolders, readFilter, type SessionCursor } from './parameters.js';
+import { requireContentRight, viewEvent, viewRow, viewSessions } from './views.js';
 
 /** Adds `GET /api/find`, and the numbers of what it finds. */
 export function findRoutes(api: AddRoute, history: HistoryReader): void {
-  const summary =
-    'Events that contain words or meet other conditions, the newest first. While there is a `next`, continue with it as `before`';
-  api(
-    'GET /api/find',
-    {
-      summary,
-      scope: 'observe',
-      parameters: { ...CONDITIONS, limit: limit(200, 50) },
-      answer: HITS,
-    },
-    async ({ limit, ...conditions }, reader) => {
-      const { hits, looked, next } = await search(history, {
-        ...queryOf(conditions, reader),
-        limit,
-      });
-      const sessions = await viewSessions(
-        history,
-        new Set(hits.flatMap(({ session }) => session ?? [])),
-        reader,
-      );
-      // The history orders hits by the hour of their time, and within an hour by arrival. `next`
-      // follows that order, so hits are sorted by time only within a page.
-      const newestFirst = hits.map(viewHit).sort((a, b) => b.time - a.time);
-      return { now: Date.now(), looked, hits: visibleTo(reader, newestFirst), sessions, next };
-    },
-  );
+  api(ROUTES['GET /api/find'], async ({ limit, ...conditions }, caller) => {
+    const query = toSearchQuery(conditions, caller);
+    const { hits, looked, next } = await search(history, { ...query, limit });
+    const sessionIds = new Set(hits.flatMap(({ session }) => session ?? []));
+    const sessions = await viewSessions(history, sessionIds, caller);
 
-  const counting =
-    'the number of Events that a search finds, by session, folder, agent, tool, outcome, place, type, subject, severity, error and time. ' +
-    'It stops after 2,000: continue with `next` as `before`, and add up';
-  const step = withDefault(whole('width of a bar in `by.time`, in milliseconds', 1), 600_000);
-  const top = whole('most keys in each group but `time`: those with the largest numbers', 1);
-  api(
-    'GET /api/find/counts',
-    {
-      summary: counting,
-      scope: 'observe',
-      parameters: { ...CONDITIONS, step, top },
-      answer: HIT_COUNTS,
-    },
-    async ({ step, top, ...conditions }, reader) => {
-      return await countHits(history, queryOf(conditions, reader), step, top, reader);
-    },
+    // The history orders hits by the hour of their time, and within an hour by arrival. `next`
+    // follows that order, so hits are sorted by time only within a page.
+    const newestFirst = hits.map(viewHit).sort((a, b) => b.time - a.time);
+    return { now: Date.now(), looked, hits: newestFirst, sessions, next };
+  });
+
+  api(ROUTES['GET /api/find/counts'], ({ step, top, ...conditions }, caller) =>
+    countHits(history, toSearchQuery(conditions, caller), { stepMs: step, top, caller }),
   );
 }
 
-function queryOf(
-  { folder, outcome, place, filter, ...query }: ObjectOf<typeof CONDITIONS>,
-  reader: Principal,
-): SearchQuery {
-  if ((query.text ?? folder ?? place) !== undefined) checkKey(reader);
+function toSearchQuery(conditions: SearchConditions, caller: Principal): SearchQuery {
+  const { sessionId, folder, outcome, place, filter: filterText, ...query } = conditions;
+  const filter = readFilter(filterText);
+  if ((query.text ?? folder ?? place) !== undefined) requireContentRight(caller);
+
   const matches = (event: AepEvent): boolean =>
     filter?.matches(event) !== false &&
     (place === undefined || place === textOfEvent(event)?.place);
-  return { ...query, folders: folder, outcomes: outcome, matches };
+  const folders = expandFolders(folder);
+  return { ...query, session: sessionId, folders, outcomes: outcome, matches };
 }
 
 /** Returns a page of a search. Rejects with RouteError `invalid-parameter`. */
@@ -115,148 +59,162 @@ async function search(
   }
 }
 
-function viewHit({ event: { event }, session, turn, call, found }: SearchHit) {
+function viewHit(hit: SearchHit): Hit {
+  const { event } = hit.event;
   return {
     time: Date.parse(event.time),
     type: event.type,
     event: event.id,
-    session,
-    turn,
-    call,
-    place: found?.place,
-    text: found?.text,
-    matches: found?.matches,
+    sessionId: hit.session,
+    turn: hit.turn && viewRow(hit.turn),
+    call: hit.call && viewRow(hit.call),
+    place: hit.found?.place,
+    text: hit.found?.text,
+    matches: hit.found?.matches,
   };
 }
 
 /**
- * One answer counts up to `PAGES` pages of this many hits. The search itself ends a page after
- * bounded work, so an answer can have fewer.
+ * One response counts up to `COUNTED_PAGES` pages of this many hits. The search itself ends a page
+ * after bounded work, so a response can have fewer.
  */
 const PAGE_HITS = 500;
-const PAGES = 4;
-const GROUPS = [
-  'session',
-  'agent',
-  'tool',
-  'outcome',
-  'place',
-  'turn',
-  'type',
-  'subject',
-  'severity',
-  'error',
-  'time',
-  'folder',
-] as const;
-type Group = (typeof GROUPS)[number];
+const COUNTED_PAGES = 4;
 
-/**
- * Counts what a search finds, the newest first, until a bounded amount of work is done. The group
- * `turn` has keys such as `12 3`: session and number. The keys of `time` are the starts of steps.
- */
+/** Counts how often each value occurs. */
+class Tally {
+  readonly counts = new Map<string, number>();
+
+  add(value: string | number | null | undefined, count = 1): void {
+    const name = String(value ?? '');
+    if (name !== '') this.counts.set(name, (this.counts.get(name) ?? 0) + count);
+  }
+
+  /** Returns the counts. With `top`, only that many of the largest. */
+  toObject(top: number | undefined): Record<string, number> {
+    if (top === undefined) return Object.fromEntries(this.counts);
+    const largestFirst = [...this.counts].sort((a, b) => b[1] - a[1]);
+    return Object.fromEntries(largestFirst.slice(0, top));
+  }
+}
+
+type Tallies = Readonly<Record<keyof HitCounts['by'], Tally>>;
+
+function createTallies(): Tallies {
+  return {
+    sessionId: new Tally(),
+    agent: new Tally(),
+    tool: new Tally(),
+    outcome: new Tally(),
+    place: new Tally(),
+    turn: new Tally(),
+    type: new Tally(),
+    subject: new Tally(),
+    severity: new Tally(),
+    error: new Tally(),
+    time: new Tally(),
+    folder: new Tally(),
+  };
+}
+
+interface CountOptions {
+  readonly stepMs: number;
+  readonly top: number | undefined;
+  readonly caller: Principal;
+}
+
+/** Counts what a search finds, the newest first, until a bounded amount of work is done. */
 async function countHits(
   history: HistoryReader,
   query: SearchQuery,
-  stepMs: number,
-  top: number | undefined,
-  reader: Principal,
+  options: CountOptions,
 ): Promise<HitCounts> {
-  const tallies = new Map(GROUPS.map((name) => [name, new Map<string, number>()]));
-  const add = (name: Group, key: string | number | undefined, count = 1): void => {
-    const tally = tallies.get(name);
-    if (key !== undefined && key !== '') {
-      tally?.set(String(key), (tally.get(String(key)) ?? 0) + count);
-    }
-  };
+  const tallies = createTallies();
   let hits = 0;
-  let from: number | undefined;
-  let page: SearchPage | undefined;
-  for (
-    let pages = 0;
-    pages < PAGES && (page === undefined || page.next !== undefined);
-    pages += 1
-  ) {
-    page = await search(history, {
-      ...query,
-      before: page?.next ?? query.before,
-      limit: PAGE_HITS,
-    });
-    hits += page.hits.length;
-    for (const { event: stored, session, turn, call, found } of page.hits) {
-      const { event } = eventFor(reader, stored);
-      const time = Date.parse(event.time);
-      from = Math.min(from ?? time, time);
-      add('session', session);
-      add('agent', event.agent);
-      add('tool', call?.tool);
-      add('outcome', call?.outcome ?? turn?.outcome);
-      add('place', found?.place);
-      add('turn', `${session ?? ''} ${turn?.number ?? ''}`);
-      add('type', event.type);
-      add('subject', event.subject);
-      add('severity', event.severity ?? 'info');
-      const ended = [call, turn].find((row) => row?.endEvent === event.id);
-      if (mayReadTexts(reader)) add('error', ended?.error ?? undefined);
-      add('time', Math.floor(time / stepMs) * stepMs);
+  let earliest: number | undefined;
+  let next = query.before;
+  for (let pages = 0; pages < COUNTED_PAGES; pages += 1) {
+    const page = await search(history, { ...query, before: next, limit: PAGE_HITS });
+    for (const hit of page.hits) {
+      const time = Date.parse(hit.event.event.time);
+      earliest = Math.min(earliest ?? time, time);
+      tallies.time.add(Math.floor(time / options.stepMs) * options.stepMs);
+      countHit(tallies, hit, options.caller);
     }
+    hits += page.hits.length;
+    next = page.next;
+    if (next === undefined) break;
   }
-  const bySession = tallies.get('session');
-  const sessions = await viewSessions(history, Array.from(bySession?.keys() ?? [], Number), reader);
-  for (const { key, folder } of sessions) {
-    add('folder', withTilde(folder ?? ''), bySession?.get(String(key)));
+
+  const bySession = tallies.sessionId.counts;
+  const sessionIds = Array.from(bySession.keys(), Number);
+  const sessions: HitCounts['sessions'] = {};
+  for (const session of await viewSessions(history, sessionIds, options.caller)) {
+    sessions[session.sessionId] = { name: session.name, startedAt: session.startedAt };
+    tallies.folder.add(withTilde(session.folder ?? ''), bySession.get(String(session.sessionId)));
   }
-  const largest = (tally: Map<string, number>) =>
-    [...tally].sort(([, a], [, b]) => b - a).slice(0, top);
-  const by = Object.fromEntries(
-    [...tallies].map(([name, tally]) => [
-      name,
-      Object.fromEntries(name === 'time' || top === undefined ? tally : largest(tally)),
-    ]),
-  );
-  const names = Object.fromEntries(
-    sessions.map(({ key, name, startedAt }) => [key, { name, startedAt }]),
-  );
-  return {
-    hits,
-    from: page?.next === undefined ? undefined : from,
-    next: page?.next,
-    by,
-    sessions: names,
-  };
+
+  const groups = Object.entries(tallies).map(([group, tally]) => {
+    return [group, tally.toObject(group === 'time' ? undefined : options.top)];
+  });
+  const by = Object.fromEntries(groups) as HitCounts['by'];
+  return { hits, from: next === undefined ? undefined : earliest, next, by, sessions };
+}
+
+function countHit(tallies: Tallies, hit: SearchHit, caller: Principal): void {
+  const { session, turn, call } = hit;
+  const { event } = viewEvent(hit.event, caller);
+  const ended = [call, turn].find((row) => row?.endEvent === event.id);
+
+  tallies.sessionId.add(session);
+  tallies.agent.add(event.agent);
+  tallies.tool.add(call?.tool);
+  tallies.outcome.add(call?.outcome ?? turn?.outcome);
+  tallies.place.add(hit.found?.place);
+  tallies.turn.add(`${session ?? ''} ${turn?.number ?? ''}`);
+  tallies.type.add(event.type);
+  tallies.subject.add(event.subject);
+  tallies.severity.add(event.severity ?? 'info');
+  tallies.error.add(ended?.error);
 }
 
 /** `sessionsWith` starts no further search after this time, in milliseconds. */
 const PAGE_MS = 500;
 
-/**
- * Returns the sessions in which a search finds an Event. With `next`, it has stopped early, and
- * continues at this {@link SessionCursor}.
- */
+/** Sessions in which a search has found an Event. With `next`, the search has stopped early. */
+export interface SearchedSessions {
+  readonly found: readonly SessionSummary[];
+  readonly next?: SessionCursor | undefined;
+}
+
+/** Searches each of these sessions. `cursor` is `next` of the previous page. */
 export async function sessionsWith(
   history: Pick<HistoryReader, 'search'>,
   sessions: readonly SessionSummary[],
-  query: SearchQuery,
-  cursor: SessionCursor | undefined,
-): Promise<{ readonly found: readonly SessionSummary[]; readonly next?: string }> {
+  { cursor, ...query }: SearchQuery & { readonly cursor: SessionCursor | undefined },
+): Promise<SearchedSessions> {
   const deadline = performance.now() + PAGE_MS;
   const found: SessionSummary[] = [];
+
   for (const summary of sessions) {
-    const { key, firstTime, lastTime } = summary;
-    // The next page of sessions begins below the key of the cursor. So a search that stops inside a
-    // session puts `key + 1` there, to get that session again.
-    const before = cursor?.key === key + 1 ? cursor.search : undefined;
+    const { key: sessionId, firstTime, lastTime } = summary;
+    // The next page of sessions begins below the session id of the cursor. So a search that stops
+    // inside a session puts the id after it there, to get that session again.
+    const idAfter = sessionId + 1;
     const { hits, next } = await search(history, {
       ...query,
-      before,
-      session: key,
+      before: cursor?.sessionId === idAfter ? cursor.search : undefined,
+      session: sessionId,
       since: firstTime,
       until: lastTime + 1,
       limit: 1,
     });
+
     if (hits.length > 0) found.push(summary);
-    else if (next !== undefined) return { found, next: `${lastTime}_${key + 1}_${next}` };
-    if (performance.now() > deadline) return { found, next: `${lastTime}_${key}` };
+    else if (next !== undefined) {
+      return { found, next: { lastTime, sessionId: idAfter, search: next } };
+    }
+    if (performance.now() > deadline) return { found, next: { lastTime, sessionId } };
   }
   return { found };
 }

@@ -1,229 +1,187 @@
+// A page trades the code in its address for a browser key, and signs in with that key. The owner
+// lists and removes browser keys.
 import { type Access, isLoopbackHost, type Principal, type Scope, SCOPES } from '@aepkit/access';
 import { localUrl } from '@aepkit/access/owner-token';
-import { anyObject, BROWSERS, number, object, string, stringOrNull } from '@aepkit/console/schemas';
-import { json, type Lifecycle, RouteError } from '@aepkit/endpoint';
+import { type BrowserKeyInfo, ROUTES } from '@aepkit/api';
+import type { AddRoute } from '@aepkit/api/server';
+import type { Lifecycle } from '@aepkit/endpoint';
+import { RouteError } from '@aepkit/utils/http';
 import type { Context } from 'hono';
 
-import type { BrowserKey } from '../browser-keys.js';
+import type { BrowserKey, BrowserKeys } from '../browser-keys.js';
 import type { CollectorContext } from './api.js';
-import { inPath, readStrings, text } from './parameters.js';
 
-/**
- * Begins the names of callers that signed in with the key of a browser. No configured token can
- * have such a name.
- */
+/** Begins the names of callers with a browser key. No configured token can have such a name. */
 const BROWSER = 'browser:';
 const MAX_NAME_CHARS = 100;
-const ID = inPath(text('`id` of the key of a browser'));
 
-/**
- * Adds the routes under `/api/keys`: a page trades the code in its address for a key of its
- * browser, and signs in with it. The owner lists and removes keys.
- */
-export function keyRoutes({
-  api,
-  access,
-  browserKeys: keys,
-  settings,
-  log,
-}: CollectorContext): Lifecycle {
-  const publicUrls = settings.current()['public-url'];
-  const origins = new Set(publicUrls.map((url) => new URL(url).origin));
-  let isStarted = false;
-
-  /**
-   * Returns the origin of the page, which must be an address of this collector. Otherwise a program
-   * at another address could pass on what a browser signs there.
-   */
-  const originOf = (c: Context): string => {
-    const origin = c.req.header('origin') ?? '';
-    if (!isStarted) {
-      throw new RouteError(503, 'unavailable', 'the collector is starting. Try again in a moment');
-    }
-    if (!origins.has(origin)) {
-      throw new RouteError(
-        403,
-        'wrong-address',
-        `open the page at ${[...origins].join(' or ')}, or add its address to public-url`,
-      );
-    }
-    return origin;
-  };
+/** Adds the routes under `/api/browser-keys`. */
+export function keyRoutes(collector: CollectorContext): Lifecycle {
+  const { api, access, browserKeys, log } = collector;
+  const publicUrls = collector.settings.current()['public-url'];
+  const origins = new PageOrigins(publicUrls);
 
   access.addTokens((token) => {
-    const key = keys.find(token);
-    return key && callerOf(key, access);
+    const browserKey = browserKeys.find(token);
+    return browserKey && toPrincipal(browserKey, access);
   });
 
-  // `token` is the id of a token, not its secret.
-  const browsers = () => ({
-    keys: keys.list().map(({ id, name, origin, token, createdAt, usedAt }) => ({
-      id,
-      name,
-      origin,
-      token,
-      createdAt,
-      usedAt,
-    })),
-  });
-  api(
-    'GET /api/keys',
-    { summary: 'browsers that were let in', scope: 'owner', answer: BROWSERS },
-    browsers,
-  );
+  codeRoute(api, browserKeys, publicUrls[0] ?? null);
+  signInRoutes(api, browserKeys, origins);
+  // These routes come last. A path takes requests of all methods, so `{id}` would otherwise catch
+  // the POSTs to `codes` and `nonces`.
+  ownerRoutes(api, browserKeys);
 
-  const codesSummary =
-    '`path` of the page with a code that lets one browser in. Needs the key of the owner, or a token';
-  api(
-    'POST /api/keys/codes',
-    {
-      summary: codesSummary,
-      scope: 'observe',
-      answer: object({ path: string, expiresAt: number, publicUrl: stringOrNull }),
+  return {
+    start: (url) => origins.start(url),
+    // Called if a browser has a service worker that another program left at our origin. The worker
+    // could use the key of that browser, so we remove all browser keys.
+    async foreignWorker() {
+      const removed = await browserKeys.remove();
+      if (removed === 0) return;
+      log.warn(
+        { browsers: removed },
+        'another program has used the address of the page while this collector was not running, so browsers need a new address: aep console',
+      );
     },
-    (_parameters, caller) => {
-      // A browser may not create codes. Otherwise it could get a second key, and keep its rights
-      // after the owner has removed the first.
-      if (!caller.authenticated || caller.name.startsWith(BROWSER)) {
-        throw new RouteError(
-          403,
-          'key-needed',
-          'only the owner, or a caller with a token, can let browsers in',
-        );
-      }
-      // Null stands for the owner. Away from this machine, the key of the owner has neither the
-      // scope `owner` nor a `tokenId`.
-      const token = caller.scopes.has('owner') ? null : caller.tokenId;
-      if (token === undefined) {
-        throw new RouteError(
-          403,
-          'key-needed',
-          'at this address a browser needs a token. Create one with: aep token create',
-        );
-      }
-      const { code, expiresAt } = keys.createCode(token);
-      // Another program on this port may have left its own page in the cache of the browser. `new`
-      // makes an address that is not in that cache.
-      return {
-        path: `/?new=${Date.now().toString(36)}#code=${code}`,
-        expiresAt,
-        publicUrl: publicUrls[0] ?? null,
-      };
-    },
-  );
+  };
+}
 
-  const tradeSummary =
-    'lets a browser in that has a code from `/api/keys/codes`. Its public key is for ECDSA on P-256, as SPKI in base64';
-  const trade = {
-    summary: tradeSummary,
-    scope: 'open',
-    body: object({ code: string, publicKey: string, name: string }),
-    answer: object({ id: string }),
-    status: 201,
-  } as const;
-  api('POST /api/keys', trade, async ({ body }, _caller, c) => {
-    const origin = originOf(c);
-    const { code, publicKey, name } = readStrings(body, 'code', 'publicKey', 'name');
-    const key = await keys.add(code, { name: name.slice(0, MAX_NAME_CHARS), origin, publicKey });
-    if (key === undefined) {
+/** The origins at which this collector serves its page. */
+class PageOrigins {
+  readonly #origins: Set<string>;
+  #isStarted = false;
+
+  constructor(publicUrls: readonly string[]) {
+    this.#origins = new Set(publicUrls.map((url) => new URL(url).origin));
+  }
+
+  /** Adds the address at which the collector listens. */
+  start(url: string): void {
+    this.#origins.add(new URL(localUrl(url)).origin);
+    this.#isStarted = true;
+  }
+
+  /**
+   * Returns the origin of a request, which must be one of these. Otherwise a program at another
+   * address could pass on what a browser signs there.
+   */
+  check(c: Context): string {
+    if (!this.#isStarted) {
+      throw new RouteError(503, 'unavailable', 'the collector is starting. Try again in a moment');
+    }
+
+    const origin = c.req.header('origin') ?? '';
+    if (this.#origins.has(origin)) return origin;
+    throw new RouteError(
+      403,
+      'wrong-address',
+      `open the page at ${[...this.#origins].join(' or ')}, or add its address to public-url`,
+    );
+  }
+}
+
+function codeRoute(api: AddRoute, browserKeys: BrowserKeys, publicUrl: string | null): void {
+  api(ROUTES['POST /api/browser-keys/codes'], (_input, caller) => {
+    // A browser may not create codes. Otherwise it could get a second browser key, and keep its
+    // rights after the owner has removed the first.
+    if (!caller.authenticated || caller.name.startsWith(BROWSER)) {
       throw new RouteError(
         403,
-        'invalid-code',
-        'this address was used before or has expired. Get a new one with: aep console',
+        'key-needed',
+        'only the owner, or a caller with a token, can let browsers in',
       );
     }
-    return json({ id: key.id }, 201, { 'clear-site-data': '"cache"' });
+
+    // Null stands for the owner. Away from this machine, the owner token has neither the scope
+    // `owner` nor a `tokenId`.
+    const tokenId = caller.scopes.has('owner') ? null : caller.tokenId;
+    if (tokenId === undefined) {
+      throw new RouteError(
+        403,
+        'key-needed',
+        'at this address a browser needs a token. Create one with: aep token create',
+      );
+    }
+
+    const { code, expiresAt } = browserKeys.createCode(tokenId);
+    // Another program on this port may have left its own page in the cache of the browser. `new`
+    // makes an address that is not in that cache.
+    return { path: `/?new=${Date.now().toString(36)}#code=${code}`, expiresAt, publicUrl };
+  });
+}
+
+function signInRoutes(api: AddRoute, browserKeys: BrowserKeys, origins: PageOrigins): void {
+  api(ROUTES['POST /api/browser-keys'], async ({ body }, _caller, c) => {
+    const origin = origins.check(c);
+    const name = body.name.slice(0, MAX_NAME_CHARS);
+    const added = await browserKeys.add(body.code, { name, origin, publicKey: body.publicKey });
+    if (added !== undefined) return { id: added.id };
+
+    throw new RouteError(
+      403,
+      'invalid-code',
+      'this address was used before or has expired. Get a new one with: aep console',
+    );
   });
 
-  api(
-    'POST /api/keys/nonces',
-    {
-      summary: 'a `nonce` that a browser signs to get a token',
-      scope: 'open',
-      answer: object({ nonce: string }),
-    },
-    () => ({ nonce: keys.createNonce() }),
-  );
+  api(ROUTES['POST /api/browser-keys/nonces'], () => ({ nonce: browserKeys.createNonce() }));
 
-  const signInSummary =
-    'a token for a browser that signed its `id`, the `nonce` and its origin, one per line';
-  const signIn = {
-    summary: signInSummary,
-    scope: 'open',
-    parameters: { id: ID },
-    body: object({ nonce: string, signature: string }),
-    answer: object({ token: string }),
-  } as const;
-  api('POST /api/keys/{id}/tokens', signIn, async ({ id, body }, _caller, c) => {
-    const origin = originOf(c);
-    const { nonce, signature } = readStrings(body, 'nonce', 'signature');
-    const token = await keys.signIn({ id, nonce, origin, signature });
+  api(ROUTES['POST /api/browser-keys/{id}/tokens'], async ({ id, body }, _caller, c) => {
+    const origin = origins.check(c);
+    const { nonce, signature } = body;
+    const token = await browserKeys.signIn({ id, nonce, origin, signature });
+    if (token !== undefined) return { token };
+
     // The two errors differ because a browser deletes its key after `unknown-key`. It must keep the
     // key if only the nonce has expired, as after a restart.
-    if (token === undefined && keys.list().some((key) => key.id === id)) {
+    if (browserKeys.list().some((known) => known.id === id)) {
       throw new RouteError(
         403,
         'invalid-signature',
         'the nonce has expired, or the signature is wrong. Sign a new nonce',
       );
     }
-    if (token === undefined) {
-      throw new RouteError(
-        403,
-        'unknown-key',
-        'the collector does not know this key. Get a new address with: aep console',
-      );
-    }
-    return { token };
+    throw new RouteError(
+      403,
+      'unknown-key',
+      'the collector does not know this key. Get a new address with: aep console',
+    );
   });
+}
 
-  // This route comes last. A path takes requests of all methods, so `{id}` would otherwise catch
-  // the POSTs to `codes` and `nonces`.
-  api(
-    'DELETE /api/keys/{id}',
-    {
-      summary: 'takes the rights of a browser away',
-      scope: 'owner',
-      parameters: { id: ID },
-      answer: anyObject,
-    },
-    async ({ id }) => {
-      if ((await keys.remove([id])) === 0) {
-        throw new RouteError(404, 'unknown-key', 'no browser has this key. aep keys lists them');
-      }
-      return {};
-    },
-  );
+function ownerRoutes(api: AddRoute, browserKeys: BrowserKeys): void {
+  api(ROUTES['GET /api/browser-keys'], () => ({
+    browserKeys: browserKeys.list().map(viewBrowserKey),
+  }));
 
-  return {
-    start(url) {
-      origins.add(new URL(localUrl(url)).origin);
-      isStarted = true;
-    },
-    // Called if a browser has a service worker that another program left at our origin. The worker
-    // could use the key of that browser, so we remove all keys.
-    async foreignWorker() {
-      const removed = await keys.remove();
-      if (removed > 0) {
-        log.warn(
-          { browsers: removed },
-          'another program has used the address of the page while this collector was not running, so browsers need a new address: aep console',
-        );
-      }
-    },
-  };
+  api(ROUTES['DELETE /api/browser-keys/{id}'], async ({ id }) => {
+    const removed = await browserKeys.remove([id]);
+    if (removed > 0) return {};
+    throw new RouteError(404, 'unknown-key', 'no browser has this key. aep keys lists them');
+  });
+}
+
+/** `token` is the id of a token, not its secret. */
+function viewBrowserKey(browserKey: BrowserKey): BrowserKeyInfo {
+  const { id, name, origin, token, createdAt, usedAt } = browserKey;
+  return { id, name, origin, token, createdAt, usedAt };
 }
 
 /**
  * Returns what a browser may do: what the owner may, or the token that let it in. Undefined if that
  * token was removed.
  */
-function callerOf({ id, token, origin }: BrowserKey, access: Access): Principal | undefined {
+function toPrincipal({ id, token, origin }: BrowserKey, access: Access): Principal | undefined {
+  const name = `${BROWSER}${id}`;
+  if (token !== null) {
+    const rights = access.principalOf(token);
+    return rights && { ...rights, name };
+  }
+
   // Behind a proxy that does not reveal itself, a phone seems to be on this machine. So the scope
-  // `owner` depends on the origin at which the key was made.
-  const scopes = new Set<Scope>(
-    isLoopbackHost(new URL(origin).hostname) ? [...SCOPES, 'owner'] : SCOPES,
-  );
-  const rights = token === null ? { scopes, authenticated: true } : access.principalOf(token);
-  return rights && { ...rights, name: `${BROWSER}${id}` };
+  // `owner` depends on the origin at which the browser key was made.
+  const scopes = new Set<Scope>(SCOPES);
+  if (isLoopbackHost(new URL(origin).hostname)) scopes.add('owner');
+  return { name, scopes, authenticated: true };
 }

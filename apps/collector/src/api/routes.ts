@@ -1,8 +1,10 @@
-import { type Lifecycle, RouteError } from '@aepkit/endpoint';
+import type { AddRoute } from '@aepkit/api/server';
+import type { Lifecycle } from '@aepkit/endpoint';
 import { HistoryError, type HistoryReader } from '@aepkit/history';
 import { backgroundTimers, within } from '@aepkit/utils';
+import { RouteError } from '@aepkit/utils/http';
 
-import type { AddRoute, CollectorContext } from './api.js';
+import type { CollectorContext } from './api.js';
 import { changeRoutes } from './change-routes.js';
 import { chartRoutes } from './chart-routes.js';
 import { deletionRoutes } from './deletion-routes.js';
@@ -10,7 +12,8 @@ import { exportRoute } from './export-import-routes.js';
 import { findRoutes } from './find-routes.js';
 import { marksRoutes, seenRoute } from './marks-routes.js';
 import { requestRoutes } from './request-routes.js';
-import { callRoute, sessionRoutes } from './session-routes.js';
+import { rowRoutes } from './row-routes.js';
+import { sessionRoutes } from './session-routes.js';
 import { trendRoutes } from './trend-routes.js';
 
 /** Longest wait of a request for turns, calls and the search, in milliseconds. */
@@ -23,47 +26,40 @@ export function historyRoutes({ api, history, hub }: CollectorContext): Lifecycl
   const caughtUp = history.sync === undefined ? afterCatchingUp(api, history, CATCH_UP_MS) : api;
   readingRoutes(caughtUp, history);
   requestRoutes(caughtUp, history, hub);
-  for (const add of [deletionRoutes, marksRoutes, exportRoute]) add(api, history);
+
+  deletionRoutes(api, history);
+  marksRoutes(api, history);
+  exportRoute(api, history);
   return changeRoutes(api, history);
 }
 
 /** Adds the routes that also work on a data folder without a collector. */
 export function readingRoutes(api: AddRoute, history: HistoryReader): void {
-  for (const add of [sessionRoutes, callRoute, findRoutes, trendRoutes, chartRoutes, seenRoute]) {
-    add(api, history);
-  }
+  sessionRoutes(api, history);
+  rowRoutes(api, history);
+  findRoutes(api, history);
+  trendRoutes(api, history);
+  chartRoutes(api, history);
+  seenRoute(api, history);
 }
 
 /**
- * Returns a function that adds routes whose answers have every Event that was acknowledged before
+ * Returns a function that adds routes whose responses have every Event that was acknowledged before
  * the request. The search index and rebuilds of turns and calls follow after a commit, so these
- * routes wait for them. After `maxWaitMs`, they answer 503 `catching-up`.
+ * routes wait for them. After `maxWaitMs`, they respond with 503 `catching-up`.
  */
 export function afterCatchingUp(
   api: AddRoute,
   history: HistoryReader,
   maxWaitMs: number,
 ): AddRoute {
-  return (name, declaration, handle) =>
-    api(name, declaration, async (parameters, caller, c) => {
-      // `text` has the words of a search. Other requests need only the rows of sessions, turns and
-      // calls.
-      const caughtUp = history
-        .caughtUp('text' in parameters ? 'search' : 'rows')
-        .catch((error: unknown) => {
-          // If the history cannot catch up, answer with older rows. A full disk is such a case, and
-          // people then need the list of sessions to delete some.
-          if (!(error instanceof HistoryError)) throw error;
-        });
-      if (
-        await within(
-          backgroundTimers,
-          maxWaitMs,
-          caughtUp.then(() => true),
-        )
-      ) {
-        return await handle(parameters, caller, c);
-      }
+  return (contract, handler) => {
+    api(contract, async (input, caller, c) => {
+      // `text` has the words of a search. Other requests need only sessions, turns and calls.
+      const part = 'text' in input ? 'search' : 'rows';
+      const isReady = await within(backgroundTimers, maxWaitMs, catchUp(history, part));
+      if (isReady) return handler(input, caller, c);
+
       throw new RouteError(
         503,
         'catching-up',
@@ -71,4 +67,16 @@ export function afterCatchingUp(
         { 'retry-after': '1' },
       );
     });
+  };
+}
+
+async function catchUp(history: HistoryReader, part: 'search' | 'rows'): Promise<true> {
+  try {
+    await history.caughtUp(part);
+  } catch (error) {
+    // If the history cannot catch up, respond with older rows. A full disk is such a case, and
+    // people then need the list of sessions to delete some.
+    if (!(error instanceof HistoryError)) throw error;
+  }
+  return true;
 }

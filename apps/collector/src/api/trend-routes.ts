@@ -1,223 +1,175 @@
 import type { Principal } from '@aepkit/access';
-import { withTilde } from '@aepkit/config/folders';
 import {
-  type ObjectOf,
-  TOOLS,
-  USAGE_GROUPS,
-  USAGE_REPORT,
+  type PeriodParameters,
+  ROUTES,
   type UsageReport,
-  type UsageSums,
-  WAITS,
+  type UsageRow,
   type Waits,
-} from '@aepkit/console/schemas';
-import type { HistoryReader, TurnUsage, Wait } from '@aepkit/history';
+} from '@aepkit/api';
+import { type AddRoute, invalidParameter } from '@aepkit/api/server';
+import { withTilde } from '@aepkit/config/folders';
+import type { HistoryReader, PeriodQuery, TurnUsage, Wait } from '@aepkit/history';
 import { type EstimateCost, loadPrices } from '@aepkit/prices';
+import { defined } from '@aepkit/utils';
 
-import type { AddRoute } from './api.js';
 import { Calendar, type Day } from './days.js';
-import {
-  choice,
-  folders,
-  invalidParameter,
-  limit,
-  text,
-  whole,
-  withDefault,
-} from './parameters.js';
+import { expandFolders } from './parameters.js';
 import { byCost, UsageAdder, type UsageGroup, usageTable } from './usage-table.js';
-import { checkKey, viewSessions, visibleTo } from './views.js';
+import { findSummary, requireContentRight, viewSessions } from './views.js';
 
-const MAX_ROWS = 1000;
 /** Today and the days before it, if the request names no period. */
 const DEFAULT_DAYS = 7;
-/** Dates after the year 9999 do not sort as strings. */
-const MAX_TIME = Date.UTC(9999, 0);
-
-/** Parameters that choose a period and its sessions. */
-export const PERIOD = {
-  since: whole('begin of the period, by default six days before the day of its end', 0, MAX_TIME),
-  until: whole('end of the period, by default now', 0, MAX_TIME),
-  zone: text('time zone of the days, such as `Europe/Berlin`, by default that of the collector'),
-  agent: text('name of an agent'),
-  folder: folders('folder of the sessions; needs a key'),
-  session: whole('`key` of a session, by default with all its time'),
-};
 
 /**
  * Adds the routes of the trends: what agents cost, how long they waited for people, and the time
  * and failures of their tools.
  */
 export function trendRoutes(api: AddRoute, history: HistoryReader): void {
+  usageRoute(api, history);
+  waitsRoute(api, history);
+  toolsRoute(api, history);
+}
+
+function usageRoute(api: AddRoute, history: HistoryReader): void {
+  // The list of prices is large. Most collectors run for hours before a client asks for costs.
   let prices: Promise<EstimateCost> | undefined;
-  const usage = {
-    summary: 'tokens, turns, calls and cost of a period, the most expensive first',
-    scope: 'observe',
-    parameters: {
-      by: withDefault(choice('group that has a row', USAGE_GROUPS), 'day'),
-      ...PERIOD,
-      limit: limit(MAX_ROWS, 100),
-    },
-    answer: USAGE_REPORT,
-  } as const;
-  api('GET /api/usage', usage, async ({ by, limit, ...query }, reader) => {
-    // Folders are content, and `checkKey` throws unless the caller may read content.
-    if (by === 'folder') checkKey(reader);
-    const { period, calendar } = await periodOf(history, query, reader);
-    const days = by === 'day' ? calendar.daysOf(period.since, period.until) : [];
-    // The list of prices is large. Most collectors run for hours before a client asks for costs.
-    const table = await usageTable(
-      history.usage(period),
-      (usage) => groupOf(usage, by, days),
-      await (prices ??= loadPrices()),
-      { withModels: by !== 'turn' },
-    );
-    // Usage without a turn gets no row in a report by turn, but it counts in the total.
-    const rows = table.rows.filter(({ example }) => by !== 'turn' || example.turn !== null);
-    const answer = {
-      since: period.since,
-      until: period.until,
-      zone: calendar.zone,
-      by,
-      total: table.total,
-      groups: rows.length,
-    };
+
+  api(ROUTES['GET /api/usage'], async ({ by, limit, ...parameters }, caller) => {
+    if (by === 'folder') requireContentRight(caller);
+    const { period, calendar } = await resolvePeriod(history, parameters, caller);
+    const days = by === 'day' ? calendar.listDays(period.since, period.until) : [];
+
+    prices ??= loadPrices();
+    const table = await usageTable(history.usage(period), {
+      groupKey: (usage) => toGroupKey(usage, by, days),
+      estimateCost: await prices,
+      withModels: by !== 'turn',
+    });
+    const { since, until } = period;
+    const report = { since, until, zone: calendar.zone, by, total: table.total };
+
     if (by === 'day') {
-      const found = new Map(rows.map((row) => [row.key, row]));
-      return {
-        ...answer,
-        groups: days.length,
-        rows: days.map((day) => ({ ...day, ...viewRow(found.get(day.key)) })),
-      };
+      const groups = new Map(table.rows.map((group) => [group.key, group]));
+      const rows = days.map((day) => ({ ...day, ...viewSums(groups.get(day.key)) }));
+      return { ...report, groups: days.length, rows };
     }
-    const shown = await Promise.all(
-      rows.slice(0, limit).map(async (row) => ({
-        key: row.key,
-        ...viewRow(row),
-        ...(await detailsOf(history, by, row, reader)),
-      })),
-    );
-    return { ...answer, rows: shown };
+
+    // Usage without a turn gets no row in a report by turn, but it counts in the total.
+    const groups = table.rows.filter(({ example }) => by !== 'turn' || example.turn !== null);
+    const rows = groups.slice(0, limit).map((group) => viewGroup(history, group, { by, caller }));
+    return { ...report, groups: groups.length, rows: await Promise.all(rows) };
   });
+}
 
-  api(
-    'GET /api/waits',
-    {
-      summary: 'how long agents waited for people, by day',
-      scope: 'observe',
-      parameters: PERIOD,
-      answer: WAITS,
-    },
-    async (query, reader) => {
-      const { period, calendar } = await periodOf(history, query, reader);
-      const days = calendar
-        .daysOf(period.since, period.until)
-        .map((day) => ({ day, waits: [] as Wait[] }));
-      const now = Date.now();
-      for await (const wait of history.waits(period)) {
-        days.find(({ day }) => wait.askedAt < day.until)?.waits.push(wait);
-      }
-      const rows = days.map(({ day, waits }) => ({ ...day, ...sumWaits(waits, now) }));
-      return {
-        since: period.since,
-        until: period.until,
-        zone: calendar.zone,
-        total: sumWaits(
-          days.flatMap(({ waits }) => waits),
-          now,
-        ),
-        rows,
-      };
-    },
-  );
+function waitsRoute(api: AddRoute, history: HistoryReader): void {
+  api(ROUTES['GET /api/waits'], async (parameters, caller) => {
+    const { period, calendar } = await resolvePeriod(history, parameters, caller);
+    const { since, until } = period;
+    const days = calendar.listDays(since, until).map((day) => ({ day, waits: [] as Wait[] }));
 
-  const byTool = {
-    summary: 'calls, failures and time by tool',
-    scope: 'observe',
-    parameters: { ...PERIOD, limit: limit(MAX_ROWS, 100) },
-    answer: TOOLS,
-  } as const;
-  api('GET /api/tools', byTool, async ({ limit, ...query }, reader) => {
-    const { period } = await periodOf(history, query, reader);
-    const tools = (await history.tools(period)).map(({ tool, calls, failed, ms, medianMs }) => ({
-      key: tool,
-      calls,
-      failed,
-      toolMs: ms,
-      medianMs,
-    }));
-    const sum = (name: 'calls' | 'failed' | 'toolMs'): number =>
-      tools.reduce((total, tool) => total + tool[name], 0);
-    return {
-      since: period.since,
-      until: period.until,
-      total: { calls: sum('calls'), failed: sum('failed'), toolMs: sum('toolMs') },
-      groups: tools.length,
-      rows: tools.slice(0, limit),
-    };
+    const now = Date.now();
+    for await (const wait of history.waits(period)) {
+      days.find(({ day }) => wait.askedAt < day.until)?.waits.push(wait);
+    }
+
+    const allWaits = days.flatMap(({ waits }) => waits);
+    const rows = days.map(({ day, waits }) => ({ ...day, ...sumWaits(waits, now) }));
+    return { since, until, zone: calendar.zone, total: sumWaits(allWaits, now), rows };
+  });
+}
+
+function toolsRoute(api: AddRoute, history: HistoryReader): void {
+  api(ROUTES['GET /api/tools'], async ({ limit, ...parameters }, caller) => {
+    const { period } = await resolvePeriod(history, parameters, caller);
+    const tools = await history.tools(period);
+
+    const total = { calls: 0, failed: 0, toolMs: 0 };
+    for (const { calls, failed, ms } of tools) {
+      total.calls += calls;
+      total.failed += failed;
+      total.toolMs += ms;
+    }
+
+    const rows = tools.slice(0, limit).map(({ tool, calls, failed, ms, medianMs }) => {
+      return { key: tool, calls, failed, toolMs: ms, medianMs };
+    });
+    return { since: period.since, until: period.until, total, groups: tools.length, rows };
   });
 }
 
 /** Returns the period of a request, and the calendar of its time zone. Rejects with RouteError. */
-export async function periodOf(
+async function resolvePeriod(
   history: HistoryReader,
-  { zone, until = Date.now(), since: given, folder, ...query }: ObjectOf<typeof PERIOD>,
-  reader: Principal,
-) {
-  const calendar = new Calendar(zone);
-  const [session] =
-    query.session === undefined ? [] : await history.sessions({ key: query.session });
-  // The sender chooses the time of an Event, so a session can begin before 1970 or in the future.
-  // Keep its start between 1970 and `until`.
-  const firstTime = session && Math.max(0, Math.min(session.firstTime, until - 1));
-  const since =
-    given ??
-    (firstTime === undefined
-      ? calendar.startOfDay(until, DEFAULT_DAYS - 1)
-      : calendar.startOfDay(firstTime));
+  parameters: PeriodParameters,
+  caller: Principal,
+): Promise<{ readonly period: PeriodQuery; readonly calendar: Calendar }> {
+  const { agent, folder, sessionId } = parameters;
+  const calendar = new Calendar(parameters.zone);
+  const until = parameters.until ?? Date.now();
+  const since = parameters.since ?? (await findStart(history, calendar, { sessionId, until }));
   if (since >= until) throw invalidParameter('since must be before until');
-  // The result would tell in which folders agents work.
-  if (folder !== undefined) checkKey(reader);
-  return { period: { ...query, since, until, folders: folder }, calendar };
+  // The result would show in which folders agents work.
+  if (folder !== undefined) requireContentRight(caller);
+
+  const selection = defined({ agent, session: sessionId, folders: expandFolders(folder) });
+  return { period: { ...selection, since, until }, calendar };
 }
 
-/** Returns the key of the row in which a usage counts. */
-function groupOf(usage: TurnUsage, by: UsageReport['by'], days: readonly Day[]): UsageGroup['key'] {
+/** Returns the default start of a period: the first day of its session, or some days before. */
+async function findStart(
+  history: HistoryReader,
+  calendar: Calendar,
+  { sessionId, until }: { readonly sessionId: number | undefined; readonly until: number },
+): Promise<number> {
+  const summary = sessionId === undefined ? undefined : await findSummary(history, sessionId);
+  if (summary === undefined) return calendar.startOfDay(until, DEFAULT_DAYS - 1);
+
+  // The sender chooses the time of an Event, so a session can begin before 1970 or in the future.
+  const firstTime = Math.max(0, Math.min(summary.firstTime, until - 1));
+  return calendar.startOfDay(firstTime);
+}
+
+/** Returns the key of the group in which a usage counts. */
+function toGroupKey(
+  usage: TurnUsage,
+  by: UsageReport['by'],
+  days: readonly Day[],
+): UsageGroup['key'] {
   if (by === 'day') return days.find(({ until }) => usage.time < until)?.key ?? null;
   if (by === 'turn') return `${usage.session} ${usage.turn}`;
-  return by === 'folder' ? usage.folder && withTilde(usage.folder) : usage[by];
+  if (by === 'folder') return usage.folder === null ? null : withTilde(usage.folder);
+  return usage[by];
 }
 
-function viewRow(
-  row: UsageGroup | undefined,
-): UsageSums & { readonly models: readonly (UsageSums & { readonly key: string | null })[] } {
-  const models = Array.from(row?.models ?? [], ([key, { sums }]) => ({ key, ...sums }));
-  return { ...(row?.all ?? new UsageAdder()).sums, models: models.sort(byCost) };
+/** Returns the sums of a group. Without one, they are zero. */
+function viewSums(group: UsageGroup | undefined): Omit<UsageRow, 'key'> {
+  const { sums } = group?.all ?? new UsageAdder();
+  const models = Array.from(group?.models ?? [], ([key, model]) => ({ key, ...model.sums }));
+  return { ...sums, models: models.sort(byCost) };
 }
 
-/** Returns what tells a session or a turn from others. */
-async function detailsOf(
+/** Returns the row of a group. That of a session or a turn also has what tells it from others. */
+async function viewGroup(
   history: HistoryReader,
-  by: UsageReport['by'],
-  { example: { session: key, turn: number } }: UsageGroup,
-  reader: Principal,
-): Promise<object> {
-  if (by !== 'session' && by !== 'turn') return {};
-  const [session] = await viewSessions(history, [key], reader);
-  const details = {
-    key,
+  group: UsageGroup,
+  { by, caller }: { readonly by: UsageReport['by']; readonly caller: Principal },
+): Promise<UsageRow> {
+  if (by !== 'session' && by !== 'turn') return { key: group.key, ...viewSums(group) };
+
+  const { session: sessionId, turn: number } = group.example;
+  const [session] = await viewSessions(history, [sessionId], caller);
+  const row = {
+    key: sessionId,
+    ...viewSums(group),
     session: session?.session,
     name: session?.name,
     agent: session?.agent,
     folder: session?.folder,
   };
-  if (by === 'session' || number === null) return details;
-  const [turn] = await history.rows('turns', { session: key, after: number - 1, limit: 1 });
-  return {
-    ...details,
-    turn: number,
-    startedAt: turn?.startedAt,
-    ...visibleTo(reader, { prompt: turn?.prompt ?? null }),
-  };
+  if (by === 'session' || number === null) return row;
+
+  const [turn] = await history.rows('turns', { session: sessionId, after: number - 1, limit: 1 });
+  return { ...row, turn: number, startedAt: turn?.startedAt, prompt: turn?.prompt ?? null };
 }
 
 /**
@@ -228,19 +180,19 @@ export function lengthOfWait(
   { askedAt, settledAt, expiresAt }: Pick<Wait, 'askedAt' | 'settledAt' | 'expiresAt'>,
   now: number,
 ): number {
-  return Math.max(0, (settledAt ?? Math.min(now, expiresAt ?? now)) - askedAt);
+  const endedAt = settledAt ?? Math.min(now, expiresAt ?? now);
+  return Math.max(0, endedAt - askedAt);
 }
 
 function sumWaits(waits: readonly Wait[], now: number): Waits['total'] {
-  const lengthOf = (wait: Wait): number => lengthOfWait(wait, now);
-  const answers = waits
+  const answeredMs = waits
     .filter(({ outcome }) => outcome === 'answered')
-    .map(lengthOf)
+    .map((wait) => lengthOfWait(wait, now))
     .sort((a, b) => a - b);
   return {
     requests: waits.length,
-    waitedMs: waits.reduce((sum, wait) => sum + lengthOf(wait), 0),
-    answered: answers.length,
-    medianMs: answers[Math.floor((answers.length - 1) / 2)] ?? null,
+    waitedMs: waits.reduce((sum, wait) => sum + lengthOfWait(wait, now), 0),
+    answered: answeredMs.length,
+    medianMs: answeredMs[Math.floor((answeredMs.length - 1) / 2)] ?? null,
   };
 }

@@ -1,5 +1,5 @@
 import type { Tokens } from '@aepkit/activity';
-import type { UsageSums } from '@aepkit/console/schemas';
+import type { UsageSums } from '@aepkit/api';
 import type { TurnUsage } from '@aepkit/history';
 import type { EstimateCost } from '@aepkit/prices';
 
@@ -20,23 +20,28 @@ interface Cost {
   readonly isEstimate: boolean;
 }
 
+/** Options for {@link usageTable}. */
+interface TableOptions {
+  /** Returns the key of the row in which a usage counts. */
+  readonly groupKey: (usage: TurnUsage) => UsageGroup['key'];
+  readonly estimateCost: EstimateCost;
+  /** Whether rows have {@link UsageGroup.models}. This is slow for tens of thousands of rows. */
+  readonly withModels: boolean;
+}
+
 /**
- * Adds up usage by a key. The most expensive row comes first.
+ * Adds up usage by group. The most expensive row comes first.
  *
  * @param usages sorted by session and turn, as from `History.usage`
- * @param withModels whether rows have {@link UsageGroup.models}. This is slow for tens of thousands
- *   of rows
  */
 export async function usageTable(
   usages: AsyncIterable<TurnUsage>,
-  keyOf: (usage: TurnUsage) => UsageGroup['key'],
-  prices: EstimateCost,
-  { withModels }: { withModels: boolean },
+  { groupKey, estimateCost, withModels }: TableOptions,
 ) {
   const total = new UsageAdder();
   const rows = new Map<UsageGroup['key'], UsageGroup>();
   for await (const usage of usages) {
-    const key = keyOf(usage);
+    const key = groupKey(usage);
     const row: UsageGroup = rows.get(key) ?? {
       key,
       all: new UsageAdder(),
@@ -44,10 +49,12 @@ export async function usageTable(
       example: usage,
     };
     rows.set(key, row);
-    const cost = costOf(usage, prices);
+
+    const cost = findCost(usage, estimateCost);
     total.add(usage, cost);
     row.all.add(usage, cost);
-    if (!withModels || (tokensOf(usage) === 0 && cost === undefined)) continue;
+
+    if (!withModels || (countTokens(usage) === 0 && cost === undefined)) continue;
     const model = row.models.get(usage.model) ?? new UsageAdder();
     row.models.set(usage.model, model);
     model.add(usage, cost);
@@ -62,17 +69,19 @@ export async function usageTable(
  * Returns the cost that the agent reported in US dollars, or else an estimate from the tokens.
  * Other currencies are ignored, since the sums are in dollars.
  */
-export function costOf(usage: TurnUsage, estimateCost: EstimateCost): Cost | undefined {
+function findCost(usage: TurnUsage, estimateCost: EstimateCost): Cost | undefined {
   if (usage.cost !== null && usage.currency === 'USD') {
     return { usd: usage.cost, isEstimate: false };
   }
-  const usd = tokensOf(usage) === 0 ? undefined : estimateCost(usage);
+  const usd = countTokens(usage) === 0 ? undefined : estimateCost(usage);
   return usd === undefined ? undefined : { usd, isEstimate: true };
 }
 
 /** Sorts the most expensive first, then those with the most tokens. */
 export function byCost(a: UsageSums, b: UsageSums): number {
-  return (b.cost.usd ?? 0) - (a.cost.usd ?? 0) || tokensOf(b) - tokensOf(a) || b.turns - a.turns;
+  return (
+    (b.cost.usd ?? 0) - (a.cost.usd ?? 0) || countTokens(b) - countTokens(a) || b.turns - a.turns
+  );
 }
 
 /** Adds up usage, and counts each turn once. Usages must come sorted by session and turn. */
@@ -92,7 +101,7 @@ export class UsageAdder {
 
   add(usage: TurnUsage, cost: Cost | undefined): void {
     const { sums } = this;
-    const tokens = tokensOf(usage);
+    const tokens = countTokens(usage);
     // A turn can have several usages, for example one per model. Each has the number of calls in
     // the whole turn.
     if (usage.turn !== null && (usage.turn !== this.#turn || usage.session !== this.#session)) {
@@ -102,10 +111,12 @@ export class UsageAdder {
     }
     this.#session = usage.session;
     this.#turn = usage.turn;
+
     sums.inputTokens += usage.inputTokens;
     sums.outputTokens += usage.outputTokens;
     sums.cacheReadTokens += usage.cacheReadTokens;
     sums.cacheWriteTokens += usage.cacheWriteTokens;
+
     if (cost === undefined) sums.cost.unpricedTokens += tokens;
     else sums.cost.usd = (sums.cost.usd ?? 0) + cost.usd;
     if (cost?.isEstimate === true) sums.cost.estimatedUsd += cost.usd;
@@ -113,6 +124,6 @@ export class UsageAdder {
 }
 
 /** `inputTokens` includes the tokens of the cache. */
-function tokensOf({ inputTokens, outputTokens }: Readonly<Tokens>): number {
+function countTokens({ inputTokens, outputTokens }: Readonly<Tokens>): number {
   return inputTokens + outputTokens;
 }

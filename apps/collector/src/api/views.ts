@@ -1,94 +1,115 @@
-// Removes the content that a caller may not see from sessions, rows and Events.
+// Turns what the history stores into the data of the API. The server then hides the content that a
+// caller may not see, by the schema of the route. Only Events and the names of sessions are reduced
+// here, and their schemas say so with `gated`.
 import type { Principal } from '@aepkit/access';
 import { overviewOf } from '@aepkit/activity';
-import type { Session } from '@aepkit/console/schemas';
-import { RouteError } from '@aepkit/endpoint';
+import type { Request, Session } from '@aepkit/api';
+import { mayReadContent } from '@aepkit/api/server';
 import type { WireEvent } from '@aepkit/envelope';
-import type { HistoryReader, SessionSummary, StoredEvent } from '@aepkit/history';
+import type { HistoryReader, SessionSummary, StoredEvent, StoredRow } from '@aepkit/history';
 import { gate } from '@aepkit/taxonomy';
+import { RouteError } from '@aepkit/utils/http';
 
-/** Members of rows and sessions that can hold what people and agents wrote. */
-const TEXTS = new Set(['prompt', 'answer', 'error', 'text', 'folder', 'branch', 'label']);
-
-/**
- * Returns whether a caller may read content. A caller without a token may be another user of this
- * machine, so its `ceiling` limits the capture level.
- */
-export function mayReadTexts({ ceiling = 'full' }: Principal): boolean {
-  return ceiling === 'full';
-}
+/** Outcomes of questions that no longer wait. */
+export const SETTLED: readonly string[] = ['answered', 'dismissed', 'auto', 'expired'];
 
 /**
  * Throws RouteError `key-needed` unless a caller may read content. For queries by word or folder,
  * where even the number of hits reveals content.
  */
-export function checkKey(reader: Principal): void {
-  if (!mayReadTexts(reader)) {
-    throw new RouteError(
-      403,
-      'key-needed',
-      'words and folders need a key. Send a token, or open the page with: aep console',
-    );
-  }
+export function requireContentRight(caller: Principal): void {
+  if (mayReadContent(caller)) return;
+  throw new RouteError(
+    403,
+    'key-needed',
+    'words and folders need a key. Send a token, or open the page with: aep console',
+  );
 }
 
 /** Returns an Event as a caller may see it. */
-export function eventFor({ ceiling = 'full' }: Principal, event: WireEvent): WireEvent {
+export function viewEvent(event: WireEvent, { ceiling = 'full' }: Principal): WireEvent {
   return gate(event, ceiling);
 }
 
-/**
- * Returns a value as a caller may see it. Without the right to content, the strings named in
- * {@link TEXTS} become null at any depth.
- */
-export function visibleTo<T>(reader: Principal, value: T): T {
-  if (mayReadTexts(reader)) return value;
-  return JSON.parse(
-    JSON.stringify(value, (name, member: unknown) =>
-      TEXTS.has(name) && typeof member === 'string' ? null : member,
-    ),
-  ) as T;
+/** Returns a row for the API, where `session` is always the string in Events. */
+export function viewRow<Row extends { readonly session: number }>({
+  session,
+  ...row
+}: Row): Omit<Row, 'session'> & { sessionId: number } {
+  return { sessionId: session, ...row };
 }
 
-/** Outcomes of questions that no longer wait. */
-export const SETTLED: readonly string[] = ['answered', 'dismissed', 'auto', 'expired'];
+/** Returns a request for the API. */
+export function viewRequest(row: StoredRow<'requests'>): Request {
+  const { answer, answeredBy, answeredVia, ...request } = viewRow(row);
+  return { ...request, decision: answer, decidedBy: answeredBy, decidedVia: answeredVia };
+}
 
 /**
  * Returns a session for the API. Undefined until the history has derived its state, as after an
  * upgrade.
  */
 export function viewSession(
-  { key, activity, marks: { name, pinned, seenAt } }: SessionSummary,
+  summary: SessionSummary,
   now: number,
-  reader: Principal,
+  caller: Principal,
 ): Session | undefined {
-  return (
-    activity && {
-      key,
-      pinned,
-      seenAt,
-      ...overviewOf(visibleTo(reader, { ...activity, label: name ?? activity.label }), now, seenAt),
-    }
-  );
+  const { activity, marks } = summary;
+  if (activity === undefined) return undefined;
+
+  // The name of a session comes from its label or its folder.
+  const named = mayReadContent(caller)
+    ? { ...activity, label: marks.name ?? activity.label }
+    : { ...activity, label: null, folder: null };
+  return {
+    sessionId: summary.key,
+    pinned: marks.pinned,
+    seenAt: marks.seenAt,
+    ...overviewOf(named, now, marks.seenAt),
+  };
 }
 
-/** Returns sessions for the API, by their keys in the history. Unknown keys are left out. */
+/** Returns the summary of a session. Undefined if the history has no such session. */
+export async function findSummary(
+  history: HistoryReader,
+  sessionId: number,
+): Promise<SessionSummary | undefined> {
+  const [summary] = await history.sessions({ key: sessionId });
+  return summary;
+}
+
+/** Returns sessions for the API. Unknown session ids are left out. */
 export async function viewSessions(
   history: HistoryReader,
-  keys: Iterable<number>,
-  reader: Principal,
+  sessionIds: Iterable<number>,
+  caller: Principal,
 ): Promise<Session[]> {
-  const summaries = await Promise.all(Array.from(keys, (key) => history.sessions({ key })));
-  return summaries.flat().flatMap((summary) => viewSession(summary, Date.now(), reader) ?? []);
+  const found = await Promise.all(Array.from(sessionIds, (id) => findSummary(history, id)));
+  const now = Date.now();
+  return found
+    .filter((summary) => summary !== undefined)
+    .flatMap((summary) => viewSession(summary, now, caller) ?? []);
 }
 
 /** Returns an Event of a session. Undefined if the session has none with this id. */
-export async function eventOfSession(
+export async function findEvent(
   history: HistoryReader,
-  key: number,
+  sessionId: number,
   id: string,
 ): Promise<StoredEvent | undefined> {
-  const [summary] = await history.sessions({ key });
-  const stored = summary && (await history.event(summary.source, id));
-  return stored?.event.session === summary?.session ? stored : undefined;
+  const summary = await findSummary(history, sessionId);
+  if (summary === undefined) return undefined;
+
+  const stored = await history.event(summary.source, id);
+  return stored?.event.session === summary.session ? stored : undefined;
+}
+
+/** Returns the error for a session id that the history does not have. */
+export function unknownSession(): RouteError {
+  return new RouteError(404, 'unknown-session', 'there is no such session');
+}
+
+/** Returns the error for an Event that a session does not have. */
+export function unknownEvent(): RouteError {
+  return new RouteError(404, 'unknown-event', 'the session has no such Event');
 }

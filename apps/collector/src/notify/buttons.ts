@@ -56,7 +56,9 @@ export class Buttons {
     // With `ntfy`, the phone posts to a second topic that the collector reads. With `public-url`,
     // it posts to the collector.
     const url =
-      way === 'ntfy' ? `${topicUrl}-answers` : new URL('/api/notifications/answer', publicUrl).href;
+      way === 'ntfy'
+        ? `${topicUrl}-answers`
+        : new URL('/api/notifications/decision', publicUrl).href;
     if (way === 'ntfy' && !this.#isListening) void this.#listen(url);
     // Proxies log addresses, and programs open them for previews. So the token is in the body of a
     // POST.

@@ -3,14 +3,13 @@
 import { setMaxListeners } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
 
+import { ROUTES } from '@aepkit/api';
 import type { CollectorValues } from '@aepkit/config';
-import { anyObject, list, object, string, stringOrNull } from '@aepkit/console/schemas';
 import { type Lifecycle, RouteError } from '@aepkit/endpoint';
 import { backgroundTimers, delay } from '@aepkit/utils';
 
 import type { CollectorContext } from '../api/api.js';
-import { readStrings } from '../api/parameters.js';
-import { answerRequest } from '../api/request-routes.js';
+import { decideRequest } from '../api/decisions.js';
 import { Buttons } from './buttons.js';
 import { type Channel, channelsOf, SendError } from './channels.js';
 import { compose, type Message, note } from './message.js';
@@ -29,29 +28,14 @@ export function notifications({ api, history, hub, settings, log }: CollectorCon
     notifier = new Notifier(values, { history, hub, log });
   });
 
-  const results = object({ results: list(object({ channel: string, error: stringOrNull })) });
-  api(
-    'POST /api/notifications/test',
-    {
-      summary: 'sends a notification in each way that the settings turn on',
-      scope: 'owner',
-      answer: results,
-    },
-    async () => {
-      // A person who has just edited the settings file wants to test the new settings.
-      await settings.reload();
-      return { results: await notifier.test() };
-    },
-  );
+  api(ROUTES['POST /api/notifications/test'], async () => {
+    // A person who has just edited the settings file wants to test the new settings.
+    await settings.reload();
+    return { results: await notifier.test() };
+  });
 
-  const pressing = {
-    summary: 'presses a button of a notification. Its `token` works once',
-    scope: 'open',
-    body: object({ token: string }),
-    answer: anyObject,
-  } as const;
-  api('POST /api/notifications/answer', pressing, async ({ body }) => {
-    await notifier.buttons.press(readStrings(body, 'token').token);
+  api(ROUTES['POST /api/notifications/decision'], async ({ body }) => {
+    await notifier.buttons.press(body.token);
     return {};
   });
 
@@ -208,16 +192,16 @@ class Notifier {
 
   #answerButton(channel: Channel, occasion: Occasion, option: string): Message['buttons'] {
     if (occasion.reason !== 'asks-you') return [];
-    const answer = {
+    const given = {
       ...this.#parts,
       principal: PRINCIPAL,
       name: SENDER,
-      key: occasion.key,
+      sessionId: occasion.key,
       event: occasion.request.event,
-      answer: { option },
+      decision: { option },
     };
     return this.buttons.create(option === 'allow' ? 'Allow' : 'Deny', () =>
-      answerRequest(answer).catch((error: unknown) => {
+      decideRequest(given).catch((error: unknown) => {
         // The phone shows a success as soon as ntfy has the answer, so a failure needs its own
         // message.
         const cause = error instanceof RouteError ? error.message : 'the collector has failed';

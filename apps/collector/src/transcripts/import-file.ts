@@ -13,7 +13,7 @@ import {
   TRANSCRIPT_FORMATS,
   transcriptLines,
 } from '@aepkit/agents/transcripts';
-import type { ImportProgress } from '@aepkit/console/schemas';
+import type { ImportProgress } from '@aepkit/api';
 import type { AepEvent, WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import type { Ingress } from '@aepkit/hub';

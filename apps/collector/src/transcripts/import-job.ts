@@ -7,8 +7,8 @@ import { join, resolve } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 
 import { findTranscripts, type Transcript, TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
+import type { FoundTranscripts, ImportProgress } from '@aepkit/api';
 import { isInFolder } from '@aepkit/config/folders';
-import type { FoundTranscripts, ImportProgress } from '@aepkit/console/schemas';
 import type { EndpointLog } from '@aepkit/endpoint';
 import { errorCode, replaceFile } from '@aepkit/utils/files';
 

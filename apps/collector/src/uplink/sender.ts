@@ -1,7 +1,7 @@
 // The uplink copies the history of this collector to the collector of a team, the centre.
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { object, orNull, UPLINK_STATE, type UplinkState } from '@aepkit/console/schemas';
+import { ROUTES, type UplinkState } from '@aepkit/api';
 import type { EndpointLog, Lifecycle } from '@aepkit/endpoint';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
@@ -10,7 +10,6 @@ import { delay, systemTimers, Wakeup, within } from '@aepkit/utils';
 import { backoffMs } from '@aepkit/utils/http';
 
 import type { CollectorContext } from '../api/api.js';
-import { choice } from '../api/parameters.js';
 import { Slices } from '../slices.js';
 import { centreClient, CentreError, type UplinkSettings } from './centre.js';
 import type { RemoteAnswers } from './remote-answers.js';
@@ -275,22 +274,10 @@ export function uplink({
 }: CollectorContext): Lifecycle | undefined {
   let sender: UplinkSender | undefined;
   let answers: RemoteAnswers | undefined;
-  const answer = object({ uplink: orNull(UPLINK_STATE) });
-  const parameters = {
-    check: choice('asks the centre first, instead of reporting the last attempt', ['now']),
-  };
-  api(
-    'GET /api/uplink',
-    {
-      summary: 'where this collector sends its history, how many Events wait, and why',
-      scope: 'observe',
-      parameters,
-      answer,
-    },
-    async ({ check }) => {
-      return { uplink: (check === undefined ? sender?.state : await sender?.check()) ?? null };
-    },
-  );
+  api(ROUTES['GET /api/uplink'], async ({ check }) => {
+    const state = check === undefined ? sender?.state : await sender?.check();
+    return { uplink: state ?? null };
+  });
   if (centre === undefined) return undefined;
   return {
     async start() {

@@ -1,12 +1,10 @@
 // Conditions of a search: in the address of the page, as a query of the API, and as a command.
 import type { TextPlace } from '@aepkit/activity';
+import type { SearchConditions } from '@aepkit/api';
 
 import { DAY_MS, visible } from '../format.js';
 
-/**
- * Names of the conditions in the address of the page. `GET /api/find` has parameters of the same
- * names, except for `time`.
- */
+/** Names of the conditions in the address of the page. */
 export const CONDITIONS = [
   'time',
   'since',
@@ -55,23 +53,39 @@ export const TIMES: Readonly<Record<string, string>> = {
  * Returns the parameters of `GET /api/find` for the address of the view. A search without words
  * finds prompts, questions and the start of each call.
  */
-export function apiQuery(search: string, now: number): URLSearchParams {
+export function toApiQuery(search: string, now: number): SearchConditions {
   const query = new URLSearchParams(search);
-  const days = Number.parseInt(query.get('time') ?? '', 10);
-  query.delete('time');
-  if (days > 0) query.set('since', String(now - days * DAY_MS));
-  const type = query.has('tool')
-    ? ['tool.requested']
-    : ['run.started', 'tool.requested', 'attention.requested'];
-  if (!query.has('text')) query.set('filter', JSON.stringify({ type }));
-  return query;
+  const given: Partial<Record<string, string>> = Object.fromEntries(query);
+  const { text, agent, tool, place } = given;
+  const days = Number.parseInt(given.time ?? '', 10);
+  const type =
+    tool === undefined
+      ? ['run.started', 'tool.requested', 'attention.requested']
+      : ['tool.requested'];
+
+  return {
+    text,
+    agent,
+    tool,
+    place,
+    sessionId: toNumber(given.session),
+    folder: query.getAll('folder'),
+    outcome: given.outcome?.split(','),
+    since: days > 0 ? now - days * DAY_MS : toNumber(given.since),
+    until: toNumber(given.until),
+    filter: text === undefined ? JSON.stringify({ type }) : given.filter,
+  };
+}
+
+function toNumber(value: string | undefined): number | undefined {
+  return value === undefined ? undefined : Number(value);
 }
 
 /**
- * Returns the `aep search` command that finds the same. `session` is the id of the session, if the
- * address has one.
+ * Returns the `aep search` command that finds the same. `session` is that of the Events, if the
+ * address names a session.
  */
-export function commandOf(search: string, session: string | undefined): string {
+export function toCommand(search: string, session: string | undefined): string {
   const query = new URLSearchParams(search);
   const given = Object.fromEntries(query);
   const { agent, tool, outcome, place } = given;
@@ -81,8 +95,8 @@ export function commandOf(search: string, session: string | undefined): string {
     outcome,
     place,
     session: session ?? given.session,
-    since: given.time ?? isoOf(given.since),
-    until: isoOf(given.until),
+    since: given.time ?? toIsoTime(given.since),
+    until: toIsoTime(given.until),
   };
   // Any site can link to this page with values of its choice, so each value must be safe to paste
   // into a shell.
@@ -91,22 +105,19 @@ export function commandOf(search: string, session: string | undefined): string {
   );
   // As in the search itself, words in double quotes are a phrase. The command takes a phrase as one
   // argument.
-  const words = Array.from(
-    (query.get('text') ?? '').matchAll(/"([^"]+)"?|[^\s"]+/g),
-    ([word, phrase]) => quote(phrase ?? word),
-  );
+  const matches = (given.text ?? '').matchAll(/"([^"]+)"?|[^\s"]+/g);
+  const words = Array.from(matches, ([word, phrase]) => quote(phrase ?? word));
+
   const looksLikeFlag = words.some((word) => word.startsWith('-'));
-  return [
-    'npx --no aep search',
-    ...(looksLikeFlag ? [...flags, '--', ...words] : [...words, ...flags]),
-  ].join(' ');
+  const args = looksLikeFlag ? [...flags, '--', ...words] : [...words, ...flags];
+  return ['npx --no aep search', ...args].join(' ');
 }
 
 /**
  * Returns milliseconds as ISO 8601, or undefined for any other string. Up to 14 digits are always a
  * valid date.
  */
-function isoOf(ms = ''): string | undefined {
+function toIsoTime(ms = ''): string | undefined {
   return /^\d{1,14}$/.test(ms) ? new Date(Number(ms)).toISOString() : undefined;
 }
 

@@ -1,19 +1,20 @@
 // The counts of the view "Find": by value in the sidebar (facets), and by time in a chart. Both
 // narrow the search.
+import type { HitCounts } from '@aepkit/api';
 import { useState } from 'preact/hooks';
 
 import { bars, clamp, Meter, type Span, STEP, trackPointer } from '../drawing.js';
 import { formatTime, HOUR_MS, MINUTE_MS, visible } from '../format.js';
 import { agentName, now } from '../live.js';
 import { address, setQuery } from '../route.js';
-import { apiQuery, type Condition, ENDS, PLACES } from './conditions.js';
-import type { Counts, Tally } from './search.js';
+import { type Condition, ENDS, PLACES, toApiQuery } from './conditions.js';
+import type { Tally } from './search.js';
 
 const MAX_VALUES = 6;
 
 /** Counts by value. A click on a value makes it a condition, another click removes it. */
-export function Facets({ counts }: { counts: Counts }) {
-  const { place, session, agent, tool, outcome } = counts.by;
+export function Facets({ counts }: { counts: HitCounts }) {
+  const { place, sessionId, agent, tool, outcome } = counts.by;
   return (
     <aside class="facets stack" aria-label="Narrow down">
       <Facet
@@ -25,7 +26,7 @@ export function Facets({ counts }: { counts: Counts }) {
       <Facet
         title="Session"
         name="session"
-        tally={session}
+        tally={sessionId}
         label={(key) => sessionName(counts.sessions, key)}
       />
       <Facet title="Agent" name="agent" tally={agent} label={agentName} />
@@ -33,7 +34,7 @@ export function Facets({ counts }: { counts: Counts }) {
       <Facet
         title="How it ended"
         name="outcome"
-        tally={endsOf(outcome)}
+        tally={sumByEnd(outcome)}
         label={(key) => ENDS[key] ?? key}
       />
     </aside>
@@ -41,21 +42,22 @@ export function Facets({ counts }: { counts: Counts }) {
 }
 
 /** Returns the name of a session. If another one has the same name, adds the start time. */
-function sessionName(sessions: Counts['sessions'], key: string): string {
-  const session = sessions[key];
-  if (session === undefined) return `Session ${key}`;
+function sessionName(sessions: HitCounts['sessions'], id: string): string {
+  const session = sessions[id];
+  if (session === undefined) return `Session ${id}`;
   const isOnly = Object.values(sessions).filter(({ name }) => name === session.name).length === 1;
   return isOnly ? session.name : `${session.name}, ${formatTime(session.startedAt, now.value)}`;
 }
 
 /** Adds up outcomes that mean the same, such as `completed` of a call and `finished` of a turn. */
-function endsOf(tally: Tally): Tally {
+function sumByEnd(tally: Tally): Tally {
   // A key of `ENDS` lists such outcomes, with commas between them.
-  const sums = Object.keys(ENDS).map(
-    (key) =>
-      [key, key.split(',').reduce((sum, outcome) => sum + (tally[outcome] ?? 0), 0)] as const,
-  );
-  return Object.fromEntries(sums.filter(([, count]) => count > 0));
+  const sums: Record<string, number> = {};
+  for (const end of Object.keys(ENDS)) {
+    const count = end.split(',').reduce((sum, outcome) => sum + (tally[outcome] ?? 0), 0);
+    if (count > 0) sums[end] = count;
+  }
+  return sums;
 }
 
 function Facet({
@@ -70,7 +72,7 @@ function Facet({
   label: (key: string) => string;
 }) {
   const rows = Object.entries(tally)
-    .sort(([, a], [, b]) => b - a)
+    .sort((a, b) => b[1] - a[1])
     .slice(0, MAX_VALUES);
   const chosen = address.value.searchParams.get(name);
   const most = rows[0]?.[1] ?? 0;
@@ -111,21 +113,23 @@ const DAY_MINUTES = 1440;
 const LABEL_MINUTES = [1, 2, 5, 10, 15, 30, 60, 120, 180, 240, 360, 480, 720];
 
 /** Chart of search hits over time. Drag over it to narrow the time. */
-export function Histogram({ counts }: { counts: Counts }) {
+export function Histogram({ counts }: { counts: HitCounts }) {
   const [drag, setDrag] = useState<Span>();
-  const asked = apiQuery(address.value.search, now.value);
+  const asked = toApiQuery(address.value.search, now.value);
   const times = Object.entries(counts.by.time).map(([at, count]) => [Number(at), count] as const);
-  const last = Number(asked.get('until') ?? now.value);
-  const first = Number(asked.get('since') ?? Math.min(last - HOUR_MS, ...times.map(([at]) => at)));
+  const last = asked.until ?? now.value;
+  const first = asked.since ?? Math.min(last - HOUR_MS, ...times.map(([at]) => at));
   const [from, until] = roundSpan(first, last);
   // A place in the chart is a part of its width, from 0 to 1.
   const timeAt = (part: number): number => Math.round(from + part * (until - from));
   const labelAt = (part: number): string => formatTime(timeAt(part), now.value);
+
   const buckets = new Map<number, number>();
   for (const [at, count] of times) {
     const step = clamp(Math.floor(((at - from) / (until - from)) * BARS), 0, BARS - 1);
     buckets.set(step, (buckets.get(step) ?? 0) + count);
   }
+
   const [left = 0, right = 0] = drag?.toSorted((a, b) => a - b) ?? [];
   const endDrag = (): void => {
     setDrag(undefined);
@@ -143,7 +147,9 @@ export function Histogram({ counts }: { counts: Counts }) {
         role="img"
         aria-label={`Found from ${labelAt(0)} to ${labelAt(1)}`}
         onPointerDown={(event) => setDrag([trackPointer(event), trackPointer(event)])}
-        onPointerMove={(event) => drag && setDrag([drag[0], trackPointer(event)])}
+        onPointerMove={(event) => {
+          if (drag) setDrag([drag[0], trackPointer(event)]);
+        }}
         onPointerUp={endDrag}
         onPointerCancel={() => setDrag(undefined)}
       >
@@ -172,9 +178,11 @@ export function Histogram({ counts }: { counts: Counts }) {
 function roundSpan(first: number, last: number): Span {
   // One step is spare, because the start is rounded down by up to a step.
   const minStepMinutes = (last - first) / (LABELS - 1) / MINUTE_MS;
-  const step =
-    (LABEL_MINUTES.find((minutes) => minutes >= minStepMinutes) ??
-      Math.ceil(minStepMinutes / DAY_MINUTES) * DAY_MINUTES) * MINUTE_MS;
-  const from = first - ((first - new Date(first).setHours(0, 0, 0, 0)) % step);
+  const wholeDays = Math.ceil(minStepMinutes / DAY_MINUTES) * DAY_MINUTES;
+  const stepMinutes = LABEL_MINUTES.find((minutes) => minutes >= minStepMinutes) ?? wholeDays;
+  const step = stepMinutes * MINUTE_MS;
+
+  const midnight = new Date(first).setHours(0, 0, 0, 0);
+  const from = first - ((first - midnight) % step);
   return [from, from + LABELS * step];
 }

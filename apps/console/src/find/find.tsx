@@ -1,5 +1,6 @@
 // The view "Find". Its headings call a hit a "place". The condition `place` is the part of an Event
 // that has the words, such as its prompt.
+import type { HitCounts } from '@aepkit/api';
 import { after, systemTimers } from '@aepkit/utils';
 import { computed, type Signal, useSignal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
@@ -11,10 +12,10 @@ import { useKeys, useListener } from '../keys.js';
 import { agents, now, sessions } from '../live.js';
 import { LoadError, useAction } from '../load.js';
 import { address, setQuery } from '../route.js';
-import { commandOf, type Condition, CONDITIONS, ENDS, PLACES, TIMES } from './conditions.js';
+import { type Condition, CONDITIONS, ENDS, PLACES, TIMES, toCommand } from './conditions.js';
 import { Facets, Histogram } from './counts.js';
 import { HitList } from './hits.js';
-import { type Counts, type Found, saveHits, useSearch } from './search.js';
+import { type Found, saveHits, useSearch } from './search.js';
 
 /** The search starts after this pause in typing. */
 const TYPING_MS = 250;
@@ -24,14 +25,13 @@ const TYPING_MS = 250;
  * shared.
  */
 export function Find() {
-  const { search, searchParams } = address.value;
+  const { search } = address.value;
   const isFollowing = useSignal(false);
   // Any change of `revision` repeats the search and drops the older hits. So it is not reset when a
   // person stops following new hits.
   const revision = useRef<unknown>(undefined);
   if (isFollowing.value) revision.current = sessions.value;
   const { found, loadOlder, countOlder, retry } = useSearch(search, revision.current);
-  const hasMore = found?.next !== undefined;
   const counts = found?.counts?.hits === 0 ? undefined : found?.counts;
   return (
     <main class="find stack">
@@ -40,21 +40,31 @@ export function Find() {
         <Summary found={found} isFollowing={isFollowing} onCountOlder={countOlder} />
         <LoadError error={found?.error} reload={retry} />
         {counts && <Histogram counts={counts} />}
-        {found && <HitList found={found} />}
-        {hasMore && (
-          <button class="btn" onClick={loadOlder}>
-            Show older ones
-          </button>
-        )}
-        {found?.hits.length === 0 && !hasMore && found.error === undefined && (
-          <p class="quiet">
-            Nothing fits. Words can be parts of others, and capitals do not matter.{' '}
-            {searchParams.size > 1 && <a href="/find">Remove all conditions</a>}
-          </p>
-        )}
+        {found && <Results found={found} onLoadOlder={loadOlder} />}
       </section>
       {counts && <Facets counts={counts} />}
     </main>
+  );
+}
+
+function Results({ found, onLoadOlder }: { found: Found; onLoadOlder: () => void }) {
+  const hasMore = found.next !== undefined;
+  const isEmpty = found.hits.length === 0 && !hasMore && found.error === undefined;
+  return (
+    <>
+      <HitList found={found} />
+      {hasMore && (
+        <button class="btn" onClick={onLoadOlder}>
+          Show older ones
+        </button>
+      )}
+      {isEmpty && (
+        <p class="quiet">
+          Nothing fits. Words can be parts of others, and capitals do not matter.{' '}
+          {address.value.searchParams.size > 1 && <a href="/find">Remove all conditions</a>}
+        </p>
+      )}
+    </>
   );
 }
 
@@ -71,9 +81,8 @@ function Summary({
   const { search, searchParams } = address.value;
   const { run, isBusy, alert } = useAction();
   const { hits = 0, from } = found?.counts ?? {};
-  const sessionId = found?.sessions.find(
-    ({ key }) => String(key) === searchParams.get('session'),
-  )?.session;
+  const chosenId = searchParams.get('session');
+  const chosen = found?.sessions.find(({ sessionId }) => String(sessionId) === chosenId);
   const countButton = (
     <button class="text-btn" onClick={onCountOlder}>
       Count further back
@@ -82,7 +91,7 @@ function Summary({
   return (
     <>
       <div class="wrap apart">
-        <h1>{found === undefined ? 'Searching …' : headingOf(found)}</h1>
+        <h1>{found === undefined ? 'Searching …' : describeFound(found)}</h1>
         {from !== undefined && (
           <span class="quiet">
             since {formatTime(from, now.value)} {countButton}
@@ -91,12 +100,14 @@ function Summary({
         <button
           class="text-btn push"
           aria-pressed={isFollowing.value}
-          onClick={() => (isFollowing.value = !isFollowing.value)}
+          onClick={() => {
+            isFollowing.value = !isFollowing.value;
+          }}
         >
           {isFollowing.value ? 'Following new ones' : 'Follow new ones'}
         </button>
         {searchParams.has('text') && (
-          <CopyButton text={commandOf(search, sessionId)} label="Copy as command" />
+          <CopyButton text={toCommand(search, chosen?.session)} label="Copy as command" />
         )}
         {hits > 0 && (
           <button class="text-btn" onClick={() => run(() => saveHits(search))}>
@@ -109,7 +120,7 @@ function Summary({
   );
 }
 
-function headingOf({ counts, hits, error }: Found): string {
+function describeFound({ counts, hits, error }: Found): string {
   if (error !== undefined) return 'The search failed';
   if (counts === undefined) return hits.length === 0 ? 'Searching …' : 'Counting …';
   const turns = Object.keys(counts.by.turn).length;
@@ -122,16 +133,17 @@ function headingOf({ counts, hits, error }: Found): string {
  * The search field and the chosen conditions. `named` has the names of the sessions that were
  * found.
  */
-function Conditions({ named }: { named: Counts['sessions'] }) {
+function Conditions({ named }: { named: HitCounts['sessions'] }) {
   const { searchParams } = address.value;
-  const labelOf = (name: Condition, value: string): string => {
+  const describe = (name: Condition, value: string): string => {
     if (name === 'session') {
       return sessions.value.get(Number(value))?.name ?? named[value]?.name ?? value;
     }
     if ((name === 'since' || name === 'until') && /^\d{1,14}$/.test(value)) {
       return formatTime(Number(value), now.value);
     }
-    return new Map(menu.value.find((group) => group.name === name)?.choices).get(value) ?? value;
+    const group = menu.value.find((each) => each.name === name);
+    return new Map(group?.choices).get(value) ?? value;
   };
   return (
     <div class="query sheet wrap" role="search">
@@ -140,7 +152,7 @@ function Conditions({ named }: { named: Counts['sessions'] }) {
       {CONDITIONS.filter((name) => searchParams.has(name)).map((name) => (
         <button key={name} class="condition chip" onClick={() => setQuery({ [name]: null })}>
           <span class="sr-only">Remove</span> {name === 'outcome' ? 'ended' : name}
-          <b class="cut">{visible(labelOf(name, searchParams.get(name) ?? ''))}</b>
+          <b class="cut">{visible(describe(name, searchParams.get(name) ?? ''))}</b>
           <Icon shape="close" />
         </button>
       ))}
@@ -178,8 +190,14 @@ function WordsInput({ text }: { text: string }) {
   );
 }
 
-/** The conditions that the menu offers. A choice is a value and its label. */
-const menu = computed((): { name: Condition; title: string; choices: [string, string][] }[] => [
+interface MenuGroup {
+  readonly name: Condition;
+  readonly title: string;
+  readonly choices: [value: string, label: string][];
+}
+
+/** The conditions that the menu offers. */
+const menu = computed((): MenuGroup[] => [
   { name: 'time', title: 'Time', choices: Object.entries(TIMES) },
   {
     name: 'agent',
@@ -198,10 +216,9 @@ function AddCondition() {
     opener.current?.focus();
   };
   useKeys({ Escape: isOpen ? close : undefined });
-  useListener(
-    'pointerdown',
-    ({ target }) => (target as Element).closest('.menu') === null && setOpen(false),
-  );
+  useListener('pointerdown', ({ target }) => {
+    if ((target as Element).closest('.menu') === null) setOpen(false);
+  });
   const add = (name: Condition, value: string): void => {
     setQuery(name === 'time' ? { time: value, since: null, until: null } : { [name]: value });
     close();

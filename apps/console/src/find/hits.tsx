@@ -1,4 +1,5 @@
 // The results of the view "Find". A hit is an Event that matches the search.
+import type { Hit } from '@aepkit/api';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
@@ -12,7 +13,6 @@ import {
   withQuery,
 } from '../format.js';
 import { now, questions } from '../live.js';
-import type { Hit } from '../schemas/index.js';
 import { ENDS, PLACES } from './conditions.js';
 import type { Found } from './search.js';
 
@@ -28,7 +28,7 @@ export function HitList({ found }: { found: Found }) {
   // The key must match the keys of `found.counts.by.turn`, which the collector creates.
   const byTurn = Map.groupBy(
     found.hits,
-    ({ session, turn }) => `${session ?? ''} ${turn?.number ?? ''}`,
+    ({ sessionId, turn }) => `${sessionId ?? ''} ${turn?.number ?? ''}`,
   );
   return [...byTurn].map(([key, hits]) => (
     <HitGroup
@@ -52,17 +52,16 @@ function HitGroup({
 }) {
   const [isOpen, setOpen] = useState(false);
   // A group has at least one hit, and the latest comes first.
-  const [{ session, turn, time: latestAt }] = hits as [Hit];
+  const [{ sessionId, turn, time: latestAt }] = hits as [Hit];
+  const session = sessions.find((each) => each.sessionId === sessionId);
   const title = turn === undefined ? 'Outside of turns' : (turn.prompt ?? `Turn ${turn.number}`);
   const hitInPrompt = hits.find(({ place }) => place === 'prompt');
   const shown = isOpen ? hits : hits.slice(0, FIRST_HITS);
   return (
     <section class="hit-group sheet">
       <header class="line">
-        <h2 class="cut">
-          {visible(sessions.find(({ key }) => key === session)?.name ?? 'No session')}
-        </h2>
-        <a class="link quiet cut" href={addressOf({ session, turn })}>
+        <h2 class="cut">{visible(session?.name ?? 'No session')}</h2>
+        <a class="link quiet cut" href={hitAddress({ sessionId, turn })}>
           {hitInPrompt ? <Marked hit={hitInPrompt} /> : visible(title)}
         </a>
         <small class="push desktop">{formatCount(Math.max(count, hits.length), 'place')}</small>
@@ -84,20 +83,20 @@ function HitGroup({
   );
 }
 
-function addressOf({ session, turn, call }: Partial<Hit>): string {
-  return session === undefined
+function hitAddress({ sessionId, turn, call }: Partial<Hit>): string {
+  return sessionId === undefined
     ? '/find'
-    : withQuery(`/s/${session}`, { turn: turn?.number, call: call?.number });
+    : withQuery(`/s/${sessionId}`, { turn: turn?.number, call: call?.number });
 }
 
 function HitRow({ hit }: { hit: Hit }) {
-  const { label, text, isCode } = contentOf(hit);
+  const { label, text, isCode } = describeHit(hit);
   return (
-    <a class="hit cells" data-row href={addressOf(hit)}>
+    <a class="hit cells" data-row href={hitAddress(hit)}>
       <time class="desktop">{timeWithSeconds(hit.time)}</time>
       <small class="cut">{label}</small>
       <span class={isCode ? 'cut mono' : 'cut'}>{text}</span>
-      <small class="desktop">{endingOf(hit)}</small>
+      <small class="desktop">{describeEnding(hit)}</small>
     </a>
   );
 }
@@ -106,7 +105,7 @@ function HitRow({ hit }: { hit: Hit }) {
  * Returns the words that were found. In a search without words, returns the question, the call or
  * the prompt.
  */
-function contentOf(hit: Hit) {
+function describeHit(hit: Hit) {
   if (hit.place !== undefined) {
     return {
       label: PLACES[hit.place],
@@ -127,7 +126,7 @@ function contentOf(hit: Hit) {
  * Returns how the call of a hit ended. Returns nothing for a hit in the output or error, so that
  * the ending does not repeat for one call.
  */
-function endingOf({ place, event, call }: Hit): VNode | string {
+function describeEnding({ place, event, call }: Hit): VNode | string {
   if (questions.value.some((question) => question.event === event)) {
     return (
       <span class="line ask">

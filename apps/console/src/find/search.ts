@@ -1,31 +1,22 @@
 // Loads, counts and saves the hits of a search.
+import type { HitCounts, Hits } from '@aepkit/api';
+import { ApiError } from '@aepkit/api/client';
 import { useState } from 'preact/hooks';
 
-import { ApiError, get } from '../api.js';
-import { formatCount, type QueryChanges, withQuery } from '../format.js';
+import { api } from '../api.js';
+import { formatCount } from '../format.js';
 import { now } from '../live.js';
 import { useTask } from '../load.js';
-import type { HitCounts, Hits } from '../schemas/index.js';
-import { apiQuery } from './conditions.js';
+import { toApiQuery } from './conditions.js';
 
 /** Counts of hits by value. */
 export type Tally = Readonly<Record<string, number>>;
-
-/**
- * Numbers of hits, in total and by group. If older hits are not counted yet, `from` is the earliest
- * time that was counted.
- */
-export interface Counts extends HitCounts {
-  readonly by: Readonly<
-    Record<'session' | 'agent' | 'tool' | 'outcome' | 'place' | 'turn' | 'time', Tally>
-  >;
-}
 
 /** Results of a search, as far as they are loaded. `next` is the cursor for older hits. */
 export interface Found extends Pick<Hits, 'hits' | 'sessions' | 'next'> {
   /** Query that these results belong to. While a new search loads, it is still the previous one. */
   readonly search: string;
-  readonly counts?: Counts;
+  readonly counts?: HitCounts;
   readonly error?: unknown;
 }
 
@@ -35,48 +26,57 @@ const MAX_SAVED = 20_000;
  * The collector counts hits in parts, one for each request. After this many parts, the page asks
  * whether to continue.
  */
-const COUNT_ANSWERS = 10;
+const MAX_COUNT_PARTS = 10;
 /** Minimum time between two runs of the same search. */
 const FOLLOW_MS = 2000;
 const NOTHING: Found = { search: '', hits: [], sessions: [] };
 
 /**
  * Runs the search for the query of an address, and again when `revision` changes. `found` is
- * undefined until the first answer.
+ * undefined until the first response.
  */
 export function useSearch(search: string, revision: unknown) {
   const [found, setFound] = useState<Found>();
-  const { rerun, stop } = useTask(search, revision, FOLLOW_MS, (): Promise<void> =>
-    loadHits()
-      .then(() => count())
-      .catch(showError),
-  );
-  const update = (changes: Partial<Found>): void => {
-    if (!stop.aborted) {
-      setFound((known) => ({
-        ...(known?.search === search ? known : NOTHING),
-        search,
-        ...changes,
-      }));
-    }
+  const searchAndCount = async (): Promise<void> => {
+    await loadHits(NOTHING);
+    await count(undefined);
   };
-  const showError = (error: unknown): void => update({ error });
-  const loadHits = async (known = NOTHING): Promise<void> => {
-    const page = await fetchPage<Hits>('find', search, { limit: PAGE_HITS, before: known.next });
+  const repetition = { revision, pauseMs: FOLLOW_MS };
+  const { rerun, stop } = useTask(search, () => searchAndCount().catch(showError), repetition);
+
+  function update(changes: Partial<Found>): void {
+    if (stop.aborted) return;
+    setFound((known) => {
+      const before = known?.search === search ? known : NOTHING;
+      return { ...before, search, ...changes };
+    });
+  }
+
+  function showError(error: unknown): void {
+    update({ error });
+  }
+
+  async function loadHits(known: Found): Promise<void> {
+    const page = await fetchHits(search, known.next);
     update({
       hits: [...known.hits, ...page.hits],
       sessions: [...page.sessions, ...known.sessions],
       next: page.next,
       error: undefined,
     });
-  };
-  const count = async (known?: Counts, answersLeft = COUNT_ANSWERS): Promise<void> => {
-    if (stop.aborted || answersLeft === 0) return;
-    const answer = await fetchPage<Counts>('find/counts', search, { before: known?.next });
-    const counts = known === undefined ? answer : addCounts(known, answer);
-    update({ counts });
-    if (counts.next !== undefined) await count(counts, answersLeft - 1);
-  };
+  }
+
+  async function count(known: HitCounts | undefined): Promise<void> {
+    let counts = known;
+    for (let parts = 0; parts < MAX_COUNT_PARTS && !stop.aborted; parts += 1) {
+      const input = { ...toApiQuery(search, now.peek()), before: counts?.next };
+      const part = await api.call('GET /api/find/counts', input);
+      counts = counts === undefined ? part : addCounts(counts, part);
+      update({ counts });
+      if (counts.next === undefined) return;
+    }
+  }
+
   // The results of the previous search are still shown while this one loads. They must not be
   // continued.
   const current = found?.search === search ? found : NOTHING;
@@ -85,17 +85,13 @@ export function useSearch(search: string, revision: unknown) {
   return { found, loadOlder, countOlder, retry: rerun };
 }
 
-function addCounts(sum: Counts, answer: Counts): Counts {
-  const names = Object.keys(sum.by) as (keyof Counts['by'])[];
-  const by = Object.fromEntries(
-    names.map((name) => [name, addTallies(sum.by[name], answer.by[name])]),
-  ) as Counts['by'];
-  return {
-    ...answer,
-    hits: sum.hits + answer.hits,
-    sessions: { ...sum.sessions, ...answer.sessions },
-    by,
-  };
+function addCounts(sum: HitCounts, part: HitCounts): HitCounts {
+  const by = { ...sum.by };
+  for (const group of Object.keys(by) as (keyof HitCounts['by'])[]) {
+    by[group] = addTallies(by[group], part.by[group]);
+  }
+  const sessions = { ...sum.sessions, ...part.sessions };
+  return { ...part, hits: sum.hits + part.hits, sessions, by };
 }
 
 function addTallies(a: Tally, b: Tally): Tally {
@@ -105,8 +101,8 @@ function addTallies(a: Tally, b: Tally): Tally {
   return Object.fromEntries(sum);
 }
 
-function fetchPage<T>(route: string, search: string, page: QueryChanges): Promise<T> {
-  return get<T>(withQuery(`${route}?${apiQuery(search, now.peek()).toString()}`, page));
+function fetchHits(search: string, before: number | undefined): Promise<Hits> {
+  return api.call('GET /api/find', { ...toApiQuery(search, now.peek()), limit: PAGE_HITS, before });
 }
 
 /**
@@ -117,21 +113,19 @@ export async function saveHits(search: string): Promise<void> {
   const lines: string[] = [];
   let before: number | undefined;
   do {
-    const { hits, next }: Hits = await fetchPage<Hits>('find', search, {
-      limit: PAGE_HITS,
-      before,
-    });
+    const { hits, next } = await fetchHits(search, before);
     lines.push(...hits.map((hit) => `${JSON.stringify(hit)}\n`));
     before = next;
   } while (before !== undefined && lines.length < MAX_SAVED);
+
   const href = URL.createObjectURL(new Blob(lines, { type: 'application/x-ndjson' }));
   Object.assign(document.createElement('a'), { href, download: 'found.jsonl' }).click();
   URL.revokeObjectURL(href);
   if (before === undefined) return;
-  // No request has failed, but the page shows the message of an error only if it is an ApiError.
+  // No request has failed, but the page shows the message of an error only if it has a status.
   throw new ApiError(
-    413,
     'too-many',
     `the file has only the latest ${formatCount(lines.length, 'place')}. Narrow the time to save older ones`,
+    { status: 413 },
   );
 }

@@ -1,16 +1,9 @@
 // The right column in the view of a session: one call in full.
+import type { Call, Cost, Session, StoredEvent, Turn } from '@aepkit/api';
 import { ownString } from '@aepkit/utils';
 import { useState } from 'preact/hooks';
 
-import {
-  type Call,
-  type Cost,
-  eventPath,
-  type Payload,
-  type Session,
-  type StoredEvent,
-  type Turn,
-} from '../api.js';
+import { type Payload } from '../api.js';
 import { CopyButton } from '../controls.js';
 import { Icon } from '../drawing.js';
 import {
@@ -21,7 +14,7 @@ import {
   visible,
   withQuery,
 } from '../format.js';
-import { LoadError, useLoad } from '../load.js';
+import { LoadError, useEvent, useLoad } from '../load.js';
 import { callAddress } from '../route.js';
 import { Output } from '../text.js';
 
@@ -33,6 +26,7 @@ const OUTCOMES = {
   unfinished: 'no end reported',
 };
 const MAX_REPEATS = 12;
+const CALLS = 'GET /api/sessions/{sessionId}/calls';
 
 interface CallDetailsProps {
   /** A new object loads the call again. */
@@ -49,23 +43,15 @@ interface CallDetailsProps {
  * the same input.
  */
 export function CallDetails({ session, number, turn, cost, onClose }: CallDetailsProps) {
-  // `useLoad` loads nothing without a path. It loads again when its second argument changes.
-  const calls = useLoad<{ rows: Call[] }>(
-    `sessions/${session.key}/calls?after=${number - 1}&limit=1`,
-    session,
-  );
+  const { sessionId } = session;
+  const calls = useLoad(CALLS, { sessionId, after: number - 1, limit: 1 }, { revision: session });
   const call = calls.data?.rows.find((each) => each.number === number);
-  const input = call?.inputDigest ?? undefined;
-  const repeats = useLoad<{ rows: Call[] }>(
-    input && withQuery(`sessions/${session.key}/calls`, { input, limit: MAX_REPEATS }),
-    call?.outcome,
-  );
-  const start = useLoad<StoredEvent>(eventPath(session.key, call?.startEvent));
-  const end = useLoad<StoredEvent>(eventPath(session.key, call?.endEvent));
-  const [showsEvents, setShowsEvents] = useState(false);
-  // Different tools can have the same input.
-  const same = repeats.data?.rows.filter(({ tool }) => tool === call?.tool) ?? [];
+  const same = useSameCalls(call);
+  const start = useEvent(sessionId, call?.startEvent);
+  const end = useEvent(sessionId, call?.endEvent);
+
   const failed = [calls, start, end].find(({ error }) => error !== undefined);
+  const isLoaded = call !== undefined && (call.startEvent === null || start.data !== undefined);
   return (
     <aside class="details box stack" aria-label="Call">
       <header class="line">
@@ -80,47 +66,75 @@ export function CallDetails({ session, number, turn, cost, onClose }: CallDetail
         </button>
       </header>
       {failed && <LoadError {...failed} />}
-      {call !== undefined && (call.startEvent === null || start.data !== undefined) && (
-        <>
-          {call.subagent !== null && (
-            <p class="quiet">
-              Called by subagent <code>{visible(call.subagent)}</code>
-            </p>
-          )}
-          {same.length > 1 && <Repeats call={call} same={same} />}
-          <Texts call={call} start={start.data?.data ?? {}} end={end.data?.data ?? {}} />
-          {turn !== undefined && turn.inputTokens + turn.outputTokens > 0 && (
-            <TurnTokens turn={turn} cost={cost} />
-          )}
-          <footer class="wrap">
-            <CopyButton
-              text={new URL(callAddress(call), location.href).href}
-              label="Copy link"
-              look="btn small"
-            />
-            <a
-              class="btn small"
-              href={withQuery('/find', { tool: call.tool, session: session.key })}
-            >
-              Find others
-            </a>
-            <button
-              class="btn small"
-              aria-expanded={showsEvents}
-              onClick={() => setShowsEvents(!showsEvents)}
-            >
-              {showsEvents ? 'Hide events' : 'Show events'}
-            </button>
-          </footer>
-          {showsEvents && (
-            <Part
-              title="Events"
-              text={[start, end].map(({ data }) => JSON.stringify(data, null, 2)).join('\n')}
-            />
-          )}
-        </>
+      {isLoaded && (
+        <CallBody
+          call={call}
+          same={same}
+          start={start.data}
+          end={end.data}
+          turn={turn}
+          cost={cost}
+        />
       )}
     </aside>
+  );
+}
+
+/** Returns the calls with the tool and the input of this one. */
+function useSameCalls(call: Call | undefined): readonly Call[] {
+  const input =
+    typeof call?.inputDigest === 'string'
+      ? { sessionId: call.sessionId, input: call.inputDigest, limit: MAX_REPEATS }
+      : undefined;
+  const { data } = useLoad(CALLS, input, { revision: call?.outcome });
+  // Different tools can have the same input.
+  return data?.rows.filter(({ tool }) => tool === call?.tool) ?? [];
+}
+
+interface CallBodyProps extends Pick<CallDetailsProps, 'turn' | 'cost'> {
+  readonly call: Call;
+  readonly same: readonly Call[];
+  readonly start: StoredEvent | undefined;
+  readonly end: StoredEvent | undefined;
+}
+
+function CallBody({ call, same, start, end, turn, cost }: CallBodyProps) {
+  const [showsEvents, setShowsEvents] = useState(false);
+  const link = new URL(callAddress(call), location.href).href;
+  const hasTokens = turn !== undefined && turn.inputTokens + turn.outputTokens > 0;
+  return (
+    <>
+      {call.subagent !== null && (
+        <p class="quiet">
+          Called by subagent <code>{visible(call.subagent)}</code>
+        </p>
+      )}
+      {same.length > 1 && <Repeats call={call} same={same} />}
+      <Texts call={call} start={start?.data ?? {}} end={end?.data ?? {}} />
+      {hasTokens && <TurnTokens turn={turn} cost={cost} />}
+      <footer class="wrap">
+        <CopyButton text={link} label="Copy link" look="btn small" />
+        <a
+          class="btn small"
+          href={withQuery('/find', { tool: call.tool, session: call.sessionId })}
+        >
+          Find others
+        </a>
+        <button
+          class="btn small"
+          aria-expanded={showsEvents}
+          onClick={() => setShowsEvents(!showsEvents)}
+        >
+          {showsEvents ? 'Hide events' : 'Show events'}
+        </button>
+      </footer>
+      {showsEvents && (
+        <Part
+          title="Events"
+          text={[start, end].map((event) => JSON.stringify(event, null, 2)).join('\n')}
+        />
+      )}
+    </>
   );
 }
 
@@ -141,9 +155,8 @@ function Repeats({ call, same }: { call: Call; same: readonly Call[] }) {
   const isSameError =
     call.outcome === 'failed' &&
     same.every(({ outcome, error }) => outcome === 'failed' && error === call.error);
-  const times =
-    { 2: 'twice', [MAX_REPEATS]: `${MAX_REPEATS} times or more` }[same.length] ??
-    `${same.length} times`;
+  const orMore = same.length === MAX_REPEATS ? ' or more' : '';
+  const times = same.length === 2 ? 'twice' : `${same.length} times${orMore}`;
   const links = same.map((each) => {
     const label = timeWithSeconds(each.startedAt);
     return each.number === call.number ? (
@@ -167,33 +180,25 @@ function Repeats({ call, same }: { call: Call; same: readonly Call[] }) {
 /** Input and output, from the payloads of the Events that started and ended the call. */
 function Texts({ call, start, end }: { call: Call; start: Payload; end: Payload }) {
   const input = start.args ?? start.args_redacted;
-  const output = textOf(end.result ?? end.result_redacted);
+  const output = toText(end.result ?? end.result_redacted);
   // Tools that edit a file, such as Edit of Claude Code, have `old_string` and `new_string`.
-  const [before, after, command] = ['old_string', 'new_string', 'command'].map((name) =>
-    ownString(input, name),
-  );
-  const isEdit = before !== undefined && after !== undefined;
-  const inputText = isEdit ? call.text : textOf(input);
-  const inputTitle = command === undefined ? 'Input' : 'Command';
+  const removed = ownString(input, 'old_string');
+  const added = ownString(input, 'new_string');
+  const isEdit = removed !== undefined && added !== undefined;
+  const inputText = isEdit ? call.text : toText(input);
   // `call.error` is only the beginning of the message, so prefer the Event.
   const error = ownString(end.error, 'message') ?? call.error;
-  const [exitLine = '', exitCode] = /^Exit code (\d+)\n?/.exec(error ?? '') ?? [];
+
   return (
     <>
-      {inputText !== null && <Part title={isEdit ? 'File' : inputTitle} text={inputText} />}
-      {isEdit && before !== '' && <Part title="Removed" text={before} />}
-      {isEdit && after !== '' && <Part title="Added" text={after} />}
-      {error !== null && (
-        <Part
-          title={exitCode === undefined ? 'Error' : `Output, exit code ${exitCode}`}
-          text={error.slice(exitLine.length)}
-        />
-      )}
-      {output === '' ? (
-        <p class="quiet">No output.</p>
+      {isEdit ? (
+        <Edit file={inputText} removed={removed} added={added} />
       ) : (
-        output !== null && <Part title="Output" text={output} />
+        <Input input={input} text={inputText} />
       )}
+      {error !== null && <Failure message={error} />}
+      {output === '' && <p class="quiet">No output.</p>}
+      {output && <Part title="Output" text={output} />}
       {inputText === null && output === null && (
         <p class="quiet">
           Input and output were not stored. <a href="/setup">Choose what to keep from now on</a>
@@ -203,14 +208,36 @@ function Texts({ call, start, end }: { call: Call; start: Payload; end: Payload 
   );
 }
 
-function Part({ title, text }: { title: string; text: string }) {
+function Input({ input, text }: { input: unknown; text: string | null }) {
+  const title = ownString(input, 'command') === undefined ? 'Input' : 'Command';
+  return text !== null && <Part title={title} text={text} />;
+}
+
+function Edit({ file, removed, added }: { file: string | null; removed: string; added: string }) {
+  return (
+    <>
+      {file !== null && <Part title="File" text={file} />}
+      {removed !== '' && <Part title="Removed" text={removed} look="well fail" />}
+      {added !== '' && <Part title="Added" text={added} />}
+    </>
+  );
+}
+
+/** Claude Code reports a failed command as its exit code, followed by its output. */
+function Failure({ message }: { message: string }) {
+  const exit = /^Exit code (\d+)\n?/.exec(message);
+  if (exit === null) return <Part title="Error" text={message} />;
+  return <Part title={`Output, exit code ${exit[1]}`} text={message.slice(exit[0].length)} />;
+}
+
+function Part({ title, text, look = 'well' }: { title: string; text: string; look?: string }) {
   return (
     <section class="list">
       <h3 class="note line">
         {title}
         <CopyButton text={text} look="text-btn push" />
       </h3>
-      <div class={title === 'Removed' ? 'well fail' : 'well'}>
+      <div class={look}>
         <Output text={text} />
       </div>
     </section>
@@ -250,7 +277,7 @@ function TurnTokens({ turn, cost }: { turn: Turn; cost: Cost | undefined }) {
  * Returns the text that people look for in an input or output: the command alone, what a program
  * printed, else JSON.
  */
-function textOf(value: unknown): string | null {
+function toText(value: unknown): string | null {
   if (value === undefined || value === null) return null;
   if (typeof value === 'string') return value;
   const { command, stdout, stderr, output, file_path: path, ...others } = value as Payload;

@@ -1,14 +1,22 @@
 // The chart at the top of a session. Its axis shortens long pauses, so times are converted with
 // `interpolate`.
+import type { Session, Timeline, Turn } from '@aepkit/api';
 import type { Signal } from '@preact/signals';
 import type { TargetedPointerEvent } from 'preact';
 
-import type { Session, Turn } from '../api.js';
-import { bars, block, clamp, crosses, type Span, STEP, trackPointer } from '../drawing.js';
+import {
+  bars,
+  block,
+  clamp,
+  countCalls,
+  crosses,
+  type Span,
+  STEP,
+  trackPointer,
+} from '../drawing.js';
 import { formatDuration, formatTime } from '../format.js';
 import { minute } from '../live.js';
 import { useLoad } from '../load.js';
-import type { Timeline } from '../schemas/index.js';
 import { windowSize } from './virtual-list.js';
 
 interface OverviewProps {
@@ -22,6 +30,9 @@ interface OverviewProps {
 
 const RELOAD_MS = 5000;
 const HEIGHT = 24;
+/** Smallest widths, in the units of the SVG. */
+const MIN_WAIT_WIDTH = 6;
+const MIN_WINDOW_WIDTH = 8;
 /** Width of the longest label of a turn, such as `Wed 13:02`, in pixels. */
 const LABEL_PX = 76;
 /** A bar needs at least this many calls for the full height. */
@@ -38,35 +49,35 @@ const TURNS_BY_KEY: Readonly<Record<string, number>> = {
  * window, marks the rows in sight. Drag it to scroll.
  */
 export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProps) {
-  const { data } = useLoad<Timeline>(
-    `sessions/${session.key}/overview`,
-    `${session.lastAt} ${session.state}`,
-    RELOAD_MS,
+  const { data } = useLoad(
+    'GET /api/sessions/{sessionId}/overview',
+    { sessionId: session.sessionId },
+    { revision: `${session.lastAt} ${session.state}`, pauseMs: RELOAD_MS },
   );
   if (data === undefined || data.axis.length < 2) return <div class="overview sheet" />;
+
   const { axis, calls, waits } = data;
   const width = data.bars * STEP;
-  const xOf = (moment: number): number => interpolate(axis, moment) * width;
-  const scale = HEIGHT / Math.max(FULL_BAR_CALLS, ...calls.map(([, count]) => count));
-  // The shortest wait is 6 units wide, and the smallest window 8.
-  const waitPath = ([from, until]: Timeline['waits'][number]): string => {
-    return block(
-      Math.min(xOf(from), width - 6),
-      Math.max(xOf(from) + 6, xOf(until ?? Infinity)),
-      9,
-    );
+  const toX = (moment: number): number => interpolate(axis, moment) * width;
+  const scale = HEIGHT / Math.max(FULL_BAR_CALLS, ...calls.map(countCalls));
+  const waitsPath = ({ isOpen }: { isOpen: boolean }): string => {
+    const chosen = waits.filter(([_from, until]) => (until === null) === isOpen);
+    const blocks = chosen.map(([from, until]) => {
+      const start = Math.min(toX(from), width - MIN_WAIT_WIDTH);
+      const end = Math.max(toX(from) + MIN_WAIT_WIDTH, toX(until ?? Infinity));
+      return block(start, end, 9);
+    });
+    return blocks.join('');
   };
-  const [left = 0, right = 0] = sight.value?.map(xOf) ?? [];
+
+  const [left = 0, right = 0] = sight.value?.map(toX) ?? [];
   const inSight = turnAt(turns, sight.value?.[0])?.number ?? 1;
   const totals = `${session.calls} calls, ${session.failedCalls} failed, waited ${formatDuration(session.waitedMs)} for you`;
-  // With time and place swapped, the axis gives the time under the pointer.
-  const seek = (event: TargetedPointerEvent<Element>): void =>
-    onSeek(
-      interpolate(
-        axis.map(([moment, x]) => [x, moment]),
-        trackPointer(event),
-      ),
-    );
+
+  const seek = (event: TargetedPointerEvent<Element>): void => {
+    const timeByPlace = axis.map(([moment, x]) => [x, moment] as const);
+    onSeek(interpolate(timeByPlace, trackPointer(event)));
+  };
   const step = (event: KeyboardEvent): void => {
     const count = TURNS_BY_KEY[event.key];
     if (count === undefined) return;
@@ -85,9 +96,9 @@ export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProp
       aria-valuetext={`Turn ${inSight} of ${session.turns}, ${totals}`}
       onKeyDown={step}
       onPointerDown={seek}
-      onPointerMove={(event) =>
-        event.currentTarget.hasPointerCapture(event.pointerId) && seek(event)
-      }
+      onPointerMove={(event) => {
+        if (event.currentTarget.hasPointerCapture(event.pointerId)) seek(event);
+      }}
     >
       <svg
         class="ribbon"
@@ -99,32 +110,20 @@ export function Overview({ session, turns, sight, onSeek, onStep }: OverviewProp
         <path class="base" d={`M0 .5h${width}`} />
         <path
           data-tone="pale"
-          d={turns.map(({ startedAt }) => `M${xOf(startedAt)} 0v-52`).join('')}
+          d={turns.map(({ startedAt }) => `M${toX(startedAt)} 0v-52`).join('')}
         />
         {sight.value && (
           <rect
             class="window"
-            x={Math.min(left, width - 8)}
+            x={Math.min(left, width - MIN_WINDOW_WIDTH)}
             y="-54"
-            width={Math.max(8, right - left)}
+            width={Math.max(MIN_WINDOW_WIDTH, right - left)}
             height="72"
           />
         )}
         <path data-tone="dark" d={bars(calls, scale)} />
-        <path
-          data-tone="waited"
-          d={waits
-            .filter(([, until]) => until !== null)
-            .map(waitPath)
-            .join('')}
-        />
-        <path
-          data-tone="asks"
-          d={waits
-            .filter(([, until]) => until === null)
-            .map(waitPath)
-            .join('')}
-        />
+        <path data-tone="waited" d={waitsPath({ isOpen: false })} />
+        <path data-tone="asks" d={waitsPath({ isOpen: true })} />
         <path class="crosses" d={crosses(calls)} />
       </svg>
       <TurnTimes turns={turns} axis={axis} />
@@ -160,10 +159,8 @@ export function turnAt(turns: readonly Turn[], moment = Infinity): Turn | undefi
  * y of the nearest point.
  */
 function interpolate(points: readonly (readonly [x: number, y: number])[], x: number): number {
-  const before = Math.max(
-    0,
-    points.findLastIndex(([at]) => at <= x),
-  );
+  const lastBefore = points.findLastIndex(([at]) => at <= x);
+  const before = Math.max(0, lastBefore);
   const [x1 = 0, y1 = 0] = points[before] ?? [];
   const [x2, y2] = points[before + 1] ?? [x1, y1];
   return x1 === x2 ? y1 : y1 + clamp((x - x1) / (x2 - x1), 0, 1) * (y2 - y1);

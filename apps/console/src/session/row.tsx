@@ -1,7 +1,7 @@
 // One row of a turn: a call, a fold, a question, a pause, or a gap of missing Events. A fold stands
 // for several quick calls of the same tool. `data-row` marks a row for keyboard navigation. A link
 // with `data-replace` adds no step for the back button.
-import type { Request } from '@aepkit/activity';
+import type { Call, Request, TurnRow } from '@aepkit/api';
 import type { Signal } from '@preact/signals';
 
 import { block, clamp, Icon, type Span, type Tone } from '../drawing.js';
@@ -13,9 +13,8 @@ import {
   visible,
 } from '../format.js';
 import { now } from '../live.js';
-import { answerWord } from '../requests.js';
+import { describeDecision } from '../requests.js';
 import { callAddress, chosenCall } from '../route.js';
-import type { Row } from './rows.js';
 
 const BAR_WIDTH = 144;
 /** Number of inputs that a fold shows. */
@@ -30,8 +29,8 @@ const CALL_ICONS = {
   unfinished: undefined,
 } as const;
 
-interface RowProps<Kind = Row['kind']> {
-  readonly row: Row & { readonly kind: Kind };
+interface RowProps<Kind = TurnRow['kind']> {
+  readonly row: TurnRow & { readonly kind: Kind };
   /** Time of the whole turn. The bar of a row shows its part of it. */
   readonly span: Span;
   /** Numbers of the folds whose calls are shown. */
@@ -57,7 +56,10 @@ export function RowView({ row, ...props }: RowProps) {
 }
 
 function CallRow({ row: { call, sameAs }, span }: RowProps<'call'>) {
-  const { number, startedAt, outcome, tool, text, subagent, ms, linesAdded, linesRemoved } = call;
+  // The session was deleted or rebuilt during the request.
+  if (call === undefined) return <div class="row" />;
+
+  const { number, startedAt, outcome, tool, subagent, ms } = call;
   const isChosen = number === chosenCall.value;
   const icon = CALL_ICONS[outcome];
   const endedAt = outcome === 'running' ? now.value : (call.endedAt ?? startedAt);
@@ -74,18 +76,7 @@ function CallRow({ row: { call, sameAs }, span }: RowProps<'call'>) {
       <span class="mono quiet cut" title={visible(tool)}>
         {visible(tool)}
       </span>
-      <span class="summary line">
-        {text !== null && <span class="mono cut">{visible(text)}</span>}
-        {linesAdded !== null && (
-          <small>
-            +{linesAdded} −{linesRemoved}
-          </small>
-        )}
-        {sameAs !== undefined && <small>same as {timeWithSeconds(sameAs)}</small>}
-        {text === null && outcome === 'failed' && <small class="fail">failed</small>}
-        {outcome === 'denied' && <small>denied</small>}
-        {outcome === 'unfinished' && <small>no end reported</small>}
-      </span>
+      <CallSummary call={call} sameAs={sameAs} />
       <span class="num note">
         {outcome === 'running'
           ? formatDuration(endedAt - startedAt)
@@ -100,16 +91,34 @@ function CallRow({ row: { call, sameAs }, span }: RowProps<'call'>) {
   );
 }
 
+function CallSummary({ call, sameAs }: { call: Call; sameAs: number | undefined }) {
+  const { text, outcome, linesAdded, linesRemoved } = call;
+  return (
+    <span class="summary line">
+      {text !== null && <span class="mono cut">{visible(text)}</span>}
+      {linesAdded !== null && (
+        <small>
+          +{linesAdded} −{linesRemoved}
+        </small>
+      )}
+      {sameAs !== undefined && <small>same as {timeWithSeconds(sameAs)}</small>}
+      {text === null && outcome === 'failed' && <small class="fail">failed</small>}
+      {outcome === 'denied' && <small>denied</small>}
+      {outcome === 'unfinished' && <small>no end reported</small>}
+    </span>
+  );
+}
+
 function FoldRow({
   row: { at, until, number, count, different, calls, ms },
   span,
   openFolds,
 }: RowProps<'fold'>) {
   const isOpen = openFolds.value.includes(number);
-  const toggle = (): unknown =>
-    (openFolds.value = isOpen
-      ? openFolds.value.filter((each) => each !== number)
-      : [...openFolds.value, number]);
+  const toggle = (): void => {
+    const others = openFolds.value.filter((each) => each !== number);
+    openFolds.value = isOpen ? others : [...others, number];
+  };
   const texts = calls.slice(0, FOLD_TEXTS).flatMap(({ text }) => text?.replace(FOLDERS, '') ?? []);
   const inputs = different === count ? 'all different' : `${different} different`;
   return (
@@ -144,7 +153,7 @@ function FoldRow({
 
 function SettledQuestion({ request }: { request: Request }) {
   const results: Record<string, string> = {
-    answered: `You ${answerWord(request).toLowerCase()}`,
+    answered: `You ${describeDecision(request).toLowerCase()}`,
     expired: 'Nobody answered',
   };
   return (
@@ -174,10 +183,10 @@ function Bar({
   span: Span;
   tone: Tone;
 }) {
-  const whole = Math.max(1, end - start);
+  const turnMs = Math.max(1, end - start);
   // A bar is at least two units wide, also at the right edge.
-  const x = clamp(((from - start) / whole) * BAR_WIDTH, 0, BAR_WIDTH - 2);
-  const width = clamp(((to - from) / whole) * BAR_WIDTH, 2, BAR_WIDTH - x);
+  const x = clamp(((from - start) / turnMs) * BAR_WIDTH, 0, BAR_WIDTH - 2);
+  const width = clamp(((to - from) / turnMs) * BAR_WIDTH, 2, BAR_WIDTH - x);
   return (
     <svg
       class="ribbon desktop"

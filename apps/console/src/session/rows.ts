@@ -1,95 +1,111 @@
 // Loads the rows of a turn page by page, because a turn can have thousands of calls.
+import type { RowFilter, TurnRow, TurnRows } from '@aepkit/api';
+import type { Input } from '@aepkit/api/client';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 
-import { type Call, get } from '../api.js';
-import { withQuery } from '../format.js';
-import type { TurnRow, TurnRows } from '../schemas/index.js';
+import { api } from '../api.js';
 
-/** Filters of the rows of a turn. */
-export type Filter = 'failed' | 'repeated' | 'slow';
-
-/** A row of a turn. The page relies on a row of the kind `call` to have its call. */
-export type Row = Exclude<TurnRow, { kind: 'call' }> | (TurnRow & { kind: 'call'; call: Call });
-
+const ROUTE = 'GET /api/sessions/{sessionId}/turns/{turn}/rows';
 const PAGE_ROWS = 200;
 /** Pages that stay loaded: 2,000 rows. */
 const MAX_PAGES = 10;
 
-/**
- * A page that is loaded or requested. `request` is the number of its latest answered request.
- * `error` says why that request failed.
- */
+/** The rows of one turn that pass a filter. */
+export interface RowSelection {
+  readonly sessionId: number;
+  readonly turn: number;
+  readonly only: readonly RowFilter[] | undefined;
+}
+
+/** A page that is loaded or requested. */
 interface Page {
-  rows: readonly Row[];
+  rows: readonly TurnRow[];
+  /** Number of its latest request that has ended. */
   request: number;
+  /** Why that request has failed. */
   error?: unknown;
 }
 
-/** Requests are numbered, because an older answer can arrive after a newer one. */
+/** Total and counts of the latest request that succeeded, and the selection that it was for. */
+interface Totals extends Partial<Pick<TurnRows, 'total' | 'counts'>> {
+  readonly request: number;
+  readonly subject?: string;
+}
+
+/** Requests are numbered, because an older response can arrive after a newer one. */
 let requests = 0;
+
+/** Returns a window of rows. Rejects with ApiError. */
+export function fetchRows(input: Input<typeof ROUTE>): Promise<TurnRows> {
+  return api.call(ROUTE, input);
+}
 
 /**
  * Loads the rows that are in sight, and again when an argument changes. Meanwhile the old rows
  * stay. No page is ever final: an answered question or a growing fold changes rows in the middle of
  * a turn.
  *
- * @param path path of the rows in the API, with the {@link Filter} in its query
- * @param folds numbers of the open folds, with commas between them. A fold is one row for several
- *   quick calls of the same tool
+ * @param open numbers of the open folds. A fold is one row for several quick calls of the same tool
  * @param revision any value. If it changes, the rows are loaded again
  */
-export function useRows(path: string, folds: string, revision: unknown) {
+export function useRows(selection: RowSelection, open: readonly number[], revision: unknown) {
+  const subject = JSON.stringify(selection);
   // The browser window never shows more than `PAGE_ROWS` rows, so one or two pages are in sight.
-  const cache = useMemo(() => ({ pages: new Map<number, Page>(), inSight: new Set([0]) }), [path]);
-  const [latest, setLatest] = useState<Partial<TurnRows> & { request: number; path?: string }>({
-    request: 0,
-  });
+  const cache = useMemo(
+    () => ({ pages: new Map<number, Page>(), inSight: new Set([0]) }),
+    [subject],
+  );
   const { pages } = cache;
+  const [totals, setTotals] = useState<Totals>({ request: 0 });
+
   const evictDownTo = (size: number): void => {
     for (const number of pages.keys()) {
       if (pages.size > size && !cache.inSight.has(number)) pages.delete(number);
     }
   };
+
   const load = async (number: number): Promise<void> => {
-    const request = ++requests;
+    requests += 1;
+    const request = requests;
     // The entry also stays after an error. Otherwise drawing the error would ask again, without
     // end.
     const page = pages.get(number) ?? { rows: [], request };
     pages.set(number, page);
     evictDownTo(MAX_PAGES);
-    const answer = await get<TurnRows>(
-      withQuery(path, { open: folds, from: number * PAGE_ROWS, count: PAGE_ROWS }),
-    ).catch((error: unknown) => ({ error }));
-    // A slow answer counts although a later request is in flight. Otherwise a busy session would
+
+    const input = { ...selection, open, from: number * PAGE_ROWS, count: PAGE_ROWS };
+    const result = await fetchRows(input).catch((error: unknown) => ({ error }));
+    // A slow response counts although a later request is in flight. Otherwise a busy session would
     // never show its rows.
     if (request < page.request) return;
-    Object.assign(page, { error: undefined, ...answer, request });
-    // Total and counts come from the latest request that succeeded. Otherwise, a copy of the old
-    // state makes Preact draw the changed page.
-    setLatest((known) =>
-      'error' in answer || request < known.request ? { ...known } : { ...answer, request, path },
-    );
+    Object.assign(page, { error: undefined, ...result, request });
+
+    setTotals((known) => {
+      // A copy of the old state makes Preact draw the changed page.
+      if ('error' in result || request < known.request) return { ...known };
+      return { ...result, request, subject };
+    });
   };
+
   const reload = (): void => {
     // Rows out of sight may have changed as well.
     evictDownTo(0);
     for (const number of cache.inSight) void load(number);
   };
+
   const setInSight = (first: number, last: number): void => {
     cache.inSight = new Set([first, last].map((index) => Math.floor(index / PAGE_ROWS)));
-    for (const number of cache.inSight) if (!pages.has(number)) void load(number);
+    for (const number of cache.inSight) {
+      if (!pages.has(number)) void load(number);
+    }
   };
-  const at = (index: number): Row | undefined =>
+
+  const at = (index: number): TurnRow | undefined =>
     pages.get(Math.floor(index / PAGE_ROWS))?.rows[index % PAGE_ROWS];
-  useLayoutEffect(reload, [path, folds, revision]);
+
+  useLayoutEffect(reload, [subject, open, revision]);
   const error = [...pages.values()].find((page) => page.error !== undefined)?.error;
   // The counts are the same for all filters, but the total is not.
-  return {
-    total: latest.path === path ? latest.total : undefined,
-    counts: latest.counts,
-    error,
-    reload,
-    at,
-    setInSight,
-  };
+  const total = totals.subject === subject ? totals.total : undefined;
+  return { total, counts: totals.counts, error, reload, at, setInSight };
 }

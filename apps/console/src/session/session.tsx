@@ -1,9 +1,10 @@
-// The view of one session, at `/s/{key}`.
+// The view of one session, at `/s/{sessionId}`.
+import type { Cost, SessionDetails, Turn } from '@aepkit/api';
 import { useSignal } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
 
-import { ApiError, type Cost, send, type SessionDetails, type Turn } from '../api.js';
-import { hasKey } from '../browser-key.js';
+import { api, asErrorResponse } from '../api.js';
+import { hasBrowserKey } from '../browser-key.js';
 import type { Span } from '../drawing.js';
 import { callCount, formatCost, formatTime, visible } from '../format.js';
 import { useKeys } from '../keys.js';
@@ -23,22 +24,27 @@ import { TurnFlow } from './turn-flow.js';
 const RELOAD_MS = 500;
 
 /** Loads a session, and marks it as seen when you come and when you leave. */
-export function SessionPage({ id }: { id: number }) {
-  // A change of the second argument causes a reload. An old session is not in `sessions`, so it is
-  // reloaded after any deletion, to see whether it still exists.
-  const { data, error, reload } = useLoad<SessionDetails>(
-    `sessions/${id}`,
-    sessions.value.get(id) ?? deletions.value,
-    RELOAD_MS,
+export function SessionPage({ sessionId }: { sessionId: number }) {
+  // An old session is not in `sessions`. It is reloaded after any deletion, to see whether it still
+  // exists.
+  const revision = sessions.value.get(sessionId) ?? deletions.value;
+  const { data, error, reload } = useLoad(
+    'GET /api/sessions/{sessionId}',
+    { sessionId },
+    { revision, pauseMs: RELOAD_MS },
   );
+
   useEffect(() => {
-    if (!hasKey()) return;
-    const markSeen = (): void =>
-      void send('PUT', `sessions/${id}/marks`, { seenAt: now.peek() }).catch(() => undefined);
+    if (!hasBrowserKey()) return;
+    const markSeen = (): void => {
+      const input = { sessionId, body: { seenAt: now.peek() } };
+      api.call('PUT /api/sessions/{sessionId}/marks', input).catch(() => undefined);
+    };
     markSeen();
     return markSeen;
-  }, [hasKey()]);
-  const isGone = error instanceof ApiError && error.status === 404;
+  }, [hasBrowserKey()]);
+
+  const isGone = asErrorResponse(error)?.status === 404;
   if (isGone) {
     return (
       <main>
@@ -66,20 +72,21 @@ function SessionView({ session, turns, reload }: SessionDetails & { reload: () =
   // `seekTime` when that changes.
   const sight = useSignal<Span | undefined>(undefined);
   const [seekTime, setSeekTime] = useState<number>();
+
+  const wantedTurn = address.value.searchParams.get('turn');
+  const wantedIndex = turns.findIndex(({ number }) => String(number) === wantedTurn);
   // If the address names none of these turns, the latest one is shown.
-  const index = Math.max(
-    0,
-    turns.findIndex(({ number }) => String(number) === address.value.searchParams.get('turn')),
-  );
+  const index = Math.max(0, wantedIndex);
   const turn = turns[index];
   const call = chosenCall.value;
   // The costs are reloaded when the tokens change, and when a turn ends: an agent can then state a
   // cost without tokens.
   const { each: costs, total: totalCost } = useCosts(
     'turn',
-    `session=${session.key}`,
+    { sessionId: session.sessionId },
     `${session.inputTokens + session.outputTokens} ${session.turn?.endedAt}`,
   );
+
   const show = (wanted: Turn | undefined): void => {
     setSeekTime(undefined);
     if (wanted !== undefined) setQuery({ turn: wanted.number, call: null }, { replace: true });

@@ -1,8 +1,9 @@
 // The first line in the view of a session.
+import type { Cost, Session } from '@aepkit/api';
 import { useState } from 'preact/hooks';
 
-import { type Cost, send, type Session } from '../api.js';
-import { hasKey } from '../browser-key.js';
+import { api } from '../api.js';
+import { hasBrowserKey } from '../browser-key.js';
 import { Dialog, takeFocus, withValues } from '../controls.js';
 import { Icon } from '../drawing.js';
 import { formatCost, formatCount, formatDuration, visible } from '../format.js';
@@ -23,11 +24,14 @@ export function Title({
 }) {
   const [isEditing, setEditing] = useState(false);
   const { run, alert } = useAction();
-  const { key, name, agent, pinned } = session;
+  const { sessionId, name, agent, pinned } = session;
   const limits = agents.value.get(agent)?.limits.map((limit) => <p key={limit}>{limit}</p>) ?? [];
   const mark = (marks: { readonly name: string | null } | { readonly pinned: boolean }): void => {
     setEditing(false);
-    run(() => send('PUT', `sessions/${key}/marks`, marks).then(() => void onChange()));
+    run(async () => {
+      await api.call('PUT /api/sessions/{sessionId}/marks', { sessionId, body: marks });
+      void onChange();
+    });
   };
   // An empty name brings back the name of the folder.
   const rename = (values: FormData): void =>
@@ -41,7 +45,9 @@ export function Title({
         {isEditing ? (
           <form
             onSubmit={withValues(rename)}
-            onKeyDown={(event) => event.key === 'Escape' && setEditing(false)}
+            onKeyDown={(event) => {
+              if (event.key === 'Escape') setEditing(false);
+            }}
           >
             <input
               class="field"
@@ -54,23 +60,23 @@ export function Title({
           </form>
         ) : (
           <h1 class="large line">
-            <SessionName name={name} id={key} />
+            <SessionName name={name} id={sessionId} />
           </h1>
         )}
         <span class="grow quiet cut">{describeSession(session)}</span>
       </div>
       <div class="actions wrap apart">
-        {hasKey() && (
+        {hasBrowserKey() && (
           <button class="text-btn" onClick={() => setEditing(!isEditing)}>
             {isEditing ? 'Cancel' : 'Rename'}
           </button>
         )}
-        {hasKey() && (
+        {hasBrowserKey() && (
           <button class="text-btn" onClick={() => mark({ pinned: !pinned })}>
             {pinned ? 'Unpin' : 'Pin'}
           </button>
         )}
-        {hasKey() && <Delete session={session} />}
+        {hasBrowserKey() && <Delete session={session} />}
         {limits.length > 0 && (
           <Dialog label="What is missing?" title={`Limits with ${agentName(agent)}`}>
             {limits}
@@ -119,12 +125,15 @@ function Totals({ session, cost }: { session: Session; cost: Cost | undefined })
 }
 
 /** Says what is deleted, and deletes the session after a second click. */
-function Delete({ session: { key, name, agent, turns, calls, state } }: { session: Session }) {
+function Delete({ session }: { session: Session }) {
+  const { sessionId, name, agent, turns, calls, state } = session;
   const { run, isBusy, alert } = useAction();
-  const remove = (): void =>
-    run(() => send('POST', 'delete', { sessions: [key] }).then(() => go('/', { replace: true })));
+  const remove = async (): Promise<void> => {
+    await api.call('POST /api/delete', { body: { sessionIds: [sessionId] } });
+    go('/', { replace: true });
+  };
   const confirm = (
-    <button class="btn primary" onClick={remove}>
+    <button class="btn primary" onClick={() => run(remove)}>
       {isBusy ? 'Deleting …' : 'Delete session'}
     </button>
   );

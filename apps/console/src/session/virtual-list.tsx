@@ -19,7 +19,9 @@ const MAX_PX = 8_000_000;
 
 /** Size of the window in pixels. Components that read it are drawn again when it changes. */
 export const windowSize = signal({ width: innerWidth, height: innerHeight });
-addEventListener('resize', () => (windowSize.value = { width: innerWidth, height: innerHeight }));
+addEventListener('resize', () => {
+  windowSize.value = { width: innerWidth, height: innerHeight };
+});
 
 interface VirtualListProps {
   readonly total: number;
@@ -49,6 +51,7 @@ export function VirtualList({ total, row, onSight, target }: VirtualListProps) {
     const skipped = Math.min(excessPx, Math.round(Math.max(0, sight.top - listTop) * skipRate));
     const top = listTop - skipped;
     setSkippedPx(skipped);
+
     const from = clamp(Math.floor((sight.top - top) / height), 0, total - 1);
     const to = clamp(Math.floor((sight.bottom - top) / height), from, total - 1);
     onSight(from, to);
@@ -105,9 +108,8 @@ export const LARGE_WINDOW = matchMedia('(width >= 900px) and (height >= 560px)')
 
 /** Returns the element that scrolls the rows: their panel, or the page if the window is small. */
 export function scroller(): Element {
-  return (
-    (LARGE_WINDOW.matches ? document.querySelector('.flow') : null) ?? document.documentElement
-  );
+  const panel = LARGE_WINDOW.matches ? document.querySelector('.flow') : null;
+  return panel ?? document.documentElement;
 }
 
 /**

@@ -1,12 +1,12 @@
 // The first step of set-up: connects and disconnects agents.
+import type { AgentSetup } from '@aepkit/api';
 import { useState } from 'preact/hooks';
 
-import { get, send } from '../api.js';
+import { api } from '../api.js';
 import { Icon } from '../drawing.js';
 import { formatCount, sentence, visible } from '../format.js';
 import { agents } from '../live.js';
 import { useAction, useLoad } from '../load.js';
-import type { AgentSetup, KnownAgent } from '../schemas/index.js';
 import { Step } from './steps.js';
 
 /** Connects agents. The change to their settings is shown first. */
@@ -20,7 +20,7 @@ export function Agents({
   const found = all.filter((agent) => agent.found || agent.connected);
   // Load the numbers of waiting hook calls whenever `all` changes. The imported signal `agents` has
   // them too, but can be a minute old.
-  const { data } = useLoad<{ agents: KnownAgent[] }>('agents', all);
+  const { data } = useLoad('GET /api/agents', {}, { revision: all });
   const others = all.filter((agent) => !found.includes(agent));
   return (
     <Step
@@ -53,21 +53,28 @@ const CHANGES = {
   connect: { route: 'connect', intro: 'These lines are added to', button: 'Add them' },
   renew: { route: 'connect', intro: 'These lines change in', button: 'Change them' },
   disconnect: { route: 'disconnect', intro: 'These lines are removed from', button: 'Remove them' },
-};
-type Change = typeof CHANGES.connect;
+} as const;
+type Change = (typeof CHANGES)[keyof typeof CHANGES];
 
 function AgentRow({ setup, onChange }: { setup: AgentSetup; onChange: () => Promise<void> }) {
   const { agent, title, file, connected, outdated, problems, notes } = setup;
   const [preview, setPreview] = useState<Change & { diff: string }>();
   const { run, isBusy, alert } = useAction();
-  const pathOf = ({ route }: Change): string => `setup/agents/${agent}/${route}`;
-  const show = (change: Change): void =>
-    run(() =>
-      get<{ diff: string }>(pathOf(change)).then(({ diff }) => setPreview({ ...change, diff })),
-    );
   const close = (): void => setPreview(undefined);
-  const confirm = (change: Change): void =>
-    run(() => send('POST', pathOf(change)).then(onChange).then(close));
+  const show = (change: Change): void => {
+    run(async () => {
+      const { diff } = await api.call(`GET /api/setup/agents/{agent}/${change.route}`, { agent });
+      setPreview({ ...change, diff });
+    });
+  };
+  const confirm = (change: Change): void => {
+    run(async () => {
+      await api.call(`POST /api/setup/agents/{agent}/${change.route}`, { agent });
+      await onChange();
+      close();
+    });
+  };
+
   const offer = connected ? 'disconnect' : 'connect';
   return (
     <li class="agent box stack" aria-busy={isBusy}>
@@ -127,13 +134,8 @@ function AgentRow({ setup, onChange }: { setup: AgentSetup; onChange: () => Prom
 
 /** Returns a diff without its head, which names files and lines. */
 function changedLines(diff: string): string {
-  return visible(
-    diff
-      .split('\n')
-      .filter((line) => !/^(?:---|\+\+\+|@@|\\)/.test(line))
-      .join('\n')
-      .trimEnd(),
-  );
+  const lines = diff.split('\n').filter((line) => !/^(?:---|\+\+\+|@@|\\)/.test(line));
+  return visible(lines.join('\n').trimEnd());
 }
 
 /**

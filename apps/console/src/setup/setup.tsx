@@ -1,23 +1,29 @@
 // The view for set-up.
-import { ApiError, errorText, send } from '../api.js';
+
+import { api, asErrorResponse, errorText } from '../api.js';
 import { CopyButton } from '../controls.js';
 import { Icon } from '../drawing.js';
 import { formatTime } from '../format.js';
 import { useListener } from '../keys.js';
 import { agentName, now, ordered } from '../live.js';
 import { useLoad } from '../load.js';
-import type { SetupState } from '../schemas/index.js';
 import { Strip, useHour } from '../strip.js';
 import { Agents } from './agents.js';
-import { Autostart, CaptureLevel, ImportPast, Step } from './steps.js';
+import { ImportPast } from './import-past.js';
+import { Autostart, CaptureLevel, type SaveSettings, Step } from './steps.js';
 
 /** Connects agents, and asks what to keep. The page opens here until the first session is there. */
 export function Setup() {
-  const { data: state, error, reload } = useLoad<SetupState>('setup');
+  const { data: state, error, reload } = useLoad('GET /api/setup', {});
   // The user may have changed the set-up in a terminal while this window had no focus.
-  useListener('focus', ({ target }) => target === window && void reload());
-  const save = (changes: object): Promise<void> =>
-    send('PUT', 'setup/settings', changes).then(reload);
+  useListener('focus', ({ target }) => {
+    if (target === window) void reload();
+  });
+  const save: SaveSettings = async (body) => {
+    await api.call('PUT /api/setup/settings', { body });
+    await reload();
+  };
+
   return (
     <main class="setup stack">
       <h1>See what your agents do, and who needs you</h1>
@@ -40,18 +46,19 @@ export function Setup() {
  * other error.
  */
 function SetupError({ error }: { error: unknown }) {
-  const isKeyMissing = error instanceof ApiError && (error.status === 401 || error.status === 403);
+  const status = asErrorResponse(error)?.status;
+  const lacksBrowserKey = status === 401 || status === 403;
   return (
     <Step
       title="Connect your agents"
       text={
-        isKeyMissing
+        lacksBrowserKey
           ? 'This needs a browser with a key, on the machine where aepkit runs.'
           : errorText(error)
       }
     >
       <Command text="npx --no aep setup">Set up aepkit in a terminal:</Command>
-      {isKeyMissing && (
+      {lacksBrowserKey && (
         <Command text="npx --no aep console">Or open the address that this prints:</Command>
       )}
     </Step>

@@ -1,13 +1,11 @@
-// The steps of set-up that ask for a choice: what to keep, whether aepkit starts automatically, and
-// which past to import.
+// The steps of set-up that choose a setting: what to keep, and whether aepkit starts automatically.
+import type { Chosen } from '@aepkit/api';
+import type { Input } from '@aepkit/api/client';
 import type { ComponentChildren } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 
-import { send } from '../api.js';
-import { Icon } from '../drawing.js';
-import { DAY_MS, formatCount, visible } from '../format.js';
-import { LoadError, useAction, useLoad } from '../load.js';
-import type { Chosen, ImportProgress, Transcripts } from '../schemas/index.js';
+import { visible } from '../format.js';
+import { useAction } from '../load.js';
 
 /** One step of set-up. */
 export function Step({
@@ -43,7 +41,7 @@ interface OptionProps {
 }
 
 /** Something to choose in a step. */
-function Option({ group, title, hint, checked, onChange, children }: OptionProps) {
+export function Option({ group, title, hint, checked, onChange, children }: OptionProps) {
   return (
     <label class="box wrap">
       <input
@@ -61,10 +59,12 @@ function Option({ group, title, hint, checked, onChange, children }: OptionProps
   );
 }
 
+/** Saves settings, and loads them again. */
+export type SaveSettings = (changes: Input<'PUT /api/setup/settings'>['body']) => Promise<void>;
+
 interface SettingProps<Key extends keyof Chosen> {
   readonly choice: Chosen[Key];
-  /** Saves settings, and loads them again. */
-  readonly save: (changes: object) => Promise<void>;
+  readonly save: SaveSettings;
 }
 
 const REDACTED_SAMPLE = (
@@ -160,118 +160,5 @@ export function Autostart({ choice: { value }, save }: SettingProps<'autostart'>
       />
       {alert}
     </Step>
-  );
-}
-
-const MONTH_MS = 30 * DAY_MS;
-const REFRESH_MS = 500;
-
-/**
- * Imports past sessions. An import stores only what the capture level allows, so `mayStart` is
- * false until that level is chosen.
- */
-export function ImportPast({ mayStart }: { mayStart: boolean }) {
-  const [monthAgo] = useState(Date.now() - MONTH_MS);
-  const [wantsAll, setWantsAll] = useState(false);
-  const { run, alert } = useAction();
-  const progress = useLoad<{ import: ImportProgress | null }>('import', undefined, REFRESH_MS);
-  const job = progress.data?.import ?? undefined;
-  const isRunning = job?.state === 'running';
-  // Polls until the import ends: each response is a new `job` object, which runs this effect again.
-  useEffect(() => {
-    if (isRunning) void progress.reload();
-  }, [job]);
-  // `useLoad` loads again when its second argument changes. It stays `true` during an import, so
-  // polling does not count the transcripts again.
-  const all = useLoad<Transcripts>('transcripts', isRunning || job);
-  const latest = useLoad<Transcripts>(`transcripts?since=${monthAgo}`, isRunning || job);
-  const [allCount, latestCount] = [countNew(all.data), countNew(latest.data)];
-  const change = (method: 'POST' | 'DELETE', body = {}): void =>
-    run(() => send(method, 'import', body).then(() => void progress.reload()));
-  const start = (): void => change('POST', wantsAll ? {} : { since: monthAgo });
-  return (
-    <Step
-      title="Bring in the past"
-      text="Your agents keep transcripts of earlier sessions. aepkit only reads them."
-    >
-      {all.error === undefined ? (
-        <p class="quiet">{summaryOf(all.data)}</p>
-      ) : (
-        <LoadError {...all} />
-      )}
-      {allCount > 0 && !isRunning && (
-        <>
-          <div class="list even">
-            <Option
-              group="past"
-              title="Last 30 days"
-              hint={formatCount(latestCount, 'transcript')}
-              checked={!wantsAll}
-              onChange={() => setWantsAll(false)}
-            />
-            <Option
-              group="past"
-              title="Everything"
-              hint={formatCount(allCount, 'transcript')}
-              checked={wantsAll}
-              onChange={() => setWantsAll(true)}
-            />
-          </div>
-          <p class="wrap">
-            <button
-              class="btn"
-              disabled={!mayStart || (!wantsAll && latestCount === 0)}
-              onClick={start}
-            >
-              Bring them in
-            </button>
-            {!mayStart && <span class="quiet">First choose what to keep.</span>}
-          </p>
-        </>
-      )}
-      {isRunning && (
-        <p class="wrap apart">
-          <progress max={job.files} value={job.filesDone} aria-label="Import" />
-          <span>
-            {job.filesDone} of {formatCount(job.files, 'transcript')}
-          </span>
-          <button class="text-btn" onClick={() => change('DELETE')}>
-            Stop
-          </button>
-        </p>
-      )}
-      {job !== undefined && !isRunning && <ImportResult job={job} />}
-      <LoadError {...progress} />
-      {alert}
-    </Step>
-  );
-}
-
-function countNew(found: Transcripts | undefined): number {
-  return found?.agents.reduce((sum, { newFiles }) => sum + newFiles, 0) ?? 0;
-}
-
-function summaryOf(found: Transcripts | undefined): string {
-  if (found === undefined) return 'Looking for earlier sessions …';
-  if (found.agents.every(({ files }) => files === 0)) return 'No earlier sessions were found.';
-  if (countNew(found) === 0) return 'All earlier sessions are here.';
-  const oldest = new Date(Math.min(...found.agents.map(({ since }) => since ?? Date.now())));
-  return `${formatCount(countNew(found), 'transcript')} found, the oldest from ${oldest.toLocaleDateString('en', { month: 'long', year: 'numeric' })}.`;
-}
-
-function ImportResult({ job: { state, sessions, turns, error } }: { job: ImportProgress }) {
-  if (state === 'failed') {
-    return (
-      <p class="note fail" role="alert">
-        The import failed: {error}
-      </p>
-    );
-  }
-  const imported = `${formatCount(sessions, 'session')} with ${formatCount(turns, 'turn')}`;
-  return (
-    <p class="line">
-      <Icon shape="your-turn" />
-      {imported} came in{state === 'stopped' && ' before you stopped'}
-    </p>
   );
 }

@@ -1,4 +1,6 @@
 // The content of each panel in the view "Trends".
+import type { Tools, UsageReport, UsageRow, UsageSums, Waits } from '@aepkit/api';
+
 import type { Tone } from '../drawing.js';
 import {
   formatCallDuration,
@@ -10,13 +12,7 @@ import {
   percent,
   visible,
 } from '../format.js';
-import type { Tools, UsageReport, UsageRow, UsageSums, Waits } from '../schemas/index.js';
 import { Columns, Legend, type PanelContent, Table, ToolBars } from './panel.js';
-
-/** Tokens and costs of a period, by day or model. */
-export interface Usage extends UsageReport {
-  readonly rows: readonly (UsageRow & { readonly key: string | null; readonly since: number })[];
-}
 
 /** Tones of the most expensive models. All other models are `pale` too. */
 const TONES: readonly Tone[] = ['dark', 'grey', 'pale'];
@@ -26,29 +22,32 @@ const MIN_USD = 1e-6;
 /** A tool with fewer calls says little about how often it fails. */
 const MIN_CALLS = 5;
 
-/**
- * Returns the costs by day and model, and the most expensive turns. `byModel` and `byTurn` are
- * undefined while they load.
- */
+interface CostDetails {
+  readonly days: number;
+  /** These two are undefined while they load. */
+  readonly byModel: UsageReport | undefined;
+  readonly byTurn: UsageReport | undefined;
+}
+
+/** Returns the costs by day and model, and the most expensive turns. */
 export function costContent(
-  { total, rows }: Usage,
-  days: number,
-  byModel?: Usage,
-  byTurn?: UsageReport,
+  { total, rows }: UsageReport,
+  { days, byModel, byTurn }: CostDetails,
 ): PanelContent {
   const models = byModel?.rows.filter((row) => row.models.length > 0) ?? [];
   const turns = byTurn?.rows.filter(({ cost }) => cost.usd !== null) ?? [];
-  const toneOf = ({ key }: UsageRow): Tone =>
+  const findTone = ({ key }: UsageRow): Tone =>
     TONES[models.findIndex((model) => model.key === key)] ?? 'pale';
-  const partsOf = (day: UsageRow): (readonly [Tone, number])[] => {
-    const parts = models.map((model) => [toneOf(model), costOf(day, model)] as const);
+  const toParts = (day: UsageRow): (readonly [tone: Tone, usd: number])[] => {
+    const parts = models.map((model) => [findTone(model), findCost(day, model)] as const);
     // An agent can state a cost without a model.
-    const rest = (day.cost.usd ?? 0) - parts.reduce((sum, [, usd]) => sum + usd, 0);
+    const rest = (day.cost.usd ?? 0) - parts.reduce((sum, [_tone, usd]) => sum + usd, 0);
     return rest < MIN_USD ? parts : [...parts, ['pale', rest]];
   };
+
   const listed = models.slice(0, MAX_MODELS);
   const modelRows = listed.map((model) => [
-    <Legend tone={toneOf(model)} name={model.key ?? 'unknown'} />,
+    <Legend tone={findTone(model)} name={modelName(model)} />,
     formatCost(model.cost.usd),
     model.turns,
   ]);
@@ -62,13 +61,13 @@ export function costContent(
     day.key,
     formatCost(day.cost.usd),
     day.turns,
-    ...listed.map((model) => formatCost(costOf(day, model))),
+    ...listed.map((model) => formatCost(findCost(day, model))),
   ]);
   return {
-    ...summaryOf(total, days),
+    ...summarizeCost(total, days),
     chart: (total.inputTokens > 0 || total.cost.usd !== null) && (
       <div class="split stack">
-        <Columns days={rows} partsOf={partsOf} format={formatCost} />
+        <Columns days={rows} toParts={toParts} format={formatCost} />
         <div class="breakdown stack">
           <Table head={['Model', 'Cost', 'Turns']} rows={modelRows} />
           {turns.length > 0 && <Table head={['Most expensive turns', 'Cost']} rows={turnRows} />}
@@ -76,28 +75,32 @@ export function costContent(
       </div>
     ),
     table: (
-      <Table
-        head={['Day', 'Cost', 'Turns', ...listed.map(({ key }) => key ?? 'unknown')]}
-        rows={dayRows.reverse()}
-      />
+      <Table head={['Day', 'Cost', 'Turns', ...listed.map(modelName)]} rows={dayRows.reverse()} />
     ),
   };
 }
 
-function costOf({ models }: UsageRow, model: UsageRow): number {
+function modelName({ key }: UsageRow): string {
+  return String(key ?? 'unknown');
+}
+
+function findCost({ models }: UsageRow, model: UsageRow): number {
   return models.find(({ key }) => key === model.key)?.cost.usd ?? 0;
 }
 
-function summaryOf({ cost, inputTokens }: UsageSums, days: number): PanelContent {
-  if (cost.usd === null && inputTokens > 0) return { answer: 'No known prices' };
+function summarizeCost({ cost, inputTokens }: UsageSums, days: number): PanelContent {
+  if (cost.usd === null && inputTokens > 0) return { headline: 'No known prices' };
   if (cost.usd === null) {
     return {
-      answer: 'No tokens were reported',
+      headline: 'No tokens were reported',
       note: 'Agents write them into their transcripts. Bring these in on the page for set-up.',
     };
   }
+
+  const atLeast = cost.unpricedTokens > 0 ? 'At least ' : '';
+  const period = days === 1 ? 'today' : `in ${days} days`;
   return {
-    answer: `${cost.unpricedTokens > 0 ? 'At least ' : ''}${formatCost(cost.usd)} ${days === 1 ? 'today' : `in ${days} days`}`,
+    headline: `${atLeast}${formatCost(cost.usd)} ${period}`,
     note:
       cost.estimatedUsd > 0
         ? 'An estimate at list prices. With a flat-rate plan, you do not pay this.'
@@ -106,9 +109,9 @@ function summaryOf({ cost, inputTokens }: UsageSums, days: number): PanelContent
 }
 
 /** Returns how many tokens models read and wrote, and how many came from the cache. */
-export function tokensContent({ total, rows }: Usage): PanelContent {
+export function tokensContent({ total, rows }: UsageReport): PanelContent {
   const all = total.inputTokens + total.outputTokens;
-  if (all === 0) return { answer: 'None reported' };
+  if (all === 0) return { headline: 'None reported' };
   const newTokens = (day: UsageRow): number =>
     day.inputTokens - day.cacheReadTokens + day.outputTokens;
   const dayRows = rows.map((day) => [
@@ -117,8 +120,9 @@ export function tokensContent({ total, rows }: Usage): PanelContent {
     day.cacheReadTokens,
     day.outputTokens,
   ]);
+  const amount = formatTokens(all).replace(' M', ' million').replace(' k', ' thousand');
   return {
-    answer: `${formatTokens(all).replace(' M', ' million').replace(' k', ' thousand')}, ${percent(total.cacheReadTokens, total.inputTokens)} from cache`,
+    headline: `${amount}, ${percent(total.cacheReadTokens, total.inputTokens)} from cache`,
     note: (
       <>
         <Legend tone="pale" name="from cache" />
@@ -129,7 +133,7 @@ export function tokensContent({ total, rows }: Usage): PanelContent {
       <Columns
         days={rows}
         format={formatTokens}
-        partsOf={(day) => [
+        toParts={(day) => [
           ['dark', newTokens(day)],
           ['pale', day.cacheReadTokens],
         ]}
@@ -148,7 +152,7 @@ export function waitsContent({ total, rows }: Waits): PanelContent {
     day.medianMs === null ? '–' : formatDuration(day.medianMs),
   ]);
   return {
-    answer: total.requests === 0 ? 'Nobody asked you' : formatDuration(total.waitedMs),
+    headline: total.requests === 0 ? 'Nobody asked you' : formatDuration(total.waitedMs),
     note:
       total.medianMs !== null &&
       `Half of your answers came within ${formatDuration(total.medianMs)}.`,
@@ -156,7 +160,7 @@ export function waitsContent({ total, rows }: Waits): PanelContent {
       <Columns
         days={rows}
         format={shortDuration}
-        partsOf={({ waitedMs }) => [['waited', waitedMs]]}
+        toParts={({ waitedMs }) => [['waited', waitedMs]]}
       />
     ),
     table: (
@@ -187,7 +191,7 @@ export function toolTimeContent({ total, rows }: Tools): PanelContent {
     medianMs === null ? '–' : shortDuration(medianMs),
   ]);
   return {
-    answer:
+    headline:
       tools[0] === undefined
         ? 'No calls in this time'
         : `${percent(tools[0].size, total.toolMs)} is ${visible(tools[0].key)}`,
@@ -217,7 +221,7 @@ export function failuresContent({ total, rows }: Tools): PanelContent {
   const worst = tools.find(({ isRare }) => !isRare);
   const sum = total.failed === 0 ? 'No call failed' : formatCount(total.failed, 'call');
   return {
-    answer: worst === undefined ? sum : `${visible(worst.key)}, ${worst.value} of its calls`,
+    headline: worst === undefined ? sum : `${visible(worst.key)}, ${worst.value} of its calls`,
     note:
       total.calls > 0 &&
       `All tools together: ${total.failed.toLocaleString('en')} of ${formatCount(total.calls, 'call')} failed.`,
@@ -235,10 +239,8 @@ export function failuresContent({ total, rows }: Tools): PanelContent {
 function shortDuration(ms: number): string {
   if (ms < 100) return `${Math.round(ms)} ms`;
   if (ms < MINUTE_MS) return formatCallDuration(ms);
-  return formatDuration(ms < HOUR_MS ? Math.round(ms / MINUTE_MS) * MINUTE_MS : ms).replace(
-    'min',
-    'm',
-  );
+  const rounded = ms < HOUR_MS ? Math.round(ms / MINUTE_MS) * MINUTE_MS : ms;
+  return formatDuration(rounded).replace('min', 'm');
 }
 
 /** Returns a number of tokens: `840`, `12 k`, `5.7 M`. */

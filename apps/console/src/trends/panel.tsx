@@ -9,7 +9,7 @@ import { type Loaded, LoadError } from '../load.js';
 
 /** The content of a panel. The table has the numbers of the chart. */
 export interface PanelContent {
-  readonly answer: string;
+  readonly headline: string;
   readonly note?: ComponentChildren;
   readonly chart?: ComponentChildren;
   readonly table?: ComponentChildren;
@@ -31,29 +31,29 @@ export function Panel<T>({
   show: (data: T) => PanelContent;
 }) {
   const [asTable, setAsTable] = useState(false);
-  const shown =
-    loaded.data === undefined || loaded.error !== undefined ? undefined : show(loaded.data);
+  const { data, error } = loaded;
+  const shown: Partial<PanelContent> = data === undefined || error !== undefined ? {} : show(data);
   return (
     <section class={`panel box stack ${name}`} aria-label={title}>
       <header>
         <div class="line">
           <h2>{title}</h2>
-          {shown?.table && (
+          {shown.table && (
             <button class="text-btn push" onClick={() => setAsTable(!asTable)}>
               {asTable ? 'Chart' : 'Table'}
             </button>
           )}
         </div>
-        <p class="large">{shown?.answer}</p>
-        <p class="note wrap apart">{shown?.note}</p>
+        <p class="large">{shown.headline}</p>
+        <p class="note wrap apart">{shown.note}</p>
       </header>
       <LoadError {...loaded} />
-      {asTable && shown?.table ? (
+      {asTable && shown.table ? (
         <div class="scroll" tabIndex={0} role="group" aria-label="Table">
           {shown.table}
         </div>
       ) : (
-        shown?.chart
+        shown.chart
       )}
     </section>
   );
@@ -63,7 +63,7 @@ type Cell = VNode | string | number | null;
 
 /** A table of numbers. The first column names the row. */
 export function Table({ head, rows }: { head: readonly string[]; rows: readonly Cell[][] }) {
-  const cellOf = (cell: Cell = ''): Cell =>
+  const formatCell = (cell: Cell = ''): Cell =>
     typeof cell === 'object' ? cell : visible(cell.toLocaleString('en'));
   return (
     <table>
@@ -71,7 +71,7 @@ export function Table({ head, rows }: { head: readonly string[]; rows: readonly 
         <tr>
           {head.map((cell, index) => (
             <th scope="col" class={index === 0 ? 'cut' : 'num'}>
-              {cellOf(cell)}
+              {formatCell(cell)}
             </th>
           ))}
         </tr>
@@ -80,10 +80,10 @@ export function Table({ head, rows }: { head: readonly string[]; rows: readonly 
         {rows.map(([first, ...cells]) => (
           <tr>
             <th scope="row" class="cut">
-              {cellOf(first)}
+              {formatCell(first)}
             </th>
             {cells.map((cell) => (
-              <td>{cellOf(cell)}</td>
+              <td>{formatCell(cell)}</td>
             ))}
           </tr>
         ))}
@@ -95,7 +95,7 @@ export function Table({ head, rows }: { head: readonly string[]; rows: readonly 
 interface ColumnsProps<Day> {
   readonly days: readonly Day[];
   /** Returns the parts of the bar of a day, from the bottom up. */
-  readonly partsOf: (day: Day) => readonly (readonly [tone: Tone, value: number])[];
+  readonly toParts: (day: Day) => readonly (readonly [tone: Tone, value: number])[];
   /** Returns the sum of a day in words. */
   readonly format: (sum: number) => string;
 }
@@ -108,31 +108,33 @@ const MAX_LABELS = 10;
 const MAX_TOOLS = 6;
 
 /** A bar per day. The same numbers are in the table of the panel. */
-export function Columns<Day extends { since: number }>({
+export function Columns<Day extends { since?: number | undefined }>({
   days,
-  partsOf,
+  toParts,
   format,
 }: ColumnsProps<Day>) {
-  const sumOf = (day: Day): number => partsOf(day).reduce((sum, [, value]) => sum + value, 0);
-  const most = Math.max(...days.map(sumOf));
+  const addUp = (day: Day): number => toParts(day).reduce((sum, [_tone, value]) => sum + value, 0);
+  const most = Math.max(...days.map(addUp));
   // In more than a week, the names of days would repeat.
   const formatDay = days.length > 7 ? formatDate : formatWeekday;
   const isDense = days.length > MAX_LABELS;
   return (
     <ol class="cols even" aria-hidden="true">
       {days.map((day, index) => {
-        const name = isSameDay(day.since, minute.value) ? 'today' : formatDay(day.since);
-        const sum = sumOf(day) === 0 ? '–' : format(sumOf(day));
-        const parts = partsOf(day).filter(([, value]) => value > 0);
+        const { since = 0 } = day;
+        const name = isSameDay(since, minute.value) ? 'today' : formatDay(since);
+        const hasName = !isDense || (days.length - 1 - index) % 5 === 0;
+        const sum = addUp(day) === 0 ? '–' : format(addUp(day));
+        const parts = toParts(day).filter(([_tone, value]) => value > 0);
         return (
-          <li key={day.since} title={`${name}: ${sum}`}>
+          <li key={since} title={`${name}: ${sum}`}>
             <span class="num">{!isDense && sum}</span>
             <div class="column">
               {parts.map(([tone, value]) => (
                 <i data-tone={tone} style={{ height: `${(100 * value) / most}%` }} />
               ))}
             </div>
-            <span class="axis">{(!isDense || (days.length - 1 - index) % 5 === 0) && name}</span>
+            <span class="axis">{hasName && name}</span>
           </li>
         );
       })}

@@ -1,17 +1,17 @@
 // The view "Trends". It loads the reports, and contents.tsx turns them into the content of the
 // panels.
+import type { UsageReport } from '@aepkit/api';
+
 import { Tabs } from '../controls.js';
-import { visible, withQuery } from '../format.js';
+import { visible } from '../format.js';
 import { agentName, agents, minute, now } from '../live.js';
 import { useLoad } from '../load.js';
 import { address, setQuery } from '../route.js';
-import type { Tools, UsageReport, Waits } from '../schemas/index.js';
 import {
   costContent,
   failuresContent,
   tokensContent,
   toolTimeContent,
-  type Usage,
   waitsContent,
 } from './contents.js';
 import { Panel, type PanelContent } from './panel.js';
@@ -28,34 +28,37 @@ export function Trends() {
   const { searchParams } = address.value;
   const days = RANGES.find(([count]) => String(count) === searchParams.get('days'))?.[0] ?? 7;
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const folder = readChoice('folder');
   const query = {
     since: midnight(days - 1),
     zone,
-    agent: searchParams.get('agent'),
-    folder: searchParams.get('folder'),
+    agent: readChoice('agent'),
+    folder: folder === undefined ? undefined : [folder],
   };
   // This number grows by one in each `RELOAD_MS` that the page is open.
   const revision = Math.round((minute.value - performance.timeOrigin) / RELOAD_MS);
-  const byDay = useLoad<Usage>(withQuery('usage?by=day', query), revision);
-  const byModel = useLoad<Usage>(withQuery('usage?by=model', query), revision);
-  const byTurn = useLoad<UsageReport>(withQuery('usage?by=turn&limit=3', query), revision);
-  const waits = useLoad<Waits>(withQuery('waits', query), revision);
-  const tools = useLoad<Tools>(withQuery('tools?limit=200', query), revision);
-  const reloadCosts = (): Promise<void> =>
-    Promise.all([byDay.reload(), byModel.reload(), byTurn.reload()]).then(() => undefined);
+  const byDay = useLoad('GET /api/usage', { ...query, by: 'day' }, { revision });
+  const byModel = useLoad('GET /api/usage', { ...query, by: 'model' }, { revision });
+  const byTurn = useLoad('GET /api/usage', { ...query, by: 'turn', limit: 3 }, { revision });
+  const waits = useLoad('GET /api/waits', query, { revision });
+  const tools = useLoad('GET /api/tools', { ...query, limit: 200 }, { revision });
+
+  const reloadCosts = async (): Promise<void> => {
+    await Promise.all([byDay.reload(), byModel.reload(), byTurn.reload()]);
+  };
   const costs = {
     data: byDay.data,
     error: byDay.error ?? byModel.error ?? byTurn.error,
     reload: reloadCosts,
   };
-  const showCost = (usage: Usage): PanelContent =>
-    costContent(usage, days, byModel.data, byTurn.data);
+  const showCost = (usage: UsageReport): PanelContent =>
+    costContent(usage, { days, byModel: byModel.data, byTurn: byTurn.data });
+
   // Without `query`, so that a choice does not remove the other folders from the menu. The longest
   // range has today and 29 days before.
-  const folders =
-    useLoad<Usage>(`usage?by=folder&since=${midnight(29)}`).data?.rows.flatMap(
-      ({ key }) => key ?? [],
-    ) ?? [];
+  const byFolder = useLoad('GET /api/usage', { by: 'folder', since: midnight(29) });
+  const folders = byFolder.data?.rows.flatMap(({ key }) => key?.toString() ?? []) ?? [];
+
   return (
     <main class="stack">
       <h1 class="sr-only">Trends</h1>
@@ -66,8 +69,8 @@ export function Trends() {
           value={days}
           onChoose={(count) => setQuery({ days: count }, { replace: true })}
         />
-        <Select name="agent" values={[...agents.value.keys()]} labelOf={agentName} />
-        <Select name="folder" values={folders} labelOf={visible} />
+        <Select name="agent" values={[...agents.value.keys()]} toLabel={agentName} />
+        <Select name="folder" values={folders} toLabel={visible} />
       </div>
       <div class="trends stack">
         <Panel title="What did it cost?" name="cost" loaded={costs} show={showCost} />
@@ -85,6 +88,12 @@ export function Trends() {
   );
 }
 
+/** Returns a parameter of the address. An empty one means all. */
+function readChoice(name: string): string | undefined {
+  const value = address.value.searchParams.get(name) ?? '';
+  return value === '' ? undefined : value;
+}
+
 /** Returns the start of a day in the time zone of the browser, in milliseconds since 1970. */
 function midnight(daysAgo: number): number {
   const day = new Date(now.peek());
@@ -95,13 +104,13 @@ function midnight(daysAgo: number): number {
 function Select({
   name,
   values,
-  labelOf,
+  toLabel,
 }: {
   name: string;
   values: readonly string[];
-  labelOf: (value: string) => string;
+  toLabel: (value: string) => string;
 }) {
-  const chosen = address.value.searchParams.get(name) ?? '';
+  const chosen = readChoice(name) ?? '';
   return (
     <select
       aria-label={name}
@@ -110,7 +119,7 @@ function Select({
     >
       {[...new Set(['', ...values, chosen])].map((value) => (
         <option key={value} value={value}>
-          {value === '' ? `All ${name}s` : labelOf(value)}
+          {value === '' ? `All ${name}s` : toLabel(value)}
         </option>
       ))}
     </select>

@@ -1,0 +1,144 @@
+import type { Principal } from '@aepkit/access';
+import { type CallDetails, ROUTES } from '@aepkit/api';
+import type { AddRoute } from '@aepkit/api/server';
+import type { AepEvent } from '@aepkit/envelope';
+import type { HistoryReader, StoredRow } from '@aepkit/history';
+import { BoundedMap } from '@aepkit/utils';
+import { RouteError } from '@aepkit/utils/http';
+
+import { readOutline, type TurnOutline } from './turn-outline.js';
+import {
+  buildRows,
+  countRows,
+  findTarget,
+  gapsAndQuestions,
+  indexOfRow,
+  withCalls,
+} from './turn-rows.js';
+import { findEvent, findSummary, viewEvent, viewRequest, viewRow } from './views.js';
+
+/** Turns whose calls stay in memory. */
+const MAX_OUTLINES = 8;
+
+/** Adds the routes for the turns, calls, requests and usage of a session. */
+export function rowRoutes(api: AddRoute, history: HistoryReader): void {
+  tableRoutes(api, history);
+  turnRowsRoute(api, history);
+  callRoute(api, history);
+}
+
+function tableRoutes(api: AddRoute, history: HistoryReader): void {
+  api(ROUTES['GET /api/sessions/{sessionId}/turns'], async (input) => {
+    const { sessionId, turn, outcome, ...page } = input;
+    const query = { session: sessionId, outcomes: outcome };
+    if (turn === undefined) {
+      const rows = await history.rows('turns', { ...query, ...page });
+      return { rows: rows.map(viewRow) };
+    }
+
+    // The table of turns has no column `turn`, and the row after `turn - 1` can be a later turn.
+    const rows = await history.rows('turns', { ...query, after: turn - 1, limit: 1 });
+    return { rows: rows.filter(({ number }) => number === turn).map(viewRow) };
+  });
+
+  api(ROUTES['GET /api/sessions/{sessionId}/calls'], async (parameters) => {
+    const { sessionId, outcome, input, ...page } = parameters;
+    const query = { ...page, session: sessionId, outcomes: outcome, inputDigest: input };
+    const rows = await history.rows('calls', query);
+    return { rows: rows.map(viewRow) };
+  });
+
+  api(ROUTES['GET /api/sessions/{sessionId}/requests'], async ({ sessionId, outcome, ...page }) => {
+    const rows = await history.rows('requests', { ...page, session: sessionId, outcomes: outcome });
+    return { rows: rows.map(viewRequest) };
+  });
+
+  api(ROUTES['GET /api/sessions/{sessionId}/usages'], async ({ sessionId, ...page }) => {
+    const rows = await history.rows('usages', { ...page, session: sessionId });
+    return { rows: rows.map(viewRow) };
+  });
+}
+
+function turnRowsRoute(api: AddRoute, history: HistoryReader): void {
+  const outlines = new BoundedMap<TurnOutline>(MAX_OUTLINES);
+
+  api(ROUTES['GET /api/sessions/{sessionId}/turns/{turn}/rows'], async (input) => {
+    const { sessionId, turn, at } = input;
+    const summary = await findSummary(history, sessionId);
+    const cacheKey = `${sessionId} ${turn}`;
+    const outline = await readOutline(history, { summary, turn, earlier: outlines.get(cacheKey) });
+    outlines.set(cacheKey, outline);
+
+    const others = summary === undefined ? [] : await gapsAndQuestions(history, summary, turn);
+    const rows = buildRows(outline.calls, others, input);
+
+    const target =
+      at === undefined ? input : await findTarget(history, { sessionId, turn, event: at });
+    const from = indexOfRow(rows, target) ?? input.from;
+    const shown = rows.slice(from, from + input.count);
+    return {
+      total: rows.length,
+      from,
+      rows: await withCalls(history, shown, { sessionId, outline }),
+      counts: countRows(outline.calls),
+    };
+  });
+}
+
+function callRoute(api: AddRoute, history: HistoryReader): void {
+  api(ROUTES['GET /api/sessions/{sessionId}/calls/{call}'], async (parameters, caller) => {
+    const { sessionId, call: number } = parameters;
+    const [call] = await history.rows('calls', { session: sessionId, after: number - 1, limit: 1 });
+    if (call?.number !== number) {
+      throw new RouteError(404, 'unknown-call', 'the session has no such call');
+    }
+
+    const { start, end } = await readCallEvents(history, call, caller);
+    const input = readPayload(start, 'args') ?? null;
+    const result = readPayload(end, 'result');
+
+    const missing: ('input' | 'output')[] = [];
+    if (input === null) missing.push('input');
+    if (result === undefined && end?.type === 'tool.completed') missing.push('output');
+    return {
+      call: viewRow(call),
+      capture: (end ?? start)?.capture ?? 'metadata',
+      input,
+      error: end?.data?.error ?? null,
+      output: result === undefined ? null : sliceOutput(result, parameters),
+      missing,
+    };
+  });
+}
+
+/** Returns the Events that start and end a call, as the caller may see them. */
+async function readCallEvents(history: HistoryReader, call: StoredRow<'calls'>, caller: Principal) {
+  const read = async (id: string | null): Promise<AepEvent | undefined> => {
+    const stored = id === null ? undefined : await findEvent(history, call.session, id);
+    return stored && viewEvent(stored, caller).event;
+  };
+  const [start, end] = await Promise.all([read(call.startEvent), read(call.endEvent)]);
+  return { start, end };
+}
+
+/** Returns a member of a payload, or else its redacted form. */
+function readPayload(event: AepEvent | undefined, name: 'args' | 'result'): unknown {
+  return event?.data?.[name] ?? event?.data?.[`${name}_redacted`];
+}
+
+function sliceOutput(
+  result: unknown,
+  { from, count }: { readonly from: number; readonly count: number },
+): CallDetails['output'] {
+  const isText = typeof result === 'string';
+  const all = isText ? result : JSON.stringify(result);
+
+  const cutsCharacter = (all.codePointAt(from + count - 1) ?? 0) > 0xffff;
+  const end = cutsCharacter ? from + count - 1 : from + count;
+  return {
+    format: isText ? 'text' : 'json',
+    text: all.slice(from, end),
+    total: all.length,
+    next: end < all.length ? end : undefined,
+  };
+}

@@ -1,0 +1,101 @@
+// An outline of all calls of a turn decides which rows the page shows for it.
+import type { SessionActivity } from '@aepkit/activity';
+import type { HistoryReader, SessionSummary, StoredRow } from '@aepkit/history';
+
+import { readAll } from './overview.js';
+
+const COLUMNS = [
+  'number',
+  'tool',
+  'subagent',
+  'outcome',
+  'startedAt',
+  'endedAt',
+  'ms',
+  'inputDigest',
+] as const;
+
+/** A call, as far as it decides which rows a turn has. */
+export interface CallOutline extends Pick<StoredRow<'calls'>, (typeof COLUMNS)[number]> {
+  /** The first call of the turn with this tool and input, if there are several. It may be this. */
+  firstSame?: CallOutline;
+}
+
+/**
+ * All calls of a turn. A long turn has tens of thousands, and the page asks for one window of them
+ * after the other.
+ */
+export interface TurnOutline {
+  readonly calls: readonly CallOutline[];
+  /** The first call for each {@link inputKey}. */
+  readonly firsts: Map<string, CallOutline>;
+  /** Number of the first call that a later Event can still change. */
+  readonly firstOpen: number;
+}
+
+/** Returns a string that is equal for calls with the same tool and input. */
+export function inputKey({ tool, inputDigest }: Pick<CallOutline, 'tool' | 'inputDigest'>): string {
+  return `${tool} ${inputDigest}`;
+}
+
+interface OutlineQuery {
+  readonly summary: SessionSummary | undefined;
+  readonly turn: number;
+  /** An earlier outline of this turn. Its calls that cannot have changed are not read again. */
+  readonly earlier?: TurnOutline | undefined;
+}
+
+/** Returns the outline of a turn. */
+export async function readOutline(
+  history: HistoryReader,
+  { summary, turn, earlier }: OutlineQuery,
+): Promise<TurnOutline> {
+  if (summary?.activity === undefined) return { calls: [], firsts: new Map(), firstOpen: 0 };
+
+  const query = { session: summary.key, turn, columns: COLUMNS };
+  const known = earlier?.calls.filter(({ number }) => number < earlier.firstOpen) ?? [];
+  const last = known.at(-1);
+  let firsts = new Map<string, CallOutline>();
+  if (earlier !== undefined && last !== undefined) {
+    // An Event that arrives late can change earlier calls. So read the last known call again, and
+    // start over if it differs.
+    const [again] = await history.rows('calls', { ...query, after: last.number - 1, limit: 1 });
+    const hasChanged = COLUMNS.some((name) => again?.[name] !== last[name]);
+    if (hasChanged) return await readOutline(history, { summary, turn });
+    firsts = earlier.firsts;
+  }
+
+  const later = await readAll(history, 'calls', { ...query, after: last?.number });
+  linkRepeated(later, firsts);
+  return { calls: known.concat(later), firsts, firstOpen: findFirstOpen(summary.activity, turn) };
+}
+
+function findFirstOpen(activity: SessionActivity, turn: number): number {
+  // An unclear call has ended, but its hook did not say whether it failed. A transcript may still
+  // report that.
+  const unclear = activity.unclearCalls.map(([_id, number, inTurn]) => ({ number, turn: inTurn }));
+  const open = [...activity.openCalls, ...unclear].filter((call) => call.turn === turn);
+  return Math.min(activity.calls + 1, ...open.map(({ number }) => number));
+}
+
+/**
+ * Sets `firstSame` of the next calls of a turn. A call that was read again replaces its earlier
+ * copy.
+ */
+export function linkRepeated(
+  calls: readonly CallOutline[],
+  firsts: Map<string, CallOutline>,
+): void {
+  for (const call of calls) {
+    if (call.inputDigest === null) continue;
+
+    const input = inputKey(call);
+    const first = firsts.get(input);
+    if (first === undefined || first.number >= call.number) {
+      firsts.set(input, call);
+    } else {
+      first.firstSame = first;
+      call.firstSame = first;
+    }
+  }
+}

@@ -1,0 +1,20 @@
+// This entry imports only the types of the contracts, so it loads neither typebox nor ajv.
+export {
+  ApiError,
+  type Client,
+  type ClientOptions,
+  createClient,
+  type Fetch,
+  type FetchInit,
+  type FetchResponse,
+  type Input,
+  type Output,
+  type RequestOptions,
+  toApiError,
+} from './client/client.js';
+export {
+  listSessions,
+  matchSessions,
+  MAX_PAGE_ROWS,
+  type SessionQuery,
+} from './client/sessions.js';

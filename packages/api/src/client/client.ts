@@ -1,0 +1,159 @@
+import { CodedError, isObject, ownString } from '@aepkit/utils';
+
+import type { Contract, RequestInput, ResponseData } from '../contract.js';
+import type { Routes } from '../routes/table.js';
+
+/** The parameters and the `body` of a route. */
+export type Input<Name extends keyof Table, Table = Routes> = Table[Name] extends Contract
+  ? RequestInput<Table[Name]>
+  : never;
+
+/** The data that a route returns. */
+export type Output<Name extends keyof Table, Table = Routes> = Table[Name] extends Contract
+  ? ResponseData<Table[Name]>
+  : never;
+
+/** Options for one request. */
+export interface RequestOptions {
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly signal?: AbortSignal;
+}
+
+/** The part of `RequestInit` that a client uses. */
+export interface FetchInit extends RequestOptions {
+  readonly method: string;
+  readonly body?: string;
+}
+
+/** The part of `Response` that a client needs. */
+export interface FetchResponse {
+  readonly status: number;
+  json(): Promise<unknown>;
+}
+
+/** Sends a request. The global `fetch` is such a function. */
+export type Fetch<R extends FetchResponse = FetchResponse> = (
+  url: string,
+  init: FetchInit,
+) => Promise<R>;
+
+/** Options for {@link createClient}. */
+export interface ClientOptions<R extends FetchResponse = Response> {
+  /** Address of the collector. Default: the origin of the page. */
+  readonly url?: string;
+  /** Default: none. */
+  readonly token?: string | undefined;
+  /** Default: the global `fetch`. */
+  readonly fetch?: Fetch<R>;
+  /** Returns the error to reject with. Default: the ApiError itself. */
+  readonly mapError?: (error: ApiError) => Error;
+}
+
+/** The input can be left out if the route needs none. */
+type Arguments<Given> =
+  Partial<Given> extends Given
+    ? [input?: Given, options?: RequestOptions]
+    : [input: Given, options?: RequestOptions];
+
+/** Sends requests to the routes of a table. Both functions reject with {@link ApiError}. */
+export interface Client<Table = Routes, R extends FetchResponse = FetchResponse> {
+  /** Returns the data of a route that responds with JSON. */
+  readonly call: <Name extends keyof Table & string>(
+    name: Name,
+    ...rest: Arguments<Input<Name, Table>>
+  ) => Promise<Output<Name, Table>>;
+  /** Returns a successful response with its body unread, as for a stream or an export. */
+  readonly send: <Name extends keyof Table & string>(
+    name: Name,
+    ...rest: Arguments<Input<Name, Table>>
+  ) => Promise<R>;
+}
+
+/**
+ * A request has failed. `code` is that of the error response, or one of these:
+ * - `unreachable`: no response came. `cause` says why.
+ * - `invalid-response`: the response is not from this API, but for example from a proxy.
+ * - `ambiguous-session`: see `matchSessions`.
+ */
+export class ApiError extends CodedError<string> {
+  override readonly name = 'ApiError';
+  /** HTTP status. Undefined if there is no error response. */
+  readonly status: number | undefined;
+  /** Body of the error response. Some errors have more than a code and a message there. */
+  readonly body: unknown;
+
+  constructor(
+    code: string,
+    message: string,
+    options: ErrorOptions & { readonly status?: number; readonly body?: unknown } = {},
+  ) {
+    super(code, message, options);
+    this.status = options.status;
+    this.body = options.body;
+  }
+}
+
+/** Returns the error for a response that has this status and this parsed body. */
+export function toApiError(status: number, body: unknown): ApiError {
+  const code = ownString(body, 'error') ?? 'invalid-response';
+  const message = ownString(body, 'detail') ?? `the server answered ${status}`;
+  return new ApiError(code, message, { status, body });
+}
+
+/**
+ * Creates a client for the routes of a collector. For other routes, pass the type of their table.
+ *
+ * @example
+ * ```ts
+ * const api = createClient({ url: 'http://127.0.0.1:8787' });
+ * const { sessions } = await api.call('GET /api/sessions', { limit: 5 });
+ * ```
+ */
+export function createClient<Table = Routes, R extends FetchResponse = Response>(
+  options: ClientOptions<R> = {},
+): Client<Table, R> {
+  const { url = '', token, mapError = (error) => error } = options;
+  const fetch = (options.fetch ?? globalThis.fetch) as Fetch<R>;
+
+  async function send(name: string, input: object = {}, given: RequestOptions = {}): Promise<R> {
+    const { body, ...parameters } = input as Readonly<Record<string, unknown>>;
+    const [method = '', template = ''] = name.split(' ');
+    const headers = { ...given.headers };
+    if (token !== undefined) headers.authorization = `Bearer ${token}`;
+    if (body !== undefined) headers['content-type'] = 'application/json';
+
+    const address = url.replace(/\/$/, '') + fillPath(template, parameters);
+    const init = { ...given, method, headers, body: JSON.stringify(body) };
+    const response = await fetch(address, init).catch((cause: unknown) => {
+      throw mapError(new ApiError('unreachable', 'the server cannot be reached', { cause }));
+    });
+    if (response.status < 300) return response;
+    throw mapError(toApiError(response.status, await readJson(response)));
+  }
+
+  async function call(name: string, input?: object, given?: RequestOptions): Promise<object> {
+    const data = await readJson(await send(name, input, given));
+    if (isObject(data)) return data;
+    throw mapError(new ApiError('invalid-response', 'the response is not a JSON object'));
+  }
+
+  return { call, send } as unknown as Client<Table, R>;
+}
+
+function readJson(response: FetchResponse): Promise<unknown> {
+  return response.json().catch(() => undefined);
+}
+
+/** Puts parameters into the path, and all others into the query. A list repeats its parameter. */
+function fillPath(template: string, parameters: Readonly<Record<string, unknown>>): string {
+  let path = template;
+  const query = new URLSearchParams();
+  for (const [name, value] of Object.entries(parameters)) {
+    if (template.includes(`{${name}}`)) {
+      path = path.replace(`{${name}}`, encodeURIComponent(String(value)));
+    } else if (value !== undefined) {
+      for (const item of [value].flat()) query.append(name, String(item));
+    }
+  }
+  return query.size === 0 ? path : `${path}?${query.toString()}`;
+}

@@ -1,0 +1,75 @@
+// A page trades the code in its address for a browser key, and signs in with that key.
+import * as Type from 'typebox';
+
+import { defineRoute, routeTable } from '../contract.js';
+import { CONTENT, type Data, EMPTY, gated, METADATA, nullable, NUMBER } from '../schema.js';
+import { string } from './parameters.js';
+
+/** Schema of {@link BrowserKeyInfo}. */
+export const BROWSER_KEY_INFO = Type.Object({
+  id: METADATA,
+  name: Type.String(),
+  origin: Type.String(),
+  token: nullable(METADATA),
+  createdAt: NUMBER,
+  usedAt: NUMBER,
+});
+/**
+ * A browser that was let in. It has the rights of the token with the id `token`. If that is null,
+ * it has the rights of the owner.
+ */
+export type BrowserKeyInfo = Data<typeof BROWSER_KEY_INFO>;
+
+const ID = string('`id` of the browser key');
+/** A secret that the handler gives only to a caller who has proved its right to it. */
+const SECRET = gated(Type.String());
+
+/** Routes for browser keys. */
+export const BROWSER_KEY_ROUTES = routeTable(
+  defineRoute('GET /api/browser-keys', {
+    summary: 'browsers that were let in',
+    scope: 'owner',
+    response: Type.Object({ browserKeys: Type.Array(BROWSER_KEY_INFO) }),
+  }),
+
+  defineRoute('POST /api/browser-keys/codes', {
+    summary:
+      '`path` of the page with a code that lets one browser in. ' +
+      'Needs the owner token, or a configured token',
+    scope: 'observe',
+    response: Type.Object({ path: SECRET, expiresAt: NUMBER, publicUrl: CONTENT }),
+  }),
+
+  defineRoute('POST /api/browser-keys', {
+    summary:
+      'lets a browser in that has a code from `/api/browser-keys/codes`. ' +
+      'Its public key is for ECDSA on P-256, as SPKI in base64',
+    scope: 'open',
+    body: Type.Object({ code: Type.String(), publicKey: Type.String(), name: Type.String() }),
+    response: Type.Object({ id: METADATA }),
+    status: 201,
+    // Another program on this port may have left its own files in the cache of the browser.
+    headers: { 'clear-site-data': '"cache"' },
+  }),
+
+  defineRoute('POST /api/browser-keys/nonces', {
+    summary: 'a `nonce` that a browser signs to get a token',
+    scope: 'open',
+    response: Type.Object({ nonce: METADATA }),
+  }),
+
+  defineRoute('POST /api/browser-keys/{id}/tokens', {
+    summary: 'a token for a browser that signed its `id`, the `nonce` and its origin, one per line',
+    scope: 'open',
+    parameters: { id: ID },
+    body: Type.Object({ nonce: Type.String(), signature: Type.String() }),
+    response: Type.Object({ token: SECRET }),
+  }),
+
+  defineRoute('DELETE /api/browser-keys/{id}', {
+    summary: 'takes the rights of a browser away',
+    scope: 'owner',
+    parameters: { id: ID },
+    response: EMPTY,
+  }),
+);

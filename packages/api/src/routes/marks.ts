@@ -1,0 +1,61 @@
+// Marks are what people add to the history: names of sessions, pins, and when they last looked.
+import * as Type from 'typebox';
+
+import { defineRoute, routeTable } from '../contract.js';
+import { CONTENT, type Data, EXPECTED, nullable, NUMBER } from '../schema.js';
+import { SESSION_ID } from './parameters.js';
+
+const MAX_NAME_CHARS = 100;
+
+/** Schema of {@link Seen}. */
+export const SEEN = Type.Object({
+  seenAt: NUMBER,
+  finished: NUMBER,
+  failed: NUMBER,
+  waitedMs: NUMBER,
+});
+/**
+ * Turns that ended, and waits that began, since a person last looked at the page (`seenAt`).
+ * `finished` includes the `failed` turns.
+ */
+export type Seen = Data<typeof SEEN>;
+
+const NAME = nullable(Type.String({ pattern: '\\S', maxLength: MAX_NAME_CHARS }), {
+  [EXPECTED]: `a string of 1 to ${MAX_NAME_CHARS} characters, or null`,
+});
+
+function time(minimum: number) {
+  const maximum = Number.MAX_SAFE_INTEGER;
+  return Type.Number({ minimum, maximum, [EXPECTED]: 'a time in milliseconds since 1970' });
+}
+
+/** Routes for marks. */
+export const MARK_ROUTES = routeTable(
+  defineRoute('GET /api/seen', {
+    summary: 'turns and waits since a person looked',
+    scope: 'observe',
+    response: SEEN,
+  }),
+
+  defineRoute('PUT /api/seen', {
+    summary: 'marks everything up to a time as seen. A time slightly in the future counts as now',
+    scope: 'control',
+    body: Type.Object({ at: time(0) }),
+    response: Type.Object({ seenAt: NUMBER }),
+  }),
+
+  defineRoute('PUT /api/sessions/{sessionId}/marks', {
+    summary:
+      'changes the name of a session, whether it is pinned, and when a person saw it. ' +
+      '`null` removes the name',
+    scope: 'control',
+    parameters: { sessionId: SESSION_ID },
+    body: Type.Object({
+      name: Type.Optional(NAME),
+      pinned: Type.Optional(Type.Boolean()),
+      // The sender chooses the time of an Event, so a session can lie before 1970.
+      seenAt: Type.Optional(time(Number.MIN_SAFE_INTEGER)),
+    }),
+    response: Type.Object({ name: CONTENT, pinned: Type.Boolean(), seenAt: NUMBER }),
+  }),
+);

@@ -1,0 +1,83 @@
+// Questions of agents to people, and their decisions.
+import * as Type from 'typebox';
+
+import { defineRoute, routeTable } from '../contract.js';
+import {
+  ANY_OBJECT,
+  CONTENT,
+  type Data,
+  gated,
+  METADATA,
+  nullable,
+  NUMBER,
+  NUMBER_OR_NULL,
+  withDefault,
+} from '../schema.js';
+import { integer, limit, SESSION_ID, string } from './parameters.js';
+import { REQUEST } from './rows.js';
+import { SESSION_NAME } from './sessions.js';
+
+/** Schema of {@link Question}. */
+export const QUESTION = Type.Object({
+  ...REQUEST.properties,
+  agent: Type.Optional(METADATA),
+  name: Type.Optional(SESSION_NAME),
+  folder: Type.Optional(CONTENT),
+  question: nullable(gated(ANY_OBJECT)),
+  command: CONTENT,
+  reason: CONTENT,
+  failedBefore: nullable(Type.Object({ tool: METADATA, text: CONTENT, times: NUMBER })),
+});
+/**
+ * A request with the session that asks.
+ * - `question`: the payload of its Event. Null if it was not stored.
+ * - `command`, `reason`: what a permission prompt wants to run, open or change, and why.
+ * - `failedBefore`: the last call that failed shortly before an open request, and how often the
+ *   same input failed.
+ */
+export type Question = Data<typeof QUESTION>;
+
+/** Schema of {@link FirstDecision}. */
+export const FIRST_DECISION = Type.Object({
+  outcome: REQUEST.properties.outcome,
+  decision: CONTENT,
+  by: nullable(METADATA),
+  via: nullable(METADATA),
+  at: NUMBER_OR_NULL,
+});
+/** How a question was settled: the property `first` of the errors `settled` and `not-accepted`. */
+export type FirstDecision = Data<typeof FIRST_DECISION>;
+
+/** Routes for questions. */
+export const REQUEST_ROUTES = routeTable(
+  defineRoute('GET /api/requests', {
+    summary: 'questions of agents that wait for you, or those that were settled',
+    scope: 'observe',
+    parameters: {
+      state: withDefault(
+        Type.Enum(['open', 'settled'], { description: 'which questions' }),
+        'open',
+      ),
+      before: integer('`next` of the previous response'),
+      limit: limit({ max: 200, byDefault: 50 }),
+    },
+    response: Type.Object({
+      now: NUMBER,
+      requests: Type.Array(QUESTION),
+      next: Type.Optional(NUMBER),
+    }),
+  }),
+
+  defineRoute('POST /api/sessions/{sessionId}/requests/{event}/decision', {
+    summary:
+      'answers a question, such as `{"decision":{"option":"allow"}}`. ' +
+      '409 `settled` if another decision came first',
+    scope: 'control',
+    parameters: { sessionId: SESSION_ID, event: string('`event` of the question') },
+    body: Type.Object({ decision: ANY_OBJECT }),
+    invalidBodyCode: 'invalid-answer',
+    response: Type.Object({
+      outcome: Type.Object({ type: METADATA }, { additionalProperties: true }),
+    }),
+  }),
+);

@@ -1,0 +1,197 @@
+// Turns, calls, requests and usage of a session. `@aepkit/activity` explains their properties.
+import * as Type from 'typebox';
+
+import { defineRoute, routeTable } from '../contract.js';
+import {
+  CONTENT,
+  type Data,
+  gated,
+  METADATA,
+  nullable,
+  NUMBER,
+  NUMBER_OR_NULL,
+  withDefault,
+} from '../schema.js';
+import { integer, limit, list, SESSION_ID, string } from './parameters.js';
+
+/** Maximum number of rows in one response. */
+export const MAX_ROWS = 500;
+
+/** Properties that count tokens. The input includes the tokens from the cache. */
+export const TOKENS = {
+  inputTokens: NUMBER,
+  outputTokens: NUMBER,
+  cacheReadTokens: NUMBER,
+  cacheWriteTokens: NUMBER,
+};
+
+/** Properties of a turn, without its session. */
+export const TURN_PROPERTIES = {
+  ...TOKENS,
+  number: NUMBER,
+  run: nullable(METADATA),
+  startedAt: NUMBER,
+  endedAt: NUMBER_OR_NULL,
+  outcome: Type.Enum(['working', 'finished', 'failed', 'cancelled', 'unfinished']),
+  prompt: CONTENT,
+  answer: CONTENT,
+  error: CONTENT,
+  startEvent: nullable(METADATA),
+  endEvent: nullable(METADATA),
+  calls: NUMBER,
+  failedCalls: NUMBER,
+  toolMs: NUMBER,
+  waitedMs: NUMBER,
+};
+
+/** Schema of {@link Turn}. */
+export const TURN = Type.Object({ sessionId: NUMBER, ...TURN_PROPERTIES }, { title: 'Turn' });
+/** One prompt, and all that the agent did until it stopped. */
+export type Turn = Data<typeof TURN>;
+
+/** Schema of {@link Call}. */
+export const CALL = Type.Object(
+  {
+    sessionId: NUMBER,
+    number: NUMBER,
+    turn: NUMBER_OR_NULL,
+    tool: METADATA,
+    text: CONTENT,
+    subagent: nullable(METADATA),
+    callId: nullable(METADATA),
+    startedAt: NUMBER,
+    endedAt: NUMBER_OR_NULL,
+    ms: NUMBER_OR_NULL,
+    outcome: Type.Enum(['running', 'completed', 'failed', 'denied', 'unfinished']),
+    error: CONTENT,
+    exitCode: NUMBER_OR_NULL,
+    linesAdded: NUMBER_OR_NULL,
+    linesRemoved: NUMBER_OR_NULL,
+    inputDigest: nullable(METADATA),
+    resultDigest: nullable(METADATA),
+    sameInputAs: NUMBER_OR_NULL,
+    timesSeen: NUMBER,
+    startEvent: nullable(METADATA),
+    endEvent: nullable(METADATA),
+  },
+  { title: 'Call' },
+);
+/** One use of a tool. */
+export type Call = Data<typeof CALL>;
+
+/** Schema of {@link Request}. */
+export const REQUEST = Type.Object(
+  {
+    sessionId: NUMBER,
+    number: NUMBER,
+    turn: NUMBER_OR_NULL,
+    event: METADATA,
+    kind: METADATA,
+    tool: nullable(METADATA),
+    text: CONTENT,
+    respondVia: Type.Enum(['control', 'terminal']),
+    askedAt: NUMBER,
+    expiresAt: NUMBER_OR_NULL,
+    settledAt: NUMBER_OR_NULL,
+    outcome: Type.Enum(['open', 'answered', 'dismissed', 'auto', 'expired']),
+    decision: CONTENT,
+    decidedBy: nullable(METADATA),
+    decidedVia: nullable(METADATA),
+  },
+  { title: 'Request' },
+);
+/** A question of an agent, with the beginning of its text. */
+export type Request = Data<typeof REQUEST>;
+
+/** Schema of {@link Usage}. */
+export const USAGE = Type.Object(
+  {
+    ...TOKENS,
+    sessionId: NUMBER,
+    number: NUMBER,
+    turn: NUMBER_OR_NULL,
+    run: nullable(METADATA),
+    time: NUMBER,
+    model: nullable(METADATA),
+    requests: NUMBER_OR_NULL,
+    cacheWrite1hTokens: NUMBER,
+    cost: NUMBER_OR_NULL,
+    currency: nullable(METADATA),
+  },
+  { title: 'Usage' },
+);
+/** Tokens that a turn used with one model. */
+export type Usage = Data<typeof USAGE>;
+
+/** Schema of {@link CallDetails}. Input, error and output are parts of Events. */
+export const CALL_DETAILS = Type.Object({
+  call: CALL,
+  capture: METADATA,
+  input: gated(Type.Unknown()),
+  error: gated(Type.Unknown()),
+  output: nullable(
+    Type.Object({
+      format: Type.Enum(['text', 'json']),
+      text: gated(Type.String()),
+      total: NUMBER,
+      next: Type.Optional(NUMBER),
+    }),
+  ),
+  missing: Type.Array(Type.Enum(['input', 'output'])),
+});
+/** A call with its whole input and error, and a page of its output. */
+export type CallDetails = Data<typeof CALL_DETAILS>;
+
+const PAGE = {
+  sessionId: SESSION_ID,
+  turn: integer('`number` of a turn'),
+  after: integer('`number` of the last row in the previous response'),
+  limit: limit({ max: MAX_ROWS, byDefault: 100 }),
+};
+const OUTCOMES = list('outcomes of the rows', Type.String());
+
+/** Routes for the rows of a session. */
+export const ROW_ROUTES = routeTable(
+  defineRoute('GET /api/sessions/{sessionId}/turns', {
+    summary: 'turns of a session',
+    scope: 'observe',
+    parameters: { ...PAGE, outcome: OUTCOMES },
+    response: Type.Object({ rows: Type.Array(TURN) }),
+  }),
+
+  defineRoute('GET /api/sessions/{sessionId}/calls', {
+    summary: 'calls of tools in a session',
+    scope: 'observe',
+    parameters: { ...PAGE, outcome: OUTCOMES, input: string('`inputDigest` of the calls') },
+    response: Type.Object({ rows: Type.Array(CALL) }),
+  }),
+
+  defineRoute('GET /api/sessions/{sessionId}/requests', {
+    summary: 'questions of a session',
+    scope: 'observe',
+    parameters: { ...PAGE, outcome: OUTCOMES },
+    response: Type.Object({ rows: Type.Array(REQUEST) }),
+  }),
+
+  defineRoute('GET /api/sessions/{sessionId}/usages', {
+    summary: 'tokens that a session used',
+    scope: 'observe',
+    parameters: PAGE,
+    response: Type.Object({ rows: Type.Array(USAGE) }),
+  }),
+
+  defineRoute('GET /api/sessions/{sessionId}/calls/{call}', {
+    summary:
+      'one call with its whole input and error, and a page of its output. ' +
+      'While there is an `output.next`, continue with it as `from`',
+    scope: 'observe',
+    parameters: {
+      sessionId: SESSION_ID,
+      call: integer('`number` of the call'),
+      from: withDefault(integer('offset in the output, in UTF-16 code units'), 0),
+      // At least 2, because one character can have two code units.
+      count: withDefault(integer('maximum number of code units', 2, 1_048_576), 65_536),
+    },
+    response: CALL_DETAILS,
+  }),
+);

@@ -1,0 +1,150 @@
+// Sessions: what agents did, and what they do now.
+import * as Type from 'typebox';
+
+import { defineRoute, routeTable } from '../contract.js';
+import {
+  ANY_OBJECT,
+  CONTENT,
+  type Data,
+  EXPECTED,
+  gated,
+  METADATA,
+  nullable,
+  NUMBER,
+  NUMBER_OR_NULL,
+} from '../schema.js';
+import { FILTER, folders, integer, limit, list, SESSION_ID, string } from './parameters.js';
+import { TOKENS, TURN, TURN_PROPERTIES } from './rows.js';
+
+/**
+ * The name of a session. It comes from a label or the folder, which are content. So a caller
+ * without the right to content gets the beginning of `session` instead.
+ */
+export const SESSION_NAME = gated(Type.String());
+
+/** Schema of {@link Session}. */
+export const SESSION = Type.Object(
+  {
+    ...TOKENS,
+    sessionId: NUMBER,
+    source: METADATA,
+    session: METADATA,
+    agent: METADATA,
+    name: SESSION_NAME,
+    folder: CONTENT,
+    branch: CONTENT,
+    model: nullable(METADATA),
+    pinned: Type.Boolean(),
+    seenAt: NUMBER,
+    state: Type.Enum(['ended', 'asks-you', 'working', 'failed', 'quiet', 'your-turn']),
+    since: NUMBER,
+    inferred: Type.Boolean(),
+    startedAt: NUMBER,
+    lastAt: NUMBER,
+    turn: nullable(Type.Object(TURN_PROPERTIES)),
+    doing: nullable(
+      Type.Object({ tool: METADATA, text: CONTENT, startedAt: NUMBER, usualMs: NUMBER_OR_NULL }),
+    ),
+    asks: nullable(Type.Object({ tool: nullable(METADATA), text: CONTENT })),
+    openRequests: NUMBER,
+    turns: NUMBER,
+    calls: NUMBER,
+    failedCalls: NUMBER,
+    toolMs: NUMBER,
+    waitedMs: NUMBER,
+  },
+  { title: 'Session' },
+);
+/**
+ * A session.
+ * - `sessionId` is its number in this collector. `source` and `session` are those of its Events.
+ * - Up to `seenAt`, a person has seen what the agent did.
+ * - Its `state` began at `since`, and is `inferred` if it follows from silence.
+ * - `usualMs` is how long the last call with the same input took.
+ */
+export type Session = Data<typeof SESSION>;
+
+const SNAPSHOT = { now: NUMBER, revision: NUMBER, sessions: Type.Array(SESSION) };
+
+/** Schema of {@link SessionList}. */
+export const SESSION_LIST = Type.Object({ ...SNAPSHOT, next: Type.Optional(METADATA) });
+/** A page of sessions, with the time of the collector and the number of its latest change. */
+export type SessionList = Data<typeof SESSION_LIST>;
+
+/** Schema of {@link Changes}. */
+export const CHANGES = Type.Object({ ...SNAPSHOT, deleted: Type.Array(NUMBER) });
+/** The sessions that have changed, and the session ids of those that were deleted. */
+export type Changes = Data<typeof CHANGES>;
+
+/** Schema of {@link SessionDetails}. */
+export const SESSION_DETAILS = Type.Object({
+  now: NUMBER,
+  session: SESSION,
+  turns: Type.Array(TURN),
+});
+/** One session with its turns, the latest first. */
+export type SessionDetails = Data<typeof SESSION_DETAILS>;
+
+/** Schema of {@link StoredEvent}. */
+export const STORED_EVENT = gated(
+  Type.Object({ data: Type.Optional(ANY_OBJECT) }, { additionalProperties: true }),
+);
+/** An Event. Only its payload is described here: `@aepkit/envelope` has the rest. */
+export type StoredEvent = Data<typeof STORED_EVENT>;
+
+const CURSOR = Type.String({
+  description: '`next` of the previous response',
+  pattern: '^-?\\d{1,16}_\\d{1,16}(_\\d{1,16})?$',
+  [EXPECTED]: 'the value of next in an earlier response',
+});
+
+/** Routes for sessions and their changes. */
+export const SESSION_ROUTES = routeTable(
+  defineRoute('GET /api/sessions', {
+    summary:
+      'sessions with what they do and need, the latest first. ' +
+      'While there is a `next`, continue with it as `before`',
+    scope: 'observe',
+    parameters: {
+      prefix: string('beginning of `session`'),
+      folder: folders('folder, or one above it; needs a token'),
+      since: integer('sessions whose first Event is not before this time'),
+      until: integer('sessions whose last Event is before this time'),
+      text: string('words in an Event of the session; needs a token'),
+      filter: FILTER,
+      state: list(
+        'states, such as `asks-you`. A page can then have fewer sessions than `limit`',
+        Type.String(),
+      ),
+      before: CURSOR,
+      limit: limit({ max: 500, byDefault: 100 }),
+    },
+    response: SESSION_LIST,
+  }),
+
+  defineRoute('GET /api/sessions/{sessionId}', {
+    summary: 'one session with its latest turns',
+    scope: 'observe',
+    parameters: { sessionId: SESSION_ID },
+    response: SESSION_DETAILS,
+  }),
+
+  defineRoute('GET /api/sessions/{sessionId}/events/{id}', {
+    summary: 'one Event with its whole text: input, output, question',
+    scope: 'observe',
+    parameters: { sessionId: SESSION_ID, id: string('`id` of the Event') },
+    response: STORED_EVENT,
+  }),
+
+  defineRoute('GET /api/changes', {
+    summary:
+      'Server-Sent Events: `sessions` that changed, in their latest state, and ids of `deleted` ones',
+    scope: 'observe',
+    parameters: {
+      after: integer('`revision` to continue from'),
+      sessionId: integer('the only session to report'),
+    },
+    response: CHANGES,
+    contentType: 'text/event-stream',
+  }),
+);

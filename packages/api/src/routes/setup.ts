@@ -1,0 +1,125 @@
+// The agents on this machine, their hooks, and the settings that set-up asks for.
+import * as Type from 'typebox';
+
+import { defineRoute, routeTable } from '../contract.js';
+import { type Data, METADATA, NUMBER, NUMBER_OR_NULL } from '../schema.js';
+import { string } from './parameters.js';
+
+/** Schema of {@link HookState}. */
+export const HOOK_STATE = Type.Object({
+  lastCallAt: NUMBER_OR_NULL,
+  refused: NUMBER,
+  waiting: Type.Optional(NUMBER),
+  holdMs: NUMBER,
+  capture: METADATA,
+  categories: Type.Array(METADATA),
+});
+/**
+ * Hook calls of one agent. `refused` counts rejected ones, `waiting` those on disk. `holdMs` is how
+ * long a permission prompt waits for a decision. `categories` is the setting `capture-category`,
+ * with entries such as `tool=redacted`.
+ */
+export type HookState = Data<typeof HOOK_STATE>;
+
+/** Schema of {@link KnownAgent}. */
+export const KNOWN_AGENT = Type.Object({
+  agent: METADATA,
+  title: METADATA,
+  limits: Type.Array(METADATA),
+  needsHold: Type.Boolean(),
+  hooks: Type.Optional(HOOK_STATE),
+});
+/**
+ * An agent. `limits` say what aepkit cannot see of it. With `needsHold`, aepkit can answer its
+ * permission prompts only if the hooks have `--hold`.
+ */
+export type KnownAgent = Data<typeof KNOWN_AGENT>;
+
+/** Schema of {@link AgentSetup}. */
+export const AGENT_SETUP = Type.Object({
+  agent: METADATA,
+  title: METADATA,
+  file: Type.String(),
+  found: Type.Boolean(),
+  connected: Type.Boolean(),
+  outdated: Type.Boolean(),
+  problems: Type.Array(Type.String()),
+  notes: Type.Array(Type.String()),
+});
+/**
+ * An agent on this machine. It is `outdated` if connecting it again would change its hooks, for
+ * example after an upgrade.
+ */
+export type AgentSetup = Data<typeof AGENT_SETUP>;
+
+const ORIGIN = Type.Enum(['flag', 'environment', 'file', 'default']);
+/** Schema of {@link Chosen}. */
+export const CHOSEN = Type.Object({
+  capture: Type.Object({ value: METADATA, origin: ORIGIN }),
+  autostart: Type.Object({ value: Type.Boolean(), origin: ORIGIN }),
+});
+/** Settings that set-up asks for. The origin `default` says that nobody has chosen yet. */
+export type Chosen = Data<typeof CHOSEN>;
+
+/** Schema of {@link SetupState}. */
+export const SETUP_STATE = Type.Object({ agents: Type.Array(AGENT_SETUP), settings: CHOSEN });
+/** Everything that set-up shows. */
+export type SetupState = Data<typeof SETUP_STATE>;
+
+const AGENT = { agent: string('name of the agent') };
+const PREVIEW = {
+  summary: 'shows how `POST` changes the file',
+  scope: 'owner',
+  parameters: AGENT,
+  response: Type.Object({ file: Type.String(), diff: Type.String() }),
+} as const;
+const CHANGED_AGENT = Type.Object({ agent: AGENT_SETUP, backup: Type.Optional(Type.String()) });
+
+/** Routes for agents and set-up. */
+export const SETUP_ROUTES = routeTable(
+  defineRoute('GET /api/agents', {
+    summary:
+      'the agents that aepkit knows: their names for people, what aepkit cannot see of them, ' +
+      'and the state of their hook calls',
+    scope: 'observe',
+    response: Type.Object({ agents: Type.Array(KNOWN_AGENT) }),
+  }),
+
+  defineRoute('GET /api/setup', {
+    summary: 'agents with their hooks and problems, and the settings that set-up asks for',
+    scope: 'owner',
+    response: SETUP_STATE,
+  }),
+
+  defineRoute('PUT /api/setup/settings', {
+    summary:
+      'writes settings into the settings file, such as `{"capture":"redacted"}`. ' +
+      'They are in force immediately',
+    scope: 'owner',
+    // No other setting may be changed from a browser: some of them name code to run.
+    body: Type.Object(
+      { capture: Type.Optional(Type.String()), autostart: Type.Optional(Type.Boolean()) },
+      { additionalProperties: false },
+    ),
+    invalidBodyCode: 'invalid-setting',
+    response: Type.Object({ settings: CHOSEN }),
+  }),
+
+  defineRoute('GET /api/setup/agents/{agent}/connect', PREVIEW),
+
+  defineRoute('POST /api/setup/agents/{agent}/connect', {
+    summary: 'adds hooks to the settings of an agent',
+    scope: 'owner',
+    parameters: AGENT,
+    response: CHANGED_AGENT,
+  }),
+
+  defineRoute('GET /api/setup/agents/{agent}/disconnect', PREVIEW),
+
+  defineRoute('POST /api/setup/agents/{agent}/disconnect', {
+    summary: 'removes the hooks from the settings of an agent',
+    scope: 'owner',
+    parameters: AGENT,
+    response: CHANGED_AGENT,
+  }),
+);

@@ -1,0 +1,45 @@
+// The history as a whole: export and deletion.
+import * as Type from 'typebox';
+
+import { defineRoute, routeTable } from '../contract.js';
+import { type Data, gated, NUMBER, withDefault } from '../schema.js';
+import { FILTER, integer, SESSION_ID } from './parameters.js';
+
+/** Schema of {@link Deleted}. */
+export const DELETED = Type.Object({ sessions: NUMBER, events: NUMBER });
+/** Numbers of deleted sessions and Events. */
+export type Deleted = Data<typeof DELETED>;
+
+/** Routes that export and delete. */
+export const STORAGE_ROUTES = routeTable(
+  defineRoute('GET /api/export', {
+    summary:
+      'everything stored as NDJSON, in the order of the log, page by page. ' +
+      '`aep-through` and `aep-next` are `through` and `after` of the next page',
+    scope: 'observe',
+    parameters: {
+      filter: FILTER,
+      since: integer('earliest time'),
+      until: integer('Events before this time'),
+      after: withDefault(integer('`aep-next` of the previous page'), 0),
+      through: integer('`aep-through` of the previous page'),
+    },
+    response: gated(Type.String()),
+    contentType: 'application/x-ndjson',
+  }),
+
+  defineRoute('POST /api/delete', {
+    summary: 'deletes the sessions with these `sessionIds`, and their text from the disk',
+    scope: 'owner',
+    body: Type.Object({ sessionIds: Type.Array(SESSION_ID, { maxItems: 10_000 }) }),
+    maxBodyBytes: 200_000,
+    invalidBodyCode: 'invalid-parameter',
+    response: DELETED,
+  }),
+
+  defineRoute('POST /api/prune', {
+    summary: 'deletes old sessions now, as the settings `keep-days` and `keep-mb` say',
+    scope: 'owner',
+    response: DELETED,
+  }),
+);

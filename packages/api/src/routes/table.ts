@@ -1,0 +1,59 @@
+import { defineRoute, routeTable } from '../contract.js';
+import { ANY_OBJECT, gated } from '../schema.js';
+import { BROWSER_KEY_ROUTES } from './browser-keys.js';
+import { MARK_ROUTES } from './marks.js';
+import { NOTIFICATION_ROUTES } from './notifications.js';
+import { REQUEST_ROUTES } from './requests.js';
+import { ROW_ROUTES } from './rows.js';
+import { SEARCH_ROUTES } from './search.js';
+import { SESSION_ROUTES } from './sessions.js';
+import { SETUP_ROUTES } from './setup.js';
+import { STORAGE_ROUTES } from './storage.js';
+import { TIMELINE_ROUTES } from './timeline.js';
+import { TRANSCRIPT_ROUTES } from './transcripts.js';
+import { TREND_ROUTES } from './trends.js';
+import { UPLINK_ROUTES } from './uplink.js';
+
+const DESCRIPTION_ROUTES = routeTable(
+  defineRoute('GET /api/openapi.json', {
+    summary: 'these routes as an OpenAPI document',
+    scope: 'open',
+    response: gated(ANY_OBJECT),
+  }),
+);
+
+/**
+ * The type of {@link ROUTES}. It is spelled out, so that declarations do not repeat each schema.
+ */
+export type Routes = typeof SESSION_ROUTES &
+  typeof ROW_ROUTES &
+  typeof TIMELINE_ROUTES &
+  typeof REQUEST_ROUTES &
+  typeof SEARCH_ROUTES &
+  typeof TREND_ROUTES &
+  typeof MARK_ROUTES &
+  typeof STORAGE_ROUTES &
+  typeof UPLINK_ROUTES &
+  typeof BROWSER_KEY_ROUTES &
+  typeof SETUP_ROUTES &
+  typeof TRANSCRIPT_ROUTES &
+  typeof NOTIFICATION_ROUTES &
+  typeof DESCRIPTION_ROUTES;
+
+/** The contracts of all routes of a collector under `/api`, by method and path. */
+export const ROUTES: Routes = {
+  ...SESSION_ROUTES,
+  ...ROW_ROUTES,
+  ...TIMELINE_ROUTES,
+  ...REQUEST_ROUTES,
+  ...SEARCH_ROUTES,
+  ...TREND_ROUTES,
+  ...MARK_ROUTES,
+  ...STORAGE_ROUTES,
+  ...UPLINK_ROUTES,
+  ...BROWSER_KEY_ROUTES,
+  ...SETUP_ROUTES,
+  ...TRANSCRIPT_ROUTES,
+  ...NOTIFICATION_ROUTES,
+  ...DESCRIPTION_ROUTES,
+};

@@ -1,0 +1,123 @@
+// The import of past sessions from the transcripts of agents.
+import * as Type from 'typebox';
+
+import { defineRoute, routeTable } from '../contract.js';
+import {
+  CONTENT,
+  type Data,
+  EXPECTED,
+  METADATA,
+  nullable,
+  NUMBER,
+  NUMBER_OR_NULL,
+} from '../schema.js';
+import { integer, list } from './parameters.js';
+
+/** Schema of {@link FoundTranscripts}. */
+export const FOUND_TRANSCRIPTS = Type.Object({
+  agent: METADATA,
+  files: NUMBER,
+  bytes: NUMBER,
+  since: NUMBER_OR_NULL,
+  newFiles: NUMBER,
+  newBytes: NUMBER,
+  recentFiles: NUMBER,
+});
+/**
+ * Transcripts of one agent.
+ * - `since`: start of the oldest session. Null if there is none.
+ * - `newFiles`, `newBytes`: not read yet, or changed since.
+ * - `recentFiles`: the agent may still write them. The end of their last turn needs a later import.
+ */
+export type FoundTranscripts = Data<typeof FOUND_TRANSCRIPTS>;
+
+/** Schema of {@link Transcripts}. */
+export const TRANSCRIPTS = Type.Object({
+  agents: Type.Array(FOUND_TRANSCRIPTS),
+  capture: Type.Enum(['none', 'metadata', 'default', 'redacted', 'full']),
+});
+/** What can be imported. `capture` is the setting that decides what an import stores. */
+export type Transcripts = Data<typeof TRANSCRIPTS>;
+
+/** Schema of {@link ImportProgress}. */
+export const IMPORT_PROGRESS = Type.Object({
+  state: Type.Enum(['running', 'done', 'stopped', 'failed']),
+  startedAt: NUMBER,
+  endedAt: NUMBER_OR_NULL,
+  files: NUMBER,
+  filesDone: NUMBER,
+  bytes: NUMBER,
+  bytesDone: NUMBER,
+  unreadable: NUMBER,
+  error: CONTENT,
+  sessions: NUMBER,
+  turns: NUMBER,
+  calls: NUMBER,
+  answers: NUMBER,
+  inputTokens: NUMBER,
+  outputTokens: NUMBER,
+  events: NUMBER,
+  unknownLines: NUMBER,
+  unknownVersions: Type.Array(Type.String()),
+});
+/**
+ * State of an import. If it has `failed`, the Events until then are stored.
+ * - `sessions`, `turns`, `calls`, `answers`, the tokens and `events`: only those that were not in
+ *   the history yet.
+ * - `unreadable`: transcripts that could not be read.
+ * - `unknownLines`: lines that aepkit does not understand. `unknownVersions` has name and version
+ *   of the agents that wrote them.
+ */
+export type ImportProgress = Data<typeof IMPORT_PROGRESS>;
+
+const SELECTION = {
+  from: list('names of agents, by default all', Type.String()),
+  since: integer('files that were written since this time'),
+  project: Type.String({
+    description: 'folder of the sessions, or one above it',
+    minLength: 1,
+    [EXPECTED]: 'a folder',
+  }),
+};
+const SELECTION_BODY = Type.Object({
+  from: Type.Optional(SELECTION.from),
+  since: Type.Optional(SELECTION.since),
+  project: Type.Optional(SELECTION.project),
+});
+/** The transcripts to look for or to import. Default: all. */
+export type TranscriptSelection = Data<typeof SELECTION_BODY>;
+
+const LATEST_IMPORT = Type.Object({ import: nullable(IMPORT_PROGRESS) });
+
+/** Routes that find transcripts, and start, watch and stop an import. */
+export const TRANSCRIPT_ROUTES = routeTable(
+  defineRoute('GET /api/transcripts', {
+    summary:
+      'past sessions that can be imported, by agent: number, size and age of their files, ' +
+      'and how many are new. `capture` says what an import stores',
+    scope: 'owner',
+    parameters: SELECTION,
+    response: TRANSCRIPTS,
+  }),
+
+  defineRoute('GET /api/import', {
+    summary: 'progress of the latest import',
+    scope: 'owner',
+    response: LATEST_IMPORT,
+  }),
+
+  defineRoute('POST /api/import', {
+    summary: 'imports past sessions: all, or those that the body names',
+    scope: 'owner',
+    body: SELECTION_BODY,
+    invalidBodyCode: 'invalid-parameter',
+    response: Type.Object({ import: IMPORT_PROGRESS }),
+    status: 202,
+  }),
+
+  defineRoute('DELETE /api/import', {
+    summary: 'stops the import',
+    scope: 'owner',
+    response: LATEST_IMPORT,
+  }),
+);

@@ -1,0 +1,170 @@
+// Sums over a period: cost, waits for people, and tools.
+import * as Type from 'typebox';
+
+import { defineRoute, routeTable } from '../contract.js';
+import {
+  CONTENT,
+  type Data,
+  gated,
+  METADATA,
+  nullable,
+  NUMBER,
+  NUMBER_OR_NULL,
+  record,
+  withDefault,
+} from '../schema.js';
+import { folders, integer, limit, string } from './parameters.js';
+import { TOKENS } from './rows.js';
+import { SESSION_NAME } from './sessions.js';
+
+const PERIOD = { since: NUMBER, until: NUMBER };
+
+/** Schema of {@link Cost}. */
+export const COST = Type.Object({
+  usd: NUMBER_OR_NULL,
+  estimatedUsd: NUMBER,
+  unpricedTokens: NUMBER,
+});
+/**
+ * A cost in US dollars. `usd` is null if no price is known. `estimatedUsd` is the part of `usd`
+ * that is estimated from list prices. `usd` leaves out the `unpricedTokens`.
+ */
+export type Cost = Data<typeof COST>;
+
+const USAGE_SUMS = Type.Object({
+  ...TOKENS,
+  turns: NUMBER,
+  turnsWithoutTokens: NUMBER,
+  calls: NUMBER,
+  cost: COST,
+});
+/** Tokens of several turns, and their cost. */
+export type UsageSums = Data<typeof USAGE_SUMS>;
+
+/** Schema of {@link UsageRow}. */
+export const USAGE_ROW = Type.Object({
+  ...USAGE_SUMS.properties,
+  // This can be a folder, but only a caller with the right to content may group by folder.
+  key: gated(Type.Union([Type.String(), NUMBER, Type.Null()])),
+  models: Type.Array(Type.Object({ ...USAGE_SUMS.properties, key: nullable(METADATA) })),
+  since: Type.Optional(NUMBER),
+  until: Type.Optional(NUMBER),
+  session: Type.Optional(METADATA),
+  name: Type.Optional(SESSION_NAME),
+  agent: Type.Optional(METADATA),
+  folder: Type.Optional(CONTENT),
+  turn: Type.Optional(NUMBER),
+  startedAt: Type.Optional(NUMBER),
+  prompt: Type.Optional(CONTENT),
+});
+/**
+ * Usage of one group. `key` is the group key: a date, a model, an agent or a folder. In rows by
+ * session or by turn, it is the session id. A day has `since` and `until`.
+ */
+export type UsageRow = Data<typeof USAGE_ROW>;
+
+const USAGE_GROUP = Type.Enum(['day', 'model', 'agent', 'folder', 'session', 'turn'], {
+  description: 'group that has a row',
+});
+
+/** Schema of {@link UsageReport}. */
+export const USAGE_REPORT = Type.Object({
+  ...PERIOD,
+  zone: METADATA,
+  by: USAGE_GROUP,
+  total: USAGE_SUMS,
+  groups: NUMBER,
+  rows: Type.Array(USAGE_ROW),
+});
+/** Usage of a period. `groups` is the number of all rows, including those beyond `limit`. */
+export type UsageReport = Data<typeof USAGE_REPORT>;
+
+const WAIT_SUMS = {
+  requests: NUMBER,
+  waitedMs: NUMBER,
+  answered: NUMBER,
+  medianMs: NUMBER_OR_NULL,
+};
+/** Schema of {@link Waits}. */
+export const WAITS = Type.Object({
+  ...PERIOD,
+  zone: METADATA,
+  total: Type.Object(WAIT_SUMS),
+  rows: Type.Array(Type.Object({ ...PERIOD, ...WAIT_SUMS, key: METADATA })),
+});
+/** How long agents waited for people, with a row for each day. */
+export type Waits = Data<typeof WAITS>;
+
+const TOOL_SUMS = { calls: NUMBER, failed: NUMBER, toolMs: NUMBER };
+/** Schema of {@link Tools}. */
+export const TOOLS = Type.Object({
+  ...PERIOD,
+  total: Type.Object(TOOL_SUMS),
+  groups: NUMBER,
+  rows: Type.Array(Type.Object({ ...TOOL_SUMS, key: METADATA, medianMs: NUMBER_OR_NULL })),
+});
+/** Calls, failures and time, with a row for each tool. */
+export type Tools = Data<typeof TOOLS>;
+
+/** Schema of {@link Hour}. */
+export const HOUR = Type.Object({
+  from: NUMBER,
+  minutes: record(METADATA, Type.Array(Type.Tuple([NUMBER, NUMBER, NUMBER]))),
+  waits: record(METADATA, Type.Array(Type.Tuple([NUMBER, NUMBER]))),
+});
+/**
+ * The last hour, by session id.
+ * - `minutes`: minute, calls, failures. Minutes count from 0 at `from`.
+ * - `waits`: start and end of each wait for a person that has ended in this hour. It can start
+ *   before `from`.
+ */
+export type Hour = Data<typeof HOUR>;
+
+/** Dates after the year 9999 do not sort as strings. */
+const MAX_TIME = Date.UTC(9999, 0);
+
+const PERIOD_PARAMETERS = {
+  since: integer('start of the period, by default six days before the day of its end', 0, MAX_TIME),
+  until: integer('end of the period, by default now', 0, MAX_TIME),
+  zone: string('time zone of the days, such as `Europe/Berlin`, by default that of the collector'),
+  agent: string('name of an agent'),
+  folder: folders('folder of the sessions; needs a token'),
+  sessionId: integer('`sessionId` of a session, by default with all its time'),
+};
+/** The parameters that choose a period and its sessions. */
+export type PeriodParameters = {
+  readonly [Name in keyof typeof PERIOD_PARAMETERS]?:
+    Data<(typeof PERIOD_PARAMETERS)[Name]> | undefined;
+};
+
+const LIMIT = limit({ max: 1000, byDefault: 100 });
+
+/** Routes of the trends. */
+export const TREND_ROUTES = routeTable(
+  defineRoute('GET /api/usage', {
+    summary: 'tokens, turns, calls and cost of a period, the most expensive first',
+    scope: 'observe',
+    parameters: { by: withDefault(USAGE_GROUP, 'day'), ...PERIOD_PARAMETERS, limit: LIMIT },
+    response: USAGE_REPORT,
+  }),
+
+  defineRoute('GET /api/waits', {
+    summary: 'how long agents waited for people, by day',
+    scope: 'observe',
+    parameters: PERIOD_PARAMETERS,
+    response: WAITS,
+  }),
+
+  defineRoute('GET /api/tools', {
+    summary: 'calls, failures and time by tool',
+    scope: 'observe',
+    parameters: { ...PERIOD_PARAMETERS, limit: LIMIT },
+    response: TOOLS,
+  }),
+
+  defineRoute('GET /api/hour', {
+    summary: 'the last hour, by session: calls and failures per minute, and waits',
+    scope: 'observe',
+    response: HOUR,
+  }),
+);

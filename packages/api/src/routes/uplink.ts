@@ -1,0 +1,37 @@
+// An uplink sends the history of one collector to a central collector.
+import * as Type from 'typebox';
+
+import { defineRoute, routeTable } from '../contract.js';
+import { type Data, METADATA, nullable, NUMBER } from '../schema.js';
+import { string } from './parameters.js';
+
+/** Schema of {@link UplinkState}. Its `error` is about the connection, never about an Event. */
+export const UPLINK_STATE = Type.Object({
+  url: METADATA,
+  capture: METADATA,
+  waiting: NUMBER,
+  error: nullable(METADATA),
+});
+/** State of an uplink. `waiting` Events are not sent yet. `error` is from the last attempt. */
+export type UplinkState = Data<typeof UPLINK_STATE>;
+
+/** Routes of both ends of an uplink. */
+export const UPLINK_ROUTES = routeTable(
+  defineRoute('GET /api/uplink', {
+    summary: 'where this collector sends its history, how many Events wait, and why',
+    scope: 'observe',
+    parameters: {
+      check: Type.Enum(['now'], {
+        description: 'asks the central collector first, instead of reporting the last attempt',
+      }),
+    },
+    response: Type.Object({ uplink: nullable(UPLINK_STATE) }),
+  }),
+
+  defineRoute('GET /api/uplinks/{id}', {
+    summary: 'offset in the log of another collector up to which its uplink has sent everything',
+    scope: 'emit',
+    parameters: { id: string('id of that collector') },
+    response: Type.Object({ offset: NUMBER }),
+  }),
+);

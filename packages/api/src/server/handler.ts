@@ -1,0 +1,79 @@
+import type { Principal } from '@aepkit/access';
+import type { Context } from 'hono';
+
+import type { Contract, HandlerInput, ResponseData } from '../contract.js';
+import { type Gated, type JsonSchema, VISIBILITY } from '../schema.js';
+import { visibleTo } from './content.js';
+import { type EventStream, eventStreamResponse } from './event-stream.js';
+import { createBodyReader, createParameterReader } from './input.js';
+
+/**
+ * What a handler returns: the data of the response, or the messages of a stream. The server cannot
+ * hide content in a finished `Response`, so only a route whose response is `gated` may return one.
+ */
+export type HandlerResult<C extends Contract> = C['contentType'] extends 'text/event-stream'
+  ? EventStream<ResponseData<C>>
+  : ResponseData<C> | (C['response'] extends Gated ? Response : never);
+
+/** Serves a request whose input is valid. It throws RouteError for an error response. */
+export type Handler<C extends Contract> = (
+  input: HandlerInput<C>,
+  caller: Principal,
+  c: Context,
+) => HandlerResult<C> | Promise<HandlerResult<C>>;
+
+/** Adds a route to a server. */
+export type AddRoute = <C extends Contract>(contract: C, handler: NoInfer<Handler<C>>) => void;
+
+/** Returns the path of a route as Hono takes it, such as `/api/sessions/:sessionId`. */
+export function routePattern({ path }: Contract): string {
+  return path.replace(/\{(\w+)\}/g, ':$1');
+}
+
+/**
+ * Creates a function that validates a request, calls the handler, and hides the content that the
+ * caller may not see. It does not check the scope: call it only for a caller who has
+ * `contract.scope`. It rejects with RouteError `invalid-parameter` or `invalid-body`.
+ */
+export function createRouteHandler<C extends Contract>(
+  contract: C,
+  handler: NoInfer<Handler<C>>,
+): (c: Context, caller: Principal) => Promise<Response> {
+  const readParameters = createParameterReader(contract);
+  const readBody = createBodyReader(contract);
+
+  return async (c, caller) => {
+    const parameters = await readParameters(c);
+    const body = await readBody(c);
+    const result: unknown = await handler({ ...parameters, ...body } as HandlerInput<C>, caller, c);
+    return toResponse(contract, result, { c, caller });
+  };
+}
+
+function toResponse(
+  contract: Contract,
+  result: unknown,
+  { c, caller }: { readonly c: Context; readonly caller: Principal },
+): Response {
+  const schema: JsonSchema = contract.response;
+  const view = (data: unknown): unknown => visibleTo(caller, contract.response, data);
+
+  if (result instanceof Response) {
+    if (schema[VISIBILITY] === 'gated') return result;
+    throw new TypeError(`${contract.name} must return data, unless its response is gated`);
+  }
+  if (contract.contentType === 'text/event-stream') {
+    return eventStreamResponse(c, result as EventStream<unknown>, view);
+  }
+
+  const isJson = contract.contentType === 'application/json';
+  const body = isJson ? JSON.stringify(view(result)) : (view(result) as string | null);
+  return new Response(body, {
+    status: contract.status ?? 200,
+    headers: {
+      'content-type': contract.contentType,
+      'cache-control': 'no-store',
+      ...contract.headers,
+    },
+  });
+}

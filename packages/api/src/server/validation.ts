@@ -1,0 +1,103 @@
+// Validates input with ajv, and words its errors for people.
+import type { Ajv, ErrorObject, ValidateFunction } from 'ajv';
+
+import { COMMAS, EXPECTED, type JsonSchema, VISIBILITY } from '../schema.js';
+
+/** Returns what is wrong with a value. Undefined if it is valid. */
+export type Validator = (value: unknown) => Promise<string | undefined>;
+
+let sharedAjv: Promise<Ajv> | undefined;
+
+/** Creates a validator. It loads ajv and compiles the schema on first use, to keep a start fast. */
+export function createValidator(schema: JsonSchema): Validator {
+  let validate: ValidateFunction | undefined;
+  return async (value) => {
+    sharedAjv ??= loadAjv();
+    validate ??= (await sharedAjv).compile(schema);
+    if (validate(value)) return undefined;
+
+    // The errors of the branches of a union come before its own.
+    const error = validate.errors?.at(-1);
+    return error === undefined ? 'the input is not valid' : describeError(error);
+  };
+}
+
+async function loadAjv(): Promise<Ajv> {
+  const { Ajv } = await import('ajv');
+  return new Ajv({
+    keywords: [VISIBILITY, EXPECTED, COMMAS],
+    // Puts the schema that has failed into each error.
+    verbose: true,
+    // `constructor` and `toString` of an empty object are not input.
+    ownProperties: true,
+    // To compile the meta-schema would take longer than all of our schemas.
+    meta: false,
+    validateSchema: false,
+    logger: false,
+  });
+}
+
+function describeError(error: ErrorObject): string {
+  const schema = error.parentSchema as JsonSchema;
+  const path = error.instancePath.split('/').slice(1);
+
+  if (error.keyword === 'required') {
+    const name = error.params.missingProperty as string;
+    const expected = describeValues(schema.properties?.[name] ?? {}) ?? 'given';
+    return `${nameValue([...path, name])} must be ${expected}`;
+  }
+  if (error.keyword === 'additionalProperties') {
+    const names = Object.keys(schema.properties ?? {}).join(', ');
+    return `${nameValue(path)} can have only these properties: ${names}`;
+  }
+
+  const isDescribed = schema[EXPECTED] !== undefined || DESCRIBED_KEYWORDS.has(error.keyword);
+  const expected = isDescribed ? describeValues(schema) : undefined;
+  const problem = expected === undefined ? error.message : `must be ${expected}`;
+  return `${nameValue(path)} ${problem ?? 'is not valid'}`;
+}
+
+/** Keywords that {@link describeValues} covers. For the others, ajv has the better message. */
+const DESCRIBED_KEYWORDS = new Set(['type', 'enum', 'anyOf', 'minimum', 'maximum', 'maxItems']);
+
+/** Returns a name such as `limit` or `each item of sessionIds`. */
+function nameValue(path: readonly string[]): string {
+  if (path.length === 0) return 'the body';
+  const isItem = /^\d+$/.test(path.at(-1) ?? '');
+  return isItem ? `each item of ${nameValue(path.slice(0, -1))}` : path.join('.');
+}
+
+const TYPE_NAMES: Readonly<Record<string, string>> = {
+  string: 'a string',
+  boolean: 'true or false',
+  object: 'a JSON object',
+  null: 'null',
+};
+
+/** Returns the end of the sentence "… must be". Undefined if we have no words for the schema. */
+function describeValues(schema: JsonSchema): string | undefined {
+  if (schema[EXPECTED] !== undefined) return schema[EXPECTED];
+  if (schema.const !== undefined) return JSON.stringify(schema.const);
+  if (schema.enum !== undefined) return `one of ${schema.enum.join(', ')}`;
+  if (schema.anyOf !== undefined) {
+    const branches = schema.anyOf.map(describeValues);
+    return branches.includes(undefined) ? undefined : branches.join(' or ');
+  }
+
+  switch (schema.type) {
+    case 'integer':
+      return `a whole number${describeRange(schema)}`;
+    case 'number':
+      return `a number${describeRange(schema)}`;
+    case 'array':
+      return schema.maxItems === undefined ? 'a list' : `a list of up to ${schema.maxItems} items`;
+    default:
+      return TYPE_NAMES[schema.type ?? ''];
+  }
+}
+
+function describeRange({ minimum, maximum }: JsonSchema): string {
+  if (minimum !== undefined && maximum !== undefined) return ` from ${minimum} to ${maximum}`;
+  if (minimum !== undefined) return ` of at least ${minimum}`;
+  return maximum === undefined ? '' : ` of at most ${maximum}`;
+}
