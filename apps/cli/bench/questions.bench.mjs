@@ -154,7 +154,7 @@ const QUESTIONS = [
     'why did it fail',
     'show session-0',
     'overloaded',
-    "SELECT error FROM turns WHERE session = 1 AND outcome = 'failed'",
+    "SELECT error FROM turns WHERE sessionId = 1 AND outcome = 'failed'",
   ],
   [
     'what did Tuesday cost',

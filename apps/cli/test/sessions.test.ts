@@ -1,4 +1,4 @@
-import { activityOf, overviewOf } from '@aepkit/activity';
+import { buildActivity, toOverview } from '@aepkit/activity';
 import type { Session } from '@aepkit/api';
 import { buildEvent } from '@aepkit/testkit';
 import stringWidth from 'string-width';
@@ -17,7 +17,7 @@ function session(name: string): Session {
     time: new Date(NOW - 5000).toISOString(),
   });
   return {
-    ...overviewOf(activityOf(event.source, event.session ?? '', [event]), NOW),
+    ...toOverview(buildActivity(event.source, event.session ?? '', [event]), NOW),
     sessionId: 1,
     pinned: false,
     seenAt: 0,

@@ -121,10 +121,10 @@ it('sessions are found by words and filters', async () => {
 
 it('the search in a long session continues on the next page', async () => {
   const search = vi.fn(() => Promise.resolve({ hits: [], looked: 1, next: 77 }));
-  const sessions = [{ key: 3, firstTime: 1, lastTime: 2 } as SessionSummary];
+  const sessions = [{ sessionId: 3, firstTime: 1, lastTime: 2 } as SessionSummary];
   const { next } = await sessionsWith({ search }, sessions, { cursor: undefined });
   await sessionsWith({ search }, sessions, { cursor: parseCursor(formatCursor(next!)) });
-  expect(search).toHaveBeenLastCalledWith(expect.objectContaining({ session: 3, before: 77 }));
+  expect(search).toHaveBeenLastCalledWith(expect.objectContaining({ sessionId: 3, before: 77 }));
 });
 
 it.each(['open', 'settled'])(

@@ -247,7 +247,7 @@ describe('/api/requests', () => {
       headers: { 'content-type': 'application/json', 'aep-hold': '20000' },
     });
   };
-  const waiting = async (): Promise<{ session: number; event: string }> => {
+  const waiting = async (): Promise<{ sessionId: number; event: string }> => {
     await expect
       .poll(async () => (await get('requests')).body.requests)
       .toMatchObject([{ kind: 'permission', name: 'ask', outcome: 'open' }]);

@@ -1,4 +1,4 @@
-import { statusOf } from '@aepkit/activity';
+import { computeStatus } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import type { WireEvent } from '@aepkit/envelope';
@@ -122,7 +122,7 @@ it('imported sessions that finished before the first start are quiet, not your t
   await expect.poll(() => imports.progress()?.state, PATIENT).toBe('done');
   await history.caughtUp();
   const states = (await history.sessions()).map(
-    ({ activity, marks }) => statusOf(activity!, Date.now(), marks.seenAt).state,
+    ({ activity, marks }) => computeStatus(activity!, Date.now(), marks.seenAt).state,
   );
   expect(states).toEqual(['quiet', 'quiet', 'quiet', 'quiet']);
 });

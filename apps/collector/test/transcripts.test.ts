@@ -50,7 +50,7 @@ it('the past begins with the oldest session, although its files were copied late
 it('an import does not bring deleted sessions back', async () => {
   await withMachine(async ({ runImport, history }) => {
     await runImport();
-    await history.delete((await history.sessions()).map(({ key }) => key));
+    await history.delete((await history.sessions()).map(({ sessionId }) => sessionId));
     expect(readFileSync(join(history.path, '../transcripts.json'), 'utf8')).not.toContain(
       'home-dev-shop',
     );
@@ -139,12 +139,14 @@ it.each([
           session === steps[0]?.payload.session_id && id.startsWith('0000000000'),
       );
       expect(found.map(({ type }) => type.replace(/^x\.[^.]+\./, '')).sort()).toEqual(added);
-      expect((await history.rows('turns', { session: 1 })).map((turn) => turn.inputTokens)).toEqual(
-        inputTokens,
-      );
+      expect(
+        (await history.rows('turns', { sessionId: 1 })).map((turn) => turn.inputTokens),
+      ).toEqual(inputTokens);
       // Hooks of Codex cannot say so.
       expect(
-        (await history.rows('calls', { session: 1, outcomes: ['failed'] })).map(({ text }) => text),
+        (await history.rows('calls', { sessionId: 1, outcomes: ['failed'] })).map(
+          ({ text }) => text,
+        ),
       ).toEqual(failed);
     }, agent);
   },
@@ -287,7 +289,7 @@ it('turns of agents that do not name them are found by their time', async () => 
     }
     await runImport();
     const [summary] = await history.sessions({ session });
-    const turns = await history.rows('turns', { session: summary?.key ?? 0 });
+    const turns = await history.rows('turns', { sessionId: summary?.sessionId ?? 0 });
     expect(turns).toMatchObject([
       { prompt: 'List the files', outcome: 'finished', calls: 1, inputTokens: 9005 + 9043 },
     ]);

@@ -34,14 +34,14 @@ export function isNext(activity: SessionActivity, event: AepEvent): boolean {
  * Adds the next Event of a session, and returns the rows that it added or changed.
  *
  * Events have to come in the order of their session (AEP-0001 §7.3). If one is late, start again:
- * {@link activityOf} with all of them.
+ * {@link buildActivity} with all of them.
  *
  * @throws RangeError if {@link isNext} is false
  */
 export function addEvent(activity: SessionActivity, event: AepEvent): Change[] {
   if (!isNext(activity, event)) {
     throw new RangeError(
-      'the Event does not come after those that were added. Start again with activityOf',
+      'the Event does not come after those that were added. Start again with buildActivity',
     );
   }
   const time = timeMs(event.time);
@@ -68,7 +68,7 @@ export function addEvent(activity: SessionActivity, event: AepEvent): Change[] {
  * Returns the activity of a session from all its Events, in any order, and calls back with each row
  * that changes.
  */
-export function activityOf(
+export function buildActivity(
   source: string,
   session: string,
   events: Iterable<AepEvent>,

@@ -1,4 +1,4 @@
-export { activityOf, addEvent, isNext } from './add-event.js';
+export { buildActivity, addEvent, isNext } from './add-event.js';
 export { emptyActivity } from './activity.js';
 export {
   formatCallDuration,
@@ -9,8 +9,8 @@ export {
   visibleText,
 } from './words.js';
 export { readPermission } from './requests.js';
-export { overviewOf, QUIET_AFTER_MS, statusOf } from './status.js';
-export { textOfEvent } from './texts.js';
+export { toOverview, QUIET_AFTER_MS, computeStatus } from './status.js';
+export { findSearchText } from './texts.js';
 
 export type { Change, SessionActivity } from './activity.js';
 export type { SessionOverview, SessionStatus } from './status.js';

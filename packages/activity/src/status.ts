@@ -32,7 +32,7 @@ export const QUIET_AFTER_MS = 1_800_000;
  * @param now milliseconds since 1970
  * @param seenAt when a person last looked at the session, in milliseconds since 1970
  */
-export function statusOf(activity: SessionActivity, now: number, seenAt = 0): SessionStatus {
+export function computeStatus(activity: SessionActivity, now: number, seenAt = 0): SessionStatus {
   const { endedAt, lastAt, recentTurns } = activity;
   if (endedAt !== null) return { state: 'ended', since: endedAt, inferred: false };
   const open = findWaitingRequest(activity, now);
@@ -97,8 +97,8 @@ export interface SessionOverview extends SessionStatus, Readonly<Identity>, Read
 /** Number of characters of the id that name a session without a label or folder. */
 const SHORT_ID_LENGTH = 8;
 
-/** Returns what a list of sessions shows. For the parameters see {@link statusOf}. */
-export function overviewOf(activity: SessionActivity, now: number, seenAt = 0): SessionOverview {
+/** Returns what a list of sessions shows. For the parameters see {@link computeStatus}. */
+export function toOverview(activity: SessionActivity, now: number, seenAt = 0): SessionOverview {
   const request = findWaitingRequest(activity, now);
   return {
     source: activity.source,
@@ -111,7 +111,7 @@ export function overviewOf(activity: SessionActivity, now: number, seenAt = 0): 
     lastAt: activity.lastAt,
     name: chooseName(activity),
 
-    ...statusOf(activity, now, seenAt),
+    ...computeStatus(activity, now, seenAt),
     turn: activity.recentTurns.at(-1) ?? null,
     doing: describeRunningCall(activity),
     asks: request === undefined ? null : { tool: request.tool, text: request.text },

@@ -54,7 +54,7 @@ export const FILE_MEMBERS: readonly string[] = [
  * Returns the text of an Event that people search for. Undefined if it has none, as below the
  * capture level `redacted`.
  */
-export function textOfEvent({ type, data }: AepEvent): EventText | undefined {
+export function findSearchText({ type, data }: AepEvent): EventText | undefined {
   // Codex and Gemini CLI report a failed turn only in their transcripts, as `x.{agent}.run.error`.
   const coreType = type.endsWith('.run.error') ? 'run.failed' : type;
   const members = Object.hasOwn(MEMBERS, coreType) ? MEMBERS[coreType] : undefined;

@@ -2,15 +2,15 @@ import type { AepEvent, JsonObject } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 
 import {
-  activityOf,
   addEvent,
+  buildActivity,
   type Call,
   type Change,
   emptyActivity,
-  overviewOf,
   readPermission,
   type Request,
   type SessionActivity,
+  toOverview,
   type Turn,
   type Usage,
 } from '../src/index.js';
@@ -26,7 +26,7 @@ interface Rows {
 
 function read(events: readonly AepEvent[]): Rows {
   const rows = new Map<string, Change>();
-  const activity = activityOf(SOURCE, 's', events, (change) =>
+  const activity = buildActivity(SOURCE, 's', events, (change) =>
     rows.set(`${change.kind} ${change.row.number}`, structuredClone(change)),
   );
   const of = <Row>(kind: Change['kind']): Row[] =>
@@ -437,5 +437,5 @@ it('the overview has the branch, and how long the running call took last time', 
     event('x.a.session.branch', { data: { branch: 'prices' } }),
     event('tool.requested', tool('Bash', { args_digest: 'same' })),
   ]);
-  expect(overviewOf(activity, START)).toMatchObject({ branch: 'prices', doing: { usualMs: 700 } });
+  expect(toOverview(activity, START)).toMatchObject({ branch: 'prices', doing: { usualMs: 700 } });
 });

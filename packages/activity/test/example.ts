@@ -1,11 +1,11 @@
-import { activityOf, statusOf } from '@aepkit/activity';
+import { buildActivity, computeStatus } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
 
 export function report(source: string, session: string, events: readonly AepEvent[]): void {
-  const activity = activityOf(source, session, events, ({ kind, row }) => {
+  const activity = buildActivity(source, session, events, ({ kind, row }) => {
     if (kind === 'call' && row.outcome === 'failed') {
       console.log(`${row.tool} failed: ${row.text ?? ''}`);
     }
   });
-  console.log(statusOf(activity, Date.now()).state, activity.turns, activity.calls);
+  console.log(computeStatus(activity, Date.now()).state, activity.turns, activity.calls);
 }

@@ -2,7 +2,7 @@ import type { AepEvent } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { activityOf, statusOf } from '../src/index.js';
+import { buildActivity, computeStatus } from '../src/index.js';
 import { SOURCE, START, writer } from './events.js';
 
 const TYPES = [
@@ -42,7 +42,7 @@ it('takes payloads of any form', () => {
       (given) => {
         const event = writer();
         const events = given.map(([type, data]) => event(type, { data: data as never }));
-        expect(statusOf(activityOf(SOURCE, 's', events), START).state).toBeTypeOf('string');
+        expect(computeStatus(buildActivity(SOURCE, 's', events), START).state).toBeTypeOf('string');
       },
     ),
   );
@@ -65,7 +65,7 @@ it('does not grow with the length of a session', () => {
       }
       events.push(event('attention.requested', { data: { prompt: 'p'.repeat(5000) } }));
     }
-    return JSON.stringify(activityOf(SOURCE, 's', events)).length;
+    return JSON.stringify(buildActivity(SOURCE, 's', events)).length;
   };
   expect(size(400)).toBeLessThan(size(100) * 1.1);
 });

@@ -2,7 +2,13 @@ import type { AepEvent, JsonObject } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { activityOf, addEvent, type Change, isNext, type SessionActivity } from '../src/index.js';
+import {
+  addEvent,
+  buildActivity,
+  type Change,
+  isNext,
+  type SessionActivity,
+} from '../src/index.js';
 import { SOURCE, writer } from './events.js';
 
 const TYPES = [
@@ -70,12 +76,12 @@ function asTheyArrive(arriving: readonly AepEvent[]): {
   let rows: Record<string, unknown> = {};
   const write = ({ kind, row }: Change): void =>
     void (rows[`${kind} ${row.number}`] = structuredClone(row));
-  let activity = activityOf(SOURCE, 's', []);
+  let activity = buildActivity(SOURCE, 's', []);
   for (const [index, event] of arriving.entries()) {
     if (isNext(activity, event)) addEvent(activity, event).forEach(write);
     else {
       rows = {};
-      activity = activityOf(SOURCE, 's', arriving.slice(0, index + 1), write);
+      activity = buildActivity(SOURCE, 's', arriving.slice(0, index + 1), write);
     }
     // A store keeps it as JSON in between.
     activity = JSON.parse(JSON.stringify(activity)) as SessionActivity;

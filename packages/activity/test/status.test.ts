@@ -1,14 +1,17 @@
 import type { AepEvent } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 
-import { activityOf, overviewOf, statusOf } from '../src/index.js';
+import { buildActivity, computeStatus, toOverview } from '../src/index.js';
 import { SOURCE, START, writer } from './events.js';
 
 const HOUR = 3600;
 
 function state(events: readonly AepEvent[], seconds: number, seen = 0): string {
-  return statusOf(activityOf(SOURCE, 's', events), START + seconds * 1000, START + seen * 1000)
-    .state;
+  return computeStatus(
+    buildActivity(SOURCE, 's', events),
+    START + seconds * 1000,
+    START + seen * 1000,
+  ).state;
 }
 
 describe('a session', () => {
@@ -67,13 +70,13 @@ describe('a session', () => {
 
   it('is quiet after 30 minutes without a sign, and says that it only assumes so', () => {
     const event = writer();
-    const activity = activityOf(SOURCE, 's', [event('run.started', { run: 'r' })]);
-    expect(statusOf(activity, START + 1_799_000)).toEqual({
+    const activity = buildActivity(SOURCE, 's', [event('run.started', { run: 'r' })]);
+    expect(computeStatus(activity, START + 1_799_000)).toEqual({
       state: 'working',
       since: START,
       inferred: false,
     });
-    expect(statusOf(activity, START + 1_800_000)).toEqual({
+    expect(computeStatus(activity, START + 1_800_000)).toEqual({
       state: 'quiet',
       since: START,
       inferred: true,
@@ -101,6 +104,6 @@ it('overview shows the request that waits, not an older one that has expired', (
     event('attention.requested', { data: { prompt: 'rm x' } }),
   ];
   const asked = (seconds: number) =>
-    overviewOf(activityOf(SOURCE, 's', events), START + seconds * 1000).asks?.text;
+    toOverview(buildActivity(SOURCE, 's', events), START + seconds * 1000).asks?.text;
   expect([asked(10), asked(601)]).toEqual(['ls', 'rm x']);
 });

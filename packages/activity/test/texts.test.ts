@@ -1,13 +1,13 @@
 import type { JsonObject } from '@aepkit/envelope';
 import { describe, expect, it } from 'vitest';
 
-import { textOfEvent } from '../src/index.js';
+import { findSearchText } from '../src/index.js';
 import { writer } from './events.js';
 
 const eventOf = (type: string, data: JsonObject | undefined) =>
   writer()(type, data === undefined ? {} : { data });
 
-describe('textOfEvent', () => {
+describe('findSearchText', () => {
   it.each([
     ['run.started', { prompt: 'Add a test' }, 'prompt', 'Add a test'],
     ['run.finished', { summary: 'Done' }, 'answer', 'Done'],
@@ -22,7 +22,7 @@ describe('textOfEvent', () => {
     ['x.codex.run.error', { error: { message: 'quota exceeded' } }, 'error', 'quota exceeded'],
     ['attention.requested', { prompt: 'Cafe\u0301?' }, 'question', 'Café?'],
   ] as const)('finds the text of %s', (type, data, place, text) => {
-    expect(textOfEvent(eventOf(type, data))).toEqual({ place, text });
+    expect(findSearchText(eventOf(type, data))).toEqual({ place, text });
   });
 
   it.each([
@@ -31,12 +31,12 @@ describe('textOfEvent', () => {
     ['toString', { prompt: 'a' }],
     ['run.started', undefined],
   ] as const)('returns undefined for %s with %j', (type, data) => {
-    expect(textOfEvent(eventOf(type, data))).toBeUndefined();
+    expect(findSearchText(eventOf(type, data))).toBeUndefined();
   });
 
   it('keeps the beginning and the end of a long text, and whole characters', () => {
     const { text = '' } =
-      textOfEvent(eventOf('run.started', { prompt: `first ${'😀'.repeat(9001)}last` })) ?? {};
+      findSearchText(eventOf('run.started', { prompt: `first ${'😀'.repeat(9001)}last` })) ?? {};
     expect(text).toMatch(/^first 😀+…😀+last$/u);
     expect(text.length).toBeLessThan(4002);
   });

@@ -1,4 +1,4 @@
-import { activityOf, type Change } from '@aepkit/activity';
+import { buildActivity, type Change } from '@aepkit/activity';
 import { AdapterError } from '@aepkit/adapter-kit';
 import { type AepEvent, CAPTURES } from '@aepkit/envelope';
 import { StreamValidator, validatePayload } from '@aepkit/taxonomy';
@@ -16,7 +16,7 @@ const toured = agents.filter(({ lines }) => lines[0]?.scenario !== undefined);
 /** Returns a session as the page shows it. */
 function storyOf(events: readonly AepEvent[]): string {
   const rows = new Map<string, Change>();
-  activityOf(events[0]?.source ?? '', events[0]?.session ?? '', events, (change) =>
+  buildActivity(events[0]?.source ?? '', events[0]?.session ?? '', events, (change) =>
     rows.set(`${change.kind} ${change.row.number}`, change),
   );
   const lines = [...rows.values()].flatMap(({ kind, row }) => {

@@ -3,9 +3,9 @@
 import {
   addEvent,
   emptyActivity,
+  findSearchText,
   isNext,
   type SessionActivity,
-  textOfEvent,
   type Turn,
   type Usage,
 } from '@aepkit/activity';
@@ -112,7 +112,7 @@ class Step {
 
     for (const { pos, session, kind, time, json } of rows) {
       const event = JSON.parse(json) as AepEvent;
-      const text = textOfEvent(event)?.text;
+      const text = findSearchText(event)?.text;
       const indexed = text === undefined ? undefined : folded(text);
       this.#search.push({ pos, recency: toRecency(time, pos), text: indexed });
       // Events without a position of their own, such as commands, change no activity.

@@ -43,7 +43,7 @@ const ORDERS = {
 export const IN_FOLDER =
   "EXISTS (SELECT FROM unnest(?::text[]) AS wanted WHERE starts_with(folder || '/', wanted || '/') OR starts_with(folder, wanted || '\\'))";
 
-const SUMMARIES = `SELECT session AS key, source, name AS session, agent, first_time AS "firstTime", last_time AS "lastTime", events AS count,
+const SUMMARIES = `SELECT session AS "sessionId", source, name AS session, agent, first_time AS "firstTime", last_time AS "lastTime", events AS count,
     last_type AS "lastType", ended, last_pos AS offset, json, coalesce(revision, 0) AS revision, label, pinned,
     greatest(seen_at, (SELECT value FROM checkpoints WHERE name = 'seenAt')) AS "seenAt"
   FROM sessions LEFT JOIN activities USING (session)`;
@@ -55,12 +55,12 @@ export async function sessions(
   query: Query,
   { before, limit = DEFAULT_LIMIT, ...wanted }: SessionQuery = {},
 ): Promise<SessionSummary[]> {
-  const start = before === undefined ? undefined : [before.lastTime, before.key];
+  const start = before === undefined ? undefined : [before.lastTime, before.sessionId];
   const where = conditions({
     'source = ?': escaped(wanted.source),
     'name_key = ?': digestName(wanted.session),
     'starts_with(name, ?)': escaped(wanted.prefix),
-    'session = ?': wanted.key,
+    'session = ?': wanted.sessionId,
     'first_time >= ?': wanted.since,
     // Always set, to leave out rows without a `last_time`. Such a row has only commands for an
     // unknown session.
@@ -69,7 +69,7 @@ export async function sessions(
     '(last_time, session) < ((?::bigint[])[1], (?)[2])': start,
     [IN_FOLDER]: wanted.folders,
   });
-  const sql = `${SUMMARIES} WHERE ${where.sql} ORDER BY last_time DESC, key DESC LIMIT ${sqlLimit(limit)}`;
+  const sql = `${SUMMARIES} WHERE ${where.sql} ORDER BY last_time DESC, "sessionId" DESC LIMIT ${sqlLimit(limit)}`;
   const found = await query<SummaryRow>(sql, ...where.values);
   return found.map((row) => toSummary(row, unescaped));
 }
@@ -110,7 +110,7 @@ export async function rows<Row>(
   const { sign, sort } = ORDERS[order];
   const where = conditions({
     'kind = ?': table,
-    'session = ?': wanted.session,
+    'session = ?': wanted.sessionId,
     "(data ->> 'turn')::bigint = ?": wanted.turn,
     "data ->> 'inputDigest' = ?": wanted.inputDigest,
     "data ->> 'outcome' = ANY (?)": wanted.outcomes,
@@ -118,11 +118,11 @@ export async function rows<Row>(
     'time < ?': wanted.until,
     [`number ${sign} ?`]: wanted.after,
   });
-  const sortColumn = wanted.session === undefined ? 'time' : 'number';
+  const sortColumn = wanted.sessionId === undefined ? 'time' : 'number';
   const sql = `SELECT session, data FROM facts WHERE ${where.sql} ORDER BY ${sortColumn} ${sort} LIMIT ${sqlLimit(limit)}`;
   const found = await query<{ session: number; data: object }>(sql, ...where.values);
   return found.map(({ session, data }) => {
-    const all = Object.entries({ session, ...data });
+    const all = Object.entries({ sessionId: session, ...data });
     const selected = all.filter(([name]) => columns?.includes(name) !== false);
     return Object.fromEntries(selected) as Row;
   });

@@ -24,7 +24,7 @@ const STEP_EVENTS = 500;
 const OF_FOLDER = `session IN (SELECT session FROM activities WHERE ${IN_FOLDER})`;
 
 /**
- * Finds the call and the turn of each hit, and adds `session` to both. Calls are indexed by the
+ * Finds the call and the turn of each hit, and adds `sessionId` to both. Calls are indexed by the
  * `md5` of ids, which can be long. `+ 0` keeps PostgreSQL from using the wrong index: by session
  * for calls, by time for turns. If the Event or a turn has no `run`, the time alone decides.
  */
@@ -34,7 +34,7 @@ const CONTEXT = `SELECT
   (SELECT data FROM facts WHERE kind = 'turns' AND session = hit.session AND time + 0 <= hit.time
      AND coalesce(data ->> 'run' = hit.run, true) ORDER BY time + 0 DESC, number DESC LIMIT 1) || owner AS turn
   FROM ROWS FROM (jsonb_to_recordset($1) AS (session bigint, time float8, id text, run text)) WITH ORDINALITY AS hit,
-    jsonb_build_object('session', hit.session) AS owner ORDER BY hit.ordinality`;
+    jsonb_build_object('sessionId', hit.session) AS owner ORDER BY hit.ordinality`;
 
 /**
  * Returns a string in upper case, as the index stores it. SQL does not do this, because the locale
@@ -92,7 +92,7 @@ function readCandidates(
   { before, end }: { readonly before: number; readonly end: number },
 ): Promise<Candidate[]> {
   const where = conditions({
-    'session = ?': wanted.session,
+    'session = ?': wanted.sessionId,
     'time >= ?': wanted.since,
     'time < ?': wanted.until,
     [OF_FOLDER]: wanted.folders,
@@ -132,7 +132,7 @@ async function findHits(
     // SQL returns NULL where a hit has undefined.
     const call = contexts[index]?.call ?? undefined;
     const turn = contexts[index]?.turn ?? undefined;
-    return { hit: { event: stored, session: session ?? undefined, call, turn, found }, recency };
+    return { hit: { event: stored, sessionId: session ?? undefined, call, turn, found }, recency };
   });
   return all.filter(({ hit }) => hasWantedOutcome(hit, wanted));
 }

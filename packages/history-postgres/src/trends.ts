@@ -21,8 +21,8 @@ const number = (member: string): string => `(data ->> '${member}')::float8`;
  * `UNION ALL` adds turns without tokens.
  */
 const USAGE = `
-  SELECT used.*, coalesce((SELECT ${number('calls')} FROM facts WHERE session = used.session AND kind = 'turns' AND number = turn), 0) AS calls FROM (
-    SELECT session, (data ->> 'turn')::bigint AS turn, data ->> 'model' AS model, data ->> 'currency' AS currency, min(time) AS time,
+  SELECT used.*, coalesce((SELECT ${number('calls')} FROM facts WHERE session = used."sessionId" AND kind = 'turns' AND number = turn), 0) AS calls FROM (
+    SELECT session AS "sessionId", (data ->> 'turn')::bigint AS turn, data ->> 'model' AS model, data ->> 'currency' AS currency, min(time) AS time,
       ${['requests', 'cost', ...TOKENS].map((name) => `sum(${number(name)}) AS "${name}"`).join(', ')}
     FROM facts WHERE kind = 'usages' AND ${IN_STEP}
     GROUP BY session, turn, model, currency, floor(time / ${QUARTER_MS}), data ->> 'cost' IS NULL, data ->> 'requests' IS NULL,
@@ -30,9 +30,9 @@ const USAGE = `
     UNION ALL
     SELECT session, number, NULL, NULL, time, NULL, NULL, ${TOKENS.map(() => 0).join(', ')}
     FROM facts WHERE kind = 'turns' AND ${IN_STEP} AND ${number('inputTokens')} = 0 AND ${number('outputTokens')} = 0
-  ) AS used ORDER BY session, turn`;
+  ) AS used ORDER BY "sessionId", turn`;
 
-const WAITS = `SELECT session, time AS "askedAt", ${number('settledAt')} AS "settledAt", ${number('expiresAt')} AS "expiresAt", data ->> 'outcome' AS outcome
+const WAITS = `SELECT session AS "sessionId", time AS "askedAt", ${number('settledAt')} AS "settledAt", ${number('expiresAt')} AS "expiresAt", data ->> 'outcome' AS outcome
   FROM facts WHERE kind = 'requests' AND ${IN_STEP} ORDER BY session, number`;
 
 /** Returns the tokens of a period, by session and turn. */
@@ -67,14 +67,14 @@ function selectSessions({
   until,
   agent,
   folders,
-  session,
+  sessionId,
 }: PeriodQuery): Record<string, unknown> {
   return {
     'last_time >= ?': since,
     'first_time < ?': until,
     'agent = ?': escaped(agent),
     'folder = ANY (?)': folders,
-    'session = ?': session,
+    'session = ?': sessionId,
   };
 }
 
@@ -91,14 +91,14 @@ async function* bySession<Row extends SessionOfPeriod>(
   let after: number | undefined = 0;
   while (after !== undefined) {
     const where = conditions({ ...selectSessions(period), 'session > ?': after });
-    const next = `SELECT session, agent, folder FROM sessions JOIN activities USING (session) WHERE ${where.sql} ORDER BY session LIMIT ${STEP_SESSIONS}`;
+    const next = `SELECT session AS "sessionId", agent, folder FROM sessions JOIN activities USING (session) WHERE ${where.sql} ORDER BY session LIMIT ${STEP_SESSIONS}`;
     const found: SessionOfPeriod[] = await query(next, ...where.values);
     const sessions = new Map(
-      found.map((each) => [each.session, { ...each, agent: unescaped(each.agent) }]),
+      found.map((each) => [each.sessionId, { ...each, agent: unescaped(each.agent) }]),
     );
 
     const rows = await query<Row>(sql, [...sessions.keys()], since, until);
-    for (const row of rows) yield { ...row, ...sessions.get(row.session) };
-    after = found[STEP_SESSIONS - 1]?.session;
+    for (const row of rows) yield { ...row, ...sessions.get(row.sessionId) };
+    after = found[STEP_SESSIONS - 1]?.sessionId;
   }
 }

@@ -8,15 +8,15 @@ import {
   addEvent,
   type Change,
   emptyActivity,
+  findSearchText,
   isNext,
   type SessionActivity,
-  textOfEvent,
   type Usage,
 } from '@aepkit/activity';
 import { type AepEvent, epochOf } from '@aepkit/envelope';
 
 import type { Database } from './database.js';
-import { DERIVED_TABLES, readState, SEQUENCED, type State } from './schema.js';
+import { readState, ROW_TABLES, SEQUENCED, type State } from './schema.js';
 
 /**
  * `rows`: activities with their turns, calls, requests and usages. `search`: these, and the index
@@ -198,7 +198,7 @@ class Step {
       end,
     );
     for (const [offset, recency, json] of rows) {
-      const text = textOfEvent(JSON.parse(json) as AepEvent)?.text;
+      const text = findSearchText(JSON.parse(json) as AepEvent)?.text;
       if (text !== undefined) texts.push([recency, text + PADDING]);
       chars += text?.length ?? 0;
       if (chars < PAGE_CHARS) continue;
@@ -264,7 +264,8 @@ class Step {
 
 /** Removes the activity of a session and its rows. */
 export function clearDerived(db: Database, session: number): void {
-  for (const table of DERIVED_TABLES) db.run(`DELETE FROM ${table} WHERE session = ?`, session);
+  db.run('DELETE FROM activities WHERE session = ?', session);
+  for (const table of ROW_TABLES) db.run(`DELETE FROM ${table} WHERE sessionId = ?`, session);
 }
 
 /**
@@ -274,7 +275,7 @@ export function clearDerived(db: Database, session: number): void {
 function writeChange(db: Database, session: number, { kind, row }: Change): void {
   if (kind === 'failure') {
     db.run(
-      "UPDATE calls SET outcome = 'failed' WHERE session = ? AND number = ?",
+      "UPDATE calls SET outcome = 'failed' WHERE sessionId = ? AND number = ?",
       session,
       row.number,
     );
@@ -284,7 +285,7 @@ function writeChange(db: Database, session: number, { kind, row }: Change): void
     kind === 'usage' && row.turn === null ? { ...row, turn: addToOldTurn(db, session, row) } : row;
   const names = Object.keys(stored);
   db.run(
-    `INSERT OR REPLACE INTO ${kind}s (session, ${names.join()}) VALUES (?${',?'.repeat(names.length)})`,
+    `INSERT OR REPLACE INTO ${kind}s (sessionId, ${names.join()}) VALUES (?${',?'.repeat(names.length)})`,
     session,
     ...Object.values(stored),
   );
@@ -303,7 +304,7 @@ function addToOldTurn(
   if (run === null) return null;
   const sql = `UPDATE turns SET inputTokens = inputTokens + :inputTokens, outputTokens = outputTokens + :outputTokens,
       cacheReadTokens = cacheReadTokens + :cacheReadTokens, cacheWriteTokens = cacheWriteTokens + :cacheWriteTokens
-    WHERE session = :session AND number = (SELECT max(number) FROM turns WHERE session = :session AND run = :run) RETURNING number`;
+    WHERE sessionId = :session AND number = (SELECT max(number) FROM turns WHERE sessionId = :session AND run = :run) RETURNING number`;
   const values = { session, run, inputTokens, outputTokens, cacheReadTokens, cacheWriteTokens };
   return db.value(sql, values) ?? null;
 }

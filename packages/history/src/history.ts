@@ -76,10 +76,10 @@ export interface HistoryReader {
   /** Adds up the calls of a period by tool. The tool with the most time comes first. */
   tools(query: PeriodQuery): Promise<readonly ToolTotals[]>;
   /**
-   * Returns where Events of a session are missing, by its {@link SessionSummary.key}. Only the
-   * first 100 gaps are returned.
+   * Returns where Events of a session are missing, by its {@link SessionSummary.sessionId}. Only
+   * the first 100 gaps are returned.
    */
-  gaps(session: number): Promise<readonly EventGap[]>;
+  gaps(sessionId: number): Promise<readonly EventGap[]>;
   /** Returns the Event with this `(source, id)`. */
   event(source: string, id: string): Promise<StoredEvent | undefined>;
   /**
@@ -103,22 +103,25 @@ export interface History extends EventLog, HistoryReader {
    */
   onChange(listener: () => void): () => void;
   /**
-   * Deletes sessions, by their {@link SessionSummary.key}, and resolves when their text is in no
-   * part of the file. The last step rewrites the file. That takes about a second per GB, and
+   * Deletes sessions, by their {@link SessionSummary.sessionId}, and resolves when their text is in
+   * no part of the file. The last step rewrites the file. That takes about a second per GB, and
    * appends wait for it. Copies that upgrades made of the file are deleted too. Events of these
    * sessions from before the deletion are not stored again if a client sends them once more.
    *
    * Rejects with HistoryError `unavailable` if the disk is too full, or if another program reads
    * the file. The sessions are deleted then, but their text may remain in the file.
    */
-  delete(sessions: readonly number[]): Promise<Deleted>;
+  delete(sessionIds: readonly number[]): Promise<Deleted>;
   /**
    * Deletes old sessions, in small steps beside other work. The file does not shrink, but new
    * Events use the space. To remove the text of sessions from the disk as well, use {@link delete}.
    */
   prune(retention: Retention): Promise<Deleted>;
-  /** Changes marks of a session, by its {@link SessionSummary.key}. {@link changes} reports it. */
-  mark(session: number, marks: Partial<SessionMarks>): Promise<void>;
+  /**
+   * Changes marks of a session, by its {@link SessionSummary.sessionId}. {@link changes} reports
+   * it.
+   */
+  mark(sessionId: number, marks: Partial<SessionMarks>): Promise<void>;
   /**
    * Stores an integer beside the Events, such as the offset that a reader has reached. Backups
    * have it as well.

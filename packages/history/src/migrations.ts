@@ -2,12 +2,16 @@ import { type Database, PAGE_BYTES } from './database.js';
 import { APPLICATION_ID, TABLES } from './schema.js';
 
 /**
- * Renames `notes` and `calls.helper`. An activity contains its open calls. JSON escapes the quotes
- * inside a string, so `replace` finds only the name of a member.
+ * Renames `notes`, `calls.helper`, and `session` in rows. An activity contains its open calls. JSON
+ * escapes the quotes inside a string, so `replace` finds only the name of a member.
  */
 const VERSION_4_TO_5 = `
   ALTER TABLE notes RENAME TO checkpoints;
   ALTER TABLE calls RENAME COLUMN helper TO subagent;
+  ALTER TABLE turns RENAME COLUMN session TO sessionId;
+  ALTER TABLE calls RENAME COLUMN session TO sessionId;
+  ALTER TABLE requests RENAME COLUMN session TO sessionId;
+  ALTER TABLE usages RENAME COLUMN session TO sessionId;
   UPDATE activities SET json = replace(json, ',"helper":', ',"subagent":');
 `;
 

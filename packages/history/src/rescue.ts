@@ -137,7 +137,7 @@ function copyReadable(
 }
 
 /**
- * Copies the rows of a table up to a key. Parts with an error are copied in smaller and smaller
+ * Copies the rows of a table up to a row id. Parts with an error are copied in smaller and smaller
  * steps, so that only damaged rows are missing.
  */
 function copyRows(db: Database, table: string, lastRowId: number): void {

@@ -1,7 +1,7 @@
 // Searches Events from the newest to the oldest, by `events.recency`: the hour of an Event times
 // 2^32, plus its offset. The index of words, `texts`, has groups of three characters (trigrams) but
 // not their order. So it only names candidates, and each is read to see whether it matches.
-import { textOfEvent, type TextPlace } from '@aepkit/activity';
+import { findSearchText, type TextPlace } from '@aepkit/activity';
 import type { AepEvent } from '@aepkit/envelope';
 import { checkLimit, own } from '@aepkit/utils';
 
@@ -20,8 +20,8 @@ export interface SearchQuery {
    * other. Default: any Event, also without text.
    */
   readonly text?: string | undefined;
-  /** {@link SessionSummary.key} */
-  readonly session?: number | undefined;
+  /** {@link SessionSummary.sessionId} */
+  readonly sessionId?: number | undefined;
   readonly agent?: string | undefined;
   readonly tool?: string | undefined;
   /** Folders. The agent works in one of them, or below it. */
@@ -43,8 +43,8 @@ export interface SearchQuery {
 /** An Event that was found. */
 export interface SearchHit {
   readonly event: StoredEvent;
-  /** {@link SessionSummary.key}. Undefined if the Event belongs to no session. */
-  readonly session: number | undefined;
+  /** {@link SessionSummary.sessionId}. Undefined if the Event belongs to no session. */
+  readonly sessionId: number | undefined;
   readonly turn: StoredRow<'turns'> | undefined;
   readonly call: StoredRow<'calls'> | undefined;
   /** Where the words are. Undefined if the search was for none. */
@@ -108,12 +108,12 @@ const MATCHING = `FROM texts CROSS JOIN events ON recency = texts.rowid WHERE te
  * `+` keeps SQLite from searching by session, which reads all its calls. It uses the indexes of the
  * two ids instead.
  */
-const CALL = 'SELECT * FROM calls WHERE +session = ? AND (startEvent = ? OR endEvent = ?)';
+const CALL = 'SELECT * FROM calls WHERE +sessionId = ? AND (startEvent = ? OR endEvent = ?)';
 /**
  * Finds the latest turn with the `run` of an Event. If the Event or a turn has no `run`, the time
  * alone decides.
  */
-const TURN = `SELECT * FROM (SELECT * FROM turns WHERE session = :session AND startedAt <= :time ORDER BY startedAt DESC LIMIT ${RECENT_TURNS})
+const TURN = `SELECT * FROM (SELECT * FROM turns WHERE sessionId = :sessionId AND startedAt <= :time ORDER BY startedAt DESC LIMIT ${RECENT_TURNS})
   WHERE run = :run OR run IS NULL OR :run IS NULL`;
 
 /** A checked query. It covers the values of `events.recency` from below `top` down to `floor`. */
@@ -197,7 +197,7 @@ export function* search(db: Database, query: SearchQuery): Read<never, SearchPag
 function selectCandidates(query: SearchQuery, match: string | undefined): Conditions {
   const inFolder = `(SELECT ${IN_FOLDER} FROM activities WHERE session = events.session)`;
   const where = conditions({
-    'session = ?': query.session,
+    'session = ?': query.sessionId,
     'time >= ?': query.since,
     'time < ?': query.until,
     [inFolder]: query.folders,
@@ -232,11 +232,11 @@ function toHit(
 
   const call = db.get<StoredRow<'calls'>>(CALL, sessionId, event.id, event.id);
   const turn = db.get<StoredRow<'turns'>>(TURN, {
-    session: sessionId,
+    sessionId,
     time,
     run: event.run ?? null,
   });
-  const hit = { event: stored, session: sessionId ?? undefined, turn, call, found: match.found };
+  const hit = { event: stored, sessionId: sessionId ?? undefined, turn, call, found: match.found };
   return hasWantedOutcome(hit, query) ? hit : undefined;
 }
 
@@ -268,7 +268,7 @@ export function matchEvent(
 }
 
 function findWords(event: AepEvent, words: SearchWords): SearchHit['found'] {
-  const searched = textOfEvent(event);
+  const searched = findSearchText(event);
   if (searched === undefined) return undefined;
   const excerpt = words.find(searched.text);
   return excerpt === undefined ? undefined : { ...excerpt, place: searched.place };

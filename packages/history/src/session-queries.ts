@@ -9,9 +9,10 @@ import { readState } from './schema.js';
  * Summary of one `(source, session)`. Times are those in the Events, in milliseconds since 1970.
  */
 export interface SessionSummary {
-  /** Number of the session in this store. */
-  readonly key: number;
+  /** Id of the session in this store. It is never used for another session. */
+  readonly sessionId: number;
   readonly source: string;
+  /** Name of the session: the attribute `session` of its Events. */
   readonly session: string;
   /** `agent` of its first Event. */
   readonly agent: string;
@@ -56,7 +57,7 @@ export interface Changes {
    */
   readonly sessions: readonly SessionSummary[];
   /**
-   * Keys of deleted sessions. The limit does not apply to them, so the next page may repeat some.
+   * Ids of deleted sessions. The limit does not apply to them, so the next page may repeat some.
    */
   readonly deleted: readonly number[];
   /** Where the next changes start. */
@@ -75,10 +76,10 @@ export interface SessionQuery {
   readonly since?: number | undefined;
   /** Sessions whose last Event is before this time, in milliseconds since 1970. */
   readonly until?: number | undefined;
-  /** {@link SessionSummary.key} */
-  readonly key?: number | undefined;
+  /** {@link SessionSummary.sessionId} */
+  readonly sessionId?: number | undefined;
   /** For the next page: the last summary on this one. */
-  readonly before?: Pick<SessionSummary, 'lastTime' | 'key'> | undefined;
+  readonly before?: Pick<SessionSummary, 'lastTime' | 'sessionId'> | undefined;
   /** Default 100. */
   readonly limit?: number | undefined;
 }
@@ -95,10 +96,10 @@ export const IN_FOLDER = `EXISTS (SELECT 1 FROM json_each(?)
   WHERE substr((activities.json ->> '$.folder') || '/', 1, length(value) + 1) IN (value || '/', value || '\\'))`;
 
 /**
- * In the tables, `session` is the key, and `name` is the `session` of the Events. Names are JSON,
+ * In the tables, `session` is the id, and `name` is the `session` of the Events. Names are JSON,
  * because Node 22 ends a string at U+0000.
  */
-const SUMMARY = `session AS key, json_quote(uri) AS source, json_quote(name) AS session, json_quote(agent) AS agent, json_quote(label) AS label,
+const SUMMARY = `session AS sessionId, json_quote(uri) AS source, json_quote(name) AS session, json_quote(agent) AS agent, json_quote(label) AS label,
   first_time AS firstTime, last_time AS lastTime, events AS count, last_type AS lastType, ended, last_offset AS offset, json,
   ifnull(revision, 0) AS revision, pinned, max(seen_at, (SELECT value FROM checkpoints WHERE checkpoints.name = 'seenAt')) AS seenAt`;
 
@@ -137,7 +138,7 @@ export function sessions(
 ): readonly SessionSummary[] {
   // `conditions` leaves out those without a value. All `?` of one condition get the same value.
   const where = conditions({
-    'session = ?': wanted.key,
+    'session = ?': wanted.sessionId,
     'uri = ?': wanted.source,
     'name = ?': wanted.session,
     // A range up to the last character of Unicode. Unlike LIKE, it uses the index.
@@ -148,12 +149,12 @@ export function sessions(
   });
   // `CROSS JOIN` makes SQLite read the tables in this order.
   const sql = `SELECT ${SUMMARY} FROM sessions CROSS JOIN sources USING (source) LEFT JOIN activities USING (session)
-    WHERE (last_time, session) < (?, ?) AND ${where.sql} ORDER BY last_time DESC, key DESC LIMIT ?`;
-  const start = before ?? { lastTime: NEWEST, key: NEWEST };
+    WHERE (last_time, session) < (?, ?) AND ${where.sql} ORDER BY last_time DESC, sessionId DESC LIMIT ?`;
+  const start = before ?? { lastTime: NEWEST, sessionId: NEWEST };
   const found = db.all<SummaryRow>(
     sql,
     start.lastTime,
-    start.key,
+    start.sessionId,
     ...where.values,
     sqlLimit(limit),
   );
@@ -184,8 +185,8 @@ export interface Rows {
   readonly usages: Readonly<Usage>;
 }
 
-/** A row with the {@link SessionSummary.key} of its session. */
-export type StoredRow<Table extends keyof Rows> = Rows[Table] & { readonly session: number };
+/** A row with the {@link SessionSummary.sessionId} of its session. */
+export type StoredRow<Table extends keyof Rows> = Rows[Table] & { readonly sessionId: number };
 
 /** Conditions of {@link History.rows}. A row has to meet all of them. */
 export interface RowQuery<Column = string> {
@@ -194,10 +195,10 @@ export interface RowQuery<Column = string> {
    */
   readonly columns?: readonly Column[] | undefined;
   /**
-   * Key of a session. Its rows are sorted by `number`. Default: rows of all sessions, sorted by
+   * Id of a session. Its rows are sorted by `number`. Default: rows of all sessions, sorted by
    * time.
    */
-  readonly session?: number | undefined;
+  readonly sessionId?: number | undefined;
   /** Rows of one turn of that session. */
   readonly turn?: number | undefined;
   /** Calls with this input. */
@@ -232,7 +233,7 @@ export function rows<Row>(
 ): Row[] {
   const start = TIME_COLUMNS[table];
   const where = conditions({
-    'session = ?': wanted.session,
+    'sessionId = ?': wanted.sessionId,
     'turn = ?': wanted.turn,
     'inputDigest = ?': wanted.inputDigest,
     [`outcome ${IN_LIST}`]: wanted.outcomes,
@@ -240,7 +241,7 @@ export function rows<Row>(
     [`${start} < ?`]: wanted.until,
     [order === 'descending' ? 'number < ?' : 'number > ?']: wanted.after,
   });
-  const sortColumn = wanted.session === undefined ? start : 'number';
+  const sortColumn = wanted.sessionId === undefined ? start : 'number';
   const direction = order === 'descending' ? 'DESC' : 'ASC';
   return db.all(
     `SELECT ${columns?.join(', ') ?? '*'} FROM ${table} WHERE ${where.sql} ORDER BY ${sortColumn} ${direction} LIMIT ?`,

@@ -17,14 +17,14 @@ export interface PeriodQuery {
   readonly agent?: string;
   /** Only sessions that work in exactly one of these folders. */
   readonly folders?: readonly string[] | undefined;
-  /** Only this session: {@link SessionSummary.key}. */
-  readonly session?: number;
+  /** Only this session: {@link SessionSummary.sessionId}. */
+  readonly sessionId?: number;
 }
 
 /** The session that a row of a report belongs to. */
 export interface SessionOfPeriod {
-  /** {@link SessionSummary.key} */
-  readonly session: number;
+  /** {@link SessionSummary.sessionId} */
+  readonly sessionId: number;
   readonly agent: string;
   readonly folder: string | null;
 }
@@ -90,16 +90,16 @@ export const TOKENS: readonly string[] = [
  * below 200,000 tokens, and NULL if the number of requests is unknown.
  */
 const USAGE = `SELECT turn, min(time) AS time, model, currency, ${['requests', 'cost', ...TOKENS].map((name) => `sum(${name}) AS ${name}`).join(', ')},
-    ifnull((SELECT calls FROM turns WHERE session = :session AND number = turn), 0) AS calls
-  FROM usages WHERE session = :session AND number > :after AND number <= :after + ${STEP_ROWS} AND time >= :since AND time < :until
+    ifnull((SELECT calls FROM turns WHERE sessionId = :sessionId AND number = turn), 0) AS calls
+  FROM usages WHERE sessionId = :sessionId AND number > :after AND number <= :after + ${STEP_ROWS} AND time >= :since AND time < :until
   GROUP BY turn, time / ${QUARTER_MS}, model, currency, cost IS NULL, max(1, inputTokens / max(requests, 1) / ${LONG_REQUEST_STEP}) ORDER BY turn`;
 
 const TURNS_WITHOUT_TOKENS = `SELECT number AS turn, startedAt AS time, NULL AS model, NULL AS currency, NULL AS requests, NULL AS cost,
     ${TOKENS.map((name) => `0 AS ${name}`).join(', ')}, calls
-  FROM turns WHERE session = :session AND startedAt >= :since AND startedAt < :until AND inputTokens + outputTokens = 0`;
+  FROM turns WHERE sessionId = :sessionId AND startedAt >= :since AND startedAt < :until AND inputTokens + outputTokens = 0`;
 
 const CALLS_BETWEEN = 'FROM calls WHERE startedAt >= ? AND startedAt < ?';
-const CALLS = `SELECT session, tool, ms, outcome = 'failed' ${CALLS_BETWEEN}`;
+const CALLS = `SELECT sessionId, tool, ms, outcome = 'failed' ${CALLS_BETWEEN}`;
 
 /** A row of `CALLS`. */
 type CallRow = readonly [sessionId: number, tool: string, ms: number | null, failed: 0 | 1];
@@ -116,9 +116,10 @@ interface Tally {
 /** See {@link History.usage}. */
 export function* usage(db: Database, query: PeriodQuery): Read<TurnUsage> {
   for (const owner of readSessions(db, query)) {
-    const period = { session: owner.session, since: query.since, until: query.until };
+    const period = { sessionId: owner.sessionId, since: query.since, until: query.until };
     yield* withSession(owner, db.all<TurnUsage>(TURNS_WITHOUT_TOKENS, period));
-    const last = db.value('SELECT max(number) FROM usages WHERE session = ?', owner.session) ?? 0;
+    const last =
+      db.value('SELECT max(number) FROM usages WHERE sessionId = ?', owner.sessionId) ?? 0;
     for (let after = 0; after < last; after += STEP_ROWS) {
       yield* withSession(owner, db.all<TurnUsage>(USAGE, { ...period, after }));
     }
@@ -128,17 +129,17 @@ export function* usage(db: Database, query: PeriodQuery): Read<TurnUsage> {
 /** See {@link History.waits}. */
 export function* waits(db: Database, query: PeriodQuery): Read<Wait> {
   const sql =
-    'SELECT askedAt, settledAt, expiresAt, outcome FROM requests WHERE session = ? AND askedAt >= ? AND askedAt < ?';
+    'SELECT askedAt, settledAt, expiresAt, outcome FROM requests WHERE sessionId = ? AND askedAt >= ? AND askedAt < ?';
   for (const owner of readSessions(db, query)) {
-    yield* withSession(owner, db.all<Wait>(sql, owner.session, query.since, query.until));
+    yield* withSession(owner, db.all<Wait>(sql, owner.sessionId, query.since, query.until));
   }
 }
 
 /** See {@link History.tools}. Adding up here takes a third of the time that `GROUP BY` needs. */
 export function* tools(db: Database, query: PeriodQuery): Read<never, readonly ToolTotals[]> {
   const sessionIds = new Set<number>();
-  for (const { session } of readSessions(db, query)) {
-    sessionIds.add(session);
+  for (const { sessionId } of readSessions(db, query)) {
+    sessionIds.add(sessionId);
     yield;
   }
 
@@ -191,22 +192,22 @@ function addCall(tally: Tally, ms: number | null, failed: 0 | 1): void {
 
 function* readSessions(
   db: Database,
-  { since, until, agent, folders, session }: PeriodQuery,
+  { since, until, agent, folders, sessionId }: PeriodQuery,
 ): Generator<SessionOfPeriod> {
   const where = conditions({
     'last_time >= ?': since,
     'first_time < ?': until,
     'agent = ?': agent,
     [`folder ${IN_LIST}`]: folders,
-    'session = ?': session,
+    'session = ?': sessionId,
   });
-  const sql = `SELECT session, agent, json ->> '$.folder' AS folder FROM sessions LEFT JOIN activities USING (session)
+  const sql = `SELECT session AS sessionId, agent, json ->> '$.folder' AS folder FROM sessions LEFT JOIN activities USING (session)
     WHERE session > ? AND ${where.sql} ORDER BY session LIMIT ${STEP_SESSIONS}`;
   let after: number | undefined = 0;
   while (after !== undefined) {
     const page: SessionOfPeriod[] = db.all(sql, after, ...where.values);
     yield* page;
-    after = page[STEP_SESSIONS - 1]?.session;
+    after = page[STEP_SESSIONS - 1]?.sessionId;
   }
 }
 

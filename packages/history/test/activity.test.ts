@@ -1,4 +1,4 @@
-import { activityOf, type Change } from '@aepkit/activity';
+import { buildActivity, type Change } from '@aepkit/activity';
 import type { WireEvent } from '@aepkit/envelope';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -40,7 +40,7 @@ function writerOn(db: Database): Writer {
 function tables(db: Database): unknown {
   return ['turns', 'calls', 'requests', 'usages'].map((table) =>
     db
-      .prepare(`SELECT * FROM ${table} ORDER BY session, number`)
+      .prepare(`SELECT * FROM ${table} ORDER BY sessionId, number`)
       .all()
       .map((row) => ({ ...row })),
   );
@@ -49,7 +49,7 @@ function tables(db: Database): unknown {
 /** The same tables from all Events at once. */
 function expected(events: readonly WireEvent[]): unknown {
   const rows = new Map<string, Change>();
-  activityOf(
+  buildActivity(
     SOURCE,
     's1',
     events.map(({ event }) => event),
@@ -58,7 +58,7 @@ function expected(events: readonly WireEvent[]): unknown {
   return ['turn', 'call', 'request', 'usage'].map((kind) =>
     [...rows.values()]
       .filter((change) => change.kind === kind)
-      .map(({ row }) => ({ session: 1, ...row })),
+      .map(({ row }) => ({ sessionId: 1, ...row })),
   );
 }
 
@@ -116,7 +116,7 @@ if (tested.isFile) {
     writer.commit([toEventRows(events.slice(2))]);
     expect(tables(db)).toEqual(expected(events));
     expect(JSON.parse(db.value<string>('SELECT json FROM activities') ?? '')).toEqual(
-      activityOf(
+      buildActivity(
         SOURCE,
         's1',
         events.map(({ event }) => event),
@@ -219,16 +219,16 @@ it('the history finds rows by session, turn, outcome and time', async () => {
   await store.history.caughtUp();
   const [session] = await store.history.sessions();
   expect(session).toMatchObject({
-    key: 1,
+    sessionId: 1,
     activity: { turns: 1, calls: 2, failedCalls: 1, inputTokens: 7 },
   });
   expect(
-    await store.history.rows('calls', { session: 1, turn: 1, outcomes: ['failed'] }),
-  ).toMatchObject([{ session: 1, number: 1, tool: 'Bash', outcome: 'failed' }]);
-  const { startedAt, startEvent } = (await store.history.rows('calls', { session: 1 }))[0]!;
+    await store.history.rows('calls', { sessionId: 1, turn: 1, outcomes: ['failed'] }),
+  ).toMatchObject([{ sessionId: 1, number: 1, tool: 'Bash', outcome: 'failed' }]);
+  const { startedAt, startEvent } = (await store.history.rows('calls', { sessionId: 1 }))[0]!;
   const startedBefore = (until: number) =>
     store.history.rows('calls', {
-      session: 1,
+      sessionId: 1,
       turn: 1,
       until,
       limit: 1,
@@ -239,7 +239,7 @@ it('the history finds rows by session, turn, outcome and time', async () => {
     [{ number: 1, startEvent }],
   ]);
   expect(
-    (await store.history.rows('calls', { session: 1, order: 'descending', after: 2 })).map(
+    (await store.history.rows('calls', { sessionId: 1, order: 'descending', after: 2 })).map(
       ({ number }) => number,
     ),
   ).toEqual([1]);
@@ -260,7 +260,7 @@ it('the history adds tokens that are reported late to the turn that used them, h
     at(7, { type: 'x.claude-code.run.usage', ...usage('small') }),
   ]);
   await store.history.caughtUp();
-  expect(await store.history.rows('turns', { session: 1, limit: 1 })).toMatchObject([
+  expect(await store.history.rows('turns', { sessionId: 1, limit: 1 })).toMatchObject([
     { run: 'r0', inputTokens: 10, outputTokens: 2, cacheWriteTokens: 8 },
   ]);
   expect(await store.history.rows('usages')).toMatchObject([

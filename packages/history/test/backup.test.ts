@@ -144,7 +144,7 @@ it.each(['events', 'sessions', 'deleted', 'sources', 'state', 'checkpoints'])(
     const { lost } = rescueHistory(store.path);
     const history = await store.reopen();
     expect(history.offset()).toBe(600);
-    expect(await history.sessions({ key: 1 })).toMatchObject([
+    expect(await history.sessions({ sessionId: 1 })).toMatchObject([
       { marks: { name: 'Shop', pinned: true } },
     ]);
     expect(await history.append([events[1]!])).toEqual(['duplicate']);

@@ -46,7 +46,7 @@ if (tested.isFile) {
     writeFileSync(`${path}.v1.bak`, SECRET);
     expect(filesWith(path, SECRET).length).toBeGreaterThan(1);
     const [summary] = await history.sessions({ session: SECRET });
-    expect(await history.delete([summary!.key])).toEqual({ sessions: 1, events: 600 });
+    expect(await history.delete([summary!.sessionId])).toEqual({ sessions: 1, events: 600 });
     expect(filesWith(path, SECRET)).toEqual([]);
     await history.caughtUp();
     expect((await history.search({ text: SECRET })).hits).toEqual([]);
@@ -77,7 +77,7 @@ it('Events of a deleted session from before the deletion are not stored again, l
   const events = [at(0, { type: 'session.started' }), at(1)];
   await store.history.append([...events, at(0, { session: 's2' })]);
   const [summary] = await store.history.sessions({ session: 's1' });
-  await store.history.delete([summary!.key]);
+  await store.history.delete([summary!.sessionId]);
   const history = await store.reopen();
   expect(await history.append([...events, at(7, { time: '2026-01-01T00:00:00Z' })])).toEqual([
     'duplicate',
@@ -85,9 +85,9 @@ it('Events of a deleted session from before the deletion are not stored again, l
     'duplicate',
   ]);
   expect(await history.append([at(2, { time: '2100-01-01T00:00:00Z' })])).toEqual(['admitted']);
-  // Neither the offsets nor the key of the deleted session are used again.
+  // Neither the offsets nor the id of the deleted session are used again.
   expect(await history.sessions({ session: 's1' })).toMatchObject([
-    { key: 3, offset: expect.toSatisfy((offset: number) => offset > 3) as number },
+    { sessionId: 3, offset: expect.toSatisfy((offset: number) => offset > 3) as number },
   ]);
 });
 
@@ -148,7 +148,7 @@ it('a replay ends with an error if its Events are deleted meanwhile', async () =
     await fill(history, type, 'x');
     const chunks = history.replay(start, history.offset())[Symbol.asyncIterator]();
     await chunks.next();
-    await history.delete((await history.sessions()).map(({ key }) => key));
+    await history.delete((await history.sessions()).map(({ sessionId }) => sessionId));
     await expect(
       (async () => {
         while ((await chunks.next()).done !== true);

@@ -124,7 +124,7 @@ describe('search', () => {
     const { hits } = await store.history.search({ text: 'make' });
     expect(hits).toMatchObject([
       {
-        session: 1,
+        sessionId: 1,
         turn: { number: 1, prompt: 'Build it' },
         call: { number: 1, outcome: 'failed' },
         found: { place: 'error' },
@@ -167,7 +167,7 @@ describe('search', () => {
       [{ tool: 'Read' }, ['b']],
       [{ agent: 'codex' }, ['c']],
       [{ outcomes: ['completed'] }, ['c']],
-      [{ session: 2 }, ['e']],
+      [{ sessionId: 2 }, ['e']],
       [{ since: START + HOUR, until: START + 1.5 * HOUR }, ['b']],
       [{ matches: ({ id }) => id === 'a' }, ['a']],
     ];

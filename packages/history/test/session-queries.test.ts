@@ -68,7 +68,7 @@ describe('sessions', () => {
     const first = await store.history.sessions({ limit: 2 });
     expect(first.map(({ session }) => session)).toEqual(['s0', 's3']);
     expect(await named({ limit: 2, before: first[1]! })).toEqual(['s2@0', 's1@1']);
-    expect(await named({ before: { lastTime: 0, key: 0 } })).toEqual([]);
+    expect(await named({ before: { lastTime: 0, sessionId: 0 } })).toEqual([]);
     expect(await named({ source: 'aep://test/1' })).toEqual(['s3@1', 's1@1']);
     expect(await named({ session: 's2' })).toEqual(['s2@0']);
     expect(await named({ session: 's2', source: 'aep://test/1' })).toEqual([]);

@@ -57,14 +57,14 @@ it('the history adds up tokens by turn and model, with long requests apart from 
   await store.history.caughtUp();
   const usage = await all(store.history.usage(ALL_TIME));
   const brief = ({
-    session: key,
+    sessionId,
     turn,
     calls,
     model,
     requests,
     inputTokens,
     cost,
-  }: TurnUsage): unknown[] => [key, turn, calls, model, requests, inputTokens, cost];
+  }: TurnUsage): unknown[] => [sessionId, turn, calls, model, requests, inputTokens, cost];
   expect(usage.map(brief)).toEqual(
     expect.arrayContaining([
       [1, 1, 1, 'big', 2, 30, null],
@@ -128,7 +128,7 @@ it('the history adds up calls by tool, and finds the questions of a period', asy
   ]);
   expect(await all(store.history.waits(ALL_TIME))).toEqual([
     {
-      session: 2,
+      sessionId: 2,
       agent: 'codex',
       folder: '~/blog',
       askedAt: START + 120_000,

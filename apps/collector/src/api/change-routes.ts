@@ -108,7 +108,7 @@ async function readChanges(
   const changes = await history.changes(after, MAX_SESSIONS);
 
   const sessions = changes.sessions
-    .filter((summary) => isWanted(summary.key))
+    .filter((summary) => isWanted(summary.sessionId))
     .flatMap((summary) => viewSession(summary, now, caller) ?? []);
   return { now, revision: changes.revision, sessions, deleted: changes.deleted.filter(isWanted) };
 }

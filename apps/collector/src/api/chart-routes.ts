@@ -24,22 +24,22 @@ async function countCallsByMinute(history: HistoryReader, from: number): Promise
     since: from,
     order: 'descending',
     limit: MAX_CALLS,
-    columns: ['session', 'startedAt', 'outcome'],
+    columns: ['sessionId', 'startedAt', 'outcome'],
   });
 
   const bySession: Record<number, [minute: number, calls: number, failed: number][]> = {};
-  for (const { session, startedAt, outcome } of calls.toReversed()) {
+  for (const { sessionId, startedAt, outcome } of calls.toReversed()) {
     // A call whose time is in the future counts for the last minute.
     const minute = Math.min(LAST_MINUTE, Math.floor((startedAt - from) / MINUTE_MS));
     const failed = outcome === 'failed' ? 1 : 0;
 
-    bySession[session] ??= [];
-    const latest = bySession[session].at(-1);
+    bySession[sessionId] ??= [];
+    const latest = bySession[sessionId].at(-1);
     if (latest?.[0] === minute) {
       latest[1] += 1;
       latest[2] += failed;
     } else {
-      bySession[session].push([minute, 1, failed]);
+      bySession[sessionId].push([minute, 1, failed]);
     }
   }
   return bySession;
@@ -50,14 +50,14 @@ async function findEndedWaits(history: HistoryReader, from: number): Promise<Hou
   const requests = await history.rows('requests', {
     order: 'descending',
     limit: MAX_WAITS,
-    columns: ['session', 'askedAt', 'settledAt'],
+    columns: ['sessionId', 'askedAt', 'settledAt'],
   });
 
   const bySession: Record<number, [askedAt: number, settledAt: number][]> = {};
-  for (const { session, askedAt, settledAt } of requests.toReversed()) {
+  for (const { sessionId, askedAt, settledAt } of requests.toReversed()) {
     if (settledAt === null || settledAt <= from) continue;
-    bySession[session] ??= [];
-    bySession[session].push([askedAt, settledAt]);
+    bySession[sessionId] ??= [];
+    bySession[sessionId].push([askedAt, settledAt]);
   }
   return bySession;
 }

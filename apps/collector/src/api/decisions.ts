@@ -85,7 +85,7 @@ async function findFirstDecision(
   { history, sessionId, principal }: GivenDecision,
 ): Promise<FirstDecision | undefined> {
   const rows = await history.rows('requests', {
-    session: sessionId,
+    sessionId,
     since: Date.parse(request.time),
     limit: MAX_PER_MILLISECOND,
   });

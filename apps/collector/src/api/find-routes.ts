@@ -1,5 +1,5 @@
 import type { Principal } from '@aepkit/access';
-import { textOfEvent } from '@aepkit/activity';
+import { findSearchText } from '@aepkit/activity';
 import { type Hit, type HitCounts, ROUTES, type SearchConditions } from '@aepkit/api';
 import { type AddRoute, invalidParameter } from '@aepkit/api/server';
 import { withTilde } from '@aepkit/config/folders';
@@ -13,14 +13,14 @@ import type {
 } from '@aepkit/history';
 
 import { expandFolders, readFilter, type SessionCursor } from './parameters.js';
-import { requireContentRight, viewEvent, viewRow, viewSessions } from './views.js';
+import { requireContentRight, viewEvent, viewSessions } from './views.js';
 
 /** Adds `GET /api/find`, and the numbers of what it finds. */
 export function findRoutes(api: AddRoute, history: HistoryReader): void {
   api(ROUTES['GET /api/find'], async ({ limit, ...conditions }, caller) => {
     const query = toSearchQuery(conditions, caller);
     const { hits, looked, next } = await search(history, { ...query, limit });
-    const sessionIds = new Set(hits.flatMap(({ session }) => session ?? []));
+    const sessionIds = new Set(hits.flatMap(({ sessionId }) => sessionId ?? []));
     const sessions = await viewSessions(history, sessionIds, caller);
 
     // The history orders hits by the hour of their time, and within an hour by arrival. `next`
@@ -41,9 +41,9 @@ function toSearchQuery(conditions: SearchConditions, caller: Principal): SearchQ
 
   const matches = (event: AepEvent): boolean =>
     filter?.matches(event) !== false &&
-    (place === undefined || place === textOfEvent(event)?.place);
+    (place === undefined || place === findSearchText(event)?.place);
   const folders = expandFolders(folder);
-  return { ...query, session: sessionId, folders, outcomes: outcome, matches };
+  return { ...query, sessionId, folders, outcomes: outcome, matches };
 }
 
 /** Returns a page of a search. Rejects with RouteError `invalid-parameter`. */
@@ -65,9 +65,9 @@ function viewHit(hit: SearchHit): Hit {
     time: Date.parse(event.time),
     type: event.type,
     event: event.id,
-    sessionId: hit.session,
-    turn: hit.turn && viewRow(hit.turn),
-    call: hit.call && viewRow(hit.call),
+    sessionId: hit.sessionId,
+    turn: hit.turn,
+    call: hit.call,
     place: hit.found?.place,
     text: hit.found?.text,
     matches: hit.found?.matches,
@@ -162,16 +162,16 @@ async function countHits(
 }
 
 function countHit(tallies: Tallies, hit: SearchHit, caller: Principal): void {
-  const { session, turn, call } = hit;
+  const { sessionId, turn, call } = hit;
   const { event } = viewEvent(hit.event, caller);
   const ended = [call, turn].find((row) => row?.endEvent === event.id);
 
-  tallies.sessionId.add(session);
+  tallies.sessionId.add(sessionId);
   tallies.agent.add(event.agent);
   tallies.tool.add(call?.tool);
   tallies.outcome.add(call?.outcome ?? turn?.outcome);
   tallies.place.add(hit.found?.place);
-  tallies.turn.add(`${session ?? ''} ${turn?.number ?? ''}`);
+  tallies.turn.add(`${sessionId ?? ''} ${turn?.number ?? ''}`);
   tallies.type.add(event.type);
   tallies.subject.add(event.subject);
   tallies.severity.add(event.severity ?? 'info');
@@ -197,14 +197,14 @@ export async function sessionsWith(
   const found: SessionSummary[] = [];
 
   for (const summary of sessions) {
-    const { key: sessionId, firstTime, lastTime } = summary;
+    const { sessionId, firstTime, lastTime } = summary;
     // The next page of sessions begins below the session id of the cursor. So a search that stops
     // inside a session puts the id after it there, to get that session again.
     const idAfter = sessionId + 1;
     const { hits, next } = await search(history, {
       ...query,
       before: cursor?.sessionId === idAfter ? cursor.search : undefined,
-      session: sessionId,
+      sessionId,
       since: firstTime,
       until: lastTime + 1,
       limit: 1,

@@ -1,5 +1,5 @@
 // The bar at the top of a session in the page: its calls and waits on one axis.
-import { statusOf } from '@aepkit/activity';
+import { computeStatus } from '@aepkit/activity';
 import type { Timeline } from '@aepkit/api';
 import type { HistoryReader, RowQuery, StoredRow } from '@aepkit/history';
 
@@ -18,25 +18,25 @@ type Point = readonly [time: number, x: number];
 /** Returns the timeline of a session. */
 export async function readTimeline(
   history: HistoryReader,
-  session: number,
+  sessionId: number,
   now: number,
 ): Promise<Timeline> {
-  const activity = (await findSummary(history, session))?.activity;
+  const activity = (await findSummary(history, sessionId))?.activity;
   // An agent that was killed never ends its turn. If that turn lasted until now, it would fill the
   // axis and squeeze all calls into the first bar.
-  const isQuiet = activity !== undefined && statusOf(activity, now).state === 'quiet';
+  const isQuiet = activity !== undefined && computeStatus(activity, now).state === 'quiet';
   const end = isQuiet ? activity.lastAt : now;
 
   const turns = await readAll(history, 'turns', {
-    session,
+    sessionId,
     columns: ['number', 'startedAt', 'endedAt', 'outcome'],
   });
   const calls = await readAll(history, 'calls', {
-    session,
+    sessionId,
     columns: ['number', 'startedAt', 'outcome'],
   });
   const requests = await readAll(history, 'requests', {
-    session,
+    sessionId,
     columns: ['number', 'askedAt', 'settledAt'],
   });
 

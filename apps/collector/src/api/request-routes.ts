@@ -95,7 +95,7 @@ async function viewQuestion(
   row: StoredRow<'requests'>,
   caller: Principal,
 ): Promise<Question> {
-  const [session] = await viewSessions(history, [row.session], caller);
+  const [session] = await viewSessions(history, [row.sessionId], caller);
   const stored = session && (await history.event(session.source, row.event));
   const event = stored && viewEvent(stored, caller).event;
   const permission = row.kind === 'permission' ? findPermission(event) : undefined;
@@ -126,12 +126,12 @@ function findPermission(event: AepEvent | undefined) {
  */
 async function findFailureBefore(
   history: History,
-  { session, turn, askedAt }: StoredRow<'requests'>,
+  { sessionId, turn, askedAt }: StoredRow<'requests'>,
 ): Promise<Question['failedBefore']> {
   // Filter here, not in the query. In search of enough failed calls of this turn, the query could
   // read a long session back to its start.
   const calls = await history.rows('calls', {
-    session,
+    sessionId,
     until: askedAt + 1,
     order: 'descending',
     limit: RECENT_CALLS,

@@ -15,7 +15,7 @@ import {
   indexOfRow,
   withCalls,
 } from './turn-rows.js';
-import { findEvent, findSummary, viewEvent, viewRequest, viewRow } from './views.js';
+import { findEvent, findSummary, viewEvent, viewRequest } from './views.js';
 
 /** Turns whose calls stay in memory. */
 const MAX_OUTLINES = 8;
@@ -30,32 +30,32 @@ export function rowRoutes(api: AddRoute, history: HistoryReader): void {
 function tableRoutes(api: AddRoute, history: HistoryReader): void {
   api(ROUTES['GET /api/sessions/{sessionId}/turns'], async (input) => {
     const { sessionId, turn, outcome, ...page } = input;
-    const query = { session: sessionId, outcomes: outcome };
+    const query = { sessionId, outcomes: outcome };
     if (turn === undefined) {
       const rows = await history.rows('turns', { ...query, ...page });
-      return { rows: rows.map(viewRow) };
+      return { rows };
     }
 
     // The table of turns has no column `turn`, and the row after `turn - 1` can be a later turn.
     const rows = await history.rows('turns', { ...query, after: turn - 1, limit: 1 });
-    return { rows: rows.filter(({ number }) => number === turn).map(viewRow) };
+    return { rows: rows.filter(({ number }) => number === turn) };
   });
 
   api(ROUTES['GET /api/sessions/{sessionId}/calls'], async (parameters) => {
     const { sessionId, outcome, input, ...page } = parameters;
-    const query = { ...page, session: sessionId, outcomes: outcome, inputDigest: input };
+    const query = { ...page, sessionId, outcomes: outcome, inputDigest: input };
     const rows = await history.rows('calls', query);
-    return { rows: rows.map(viewRow) };
+    return { rows };
   });
 
   api(ROUTES['GET /api/sessions/{sessionId}/requests'], async ({ sessionId, outcome, ...page }) => {
-    const rows = await history.rows('requests', { ...page, session: sessionId, outcomes: outcome });
+    const rows = await history.rows('requests', { ...page, sessionId, outcomes: outcome });
     return { rows: rows.map(viewRequest) };
   });
 
   api(ROUTES['GET /api/sessions/{sessionId}/usages'], async ({ sessionId, ...page }) => {
-    const rows = await history.rows('usages', { ...page, session: sessionId });
-    return { rows: rows.map(viewRow) };
+    const rows = await history.rows('usages', { ...page, sessionId });
+    return { rows };
   });
 }
 
@@ -88,7 +88,7 @@ function turnRowsRoute(api: AddRoute, history: HistoryReader): void {
 function callRoute(api: AddRoute, history: HistoryReader): void {
   api(ROUTES['GET /api/sessions/{sessionId}/calls/{call}'], async (parameters, caller) => {
     const { sessionId, call: number } = parameters;
-    const [call] = await history.rows('calls', { session: sessionId, after: number - 1, limit: 1 });
+    const [call] = await history.rows('calls', { sessionId, after: number - 1, limit: 1 });
     if (call?.number !== number) {
       throw new RouteError(404, 'unknown-call', 'the session has no such call');
     }
@@ -101,7 +101,7 @@ function callRoute(api: AddRoute, history: HistoryReader): void {
     if (input === null) missing.push('input');
     if (result === undefined && end?.type === 'tool.completed') missing.push('output');
     return {
-      call: viewRow(call),
+      call: call,
       capture: (end ?? start)?.capture ?? 'metadata',
       input,
       error: end?.data?.error ?? null,
@@ -114,7 +114,7 @@ function callRoute(api: AddRoute, history: HistoryReader): void {
 /** Returns the Events that start and end a call, as the caller may see them. */
 async function readCallEvents(history: HistoryReader, call: StoredRow<'calls'>, caller: Principal) {
   const read = async (id: string | null): Promise<AepEvent | undefined> => {
-    const stored = id === null ? undefined : await findEvent(history, call.session, id);
+    const stored = id === null ? undefined : await findEvent(history, call.sessionId, id);
     return stored && viewEvent(stored, caller).event;
   };
   const [start, end] = await Promise.all([read(call.startEvent), read(call.endEvent)]);

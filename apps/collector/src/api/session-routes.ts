@@ -11,7 +11,6 @@ import {
   unknownEvent,
   unknownSession,
   viewEvent,
-  viewRow,
   viewSession,
   viewSessions,
 } from './views.js';
@@ -33,11 +32,11 @@ export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
     const [session] = await viewSessions(history, [sessionId], caller);
     if (session === undefined) throw unknownSession();
 
-    const query = { session: sessionId, order: 'descending', limit: MAX_TURNS } as const;
-    const turns = (await history.rows('turns', query)).map(viewRow);
+    const query = { sessionId, order: 'descending', limit: MAX_TURNS } as const;
+    const rows = await history.rows('turns', query);
     // Turns are numbered in the order of arrival, and an import can add past turns after newer
     // ones.
-    turns.sort((a, b) => b.startedAt - a.startedAt || b.number - a.number);
+    const turns = rows.toSorted((a, b) => b.startedAt - a.startedAt || b.number - a.number);
     return { now: Date.now(), session, turns };
   });
 
@@ -69,7 +68,7 @@ function listRoute(api: AddRoute, history: HistoryReader): void {
       folders: expandFolders(folder),
       since: input.since,
       until: input.until,
-      before: cursor && { lastTime: cursor.lastTime, key: cursor.sessionId },
+      before: cursor,
       limit,
     });
 
@@ -91,5 +90,5 @@ function listRoute(api: AddRoute, history: HistoryReader): void {
 
 /** Returns where the next page begins. Without a last session, the page was not full. */
 function cursorAfter(last: SessionSummary | undefined) {
-  return last && { lastTime: last.lastTime, sessionId: last.key };
+  return last && { lastTime: last.lastTime, sessionId: last.sessionId };
 }

@@ -111,7 +111,7 @@ async function resolvePeriod(
   // The result would show in which folders agents work.
   if (folder !== undefined) requireContentRight(caller);
 
-  const selection = defined({ agent, session: sessionId, folders: expandFolders(folder) });
+  const selection = defined({ agent, sessionId, folders: expandFolders(folder) });
   return { period: { ...selection, since, until }, calendar };
 }
 
@@ -136,9 +136,9 @@ function toGroupKey(
   days: readonly Day[],
 ): UsageGroup['key'] {
   if (by === 'day') return days.find(({ until }) => usage.time < until)?.key ?? null;
-  if (by === 'turn') return `${usage.session} ${usage.turn}`;
+  if (by === 'turn') return `${usage.sessionId} ${usage.turn}`;
   if (by === 'folder') return usage.folder === null ? null : withTilde(usage.folder);
-  return usage[by];
+  return by === 'session' ? usage.sessionId : usage[by];
 }
 
 /** Returns the sums of a group. Without one, they are zero. */
@@ -156,7 +156,7 @@ async function viewGroup(
 ): Promise<UsageRow> {
   if (by !== 'session' && by !== 'turn') return { key: group.key, ...viewSums(group) };
 
-  const { session: sessionId, turn: number } = group.example;
+  const { sessionId, turn: number } = group.example;
   const [session] = await viewSessions(history, [sessionId], caller);
   const row = {
     key: sessionId,
@@ -168,7 +168,7 @@ async function viewGroup(
   };
   if (by === 'session' || number === null) return row;
 
-  const [turn] = await history.rows('turns', { session: sessionId, after: number - 1, limit: 1 });
+  const [turn] = await history.rows('turns', { sessionId, after: number - 1, limit: 1 });
   return { ...row, turn: number, startedAt: turn?.startedAt, prompt: turn?.prompt ?? null };
 }
 

@@ -52,7 +52,7 @@ export async function readOutline(
 ): Promise<TurnOutline> {
   if (summary?.activity === undefined) return { calls: [], firsts: new Map(), firstOpen: 0 };
 
-  const query = { session: summary.key, turn, columns: COLUMNS };
+  const query = { sessionId: summary.sessionId, turn, columns: COLUMNS };
   const known = earlier?.calls.filter(({ number }) => number < earlier.firstOpen) ?? [];
   const last = known.at(-1);
   let firsts = new Map<string, CallOutline>();

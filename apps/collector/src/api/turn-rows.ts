@@ -3,7 +3,7 @@ import type { RowFilter, TurnRow, TurnRows } from '@aepkit/api';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
 
 import { type CallOutline, inputKey, type TurnOutline } from './turn-outline.js';
-import { findEvent, SETTLED, unknownEvent, viewRequest, viewRow } from './views.js';
+import { findEvent, SETTLED, unknownEvent, viewRequest } from './views.js';
 
 /** A call is slow from this length on, in milliseconds. */
 const SLOW_MS = 10_000;
@@ -27,8 +27,8 @@ export async function gapsAndQuestions(
   summary: SessionSummary,
   turn: number,
 ): Promise<readonly GapOrQuestion[]> {
-  const session = summary.key;
-  const query = { session, turn, outcomes: SETTLED, limit: Infinity };
+  const { sessionId } = summary;
+  const query = { sessionId, turn, outcomes: SETTLED, limit: Infinity };
   const requests = await history.rows('requests', query);
   const questions = requests.map((request): GapOrQuestion => ({
     kind: 'request',
@@ -41,10 +41,10 @@ export async function gapsAndQuestions(
   const [epoch, seq] = summary.activity?.last ?? [0, 0];
   if (epoch === 0 && seq < summary.count) return questions;
 
-  const [row] = await history.rows('turns', { session, after: turn - 1, limit: 1 });
+  const [row] = await history.rows('turns', { sessionId, after: turn - 1, limit: 1 });
   const startedAt = row?.startedAt ?? 0;
   const endedAt = row?.endedAt ?? Infinity;
-  const gaps = (await history.gaps(session))
+  const gaps = (await history.gaps(sessionId))
     .filter(({ since, until }) => until >= startedAt && since <= endedAt)
     .map(({ since, until, events }): GapOrQuestion => ({ kind: 'gap', at: since, until, events }));
   return [...questions, ...gaps].sort(byTime);
@@ -206,7 +206,7 @@ export async function findTarget(
 
   const time = Date.parse(stored.event.time);
   const calls = await history.rows('calls', {
-    session: sessionId,
+    sessionId,
     turn,
     until: time + 1,
     order: 'descending',
@@ -272,8 +272,8 @@ async function readCalls(history: HistoryReader, sessionId: number, numbers: rea
 
   const pages = await Promise.all(
     Array.from(runs.values(), (run) =>
-      history.rows('calls', { session: sessionId, after: Math.min(...run) - 1, limit: run.length }),
+      history.rows('calls', { sessionId, after: Math.min(...run) - 1, limit: run.length }),
     ),
   );
-  return new Map(pages.flat().map((call) => [call.number, viewRow(call)]));
+  return new Map(pages.flat().map((call) => [call.number, call]));
 }

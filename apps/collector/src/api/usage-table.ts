@@ -96,7 +96,7 @@ export class UsageAdder {
     calls: 0,
     cost: { usd: null, estimatedUsd: 0, unpricedTokens: 0 },
   };
-  #session = 0;
+  #sessionId = 0;
   #turn: number | null = null;
 
   add(usage: TurnUsage, cost: Cost | undefined): void {
@@ -104,12 +104,12 @@ export class UsageAdder {
     const tokens = countTokens(usage);
     // A turn can have several usages, for example one per model. Each has the number of calls in
     // the whole turn.
-    if (usage.turn !== null && (usage.turn !== this.#turn || usage.session !== this.#session)) {
+    if (usage.turn !== null && (usage.turn !== this.#turn || usage.sessionId !== this.#sessionId)) {
       sums.turns += 1;
       sums.calls += usage.calls;
       if (tokens === 0 && cost === undefined) sums.turnsWithoutTokens += 1;
     }
-    this.#session = usage.session;
+    this.#sessionId = usage.sessionId;
     this.#turn = usage.turn;
 
     sums.inputTokens += usage.inputTokens;

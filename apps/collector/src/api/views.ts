@@ -2,7 +2,7 @@
 // caller may not see, by the schema of the route. Only Events and the names of sessions are reduced
 // here, and their schemas say so with `gated`.
 import type { Principal } from '@aepkit/access';
-import { overviewOf } from '@aepkit/activity';
+import { toOverview } from '@aepkit/activity';
 import type { Request, Session } from '@aepkit/api';
 import { mayReadContent } from '@aepkit/api/server';
 import type { WireEvent } from '@aepkit/envelope';
@@ -31,17 +31,9 @@ export function viewEvent(event: WireEvent, { ceiling = 'full' }: Principal): Wi
   return gate(event, ceiling);
 }
 
-/** Returns a row for the API, where `session` is always the string in Events. */
-export function viewRow<Row extends { readonly session: number }>({
-  session,
-  ...row
-}: Row): Omit<Row, 'session'> & { sessionId: number } {
-  return { sessionId: session, ...row };
-}
-
 /** Returns a request for the API. */
 export function viewRequest(row: StoredRow<'requests'>): Request {
-  const { answer, answeredBy, answeredVia, ...request } = viewRow(row);
+  const { answer, answeredBy, answeredVia, ...request } = row;
   return { ...request, decision: answer, decidedBy: answeredBy, decidedVia: answeredVia };
 }
 
@@ -62,10 +54,10 @@ export function viewSession(
     ? { ...activity, label: marks.name ?? activity.label }
     : { ...activity, label: null, folder: null };
   return {
-    sessionId: summary.key,
+    sessionId: summary.sessionId,
     pinned: marks.pinned,
     seenAt: marks.seenAt,
-    ...overviewOf(named, now, marks.seenAt),
+    ...toOverview(named, now, marks.seenAt),
   };
 }
 
@@ -74,7 +66,7 @@ export async function findSummary(
   history: HistoryReader,
   sessionId: number,
 ): Promise<SessionSummary | undefined> {
-  const [summary] = await history.sessions({ key: sessionId });
+  const [summary] = await history.sessions({ sessionId });
   return summary;
 }
 

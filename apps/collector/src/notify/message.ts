@@ -1,4 +1,4 @@
-import { formatDuration, overviewOf, readPermission, visibleText } from '@aepkit/activity';
+import { formatDuration, readPermission, toOverview, visibleText } from '@aepkit/activity';
 import { AGENTS } from '@aepkit/agents';
 import { createId } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
@@ -47,7 +47,7 @@ export async function compose(
   const { reason, activity, name } = occasion;
   const agent =
     (await AGENTS.get(activity.agent)?.())?.hookSettings.title ?? shortName(activity.agent);
-  const session = shortName(name ?? overviewOf(activity, Date.now()).name);
+  const session = shortName(name ?? toOverview(activity, Date.now()).name);
   const { titleEnd, action, content, options } = await detailsOf(history, occasion);
   // One character more than is shown, to notice a cut.
   const whole = values['notify-text'] ? visibleText(content.slice(0, MAX_CHARS + 1)) : '';

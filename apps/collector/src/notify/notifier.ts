@@ -130,7 +130,7 @@ class Notifier {
     } = this.#values;
     if (!(await this.#waitUntilDue(occasion))) return;
     const { message, options } = await compose(this.#parts.history, occasion, this.#values);
-    const url = publicUrl && new URL(`/s/${occasion.key}`, publicUrl).href;
+    const url = publicUrl && new URL(`/s/${occasion.sessionId}`, publicUrl).href;
     await Promise.all(
       this.#channels.map((channel) => {
         const buttons = options.flatMap((option) => this.#answerButton(channel, occasion, option));
@@ -165,7 +165,7 @@ class Notifier {
   async #isStillNeededAfter(waitMs: number, occasion?: Occasion): Promise<boolean> {
     if (!(await delay(backgroundTimers, waitMs, this.#closing.signal))) return false;
     if (occasion === undefined) return true;
-    const [summary] = await this.#parts.history.sessions({ key: occasion.key });
+    const [summary] = await this.#parts.history.sessions({ sessionId: occasion.sessionId });
     return (
       summary !== undefined && occasionsOf(summary, Date.now()).some(({ id }) => id === occasion.id)
     );
@@ -196,7 +196,7 @@ class Notifier {
       ...this.#parts,
       principal: PRINCIPAL,
       name: SENDER,
-      sessionId: occasion.key,
+      sessionId: occasion.sessionId,
       event: occasion.request.event,
       decision: { option },
     };

@@ -1,12 +1,12 @@
-import { type Request, type SessionActivity, statusOf, type Turn } from '@aepkit/activity';
+import { computeStatus, type Request, type SessionActivity, type Turn } from '@aepkit/activity';
 import type { History, SessionSummary } from '@aepkit/history';
 import { backgroundTimers, BoundedMap, delay } from '@aepkit/utils';
 
 /** A reason to notify a person: a question that waits, or the end of a turn. */
 export type Occasion = {
   readonly id: string;
-  /** Key of the session. */
-  readonly key: number;
+  /** Id of the session in the history. */
+  readonly sessionId: number;
   /** Name that a person gave to the session. */
   readonly name: string | null;
   readonly activity: SessionActivity;
@@ -30,19 +30,19 @@ const MAX_KNOWN = 10_000;
 
 /** Returns why a session needs a person now. */
 export function occasionsOf(
-  { key, activity, marks: { name, seenAt } }: SessionSummary,
+  { sessionId, activity, marks: { name, seenAt } }: SessionSummary,
   now: number,
 ): readonly Occasion[] {
   if (activity === undefined) return [];
-  const session = { key, name, activity };
-  const { state } = statusOf(activity, now);
+  const session = { sessionId, name, activity };
+  const { state } = computeStatus(activity, now);
   if (state === 'asks-you') {
     const waiting = activity.openRequests.filter(
       ({ expiresAt }) => expiresAt === null || expiresAt > now,
     );
     return waiting.map((request) => ({
       ...session,
-      id: `${key} ${request.event}`,
+      id: `${sessionId} ${request.event}`,
       reason: 'asks-you',
       since: request.askedAt,
       request,
@@ -51,7 +51,7 @@ export function occasionsOf(
   const turn = activity.recentTurns.at(-1);
   // `seenAt` is when a person last looked at the session.
   if (typeof turn?.endedAt !== 'number' || turn.endedAt < seenAt) return [];
-  const end = { ...session, id: `${key} ${turn.endEvent}`, since: turn.endedAt, turn };
+  const end = { ...session, id: `${sessionId} ${turn.endEvent}`, since: turn.endedAt, turn };
   // An agent in a script ends its session right after it fails, so a failure counts in any state.
   if (turn.outcome === 'failed') return [{ ...end, reason: 'failed' }];
   return turn.outcome === 'finished' && state === 'your-turn'
