@@ -14,9 +14,14 @@ export default {
     target: ['es2023', 'chrome125', 'firefox128', 'safari18'],
     license: { fileName: 'assets/licenses.txt' },
     modulePreload: false,
-    // The names need no hash: browsers ask the collector each time whether a file has changed.
     rolldownOptions: {
-      output: { entryFileNames: 'assets/main.mjs', assetFileNames: 'assets/main[extname]' },
+      output: {
+        // These need no hash: browsers ask the collector each time whether a file has changed.
+        entryFileNames: 'assets/main.mjs',
+        assetFileNames: 'assets/main[extname]',
+        // A page that is open during an upgrade must not load a part of the new version.
+        chunkFileNames: 'assets/[name]-[hash].mjs',
+      },
     },
   },
 };

@@ -16,7 +16,7 @@ import { SessionPage } from './session/session.js';
 import { applySettings } from './settings.js';
 import { Setup } from './setup/setup.js';
 import { followChanges } from './stream.js';
-import { Trends } from './trends/trends.js';
+import { LazyTrends } from './trends/lazy-trends.js';
 
 function View() {
   const path = address.value.pathname;
@@ -32,7 +32,7 @@ function View() {
   const sessionId = /^\/s\/(\d+)$/.exec(path)?.[1];
   if (sessionId !== undefined) return <SessionPage key={sessionId} sessionId={Number(sessionId)} />;
   if (path === '/find') return <Find />;
-  if (path === '/trends') return <Trends />;
+  if (path === '/trends') return <LazyTrends />;
   if (path === '/setup') return <Setup />;
   return <Now />;
 }
@@ -76,5 +76,5 @@ render(
   </>,
   document.body,
 );
-await browserKeyLoaded;
-followChanges();
+// With a top-level `await`, the bundler would split this script in two.
+void browserKeyLoaded.then(followChanges);

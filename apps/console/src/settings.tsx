@@ -75,8 +75,7 @@ export function SettingsDialog() {
   const { keys, notify } = settings.value;
   const mayNotify = 'Notification' in globalThis && Notification.permission !== 'denied';
   const toggleNotify = async (): Promise<void> => {
-    if (notify) return change({ notify: false });
-    const permission = await Notification.requestPermission();
+    const permission = notify ? undefined : await Notification.requestPermission();
     change({ notify: permission === 'granted' });
   };
   return (

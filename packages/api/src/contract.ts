@@ -72,7 +72,8 @@ export type RouteTable = Readonly<Record<string, Contract>>;
 export function defineRoute<
   Name extends RouteName,
   Result extends TSchema,
-  Parameters extends TProperties = Record<never, TSchema>,
+  // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- no names of parameters
+  Parameters extends TProperties = {},
   Body extends TSchema | undefined = undefined,
   ContentType extends string = 'application/json',
 >(

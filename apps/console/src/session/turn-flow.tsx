@@ -52,10 +52,9 @@ export function TurnFlow({ turn, previous, seekTime, sight }: TurnFlowProps) {
   const isLoaded = rows.total !== undefined;
   const isWorking = turn.endedAt === null;
 
-  const hasTarget = (seekTime ?? chosenCall.value) !== undefined;
   const targetRow = useTargetRow({ ...selection, open: openFolds.value }, seekTime, isLoaded);
   const { isFollowing, newCalls, toEnd } = useFollow(turn.calls, {
-    startsAtEnd: isWorking && !hasTarget && LARGE_WINDOW.matches,
+    startsAtEnd: shouldStartAtEnd(turn, seekTime),
   });
   useKeys({
     e: () => void goToFailure(selection, 'next'),
@@ -108,6 +107,12 @@ export function TurnFlow({ turn, previous, seekTime, sight }: TurnFlowProps) {
       {isWorking && <NewCalls count={newCalls} onClick={toEnd} />}
     </>
   );
+}
+
+/** A turn that still works starts at its end, unless a person has chosen a time or a call. */
+function shouldStartAtEnd(turn: Turn, seekTime: number | undefined): boolean {
+  const hasTarget = (seekTime ?? chosenCall.value) !== undefined;
+  return turn.endedAt === null && !hasTarget && LARGE_WINDOW.matches;
 }
 
 /** Returns when the latest open question in the session of a turn was asked. */

@@ -112,7 +112,7 @@ export function toApiError(status: number, body: unknown): ApiError {
 export function createClient<Table = Routes, R extends FetchResponse = Response>(
   options: ClientOptions<R> = {},
 ): Client<Table, R> {
-  const { url = '', token, mapError = (error) => error } = options;
+  const { url = '', token, mapError = (error: ApiError): Error => error } = options;
   const fetch = (options.fetch ?? globalThis.fetch) as Fetch<R>;
 
   async function send(name: string, input: object = {}, given: RequestOptions = {}): Promise<R> {
@@ -152,7 +152,8 @@ function fillPath(template: string, parameters: Readonly<Record<string, unknown>
     if (template.includes(`{${name}}`)) {
       path = path.replace(`{${name}}`, encodeURIComponent(String(value)));
     } else if (value !== undefined) {
-      for (const item of [value].flat()) query.append(name, String(item));
+      const items: readonly unknown[] = Array.isArray(value) ? value : [value];
+      for (const item of items) query.append(name, String(item));
     }
   }
   return query.size === 0 ? path : `${path}?${query.toString()}`;
