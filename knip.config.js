@@ -43,8 +43,8 @@ export default {
     'packages/{adapters,plugins}/*': workspace(),
     conformance: workspace(),
 
-    // The bundle of the CLI loads these at run time, on behalf of other packages.
-    'apps/cli': workspace({ ignoreDependencies: ['@aepkit/prices', 'pg'] }),
+    // These stay outside the bundle of the CLI, which loads them when it needs them.
+    'apps/cli': workspace({ ignoreDependencies: ['@aepkit/prices', 'pg', 'string-width'] }),
     'packages/agents': workspace({ entry: ['src/plugin-host.ts!'] }),
     // koffi is optional. A benchmark compares with the other two, if you install them.
     'packages/weida': workspace({
