@@ -114,9 +114,15 @@ importers:
       '@aepkit/hook-client':
         specifier: workspace:^
         version: link:../../packages/hook-client
-      '@aepkit/prices':
+      '@aepkit/plugin':
         specifier: workspace:^
-        version: link:../../packages/prices
+        version: link:../../packages/plugin
+      '@aepkit/plugin-history-api':
+        specifier: workspace:^
+        version: link:../../packages/plugins/history-api
+      '@aepkit/plugin-hooks':
+        specifier: workspace:^
+        version: link:../../packages/plugins/hooks
       '@aepkit/relay':
         specifier: workspace:^
         version: link:../relay
@@ -126,6 +132,9 @@ importers:
       '@aepkit/spool':
         specifier: workspace:^
         version: link:../../packages/spool
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../packages/storage
       '@aepkit/taxonomy':
         specifier: workspace:^
         version: link:../../packages/taxonomy
@@ -144,6 +153,9 @@ importers:
       '@commander-js/extra-typings':
         specifier: 15.1.0
         version: 15.1.0(commander@15.1.0)
+      '@pydantic/genai-prices':
+        specifier: 0.1.13
+        version: 0.1.13
       commander:
         specifier: 15.1.0
         version: 15.1.0
@@ -172,24 +184,15 @@ importers:
       '@aepkit/access':
         specifier: workspace:^
         version: link:../../packages/access
-      '@aepkit/activity':
-        specifier: workspace:^
-        version: link:../../packages/activity
-      '@aepkit/adapter-kit':
-        specifier: workspace:^
-        version: link:../../packages/adapter-kit
       '@aepkit/agents':
         specifier: workspace:^
         version: link:../../packages/agents
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../packages/api
-      '@aepkit/attr-match':
-        specifier: workspace:^
-        version: link:../../packages/attr-match
       '@aepkit/binding-http':
         specifier: workspace:^
         version: link:../../packages/binding-http
+      '@aepkit/binding-sse':
+        specifier: workspace:^
+        version: link:../../packages/binding-sse
       '@aepkit/binding-ws':
         specifier: workspace:^
         version: link:../../packages/binding-ws
@@ -199,45 +202,45 @@ importers:
       '@aepkit/console':
         specifier: workspace:^
         version: link:../console
-      '@aepkit/control':
-        specifier: workspace:^
-        version: link:../../packages/control
       '@aepkit/endpoint':
         specifier: workspace:^
         version: link:../../packages/endpoint
-      '@aepkit/envelope':
+      '@aepkit/plugin':
         specifier: workspace:^
-        version: link:../../packages/envelope
-      '@aepkit/history':
+        version: link:../../packages/plugin
+      '@aepkit/plugin-api':
         specifier: workspace:^
-        version: link:../../packages/history
-      '@aepkit/history-postgres':
+        version: link:../../packages/plugins/api
+      '@aepkit/plugin-browser-keys':
         specifier: workspace:^
-        version: link:../../packages/history-postgres
-      '@aepkit/hook-client':
+        version: link:../../packages/plugins/browser-keys
+      '@aepkit/plugin-history-api':
         specifier: workspace:^
-        version: link:../../packages/hook-client
-      '@aepkit/hub':
+        version: link:../../packages/plugins/history-api
+      '@aepkit/plugin-hooks':
         specifier: workspace:^
-        version: link:../../packages/hub
-      '@aepkit/prices':
+        version: link:../../packages/plugins/hooks
+      '@aepkit/plugin-notify':
         specifier: workspace:^
-        version: link:../../packages/prices
-      '@aepkit/spool':
+        version: link:../../packages/plugins/notify
+      '@aepkit/plugin-page':
         specifier: workspace:^
-        version: link:../../packages/spool
-      '@aepkit/taxonomy':
+        version: link:../../packages/plugins/page
+      '@aepkit/plugin-retention':
         specifier: workspace:^
-        version: link:../../packages/taxonomy
+        version: link:../../packages/plugins/retention
+      '@aepkit/plugin-uplink':
+        specifier: workspace:^
+        version: link:../../packages/plugins/uplink
+      '@aepkit/plugin-upstream':
+        specifier: workspace:^
+        version: link:../../packages/plugins/upstream
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../packages/storage
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../packages/utils
-      '@hono/node-server':
-        specifier: 2.1.9
-        version: 2.1.9(hono@4.13.19)
-      hono:
-        specifier: 4.13.19
-        version: 4.13.19
     devDependencies:
       '@aepkit/adapter-claude-code':
         specifier: workspace:*
@@ -248,12 +251,36 @@ importers:
       '@aepkit/adapter-gemini-cli':
         specifier: workspace:*
         version: link:../../packages/adapters/gemini-cli
-      '@aepkit/binding-sse':
+      '@aepkit/adapter-kit':
         specifier: workspace:*
-        version: link:../../packages/binding-sse
+        version: link:../../packages/adapter-kit
+      '@aepkit/api':
+        specifier: workspace:*
+        version: link:../../packages/api
+      '@aepkit/control':
+        specifier: workspace:*
+        version: link:../../packages/control
+      '@aepkit/envelope':
+        specifier: workspace:*
+        version: link:../../packages/envelope
+      '@aepkit/history':
+        specifier: workspace:*
+        version: link:../../packages/history
+      '@aepkit/hook-client':
+        specifier: workspace:*
+        version: link:../../packages/hook-client
+      '@aepkit/hub':
+        specifier: workspace:*
+        version: link:../../packages/hub
       '@aepkit/redaction':
         specifier: workspace:*
         version: link:../../packages/redaction
+      '@aepkit/spool':
+        specifier: workspace:*
+        version: link:../../packages/spool
+      '@aepkit/taxonomy':
+        specifier: workspace:*
+        version: link:../../packages/taxonomy
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../tools/testkit
@@ -305,6 +332,15 @@ importers:
 
   apps/relay:
     dependencies:
+      '@aepkit/binding-http':
+        specifier: workspace:^
+        version: link:../../packages/binding-http
+      '@aepkit/binding-sse':
+        specifier: workspace:^
+        version: link:../../packages/binding-sse
+      '@aepkit/binding-ws':
+        specifier: workspace:^
+        version: link:../../packages/binding-ws
       '@aepkit/config':
         specifier: workspace:^
         version: link:../../packages/config
@@ -317,6 +353,12 @@ importers:
       '@aepkit/hub':
         specifier: workspace:^
         version: link:../../packages/hub
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../packages/plugin
+      '@aepkit/plugin-upstream':
+        specifier: workspace:^
+        version: link:../../packages/plugins/upstream
       '@aepkit/replay-buffer':
         specifier: workspace:^
         version: link:../../packages/replay-buffer
@@ -324,9 +366,6 @@ importers:
       '@aepkit/access':
         specifier: workspace:*
         version: link:../../packages/access
-      '@aepkit/binding-ws':
-        specifier: workspace:*
-        version: link:../../packages/binding-ws
       '@aepkit/testkit':
         specifier: workspace:*
         version: link:../../tools/testkit
@@ -678,12 +717,18 @@ importers:
       '@aepkit/access':
         specifier: workspace:^
         version: link:../access
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../config
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../envelope
       '@aepkit/hub':
         specifier: workspace:^
         version: link:../hub
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../plugin
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../utils
@@ -734,12 +779,18 @@ importers:
       '@aepkit/access':
         specifier: workspace:^
         version: link:../access
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../config
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../envelope
       '@aepkit/hub':
         specifier: workspace:^
         version: link:../hub
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../plugin
       '@aepkit/resume':
         specifier: workspace:^
         version: link:../resume
@@ -780,6 +831,9 @@ importers:
       '@aepkit/hub':
         specifier: workspace:^
         version: link:../hub
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../plugin
       '@aepkit/resume':
         specifier: workspace:^
         version: link:../resume
@@ -907,15 +961,6 @@ importers:
       '@aepkit/access':
         specifier: workspace:^
         version: link:../access
-      '@aepkit/binding-http':
-        specifier: workspace:^
-        version: link:../binding-http
-      '@aepkit/binding-sse':
-        specifier: workspace:^
-        version: link:../binding-sse
-      '@aepkit/binding-ws':
-        specifier: workspace:^
-        version: link:../binding-ws
       '@aepkit/config':
         specifier: workspace:^
         version: link:../config
@@ -928,6 +973,9 @@ importers:
       '@aepkit/hub':
         specifier: workspace:^
         version: link:../hub
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../plugin
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../utils
@@ -937,6 +985,9 @@ importers:
       hono:
         specifier: 4.13.19
         version: 4.13.19
+      import-meta-resolve:
+        specifier: 4.2.0
+        version: 4.2.0
       pino:
         specifier: 10.4.0
         version: 10.4.0
@@ -944,6 +995,15 @@ importers:
         specifier: 15.1.3
         version: 15.1.3
     devDependencies:
+      '@aepkit/binding-http':
+        specifier: workspace:*
+        version: link:../binding-http
+      '@aepkit/binding-sse':
+        specifier: workspace:*
+        version: link:../binding-sse
+      '@aepkit/binding-ws':
+        specifier: workspace:*
+        version: link:../binding-ws
       '@aepkit/replay-buffer':
         specifier: workspace:*
         version: link:../replay-buffer
@@ -1100,21 +1160,368 @@ importers:
         specifier: 4.11.0
         version: 4.11.0
 
-  packages/prices:
+  packages/plugin:
     dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../access
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../config
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../envelope
+      '@aepkit/hub':
+        specifier: workspace:^
+        version: link:../hub
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../utils
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
+
+  packages/plugins/api:
+    dependencies:
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../api
+      '@aepkit/endpoint':
+        specifier: workspace:^
+        version: link:../../endpoint
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../plugin
+    devDependencies:
+      typebox:
+        specifier: 1.4.7
+        version: 1.4.7
+
+  packages/plugins/browser-keys:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../api
+      '@aepkit/endpoint':
+        specifier: workspace:^
+        version: link:../../endpoint
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../envelope
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../plugin
+      '@aepkit/plugin-api':
+        specifier: workspace:^
+        version: link:../api
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
+
+  packages/plugins/history-api:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
+      '@aepkit/activity':
+        specifier: workspace:^
+        version: link:../../activity
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../api
+      '@aepkit/attr-match':
+        specifier: workspace:^
+        version: link:../../attr-match
+      '@aepkit/binding-http':
+        specifier: workspace:^
+        version: link:../../binding-http
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../config
+      '@aepkit/control':
+        specifier: workspace:^
+        version: link:../../control
+      '@aepkit/endpoint':
+        specifier: workspace:^
+        version: link:../../endpoint
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../envelope
+      '@aepkit/history':
+        specifier: workspace:^
+        version: link:../../history
+      '@aepkit/hub':
+        specifier: workspace:^
+        version: link:../../hub
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../plugin
+      '@aepkit/plugin-api':
+        specifier: workspace:^
+        version: link:../api
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+      '@aepkit/taxonomy':
+        specifier: workspace:^
+        version: link:../../taxonomy
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
       '@pydantic/genai-prices':
         specifier: 0.1.13
         version: 0.1.13
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
+
+  packages/plugins/hooks:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
+      '@aepkit/activity':
+        specifier: workspace:^
+        version: link:../../activity
+      '@aepkit/adapter-kit':
+        specifier: workspace:^
+        version: link:../../adapter-kit
+      '@aepkit/agents':
+        specifier: workspace:^
+        version: link:../../agents
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../api
+      '@aepkit/binding-http':
+        specifier: workspace:^
+        version: link:../../binding-http
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../config
+      '@aepkit/control':
+        specifier: workspace:^
+        version: link:../../control
+      '@aepkit/endpoint':
+        specifier: workspace:^
+        version: link:../../endpoint
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../envelope
+      '@aepkit/history':
+        specifier: workspace:^
+        version: link:../../history
+      '@aepkit/hook-client':
+        specifier: workspace:^
+        version: link:../../hook-client
+      '@aepkit/hub':
+        specifier: workspace:^
+        version: link:../../hub
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../plugin
+      '@aepkit/plugin-api':
+        specifier: workspace:^
+        version: link:../api
+      '@aepkit/spool':
+        specifier: workspace:^
+        version: link:../../spool
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
+      '@hono/node-server':
+        specifier: 2.1.9
+        version: 2.1.9(hono@4.13.19)
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
     devDependencies:
-      esbuild:
-        specifier: 0.28.2
-        version: 0.28.2
-      fast-check:
-        specifier: 4.11.0
-        version: 4.11.0
+      '@aepkit/adapter-claude-code':
+        specifier: workspace:*
+        version: link:../../adapters/claude-code
+      '@aepkit/adapter-codex':
+        specifier: workspace:*
+        version: link:../../adapters/codex
+      '@aepkit/taxonomy':
+        specifier: workspace:*
+        version: link:../../taxonomy
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../tools/testkit
+
+  packages/plugins/notify:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
+      '@aepkit/activity':
+        specifier: workspace:^
+        version: link:../../activity
+      '@aepkit/agents':
+        specifier: workspace:^
+        version: link:../../agents
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../api
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../config
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../envelope
+      '@aepkit/history':
+        specifier: workspace:^
+        version: link:../../history
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../plugin
+      '@aepkit/plugin-api':
+        specifier: workspace:^
+        version: link:../api
+      '@aepkit/plugin-history-api':
+        specifier: workspace:^
+        version: link:../history-api
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
+
+  packages/plugins/page:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../plugin
+      hono:
+        specifier: 4.13.19
+        version: 4.13.19
+
+  packages/plugins/retention:
+    dependencies:
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../api
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../config
+      '@aepkit/history':
+        specifier: workspace:^
+        version: link:../../history
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../plugin
+      '@aepkit/plugin-api':
+        specifier: workspace:^
+        version: link:../api
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+
+  packages/plugins/uplink:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
+      '@aepkit/activity':
+        specifier: workspace:^
+        version: link:../../activity
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../api
+      '@aepkit/binding-ws':
+        specifier: workspace:^
+        version: link:../../binding-ws
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../config
+      '@aepkit/control':
+        specifier: workspace:^
+        version: link:../../control
+      '@aepkit/endpoint':
+        specifier: workspace:^
+        version: link:../../endpoint
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../envelope
+      '@aepkit/history':
+        specifier: workspace:^
+        version: link:../../history
+      '@aepkit/hub':
+        specifier: workspace:^
+        version: link:../../hub
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../plugin
+      '@aepkit/plugin-api':
+        specifier: workspace:^
+        version: link:../api
+      '@aepkit/plugin-history-api':
+        specifier: workspace:^
+        version: link:../history-api
+      '@aepkit/plugin-retention':
+        specifier: workspace:^
+        version: link:../retention
+      '@aepkit/storage':
+        specifier: workspace:^
+        version: link:../../storage
+      '@aepkit/taxonomy':
+        specifier: workspace:^
+        version: link:../../taxonomy
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
+
+  packages/plugins/upstream:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../../access
+      '@aepkit/binding-http':
+        specifier: workspace:^
+        version: link:../../binding-http
+      '@aepkit/binding-sse':
+        specifier: workspace:^
+        version: link:../../binding-sse
+      '@aepkit/binding-ws':
+        specifier: workspace:^
+        version: link:../../binding-ws
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../../config
+      '@aepkit/endpoint':
+        specifier: workspace:^
+        version: link:../../endpoint
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../../envelope
+      '@aepkit/hub':
+        specifier: workspace:^
+        version: link:../../hub
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../../plugin
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../../utils
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../tools/testkit
 
   packages/redaction:
     dependencies:
@@ -1191,6 +1598,33 @@ importers:
       fast-check:
         specifier: 4.11.0
         version: 4.11.0
+
+  packages/storage:
+    dependencies:
+      '@aepkit/access':
+        specifier: workspace:^
+        version: link:../access
+      '@aepkit/config':
+        specifier: workspace:^
+        version: link:../config
+      '@aepkit/endpoint':
+        specifier: workspace:^
+        version: link:../endpoint
+      '@aepkit/envelope':
+        specifier: workspace:^
+        version: link:../envelope
+      '@aepkit/history':
+        specifier: workspace:^
+        version: link:../history
+      '@aepkit/history-postgres':
+        specifier: workspace:^
+        version: link:../history-postgres
+      '@aepkit/plugin':
+        specifier: workspace:^
+        version: link:../plugin
+      '@aepkit/utils':
+        specifier: workspace:^
+        version: link:../utils
 
   packages/subscription-model:
     dependencies:

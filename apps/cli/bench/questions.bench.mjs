@@ -10,8 +10,8 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 import { startCollector } from '@aepkit/collector';
-import { historyFile } from '@aepkit/collector/data-folder';
-import { openData } from '@aepkit/collector/stored-events';
+import { historyFile } from '@aepkit/storage/data-folder';
+import { openData } from '@aepkit/storage/maintenance';
 
 import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
 

@@ -7,39 +7,40 @@ import { dirname, join, resolve } from 'node:path';
 
 import { formatCount, formatDuration } from '@aepkit/activity';
 import { lostCalls } from '@aepkit/agents/hooks';
-import { historyFile } from '@aepkit/collector/data-folder';
-import { checkNotifySettings } from '@aepkit/collector/notify-settings';
 import { findCollector } from '@aepkit/collector/running';
-import { collectorSettings, type CollectorValues, loadSettings } from '@aepkit/config';
 import { dataFolder, hookFolder } from '@aepkit/config/folders';
+import { checkEndpoint, type Configuration, loadConfiguration } from '@aepkit/endpoint';
 import { isListening } from '@aepkit/hook-client';
 import { readCommandSettings } from '@aepkit/hook-client/protocol';
+import type { Finding } from '@aepkit/plugin';
+import { historyFile } from '@aepkit/storage/data-folder';
 import { ownString } from '@aepkit/utils';
 
 import { connect, request } from './api.js';
 import { serviceStatus } from './collector-service.js';
 import { checkAgents } from './doctor/check-agents.js';
-import { type Finding, ok, problem, warning } from './doctor/finding.js';
+import { ok, problem, warning } from './doctor/finding.js';
 import { findEndpoint } from './endpoint.js';
+import { toCliError } from './errors.js';
 import { HistoryClient } from './history.js';
 import {
   HOOK_PROGRAM,
   hookSocket,
   proxyVariable,
   SETTINGS_FILE,
-  USER_SOURCES,
+  type UserSettings,
   userSettings,
   variable,
   VERSION,
 } from './installation.js';
+import { SERVERS } from './servers.js';
 import { findSpools, readSpoolStats } from './spools.js';
 
 /** Checks by topic. */
 const CHECKS: Readonly<
-  Record<string, (values: CollectorValues) => AsyncIterable<Finding> | Iterable<Finding>>
+  Record<string, (values: UserSettings) => AsyncIterable<Finding> | Iterable<Finding>>
 > = {
   collector: checkCollector,
-  uplink: checkUplink,
   start: checkStart,
   agents: checkAgents,
   calls: checkCalls,
@@ -49,38 +50,61 @@ const CHECKS: Readonly<
   leftovers: checkLeftovers,
 };
 
-/** Runs all checks, and yields each finding with its topic. */
-export async function* checkAll(): AsyncGenerator<[topic: string, finding: Finding]> {
-  yield [
-    'versions',
-    ok(`aepkit ${VERSION}, Node.js ${process.versions.node}, ${process.platform} ${process.arch}`),
-  ];
+/** A finding, and what it is about. */
+type TopicFinding = [topic: string, finding: Finding];
+
+/** Runs all checks, those of plugins included. */
+export async function* checkAll(): AsyncGenerator<TopicFinding> {
+  const system = `Node.js ${process.versions.node}, ${process.platform} ${process.arch}`;
+  yield ['versions', ok(`aepkit ${VERSION}, ${system}`)];
+
+  let configuration: Configuration;
   try {
-    const { values, warnings } = loadSettings(collectorSettings, USER_SOURCES);
-    checkNotifySettings(values);
-    yield ['settings', ok(`valid. Their file is ${SETTINGS_FILE}`)];
-    for (const text of warnings) {
-      yield ['settings', warning(text, 'To list all settings, run: aep config reference')];
-    }
+    configuration = await loadConfiguration(SERVERS.collector);
   } catch (error) {
-    yield [
-      'settings',
-      problem((error as Error).message, 'Correct this first: the other checks need your settings.'),
-    ];
+    const remedy = 'Correct this first: the other checks need your settings.';
+    yield ['settings', problem(toCliError(error).message, remedy)];
     return;
   }
+
+  yield* runCheck('settings', () => checkSettings(configuration));
   for (const [topic, check] of Object.entries(CHECKS)) {
-    try {
-      for await (const finding of check(userSettings())) yield [topic, finding];
-    } catch (error) {
-      yield [
-        topic,
-        problem(
-          `cannot be checked: ${(error as Error).message}`,
-          'Correct this, and run aep doctor again.',
-        ),
-      ];
-    }
+    yield* runCheck(topic, () => check(userSettings()));
+  }
+  yield* checkPlugins(configuration);
+}
+
+/** A check that throws must not hide the findings of the others. */
+async function* runCheck(
+  topic: string,
+  check: () => AsyncIterable<Finding> | Iterable<Finding>,
+): AsyncGenerator<TopicFinding> {
+  try {
+    for await (const finding of check()) yield [topic, finding];
+  } catch (error) {
+    const remedy = 'Correct this, and run aep doctor again.';
+    yield [topic, problem(`cannot be checked: ${toCliError(error).message}`, remedy)];
+  }
+}
+
+async function* checkSettings({ warnings }: Configuration): AsyncGenerator<Finding> {
+  try {
+    await checkEndpoint(SERVERS.collector);
+    yield ok(`valid. Their file is ${SETTINGS_FILE}`);
+  } catch (error) {
+    yield problem(toCliError(error).message, 'Correct this, or the collector cannot start.');
+  }
+  for (const text of warnings) {
+    yield warning(text, 'To list all settings, run: aep config reference');
+  }
+}
+
+/** Runs the `doctor` of each plugin. The name of the plugin is the topic. */
+async function* checkPlugins({ plugins, values }: Configuration): AsyncGenerator<TopicFinding> {
+  const own = usesOtherCollector() ? undefined : await findCollector(userSettings().data);
+  const collector = own?.version === undefined ? undefined : { url: own.url, token: own.token };
+  for (const plugin of plugins) {
+    yield* runCheck(plugin.name, () => plugin.doctor?.(values, { collector }) ?? []);
   }
 }
 
@@ -92,7 +116,7 @@ const MAX_SKEW_MS = 60_000;
 const usesOtherCollector = (): boolean => variable('AEP_URL') !== undefined;
 
 /** Checks that the collector runs, and that commands and hooks find it. */
-async function* checkCollector(values: CollectorValues): AsyncGenerator<Finding> {
+async function* checkCollector(values: UserSettings): AsyncGenerator<Finding> {
   if (usesOtherCollector()) {
     yield await checkAnswer(
       undefined,
@@ -139,7 +163,7 @@ async function checkAnswer(url: string | undefined, remedy: string): Promise<Fin
 }
 
 /** Finds out whether a collector could start. */
-async function checkAddress({ host, port, autostart }: CollectorValues): Promise<Finding> {
+async function checkAddress({ host, port, autostart }: UserSettings): Promise<Finding> {
   const server = createServer();
   try {
     await once(server.listen(port, host), 'listening');
@@ -160,29 +184,8 @@ async function checkAddress({ host, port, autostart }: CollectorValues): Promise
   }
 }
 
-/**
- * Checks that your collector can send its history to the central collector of a team. Finds
- * nothing without an uplink, or if the collector does not answer.
- */
-async function* checkUplink({ data }: CollectorValues): AsyncGenerator<Finding> {
-  const own = await findCollector(data);
-  if (usesOtherCollector() || own?.version === undefined) return;
-  const history = new HistoryClient({ url: own.url });
-  const uplink = await history.uplink({ check: 'now' });
-  if (uplink === null) return;
-  const { url, waiting, error } = uplink;
-  const left = `${formatCount(waiting, 'Event')} to send`;
-  if (error === null) yield ok(`${url} answers, ${left}`);
-  else {
-    yield problem(
-      `cannot send to ${url}: ${error} (${left})`,
-      'Check that the central collector runs, and the settings uplink and uplink-token-file. Events wait until then.',
-    );
-  }
-}
-
 /** Checks that something starts the collector after a restart of the machine. */
-async function* checkStart({ data, autostart }: CollectorValues): AsyncGenerator<Finding> {
+async function* checkStart({ data, autostart }: UserSettings): AsyncGenerator<Finding> {
   const { installed, running, current, log } = await serviceStatus();
   // The command that starts the collector begins with two files: Node and aep.
   const missing = readCommandSettings(hookFolder(data))
@@ -207,7 +210,7 @@ async function* checkStart({ data, autostart }: CollectorValues): AsyncGenerator
  * Compares the clock with that of the collector, and with the latest Events. Finds nothing if the
  * collector does not answer.
  */
-async function* checkClock({ data }: CollectorValues): AsyncGenerator<Finding> {
+async function* checkClock({ data }: UserSettings): AsyncGenerator<Finding> {
   const own = await findCollector(data);
   if (!usesOtherCollector() && own?.version === undefined) return;
   const history = new HistoryClient(usesOtherCollector() ? {} : { url: own?.url });
@@ -224,7 +227,7 @@ async function* checkClock({ data }: CollectorValues): AsyncGenerator<Finding> {
 }
 
 /** Checks whether hook calls wait on disk, or were lost. */
-async function* checkCalls({ data }: CollectorValues): AsyncGenerator<Finding> {
+async function* checkCalls({ data }: UserSettings): AsyncGenerator<Finding> {
   const lost = lostCalls(hookFolder(data));
   const fillGaps = 'To fill gaps from the files of your agents, run: aep import --from all';
   if (lost === undefined) yield ok('the collector has counted no lost calls in the last week');
@@ -262,7 +265,7 @@ const REMOTE_FILE_SYSTEMS = new Map([
 async function* checkDisk({
   data,
   'min-free-mb': minFreeMb,
-}: CollectorValues): AsyncGenerator<Finding> {
+}: UserSettings): AsyncGenerator<Finding> {
   let folder = resolve(data);
   // If the data folder does not exist yet, check its nearest parent.
   while (!existsSync(folder) && folder !== dirname(folder)) folder = dirname(folder);
@@ -332,7 +335,7 @@ function* checkProxy(): Generator<Finding> {
 }
 
 /** Finds histories that aepkit no longer uses. */
-async function* checkLeftovers({ data }: CollectorValues): AsyncGenerator<Finding> {
+async function* checkLeftovers({ data }: UserSettings): AsyncGenerator<Finding> {
   const copies = (await readdir(data).catch(() => []))
     .map((name) => join(data, name))
     .filter((path) => path.startsWith(historyFile(data)) && /\.bak(?:-\d+)?$/.test(path));

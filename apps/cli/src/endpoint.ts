@@ -3,8 +3,8 @@
 // rights.
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import type { HttpEmitError } from '@aepkit/binding-http/client';
-import { ownerTokenFile } from '@aepkit/collector/data-folder';
 import { isLoopback } from '@aepkit/spool/place';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { defined, ignoreErrors, ownString } from '@aepkit/utils';
 import { errorCode, readPrivateFile } from '@aepkit/utils/files';
 

@@ -77,6 +77,7 @@ const UNUSABLE_SETTINGS: ReadonlySet<string> = new Set([
   'token-file-unusable',
   'tls-unusable',
   'owner-token-unusable',
+  'plugin-unusable',
   'upstream-unusable',
 ]);
 

@@ -10,7 +10,7 @@ export const dataCommand = (name: string) =>
   new Command(name).option(...DATA_FLAG).option('--json', 'Print the result as a JSON object');
 
 /** Loads the history, which is slow. `aep help all` and completion do not need it. */
-export const loadHistory = () => import('@aepkit/collector/stored-events');
+export const loadHistory = () => import('@aepkit/storage/maintenance');
 
 /**
  * Warns that the old file may not last: `aep delete` removes it, because it would still contain the

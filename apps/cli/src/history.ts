@@ -11,8 +11,8 @@ import {
   matchSessions,
   type SessionQuery,
 } from '@aepkit/api/client';
-import { historyFile } from '@aepkit/collector/data-folder';
 import { withTilde } from '@aepkit/config/folders';
+import { historyFile } from '@aepkit/storage/data-folder';
 
 import { connect, RequestError } from './api.js';
 import { CliError, EXIT } from './command.js';
@@ -135,7 +135,7 @@ export async function withWholeIds<Flags extends EndpointFlags & { readonly sess
 function connectToFolder(folder: string): Client {
   return createClient({
     async fetch(path) {
-      const { askData } = await import('@aepkit/collector/stored-events');
+      const { askData } = await import('@aepkit/plugin-history-api');
       return await askData(folder, path);
     },
     // If the folder cannot be opened, the cause says why.

@@ -3,8 +3,15 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { collectorSettings, type CollectorValues, configPath, loadSettings } from '@aepkit/config';
+import {
+  configPath,
+  dataSettings,
+  endpointSettings,
+  loadSomeSettings,
+  type Values,
+} from '@aepkit/config';
 import { hookFolder, settingsFile } from '@aepkit/config/folders';
+import { hookSettings } from '@aepkit/plugin-hooks/settings';
 
 /**
  * Loads a JSON file or a library synchronously. Paths are relative to this file, not to the caller.
@@ -29,9 +36,20 @@ export const USER_SOURCES = { env: process.env, userConfig: settingsFile() };
 /** Settings file of this user's collector. It may not exist. */
 export const SETTINGS_FILE = configPath(USER_SOURCES) ?? settingsFile();
 
-/** Returns the settings of this user's collector. Throws ConfigError. */
-export function userSettings(): CollectorValues {
-  return loadSettings(collectorSettings, USER_SOURCES).values;
+/** The settings of the collector that other commands need. Reading them loads no plugin. */
+const COMMAND_SETTINGS = {
+  ...dataSettings,
+  host: endpointSettings.host,
+  port: endpointSettings.port,
+  autostart: hookSettings.autostart,
+};
+
+/** Result of {@link userSettings}. */
+export type UserSettings = Values<typeof COMMAND_SETTINGS>;
+
+/** Returns where this user's collector listens and stores. Throws ConfigError. */
+export function userSettings(): UserSettings {
+  return loadSomeSettings(COMMAND_SETTINGS, USER_SOURCES).values;
 }
 
 /** Returns the socket by which hooks find this user's collector. */

@@ -18,7 +18,7 @@ import { say } from './terminal.js';
 const COMMANDS: Record<string, Record<string, () => Promise<CommandUnknownOpts>>> = {
   'Start:': {
     setup: async () => (await import('./commands/setup.js')).setupCommand,
-    collector: async () => (await import('./commands/serve.js')).collectorCommand,
+    collector: async () => (await import('./commands/collector.js')).collectorCommand,
     console: async () => (await import('./commands/console.js')).consoleCommand,
     hooks: async () => (await import('./commands/hooks.js')).hooksCommand,
     demo: async () => (await import('./commands/demo.js')).demoCommand,
@@ -52,7 +52,7 @@ const COMMANDS: Record<string, Record<string, () => Promise<CommandUnknownOpts>>
   'Look after aepkit:': {
     doctor: async () => (await import('./commands/doctor.js')).doctorCommand,
     service: async () => (await import('./commands/service.js')).serviceCommand,
-    stop: async () => (await import('./commands/serve.js')).stopCommand,
+    stop: async () => (await import('./commands/stop.js')).stopCommand,
     completion: async () => (await import('./commands/completion.js')).completionCommand,
     uninstall: async () => (await import('./commands/uninstall.js')).uninstallCommand,
     help: async () => (await import('./commands/help.js')).helpCommand,
@@ -62,7 +62,7 @@ const COMMANDS: Record<string, Record<string, () => Promise<CommandUnknownOpts>>
     validate: async () => (await import('./commands/validate.js')).validateCommand,
     conformance: async () => (await import('./commands/conformance.js')).conformanceCommand,
     weida: async () => (await import('./commands/weida.js')).weidaCommand,
-    relay: async () => (await import('./commands/serve.js')).relayCommand,
+    relay: async () => (await import('./commands/relay.js')).relayCommand,
     config: async () => (await import('./commands/config.js')).configCommand,
     token: async () => (await import('./commands/token.js')).tokenCommand,
     keys: async () => (await import('./commands/keys.js')).keysCommand,

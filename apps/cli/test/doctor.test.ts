@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 
+import type { Finding } from '@aepkit/plugin';
 import { launch, type Launched, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
-import type { Finding } from '../src/doctor/finding.js';
 import { type Aep, aepIn, bin, cleanEnv, lines, silentServer, startCollector } from './support.js';
 import { startSession, writeFiles } from './user.js';
 

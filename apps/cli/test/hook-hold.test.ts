@@ -2,9 +2,9 @@ import type { Socket } from 'node:net';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import { connectSocket, type SocketClient } from '@aepkit/binding-ws/client';
-import { ownerTokenFile } from '@aepkit/collector/data-folder';
 import { createSender, type Sender } from '@aepkit/control';
 import type { AepEvent } from '@aepkit/envelope';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { launch, type Launched, launchNode, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

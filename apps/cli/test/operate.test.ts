@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { chown, readFile, stat, writeFile } from 'node:fs/promises';
 
-import { ownerTokenFile } from '@aepkit/collector/data-folder';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, launch, selfSigned, tempDir } from '@aepkit/testkit';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 

@@ -41,8 +41,7 @@ const program = {
 };
 const collector = await startCollector(
   { port: 0, data, spool: 'off', 'shutdown-ms': 100 },
-  undefined,
-  program,
+  { program },
 );
 const owner = await readOwnerToken(ownerTokenFile(data));
 // The time zone is chosen so that it is always 14:03 in the pictures. That is 843 minutes after

@@ -1,5 +1,10 @@
-export { runCollector, startCollector } from './collector.js';
-export { ownerTokenFile } from './data-folder.js';
-export { saveSettings } from './live-settings.js';
-
-export type { Collector, CollectorProgram } from './collector.js';
+export {
+  type Collector,
+  COLLECTOR,
+  type CollectorOptions,
+  type CollectorProgram,
+  type CollectorSettings,
+  type CollectorValues,
+  startCollector,
+} from './collector.js';
+export { runCollector } from './run-collector.js';

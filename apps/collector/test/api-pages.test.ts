@@ -1,11 +1,12 @@
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import type { SessionSummary } from '@aepkit/history';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 
-import { sessionsWith } from '../src/api/find-routes.js';
-import { formatCursor, parseCursor } from '../src/api/parameters.js';
-import { type Collector, ownerTokenFile, startCollector } from '../src/index.js';
+import { sessionsWith } from '../../../packages/plugins/history-api/src/find-routes.js';
+import { formatCursor, parseCursor } from '../../../packages/plugins/history-api/src/parameters.js';
+import { type Collector, startCollector } from '../src/index.js';
 import { ndjson, post } from './support.js';
 
 const START = Date.UTC(2026, 0, 1);

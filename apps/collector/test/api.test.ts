@@ -1,8 +1,8 @@
 import { readOwnerToken } from '@aepkit/access/owner-token';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 
-import { ownerTokenFile } from '../src/data-folder.js';
 import { type Collector, startCollector } from '../src/index.js';
 import { ndjson, post } from './support.js';
 

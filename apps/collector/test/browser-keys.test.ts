@@ -1,11 +1,11 @@
 import { readFile, writeFile } from 'node:fs/promises';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
+import { pageAddress } from '@aepkit/plugin-browser-keys';
+import { browserKeyFile, ownerTokenFile } from '@aepkit/storage/data-folder';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { pageAddress } from '../src/console.js';
-import { browserKeyFile, ownerTokenFile } from '../src/data-folder.js';
 import { type Collector, startCollector } from '../src/index.js';
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' };

@@ -21,7 +21,7 @@ it('capture settings report a variable with a secret that is not set', async () 
   };
   const collector = await startCollector(
     { port: 0, data: dir.path, spool: 'off', 'redact-env': ['AEPKIT_NOT_SET', 'PATH'] },
-    log,
+    { log },
   );
   await collector.close();
   expect(warned).toEqual([{ variable: 'AEPKIT_NOT_SET' }]);

@@ -2,13 +2,13 @@ import { DatabaseSync } from 'node:sqlite';
 
 import { ROUTES } from '@aepkit/api';
 import { HistoryError, type HistoryReader } from '@aepkit/history';
+import { askData } from '@aepkit/plugin-history-api';
+import { historyFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { afterCatchingUp } from '../src/api/routes.js';
-import { historyFile } from '../src/data-folder.js';
+import { afterCatchingUp } from '../../../packages/plugins/history-api/src/routes.js';
 import { startCollector } from '../src/index.js';
-import { askData } from '../src/stored-events.js';
 import { ndjson, post } from './support.js';
 
 it('the API shows each acknowledged Event, and so does a data folder in which nothing was derived yet', async () => {

@@ -19,7 +19,7 @@ it('a collector stores the Events of another one byte for byte, and gets none tw
     const { log, until } = watchLog();
     const collector = await startCollector(
       { port: 0, data: second.path, spool: 'off', upstream: [near.url] },
-      log,
+      { log },
     );
     await until(/^reading from upstream/);
     return collector;

@@ -1,7 +1,7 @@
+import { askData } from '@aepkit/plugin-history-api';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { askData } from '../src/stored-events.js';
 import { launchCollector, ndjson, post, readReplay } from './support.js';
 
 /** aepkit promises that it survives this many kills, so do not lower the number to save time. */

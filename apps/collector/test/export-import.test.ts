@@ -1,5 +1,6 @@
 import { chmod, writeFile } from 'node:fs/promises';
 
+import { openData } from '@aepkit/storage/maintenance';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
@@ -7,9 +8,8 @@ import {
   EXPORT_PAGE_CHARS,
   EXPORT_PAGE_SCAN,
   exportPage,
-} from '../src/api/export-import-routes.js';
+} from '../../../packages/plugins/history-api/src/export-import-routes.js';
 import { startCollector } from '../src/index.js';
-import { openData } from '../src/stored-events.js';
 import { ndjson, post, readReplay } from './support.js';
 
 const command = buildWire({

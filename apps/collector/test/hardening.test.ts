@@ -3,8 +3,8 @@ import { open, readFile, truncate, writeFile } from 'node:fs/promises';
 import { DatabaseSync } from 'node:sqlite';
 import { gzipSync } from 'node:zlib';
 
-import type { EndpointLog } from '@aepkit/endpoint';
 import { openHistory } from '@aepkit/history';
+import type { Log } from '@aepkit/plugin';
 import { buildSession, buildWire, rawClient, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
@@ -13,7 +13,7 @@ import { launchCollector, ndjson, post, readLive, readReplay } from './support.j
 
 /** Log messages of the levels warn and error. */
 const logged: unknown[] = [];
-const log: EndpointLog = {
+const log: Log = {
   info: () => undefined,
   debug: () => undefined,
   warn: (info, message) => void logged.push([info, message]),
@@ -24,7 +24,7 @@ let collector: Collector;
 
 beforeAll(async () => {
   dir = await tempDir();
-  collector = await startCollector({ port: 0, data: dir.path }, log);
+  collector = await startCollector({ port: 0, data: dir.path }, { log });
 });
 
 afterAll(async () => {
@@ -421,7 +421,7 @@ describe('a data folder in a bad state', () => {
     const messages: unknown[] = [];
     const upgraded = await startCollector(
       { port: 0, data: folder.path },
-      { ...log, info: (info) => void messages.push(info) },
+      { log: { ...log, info: (info) => void messages.push(info) } },
     );
     expect(messages).toEqual([{ copy: folder.file('history.sqlite.v4.bak') }]);
     expect((await readReplay(upgraded.url)).data).toHaveLength(9);

@@ -11,7 +11,7 @@ import {
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
-import { createHookKeys } from '../src/hooks/route.js';
+import { createHookKeys } from '../../../packages/plugins/hooks/src/route.js';
 import { startCollector } from '../src/index.js';
 
 const [nonce, host, secret] = [

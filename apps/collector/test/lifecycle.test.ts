@@ -2,10 +2,11 @@ import { existsSync, rmSync } from 'node:fs';
 import { stat, writeFile } from 'node:fs/promises';
 import { get } from 'node:https';
 
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildSession, rawClient, selfSigned, tempDir } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
-import { ownerTokenFile, startCollector } from '../src/index.js';
+import { startCollector } from '../src/index.js';
 import { stopCollector } from '../src/running-collector.js';
 import { launchCollector, ndjson, post, readReplay } from './support.js';
 

@@ -1,9 +1,10 @@
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import { connectSocket } from '@aepkit/binding-ws/client';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { ownerTokenFile, startCollector } from '../src/index.js';
+import { startCollector } from '../src/index.js';
 import { post, readReplay } from './support.js';
 
 const SECRET = 'please fix the login page';

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 
 import { vi } from 'vitest';
 
-import type { Message } from '../src/notify/message.js';
+import type { Message } from '../../../packages/plugins/notify/src/message.js';
 
 /** A POST, as a webhook or an ntfy server gets it. */
 export interface Received {

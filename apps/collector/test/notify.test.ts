@@ -2,22 +2,18 @@ import { createHmac } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
-import {
-  changeSettings,
-  collectorSettings,
-  type CollectorValues,
-  resolveSettings,
-  type SettingChanges,
-} from '@aepkit/config';
+import { changeSettings, resolveSettings, type SettingChanges } from '@aepkit/config';
+import { collectSettings } from '@aepkit/endpoint';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { backgroundTimers } from '@aepkit/utils';
 import { replaceFile } from '@aepkit/utils/files';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 
-import { type Collector, ownerTokenFile, startCollector } from '../src/index.js';
-import { channelsOf } from '../src/notify/channels.js';
-import { type Message, note } from '../src/notify/message.js';
-import { checkNotifySettings, isQuietTime } from '../src/notify/settings.js';
+import { channelsOf } from '../../../packages/plugins/notify/src/channels.js';
+import { type Message, note } from '../../../packages/plugins/notify/src/message.js';
+import { checkNotifySettings, isQuietTime } from '../../../packages/plugins/notify/src/settings.js';
+import { COLLECTOR, type Collector, type CollectorValues, startCollector } from '../src/index.js';
 import { type Receiver, receiver } from './notify-support.js';
 import { ndjson, post } from './support.js';
 
@@ -25,7 +21,7 @@ vi.setConfig({ testTimeout: 60_000 });
 
 const SECRET = 'a secret of the webhook';
 const TOPIC = 'a-topic-that-nobody-guesses';
-const DEFAULTS = resolveSettings(collectorSettings).values;
+const DEFAULTS = resolveSettings(collectSettings(COLLECTOR)).values as CollectorValues;
 const PATIENCE = { timeout: 30_000 };
 
 let home: Awaited<ReturnType<typeof tempDir>>;
@@ -52,8 +48,7 @@ beforeAll(async () => {
       'public-url': ['http://aep.localhost'],
       'shutdown-ms': 100,
     },
-    undefined,
-    program,
+    { program },
   );
   authorization = `Bearer ${(await readOwnerToken(ownerTokenFile(collector.data)))?.token}`;
 });

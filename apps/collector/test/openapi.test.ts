@@ -3,12 +3,12 @@ import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { Validator } from '@seriousme/openapi-schema-validator';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 
-import { ownerTokenFile } from '../src/data-folder.js';
 import { type Collector, startCollector } from '../src/index.js';
 import { receiver } from './notify-support.js';
 import { ndjson, post } from './support.js';
@@ -65,8 +65,7 @@ beforeAll(async () => {
   };
   collector = await startCollector(
     { port: 0, data: home.file('data'), 'keep-days': 3000, 'public-url': ['http://aep.localhost'] },
-    undefined,
-    program,
+    { program },
   );
   authorization = `Bearer ${(await readOwnerToken(ownerTokenFile(collector.data)))?.token ?? ''}`;
   document = (await (await fetch(`${collector.url}/api/openapi.json`)).json()) as typeof document;

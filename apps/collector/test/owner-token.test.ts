@@ -2,10 +2,11 @@ import { mkdir, readdir, rmdir, stat } from 'node:fs/promises';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import { connectSocket } from '@aepkit/binding-ws/client';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { ownerTokenFile, startCollector } from '../src/index.js';
+import { startCollector } from '../src/index.js';
 import { launchCollector, post, readReplay } from './support.js';
 
 describe('a collector without configured tokens', () => {

@@ -1,12 +1,12 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
+import { pageAddress } from '@aepkit/plugin-browser-keys';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
 import { expect, it } from 'vitest';
 
-import { pageAddress } from '../src/console.js';
-import { ownerTokenFile } from '../src/data-folder.js';
 import { startCollector } from '../src/index.js';
 import { ndjson, post } from './support.js';
 

@@ -2,13 +2,13 @@ import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
+import { pageAddress } from '@aepkit/plugin-browser-keys';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { launchBrowser } from '@aepkit/testkit/browser';
 import type { Browser, Page } from 'playwright-core';
 import { vi } from 'vitest';
 
-import { pageAddress } from '../src/console.js';
-import { ownerTokenFile } from '../src/data-folder.js';
 import { type Collector, startCollector } from '../src/index.js';
 import { ndjson, post } from './support.js';
 
@@ -37,7 +37,7 @@ function start(dir: Awaited<ReturnType<typeof tempDir>>, port: number): Promise<
     hookCommand: import.meta.filename,
     main: '/aep.js',
   };
-  return startCollector({ port, data: dir.path, 'shutdown-ms': 100 }, undefined, program);
+  return startCollector({ port, data: dir.path, 'shutdown-ms': 100 }, { program });
 }
 
 /** A collector and a browser that looks at it. */

@@ -385,7 +385,7 @@ describe.skipIf(!hasPostgres && process.env.CI === undefined)(
               store: server.url,
               'store-password-file': dir.file('password'),
             },
-            log,
+            { log },
           )
         ).close();
         expect(JSON.stringify(messages)).toContain('synchronous_standby_names');

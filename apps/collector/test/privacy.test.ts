@@ -4,11 +4,12 @@ import { fileURLToPath } from 'node:url';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import type { AepEvent } from '@aepkit/envelope';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { tempDir } from '@aepkit/testkit';
 import { formatMarkdown } from '@aepkit/testkit/markdown';
 import { expect, it } from 'vitest';
 
-import { ownerTokenFile, startCollector } from '../src/index.js';
+import { startCollector } from '../src/index.js';
 
 const PASSWORD = 'hunter2hunter2';
 const TOOL = { tool_name: 'Bash', tool_input: { command: `DB_PASSWORD=${PASSWORD} ./deploy.sh` } };

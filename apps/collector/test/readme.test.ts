@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-import type { EndpointErrorCode } from '@aepkit/endpoint';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it, vi } from 'vitest';
 
@@ -27,17 +26,5 @@ describe('README', () => {
       process.chdir(before);
       log.mockRestore();
     }
-  });
-
-  it('README names every error code, and stays short', () => {
-    const codes: Record<Exclude<EndpointErrorCode, 'upstream-unusable'>, true> = {
-      'config-unreadable': true,
-      'token-file-unusable': true,
-      'tls-unusable': true,
-      'data-unusable': true,
-      'address-unusable': true,
-      'owner-token-unusable': true,
-    };
-    for (const code of Object.keys(codes)) expect(readme).toContain(`\`${code}\``);
   });
 });

@@ -7,10 +7,10 @@ import { inspect } from 'node:util';
 import { gzipSync } from 'node:zlib';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { afterAll, expect, it, vi } from 'vitest';
 
-import { ownerTokenFile } from '../src/data-folder.js';
 import { startCollector } from '../src/index.js';
 import { ndjson, post } from './support.js';
 
@@ -50,7 +50,7 @@ for (const name of [
 const logged = vi.fn();
 const collector = await startCollector(
   { port: 0, data: home.file('data'), capture: 'full', 'max-body-bytes': 100_000 },
-  { debug: logged, info: logged, warn: logged, error: logged },
+  { log: { debug: logged, info: logged, warn: logged, error: logged } },
 );
 const key = (await readOwnerToken(ownerTokenFile(collector.data)))?.token ?? '';
 const owner = { authorization: `Bearer ${key}` };

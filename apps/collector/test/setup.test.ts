@@ -1,10 +1,10 @@
 import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { type TempDir, tempDir } from '@aepkit/testkit';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
-import { ownerTokenFile } from '../src/data-folder.js';
 import { type Collector, type CollectorProgram, startCollector } from '../src/index.js';
 
 let home: TempDir;
@@ -18,7 +18,7 @@ async function start(sources: CollectorProgram['sources'] = {}): Promise<void> {
     hookCommand: import.meta.filename,
     main: '/aep.js',
   };
-  collector = await startCollector({ port: 0, data: home.file('data') }, undefined, program);
+  collector = await startCollector({ port: 0, data: home.file('data') }, { program });
   key = (await readOwnerToken(ownerTokenFile(collector.data)))?.token ?? '';
 }
 

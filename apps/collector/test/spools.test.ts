@@ -3,20 +3,20 @@ import { cp, mkdir, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 
-import type { EndpointLog } from '@aepkit/endpoint';
+import type { Log } from '@aepkit/plugin';
 import { hasLines, openSpool } from '@aepkit/spool';
 import { tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import type { RecordsTaken } from '../src/hooks/ingest.js';
-import { HookSpools, spoolFolders } from '../src/hooks/spools.js';
+import type { RecordsTaken } from '../../../packages/plugins/hooks/src/ingest.js';
+import { HookSpools, spoolFolders } from '../../../packages/plugins/hooks/src/spools.js';
 import { startCollector } from '../src/index.js';
 import { hookSpool, keptBy, linesOf, recordsOf, storiesIn, storyOf } from './spool-support.js';
 import { launchCollector } from './support.js';
 
 const TAKEN: RecordsTaken = { events: [], known: 0, rejected: [] };
 
-function logOf(): { log: EndpointLog; logged: [string, object][] } {
+function logOf(): { log: Log; logged: [string, object][] } {
   const logged: [string, object][] = [];
   const write = (info: object, message: string): void => void logged.push([message, info]);
   return { log: { info: write, warn: write, error: write, debug: write }, logged };

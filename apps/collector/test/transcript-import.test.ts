@@ -15,13 +15,13 @@ import { readOwnerToken } from '@aepkit/access/owner-token';
 import { findTranscripts } from '@aepkit/agents/transcripts';
 import type { ImportProgress } from '@aepkit/api';
 import { CAPTURES } from '@aepkit/envelope';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { checkEmission, StreamValidator, validatePayload } from '@aepkit/taxonomy';
 import { tempDir } from '@aepkit/testkit';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { ownerTokenFile } from '../src/data-folder.js';
+import { importFile } from '../../../packages/plugins/hooks/src/transcripts/import-file.js';
 import { startCollector } from '../src/index.js';
-import { importFile } from '../src/transcripts/import-file.js';
 import { launchCollector } from './support.js';
 import { CLAUDE, CODEX, GEMINI, recordingsOf, said, withMachine } from './transcript-support.js';
 

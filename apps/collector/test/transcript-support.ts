@@ -13,10 +13,16 @@ import type { Ingress } from '@aepkit/hub';
 import { tempDir } from '@aepkit/testkit';
 import { expect, vi } from 'vitest';
 
-import { createHookIngest } from '../src/hooks/ingest.js';
-import type { TranscriptParts } from '../src/transcripts/import-file.js';
-import { createImports, type Imports } from '../src/transcripts/import-job.js';
-import { createLiveTokens, type LiveTokens } from '../src/transcripts/live-transcripts.js';
+import { createHookIngest } from '../../../packages/plugins/hooks/src/ingest.js';
+import type { TranscriptParts } from '../../../packages/plugins/hooks/src/transcripts/import-file.js';
+import {
+  createImports,
+  type Imports,
+} from '../../../packages/plugins/hooks/src/transcripts/import-job.js';
+import {
+  createLiveTokens,
+  type LiveTokens,
+} from '../../../packages/plugins/hooks/src/transcripts/live-transcripts.js';
 
 const ANYBODY: Ingress = {
   principal: { name: 'anybody', scopes: new Set(['emit']), authenticated: false },

@@ -2,11 +2,11 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 
-import { Calendar } from '../src/api/days.js';
-import { ownerTokenFile } from '../src/data-folder.js';
+import { Calendar } from '../../../packages/plugins/history-api/src/days.js';
 import { type Collector, startCollector } from '../src/index.js';
 import { ndjson, post } from './support.js';
 

@@ -4,18 +4,18 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
-import type { CollectorValues } from '@aepkit/config';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import type { WireEvent } from '@aepkit/envelope';
 import { openHistory } from '@aepkit/history';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
+import { backupData, openData, restoreData } from '@aepkit/storage/maintenance';
 import { gate } from '@aepkit/taxonomy';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { systemTimers } from '@aepkit/utils';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
-import { type Collector, ownerTokenFile, startCollector } from '../src/index.js';
-import { backupData, openData, restoreData } from '../src/stored-events.js';
-import { UplinkSender } from '../src/uplink/sender.js';
+import { UplinkSender } from '../../../packages/plugins/uplink/src/sender.js';
+import { type Collector, type CollectorValues, startCollector } from '../src/index.js';
 import { ndjson, post } from './support.js';
 
 const TOKEN = 'token-of-the-laptop-0123456789abcdefghijkl';
@@ -191,7 +191,7 @@ it('a laptop warns if the centre rejects its WebSocket for answers', async () =>
   running.push(
     await startCollector(
       { port: 0, data: dir.file('laptop'), spool: 'off', 'shutdown-ms': 50, ...uplink },
-      { ...SILENT_LOG, warn },
+      { log: { ...SILENT_LOG, warn } },
     ),
   );
   await vi.waitFor(

@@ -1,1 +1,1 @@
-export { runRelay, startRelay } from './relay.js';
+export { RELAY, type RelaySettings, startRelay } from './relay.js';

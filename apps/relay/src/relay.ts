@@ -1,18 +1,26 @@
-import {
-  relaySettings,
-  type RelayValues,
-  resolveSettings,
-  type SettingSources,
-} from '@aepkit/config';
-import { type Endpoint, type EndpointLog, runEndpoint, startEndpoint } from '@aepkit/endpoint';
-import { createId } from '@aepkit/envelope';
-import { memoryLog } from '@aepkit/hub';
-import { ReplayBuffer } from '@aepkit/replay-buffer';
+import { httpPlugin } from '@aepkit/binding-http/plugin';
+import { ssePlugin } from '@aepkit/binding-sse/plugin';
+import { webSocketPlugin } from '@aepkit/binding-ws/plugin';
+import { type Endpoint, type GivenValues, startEndpoint } from '@aepkit/endpoint';
+import type { Log } from '@aepkit/plugin';
+import { upstreamPlugin } from '@aepkit/plugin-upstream';
+
+import { memoryStore } from './memory-store.js';
+
+/** The relay: an endpoint that stores Events in memory. */
+export const RELAY = {
+  role: 'relay',
+  store: memoryStore,
+  plugins: [httpPlugin, ssePlugin, webSocketPlugin, upstreamPlugin],
+} as const;
+
+/** Settings for {@link startRelay}. */
+export type RelaySettings = GivenValues<typeof RELAY>;
 
 /**
- * Starts a relay: an endpoint that stores Events in memory.
+ * Starts a relay.
  *
- * @param given settings that differ from their defaults
+ * @param settings those that differ from their defaults
  * @throws ConfigError, EndpointError, AccessConfigError
  *
  * @example
@@ -22,28 +30,9 @@ import { ReplayBuffer } from '@aepkit/replay-buffer';
  * await relay.close();
  * ```
  */
-export async function startRelay(
-  given: Partial<RelayValues> = {},
-  log?: EndpointLog,
+export function startRelay(
+  settings: RelaySettings = {},
+  { log }: { readonly log?: Log | undefined } = {},
 ): Promise<Endpoint> {
-  const { values } = resolveSettings(relaySettings, { options: given });
-  const { buffer, sessions, 'buffer-bytes': bytes } = values;
-  return await startEndpoint({
-    role: 'relay',
-    values,
-    log,
-    ownerTokenFile: values['owner-token'],
-    open: () => ({
-      id: createId(),
-      // By default the buffer copies each text, because a slice of a batch would keep the whole
-      // batch in memory. Our bindings decode each Event separately.
-      events: memoryLog(new ReplayBuffer({ perSession: buffer, sessions, bytes, copy: false })),
-      sessions,
-    }),
-  });
-}
-
-/** Runs a relay as a program; see `runEndpoint`. */
-export function runRelay(sources: SettingSources): Promise<number> {
-  return runEndpoint({ name: 'relay', settings: relaySettings, start: startRelay }, sources);
+  return startEndpoint({ ...RELAY, sources: { options: settings }, log });
 }

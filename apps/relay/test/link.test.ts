@@ -3,6 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
 import { connectSocket } from '@aepkit/binding-ws/client';
+import { UPSTREAMS } from '@aepkit/plugin-upstream';
 import { buildSession, buildWire, tempDir, watchLog } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
@@ -187,26 +188,26 @@ describe('relay with an upstream', () => {
     const watch = watchLog();
     const relay = await startRelay(
       { port: 0, upstream: [`http://127.0.0.1:${String(port)}`] },
-      watch.log,
+      { log: watch.log },
     );
     await watch.until(/^the upstream does not answer/);
-    expect([...relay.upstreams().values()]).toEqual(['connecting']);
+    expect([...relay.service(UPSTREAMS)!().values()]).toEqual(['connecting']);
     expect(await post(relay.url, buildSession(1))).toBe(202);
     const top = await startRelay({ port });
     await watch.until(/^reading from upstream/);
     expect(watch.messages.filter(([message]) => message.includes('does not answer'))).toHaveLength(
       1,
     );
-    expect([...relay.upstreams().values()]).toEqual(['open']);
+    expect([...relay.service(UPSTREAMS)!().values()]).toEqual(['open']);
     await Promise.all([relay.close(), top.close()]);
   });
 
   it('relay uses the token for its upstream, and never logs it', async () => {
     const top = await startRelay({ port: 0, token: TOKEN });
     const watch = watchLog();
-    const without = await startRelay({ port: 0, upstream: [top.url] }, watch.log);
+    const without = await startRelay({ port: 0, upstream: [top.url] }, { log: watch.log });
     await watch.until(/^cannot read from this upstream/);
-    expect([...without.upstreams().values()]).toEqual(['rejected']);
+    expect([...without.service(UPSTREAMS)!().values()]).toEqual(['rejected']);
     expect(JSON.stringify(watch.messages)).not.toContain(TOKEN);
     const { relay, messages } = await reading([top.url], { 'upstream-token': TOKEN });
     expect(JSON.stringify(messages)).not.toContain(TOKEN);
@@ -278,7 +279,7 @@ describe('relays that would form a loop', () => {
     const watch = watchLog();
     const relay = await startRelay(
       { port, upstream: [`http://127.0.0.1:${String(port)}`] },
-      watch.log,
+      { log: watch.log },
     );
     expect(await watch.until(/^cannot read from this upstream/)).toMatchObject({
       reason: 'it is this program itself',
@@ -298,7 +299,7 @@ describe('relays that would form a loop', () => {
     // finds itself in the chain yet.
     await a.close();
     await b.until(/^lost the connection/);
-    const closing = await startRelay({ port, upstream: [c.relay.url] }, last.log);
+    const closing = await startRelay({ port, upstream: [c.relay.url] }, { log: last.log });
     const refused = await Promise.race(
       [last, b, c].map((each) => each.until(/^cannot read from this upstream/)),
     );
@@ -322,7 +323,7 @@ describe('relays that would form a loop', () => {
       ports.map((port, index) =>
         startRelay(
           { port, upstream: [`http://127.0.0.1:${String(ports[(index + 1) % count])}`] },
-          watches[index]!.log,
+          { log: watches[index]!.log },
         ),
       ),
     );
@@ -376,7 +377,7 @@ describe('relay with an unusable upstream', () => {
   ])('relay logs the reason if the upstream %s', async (_, document, reason) => {
     const { url, server } = await stub(document);
     const watch = watchLog();
-    const relay = await startRelay({ port: 0, upstream: [url] }, watch.log);
+    const relay = await startRelay({ port: 0, upstream: [url] }, { log: watch.log });
     const said = await watch.until(/trying again$/);
     expect(said).toMatchObject({
       upstream: `${url}/`,
@@ -385,4 +386,15 @@ describe('relay with an unusable upstream', () => {
     await relay.close();
     server.close();
   });
+});
+
+it('a relay beyond a watermark stops although Events of its upstream wait', async () => {
+  const upstream = await startRelay({ port: 0 });
+  await post(upstream.url, buildSession(1));
+  const relay = await startRelay({ port: 0, upstream: [upstream.url], 'max-memory-mb': 1 });
+  const readMetrics = async () => (await fetch(`${relay.url}/metrics`)).text();
+  await expect.poll(readMetrics).toMatch(/"rejected"\} [1-9]/);
+  expect(await readMetrics()).toContain('aep_upstreams{state="open"} 1');
+  await expect(relay.close()).resolves.toBeUndefined();
+  await upstream.close();
 });

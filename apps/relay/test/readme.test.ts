@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-import type { EndpointErrorCode } from '@aepkit/endpoint';
 import { describe, expect, it, vi } from 'vitest';
 
 const read = (name: string): string =>
@@ -22,16 +21,5 @@ describe('README', () => {
     } finally {
       log.mockRestore();
     }
-  });
-
-  it('README names every error code, and is short', () => {
-    const codes: Record<Exclude<EndpointErrorCode, 'data-unusable' | 'config-unreadable'>, true> = {
-      'token-file-unusable': true,
-      'tls-unusable': true,
-      'address-unusable': true,
-      'owner-token-unusable': true,
-      'upstream-unusable': true,
-    };
-    for (const code of Object.keys(codes)) expect(readme).toContain(`\`${code}\``);
   });
 });

@@ -2,10 +2,11 @@ import { mkdir, readdir, stat } from 'node:fs/promises';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import { connectSocket } from '@aepkit/binding-ws/client';
+import { runEndpoint } from '@aepkit/endpoint';
 import { buildSession, buildWire, tempDir, tick } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { runRelay, startRelay } from '../src/index.js';
+import { RELAY, startRelay } from '../src/index.js';
 import { launchRelay, post, seqs, stream } from './support.js';
 
 const socketOf = (url: string): string => `${url.replace('http', 'ws')}/socket`;
@@ -230,10 +231,10 @@ describe('relay program', () => {
 
   it('program rejects unknown settings and suggests the right name', async () => {
     await expect(
-      runRelay({ flags: { upsteam: 'http://127.0.0.1:1' }, env: {} }),
+      runEndpoint({ ...RELAY, sources: { flags: { upsteam: 'http://127.0.0.1:1' } } }),
     ).rejects.toMatchObject({ code: 'unknown-key', suggestion: 'upstream' });
     await expect(
-      runRelay({ flags: { upstream: 'http://elsewhere.example' }, env: {} }),
+      runEndpoint({ ...RELAY, sources: { flags: { upstream: 'http://elsewhere.example' } } }),
     ).rejects.toMatchObject({ code: 'upstream-unusable' });
   });
 });

@@ -111,7 +111,7 @@ export async function reading(
   given: Parameters<typeof startRelay>[0] = {},
 ): Promise<{ relay: Endpoint } & WatchedLog> {
   const watched = watchLog();
-  const relay = await startRelay({ port: 0, upstream: upstreams, ...given }, watched.log);
+  const relay = await startRelay({ port: 0, upstream: upstreams, ...given }, { log: watched.log });
   await watched.until(/^reading from upstream/, upstreams.length);
   return { relay, ...watched };
 }

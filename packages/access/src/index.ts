@@ -20,3 +20,4 @@ export {
   singleToken,
   type TokenEntry,
 } from './tokens.js';
+export { Secrets } from './secrets.js';

@@ -36,8 +36,11 @@ export interface HttpBindingOptions extends BodyReaderOptions, Partial<EventBoun
   readonly hub: Pick<Hub, 'ingest' | 'info'>;
   /** Decides who may emit, whether discovery is public, and which origins get CORS headers. */
   readonly access: Pick<Access, 'admit' | 'checkOrigin' | 'checkDiscovery' | 'crossOrigin'>;
-  /** Other routes of the endpoint, for the discovery document. */
-  readonly endpoints?: HttpEndpoints;
+  /**
+   * Other routes of the endpoint, for the discovery document. If they change or include further
+   * bindings, pass a function that returns all of them.
+   */
+  readonly endpoints?: HttpEndpoints | (() => Readonly<Record<string, string>>);
   /** Called once for every rejected request. For counters. Errors that it throws are ignored. */
   readonly onRejection?: (rejection: HttpRejection) => void;
 }
@@ -54,7 +57,7 @@ export function resolveOptions(options: HttpBindingOptions): Required<HttpBindin
     ...resolveBodyOptions(options, limits.maxEventBytes),
     hub,
     access,
-    endpoints: resolveEndpoints(endpoints),
+    endpoints: typeof endpoints === 'function' ? endpoints : resolveEndpoints(endpoints),
     onRejection,
   };
 }
@@ -123,7 +126,8 @@ async function respond(
     if (isDiscovery) {
       access.checkDiscovery(info);
       const { versions: aep, role, capabilities } = hub.info();
-      return new Response(JSON.stringify({ aep, role, endpoints, capabilities }), {
+      const routes = typeof endpoints === 'function' ? endpoints() : endpoints;
+      return new Response(JSON.stringify({ aep, role, endpoints: routes, capabilities }), {
         headers: { 'content-type': 'application/json', 'cache-control': 'no-store', ...cors },
       });
     }

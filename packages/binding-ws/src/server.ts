@@ -1,6 +1,6 @@
 export { CLOSE_CODES } from './frame.js';
 export { wsEncoder } from './server-frames.js';
-export { attachWebSocket, rejectUpgrade, webSocketBinding } from './web-socket-binding.js';
+export { attachWebSocket, webSocketBinding } from './web-socket-binding.js';
 
 export type {
   WebSocketBindingOptions,

@@ -1,9 +1,10 @@
-import { type IncomingMessage, type Server, STATUS_CODES } from 'node:http';
+import type { IncomingMessage, Server } from 'node:http';
 import type { Duplex } from 'node:stream';
 
 import { type Principal, requestInfo, streamRejection } from '@aepkit/access';
 import { ignoreErrors, Wakeup } from '@aepkit/utils';
 import { queryParameters, RouteError } from '@aepkit/utils/http';
+import { rejectUpgrade } from '@aepkit/utils/upgrade';
 import { type WebSocket, WebSocketServer } from 'ws';
 
 import {
@@ -208,25 +209,4 @@ export function attachWebSocket(
   return () => {
     server.off('upgrade', listener);
   };
-}
-
-/** Rejects an upgrade with a plain HTTP response and ends the socket. */
-export function rejectUpgrade(
-  socket: Duplex,
-  { status, code: error, message: detail, headers, members }: RouteError,
-): void {
-  if (socket.destroyed) return;
-  const body = JSON.stringify({ error, detail, ...members });
-  const head = {
-    Connection: 'close',
-    'Content-Type': 'application/json',
-    'Content-Length': String(Buffer.byteLength(body)),
-    'Cache-Control': 'no-store',
-    ...headers,
-  };
-  const lines = Object.entries(head).map(([name, value]) => `${name}: ${value}\r\n`);
-  socket.once('finish', () => socket.destroy());
-  socket.end(
-    `HTTP/1.1 ${String(status)} ${STATUS_CODES[status] ?? 'Rejected'}\r\n${lines.join('')}\r\n${body}`,
-  );
 }

@@ -1,19 +1,25 @@
 export { ConfigError, type ConfigErrorCode, type ConfigOrigin } from './errors.js';
-export { describeSettings, flagHelp, flagUsage, settingsReference } from './reference.js';
+export { describeSettings, flagHelp, flagUsage, settingsTable } from './reference.js';
 export { type Resolved, resolveSettings, type Sources } from './resolve.js';
-export type { Setting, Settings, Values } from './setting.js';
 export {
-  collectorSettings,
-  type CollectorValues,
-  endpointSettings,
-  type EndpointValues,
-  relaySettings,
-  type RelayValues,
-} from './settings.js';
+  boolean,
+  choice,
+  folder,
+  integer,
+  list,
+  type Row,
+  type Setting,
+  type Settings,
+  string,
+  type Values,
+  variableName,
+} from './setting.js';
+export { dataSettings, endpointSettings, type EndpointValues } from './settings.js';
 export {
   changeSettings,
   configPath,
   loadSettings,
+  loadSomeSettings,
   type SettingChanges,
   type SettingSources,
 } from './settings-file.js';

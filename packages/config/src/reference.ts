@@ -1,37 +1,14 @@
 import type { Resolved } from './resolve.js';
-import type { Setting, Settings } from './setting.js';
-import { settingGroups } from './settings.js';
+import { type Setting, type Settings, variableName } from './setting.js';
 
-const INTRODUCTION = `# Settings
-
-You need none of these to start. You can set each one in three ways. The first beats the others:
-
-1. a flag: \`aep collector --port 9000\`
-2. an environment variable: \`AEP_PORT=9000 aep collector\`
-3. a line in your settings file (TOML): \`port = 9000\`
-
-The collector and the other commands share that file. On Linux it is \`~/.config/aepkit/config.toml\`, on macOS
-\`~/Library/Application Support/aepkit/config.toml\`, on Windows \`%APPDATA%\\aepkit\\config.toml\`. \`--config\` or \`AEP_CONFIG\` names another one. A
-relay reads only a file that is named.
-
-\`aep config check\` shows which settings are in force and where each comes from. \`aep config check relay\` does the same for the relay. Both
-programs can share a file and an environment: each ignores the settings of the other.`;
-
-/** Returns the reference of all settings, in Markdown. */
-export function settingsReference(): string {
-  const tables = Object.entries(settingGroups).map(
-    ([heading, settings]) => `## ${heading}\n\n${table(settings)}`,
-  );
-  return [INTRODUCTION, ...tables].join('\n\n');
-}
-
-function table(settings: Settings): string {
+/** Returns the documentation of settings as a table in Markdown. */
+export function settingsTable(settings: Settings): string {
   const rows = Object.entries(settings).map(([key, setting]) => {
     const range = setting.range === undefined ? '' : ` ${withUnit(setting.range, setting)}.`;
     const cells = [
       `\`${key}\``,
       setting.flag === false ? '' : `\`${flagUsage(key, setting)}\``,
-      `\`${setting.env}\``,
+      `\`${variableName(key, setting)}\``,
       defaultText(setting),
       `${setting.help}${range}`,
     ];

@@ -2,8 +2,7 @@ import { closestMatch } from 'leven';
 import { parse, TomlError } from 'smol-toml';
 
 import { ConfigError, type ConfigOrigin } from './errors.js';
-import type { Setting, Settings, Values } from './setting.js';
-import { settingGroups } from './settings.js';
+import { type Setting, type Settings, type Values, variableName } from './setting.js';
 
 /**
  * Where values come from. A flag beats the environment, the environment beats the file, the file
@@ -23,6 +22,11 @@ export interface Sources {
   readonly env?: Readonly<Record<string, string | undefined>>;
   /** Text of the settings file (TOML), and its name for messages. */
   readonly file?: { readonly text: string; readonly name: string } | undefined;
+  /**
+   * Settings of other programs that share the file and the environment. They do not count as
+   * mistakes. Default: none.
+   */
+  readonly foreign?: Settings;
 }
 
 /** Values in force. */
@@ -37,82 +41,84 @@ const PREFIX = 'AEP_';
 /** Characters of a misspelt name that are compared. */
 const MAX_LENGTH = 64;
 
-/**
- * Settings of all aepkit programs. They share an environment and can share a file, so a setting of
- * another program must not count as a mistake.
- */
-const allSettings: Settings = Object.fromEntries(
-  Object.values(settingGroups).flatMap((settings) => Object.entries(settings)),
-);
+/** Places of values, from the strongest to the weakest. */
+const ORIGINS = ['flag', 'environment', 'file'] as const;
 
 /**
- * Returns the value of every setting. Settings of other aepkit programs are ignored. So are unknown
- * variables, since other software uses the prefix `AEP_` too.
+ * Returns the value of every setting. Unknown variables are ignored, since other software uses the
+ * prefix `AEP_` too.
  *
  * @throws {@link ConfigError} for an unknown option, flag or key in the file, an invalid value, or
  *   a file that is not TOML.
  */
 export function resolveSettings<const T extends Settings>(
   settings: T,
-  { options = {}, flags = {}, env = {}, file }: Sources = {},
+  sources: Sources = {},
 ): Resolved<T> {
+  checkKeys(settings, sources);
+  const warnings = findMisspelt(sources.env ?? {}, { ...sources.foreign, ...settings });
+  return { ...resolveSome(settings, sources), warnings };
+}
+
+/** Like {@link resolveSettings}, but ignores all other keys. */
+export function resolveSome<const T extends Settings>(
+  settings: T,
+  { options, flags, env = {}, file }: Sources,
+): Omit<Resolved<T>, 'warnings'> {
   const given = {
     flag: { ...flags, ...options },
-    environment: variables(settings, env),
-    file: file === undefined ? {} : parseFile(file),
+    environment: readVariables(settings, env),
+    file: parseFile(file),
   };
-  for (const key of Object.keys(options)) {
-    if (!Object.hasOwn(settings, key)) throw unknownKey(settings, key, 'flag', `option ${key}`);
-  }
-  for (const key of Object.keys(flags)) {
-    if (settings[key]?.flag === false || !Object.hasOwn(settings, key)) {
-      throw unknownKey(settings, key, 'flag', `flag --${key}`);
-    }
-  }
-  for (const key of Object.keys(given.file)) {
-    if (!Object.hasOwn(settings, key) && !Object.hasOwn(allSettings, key)) {
-      throw unknownKey(settings, key, 'file', `setting ${key}${placeOf(key, file)}`);
-    }
-  }
   const values: Record<string, unknown> = {};
   const origins: Record<string, ConfigOrigin> = {};
   for (const [key, setting] of Object.entries(settings)) {
-    const origin = (['flag', 'environment', 'file'] as const).find(
-      (each) => given[each][key] !== undefined,
-    );
+    const origin = ORIGINS.find((each) => given[each][key] !== undefined);
     origins[key] = origin ?? 'default';
     values[key] =
       origin === undefined
         ? setting.default
-        : readValue(key, setting, given[origin][key], origin, file);
+        : readValue(given[origin][key], { key, setting, origin, file });
   }
-  return {
-    values: values as Values<T>,
-    origins: origins as Resolved<T>['origins'],
-    warnings: misspelt(env),
-  };
+  return { values: values as Values<T>, origins: origins as Resolved<T>['origins'] };
+}
+
+function checkKeys(
+  settings: Settings,
+  { options = {}, flags = {}, file, foreign = {} }: Sources,
+): void {
+  for (const key of Object.keys(options)) {
+    if (!Object.hasOwn(settings, key)) throw unknownKey(settings, key, 'flag', `option ${key}`);
+  }
+  for (const key of Object.keys(flags)) {
+    const hasFlag = Object.hasOwn(settings, key) && settings[key]?.flag !== false;
+    if (!hasFlag) throw unknownKey(settings, key, 'flag', `flag --${key}`);
+  }
+  for (const key of Object.keys(parseFile(file))) {
+    const isKnown = Object.hasOwn(settings, key) || Object.hasOwn(foreign, key);
+    if (!isKnown) {
+      throw unknownKey(settings, key, 'file', `setting ${key}${describePlace(key, file)}`);
+    }
+  }
 }
 
 /** An empty variable counts as unset. */
-function variables(
+function readVariables(
   settings: Settings,
   env: NonNullable<Sources['env']>,
 ): Readonly<Record<string, unknown>> {
-  return Object.fromEntries(
-    Object.entries(settings).map(([key, { env: name }]) => [
-      key,
-      env[name] === '' ? undefined : env[name],
-    ]),
-  );
+  const entries = Object.entries(settings).map(([key, setting]) => {
+    const value = env[variableName(key, setting)];
+    return [key, value === '' ? undefined : value] as const;
+  });
+  return Object.fromEntries(entries);
 }
 
-function misspelt(env: NonNullable<Sources['env']>): string[] {
+function findMisspelt(env: NonNullable<Sources['env']>, settings: Settings): string[] {
   // `AEP_STATE` is not a setting, but `stateFolder` reads it. Without this entry, it would count as
   // a misspelt `AEP_STORE`.
-  const known = [
-    'STATE',
-    ...Object.values(allSettings).map(({ env: name }) => name.slice(PREFIX.length)),
-  ];
+  const names = Object.entries(settings).map(([key, setting]) => variableName(key, setting));
+  const known = ['STATE', ...names.map((name) => name.slice(PREFIX.length))];
   return Object.keys(env).flatMap((name) => {
     const word = name.slice(PREFIX.length);
     if (!name.startsWith(PREFIX) || known.includes(word)) return [];
@@ -139,10 +145,9 @@ function unknownKey(
   );
 }
 
-function parseFile({
-  text,
-  name,
-}: NonNullable<Sources['file']>): Readonly<Record<string, unknown>> {
+function parseFile(file: Sources['file']): Readonly<Record<string, unknown>> {
+  if (file === undefined) return {};
+  const { text, name } = file;
   try {
     return parse(text);
   } catch (error) {
@@ -159,7 +164,7 @@ function parseFile({
 }
 
 /** Returns where a setting is in the file: ` in NAME:LINE`. */
-function placeOf(key: string, file: Sources['file']): string {
+function describePlace(key: string, file: Sources['file']): string {
   if (file === undefined) return '';
   const line = file.text
     .split('\n')
@@ -167,20 +172,22 @@ function placeOf(key: string, file: Sources['file']): string {
   return ` in ${file.name}${line === -1 ? '' : `:${line + 1}`}`;
 }
 
+/** A setting, and where its value was found. */
+interface Place {
+  readonly key: string;
+  readonly setting: Setting;
+  readonly origin: ConfigOrigin;
+  readonly file: Sources['file'];
+}
+
 /** A file has types of its own. Flags and variables are strings. */
-function readValue(
-  key: string,
-  setting: Setting,
-  given: unknown,
-  origin: ConfigOrigin,
-  file: Sources['file'],
-): unknown {
+function readValue(given: unknown, { key, setting, origin, file }: Place): unknown {
   const value = origin === 'file' || typeof given !== 'string' ? given : setting.parseText(given);
   if (setting.isValid(value)) return value;
   const name = {
     flag: `--${key}`,
-    environment: setting.env,
-    file: `${key}${placeOf(key, file)}`,
+    environment: variableName(key, setting),
+    file: `${key}${describePlace(key, file)}`,
     default: key,
   }[origin];
   throw new ConfigError('invalid-value', key, origin, `${name} must be ${setting.expected}`);

@@ -1,7 +1,6 @@
-// The types of settings. Each function adds the rules of its type to a row of the table in
-// `settings.ts`.
+// The types of settings. Each function adds the rules of its type to a row of a table of settings.
 
-/** The members that every row of the table can have. */
+/** The properties that every setting can have. */
 export interface Row {
   /** One or two sentences for people. */
   readonly help: string;
@@ -15,6 +14,8 @@ export interface Row {
   readonly flag?: false;
   /** Whether the value is never shown. Default: false. */
   readonly secret?: true;
+  /** Whether a change of the settings file takes effect without a restart. Default: false. */
+  readonly live?: true;
   /** Default as people read it, if it depends on the machine. */
   readonly defaultText?: string;
   /** Unit of a number. */
@@ -38,23 +39,17 @@ export interface Setting<
 }
 
 /** Settings by key. The key is the name in the file and of the flag. */
-export type Settings = Readonly<Record<string, Setting & { readonly env: string }>>;
+export type Settings = Readonly<Record<string, Setting>>;
 
 /** Values of settings, by key. */
 export type Values<T extends Settings> = { readonly [K in keyof T]: T[K]['default'] };
 
-/**
- * Adds the name of its environment variable to each setting, and returns the same table. A copy
- * would lose the getter of {@link folder}.
- */
-export function withVariables<T extends Record<string, Setting>>(table: T) {
-  for (const [key, setting] of Object.entries(table)) {
-    Object.assign(setting, { env: setting.env ?? `AEP_${key.toUpperCase().replaceAll('-', '_')}` });
-  }
-  return table as { readonly [K in keyof T]: T[K] & { readonly env: string } };
+/** Returns the environment variable of a setting, such as `AEP_LOG_LEVEL` for `log-level`. */
+export function variableName(key: string, { env }: Pick<Row, 'env'> = {}): string {
+  return env ?? `AEP_${key.toUpperCase().replaceAll('-', '_')}`;
 }
 
-/** A whole number, by default from 0 to a billion. */
+/** An integer, by default from 0 to a billion. */
 export function integer({
   min = 0,
   max = 1_000_000_000,

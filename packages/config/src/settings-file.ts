@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { parse, stringify } from 'smol-toml';
 
 import { ConfigError } from './errors.js';
-import { type Resolved, resolveSettings, type Sources } from './resolve.js';
+import { type Resolved, resolveSettings, resolveSome, type Sources } from './resolve.js';
 import type { Settings } from './setting.js';
 
 /** Where the settings of a program come from. */
@@ -32,11 +32,25 @@ export function loadSettings<const T extends Settings>(
   settings: T,
   sources: SettingSources,
 ): Resolved<T> {
+  return resolveSettings(settings, { ...sources, file: readFile(sources) });
+}
+
+/**
+ * Like {@link loadSettings}, for a caller that knows only some settings of the program. It ignores
+ * all other keys.
+ *
+ * @throws {@link ConfigError}
+ */
+export function loadSomeSettings<const T extends Settings>(
+  settings: T,
+  sources: SettingSources,
+): Omit<Resolved<T>, 'warnings'> {
+  return resolveSome(settings, { ...sources, file: readFile(sources) });
+}
+
+function readFile(sources: SettingSources): Sources['file'] {
   const name = configPath(sources);
-  return resolveSettings(settings, {
-    ...sources,
-    file: name === undefined ? undefined : { name, text: readText(name, sources) },
-  });
+  return name === undefined ? undefined : { name, text: readText(name, sources) };
 }
 
 /**
@@ -73,8 +87,9 @@ export function changeSettings(
   file: { readonly text: string; readonly name: string },
   changes: SettingChanges,
 ): string {
-  // Throws if the file was invalid before the change.
-  resolveSettings(settings, { file });
+  // Throws for a change of an unknown key, and if the file was invalid before the change.
+  resolveSettings(settings, { options: changes });
+  resolveSome(settings, { file });
   const eol = file.text.includes('\r\n') ? '\r\n' : '\n';
   let { text } = file;
   for (const [key, value] of Object.entries(changes)) {
@@ -89,7 +104,7 @@ export function changeSettings(
     else text += `${text === '' || text.endsWith('\n') ? '' : eol}${line}${eol}`;
   }
   const changed = { text, name: file.name };
-  resolveSettings(settings, { file: changed });
+  resolveSome(settings, { file: changed });
   // The pattern does not know all of TOML, so this checks that nothing else has changed.
   if (!isDeepStrictEqual({ ...parse(text) }, { ...parse(file.text), ...changes })) {
     throw new ConfigError(

@@ -2,9 +2,9 @@
 export const expected = [[[9000, 'environment', '127.0.0.1']], 'invalid-value'];
 
 export async function run({ logged }) {
-  const { collectorSettings, resolveSettings } = await import('@aepkit/config');
+  const { endpointSettings, resolveSettings } = await import('@aepkit/config');
   try {
-    resolveSettings(collectorSettings, { env: { AEP_PORT: 'eighty' } });
+    resolveSettings(endpointSettings, { env: { AEP_PORT: 'eighty' } });
   } catch (error) {
     return [logged, error.code];
   }

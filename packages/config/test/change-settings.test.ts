@@ -1,11 +1,7 @@
 import { expect, it } from 'vitest';
 
-import {
-  changeSettings,
-  collectorSettings,
-  ConfigError,
-  type SettingChanges,
-} from '../src/index.js';
+import { changeSettings, ConfigError, type SettingChanges } from '../src/index.js';
+import { collectorSettings } from './settings.js';
 
 const change = (text: string, changes: SettingChanges): string =>
   changeSettings(collectorSettings, { text, name: 'config.toml' }, changes);

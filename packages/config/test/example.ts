@@ -1,4 +1,4 @@
-import { collectorSettings, resolveSettings } from '../src/index.js';
+import { endpointSettings, resolveSettings } from '../src/index.js';
 
-const { values, origins } = resolveSettings(collectorSettings, { env: { AEP_PORT: '9000' } });
+const { values, origins } = resolveSettings(endpointSettings, { env: { AEP_PORT: '9000' } });
 console.log(values.port, origins.port, values.host);

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
-import { collectorSettings, loadSettings } from '../src/index.js';
+import { loadSettings, loadSomeSettings } from '../src/index.js';
+import { collectorSettings } from './settings.js';
 
 let folder: string;
 beforeAll(async () => {
@@ -66,4 +67,11 @@ it.each([
     found = (error as Error).message.replace(config, 'FILE');
   }
   expect(found).toEqual(message);
+});
+
+it('loadSomeSettings checks the settings that it is given, and ignores all others', async () => {
+  const config = await write('some.toml', 'port = 1\nhost = 2\nline-port = 3\n');
+  const { port, host } = collectorSettings;
+  expect(loadSomeSettings({ port }, { config }).values).toEqual({ port: 1 });
+  expect(() => loadSomeSettings({ host }, { config })).toThrow(/host in .* must be/);
 });

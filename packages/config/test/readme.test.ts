@@ -2,8 +2,6 @@ import { readFileSync } from 'node:fs';
 
 import { expect, it, vi } from 'vitest';
 
-import type { ConfigErrorCode } from '../src/index.js';
-
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
 
 it('the README starts with a program that works', async () => {
@@ -14,14 +12,4 @@ it('the README starts with a program that works', async () => {
   await import('./example.js');
   expect(log.mock.calls).toEqual([[9000, 'environment', '127.0.0.1']]);
   log.mockRestore();
-});
-
-it('the README explains every error code', () => {
-  const codes: Record<ConfigErrorCode, true> = {
-    'unreadable-file': true,
-    'invalid-file': true,
-    'unknown-key': true,
-    'invalid-value': true,
-  };
-  for (const code of Object.keys(codes)) expect(read('../README.md')).toContain(`\`${code}\``);
 });

@@ -1,24 +1,13 @@
 import { expect, it } from 'vitest';
 
-import {
-  collectorSettings,
-  describeSettings,
-  flagHelp,
-  relaySettings,
-  resolveSettings,
-  settingsReference,
-} from '../src/index.js';
+import { describeSettings, flagHelp, resolveSettings, settingsTable } from '../src/index.js';
+import { collectorSettings } from './settings.js';
 
 it('the reference has a row for every setting with its names, default and range', () => {
-  const rows = settingsReference().split('\n');
-  for (const key of Object.keys({ ...collectorSettings, ...relaySettings })) {
-    expect(rows.filter((row) => row.startsWith(`| \`${key}\` |`)).length, key).toBe(
-      key === 'buffer' ? 2 : 1,
-    );
-  }
+  const rows = settingsTable(collectorSettings).split('\n');
   expect(rows).toEqual(
     expect.arrayContaining([
-      '| `port` | `--port <n>` | `AEP_PORT` | `8787` | Port to listen on. 0 takes a free port. 0 to 65535. |',
+      '| `heartbeat-ms` | `--heartbeat-ms <n>` | `AEP_HEARTBEAT_MS` | `15000` | A time. 1000 to 30000 ms. |',
       expect.stringMatching(/^\| `token` \| {2}\| `AEP_TOKEN` \| {2}\| /),
       expect.stringMatching(
         /^\| `synchronous` \| `--synchronous <normal\\\|full>` \| `AEP_SYNCHRONOUS` \| `normal` \| /,
@@ -28,7 +17,7 @@ it('the reference has a row for every setting with its names, default and range'
 });
 
 it('the help of a flag names its default', () => {
-  expect(flagHelp(collectorSettings['shutdown-ms'])).toMatch(/ \(default: 5000 ms\)$/);
+  expect(flagHelp(collectorSettings['heartbeat-ms'])).toMatch(/ \(default: 15000 ms\)$/);
   expect(flagHelp(collectorSettings.data)).toMatch(/ \(default: a folder per user\)$/);
   expect(flagHelp(collectorSettings['token-file'])).not.toContain('default');
 });

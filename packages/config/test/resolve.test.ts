@@ -1,13 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import {
-  collectorSettings,
-  ConfigError,
-  relaySettings,
-  resolveSettings,
-  type Sources,
-} from '../src/index.js';
+import { ConfigError, resolveSettings, type Sources } from '../src/index.js';
+import { collectorSettings, relaySettings } from './settings.js';
 
 function rejection(sources: Sources): ConfigError {
   try {
@@ -149,7 +144,7 @@ describe('an unknown name', () => {
 });
 
 describe('settings of others', () => {
-  it('do not stop a program, and cause no warning', () => {
+  it('variables of other programs cause no warning', () => {
     const commands = [
       'AEP_CONFIG',
       'AEP_HOOK_DEBUG',
@@ -158,28 +153,18 @@ describe('settings of others', () => {
       'AEP_STATE',
       'AEP_URL',
     ];
-    const programs = [collectorSettings, relaySettings].flatMap((settings) =>
-      Object.values(settings).map(({ env }) => env),
+    const names = [...commands, 'AEP_HOLD', 'AEP_EDGE_CONFIG_ID', 'AEP_ORGANIZATION', 'PATH'];
+    const env = Object.fromEntries(names.map((name) => [name, 'x']));
+    expect(resolveSettings(relaySettings, { env, foreign: collectorSettings }).warnings).toEqual(
+      [],
     );
-    const foreign = ['AEP_EDGE_CONFIG_ID', 'AEP_ORGANIZATION', 'PATH'];
-    for (const settings of [collectorSettings, relaySettings]) {
-      const own = Object.values(settings).map(({ env }) => env);
-      const env = Object.fromEntries(
-        [...commands, ...programs, ...foreign]
-          .filter((name) => !own.includes(name))
-          .map((name) => [name, 'x']),
-      );
-      expect(resolveSettings(settings, { env }).warnings).toEqual([]);
-    }
   });
 
-  it('can be in a file that several programs share', () => {
+  it('a file can have the settings of a program that is named in foreign', () => {
     const shared = file('port = 9\nhold = ["5"]\nsessions = 7\n');
-    expect(resolveSettings(collectorSettings, shared).values).toMatchObject({
-      port: 9,
-      hold: ['5'],
-    });
-    expect(resolveSettings(relaySettings, shared).values).toMatchObject({ port: 9, sessions: 7 });
+    expect(rejection(shared).key).toBe('sessions');
+    const { values } = resolveSettings(collectorSettings, { ...shared, foreign: relaySettings });
+    expect(values).toMatchObject({ port: 9, hold: ['5'] });
   });
 });
 

@@ -4,7 +4,14 @@ export { checkAnswer } from './check-answer.js';
 export { createCorrelation } from './correlation.js';
 export { ControlError } from './errors.js';
 export { createInbox } from './inbox.js';
-export { isAnswerable, isSameRequest, OpenRequests, REQUEST_TYPES } from './open-requests.js';
+export {
+  isAnswerable,
+  isSameRequest,
+  OpenRequests,
+  REQUEST_TYPES,
+  RESPOND,
+  acceptsRespond,
+} from './open-requests.js';
 export { createRouter } from './router.js';
 export { createSender } from './sender.js';
 

@@ -141,3 +141,18 @@ export function isAnswerable(event: AepEvent): boolean | undefined {
   const via = own(event.data, 'respond_via');
   return Array.isArray(via) ? via.includes('control') : undefined;
 }
+
+/** Type of the command that answers a question. */
+export const RESPOND = 'control.attention.respond';
+
+/**
+ * Returns whether an Event is a request that a command may answer. At the level `none` there is
+ * no data to tell by.
+ */
+export function acceptsRespond({ event: { type, data } }: WireEvent): boolean {
+  return (
+    type === 'attention.requested' &&
+    (data === undefined ||
+      (Array.isArray(data.respond_via) && data.respond_via.includes('control')))
+  );
+}

@@ -11,7 +11,7 @@ import {
 import type { EndpointValues } from '@aepkit/config';
 import { errorCode, readPrivateFile } from '@aepkit/utils/files';
 
-import { EndpointError, reason } from './errors.js';
+import { EndpointError, errorMessage } from './errors.js';
 import { httpError } from './http-statuses.js';
 import { RateLimits, type Watermarks } from './limits.js';
 
@@ -35,13 +35,13 @@ export class EndpointAccess extends Access {
   readonly #watermarks: Watermarks;
 
   /**
-   * @param ownerKey key that gives all scopes, `owner` included
+   * @param ownerToken token that gives all scopes, `owner` included
    * @throws AccessConfigError
    */
   constructor(
     values: EndpointValues,
     tokens: readonly TokenEntry[],
-    ownerKey: string | undefined,
+    ownerToken: string | undefined,
     watermarks: Watermarks,
   ) {
     super({
@@ -49,7 +49,7 @@ export class EndpointAccess extends Access {
       // Error messages name the port, but 0 only asks for a free one.
       ...(values.port === 0 ? {} : { port: values.port }),
       tokens,
-      ownerKey,
+      ownerKey: ownerToken,
       // Without tokens, local callers may emit and read by default. With tokens they may do
       // neither, so `off` has nothing to take away.
       ...(values['local-read'] === 'off' && tokens.length === 0 ? { anonymous: ['emit'] } : {}),
@@ -117,8 +117,12 @@ export async function readTokenFile(
     return file === undefined ? '' : await readPrivateFile(file);
   } catch (error) {
     if (mayBeMissing && ['ENOENT', 'ENOTDIR'].includes(errorCode(error) ?? '')) return '';
-    throw new EndpointError('token-file-unusable', `cannot use the token file: ${reason(error)}`, {
-      cause: error,
-    });
+    throw new EndpointError(
+      'token-file-unusable',
+      `cannot use the token file: ${errorMessage(error)}`,
+      {
+        cause: error,
+      },
+    );
   }
 }

@@ -1,31 +1,18 @@
-import { type WebSocketBinding, webSocketBinding } from '@aepkit/binding-ws/server';
 import type { EndpointValues } from '@aepkit/config';
-import { createRouter, type RouterOptions } from '@aepkit/control';
+import { createRouter } from '@aepkit/control';
 import type { JsonObject, WireEvent } from '@aepkit/envelope';
-import {
-  type Commands,
-  type EventLog,
-  Hub,
-  HubError,
-  type IngestReceipt,
-  type Ingress,
-} from '@aepkit/hub';
+import { Hub, HubError, type IngestReceipt, type Ingress } from '@aepkit/hub';
+import type { Log } from '@aepkit/plugin';
 
+import type { EndpointEvents } from './definition.js';
 import type { EndpointAccess } from './endpoint-access.js';
 import type { Watermarks } from './limits.js';
-import type { EndpointLog } from './log.js';
-import { type Chain, describeChain } from './upstream/chain.js';
 
 /**
  * How long a failed commit makes the endpoint not ready, in milliseconds. It has to expire by time:
  * a load balancer sends no Events to an endpoint that is not ready.
  */
 const FAILED_MS = 10_000;
-
-/** Log of an endpoint. If several processes share it, commands need its own router. */
-export interface EndpointEvents extends EventLog {
-  readonly createRouter?: (options: RouterOptions) => Commands;
-}
 
 /** Parts of an endpoint that most others need. */
 export interface EndpointParts {
@@ -34,13 +21,14 @@ export interface EndpointParts {
   readonly access: EndpointAccess;
   /** Watches whether disk or memory are almost full. */
   readonly watermarks: Watermarks;
-  readonly log: EndpointLog;
+  readonly log: Log;
 }
 
 /** Options of {@link EndpointHub}. */
 export interface EndpointHubOptions extends EndpointParts {
-  /** This endpoint and those that it reads from, at any moment. */
-  readonly chain: Chain;
+  readonly id: string;
+  /** Returns `capabilities.experimental`. */
+  readonly experimental: () => JsonObject;
   readonly role: 'collector' | 'relay';
   readonly events: EndpointEvents;
   /** Whether there can be tokens. Without authentication, no command is routed (AEP-0004 §4.1). */
@@ -49,15 +37,14 @@ export interface EndpointHubOptions extends EndpointParts {
 
 /**
  * The hub of an endpoint, which also rejects Events beyond a rate limit, or if disk or memory are
- * almost full. Commands are routed over its WebSocket.
+ * almost full.
  */
 export class EndpointHub extends Hub {
-  readonly socket: WebSocketBinding;
   state: 'starting' | 'running' | 'stopping' = 'starting';
   /** Events in batches that were rejected or could not be stored. */
   rejectedEvents = 0;
   /**
-   * Connections and subscriptions that the plug-ins made at the start. The metrics leave them out.
+   * Connections and subscriptions that the plugins made at the start. The metrics leave them out.
    */
   ofPlugins = { connections: 0, subscriptions: 0 };
   /** Called with the time from accepting a batch to its commit. */
@@ -79,7 +66,8 @@ export class EndpointHub extends Hub {
   #failedAt = -Infinity;
 
   constructor({
-    chain,
+    id,
+    experimental,
     role,
     events,
     access,
@@ -102,13 +90,13 @@ export class EndpointHub extends Hub {
     });
     super({
       log: events,
-      id: chain.id,
+      id,
       role,
       ...(commands === undefined ? {} : { commands }),
       // Commands need authentication. `accepts` is empty because the endpoint only routes them, and
       // executes none (AEP-0004 §7).
       ...(authenticates ? { control: { accepts: [] } } : {}),
-      experimental: (): JsonObject => describeChain(chain),
+      experimental,
       isRevoked: (principal) => access.isRevoked(principal),
       maxConnections: values['max-connections'],
       maxQueueBytes: values['queue-bytes'],
@@ -118,18 +106,6 @@ export class EndpointHub extends Hub {
       },
     });
     this.#parts = { values, access, watermarks, log };
-    this.socket = webSocketBinding({
-      hub: this,
-      access,
-      maxEventBytes: values['max-event-bytes'],
-      onRejection: (rejection) => {
-        this.countRejection(rejection.status);
-        log.debug({ rejection }, 'a WebSocket was rejected');
-      },
-      onIncident: ({ connection, error }) => {
-        log.error({ connection, err: error }, 'a WebSocket failed');
-      },
-    });
   }
 
   /** Why the endpoint is not ready for Events. Undefined if it is. */

@@ -11,7 +11,9 @@ import { CodedError } from '@aepkit/utils';
  *   collector uses it.
  * - `address-unusable`: the server cannot listen at its address, most often because the port is in
  *   use.
- * - `owner-token-unusable`: the file for the owner's token cannot be written.
+ * - `owner-token-unusable`: the file for the owner token cannot be written.
+ * - `plugin-unusable`: a plugin is missing, has the wrong shape, or does not fit the other plugins.
+ * - `plugin-failed`: a plugin has thrown an error, or has not started in time.
  * - `upstream-unusable`: the URL of an upstream or its token cannot be used.
  *
  * A setting of the wrong type or range is a `ConfigError`. An address that needs a token or TLS is
@@ -24,6 +26,8 @@ export type EndpointErrorCode =
   | 'data-unusable'
   | 'address-unusable'
   | 'owner-token-unusable'
+  | 'plugin-unusable'
+  | 'plugin-failed'
   | 'upstream-unusable';
 
 /** An endpoint could not start. The message says what helps. */
@@ -35,18 +39,18 @@ export class EndpointError extends CodedError<EndpointErrorCode> {
  * Returns the result of a step. If the step throws or rejects, its error becomes an EndpointError
  * with the message `problem: reason`.
  *
- * @param reasonOf returns the reason for people. Default: the message of the error
+ * @param describe returns the reason for people. Default: the message of the error
  */
-export function explained<T>(
+export function wrapErrors<T>(
   code: EndpointErrorCode,
   problem: string,
   step: () => T,
-  reasonOf: (error: Error) => string = reason,
+  describe: (error: Error) => string = errorMessage,
 ): T {
   const fail = (error: unknown): never => {
     throw error instanceof EndpointError
       ? error
-      : new EndpointError(code, `${problem}: ${reasonOf(error as Error)}`, { cause: error });
+      : new EndpointError(code, `${problem}: ${describe(error as Error)}`, { cause: error });
   };
   try {
     const result = step();
@@ -57,6 +61,34 @@ export function explained<T>(
 }
 
 /** Returns the message of an error. */
-export function reason(error: unknown): string {
+export function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
+}
+
+/**
+ * Errors whose message already names the setting and the remedy. A plugin may have its own copy of
+ * their class.
+ */
+const EXPLAINED: ReadonlySet<string> = new Set([
+  'EndpointError',
+  'ConfigError',
+  'AccessConfigError',
+]);
+
+/**
+ * Runs code of a plugin. An unexpected error becomes an EndpointError of one line that names the
+ * plugin.
+ */
+export async function callPlugin<T>(
+  code: EndpointErrorCode,
+  problem: string,
+  step: () => T | Promise<T>,
+): Promise<T> {
+  try {
+    return await step();
+  } catch (error) {
+    if (error instanceof Error && EXPLAINED.has(error.name)) throw error;
+    const [firstLine = ''] = errorMessage(error).trim().split('\n', 1);
+    throw new EndpointError(code, `${problem}: ${firstLine}`, { cause: error });
+  }
 }

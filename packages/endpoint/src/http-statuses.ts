@@ -5,6 +5,7 @@
 import { AccessError } from '@aepkit/access';
 import { EnvelopeError } from '@aepkit/envelope';
 import { HubError } from '@aepkit/hub';
+import { json } from '@aepkit/plugin';
 import { RouteError } from '@aepkit/utils/http';
 import { Hono } from 'hono';
 
@@ -12,7 +13,6 @@ import { Hono } from 'hono';
 const STATUSES = {
   'invalid-request': 400,
   'method-not-allowed': 405,
-  'upgrade-required': 426,
   'rate-limited': 429,
   'internal-error': 500,
   'not-ready': 503,
@@ -20,7 +20,9 @@ const STATUSES = {
 } as const;
 
 /** Status, code and message by the code of Node's parser. */
-const PARSER_ERRORS: Readonly<Record<string, readonly [number, string, string]>> = {
+const PARSER_ERRORS: Readonly<
+  Record<string, readonly [status: number, code: string, message: string]>
+> = {
   HPE_HEADER_OVERFLOW: [431, 'too-large', 'request line and headers are too long'],
   HPE_CHUNK_EXTENSIONS_OVERFLOW: [413, 'too-large', 'the extensions of a chunk are too long'],
   ERR_HTTP_REQUEST_TIMEOUT: [408, 'timeout', 'the request took too long'],
@@ -43,8 +45,8 @@ export function parserError({ code = '' }: NodeJS.ErrnoException): RouteError {
     : new RouteError(...known);
 }
 
-/** Returns the response to an error of a plug-in, or `undefined` if it does not know the error. */
-export type ErrorReader = (error: unknown) => RouteError | undefined;
+/** Returns the response to an error of a plugin, or `undefined` if it does not know the error. */
+export type ErrorMapper = (error: unknown) => RouteError | undefined;
 
 /**
  * Creates an app that turns the errors of its routes into responses. An unknown error becomes a 500
@@ -52,28 +54,26 @@ export type ErrorReader = (error: unknown) => RouteError | undefined;
  *
  * @param onError called with each unknown error
  */
-export function createApp(readError?: ErrorReader, onError?: (error: unknown) => void): Hono {
+export function createApp(mapError?: ErrorMapper, onError?: (error: unknown) => void): Hono {
   const app = new Hono();
   app.onError((error) => {
-    const { status, code, message, headers, members } =
-      routeError(error) ??
-      readError?.(error) ??
-      httpError('internal-error', 'the endpoint failed; its log says why');
+    const { status, code, message, headers, members } = toRouteError(error, mapError);
     if (status === 500) onError?.(error);
     return json({ error: code, detail: message, ...members }, status, headers);
   });
   return app;
 }
 
-/** Returns a JSON response that is not cached. */
-export function json(body: object, status: number, headers?: RouteError['headers']): Response {
-  return new Response(JSON.stringify(body), {
-    status,
-    headers: { 'content-type': 'application/json', 'cache-control': 'no-store', ...headers },
-  });
+/** Returns the response to an error. An unknown error becomes a 500 without details. */
+export function toRouteError(error: unknown, mapError?: ErrorMapper): RouteError {
+  return (
+    mapKnownError(error) ??
+    mapError?.(error) ??
+    httpError('internal-error', 'the endpoint failed; its log says why')
+  );
 }
 
-const routeError: ErrorReader = (error) => {
+const mapKnownError: ErrorMapper = (error) => {
   if (error instanceof RouteError) return error;
   if (error instanceof AccessError) {
     const headers: Record<string, string> =

@@ -1,16 +1,23 @@
-export { RouteError } from '@aepkit/utils/http';
-export { EndpointError, type EndpointErrorCode, explained } from './errors.js';
-export { type EndpointLog, SILENT_LOG } from './log.js';
-export { createApp, type ErrorReader, json } from './http-statuses.js';
-export { type Route, type RouteHandler, VERSION } from './routes.js';
-export { type EndpointProgram, runEndpoint } from './run-endpoint.js';
 export {
-  type Endpoint,
-  type EndpointContext,
+  addUserPlugins,
+  checkEndpoint,
+  collectSettings,
+  type Configuration,
+  loadConfiguration,
+} from './configuration.js';
+export {
+  defineStore,
+  type DefinitionValues,
+  type EndpointDefinition,
   type EndpointOptions,
-  type EndpointStore,
-  type Lifecycle,
-  type Plugin,
-  startEndpoint,
-} from './start-endpoint.js';
-export type { LinkState } from './upstream/link.js';
+  type GivenValues,
+  type OpenStore,
+  type Store,
+} from './definition.js';
+export { readTokenFile } from './endpoint-access.js';
+export { EndpointError, type EndpointErrorCode, errorMessage, wrapErrors } from './errors.js';
+export { createApp } from './http-statuses.js';
+export { SILENT_LOG } from './log.js';
+export { VERSION } from './router.js';
+export { type RunOptions, runEndpoint } from './run-endpoint.js';
+export { type Endpoint, startEndpoint } from './start-endpoint.js';

@@ -3,11 +3,11 @@ import { totalmem } from 'node:os';
 
 import { MAX_TOKENS, type Principal } from '@aepkit/access';
 import { HubError, type Ingress } from '@aepkit/hub';
+import type { Log } from '@aepkit/plugin';
 import { BoundedMap } from '@aepkit/utils';
 import { type RouteError } from '@aepkit/utils/http';
 
 import { httpError } from './http-statuses.js';
-import type { EndpointLog } from './log.js';
 
 /** After a pause, a token can use the allowance of this many seconds in one burst. */
 const BURST_SECONDS = 10;
@@ -107,12 +107,12 @@ export class Watermarks {
   /** Memory of the process, on Linux without mapped files. */
   memoryBytes = 0;
   readonly #values: WatermarkValues;
-  readonly #log: EndpointLog;
+  readonly #log: Log;
   readonly #defaultMemoryBytes =
     MEMORY_SHARE * Math.min(totalmem(), process.constrainedMemory() || Infinity);
   #collectedAt = -Infinity;
 
-  constructor(values: WatermarkValues, log: EndpointLog) {
+  constructor(values: WatermarkValues, log: Log) {
     this.#values = values;
     this.#log = log;
   }

@@ -1,6 +1,4 @@
-import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { readFile } from 'node:fs/promises';
 import {
   createServer,
   type IncomingMessage,
@@ -11,16 +9,17 @@ import {
 import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { createSecureContext } from 'node:tls';
 
-import { rejectUpgrade, type WebSocketBinding } from '@aepkit/binding-ws/server';
+import { json } from '@aepkit/plugin';
 import { errorCode } from '@aepkit/utils/files';
+import { rejectUpgrade } from '@aepkit/utils/upgrade';
 import { getRequestListener, RequestError } from '@hono/node-server';
 import type { Hono } from 'hono';
 
-import { EndpointError, explained } from './errors.js';
-import { httpError, json, parserError } from './http-statuses.js';
-import { SOCKET_PATH } from './routes.js';
+import { wrapErrors } from './errors.js';
+import { httpError, parserError, toRouteError } from './http-statuses.js';
+import type { Upgrade } from './router.js';
+import type { TlsPair } from './tls.js';
 
 /**
  * Maximum size of request line and headers, in bytes. It is above the limits of the bindings, so
@@ -36,8 +35,8 @@ export interface ListenOptions {
   readonly host: string;
   readonly port: number;
   readonly tls?: TlsPair | undefined;
-  /** Serves the WebSockets on `/socket`. */
-  readonly socket: Pick<WebSocketBinding, 'handleUpgrade'>;
+  /** Handlers for upgrades, by path. */
+  readonly upgrades: ReadonlyMap<string, Upgrade>;
   /** Called with unexpected errors. The server continues. */
   readonly onError: (error: unknown) => void;
   /** Called with the status of each error response of the app. */
@@ -69,7 +68,7 @@ export async function listen({
   host,
   port,
   tls,
-  socket: binding,
+  upgrades,
   onError,
   onRejected,
   onForeignWorker,
@@ -95,7 +94,7 @@ export async function listen({
     // The app rejects a missing Host header like a wrong one.
     requireHostHeader: false,
     // Node ignores this option before 24.9. `handleUpgrades` covers those versions.
-    shouldUpgradeCallback: isWebSocket,
+    shouldUpgradeCallback: (request) => findUpgrade(upgrades, request) !== undefined,
   };
   const secure = tls && createTlsServer({ ...options, ...tls });
   const server = secure ?? createServer(options);
@@ -110,16 +109,16 @@ export async function listen({
     }
   });
   rejectBrokenRequests(server, pending);
-  const upgraded = handleUpgrades(server, binding);
-  const reasonOf = (error: Error): string =>
+  const upgraded = handleUpgrades(server, upgrades, onError);
+  const describe = (error: Error): string =>
     errorCode(error) === 'EADDRINUSE'
       ? 'the port is in use; choose another with --port'
       : error.message;
-  await explained(
+  await wrapErrors(
     'address-unusable',
     `cannot listen on ${host} port ${port}`,
     () => once(server.listen(port, host), 'listening'),
-    reasonOf,
+    describe,
   );
   // The process must survive a connection that fails, for example if no file descriptor is left.
   server.on('error', onError);
@@ -147,25 +146,32 @@ export async function listen({
 }
 
 /** Other upgrades are ordinary requests: `curl --http2` asks for one each time. */
-function isWebSocket({ url = '', headers }: IncomingMessage): boolean {
+function findUpgrade(
+  upgrades: ListenOptions['upgrades'],
+  { url = '', headers }: IncomingMessage,
+): Upgrade | undefined {
+  const [path = ''] = url.split(/[?#]/, 1);
+  const upgrade = upgrades.get(path);
   const protocols = (headers.upgrade ?? '').split(',').map((name) => name.trim().toLowerCase());
-  return protocols.includes('websocket') && url.split(/[?#]/, 1)[0] === SOCKET_PATH;
+  return upgrade !== undefined && protocols.includes(upgrade.protocol) ? upgrade : undefined;
 }
 
 /**
- * Passes upgrades to the binding. Returns those that are open, because the server no longer knows
- * them.
+ * Passes upgrades to their handlers. Returns those that are open, because the server no longer
+ * knows them.
  */
 function handleUpgrades(
   server: Server,
-  binding: ListenOptions['socket'],
+  upgrades: ListenOptions['upgrades'],
+  onError: ListenOptions['onError'],
 ): ReadonlySet<IncomingMessage> {
   const open = new Set<IncomingMessage>();
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     // Node has removed its `error` listener from this socket. Without one, an error would end the
     // process.
     socket.on('error', () => socket.destroy());
-    if (!isWebSocket(request)) {
+    const upgrade = findUpgrade(upgrades, request);
+    if (upgrade === undefined) {
       // Before Node 24.9, such a request cannot be answered like an ordinary one.
       rejectUpgrade(
         socket,
@@ -176,9 +182,17 @@ function handleUpgrades(
       );
       return;
     }
+    const bytesBefore = request.socket.bytesWritten;
     open.add(request);
     socket.once('close', () => open.delete(request));
-    binding.handleUpgrade(request, socket, head);
+    const handle = async (): Promise<void> => upgrade.handle(request, socket, head);
+    handle().catch((error: unknown) => {
+      const response = toRouteError(error);
+      if (response.status === 500) onError(error);
+      // After the handler has begun to respond, an HTTP response would be garbage to the client.
+      if (request.socket.bytesWritten > bytesBefore) socket.destroy();
+      else rejectUpgrade(socket, response);
+    });
   });
   return open;
 }
@@ -255,47 +269,4 @@ function removeWorker(response: ServerResponse): void {
     'service-worker-allowed': '/',
   });
   response.end(WORKER_SCRIPT);
-}
-
-/** Certificate chain and private key, in PEM. */
-export interface TlsPair {
-  readonly cert: string;
-  readonly key: string;
-}
-
-/**
- * Reads certificate and key, and checks that they are a pair. Returns `known` if they have not
- * changed. @throws {@link EndpointError} `tls-unusable`.
- */
-export async function loadTls(
-  cert: string | undefined,
-  key: string | undefined,
-  known?: TlsPair,
-): Promise<TlsPair | undefined> {
-  if (cert === undefined && key === undefined) return undefined;
-  if (cert === undefined || key === undefined) {
-    throw new EndpointError('tls-unusable', 'set both tls-cert and tls-key');
-  }
-  const pair = { cert: await readPem('tls-cert', cert), key: await readPem('tls-key', key) };
-  if (pair.cert === known?.cert && pair.key === known.key) return known;
-  const leaf = parsePem('tls-cert', cert, () => new X509Certificate(pair.cert));
-  const secret = parsePem('tls-key', key, () => createPrivateKey(pair.key));
-  if (!leaf.checkPrivateKey(secret)) {
-    throw new EndpointError(
-      'tls-unusable',
-      `the key in ${key} does not belong to the certificate in ${cert}`,
-    );
-  }
-  // Finds other problems, such as a broken chain or a short key.
-  parsePem('tls-cert', cert, () => createSecureContext(pair));
-  return pair;
-}
-
-function readPem(setting: string, path: string): Promise<string> {
-  return explained('tls-unusable', `cannot read ${setting}`, () => readFile(path, 'utf8'));
-}
-
-/** The messages of OpenSSL do not name the file. */
-function parsePem<T>(setting: string, path: string, use: () => T): T {
-  return explained('tls-unusable', `${setting} ${path} is not usable as PEM`, use);
 }

@@ -1,13 +1,7 @@
-/** The log of an endpoint. It never contains a token, a query string, or content of an Event. */
-export interface EndpointLog {
-  info(info: object, message: string): void;
-  warn(info: object, message: string): void;
-  error(info: object, message: string): void;
-  debug(info: object, message: string): void;
-}
+import type { Log } from '@aepkit/plugin';
 
 /** A log that drops everything. */
-export const SILENT_LOG: EndpointLog = {
+export const SILENT_LOG: Log = {
   info: () => undefined,
   warn: () => undefined,
   error: () => undefined,

@@ -1,145 +1,210 @@
-import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import type { Metric } from '@aepkit/plugin';
+import type { Histogram } from 'prom-client';
 
 import type { EndpointHub } from './endpoint-hub.js';
 import type { Watermarks } from './limits.js';
-import type { LinkState } from './upstream/link.js';
 
 /** Parts of an endpoint that have numbers. */
 export interface MetricSources {
   readonly hub: EndpointHub;
   readonly watermarks: Watermarks;
-  readonly upstreams: () => ReadonlyMap<string, LinkState>;
   readonly storeBytes: (() => Promise<number>) | undefined;
 }
 
-/**
- * A metric. If `value` is an object, its keys are the values of `label`. A name that ends in
- * `_total` is a counter.
- */
-type Row = readonly [
-  name: string,
-  help: string,
-  value: number | Readonly<Record<string, number>> | undefined,
-  label?: string,
-];
-
 const STORE_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 5];
+/** The form that Prometheus requires of the name of a metric or label. */
+const NAME = /^[a-z_]\w*$/i;
 
-/** No label has a value that a caller can choose, so the number of series is bounded. */
-async function readRows({
-  hub,
-  watermarks,
-  upstreams,
-  storeBytes,
-}: MetricSources): Promise<readonly Row[]> {
-  const stats = hub.stats();
-  // `late` and `unbuffered` Events are new and delivered live, but never replayed.
-  const outcomes = {
-    stored: stats.admitted,
-    duplicate: stats.duplicates,
-    late: stats.late,
-    unbuffered: stats.unbuffered,
-    rejected: hub.rejectedEvents,
-  };
-  const links = { connecting: 0, open: 0, rejected: 0 };
-  for (const state of upstreams().values()) links[state] += 1;
-  const { rss, heapUsed } = process.memoryUsage();
-  const { user, system } = process.cpuUsage();
-  return [
-    ['aep_ready', '1 if new Events are accepted, otherwise 0.', Number(hub.problem === undefined)],
-    [
-      'aep_ingested_events_total',
-      'Valid Events that arrived. Each attempt counts.',
-      outcomes,
-      'outcome',
-    ],
-    ['aep_rejected_requests_total', 'Error responses.', hub.rejections, 'status'],
-    ['aep_delivered_events_total', 'Events sent to consumers, replays included.', stats.delivered],
-    [
-      'aep_dropped_events_total',
-      'Events that a connected consumer did not get.',
-      { 'slow-consumer': stats.dropped },
-      'reason',
-    ],
-    ['aep_closed_connections_total', 'Streams and WebSockets that ended.', stats.closed, 'reason'],
-    [
-      'aep_connections',
-      'Open streams and WebSockets.',
-      stats.connections - hub.ofPlugins.connections,
-    ],
-    [
-      'aep_subscriptions',
-      'Subscriptions of consumers.',
-      stats.subscriptions - hub.ofPlugins.subscriptions,
-    ],
-    [
-      'aep_queue_bytes',
-      'Size of the Events that wait.',
-      { consumers: stats.queuedBytes, store: stats.uncommittedBytes },
-      'queue',
-    ],
-    ['aep_replays_total', 'Subscriptions that asked for stored Events.', stats.replays],
-    [
-      'aep_replay_misses_total',
-      'Times that a consumer missed Events that cannot be replayed.',
-      stats.gaps,
-    ],
-    ['aep_upstreams', 'Links to upstreams.', links, 'state'],
-    // If the store fails, only this row is left out, because the other numbers matter most then.
-    [
-      'aep_store_bytes',
-      'Size of the history on disk.',
-      await storeBytes?.().catch(() => undefined),
-    ],
-    ['aep_disk_free_bytes', 'Free space on the disk of the history.', watermarks.freeBytes],
-    ['aep_memory_bytes', 'Memory that counts for max-memory-mb.', watermarks.memoryBytes],
-    ['process_resident_memory_bytes', 'Memory of the process, mapped files included.', rss],
-    ['process_cpu_seconds_total', 'Processor time of the process.', (user + system) / 1e6],
-    [
-      'process_start_time_seconds',
-      'Start of the process, since 1970.',
-      Math.round(performance.timeOrigin / 1000),
-    ],
-    ['nodejs_heap_size_used_bytes', 'JavaScript objects of the main thread.', heapUsed],
-    [
-      'nodejs_active_resources',
-      'Sockets, timers and other handles that keep the process running.',
-      process.getActiveResourcesInfo().length,
-    ],
-  ];
-}
+/** The metrics of an endpoint and its plugins. */
+export class Metrics {
+  readonly #hub: EndpointHub;
+  readonly #metrics: Metric[];
+  #latency: Histogram | undefined;
 
-/**
- * Returns a function that answers `GET /metrics`. An endpoint loads this file at the first such
- * request, because most never get one.
- */
-export function createMetrics(sources: MetricSources): () => Promise<Response> {
-  const latency = new Histogram({
-    name: 'aep_store_duration_seconds',
-    help: 'Time from accepting a batch to its commit.',
-    buckets: STORE_SECONDS,
-    registers: [],
-  });
-  sources.hub.onStored = (seconds) => latency.observe(seconds);
-  return async () => {
+  constructor(sources: MetricSources) {
+    this.#hub = sources.hub;
+    this.#metrics = [...hubMetrics(sources.hub), ...resourceMetrics(sources)];
+  }
+
+  /** Adds a metric. Throws TypeError if its name is invalid or taken. */
+  add(metric: Metric): void {
+    const { name, label = name } = metric;
+    if (!NAME.test(name) || !NAME.test(label)) {
+      throw new TypeError(`the metric ${name} has an invalid name or label`);
+    }
+    if (this.#metrics.some((each) => each.name === name)) {
+      throw new TypeError(`the metric ${name} exists already`);
+    }
+    this.#metrics.push(metric);
+  }
+
+  /**
+   * Responds to `GET /metrics`. The library is loaded at the first request, because most endpoints
+   * never get one.
+   */
+  async respond(): Promise<Response> {
+    const { Counter, Gauge, Histogram, Registry } = await import('prom-client');
+    this.#latency ??= new Histogram({
+      name: 'aep_store_duration_seconds',
+      help: 'Time from accepting a batch to its commit.',
+      buckets: STORE_SECONDS,
+      registers: [],
+    });
+    this.#hub.onStored = (seconds) => this.#latency?.observe(seconds);
+
     // Each request gets new metrics that start at 0, so `inc` sets their value. Only the histogram
     // lasts, from the first request on.
     const registry = new Registry();
-    registry.registerMetric(latency);
-    for (const [name, help, value, label = ''] of await readRows(sources)) {
+    registry.registerMetric(this.#latency);
+    for (const metric of this.#metrics) {
+      const value = await readOrSkip(metric);
       if (value === undefined) continue;
+      const { name, help, label } = metric;
       const options = {
         name,
         help,
-        labelNames: label === '' ? [] : [label],
+        labelNames: label === undefined ? [] : [label],
         registers: [registry],
       };
-      const metric = name.endsWith('_total') ? new Counter(options) : new Gauge(options);
-      if (typeof value === 'number') metric.labels().inc(value);
-      else for (const [key, count] of Object.entries(value)) metric.labels(key).inc(count);
+      const series = name.endsWith('_total') ? new Counter(options) : new Gauge(options);
+      if (typeof value === 'number') series.labels().inc(value);
+      else for (const [key, count] of Object.entries(value)) series.labels(key).inc(count);
     }
-    return new Response(await registry.metrics(), {
-      headers: { 'content-type': registry.contentType, 'cache-control': 'no-store' },
-    });
+    const headers = { 'content-type': registry.contentType, 'cache-control': 'no-store' };
+    return new Response(await registry.metrics(), { headers });
+  }
+}
+
+/**
+ * If a store or a plugin fails, only its metric is left out, because the other numbers matter most
+ * then.
+ */
+async function readOrSkip(metric: Metric): Promise<Awaited<ReturnType<Metric['read']>>> {
+  try {
+    return await metric.read();
+  } catch {
+    return undefined;
+  }
+}
+
+/** No label has a value that a caller can choose, so the number of series is bounded. */
+function hubMetrics(hub: EndpointHub): Metric[] {
+  const readOutcomes = () => {
+    // `late` and `unbuffered` Events are new and delivered live, but never replayed.
+    const { admitted, duplicates, late, unbuffered } = hub.stats();
+    return {
+      stored: admitted,
+      duplicate: duplicates,
+      late,
+      unbuffered,
+      rejected: hub.rejectedEvents,
+    };
   };
+  return [
+    {
+      name: 'aep_ready',
+      help: '1 if new Events are accepted, otherwise 0.',
+      read: () => Number(hub.problem === undefined),
+    },
+    {
+      name: 'aep_ingested_events_total',
+      help: 'Valid Events that arrived. Each attempt counts.',
+      label: 'outcome',
+      read: readOutcomes,
+    },
+    {
+      name: 'aep_rejected_requests_total',
+      help: 'Error responses.',
+      label: 'status',
+      read: () => hub.rejections,
+    },
+    {
+      name: 'aep_delivered_events_total',
+      help: 'Events sent to consumers, replays included.',
+      read: () => hub.stats().delivered,
+    },
+    {
+      name: 'aep_dropped_events_total',
+      help: 'Events that a connected consumer did not get.',
+      label: 'reason',
+      read: () => ({ 'slow-consumer': hub.stats().dropped }),
+    },
+    {
+      name: 'aep_closed_connections_total',
+      help: 'Streams and WebSockets that ended.',
+      label: 'reason',
+      read: () => hub.stats().closed,
+    },
+    {
+      name: 'aep_connections',
+      help: 'Open streams and WebSockets.',
+      read: () => hub.stats().connections - hub.ofPlugins.connections,
+    },
+    {
+      name: 'aep_subscriptions',
+      help: 'Subscriptions of consumers.',
+      read: () => hub.stats().subscriptions - hub.ofPlugins.subscriptions,
+    },
+    {
+      name: 'aep_queue_bytes',
+      help: 'Size of the Events that wait.',
+      label: 'queue',
+      read: () => ({ consumers: hub.stats().queuedBytes, store: hub.stats().uncommittedBytes }),
+    },
+    {
+      name: 'aep_replays_total',
+      help: 'Subscriptions that asked for stored Events.',
+      read: () => hub.stats().replays,
+    },
+    {
+      name: 'aep_replay_misses_total',
+      help: 'Times that a consumer missed Events that cannot be replayed.',
+      read: () => hub.stats().gaps,
+    },
+  ];
+}
+
+function resourceMetrics({ watermarks, storeBytes }: MetricSources): Metric[] {
+  const readCpuSeconds = (): number => {
+    const { user, system } = process.cpuUsage();
+    return (user + system) / 1e6;
+  };
+  return [
+    { name: 'aep_store_bytes', help: 'Size of the history on disk.', read: () => storeBytes?.() },
+    {
+      name: 'aep_disk_free_bytes',
+      help: 'Free space on the disk of the history.',
+      read: () => watermarks.freeBytes,
+    },
+    {
+      name: 'aep_memory_bytes',
+      help: 'Memory that counts for max-memory-mb.',
+      read: () => watermarks.memoryBytes,
+    },
+    {
+      name: 'process_resident_memory_bytes',
+      help: 'Memory of the process, mapped files included.',
+      read: () => process.memoryUsage.rss(),
+    },
+    {
+      name: 'process_cpu_seconds_total',
+      help: 'Processor time of the process.',
+      read: readCpuSeconds,
+    },
+    {
+      name: 'process_start_time_seconds',
+      help: 'Start of the process, since 1970.',
+      read: () => Math.round(performance.timeOrigin / 1000),
+    },
+    {
+      name: 'nodejs_heap_size_used_bytes',
+      help: 'JavaScript objects of the main thread.',
+      read: () => process.memoryUsage().heapUsed,
+    },
+    {
+      name: 'nodejs_active_resources',
+      help: 'Sockets, timers and other handles that keep the process running.',
+      read: () => process.getActiveResourcesInfo().length,
+    },
+  ];
 }

@@ -1,34 +1,25 @@
 import { isatty } from 'node:tty';
 import { isDeepStrictEqual } from 'node:util';
 
-import {
-  describeSettings,
-  loadSettings,
-  type Resolved,
-  type Settings,
-  type SettingSources,
-  type Values,
-} from '@aepkit/config';
+import { describeSettings, loadSettings, type Resolved, type Settings } from '@aepkit/config';
 
-import { reason } from './errors.js';
-import type { EndpointLog } from './log.js';
-import { type Endpoint, RELOADED_KEYS } from './start-endpoint.js';
+import { type Configuration, loadConfiguration } from './configuration.js';
+import type { EndpointOptions } from './definition.js';
+import { errorMessage } from './errors.js';
+import { type Endpoint, RELOADED_KEYS, startConfigured } from './start-endpoint.js';
 
-/** A program that serves until it is stopped. */
-export interface EndpointProgram<T extends Settings, E> {
-  /** Name for people, such as `collector`. */
-  readonly name: string;
-  readonly settings: T;
-  /** Settings whose changes the program applies without a signal. Default: none. */
-  readonly liveKeys?: readonly string[];
-  readonly start: (values: Values<T>, log: EndpointLog) => Promise<E>;
-  /** Returns what people need to know at the start, in addition to the URL. */
-  readonly describe?: (endpoint: E) => string;
+/** Exit code of a program that Ctrl-C has ended. */
+const INTERRUPTED = 130;
+
+/** Options of {@link runEndpoint}. */
+export interface RunOptions extends Omit<EndpointOptions, 'log'> {
+  /** What people need to know at the start, in addition to the URL. */
+  readonly description?: string;
   /**
    * Returns a greeting that replaces the start message if standard error is a terminal. It never
    * goes to a log, so it may contain a secret. With a greeting, the default log level is `warn`.
    */
-  readonly greet?: (endpoint: E) => string | Promise<string>;
+  readonly greet?: (endpoint: Endpoint) => string | Promise<string>;
 }
 
 /**
@@ -36,67 +27,67 @@ export interface EndpointProgram<T extends Settings, E> {
  * the process immediately. Messages and the log (JSON lines) go to standard error. SIGHUP reloads
  * the settings, and streams stay open.
  *
- * Rejects if the settings are invalid or `start` rejects.
+ * Rejects as `startEndpoint` does.
  */
-export async function runEndpoint<T extends Settings, E extends Endpoint>(
-  { name, settings, liveKeys = [], start, describe, greet }: EndpointProgram<T, E>,
-  sources: SettingSources,
-): Promise<number> {
-  const resolved = loadSettings(settings, sources);
-  const isGreeted = process.stderr.isTTY && greet !== undefined;
-  const levelOf = ({ values, origins }: Resolved<T>): string => {
-    const { 'log-level': level = 'info' } = values as { readonly 'log-level'?: string };
-    return isGreeted && origins['log-level'] === 'default' ? 'warn' : level;
+export async function runEndpoint(options: RunOptions): Promise<number> {
+  const configuration = await loadConfiguration(options);
+  const { role, settings, sources } = configuration;
+  const greet = process.stderr.isTTY ? options.greet : undefined;
+  const chooseLevel = ({ values, origins }: Resolved<Settings>): string =>
+    greet !== undefined && origins['log-level'] === 'default'
+      ? 'warn'
+      : String(values['log-level']);
+  const report = (text: string): void => {
+    process.stderr.write(`${role} ${text}\n`);
   };
+
   // Loaded late, because programs that only read a history import this package, too.
   const { default: pino } = await import('pino');
   const log = pino(
-    { level: levelOf(resolved), base: null },
+    { level: chooseLevel(configuration), base: null },
     pino.destination({ dest: 2, sync: true }),
   );
-  const report = (text: string): void => void process.stderr.write(`${name} ${text}\n`);
-  for (const warning of resolved.warnings) report(`warning: ${warning}`);
-  log.debug({ settings: describeSettings(settings, resolved).split('\n') }, 'settings');
-  const starting = start(resolved.values, log);
+  for (const warning of configuration.warnings) report(`warning: ${warning}`);
+  log.debug({ settings: describeSettings(settings, configuration).split('\n') }, 'settings');
+
+  const starting = startConfigured(configuration, log);
   // Listen while the endpoint is still starting, because SIGHUP without a listener ends the
   // process.
   onReloadSignal(async () => {
     try {
       const next = loadSettings(settings, sources);
-      log.level = levelOf(next);
-      await (await starting).reload(next.values);
-      const applied = ['log-level', ...RELOADED_KEYS, ...liveKeys];
-      const waiting = Object.keys(settings).filter(
-        (key) =>
-          !applied.includes(key) && !isDeepStrictEqual(next.values[key], resolved.values[key]),
-      );
-      report(
-        `reloaded its settings${waiting.length === 0 ? '' : `. Restart it to apply: ${waiting.join(', ')}`}`,
-      );
+      await (await starting).reload();
+      log.level = chooseLevel(next);
+      report(describeReload(configuration, next));
     } catch (error) {
-      report(`keeps its old settings: ${reason(error)}`);
+      report(`keeps its old settings: ${errorMessage(error)}`);
     }
   });
   const endpoint = await starting;
-  const upstreams = [...endpoint.upstreams().keys()].join(', ');
-  const summary = [
-    `ready at ${endpoint.url}`,
-    upstreams && `reading from ${upstreams}`,
-    describe?.(endpoint),
-  ];
-  if (isGreeted) process.stderr.write(await greet(endpoint));
-  else report(summary.filter(Boolean).join(', '));
+  const summary = [`ready at ${endpoint.url}`, ...endpoint.describe(), options.description];
+  if (greet === undefined) report(summary.filter(Boolean).join(', '));
+  else process.stderr.write(await greet(endpoint));
+
   await stopSignal();
   report('stopping');
-  // 130 is the usual exit code after Ctrl-C.
-  void stopSignal().then(() => process.exit(130));
+  void stopSignal().then(() => process.exit(INTERRUPTED));
   try {
     await endpoint.close();
     return 0;
   } catch (error) {
-    log.error({ err: error }, `the ${name} did not stop cleanly`);
+    log.error({ err: error }, `the ${role} did not stop cleanly`);
     return 1;
   }
+}
+
+/** Returns the message after a reload. It names the changes that need a restart. */
+function describeReload({ settings, values }: Configuration, next: Resolved<Settings>): string {
+  const reloaded: readonly string[] = ['log-level', ...RELOADED_KEYS];
+  const waiting = Object.keys(settings)
+    .filter((key) => settings[key]?.live !== true && !reloaded.includes(key))
+    .filter((key) => !isDeepStrictEqual(next.values[key], values[key]));
+  if (waiting.length === 0) return 'reloaded its settings';
+  return `reloaded its settings. Restart it to apply: ${waiting.join(', ')}`;
 }
 
 /**

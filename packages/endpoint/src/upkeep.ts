@@ -2,8 +2,9 @@ import { coalesced } from '@aepkit/utils';
 
 import { parseTokens, readTokenFile } from './endpoint-access.js';
 import type { EndpointHub, EndpointParts } from './endpoint-hub.js';
-import { reason } from './errors.js';
-import { type Listening, loadTls, type TlsPair } from './listen.js';
+import { errorMessage } from './errors.js';
+import type { Listening } from './listen.js';
+import { loadTls, type TlsPair } from './tls.js';
 
 /** Options of {@link createUpkeep}. */
 export interface UpkeepOptions extends EndpointParts {
@@ -12,7 +13,8 @@ export interface UpkeepOptions extends EndpointParts {
   readonly tokenText: string;
   /** Content of the TLS files at the start. */
   readonly tls: TlsPair | undefined;
-  readonly listening: Listening;
+  /** Returns the server, once it listens. */
+  readonly listening: () => Listening | undefined;
   readonly hub: EndpointHub;
 }
 
@@ -52,7 +54,7 @@ export function createUpkeep({
   async function reloadTls(): Promise<void> {
     const pair = await loadTls(values['tls-cert'], values['tls-key'], loaded.tls);
     if (pair === undefined || pair === loaded.tls) return;
-    listening.setTls(pair);
+    listening()?.setTls(pair);
     loaded.tls = pair;
     log.info({}, 'loaded the new TLS files');
   }
@@ -61,9 +63,11 @@ export function createUpkeep({
   return coalesced(async () => {
     const found: string[] = [];
     const report = (subject: string) => (error: unknown) =>
-      found.push(`cannot load the new ${subject}, so the old ones stay in force: ${reason(error)}`);
+      found.push(
+        `cannot load the new ${subject}, so the old ones stay in force: ${errorMessage(error)}`,
+      );
     await reloadTokens().catch(report('tokens'));
-    for (const request of listening.requests()) {
+    for (const request of listening()?.requests() ?? []) {
       if (access.isRequestRevoked(request)) request.socket.destroy();
     }
     hub.closeRevoked();

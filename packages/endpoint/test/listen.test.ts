@@ -10,7 +10,7 @@ import { listen } from '../src/listen.js';
 const OPTIONS = {
   host: '127.0.0.1',
   port: 0,
-  socket: { handleUpgrade: vi.fn() },
+  upgrades: new Map(),
   onError: vi.fn(),
   onRejected: vi.fn(),
   onForeignWorker: vi.fn(),
@@ -25,14 +25,15 @@ const upgrade = (path: string, protocol = 'websocket'): string =>
 async function serving() {
   const taken: { url: string | undefined; socket: Duplex }[] = [];
   const handler = {
-    handleUpgrade: ({ url }: IncomingMessage, socket: Duplex) => {
+    protocol: 'websocket',
+    handle: ({ url }: IncomingMessage, socket: Duplex) => {
       taken.push({ url, socket });
       socket.write(
         'HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n',
       );
     },
   };
-  const listening = await listen({ ...OPTIONS, app, socket: handler });
+  const listening = await listen({ ...OPTIONS, app, upgrades: new Map([['/socket', handler]]) });
   const talk = async (head: string, until: RegExp) => {
     const client = await rawClient(listening.port);
     client.write(head);

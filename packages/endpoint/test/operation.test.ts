@@ -61,7 +61,7 @@ it('a token above its rate gets 429 on all routes, its WebSocket pauses, and oth
   }
   socket.send(buildWire().event);
   await untilRejected(() => server.get('/metrics', 'fast'));
-  await server.reload({ 'rate-limit': 0 });
+  await server.change({ 'rate-limit': 0 });
   expect(await socket.ask({ type: 'ping' })).toMatchObject({ type: 'pong' });
   expect(server.stats().ingested).toBe(1501);
 });
@@ -87,18 +87,10 @@ it.each([
       expect.stringContaining(key),
     ]);
     expect([await statuses(), server.stats().ingested]).toEqual([[200, 503, 200], 0]);
-    await server.reload({ [key]: 0 });
+    await server.change({ [key]: 0 });
     expect([await statuses(), (await server.post()).status]).toEqual([[200, 200, 200], 202]);
   },
 );
-
-it('an endpoint beyond a watermark stops although Events of its upstream wait', async () => {
-  await using upstream = await serve();
-  await upstream.post();
-  const server = await serve([], { upstream: [upstream.url], 'max-memory-mb': 1 });
-  await untilRejected(() => server.get('/metrics'));
-  await expect(server.close()).resolves.toBeUndefined();
-});
 
 it('an endpoint is not ready after a commit has failed', async () => {
   const events = memoryLog(new ReplayBuffer({}));

@@ -1,13 +1,17 @@
 import { on, once } from 'node:events';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
+import { httpPlugin } from '@aepkit/binding-http/plugin';
+import { ssePlugin } from '@aepkit/binding-sse/plugin';
+import { webSocketPlugin } from '@aepkit/binding-ws/plugin';
+import { dataSettings } from '@aepkit/config';
 import { type EventLog, memoryLog } from '@aepkit/hub';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { buildWire, tempDir, watchLog } from '@aepkit/testkit';
 import { replaceFile } from '@aepkit/utils/files';
 import { onTestFinished } from 'vitest';
 
-import { type EndpointOptions, startEndpoint } from '../src/index.js';
+import { startEndpoint } from '../src/index.js';
 
 export const secret = (name: string): string => `${name}-secret-0123456789`;
 export const line = (name: string, scopes: string, limits = ''): string =>
@@ -20,7 +24,7 @@ const bearer = (name?: string): Record<string, string> =>
  */
 export async function serve(
   tokens: readonly string[] = [],
-  values: EndpointOptions['values'] = {},
+  values: Readonly<Record<string, unknown>> = {},
   events: EventLog = memoryLog(new ReplayBuffer({ perSession: 5 })),
 ) {
   const dir = await tempDir();
@@ -28,13 +32,17 @@ export async function serve(
   const [tokenFile, ownerTokenFile] = [dir.file('tokens'), dir.file('owner')];
   if (tokens.length > 0) await replaceFile(tokenFile, tokens.join(''));
   const watched = watchLog();
+  const options = { port: 0, data: dir.path, 'shutdown-ms': 0, ...values };
   const endpoint = await startEndpoint({
     role: 'relay',
-    values: { port: 0, data: dir.path, 'shutdown-ms': 0, ...values },
-    tokenFile,
-    ownerTokenFile,
+    store: {
+      settings: dataSettings,
+      tokenFiles: () => ({ tokens: tokenFile, ownerToken: ownerTokenFile }),
+      open: () => ({ id: dir.path, events }),
+    },
+    plugins: [httpPlugin, ssePlugin, webSocketPlugin],
+    sources: { options },
     log: watched.log,
-    open: () => ({ id: dir.path, events }),
   });
   return {
     ...endpoint,
@@ -57,6 +65,10 @@ export async function serve(
     },
     connect: (name: string, agent = 'a1') =>
       connect(`${endpoint.url}/socket?access_token=${secret(name)}`, agent),
+    async change(changed: Readonly<Record<string, unknown>>) {
+      Object.assign(options, changed);
+      await endpoint.reload();
+    },
     async setTokens(lines: readonly string[]) {
       await replaceFile(tokenFile, lines.join(''));
       await endpoint.reload();

@@ -1,3 +1,3 @@
-export { openPostgresHistory } from './open-history.js';
+export { checkUrl, openPostgresHistory } from './open-history.js';
 
 export type { PostgresHistory, PostgresOptions } from './open-history.js';

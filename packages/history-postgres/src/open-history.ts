@@ -61,7 +61,19 @@ export interface PostgresHistory extends History {
  * const hub = new Hub({ log: history, id: history.id });
  */
 export async function openPostgresHistory(options: PostgresOptions): Promise<PostgresHistory> {
-  const url = URL.parse(options.url);
+  const url = checkUrl(options.url);
+  const db = connect(url, options.password);
+  try {
+    return await historyOn(db, options);
+  } catch (error) {
+    await db.close();
+    throw error;
+  }
+}
+
+/** Returns the URL of a database. Throws TypeError if it has another form, or a password. */
+export function checkUrl(text: string): URL {
+  const url = URL.parse(text);
   if (url === null || !/^postgres(?:ql)?:$/.test(url.protocol)) {
     throw new TypeError('the URL must have the form postgres://user@host/database');
   }
@@ -70,13 +82,7 @@ export async function openPostgresHistory(options: PostgresOptions): Promise<Pos
       'the URL must not contain the password. Put it into a file, or into PGPASSWORD',
     );
   }
-  const db = connect(url, options.password);
-  try {
-    return await historyOn(db, options);
-  } catch (error) {
-    await db.close();
-    throw error;
-  }
+  return url;
 }
 
 /** Opens the history in a database. */

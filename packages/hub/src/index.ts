@@ -1,3 +1,4 @@
+export { callbackSink } from './callback-sink.js';
 export { HubError } from './errors.js';
 export { memoryLog } from './event-log.js';
 export { Hub } from './hub.js';

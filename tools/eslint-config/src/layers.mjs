@@ -19,7 +19,6 @@ export const LAYERS = [
     packages: [
       'taxonomy',
       'activity',
-      'prices',
       'attr-match',
       'redaction',
       'replay-buffer',
@@ -35,16 +34,29 @@ export const LAYERS = [
   { packages: ['hook-client'] },
   { packages: ['api'] },
   { packages: ['hub'] },
-  { packages: ['control'] },
+  { packages: ['control', 'plugin'] },
   { packages: ['history'] },
   { packages: ['history-postgres'] },
   { packages: ['binding-jsonl', 'binding-http', 'binding-sse', 'binding-ws'] },
   { packages: ['emitter', 'conformance'] },
   { packages: ['endpoint'] },
+  { packages: ['storage', 'plugin-upstream', 'plugin-page'] },
+  { packages: ['plugin-api'] },
+  { packages: ['plugin-browser-keys', 'plugin-history-api', 'plugin-hooks', 'plugin-retention'] },
+  { packages: ['plugin-notify', 'plugin-uplink'] },
 ];
 
 /** Packages that our bindings may use. Other people's bindings can use the same. */
-const BINDING_IMPORTS = ['utils', 'envelope', 'access', 'spool', 'hub', 'resume'];
+const BINDING_IMPORTS = [
+  'utils',
+  'envelope',
+  'access',
+  'spool',
+  'hub',
+  'resume',
+  'config',
+  'plugin',
+];
 
 /** Apps, and the apps that each may import. */
 const APPS = {

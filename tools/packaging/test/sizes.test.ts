@@ -21,7 +21,6 @@ const FILES = [
 const BROWSER_ENTRY = 60;
 const LARGER_BROWSER_ENTRIES: Readonly<Record<string, number>> = {
   '@aepkit/emitter': 80,
-  '@aepkit/prices': 120,
 };
 
 const browserEntries = inject('packages').flatMap((each) =>

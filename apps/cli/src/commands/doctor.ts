@@ -1,8 +1,8 @@
 import { formatCount } from '@aepkit/activity';
+import type { Finding } from '@aepkit/plugin';
 import { Command } from '@commander-js/extra-typings';
 
 import { EXIT } from '../command.js';
-import type { Finding } from '../doctor/finding.js';
 import { checkAll } from '../doctor-checks.js';
 import { escapeText, paint, print } from '../terminal.js';
 

@@ -187,7 +187,7 @@ async function* folderEvents(
   { filter, ...range }: Selection,
 ): AsyncGenerator<WireEvent> {
   const matches = createMatcher(filter);
-  const { openData } = await import('@aepkit/collector/stored-events');
+  const { openData } = await import('@aepkit/storage/maintenance');
   const stored = openData(folder);
   try {
     const through = stored.offset();

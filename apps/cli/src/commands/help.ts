@@ -1,9 +1,11 @@
-import { collectorSettings, flagHelp } from '@aepkit/config';
+import { flagHelp, variableName } from '@aepkit/config';
+import { collectSettings } from '@aepkit/endpoint';
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
 
 import { CliError, EXIT } from '../command.js';
 import { WORDS } from '../glossary.js';
 import { load, SETTINGS_FILE } from '../installation.js';
+import { SERVERS } from '../servers.js';
 import { print } from '../terminal.js';
 
 /** `aep help`. */
@@ -45,13 +47,15 @@ function entries(): readonly Entry[] {
   // The build collects the error codes from the documentation of the packages: see
   // scripts/collect-codes.mjs.
   const codes = load('../dist/codes.json') as readonly Entry[];
-  const settings = Object.entries(collectorSettings).flatMap(([key, setting]): Entry[] => {
-    const text = `Setting: ${flagHelp(setting)}\n  Set ${key} in ${SETTINGS_FILE}, or the variable ${setting.env}.`;
-    return [
-      { word: key, text },
-      { word: setting.env, text },
-    ];
-  });
+  const settings = Object.entries(collectSettings(SERVERS.collector)).flatMap(
+    ([key, setting]): Entry[] => {
+      const text = `Setting: ${flagHelp(setting)}\n  Set ${key} in ${SETTINGS_FILE}, or the variable ${variableName(key, setting)}.`;
+      return [
+        { word: key, text },
+        { word: variableName(key, setting), text },
+      ];
+    },
+  );
   return [...glossary(), ...settings, ...codes];
 }
 

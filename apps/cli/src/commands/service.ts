@@ -1,4 +1,5 @@
-import { collectorSettings } from '@aepkit/config';
+import { variableName } from '@aepkit/config';
+import { collectSettings } from '@aepkit/endpoint';
 import type { ServiceStatus } from '@aepkit/service';
 import { Command } from '@commander-js/extra-typings';
 
@@ -10,6 +11,7 @@ import {
 } from '../collector-service.js';
 import { EXIT } from '../command.js';
 import { SETTINGS_FILE, userSettings, variable } from '../installation.js';
+import { SERVERS } from '../servers.js';
 import { escapeText, print, say } from '../terminal.js';
 
 /** `aep service`. */
@@ -27,8 +29,8 @@ serviceCommand
     await show(await serviceStatus());
     say('To open the page, run: aep console');
     const passed = await serviceEnvironment();
-    const ignored = Object.values(collectorSettings)
-      .map(({ env }) => env)
+    const ignored = Object.entries(collectSettings(SERVERS.collector))
+      .map(([key, setting]) => variableName(key, setting))
       .filter((name) => variable(name) !== undefined && !(name in passed));
     if (ignored.length > 0) {
       say(

@@ -1,7 +1,9 @@
 import { describeProblem, hookStatus, installHooks } from '@aepkit/agents/hooks';
 import { findCollector, waitForCollector } from '@aepkit/collector/running';
-import { collectorSettings, loadSettings } from '@aepkit/config';
+import { dataSettings, loadSomeSettings } from '@aepkit/config';
 import { collectorLog, launchCollector } from '@aepkit/hook-client';
+import { saveChoices } from '@aepkit/plugin-hooks';
+import { hookSettings } from '@aepkit/plugin-hooks/settings';
 import { Command } from '@commander-js/extra-typings';
 
 import { findAgents, paintedDiff } from '../agent-hooks.js';
@@ -27,8 +29,7 @@ const YES_OR_NO = { y: 'Yes', n: 'No' };
  * to import. Each answer applies immediately.
  */
 async function setup(): Promise<void> {
-  const { saveSettings } = await import('@aepkit/collector');
-  const { values, origins } = loadSettings(collectorSettings, USER_SOURCES);
+  const { values, origins } = loadSomeSettings({ ...dataSettings, ...hookSettings }, USER_SOURCES);
   await connectAgents(values.data);
 
   // If the user has not chosen a capture level yet, readable text is preselected.
@@ -47,7 +48,7 @@ async function setup(): Promise<void> {
   // Answer 2 keeps a stricter level, such as `none`. Answer 1 turns `full` into `redacted`, since
   // the question promises to remove secrets.
   if (isReadable || wasReadable) {
-    await saveSettings(SETTINGS_FILE, { capture: isReadable ? 'redacted' : 'default' });
+    await saveChoices(SETTINGS_FILE, { capture: isReadable ? 'redacted' : 'default' });
   }
 
   const autostart =
@@ -56,7 +57,7 @@ async function setup(): Promise<void> {
       YES_OR_NO,
       values.autostart ? 'y' : 'n',
     )) === 'y';
-  await saveSettings(SETTINGS_FILE, { autostart });
+  await saveChoices(SETTINGS_FILE, { autostart });
   await print(`\nYour settings are in ${escapeText(SETTINGS_FILE)}`);
   if ((await findCollector(values.data)) === undefined) {
     if (!autostart) {

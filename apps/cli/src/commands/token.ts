@@ -6,8 +6,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { TokenEntry } from '@aepkit/access';
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import { addToken, createToken, listTokens, removeToken } from '@aepkit/access/token-store';
-import { ownerTokenFile, tokenFile } from '@aepkit/collector/data-folder';
-import { collectorSettings, loadSettings } from '@aepkit/config';
+import { dataSettings, endpointSettings, loadSomeSettings } from '@aepkit/config';
+import { ownerTokenFile, tokenFile } from '@aepkit/storage/data-folder';
 import { defined, ignoreErrors } from '@aepkit/utils';
 import { makeFolder } from '@aepkit/utils/files';
 import { Command, Option } from '@commander-js/extra-typings';
@@ -146,7 +146,8 @@ function findFiles({ data, config, tokenFile: named }: FileFlags): {
   readonly file: string;
   readonly data: string;
 } {
-  const { values } = loadSettings(collectorSettings, {
+  const settings = { data: dataSettings.data, 'token-file': endpointSettings['token-file'] };
+  const { values } = loadSomeSettings(settings, {
     flags: { data, 'token-file': named },
     config,
     ...USER_SOURCES,

@@ -5,7 +5,6 @@ import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 
 import { AGENTS } from '@aepkit/agents';
 import { hookedProjects, removeFolders, uninstallHooks } from '@aepkit/agents/hooks';
-import { isDataFile } from '@aepkit/collector/data-folder';
 import { stopCollector } from '@aepkit/collector/running';
 import {
   dataFolder,
@@ -14,6 +13,7 @@ import {
   settingsFile,
   stateFolder,
 } from '@aepkit/config/folders';
+import { isDataFile } from '@aepkit/storage/data-folder';
 import { Command } from '@commander-js/extra-typings';
 
 import { serviceStatus, uninstallService } from '../collector-service.js';

@@ -1,8 +1,9 @@
 import { AGENTS } from '@aepkit/agents';
 import type { HookProblem, HookStatus } from '@aepkit/agents/hooks';
+import type { Finding } from '@aepkit/plugin';
 
 import { readStatuses } from '../agent-hooks.js';
-import { type Finding, ok, problem, warning } from './finding.js';
+import { ok, problem, warning } from './finding.js';
 
 /** Checks the hooks of each agent on this machine, also those of the project in this folder. */
 export async function* checkAgents(): AsyncGenerator<Finding> {

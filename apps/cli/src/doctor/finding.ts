@@ -1,13 +1,4 @@
-/** Result of a check of `aep doctor`. */
-export interface Finding {
-  /**
-   * With a `problem`, aepkit does not work. With a `warning` it does, but less well than it could.
-   */
-  readonly level: 'ok' | 'warning' | 'problem';
-  readonly text: string;
-  /** Action that helps. Missing if the level is `ok`. */
-  readonly remedy?: string;
-}
+import type { Finding } from '@aepkit/plugin';
 
 /** Returns a finding that needs no action. */
 export const ok = (text: string): Finding => ({ level: 'ok', text });

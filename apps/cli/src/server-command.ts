@@ -1,0 +1,83 @@
+// Turns the settings of a server and its plugins into flags.
+import { flagHelp, flagUsage, type Settings, type SettingSources } from '@aepkit/config';
+import { addUserPlugins, collectSettings } from '@aepkit/endpoint';
+import { Command, type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
+
+import type { Server } from './servers.js';
+
+/** Time after which the process ends although a plugin has left something open, in milliseconds. */
+const EXIT_MS = 1000;
+
+/** Creates a command with a flag for each setting. `run` returns the exit code. */
+export function createServerCommand(
+  server: Server,
+  run: (sources: SettingSources) => Promise<number>,
+) {
+  const { userConfig } = server.sources;
+  const byDefault = userConfig === undefined ? '' : ` (default: ${userConfig})`;
+  const command = new Command(server.role)
+    .option(
+      '--config <file>',
+      `Settings file (TOML). The variable AEP_CONFIG can name it, too${byDefault}`,
+    )
+    .addHelpText('after', '\nEnvironment variables and limits: aep config reference')
+    // The flags of the user's plugins are known only after these were loaded.
+    .allowUnknownOption()
+    .allowExcessArguments();
+  const readFlags = addFlags(command, collectSettings(server));
+
+  return command.action(async ({ config }) => {
+    const sources = { ...server.sources, config, flags: readFlags() };
+    try {
+      const flags = {
+        ...sources.flags,
+        ...(await parsePluginFlags(command, { ...server, sources })),
+      };
+      process.exitCode = await run({ ...sources, flags });
+    } finally {
+      setTimeout(() => process.exit(), EXIT_MS).unref();
+    }
+  });
+}
+
+/**
+ * Parses the arguments that a command did not know. Reports an unknown flag as any command does.
+ */
+async function parsePluginFlags(
+  command: CommandUnknownOpts,
+  server: Server,
+): Promise<Record<string, unknown>> {
+  if (command.args.length === 0) return {};
+  const parser = new Command(server.role)
+    .copyInheritedSettings(command)
+    .allowExcessArguments(false);
+  const readFlags = addFlags(parser, collectSettings(await addUserPlugins(server)));
+  parser.parse(command.args, { from: 'user' });
+  return readFlags();
+}
+
+/**
+ * Adds flags to a command. Returns a function that reads the given ones, by the key of their
+ * setting.
+ */
+function addFlags(command: CommandUnknownOpts, settings: Settings): () => Record<string, unknown> {
+  const options = new Map<string, Option>();
+  for (const [key, setting] of Object.entries(settings)) {
+    if (setting.flag === false) continue;
+    const option = new Option(flagUsage(key, setting), flagHelp(setting));
+    if (Array.isArray(setting.default)) option.argParser(joinLists);
+    options.set(key, option);
+    command.addOption(option);
+  }
+  return () => {
+    const given = [...options].map(
+      ([key, option]) => [key, command.getOptionValue(option.attributeName())] as const,
+    );
+    return Object.fromEntries(given.filter(([, value]) => value !== undefined));
+  };
+}
+
+/** If a flag is repeated, its values are joined. */
+function joinLists(text: string, before: readonly string[] | undefined): string[] {
+  return [...(before ?? []), ...text.split(',').map((item) => item.trim())];
+}

@@ -1,0 +1,117 @@
+// Checks of plugins that run none of their code. So `aep config check` can make them, too.
+import type { Plugin } from '@aepkit/plugin';
+import { isObject } from '@aepkit/utils';
+
+import type { EndpointDefinition } from './definition.js';
+import { EndpointError } from './errors.js';
+
+/** Form of the name of a plugin, and of the key of a setting. */
+const NAME = /^[a-z][a-z\d]*(?:-[a-z\d]+)*$/;
+
+type Properties = Readonly<Record<string, unknown>>;
+
+/** Returns a value as a plugin. Throws TypeError if it has another shape. */
+export function checkShape(value: unknown): Plugin {
+  if (!isObject(value)) {
+    throw new TypeError('it must be an object with a name and a function setup');
+  }
+  const {
+    name,
+    setup,
+    check,
+    doctor,
+    settings = {},
+    needs = {},
+    provides = [],
+  } = value as Properties;
+  insist(
+    typeof name === 'string' && NAME.test(name),
+    'name must be lower-case letters, digits and dashes',
+  );
+  insist(typeof setup === 'function', 'setup must be a function');
+  insist(isOptionalFunction(check), 'check must be a function');
+  insist(isOptionalFunction(doctor), 'doctor must be a function');
+  insist(isTable(settings, isSetting), 'settings must be made with @aepkit/config');
+  insist(
+    Object.keys(settings as object).every((key) => NAME.test(key)),
+    'the keys of its settings must be lower-case letters, digits and dashes',
+  );
+  insist(isTable(needs, isService), 'needs must be an object with services');
+  insist(
+    Array.isArray(provides) && provides.every(isService),
+    'provides must be a list of services',
+  );
+  return value as unknown as Plugin;
+}
+
+/** Throws TypeError unless `setup` has returned nothing, or an object whose steps are functions. */
+export function checkLifecycle(value: unknown): void {
+  if (value === undefined) return;
+  const steps = ['start', 'ready', 'describe', 'reload', 'foreignWorker', 'stop', 'close'];
+  const isLifecycle = isObject(value) && steps.every((step) => isOptionalFunction(value[step]));
+  insist(
+    isLifecycle,
+    'setup must return nothing, or an object with functions such as start and close',
+  );
+}
+
+/**
+ * Checks that names are unique, and that each needed service has exactly one earlier provider.
+ *
+ * @throws EndpointError `plugin-unusable`
+ */
+export function checkComposition({ role, store, plugins }: EndpointDefinition): void {
+  const names = new Set<string>();
+  const services = new Set(store.provides?.map(({ name }) => name));
+  for (const { name, needs = {}, provides = [] } of plugins) {
+    if (names.has(name)) {
+      throw unusable(`two plugins have the name ${name}. Remove one of them from plugins`);
+    }
+    names.add(name);
+
+    const missing = Object.values(needs).find(
+      (service) => service.isOptional !== true && !services.has(service.name),
+    );
+    if (missing !== undefined) {
+      throw unusable(
+        `the plugin ${name} needs the service ${missing.name}, which this ${role} lacks. List a plugin that provides it first, or remove ${name}`,
+      );
+    }
+    for (const service of provides) {
+      if (services.has(service.name)) {
+        throw unusable(
+          `the plugin ${name} provides the service ${service.name}, which exists already`,
+        );
+      }
+      services.add(service.name);
+    }
+  }
+}
+
+function unusable(message: string): EndpointError {
+  return new EndpointError('plugin-unusable', message);
+}
+
+function insist(isTrue: boolean, rule: string): void {
+  if (!isTrue) throw new TypeError(rule);
+}
+
+function isOptionalFunction(value: unknown): boolean {
+  return value === undefined || typeof value === 'function';
+}
+
+function isTable(table: unknown, isRow: (row: unknown) => boolean): boolean {
+  return isObject(table) && Object.values(table).every(isRow);
+}
+
+function isSetting(value: unknown): boolean {
+  if (!isObject(value)) return false;
+  const { help, parseText, isValid } = value as Properties;
+  return (
+    typeof help === 'string' && typeof parseText === 'function' && typeof isValid === 'function'
+  );
+}
+
+function isService(value: unknown): boolean {
+  return isObject(value) && typeof value.name === 'string';
+}

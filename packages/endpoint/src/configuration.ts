@@ -1,0 +1,192 @@
+// Everything that happens before an endpoint changes anything: it loads plugins and settings, and
+// checks them.
+import { once } from 'node:events';
+import { access, constants } from 'node:fs/promises';
+import { createServer } from 'node:net';
+import { dirname } from 'node:path';
+
+import { createOwnerToken } from '@aepkit/access/owner-token';
+import {
+  endpointSettings,
+  type EndpointValues,
+  loadSettings,
+  type Resolved,
+  type Setting,
+  type Settings,
+  type SettingSources,
+  type Values,
+  variableName,
+} from '@aepkit/config';
+import type { Log } from '@aepkit/plugin';
+
+import { checkComposition } from './check-plugins.js';
+import type { EndpointDefinition, EndpointOptions } from './definition.js';
+import { EndpointAccess, parseTokens, readTokenFile } from './endpoint-access.js';
+import { callPlugin, EndpointError, wrapErrors } from './errors.js';
+import { Watermarks } from './limits.js';
+import { loadPlugins } from './load-plugins.js';
+import { SILENT_LOG } from './log.js';
+import { loadTls, type TlsPair } from './tls.js';
+
+/** The values of all settings of an endpoint and its plugins. */
+export type AllValues = EndpointValues & Values<Settings>;
+
+/** A definition with all its plugins, and its settings. */
+export interface Configuration extends EndpointDefinition, Resolved<Settings> {
+  readonly settings: Settings;
+  readonly values: AllValues;
+  readonly sources: SettingSources;
+}
+
+/** Keys that flags of the command line use for something else. */
+const RESERVED_KEYS = ['config', 'help'];
+
+/**
+ * Returns the settings of the endpoint, its store and its plugins in one table.
+ *
+ * @throws EndpointError `plugin-unusable` if two of them have the same key or variable
+ */
+export function collectSettings({ store, plugins }: EndpointDefinition): Settings {
+  const all: Record<string, Setting> = { ...store.settings, ...endpointSettings };
+  const variables = new Set(
+    Object.entries(all).map(([key, setting]) => variableName(key, setting)),
+  );
+  for (const { name, settings = {} } of plugins) {
+    for (const [key, setting] of Object.entries(settings)) {
+      const variable = variableName(key, setting);
+      if (Object.hasOwn(all, key) || RESERVED_KEYS.includes(key) || variables.has(variable)) {
+        throw new EndpointError(
+          'plugin-unusable',
+          `the plugin ${name} has the setting ${key}, but that name is taken`,
+        );
+      }
+      all[key] = setting;
+      variables.add(variable);
+    }
+  }
+  return all;
+}
+
+/**
+ * Returns a definition together with the plugins that the setting `plugins` names.
+ *
+ * @throws EndpointError `plugin-unusable`, ConfigError
+ */
+export async function addUserPlugins({
+  role,
+  store,
+  plugins,
+  sources = {},
+}: EndpointOptions): Promise<EndpointDefinition> {
+  const definition = { role, store, plugins: [...plugins, ...(await loadPlugins(sources))] };
+  checkComposition(definition);
+  return definition;
+}
+
+/**
+ * Loads the plugins and the settings of an endpoint.
+ *
+ * @throws EndpointError `plugin-unusable`, ConfigError
+ */
+export async function loadConfiguration(options: EndpointOptions): Promise<Configuration> {
+  const definition = await addUserPlugins(options);
+  const settings = collectSettings(definition);
+  const sources = withPluginNames(options.sources ?? {});
+  const { values, origins, warnings } = loadSettings(settings, sources);
+  return { ...definition, settings, sources, values: values as AllValues, origins, warnings };
+}
+
+/**
+ * The value of a setting must be text. So the plugins in the option are left out, and their names
+ * stay.
+ */
+function withPluginNames(sources: SettingSources): SettingSources {
+  const items = sources.options?.plugins;
+  if (!Array.isArray(items)) return sources;
+  const plugins = items.filter((item) => typeof item === 'string');
+  return { ...sources, options: { ...sources.options, plugins } };
+}
+
+/** What the checks have read and built. The start uses it, so that it cannot differ from them. */
+export interface Prepared {
+  /** Settings in force. All parts share this object, so they see what a reload changes. */
+  readonly values: AllValues;
+  readonly tls: TlsPair | undefined;
+  /** The file of tokens that counts, and its content. */
+  readonly tokenFile: string | undefined;
+  readonly tokenText: string;
+  /** The owner token, and the file for it. */
+  readonly owner: { readonly token: string; readonly file: string } | undefined;
+  readonly watermarks: Watermarks;
+  readonly access: EndpointAccess;
+}
+
+/** Runs all checks. It changes nothing. */
+export async function prepare(configuration: Configuration, log: Log): Promise<Prepared> {
+  const { store, plugins } = configuration;
+  const values = { ...configuration.values };
+  const tls = await loadTls(values['tls-cert'], values['tls-key']);
+
+  const files = store.tokenFiles?.(values) ?? {};
+  const tokenFile = values['token-file'] ?? files.tokens;
+  const tokenText = await readTokenFile(tokenFile, {
+    mayBeMissing: values['token-file'] === undefined,
+  });
+  const owner =
+    files.ownerToken === undefined
+      ? undefined
+      : { token: createOwnerToken(), file: files.ownerToken };
+  const watermarks = new Watermarks(values, log);
+  const access = new EndpointAccess(
+    values,
+    parseTokens(tokenText, values.token),
+    owner?.token,
+    watermarks,
+  );
+
+  for (const plugin of plugins) await checkValues(plugin, configuration.values);
+  await store.check?.(values);
+  return { values, tls, tokenFile, tokenText, owner, watermarks, access };
+}
+
+/** Calls the `check` of a plugin. */
+export async function checkValues(
+  plugin: Configuration['plugins'][number],
+  values: AllValues,
+): Promise<void> {
+  await callPlugin('config-unreadable', `the plugin ${plugin.name} rejects its settings`, () =>
+    plugin.check?.(values),
+  );
+}
+
+/**
+ * Rejects as the start of the endpoint would, but changes nothing. It does not try the port or the
+ * lock of the store, because the endpoint may be running.
+ *
+ * @throws EndpointError, ConfigError, AccessConfigError
+ */
+export async function checkEndpoint(options: EndpointOptions): Promise<Configuration> {
+  const configuration = await loadConfiguration(options);
+  const { owner } = await prepare(configuration, SILENT_LOG);
+  if (owner !== undefined && configuration.values.data === undefined) {
+    await checkOwnerFolder(owner.file);
+  }
+  await checkHost(configuration.values.host);
+  return configuration;
+}
+
+/** Listens on a free port for a moment, to see whether this machine has the address. */
+async function checkHost(host: string): Promise<void> {
+  const server = createServer((socket) => socket.destroy());
+  await wrapErrors('address-unusable', `cannot listen on ${host}`, () =>
+    once(server.listen(0, host), 'listening'),
+  );
+  await once(server.close(), 'close');
+}
+
+/** A data folder is created at the start, but the folder of any other owner token must exist. */
+async function checkOwnerFolder(file: string): Promise<void> {
+  await wrapErrors('owner-token-unusable', `cannot write the token of the owner to ${file}`, () =>
+    access(dirname(file), constants.W_OK),
+  );
+}

@@ -1,0 +1,103 @@
+// What a program passes to an endpoint: a store, and a list of plugins.
+import type { EndpointValues, Settings, SettingSources, Values } from '@aepkit/config';
+import type { RouterOptions } from '@aepkit/control';
+import type { Commands, EventLog } from '@aepkit/hub';
+import type { Log, Plugin, PluginValues, Service, StoredSession } from '@aepkit/plugin';
+
+/** A kind of endpoint, such as the collector. */
+export interface EndpointDefinition {
+  /** Its role in the discovery document, and its name in messages. */
+  readonly role: 'collector' | 'relay';
+  readonly store: Store;
+  /** In the order in which they start. Those of the setting `plugins` come after them. */
+  readonly plugins: readonly Plugin[];
+}
+
+/** A definition, with the settings and the log of one run. */
+export interface EndpointOptions extends EndpointDefinition {
+  /**
+   * Where the settings come from. `options.plugins` can also contain plugins themselves. Default:
+   * all settings have their defaults.
+   */
+  readonly sources?: SettingSources;
+  /** Default: nothing is logged. */
+  readonly log?: Log | undefined;
+}
+
+/**
+ * Where an endpoint keeps Events. The hub needs it first, so it opens before any plugin is set up.
+ */
+export interface Store<S extends Settings = Settings> {
+  readonly settings?: S;
+  /** Services that the open store has for plugins. */
+  readonly provides?: readonly Service[];
+  /** Returns the files for tokens. Default: none. */
+  tokenFiles?(values: PluginValues<S>): TokenFiles;
+  /** Throws if the store cannot open with these values. It must change nothing. */
+  check?(values: PluginValues<S>): void | Promise<void>;
+  /** Called after all checks, so that an invalid setting leaves no trace on disk. */
+  open(values: PluginValues<S>, log: Log): OpenStore | Promise<OpenStore>;
+}
+
+/** Files of an endpoint that contain tokens. */
+export interface TokenFiles {
+  /** File of tokens if the setting `token-file` names none. It may be missing. */
+  readonly tokens?: string;
+  /**
+   * File for the owner token, which has all rights. The endpoint creates a new one at each start.
+   * If no other tokens are configured, only this one can send commands.
+   */
+  readonly ownerToken?: string | undefined;
+}
+
+/** The log of an endpoint. If several processes share it, commands need its own router. */
+export interface EndpointEvents extends EventLog {
+  readonly createRouter?: (options: RouterOptions) => Commands;
+}
+
+/** A store that is open. */
+export interface OpenStore {
+  /** Identity of the endpoint, for consumers and for endpoints that subscribe to it. */
+  readonly id: string;
+  readonly events: EndpointEvents;
+  /** The values for {@link Store.provides}, by the name of the service. */
+  readonly services?: Readonly<Record<string, unknown>>;
+  /** Maximum number of sessions in a replay of everything. Default: 0, for unknown. */
+  readonly sessions?: number;
+  /** Returns how far each session is stored from earlier runs. Default: nothing is stored. */
+  readonly positions?: () => Promise<readonly StoredSession[]>;
+  /** Rejects if Events cannot be read. The health checks call it. */
+  readonly checkHealth?: () => Promise<unknown>;
+  /** Returns the size of the store on disk, for `GET /metrics`. */
+  readonly bytes?: () => Promise<number>;
+  /** Called after the last commit. */
+  readonly close?: () => Promise<void>;
+}
+
+/** Returns the store unchanged. It lets TypeScript infer the type of `values`. */
+export function defineStore<S extends Settings = Record<never, never>>(store: Store<S>): Store<S> {
+  return store;
+}
+
+/** The values of all settings of a definition. */
+export type DefinitionValues<D extends EndpointDefinition> = EndpointValues &
+  Intersection<OwnValues<D['store'] | D['plugins'][number]>>;
+
+/** Settings that a program passes in code. It can pass plugins themselves, and their settings. */
+export type GivenValues<D extends EndpointDefinition> = Partial<
+  Omit<DefinitionValues<D>, 'plugins'>
+> & {
+  readonly plugins?: readonly (string | Plugin)[];
+  readonly [key: string]: unknown;
+};
+
+type OwnValues<Owner> = Owner extends { readonly settings?: infer S extends Settings }
+  ? Values<S>
+  : never;
+
+/** Turns `A | B` into `A & B`. */
+type Intersection<Union> = (Union extends unknown ? (each: Union) => void : never) extends (
+  all: infer All,
+) => void
+  ? All
+  : never;

@@ -1,0 +1,125 @@
+// Finds and imports the plugins that the setting `plugins` names. A plugin runs with all rights of
+// the user. So nothing in the working folder can become one by accident: it may be a stranger's
+// project.
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+
+import {
+  configPath,
+  endpointSettings,
+  loadSomeSettings,
+  type SettingSources,
+} from '@aepkit/config';
+import { settingsFile } from '@aepkit/config/folders';
+import type { Plugin } from '@aepkit/plugin';
+import { errorCode } from '@aepkit/utils/files';
+
+import { checkShape } from './check-plugins.js';
+import { callPlugin } from './errors.js';
+
+/** The name of a package, with or without an entry such as `/plugin`. No part can be `..`. */
+const PACKAGE = /^((?:@\w[\w.-]*\/)?\w[\w.-]*)(?:\/\w[\w.-]*)*$/;
+const RELATIVE_PATH = /^\.\.?(?:[/\\]|$)/;
+
+/**
+ * Returns the plugins of the setting `plugins`. The option of that name can also contain plugins
+ * themselves.
+ *
+ * @throws EndpointError `plugin-unusable`, ConfigError
+ */
+export async function loadPlugins(sources: SettingSources): Promise<Plugin[]> {
+  const { items, folder } = readSetting(sources);
+  const plugins: Plugin[] = [];
+  for (const item of items) {
+    const name = typeof item === 'string' ? item : `at plugins[${plugins.length}]`;
+    const load = async () =>
+      checkShape(typeof item === 'string' ? await importPlugin(item, folder) : item);
+    plugins.push(await callPlugin('plugin-unusable', `cannot load the plugin ${name}`, load));
+  }
+  return plugins;
+}
+
+/** Returns the items of the setting, and the folder from which its relative paths start. */
+function readSetting(sources: SettingSources): {
+  items: readonly unknown[];
+  folder: string | undefined;
+} {
+  const option = sources.options?.plugins;
+  if (Array.isArray(option)) return { items: option, folder: process.cwd() };
+
+  const { values, origins } = loadSomeSettings({ plugins: endpointSettings.plugins }, sources);
+  const items = values.plugins;
+  if (origins.plugins === 'flag') return { items, folder: process.cwd() };
+  if (origins.plugins === 'file') return { items, folder: dirname(configPath(sources) ?? '') };
+  // A variable lasts while its user changes folders.
+  return { items, folder: undefined };
+}
+
+async function importPlugin(item: string, folder: string | undefined): Promise<unknown> {
+  const url = PACKAGE.test(item)
+    ? await findPackage(item)
+    : await findFile(toAbsolute(item, folder));
+  const exported = (await import(url)) as { readonly default?: unknown };
+  if (exported.default === undefined) throw new Error('it has no default export');
+  return exported.default;
+}
+
+function toAbsolute(path: string, folder: string | undefined): string {
+  if (isAbsolute(path)) return path;
+  if (path.startsWith('~/')) return join(homedir(), path.slice(2));
+  if (!RELATIVE_PATH.test(path)) {
+    throw new Error('write the name of a package, or a path that starts with / or ./');
+  }
+  if (folder === undefined) throw new Error('a path in AEP_PLUGINS must be absolute');
+  return resolve(folder, path);
+}
+
+/**
+ * Looks for a package in the settings folder of the user, and then beside aepkit. Returns the URL
+ * of its entry.
+ */
+async function findPackage(specifier: string): Promise<string> {
+  const name = PACKAGE.exec(specifier)?.[1] ?? specifier;
+  const folder = dirname(settingsFile());
+  // Node would also search the folders above, such as the home folder.
+  const isInFolder = existsSync(join(folder, 'node_modules', name));
+  try {
+    return await resolveImport(
+      specifier,
+      isInFolder ? pathToFileURL(`${folder}/`).href : import.meta.url,
+    );
+  } catch (error) {
+    if (errorCode(error) !== 'ERR_MODULE_NOT_FOUND') throw error;
+    const advice = `Run: npm install --prefix "${folder}" ${name}. A path must start with / or ./`;
+    throw new Error(`no such package is installed. ${advice}`, { cause: error });
+  }
+}
+
+/** Returns the URL of a file, or of the entry of the package in a folder. */
+async function findFile(path: string): Promise<string> {
+  if (!existsSync(path)) throw new Error(`${path} does not exist`);
+  if (!statSync(path).isDirectory()) return pathToFileURL(path).href;
+
+  const manifestFile = join(path, 'package.json');
+  const manifest = JSON.parse(readFileSync(manifestFile, 'utf8')) as {
+    name?: string;
+    exports?: unknown;
+    main?: string;
+  };
+  if (manifest.name === undefined || manifest.exports === undefined) {
+    return pathToFileURL(join(path, manifest.main ?? 'index.js')).href;
+  }
+  // A package with `exports` can import itself by its name.
+  return await resolveImport(manifest.name, pathToFileURL(manifestFile).href);
+}
+
+/**
+ * `import.meta.resolve` cannot start from another file, and `require.resolve` also searches
+ * `NODE_PATH`.
+ */
+async function resolveImport(specifier: string, parent: string): Promise<string> {
+  const { moduleResolve } = await import('import-meta-resolve');
+  return moduleResolve(specifier, new URL(parent), new Set(['node', 'import'])).href;
+}

@@ -1,0 +1,127 @@
+// Calls the plugins of one endpoint in order. An error of one plugin never skips the end of
+// another.
+import { isDeepStrictEqual } from 'node:util';
+
+import type { Host, Lifecycle, Log, Plugin, Service } from '@aepkit/plugin';
+import { systemTimers, within } from '@aepkit/utils';
+
+import { checkLifecycle } from './check-plugins.js';
+import { type AllValues, checkValues } from './configuration.js';
+import { callPlugin, EndpointError } from './errors.js';
+
+/** Longest time for one step of one plugin, in milliseconds. */
+const MAX_STEP_MS = 30_000;
+
+interface SetUpPlugin {
+  readonly plugin: Plugin;
+  readonly lifecycle: Lifecycle;
+}
+
+/** The plugins of an endpoint, with their services. */
+export class PluginRunner {
+  readonly #log: Log;
+  readonly #services: Map<string, unknown>;
+  readonly #plugins: SetUpPlugin[] = [];
+
+  /** @param services the services of the store, by name */
+  constructor(services: Readonly<Record<string, unknown>>, log: Log) {
+    this.#services = new Map(Object.entries(services));
+    this.#log = log;
+  }
+
+  /** Returns the value of a service. Undefined if nothing provides it. */
+  find<T>({ name }: Service<T>): T | undefined {
+    return this.#services.get(name) as T | undefined;
+  }
+
+  /** Calls `setup` of a plugin. Rejects with EndpointError `plugin-failed`. */
+  async setUp(plugin: Plugin, host: Omit<Host, 'provide'>, values: AllValues): Promise<void> {
+    const pending = new Set(plugin.provides?.map(({ name }) => name));
+    const provide: Host['provide'] = ({ name }, value) => {
+      if (!pending.delete(name)) {
+        throw new TypeError(`list the service ${name} in provides, and provide it once`);
+      }
+      this.#services.set(name, value);
+    };
+    const needs = Object.entries(plugin.needs ?? {});
+    const services = Object.fromEntries(needs.map(([name, service]) => [name, this.find(service)]));
+
+    await runStep(plugin, 'be set up', async () => {
+      const lifecycle = await plugin.setup({ ...host, provide }, values, services);
+      checkLifecycle(lifecycle);
+      this.#plugins.push({ plugin, lifecycle: lifecycle ?? {} });
+      if (pending.size > 0) throw new TypeError(`it did not provide ${[...pending].join(', ')}`);
+    });
+  }
+
+  /** Starts all plugins. Rejects with the first failure. */
+  async start(url: string): Promise<void> {
+    for (const { plugin, lifecycle } of this.#plugins) {
+      await runStep(plugin, 'start', () => lifecycle.start?.(url));
+    }
+  }
+
+  /** Tells all plugins that the start can no longer fail. */
+  async ready(): Promise<void> {
+    await this.#runEach(this.#plugins, 'ready');
+  }
+
+  /** Returns what the plugins add to the start message. */
+  describe(): string[] {
+    return this.#plugins.flatMap(({ lifecycle }) => lifecycle.describe?.() ?? []);
+  }
+
+  /** Passes new values to the plugins whose settings differ. It checks all of them first. */
+  async reload(before: AllValues, values: AllValues): Promise<void> {
+    const hasChanged = (key: string): boolean => !isDeepStrictEqual(before[key], values[key]);
+    const affected = this.#plugins.filter(({ plugin }) =>
+      Object.keys(plugin.settings ?? {}).some(hasChanged),
+    );
+    for (const { plugin } of affected) await checkValues(plugin, values);
+    for (const { plugin, lifecycle } of affected) {
+      await runStep(plugin, 'reload', () => lifecycle.reload?.(values));
+    }
+  }
+
+  /** Rejects if a plugin could not react, so that the browser reports the worker again. */
+  async foreignWorker(): Promise<void> {
+    for (const { plugin, lifecycle } of this.#plugins) {
+      await runStep(plugin, 'react to a service worker', () => lifecycle.foreignWorker?.());
+    }
+  }
+
+  /** Stops the plugins in reverse order. Never rejects. */
+  async stop(): Promise<void> {
+    await this.#runEach(this.#plugins.toReversed(), 'stop');
+  }
+
+  /** Closes the plugins in reverse order. Never rejects. */
+  async close(): Promise<void> {
+    await this.#runEach(this.#plugins.toReversed(), 'close');
+  }
+
+  async #runEach(plugins: readonly SetUpPlugin[], step: 'ready' | 'stop' | 'close'): Promise<void> {
+    for (const { plugin, lifecycle } of plugins) {
+      try {
+        await runStep(plugin, `run its step ${step}`, () => lifecycle[step]?.());
+      } catch (error) {
+        this.#log.error({ err: error, plugin: plugin.name }, 'a plugin failed');
+      }
+    }
+  }
+}
+
+/** Runs one step of a plugin within its time limit. */
+async function runStep(
+  { name }: Plugin,
+  action: string,
+  step: () => void | Promise<void>,
+): Promise<void> {
+  const problem = `the plugin ${name} cannot ${action}`;
+  const running = callPlugin('plugin-failed', problem, step).then(() => true);
+  if (await within(systemTimers, MAX_STEP_MS, running)) return;
+  throw new EndpointError(
+    'plugin-failed',
+    `${problem}: it took more than ${MAX_STEP_MS / 1000} seconds`,
+  );
+}

@@ -1,0 +1,135 @@
+import { createRequire } from 'node:module';
+
+import {
+  type Access,
+  AccessError,
+  honoRequestInfo,
+  type Principal,
+  type Scope,
+} from '@aepkit/access';
+import { type Host, json, type UpgradeHandler } from '@aepkit/plugin';
+import type { Context, Hono } from 'hono';
+
+import { createApp, type ErrorMapper, httpError } from './http-statuses.js';
+
+/** Version of aepkit: its packages are released together. */
+export const VERSION: string = (
+  createRequire(import.meta.url)('../package.json') as { version: string }
+).version;
+
+/** Callers of open routes have no rights. */
+const NOBODY: Principal = { name: 'anonymous', scopes: new Set(), authenticated: false };
+
+/** Checks the caller, and responds. */
+type Handler = (c: Context) => Response | Promise<Response>;
+
+/** The handler for upgrades at one path. */
+export interface Upgrade {
+  /** In lower case. */
+  readonly protocol: string;
+  readonly handle: UpgradeHandler;
+}
+
+/** The routes and upgrades of an endpoint. {@link Host} documents the methods. */
+export class Router {
+  readonly app: Hono;
+  /** By path. */
+  readonly upgrades: Map<string, Upgrade> = new Map<string, Upgrade>();
+  readonly #access: Access;
+  readonly #mappers: ErrorMapper[] = [];
+  /** By path and method. */
+  readonly #handlers = new Map<string, Map<string, Handler>>();
+
+  /** @param onError called with errors that no route expected */
+  constructor(access: Access, onError: (error: unknown) => void) {
+    this.#access = access;
+    this.app = createApp((error) => this.#mappers.map((map) => map(error)).find(Boolean), onError);
+    this.app.notFound(() =>
+      json({ error: 'not-found', detail: 'nothing is served under this path' }, 404),
+    );
+  }
+
+  readonly route: Host['route'] = (path, methods, scope, handle) => {
+    const handlers = this.#handlers.get(path) ?? this.#addPath(path);
+    for (const method of methods) {
+      if (handlers.has(method)) throw new TypeError(`${method} ${path} is taken`);
+      handlers.set(method, (c) => handle(c, this.#admit(c, scope)));
+    }
+  };
+
+  readonly mount: Host['mount'] = (path, app) => {
+    this.app.route(path, app);
+  };
+
+  readonly upgrade: Host['upgrade'] = (path, protocol, handle) => {
+    if (this.upgrades.has(path)) throw new TypeError(`upgrades at ${path} are taken`);
+    this.upgrades.set(path, { protocol: protocol.toLowerCase(), handle });
+  };
+
+  readonly mapErrors: Host['mapErrors'] = (map) => {
+    this.#mappers.push(map);
+  };
+
+  #addPath(path: string): Map<string, Handler> {
+    const handlers = new Map<string, Handler>();
+    this.#handlers.set(path, handlers);
+    this.app.all(path, async (c) => {
+      const handler = handlers.get(c.req.method);
+      if (handler !== undefined) return await handler(c);
+      this.#access.checkOrigin(honoRequestInfo(c));
+      const allowed = [...handlers.keys()].join(', ');
+      throw httpError('method-not-allowed', `the methods here are ${allowed}`, { allow: allowed });
+    });
+    return handlers;
+  }
+
+  #admit(c: Context, scope: Scope | 'open'): Principal {
+    if (scope === 'open') {
+      this.#access.checkOrigin(honoRequestInfo(c));
+      return NOBODY;
+    }
+    const principal = this.#access.admit(honoRequestInfo(c), scope);
+    if (principal.only === undefined || scope === 'emit') return principal;
+    throw new AccessError(
+      'insufficient-scope',
+      'this token is restricted to some agents or sessions. Read them with aep tail, /stream or /socket',
+    );
+  }
+}
+
+/** What the health checks ask. */
+export interface Health {
+  /** Rejects if Events cannot be read. */
+  readonly check?: (() => Promise<unknown>) | undefined;
+  /** Returns why the endpoint accepts no Events now. */
+  readonly problem: () => string | undefined;
+}
+
+/** Adds `/healthz`, `/livez` and `/readyz`. */
+export function addHealthRoutes({ route }: Router, { check, problem }: Health): void {
+  const startedAt = performance.now();
+  const methods = ['GET', 'HEAD'];
+  const findReadProblem = async (): Promise<string | undefined> => {
+    try {
+      await check?.();
+      return undefined;
+    } catch {
+      return 'Events cannot be read. Check the disk and the log';
+    }
+  };
+
+  route('/healthz', methods, 'open', async () => {
+    await check?.();
+    return json({
+      status: 'ok',
+      version: VERSION,
+      uptime_ms: Math.round(performance.now() - startedAt),
+    });
+  });
+  route('/livez', methods, 'open', () => json({ status: 'ok' }));
+  route('/readyz', methods, 'open', async () => {
+    const detail = problem() ?? (await findReadProblem());
+    if (detail !== undefined) throw httpError('not-ready', detail, { 'retry-after': '1' });
+    return json({ status: 'ok' });
+  });
+}

@@ -1,0 +1,48 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { createSecureContext } from 'node:tls';
+
+import { EndpointError, wrapErrors } from './errors.js';
+
+/** Certificate chain and private key, in PEM. */
+export interface TlsPair {
+  readonly cert: string;
+  readonly key: string;
+}
+
+/**
+ * Reads certificate and key, and checks that they are a pair. Returns `known` if they have not
+ * changed. @throws {@link EndpointError} `tls-unusable`.
+ */
+export async function loadTls(
+  cert: string | undefined,
+  key: string | undefined,
+  known?: TlsPair,
+): Promise<TlsPair | undefined> {
+  if (cert === undefined && key === undefined) return undefined;
+  if (cert === undefined || key === undefined) {
+    throw new EndpointError('tls-unusable', 'set both tls-cert and tls-key');
+  }
+  const pair = { cert: await readPem('tls-cert', cert), key: await readPem('tls-key', key) };
+  if (pair.cert === known?.cert && pair.key === known.key) return known;
+  const leaf = parsePem('tls-cert', cert, () => new X509Certificate(pair.cert));
+  const secret = parsePem('tls-key', key, () => createPrivateKey(pair.key));
+  if (!leaf.checkPrivateKey(secret)) {
+    throw new EndpointError(
+      'tls-unusable',
+      `the key in ${key} does not belong to the certificate in ${cert}`,
+    );
+  }
+  // Finds other problems, such as a broken chain or a short key.
+  parsePem('tls-cert', cert, () => createSecureContext(pair));
+  return pair;
+}
+
+function readPem(setting: string, path: string): Promise<string> {
+  return wrapErrors('tls-unusable', `cannot read ${setting}`, () => readFile(path, 'utf8'));
+}
+
+/** The messages of OpenSSL do not name the file. */
+function parsePem<T>(setting: string, path: string, use: () => T): T {
+  return wrapErrors('tls-unusable', `${setting} ${path} is not usable as PEM`, use);
+}

@@ -1,0 +1,17 @@
+import type { AepEvent } from '@aepkit/envelope';
+
+import type { Sink } from './contracts.js';
+
+/** Returns a sink for a consumer in the same process. It is never full, and ignores gaps. */
+export function callbackSink(onEvent: (event: AepEvent) => void): Sink {
+  const write: Sink['write'] = ({ deliveries }) => {
+    for (const { event } of deliveries) onEvent(event.event);
+    return true;
+  };
+  return {
+    write,
+    drained: () => Promise.resolve(),
+    exhausted: () => undefined,
+    close: () => undefined,
+  };
+}

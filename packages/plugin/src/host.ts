@@ -1,0 +1,131 @@
+import type { IncomingMessage } from 'node:http';
+import type { Duplex } from 'node:stream';
+
+import type { Access, Principal, Scope } from '@aepkit/access';
+import type { SettingSources } from '@aepkit/config';
+import type { JsonValue, Position } from '@aepkit/envelope';
+import type { Hub } from '@aepkit/hub';
+import type { RouteError } from '@aepkit/utils/http';
+import type { Context, Hono } from 'hono';
+
+import type { Service } from './service.js';
+
+/** The endpoint, as a plugin sees it. The plugins of aepkit get the same as any other. */
+export interface Host {
+  /** Identity of the endpoint. */
+  readonly id: string;
+  /** Stores Events, and sends them to consumers. It enforces scopes and revoked tokens. */
+  readonly hub: Hub;
+  /** Decides who a caller is. It also counts requests for the rate limit. */
+  readonly access: Access;
+  readonly log: Log;
+  readonly store: HostStore;
+  /** Where the settings come from. */
+  readonly sources: SettingSources;
+
+  /**
+   * Adds a route. `scope` is the right that callers need, or `open` for anyone whose Host and
+   * Origin are accepted. Other methods get 405.
+   *
+   * If `handle` throws a `RouteError`, that is the response. Any other error is logged, and gives 500.
+   * A token that is restricted to some agents or sessions can only use routes with the scope
+   * `emit`, where the hub checks each Event.
+   *
+   * @throws TypeError if the path already has one of the methods
+   */
+  route(
+    path: string,
+    methods: readonly string[],
+    scope: Scope | 'open',
+    handle: RouteHandler,
+  ): void;
+  /** Adds the routes of a Hono app below a path. The app must check its callers with `access`. */
+  mount(path: string, app: Hono): void;
+  /**
+   * Takes the requests to upgrade to a protocol, such as `websocket`, at a path. The handler must
+   * check its callers with `access`.
+   *
+   * @throws TypeError if the path already has a handler
+   */
+  upgrade(path: string, protocol: string, handle: UpgradeHandler): void;
+  /** Lets all routes respond with the result of `map` to errors that it knows. */
+  mapErrors(map: (error: unknown) => RouteError | undefined): void;
+
+  /**
+   * Adds a member to `endpoints` in the discovery document (AEP-0003 §3.4). It also works in
+   * `start`, when a port is known.
+   *
+   * @param reference a path that starts with `/`, or a full URL
+   */
+  advertise(name: string, reference: string): void;
+  /** Returns all that was advertised. */
+  endpoints(): Readonly<Record<string, string>>;
+  /**
+   * Adds a member to `capabilities.experimental`, in discovery and in `hello` (AEP-0003 §3.4, §4).
+   */
+  announce(name: string, read: () => JsonValue): void;
+
+  /** Adds a row to `GET /metrics`. */
+  metric(metric: Metric): void;
+  /** Counts an error response that did not come from a route, such as a rejected upgrade. */
+  countRejection(status: number): void;
+
+  /**
+   * Sets the value of a service for later plugins.
+   *
+   * @throws TypeError unless the service is in `provides` of the plugin
+   */
+  provide<T>(service: Service<T>, value: NoInfer<T>): void;
+  /** Reads the settings file now, and applies the live settings. Rejects if they are invalid. */
+  reloadSettings(): Promise<void>;
+}
+
+/** Returns the response to a request with the necessary scope. */
+export type RouteHandler = (c: Context, principal: Principal) => Response | Promise<Response>;
+
+/** Takes over a connection, like a listener for `upgrade` of a Node server. */
+export type UpgradeHandler = (
+  request: IncomingMessage,
+  socket: Duplex,
+  head: Buffer,
+) => void | Promise<void>;
+
+/** What every store tells a plugin. */
+export interface HostStore {
+  /** Maximum number of sessions in a replay of everything. */
+  readonly sessions: number;
+  /** Returns how far each session is stored from earlier runs. */
+  positions(): Promise<readonly StoredSession[]>;
+  /**
+   * Only present if several processes share the store. It resolves when this process has all Events
+   * that the others have acknowledged.
+   */
+  readonly sync?: (() => Promise<void>) | undefined;
+}
+
+/** The position of the last stored Event of a session. */
+export interface StoredSession extends Position {
+  readonly source: string;
+}
+
+/** A metric for Prometheus. If its name ends in `_total`, it is a counter, otherwise a gauge. */
+export interface Metric {
+  readonly name: string;
+  readonly help: string;
+  /**
+   * Name of the label, if `read` returns an object. Callers must not be able to choose its values.
+   */
+  readonly label?: string;
+  /** Returns the value, or one for each value of `label`. `undefined` leaves the metric out. */
+  read(): MetricValue | Promise<MetricValue>;
+}
+
+type MetricValue = number | Readonly<Record<string, number>> | undefined;
+
+/** The log of an endpoint. It must never get a token, a query string, or content of an Event. */
+export interface Log {
+  info(info: object, message: string): void;
+  warn(info: object, message: string): void;
+  error(info: object, message: string): void;
+  debug(info: object, message: string): void;
+}

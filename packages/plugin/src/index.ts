@@ -1,0 +1,20 @@
+export type {
+  Host,
+  HostStore,
+  Log,
+  Metric,
+  RouteHandler,
+  StoredSession,
+  UpgradeHandler,
+} from './host.js';
+export { json } from './json.js';
+export {
+  definePlugin,
+  type DoctorContext,
+  type Finding,
+  type Lifecycle,
+  type Plugin,
+  type PluginValues,
+} from './plugin.js';
+export { defineService, type Needs, optional, type Service, type Services } from './service.js';
+export { RouteError } from '@aepkit/utils/http';

@@ -1,0 +1,34 @@
+/**
+ * Names a value that one plugin provides to others. Services are compared by name, so a plugin with
+ * its own copy of a package still finds them.
+ */
+export interface Service<T = unknown> {
+  readonly name: string;
+  /** Whether a plugin that needs this service also starts without it. */
+  readonly isOptional?: true;
+  /** Carries the type of the value. It is never set. */
+  readonly type?: () => T;
+}
+
+/** The services that a plugin needs, by the names under which its `setup` gets them. */
+export type Needs = Readonly<Record<string, Service>>;
+
+/** The values of {@link Needs}. */
+export type Services<N extends Needs> = {
+  readonly [Name in keyof N]: N[Name] extends Service<infer T> ? T : never;
+};
+
+/**
+ * Creates a {@link Service}. Start the name with that of your package, so that it is unique.
+ *
+ * @example
+ * export const COUNTER = defineService<{ add(): void }>('aep-counter');
+ */
+export function defineService<T>(name: string): Service<T> {
+  return { name };
+}
+
+/** Returns a service whose value is `undefined` if no earlier plugin provides it. */
+export function optional<T>({ name }: Service<T>): Service<T | undefined> {
+  return { name, isOptional: true };
+}

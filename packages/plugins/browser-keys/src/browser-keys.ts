@@ -1,0 +1,183 @@
+// A browser registers its public key once, with a code that is part of the address of the page
+// (`createCode`, `add`). From then on, it signs a nonce to get a token for its requests
+// (`createNonce`, `signIn`, `find`).
+import { createPublicKey, verify } from 'node:crypto';
+
+import { Secrets } from '@aepkit/access';
+import { EndpointError } from '@aepkit/endpoint';
+import { createId } from '@aepkit/envelope';
+import { ignoreErrors, serial } from '@aepkit/utils';
+import { orMissing, readPrivateFile, replaceFile } from '@aepkit/utils/files';
+
+/** How long an address with a code works, in milliseconds. */
+const CODE_MS = 3_600_000;
+const NONCE_MS = 60_000;
+/**
+ * The last use of a key is stored at most this often, in milliseconds. So most sign-ins do not wait
+ * for the disk.
+ */
+const USED_MS = 3_600_000;
+const MAX_CODES = 100;
+const MAX_NONCES = 10_000;
+const MAX_TOKENS = 1000;
+/** Maximum number of browsers with a key. */
+const MAX_KEYS = 100;
+const MAX_FILE_BYTES = 1_048_576;
+
+/** Key with which a browser signs in. Its private part never leaves the browser. */
+export interface BrowserKey {
+  readonly id: string;
+  /** Browser and system, such as `Firefox on Linux`. */
+  readonly name: string;
+  /** Origin of the page that made the key. It works for no other address. */
+  readonly origin: string;
+  /** ECDSA key on P-256 as SPKI in base64. */
+  readonly publicKey: string;
+  /**
+   * The browser has the rights of the caller that created its code. This is the `tokenId` of that
+   * caller, or null for the owner.
+   */
+  readonly token: string | null;
+  readonly createdAt: number;
+  readonly usedAt: number;
+}
+
+/** Proof that a browser has a private key. */
+export interface SignIn {
+  readonly id: string;
+  readonly nonce: string;
+  readonly origin: string;
+  /** Signature in base64. The signed text is `id`, `nonce` and `origin`, one per line. */
+  readonly signature: string;
+}
+
+/**
+ * Keys of browsers. The file has public keys only, and codes and sign-in tokens are only in memory.
+ * So if another program later listens on the same port, a browser sends it no code or token that
+ * still works.
+ */
+export class BrowserKeys {
+  readonly #file: string;
+  readonly #keys: Map<string, BrowserKey>;
+  readonly #codes = new Secrets<BrowserKey['token']>(MAX_CODES, CODE_MS);
+  readonly #nonces = new Secrets<true>(MAX_NONCES, NONCE_MS);
+  readonly #tokens = new Secrets<BrowserKey['id']>(MAX_TOKENS, Infinity);
+  readonly #inOrder = serial();
+
+  private constructor(file: string, keys: readonly BrowserKey[]) {
+    this.#file = file;
+    this.#keys = new Map(keys.map((key) => [key.id, key]));
+  }
+
+  /** Reads the keys. Rejects if other users can read or change the file, or if it is damaged. */
+  static async load(file: string): Promise<BrowserKeys> {
+    const text = (await orMissing(readPrivateFile(file, MAX_FILE_BYTES))) ?? '[]';
+    const keys = ignoreErrors((): unknown => JSON.parse(text));
+    if (Array.isArray(keys)) return new BrowserKeys(file, keys as BrowserKey[]);
+    throw new EndpointError(
+      'data-unusable',
+      `${file} is damaged. Delete it, and let your browsers in again with: aep console`,
+    );
+  }
+
+  /** Returns all keys, the oldest first. */
+  list(): readonly BrowserKey[] {
+    return [...this.#keys.values()];
+  }
+
+  /** Returns a new code. A browser can trade it for a key once. */
+  createCode(token: string | null): { readonly code: string; readonly expiresAt: number } {
+    // People copy it as part of an address, so it has only 16 bytes.
+    return { code: this.#codes.create(token, 16), expiresAt: Date.now() + CODE_MS };
+  }
+
+  /**
+   * Stores the key of a browser. Returns undefined if the code is wrong, was used or has expired,
+   * or if the public key is invalid.
+   */
+  async add(
+    code: string,
+    { name, origin, publicKey }: Pick<BrowserKey, 'name' | 'origin' | 'publicKey'>,
+  ): Promise<BrowserKey | undefined> {
+    const token = isPublicKey(publicKey) ? this.#codes.take(code) : undefined;
+    if (token === undefined) return undefined;
+    const now = Date.now();
+    const key = { id: createId(), name, origin, publicKey, token, createdAt: now, usedAt: now };
+    this.#keys.set(key.id, key);
+    if (this.#keys.size > MAX_KEYS) this.#evict();
+    await this.#save();
+    return key;
+  }
+
+  /** Returns a string that a browser can sign once, within a minute. */
+  createNonce(): string {
+    return this.#nonces.create(true);
+  }
+
+  /**
+   * Returns a token for the browser that signed. It works until the collector ends. Returns
+   * undefined if the proof is wrong.
+   */
+  async signIn({ id, nonce, origin, signature }: SignIn): Promise<string | undefined> {
+    const key = this.#keys.get(id);
+    if (this.#nonces.take(nonce) === undefined || key?.origin !== origin) return undefined;
+    const signed = Buffer.from([id, nonce, origin].join('\n'));
+    // Web Crypto signs in the format of IEEE P1363. Node expects DER by default.
+    if (
+      !verify(
+        'sha256',
+        signed,
+        { key: readPublicKey(key.publicKey), dsaEncoding: 'ieee-p1363' },
+        Buffer.from(signature, 'base64'),
+      )
+    ) {
+      return undefined;
+    }
+    const now = Date.now();
+    if (now - key.usedAt >= USED_MS) {
+      this.#keys.set(id, { ...key, usedAt: now });
+      await this.#save();
+    }
+    return this.#tokens.create(id);
+  }
+
+  /** Returns the key of the browser that got a token. */
+  find(token: string): BrowserKey | undefined {
+    return this.#keys.get(this.#tokens.find(token) ?? '');
+  }
+
+  /**
+   * Removes keys, by default all. Their browsers have no rights from now on. Returns the number of
+   * removed keys.
+   */
+  async remove(ids: Iterable<string> = [...this.#keys.keys()]): Promise<number> {
+    const removed = [...ids].filter((id) => this.#keys.delete(id)).length;
+    if (removed > 0) await this.#save();
+    return removed;
+  }
+
+  /**
+   * Finds the `token` with the most keys, and removes its least recently used key. So a guest
+   * cannot push out the browsers of the owner.
+   */
+  #evict(): void {
+    const keys = this.list();
+    const countOf = ({ token }: BrowserKey): number =>
+      keys.filter((key) => key.token === token).length;
+    const [first] = keys.toSorted((a, b) => countOf(b) - countOf(a) || a.usedAt - b.usedAt);
+    this.#keys.delete(first?.id ?? '');
+  }
+
+  /** One write after the other, so that the last one has the latest keys. */
+  #save(): Promise<void> {
+    return this.#inOrder(() => replaceFile(this.#file, `${JSON.stringify(this.list())}\n`));
+  }
+}
+
+function readPublicKey(publicKey: string): ReturnType<typeof createPublicKey> {
+  return createPublicKey({ key: Buffer.from(publicKey, 'base64'), format: 'der', type: 'spki' });
+}
+
+function isPublicKey(text: string): boolean {
+  return ignoreErrors(() => readPublicKey(text).asymmetricKeyDetails?.namedCurve) === 'prime256v1';
+}

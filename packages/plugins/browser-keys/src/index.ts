@@ -1,0 +1,2 @@
+export { pageAddress } from './page-address.js';
+export { browserKeysPlugin } from './plugin.js';

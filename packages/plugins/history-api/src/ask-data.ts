@@ -1,0 +1,39 @@
+import type { Principal } from '@aepkit/access';
+import { type AddRoute, createRouteHandler, routePattern } from '@aepkit/api/server';
+import { createApp } from '@aepkit/endpoint';
+import { mapHistoryError } from '@aepkit/storage';
+import { openData } from '@aepkit/storage/maintenance';
+
+import { afterCatchingUp, readingRoutes } from './routes.js';
+
+/**
+ * Longest wait for the search index and the rebuilds that a collector has not finished, in
+ * milliseconds. The next command continues that work.
+ */
+const CATCH_UP_MS = 60_000;
+
+/** A user who can open the file can read all of it. */
+const OWNER: Principal = { name: 'owner', scopes: new Set(['observe']), authenticated: true };
+
+/**
+ * Answers a GET for sessions, search or usage from a data folder, as its collector would. It does
+ * not lock the folder, so a collector can start meanwhile. Rejects with EndpointError
+ * `data-unusable`.
+ *
+ * @example
+ * const response = await askData('./history', '/api/sessions?limit=5');
+ */
+export async function askData(folder: string, path: string): Promise<Response> {
+  const history = openData(folder);
+  const app = createApp(mapHistoryError);
+  const api: AddRoute = (contract, handler) => {
+    const handle = createRouteHandler(contract, handler);
+    app.on(contract.method, routePattern(contract), (c) => handle(c, OWNER));
+  };
+  readingRoutes(afterCatchingUp(api, history, CATCH_UP_MS), history);
+  try {
+    return await app.request(path);
+  } finally {
+    history.close();
+  }
+}

@@ -1,0 +1,114 @@
+import type { Principal } from '@aepkit/access';
+import { type Changes, ROUTES } from '@aepkit/api';
+import type { AddRoute, StreamMessage } from '@aepkit/api/server';
+import type { History } from '@aepkit/history';
+import type { Lifecycle } from '@aepkit/plugin';
+import { delay, systemTimers, within } from '@aepkit/utils';
+import { RouteError } from '@aepkit/utils/http';
+
+import { viewSession } from './views.js';
+
+/** Shortest time between two updates of one client, in milliseconds. */
+const UPDATE_MS = 250;
+/** Silence after which a comment shows that the stream is alive, in milliseconds. */
+const HEARTBEAT_MS = 15_000;
+/** Sessions in one update. The next update has the rest. */
+const MAX_SESSIONS = 500;
+const MAX_CLIENTS = 100;
+
+/** What one client wants to know. */
+interface Subscription {
+  /** Revision to continue from. */
+  readonly after: number;
+  /** The only session to report. Default: all. */
+  readonly sessionId: number | undefined;
+  readonly caller: Principal;
+}
+
+/**
+ * Adds `GET /api/changes`. The `id` of a message is the revision of the history to continue from,
+ * so a client that slept or reads slowly gets one update, however much happened.
+ */
+export function changeRoutes(api: AddRoute, history: History): Lifecycle {
+  const clients = new Set<AbortController>();
+
+  api(ROUTES['GET /api/changes'], ({ after, sessionId }, caller, c) => {
+    if (clients.size >= MAX_CLIENTS) {
+      throw new RouteError(
+        503,
+        'unavailable',
+        'too many clients read changes. Close some tabs of the page',
+        { 'retry-after': '10' },
+      );
+    }
+
+    // An `EventSource` reconnects with its original URL, so `Last-Event-ID` is newer than `after`.
+    const lastId = c.req.header('last-event-id') ?? '';
+    const revision = /^\d{1,16}$/.test(lastId) ? Number(lastId) : (after ?? history.revision());
+
+    const client = new AbortController();
+    clients.add(client);
+    return async function* (left) {
+      left.addEventListener('abort', () => client.abort());
+      try {
+        yield* updates(history, { after: revision, sessionId, caller }, client.signal);
+      } finally {
+        clients.delete(client);
+      }
+    };
+  });
+
+  return {
+    stop() {
+      for (const client of clients) client.abort();
+    },
+  };
+}
+
+/** Returns the messages for one client, until the signal aborts. */
+async function* updates(
+  history: History,
+  subscription: Subscription,
+  signal: AbortSignal,
+): AsyncGenerator<StreamMessage<Changes>> {
+  let revision = subscription.after;
+  yield { comment: 'open' };
+
+  while (!signal.aborted) {
+    if (history.revision() === revision) {
+      const hasChanged = await waitForChange(history, signal);
+      if (!hasChanged) yield { comment: 'alive' };
+      continue;
+    }
+
+    const changes = await readChanges(history, { ...subscription, after: revision });
+    revision = changes.revision;
+    yield { id: revision, data: changes };
+    await delay(systemTimers, UPDATE_MS, signal);
+  }
+}
+
+/** Returns false if it is time for a heartbeat, or if the signal aborts. */
+async function waitForChange(history: History, signal: AbortSignal): Promise<boolean> {
+  const changed = Promise.withResolvers<true>();
+  const removeListener = history.onChange(() => changed.resolve(true));
+  try {
+    return (await within(systemTimers, HEARTBEAT_MS, changed.promise, signal)) === true;
+  } finally {
+    removeListener();
+  }
+}
+
+async function readChanges(
+  history: History,
+  { after, sessionId, caller }: Subscription,
+): Promise<Changes> {
+  const isWanted = (id: number): boolean => sessionId === undefined || id === sessionId;
+  const now = Date.now();
+  const changes = await history.changes(after, MAX_SESSIONS);
+
+  const sessions = changes.sessions
+    .filter((summary) => isWanted(summary.sessionId))
+    .flatMap((summary) => viewSession(summary, now, caller) ?? []);
+  return { now, revision: changes.revision, sessions, deleted: changes.deleted.filter(isWanted) };
+}

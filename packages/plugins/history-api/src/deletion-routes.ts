@@ -1,0 +1,20 @@
+import { ROUTES } from '@aepkit/api';
+import type { AddRoute } from '@aepkit/api/server';
+import { type History, HistoryError } from '@aepkit/history';
+import { RouteError } from '@aepkit/utils/http';
+
+/** Adds `POST /api/delete`. */
+export function deletionRoutes(api: AddRoute, history: History): void {
+  api(ROUTES['POST /api/delete'], async ({ body }) => {
+    try {
+      return await history.delete(body.sessionIds);
+    } catch (error) {
+      // This message says what the person has to do. `mapHistoryError` would replace it with a
+      // general one.
+      if (error instanceof HistoryError && error.code === 'unavailable') {
+        throw new RouteError(503, 'unavailable', error.message);
+      }
+      throw error;
+    }
+  });
+}

@@ -1,0 +1,104 @@
+import type { AddRoute } from '@aepkit/api/server';
+import { HTTP_LIMITS } from '@aepkit/binding-http/plugin';
+import { HistoryError, type HistoryReader } from '@aepkit/history';
+import { definePlugin, defineService } from '@aepkit/plugin';
+import { API } from '@aepkit/plugin-api';
+import { HISTORY, mapHistoryError } from '@aepkit/storage';
+import { backgroundTimers, within } from '@aepkit/utils';
+import { RouteError } from '@aepkit/utils/http';
+
+import { changeRoutes } from './change-routes.js';
+import { chartRoutes } from './chart-routes.js';
+import { decideRequest, type GivenDecision } from './decisions.js';
+import { deletionRoutes } from './deletion-routes.js';
+import { exportRoute, importRoutes } from './export-import-routes.js';
+import { findRoutes } from './find-routes.js';
+import { marksRoutes, seenRoute } from './marks-routes.js';
+import { requestRoutes } from './request-routes.js';
+import { rowRoutes } from './row-routes.js';
+import { sessionRoutes } from './session-routes.js';
+import { trendRoutes } from './trend-routes.js';
+
+/** Longest wait of a request for turns, calls and the search, in milliseconds. */
+const CATCH_UP_MS = 5000;
+
+/** Answers the question of an agent, as a click in the page does. */
+export type Decide = (given: Omit<GivenDecision, 'history' | 'hub'>) => Promise<unknown>;
+
+/**
+ * See {@link Decide}. It rejects with RouteError `unknown-request`, `settled`, `invalid-answer`,
+ * `ambiguous` or `not-accepted`.
+ */
+export const DECISIONS = defineService<Decide>('@aepkit/plugin-history-api');
+
+/** Adds the routes that read and change the history. Each file beside this one serves a subject. */
+export const historyApiPlugin = definePlugin({
+  name: 'history-api',
+  needs: { api: API, history: HISTORY, limits: HTTP_LIMITS },
+  provides: [DECISIONS],
+  setup(host, _values, { api, history, limits }) {
+    const { hub } = host;
+    host.mapErrors(mapHistoryError);
+    host.provide(DECISIONS, (given) => decideRequest({ ...given, history, hub }));
+
+    // Only a database that several collectors share has `sync`. Requests do not wait there: another
+    // collector may derive the rows, at its own pace.
+    const caughtUp = history.sync === undefined ? afterCatchingUp(api, history, CATCH_UP_MS) : api;
+    readingRoutes(caughtUp, history);
+    requestRoutes(caughtUp, history, hub);
+
+    deletionRoutes(api, history);
+    marksRoutes(api, history);
+    exportRoute(api, history);
+    importRoutes(host, { api, history, limits });
+    return changeRoutes(api, history);
+  },
+});
+
+/** Adds the routes that also work on a data folder without a collector. */
+export function readingRoutes(api: AddRoute, history: HistoryReader): void {
+  sessionRoutes(api, history);
+  rowRoutes(api, history);
+  findRoutes(api, history);
+  trendRoutes(api, history);
+  chartRoutes(api, history);
+  seenRoute(api, history);
+}
+
+/**
+ * Returns a function that adds routes whose responses have every Event that was acknowledged before
+ * the request. The search index and rebuilds of turns and calls follow after a commit, so these
+ * routes wait for them. After `maxWaitMs`, they respond with 503 `catching-up`.
+ */
+export function afterCatchingUp(
+  api: AddRoute,
+  history: HistoryReader,
+  maxWaitMs: number,
+): AddRoute {
+  return (contract, handler) => {
+    api(contract, async (input, caller, c) => {
+      // `text` has the words of a search. Other requests need only sessions, turns and calls.
+      const part = 'text' in input ? 'search' : 'rows';
+      const isReady = await within(backgroundTimers, maxWaitMs, catchUp(history, part));
+      if (isReady) return handler(input, caller, c);
+
+      throw new RouteError(
+        503,
+        'catching-up',
+        'the history still reads many new Events, as after an import or an upgrade. Try again in a moment',
+        { 'retry-after': '1' },
+      );
+    });
+  };
+}
+
+async function catchUp(history: HistoryReader, part: 'search' | 'rows'): Promise<true> {
+  try {
+    await history.caughtUp(part);
+  } catch (error) {
+    // If the history cannot catch up, respond with older rows. A full disk is such a case, and
+    // people then need the list of sessions to delete some.
+    if (!(error instanceof HistoryError)) throw error;
+  }
+  return true;
+}

@@ -1,0 +1,130 @@
+import type { Tokens } from '@aepkit/activity';
+import type { UsageSums } from '@aepkit/api';
+import type { TurnUsage } from '@aepkit/history';
+
+import type { EstimateCost } from './prices.js';
+
+/** A row of a table of usage. */
+export interface UsageGroup {
+  readonly key: string | number | null;
+  readonly all: UsageAdder;
+  /** Sums for each model. Usage with neither tokens nor a cost is left out. */
+  readonly models: Map<string | null, UsageAdder>;
+  /**
+   * The first usage in this row. In a table by session or by turn, it names that session or turn.
+   */
+  readonly example: TurnUsage;
+}
+
+interface Cost {
+  readonly usd: number;
+  readonly isEstimate: boolean;
+}
+
+/** Options for {@link usageTable}. */
+interface TableOptions {
+  /** Returns the key of the row in which a usage counts. */
+  readonly groupKey: (usage: TurnUsage) => UsageGroup['key'];
+  readonly estimateCost: EstimateCost;
+  /** Whether rows have {@link UsageGroup.models}. This is slow for tens of thousands of rows. */
+  readonly withModels: boolean;
+}
+
+/**
+ * Adds up usage by group. The most expensive row comes first.
+ *
+ * @param usages sorted by session and turn, as from `History.usage`
+ */
+export async function usageTable(
+  usages: AsyncIterable<TurnUsage>,
+  { groupKey, estimateCost, withModels }: TableOptions,
+) {
+  const total = new UsageAdder();
+  const rows = new Map<UsageGroup['key'], UsageGroup>();
+  for await (const usage of usages) {
+    const key = groupKey(usage);
+    const row: UsageGroup = rows.get(key) ?? {
+      key,
+      all: new UsageAdder(),
+      models: new Map(),
+      example: usage,
+    };
+    rows.set(key, row);
+
+    const cost = findCost(usage, estimateCost);
+    total.add(usage, cost);
+    row.all.add(usage, cost);
+
+    if (!withModels || (countTokens(usage) === 0 && cost === undefined)) continue;
+    const model = row.models.get(usage.model) ?? new UsageAdder();
+    row.models.set(usage.model, model);
+    model.add(usage, cost);
+  }
+  return {
+    total: total.sums,
+    rows: [...rows.values()].sort((a, b) => byCost(a.all.sums, b.all.sums)),
+  };
+}
+
+/**
+ * Returns the cost that the agent reported in US dollars, or else an estimate from the tokens.
+ * Other currencies are ignored, since the sums are in dollars.
+ */
+function findCost(usage: TurnUsage, estimateCost: EstimateCost): Cost | undefined {
+  if (usage.cost !== null && usage.currency === 'USD') {
+    return { usd: usage.cost, isEstimate: false };
+  }
+  const usd = countTokens(usage) === 0 ? undefined : estimateCost(usage);
+  return usd === undefined ? undefined : { usd, isEstimate: true };
+}
+
+/** Sorts the most expensive first, then those with the most tokens. */
+export function byCost(a: UsageSums, b: UsageSums): number {
+  return (
+    (b.cost.usd ?? 0) - (a.cost.usd ?? 0) || countTokens(b) - countTokens(a) || b.turns - a.turns
+  );
+}
+
+/** Adds up usage, and counts each turn once. Usages must come sorted by session and turn. */
+export class UsageAdder {
+  readonly sums: UsageSums = {
+    inputTokens: 0,
+    outputTokens: 0,
+    cacheReadTokens: 0,
+    cacheWriteTokens: 0,
+    turns: 0,
+    turnsWithoutTokens: 0,
+    calls: 0,
+    cost: { usd: null, estimatedUsd: 0, unpricedTokens: 0 },
+  };
+  #sessionId = 0;
+  #turn: number | null = null;
+
+  add(usage: TurnUsage, cost: Cost | undefined): void {
+    const { sums } = this;
+    const tokens = countTokens(usage);
+    // A turn can have several usages, for example one per model. Each has the number of calls in
+    // the whole turn.
+    if (usage.turn !== null && (usage.turn !== this.#turn || usage.sessionId !== this.#sessionId)) {
+      sums.turns += 1;
+      sums.calls += usage.calls;
+      if (tokens === 0 && cost === undefined) sums.turnsWithoutTokens += 1;
+    }
+    this.#sessionId = usage.sessionId;
+    this.#turn = usage.turn;
+
+    sums.inputTokens += usage.inputTokens;
+    sums.outputTokens += usage.outputTokens;
+    sums.cacheReadTokens += usage.cacheReadTokens;
+    sums.cacheWriteTokens += usage.cacheWriteTokens;
+
+    if (cost === undefined) sums.cost.unpricedTokens += tokens;
+    else sums.cost.usd = (sums.cost.usd ?? 0) + cost.usd;
+    if (cost?.isEstimate === true) sums.cost.estimatedUsd += cost.usd;
+  }
+}
+
+/** `inputTokens` includes the tokens of the cache. */
+function countTokens({ inputTokens, outputTokens }: Readonly<Tokens>): number {
+  return inputTokens + outputTokens;
+}

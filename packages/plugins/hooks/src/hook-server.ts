@@ -1,0 +1,254 @@
+// Connects the parts that turn hook calls into Events, and knows the order of their start and end.
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+
+import type { AdapterDefinition, AdapterOptions, HookAdapter } from '@aepkit/adapter-kit';
+import { countLostCalls } from '@aepkit/agents/hooks';
+import type { HookState } from '@aepkit/api';
+import type { HttpLimits } from '@aepkit/binding-http/plugin';
+import { hookFolder } from '@aepkit/config/folders';
+import type { History } from '@aepkit/history';
+import {
+  type CommandSettings,
+  PROOF_HEADER,
+  writeCommandSettings,
+} from '@aepkit/hook-client/protocol';
+import { type Host, RouteError, type RouteHandler } from '@aepkit/plugin';
+import { defined } from '@aepkit/utils';
+import type { Context } from 'hono';
+
+import { type Approvals, createApprovals } from './approvals.js';
+import { createHookIngest } from './ingest.js';
+import { LargeCalls } from './large-calls.js';
+import { createHookKeys, hookRoute } from './route.js';
+import { approvalTimes, captureVariables, loadCapture } from './setting-values.js';
+import type { HookValues } from './settings.js';
+import { hookFolders, openHookSocket } from './socket.js';
+import { HookSpools, spoolFolders } from './spools.js';
+import { createImports, type Imports } from './transcripts/import-job.js';
+import { createLiveTokens, followTurns, type LiveTokens } from './transcripts/live-transcripts.js';
+
+/** What a {@link HookServer} needs. */
+export interface HookServerParts {
+  readonly host: Pick<Host, 'id' | 'hub' | 'access' | 'log'>;
+  readonly history: History;
+  readonly data: string;
+  readonly limits: HttpLimits;
+  readonly definitions: readonly AdapterDefinition[];
+  readonly startCommand: CommandSettings['start'];
+}
+
+/** Takes hook calls from the port, from sockets and from spools. It does nothing before `start`. */
+export class HookServer {
+  /** The settings in force. */
+  values: HookValues;
+  readonly imports: Imports;
+  /** Handles `POST /hooks/{agent}`. */
+  readonly take: RouteHandler;
+  readonly #parts: HookServerParts;
+  readonly #adapters = new Map<string, HookAdapter>();
+  /** How long a permission prompt of each agent may wait for a decision, in milliseconds. */
+  readonly #approvalTimes: ReadonlyMap<string, number>;
+  readonly #lastCalls = new Map<string, number>();
+  readonly #rejectedCalls = new Map<string, number>();
+  readonly #spools: HookSpools;
+  readonly #approvals: Approvals;
+  readonly #liveTokens: LiveTokens;
+  readonly #largeCalls = new LargeCalls();
+  readonly #hookKeys: ReturnType<typeof createHookKeys>;
+  #adapterOptions: AdapterOptions;
+  #folders: readonly string[] = [];
+  #socketClosers: readonly (() => Promise<void>)[] = [];
+
+  constructor(parts: HookServerParts, values: HookValues) {
+    const { history, data, limits, definitions } = parts;
+    const { id, hub, access, log } = parts.host;
+    const adapters = this.#adapters;
+    this.#parts = parts;
+    this.values = values;
+    this.#adapterOptions = loadAdapterOptions(values);
+    this.#createAdapters();
+
+    const hookIngest = createHookIngest({
+      adapters,
+      history,
+      hub,
+      onRejected: (agent) => this.#countRejected(agent),
+      onStored: ({ agent }) => {
+        this.#lastCalls.set(agent, Date.now());
+      },
+    });
+    this.#spools = new HookSpools({
+      hookIngest,
+      log,
+      onLost: (count, reason) => this.#countLost(count, reason),
+    });
+
+    const transcripts = {
+      createAdapter: (agent: string) => this.#createTranscriptAdapter(agent),
+      hookIngest,
+      history,
+      flushSpools: () => this.#spools.flush(),
+    };
+    this.imports = createImports(data, transcripts, log);
+    this.#liveTokens = followTurns(createLiveTokens(transcripts, log), transcripts, log);
+
+    this.#approvalTimes = approvalTimes(
+      values.hold,
+      definitions.map(({ agent }) => agent),
+    );
+    this.#approvals = createApprovals({
+      hub,
+      hookIngest,
+      times: this.#approvalTimes,
+      instance: id,
+      log,
+    });
+    this.#hookKeys = createHookKeys(() => access.tokenHashes(), values['public-url']);
+    this.take = hookRoute({
+      limits,
+      settings: () => this.values,
+      adapters,
+      hookIngest,
+      spools: this.#spools,
+      approvals: this.#approvals,
+      largeCalls: this.#largeCalls,
+      liveTokens: this.#liveTokens,
+      onUnreadable: (agent, reason) => this.#reportUnreadable(agent, reason),
+    });
+  }
+
+  /**
+   * Before a hook command sends a call to the port, it asks for proof that its collector listens
+   * there.
+   */
+  prove(c: Context): Response {
+    const proof = this.#hookKeys.answer(
+      c.req.header(PROOF_HEADER) ?? '',
+      c.req.header('host') ?? '',
+    );
+    if (proof === undefined) {
+      const advice = `${PROOF_HEADER} has to prove that the sender knows a secret of this collector and means its port; other ports belong in public-url`;
+      throw new RouteError(403, 'not-proven', advice);
+    }
+    return new Response(null, {
+      status: 204,
+      headers: { [PROOF_HEADER]: proof, 'cache-control': 'no-store' },
+    });
+  }
+
+  /** Returns a function that tells the state of the hook calls of an agent. */
+  async readStates(): Promise<(agent: string) => HookState> {
+    const { capture, 'capture-category': categories } = this.values;
+    const spooled = await this.#spools.waiting().catch(() => undefined);
+    return (agent) => ({
+      lastCallAt: this.#lastCalls.get(agent) ?? null,
+      refused: this.#rejectedCalls.get(agent) ?? 0,
+      holdMs: this.#approvalTimes.get(agent) ?? 0,
+      capture,
+      categories,
+      waiting: spooled === undefined ? undefined : (spooled.get(agent) ?? 0),
+    });
+  }
+
+  /** Opens the ways by which hook commands find the collector at `url`. */
+  async start(url: string): Promise<void> {
+    const { values } = this;
+    const { log } = this.#parts.host;
+    for (const variable of values['redact-env']) {
+      if ((process.env[variable] ?? '') !== '') continue;
+      log.warn(
+        { variable },
+        'redact-env names a variable that is not set, so its value cannot be removed from content',
+      );
+    }
+
+    this.#folders = hookFolders(this.#parts.data, url);
+    if (values.spool !== 'off') {
+      const ownSpools = this.#folders.map((folder) => join(folder, 'spool'));
+      void this.#spools.watch([...ownSpools, ...spoolFolders(url, values)]);
+    }
+    // Open the sockets after `spools.watch`. Otherwise a new call could overtake older calls that
+    // wait in a spool.
+    const closers = await Promise.all(
+      this.#folders.map((folder) => openHookSocket(folder, this.take, log)),
+    );
+    this.#socketClosers = closers.filter((close) => close !== undefined);
+
+    await this.#informCommands(values).catch((error: unknown) => {
+      log.warn(
+        { err: error },
+        'cannot write the settings for hook commands: calls that wait have names and numbers only',
+      );
+    });
+    await this.#hookKeys.write(url).catch((error: unknown) => {
+      log.error(
+        { err: error },
+        'cannot write the key for hook commands: they do not recognise this collector, and put their calls into the spool',
+      );
+    });
+  }
+
+  /**
+   * Applies new settings. The steps that can fail come first, so that the old settings then stay in
+   * force.
+   */
+  async reload(values: HookValues): Promise<void> {
+    const options = loadAdapterOptions(values);
+    await this.#informCommands(values);
+    this.values = values;
+    this.#adapterOptions = options;
+    // The new adapters restore their sessions from the history.
+    this.#createAdapters();
+  }
+
+  async stop(): Promise<void> {
+    // Close the sockets first, so that new hook calls go to the spool.
+    const closed = Promise.all(this.#socketClosers.map((close) => close()));
+    // An agent with a pending approval then asks in its own terminal.
+    this.#approvals.close();
+    await Promise.all([this.imports.stop(), this.#liveTokens.close()]);
+    await closed;
+    await this.#hookKeys.remove();
+    await Promise.all([this.#spools.close(), this.#largeCalls.close()]);
+  }
+
+  #createAdapters(): void {
+    for (const definition of this.#parts.definitions) {
+      this.#adapters.set(definition.agent, definition.create(this.#adapterOptions));
+    }
+  }
+
+  /** In a transcript, a call belongs to the turn that it names, even if another one is open. */
+  #createTranscriptAdapter(agent: string): HookAdapter | undefined {
+    const definition = this.#parts.definitions.find((each) => each.agent === agent);
+    return definition?.create({ ...this.#adapterOptions, namedRuns: true });
+  }
+
+  /** Writes the settings that hook commands obey while no collector runs. */
+  async #informCommands(values: HookValues): Promise<void> {
+    const start = values.autostart ? this.#parts.startCommand : undefined;
+    const settings = defined({ env: captureVariables(values), start });
+    await Promise.all(this.#folders.map((folder) => writeCommandSettings(folder, settings)));
+  }
+
+  #countRejected(agent: string): void {
+    if (this.#adapters.has(agent)) {
+      this.#rejectedCalls.set(agent, (this.#rejectedCalls.get(agent) ?? 0) + 1);
+    }
+  }
+
+  #countLost(count: number, reason: string): void {
+    countLostCalls(hookFolder(this.#parts.data), count, reason);
+  }
+
+  #reportUnreadable(agent: string, reason: string): void {
+    this.#countRejected(agent);
+    this.#countLost(1, `a call of ${agent} was unreadable`);
+    this.#parts.host.log.warn({ agent, reason }, 'a hook call is lost: it cannot be read');
+  }
+}
+
+function loadAdapterOptions(values: HookValues): AdapterOptions {
+  return { host: hostname() || 'localhost', ...loadCapture(values) };
+}

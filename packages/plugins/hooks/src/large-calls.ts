@@ -1,0 +1,79 @@
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
+
+import {
+  AdapterError,
+  type AdapterErrorCode,
+  type HookRecord,
+  type ReadOptions,
+} from '@aepkit/adapter-kit';
+import type { CaptureSettings } from '@aepkit/hook-client/protocol';
+import { serial } from '@aepkit/utils';
+
+/**
+ * Calls above this size, in bytes, are read in a thread. For a call of 10 MB, computing digests and
+ * removing secrets takes half a second.
+ */
+export const LARGE_CALL_BYTES = 131_072;
+
+/** A hook call at its capture level. */
+export interface ReadCall {
+  readonly record: HookRecord;
+  /**
+   * The `transcript_path` of the call: the file in which the agent stores the session. The value is
+   * not checked yet.
+   */
+  readonly transcript: unknown;
+}
+
+/** A large call for the thread. */
+export interface LargeCall {
+  readonly agent: string;
+  readonly bytes: Uint8Array;
+  readonly options: ReadOptions;
+  readonly settings: CaptureSettings;
+}
+
+/** Answer of the thread: the call, or the parts of an `AdapterError`. */
+export type ThreadAnswer =
+  ReadCall | { readonly code: AdapterErrorCode; readonly path: string; readonly message: string };
+
+// Tests run this file as TypeScript, which a thread cannot load. They use the built file.
+const THREAD = new URL(
+  import.meta.url.endsWith('.ts') ? '../dist/call-thread.js' : './call-thread.js',
+  import.meta.url,
+);
+
+/**
+ * Reads large calls in a thread, so that small calls do not wait for them. The thread starts with
+ * the first call.
+ */
+export class LargeCalls {
+  readonly #inOrder = serial();
+  readonly #closing = new AbortController();
+  #thread: Worker | undefined;
+
+  /**
+   * Rejects with AdapterError `invalid-payload`, and with another error if the thread has died. The
+   * next call starts another one.
+   */
+  read(call: LargeCall): Promise<ReadCall> {
+    return this.#inOrder(async () => {
+      const { signal } = this.#closing;
+      signal.throwIfAborted();
+      this.#thread ??= new Worker(THREAD, { name: 'aepkit hooks' }).on(
+        'error',
+        () => (this.#thread = undefined),
+      );
+      this.#thread.postMessage(call);
+      const [answer] = (await once(this.#thread, 'message', { signal })) as [ThreadAnswer];
+      if ('record' in answer) return answer;
+      throw new AdapterError(answer.code, answer.path, answer.message);
+    });
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await this.#thread?.terminate();
+  }
+}

@@ -1,0 +1,79 @@
+// To follow one hook call, start in `route.ts`.
+import { AGENTS } from '@aepkit/agents';
+import { HTTP_LIMITS } from '@aepkit/binding-http/plugin';
+import type { CommandSettings } from '@aepkit/hook-client/protocol';
+import { definePlugin, defineService, optional } from '@aepkit/plugin';
+import { API } from '@aepkit/plugin-api';
+import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
+
+import { mapHookError } from './errors.js';
+import { HookServer } from './hook-server.js';
+import { approvalTimes, loadCapture } from './setting-values.js';
+import { hookSettings } from './settings.js';
+import { agentsRoute, setupRoutes, transcriptRoutes } from './setup-routes.js';
+
+/** The program that runs the collector. */
+export interface Installation {
+  /** File with the whole hook command, for `installHooks` in `@aepkit/agents/hooks`. */
+  readonly hookCommand: string;
+  /** Program and arguments with which hooks start the collector. */
+  readonly startCommand: CommandSettings['start'];
+}
+
+/**
+ * Without an {@link Installation}, the page cannot connect agents, and hooks start no collector.
+ */
+export const INSTALLATION = defineService<Installation>('@aepkit/plugin-hooks/installation');
+
+/** Takes the hook calls and transcripts of agents, and adds the routes that connect agents. */
+export const hooksPlugin = definePlugin({
+  name: 'hooks',
+  settings: hookSettings,
+  needs: {
+    api: API,
+    history: HISTORY,
+    data: DATA_FOLDER,
+    limits: HTTP_LIMITS,
+    installation: optional(INSTALLATION),
+  },
+  check(values) {
+    loadCapture(values);
+    approvalTimes(values.hold, [...AGENTS.keys()]);
+  },
+  async setup(host, values, { api, history, data, limits, installation }) {
+    // One process has to number all hook calls of a session, so collectors that share a database
+    // accept no hook calls.
+    if (values.store !== undefined) {
+      agentsRoute(api);
+      return undefined;
+    }
+
+    const agents = await Promise.all([...AGENTS.values()].map((load) => load()));
+    const definitions = agents.map(({ adapter }) => adapter);
+    const startCommand = installation?.startCommand;
+    const server = new HookServer(
+      { host, history, data, limits, definitions, startCommand },
+      values,
+    );
+
+    const parts = {
+      host,
+      api,
+      data,
+      settings: () => server.values,
+      hookCommand: installation?.hookCommand,
+    };
+    setupRoutes(parts);
+    transcriptRoutes(parts, server.imports);
+    agentsRoute(api, () => server.readStates());
+    host.route('/hooks/:agent', ['GET'], 'open', (c) => server.prove(c));
+    host.route('/hooks/:agent', ['POST'], 'emit', server.take);
+    host.mapErrors(mapHookError);
+
+    return {
+      start: (url) => server.start(url),
+      reload: (changed) => server.reload(changed),
+      stop: () => server.stop(),
+    };
+  },
+});

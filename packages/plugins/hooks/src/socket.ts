@@ -1,0 +1,82 @@
+import { once } from 'node:events';
+import { chmod, rm } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+
+import type { Principal } from '@aepkit/access';
+import { endpointSettings } from '@aepkit/config';
+import { hookFolder } from '@aepkit/config/folders';
+import { createApp } from '@aepkit/endpoint';
+import { type Log, type RouteHandler } from '@aepkit/plugin';
+import { mapHistoryError } from '@aepkit/storage';
+import { systemTimers, within } from '@aepkit/utils';
+import { makeFolder } from '@aepkit/utils/files';
+import { getRequestListener } from '@hono/node-server';
+
+import { mapHookError } from './errors.js';
+
+/**
+ * Longest wait for requests that have begun when the socket closes, in milliseconds. The launcher,
+ * too, waits about a second for its response.
+ */
+const MAX_CLOSE_MS = 1000;
+
+/**
+ * Only the owner can enter the folder of the socket, so there is no token, Host or Origin to check.
+ */
+const OWNER: Principal = { name: 'owner', scopes: new Set(['emit'] as const), authenticated: true };
+
+/**
+ * Returns the hook folders of a collector: that of its data folder, and the default one if it has
+ * the default port. That is where people's agents and commands look for a collector.
+ */
+export function hookFolders(data: string, url: string): readonly string[] {
+  const isDefault = new URL(url).port === String(endpointSettings.port.default);
+  return [...new Set([hookFolder(data), ...(isDefault ? [hookFolder()] : [])])];
+}
+
+/**
+ * Listens on the socket of a hook folder for `POST /hooks/{agent}`, and for nothing else. An
+ * existing socket is replaced: this collector has the lock of the data folder, or the default port
+ * for the default folder. So the collector that created that socket is gone.
+ *
+ * Returns a function that stops taking new calls, and settles when those that have begun are
+ * answered. Returns undefined on Windows, and if the socket cannot be opened. Then hook commands
+ * use the port, or put their calls into the spool.
+ */
+export async function openHookSocket(
+  folder: string,
+  handle: RouteHandler,
+  log: Log,
+): Promise<(() => Promise<void>) | undefined> {
+  if (process.platform === 'win32') return undefined;
+  const app = createApp(
+    (error) => mapHookError(error) ?? mapHistoryError(error),
+    (error) => log.error({ err: error }, 'a hook call failed'),
+  );
+  app.post('/hooks/:agent', (c) => handle(c, OWNER));
+  const answer = getRequestListener(app.fetch, { overrideGlobalObjects: false });
+  const server = createServer((request, response) => void answer(request, response));
+  const path = join(folder, 'socket');
+  try {
+    makeFolder(folder);
+    await chmod(folder, 0o700);
+    await rm(path, { force: true });
+    await once(server.listen(path), 'listening');
+  } catch (error) {
+    log.warn(
+      { err: error, path },
+      'cannot open the socket for hooks: their calls arrive up to a second late',
+    );
+    return undefined;
+  }
+  // A connection that cannot be accepted, for lack of a descriptor for example, must not end the
+  // process.
+  server.on('error', (error) => {
+    log.error({ err: error }, 'the socket for hooks failed');
+  });
+  return async () => {
+    await within(systemTimers, MAX_CLOSE_MS, once(server.close(), 'close'));
+    server.closeAllConnections();
+  };
+}

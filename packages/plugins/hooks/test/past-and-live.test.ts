@@ -1,0 +1,128 @@
+import { computeStatus } from '@aepkit/activity';
+import { AGENTS } from '@aepkit/agents';
+import { SILENT_LOG } from '@aepkit/endpoint';
+import type { WireEvent } from '@aepkit/envelope';
+import { openHistory } from '@aepkit/history';
+import { copyTranscripts, readRecording, tempDir } from '@aepkit/testkit';
+import { expect, it, onTestFinished, vi } from 'vitest';
+
+import { createHookIngest } from '../src/ingest.js';
+import { FROM_TRANSCRIPTS } from '../src/transcripts/import-file.js';
+import { createImports } from '../src/transcripts/import-job.js';
+import { followTurns } from '../src/transcripts/live-transcripts.js';
+
+vi.setConfig({ testTimeout: 60_000 });
+const PATIENT = { timeout: 40_000 };
+
+/** A collector without its server, beside an agent that has written its recorded session. */
+async function machine(agent: string, variable: string, folder: string) {
+  const dir = await tempDir();
+  const recordings = new URL(`../../../packages/adapters/${agent}/recordings/`, import.meta.url);
+  vi.stubEnv(variable, dir.path);
+  copyTranscripts(new URL('transcripts', recordings), dir.file(folder));
+  const { adapter } = await AGENTS.get(agent)!();
+  const history = await openHistory({ path: dir.file('history.sqlite') });
+  const live = adapter.create({ host: 'box' });
+  const ingest = async (events: readonly WireEvent[]) => ({
+    admissions: await history.append(events),
+  });
+  const hookIngest = createHookIngest({
+    adapters: new Map([[agent, live]]),
+    history,
+    hub: { ingest },
+  });
+  const parts = {
+    createAdapter: () => adapter.create({ host: 'box', namedRuns: true }),
+    hookIngest,
+    history,
+    flushSpools: () => Promise.resolve(),
+  };
+  const followed = followTurns(
+    { hookCalled: () => undefined, close: () => Promise.resolve() },
+    parts,
+    SILENT_LOG,
+  );
+  onTestFinished(async () => {
+    await followed.close();
+    await history.close();
+    await dir.remove();
+    vi.unstubAllEnvs();
+  });
+  return {
+    history,
+    followed,
+    imports: createImports(dir.path, parts, SILENT_LOG),
+    /** Stores the hook calls of a scenario, or of all. */
+    async play(only?: string) {
+      const lines = readRecording(new URL('sessions.jsonl', recordings)).filter(
+        ({ scenario }) => scenario === (only ?? scenario),
+      );
+      const taken = [];
+      for (const record of lines.map(({ payload }) => live.read(payload))) {
+        taken.push({ record, events: await hookIngest.take(record, FROM_TRANSCRIPTS) });
+      }
+      return taken;
+    },
+  };
+}
+
+it.each([
+  ['opencode', 0, 'XDG_DATA_HOME', 'opencode'],
+  ['pi', 0, 'PI_CODING_AGENT_DIR', 'sessions'],
+  ['cline', 0, 'CLINE_DIR', 'data/sessions'],
+  ['copilot-cli', 18, 'COPILOT_HOME', 'session-state'],
+  ['qwen-code', 18, 'QWEN_HOME', 'projects'],
+])(
+  'an import adds nothing to a session that %s has reported, except the tokens of %i answers',
+  async (agent, answers, variable, folder) => {
+    const { play, imports } = await machine(agent, variable, folder);
+    await play();
+    imports.start({ from: [agent] });
+    await expect.poll(() => imports.progress()?.state, PATIENT).toBe('done');
+    expect(imports.progress()).toMatchObject({
+      files: 1,
+      unreadable: 0,
+      unknownLines: 0,
+      turns: 0,
+      calls: 0,
+      answers,
+      events: answers,
+    });
+  },
+);
+
+it.each([
+  ['model-error', ['run.started', 'run.failed']],
+  [
+    'permission-denied',
+    ['attention.answered', 'attention.resolved', 'x.copilot-cli.tool.unfinished', 'run.cancelled'],
+  ],
+])(
+  'the transcript ends a turn of Copilot CLI with a %s, which no hook reports',
+  async (scenario, ending) => {
+    const { play, followed, history } = await machine(
+      'copilot-cli',
+      'COPILOT_HOME',
+      'session-state',
+    );
+    for (const { record, events } of await play(scenario)) {
+      followed.hookCalled(record, undefined, events);
+    }
+    const types = async () =>
+      (await Array.fromAsync(history.events()))
+        .map(({ event }) => event.type)
+        .filter((type) => !type.includes('.session.'));
+    await expect.poll(async () => (await types()).slice(-ending.length), PATIENT).toEqual(ending);
+  },
+);
+
+it('imported sessions that finished before the first start are quiet, not your turn', async () => {
+  const { imports, history } = await machine('claude-code', 'CLAUDE_CONFIG_DIR', 'projects');
+  imports.start({ from: ['claude-code'] });
+  await expect.poll(() => imports.progress()?.state, PATIENT).toBe('done');
+  await history.caughtUp();
+  const states = (await history.sessions()).map(
+    ({ activity, marks }) => computeStatus(activity!, Date.now(), marks.seenAt).state,
+  );
+  expect(states).toEqual(['quiet', 'quiet', 'quiet', 'quiet']);
+});

@@ -1,0 +1,124 @@
+import { Secrets } from '@aepkit/access';
+import { type Log, RouteError } from '@aepkit/plugin';
+import { backgroundTimers, delay } from '@aepkit/utils';
+import { bearer } from '@aepkit/utils/http';
+
+import type { Message } from './message.js';
+import type { NotifyValues } from './settings.js';
+
+const LIFETIME_MS = 3_600_000;
+const MAX_BUTTONS = 1000;
+/**
+ * A connection to the push service ntfy is replaced after this time. If it broke while the machine
+ * slept, it would never end.
+ */
+const CONNECTION_MS = 60_000;
+const RECONNECT_MS = 5000;
+/**
+ * Body of a button, as it arrives in the topic for answers. 43 characters are 32 bytes in
+ * base64url.
+ */
+const TOKEN = /\{"token":"([\w-]{43})"\}/g;
+/**
+ * Number of characters at the end of a chunk that are searched again with the next chunk, because
+ * the body of a button can span both.
+ */
+const OVERLAP_CHARS = 100;
+
+/**
+ * Buttons in notifications. Each has a token that does one thing, once, within an hour. Tokens
+ * become invalid when the collector stops.
+ */
+export class Buttons {
+  readonly #values: NotifyValues;
+  readonly #log: Log;
+  readonly #signal: AbortSignal;
+  readonly #actions = new Secrets<() => Promise<unknown>>(MAX_BUTTONS, LIFETIME_MS);
+  #lastExpiresAt = 0;
+  #isListening = false;
+
+  constructor(values: NotifyValues, log: Log, signal: AbortSignal) {
+    this.#values = values;
+    this.#log = log;
+    this.#signal = signal;
+  }
+
+  /** Returns a button for an action, or none if buttons are off. */
+  create(label: string, action: () => Promise<unknown>): Message['buttons'] {
+    const {
+      'notify-buttons': way,
+      'notify-ntfy': topicUrl,
+      'public-url': [publicUrl],
+    } = this.#values;
+    if (way === 'off') return [];
+    const token = this.#actions.create(action);
+    this.#lastExpiresAt = Date.now() + LIFETIME_MS;
+    // With `ntfy`, the phone posts to a second topic that the collector reads. With `public-url`,
+    // it posts to the collector.
+    const url =
+      way === 'ntfy'
+        ? `${topicUrl}-answers`
+        : new URL('/api/notifications/decision', publicUrl).href;
+    if (way === 'ntfy' && !this.#isListening) void this.#listen(url);
+    // Proxies log addresses, and programs open them for previews. So the token is in the body of a
+    // POST.
+    return [{ label, url, body: JSON.stringify({ token }) }];
+  }
+
+  /**
+   * Runs the action of a button. Rejects with RouteError `invalid-button`, or as the action does.
+   */
+  async press(token: string): Promise<void> {
+    const action = this.#actions.take(token);
+    if (action === undefined) {
+      throw new RouteError(
+        403,
+        'invalid-button',
+        'this button was used before or has expired. Answer in the page or in the terminal',
+      );
+    }
+    await action();
+  }
+
+  /** Reads the topic for answers until all buttons have expired. */
+  async #listen(url: string): Promise<void> {
+    this.#isListening = true;
+    let hasFailed = false;
+    while (Date.now() < this.#lastExpiresAt && !this.#signal.aborted) {
+      // The pause runs during the connection, so it delays only the attempt after a quick failure.
+      const pause = delay(backgroundTimers, RECONNECT_MS, this.#signal);
+      const timeout = AbortSignal.timeout(CONNECTION_MS);
+      const isRead = await this.#read(url, AbortSignal.any([this.#signal, timeout])).catch(
+        () => timeout.aborted || this.#signal.aborted,
+      );
+      if (!isRead && !hasFailed) {
+        this.#log.warn(
+          {},
+          'cannot read answers from ntfy. Check the network, and that notify-ntfy-token may read the topic that ends in -answers',
+        );
+      }
+      hasFailed = !isRead;
+      await pause;
+    }
+    this.#isListening = false;
+  }
+
+  /** Returns false if ntfy rejects the request. */
+  async #read(url: string, signal: AbortSignal): Promise<boolean> {
+    // ntfy repeats the last minutes, so no answer is lost between two connections. A token that
+    // comes twice does nothing.
+    const { ok, body } = await fetch(`${url}/raw?since=5m`, {
+      headers: bearer(this.#values['notify-ntfy-token']),
+      redirect: 'manual',
+      signal,
+    });
+    let text = '';
+    for await (const chunk of body?.pipeThrough(new TextDecoderStream()) ?? []) {
+      text = text.slice(-OVERLAP_CHARS) + chunk;
+      for (const [, token = ''] of text.matchAll(TOKEN)) {
+        await this.press(token).catch(() => undefined);
+      }
+    }
+    return ok;
+  }
+}

@@ -1,0 +1,52 @@
+import { ROUTES } from '@aepkit/api';
+import { ConfigError } from '@aepkit/config';
+import { definePlugin, type Host, RouteError } from '@aepkit/plugin';
+import { API } from '@aepkit/plugin-api';
+import { DECISIONS } from '@aepkit/plugin-history-api';
+import { HISTORY } from '@aepkit/storage';
+
+import { Notifier } from './notifier.js';
+import { checkNotifySettings, settings } from './settings.js';
+
+/** Notifies a person when an agent needs them, and adds the routes under `/api/notifications`. */
+export const notifyPlugin = definePlugin({
+  name: 'notify',
+  settings,
+  needs: { api: API, history: HISTORY, decide: DECISIONS },
+  check: checkNotifySettings,
+  setup(host, values, { api, history, decide }) {
+    const parts = { history, decide, log: host.log };
+    let notifier = new Notifier(values, parts);
+
+    api(ROUTES['POST /api/notifications/test'], async () => {
+      // A person who has just edited the settings file wants to test the new settings.
+      await reloadSettings(host);
+      return { results: await notifier.test() };
+    });
+    api(ROUTES['POST /api/notifications/decision'], async ({ body }) => {
+      await notifier.buttons.press(body.token);
+      return {};
+    });
+
+    return {
+      ready: () => notifier.start(),
+      reload(changed) {
+        // The buttons of sent notifications stop working, too: a person may have changed the ntfy
+        // topic because others know it.
+        notifier.close();
+        notifier = new Notifier(changed, parts);
+        notifier.start();
+      },
+      stop: () => notifier.close(),
+    };
+  },
+});
+
+/** Only the owner can ask for this, so the error may name files. */
+async function reloadSettings(host: Host): Promise<void> {
+  try {
+    await host.reloadSettings();
+  } catch (error) {
+    throw error instanceof ConfigError ? new RouteError(409, error.code, error.message) : error;
+  }
+}

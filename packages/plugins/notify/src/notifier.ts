@@ -1,0 +1,201 @@
+// An occasion is a reason to notify: a question that waits, or the end of a turn. A channel is a
+// way to send, such as the push service ntfy.
+import { setMaxListeners } from 'node:events';
+
+import type { History } from '@aepkit/history';
+import { type Log, RouteError } from '@aepkit/plugin';
+import type { Decide } from '@aepkit/plugin-history-api';
+import { backgroundTimers, delay } from '@aepkit/utils';
+
+import { Buttons } from './buttons.js';
+import { type Channel, channelsOf, SendError } from './channels.js';
+import { compose, type Message, note } from './message.js';
+import { type Occasion, occasionsOf, watchOccasions } from './occasions.js';
+import { isQuietTime, type NotifyValues } from './settings.js';
+
+const MINUTE_MS = 60_000;
+const MAX_PER_MINUTE = 20;
+/** Notifications that can wait at a time. Further ones are dropped. */
+const MAX_PENDING = 1000;
+/** Delay before each attempt to deliver a message, in milliseconds. */
+const ATTEMPTS_MS = [0, 5000, 60_000];
+/** Sender of answers from buttons. The page shows this name as "from a notification". */
+const SENDER = 'aepkit-notification';
+const PRINCIPAL = {
+  name: SENDER,
+  scopes: new Set(['observe', 'control'] as const),
+  authenticated: true,
+};
+
+/** Parts of the collector that {@link Notifier} needs. */
+interface NotifierParts {
+  readonly history: History;
+  readonly decide: Decide;
+  readonly log: Log;
+}
+
+/** Sends notifications with one state of the settings. */
+export class Notifier {
+  readonly buttons: Buttons;
+  readonly #values: NotifyValues;
+  readonly #parts: NotifierParts;
+  readonly #channels: readonly Channel[];
+  readonly #closing = new AbortController();
+  readonly #revision: number;
+  #pending = 0;
+  #sentAt: readonly number[] = [];
+
+  constructor(values: NotifyValues, parts: NotifierParts) {
+    const { signal } = this.#closing;
+    // Each notification that waits listens to this signal.
+    setMaxListeners(Infinity, signal);
+    this.#values = values;
+    this.#parts = parts;
+    this.#channels = channelsOf(values);
+    this.buttons = new Buttons(values, parts.log, signal);
+    this.#revision = parts.history.revision();
+  }
+
+  /** Begins to notify. Changes since the construction count, too. */
+  start(): void {
+    const { signal } = this.#closing;
+    const values = this.#values;
+    const parts = this.#parts;
+    const onError = (error: unknown): void => {
+      if (!signal.aborted) parts.log.error({ err: error }, 'cannot prepare a notification');
+    };
+    const onOccasion = (occasion: Occasion): void => {
+      if (!values['notify-on'].includes(occasion.reason) || this.#pending >= MAX_PENDING) return;
+      this.#pending += 1;
+      void this.#notify(occasion)
+        .catch(onError)
+        .finally(() => (this.#pending -= 1));
+    };
+    if (this.#channels.length > 0) {
+      watchOccasions(parts.history, { since: this.#revision, signal, onOccasion, onError });
+    }
+  }
+
+  /**
+   * Sends a message on each channel now, also in quiet hours. Returns why a channel failed, or
+   * null.
+   */
+  test(): Promise<{ channel: string; error: string | null }[]> {
+    return Promise.all(
+      this.#channels.map(async (channel) => {
+        const buttons = this.buttons.create('Try this button', () =>
+          this.#deliver(channel, note('test', 'aepkit', 'Buttons work.')),
+        );
+        const sending = channel.send(
+          {
+            ...note('test', 'aepkit', 'Notifications work.'),
+            url: this.#values['public-url'][0],
+            buttons,
+          },
+          this.#closing.signal,
+        );
+        return {
+          channel: channel.name,
+          error: await sending.then(
+            () => null,
+            (error: unknown) => (error as Error).message,
+          ),
+        };
+      }),
+    );
+  }
+
+  /** Drops the notifications that wait, and stops reading answers. */
+  close(): void {
+    this.#closing.abort();
+  }
+
+  async #notify(occasion: Occasion): Promise<void> {
+    const {
+      'public-url': [publicUrl],
+    } = this.#values;
+    if (!(await this.#waitUntilDue(occasion))) return;
+    const { message, options } = await compose(this.#parts.history, occasion, this.#values);
+    const url = publicUrl && new URL(`/s/${occasion.sessionId}`, publicUrl).href;
+    await Promise.all(
+      this.#channels.map((channel) => {
+        const buttons = options.flatMap((option) => this.#answerButton(channel, occasion, option));
+        return this.#deliver(channel, { ...message, url, buttons }, occasion);
+      }),
+    );
+  }
+
+  /**
+   * Waits for `notify-delay-ms`. In quiet hours or at `MAX_PER_MINUTE`, a question waits longer,
+   * and other occasions are dropped. Returns whether to send.
+   */
+  async #waitUntilDue(occasion: Occasion): Promise<boolean> {
+    for (
+      let waitMs = this.#values['notify-delay-ms'];
+      await this.#isStillNeededAfter(waitMs, occasion);
+      waitMs = MINUTE_MS
+    ) {
+      const now = new Date();
+      // `abs`, because the clock can be set back.
+      this.#sentAt = this.#sentAt.filter((time) => Math.abs(now.getTime() - time) < MINUTE_MS);
+      if (this.#sentAt.length < MAX_PER_MINUTE && !isQuietTime(this.#values['notify-quiet'], now)) {
+        this.#sentAt = [...this.#sentAt, now.getTime()];
+        return true;
+      }
+      if (occasion.reason !== 'asks-you') break;
+    }
+    return false;
+  }
+
+  /** Waits, and returns whether the session still needs a person for the same reason. */
+  async #isStillNeededAfter(waitMs: number, occasion?: Occasion): Promise<boolean> {
+    if (!(await delay(backgroundTimers, waitMs, this.#closing.signal))) return false;
+    if (occasion === undefined) return true;
+    const [summary] = await this.#parts.history.sessions({ sessionId: occasion.sessionId });
+    return (
+      summary !== undefined && occasionsOf(summary, Date.now()).some(({ id }) => id === occasion.id)
+    );
+  }
+
+  async #deliver(channel: Channel, message: Message, occasion?: Occasion): Promise<void> {
+    const { signal } = this.#closing;
+    for (const waitMs of ATTEMPTS_MS) {
+      if (waitMs > 0 && !(await this.#isStillNeededAfter(waitMs, occasion))) return;
+      try {
+        await channel.send(message, signal);
+        return;
+      } catch (error) {
+        if (!signal.aborted) {
+          this.#parts.log.warn(
+            { channel: channel.name },
+            `cannot send a notification: ${(error as Error).message}`,
+          );
+        }
+        if (!(error instanceof SendError && error.code === 'unavailable')) return;
+      }
+    }
+  }
+
+  #answerButton(channel: Channel, occasion: Occasion, option: string): Message['buttons'] {
+    if (occasion.reason !== 'asks-you') return [];
+    const given = {
+      principal: PRINCIPAL,
+      name: SENDER,
+      sessionId: occasion.sessionId,
+      event: occasion.request.event,
+      decision: { option },
+    };
+    return this.buttons.create(option === 'allow' ? 'Allow' : 'Deny', () =>
+      this.#parts.decide(given).catch((error: unknown) => {
+        // The phone shows a success as soon as ntfy has the answer, so a failure needs its own
+        // message.
+        const cause = error instanceof RouteError ? error.message : 'the collector has failed';
+        void this.#deliver(
+          channel,
+          note('too-late', 'Your answer did not count', `The reason: ${cause}.`),
+        );
+        throw error;
+      }),
+    );
+  }
+}

@@ -1,0 +1,189 @@
+import { isLoopbackHost } from '@aepkit/access';
+import { boolean, choice, ConfigError, integer, list, string } from '@aepkit/config';
+import type { PluginValues } from '@aepkit/plugin';
+
+/** Settings of notifications. They take effect while the collector runs. */
+export const settings = {
+  'notify-desktop': boolean({
+    default: false,
+    live: true,
+    help: 'Shows notifications on the desktop of this machine.',
+  }),
+  'notify-ntfy': string({
+    secret: true,
+    flag: false,
+    live: true,
+    help: 'URL of an ntfy topic that gets notifications, such as `https://ntfy.sh/TOPIC`.',
+  }),
+  'notify-ntfy-token': string({
+    secret: true,
+    flag: false,
+    live: true,
+    help: 'Access token for the ntfy server, if it needs one.',
+  }),
+  'notify-webhook': string({
+    secret: true,
+    flag: false,
+    live: true,
+    help: 'URL that gets each notification as JSON.',
+  }),
+  'notify-webhook-secret': string({
+    secret: true,
+    flag: false,
+    live: true,
+    help: 'Secret that signs requests to the webhook.',
+  }),
+  'notify-command': list({
+    flag: false,
+    live: true,
+    help: 'Program and its arguments. It runs for each notification, and gets it as JSON on standard input.',
+  }),
+  'notify-on': list({
+    default: ['asks-you', 'your-turn', 'failed'],
+    flag: false,
+    live: true,
+    help: 'States of a session that cause a notification.',
+  }),
+  'notify-delay-ms': integer({
+    default: 10_000,
+    max: 3_600_000,
+    unit: 'ms',
+    flag: false,
+    live: true,
+    help: 'Wait before a notification. If you answer within it, none is sent.',
+  }),
+  'notify-quiet': string({
+    flag: false,
+    live: true,
+    help: 'Hours without notifications, such as `22:00-07:00`, in the time zone of this machine.',
+  }),
+  'notify-text': boolean({
+    default: false,
+    flag: false,
+    live: true,
+    help: 'Whether a notification has the command, answer or error.',
+  }),
+  'notify-buttons': choice({
+    values: ['off', 'ntfy', 'public-url'],
+    default: 'off',
+    flag: false,
+    live: true,
+    help: 'Adds the buttons Allow and Deny. They answer through a second topic of your ntfy server, or at the first `public-url`.',
+  }),
+};
+
+/** Values of {@link settings}. */
+export type NotifyValues = PluginValues<typeof settings>;
+
+type NotifyKey = keyof typeof settings;
+
+const REASONS = ['asks-you', 'your-turn', 'failed'];
+const QUIET_HOURS = /^(?:[01]\d|2[0-3]):[0-5]\d-(?:[01]\d|2[0-3]):[0-5]\d$/;
+/**
+ * ntfy allows 64 characters in a topic. Buttons use a second topic, with `-answers` appended, which
+ * leaves 56.
+ */
+const TOPIC_URL = /^https?:\/\/[^?#]+\/([\w-]{1,56})$/;
+const MIN_SECRET_CHARS = 16;
+
+/**
+ * Checks the settings of notifications. Error messages never quote a value, since most values are
+ * secret. Throws ConfigError `invalid-value`.
+ */
+export function checkNotifySettings(values: NotifyValues): void {
+  const {
+    'notify-ntfy': ntfy,
+    'notify-ntfy-token': token,
+    'notify-webhook': webhook,
+    'notify-buttons': buttons,
+    'notify-quiet': quiet,
+  } = values;
+  const hasButtons = buttons !== 'off';
+  check(
+    'notify-on',
+    values['notify-on'].every((reason) => REASONS.includes(reason)),
+    `can list only ${REASONS.join(', ')}`,
+  );
+  check(
+    'notify-quiet',
+    quiet === undefined || QUIET_HOURS.test(quiet),
+    'must be two times of day, such as 22:00-07:00',
+  );
+  check(
+    'notify-buttons',
+    buttons !== 'ntfy' || ntfy !== undefined,
+    'needs a topic: set notify-ntfy',
+  );
+  check(
+    'notify-buttons',
+    buttons !== 'public-url' || values['public-url'].length > 0,
+    'needs an address that your phone reaches: set public-url, and restart aepkit',
+  );
+  // This checks only that the token fits into a header. The server checks the rest.
+  check(
+    'notify-ntfy-token',
+    token === undefined || /^[\w.~+/=-]+$/.test(token),
+    'must be an access token of ntfy, which begins with tk_',
+  );
+  if (ntfy !== undefined) {
+    const topic = TOPIC_URL.exec(ntfy)?.[1] ?? '';
+    check(
+      'notify-ntfy',
+      topic !== '',
+      'must be the URL of a topic with up to 56 letters, digits and dashes, such as https://ntfy.sh/TOPIC',
+    );
+    checkUrl('notify-ntfy', ntfy, { getsSecrets: hasButtons || token !== undefined });
+    check(
+      'notify-ntfy',
+      !hasButtons || topic.length >= MIN_SECRET_CHARS,
+      `needs a topic of at least ${MIN_SECRET_CHARS} random characters, since its readers can press the buttons`,
+    );
+  }
+  if (webhook !== undefined) {
+    checkUrl('notify-webhook', webhook, { getsSecrets: hasButtons });
+    check(
+      'notify-webhook-secret',
+      signingKey(values).length >= MIN_SECRET_CHARS,
+      `must have at least ${MIN_SECRET_CHARS} bytes. Create one with: openssl rand -hex 16`,
+    );
+  }
+}
+
+function checkUrl(key: NotifyKey, text: string, { getsSecrets }: { getsSecrets: boolean }): void {
+  const url = URL.parse(text);
+  check(
+    key,
+    url !== null && /^https?:$/.test(url.protocol) && url.username === '' && url.password === '',
+    'must be an http or https URL, without a user and a password',
+  );
+  check(
+    key,
+    !getsSecrets || url.protocol === 'https:' || isLoopbackHost(url.hostname),
+    'must use https, because it gets tokens',
+  );
+}
+
+function check(key: NotifyKey, isValid: boolean, remedy: string): asserts isValid {
+  // Flags, variables and the file are merged by now, so the origin of the value is unknown.
+  if (!isValid) throw new ConfigError('invalid-value', key, undefined, `${key} ${remedy}`);
+}
+
+/**
+ * Returns the key that signs webhooks. Receivers that follow Standard Webhooks write it in base64,
+ * after `whsec_`.
+ */
+export function signingKey({ 'notify-webhook-secret': secret = '' }: NotifyValues): Buffer {
+  return secret.startsWith('whsec_')
+    ? Buffer.from(secret.slice('whsec_'.length), 'base64')
+    : Buffer.from(secret);
+}
+
+/**
+ * Returns whether a time is within quiet hours such as `22:00-07:00`, by the time zone of this
+ * machine.
+ */
+export function isQuietTime(hours: string | undefined, time: Date): boolean {
+  const [from = '', until = ''] = hours?.split('-') ?? [];
+  const clock = time.toTimeString().slice(0, 5);
+  return from <= until ? clock >= from && clock < until : clock >= from || clock < until;
+}

@@ -1,0 +1,103 @@
+import { hash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { localUrl } from '@aepkit/access/owner-token';
+import { definePlugin, type Plugin, RouteError } from '@aepkit/plugin';
+import type { Context } from 'hono';
+import { getMimeType } from 'hono/utils/mime';
+
+/**
+ * Text of agents can be hostile, so the page runs only its own scripts, and connects only to the
+ * collector.
+ */
+const POLICY = [
+  "default-src 'none'",
+  "script-src 'self'",
+  "worker-src 'none'",
+  "style-src 'self'",
+  "font-src 'self'",
+  "img-src 'self'",
+  "connect-src 'self'",
+  "base-uri 'none'",
+  "form-action 'none'",
+  "frame-ancestors 'none'",
+  "require-trusted-types-for 'script'",
+].join('; ');
+
+const HEADERS = {
+  'content-security-policy': POLICY,
+  // A site that opens the page in a window must not keep control of that window.
+  'cross-origin-opener-policy': 'same-origin',
+  'cache-control': 'no-cache',
+  'x-content-type-options': 'nosniff',
+  'referrer-policy': 'no-referrer',
+  vary: 'accept-encoding',
+};
+
+/** Paths at which the page starts. It chooses its view by the path. */
+const VIEWS = ['/', '/s/:key', '/find', '/trends', '/setup'];
+/** A name has no second dot and no other folder, so no request can leave the folder of the page. */
+const FILE_NAME = /^(?:assets\/)?[\w-]+\.\w+$/;
+const METHODS = ['GET', 'HEAD'];
+
+/** Creates the plugin that serves the built page in a folder. Its routes need no token. */
+export function createPagePlugin(folder: string): Plugin<Record<never, never>> {
+  return definePlugin({
+    name: 'page',
+    setup({ route }) {
+      let own: URL | undefined;
+      for (const path of VIEWS) {
+        route(
+          path,
+          METHODS,
+          'open',
+          (c) => redirectToAddress(c, own) ?? serveFile(c, folder, 'index.html'),
+        );
+      }
+      route('/assets/:name', METHODS, 'open', (c) =>
+        serveFile(c, folder, `assets/${c.req.param('name') ?? ''}`),
+      );
+      return {
+        start(url) {
+          own = new URL(localUrl(url));
+        },
+      };
+    },
+  });
+}
+
+/**
+ * Another user may listen on the same port of another loopback address. `localhost` can lead there,
+ * so the page could send its requests to that user. A redirect from `localhost` to our IP address
+ * prevents that. With HTTPS, the certificate does.
+ */
+function redirectToAddress(c: Context, own: URL | undefined): Response | undefined {
+  const url = new URL(c.req.url);
+  if (own?.protocol !== 'http:' || url.host !== `localhost:${own.port}`) return undefined;
+  url.hostname = own.hostname;
+  return new Response(null, { status: 302, headers: { location: url.href } });
+}
+
+/** Returns a file of the page. Throws RouteError `not-found`. */
+async function serveFile(c: Context, folder: string, name: string): Promise<Response> {
+  const type = FILE_NAME.test(name) ? getMimeType(name) : undefined;
+  const path = join(folder, name);
+  if (type === undefined || !existsSync(path)) {
+    throw new RouteError(404, 'not-found', 'nothing is served under this path');
+  }
+
+  // The build has compressed the larger files.
+  const accepted = c.req.header('accept-encoding')?.split(/, */) ?? [];
+  const encoding = ['br', 'gzip'].find(
+    (each) => accepted.includes(each) && existsSync(`${path}.${each}`),
+  );
+  const bytes = await readFile(encoding === undefined ? path : `${path}.${encoding}`);
+
+  const etag = `"${hash('sha256', bytes, 'base64url')}"`;
+  const headers: Record<string, string> = { ...HEADERS, 'content-type': type, etag };
+  if (encoding !== undefined) headers['content-encoding'] = encoding;
+  if (c.req.header('if-none-match') === etag) return new Response(null, { status: 304, headers });
+  return new Response(bytes, { headers });
+}

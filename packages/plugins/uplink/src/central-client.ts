@@ -1,0 +1,108 @@
+// The centre is the collector of a team. An uplink sends the history of this collector there.
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
+
+import type { WireEvent } from '@aepkit/envelope';
+import { UPLINK_HEADER } from '@aepkit/plugin-history-api';
+import { CodedError, systemTimers, withDeadline } from '@aepkit/utils';
+import { bearer, parseRetryAfter, responseObject } from '@aepkit/utils/http';
+
+import type { UplinkSettings } from './settings.js';
+
+const TIMEOUT_MS = 60_000;
+const MAX_DETAIL_CHARS = 200;
+
+/**
+ * The centre has not answered as expected.
+ *
+ * - `events-rejected`: because of their size or content.
+ * - `request-rejected`: for another reason.
+ * - `not-a-collector`: another program has this URL.
+ */
+export class CentreError extends CodedError<
+  'events-rejected' | 'request-rejected' | 'not-a-collector'
+> {
+  override readonly name = 'CentreError';
+  /** Delay that the centre asks for, in milliseconds. */
+  readonly retryAfterMs: number;
+
+  constructor(code: CentreError['code'], message: string, retryAfterMs = 0) {
+    super(code, message);
+    this.retryAfterMs = retryAfterMs;
+  }
+}
+
+const ADVICE: Readonly<Record<number, string>> = {
+  401: 'Check the token in uplink-token-file',
+  403: 'The token needs the scope emit, for all agents',
+  404: 'Check the URL, and update the collector there',
+};
+
+/**
+ * Creates a client for the collector that an uplink sends to. Its methods reject with
+ * {@link CentreError}, or with the error of `fetch`.
+ *
+ * @param id identity of this collector
+ * @param closing aborts all requests when the uplink closes
+ */
+export function centreClient({ url, token }: UplinkSettings, id: string, closing: AbortSignal) {
+  function request(
+    path: string,
+    expected: number,
+    init: RequestInit = {},
+    headers = {},
+  ): Promise<Readonly<Record<string, unknown>>> {
+    return withDeadline(systemTimers, TIMEOUT_MS, closing, async (signal) => {
+      const response = await fetch(url + path, {
+        ...init,
+        headers: { ...headers, ...bearer(token) },
+        redirect: 'error',
+        signal,
+      });
+      const { status } = response;
+      const answer = await responseObject(response);
+      if (status === expected) return answer;
+      const reason = typeof answer.detail === 'string' ? answer.detail : response.statusText;
+      // The reason is logged, and a server may quote the request.
+      const detail = (token === undefined ? reason : reason.replaceAll(token, '[token]')).slice(
+        0,
+        MAX_DETAIL_CHARS,
+      );
+      // The centre names an invalid Event by its index. Any other 400 is about the request, so the
+      // same Events are tried again.
+      const code =
+        status === 413 || (status === 400 && answer.index !== undefined)
+          ? 'events-rejected'
+          : 'request-rejected';
+      const retryAfterMs = parseRetryAfter(response.headers.get('retry-after')) ?? 0;
+      throw new CentreError(
+        code,
+        `it answered ${status} (${detail}). ${ADVICE[status] ?? 'The uplink tries again'}`,
+        retryAfterMs,
+      );
+    });
+  }
+
+  return {
+    /** Returns the offset in our log up to which the centre has all Events. */
+    async offset(): Promise<number> {
+      const { offset } = await request(`api/uplinks/${id}`, 200);
+      if (typeof offset !== 'number' || !Number.isSafeInteger(offset) || offset < 0) {
+        throw new CentreError('not-a-collector', 'it is not a collector. Check the URL');
+      }
+      return offset;
+    },
+
+    /** Sends the Events between two offsets. Resolves when the centre has stored them. */
+    async send(events: readonly WireEvent[], after: number, through: number): Promise<void> {
+      const body = await promisify(gzip)(events.map(({ json }) => `${json}\n`).join(''));
+      const headers = {
+        'aep-version': '0.1',
+        'content-type': 'application/x-ndjson',
+        'content-encoding': 'gzip',
+        [UPLINK_HEADER]: `${id} ${after} ${through}`,
+      };
+      await request('api/import/events', 202, { method: 'POST', body }, headers);
+    },
+  };
+}

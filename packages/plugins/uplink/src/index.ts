@@ -1,0 +1,76 @@
+import { formatCount } from '@aepkit/activity';
+import { ROUTES } from '@aepkit/api';
+import { createClient } from '@aepkit/api/client';
+import { nodeFetch } from '@aepkit/api/node';
+import { definePlugin, optional } from '@aepkit/plugin';
+import { API } from '@aepkit/plugin-api';
+import { RETENTION } from '@aepkit/plugin-retention';
+import { HISTORY } from '@aepkit/storage';
+
+import type { RemoteAnswers } from './remote-answers.js';
+import { sentOffset, UplinkSender } from './sender.js';
+import { loadUplink, settings } from './settings.js';
+
+/** Sends the history to the central collector of a team, and adds `GET /api/uplink`. */
+export const uplinkPlugin = definePlugin({
+  name: 'uplink',
+  settings,
+  needs: { api: API, history: HISTORY, retention: optional(RETENTION) },
+  async check(values) {
+    await loadUplink(values);
+  },
+  async setup({ id, hub, log }, values, { api, history, retention }) {
+    const uplink = await loadUplink(values);
+    let sender: UplinkSender | undefined;
+    let answers: RemoteAnswers | undefined;
+
+    api(ROUTES['GET /api/uplink'], async ({ check }) => {
+      const state = check === undefined ? sender?.state : await sender?.check();
+      return { uplink: state ?? null };
+    });
+    if (uplink === undefined) return undefined;
+
+    retention?.keepAfter(() => sentOffset(history, uplink));
+    // Few collectors need this file, and its WebSocket client is slow to load.
+    const remote = uplink.answers ? await import('./remote-answers.js') : undefined;
+    return {
+      ready() {
+        if (remote !== undefined) answers = new remote.RemoteAnswers(uplink, { id, hub, log });
+        sender = new UplinkSender({
+          settings: uplink,
+          id,
+          history,
+          log,
+          onSent: (events) => answers?.sent(events),
+        });
+        log.info(
+          { uplink: uplink.url, capture: uplink.capture },
+          'this collector sends its history to another one',
+        );
+      },
+      async stop() {
+        // Wait for the last Events, because the machine of a CI job has no next start.
+        await sender?.drain(values['shutdown-ms']);
+        await Promise.all([sender?.close(), answers?.close()]);
+      },
+    };
+  },
+  async *doctor(_values, { collector }) {
+    if (collector === undefined) return;
+    const api = createClient({ ...collector, fetch: nodeFetch });
+    const { uplink } = await api.call('GET /api/uplink', { check: 'now' });
+    if (uplink === null) return;
+
+    const left = `${formatCount(uplink.waiting, 'Event')} to send`;
+    if (uplink.error === null) {
+      yield { level: 'ok', text: `${uplink.url} answers, ${left}` };
+      return;
+    }
+    yield {
+      level: 'problem',
+      text: `cannot send to ${uplink.url}: ${uplink.error} (${left})`,
+      remedy:
+        'Check that the central collector runs, and the settings uplink and uplink-token-file. Events wait until then.',
+    };
+  },
+});

@@ -1,0 +1,269 @@
+// The uplink copies the history of this collector to the collector of a team, the centre.
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { type UplinkState } from '@aepkit/api';
+import { isCommand, type WireEvent } from '@aepkit/envelope';
+import type { History } from '@aepkit/history';
+import type { Log } from '@aepkit/plugin';
+import { gate } from '@aepkit/taxonomy';
+import { delay, systemTimers, Wakeup, within } from '@aepkit/utils';
+import { backoffMs } from '@aepkit/utils/http';
+import { Slices } from '@aepkit/utils/slices';
+
+import { centreClient, CentreError } from './central-client.js';
+import type { UplinkSettings } from './settings.js';
+
+/** Limits of one request. The centre holds one from each uplink in memory. */
+const BATCH_EVENTS = 500;
+const BATCH_CHARS = 131_072;
+/** Time in which new Events join the same request, in milliseconds. */
+const GATHER_MS = 100;
+/** Longest wait for the centre in {@link UplinkSender.check}, in milliseconds. */
+const CHECK_MS = 5000;
+const DRAIN_POLL_MS = 20;
+const BACKOFF = { minMs: 500, maxMs: 60_000 };
+/**
+ * Longest wait in milliseconds, whatever the centre asks for. An idle uplink checks this often that
+ * the centre still has everything.
+ */
+const MAX_WAIT_MS = 3_600_000;
+
+/** Parts of an {@link UplinkSender}. */
+export interface SenderParts {
+  readonly settings: UplinkSettings;
+  /** Identity of this collector. */
+  readonly id: string;
+  readonly history: Pick<
+    History,
+    'events' | 'offset' | 'onCommit' | 'checkpoint' | 'setCheckpoint'
+  >;
+  readonly log: Log;
+  /** Called with Events that the centre has stored. */
+  readonly onSent?: (events: readonly WireEvent[]) => void;
+}
+
+interface Outgoing {
+  readonly offset: number;
+  readonly wire: WireEvent;
+}
+
+/**
+ * Returns the offset up to which the centre has acknowledged the history. Each centre has its own.
+ */
+export async function sentOffset(
+  history: Pick<History, 'checkpoint'>,
+  { url }: UplinkSettings,
+): Promise<number> {
+  return (await history.checkpoint(checkpointName(url))) ?? 0;
+}
+
+/**
+ * Returns the name under which the history stores the offset. `rescueHistory` depends on the prefix
+ * `sent to `. After a rescue, new Events must get offsets above the stored one, or the uplink would
+ * skip them.
+ */
+function checkpointName(url: string): string {
+  return `sent to ${url}`;
+}
+
+/**
+ * Sends a history to the centre, in the order of the log, until it is closed. Both sides store the
+ * offset after the Events, and the lower one counts. So a crash or a restored backup on either side
+ * only repeats Events, which the centre stores once.
+ */
+export class UplinkSender {
+  readonly #parts: SenderParts;
+  readonly #closing = new AbortController();
+  readonly #centre: ReturnType<typeof centreClient>;
+  readonly #done: Promise<void>;
+  /** Offset of the last Event that the centre has acknowledged. */
+  #sent = 0;
+  /** Offset of the last Event that was sent or left out. */
+  #read = 0;
+  #error: string | null = null;
+  #failures = 0;
+  #checking: Promise<string | null> | undefined;
+
+  constructor(parts: SenderParts) {
+    this.#parts = parts;
+    this.#centre = centreClient(parts.settings, parts.id, this.#closing.signal);
+    this.#done = this.#run();
+  }
+
+  get state(): UplinkState {
+    const { settings, history } = this.#parts;
+    return {
+      url: settings.url,
+      capture: settings.capture,
+      waiting: history.offset() - this.#read,
+      error: this.#error,
+    };
+  }
+
+  /**
+   * Asks the centre, then returns the state. Without this request, an idle uplink may not have
+   * noticed that the centre is down.
+   */
+  async check(): Promise<UplinkState> {
+    this.#checking ??= this.#centre
+      .offset()
+      .then(() => null, reasonOf)
+      .finally(() => (this.#checking = undefined));
+    const error = await Promise.race([
+      this.#checking,
+      sleep(CHECK_MS, 'it did not answer in time', { ref: false }),
+    ]);
+    return { ...this.state, error: error ?? this.#error };
+  }
+
+  /** Waits until all Events are sent, the uplink fails, or the time is up. */
+  async drain(maxMs: number): Promise<void> {
+    const deadline = performance.now() + maxMs;
+    while (this.#error === null && this.state.waiting > 0 && performance.now() < deadline) {
+      await sleep(DRAIN_POLL_MS);
+    }
+  }
+
+  /** Stops sending. The next start sends the rest. */
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await this.#done;
+  }
+
+  async #run(): Promise<void> {
+    const { history } = this.#parts;
+    const { signal } = this.#closing;
+    const commits = new Wakeup();
+    const stopListening = history.onCommit(() => commits.wake());
+    let isAgreed = false;
+    while (!signal.aborted) {
+      try {
+        if (!isAgreed) await this.#agreeOnOffset();
+        isAgreed = true;
+        await this.#sendNext();
+        this.#succeeded();
+        if (this.#read < history.offset()) continue;
+        await within(systemTimers, MAX_WAIT_MS, commits.wait(), signal);
+        // If the wait has ended without new Events, ask the centre for its offset again.
+        isAgreed = this.#read < history.offset();
+        await delay(systemTimers, GATHER_MS, signal);
+      } catch (error) {
+        isAgreed = false;
+        await delay(systemTimers, this.#failed(error), signal);
+      }
+    }
+    stopListening();
+  }
+
+  /** Continues from the lower one of the offsets that both sides have stored. */
+  async #agreeOnOffset(): Promise<void> {
+    const { history, settings, log } = this.#parts;
+    this.#sent = await sentOffset(history, settings);
+    this.#read = this.#sent;
+    const offset = await this.#centre.offset();
+    if (offset >= this.#sent) return;
+    log.warn(
+      { uplink: settings.url, events: this.#sent - offset },
+      'the centre lacks Events that it had acknowledged, so the uplink sends them again',
+    );
+    await this.#save(offset);
+  }
+
+  async #sendNext(): Promise<void> {
+    const { history, settings } = this.#parts;
+    const batch: Outgoing[] = [];
+    const slices = new Slices();
+    let end = history.offset();
+    let chars = 0;
+    for await (const stored of history.events({ after: this.#read })) {
+      if (stored.offset > end) break;
+      await slices.next();
+      // To store a command, the token would need the right to send commands to all agents of the
+      // team.
+      if (isCommand(stored.event.type)) continue;
+      // `gate` removes the content above a capture level.
+      const wire = gate(stored, settings.capture);
+      batch.push({ offset: stored.offset, wire });
+      chars += wire.json.length;
+      if (batch.length === BATCH_EVENTS || chars >= BATCH_CHARS) end = stored.offset;
+    }
+    await this.#send(batch, end);
+    this.#read = end;
+  }
+
+  /**
+   * An Event that the centre rejects must not block all later ones. It is sent again with less
+   * content, because skipping it would leave a gap in its session.
+   */
+  async #send(batch: readonly Outgoing[], through: number): Promise<void> {
+    const [first] = batch;
+    if (first === undefined) return;
+    const events = batch.map(({ wire }) => wire);
+    try {
+      await this.#centre.send(events, this.#sent, through);
+      await this.#save(through);
+      this.#parts.onSent?.(events);
+    } catch (error) {
+      if (!(error instanceof CentreError && error.code === 'events-rejected')) throw error;
+      // Halves the batch until the rejected Event is alone.
+      if (batch.length > 1) {
+        const half = batch.slice(0, Math.floor(batch.length / 2));
+        await this.#send(half, (half.at(-1) ?? first).offset);
+        await this.#send(batch.slice(half.length), through);
+        return;
+      }
+      const wire = [gate(first.wire, 'metadata'), gate(first.wire, 'none')].find(
+        ({ json }) => json !== first.wire.json,
+      );
+      // Nothing is left to remove. The uplink reports the error and tries again, and later Events
+      // wait.
+      if (wire === undefined) throw error;
+      this.#parts.log.warn(
+        { id: wire.event.id, reason: error.message },
+        'the centre rejects an Event, so the uplink sends it with less content',
+      );
+      await this.#send([{ ...first, wire }], through);
+    }
+  }
+
+  async #save(offset: number): Promise<void> {
+    await this.#parts.history.setCheckpoint(checkpointName(this.#parts.settings.url), offset);
+    this.#sent = offset;
+    this.#read = offset;
+  }
+
+  #succeeded(): void {
+    if (this.#error !== null) {
+      this.#parts.log.info({ uplink: this.#parts.settings.url }, 'the uplink works again');
+    }
+    this.#error = null;
+    this.#failures = 0;
+  }
+
+  /**
+   * Returns the delay before the next attempt, in milliseconds. It is random, so that uplinks that
+   * failed together do not return together.
+   */
+  #failed(error: unknown): number {
+    const reason = reasonOf(error);
+    const isNews = reason !== this.#error && !this.#closing.signal.aborted;
+    if (isNews) {
+      this.#parts.log.warn(
+        { uplink: this.#parts.settings.url, reason },
+        'the uplink cannot send. Events wait in the history',
+      );
+    }
+    this.#error = reason;
+    const asked = error instanceof CentreError ? Math.min(error.retryAfterMs, MAX_WAIT_MS) : 0;
+    return asked + backoffMs(this.#failures++, BACKOFF);
+  }
+}
+
+/** `fetch` puts the reason into the cause of its error. */
+function reasonOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  if (error.name === 'AbortError') return 'it did not answer in time';
+  return error instanceof TypeError && error.cause instanceof Error
+    ? error.cause.message || 'it does not accept connections'
+    : error.message;
+}

@@ -1,0 +1,78 @@
+import { isLoopbackHost } from '@aepkit/access';
+import { boolean, choice, string } from '@aepkit/config';
+import { wrapErrors } from '@aepkit/endpoint';
+import type { Capture } from '@aepkit/envelope';
+import type { PluginValues } from '@aepkit/plugin';
+import { readPrivateFile } from '@aepkit/utils/files';
+import { bearer, endpointUrl } from '@aepkit/utils/http';
+
+/** Settings of the uplink. */
+export const settings = {
+  uplink: string({
+    help: 'URL of the collector of your team, such as `https://aep.example`. This collector sends its whole history there.',
+  }),
+  'uplink-token-file': string({
+    help: 'File with the token for the uplink. The token needs the scope `emit`.',
+  }),
+  'uplink-token': string({
+    secret: true,
+    flag: false,
+    help: 'Token for the uplink, in place of a file. It has no flag, because other users can see command lines.',
+  }),
+  'uplink-capture': choice({
+    values: ['none', 'metadata', 'redacted', 'full'],
+    default: 'metadata',
+    help: 'The most that the uplink sends of each Event. `metadata` is names and numbers, `redacted` is text without secrets.',
+  }),
+  'uplink-answers': boolean({
+    default: false,
+    help: 'Lets people at the collector of your team answer the questions of your agents, including permission prompts.',
+  }),
+};
+
+/** Checked settings of an uplink. */
+export interface UplinkSettings {
+  /** Base URL of the centre. It ends in a slash. */
+  readonly url: string;
+  readonly token: string | undefined;
+  readonly capture: Capture;
+  /** Whether people at the centre may answer the questions of agents here. */
+  readonly answers: boolean;
+}
+
+/**
+ * Returns the settings of the uplink, or undefined if there is none. Rejects with EndpointError
+ * `config-unreadable`.
+ */
+export async function loadUplink(
+  values: PluginValues<typeof settings>,
+): Promise<UplinkSettings | undefined> {
+  const {
+    uplink,
+    'uplink-token-file': file,
+    'uplink-capture': capture,
+    'uplink-answers': answers,
+  } = values;
+  if (uplink === undefined) return undefined;
+  return await wrapErrors('config-unreadable', 'cannot use the uplink', async () => {
+    const { protocol, hostname, origin, pathname } = endpointUrl(uplink);
+    if (values.store !== undefined) {
+      throw new Error('collectors that share a database cannot have one. Remove uplink or store');
+    }
+    // AEP-0003 §8.1 requires TLS between machines.
+    if (protocol === 'http:' && !isLoopbackHost(hostname)) {
+      throw new Error(`${hostname} is another machine. Use https`);
+    }
+    if (answers && (capture === 'none' || capture === 'metadata')) {
+      throw new Error(
+        'with uplink-answers, people must see what they allow. Set uplink-capture to redacted',
+      );
+    }
+    const token =
+      values['uplink-token'] ??
+      (file === undefined ? undefined : (await readPrivateFile(file)).trim());
+    // Throws if the token does not fit into a header.
+    bearer(token);
+    return { url: origin + pathname.replace(/\/?$/, '/'), token, capture, answers };
+  });
+}

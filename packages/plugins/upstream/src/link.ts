@@ -1,0 +1,300 @@
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+
+import type { Principal } from '@aepkit/access';
+import type { Discovery } from '@aepkit/binding-http/client';
+import type { SavedPosition } from '@aepkit/binding-sse/client';
+import { EndpointError, errorMessage } from '@aepkit/endpoint';
+import type { WireEvent } from '@aepkit/envelope';
+import { type Hub, HubError } from '@aepkit/hub';
+import type { Log } from '@aepkit/plugin';
+import { coalesced, delay, systemTimers } from '@aepkit/utils';
+import { backoffMs } from '@aepkit/utils/http';
+
+import type { OwnChain } from './chain.js';
+import { unusable, type Upstream, withOwnerToken } from './load-upstreams.js';
+import {
+  inspectUpstream,
+  openUpstream,
+  type OpenUpstreamOptions,
+  RETRY_MS,
+  type UpstreamItem,
+} from './open-upstream.js';
+
+/** Gaps of one connection that are logged one by one. An upstream can report any number. */
+const MAX_LOGGED_GAPS = 20;
+/** Maximum length in the log of a string that an upstream chooses. */
+const MAX_LOGGED_CHARS = 300;
+/** Shortest and longest time between two checks for a loop, in milliseconds. */
+const RECHECK_SOON_MS = 500;
+const RECHECK_MS = 10_000;
+/** This many redelivered Events are a sign of a loop. */
+const SUSPICIOUS_EVENTS = 64;
+const BACKOFF = { minMs: RETRY_MS.minBackoffMs, maxMs: RETRY_MS.maxBackoffMs };
+
+/** State of a link. `rejected`: the upstream rejects this endpoint, or cannot be read as it is. */
+export type LinkState = 'connecting' | 'open' | 'rejected';
+
+/** Options of {@link Link}. */
+export interface LinkOptions extends Pick<OpenUpstreamOptions, 'positions' | 'maxSessions'> {
+  readonly upstream: Upstream;
+  readonly hub: Pick<Hub, 'ingest' | 'missed'>;
+  /**
+   * This endpoint and all endpoints that it reads from, directly or not. If the chain of an
+   * upstream has the id of this endpoint, there is a loop.
+   */
+  readonly chain: OwnChain;
+  readonly log: Log;
+}
+
+/**
+ * Reads all Events of an upstream until it is closed: those that the upstream has stored, then new
+ * ones. After a break it reconnects and continues. If the upstream has dropped Events meanwhile,
+ * the consumers of this endpoint get a gap marker.
+ */
+export class Link {
+  readonly url: string;
+  state: LinkState = 'connecting';
+  readonly #options: LinkOptions;
+  readonly #ingest: LinkIngest;
+  readonly #stop = new AbortController();
+  readonly #running: Promise<void>;
+  #positions: readonly SavedPosition[];
+  /** The problem that was logged last. Further attempts with the same problem log nothing. */
+  #reported: string | undefined;
+  /** Counts since the stream last opened. Each check for a loop also resets `redelivered`. */
+  #counts = { attempts: 0, gaps: 0, invalid: 0, redelivered: 0 };
+
+  constructor(options: LinkOptions) {
+    this.url = options.upstream.url;
+    this.#options = options;
+    this.#positions = options.positions;
+    this.#ingest = new LinkIngest(options.hub, (error) =>
+      this.#log('error', 'cannot store an Event from the upstream', { err: error }),
+    );
+    this.#running = this.#run();
+  }
+
+  async close(): Promise<void> {
+    this.#stop.abort();
+    await this.#running;
+  }
+
+  async #run(): Promise<void> {
+    do await this.#connect().catch((error: unknown) => this.#failed(error));
+    while (
+      await delay(systemTimers, backoffMs(this.#counts.attempts++, BACKOFF), this.#stop.signal)
+    );
+    this.#options.chain.upstreams.delete(this.url);
+    await this.#ingest.flush();
+  }
+
+  /** Reads until the stream ends, or until a check rejects the upstream. */
+  async #connect(): Promise<void> {
+    const { chain, maxSessions } = this.#options;
+    const upstream = await withOwnerToken(this.#options.upstream);
+    const inspect = (): Promise<Discovery> => inspectUpstream(upstream, chain, this.#stop.signal);
+    const check = (): Promise<unknown> =>
+      inspect().catch((error: unknown) => {
+        // An EndpointError means that the upstream is unusable. Other errors mean that it does not
+        // answer, and the stream reports that itself.
+        if (error instanceof EndpointError) throw error;
+      });
+    const stream = openUpstream(await inspect(), {
+      token: upstream.token,
+      id: chain.id,
+      positions: this.#positions,
+      maxSessions,
+    });
+    const ended = new AbortController();
+    const reading = this.#read(stream.items, upstream, check);
+    try {
+      await Promise.race([
+        reading,
+        this.#watchForLoop(check, AbortSignal.any([this.#stop.signal, ended.signal])),
+      ]);
+    } finally {
+      ended.abort();
+      await Promise.allSettled([stream.close(), reading]);
+      this.state = 'connecting';
+      // A stream that did not open has no positions.
+      const positions = stream.items.positions();
+      if (positions.length > 0) this.#positions = positions;
+    }
+  }
+
+  /**
+   * A link between two other endpoints can create a loop at any time. Hubs pass duplicates on to
+   * live consumers, so Events would circle for ever.
+   */
+  async #watchForLoop(check: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
+    const { upstreams } = this.#options.chain;
+    let pauseMs = 0;
+    let checkedAt = 0;
+    while (await delay(systemTimers, RECHECK_SOON_MS, signal)) {
+      if (performance.now() < checkedAt + pauseMs && this.#counts.redelivered < SUSPICIOUS_EVENTS) {
+        continue;
+      }
+      this.#counts.redelivered = 0;
+      checkedAt = performance.now();
+      const before = upstreams.get(this.url);
+      await check();
+      // After one chain has changed, the endpoints that read it change theirs. So the next check
+      // comes soon.
+      pauseMs = isDeepStrictEqual(before, upstreams.get(this.url))
+        ? Math.min(2 * pauseMs + RECHECK_SOON_MS, RECHECK_MS)
+        : 0;
+    }
+  }
+
+  async #read(
+    items: AsyncIterable<UpstreamItem>,
+    upstream: Upstream,
+    check: () => Promise<unknown>,
+  ): Promise<void> {
+    for await (const item of items) {
+      if (item.type === 'event') {
+        if (item.redelivered === true) this.#counts.redelivered += 1;
+        await this.#ingest.add(item.event);
+      } else if (item.type === 'open') {
+        // Check again before the first Event. Since the last check, another endpoint may have
+        // started at this address.
+        await check();
+        this.#opened(upstream);
+      } else if (item.type === 'gap') {
+        await this.#gap(item);
+      } else if (item.type === 'closed') {
+        this.state = 'connecting';
+        this.#log('warn', 'lost the connection to the upstream; trying again', {
+          reason: [item.reason, item.detail].filter(Boolean).join(': '),
+        });
+      } else if (item.type === 'rejected') {
+        throw unusable(
+          `it rejects the connection: ${item.code}: ${item.detail}`.slice(0, MAX_LOGGED_CHARS),
+        );
+      } else if (item.type === 'invalid' && this.#counts.invalid++ === 0) {
+        this.#log('warn', 'the upstream sent something that is not an Event', { code: item.code });
+      }
+    }
+  }
+
+  #opened({ token }: Upstream): void {
+    this.state = 'open';
+    this.#reported = undefined;
+    this.#counts = { attempts: 0, gaps: 0, invalid: 0, redelivered: 0 };
+    this.#log('info', 'reading from upstream');
+    if (token !== undefined) return;
+    this.#log(
+      'warn',
+      'there is no token for this upstream, so it may send names and numbers only. For content, set upstream-token-file to a file with one of its tokens',
+    );
+  }
+
+  async #gap({
+    reason: cause,
+    session,
+    earliest,
+  }: Extract<UpstreamItem, { type: 'gap' }>): Promise<void> {
+    const count = ++this.#counts.gaps;
+    if (count <= MAX_LOGGED_GAPS) {
+      this.#log('warn', 'Events are missing, because the upstream has dropped them', {
+        reason: cause,
+        session: session?.slice(0, MAX_LOGGED_CHARS),
+        earliest,
+      });
+    }
+    if (count === MAX_LOGGED_GAPS) {
+      this.#log('warn', 'further gaps of this connection are not logged');
+    }
+    if (session === undefined || earliest === undefined) return;
+    await this.#ingest.flush();
+    this.#options.hub.missed({ session, epoch: earliest.epoch, seq: earliest.seq });
+  }
+
+  #failed(error: unknown): void {
+    this.state = error instanceof EndpointError ? 'rejected' : 'connecting';
+    if (this.#stop.signal.aborted || this.#reported === errorMessage(error)) return;
+    this.#reported = errorMessage(error);
+    if (this.state === 'rejected') {
+      this.#log('error', 'cannot read from this upstream; trying again', {
+        reason: this.#reported,
+      });
+    } else {
+      this.#log('warn', 'the upstream does not answer; trying again', { reason: this.#reported });
+    }
+  }
+
+  #log(level: keyof Log, message: string, info: object = {}): void {
+    this.#options.log[level]({ upstream: this.url, ...info }, message);
+  }
+}
+
+/** Limits of one batch. The Event that reaches `MAX_BATCH_CHARS` still belongs to the batch. */
+const MAX_BATCH_EVENTS = 512;
+const MAX_BATCH_CHARS = 256 * 1024;
+/** Pause if the hub is overloaded, in milliseconds. */
+const OVERLOAD_WAIT_MS = 50;
+
+/**
+ * The upstream has authorised these Events. Commands among them are stored, but not sent to agents.
+ */
+const LINK: Principal = {
+  name: 'upstream',
+  scopes: new Set(['emit'] as const),
+  authenticated: true,
+};
+
+/**
+ * Passes Events of an upstream to the hub in their order. Events that arrive during a commit form
+ * the next batch.
+ */
+export class LinkIngest {
+  readonly #hub: Pick<Hub, 'ingest'>;
+  readonly #onError: (error: unknown) => void;
+  readonly #batch: WireEvent[] = [];
+  #chars = 0;
+
+  /** Resolves when the hub has taken all Events. Never rejects. */
+  readonly flush: () => Promise<void> = coalesced(async () => {
+    await setImmediate();
+    this.#chars = 0;
+    if (this.#batch.length > 0) await this.#ingest(this.#batch.splice(0));
+  });
+
+  /** @param onError called with the reason why Events are dropped */
+  constructor(hub: Pick<Hub, 'ingest'>, onError: (error: unknown) => void) {
+    this.#hub = hub;
+    this.#onError = onError;
+  }
+
+  /**
+   * Adds an Event. If that fills the batch, it resolves after the commit. Wait for it before you
+   * add the next one.
+   */
+  async add(event: WireEvent): Promise<void> {
+    this.#batch.push(event);
+    this.#chars += event.json.length;
+    const stored = this.flush();
+    if (this.#batch.length >= MAX_BATCH_EVENTS || this.#chars >= MAX_BATCH_CHARS) await stored;
+  }
+
+  async #ingest(events: readonly WireEvent[]): Promise<void> {
+    while (!(await this.#attempt(events))) await sleep(OVERLOAD_WAIT_MS);
+  }
+
+  /**
+   * Returns false if the Events have to be tried again. A hub that is closing will never take them,
+   * so they are dropped.
+   */
+  async #attempt(events: readonly WireEvent[]): Promise<boolean> {
+    try {
+      await this.#hub.ingest(events, { principal: LINK, via: 'link' });
+    } catch (error) {
+      if (error instanceof HubError && error.status === 503) return error.code === 'closing';
+      if (events.length === 1) this.#onError(error);
+      // One bad Event must not cost the others.
+      else for (const event of events) await this.#ingest([event]);
+    }
+    return true;
+  }
+}

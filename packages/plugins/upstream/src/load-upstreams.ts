@@ -1,0 +1,98 @@
+import { isLoopbackHost } from '@aepkit/access';
+import { ownerTokenFile, readOwnerToken } from '@aepkit/access/owner-token';
+import { dataSettings, loadSomeSettings, type Values } from '@aepkit/config';
+import { settingsFile } from '@aepkit/config/folders';
+import { EndpointError, readTokenFile } from '@aepkit/endpoint';
+
+import type { settings } from './settings.js';
+
+/** An endpoint to read from. */
+export interface Upstream {
+  /** Base URL; ends in a slash. */
+  readonly url: string;
+  readonly token: string | undefined;
+}
+
+const TOKEN = /^[A-Za-z0-9._~+/-]+=*$/;
+
+/**
+ * Returns the upstreams that the settings name, with the token for each.
+ *
+ * @throws EndpointError `upstream-unusable`, `token-file-unusable`
+ */
+export async function loadUpstreams(values: Values<typeof settings>): Promise<readonly Upstream[]> {
+  const urls = values.upstream.map(baseUrl);
+  const duplicate = urls.find((url, index) => urls.indexOf(url) !== index);
+  if (duplicate !== undefined) throw unusable(`the upstream ${duplicate} is given twice`);
+  const tokens = new Map<string, string>();
+  // Error messages name only the place, and never quote `token` or `url`: even `url` may be a
+  // misplaced token.
+  const assign = (place: string, token: string, url?: string): void => {
+    if (!TOKEN.test(token)) {
+      throw unusable(`the token in ${place} has characters that a header cannot contain`);
+    }
+    if (url === undefined && urls.length !== 1) {
+      throw unusable(
+        `the token in ${place} needs exactly one upstream; for several, write one line "URL token" for each into upstream-token-file`,
+      );
+    }
+    const upstream =
+      url === undefined ? urls[0] : urls.find((each) => URL.canParse(url) && baseUrl(url) === each);
+    if (upstream === undefined) throw unusable(`the URL in ${place} is not one of the upstreams`);
+    tokens.set(upstream, token);
+  };
+  const file = values['upstream-token-file'];
+  for (const [index, line] of (await readTokenFile(file)).split(/\r?\n/).entries()) {
+    const [first = '', second, ...others] = line.trim().split(/[ \t]+/);
+    const place = `line ${index + 1} of ${file}`;
+    if (first === '' || first.startsWith('#')) continue;
+    if (others.length > 0) throw unusable(`${place} must be a token, or "URL token"`);
+    if (second === undefined) assign(place, first);
+    else assign(place, second, first);
+  }
+  if (values['upstream-token'] !== undefined) assign('upstream-token', values['upstream-token']);
+  return urls.map((url) => ({ url, token: tokens.get(url) }));
+}
+
+/**
+ * Adds the owner's token to an upstream that has no token and is the collector of this user. Each
+ * start of the collector creates a new token. The origin must be exactly the one in the token file.
+ * So `localhost` does not match `127.0.0.1`: it may lead to the program of another user.
+ */
+export async function withOwnerToken(upstream: Upstream): Promise<Upstream> {
+  if (upstream.token !== undefined) return upstream;
+  const { data } = loadSomeSettings(dataSettings, {
+    env: process.env,
+    userConfig: settingsFile(),
+  }).values;
+  const owner = await readOwnerToken(ownerTokenFile(data));
+  return owner !== undefined && new URL(owner.url).origin === new URL(upstream.url).origin
+    ? { ...upstream, token: owner.token }
+    : upstream;
+}
+
+function baseUrl(text: string): string {
+  const url = URL.canParse(text) ? new URL(text) : undefined;
+  if (url === undefined || !/^https?:$/.test(url.protocol)) {
+    // `localhost:8787` parses as a scheme and a path. The message quotes only such a host and port,
+    // because other text may contain a password.
+    const suggestion = /^[\w.-]+:\d{1,5}\/?$/.test(text)
+      ? `; did you mean http://${text}?`
+      : ', such as http://127.0.0.1:8787';
+    throw unusable(`an upstream must be an http or https URL${suggestion}`);
+  }
+  if (url.username !== '' || url.password !== '') {
+    throw unusable('put the token for the upstream into upstream-token-file, not into the URL');
+  }
+  // AEP-0003 §8.1 requires TLS between machines. Plain HTTP is allowed for loopback, which includes
+  // the local end of a tunnel.
+  if (url.protocol === 'http:' && !isLoopbackHost(url.hostname)) {
+    throw unusable(`${url.host} is another machine: use https`);
+  }
+  return url.origin + url.pathname.replace(/\/?$/, '/');
+}
+
+/** Returns the error for an upstream that cannot be read as it is. */
+export function unusable(message: string): EndpointError {
+  return new EndpointError('upstream-unusable', message);
+}

@@ -1,0 +1,16 @@
+import { list, string } from '@aepkit/config';
+
+/** Settings of the links to upstreams. */
+export const settings = {
+  upstream: list({
+    help: 'URLs of collectors and relays to read from, such as `http://127.0.0.1:8787`.',
+  }),
+  'upstream-token-file': string({
+    help: 'File with the token for the upstream. For several upstreams, it has one line `URL token` for each.',
+  }),
+  'upstream-token': string({
+    secret: true,
+    flag: false,
+    help: 'Token for the only upstream. It has no flag, because other users can see command lines.',
+  }),
+};

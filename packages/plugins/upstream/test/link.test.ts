@@ -1,0 +1,98 @@
+import { PassThrough } from 'node:stream';
+
+import { buildSession, tick, watchLog } from '@aepkit/testkit';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
+
+import { CHAIN_MEMBER, describeChain, OwnChain } from '../src/chain.js';
+import { Link } from '../src/link.js';
+import * as upstreams from '../src/open-upstream.js';
+
+type UpstreamItem = upstreams.UpstreamItem;
+
+afterEach(() => void vi.restoreAllMocks());
+
+/** Lets the upstream state that it reads from this endpoint. */
+function upstreamReadsFrom(id: string): void {
+  const capabilities = {
+    experimental: { [CHAIN_MEMBER]: describeChain({ id: 'up', from: [id] }) },
+  };
+  vi.spyOn(globalThis, 'fetch').mockImplementation(() =>
+    Promise.resolve(Response.json({ aep: ['0.1'], endpoints: {}, capabilities })),
+  );
+}
+
+/** Opens a link of the endpoint `me`. The test gives it items, and moves its clock. */
+async function openLink() {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+  const items = Object.assign(new PassThrough({ objectMode: true }), { positions: () => [] });
+  vi.spyOn(upstreams, 'openUpstream').mockReturnValue({ items, close: () => void items.end() });
+  upstreamReadsFrom('other');
+  const watch = watchLog();
+  const chain = new OwnChain('me');
+  const hub = { ingest: vi.fn(), missed: vi.fn() };
+  const link = new Link({
+    upstream: { url: 'http://127.0.0.1:1/', token: 'token' },
+    hub,
+    chain,
+    positions: [],
+    maxSessions: 10,
+    log: watch.log,
+  });
+  onTestFinished(() => link.close().finally(() => vi.useRealTimers()));
+  const give = (...more: UpstreamItem[]): void => more.forEach((item) => items.write(item));
+  give({ type: 'open', resume: 'all' });
+  await watch.until(/^reading from upstream/);
+  return { link, hub, chain, give, ...watch };
+}
+
+const redelivered = (count: number) =>
+  buildSession(count).map((event): UpstreamItem => ({
+    type: 'event',
+    event,
+    replaces: false,
+    redelivered: true,
+  }));
+
+it('a link closes within ten seconds when another link has created a loop', async () => {
+  const { chain, until } = await openLink();
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(chain.from).toEqual(['up', 'other']);
+  upstreamReadsFrom('me');
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(await until(/^cannot read from this upstream/)).toMatchObject({
+    reason: expect.stringMatching(/loop/) as string,
+  });
+  expect(chain.from).toEqual([]);
+});
+
+it('a link looks for a loop early if many Events arrive again, but not for each of them', async () => {
+  const { give } = await openLink();
+  await vi.advanceTimersByTimeAsync(15_000);
+  vi.mocked(fetch).mockClear();
+  for (const [events, checks] of [
+    [10, 0],
+    [200, 1],
+  ] as const) {
+    give(...redelivered(events));
+    await tick();
+    await vi.advanceTimersByTimeAsync(1000);
+    expect(fetch).toHaveBeenCalledTimes(checks);
+  }
+});
+
+it('a link reports each gap after the Events before it, and logs a limited number of them', async () => {
+  const { link, hub, give, messages } = await openLink();
+  const gap: UpstreamItem = {
+    type: 'gap',
+    reason: 'exhausted',
+    session: 'x'.repeat(1000),
+    earliest: { epoch: 0, seq: 9 },
+  };
+  give(...redelivered(2), ...Array.from({ length: 30 }, () => gap));
+  await link.close();
+  expect(hub.ingest).toHaveBeenCalledBefore(hub.missed);
+  expect(hub.missed).toHaveBeenCalledTimes(30);
+  const logged = messages.filter(([text]) => text.startsWith('Events are missing'));
+  expect(logged).toHaveLength(20);
+  expect(JSON.stringify(logged[0]).length).toBeLessThan(500);
+});

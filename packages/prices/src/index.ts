@@ -1,3 +1,0 @@
-export { loadPrices } from './prices.js';
-
-export type { EstimateCost, TokenUsage } from './prices.js';

@@ -1,0 +1,13 @@
+import { HistoryError } from '@aepkit/history';
+import { RouteError } from '@aepkit/plugin';
+
+/** Returns the error response for an error of the history. Undefined for other errors. */
+export function mapHistoryError(error: unknown): RouteError | undefined {
+  if (!(error instanceof HistoryError)) return undefined;
+  if (error.code !== 'corrupt') {
+    return new RouteError(503, 'unavailable', 'the history cannot be read', { 'retry-after': '1' });
+  }
+  const message =
+    'the history is damaged. Stop the collector. Then save what is readable with `aep rescue`, or restore a backup with `aep restore`';
+  return new RouteError(503, 'unavailable', message, {}, { code: error.code });
+}
