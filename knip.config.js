@@ -44,7 +44,7 @@ export default {
     conformance: workspace(),
 
     // These stay outside the bundle of the CLI, which loads them when it needs them.
-    'apps/cli': workspace({ ignoreDependencies: ['@aepkit/prices', 'pg', 'string-width'] }),
+    'apps/cli': workspace({ ignoreDependencies: ['@pydantic/genai-prices', 'pg', 'string-width'] }),
     'packages/agents': workspace({ entry: ['src/plugin-host.ts!'] }),
     // koffi is optional. A benchmark compares with the other two, if you install them.
     'packages/weida': workspace({

@@ -1,4 +1,6 @@
 import { readOwnerToken } from '@aepkit/access/owner-token';
+import { definePlugin } from '@aepkit/plugin';
+import { askData } from '@aepkit/plugin-history-api';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
@@ -35,4 +37,33 @@ it('collector deletes sessions that are older than the settings allow, but no pi
     .poll(() => send('sessions', 'GET'))
     .toMatchObject({ sessions: [{ session: 'new' }, { session: 'pinned' }] });
   await collector.close();
+});
+
+it('a start that fails deletes no sessions', async () => {
+  await using dir = await tempDir();
+  const data = dir.file('data');
+  const first = await startCollector({ port: 0, data });
+  await post(first.url, ndjson([buildWire({ time: '2020-01-01T00:00:00Z' })]));
+  await first.close();
+  const other = await startCollector({ port: 0, data: dir.file('other') });
+  const failing = definePlugin({
+    name: 'failing',
+    setup: () => ({
+      // A request takes long enough for a deletion that has already begun.
+      async start(url) {
+        await fetch(`${url}/healthz`);
+        throw new Error('no');
+      },
+    }),
+  });
+
+  const settings = { data, 'keep-days': 1 };
+  await expect(startCollector({ ...settings, port: other.port })).rejects.toMatchObject({
+    code: 'address-unusable',
+  });
+  await expect(startCollector({ ...settings, port: 0, plugins: [failing] })).rejects.toMatchObject({
+    code: 'plugin-failed',
+  });
+  await other.close();
+  expect(await (await askData(data, '/api/sessions')).json()).toMatchObject({ sessions: [{}] });
 });
