@@ -14,7 +14,7 @@ if (major < oldest[0] || (major === oldest[0] && minor < oldest[1])) {
   process.exit(isHook ? 0 : 2);
 }
 // Agents wait for a hook command before each tool call, so it does not load the full program.
-if (isHook) await import('@aepkit/hook-client/run-hook');
+if (isHook) await import('../dist/program/hook.mjs');
 else {
   const { createRequire, enableCompileCache } = process.getBuiltinModule('node:module');
   // Not in the default folder: other users can write there, and the cache would remain after an

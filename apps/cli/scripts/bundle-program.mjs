@@ -1,7 +1,7 @@
 // Bundles the commands into `dist/program`. Node needs about a millisecond for each module, and a
 // collector has 500. Each command still runs only its own parts. The files are not minified, for
 // readable stack traces.
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { copyFile, readFile, rm, writeFile } from 'node:fs/promises';
 import { relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -88,3 +88,8 @@ const { metafile } = await build({
 await writeFile(new URL('licenses.txt', OUTPUT), licences(CLI, Object.keys(metafile.inputs)));
 // Without this file, Node would read the bundle as ES modules, like the rest of this package.
 await writeFile(new URL('package.json', OUTPUT), JSON.stringify({ type: 'commonjs' }));
+// `aep hook` runs this copy, because Node needs 2 ms to resolve the name of a package.
+await copyFile(
+  new URL(import.meta.resolve('@aepkit/hook-client/run-hook')),
+  new URL('hook.mjs', OUTPUT),
+);
