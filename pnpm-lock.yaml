@@ -308,12 +308,6 @@ importers:
       '@aepkit/api':
         specifier: workspace:*
         version: link:../../packages/api
-      '@aepkit/envelope':
-        specifier: workspace:*
-        version: link:../../packages/envelope
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../tools/testkit
       '@aepkit/utils':
         specifier: workspace:*
         version: link:../../packages/utils
@@ -689,9 +683,6 @@ importers:
         specifier: 1.4.7
         version: 1.4.7
     devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../tools/testkit
       '@hono/node-server':
         specifier: 2.1.9
         version: 2.1.9(hono@4.13.19)

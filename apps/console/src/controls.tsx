@@ -12,11 +12,11 @@ interface TabsProps<T> {
   readonly value: T;
   readonly onChoose: (value: T) => void;
   /** Returns a number to show after the label of a choice. */
-  readonly countOf?: (value: T) => number | undefined;
+  readonly getCount?: (value: T) => number | undefined;
 }
 
 /** Buttons of which one is pressed. */
-export function Tabs<T>({ label, choices, value, onChoose, countOf }: TabsProps<T>) {
+export function Tabs<T>({ label, choices, value, onChoose, getCount }: TabsProps<T>) {
   return (
     <div class="tabs" role="group" aria-label={label}>
       {choices.map(([choice, name]) => (
@@ -26,7 +26,7 @@ export function Tabs<T>({ label, choices, value, onChoose, countOf }: TabsProps<
           aria-pressed={choice === value}
           onClick={() => onChoose(choice)}
         >
-          {name} {countOf?.(choice)}
+          {name} {getCount?.(choice)}
         </button>
       ))}
     </div>

@@ -84,7 +84,7 @@ export function Now() {
             onChoose={(state) => {
               filter.value = state;
             }}
-            countOf={(state) => inState(state).length}
+            getCount={(state) => inState(state).length}
           />
           <Axis />
         </div>

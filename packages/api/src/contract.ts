@@ -9,7 +9,7 @@ export type Method = 'GET' | 'POST' | 'PUT' | 'DELETE';
 /** Method and path, such as `GET /api/sessions/{sessionId}`. */
 export type RouteName = `${Method} /${string}`;
 
-/** What a route accepts and returns. */
+/** Input, output and scope of a route. */
 export interface RouteSpec<
   Parameters extends TProperties = TProperties,
   Body extends TSchema | undefined = TSchema | undefined,

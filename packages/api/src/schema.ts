@@ -85,7 +85,7 @@ export function withDefault<Schema extends Type.TSchema>(
 export const NUMBER = Type.Number();
 /** A number, or null. */
 export const NUMBER_OR_NULL = nullable(NUMBER);
-/** What people or agents wrote. Null if it was not stored, or if the caller may not see it. */
+/** Text that people or agents wrote. Null if it was not stored, or if the caller may not see it. */
 export const CONTENT = nullable(Type.String());
 /** An object with any properties. */
 export const ANY_OBJECT = Type.Unsafe<Readonly<Record<string, unknown>>>({ type: 'object' });

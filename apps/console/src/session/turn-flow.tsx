@@ -86,7 +86,7 @@ export function TurnFlow({ turn, previous, seekTime, sight }: TurnFlowProps) {
           choices={FILTERS}
           value={filter}
           onChoose={setFilter}
-          countOf={(each) => each && rows.counts?.[each]}
+          getCount={(each) => each && rows.counts?.[each]}
         />
         {isWorking && (
           <button class="text-btn push desktop" aria-pressed={isFollowing} onClick={toEnd}>

@@ -37,9 +37,9 @@ export function Trends() {
   };
   // This number grows by one in each `RELOAD_MS` that the page is open.
   const revision = Math.round((minute.value - performance.timeOrigin) / RELOAD_MS);
-  const byDay = useLoad('GET /api/usage', { ...query, by: 'day' }, { revision });
-  const byModel = useLoad('GET /api/usage', { ...query, by: 'model' }, { revision });
-  const byTurn = useLoad('GET /api/usage', { ...query, by: 'turn', limit: 3 }, { revision });
+  const byDay = useLoad('GET /api/usage', { by: 'day', ...query }, { revision });
+  const byModel = useLoad('GET /api/usage', { by: 'model', ...query }, { revision });
+  const byTurn = useLoad('GET /api/usage', { by: 'turn', limit: 3, ...query }, { revision });
   const waits = useLoad('GET /api/waits', query, { revision });
   const tools = useLoad('GET /api/tools', { ...query, limit: 200 }, { revision });
 

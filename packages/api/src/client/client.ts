@@ -1,4 +1,5 @@
 import { CodedError, isObject, ownString } from '@aepkit/utils';
+import { bearer } from '@aepkit/utils/http';
 
 import type { Contract, RequestInput, ResponseData } from '../contract.js';
 import type { Routes } from '../routes/table.js';
@@ -118,8 +119,7 @@ export function createClient<Table = Routes, R extends FetchResponse = Response>
   async function send(name: string, input: object = {}, given: RequestOptions = {}): Promise<R> {
     const { body, ...parameters } = input as Readonly<Record<string, unknown>>;
     const [method = '', template = ''] = name.split(' ');
-    const headers = { ...given.headers };
-    if (token !== undefined) headers.authorization = `Bearer ${token}`;
+    const headers = { ...given.headers, ...bearer(token) };
     if (body !== undefined) headers['content-type'] = 'application/json';
 
     const address = url.replace(/\/$/, '') + fillPath(template, parameters);

@@ -23,7 +23,7 @@ const DESCRIPTION_ROUTES = routeTable(
 );
 
 /**
- * The type of {@link ROUTES}. It is spelled out, so that declarations do not repeat each schema.
+ * The type of {@link ROUTES}. It names its parts, so that declarations do not repeat each schema.
  */
 export type Routes = typeof SESSION_ROUTES &
   typeof ROW_ROUTES &

@@ -36,7 +36,9 @@ export const TRANSCRIPTS = Type.Object({
   agents: Type.Array(FOUND_TRANSCRIPTS),
   capture: Type.Enum(['none', 'metadata', 'default', 'redacted', 'full']),
 });
-/** What can be imported. `capture` is the setting that decides what an import stores. */
+/**
+ * Transcripts that can be imported. `capture` is the setting that decides what an import stores.
+ */
 export type Transcripts = Data<typeof TRANSCRIPTS>;
 
 /** Schema of {@link ImportProgress}. */

@@ -8,7 +8,7 @@ import { type EventStream, eventStreamResponse } from './event-stream.js';
 import { createBodyReader, createParameterReader } from './input.js';
 
 /**
- * What a handler returns: the data of the response, or the messages of a stream. The server cannot
+ * Result of a handler: the data of the response, or the messages of a stream. The server cannot
  * hide content in a finished `Response`, so only a route whose response is `gated` may return one.
  */
 export type HandlerResult<C extends Contract> = C['contentType'] extends 'text/event-stream'

@@ -46,7 +46,7 @@ function parseParameter(schema: JsonSchema, strings: readonly string[]): unknown
 }
 
 /**
- * Returns the value that a string stands for, or else the string, which then fails the validation.
+ * Returns the value that a string stands for. Any other string stays, and fails the validation.
  * ajv could convert it too, but takes `0x10` and a space for numbers.
  */
 function parseScalar({ type }: JsonSchema, string: string): unknown {
