@@ -6,7 +6,7 @@ import { ownString } from '@aepkit/utils';
 import { bearer } from '@aepkit/utils/http';
 
 import { CliError, EXIT } from './command.js';
-import { causeOf, type Endpoint, notReached } from './endpoint.js';
+import { describeCause, type Endpoint, notReached } from './endpoint.js';
 
 /** End of the message for an error response, by status. */
 const ADVICE: Readonly<Record<number, string>> = {
@@ -83,7 +83,7 @@ function describeFailure(sender: string, error: ApiError, missing: string | unde
   const { code, status, body } = error;
   if (status === undefined) {
     return code === 'unreachable'
-      ? notReached(sender, causeOf(error.cause))
+      ? notReached(sender, describeCause(error.cause))
       : `${sender} is not a collector. Check --url`;
   }
   if (status === 404 && missing !== undefined) {

@@ -57,7 +57,7 @@ export const URL_FLAG = [
 /** Flag that selects a token. */
 export const TOKEN_FLAG = [
   '--token-file <file>',
-  'File with a token that has the scope control (default: AEP_TOKEN, or the key of your own collector)',
+  'File with a token that has the scope control (default: AEP_TOKEN, or the owner token of your collector)',
 ] as const;
 /** Flag that selects a data folder. */
 export const DATA_FLAG = [
@@ -162,18 +162,18 @@ export function filterCommand(name: string) {
  */
 export function toFilter(flags: FlagsOf<ReturnType<typeof filterCommand>>): string | undefined {
   const clauses: Record<string, JsonObject[string]> = {};
-  for (const key of ['type', 'session', 'agent', 'source'] as const) {
-    const values = flags[key];
-    if (values !== undefined) clauses[key] = values.length === 1 ? (values[0] ?? '') : [...values];
+  for (const name of ['type', 'session', 'agent', 'source'] as const) {
+    const values = flags[name];
+    if (values !== undefined) clauses[name] = values.length === 1 ? (values[0] ?? '') : [...values];
   }
   if (flags.severity !== undefined) clauses.severity = { gte: flags.severity };
   if (Object.keys(clauses).length === 0) return flags.filter;
 
   const base = jsonObjectFlag('filter', flags.filter ?? '{}');
-  for (const key of Object.keys(clauses)) {
-    if (Object.hasOwn(base, key)) {
+  for (const name of Object.keys(clauses)) {
+    if (Object.hasOwn(base, name)) {
       throw new CliError(
-        `--filter and --${key} both filter by ${key}. Use one of them`,
+        `--filter and --${name} both filter by ${name}. Use one of them`,
         EXIT.usage,
       );
     }

@@ -33,7 +33,7 @@ export interface EndpointFlags {
  * Returns the endpoint of `--url` or `AEP_URL`, or else the user's own collector. The token comes
  * from `AEP_TOKEN`.
  */
-export function endpointOf(given: string | undefined): Endpoint {
+export function resolveEndpoint(given: string | undefined): Endpoint {
   const text = given ?? variable('AEP_URL') ?? `http://127.0.0.1:${userSettings().port}`;
   const url = URL.parse(text);
   if (url === null || !['http:', 'https:'].includes(url.protocol)) {
@@ -60,7 +60,7 @@ export const isCreatedToken = (token = ''): boolean => /^aep_[\da-f]{64}$/.test(
  * owner token is only sent to the collector that wrote it.
  */
 export async function findEndpoint({ url, tokenFile }: EndpointFlags): Promise<Endpoint> {
-  const endpoint = endpointOf(url);
+  const endpoint = resolveEndpoint(url);
   const { protocol, hostname } = new URL(endpoint.url);
   // Not an error: the network may be private, as between containers.
   const isExposed = protocol === 'http:' && !isLoopback(hostname);
@@ -87,7 +87,9 @@ export async function findEndpoint({ url, tokenFile }: EndpointFlags): Promise<E
 
 async function readToken(path: string): Promise<string> {
   const text = await readPrivateFile(path).catch((error: unknown) => {
-    throw new CliError(`cannot read the token: ${causeOf(error)}`, EXIT.usage);
+    throw new CliError(`cannot read the token: ${describeCause(error)}`, EXIT.usage, {
+      cause: error,
+    });
   });
   const token = text
     .split('\n')
@@ -118,7 +120,7 @@ function parseTokenLine(line: string): string | undefined {
 }
 
 /** Returns URL and token of a route, as the clients of the bindings take them. */
-export function routeOf({ url, token }: Endpoint, path: string) {
+export function toRoute({ url, token }: Endpoint, path: string) {
   return defined({ url: new URL(path, url), token });
 }
 
@@ -166,7 +168,7 @@ export function sendErrorText(
   { code, status, message, cause }: HttpEmitError,
 ): string {
   return code === 'network' && status === undefined
-    ? notReached(url, causeOf(cause))
+    ? notReached(url, describeCause(cause))
     : `${message} (${code})`;
 }
 
@@ -174,7 +176,7 @@ export function sendErrorText(
  * Returns why a request failed, for {@link notReached}. `fetch` puts the reason into the cause of
  * its error.
  */
-export function causeOf(error: unknown): string {
+export function describeCause(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const cause = error.cause instanceof Error ? error.cause : error;
   const code = errorCode(cause) ?? '';

@@ -24,7 +24,7 @@ const COMMANDS: Record<string, Record<string, () => Promise<CommandUnknownOpts>>
     demo: async () => (await import('./commands/demo.js')).demoCommand,
   },
   'See what agents do:': {
-    status: async () => (await import('./commands/sessions.js')).statusCommand,
+    status: async () => (await import('./commands/status.js')).statusCommand,
     sessions: async () => (await import('./commands/sessions.js')).sessionsCommand,
     show: async () => (await import('./commands/show.js')).showCommand,
     search: async () => (await import('./commands/search.js')).searchCommand,
@@ -44,7 +44,7 @@ const COMMANDS: Record<string, Record<string, () => Promise<CommandUnknownOpts>>
     import: async () => (await import('./commands/import.js')).importCommand,
     export: async () => (await import('./commands/export.js')).exportCommand,
     delete: async () => (await import('./commands/delete.js')).deleteCommand,
-    prune: async () => (await import('./commands/delete.js')).pruneCommand,
+    prune: async () => (await import('./commands/prune.js')).pruneCommand,
     backup: async () => (await import('./commands/backup.js')).backupCommand,
     restore: async () => (await import('./commands/restore.js')).restoreCommand,
     rescue: async () => (await import('./commands/rescue.js')).rescueCommand,

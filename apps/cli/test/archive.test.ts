@@ -167,8 +167,8 @@ describe('aep export', () => {
     await aep.run(['emit', '-', '--url', url], { input: `${buildSession(1)[0]?.json ?? ''}\n` });
     mkdirSync(home.file('empty'));
     expect((await aep.run(['export', home.file('empty'), '--url', url])).code).toBe(0);
-    const refused = await aep.run(['export', home.file('empty'), '--url', url]);
-    expect([refused.code, refused.stderr]).toEqual([2, expect.stringContaining('--force')]);
+    const rejected = await aep.run(['export', home.file('empty'), '--url', url]);
+    expect([rejected.code, rejected.stderr]).toEqual([2, expect.stringContaining('--force')]);
     expect((await aep.run(['export', home.file('empty'), '--force', '--url', url])).code).toBe(0);
     mkdirSync(home.file('photos', 'summer'), { recursive: true });
     writeFileSync(home.file('photos', 'summer', 'sea.jpg'), 'sea');

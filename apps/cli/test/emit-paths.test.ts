@@ -79,8 +79,8 @@ describe('emit', () => {
     ).toBe('1 accepted\n');
 
     for (const data of ['{}', '{"tool":{"name":"t"},"a b":1}']) {
-      const refused = await aep.run([...flags, 'tool.requested', '--strict', '--data', data]);
-      expect(refused).toMatchObject({
+      const rejected = await aep.run([...flags, 'tool.requested', '--strict', '--data', data]);
+      expect(rejected).toMatchObject({
         code: 1,
         stdout: '',
         stderr: expect.stringMatching(

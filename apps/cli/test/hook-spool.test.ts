@@ -162,7 +162,7 @@ describe('the hook command', () => {
     expect(await waiting(home.path)).toHaveLength(left);
   });
 
-  it('the hook command sends the key of the record', async () => {
+  it('the hook command sends the idempotency key of the record', async () => {
     await using home = await tempDir();
     await using server = await answering(home.path, 503);
     await aepIn(home.path).run(['hook', 'claude-code'], {

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { importPast, resultLines } from '../src/commands/import.js';
+import { importPast, resultLines } from '../src/import/import-past.js';
 import { aepIn, lines, startCollector } from './support.js';
 
 const STOPPED = {

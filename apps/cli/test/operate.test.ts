@@ -62,7 +62,7 @@ it.runIf(process.getuid?.() === 0)(
   },
 );
 
-it('aep has only the rights of a created token in AEP_TOKEN, although it finds the key of the owner', async () => {
+it('aep has only the rights of a created token in AEP_TOKEN, although it finds the owner token', async () => {
   const options = { env: { ...env, AEP_TOKEN: await create('script --scope observe') } };
   expect(await aep.run(['sessions'], options)).toMatchObject({ code: 0 });
   expect((await aep.run(['keys'], options)).stderr).toContain('403');

@@ -4,7 +4,7 @@ import { buildEvent } from '@aepkit/testkit';
 import stringWidth from 'string-width';
 import { expect, it } from 'vitest';
 
-import { sessionLines } from '../src/commands/sessions.js';
+import { sessionLines } from '../src/session-text.js';
 import { clip, column } from '../src/terminal.js';
 
 const NOW = Date.UTC(2026, 0, 1, 12);

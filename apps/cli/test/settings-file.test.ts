@@ -22,7 +22,7 @@ it.runIf(process.platform === 'linux')(
     const collector = aep.start(['collector']);
     await collector.output(new RegExp(`ready at http://127.0.0.1:${port}`));
     expect(await aep.run(['status'])).toMatchObject({ code: 0 });
-    // With the data folder it finds the key of the owner, too.
+    // With the data folder it finds the owner token, too.
     expect((await aep.run(['console'])).stdout).toMatch(
       new RegExp(`^http://127.0.0.1:${port}/\\S*#code=`),
     );

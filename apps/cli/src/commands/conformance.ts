@@ -7,7 +7,7 @@ import {
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, type FlagsOf, positive, TOKEN_FLAG } from '../command.js';
-import { causeOf, endpointOf, findEndpoint, notReached } from '../endpoint.js';
+import { describeCause, findEndpoint, notReached, resolveEndpoint } from '../endpoint.js';
 import { clip, escapeText, paint, print, say } from '../terminal.js';
 
 const MAX_TIMEOUT_S = 3600;
@@ -47,7 +47,9 @@ async function conformance(
     say('aep: warning: other users of this machine can see --token. Prefer AEP_TOKEN');
   }
   const endpoint =
-    token === undefined ? await findEndpoint({ ...flags, url }) : { ...endpointOf(url), token };
+    token === undefined
+      ? await findEndpoint({ ...flags, url })
+      : { ...resolveEndpoint(url), token };
   const timeoutMs = Math.min(timeout, MAX_TIMEOUT_S) * 1000;
 
   const checks: CheckResult[] = [];
@@ -71,7 +73,7 @@ async function* runChecks(target: Target): AsyncGenerator<CheckResult> {
     yield* checkEndpoint(target);
   } catch (error) {
     if (!(error instanceof ConformanceError) || error.code !== 'unreachable') throw error;
-    throw new CliError(notReached(target.url, causeOf(error.cause)));
+    throw new CliError(notReached(target.url, describeCause(error.cause)));
   }
 }
 

@@ -53,7 +53,8 @@ async function printQrCode(address: string): Promise<void> {
   // The blocks are the light part of the code. So they have to be white on black, also in a light
   // terminal.
   for (const line of renderUnicodeCompact(address, { border: 3 }).split('\n')) {
-    console.error(styleText(['whiteBright', 'bgBlack'], line, { stream: process.stderr }));
+    const painted = styleText(['whiteBright', 'bgBlack'], line, { stream: process.stderr });
+    process.stderr.write(`${painted}\n`);
   }
   say('Scan this with your phone. It lets one browser read and answer, so keep it private.');
 }

@@ -1,13 +1,14 @@
 import { formatCount } from '@aepkit/activity';
-import type { Deleted } from '@aepkit/api';
+import type { Deleted, Session } from '@aepkit/api';
 
 import { connect } from '../api.js';
 import { clientCommand, CliError, EXIT, type FlagsOf, pastTime } from '../command.js';
+import { DELETING, printDeleted } from '../deletion.js';
 import { type Endpoint, findEndpoint } from '../endpoint.js';
 import { folderNames, HistoryClient } from '../history.js';
 import { confirm } from '../prompts.js';
-import { print, say } from '../terminal.js';
-import { sessionLines } from './sessions.js';
+import { sessionLines } from '../session-text.js';
+import { say } from '../terminal.js';
 
 /** `aep delete`. */
 export const deleteCommand = clientCommand('delete')
@@ -29,28 +30,15 @@ deleteCommand.action(deleteSessions);
 
 type DeleteFlags = FlagsOf<typeof deleteCommand>;
 
-/** `aep prune`. */
-export const pruneCommand = clientCommand('prune')
-  .description(
-    'Delete old sessions now, by the settings keep-days and keep-mb. The collector also does this every hour.',
-  )
-  .action(async (flags) => {
-    const api = connect(await findEndpoint(flags), DELETING);
-    await printDeleted(await api.call('POST /api/prune'), flags);
-  });
-
 const SESSIONS_PER_REQUEST = 10_000;
 /** Maximum number of sessions that are listed before the question. */
 const MAX_SHOWN = 10;
-/** Time limit of one request, with a wide margin: deleting takes about a second per GB. */
-const TIMEOUT_MS = 30 * 60_000;
-const DELETING = { timeoutMs: TIMEOUT_MS, missing: 'cannot delete sessions' };
 const TRANSCRIPTS_STAY =
   "The agent's own transcript is not deleted. To remove that text too, delete the session in the agent or in its folder, such as ~/.claude/projects.";
 
 /** Deletes sessions with all that is stored about them. Asks first. */
 async function deleteSessions(ids: readonly string[], flags: DeleteFlags): Promise<void> {
-  const { folder, agent, since, before, yes = false } = flags;
+  const { folder, agent, since, before } = flags;
   const hasIds = ids.length > 0;
   const hasFilter = (folder ?? agent ?? since ?? before) !== undefined;
   if (hasIds === hasFilter) {
@@ -61,30 +49,42 @@ async function deleteSessions(ids: readonly string[], flags: DeleteFlags): Promi
   }
   // An unset variable in a script would otherwise mean the current folder.
   if (folder === '') throw new CliError('--folder must not be empty', EXIT.usage);
+
   const endpoint = await findEndpoint(flags);
   // With a URL, the client needs a running collector, and never reads the data folder instead. That
   // folder lacks the hook calls that still wait in the spool.
   const history = new HistoryClient({ url: endpoint.url });
-  const found = hasIds
-    ? await Promise.all(ids.map((id) => history.find(id)))
-    : [await history.sessions({ since, until: before, folder: folderNames(folder) })];
-  // Two ids can mean the same session.
-  const sessions = [
-    ...new Map(found.flat().map((session) => [session.sessionId, session])).values(),
-  ].filter((session) => agent === undefined || session.agent === agent);
-  if (!yes && sessions.length > 0) {
-    for (const line of sessionLines(sessions.slice(0, MAX_SHOWN), history.now)) {
-      process.stderr.write(`${line}\n`);
-    }
-    if (sessions.length > MAX_SHOWN) say(`… and ${sessions.length - MAX_SHOWN} more`);
-    if (!(await confirm(`Delete ${formatCount(sessions.length, 'session')} for good?`))) {
-      throw new CliError('nothing was deleted');
-    }
-  }
+  const sessions = await selectSessions(history, ids, flags);
+  if (flags.yes !== true && sessions.length > 0) await confirmDeletion(sessions, history.now);
 
   const sessionIds = sessions.map(({ sessionId }) => sessionId);
   await printDeleted(await sendDeletions(endpoint, sessionIds), flags);
   if (sessions.length > 0) say(TRANSCRIPTS_STAY);
+}
+
+async function selectSessions(
+  history: HistoryClient,
+  ids: readonly string[],
+  flags: DeleteFlags,
+): Promise<Session[]> {
+  const { folder, agent, since, before } = flags;
+  const lists =
+    ids.length > 0
+      ? await Promise.all(ids.map((id) => history.find(id)))
+      : [await history.sessions({ since, until: before, folder: folderNames(folder) })];
+  // Two ids can mean the same session.
+  const unique = new Map(lists.flat().map((session) => [session.sessionId, session]));
+  return [...unique.values()].filter((session) => agent === undefined || session.agent === agent);
+}
+
+/** Lists the sessions, and throws CliError unless the person agrees. */
+async function confirmDeletion(sessions: readonly Session[], now: number): Promise<void> {
+  for (const line of sessionLines(sessions.slice(0, MAX_SHOWN), now)) {
+    process.stderr.write(`${line}\n`);
+  }
+  if (sessions.length > MAX_SHOWN) say(`… and ${sessions.length - MAX_SHOWN} more`);
+  const isAgreed = await confirm(`Delete ${formatCount(sessions.length, 'session')} for good?`);
+  if (!isAgreed) throw new CliError('nothing was deleted');
 }
 
 async function sendDeletions(endpoint: Endpoint, all: readonly number[]): Promise<Deleted> {
@@ -97,12 +97,4 @@ async function sendDeletions(endpoint: Endpoint, all: readonly number[]): Promis
     deleted.events += events;
   }
   return deleted;
-}
-
-async function printDeleted(deleted: Deleted, { json }: DeleteFlags): Promise<void> {
-  await print(
-    json === true
-      ? JSON.stringify(deleted)
-      : `Deleted ${formatCount(deleted.sessions, 'session')} with ${formatCount(deleted.events, 'Event')}.`,
-  );
 }

@@ -2,17 +2,12 @@ import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import type { SocketStatus } from '@aepkit/binding-ws/client';
-import { type CommandHandler, createEmitter, type Session } from '@aepkit/emitter';
-import { webSocketTransport } from '@aepkit/emitter/websocket';
-import { createId } from '@aepkit/envelope';
-import type { PayloadOf } from '@aepkit/taxonomy';
 import { Command, Option } from '@commander-js/extra-typings';
 
 import { request } from '../api.js';
-import { type FlagsOf, interruptSignal, nonNegative, URL_FLAG } from '../command.js';
-import { checkOpen } from '../control/control-link.js';
-import { type EndpointFlags, findEndpoint, routeOf } from '../endpoint.js';
+import { type FlagsOf, nonNegative, URL_FLAG } from '../command.js';
+import { playInteractiveAgent } from '../demo-agent.js';
+import { findEndpoint } from '../endpoint.js';
 import { say } from '../terminal.js';
 
 /** The recorded sessions in the order of the recording. */
@@ -33,7 +28,7 @@ export const demoCommand = new Command('demo')
   )
   .option(
     '--token-file <file>',
-    'With --accepts: file with a token that has the scope control (default: AEP_TOKEN, or the key of your own collector)',
+    'With --accepts: file with a token that has the scope control (default: AEP_TOKEN, or the owner token of your collector)',
   )
   .option(...URL_FLAG)
   .addHelpText(
@@ -47,15 +42,7 @@ demoCommand.action((flags) =>
 /** Plays recorded hook calls of Claude Code. Each session gets a new id. */
 async function playRecordings({ scenario, pace, url }: FlagsOf<typeof demoCommand>): Promise<void> {
   const endpoint = await findEndpoint({ url });
-  const recording = await readFile(
-    new URL(import.meta.resolve('@aepkit/adapter-claude-code/recordings/sessions.jsonl')),
-    'utf8',
-  );
-  const payloads = recording
-    .trim()
-    .split('\n')
-    .map((line) => (JSON.parse(line) as { payload: { session_id: string } }).payload);
-  const sessions = [...Map.groupBy(payloads, (payload) => payload.session_id).values()];
+  const sessions = await readRecordedSessions();
   for (const name of scenario === 'all' ? SCENARIOS : [scenario]) {
     const session = randomUUID();
     say(`playing ${name}: session ${session}`);
@@ -70,158 +57,15 @@ async function playRecordings({ scenario, pace, url }: FlagsOf<typeof demoComman
   }
 }
 
-const AGENT = 'aep-demo';
-const ACCEPTS = ['control.attention.respond', 'control.cancel', 'control.pause', 'control.resume'];
-
-/** Questions of the demo agent, in this order. */
-const QUESTIONS: readonly {
-  readonly subject: string;
-  readonly hint: string;
-  readonly data: PayloadOf<'attention.requested'>;
-}[] = [
-  {
-    subject: 'Bash',
-    hint: '--option allow',
-    data: {
-      kind: 'permission',
-      prompt: 'Permission requested: Bash — rm -r build (clear old output)',
-      options: [
-        { id: 'allow', label: 'Allow' },
-        { id: 'deny', label: 'Deny' },
-      ],
-    },
-  },
-  {
-    subject: 'name',
-    hint: '--text Ada',
-    data: { kind: 'input', prompt: 'Which name should the branch have?' },
-  },
-  {
-    subject: 'release',
-    hint: `--values '{"target":"beta"}'`,
-    data: {
-      kind: 'form',
-      prompt: 'Where should the release go?',
-      fields: [
-        {
-          id: 'target',
-          type: 'select',
-          label: 'Target',
-          required: true,
-          choices: [
-            { id: 'beta', label: 'Beta' },
-            { id: 'stable', label: 'Stable' },
-          ],
-        },
-        { id: 'notify', type: 'boolean', label: 'Tell everybody?' },
-        { id: 'note', type: 'string', label: 'Note' },
-      ],
-    },
-  },
-];
-
-/** Maximum time to send the last Events, in milliseconds. */
-const CLOSE_TIMEOUT_MS = 3000;
-
-/**
- * Plays an agent that asks questions and obeys commands, to try `aep inbox`, `respond`, `cancel`,
- * `pause` and `resume`. It has one turn.
- */
-async function playInteractiveAgent(flags: EndpointFlags): Promise<void> {
-  const endpoint = await findEndpoint(flags);
-  const status = Promise.withResolvers<SocketStatus>();
-  const run = createId();
-  const ended = Promise.withResolvers<undefined>();
-  const questions = QUESTIONS.values();
-  /** Id of the open question. Undefined after the end. */
-  let asked: string | undefined;
-
-  function askNext(session: Session): void {
-    const question = questions.next().value;
-    if (question === undefined) {
-      session.emit('run.finished', { run });
-      end(session, 'normal');
-    } else {
-      asked = session.emit('attention.requested', {
-        subject: question.subject,
-        run,
-        severity: 'notice',
-        data: { ...question.data, respond_via: ['control'] },
-      });
-      say(`${question.subject}: aep respond ${asked} ${question.hint}`);
-    }
-  }
-
-  function cancel(session: Session, by: 'control' | 'user'): void {
-    if (asked === undefined) return;
-    // After a command, the emitter names that as the cause. After Ctrl-C there is no command.
-    session.emit('attention.resolved', {
-      subject: asked,
-      run,
-      ...(by === 'user' && { cause: asked }),
-      data: { resolution: 'dismissed' },
-    });
-    session.emit('run.cancelled', { run, data: { by } });
-    end(session, 'killed');
-  }
-
-  function end(session: Session, reason: 'normal' | 'killed'): void {
-    asked = undefined;
-    session.end({ data: { reason } });
-    ended.resolve(undefined);
-  }
-
-  const onCommand: CommandHandler = ({ type, id }, session, respond) => {
-    say(`${type} ${id}`);
-    if (type === 'control.cancel') {
-      return { type: 'accepted', execute: (result) => cancel(result, 'control') };
-    }
-    // Pause and resume only report a phase: this agent has no work to interrupt.
-    const phase = type === 'control.pause' ? 'paused' : 'working';
-    if (type !== 'control.attention.respond') {
-      return {
-        type: 'accepted',
-        execute: (result) => void result.emit('progress.status', { run, data: { phase } }),
-      };
-    }
-    if (respond === undefined || respond.request.id !== asked) {
-      return { type: 'rejected', reason: 'invalid', detail: 'this question is not open' };
-    }
-    return {
-      type: 'accepted',
-      execute(result) {
-        result.settle();
-        say(`answered: ${JSON.stringify(respond.answer)}`);
-        askNext(session);
-      },
-    };
-  };
-
-  const transport = webSocketTransport({
-    ...routeOf(endpoint, 'socket'),
-    onStatus: status.resolve,
-  });
-  // The questions are invented, so they need no protection.
-  const emitter = createEmitter({
-    agent: AGENT,
-    ceiling: 'full',
-    transport,
-    accepts: ACCEPTS,
-    onCommand,
-  });
-  try {
-    checkOpen(endpoint, await status.promise);
-    const session = await emitter.session();
-    interruptSignal().addEventListener('abort', () => cancel(session, 'user'));
-    say(`session ${session.name} accepts commands. Press Ctrl-C to end it`);
-    if (endpoint.token === undefined) {
-      say('without a token, no command can reach it. See --token-file in: aep demo --help');
-    }
-    session.emit('session.started', { data: { client: { name: AGENT } } });
-    session.emit('run.started', { run });
-    askNext(session);
-    await ended.promise;
-  } finally {
-    await emitter.close({ timeoutMs: CLOSE_TIMEOUT_MS });
-  }
+/** Returns the payloads of the recorded hook calls, with one list for each session. */
+async function readRecordedSessions(): Promise<object[][]> {
+  const file = new URL(
+    import.meta.resolve('@aepkit/adapter-claude-code/recordings/sessions.jsonl'),
+  );
+  const recording = await readFile(file, 'utf8');
+  const lines = recording.trim().split('\n');
+  const payloads = lines.map(
+    (line) => (JSON.parse(line) as { payload: { session_id: string } }).payload,
+  );
+  return [...Map.groupBy(payloads, (payload) => payload.session_id).values()];
 }

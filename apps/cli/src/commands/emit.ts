@@ -19,7 +19,7 @@ import { Command, Option } from '@commander-js/extra-typings';
 
 import { inBatches } from '../batches.js';
 import { CliError, EXIT, type FlagsOf, jsonObjectFlag, nonNegative, URL_FLAG } from '../command.js';
-import { findEndpoint, routeOf, sendErrorText } from '../endpoint.js';
+import { findEndpoint, sendErrorText, toRoute } from '../endpoint.js';
 import { toCliError } from '../errors.js';
 import { eventIssues, issueText, unknownMembers } from '../event-text.js';
 import { print, say } from '../terminal.js';
@@ -70,7 +70,7 @@ async function emit(file: string | undefined, flags: EmitFlags): Promise<void> {
   }
 
   const endpoint = await findEndpoint(flags);
-  const emitter = new HttpEmitter({ ...routeOf(endpoint, 'events'), maxAttempts: 4 });
+  const emitter = new HttpEmitter({ ...toRoute(endpoint, 'events'), maxAttempts: 4 });
   let sent = 0;
   try {
     for await (const batch of batches) sent += (await emitter.send(batch)).accepted;

@@ -73,6 +73,7 @@ async function exportEvents(
     data === undefined
       ? collectorEvents(await findEndpoint(flags), selection, signal)
       : folderEvents(data, selection);
+
   let count = 0;
   async function* batches(): AsyncGenerator<WireEvent[]> {
     for await (const batch of inBatches(events, BATCH_CHARS, ({ json }) => json.length)) {
@@ -82,13 +83,12 @@ async function exportEvents(
       yield batch;
     }
   }
+
   try {
     if (target === '-') {
       for await (const batch of batches()) {
-        await print(
-          batch.map(({ json }) => json),
-          signal,
-        );
+        const lines = batch.map(({ json }) => json);
+        await print(lines, signal);
       }
     } else {
       const files = await writeLogs(target, batches(), {
@@ -104,11 +104,10 @@ async function exportEvents(
         EXIT.interrupted,
       );
     }
-    throw error instanceof JsonlWriteError
-      ? new CliError(
-          `cannot write the export: ${error.message}. Free some space, or name another folder`,
-        )
-      : error;
+    if (!(error instanceof JsonlWriteError)) throw error;
+    throw new CliError(
+      `cannot write the export: ${error.message}. Free some space, or name another folder`,
+    );
   }
 }
 
@@ -150,26 +149,27 @@ async function* collectorEvents(
     const page = { ...selection, after, through };
     const { status, headers, body } = await api.send('GET /api/export', page, { signal });
     if (status !== 200 || headers['content-type'] !== 'application/x-ndjson') {
-      throw invalid('the answer is not a list of Events');
+      throw invalid('the response is not a list of Events');
     }
-    through ??= numberOf(headers['aep-through']);
-    if (numberOf(headers['aep-through']) !== through) {
+    through ??= parseInteger(headers['aep-through']);
+    if (parseInteger(headers['aep-through']) !== through) {
       throw invalid('aep-through changes or is missing');
     }
+
     let count = 0;
     // Lines need no limit here, since the client limits the whole page.
     for await (const item of readJsonl([body], { maxLineBytes: Infinity })) {
       if (item.type !== 'event') {
-        throw invalid(
-          `the answer has an invalid Event (${item.type === 'bad' ? item.message : item.type})`,
-        );
+        const problem = item.type === 'bad' ? item.message : item.type;
+        throw invalid(`the response has an invalid Event (${problem})`);
       }
       count += 1;
       yield item.event;
     }
-    if (numberOf(headers['aep-count']) !== count) throw invalid('the answer is incomplete');
+    if (parseInteger(headers['aep-count']) !== count) throw invalid('the response is incomplete');
+
     if (headers['aep-next'] === undefined) return;
-    const next = numberOf(headers['aep-next']);
+    const next = parseInteger(headers['aep-next']);
     // Otherwise a faulty server could send pages for ever.
     if (!(next > after && next <= through)) throw invalid('aep-next does not advance');
     after = next;
@@ -177,7 +177,7 @@ async function* collectorEvents(
 }
 
 /** Returns NaN for a missing or invalid header, so that every comparison fails. */
-function numberOf(header: unknown): number {
+function parseInteger(header: unknown): number {
   return /^\d{1,15}$/.test(String(header)) ? Number(header) : NaN;
 }
 

@@ -8,7 +8,7 @@ import { collectorLog, isListening } from '@aepkit/hook-client';
 
 import { type AgentStatus, describeHooks, readStatuses } from '../agent-hooks.js';
 import { EXIT } from '../command.js';
-import { endpointOf } from '../endpoint.js';
+import { resolveEndpoint } from '../endpoint.js';
 import { hookSocket, userSettings, variable } from '../installation.js';
 import { escapeText, paint, print } from '../terminal.js';
 
@@ -75,7 +75,7 @@ interface CollectorStatus {
 }
 
 async function findCollectorStatus(): Promise<CollectorStatus> {
-  const { url } = endpointOf(undefined);
+  const { url } = resolveEndpoint(undefined);
   if (variable('AEP_URL') === undefined && (await isListening(hookSocket()))) {
     return { address: hookSocket(), answers: true };
   }

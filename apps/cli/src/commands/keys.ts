@@ -17,7 +17,7 @@ keysCommand
   .option(...URL_FLAG)
   .option('--json', 'Print each key as a JSON object')
   .action(async ({ json, ...flags }) => {
-    const keys = await loadKeys(flags);
+    const keys = await loadBrowserKeys(flags);
     if (keys.length === 0 && json !== true) {
       say('no browser has a key. To let one in, open the address from: aep console');
     }
@@ -43,13 +43,14 @@ keysCommand
       throw new CliError('name the keys to remove, or use --all (aep keys lists them)', EXIT.usage);
     }
     const api = connect(await findEndpoint(flags));
-    for (const id of all ? (await loadKeys(flags)).map((key) => key.id) : ids) {
+    const removed = all ? (await loadBrowserKeys(flags)).map(({ id }) => id) : ids;
+    for (const id of removed) {
       await api.call('DELETE /api/browser-keys/{id}', { id });
       say(`removed ${id}`);
     }
   });
 
-async function loadKeys(flags: EndpointFlags): Promise<readonly BrowserKeyInfo[]> {
+async function loadBrowserKeys(flags: EndpointFlags): Promise<readonly BrowserKeyInfo[]> {
   const api = connect(await findEndpoint(flags), { missing: 'has no keys of browsers' });
   const { browserKeys } = await api.call('GET /api/browser-keys');
   return browserKeys;

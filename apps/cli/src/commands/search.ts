@@ -80,31 +80,23 @@ async function search(
 ): Promise<void> {
   const { tool, outcome, place, since, until } = flags;
   const history = new HistoryClient(flags);
-  // `find` throws for an unknown id, which would otherwise look like a search without results.
-  const session =
-    flags.session &&
-    (await Promise.all(flags.session.map(async (id) => (await history.find(id))[0].session)));
+  const session = flags.session && (await findWholeIds(history, flags.session));
   const query = {
-    // The shell has removed the quotes around words that belong together.
-    text: words
-      .map((word) => (/\s/.test(word) && !word.includes('"') ? `"${word}"` : word))
-      .join(' '),
+    text: words.map(quotePhrase).join(' '),
     filter: toFilter(session === undefined ? flags : { ...flags, session }),
     folder: folderNames(flags.folder),
+    tool,
+    outcome: outcome?.split(','),
+    place,
+    since,
+    until,
   };
+
   let left = flags.limit;
   let before: number | undefined;
   do {
-    const { hits, sessions, next } = await history.call('GET /api/find', {
-      ...query,
-      tool,
-      outcome: outcome?.split(','),
-      place,
-      since,
-      until,
-      before,
-      limit: Math.min(MAX_PAGE, left),
-    });
+    const page = { ...query, before, limit: Math.min(MAX_PAGE, left) };
+    const { hits, sessions, next } = await history.call('GET /api/find', page);
     for (const hit of hits) {
       const session = sessions.find(({ sessionId }) => sessionId === hit.sessionId);
       await print(
@@ -114,9 +106,21 @@ async function search(
     left -= hits.length;
     before = next;
   } while (before !== undefined && left > 0);
+
   if (left === flags.limit && flags.json !== true) {
-    say(`aep: found nothing. ${await adviceOf(history)}`);
+    say(`aep: found nothing. ${await adviseOnNoResults(history)}`);
   }
+}
+
+/** Throws for an unknown id, which would otherwise look like a search without results. */
+async function findWholeIds(history: HistoryClient, ids: readonly string[]): Promise<string[]> {
+  const found = await Promise.all(ids.map((id) => history.find(id)));
+  return found.map(([first]) => first.session);
+}
+
+/** The shell has removed the quotes around words that belong together. */
+function quotePhrase(word: string): string {
+  return /\s/.test(word) && !word.includes('"') ? `"${word}"` : word;
 }
 
 /**
@@ -124,24 +128,17 @@ async function search(
  * whether prompts are stored. That also works for a collector on another machine, and without a
  * running collector.
  */
-async function adviceOf(history: HistoryClient): Promise<string> {
-  const turns = (await history.sessions({ limit: MAX_PAGE })).flatMap(({ turn }) => turn ?? []);
+async function adviseOnNoResults(history: HistoryClient): Promise<string> {
+  const sessions = await history.sessions({ limit: MAX_PAGE });
+  const turns = sessions.flatMap(({ turn }) => turn ?? []);
   if (turns.length === 0) return 'To add your past sessions, run: aep import --from all';
   if (turns.some(({ prompt }) => prompt !== null)) return 'Try fewer words, or fewer filters.';
   return 'Your latest sessions have no prompts and no output. To store those of new sessions, run: aep setup';
 }
 
 /** Returns a result as a line: time, session, place, and the text around the words. */
-function hitLine(
-  { time, call, place, text = '', matches = [] }: Hit,
-  session: Session | undefined,
-): string {
-  let end = 0;
-  const parts = matches.map(([start, matchEnd]) => {
-    const part = `${escapeText(text.slice(end, start))}${paint.bold(escapeText(text.slice(start, matchEnd)))}`;
-    end = matchEnd;
-    return part;
-  });
+function hitLine(hit: Hit, session: Session | undefined): string {
+  const { time, call, place } = hit;
   const where = [call?.tool, place].filter(Boolean).join(' ');
   const cells = [
     formatTime(time),
@@ -149,5 +146,16 @@ function hitLine(
     paint.dim(column(shortId(session?.session ?? ''), 13)),
     clip(escapeText(where), 24),
   ];
-  return `${cells.join('  ')}: ${parts.join('')}${escapeText(text.slice(end))}`;
+  return `${cells.join('  ')}: ${highlightMatches(hit)}`;
+}
+
+function highlightMatches({ text = '', matches = [] }: Hit): string {
+  let result = '';
+  let done = 0;
+  for (const [start, end] of matches) {
+    result += escapeText(text.slice(done, start));
+    result += paint.bold(escapeText(text.slice(start, end)));
+    done = end;
+  }
+  return result + escapeText(text.slice(done));
 }

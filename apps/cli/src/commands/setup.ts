@@ -10,11 +10,11 @@ import { findAgents, paintedDiff } from '../agent-hooks.js';
 import { connect } from '../api.js';
 import { CliError, pastTime } from '../command.js';
 import { findEndpoint } from '../endpoint.js';
+import { importPast } from '../import/import-past.js';
 import { HOOK_PROGRAM, MAIN_PROGRAM, SETTINGS_FILE, USER_SOURCES } from '../installation.js';
 import { choose } from '../prompts.js';
 import { escapeText, print } from '../terminal.js';
 import { printConsoleAddress } from './console.js';
-import { importPast } from './import.js';
 
 /** `aep setup`. */
 export const setupCommand = new Command('setup')

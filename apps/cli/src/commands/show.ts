@@ -1,11 +1,11 @@
 import { formatCallDuration, formatCost, formatCount } from '@aepkit/activity';
-import type { Call, Cost, Session, Turn } from '@aepkit/api';
+import type { Call, Cost, Session, Turn, UsageRow } from '@aepkit/api';
 import { type Input, MAX_PAGE_ROWS } from '@aepkit/api/client';
 
 import { clientCommand, CliError, EXIT, type FlagsOf, positive } from '../command.js';
 import { HistoryClient } from '../history.js';
+import { sessionLines } from '../session-text.js';
 import { clip, column, formatTime, oneLine, paint, print } from '../terminal.js';
-import { sessionLines } from './sessions.js';
 
 /** `aep show`. */
 export const showCommand = clientCommand('show')
@@ -18,10 +18,31 @@ showCommand.action(show);
 /** Prompts, answers and errors are cut to this width. */
 const MAX_TEXT_COLUMNS = 300;
 
+/** What `show` prints about a session. */
+interface Report {
+  readonly session: Session;
+  readonly turns: readonly Turn[];
+  /** Calls of the last of the `turns`. Without turns, all calls. */
+  readonly calls: readonly Call[];
+  /** Failed calls of all `turns`. */
+  readonly failures: readonly Call[];
+  readonly usage: readonly UsageRow[];
+}
+
 async function show(id: string, flags: FlagsOf<typeof showCommand>): Promise<void> {
   const history = new HistoryClient(flags);
   // If several sources report this session, show the one with the latest Event.
   const [session] = await history.find(id);
+  const report = await loadReport(history, session, flags.turn);
+  await print(flags.json === true ? JSON.stringify(report) : reportLines(report, history.now));
+}
+
+/** @param turn number of the only turn to load */
+async function loadReport(
+  history: HistoryClient,
+  session: Session,
+  turn: number | undefined,
+): Promise<Report> {
   const { sessionId } = session;
   const all = await allRows((page) =>
     history.call('GET /api/sessions/{sessionId}/turns', { sessionId, ...page }),
@@ -29,54 +50,73 @@ async function show(id: string, flags: FlagsOf<typeof showCommand>): Promise<voi
   // Sort by time, because turns are numbered in order of arrival, and an import can add old turns
   // after newer ones.
   const turns = all
-    .filter(({ number }) => number === (flags.turn ?? number))
+    .filter(({ number }) => turn === undefined || number === turn)
     .sort((a, b) => a.startedAt - b.startedAt);
   const latest = turns.at(-1);
-  if (latest === undefined && flags.turn !== undefined) {
+  if (latest === undefined && turn !== undefined) {
     throw new CliError(
       `the session has ${formatCount(all.length, 'turn')}. Leave out --turn to list them`,
       EXIT.usage,
     );
   }
+
   const calls = await allCalls(history, { sessionId, turn: latest?.number });
-  const failures = await allCalls(history, { sessionId, turn: flags.turn, outcome: ['failed'] });
+  const failures = await allCalls(history, { sessionId, turn, outcome: ['failed'] });
   // The route returns at most 1,000 rows. Turns beyond that are shown without a cost.
   const { rows: usage } = await history.call('GET /api/usage', {
     by: 'turn',
     sessionId,
     limit: 1000,
   });
-  if (flags.json === true) return print(JSON.stringify({ session, turns, calls, failures, usage }));
+  return { session, turns, calls, failures, usage };
+}
+
+function reportLines(report: Report, now: number): string[] {
+  const { session, turns, calls } = report;
   const about = [session.session, session.folder, session.branch, session.model].filter(
     (part) => part !== null,
   );
-  await print([...sessionLines([session], history.now), paint.dim(about.map(oneLine).join('  '))]);
-  if (latest === undefined) for (const call of calls) await print(callText(call));
-  for (const turn of turns) {
-    await print(
-      `\n${turnLine(turn, session, usage.find((row) => row.turn === turn.number)?.cost)}`,
-    );
-    if (turn.prompt !== null) await print(`  > ${clip(oneLine(turn.prompt), MAX_TEXT_COLUMNS)}`);
-    for (const call of turn === latest
-      ? calls
-      : failures.filter((each) => each.turn === turn.number)) {
-      await print(callText(call));
-    }
-    if (turn.error !== null) await print(paint.red(`  Error: ${oneLine(turn.error)}`));
-    if (turn.answer !== null) await print(`  ${clip(oneLine(turn.answer), MAX_TEXT_COLUMNS)}`);
-  }
-  const lacksReason = [...failures, ...turns].some(
-    ({ outcome, error }) => outcome === 'failed' && error === null,
-  );
-  const hasTexts =
-    turns.some(({ prompt }) => prompt !== null) || failures.some(({ text }) => text !== null);
-  if (lacksReason && !hasTexts) {
-    await print(
+  const heading = [...sessionLines([session], now), paint.dim(about.map(oneLine).join('  '))];
+  const body =
+    turns.length === 0
+      ? calls.flatMap(callLines)
+      : turns.flatMap((turn) => turnLines(turn, report));
+
+  const lines = [...heading, ...body];
+  if (lacksReasons(report)) {
+    lines.push(
       paint.dim(
         '\nThe reasons of failures were not stored. To read them in new sessions, run: aep setup',
       ),
     );
   }
+  return lines;
+}
+
+/** Returns a turn with its failed calls. The latest turn has all its calls. */
+function turnLines(turn: Turn, report: Report): string[] {
+  const cost = report.usage.find((row) => row.turn === turn.number)?.cost;
+  const isLatest = turn === report.turns.at(-1);
+  const calls = isLatest
+    ? report.calls
+    : report.failures.filter((call) => call.turn === turn.number);
+
+  const lines = ['', turnHeading(turn, report.session, cost)];
+  if (turn.prompt !== null) lines.push(`  > ${clip(oneLine(turn.prompt), MAX_TEXT_COLUMNS)}`);
+  for (const call of calls) lines.push(...callLines(call));
+  if (turn.error !== null) lines.push(paint.red(`  Error: ${oneLine(turn.error)}`));
+  if (turn.answer !== null) lines.push(`  ${clip(oneLine(turn.answer), MAX_TEXT_COLUMNS)}`);
+  return lines;
+}
+
+/** Returns whether something failed, and the capture level has left out all text. */
+function lacksReasons({ turns, failures }: Report): boolean {
+  const hasTexts =
+    turns.some(({ prompt }) => prompt !== null) || failures.some(({ text }) => text !== null);
+  if (hasTexts) return false;
+  return [...failures, ...turns].some(
+    ({ outcome, error }) => outcome === 'failed' && error === null,
+  );
 }
 
 function allCalls(
@@ -102,7 +142,7 @@ async function allRows<Row extends Turn | Call>(
   }
 }
 
-function turnLine(
+function turnHeading(
   { startedAt, outcome, number, calls, failedCalls }: Turn,
   session: Session,
   cost: Cost | undefined,
@@ -116,14 +156,15 @@ function turnLine(
   return `${paint.bold(`Turn ${number}`)}  ${formatTime(startedAt)}  ${state}  ${formatCount(calls, 'call')}${failed}${price}`;
 }
 
-function callText({ startedAt, tool, text, outcome, ms, error, exitCode }: Call): string {
+function callLines({ startedAt, tool, text, outcome, ms, error, exitCode }: Call): string[] {
   const length = ms === null ? '' : formatCallDuration(ms);
   const mark = paint[outcome === 'failed' ? 'red' : 'dim'](column(outcome, 10));
   // The Swedish format is 08:00:00.
-  const line =
-    `  ${new Date(startedAt).toLocaleTimeString('sv-SE')}  ${mark}  ${column(length, 10)}  ${oneLine(tool)}  ${clip(oneLine(text ?? ''), 80)}`.trimEnd();
+  const time = new Date(startedAt).toLocaleTimeString('sv-SE');
+  const cells = [time, mark, column(length, 10), oneLine(tool), clip(oneLine(text ?? ''), 80)];
+  const line = `  ${cells.join('  ')}`.trimEnd();
+
   const reason = error ?? (exitCode === null ? null : `Exit code ${exitCode}`);
-  return reason === null
-    ? line
-    : `${line}\n            ${paint.red(clip(oneLine(reason), MAX_TEXT_COLUMNS))}`;
+  if (reason === null) return [line];
+  return [line, `            ${paint.red(clip(oneLine(reason), MAX_TEXT_COLUMNS))}`];
 }

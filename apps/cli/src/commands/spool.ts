@@ -6,7 +6,7 @@ import { hasLines, openSpool, SpoolError } from '@aepkit/spool';
 import { Command } from '@commander-js/extra-typings';
 
 import { CliError, EXIT, URL_FLAG } from '../command.js';
-import { endpointOf, notReached } from '../endpoint.js';
+import { notReached, resolveEndpoint } from '../endpoint.js';
 import { userSettings } from '../installation.js';
 import { findSpools, readSpoolStats } from '../spools.js';
 import { escapeText, print, say } from '../terminal.js';
@@ -73,7 +73,7 @@ async function spoolStatus({ json }: { readonly json?: boolean }): Promise<void>
 
 /** Delivers the calls that wait for one collector. */
 async function flushSpool(options: { readonly url?: string }): Promise<void> {
-  const { url } = endpointOf(options.url);
+  const { url } = resolveEndpoint(options.url);
   // Set AEP_URL only for --url: without it, hooks use the socket and the spool of the data folder.
   const target = await findHookTarget(
     ANY_AGENT,

@@ -21,7 +21,7 @@ import {
   positive,
   toFilter,
 } from '../command.js';
-import { closedError, type Endpoint, findEndpoint, routeOf, tlsHint } from '../endpoint.js';
+import { closedError, type Endpoint, findEndpoint, tlsHint, toRoute } from '../endpoint.js';
 import { eventLine, issueText } from '../event-text.js';
 import { withWholeIds } from '../history.js';
 import { createMatcher, MAX_LINE_BYTES } from '../log-input.js';
@@ -224,7 +224,7 @@ async function* followCollector(
   const start =
     live === true ? ({ resume: 'positions' } as const) : ({ from: 'all', resume: 'all' } as const);
   const consumer = new SseConsumer({
-    ...routeOf(endpoint, 'stream'),
+    ...toRoute(endpoint, 'stream'),
     ...defined({ filter, capture, positions }),
     ...start,
     live: follow,
@@ -272,9 +272,7 @@ async function reportClosed(
   say(`${problem}${cause}, next attempt in ${Math.ceil(retryInMs / 1000)} s`);
 }
 
-/**
- * Throws if the history is damaged, because reconnecting does not help then.
- */
+/** Throws if the history is damaged, because reconnecting does not help then. */
 async function throwIfDamaged(endpoint: Endpoint): Promise<void> {
   await request(endpoint, 'healthz').catch((error: unknown) => {
     const body = error instanceof RequestError ? error.cause.body : undefined;

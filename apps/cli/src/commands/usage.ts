@@ -35,7 +35,7 @@ const MAX_NAME_COLUMNS = 40;
 /** Prints tokens and cost of a period. */
 async function usage(flags: FlagsOf<typeof usageCommand>): Promise<void> {
   const history = new HistoryClient(flags);
-  const answer = await history.call('GET /api/usage', {
+  const report = await history.call('GET /api/usage', {
     by: flags.by === 'project' ? 'folder' : flags.by,
     limit: flags.limit,
     zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
@@ -46,8 +46,8 @@ async function usage(flags: FlagsOf<typeof usageCommand>): Promise<void> {
   });
   await print(
     flags.json === true
-      ? JSON.stringify(answer)
-      : usageLines(answer, flags.explain ? explanation : summary),
+      ? JSON.stringify(report)
+      : usageLines(report, flags.explain ? explanation : summary),
   );
 }
 
@@ -62,48 +62,50 @@ function firstDay(text: string): number {
 }
 
 /** Returns a table with a line per row, the total, and what the numbers mean. */
-export function usageLines(usage: UsageReport, notesOf = summary): string[] {
+export function usageLines(usage: UsageReport, writeNotes = summary): string[] {
   const { by, total, groups } = usage;
   if (isEmpty(total)) return ['No turns in this period.'];
   // By day, the collector returns every day of the period, also empty ones, and ignores the limit.
   const rows = by === 'day' ? usage.rows.filter((row) => !isEmpty(row)) : usage.rows;
-  const names = rows.map((row) => oneLine(nameOf(row, usage)));
+  const names = rows.map((row) => oneLine(nameRow(row, usage)));
   const width = Math.min(
     MAX_NAME_COLUMNS,
     Math.max('Total'.length, ...names.map((name) => stringWidth(name))),
   );
-  // Each cell is 10 characters wide. The last cell, the cost, has one more character for the + that
-  // marks unknown prices.
   const line = (name: string, cells: readonly string[]): string =>
-    `${column(name, width)}  ${cells.map((cell, index) => cell.padStart(index === cells.length - 1 ? 11 : 10)).join('')}`.trimEnd();
-  // `groups` is the number of rows without the limit.
-  const more =
-    groups > usage.rows.length
-      ? [paint.dim(`${formatCount(groups - rows.length, by)} more: use --limit`)]
-      : [];
-  return [
-    paint.dim(
-      line(
-        by.replace(/^./, (letter) => letter.toUpperCase()),
-        ['tokens', 'cached', 'turns', 'calls', 'cost '],
-      ),
-    ),
-    ...rows.map((row, index) => line(names[index] ?? '', cellsOf(row))),
-    ...more,
-    paint.bold(line('Total', cellsOf(total))),
-    '',
-    ...(rows.reduce((sum, { turns }) => sum + turns, 0) > total.turns
-      ? [`A turn with several ${by}s counts in each of their lines, and once in the total.`]
-      : []),
-    ...notesOf(total),
+    `${column(name, width)}  ${alignCells(cells)}`.trimEnd();
+
+  const heading = by.replace(/^./, (letter) => letter.toUpperCase());
+  const lines = [
+    paint.dim(line(heading, ['tokens', 'cached', 'turns', 'calls', 'cost '])),
+    ...rows.map((row, index) => line(names[index] ?? '', formatCells(row))),
   ];
+  // `groups` is the number of rows without the limit.
+  if (groups > usage.rows.length) {
+    lines.push(paint.dim(`${formatCount(groups - rows.length, by)} more: use --limit`));
+  }
+  lines.push(paint.bold(line('Total', formatCells(total))), '');
+
+  const listedTurns = rows.reduce((sum, { turns }) => sum + turns, 0);
+  if (listedTurns > total.turns) {
+    lines.push(`A turn with several ${by}s counts in each of their lines, and once in the total.`);
+  }
+  return [...lines, ...writeNotes(total)];
+}
+
+/**
+ * Each cell is 10 characters wide. The last cell, the cost, has one more character for the + that
+ * marks unknown prices.
+ */
+function alignCells(cells: readonly string[]): string {
+  return cells.map((cell, index) => cell.padStart(index === cells.length - 1 ? 11 : 10)).join('');
 }
 
 function isEmpty({ turns, inputTokens }: UsageSums): boolean {
   return turns === 0 && inputTokens === 0;
 }
 
-function nameOf(
+function nameRow(
   { key, since, name, session, turn, prompt }: UsageRow,
   { by, zone }: UsageReport,
 ): string {
@@ -120,7 +122,7 @@ function nameOf(
   return String(key ?? 'unknown');
 }
 
-function cellsOf({
+function formatCells({
   inputTokens,
   outputTokens,
   cacheReadTokens,

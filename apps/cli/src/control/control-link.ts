@@ -11,7 +11,7 @@ import { createId, type JsonObject, sourceUri, type WireEvent } from '@aepkit/en
 import { defined } from '@aepkit/utils';
 
 import { CliError, EXIT } from '../command.js';
-import { closedError, type Endpoint, routeOf } from '../endpoint.js';
+import { closedError, type Endpoint, toRoute } from '../endpoint.js';
 
 /**
  * Agent name of `aep` in its commands. A repeated command must have the same source as the first
@@ -55,7 +55,7 @@ export async function openLink(
   });
   const opened = Promise.withResolvers<SocketStatus>();
   const client = connectSocket({
-    ...routeOf(endpoint, 'socket'),
+    ...toRoute(endpoint, 'socket'),
     role: 'consumer',
     onStatus: opened.resolve,
     onRejected: (frame) => {
@@ -149,7 +149,7 @@ async function findAckWindow(client: SocketClient, session: string): Promise<num
 /** Yields all stored Events that match a filter. Throws CliError. */
 export async function* storedEvents(endpoint: Endpoint, filter: object): AsyncGenerator<WireEvent> {
   const consumer = new SseConsumer({
-    ...routeOf(endpoint, 'stream'),
+    ...toRoute(endpoint, 'stream'),
     filter: JSON.stringify(filter),
     from: 'all',
     live: false,

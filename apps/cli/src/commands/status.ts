@@ -1,0 +1,139 @@
+import { formatCount, formatDuration } from '@aepkit/activity';
+import { lostCalls } from '@aepkit/agents/hooks';
+import type { Seen, Session } from '@aepkit/api';
+import { MAX_PAGE_ROWS } from '@aepkit/api/client';
+import { hookFolder } from '@aepkit/config/folders';
+import { delay, systemTimers } from '@aepkit/utils';
+
+import { connect, RequestError } from '../api.js';
+import { clientCommand, type FlagsOf, interruptSignal } from '../command.js';
+import { findEndpoint } from '../endpoint.js';
+import { HistoryClient, NO_COLLECTOR } from '../history.js';
+import { userSettings, variable } from '../installation.js';
+import { sessionLines, shownState } from '../session-text.js';
+import { exactJson, oneLine, print, say } from '../terminal.js';
+
+/** `aep status`. */
+export const statusCommand = clientCommand('status')
+  .description('Show which agent needs you, what the others do, and what is new.')
+  .option('--watch', 'Refresh every 2 seconds until you press Ctrl-C')
+  .option('--seen', 'Mark all that has happened as seen, here and on the page');
+statusCommand.action(status);
+
+const REFRESH_MS = 2000;
+/** Time for which `status` shows finished sessions. */
+const RECENT_MS = 12 * 3_600_000;
+/** Sessions that need you come first. */
+const ORDER: readonly Session['state'][] = [
+  'asks-you',
+  'working',
+  'failed',
+  'your-turn',
+  'ended',
+  'quiet',
+];
+/** Lines of the screen that `status` keeps free for its notes and the prompt. */
+const SPARE_ROWS = 8;
+const CLEAR_SCREEN = '\u001b[H\u001b[2J';
+
+type StatusFlags = FlagsOf<typeof statusCommand>;
+
+async function status(flags: StatusFlags): Promise<void> {
+  const history = new HistoryClient(flags);
+  if (flags.seen === true) {
+    const api = connect(await findEndpoint(flags));
+    await api.call('PUT /api/seen', { body: { at: Date.now() } });
+  }
+  if (flags.watch === true) await watch(history, flags);
+  else await print(await loadLines(history, flags));
+}
+
+async function watch(history: HistoryClient, flags: StatusFlags): Promise<void> {
+  const isRedrawn = flags.json !== true && process.stdout.isTTY;
+  const signal = interruptSignal();
+  do {
+    try {
+      const lines = await loadLines(history, flags);
+      if (isRedrawn) {
+        process.stdout.write(history.isOffline ? `${CLEAR_SCREEN}${NO_COLLECTOR}\n` : CLEAR_SCREEN);
+      }
+      await print(lines);
+    } catch (error) {
+      // After an upgrade or many Events, the collector needs a while.
+      if (!(error instanceof RequestError && error.cause.code === 'catching-up')) throw error;
+      say(error.message);
+    }
+  } while (await delay(systemTimers, REFRESH_MS, signal));
+}
+
+async function loadLines(history: HistoryClient, { json, url }: StatusFlags): Promise<string[]> {
+  const [all, seen] = await Promise.all([
+    history.sessions({ limit: MAX_PAGE_ROWS }),
+    history.call('GET /api/seen'),
+  ]);
+  const current = all.filter((session) => isCurrent(session, history.now, seen)).sort(byUrgency);
+  if (json === true) return current.map(exactJson);
+  return [
+    ...statusLines(current, history.now, seen),
+    ...lostLines(url, seen),
+    ...(await uplinkLines(history)),
+  ];
+}
+
+/**
+ * Returns whether `status` shows a session. An ended one stays until you have seen it, since agents
+ * in scripts end right after their turn.
+ */
+function isCurrent({ state, lastAt, turns }: Session, now: number, { seenAt }: Seen): boolean {
+  if (state === 'asks-you') return true;
+  return now - lastAt < RECENT_MS && (state !== 'ended' || (turns > 0 && lastAt > seenAt));
+}
+
+/**
+ * Sorts by state. Among those that ask you, the one that has waited longest comes first. In other
+ * states, the latest one does.
+ */
+function byUrgency(a: Session, b: Session): number {
+  const byState = ORDER.indexOf(shownState(a)) - ORDER.indexOf(shownState(b));
+  if (byState !== 0) return byState;
+  return a.state === 'asks-you' ? a.since - b.since : b.since - a.since;
+}
+
+function statusLines(
+  current: readonly Session[],
+  now: number,
+  { seenAt, finished, failed }: Seen,
+): string[] {
+  const room = Math.max(1, (process.stdout.rows || Infinity) - SPARE_ROWS);
+  const lines = sessionLines(current.slice(0, room), now);
+  if (current.length === 0) lines.push('No agent needs you, and none works.');
+  if (current.length > room) lines.push(`… and ${current.length - room} more: aep sessions`);
+  const failures = failed === 0 ? '' : `, ${failed} failed`;
+  if (finished > 0) {
+    lines.push(
+      '',
+      `New in the last ${formatDuration(now - seenAt)}: ${formatCount(finished, 'turn')}${failures}. Clear it with --seen.`,
+    );
+  }
+  return lines;
+}
+
+/**
+ * Returns a warning if your own collector has lost hook calls since the last `--seen`. The listed
+ * sessions may then be out of date.
+ */
+function lostLines(url: string | undefined, { seenAt }: Seen): string[] {
+  if ((url ?? variable('AEP_URL')) !== undefined) return [];
+  const lost = lostCalls(hookFolder(userSettings().data));
+  if (lost === undefined || lost.time <= seenAt) return [];
+  return [`${formatCount(lost.count, 'hook call')} got lost lately. For details, run: aep doctor`];
+}
+
+async function uplinkLines(history: HistoryClient): Promise<string[]> {
+  const uplink = await history.uplink();
+  if (uplink === null) return [];
+  const { url, capture, waiting, error } = uplink;
+  const state = waiting === 0 ? 'all sent' : `${formatCount(waiting, 'Event')} to send`;
+  const problem = error === null ? '' : `. Problem: ${error}`;
+  return [oneLine(`Uplink to ${url} (${capture}): ${state}${problem}`)];
+}

@@ -1,0 +1,161 @@
+import { Readable } from 'node:stream';
+
+import { formatCount } from '@aepkit/activity';
+import { HttpEmitError, HttpEmitter } from '@aepkit/binding-http/client';
+import { type Line, type LogFiles, mergeByTime, readLines } from '@aepkit/binding-jsonl/logs';
+import type { FetchLike } from '@aepkit/utils/http';
+
+import { inBatches } from '../batches.js';
+import { CliError, EXIT } from '../command.js';
+import { findEndpoint, sendErrorText, toRoute } from '../endpoint.js';
+import { issueText } from '../event-text.js';
+import { say, showProgress } from '../terminal.js';
+
+/** The flags of `aep import` that concern logs. */
+interface LogFlags {
+  readonly url?: string;
+  readonly keepGoing?: boolean;
+  readonly maxLineBytes: number;
+}
+
+type EventLine = Extract<Line, { type: 'event' }>;
+
+/** Size of a request in characters. */
+const BATCH_CHARS = 4_194_304;
+/** A shorter line counts as this many characters, so that a request has at most 1,000 Events. */
+const MIN_LINE_CHARS = Math.ceil(BATCH_CHARS / 1000);
+
+/** Advice for a person who names the transcripts of an agent as logs. */
+export const FROM_OWN_FOLDERS =
+  'aepkit reads past sessions in the folder of their agent, such as ~/.claude/projects/shop. Copy files of other machines there.';
+
+/**
+ * Sends the Events of logs to a collector unchanged, and counts them. The collector ignores
+ * duplicates, so an import can be repeated.
+ */
+export async function sendLogs(
+  groups: readonly LogFiles[][],
+  { url, keepGoing, maxLineBytes }: LogFlags,
+  signal: AbortSignal,
+) {
+  const endpoint = await findEndpoint({ url });
+  const counts = { logs: 0, accepted: 0, duplicates: 0, bad: 0 };
+  const soFar = (): string => `${formatCount(counts.accepted, 'Event')} accepted`;
+  // The number of duplicates is in a header that only our collector sends, and the emitter does not
+  // return it.
+  const countingFetch: FetchLike = async (input, init) => {
+    const response = await fetch(input, init);
+    const duplicates = response.headers.get('aep-duplicates') ?? '';
+    if (response.status === 202 && /^\d{1,9}$/.test(duplicates)) {
+      counts.duplicates += Number(duplicates);
+    }
+    return response;
+  };
+  // Only one batch is in flight, so the queue needs no limit.
+  const emitter = new HttpEmitter({
+    ...toRoute(endpoint, 'api/import/events'),
+    maxAttempts: 4,
+    maxQueuedBytes: Infinity,
+    fetch: countingFetch,
+  });
+
+  async function* readAll(): AsyncGenerator<Line> {
+    for (const group of groups) {
+      if (signal.aborted) return;
+      counts.logs += 1;
+      yield* mergeByTime(group.map((files) => readLines(files, { maxLineBytes, signal })));
+    }
+  }
+
+  function reportInvalid(line: Line, reason: string): void {
+    counts.bad += 1;
+    const where = `${line.file}:${line.line}`;
+    if (keepGoing === true) {
+      say(`${where}: ${reason}`);
+      return;
+    }
+    if (counts.accepted === 0 && lacksVersion(line)) {
+      throw new CliError(
+        `${where}: this is not an Event. Did an agent write this file? ${FROM_OWN_FOLDERS} Run: aep import --from all`,
+      );
+    }
+    throw new CliError(`${where}: ${reason}. ${soFar()} before it. --keep-going skips such lines`);
+  }
+
+  /** If the collector rejects an Event, its line is reported like an invalid one. */
+  async function sendEvents(events: readonly EventLine[]): Promise<void> {
+    try {
+      const wires = events.map(({ event }) => event);
+      await emitter.send(wires, { signal });
+      counts.accepted += events.length;
+    } catch (error) {
+      if (!(error instanceof HttpEmitError)) throw error;
+      const { accepted, status, index = -1 } = error;
+      counts.accepted += accepted;
+      if (signal.aborted) return;
+      if (status === 404 || status === 405) {
+        throw new CliError(
+          `${endpoint.url} does not accept imports: it is not a collector, or an older version. Check --url`,
+        );
+      }
+      const rejected = events[index];
+      if (rejected === undefined || !isAboutOneEvent(error)) {
+        throw new CliError(
+          `${sendErrorText(endpoint, error)}. ${soFar()} before the error. Run the command again to continue`,
+        );
+      }
+      // The collector rejects a request as a whole, so the valid Events before the rejected one are
+      // sent again.
+      await sendEvents(events.slice(accepted, index));
+      reportInvalid(rejected, error.message);
+      await sendEvents(events.slice(index + 1));
+    }
+  }
+
+  async function sendBatch(batch: readonly Line[]): Promise<void> {
+    const events: EventLine[] = [];
+    for (const line of batch) {
+      if (line.type === 'event') events.push(line);
+      if (line.type === 'skipped') counts.bad += line.count;
+      if (line.type !== 'bad') continue;
+      await sendEvents(events.splice(0));
+      reportInvalid(line, issueText(line));
+    }
+    await sendEvents(events);
+    showProgress(`${soFar()}, log ${counts.logs} of ${groups.length}`);
+  }
+
+  // The stream reads the next batch while one is in flight.
+  const batches = Readable.from(inBatches(readAll(), BATCH_CHARS, measureLine), {
+    highWaterMark: 1,
+  });
+  for await (const batch of batches) await sendBatch(batch as Line[]);
+  showProgress('');
+  if (signal.aborted) {
+    throw new CliError(
+      `interrupted. ${soFar()}. Run the command again to continue`,
+      EXIT.interrupted,
+    );
+  }
+  return counts;
+}
+
+/** An invalid line ends its batch, so that it is reported without a wait for more input. */
+function measureLine(line: Line): number {
+  if (line.type === 'bad') return BATCH_CHARS;
+  return Math.max(MIN_LINE_CHARS, line.type === 'event' ? line.event.json.length : 0);
+}
+
+/** Returns whether a line is JSON without the member `aep`, as the lines of transcripts are. */
+function lacksVersion(line: Line): boolean {
+  return line.type === 'bad' && line.code === 'missing-attribute' && line.path === '$.aep';
+}
+
+/** Returns whether the error concerns a single Event, so that the rest of the batch can be sent. */
+function isAboutOneEvent({ code, reason }: HttpEmitError): boolean {
+  return (
+    code === 'invalid-event' ||
+    code === 'too-large' ||
+    (code === 'forbidden' && reason === 'command-refused')
+  );
+}

@@ -1,0 +1,82 @@
+import { formatCount, formatDuration, STATE_NAMES } from '@aepkit/activity';
+import type { Session } from '@aepkit/api';
+
+import { clip, column, oneLine, paint, shortId, stringWidth } from './terminal.js';
+
+const COLOURS = {
+  'asks-you': 'yellow',
+  failed: 'red',
+  working: 'cyan',
+  'your-turn': 'bold',
+  quiet: 'dim',
+  ended: 'dim',
+} as const;
+/** Width of a line if the output is not a terminal. */
+const PIPE_COLUMNS = 160;
+const MAX_CELL_COLUMNS = 18;
+const MIN_SUBJECT_COLUMNS = 10;
+
+/**
+ * Returns the state to show. An agent in a script ends right after its turn, and `ended` would hide
+ * that the turn failed.
+ */
+export function shownState({ state, turn }: Session): Session['state'] {
+  return state === 'ended' && turn?.outcome === 'failed' ? 'failed' : state;
+}
+
+/**
+ * Returns a line per session: state and since when, name, agent, id, and what it is about. With
+ * several machines, it names the machine.
+ */
+export function sessionLines(found: readonly Session[], now: number): string[] {
+  const machines = found.map(findMachine);
+  const hasMachines = new Set(machines.filter((name) => name !== '')).size > 1;
+  const columns = [
+    found.map(({ since }) => formatDuration(now - since)),
+    ...(hasMachines ? [machines] : []),
+    found.map(({ name }) => name),
+    found.map(({ agent }) => agent),
+    found.map(({ session }) => shortId(session)),
+  ].map(align);
+  const width = process.stdout.columns || PIPE_COLUMNS;
+
+  return found.map((session, index) => {
+    const state = shownState(session);
+    const stateCell = paint[COLOURS[state]](column(STATE_NAMES[state], 9));
+    const start = `${stateCell}  ${columns.map((cells) => cells[index]).join('  ')}  `;
+    const room = Math.max(MIN_SUBJECT_COLUMNS, width - stringWidth(start));
+    return start + clip(oneLine(describeSubject(session)), room);
+  });
+}
+
+/** Returns cells with the width of the widest one. */
+function align(texts: readonly string[]): string[] {
+  const cells = texts.map((text) => clip(oneLine(text), MAX_CELL_COLUMNS));
+  const width = cells.reduce((widest, cell) => Math.max(widest, stringWidth(cell)), 0);
+  return cells.map((cell) => column(cell, width));
+}
+
+/**
+ * `aep emit` and emitters without a `host` have `localhost` in their source. That can be any
+ * machine, so the result is empty for them.
+ */
+function findMachine({ source }: Session): string {
+  const host = URL.parse(source)?.hostname ?? '';
+  return host === 'localhost' ? '' : host;
+}
+
+function describeSubject(session: Session): string {
+  const { state, turn, asks, doing } = session;
+  const action = state === 'asks-you' ? asks : doing;
+  if (action !== null && (state === 'asks-you' || state === 'working')) {
+    return `${action.tool ?? ''} ${action.text ?? ''}`;
+  }
+  if (turn?.outcome === 'failed' && turn.error !== null) return turn.error;
+  return describeWork(session);
+}
+
+function describeWork({ turn, turns, calls }: Session): string {
+  const failedCalls = turn?.failedCalls ?? 0;
+  const subject = turn?.prompt ?? `${formatCount(turns, 'turn')}, ${formatCount(calls, 'call')}`;
+  return failedCalls === 0 ? subject : `(${formatCount(failedCalls, 'call')} failed) ${subject}`;
+}
