@@ -58,7 +58,6 @@ const TREATMENTS: Readonly<Record<string, Readonly<Record<string, Treatment>>>> 
   },
   TokenStoreError: {
     'unusable-file': { exitCode: EXIT.usage },
-    'name-taken': { advice: 'Choose another name, or run: aep token revoke NAME' },
     'unknown-name': { advice: 'To see the names, run: aep token list' },
   },
 };

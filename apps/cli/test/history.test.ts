@@ -169,7 +169,7 @@ it.each([['sessions'], ['show', FAILED], ['search', 'migration'], ['usage']])(
       new URL('../../../docs/search-and-usage.md', import.meta.url),
       'utf8',
     );
-    const members = new RegExp(`\`${args[0]}\` \\|.*\\|(.*)\\|`).exec(docs)?.[1]?.match(/\w+/g);
+    const members = new RegExp(`\`${args[0]}\` +\\|.*\\|(.*)\\|`).exec(docs)?.[1]?.match(/\w+/g);
     expect(Object.keys((await json(...args))[0] as object)).toEqual(
       expect.arrayContaining(members!),
     );

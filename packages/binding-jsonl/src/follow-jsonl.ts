@@ -241,7 +241,7 @@ export class JsonlFollower implements AsyncIterable<FollowItem> {
     }
   }
 
-  /** Reads the late lines of rotated files, and closes those whose time is over. */
+  /** Reads the late lines of rotated files, and closes those whose time has ended. */
   async *#readLate(): Batches {
     for (const tail of this.#late) {
       const isExpired = performance.now() >= tail.lateUntil;

@@ -61,12 +61,10 @@ function readText(name: string, { userConfig }: SettingSources): string {
     return new TextDecoder('utf-8', { fatal: true }).decode(readFileSync(name));
   } catch (error) {
     if (name === userConfig && (error as NodeJS.ErrnoException).code === 'ENOENT') return '';
-    throw new ConfigError(
-      'unreadable-file',
-      '',
-      'file',
-      `cannot read the settings file ${name}: ${(error as Error).message}`,
-    );
+    const message = `cannot read the settings file ${name}: ${(error as Error).message}`;
+    const failure = new ConfigError('unreadable-file', '', 'file', message);
+    failure.cause = error;
+    throw failure;
   }
 }
 

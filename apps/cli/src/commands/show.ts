@@ -18,7 +18,7 @@ showCommand.action(show);
 /** Prompts, answers and errors are cut to this width. */
 const MAX_TEXT_COLUMNS = 300;
 
-/** What `show` prints about a session. */
+/** The data that `show` prints about a session. */
 interface Report {
   readonly session: Session;
   readonly turns: readonly Turn[];

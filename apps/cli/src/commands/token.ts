@@ -5,7 +5,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { TokenEntry } from '@aepkit/access';
 import { readOwnerToken } from '@aepkit/access/owner-token';
-import { addToken, createToken, listTokens, removeToken } from '@aepkit/access/token-store';
+import {
+  addToken,
+  createToken,
+  listTokens,
+  removeToken,
+  TokenStoreError,
+} from '@aepkit/access/token-store';
 import { dataSettings, endpointSettings, loadSomeSettings } from '@aepkit/config';
 import { ownerTokenFile, tokenFile } from '@aepkit/storage/data-folder';
 import { defined, ignoreErrors } from '@aepkit/utils';
@@ -90,7 +96,12 @@ async function create(
 
   const token = createToken();
   const entry = { name, token, scopes: scope, only: defined({ agent, session }), expiresAt, rate };
-  const { file, count } = await changeTokens(flags, (path) => addToken(path, entry));
+  const { file, count } = await changeTokens(flags, (path) => addToken(path, entry)).catch(
+    (error: unknown) => {
+      if (!(error instanceof TokenStoreError) || error.code !== 'name-taken') throw error;
+      throw new CliError(`${error.message}. Choose another name, or run: aep token revoke ${name}`);
+    },
+  );
   await print(token);
   say(`Copy this token now: ${file} has only its hash. Use it as AEP_TOKEN.`);
   if (count === 1) {
