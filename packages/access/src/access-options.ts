@@ -27,7 +27,7 @@ export interface AccessOptions {
    * a request from this machine, to a loopback address. This token alone does not open the endpoint
    * to other machines: that needs `tokens`. Default: nobody has the right `owner`.
    */
-  readonly ownerKey?: string | undefined;
+  readonly ownerToken?: string | undefined;
   /**
    * Scopes of callers on this machine that send no token: `emit`, `observe` or both, never
    * `control` (AEP-0004 §4.1). A wrong token is still rejected. An endpoint with such callers

@@ -47,7 +47,7 @@ export class Access {
   constructor(options: AccessOptions) {
     this.#access = resolveAccess(options);
     this.#ownerHash =
-      options.ownerKey === undefined ? undefined : hashToken(options.ownerKey, 'ownerKey');
+      options.ownerToken === undefined ? undefined : hashToken(options.ownerToken, 'ownerToken');
     this.#tokens = new TokenTable(options.tokens ?? [], this.#ownerHash);
     this.#anonymous = Object.freeze({
       name: ANONYMOUS,
@@ -81,7 +81,7 @@ export class Access {
   /**
    * Returns the current rights of a configured token. Undefined if it was removed or has expired.
    */
-  principalOf(tokenId: string): Principal | undefined {
+  findPrincipal(tokenId: string): Principal | undefined {
     return this.#tokens.byId(tokenId);
   }
 
@@ -147,7 +147,7 @@ export class Access {
     const lookup = this.#lookups.get(principal);
     if (lookup !== undefined) return !hasRightsOf(lookup(), principal);
     const { tokenId, name } = principal;
-    if (tokenId !== undefined) return !hasRightsOf(this.principalOf(tokenId), principal);
+    if (tokenId !== undefined) return !hasRightsOf(this.findPrincipal(tokenId), principal);
     // The owner, and callers that the program has made itself, last as long as the program.
     return name === ANONYMOUS && this.#access.anonymous.length < principal.scopes.size;
   }

@@ -9,7 +9,7 @@ export type Scope = 'emit' | 'observe' | 'control' | 'metrics' | 'owner';
 
 /**
  * Scopes of a token with all rights. `metrics` is missing because `observe` includes it, and
- * `owner` because only the option `ownerKey` gives it.
+ * `owner` because only the option `ownerToken` gives it.
  */
 export const SCOPES: readonly Scope[] = Object.freeze(['emit', 'observe', 'control'] as const);
 

@@ -3,12 +3,12 @@ import { describe, expect, it } from 'vitest';
 import { access, ALL, bearer, request, TOKENS, verdict } from './request.js';
 
 const OWNER = 'owner-key-0123456789';
-const open = access({ ownerKey: OWNER });
+const open = access({ ownerToken: OWNER });
 const guarded = access({
   host: '0.0.0.0',
   tls: true,
   tokens: TOKENS,
-  ownerKey: OWNER,
+  ownerToken: OWNER,
   publicUrls: ['https://aep.example'],
 });
 
@@ -41,7 +41,7 @@ describe('the key of the owner', () => {
   });
 
   it('opens the endpoint to no other machine [B-172]', () => {
-    expect(() => access({ ownerKey: OWNER, host: '0.0.0.0', tls: true })).toThrow(
+    expect(() => access({ ownerToken: OWNER, host: '0.0.0.0', tls: true })).toThrow(
       expect.objectContaining({ code: 'token-required' }) as Error,
     );
     expect(
@@ -51,7 +51,7 @@ describe('the key of the owner', () => {
     ).toBe('proxied-without-token 403');
     expect(
       verdict(() =>
-        access({ ownerKey: OWNER, anonymous: [] }).admit(
+        access({ ownerToken: OWNER, anonymous: [] }).admit(
           request({ ...bearer(OWNER), remoteAddress: '192.0.2.7' }),
           'observe',
         ),

@@ -42,7 +42,7 @@ it('a caller with an added token is revoked when that token is gone', () => {
 it('a caller without a known address is not local', () => {
   const unknown = { ...request(bearer(ALL)), remoteAddress: undefined };
   expect(verdict(() => access().admit(unknown, 'emit'))).toBe('proxied-without-token 403');
-  const owner = access({ tokens: [{ ...entry, token: `${ALL}-other` }], ownerKey: ALL });
+  const owner = access({ tokens: [{ ...entry, token: `${ALL}-other` }], ownerToken: ALL });
   expect(verdict(() => owner.admit(unknown, 'owner'))).toBe('insufficient-scope 403');
 });
 

@@ -49,7 +49,7 @@ export class EndpointAccess extends Access {
       // Error messages name the port, but 0 only asks for a free one.
       ...(values.port === 0 ? {} : { port: values.port }),
       tokens,
-      ownerKey: ownerToken,
+      ownerToken,
       // Without tokens, local callers may emit and read by default. With tokens they may do
       // neither, so `off` has nothing to take away.
       ...(values['local-read'] === 'off' && tokens.length === 0 ? { anonymous: ['emit'] } : {}),
@@ -63,7 +63,7 @@ export class EndpointAccess extends Access {
     });
     this.#watermarks = watermarks;
     this.rates = new RateLimits(
-      (tokenId) => this.principalOf(tokenId)?.rate ?? values['rate-limit'],
+      (tokenId) => this.findPrincipal(tokenId)?.rate ?? values['rate-limit'],
     );
   }
 

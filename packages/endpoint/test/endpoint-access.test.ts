@@ -19,8 +19,8 @@ it('only the owner has the right of the owner, with another key at each start', 
       })
     ).status;
   expect([
-    await reload(first.url, first.ownerKey),
-    await reload(first.url, second.ownerKey),
+    await reload(first.url, first.ownerToken),
+    await reload(first.url, second.ownerToken),
     await reload(second.url, secret('ci')),
   ]).toEqual([200, 401, 403]);
 });

@@ -48,7 +48,7 @@ export async function serve(
     ...endpoint,
     ...watched,
     tokenFile,
-    ownerKey: (await readOwnerToken(ownerTokenFile))?.token ?? '',
+    ownerToken: (await readOwnerToken(ownerTokenFile))?.token ?? '',
     get: (path: string, name?: string) =>
       fetch(`${endpoint.url}${path}`, { headers: bearer(name) }),
     post(name?: string, batch = [buildWire()]) {

@@ -189,7 +189,7 @@ function viewBrowserKey(browserKey: BrowserKey): BrowserKeyInfo {
 function toPrincipal({ id, token, origin }: BrowserKey, access: Access): Principal | undefined {
   const name = `${BROWSER}${id}`;
   if (token !== null) {
-    const rights = access.principalOf(token);
+    const rights = access.findPrincipal(token);
     return rights && { ...rights, name };
   }
 
