@@ -15,12 +15,14 @@ const OUTPUT = new URL('../dist/program/', import.meta.url);
 
 /**
  * Start of each bundle. `resolveUrl` resolves each name from the result of the name before it. With
- * pnpm, the CLI cannot reach the dependencies of its dependencies in one step.
+ * pnpm, the CLI cannot reach the dependencies of its dependencies in one step. `importUrl` loads
+ * the plugins of users: esbuild would turn their `import` into `require`.
  */
 const BANNER = `'use strict';
 const resolveUrl = (...names) => require('node:url').pathToFileURL(
   names.reduce((from, name) => require('node:module').createRequire(from).resolve(name), __filename),
-).href;`;
+).href;
+const importUrl = (url) => import(url);`;
 
 const packages = findOwnPackages();
 
@@ -51,7 +53,8 @@ const ownAddresses = {
   setup({ onLoad }) {
     onLoad({ filter: /\.js$/ }, async ({ path }) => {
       if (relative(CLI, path).split(sep).includes('node_modules')) return undefined;
-      const source = await readFile(path, 'utf8');
+      const built = await readFile(path, 'utf8');
+      const source = built.replaceAll('await import(url)', 'await importUrl(url)');
       const usesImportMeta = source.includes('import.meta');
       return { contents: usesImportMeta ? replaceImportMeta(source, path) : source };
     });

@@ -74,7 +74,7 @@ async function configure(changes: SettingChanges): Promise<unknown> {
   await replaceFile(
     home.file('config.toml'),
     changeSettings(
-      collectorSettings,
+      collectSettings(COLLECTOR),
       { text: '', name: 'test' },
       { 'notify-delay-ms': 0, ...changes },
     ),

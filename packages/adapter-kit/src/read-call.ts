@@ -36,7 +36,7 @@ export function readCall(
 ): HookRecord {
   const { idempotencyKey } = options;
   if (idempotencyKey !== undefined && !isIdempotencyKey(idempotencyKey)) {
-    throw new AdapterError('invalid-key', '$', 'the idempotency key of a call must be a ULID');
+    throw new AdapterError('invalid-key', '$', 'the key of a call must be a ULID');
   }
 
   const call = parseHookCall(payload, spec);

@@ -17,7 +17,7 @@ const PATIENT = { timeout: 40_000 };
 /** A collector without its server, beside an agent that has written its recorded session. */
 async function machine(agent: string, variable: string, folder: string) {
   const dir = await tempDir();
-  const recordings = new URL(`../../../packages/adapters/${agent}/recordings/`, import.meta.url);
+  const recordings = new URL(`../../../adapters/${agent}/recordings/`, import.meta.url);
   vi.stubEnv(variable, dir.path);
   copyTranscripts(new URL('transcripts', recordings), dir.file(folder));
   const { adapter } = await AGENTS.get(agent)!();
