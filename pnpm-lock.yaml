@@ -96,9 +96,6 @@ importers:
       '@aepkit/conformance':
         specifier: workspace:^
         version: link:../../conformance
-      '@aepkit/console':
-        specifier: workspace:^
-        version: link:../console
       '@aepkit/control':
         specifier: workspace:^
         version: link:../../packages/control
@@ -175,9 +172,6 @@ importers:
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
-      fast-check:
-        specifier: 4.11.0
-        version: 4.11.0
 
   apps/collector:
     dependencies:
@@ -397,9 +391,6 @@ importers:
       '@aepkit/relay':
         specifier: workspace:*
         version: link:../apps/relay
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../tools/testkit
       '@types/ws':
         specifier: 8.18.2
         version: 8.18.2
