@@ -14,7 +14,8 @@ import { listFiles, readInstalledTree } from '../src/tarball.js';
 import { readManifest, readReadme } from '../src/workspace.js';
 
 /** Matches the package names in calls of `require`, as esbuild writes them. */
-const REQUIRED_PACKAGES = /(?<=\brequire\(")(?:@[\w-]+\/)?[\w:-]+/g;
+// A `require` after a quote is text: ajv has such strings for the code that it generates.
+const REQUIRED_PACKAGES = /(?<=(?<!['`])\brequire\(")(?:@[\w-]+\/)?[\w:-]+/g;
 
 const lab = inject('lab');
 
