@@ -51,7 +51,9 @@ describe.each(['collector', 'relay'])('the line binding in aep %s', (program) =>
       tokens,
       ...flags,
     ]);
-    onTestFinished(async () => void (await process.stop()));
+    onTestFinished(async () => {
+      await process.stop();
+    });
     const [, url] = await process.output(/ready at (http:[^,\s]+)/);
     const { endpoints } = (await (await fetch(`${url}/.well-known/aep`)).json()) as {
       endpoints: Record<string, string>;
