@@ -47,19 +47,19 @@ export const config = defineConfig(
       aepkit: { rules: { layers: layerRule } },
     },
     rules: {
-      complexity: ['warn', { max: 15, variant: 'modified' }],
+      complexity: ['error', { max: 15, variant: 'modified' }],
       curly: ['error', 'multi-line'],
       eqeqeq: 'error',
       // Protocols and terminals are about control characters.
       'no-control-regex': 'off',
       'no-duplicate-imports': ['error', { allowSeparateTypeImports: true }],
-      'no-nested-ternary': 'warn',
-      'no-restricted-syntax': ['warn', ...PACKED],
-      'no-sequences': ['warn', { allowInParentheses: false }],
+      'no-nested-ternary': 'error',
+      'no-restricted-syntax': ['error', ...PACKED],
+      'no-sequences': ['error', { allowInParentheses: false }],
       'simple-import-sort/imports': 'error',
       // Prettier does not wrap comments.
       '@stylistic/max-len': [
-        'warn',
+        'error',
         { code: Number.MAX_SAFE_INTEGER, comments: 100, ignoreUrls: true },
       ],
       '@typescript-eslint/consistent-type-imports': ['error', { fixStyle: 'inline-type-imports' }],
@@ -90,7 +90,7 @@ export const config = defineConfig(
     rules: {
       'aepkit/layers': 'error',
       'no-console': 'error',
-      'no-restricted-syntax': ['warn', ...PACKED, WILDCARD_EXPORTS],
+      'no-restricted-syntax': ['error', ...PACKED, WILDCARD_EXPORTS],
     },
   },
   {
