@@ -1335,6 +1335,9 @@ importers:
       '@aepkit/adapter-codex':
         specifier: workspace:*
         version: link:../../adapters/codex
+      '@aepkit/adapter-gemini-cli':
+        specifier: workspace:*
+        version: link:../../adapters/gemini-cli
       '@aepkit/taxonomy':
         specifier: workspace:*
         version: link:../../taxonomy

@@ -4,8 +4,14 @@ import { acceptsRespond, checkAnswer, DEFAULT_ACK_WINDOW_MS, RESPOND } from '@ae
 import { type AepEvent, dedupeKey, type JsonObject, type WireEvent } from '@aepkit/envelope';
 import { callbackSink, type Connection, type Hub, type PeerConnection } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
-import { after, backgroundTimers, BoundedMap } from '@aepkit/utils';
+import { after, backgroundTimers, BoundedMap, defined } from '@aepkit/utils';
 
+import {
+  askInTerminal,
+  closeAsAnsweredByCommand,
+  closeAsAnsweredInTerminal,
+  type CloseRequest,
+} from './approval-events.js';
 import type { HookIngest } from './ingest.js';
 
 /**
@@ -13,14 +19,24 @@ import type { HookIngest } from './ingest.js';
  * terminal.
  */
 const MAX_PENDING_APPROVALS = 64;
-/** Commands whose answer is remembered, so that a retry gets the same one. */
-const MAX_ANSWERED_COMMANDS = 10_000;
+/** Commands whose ack is remembered, so that a retry gets the same one. */
+const MAX_REMEMBERED_ACKS = 10_000;
 
 /**
  * The options that every agent offers. They are assumed if a request has no data that lists its
  * options.
  */
 const OPTIONS = ['allow', 'deny'].map((id) => ({ id, label: id }));
+
+/** Events of the collector itself. */
+const ADAPTER = {
+  principal: {
+    name: 'adapter',
+    scopes: new Set(['emit', 'observe'] as const),
+    authenticated: true,
+  },
+  via: 'adapter',
+} as const;
 
 /** Parts of {@link Approvals}. */
 export interface ApprovalsParts {
@@ -37,16 +53,16 @@ export interface ApprovalsParts {
 }
 
 /**
- * Result of a question that waited. With anything but `answered` the agent asks in its own
+ * Result of a pending approval. With anything but `answered` the agent asks in its own
  * terminal.
  */
 export interface ApprovalResult {
-  /** `released`: the agent has continued without our answer, or the collector stops. */
+  /** `released`: the agent has continued without our decision, or the collector stops. */
   readonly outcome: 'answered' | 'expired' | 'released';
   readonly decision?: Decision;
 }
 
-/** A permission prompt that waits for an answer. */
+/** A permission prompt that waits for a decision. */
 export interface PendingApproval {
   /** Never rejects. */
   readonly result: Promise<ApprovalResult>;
@@ -58,7 +74,7 @@ export interface PendingApproval {
 }
 
 /**
- * Permission prompts that wait for an answer from elsewhere. For each agent there is one control
+ * Permission prompts that wait for a decision from elsewhere. For each agent there is one control
  * target (AEP-0004 §7). With the first prompt that waits in a session, the target claims that
  * session: the hub then sends it the commands for the session.
  */
@@ -70,16 +86,38 @@ interface Pending {
   readonly deadline: number;
   readonly cancelTimer: () => void;
   readonly settle: (result: ApprovalResult) => void;
-  /** Whether there is an answer, which is not stored yet. */
-  isAnswered: boolean;
+  /** Whether there is a decision, which is not stored yet. */
+  isDecided: boolean;
+}
+
+/** A command that decides a pending approval. */
+interface Accepted {
+  readonly type: 'accepted';
+  readonly pending: Pending;
+  /** For the hook command. */
+  readonly decision: Decision;
+  /** For the Event `attention.answered`. */
+  readonly answer: JsonObject;
+}
+
+interface Rejected {
+  readonly type: 'rejected';
+  readonly detail: string;
+}
+
+/** Result of storing a hook call. */
+export interface StoredCall {
+  readonly events: readonly WireEvent[];
+  /** Undefined if there is nothing to wait for. */
+  readonly pending?: PendingApproval;
 }
 
 /** Creates {@link Approvals}. */
 export function createApprovals({ hub, hookIngest, times, instance, log }: ApprovalsParts) {
   /** By id of the request. */
   const open = new Map<string, Pending>();
-  /** The Event that has accepted or rejected a command, by the key of that command. */
-  const acks = new BoundedMap<WireEvent>(MAX_ANSWERED_COMMANDS);
+  /** The Event that has accepted or rejected a command, by its dedupe key. */
+  const acks = new BoundedMap<WireEvent>(MAX_REMEMBERED_ACKS);
   const connections: Connection[] = [];
   /** Prompts that are not in `open` yet. They count for the limit, too. */
   let beingStored = 0;
@@ -92,25 +130,26 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
   };
 
   /**
-   * Ends a wait without an answer, and stores Events that say so. It stores none if a hook call has
-   * closed the request meanwhile.
+   * Ends a wait without a decision, and stores Events that say so. It stores none if a hook call
+   * has closed the request meanwhile.
    */
   const giveUp = (
     pending: Pending,
     outcome: 'expired' | 'released',
-    eventsOf: (adapter: HookAdapter, request: AepEvent) => readonly WireEvent[],
+    closeRequest: CloseRequest,
   ): void => {
     const { agent, request } = pending;
     const { id, session = '' } = request;
-    if (pending.isAnswered || !open.has(id)) return;
+    if (pending.isDecided || !open.has(id)) return;
     // The agent continues first: it must not wait for the disk.
     end(pending, { outcome });
+
     const isOpen = (adapter: HookAdapter): boolean =>
       adapter.requests(session).some((request) => request.id === id);
     hookIngest
       .add(
         { agent, session },
-        (adapter) => (isOpen(adapter) ? eventsOf(adapter, request) : []),
+        (adapter) => (isOpen(adapter) ? closeRequest(adapter, request) : []),
         ADAPTER,
       )
       .catch((error: unknown) => {
@@ -121,86 +160,75 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
       });
   };
 
-  /** Returns the prompt that a command answers, and how; or why the command is rejected. */
-  const decide = (agent: string, { subject, session, data }: AepEvent): Answer | string => {
+  /** Returns the prompt that a command decides, and how; or why the command is rejected. */
+  const decide = (agent: string, { subject, session, data }: AepEvent): Accepted | Rejected => {
     const pending = open.get(subject ?? '');
-    if (pending?.agent !== agent || pending.request.session !== session || pending.isAnswered) {
-      return 'the agent does not wait for this answer. Answer in its terminal';
+    if (pending?.agent !== agent || pending.request.session !== session || pending.isDecided) {
+      return reject('the agent does not wait for this answer. Answer in its terminal');
     }
-    // At the level `none` the request has no data.
-    const request =
-      pending.request.data === undefined
-        ? { data: { kind: 'permission', options: OPTIONS } }
-        : pending.request;
-    // `refusing`: text that matches no option counts as `deny`, with the text as its reason.
-    const verdict = checkAnswer(request, data?.answer, { refusing: 'deny' });
-    if (verdict.type === 'invalid') return verdict.detail;
-    const { option, text, values } = verdict.answer;
-    if (values !== undefined) {
-      return { pending, decision: { behavior: 'allow', values }, answer: { values } };
-    }
-    // Only this very word allows anything.
-    if (option !== 'allow' && option !== 'deny') return 'this option cannot be carried out here';
-    const decision: Decision = {
-      behavior: option,
-      ...(option === 'deny' && text !== undefined ? { message: text } : {}),
-    };
-    return { pending, decision, answer: { option, ...(text === undefined ? {} : { text }) } };
+    return checkDecision(pending, data?.answer);
   };
 
   /** Stores ack and outcome of a command in one batch, and then tells the hook command. */
   const receive = async (agent: string, command: AepEvent): Promise<void> => {
     const { session = '' } = command;
-    const key = dedupeKey(command);
-    /** Changes that have to be undone if the commit fails. */
-    const made: { isNew?: true; answer?: Answer } = {};
+    const commandKey = dedupeKey(command);
+    /** Set for a new command. Its effects have to be undone if the commit fails. */
+    let verdict: Accepted | Rejected | undefined;
+
+    const createEvents = (adapter: HookAdapter): readonly WireEvent[] => {
+      const known = acks.get(commandKey);
+      if (known !== undefined) return [known];
+
+      verdict = decide(agent, command);
+      const ack = adapter.createEvent(session, { ...toAckDraft(verdict), cause: command.id });
+      acks.set(commandKey, ack);
+      if (verdict.type === 'rejected') return [ack];
+
+      const { pending, answer } = verdict;
+      pending.isDecided = true;
+      return [ack, ...closeAsAnsweredByCommand(adapter, pending.request, { command, answer })];
+    };
+
     try {
-      // `add` runs this function after earlier calls of the session, and resolves when its Events
+      // `add` calls `createEvents` after earlier calls of the session, and resolves when its Events
       // are stored.
-      await hookIngest.add(
-        { agent, session },
-        (adapter) => {
-          const known = acks.get(key);
-          if (known !== undefined) return [known];
-          const verdict = decide(agent, command);
-          const draft =
-            typeof verdict === 'string'
-              ? { type: 'control.rejected', data: { reason: 'invalid', detail: verdict } }
-              : { type: 'control.accepted' };
-          const ack = adapter.createEvent(session, { ...draft, cause: command.id });
-          acks.set(key, ack);
-          made.isNew = true;
-          if (typeof verdict === 'string') return [ack];
-          made.answer = verdict;
-          verdict.pending.isAnswered = true;
-          const { request } = verdict.pending;
-          const latency_ms = Math.max(0, Math.round(Date.now() - Date.parse(request.time)));
-          const answer = {
-            cause: command.id,
-            data: { answer: verdict.answer, by: command.agent, via: 'control' },
-          };
-          return [ack, ...answered(adapter, request, answer, { latency_ms })];
-        },
-        ADAPTER,
-      );
-      if (made.answer !== undefined) {
-        end(made.answer.pending, { outcome: 'answered', decision: made.answer.decision });
+      await hookIngest.add({ agent, session }, createEvents, ADAPTER);
+      if (verdict?.type === 'accepted') {
+        end(verdict.pending, { outcome: 'answered', decision: verdict.decision });
       }
     } catch (error) {
       log.error({ agent, err: error }, 'cannot store the answer to a command');
       // Nobody has seen the ack, so the next delivery of the command is a new one.
-      if (made.isNew === true) acks.delete(key);
-      if (made.answer === undefined) return;
-      const { pending } = made.answer;
-      pending.isAnswered = false;
+      if (verdict !== undefined) acks.delete(commandKey);
+      if (verdict?.type !== 'accepted') return;
+
+      const { pending } = verdict;
+      pending.isDecided = false;
       if (Date.now() >= pending.deadline) giveUp(pending, 'expired', askInTerminal);
     }
+  };
+
+  /** Lets a stored request wait until `deadline`. */
+  const startWaiting = (agent: string, request: AepEvent, deadline: number): PendingApproval => {
+    const { promise: result, resolve: settle } = Promise.withResolvers<ApprovalResult>();
+    const cancelTimer = after(backgroundTimers, Math.max(0, deadline - Date.now()), () =>
+      giveUp(pending, 'expired', askInTerminal),
+    );
+    const pending: Pending = { agent, request, deadline, cancelTimer, settle, isDecided: false };
+    open.set(request.id, pending);
+
+    // A request without `expires_at` is shown in the terminal as well. The agent ends the hook
+    // command when the person answers there.
+    const isInTerminal = request.data !== undefined && request.data.expires_at === undefined;
+    const closeRequest = isInTerminal ? closeAsAnsweredInTerminal : askInTerminal;
+    return { result, abandon: () => giveUp(pending, 'released', closeRequest) };
   };
 
   /** Ends waits whose request was closed by a later call: the agent has continued. */
   const sink = callbackSink(({ subject = '' }) => {
     const pending = open.get(subject);
-    if (pending !== undefined && !pending.isAnswered) end(pending, { outcome: 'released' });
+    if (pending !== undefined && !pending.isDecided) end(pending, { outcome: 'released' });
   });
 
   const peers = new Map<string, PeerConnection>();
@@ -237,23 +265,16 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
     deadline(agent: string, waitMs: number): number | undefined {
       const limit = times.get(agent);
       // `waitMs` is NaN if the hook command did not offer to wait.
-      return isClosed ||
-        limit === undefined ||
-        !(waitMs >= 1) ||
-        open.size + beingStored >= MAX_PENDING_APPROVALS
-        ? undefined
-        : Date.now() + Math.min(limit, waitMs);
+      const canWait = waitMs >= 1;
+      const hasRoom = open.size + beingStored < MAX_PENDING_APPROVALS;
+      if (isClosed || limit === undefined || !canWait || !hasRoom) return undefined;
+      return Date.now() + Math.min(limit, waitMs);
     },
 
     /**
-     * Stores a call that may wait until `deadline`. Without `pending` there is nothing to wait for.
-     * Rejects as {@link HookIngest.take} does.
+     * Stores a call that may wait until `deadline`. Rejects as {@link HookIngest.take} does.
      */
-    async take(
-      record: HookRecord,
-      deadline: number,
-      principal: Principal,
-    ): Promise<{ readonly events: readonly WireEvent[]; readonly pending?: PendingApproval }> {
+    async take(record: HookRecord, deadline: number, principal: Principal): Promise<StoredCall> {
       const { agent } = record;
       const connection = peers.get(agent);
       beingStored++;
@@ -264,32 +285,13 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
         });
         const request = events.find((wire) => acceptsRespond(wire))?.event;
         if (request === undefined || connection === undefined || isClosed) return { events };
-        const { promise: result, resolve: settle } = Promise.withResolvers<ApprovalResult>();
-        const cancelTimer = after(backgroundTimers, Math.max(0, deadline - Date.now()), () =>
-          giveUp(pending, 'expired', askInTerminal),
-        );
-        const pending: Pending = {
-          agent,
-          request,
-          deadline,
-          cancelTimer,
-          settle,
-          isAnswered: false,
-        };
-        open.set(request.id, pending);
-        // A request without `expires_at` is shown in the terminal as well. The agent ends the hook
-        // command when the person answers there.
-        const isInTerminal = request.data !== undefined && request.data.expires_at === undefined;
-        const abandon = (): void => {
-          giveUp(pending, 'released', isInTerminal ? answered : askInTerminal);
-        };
-        return { events, pending: { result, abandon } };
+        return { events, pending: startWaiting(agent, request, deadline) };
       } finally {
         beingStored--;
       }
     },
 
-    /** Ends all waits without an answer. Commands reach nobody afterwards. */
+    /** Ends all waits without a decision. Commands reach nobody afterwards. */
     close(): void {
       isClosed = true;
       for (const pending of [...open.values()]) end(pending, { outcome: 'released' });
@@ -298,71 +300,45 @@ export function createApprovals({ hub, hookIngest, times, instance, log }: Appro
   };
 }
 
-interface Answer {
-  readonly pending: Pending;
-  readonly decision: Decision;
-  /** Answer for the Event. */
-  readonly answer: JsonObject;
+/** Checks the answer in a command against the request that it is for. */
+function checkDecision(pending: Pending, given: unknown): Accepted | Rejected {
+  // At the level `none` the request has no data.
+  const request =
+    pending.request.data === undefined
+      ? { data: { kind: 'permission', options: OPTIONS } }
+      : pending.request;
+  // `refusing`: text that matches no option counts as `deny`, with the text as its reason.
+  const checked = checkAnswer(request, given, { refusing: 'deny' });
+  if (checked.type === 'invalid') return reject(checked.detail);
+
+  const { option, text, values } = checked.answer;
+  if (values !== undefined) {
+    return {
+      type: 'accepted',
+      pending,
+      decision: { behavior: 'allow', values },
+      answer: { values },
+    };
+  }
+
+  // Only this very word allows anything.
+  if (option !== 'allow' && option !== 'deny') {
+    return reject('this option cannot be carried out here');
+  }
+  const message = option === 'deny' ? text : undefined;
+  return {
+    type: 'accepted',
+    pending,
+    decision: { behavior: option, ...defined({ message }) },
+    answer: { option, ...defined({ text }) },
+  };
 }
 
-/** Events of the collector itself. */
-const ADAPTER = {
-  principal: {
-    name: 'adapter',
-    scopes: new Set(['emit', 'observe'] as const),
-    authenticated: true,
-  },
-  via: 'adapter',
-} as const;
-
-/**
- * The agent asks in its terminal now, so there is a new request. Its `oob` (out of band) says that
- * aepkit cannot answer it.
- */
-function askInTerminal(
-  adapter: HookAdapter,
-  { id, session = '', subject, run, cause, data }: AepEvent,
-): readonly WireEvent[] {
-  const { expires_at: _, ...question } = data ?? {};
-  return [
-    adapter.createEvent(session, { type: 'attention.timeout', subject: id, run, cause: id }),
-    adapter.createEvent(session, {
-      type: 'attention.requested',
-      subject,
-      run,
-      cause,
-      ...(data === undefined ? {} : { data: { ...question, respond_via: ['oob'] } }),
-    }),
-  ];
+function reject(detail: string): Rejected {
+  return { type: 'rejected', detail };
 }
 
-/**
- * Returns the Events that close a request with an answer. By default, the person has answered in
- * the terminal.
- */
-function answered(
-  adapter: HookAdapter,
-  { id, session = '', run }: AepEvent,
-  answer?: Partial<EventDraft>,
-  resolved?: JsonObject,
-): readonly WireEvent[] {
-  const first = adapter.createEvent(session, {
-    type: 'attention.answered',
-    subject: id,
-    run,
-    cause: id,
-    data: { answer: {}, via: 'oob' },
-    ...answer,
-  });
-  const data = { resolution: 'answered', ...resolved };
-  return [
-    first,
-    adapter.createEvent(session, {
-      type: 'attention.resolved',
-      subject: id,
-      run,
-      cause: first.event.id,
-      data,
-    }),
-  ];
+function toAckDraft(verdict: Accepted | Rejected): EventDraft {
+  if (verdict.type === 'accepted') return { type: 'control.accepted' };
+  return { type: 'control.rejected', data: { reason: 'invalid', detail: verdict.detail } };
 }

@@ -4,17 +4,16 @@ import { AdapterError, own, parsePayload } from '@aepkit/adapter-kit';
 import { loadAgent } from '@aepkit/agents';
 import { captureOptions } from '@aepkit/hook-client/protocol';
 
-import type { LargeCall, ThreadAnswer } from './large-calls.js';
+import type { LargeCall, ThreadResult } from './large-calls.js';
 
 // The thread that reads large calls. An agent waits while the thread starts, so this file imports
 // little. The thread only turns calls into records. The main thread creates the Events and gives
 // them their positions.
-parentPort?.on(
-  'message',
-  (call: LargeCall) => void read(call).then((answer) => parentPort?.postMessage(answer)),
-);
+parentPort?.on('message', (call: LargeCall) => {
+  void read(call).then((result) => parentPort?.postMessage(result));
+});
 
-async function read({ agent, bytes, options, settings }: LargeCall): Promise<ThreadAnswer> {
+async function read({ agent, bytes, options, settings }: LargeCall): Promise<ThreadResult> {
   try {
     const { adapter } = await loadAgent(agent);
     const payload = parsePayload(bytes);

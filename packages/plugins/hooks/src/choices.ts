@@ -36,9 +36,9 @@ export async function choose(changes: SettingChanges, sources: SettingSources): 
     throw new RouteError(409, 'setting-fixed', 'this collector has no settings file');
   }
 
-  for (const [key, origin] of Object.entries(loadSomeSettings(CHOICES, sources).origins)) {
-    if (!(key in changes) || origin === 'file' || origin === 'default') continue;
-    const name = origin === 'flag' ? `--${key}` : variableName(key);
+  for (const [setting, origin] of Object.entries(loadSomeSettings(CHOICES, sources).origins)) {
+    if (!(setting in changes) || origin === 'file' || origin === 'default') continue;
+    const name = origin === 'flag' ? `--${setting}` : variableName(setting);
     throw new RouteError(
       409,
       'setting-fixed',

@@ -18,15 +18,17 @@ import { defined } from '@aepkit/utils';
 import type { Context } from 'hono';
 
 import { type Approvals, createApprovals } from './approvals.js';
+import { createHookProofs, type HookProofs } from './hook-proofs.js';
 import { createHookIngest } from './ingest.js';
 import { LargeCalls } from './large-calls.js';
-import { createHookKeys, hookRoute } from './route.js';
+import { hookRoute } from './route.js';
 import { approvalTimes, captureVariables, loadCapture } from './setting-values.js';
 import type { HookValues } from './settings.js';
 import { hookFolders, openHookSocket } from './socket.js';
 import { HookSpools, spoolFolders } from './spools.js';
+import { followTurns } from './transcripts/follow-turns.js';
 import { createImports, type Imports } from './transcripts/import-job.js';
-import { createLiveTokens, followTurns, type LiveTokens } from './transcripts/live-transcripts.js';
+import { createLiveTokens, type LiveTokens } from './transcripts/live-tokens.js';
 
 /** What a {@link HookServer} needs. */
 export interface HookServerParts {
@@ -55,7 +57,7 @@ export class HookServer {
   readonly #approvals: Approvals;
   readonly #liveTokens: LiveTokens;
   readonly #largeCalls = new LargeCalls();
-  readonly #hookKeys: ReturnType<typeof createHookKeys>;
+  readonly #proofs: HookProofs;
   #adapterOptions: AdapterOptions;
   #folders: readonly string[] = [];
   #socketClosers: readonly (() => Promise<void>)[] = [];
@@ -104,7 +106,7 @@ export class HookServer {
       instance: id,
       log,
     });
-    this.#hookKeys = createHookKeys(() => access.tokenHashes(), values['public-url']);
+    this.#proofs = createHookProofs(() => access.tokenHashes(), values['public-url']);
     this.take = hookRoute({
       limits,
       settings: () => this.values,
@@ -123,7 +125,7 @@ export class HookServer {
    * there.
    */
   prove(c: Context): Response {
-    const proof = this.#hookKeys.answer(
+    const proof = this.#proofs.respond(
       c.req.header(PROOF_HEADER) ?? '',
       c.req.header('host') ?? '',
     );
@@ -181,7 +183,7 @@ export class HookServer {
         'cannot write the settings for hook commands: calls that wait have names and numbers only',
       );
     });
-    await this.#hookKeys.write(url).catch((error: unknown) => {
+    await this.#proofs.writeHookKey(url).catch((error: unknown) => {
       log.error(
         { err: error },
         'cannot write the key for hook commands: they do not recognise this collector, and put their calls into the spool',
@@ -209,7 +211,7 @@ export class HookServer {
     this.#approvals.close();
     await Promise.all([this.imports.stop(), this.#liveTokens.close()]);
     await closed;
-    await this.#hookKeys.remove();
+    await this.#proofs.removeHookKey();
     await Promise.all([this.#spools.close(), this.#largeCalls.close()]);
   }
 

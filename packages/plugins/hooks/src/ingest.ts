@@ -5,8 +5,8 @@ import { type Hub, HubError, type Ingress, type PeerConnection } from '@aepkit/h
 import { BoundedMap, groupAdjacent, ownString } from '@aepkit/utils';
 
 /**
- * Number of recent calls whose keys are remembered. The log cannot show the duplicate of a call
- * that gave no Event.
+ * Number of recent calls whose idempotency keys are remembered. The log cannot show the duplicate
+ * of a call that gave no Event.
  */
 const MAX_KNOWN_CALLS = 10_000;
 /** Sessions that belong to a connection. The oldest are forgotten. */
@@ -34,7 +34,7 @@ export interface RecordsTaken {
 /**
  * Stores hook calls as Events. Calls of one session are taken one after the other: hook commands
  * are separate processes and overlap, and positions are given in the order of arrival. A call with
- * a key is stored once, also after a restart.
+ * an idempotency key is stored once, also after a restart.
  *
  * `from` is the sender of the Events. A connection that is named there owns the session from then
  * on: later Events of the session come from it, too.
@@ -56,7 +56,7 @@ export interface HookIngestParts {
 type CreateEvents = (adapter: HookAdapter) => readonly WireEvent[] | Promise<readonly WireEvent[]>;
 
 /** A record, and its place in the batch. */
-interface Indexed {
+interface IndexedRecord {
   readonly index: number;
   readonly record: HookRecord;
 }
@@ -73,7 +73,7 @@ export function createHookIngest({
   const knownCalls = new BoundedMap<true>(MAX_KNOWN_CALLS);
   const owners = new BoundedMap<PeerConnection>(MAX_CLAIMED_SESSIONS);
 
-  const adapterOf = (agent: unknown): HookAdapter => {
+  const findAdapter = (agent: unknown): HookAdapter => {
     const adapter = adapters.get(agent as string);
     if (adapter === undefined) {
       throw new AdapterError(
@@ -94,13 +94,9 @@ export function createHookIngest({
   };
 
   const restore = async (adapter: HookAdapter, session: string): Promise<void> => {
-    if (!adapter.knows(session)) {
-      await adapter.restore(
-        session,
-        eventsOf(history, adapter, session),
-        await history.deletedPosition(session),
-      );
-    }
+    if (adapter.knows(session)) return;
+    const deletedPosition = await history.deletedPosition(session);
+    await adapter.restore(session, readStateEvents(history, adapter, session), deletedPosition);
   };
 
   /**
@@ -109,23 +105,23 @@ export function createHookIngest({
    */
   const store = async (
     adapter: HookAdapter,
-    session: string,
     create: CreateEvents,
-    from: Ingress,
+    { session, from }: { readonly session: string; readonly from: Ingress },
   ): Promise<readonly WireEvent[]> => {
     try {
       await restore(adapter, session);
       const events = await create(adapter);
       if (events.length === 0) return events;
-      const owned = keyOf(adapter.agent, session);
-      if (from.connection !== undefined) owners.set(owned, from.connection);
-      const connection = owners.touch(owned);
-      const { admissions } = await hub.ingest(
-        events,
+
+      const agentSession = withSession(adapter.agent, session);
+      if (from.connection !== undefined) owners.set(agentSession, from.connection);
+      const connection = owners.touch(agentSession);
+      const sender: Ingress =
         connection === undefined
           ? from
-          : { principal: from.principal, via: 'connection', connection },
-      );
+          : { principal: from.principal, via: 'connection', connection };
+      const { admissions } = await hub.ingest(events, sender);
+
       const stored = events.filter((_, index) => admissions[index] !== 'duplicate');
       // The history reports an Event as a duplicate if it has it already, or if its session was
       // deleted later than the Event happened. The adapter has given that Event a position. Restore
@@ -141,29 +137,34 @@ export function createHookIngest({
 
   const isKnown = async (adapter: HookAdapter, record: HookRecord): Promise<boolean> => {
     if (record.key === undefined) return false;
-    if (knownCalls.has(keyOf(record.key, record.session))) return true;
+    if (knownCalls.has(withSession(record.key, record.session))) return true;
     const first = adapter.identify(record);
     return first !== undefined && (await history.has(first.source, first.id));
   };
 
   /** Returns the records of a session that were not stored before. */
-  const newOnes = async (
+  const findNewCalls = async (
     adapter: HookAdapter,
-    calls: readonly Indexed[],
-  ): Promise<readonly Indexed[]> => {
-    const fresh = new Map<string | Indexed, Indexed>();
+    calls: readonly IndexedRecord[],
+  ): Promise<readonly IndexedRecord[]> => {
+    const fresh = new Map<string | IndexedRecord, IndexedRecord>();
     let hasLaterStored = false;
     for (const call of calls.toReversed()) {
       const { record } = call;
-      if (await isKnown(adapter, record)) hasLaterStored = true;
+      if (await isKnown(adapter, record)) {
+        hasLaterStored = true;
+        continue;
+      }
+
       // Some calls create no Event, such as a reminder of an open request, so `isKnown` cannot find
       // them. If a later call was stored, such a call was handled too. Skip it: the request may be
-      // closed by now, and the reminder would open a new one. Of two copies, the first one counts.
-      else if (!(hasLaterStored && mayBeSilent(record))) {
-        // `set` alone would leave the entry at the place of the later copy.
-        fresh.delete(record.key ?? call);
-        fresh.set(record.key ?? call, call);
-      }
+      // closed by now, and the reminder would open a new one.
+      if (hasLaterStored && mayBeSilent(record)) continue;
+
+      // Of two copies, the first one counts. `set` alone would leave the entry at the place of the
+      // later copy.
+      fresh.delete(record.key ?? call);
+      fresh.set(record.key ?? call, call);
     }
     return [...fresh.values()].reverse();
   };
@@ -174,47 +175,45 @@ export function createHookIngest({
    */
   const storeCalls = async (
     adapter: HookAdapter,
-    calls: readonly Indexed[],
-    from: Ingress,
-    taken: RecordsTaken,
+    calls: readonly IndexedRecord[],
+    { from, taken }: { readonly from: Ingress; readonly taken: RecordsTaken },
   ): Promise<void> => {
     const [first] = calls;
     if (first === undefined) return;
     const { session } = first.record;
     try {
-      const events = await store(
-        adapter,
-        session,
-        () => calls.flatMap(({ record }) => adapter.place(record)),
-        from,
-      );
+      const create = (): WireEvent[] => calls.flatMap(({ record }) => adapter.place(record));
+      const events = await store(adapter, create, { session, from });
       for (const { record } of calls) {
-        if (record.key !== undefined) knownCalls.set(keyOf(record.key, session), true);
+        if (record.key !== undefined) knownCalls.set(withSession(record.key, session), true);
         onStored?.(record);
       }
       for (const event of events) taken.events.push(event);
     } catch (error) {
       if (!isFinal(error)) throw error;
-      if (calls.length === 1) taken.rejected.push({ index: first.index, error });
-      else for (const call of calls) await storeCalls(adapter, [call], from, taken);
+      if (calls.length === 1) {
+        taken.rejected.push({ index: first.index, error });
+        return;
+      }
+      for (const call of calls) await storeCalls(adapter, [call], { from, taken });
     }
   };
 
-  const takeCalls = async (calls: readonly Indexed[], from: Ingress): Promise<RecordsTaken> => {
+  const takeCalls = async (
+    calls: readonly IndexedRecord[],
+    from: Ingress,
+  ): Promise<RecordsTaken> => {
     const taken: RecordsTaken = { events: [], known: 0, rejected: [] };
     // Calls of one session that follow each other need only one commit.
-    for (const group of groupAdjacent(
-      calls,
-      (a, b) => a.record.session === b.record.session && a.record.agent === b.record.agent,
-    )) {
+    for (const group of groupAdjacent(calls, isSameSession)) {
       const { agent, session } = group[0].record;
-      const adapter = adapterOf(agent);
+      const adapter = findAdapter(agent);
       await inOrder(session, async () => {
         // Which calls are known depends on the source of the session.
         await restore(adapter, session);
-        const fresh = await newOnes(adapter, group);
+        const fresh = await findNewCalls(adapter, group);
         taken.known += group.length - fresh.length;
-        await storeCalls(adapter, fresh, from, taken);
+        await storeCalls(adapter, fresh, { from, taken });
       });
     }
     return taken;
@@ -224,7 +223,7 @@ export function createHookIngest({
     if (typeof record !== 'object' || record === null) {
       throw new AdapterError('invalid-record', '$', 'must be an object');
     }
-    return adapterOf('agent' in record ? record.agent : undefined).parse(record);
+    return findAdapter('agent' in record ? record.agent : undefined).parse(record);
   };
 
   return {
@@ -249,7 +248,7 @@ export function createHookIngest({
      */
     async takeAll(records: readonly unknown[], from: Ingress): Promise<RecordsTaken> {
       const invalid: RejectedRecord[] = [];
-      const calls: Indexed[] = [];
+      const calls: IndexedRecord[] = [];
       for (const [index, value] of records.entries()) {
         try {
           calls.push({ index, record: parse(value) });
@@ -273,14 +272,19 @@ export function createHookIngest({
       create: CreateEvents,
       from: Ingress,
     ): Promise<readonly WireEvent[]> {
-      const adapter = adapterOf(agent);
-      return inOrder(session, () => store(adapter, session, create, from));
+      const adapter = findAdapter(agent);
+      return inOrder(session, () => store(adapter, create, { session, from }));
     },
   };
 }
 
-function keyOf(name: string, session: string): string {
+/** Returns a key for a map, from a name that is only unique within its session. */
+function withSession(name: string, session: string): string {
   return `${name} ${session}`;
+}
+
+function isSameSession({ record: a }: IndexedRecord, { record: b }: IndexedRecord): boolean {
+  return a.session === b.session && a.agent === b.agent;
 }
 
 /** Returns whether the same record would be rejected again. */
@@ -296,7 +300,7 @@ function isFinal(error: unknown): error is RejectedRecord['error'] {
  * can have hundreds of thousands. First come those that change the state of the adapter. Then comes
  * the last Event of any type, from which the adapter learns the next free position.
  */
-async function* eventsOf(
+async function* readStateEvents(
   history: HookIngestParts['history'],
   { agent, stateTypes }: HookAdapter,
   session: string,

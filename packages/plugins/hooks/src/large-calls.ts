@@ -34,8 +34,8 @@ export interface LargeCall {
   readonly settings: CaptureSettings;
 }
 
-/** Answer of the thread: the call, or the parts of an `AdapterError`. */
-export type ThreadAnswer =
+/** Result from the thread: the call, or the parts of an `AdapterError`. */
+export type ThreadResult =
   ReadCall | { readonly code: AdapterErrorCode; readonly path: string; readonly message: string };
 
 // Tests run this file as TypeScript, which a thread cannot load. They use the built file.
@@ -61,19 +61,23 @@ export class LargeCalls {
     return this.#inOrder(async () => {
       const { signal } = this.#closing;
       signal.throwIfAborted();
-      this.#thread ??= new Worker(THREAD, { name: 'aepkit hooks' }).on(
-        'error',
-        () => (this.#thread = undefined),
-      );
+      this.#thread ??= this.#startThread();
       this.#thread.postMessage(call);
-      const [answer] = (await once(this.#thread, 'message', { signal })) as [ThreadAnswer];
-      if ('record' in answer) return answer;
-      throw new AdapterError(answer.code, answer.path, answer.message);
+      const [result] = (await once(this.#thread, 'message', { signal })) as [ThreadResult];
+      if ('record' in result) return result;
+      throw new AdapterError(result.code, result.path, result.message);
     });
   }
 
+  /** Ends the thread. Calls that are being read reject. */
   async close(): Promise<void> {
     this.#closing.abort();
     await this.#thread?.terminate();
+  }
+
+  #startThread(): Worker {
+    return new Worker(THREAD, { name: 'aepkit hooks' }).on('error', () => {
+      this.#thread = undefined;
+    });
   }
 }

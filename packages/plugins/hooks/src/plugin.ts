@@ -6,11 +6,13 @@ import { definePlugin, defineService, optional } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-api';
 import { DATA_FOLDER, HISTORY } from '@aepkit/storage';
 
+import { agentsRoute } from './agents-route.js';
 import { mapHookError } from './errors.js';
 import { HookServer } from './hook-server.js';
 import { approvalTimes, loadCapture } from './setting-values.js';
-import { hookSettings } from './settings.js';
-import { agentsRoute, setupRoutes, transcriptRoutes } from './setup-routes.js';
+import { hookSettings, type HookValues } from './settings.js';
+import { setupRoutes } from './setup-routes.js';
+import { importRoutes } from './transcripts/import-routes.js';
 
 /** The program that runs the collector. */
 export interface Installation {
@@ -56,15 +58,9 @@ export const hooksPlugin = definePlugin({
       values,
     );
 
-    const parts = {
-      host,
-      api,
-      data,
-      settings: () => server.values,
-      hookCommand: installation?.hookCommand,
-    };
-    setupRoutes(parts);
-    transcriptRoutes(parts, server.imports);
+    const settings = (): HookValues => server.values;
+    setupRoutes({ host, api, data, settings, hookCommand: installation?.hookCommand });
+    importRoutes(api, server.imports, settings);
     agentsRoute(api, () => server.readStates());
     host.route('/hooks/:agent', ['GET'], 'open', (c) => server.prove(c));
     host.route('/hooks/:agent', ['POST'], 'emit', server.take);

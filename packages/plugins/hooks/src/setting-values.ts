@@ -30,7 +30,7 @@ export function captureVariables(values: HookValues): Readonly<Record<string, st
     'redact-file': file === undefined ? '' : resolve(file),
   };
   const variables = Object.keys(captureSettings).map(
-    (key) => [variableName(key), String(given[key])] as const,
+    (setting) => [variableName(setting), String(given[setting])] as const,
   );
   return Object.fromEntries(variables);
 }

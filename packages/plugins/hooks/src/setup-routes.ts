@@ -1,4 +1,4 @@
-import { AGENTS, describeLimits } from '@aepkit/agents';
+import { AGENTS } from '@aepkit/agents';
 import {
   describeProblem,
   type HookChange,
@@ -7,15 +7,14 @@ import {
   textDiff,
   uninstallHooks,
 } from '@aepkit/agents/hooks';
-import { type AgentSetup, type HookState, ROUTES, type TranscriptSelection } from '@aepkit/api';
-import { type AddRoute, invalidParameter } from '@aepkit/api/server';
+import { type AgentSetup, ROUTES } from '@aepkit/api';
+import { type AddRoute } from '@aepkit/api/server';
 import type { Host } from '@aepkit/plugin';
 import { defined } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 
 import { choose, readChoices } from './choices.js';
 import type { HookValues } from './settings.js';
-import { IMPORTABLE, type ImportQuery, type Imports } from './transcripts/import-job.js';
 
 /** What the routes of this file need. */
 export interface SetupParts {
@@ -99,65 +98,4 @@ async function readAgentSetup(agent: string): Promise<AgentSetup> {
     problems: problems.map(describeProblem),
     notes,
   };
-}
-
-/** Returns the state of the hook calls of an agent. */
-type FindHookState = (agent: string) => HookState | undefined;
-
-/**
- * Adds `GET /api/agents`.
- *
- * @param readHookStates undefined if the collector accepts no hook calls
- */
-export function agentsRoute(api: AddRoute, readHookStates?: () => Promise<FindHookState>): void {
-  api(ROUTES['GET /api/agents'], async () => {
-    const findHookState = await readHookStates?.();
-
-    const agents = Array.from(AGENTS, async ([agent, load]) => {
-      const { hookSettings, adapter, coverage } = await load();
-      return {
-        agent,
-        title: hookSettings.title,
-        limits: describeLimits(coverage),
-        // `afterwards`: the agent shows its own prompt only after the hook has ended. So it waits
-        // for aepkit only if its hooks were installed with `--hold`.
-        needsHold: adapter.questions.PermissionRequest === 'afterwards',
-        hooks: findHookState?.(agent),
-      };
-    });
-    return { agents: await Promise.all(agents) };
-  });
-}
-
-/** Adds `GET /api/transcripts`, and `/api/import` to start, watch and stop an import. */
-export function transcriptRoutes({ api, settings }: SetupParts, imports: Imports): void {
-  api(ROUTES['GET /api/transcripts'], async (selection) => {
-    const agents = await imports.find(toImportQuery(selection));
-    return { agents, capture: settings().capture };
-  });
-
-  api(ROUTES['GET /api/import'], () => ({ import: imports.progress() ?? null }));
-
-  api(ROUTES['POST /api/import'], ({ body }) => {
-    const progress = imports.start(toImportQuery(body));
-    if (progress !== undefined) return { import: progress };
-    throw new RouteError(
-      409,
-      'import-running',
-      'an import is running. Wait for its end, or stop it with DELETE',
-    );
-  });
-
-  api(ROUTES['DELETE /api/import'], async () => {
-    await imports.stop();
-    return { import: imports.progress() ?? null };
-  });
-}
-
-/** The contract cannot list the agents, because each adapter says whether it reads transcripts. */
-function toImportQuery({ from = IMPORTABLE, since, project }: TranscriptSelection): ImportQuery {
-  if (from.length === 0 || !from.every((agent) => IMPORTABLE.includes(agent))) {
-    throw invalidParameter(`from must be a list of agents: ${IMPORTABLE.join(', ')}`);
-  }
-  return { from: [...new Set(from)], since, project };
 }

@@ -40,8 +40,8 @@ export function hookFolders(data: string, url: string): readonly string[] {
  * existing socket is replaced: this collector has the lock of the data folder, or the default port
  * for the default folder. So the collector that created that socket is gone.
  *
- * Returns a function that stops taking new calls, and settles when those that have begun are
- * answered. Returns undefined on Windows, and if the socket cannot be opened. Then hook commands
+ * Returns a function that stops taking new calls, and settles when those that have begun have
+ * a response. Returns undefined on Windows, and if the socket cannot be opened. Then hook commands
  * use the port, or put their calls into the spool.
  */
 export async function openHookSocket(
@@ -55,8 +55,9 @@ export async function openHookSocket(
     (error) => log.error({ err: error }, 'a hook call failed'),
   );
   app.post('/hooks/:agent', (c) => handle(c, OWNER));
-  const answer = getRequestListener(app.fetch, { overrideGlobalObjects: false });
-  const server = createServer((request, response) => void answer(request, response));
+  const listener = getRequestListener(app.fetch, { overrideGlobalObjects: false });
+  const server = createServer((request, response) => void listener(request, response));
+
   const path = join(folder, 'socket');
   try {
     makeFolder(folder);
@@ -70,6 +71,7 @@ export async function openHookSocket(
     );
     return undefined;
   }
+
   // A connection that cannot be accepted, for lack of a descriptor for example, must not end the
   // process.
   server.on('error', (error) => {

@@ -97,8 +97,12 @@ export class HookSpools {
       for (let tries = 0; tries < maxTries && !signal.aborted && hasLines(path); tries += 1) {
         const spool = await openSpool({ path });
         const { busy } = await spool.drain((lines) => this.#store(path, lines), { signal });
-        if (busy) await sleep(TRY_MS);
-        const dropped = busy ? 0 : await spool.takeDropped();
+        if (busy) {
+          await sleep(TRY_MS);
+          continue;
+        }
+
+        const dropped = await spool.takeDropped();
         if (dropped === 0) continue;
         onLost(dropped, 'too many calls waited for the collector');
         log.warn({ spool: path, dropped }, 'hook calls are lost: the spool was full');

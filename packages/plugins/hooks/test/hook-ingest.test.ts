@@ -21,7 +21,7 @@ function call(hook_event_name: string, members: object = {}, session_id = 's'): 
 }
 
 /** Keeps Events, and remembers what was made of hooks. */
-function hookIngestOf(
+function createIngest(
   history: Pick<History, 'events' | 'sessions' | 'append'> & Partial<Pick<History, 'has'>>,
 ): {
   hookIngest: HookIngest;
@@ -67,11 +67,11 @@ async function withHistory(use: (history: History) => Promise<void>): Promise<vo
 describe('the first hook of a session after a restart', () => {
   it('a restored session continues after its last Event, with its open run and calls', async () => {
     await withHistory(async (history) => {
-      const before = hookIngestOf(history);
+      const before = createIngest(history);
       await before.take(call('UserPromptSubmit', { prompt_id: 'p' }));
       await before.take(call('PreToolUse', { tool_name: 'T', tool_use_id: 'c', tool_input: {} }));
       await before.take(call('TaskCreated', { task_id: 't' }));
-      const after = hookIngestOf(history);
+      const after = createIngest(history);
       await after.take(call('PostToolUse', { tool_name: 'T', tool_use_id: 'c', tool_input: {} }));
       expect(after.made).toEqual([
         expect.objectContaining({
@@ -104,7 +104,7 @@ describe('the first hook of a session after a restart', () => {
       ]);
       const queries: EventQuery[] = [];
       let read = 0;
-      const { take, made } = hookIngestOf({
+      const { take, made } = createIngest({
         sessions: (query) => history.sessions(query),
         append: (batch) => history.append(batch),
         async *events(query = {}) {
@@ -143,7 +143,7 @@ describe('the first hook of a session after a restart', () => {
           buildWire({ session: 's', agent: 'other', source: `aep://test/agent/${n}` }),
         ),
       ]);
-      const { take, made } = hookIngestOf(history);
+      const { take, made } = createIngest(history);
       await take(call('Stop', { prompt_id: 'p' }));
       expect(made).toEqual([expect.objectContaining({ seq: 8, source: own.source })]);
     });
@@ -163,7 +163,7 @@ describe('the first hook of a session after a restart', () => {
       }),
     } as Record<string, unknown>;
     const other = Promise.withResolvers<number>();
-    const { take, made } = hookIngestOf({
+    const { take, made } = createIngest({
       append: (batch) => Promise.resolve(batch.map(() => 'admitted')),
       sessions: ({ session } = {}) =>
         Promise.resolve(session === 's' ? [{ agent: AGENT, source: SOURCE } as never] : []),
@@ -213,7 +213,7 @@ const TURN_TYPES = [
 ];
 
 /** Events that were stored, records known before, records that were rejected. */
-const countsOf = ({ events, known, rejected }: RecordsTaken): number[] => [
+const toCounts = ({ events, known, rejected }: RecordsTaken): number[] => [
   events.length,
   known,
   rejected.length,
@@ -222,8 +222,8 @@ const countsOf = ({ events, known, rejected }: RecordsTaken): number[] => [
 describe('records', () => {
   it('records become Events in order, like the hook calls that they replace', async () => {
     await withHistory(async (history) => {
-      const { hookIngest, made } = hookIngestOf(history);
-      expect(countsOf(await hookIngest.takeAll(records(...TURN), ANYBODY))).toEqual([7, 0, 0]);
+      const { hookIngest, made } = createIngest(history);
+      expect(toCounts(await hookIngest.takeAll(records(...TURN), ANYBODY))).toEqual([7, 0, 0]);
       expect(made.map(({ type }) => type)).toEqual(TURN_TYPES);
       expect(made.map(({ seq }) => seq)).toEqual([0, 1, 2, 3, 4, 5, 6]);
       expect([made[0]?.id, made[0]?.source]).toEqual([KEYS[0], SOURCE]);
@@ -235,9 +235,9 @@ describe('records', () => {
     async (restarted) => {
       for (let cut = 0; cut <= TURN.length; cut += 1) {
         await withHistory(async (history) => {
-          const first = hookIngestOf(history);
+          const first = createIngest(history);
           await first.hookIngest.takeAll(records(...TURN).slice(0, cut), ANYBODY);
-          const second = restarted ? hookIngestOf(history) : first;
+          const second = restarted ? createIngest(history) : first;
           const { rejected } = await second.hookIngest.takeAll(records(...TURN), ANYBODY);
           expect(rejected).toEqual([]);
           const kept = await Array.fromAsync(
@@ -253,7 +253,7 @@ describe('records', () => {
 
   it('invalid records are rejected with their line, and the others are stored', async () => {
     await withHistory(async (history) => {
-      const { hookIngest, made } = hookIngestOf(history);
+      const { hookIngest, made } = createIngest(history);
       const [first, second] = records(...TURN);
       const { events, rejected } = await hookIngest.takeAll(
         [undefined, first, { v: 9 }, second, { ...(second as object), prompt: 'content' }],
@@ -299,7 +299,7 @@ describe('records', () => {
       await expect(hookIngest.takeAll(records(...TURN), ANYBODY)).rejects.toMatchObject({
         code: 'unavailable',
       });
-      expect(countsOf(await hookIngest.takeAll(records(...TURN), ANYBODY))).toEqual([7, 0, 0]);
+      expect(toCounts(await hookIngest.takeAll(records(...TURN), ANYBODY))).toEqual([7, 0, 0]);
       expect(
         await Array.fromAsync(history.events({ session: 's' }), ({ event }) => event.seq),
       ).toEqual([0, 1, 2, 3, 4, 5, 6]);
@@ -309,10 +309,10 @@ describe('records', () => {
   it('repeated records without a session create no new Events', async () => {
     await withHistory(async (history) => {
       const idle = records(call('TeammateIdle'));
-      expect(countsOf(await hookIngestOf(history).hookIngest.takeAll(idle, ANYBODY))).toEqual([
+      expect(toCounts(await createIngest(history).hookIngest.takeAll(idle, ANYBODY))).toEqual([
         1, 0, 0,
       ]);
-      expect(countsOf(await hookIngestOf(history).hookIngest.takeAll(idle, ANYBODY))).toEqual([
+      expect(toCounts(await createIngest(history).hookIngest.takeAll(idle, ANYBODY))).toEqual([
         0, 1, 0,
       ]);
     });
@@ -324,11 +324,11 @@ describe('a direct call', () => {
     'a call that is repeated with its key is stored once (collector restarted: %s)',
     async (restarted) => {
       await withHistory(async (history) => {
-        const first = hookIngestOf(history);
+        const first = createIngest(history);
         expect(await first.take(TURN[0] ?? {}, KEYS[0])).toHaveLength(1);
-        const second = restarted ? hookIngestOf(history) : first;
+        const second = restarted ? createIngest(history) : first;
         expect(await second.take(TURN[0] ?? {}, KEYS[0])).toEqual([]);
-        expect(countsOf(await second.hookIngest.takeAll(records(...TURN), ANYBODY))).toEqual([
+        expect(toCounts(await second.hookIngest.takeAll(records(...TURN), ANYBODY))).toEqual([
           6, 1, 0,
         ]);
       });

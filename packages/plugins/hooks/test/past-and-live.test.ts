@@ -7,9 +7,9 @@ import { copyTranscripts, readRecording, tempDir } from '@aepkit/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { createHookIngest } from '../src/ingest.js';
+import { followTurns } from '../src/transcripts/follow-turns.js';
 import { FROM_TRANSCRIPTS } from '../src/transcripts/import-file.js';
 import { createImports } from '../src/transcripts/import-job.js';
-import { followTurns } from '../src/transcripts/live-transcripts.js';
 
 vi.setConfig({ testTimeout: 60_000 });
 const PATIENT = { timeout: 40_000 };

@@ -33,6 +33,8 @@ const MAX_BATCH_CHARS = 500_000;
 const START_BYTES = 1024 ** 2;
 /** Time without a new line after which the agent no longer writes a file, in milliseconds. */
 const QUIET_MS = 300_000;
+/** Maximum number of agent versions that the progress names for unknown lines. */
+const MAX_VERSIONS = 20;
 
 /**
  * Sender of imported Events. It counts as authenticated, because only the user who runs the
@@ -97,29 +99,33 @@ export async function importFile(
   // adapter, so that other files cannot affect the links.
   const adapter = parts.createAdapter(file.agent);
   if (format === undefined || adapter === undefined) return 'done';
+
   const { totals, signal, isWanted, onRead } = options;
   const reader = format.createReader(file.path, await readCwd(file));
   const writer = createWriter(file.agent, parts, options);
   const slices = new Slices();
   const startsOtherProject = ({ payload }: TranscriptStep): boolean =>
     payload.hook_event_name === 'SessionStart' && !isWanted(ownString(payload, 'cwd'));
+
   for await (const { lines, end } of transcriptLines(file)) {
     onRead(Math.min(end, file.bytes));
     for (const line of lines) {
       if (signal.aborted) return 'stopped';
       // Pauses every few milliseconds, so that the collector can serve hook calls and the page.
       await slices.next();
+
       const steps = reader.read(line);
       if (steps?.some(startsOtherProject) === true) return 'done';
-      const events = steps && eventsOf(adapter, steps);
+      const events = steps === undefined ? undefined : toEvents(adapter, steps);
       if (events === undefined) countUnknown(totals, file.agent, reader.version);
       else await writer.add(events);
     }
   }
+
   // `end` returns the steps that the reader has left open. In a recent file, more lines may still
   // follow.
   const last = isQuiet(file) ? reader.end() : [];
-  if (!last.some(startsOtherProject)) await writer.add(eventsOf(adapter, last) ?? []);
+  if (!last.some(startsOtherProject)) await writer.add(toEvents(adapter, last) ?? []);
   return await writer.flush();
 }
 
@@ -132,7 +138,7 @@ export function isQuiet({ modifiedAt }: Transcript): boolean {
  * Returns the Events of some steps. Undefined if a step is not what a hook could have sent.
  * `levels` can lower the capture levels of the adapter.
  */
-export function eventsOf(
+export function toEvents(
   adapter: HookAdapter,
   steps: readonly TranscriptStep[],
   levels?: Ceilings,
@@ -156,8 +162,9 @@ export function eventsOf(
  * Returns the time of the first step in a transcript, in milliseconds since 1970. Without one: when
  * the file was last written.
  */
-export async function startOf(file: Transcript): Promise<number> {
-  const reader = (await TRANSCRIPT_FORMATS.get(file.agent)?.())?.createReader(file.path);
+export async function readStartTime(file: Transcript): Promise<number> {
+  const format = await TRANSCRIPT_FORMATS.get(file.agent)?.();
+  const reader = format?.createReader(file.path);
   for await (const { lines, end } of transcriptLines(file)) {
     for (const line of lines) {
       const first = reader?.read(line)?.find(({ time }) => time > 0);
@@ -192,28 +199,32 @@ function createWriter(
 
   async function flush(): Promise<FileResult> {
     chars = 0;
-    for (const [session, events] of Map.groupBy(batch.splice(0), (event) => event.session ?? '')) {
-      if (events.some(({ type }) => type === 'session.started')) wantedSessions?.add(session);
-      const stored = sessions.get(session) ?? new StoredSession(history, agent, session);
-      sessions.set(session, stored);
-      const create = async (adapter: HookAdapter): Promise<readonly WireEvent[]> => {
-        const found =
-          wantedSessions?.has(session) === false ? undefined : await stored.newOnes(events);
-        if (found === undefined) result = 'orphan';
-        else if (stored.hasOpenTurn) result = 'open';
-        return found === undefined || found.length === 0 ? [] : adapter.append(session, found);
-      };
-      for (const event of await hookIngest.add({ agent, session }, create, FROM_TRANSCRIPTS)) {
-        countEvent(totals, event);
-      }
-    }
+    const bySession = Map.groupBy(batch.splice(0), (event) => event.session ?? '');
+    for (const [session, events] of bySession) await storeSession(session, events);
     return result;
+  }
+
+  async function storeSession(session: string, events: readonly AepEvent[]): Promise<void> {
+    if (events.some(({ type }) => type === 'session.started')) wantedSessions?.add(session);
+    const stored = sessions.get(session) ?? new StoredSession(history, agent, session);
+    sessions.set(session, stored);
+
+    const create = async (adapter: HookAdapter): Promise<readonly WireEvent[]> => {
+      const isWanted = wantedSessions?.has(session) ?? true;
+      const found = isWanted ? await stored.findNew(events) : undefined;
+      if (found === undefined) {
+        result = 'orphan';
+        return [];
+      }
+      if (stored.hasOpenTurn) result = 'open';
+      return found.length === 0 ? [] : adapter.append(session, found);
+    };
+    const added = await hookIngest.add({ agent, session }, create, FROM_TRANSCRIPTS);
+    for (const event of added) countEvent(totals, event);
   }
 
   return { add, flush };
 }
-
-const MAX_VERSIONS = 20;
 
 /** Counts an Event that the import has stored. */
 function countEvent(totals: ImportProgress, { event: { type, data } }: WireEvent): void {
@@ -221,7 +232,9 @@ function countEvent(totals: ImportProgress, { event: { type, data } }: WireEvent
   if (type === 'session.started') totals.sessions += 1;
   if (type === 'run.started') totals.turns += 1;
   if (type === 'tool.requested') totals.calls += 1;
-  for (const usage of type.endsWith('.run.usage') ? elementsOf(data?.models) : []) {
+  if (!type.endsWith('.run.usage')) return;
+
+  for (const usage of elementsOf(data?.models)) {
     totals.answers += 1;
     totals.inputTokens += Number(own(usage, 'input') ?? 0);
     totals.outputTokens += Number(own(usage, 'output') ?? 0);
@@ -231,7 +244,6 @@ function countEvent(totals: ImportProgress, { event: { type, data } }: WireEvent
 /** Counts a line that aepkit does not understand. */
 function countUnknown(totals: ImportProgress, agent: string, version = '(unknown version)'): void {
   totals.unknownLines += 1;
-  totals.unknownVersions = [...new Set(totals.unknownVersions).add(`${agent} ${version}`)]
-    .slice(0, MAX_VERSIONS)
-    .sort();
+  const versions = new Set([...totals.unknownVersions, `${agent} ${version}`]);
+  totals.unknownVersions = [...versions].slice(0, MAX_VERSIONS).sort();
 }

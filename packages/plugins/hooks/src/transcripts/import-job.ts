@@ -1,7 +1,5 @@
 // A transcript is quiet if it has had no new line for 5 minutes. We then assume that the agent no
 // longer writes it.
-import { hash } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 
@@ -9,10 +7,17 @@ import { findTranscripts, type Transcript, TRANSCRIPT_FORMATS } from '@aepkit/ag
 import type { FoundTranscripts, ImportProgress } from '@aepkit/api';
 import { isInFolder } from '@aepkit/config/folders';
 import type { Log } from '@aepkit/plugin';
-import { importedFile } from '@aepkit/storage/data-folder';
-import { errorCode, replaceFile } from '@aepkit/utils/files';
+import { errorCode } from '@aepkit/utils/files';
 
-import { importFile, isQuiet, startOf, type TranscriptParts } from './import-file.js';
+import {
+  type FileOptions,
+  type FileResult,
+  importFile,
+  isQuiet,
+  readStartTime,
+  type TranscriptParts,
+} from './import-file.js';
+import { type ImportedFiles, loadImportedFiles, toReadAgain } from './imported-files.js';
 
 /** Sessions that an import covers. */
 export interface ImportQuery {
@@ -54,6 +59,22 @@ export function createImports(folder: string, parts: TranscriptParts, log: Log) 
   let stopping = new AbortController();
   let done = Promise.resolve();
 
+  /** Returns undefined for a file that cannot be read. */
+  async function tryImportFile(
+    file: Transcript,
+    options: FileOptions,
+  ): Promise<FileResult | undefined> {
+    try {
+      return await importFile(file, parts, options);
+    } catch (error) {
+      // Only errors of the file system have an `errno`.
+      if (!(error instanceof Error && 'errno' in error)) throw error;
+      options.totals.unreadable += 1;
+      log.warn({ path: file.path, code: errorCode(error) }, 'cannot read a transcript');
+      return undefined;
+    }
+  }
+
   async function importAll(
     { from, since, project }: ImportQuery,
     progress: ImportProgress,
@@ -61,32 +82,33 @@ export function createImports(folder: string, parts: TranscriptParts, log: Log) 
     const { signal } = stopping;
     await parts.flushSpools();
     const imported = await loadImportedFiles(folder, project);
-    const files = (await Promise.all(from.map((agent) => writtenSince(agent, since)))).flat();
-    const limits = {
+    const filesByAgent = await Promise.all(from.map((agent) => findWrittenSince(agent, since)));
+    const files = filesByAgent.flat();
+    progress.files = files.length;
+    progress.bytes = sumBytes(files);
+
+    const options = {
+      totals: progress,
+      signal,
       isWanted: isInside(project),
       wantedSessions: project === undefined ? undefined : imported.sessions,
     };
-    progress.files = files.length;
-    progress.bytes = sizeOf(files);
     try {
       for (const [index, file] of files.entries()) {
         if (signal.aborted) break;
         const before = progress.bytesDone;
-        const onRead = (bytes: number): void => void (progress.bytesDone = before + bytes);
+        const onRead = (bytes: number): void => {
+          progress.bytesDone = before + bytes;
+        };
+
         // A file that the agent may still write is read again.
         const entry = isQuiet(file) ? file : toReadAgain(file, 'recent');
         const result = imported.has(file)
           ? 'done'
-          : await importFile(file, parts, { totals: progress, signal, onRead, ...limits }).catch(
-              (error: unknown) => {
-                // Only errors of the file system have an `errno`.
-                if (!(error instanceof Error && 'errno' in error)) throw error;
-                progress.unreadable += 1;
-                log.warn({ path: file.path, code: errorCode(error) }, 'cannot read a transcript');
-              },
-            );
+          : await tryImportFile(file, { ...options, onRead });
         if (result === 'done') imported.add(entry);
         if (result === 'orphan') imported.add(toReadAgain(file, 'orphan'));
+
         // The file of a subagent can come before the file of its session. So we append it to
         // `files` for a second try. `progress.files` is the original length of the list, so there
         // is no third try.
@@ -117,7 +139,7 @@ export function createImports(folder: string, parts: TranscriptParts, log: Log) 
     async find({ from, since, project }: ImportQuery): Promise<readonly FoundTranscripts[]> {
       const imported = await loadImportedFiles(folder, project);
       return await Promise.all(
-        from.map(async (agent) => describe(agent, await writtenSince(agent, since), imported)),
+        from.map(async (agent) => describe(agent, await findWrittenSince(agent, since), imported)),
       );
     },
     /** Starts an import. Returns undefined if one is running. */
@@ -149,7 +171,7 @@ export function createImports(folder: string, parts: TranscriptParts, log: Log) 
   };
 }
 
-async function writtenSince(agent: string, since = 0): Promise<Transcript[]> {
+async function findWrittenSince(agent: string, since = 0): Promise<Transcript[]> {
   return (await findTranscripts(agent)).filter(({ modifiedAt }) => modifiedAt >= since);
 }
 
@@ -158,40 +180,30 @@ async function describe(
   files: readonly Transcript[],
   imported: ImportedFiles,
 ): Promise<FoundTranscripts> {
-  const fresh = files.filter(
-    (file) =>
-      !imported.has(file) &&
-      !imported.has(toReadAgain(file, 'orphan')) &&
-      (isQuiet(file) || !imported.has(toReadAgain(file, 'recent'))),
-  );
+  const fresh = files.filter((file) => isNew(file, imported));
   const recentFiles = files.filter((file) => !isQuiet(file)).length;
   let since: number | null = null;
   for (const file of files.slice(0, DATED_FILES)) {
-    since = Math.min(since ?? Infinity, await startOf(file).catch(() => file.modifiedAt));
+    const start = await readStartTime(file).catch(() => file.modifiedAt);
+    since = Math.min(since ?? Infinity, start);
   }
   return {
     agent,
     files: files.length,
-    bytes: sizeOf(files),
+    bytes: sumBytes(files),
     since,
     newFiles: fresh.length,
-    newBytes: sizeOf(fresh),
+    newBytes: sumBytes(fresh),
     recentFiles,
   };
 }
 
-/**
- * Returns the entry in {@link ImportedFiles} for a file that no longer counts as new, but is read
- * again.
- * - `recent`: the file was read before it was quiet.
- * - `orphan`: the file belongs to a subagent whose session is unknown. Claude Code 2.0 leaves such
- *   files each time it starts and gets no prompt.
- */
-function toReadAgain(file: Transcript, reason: 'recent' | 'orphan'): Transcript {
-  return { ...file, path: `${reason} ${file.path}` };
+function isNew(file: Transcript, imported: ImportedFiles): boolean {
+  if (imported.has(file) || imported.has(toReadAgain(file, 'orphan'))) return false;
+  return isQuiet(file) || !imported.has(toReadAgain(file, 'recent'));
 }
 
-function sizeOf(files: readonly Transcript[]): number {
+function sumBytes(files: readonly Transcript[]): number {
   return files.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
@@ -203,45 +215,4 @@ function isInside(project: string | undefined): (folder: string | undefined) => 
   if (project === undefined) return () => true;
   const root = resolve(project.startsWith('~') ? join(homedir(), project.slice(1)) : project);
   return (folder = '') => isInFolder(folder, root);
-}
-
-/**
- * Transcripts that were imported as they are now, so that the next import skips them. It is
- * harmless to lose this list.
- */
-type ImportedFiles = Awaited<ReturnType<typeof loadImportedFiles>>;
-
-/**
- * Reads {@link ImportedFiles} from a data folder. An entry made with a `project` counts only for
- * that project. An entry made without one counts for all.
- */
-async function loadImportedFiles(folder: string, project: string | undefined) {
-  const path = importedFile(folder);
-  const digests = await readFile(path, 'utf8')
-    .then((text) => new Set(JSON.parse(text) as string[]))
-    .catch(() => new Set<string>());
-  const digestOfSession = (session: string): string =>
-    hash('sha256', JSON.stringify([session, project]), 'base64url');
-  return {
-    /**
-     * Sessions of the project. They are stored because the next import may skip the file of a
-     * session, and still read the file of its subagent.
-     */
-    sessions: {
-      has: (session: string) => digests.has(digestOfSession(session)),
-      add: (session: string) => void digests.add(digestOfSession(session)),
-    },
-    has: (file: Transcript) =>
-      digests.has(digestOf(file, undefined)) || digests.has(digestOf(file, project)),
-    add: (file: Transcript) => void digests.add(digestOf(file, project)),
-    save: () => replaceFile(path, JSON.stringify([...digests])),
-  };
-}
-
-/**
- * The list stores only digests, because a path reveals a project and a session. Those names must
- * not remain after the session is deleted.
- */
-function digestOf({ path, bytes, modifiedAt }: Transcript, project: string | undefined): string {
-  return hash('sha256', JSON.stringify([path, bytes, modifiedAt, project]), 'base64url');
 }

@@ -33,7 +33,7 @@ export class StoredSession {
   readonly #agent: string;
   readonly #session: string;
   /**
-   * Ids of the Events that hooks reported, by {@link meaningOf}. The key `run {name}` shows that
+   * Ids of the Events that hooks reported, by {@link toMeaning}. The key `run {name}` shows that
    * hooks reported any Event of that run.
    */
   readonly #reported = new Map<string, string>();
@@ -45,8 +45,8 @@ export class StoredSession {
   /** The name that hooks gave to a run, by its name in the transcript. */
   readonly #runs = new Map<string, string>();
   /**
-   * By run: the calls that hooks reported without an id, as {@link inputOf} names them. Each one
-   * matches one call of the transcript.
+   * By run: the calls that hooks reported without an id, as {@link toCallSignature} names them.
+   * Each one matches one call of the transcript.
    */
   readonly #namelessCalls = new Map<string, (string | undefined)[]>();
   /**
@@ -81,7 +81,7 @@ export class StoredSession {
    * Returns undefined if the history does not have the session and `events` has no
    * `session.started`.
    */
-  async newOnes(events: readonly AepEvent[]): Promise<readonly AepEvent[] | undefined> {
+  async findNew(events: readonly AepEvent[]): Promise<readonly AepEvent[] | undefined> {
     this.#isDeleted ??= (await this.#history.deletedPosition(this.#session)) !== undefined;
     if (this.#isDeleted) return [];
     await this.#refresh();
@@ -104,11 +104,8 @@ export class StoredSession {
    */
   async #refresh(): Promise<void> {
     const types = [...TYPES, `x.${this.#agent}.tool.unfinished`, `x.${this.#agent}.run.usage`];
-    for await (const stored of this.#history.events({
-      session: this.#session,
-      types,
-      after: this.#last?.offset,
-    })) {
+    const query = { session: this.#session, types, after: this.#last?.offset };
+    for await (const stored of this.#history.events(query)) {
       if (stored.event.agent !== this.#agent) continue;
       this.#last = stored;
       if (!IMPORTED.test(stored.event.id)) this.#add(stored.event);
@@ -117,7 +114,7 @@ export class StoredSession {
 
   #add(event: AepEvent): void {
     const { id, type, run, time, cause } = event;
-    const meaning = meaningOf(event);
+    const meaning = toMeaning(event);
     if (meaning !== undefined) this.#reported.set(meaning, id);
     if (run === undefined) return;
     // A call without an id counts at its start. It also counts at an end without a cause: the start
@@ -128,7 +125,7 @@ export class StoredSession {
       (type === 'tool.requested' || cause === undefined)
     ) {
       const calls = this.#namelessCalls.get(run) ?? [];
-      calls.push(inputOf(event));
+      calls.push(toCallSignature(event));
       this.#namelessCalls.set(run, calls);
     }
     this.#reported.set(`run ${run}`, id);
@@ -156,7 +153,8 @@ export class StoredSession {
 
   #joinByTime(run: string, time: number): void {
     const at = this.#namelessRuns.findIndex((other) => Math.abs(other.time - time) < SAME_MS);
-    const [same] = at < 0 ? [] : this.#namelessRuns.splice(at, 1);
+    if (at < 0) return;
+    const [same] = this.#namelessRuns.splice(at, 1);
     if (same !== undefined) this.#runs.set(run, same.run);
   }
 
@@ -165,20 +163,26 @@ export class StoredSession {
     // No hook of Codex or Gemini CLI reports that a turn has failed, so this Event adds the error
     // even to a turn that has ended.
     if (type.endsWith('.run.error')) return false;
-    // A plugin reports the tokens of its turns itself.
+    // An agent's plugin reports the tokens of its turns itself.
     if (type.endsWith('.run.usage')) return this.#reported.has(`usage ${run}`);
-    const meaning = meaningOf(event);
+
+    const meaning = toMeaning(event);
     const reported = meaning === undefined ? undefined : this.#reported.get(meaning);
     // `tool.status` reports a failure that the result from a hook does not show. If hooks reported
     // no result, the transcript's own result shows it.
     if (type.endsWith('.tool.status')) return reported === undefined;
-    if (reported !== undefined) this.#same.set(id, reported);
-    if (reported !== undefined || run === undefined) return reported !== undefined;
+    if (reported !== undefined) {
+      this.#same.set(id, reported);
+      return true;
+    }
+    if (run === undefined) return false;
+
     // Hooks have not ended this turn yet, so they may still report this Event.
-    if (run === this.#openRun) this.hasOpenTurn = true;
-    return (
-      run === this.#openRun || (/(?:^|\.)tool\./.test(type) && this.#matchNamelessCall(event, run))
-    );
+    if (run === this.#openRun) {
+      this.hasOpenTurn = true;
+      return true;
+    }
+    return /(?:^|\.)tool\./.test(type) && this.#matchNamelessCall(event, run);
   }
 
   /**
@@ -189,7 +193,7 @@ export class StoredSession {
     const calls = this.#namelessCalls.get(run);
     if (calls === undefined) return false;
     if (event.type !== 'tool.requested') return !this.#missedCalls.has(event.cause ?? '');
-    const input = inputOf(event);
+    const input = toCallSignature(event);
     if (input === undefined || calls.includes(undefined)) return true;
     const at = calls.indexOf(input);
     if (at < 0) this.#missedCalls.add(event.id);
@@ -203,7 +207,7 @@ export class StoredSession {
  * call, and at the capture level `none`. Also if only the transcript has an id: its input may then
  * have another form than that of the hook.
  */
-function inputOf({ data }: AepEvent): string | undefined {
+function toCallSignature({ data }: AepEvent): string | undefined {
   const digest = ownString(data, 'args_digest');
   return digest === undefined || ownString(data?.tool, 'call_id') !== undefined
     ? undefined
@@ -211,7 +215,7 @@ function inputOf({ data }: AepEvent): string | undefined {
 }
 
 /** Returns a name for what an Event says, which is the same for hooks and transcripts. */
-function meaningOf({ type, run = '', time, data }: AepEvent): string | undefined {
+function toMeaning({ type, run = '', time, data }: AepEvent): string | undefined {
   if (type === 'session.started') return 'session';
   // Compactions have no id, so those of the same minute count as one.
   if (type === 'session.compacted') return `compacted ${Math.round(timeMs(time) / 60_000)}`;

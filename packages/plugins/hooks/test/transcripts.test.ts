@@ -7,9 +7,9 @@ import type { TranscriptStep } from '@aepkit/adapter-kit';
 import { TRANSCRIPT_FORMATS } from '@aepkit/agents/transcripts';
 import { expect, it, vi } from 'vitest';
 
-import { CODEX, GEMINI, recordingsOf, withMachine } from './transcript-support.js';
+import { CODEX, findRecordings, GEMINI, withMachine } from './transcript-support.js';
 
-const RECORDED = recordingsOf(adapter.agent);
+const RECORDED = findRecordings(adapter.agent);
 const SESSION = 'a0000000-0000-4000-8000-00000000000a';
 
 it('an import stores sessions, turns, calls and tokens, and another one nothing', async () => {

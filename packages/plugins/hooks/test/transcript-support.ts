@@ -13,23 +13,17 @@ import type { Ingress } from '@aepkit/hub';
 import { tempDir } from '@aepkit/testkit';
 import { expect, vi } from 'vitest';
 
-import { createHookIngest } from '../../../packages/plugins/hooks/src/ingest.js';
-import type { TranscriptParts } from '../../../packages/plugins/hooks/src/transcripts/import-file.js';
-import {
-  createImports,
-  type Imports,
-} from '../../../packages/plugins/hooks/src/transcripts/import-job.js';
-import {
-  createLiveTokens,
-  type LiveTokens,
-} from '../../../packages/plugins/hooks/src/transcripts/live-transcripts.js';
+import { createHookIngest } from '../src/ingest.js';
+import type { TranscriptParts } from '../src/transcripts/import-file.js';
+import { createImports, type Imports } from '../src/transcripts/import-job.js';
+import { createLiveTokens, type LiveTokens } from '../src/transcripts/live-tokens.js';
 
 const ANYBODY: Ingress = {
   principal: { name: 'anybody', scopes: new Set(['emit']), authenticated: false },
   via: 'adapter',
 };
 
-export function recordingsOf(agent: string): string {
+export function findRecordings(agent: string): string {
   return fileURLToPath(
     new URL('recordings/transcripts', import.meta.resolve(`@aepkit/adapter-${agent}/package.json`)),
   );
@@ -72,7 +66,7 @@ export async function withMachine<T>(
   await using dir = await tempDir();
   vi.stubEnv(variable, dir.path);
   const past = dir.file(folder);
-  cpSync(recordingsOf(adapter.agent), past, { recursive: true });
+  cpSync(findRecordings(adapter.agent), past, { recursive: true });
   const history = await openHistory({ path: dir.file('history.sqlite') });
   const options = { host: 'box', ceiling };
   const ingest = async (events: readonly WireEvent[]) => ({

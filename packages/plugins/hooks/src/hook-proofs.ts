@@ -1,0 +1,71 @@
+import { dirname } from 'node:path';
+
+import {
+  createOwnerToken,
+  localUrl,
+  removeOwnerToken,
+  writeOwnerToken,
+} from '@aepkit/access/owner-token';
+import { createHookProof, hookKeyFile, isSameProof } from '@aepkit/hook-client/protocol';
+import { makeFolder } from '@aepkit/utils/files';
+
+/** Proves to hook commands that their collector listens on a port, before they send calls there. */
+export interface HookProofs {
+  /**
+   * Returns the response to the challenge of a hook command. Undefined if the challenge proves no
+   * secret, or if the port in `host` is not one of this collector.
+   */
+  respond(challenge: string, host: string): string | undefined;
+  /**
+   * Writes the hook key where the hook commands of this user look for it. Rejects if the file
+   * cannot be written.
+   */
+  writeHookKey(address: string): Promise<void>;
+  /** Removes the file. Never rejects. */
+  removeHookKey(): Promise<void>;
+}
+
+/**
+ * Creates {@link HookProofs} with a new hook key: the secret by which hook commands recognise this
+ * collector while it runs. See `createHookProof` in `@aepkit/hook-client`.
+ *
+ * @param tokenHashes returns the hashes of the access tokens, for hook commands that cannot read
+ *   the hook key
+ */
+export function createHookProofs(
+  tokenHashes: () => readonly string[],
+  publicUrls: readonly string[],
+): HookProofs {
+  const hookKey = createOwnerToken();
+  const ports = new Set(publicUrls.map((url) => new URL(url).port));
+  let writtenFile: string | undefined;
+
+  return {
+    respond(challenge, host) {
+      const nonce = /^([0-9A-Z]{26}) /.exec(challenge)?.[1];
+      const port = URL.parse(`http://${host}`)?.port;
+      if (nonce === undefined || port === undefined || !ports.has(port)) return undefined;
+
+      const proofs = [hookKey, ...tokenHashes()].map((secret) =>
+        createHookProof({ secret, host, nonce }),
+      );
+      return proofs.find((proof) => isSameProof(proof.challenge, challenge))?.response;
+    },
+
+    async writeHookKey(address) {
+      // Hook commands connect to exactly this address: another user may listen on the same port of
+      // another address, such as [::1].
+      const url = new URL(localUrl(address));
+      ports.add(url.port);
+
+      const file = hookKeyFile(url);
+      makeFolder(dirname(file));
+      await writeOwnerToken(file, { url: url.origin, token: hookKey, pid: process.pid });
+      writtenFile = file;
+    },
+
+    async removeHookKey() {
+      if (writtenFile !== undefined) await removeOwnerToken(writtenFile, hookKey);
+    },
+  };
+}
