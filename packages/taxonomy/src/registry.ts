@@ -93,7 +93,7 @@ const RESERVED: readonly Row[] = [
 /** Categories whose types may still change. */
 const EXPERIMENTAL_CATEGORIES = ['resource', 'assessment', 'control'];
 
-function entryOf([type, summary]: Row, status: TypeStatus): TypeEntry {
+function toEntry([type, summary]: Row, status: TypeStatus): TypeEntry {
   const category = type.slice(0, type.indexOf('.'));
   const experimental = EXPERIMENTAL_CATEGORIES.includes(category);
   const eventScope = category === 'agent' ? 'agent' : 'session';
@@ -113,9 +113,9 @@ function entryOf([type, summary]: Row, status: TypeStatus): TypeEntry {
  * one by name.
  */
 export const registry: readonly TypeEntry[] = /* @__PURE__ */ Object.freeze([
-  ...MANDATORY.map((row) => entryOf(row, 'mandatory')),
-  ...OPTIONAL.map((row) => entryOf(row, 'optional')),
-  ...RESERVED.map((row) => entryOf(row, 'reserved')),
+  ...MANDATORY.map((row) => toEntry(row, 'mandatory')),
+  ...OPTIONAL.map((row) => toEntry(row, 'optional')),
+  ...RESERVED.map((row) => toEntry(row, 'reserved')),
 ]);
 
 const byType: ReadonlyMap<string, TypeEntry> = /* @__PURE__ */ new Map(
