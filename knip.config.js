@@ -11,12 +11,13 @@ const PROGRAMS = [
   'test/**/*.mjs',
   'test/**/{example,*-program}.ts',
   '{bench,scripts}/*.mjs',
+  'examples/*.ts',
 ];
 
 function workspace({ entry = [], ...others } = {}) {
   return {
     entry: [...PROGRAMS, ...entry],
-    project: ['{bin,src}/**/*.{js,mjs,ts,tsx}!', '{bench,lib,scripts,test}/**/*.{mjs,ts}'],
+    project: ['{bin,src}/**/*.{js,mjs,ts,tsx}!', '{bench,examples,lib,scripts,test}/**/*.{mjs,ts}'],
     ...others,
   };
 }
@@ -37,8 +38,8 @@ export default {
   cycles: { dynamicImports: true },
   ignoreBinaries: ['mount', 'nats-server', 'umount', 'unshare'],
   workspaces: {
-    // It gives contributors `npx aep`.
-    '.': { ignoreDependencies: ['@aepkit/cli'] },
+    // The dependency gives contributors `npx aep`.
+    '.': { project: ['*.{js,ts}'], ignoreDependencies: ['@aepkit/cli'] },
     '{apps,packages,tools}/*': workspace(),
     'packages/{adapters,plugins}/*': workspace(),
     conformance: workspace(),
@@ -46,6 +47,8 @@ export default {
     // These stay outside the bundle of the CLI, which loads them when it needs them.
     'apps/cli': workspace({ ignoreDependencies: ['@pydantic/genai-prices', 'pg', 'string-width'] }),
     'packages/agents': workspace({ entry: ['src/plugin-host.ts!'] }),
+    // The program in the README imports it.
+    'packages/plugins/api': workspace({ ignoreDependencies: ['typebox'] }),
     // koffi is optional. A benchmark compares with the other two, if you install them.
     'packages/weida': workspace({
       ignoreDependencies: ['koffi', '@nats-io/transport-node', 'zeromq'],

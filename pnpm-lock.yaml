@@ -181,6 +181,9 @@ importers:
       '@aepkit/agents':
         specifier: workspace:^
         version: link:../../packages/agents
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../packages/api
       '@aepkit/binding-http':
         specifier: workspace:^
         version: link:../../packages/binding-http
@@ -199,6 +202,9 @@ importers:
       '@aepkit/endpoint':
         specifier: workspace:^
         version: link:../../packages/endpoint
+      '@aepkit/history':
+        specifier: workspace:^
+        version: link:../../packages/history
       '@aepkit/plugin':
         specifier: workspace:^
         version: link:../../packages/plugin
@@ -248,18 +254,12 @@ importers:
       '@aepkit/adapter-kit':
         specifier: workspace:*
         version: link:../../packages/adapter-kit
-      '@aepkit/api':
-        specifier: workspace:*
-        version: link:../../packages/api
       '@aepkit/control':
         specifier: workspace:*
         version: link:../../packages/control
       '@aepkit/envelope':
         specifier: workspace:*
         version: link:../../packages/envelope
-      '@aepkit/history':
-        specifier: workspace:*
-        version: link:../../packages/history
       '@aepkit/hook-client':
         specifier: workspace:*
         version: link:../../packages/hook-client
@@ -287,9 +287,6 @@ importers:
       axe-core:
         specifier: 4.14.1
         version: 4.14.1
-      fast-check:
-        specifier: 4.11.0
-        version: 4.11.0
       playwright-core:
         specifier: 1.66.1
         version: 1.66.1
@@ -420,9 +417,6 @@ importers:
         specifier: workspace:^
         version: link:../utils
     devDependencies:
-      esbuild:
-        specifier: 0.28.2
-        version: 0.28.2
       fast-check:
         specifier: 4.11.0
         version: 4.11.0
@@ -587,10 +581,6 @@ importers:
       '@aepkit/envelope':
         specifier: workspace:^
         version: link:../../envelope
-    devDependencies:
-      '@aepkit/testkit':
-        specifier: workspace:*
-        version: link:../../../tools/testkit
 
   packages/agents:
     dependencies:
@@ -1011,9 +1001,6 @@ importers:
       ajv:
         specifier: 8.20.0
         version: 8.20.0
-      ajv-formats:
-        specifier: 3.0.1
-        version: 3.0.1(ajv@8.20.0)
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
@@ -1205,6 +1192,7 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../utils
+    devDependencies:
       hono:
         specifier: 4.13.19
         version: 4.13.19
@@ -1788,13 +1776,6 @@ importers:
       typescript-eslint:
         specifier: 8.77.0
         version: 8.77.0(eslint@10.17.0(jiti@2.7.0))(typescript@6.0.3)
-    devDependencies:
-      '@aepkit/endpoint':
-        specifier: workspace:*
-        version: link:../../packages/endpoint
-      '@aepkit/envelope':
-        specifier: workspace:*
-        version: link:../../packages/envelope
 
   tools/packaging:
     dependencies:

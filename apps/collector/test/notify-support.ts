@@ -8,7 +8,7 @@ import { vi } from 'vitest';
 import type { Message } from '../../../packages/plugins/notify/src/message.js';
 
 /** A POST, as a webhook or an ntfy server gets it. */
-export interface Received {
+interface Received {
   readonly headers: IncomingHttpHeaders;
   readonly body: string;
   readonly json: Message & { readonly actions: Message['buttons'] };

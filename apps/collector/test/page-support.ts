@@ -213,6 +213,8 @@ export async function press(page: Page, key: string, selector: string): Promise<
   if (isSeen !== true) throw new Error(`the focus on ${selector} cannot be seen`);
 }
 
+const require = createRequire(import.meta.url);
+
 interface Violation {
   readonly id: string;
   readonly nodes: readonly { readonly html: string; readonly failureSummary: string }[];
@@ -241,9 +243,7 @@ export async function accessibilityIssues(page: Page, selector = 'html'): Promis
       .setViewportSize({ width, height })
       .then(() => page.evaluate('new Promise(requestAnimationFrame)'));
   if (await page.evaluate<boolean>('globalThis.axe === undefined')) {
-    await page.evaluate(
-      await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'),
-    );
+    await page.evaluate(await readFile(require.resolve('axe-core/axe.min.js'), 'utf8'));
   }
   // A window of 1440 × 900 has half as many pixels at 200 %.
   for (const [width, height] of [

@@ -13,7 +13,7 @@ interface Recorded {
 }
 
 /** The hook calls of four real sessions, in order. */
-export const recorded: readonly Recorded[] = readFileSync(
+const recorded: readonly Recorded[] = readFileSync(
   fileURLToPath(import.meta.resolve('@aepkit/adapter-claude-code/recordings/sessions.jsonl')),
   'utf8',
 )

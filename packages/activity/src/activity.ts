@@ -57,7 +57,7 @@ export interface SessionActivity extends Tokens {
 }
 
 /** A call that has ended, but may turn out to have failed. It names its `Call` row. */
-export type UnclearCall = [callId: string, number: number, turn: number | null];
+type UnclearCall = [callId: string, number: number, turn: number | null];
 
 /** Place of an Event in the order of its session. */
 export type EventOrder = readonly [epoch: number, seq: number, id: string];

@@ -25,7 +25,7 @@ export interface ScriptedRequest {
 }
 
 /** A `fetch` whose requests the test answers. */
-export function scriptedFetch() {
+function scriptedFetch() {
   const requests: ScriptedRequest[] = [];
   const waiting: ((request: ScriptedRequest) => void)[] = [];
   let taken = 0;

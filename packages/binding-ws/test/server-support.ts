@@ -87,7 +87,7 @@ export function textsOf(bytes: Uint8Array): string[] {
 }
 
 /** A wire without a socket. */
-export class FakeWire implements Wire {
+class FakeWire implements Wire {
   readonly texts: string[] = [];
   closed: { readonly code: number; readonly reason: string } | undefined;
   destroyed = false;

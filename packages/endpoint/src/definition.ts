@@ -40,7 +40,7 @@ export interface Store<S extends Settings = Settings> {
 }
 
 /** Files of an endpoint that contain tokens. */
-export interface TokenFiles {
+interface TokenFiles {
   /** File of tokens if the setting `token-file` names none. It may be missing. */
   readonly tokens?: string;
   /**

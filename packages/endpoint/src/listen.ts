@@ -25,7 +25,7 @@ import type { TlsPair } from './tls.js';
  * Maximum size of request line and headers, in bytes. It is above the limits of the bindings, so
  * that a client gets their more exact error messages.
  */
-export const MAX_HEAD_BYTES = 98_304;
+const MAX_HEAD_BYTES = 98_304;
 /** Time between two looks for idle connections during a shutdown, in milliseconds. */
 const IDLE_CHECK_MS = 20;
 

@@ -22,7 +22,7 @@ import { readState, ROW_TABLES, SEQUENCED, type State } from './schema.js';
  * `rows`: activities with their turns, calls, requests and usages. `search`: these, and the index
  * of words.
  */
-export type Derived = 'rows' | 'search';
+type Derived = 'rows' | 'search';
 
 /**
  * A step checks the clock after each page. A page has this many Events, or this many characters for

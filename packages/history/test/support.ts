@@ -98,7 +98,7 @@ export async function told(
   return (await replay(log, start, upTo, hint)).map(tell);
 }
 
-export function tell(step: Replayed): string {
+function tell(step: Replayed): string {
   switch (step.type) {
     case 'event': {
       const { session = '-', epoch = 0, seq, type } = step.event.event;

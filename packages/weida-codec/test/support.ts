@@ -147,7 +147,7 @@ export interface Vector {
   readonly hex: string;
 }
 
-export interface NegotiationVector {
+interface NegotiationVector {
   readonly name: string;
   readonly ours: Record<string, unknown>;
   readonly theirs: Record<string, unknown>;

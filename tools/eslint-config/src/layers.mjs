@@ -11,7 +11,7 @@ function family(folder, prefix) {
  * none of its own line. `pure` packages reach no module of Node. They import only pure packages and
  * the `pureEntries` of others.
  */
-export const LAYERS = [
+const LAYERS = [
   { packages: ['utils'], pureEntries: ['utils', 'utils/http'] },
   { pure: true, packages: ['envelope'] },
   {

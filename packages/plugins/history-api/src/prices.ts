@@ -2,7 +2,7 @@ import { BoundedMap } from '@aepkit/utils';
 import type { ModelInfo, ModelPrice, PriceCalculation } from '@pydantic/genai-prices';
 
 /** Tokens that were used with one model. `Usage` of `@aepkit/activity` is one. */
-export interface TokenUsage {
+interface TokenUsage {
   /** Name as the agent reports it, such as `claude-sonnet-4-5-20250929`. Null: unknown. */
   readonly model: string | null;
   /** Milliseconds since 1970. Prices change. */
