@@ -10,8 +10,8 @@ import { backgroundTimers } from '@aepkit/utils';
 import { replaceFile } from '@aepkit/utils/files';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 
-import { channelsOf } from '../../../packages/plugins/notify/src/channels.js';
-import { type Message, note } from '../../../packages/plugins/notify/src/message.js';
+import { createChannels } from '../../../packages/plugins/notify/src/channels.js';
+import { createMessage, type Message } from '../../../packages/plugins/notify/src/message.js';
 import { checkNotifySettings, isQuietTime } from '../../../packages/plugins/notify/src/settings.js';
 import { COLLECTOR, type Collector, type CollectorValues, startCollector } from '../src/index.js';
 import { type Receiver, receiver } from './notify-support.js';
@@ -336,9 +336,9 @@ it.skipIf(process.platform === 'win32').each([
     );
     vi.stubEnv('PATH', home.path);
     vi.stubEnv('AEP_TOKEN', 'secret');
-    const [desktop] = channelsOf({ ...DEFAULTS, 'notify-desktop': true }, platform);
+    const [desktop] = createChannels({ ...DEFAULTS, 'notify-desktop': true }, platform);
     await desktop?.send(
-      { ...note('test', '-u "$(evil)', '<b>\\074'), text: 'content' },
+      { ...createMessage('test', '-u "$(evil)', '<b>\\074'), text: 'content' },
       new AbortController().signal,
     );
     const [args, title] = (await readFile(home.file(`${program}.out`), 'utf8')).split('\n');

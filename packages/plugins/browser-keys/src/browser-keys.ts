@@ -66,7 +66,7 @@ export class BrowserKeys {
 
   private constructor(file: string, keys: readonly BrowserKey[]) {
     this.#file = file;
-    this.#keys = new Map(keys.map((key) => [key.id, key]));
+    this.#keys = new Map(keys.map((browserKey) => [browserKey.id, browserKey]));
   }
 
   /** Reads the keys. Rejects if other users can read or change the file, or if it is damaged. */
@@ -102,11 +102,19 @@ export class BrowserKeys {
     const token = isPublicKey(publicKey) ? this.#codes.take(code) : undefined;
     if (token === undefined) return undefined;
     const now = Date.now();
-    const key = { id: createId(), name, origin, publicKey, token, createdAt: now, usedAt: now };
-    this.#keys.set(key.id, key);
+    const browserKey = {
+      id: createId(),
+      name,
+      origin,
+      publicKey,
+      token,
+      createdAt: now,
+      usedAt: now,
+    };
+    this.#keys.set(browserKey.id, browserKey);
     if (this.#keys.size > MAX_KEYS) this.#evict();
     await this.#save();
-    return key;
+    return browserKey;
   }
 
   /** Returns a string that a browser can sign once, within a minute. */
@@ -119,23 +127,13 @@ export class BrowserKeys {
    * undefined if the proof is wrong.
    */
   async signIn({ id, nonce, origin, signature }: SignIn): Promise<string | undefined> {
-    const key = this.#keys.get(id);
-    if (this.#nonces.take(nonce) === undefined || key?.origin !== origin) return undefined;
-    const signed = Buffer.from([id, nonce, origin].join('\n'));
-    // Web Crypto signs in the format of IEEE P1363. Node expects DER by default.
-    if (
-      !verify(
-        'sha256',
-        signed,
-        { key: readPublicKey(key.publicKey), dsaEncoding: 'ieee-p1363' },
-        Buffer.from(signature, 'base64'),
-      )
-    ) {
-      return undefined;
-    }
+    const browserKey = this.#keys.get(id);
+    if (this.#nonces.take(nonce) === undefined || browserKey?.origin !== origin) return undefined;
+    if (!isSignedBy(browserKey, [id, nonce, origin].join('\n'), signature)) return undefined;
+
     const now = Date.now();
-    if (now - key.usedAt >= USED_MS) {
-      this.#keys.set(id, { ...key, usedAt: now });
+    if (now - browserKey.usedAt >= USED_MS) {
+      this.#keys.set(id, { ...browserKey, usedAt: now });
       await this.#save();
     }
     return this.#tokens.create(id);
@@ -162,9 +160,11 @@ export class BrowserKeys {
    */
   #evict(): void {
     const keys = this.list();
-    const countOf = ({ token }: BrowserKey): number =>
-      keys.filter((key) => key.token === token).length;
-    const [first] = keys.toSorted((a, b) => countOf(b) - countOf(a) || a.usedAt - b.usedAt);
+    const countSiblings = ({ token }: BrowserKey): number =>
+      keys.filter((browserKey) => browserKey.token === token).length;
+    const [first] = keys.toSorted(
+      (a, b) => countSiblings(b) - countSiblings(a) || a.usedAt - b.usedAt,
+    );
     this.#keys.delete(first?.id ?? '');
   }
 
@@ -172,6 +172,12 @@ export class BrowserKeys {
   #save(): Promise<void> {
     return this.#inOrder(() => replaceFile(this.#file, `${JSON.stringify(this.list())}\n`));
   }
+}
+
+function isSignedBy({ publicKey }: BrowserKey, text: string, signature: string): boolean {
+  // Web Crypto signs in the format of IEEE P1363. Node expects DER by default.
+  const verifier = { key: readPublicKey(publicKey), dsaEncoding: 'ieee-p1363' } as const;
+  return verify('sha256', Buffer.from(text), verifier, Buffer.from(signature, 'base64'));
 }
 
 function readPublicKey(publicKey: string): ReturnType<typeof createPublicKey> {

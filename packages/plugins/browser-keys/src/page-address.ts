@@ -4,7 +4,7 @@ const TIMEOUT_MS = 5000;
 
 /**
  * Returns the address of the page, with a one-time code that lets a browser sign in. Rejects if the
- * collector does not answer.
+ * collector does not respond.
  */
 export async function pageAddress({
   url,

@@ -270,9 +270,9 @@ describe('a permission prompt that waits', () => {
           'attention.resolved',
         ]);
         expect([ack?.cause, answered?.cause, resolved?.cause]).toEqual([
-          command?.id,
-          command?.id,
-          answered?.id,
+          command!.id,
+          command!.id,
+          answered!.id,
         ]);
         expect([ack?.seq, answered?.seq, resolved?.seq]).toEqual([1, 2, 3]);
         expect([answered?.subject, resolved?.subject]).toEqual([request!.id, request!.id]);

@@ -25,10 +25,10 @@ describe.for([CLAUDE, CODEX, GEMINI])('$adapter.agent', (agent) => {
   const name = agent.adapter.agent;
   let whole: readonly string[];
   beforeAll(async () => {
-    whole = await withMachine(
-      async ({ runImport, events }) => (await runImport(), said(await events())),
-      agent,
-    );
+    whole = await withMachine(async ({ runImport, events }) => {
+      await runImport();
+      return said(await events());
+    }, agent);
   }, 60_000);
 
   it.for(CAPTURES)('an import stores valid Events at the capture level %s', async (ceiling) => {

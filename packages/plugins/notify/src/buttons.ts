@@ -15,7 +15,7 @@ const MAX_BUTTONS = 1000;
 const CONNECTION_MS = 60_000;
 const RECONNECT_MS = 5000;
 /**
- * Body of a button, as it arrives in the topic for answers. 43 characters are 32 bytes in
+ * Body of a button, as it arrives in the topic for decisions. 43 characters are 32 bytes in
  * base64url.
  */
 const TOKEN = /\{"token":"([\w-]{43})"\}/g;
@@ -45,20 +45,18 @@ export class Buttons {
 
   /** Returns a button for an action, or none if buttons are off. */
   create(label: string, action: () => Promise<unknown>): Message['buttons'] {
-    const {
-      'notify-buttons': way,
-      'notify-ntfy': topicUrl,
-      'public-url': [publicUrl],
-    } = this.#values;
+    const way = this.#values['notify-buttons'];
     if (way === 'off') return [];
+
     const token = this.#actions.create(action);
     this.#lastExpiresAt = Date.now() + LIFETIME_MS;
+
     // With `ntfy`, the phone posts to a second topic that the collector reads. With `public-url`,
     // it posts to the collector.
     const url =
       way === 'ntfy'
-        ? `${topicUrl}-answers`
-        : new URL('/api/notifications/decision', publicUrl).href;
+        ? `${this.#values['notify-ntfy']}-answers`
+        : new URL('/api/notifications/decision', this.#values['public-url'][0]).href;
     if (way === 'ntfy' && !this.#isListening) void this.#listen(url);
     // Proxies log addresses, and programs open them for previews. So the token is in the body of a
     // POST.
@@ -80,7 +78,7 @@ export class Buttons {
     await action();
   }
 
-  /** Reads the topic for answers until all buttons have expired. */
+  /** Reads the topic for decisions until all buttons have expired. */
   async #listen(url: string): Promise<void> {
     this.#isListening = true;
     let hasFailed = false;
@@ -105,7 +103,7 @@ export class Buttons {
 
   /** Returns false if ntfy rejects the request. */
   async #read(url: string, signal: AbortSignal): Promise<boolean> {
-    // ntfy repeats the last minutes, so no answer is lost between two connections. A token that
+    // ntfy repeats the last minutes, so no decision is lost between two connections. A token that
     // comes twice does nothing.
     const { ok, body } = await fetch(`${url}/raw?since=5m`, {
       headers: bearer(this.#values['notify-ntfy-token']),

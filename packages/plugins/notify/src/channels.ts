@@ -5,8 +5,9 @@ import { CodedError } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 import { bearer } from '@aepkit/utils/http';
 
+import { desktopCommand } from './desktop.js';
 import type { Message } from './message.js';
-import { type NotifyValues, signingKey } from './settings.js';
+import { type NotifyValues, readSigningKey } from './settings.js';
 
 /** A way to reach a person. */
 export interface Channel {
@@ -18,7 +19,7 @@ export interface Channel {
 /**
  * A notification was not delivered. The message has no secret, so it can be logged.
  *
- * - `unavailable`: the server does not answer, or is busy. Another attempt may work.
+ * - `unavailable`: the server does not respond, or is busy. Another attempt may work.
  * - `rejected`: the server does not accept the request.
  * - `program-failed`: the program is missing, has failed, or did not end.
  */
@@ -30,7 +31,7 @@ const TIMEOUT_MS = 10_000;
 const NTFY_PRIORITY = { usual: 3, high: 4 };
 
 /** Returns the channels that the settings turn on. */
-export function channelsOf(
+export function createChannels(
   values: NotifyValues,
   platform: NodeJS.Platform = process.platform,
 ): readonly Channel[] {
@@ -40,29 +41,23 @@ export function channelsOf(
     channels.push({
       name: 'desktop',
       send: (message, signal) =>
-        run(desktopCommand(platform, message), message, signal, DESKTOP_REMEDY),
+        run(desktopCommand(platform, message), message, { signal, remedy: DESKTOP_REMEDY }),
     });
   }
   if (topicUrl !== undefined) {
-    channels.push(ntfyChannel(topicUrl, bearer(values['notify-ntfy-token'])));
+    channels.push(createNtfyChannel(topicUrl, bearer(values['notify-ntfy-token'])));
   }
-  if (webhook !== undefined) channels.push(webhookChannel(webhook, signingKey(values)));
+  if (webhook !== undefined) channels.push(createWebhookChannel(webhook, readSigningKey(values)));
   if (command.length > 0) {
     channels.push({
       name: 'command',
-      send: (message, signal) =>
-        run(
-          command,
-          message,
-          signal,
-          'Check notify-command: a list with the program and its arguments',
-        ),
+      send: (message, signal) => run(command, message, { signal, remedy: COMMAND_REMEDY }),
     });
   }
   return channels;
 }
 
-function ntfyChannel(topicUrl: string, headers: Record<string, string>): Channel {
+function createNtfyChannel(topicUrl: string, headers: Record<string, string>): Channel {
   const server = topicUrl.slice(0, topicUrl.lastIndexOf('/') + 1);
   return {
     name: 'ntfy',
@@ -87,13 +82,13 @@ function ntfyChannel(topicUrl: string, headers: Record<string, string>): Channel
 }
 
 /** Signs as Standard Webhooks describes, so that receivers can use its libraries. */
-function webhookChannel(url: string, key: Buffer): Channel {
+function createWebhookChannel(url: string, signingKey: Buffer): Channel {
   return {
     name: 'webhook',
     send(message, signal) {
       const body = JSON.stringify(message);
       const time = String(Math.floor(Date.now() / 1000));
-      const signature = createHmac('sha256', key)
+      const signature = createHmac('sha256', signingKey)
         .update(`${message.id}.${time}.${body}`)
         .digest('base64');
       const headers = {
@@ -139,42 +134,9 @@ async function post(
   }
 }
 
+const COMMAND_REMEDY = 'Check notify-command: a list with the program and its arguments';
 const DESKTOP_REMEDY =
   'Start aepkit on your desktop, not over SSH. Linux needs the package libnotify-bin or libnotify';
-
-/** Windows shows toasts only for programs that it knows, so this one has the id of PowerShell. */
-const WINDOWS_TOAST = [
-  "$ErrorActionPreference = 'Stop'",
-  '$toasts = [Windows.UI.Notifications.ToastNotificationManager, Windows.UI.Notifications, ContentType = WindowsRuntime]',
-  '$content = $toasts::GetTemplateContent([Windows.UI.Notifications.ToastTemplateType]::ToastText02)',
-  "$content.GetElementsByTagName('text').Item(0).InnerText = $env:NOTIFY_TITLE",
-  "$content.GetElementsByTagName('text').Item(1).InnerText = $env:NOTIFY_TEXT",
-  String.raw`$notifier = $toasts::CreateToastNotifier('{1AC14E77-02E7-4E5D-B744-2EB1AE5198B7}\WindowsPowerShell\v1.0\powershell.exe')`,
-  '$notifier.Show([Windows.UI.Notifications.ToastNotification]::new($content))',
-].join('; ');
-
-const MAC_NOTIFICATION = [
-  'const environment = $.NSProcessInfo.processInfo.environment',
-  'const app = Application.currentApplication()',
-  'app.includeStandardAdditions = true',
-  "app.displayNotification(environment.objectForKey('NOTIFY_TEXT').js, { withTitle: environment.objectForKey('NOTIFY_TITLE').js })",
-].join('; ');
-
-/** Words of agents never become a part of a script: scripts read them from the environment. */
-function desktopCommand(platform: NodeJS.Platform, { title, summary }: Message): readonly string[] {
-  if (platform === 'win32') {
-    return ['powershell.exe', '-NoProfile', '-NonInteractive', '-Command', WINDOWS_TOAST];
-  }
-  if (platform === 'darwin') return ['osascript', '-l', 'JavaScript', '-e', MAC_NOTIFICATION];
-  // Other users can see the arguments of a program, so the text of the agent is left out.
-  // notify-send reads backslashes as escapes, and desktops read markup.
-  const body = summary
-    .replaceAll('\\', '\\\\')
-    .replaceAll('&', '&amp;')
-    .replaceAll('<', '&lt;')
-    .replaceAll('>', '&gt;');
-  return ['notify-send', '--app-name=aepkit', '--', title, body];
-}
 
 /**
  * Runs a program without a shell. It gets the message as JSON on standard input, and its main parts
@@ -183,8 +145,7 @@ function desktopCommand(platform: NodeJS.Platform, { title, summary }: Message):
 function run(
   [program = '', ...args]: readonly string[],
   message: Message,
-  signal: AbortSignal,
-  remedy: string,
+  { signal, remedy }: { readonly signal: AbortSignal; readonly remedy: string },
 ): Promise<void> {
   // The settings of the collector have tokens.
   const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith('AEP_'));
@@ -212,13 +173,9 @@ function run(
     child.on('close', (code) => {
       clearTimeout(timer);
       if (code === 0) resolve();
-      else {
-        fail(
-          child.killed
-            ? `did not end within ${TIMEOUT_MS / 1000} s`
-            : `ended with ${code === null ? 'a signal' : `exit code ${code}`}`,
-        );
-      }
+      else if (child.killed) fail(`did not end within ${TIMEOUT_MS / 1000} s`);
+      else if (code === null) fail('ended with a signal');
+      else fail(`ended with exit code ${code}`);
     });
     // A program does not have to read its input.
     child.stdin.on('error', () => undefined).end(`${JSON.stringify(message)}\n`);

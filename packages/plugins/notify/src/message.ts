@@ -3,14 +3,14 @@ import { AGENTS } from '@aepkit/agents';
 import { createId } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 
-import type { Occasion } from './occasions.js';
+import type { Trigger } from './triggers.js';
 
 /** A notification. Webhooks and commands get it as JSON. */
 export interface Message {
   /** The same in every attempt to deliver it. */
   readonly id: string;
-  /** `too-late` reports that an answer from a button did not count. */
-  readonly reason: Occasion['reason'] | 'test' | 'too-late';
+  /** `too-late` reports that a decision from a button did not count. */
+  readonly reason: Trigger['reason'] | 'test' | 'too-late';
   readonly title: string;
   /** One sentence without content, such as `Claude Code wants to use Bash.` */
   readonly summary: string;
@@ -34,25 +34,27 @@ const MAX_LINES = 5;
 const MAX_NAME_CHARS = 60;
 
 /** Returns a message that is not about a session. */
-export function note(reason: Message['reason'], title: string, text: string): Message {
+export function createMessage(reason: Message['reason'], title: string, text: string): Message {
   return { id: createId(), reason, title, summary: text, text, buttons: [] };
 }
 
-/** Returns the message for an occasion, and the ids of the options that its buttons may choose. */
-export async function compose(
+/** Returns the message for a trigger, and the ids of the options that its buttons may choose. */
+export async function composeMessage(
   history: Pick<History, 'event'>,
-  occasion: Occasion,
+  trigger: Trigger,
   values: { readonly 'notify-text': boolean },
 ) {
-  const { reason, activity, name } = occasion;
-  const agent =
-    (await AGENTS.get(activity.agent)?.())?.hookSettings.title ?? shortName(activity.agent);
-  const session = shortName(name ?? toOverview(activity, Date.now()).name);
-  const { titleEnd, action, content, options } = await detailsOf(history, occasion);
+  const { reason, activity, name } = trigger;
+  const knownAgent = await AGENTS.get(activity.agent)?.();
+  const agent = knownAgent?.hookSettings.title ?? shortenName(activity.agent);
+  const session = shortenName(name ?? toOverview(activity, Date.now()).name);
+  const { titleEnd, action, content, options } = await readDetails(history, trigger);
+
   // One character more than is shown, to notice a cut.
-  const whole = values['notify-text'] ? visibleText(content.slice(0, MAX_CHARS + 1)) : '';
-  const shown = whole.slice(0, MAX_CHARS).split('\n', MAX_LINES).join('\n');
-  const isCut = shown !== whole;
+  const visible = values['notify-text'] ? visibleText(content.slice(0, MAX_CHARS + 1)) : '';
+  const shown = visible.slice(0, MAX_CHARS).split('\n', MAX_LINES).join('\n');
+  const isCut = shown !== visible;
+
   const summary = `${agent} ${action}.`;
   const text = [summary, shown, isCut ? '… The page shows the rest.' : '']
     .filter((line) => line !== '')
@@ -60,7 +62,7 @@ export async function compose(
     .toWellFormed();
   return {
     message: {
-      ...note(reason, `${session}${titleEnd}`, summary),
+      ...createMessage(reason, `${session}${titleEnd}`, summary),
       text,
       agent: activity.agent,
       session: activity.session,
@@ -79,11 +81,11 @@ interface Details {
   readonly options: readonly string[];
 }
 
-async function detailsOf(history: Pick<History, 'event'>, occasion: Occasion): Promise<Details> {
-  if (occasion.reason !== 'asks-you') {
-    const { startedAt, error, answer } = occasion.turn;
-    const length = formatDuration(occasion.since - startedAt);
-    if (occasion.reason === 'failed') {
+async function readDetails(history: Pick<History, 'event'>, trigger: Trigger): Promise<Details> {
+  if (trigger.reason !== 'asks-you') {
+    const { startedAt, error, answer } = trigger.turn;
+    const length = formatDuration(trigger.since - startedAt);
+    if (trigger.reason === 'failed') {
       return {
         titleEnd: ' failed',
         action: `stopped with an error after ${length}`,
@@ -98,10 +100,11 @@ async function detailsOf(history: Pick<History, 'event'>, occasion: Occasion): P
       options: [],
     };
   }
-  const { kind, tool, event, respondVia } = occasion.request;
-  // `occasion.request` has only the beginning of the prompt, so read the whole Event.
-  const { prompt, options } =
-    (await history.event(occasion.activity.source, event))?.event.data ?? {};
+
+  const { kind, tool, event, respondVia } = trigger.request;
+  // `trigger.request` has only the beginning of the prompt, so read the whole Event.
+  const stored = await history.event(trigger.activity.source, event);
+  const { prompt, options } = stored?.event.data ?? {};
   const isPermission = kind === 'permission';
   // `control` means that the agent accepts an answer from aepkit, not only from its terminal.
   const offered =
@@ -110,7 +113,7 @@ async function detailsOf(history: Pick<History, 'event'>, occasion: Occasion): P
       : [];
   return {
     titleEnd: ' asks you',
-    action: isPermission ? `wants to use ${shortName(tool ?? 'a tool')}` : 'has a question',
+    action: isPermission ? `wants to use ${shortenName(tool ?? 'a tool')}` : 'has a question',
     content: typeof prompt === 'string' ? readPermission(prompt).what : '',
     options: ['allow', 'deny'].filter((option) => offered.includes(option)),
   };
@@ -120,6 +123,6 @@ async function detailsOf(history: Pick<History, 'event'>, occasion: Occasion): P
  * Makes a name safe to show on one short line. Any program that can send Events chooses the names
  * of agents, sessions and tools.
  */
-function shortName(name: string): string {
+function shortenName(name: string): string {
   return visibleText(name.replace(/\s+/g, ' ')).slice(0, MAX_NAME_CHARS).toWellFormed();
 }

@@ -1,4 +1,4 @@
-// An occasion is a reason to notify: a question that waits, or the end of a turn. A channel is a
+// A trigger is a reason to notify: a question that waits, or the end of a turn. A channel is a
 // way to send, such as the push service ntfy.
 import { setMaxListeners } from 'node:events';
 
@@ -8,10 +8,10 @@ import type { Decide } from '@aepkit/plugin-history-api';
 import { backgroundTimers, delay } from '@aepkit/utils';
 
 import { Buttons } from './buttons.js';
-import { type Channel, channelsOf, SendError } from './channels.js';
-import { compose, type Message, note } from './message.js';
-import { type Occasion, occasionsOf, watchOccasions } from './occasions.js';
+import { type Channel, createChannels, SendError } from './channels.js';
+import { composeMessage, createMessage, type Message } from './message.js';
 import { isQuietTime, type NotifyValues } from './settings.js';
+import { findTriggers, type Trigger, watchTriggers } from './triggers.js';
 
 const MINUTE_MS = 60_000;
 const MAX_PER_MINUTE = 20;
@@ -19,7 +19,7 @@ const MAX_PER_MINUTE = 20;
 const MAX_PENDING = 1000;
 /** Delay before each attempt to deliver a message, in milliseconds. */
 const ATTEMPTS_MS = [0, 5000, 60_000];
-/** Sender of answers from buttons. The page shows this name as "from a notification". */
+/** Sender of decisions from buttons. The page shows this name as "from a notification". */
 const SENDER = 'aepkit-notification';
 const PRINCIPAL = {
   name: SENDER,
@@ -32,6 +32,11 @@ interface NotifierParts {
   readonly history: History;
   readonly decide: Decide;
   readonly log: Log;
+}
+
+interface TestResult {
+  readonly channel: string;
+  readonly error: string | null;
 }
 
 /** Sends notifications with one state of the settings. */
@@ -51,7 +56,7 @@ export class Notifier {
     setMaxListeners(Infinity, signal);
     this.#values = values;
     this.#parts = parts;
-    this.#channels = channelsOf(values);
+    this.#channels = createChannels(values);
     this.buttons = new Buttons(values, parts.log, signal);
     this.#revision = parts.history.revision();
   }
@@ -64,15 +69,17 @@ export class Notifier {
     const onError = (error: unknown): void => {
       if (!signal.aborted) parts.log.error({ err: error }, 'cannot prepare a notification');
     };
-    const onOccasion = (occasion: Occasion): void => {
-      if (!values['notify-on'].includes(occasion.reason) || this.#pending >= MAX_PENDING) return;
+    const onTrigger = (trigger: Trigger): void => {
+      if (!values['notify-on'].includes(trigger.reason) || this.#pending >= MAX_PENDING) return;
       this.#pending += 1;
-      void this.#notify(occasion)
+      void this.#notify(trigger)
         .catch(onError)
-        .finally(() => (this.#pending -= 1));
+        .finally(() => {
+          this.#pending -= 1;
+        });
     };
     if (this.#channels.length > 0) {
-      watchOccasions(parts.history, { since: this.#revision, signal, onOccasion, onError });
+      watchTriggers(parts.history, { since: this.#revision, signal, onTrigger, onError });
     }
   }
 
@@ -80,61 +87,52 @@ export class Notifier {
    * Sends a message on each channel now, also in quiet hours. Returns why a channel failed, or
    * null.
    */
-  test(): Promise<{ channel: string; error: string | null }[]> {
-    return Promise.all(
-      this.#channels.map(async (channel) => {
-        const buttons = this.buttons.create('Try this button', () =>
-          this.#deliver(channel, note('test', 'aepkit', 'Buttons work.')),
-        );
-        const sending = channel.send(
-          {
-            ...note('test', 'aepkit', 'Notifications work.'),
-            url: this.#values['public-url'][0],
-            buttons,
-          },
-          this.#closing.signal,
-        );
-        return {
-          channel: channel.name,
-          error: await sending.then(
-            () => null,
-            (error: unknown) => (error as Error).message,
-          ),
-        };
-      }),
-    );
+  test(): Promise<TestResult[]> {
+    return Promise.all(this.#channels.map((channel) => this.#testChannel(channel)));
   }
 
-  /** Drops the notifications that wait, and stops reading answers. */
+  /** Drops the notifications that wait, and stops reading decisions. */
   close(): void {
     this.#closing.abort();
   }
 
-  async #notify(occasion: Occasion): Promise<void> {
-    const {
-      'public-url': [publicUrl],
-    } = this.#values;
-    if (!(await this.#waitUntilDue(occasion))) return;
-    const { message, options } = await compose(this.#parts.history, occasion, this.#values);
-    const url = publicUrl && new URL(`/s/${occasion.sessionId}`, publicUrl).href;
+  async #testChannel(channel: Channel): Promise<TestResult> {
+    const buttons = this.buttons.create('Try this button', () =>
+      this.#deliver(channel, createMessage('test', 'aepkit', 'Buttons work.')),
+    );
+    const message = createMessage('test', 'aepkit', 'Notifications work.');
+    const [url] = this.#values['public-url'];
+    try {
+      await channel.send({ ...message, url, buttons }, this.#closing.signal);
+      return { channel: channel.name, error: null };
+    } catch (error) {
+      return { channel: channel.name, error: (error as Error).message };
+    }
+  }
+
+  async #notify(trigger: Trigger): Promise<void> {
+    if (!(await this.#waitUntilDue(trigger))) return;
+    const { message, options } = await composeMessage(this.#parts.history, trigger, this.#values);
+    const [publicUrl] = this.#values['public-url'];
+    const url =
+      publicUrl === undefined ? undefined : new URL(`/s/${trigger.sessionId}`, publicUrl).href;
     await Promise.all(
       this.#channels.map((channel) => {
-        const buttons = options.flatMap((option) => this.#answerButton(channel, occasion, option));
-        return this.#deliver(channel, { ...message, url, buttons }, occasion);
+        const buttons = options.flatMap((option) =>
+          this.#createDecisionButton(channel, trigger, option),
+        );
+        return this.#deliver(channel, { ...message, url, buttons }, trigger);
       }),
     );
   }
 
   /**
    * Waits for `notify-delay-ms`. In quiet hours or at `MAX_PER_MINUTE`, a question waits longer,
-   * and other occasions are dropped. Returns whether to send.
+   * and other triggers are dropped. Returns whether to send.
    */
-  async #waitUntilDue(occasion: Occasion): Promise<boolean> {
-    for (
-      let waitMs = this.#values['notify-delay-ms'];
-      await this.#isStillNeededAfter(waitMs, occasion);
-      waitMs = MINUTE_MS
-    ) {
+  async #waitUntilDue(trigger: Trigger): Promise<boolean> {
+    let waitMs = this.#values['notify-delay-ms'];
+    while (await this.#isStillNeededAfter(waitMs, trigger)) {
       const now = new Date();
       // `abs`, because the clock can be set back.
       this.#sentAt = this.#sentAt.filter((time) => Math.abs(now.getTime() - time) < MINUTE_MS);
@@ -142,25 +140,26 @@ export class Notifier {
         this.#sentAt = [...this.#sentAt, now.getTime()];
         return true;
       }
-      if (occasion.reason !== 'asks-you') break;
+      if (trigger.reason !== 'asks-you') break;
+      waitMs = MINUTE_MS;
     }
     return false;
   }
 
   /** Waits, and returns whether the session still needs a person for the same reason. */
-  async #isStillNeededAfter(waitMs: number, occasion?: Occasion): Promise<boolean> {
+  async #isStillNeededAfter(waitMs: number, trigger?: Trigger): Promise<boolean> {
     if (!(await delay(backgroundTimers, waitMs, this.#closing.signal))) return false;
-    if (occasion === undefined) return true;
-    const [summary] = await this.#parts.history.sessions({ sessionId: occasion.sessionId });
+    if (trigger === undefined) return true;
+    const [summary] = await this.#parts.history.sessions({ sessionId: trigger.sessionId });
     return (
-      summary !== undefined && occasionsOf(summary, Date.now()).some(({ id }) => id === occasion.id)
+      summary !== undefined && findTriggers(summary, Date.now()).some(({ id }) => id === trigger.id)
     );
   }
 
-  async #deliver(channel: Channel, message: Message, occasion?: Occasion): Promise<void> {
+  async #deliver(channel: Channel, message: Message, trigger?: Trigger): Promise<void> {
     const { signal } = this.#closing;
     for (const waitMs of ATTEMPTS_MS) {
-      if (waitMs > 0 && !(await this.#isStillNeededAfter(waitMs, occasion))) return;
+      if (waitMs > 0 && !(await this.#isStillNeededAfter(waitMs, trigger))) return;
       try {
         await channel.send(message, signal);
         return;
@@ -176,23 +175,23 @@ export class Notifier {
     }
   }
 
-  #answerButton(channel: Channel, occasion: Occasion, option: string): Message['buttons'] {
-    if (occasion.reason !== 'asks-you') return [];
+  #createDecisionButton(channel: Channel, trigger: Trigger, option: string): Message['buttons'] {
+    if (trigger.reason !== 'asks-you') return [];
     const given = {
       principal: PRINCIPAL,
       name: SENDER,
-      sessionId: occasion.sessionId,
-      event: occasion.request.event,
+      sessionId: trigger.sessionId,
+      event: trigger.request.event,
       decision: { option },
     };
     return this.buttons.create(option === 'allow' ? 'Allow' : 'Deny', () =>
       this.#parts.decide(given).catch((error: unknown) => {
-        // The phone shows a success as soon as ntfy has the answer, so a failure needs its own
+        // The phone shows a success as soon as ntfy has the decision, so a failure needs its own
         // message.
         const cause = error instanceof RouteError ? error.message : 'the collector has failed';
         void this.#deliver(
           channel,
-          note('too-late', 'Your answer did not count', `The reason: ${cause}.`),
+          createMessage('too-late', 'Your answer did not count', `The reason: ${cause}.`),
         );
         throw error;
       }),

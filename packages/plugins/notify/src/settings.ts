@@ -75,7 +75,7 @@ export const settings = {
 /** Values of {@link settings}. */
 export type NotifyValues = PluginValues<typeof settings>;
 
-type NotifyKey = keyof typeof settings;
+type SettingName = keyof typeof settings;
 
 const REASONS = ['asks-you', 'your-turn', 'failed'];
 const QUIET_HOURS = /^(?:[01]\d|2[0-3]):[0-5]\d-(?:[01]\d|2[0-3]):[0-5]\d$/;
@@ -91,14 +91,7 @@ const MIN_SECRET_CHARS = 16;
  * secret. Throws ConfigError `invalid-value`.
  */
 export function checkNotifySettings(values: NotifyValues): void {
-  const {
-    'notify-ntfy': ntfy,
-    'notify-ntfy-token': token,
-    'notify-webhook': webhook,
-    'notify-buttons': buttons,
-    'notify-quiet': quiet,
-  } = values;
-  const hasButtons = buttons !== 'off';
+  const { 'notify-ntfy': ntfy, 'notify-buttons': buttons, 'notify-quiet': quiet } = values;
   check(
     'notify-on',
     values['notify-on'].every((reason) => REASONS.includes(reason)),
@@ -119,60 +112,75 @@ export function checkNotifySettings(values: NotifyValues): void {
     buttons !== 'public-url' || values['public-url'].length > 0,
     'needs an address that your phone reaches: set public-url, and restart aepkit',
   );
+  checkNtfy(values);
+  checkWebhook(values);
+}
+
+function checkNtfy(values: NotifyValues): void {
+  const { 'notify-ntfy': ntfy, 'notify-ntfy-token': token } = values;
+  const hasButtons = values['notify-buttons'] !== 'off';
   // This checks only that the token fits into a header. The server checks the rest.
   check(
     'notify-ntfy-token',
     token === undefined || /^[\w.~+/=-]+$/.test(token),
     'must be an access token of ntfy, which begins with tk_',
   );
-  if (ntfy !== undefined) {
-    const topic = TOPIC_URL.exec(ntfy)?.[1] ?? '';
-    check(
-      'notify-ntfy',
-      topic !== '',
-      'must be the URL of a topic with up to 56 letters, digits and dashes, such as https://ntfy.sh/TOPIC',
-    );
-    checkUrl('notify-ntfy', ntfy, { getsSecrets: hasButtons || token !== undefined });
-    check(
-      'notify-ntfy',
-      !hasButtons || topic.length >= MIN_SECRET_CHARS,
-      `needs a topic of at least ${MIN_SECRET_CHARS} random characters, since its readers can press the buttons`,
-    );
-  }
-  if (webhook !== undefined) {
-    checkUrl('notify-webhook', webhook, { getsSecrets: hasButtons });
-    check(
-      'notify-webhook-secret',
-      signingKey(values).length >= MIN_SECRET_CHARS,
-      `must have at least ${MIN_SECRET_CHARS} bytes. Create one with: openssl rand -hex 16`,
-    );
-  }
+  if (ntfy === undefined) return;
+
+  const topic = TOPIC_URL.exec(ntfy)?.[1] ?? '';
+  check(
+    'notify-ntfy',
+    topic !== '',
+    'must be the URL of a topic with up to 56 letters, digits and dashes, such as https://ntfy.sh/TOPIC',
+  );
+  checkUrl('notify-ntfy', ntfy, { getsSecrets: hasButtons || token !== undefined });
+  check(
+    'notify-ntfy',
+    !hasButtons || topic.length >= MIN_SECRET_CHARS,
+    `needs a topic of at least ${MIN_SECRET_CHARS} random characters, since its readers can press the buttons`,
+  );
 }
 
-function checkUrl(key: NotifyKey, text: string, { getsSecrets }: { getsSecrets: boolean }): void {
+function checkWebhook(values: NotifyValues): void {
+  const webhook = values['notify-webhook'];
+  if (webhook === undefined) return;
+
+  checkUrl('notify-webhook', webhook, { getsSecrets: values['notify-buttons'] !== 'off' });
+  check(
+    'notify-webhook-secret',
+    readSigningKey(values).length >= MIN_SECRET_CHARS,
+    `must have at least ${MIN_SECRET_CHARS} bytes. Create one with: openssl rand -hex 16`,
+  );
+}
+
+function checkUrl(
+  setting: SettingName,
+  text: string,
+  { getsSecrets }: { getsSecrets: boolean },
+): void {
   const url = URL.parse(text);
   check(
-    key,
+    setting,
     url !== null && /^https?:$/.test(url.protocol) && url.username === '' && url.password === '',
     'must be an http or https URL, without a user and a password',
   );
   check(
-    key,
+    setting,
     !getsSecrets || url.protocol === 'https:' || isLoopbackHost(url.hostname),
     'must use https, because it gets tokens',
   );
 }
 
-function check(key: NotifyKey, isValid: boolean, remedy: string): asserts isValid {
+function check(setting: SettingName, isValid: boolean, remedy: string): asserts isValid {
   // Flags, variables and the file are merged by now, so the origin of the value is unknown.
-  if (!isValid) throw new ConfigError('invalid-value', key, undefined, `${key} ${remedy}`);
+  if (!isValid) throw new ConfigError('invalid-value', setting, undefined, `${setting} ${remedy}`);
 }
 
 /**
  * Returns the key that signs webhooks. Receivers that follow Standard Webhooks write it in base64,
  * after `whsec_`.
  */
-export function signingKey({ 'notify-webhook-secret': secret = '' }: NotifyValues): Buffer {
+export function readSigningKey({ 'notify-webhook-secret': secret = '' }: NotifyValues): Buffer {
   return secret.startsWith('whsec_')
     ? Buffer.from(secret.slice('whsec_'.length), 'base64')
     : Buffer.from(secret);

@@ -1,4 +1,4 @@
-// The centre is the collector of a team. An uplink sends the history of this collector there.
+// An uplink sends the history of this collector to the central collector of a team.
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 
@@ -13,23 +13,29 @@ const TIMEOUT_MS = 60_000;
 const MAX_DETAIL_CHARS = 200;
 
 /**
- * The centre has not answered as expected.
+ * The central collector has not responded as expected.
  *
  * - `events-rejected`: because of their size or content.
  * - `request-rejected`: for another reason.
  * - `not-a-collector`: another program has this URL.
  */
-export class CentreError extends CodedError<
+export class CentralError extends CodedError<
   'events-rejected' | 'request-rejected' | 'not-a-collector'
 > {
-  override readonly name = 'CentreError';
-  /** Delay that the centre asks for, in milliseconds. */
+  override readonly name = 'CentralError';
+  /** Delay that the central collector asks for, in milliseconds. */
   readonly retryAfterMs: number;
 
-  constructor(code: CentreError['code'], message: string, retryAfterMs = 0) {
+  constructor(code: CentralError['code'], message: string, retryAfterMs = 0) {
     super(code, message);
     this.retryAfterMs = retryAfterMs;
   }
+}
+
+type ResponseBody = Readonly<Record<string, unknown>>;
+
+interface RequestOptions extends Pick<RequestInit, 'method' | 'body'> {
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 const ADVICE: Readonly<Record<number, string>> = {
@@ -40,18 +46,21 @@ const ADVICE: Readonly<Record<number, string>> = {
 
 /**
  * Creates a client for the collector that an uplink sends to. Its methods reject with
- * {@link CentreError}, or with the error of `fetch`.
+ * {@link CentralError}, or with the error of `fetch`.
  *
  * @param id identity of this collector
  * @param closing aborts all requests when the uplink closes
  */
-export function centreClient({ url, token }: UplinkSettings, id: string, closing: AbortSignal) {
+export function createCentralClient(
+  { url, token }: UplinkSettings,
+  id: string,
+  closing: AbortSignal,
+) {
   function request(
     path: string,
-    expected: number,
-    init: RequestInit = {},
-    headers = {},
-  ): Promise<Readonly<Record<string, unknown>>> {
+    expectedStatus: number,
+    { headers, ...init }: RequestOptions = {},
+  ): Promise<ResponseBody> {
     return withDeadline(systemTimers, TIMEOUT_MS, closing, async (signal) => {
       const response = await fetch(url + path, {
         ...init,
@@ -59,41 +68,25 @@ export function centreClient({ url, token }: UplinkSettings, id: string, closing
         redirect: 'error',
         signal,
       });
-      const { status } = response;
-      const answer = await responseObject(response);
-      if (status === expected) return answer;
-      const reason = typeof answer.detail === 'string' ? answer.detail : response.statusText;
-      // The reason is logged, and a server may quote the request.
-      const detail = (token === undefined ? reason : reason.replaceAll(token, '[token]')).slice(
-        0,
-        MAX_DETAIL_CHARS,
-      );
-      // The centre names an invalid Event by its index. Any other 400 is about the request, so the
-      // same Events are tried again.
-      const code =
-        status === 413 || (status === 400 && answer.index !== undefined)
-          ? 'events-rejected'
-          : 'request-rejected';
-      const retryAfterMs = parseRetryAfter(response.headers.get('retry-after')) ?? 0;
-      throw new CentreError(
-        code,
-        `it answered ${status} (${detail}). ${ADVICE[status] ?? 'The uplink tries again'}`,
-        retryAfterMs,
-      );
+      const body = await responseObject(response);
+      if (response.status === expectedStatus) return body;
+      throw toCentralError(response, body, token);
     });
   }
 
   return {
-    /** Returns the offset in our log up to which the centre has all Events. */
+    /** Returns the offset in our log up to which the central collector has all Events. */
     async offset(): Promise<number> {
       const { offset } = await request(`api/uplinks/${id}`, 200);
       if (typeof offset !== 'number' || !Number.isSafeInteger(offset) || offset < 0) {
-        throw new CentreError('not-a-collector', 'it is not a collector. Check the URL');
+        throw new CentralError('not-a-collector', 'it is not a collector. Check the URL');
       }
       return offset;
     },
 
-    /** Sends the Events between two offsets. Resolves when the centre has stored them. */
+    /**
+     * Sends the Events between two offsets. Resolves when the central collector has stored them.
+     */
     async send(events: readonly WireEvent[], after: number, through: number): Promise<void> {
       const body = await promisify(gzip)(events.map(({ json }) => `${json}\n`).join(''));
       const headers = {
@@ -102,7 +95,28 @@ export function centreClient({ url, token }: UplinkSettings, id: string, closing
         'content-encoding': 'gzip',
         [UPLINK_HEADER]: `${id} ${after} ${through}`,
       };
-      await request('api/import/events', 202, { method: 'POST', body }, headers);
+      await request('api/import/events', 202, { method: 'POST', body, headers });
     },
   };
+}
+
+function toCentralError(
+  response: Response,
+  body: ResponseBody,
+  token: string | undefined,
+): CentralError {
+  const { status } = response;
+  const reason = typeof body.detail === 'string' ? body.detail : response.statusText;
+  // The reason is logged, and a server may quote the request.
+  const safeReason = token === undefined ? reason : reason.replaceAll(token, '[token]');
+  const detail = safeReason.slice(0, MAX_DETAIL_CHARS);
+
+  // The central collector names an invalid Event by its index. Any other 400 is about the request,
+  // so the same Events are tried again.
+  const isAboutEvents = status === 413 || (status === 400 && body.index !== undefined);
+  return new CentralError(
+    isAboutEvents ? 'events-rejected' : 'request-rejected',
+    `it answered ${status} (${detail}). ${ADVICE[status] ?? 'The uplink tries again'}`,
+    parseRetryAfter(response.headers.get('retry-after')) ?? 0,
+  );
 }

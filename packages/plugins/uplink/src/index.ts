@@ -7,8 +7,8 @@ import { API } from '@aepkit/plugin-api';
 import { RETENTION } from '@aepkit/plugin-retention';
 import { HISTORY } from '@aepkit/storage';
 
-import type { RemoteAnswers } from './remote-answers.js';
-import { sentOffset, UplinkSender } from './sender.js';
+import type { RemoteDecisions } from './remote-decisions.js';
+import { readSentOffset, UplinkSender } from './sender.js';
 import { loadUplink, settings } from './settings.js';
 
 /** Sends the history to the central collector of a team, and adds `GET /api/uplink`. */
@@ -22,7 +22,7 @@ export const uplinkPlugin = definePlugin({
   async setup({ id, hub, log }, values, { api, history, retention }) {
     const uplink = await loadUplink(values);
     let sender: UplinkSender | undefined;
-    let answers: RemoteAnswers | undefined;
+    let decisions: RemoteDecisions | undefined;
 
     api(ROUTES['GET /api/uplink'], async ({ check }) => {
       const state = check === undefined ? sender?.state : await sender?.check();
@@ -30,18 +30,18 @@ export const uplinkPlugin = definePlugin({
     });
     if (uplink === undefined) return undefined;
 
-    retention?.keepAfter(() => sentOffset(history, uplink));
+    retention?.keepAfter(() => readSentOffset(history, uplink));
     // Few collectors need this file, and its WebSocket client is slow to load.
-    const remote = uplink.answers ? await import('./remote-answers.js') : undefined;
+    const remote = uplink.acceptsDecisions ? await import('./remote-decisions.js') : undefined;
     return {
       ready() {
-        if (remote !== undefined) answers = new remote.RemoteAnswers(uplink, { id, hub, log });
+        if (remote !== undefined) decisions = new remote.RemoteDecisions(uplink, { id, hub, log });
         sender = new UplinkSender({
           settings: uplink,
           id,
           history,
           log,
-          onSent: (events) => answers?.sent(events),
+          onSent: (events) => decisions?.sent(events),
         });
         log.info(
           { uplink: uplink.url, capture: uplink.capture },
@@ -51,7 +51,7 @@ export const uplinkPlugin = definePlugin({
       async stop() {
         // Wait for the last Events, because the machine of a CI job has no next start.
         await sender?.drain(values['shutdown-ms']);
-        await Promise.all([sender?.close(), answers?.close()]);
+        await Promise.all([sender?.close(), decisions?.close()]);
       },
     };
   },

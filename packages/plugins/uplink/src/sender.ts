@@ -1,4 +1,4 @@
-// The uplink copies the history of this collector to the collector of a team, the centre.
+// The uplink copies the history of this collector to the central collector of a team.
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { type UplinkState } from '@aepkit/api';
@@ -10,21 +10,21 @@ import { delay, systemTimers, Wakeup, within } from '@aepkit/utils';
 import { backoffMs } from '@aepkit/utils/http';
 import { Slices } from '@aepkit/utils/slices';
 
-import { centreClient, CentreError } from './central-client.js';
+import { CentralError, createCentralClient } from './central-client.js';
 import type { UplinkSettings } from './settings.js';
 
-/** Limits of one request. The centre holds one from each uplink in memory. */
+/** Limits of one request. The central collector keeps one from each uplink in memory. */
 const BATCH_EVENTS = 500;
 const BATCH_CHARS = 131_072;
 /** Time in which new Events join the same request, in milliseconds. */
 const GATHER_MS = 100;
-/** Longest wait for the centre in {@link UplinkSender.check}, in milliseconds. */
+/** Longest wait for the central collector in {@link UplinkSender.check}, in milliseconds. */
 const CHECK_MS = 5000;
 const DRAIN_POLL_MS = 20;
 const BACKOFF = { minMs: 500, maxMs: 60_000 };
 /**
- * Longest wait in milliseconds, whatever the centre asks for. An idle uplink checks this often that
- * the centre still has everything.
+ * Longest wait in milliseconds, whatever the central collector asks for. An idle uplink checks this
+ * often that the central collector still has everything.
  */
 const MAX_WAIT_MS = 3_600_000;
 
@@ -38,7 +38,7 @@ export interface SenderParts {
     'events' | 'offset' | 'onCommit' | 'checkpoint' | 'setCheckpoint'
   >;
   readonly log: Log;
-  /** Called with Events that the centre has stored. */
+  /** Called with Events that the central collector has stored. */
   readonly onSent?: (events: readonly WireEvent[]) => void;
 }
 
@@ -48,9 +48,10 @@ interface Outgoing {
 }
 
 /**
- * Returns the offset up to which the centre has acknowledged the history. Each centre has its own.
+ * Returns the offset up to which the central collector has acknowledged the history. Each central
+ * collector has its own.
  */
-export async function sentOffset(
+export async function readSentOffset(
   history: Pick<History, 'checkpoint'>,
   { url }: UplinkSettings,
 ): Promise<number> {
@@ -67,16 +68,16 @@ function checkpointName(url: string): string {
 }
 
 /**
- * Sends a history to the centre, in the order of the log, until it is closed. Both sides store the
- * offset after the Events, and the lower one counts. So a crash or a restored backup on either side
- * only repeats Events, which the centre stores once.
+ * Sends a history to the central collector, in the order of the log, until it is closed. Both sides
+ * store the offset after the Events, and the lower one counts. So a crash or a restored backup on
+ * either side only repeats Events, which the central collector stores once.
  */
 export class UplinkSender {
   readonly #parts: SenderParts;
   readonly #closing = new AbortController();
-  readonly #centre: ReturnType<typeof centreClient>;
+  readonly #central: ReturnType<typeof createCentralClient>;
   readonly #done: Promise<void>;
-  /** Offset of the last Event that the centre has acknowledged. */
+  /** Offset of the last Event that the central collector has acknowledged. */
   #sent = 0;
   /** Offset of the last Event that was sent or left out. */
   #read = 0;
@@ -86,7 +87,7 @@ export class UplinkSender {
 
   constructor(parts: SenderParts) {
     this.#parts = parts;
-    this.#centre = centreClient(parts.settings, parts.id, this.#closing.signal);
+    this.#central = createCentralClient(parts.settings, parts.id, this.#closing.signal);
     this.#done = this.#run();
   }
 
@@ -101,14 +102,16 @@ export class UplinkSender {
   }
 
   /**
-   * Asks the centre, then returns the state. Without this request, an idle uplink may not have
-   * noticed that the centre is down.
+   * Asks the central collector, then returns the state. Without this request, an idle uplink may
+   * not have noticed that the central collector is down.
    */
   async check(): Promise<UplinkState> {
-    this.#checking ??= this.#centre
+    this.#checking ??= this.#central
       .offset()
-      .then(() => null, reasonOf)
-      .finally(() => (this.#checking = undefined));
+      .then(() => null, describeError)
+      .finally(() => {
+        this.#checking = undefined;
+      });
     const error = await Promise.race([
       this.#checking,
       sleep(CHECK_MS, 'it did not answer in time', { ref: false }),
@@ -141,15 +144,15 @@ export class UplinkSender {
         if (!isAgreed) await this.#agreeOnOffset();
         isAgreed = true;
         await this.#sendNext();
-        this.#succeeded();
+        this.#recordSuccess();
         if (this.#read < history.offset()) continue;
         await within(systemTimers, MAX_WAIT_MS, commits.wait(), signal);
-        // If the wait has ended without new Events, ask the centre for its offset again.
+        // If the wait has ended without new Events, ask the central collector for its offset again.
         isAgreed = this.#read < history.offset();
         await delay(systemTimers, GATHER_MS, signal);
       } catch (error) {
         isAgreed = false;
-        await delay(systemTimers, this.#failed(error), signal);
+        await delay(systemTimers, this.#recordFailure(error), signal);
       }
     }
     stopListening();
@@ -158,13 +161,13 @@ export class UplinkSender {
   /** Continues from the lower one of the offsets that both sides have stored. */
   async #agreeOnOffset(): Promise<void> {
     const { history, settings, log } = this.#parts;
-    this.#sent = await sentOffset(history, settings);
+    this.#sent = await readSentOffset(history, settings);
     this.#read = this.#sent;
-    const offset = await this.#centre.offset();
+    const offset = await this.#central.offset();
     if (offset >= this.#sent) return;
     log.warn(
       { uplink: settings.url, events: this.#sent - offset },
-      'the centre lacks Events that it had acknowledged, so the uplink sends them again',
+      'the central collector lacks Events that it had acknowledged, so the uplink sends them again',
     );
     await this.#save(offset);
   }
@@ -192,38 +195,47 @@ export class UplinkSender {
   }
 
   /**
-   * An Event that the centre rejects must not block all later ones. It is sent again with less
-   * content, because skipping it would leave a gap in its session.
+   * An Event that the central collector rejects must not block all later ones. It is sent again
+   * with less content, because skipping it would leave a gap in its session.
    */
   async #send(batch: readonly Outgoing[], through: number): Promise<void> {
     const [first] = batch;
     if (first === undefined) return;
     const events = batch.map(({ wire }) => wire);
     try {
-      await this.#centre.send(events, this.#sent, through);
+      await this.#central.send(events, this.#sent, through);
       await this.#save(through);
       this.#parts.onSent?.(events);
     } catch (error) {
-      if (!(error instanceof CentreError && error.code === 'events-rejected')) throw error;
-      // Halves the batch until the rejected Event is alone.
-      if (batch.length > 1) {
-        const half = batch.slice(0, Math.floor(batch.length / 2));
-        await this.#send(half, (half.at(-1) ?? first).offset);
-        await this.#send(batch.slice(half.length), through);
-        return;
-      }
-      const wire = [gate(first.wire, 'metadata'), gate(first.wire, 'none')].find(
-        ({ json }) => json !== first.wire.json,
-      );
-      // Nothing is left to remove. The uplink reports the error and tries again, and later Events
-      // wait.
-      if (wire === undefined) throw error;
-      this.#parts.log.warn(
-        { id: wire.event.id, reason: error.message },
-        'the centre rejects an Event, so the uplink sends it with less content',
-      );
-      await this.#send([{ ...first, wire }], through);
+      if (!(error instanceof CentralError && error.code === 'events-rejected')) throw error;
+      if (batch.length > 1) await this.#sendInHalves(batch, through);
+      else await this.#sendWithLessContent(first, through, error);
     }
+  }
+
+  /** Halving goes on until the rejected Event is alone. */
+  async #sendInHalves(batch: readonly Outgoing[], through: number): Promise<void> {
+    const half = batch.slice(0, Math.floor(batch.length / 2));
+    await this.#send(half, half.at(-1)?.offset ?? this.#sent);
+    await this.#send(batch.slice(half.length), through);
+  }
+
+  async #sendWithLessContent(
+    rejected: Outgoing,
+    through: number,
+    error: CentralError,
+  ): Promise<void> {
+    const reduced = [gate(rejected.wire, 'metadata'), gate(rejected.wire, 'none')];
+    const wire = reduced.find(({ json }) => json !== rejected.wire.json);
+    // Nothing is left to remove. The uplink reports the error and tries again, and later Events
+    // wait.
+    if (wire === undefined) throw error;
+
+    this.#parts.log.warn(
+      { id: wire.event.id, reason: error.message },
+      'the central collector rejects an Event, so the uplink sends it with less content',
+    );
+    await this.#send([{ ...rejected, wire }], through);
   }
 
   async #save(offset: number): Promise<void> {
@@ -232,7 +244,7 @@ export class UplinkSender {
     this.#read = offset;
   }
 
-  #succeeded(): void {
+  #recordSuccess(): void {
     if (this.#error !== null) {
       this.#parts.log.info({ uplink: this.#parts.settings.url }, 'the uplink works again');
     }
@@ -244,8 +256,8 @@ export class UplinkSender {
    * Returns the delay before the next attempt, in milliseconds. It is random, so that uplinks that
    * failed together do not return together.
    */
-  #failed(error: unknown): number {
-    const reason = reasonOf(error);
+  #recordFailure(error: unknown): number {
+    const reason = describeError(error);
     const isNews = reason !== this.#error && !this.#closing.signal.aborted;
     if (isNews) {
       this.#parts.log.warn(
@@ -254,13 +266,16 @@ export class UplinkSender {
       );
     }
     this.#error = reason;
-    const asked = error instanceof CentreError ? Math.min(error.retryAfterMs, MAX_WAIT_MS) : 0;
-    return asked + backoffMs(this.#failures++, BACKOFF);
+
+    const asked = error instanceof CentralError ? Math.min(error.retryAfterMs, MAX_WAIT_MS) : 0;
+    const backoff = backoffMs(this.#failures, BACKOFF);
+    this.#failures += 1;
+    return asked + backoff;
   }
 }
 
 /** `fetch` puts the reason into the cause of its error. */
-function reasonOf(error: unknown): string {
+function describeError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (error.name === 'AbortError') return 'it did not answer in time';
   return error instanceof TypeError && error.cause instanceof Error

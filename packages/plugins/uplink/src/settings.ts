@@ -32,12 +32,12 @@ export const settings = {
 
 /** Checked settings of an uplink. */
 export interface UplinkSettings {
-  /** Base URL of the centre. It ends in a slash. */
+  /** Base URL of the central collector. It ends in a slash. */
   readonly url: string;
   readonly token: string | undefined;
   readonly capture: Capture;
-  /** Whether people at the centre may answer the questions of agents here. */
-  readonly answers: boolean;
+  /** Whether people at the central collector may answer the questions of agents here. */
+  readonly acceptsDecisions: boolean;
 }
 
 /**
@@ -47,12 +47,7 @@ export interface UplinkSettings {
 export async function loadUplink(
   values: PluginValues<typeof settings>,
 ): Promise<UplinkSettings | undefined> {
-  const {
-    uplink,
-    'uplink-token-file': file,
-    'uplink-capture': capture,
-    'uplink-answers': answers,
-  } = values;
+  const { uplink, 'uplink-capture': capture, 'uplink-answers': acceptsDecisions } = values;
   if (uplink === undefined) return undefined;
   return await wrapErrors('config-unreadable', 'cannot use the uplink', async () => {
     const { protocol, hostname, origin, pathname } = endpointUrl(uplink);
@@ -63,16 +58,21 @@ export async function loadUplink(
     if (protocol === 'http:' && !isLoopbackHost(hostname)) {
       throw new Error(`${hostname} is another machine. Use https`);
     }
-    if (answers && (capture === 'none' || capture === 'metadata')) {
+    if (acceptsDecisions && (capture === 'none' || capture === 'metadata')) {
       throw new Error(
         'with uplink-answers, people must see what they allow. Set uplink-capture to redacted',
       );
     }
-    const token =
-      values['uplink-token'] ??
-      (file === undefined ? undefined : (await readPrivateFile(file)).trim());
+
+    const token = await readToken(values);
     // Throws if the token does not fit into a header.
     bearer(token);
-    return { url: origin + pathname.replace(/\/?$/, '/'), token, capture, answers };
+    return { url: origin + pathname.replace(/\/?$/, '/'), token, capture, acceptsDecisions };
   });
+}
+
+async function readToken(values: PluginValues<typeof settings>): Promise<string | undefined> {
+  const { 'uplink-token': token, 'uplink-token-file': file } = values;
+  if (token !== undefined || file === undefined) return token;
+  return (await readPrivateFile(file)).trim();
 }

@@ -1,4 +1,4 @@
-// Implements the setting `uplink-answers`. The centre is the collector of the team. It sends
+// Implements the setting `uplink-answers`. The central collector sends
 // commands to the connection that has claimed their session.
 import type { Principal } from '@aepkit/access';
 import { connectSocket, type SocketClient } from '@aepkit/binding-ws/client';
@@ -11,38 +11,43 @@ import { isTemporaryStatus } from '@aepkit/utils/http';
 
 import type { UplinkSettings } from './settings.js';
 
-/** Beyond this many open questions, the centre can no longer answer the oldest. */
+/** Beyond this many open questions, the central collector can no longer answer the oldest. */
 const MAX_OPEN = 100;
-const CENTRE: Principal = { name: 'uplink', scopes: new Set(['control']), authenticated: true };
+const CENTRAL_COLLECTOR: Principal = {
+  name: 'uplink',
+  scopes: new Set(['control']),
+  authenticated: true,
+};
 /**
  * The hub accepts commands only from a connection. This one receives none, so `send` returns false.
  */
 const PEER: PeerConnection = {
   id: 'uplink',
-  principal: CENTRE,
+  principal: CENTRAL_COLLECTOR,
   role: 'consumer',
   send: () => false,
 };
 
 /**
- * Lets people at the centre answer the questions of agents on this machine. The uplink sends Events
- * by POST, but only an Event on a WebSocket claims a session (AEP-0003 §4.1). So this class sends
- * each open question again, on its own WebSocket. Acks reach the centre as all other Events do.
+ * Lets people at the central collector answer the questions of agents on this machine. The uplink
+ * sends Events by POST, but only an Event on a WebSocket claims a session (AEP-0003 §4.1). So this
+ * class sends each open question again, on its own WebSocket. Acks reach the central collector as
+ * all other Events do.
  */
-export class RemoteAnswers {
-  /** Open questions that the centre has stored and may answer, by id. */
+export class RemoteDecisions {
+  /** Open questions that the central collector has stored and may answer, by id. */
   readonly #open = new BoundedMap<WireEvent>(MAX_OPEN);
-  readonly #endpoint: Pick<Host, 'hub' | 'log'>;
+  readonly #host: Pick<Host, 'hub' | 'log'>;
   readonly #socket: SocketClient;
 
-  constructor({ url, token }: UplinkSettings, endpoint: Pick<Host, 'id' | 'hub' | 'log'>) {
-    this.#endpoint = endpoint;
+  constructor({ url, token }: UplinkSettings, host: Pick<Host, 'id' | 'hub' | 'log'>) {
+    this.#host = host;
     let wasRejected = false;
     this.#socket = connectSocket({
       url: `${url}socket`,
       ...defined({ token }),
       role: 'emitter',
-      identity: { agent: 'aepkit', instance: endpoint.id },
+      identity: { agent: 'aepkit', instance: host.id },
       capabilities: { control: { accepts: [RESPOND], ack_window_ms: DEFAULT_ACK_WINDOW_MS } },
       retryRejected: true,
       onCommand: (command) => void this.#receive(command),
@@ -55,9 +60,9 @@ export class RemoteAnswers {
           status.status !== undefined &&
           !isTemporaryStatus(status.status);
         if (isRejected && !wasRejected) {
-          endpoint.log.warn(
+          host.log.warn(
             { uplink: url },
-            'the centre rejects the WebSocket for answers. Check the token, and that its proxy passes WebSockets on',
+            'the central collector rejects the WebSocket for answers. Check the token, and that its proxy passes WebSockets on',
           );
         }
         wasRejected = isRejected;
@@ -65,7 +70,7 @@ export class RemoteAnswers {
     });
   }
 
-  /** Call it with the Events that the centre has stored. */
+  /** Call it with the Events that the central collector has stored. */
   sent(events: readonly WireEvent[]): void {
     for (const wire of events) {
       const { id, type, capture, subject = '' } = wire.event;
@@ -90,16 +95,20 @@ export class RemoteAnswers {
   }
 
   async #receive(command: WireEvent): Promise<void> {
-    // The setting allows only answers to the questions in `#open`, whatever the centre sends.
+    // The setting allows only decisions on the questions in `#open`, whatever the central collector
+    // sends.
     if (command.event.type !== RESPOND || !this.#open.has(command.event.subject ?? '')) return;
     try {
-      await this.#endpoint.hub.ingest([command], {
-        principal: CENTRE,
+      await this.#host.hub.ingest([command], {
+        principal: CENTRAL_COLLECTOR,
         via: 'connection',
         connection: PEER,
       });
     } catch (error) {
-      this.#endpoint.log.warn({ err: error }, 'an answer from the centre did not reach its agent');
+      this.#host.log.warn(
+        { err: error },
+        'a decision from the central collector did not reach its agent',
+      );
     }
   }
 }

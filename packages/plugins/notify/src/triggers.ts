@@ -3,7 +3,7 @@ import type { History, SessionSummary } from '@aepkit/history';
 import { backgroundTimers, BoundedMap, delay } from '@aepkit/utils';
 
 /** A reason to notify a person: a question that waits, or the end of a turn. */
-export type Occasion = {
+export type Trigger = {
   readonly id: string;
   /** Id of the session in the history. */
   readonly sessionId: number;
@@ -17,10 +17,10 @@ export type Occasion = {
   | { readonly reason: 'your-turn' | 'failed'; readonly turn: Turn }
 );
 
-/** Older occasions cause no notification. They come from an import, or have waited on disk. */
+/** Older triggers cause no notification. They come from an import, or have waited on disk. */
 const MAX_AGE_MS = 600_000;
 /**
- * Occasions from this long before the start still count, because a hook call can itself start the
+ * Triggers from this long before the start still count, because a hook call can itself start the
  * collector.
  */
 const BEFORE_START_MS = 10_000;
@@ -29,10 +29,10 @@ const PAUSE_MS = 250;
 const MAX_KNOWN = 10_000;
 
 /** Returns why a session needs a person now. */
-export function occasionsOf(
+export function findTriggers(
   { sessionId, activity, marks: { name, seenAt } }: SessionSummary,
   now: number,
-): readonly Occasion[] {
+): readonly Trigger[] {
   if (activity === undefined) return [];
   const session = { sessionId, name, activity };
   const { state } = computeStatus(activity, now);
@@ -48,6 +48,7 @@ export function occasionsOf(
       request,
     }));
   }
+
   const turn = activity.recentTurns.at(-1);
   // `seenAt` is when a person last looked at the session.
   if (typeof turn?.endedAt !== 'number' || turn.endedAt < seenAt) return [];
@@ -63,41 +64,43 @@ interface WatchOptions {
   /** Revision of the history after which changes count. */
   readonly since: number;
   readonly signal: AbortSignal;
-  readonly onOccasion: (occasion: Occasion) => void;
+  readonly onTrigger: (trigger: Trigger) => void;
   readonly onError: (error: unknown) => void;
 }
 
-/** Reports each new occasion once, until the signal is aborted. */
-export function watchOccasions(
+/** Reports each new trigger once, until the signal is aborted. */
+export function watchTriggers(
   history: History,
-  { since, signal, onOccasion, onError }: WatchOptions,
+  { since, signal, onTrigger, onError }: WatchOptions,
 ): void {
   const known = new BoundedMap<true>(MAX_KNOWN);
   const startedAt = Date.now();
   let revision = since;
   let isReading = false;
+
+  const reportNew = (sessions: readonly SessionSummary[]): void => {
+    const now = Date.now();
+    const earliest = Math.max(startedAt - BEFORE_START_MS, now - MAX_AGE_MS);
+    for (const trigger of sessions.flatMap((summary) => findTriggers(summary, now))) {
+      if (known.has(trigger.id) || trigger.since < earliest) continue;
+      known.set(trigger.id, true);
+      onTrigger(trigger);
+    }
+  };
+
   const read = async (): Promise<void> => {
     isReading = true;
     try {
       do {
         const changes = await history.changes(revision);
-        ({ revision } = changes);
-        const now = Date.now();
-        for (const occasion of changes.sessions.flatMap((summary) => occasionsOf(summary, now))) {
-          if (
-            known.has(occasion.id) ||
-            occasion.since < Math.max(startedAt - BEFORE_START_MS, now - MAX_AGE_MS)
-          ) {
-            continue;
-          }
-          known.set(occasion.id, true);
-          onOccasion(occasion);
-        }
+        revision = changes.revision;
+        reportNew(changes.sessions);
       } while ((await delay(backgroundTimers, PAUSE_MS, signal)) && revision < history.revision());
     } finally {
       isReading = false;
     }
   };
+
   const stop = history.onChange(() => {
     if (!isReading) read().catch(onError);
   });
