@@ -65,6 +65,8 @@ function addFlags(command: CommandUnknownOpts, settings: Settings): () => Record
   for (const [key, setting] of Object.entries(settings)) {
     if (setting.flag === false) continue;
     const option = new Option(flagUsage(key, setting), flagHelp(setting));
+    // Commander would take the key `no-x` as the negation of a flag `--x`.
+    option.negate = false;
     if (Array.isArray(setting.default)) option.argParser(joinLists);
     options.set(key, option);
     command.addOption(option);

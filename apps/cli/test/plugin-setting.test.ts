@@ -100,3 +100,37 @@ it('the owner cannot add a plugin through the API', async () => {
   await process.stop();
   expect([response.status, await readFile(config, 'utf8')]).toEqual([400, '']);
 });
+
+it('aep config check knows the same plugins and services as the start', async () => {
+  await using home = await tempDir();
+  const file = home.file('mine.mjs');
+  const check = () => aepIn(home.path).run(['config', 'check'], { env: { AEP_PLUGINS: file } });
+  await writeFile(file, plugin(`needs: { it: { name: '@aepkit/plugin-hooks/installation' } }`));
+  expect((await check()).code).toBe(0);
+  await writeFile(file, plugin(`name: 'hook-upgrade'`));
+  expect((await check()).code).toBe(2);
+});
+
+it('a signal during the start closes the plugins, and makes none ready', async () => {
+  await using home = await tempDir();
+  const file = home.file('mine.mjs');
+  const steps = `
+    start: () => new Promise((resolve) => process.once('SIGINT', resolve).kill(process.pid, 'SIGINT')),
+    ready: () => console.log('ready'),
+    close: () => console.log('close'),`;
+  await writeFile(file, plugin(`setup: () => ({ ${steps} })`));
+  const flags = ['--port', '0', '--data', home.file('data'), '--plugins', file];
+  const { code, stdout } = await aepIn(home.path).run(['collector', ...flags]);
+  expect([code, stdout]).toEqual([0, 'close\n']);
+  expect(existsSync(ownerTokenFile(home.file('data')))).toBe(false);
+});
+
+it('a setting whose key starts with no- is an ordinary flag', async () => {
+  await using home = await tempDir();
+  const file = home.file('mine.mjs');
+  const setting = `{ help: 'On.', default: false, parseText: String, isValid: () => true }`;
+  const check = `check(values) { console.log(values['no-a'], values['no-b']); process.exit(); }`;
+  await writeFile(file, plugin(`settings: { 'no-a': ${setting}, 'no-b': ${setting} }, ${check}`));
+  const { stdout } = await aepIn(home.path).run(['relay', '--plugins', file, '--no-a']);
+  expect(stdout).toBe('true false\n');
+});

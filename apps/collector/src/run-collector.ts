@@ -10,10 +10,16 @@ import {
   loadSomeSettings,
   type SettingSources,
 } from '@aepkit/config';
-import { checkEndpoint, EndpointError, runEndpoint } from '@aepkit/endpoint';
+import {
+  checkEndpoint,
+  type EndpointDefinition,
+  EndpointError,
+  runEndpoint,
+} from '@aepkit/endpoint';
 import { definePlugin, type Plugin } from '@aepkit/plugin';
 import { pageAddress } from '@aepkit/plugin-browser-keys';
 import { hookFolders } from '@aepkit/plugin-hooks';
+import { DATA_FOLDER } from '@aepkit/storage';
 
 import { type CollectorProgram, withProgram } from './collector.js';
 import { findCollector, type RunningCollector, stopCollector } from './running-collector.js';
@@ -29,7 +35,7 @@ export async function runCollector(program: CollectorProgram): Promise<number> {
     { ...dataSettings, port: endpointSettings.port },
     sources,
   ).values;
-  const definition = withProgram(program);
+  const definition = defineProgram(program);
 
   const other = await findCollector(data, hookCommand);
   if (other !== undefined) {
@@ -41,7 +47,6 @@ export async function runCollector(program: CollectorProgram): Promise<number> {
 
   return await runEndpoint({
     ...definition,
-    plugins: [...definition.plugins, createUpgradePlugin(data, hookCommand)],
     sources,
     description: `history in ${store ?? data}\n${keyAdvice(data, sources)}`,
     greet: async ({ url }) =>
@@ -49,11 +54,19 @@ export async function runCollector(program: CollectorProgram): Promise<number> {
   });
 }
 
+/** Returns the collector that {@link runCollector} runs. A check of its settings needs the same. */
+export function defineProgram(program: CollectorProgram): EndpointDefinition {
+  const definition = withProgram(program);
+  const plugins = [...definition.plugins, createUpgradePlugin(program.hookCommand)];
+  return { ...definition, plugins };
+}
+
 /** Creates a plugin that replaces the installed hook command with that of this version. */
-function createUpgradePlugin(data: string, hookCommand: string): Plugin {
+function createUpgradePlugin(hookCommand: string): Plugin {
   return definePlugin({
     name: 'hook-upgrade',
-    setup: ({ log }) => ({
+    needs: { data: DATA_FOLDER },
+    setup: ({ log }, _values, { data }) => ({
       async start(url) {
         for (const folder of hookFolders(data, url)) {
           await writeHookFolder(folder, hookCommand).catch((error: unknown) => {

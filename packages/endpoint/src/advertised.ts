@@ -1,5 +1,6 @@
 import type { JsonObject, JsonValue } from '@aepkit/envelope';
 import type { Host } from '@aepkit/plugin';
+import { ignoreErrors } from '@aepkit/utils';
 
 /**
  * What plugins add to the discovery document (AEP-0003 §3.4). {@link Host} documents the methods.
@@ -25,9 +26,16 @@ export class Advertised {
     this.#experimental.set(name, read);
   };
 
-  /** Returns `capabilities.experimental`. */
+  /**
+   * Returns `capabilities.experimental`. A member whose plugin fails is left out, because no client
+   * can connect without discovery and `hello`.
+   */
   readonly experimental = (): JsonObject => {
-    const members = [...this.#experimental].map(([name, read]) => [name, read()] as const);
+    const members: [name: string, value: JsonValue][] = [];
+    for (const [name, read] of this.#experimental) {
+      const value = ignoreErrors(read);
+      if (value !== undefined) members.push([name, value]);
+    }
     return Object.fromEntries(members);
   };
 }

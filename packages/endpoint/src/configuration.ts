@@ -39,7 +39,7 @@ export interface Configuration extends EndpointDefinition, Resolved<Settings> {
 }
 
 /** Keys that flags of the command line use for something else. */
-const RESERVED_KEYS = ['config', 'help'];
+const RESERVED_KEYS = ['config', 'help', 'version'];
 
 /**
  * Returns the settings of the endpoint, its store and its plugins in one table.

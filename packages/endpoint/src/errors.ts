@@ -1,4 +1,4 @@
-import { CodedError } from '@aepkit/utils';
+import { CodedError, systemTimers, within } from '@aepkit/utils';
 
 /**
  * Why an endpoint did not start.
@@ -75,17 +75,25 @@ const EXPLAINED: ReadonlySet<string> = new Set([
   'AccessConfigError',
 ]);
 
+/** Longest time for one step of one plugin, in milliseconds. */
+const MAX_STEP_MS = 30_000;
+
 /**
- * Runs code of a plugin. An unexpected error becomes an EndpointError of one line that names the
- * plugin.
+ * Runs code of a plugin within its time limit. An unexpected error becomes an EndpointError of one
+ * line that names the plugin.
  */
 export async function callPlugin<T>(
   code: EndpointErrorCode,
   problem: string,
   step: () => T | Promise<T>,
 ): Promise<T> {
+  const run = async () => ({ result: await step() });
   try {
-    return await step();
+    // The timer also keeps the process alive. Without it, a step that never settles would end the
+    // program silently, with exit code 0.
+    const finished = await within(systemTimers, MAX_STEP_MS, run());
+    if (finished === undefined) throw new Error(`it took more than ${MAX_STEP_MS / 1000} seconds`);
+    return finished.result;
   } catch (error) {
     if (error instanceof Error && EXPLAINED.has(error.name)) throw error;
     const [firstLine = ''] = errorMessage(error).trim().split('\n', 1);

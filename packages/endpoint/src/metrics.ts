@@ -57,33 +57,23 @@ export class Metrics {
     const registry = new Registry();
     registry.registerMetric(this.#latency);
     for (const metric of this.#metrics) {
-      const value = await readOrSkip(metric);
-      if (value === undefined) continue;
       const { name, help, label } = metric;
-      const options = {
-        name,
-        help,
-        labelNames: label === undefined ? [] : [label],
-        registers: [registry],
-      };
-      const series = name.endsWith('_total') ? new Counter(options) : new Gauge(options);
-      if (typeof value === 'number') series.labels().inc(value);
-      else for (const [key, count] of Object.entries(value)) series.labels(key).inc(count);
+      try {
+        const value = await metric.read();
+        if (value === undefined) continue;
+        const labelNames = label === undefined ? [] : [label];
+        const options = { name, help, labelNames, registers: [] };
+        const series = name.endsWith('_total') ? new Counter(options) : new Gauge(options);
+        if (typeof value === 'number') series.labels().inc(value);
+        else for (const [key, count] of Object.entries(value)) series.labels(key).inc(count);
+        registry.registerMetric(series);
+      } catch {
+        // If a store or a plugin fails, or has an invalid value, only its metric is left out,
+        // because the other numbers matter most then.
+      }
     }
     const headers = { 'content-type': registry.contentType, 'cache-control': 'no-store' };
     return new Response(await registry.metrics(), { headers });
-  }
-}
-
-/**
- * If a store or a plugin fails, only its metric is left out, because the other numbers matter most
- * then.
- */
-async function readOrSkip(metric: Metric): Promise<Awaited<ReturnType<Metric['read']>>> {
-  try {
-    return await metric.read();
-  } catch {
-    return undefined;
   }
 }
 

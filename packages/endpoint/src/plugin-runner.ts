@@ -3,14 +3,10 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import type { Host, Lifecycle, Log, Plugin, Service } from '@aepkit/plugin';
-import { systemTimers, within } from '@aepkit/utils';
 
 import { checkLifecycle } from './check-plugins.js';
 import { type AllValues, checkValues } from './configuration.js';
-import { callPlugin, EndpointError } from './errors.js';
-
-/** Longest time for one step of one plugin, in milliseconds. */
-const MAX_STEP_MS = 30_000;
+import { callPlugin } from './errors.js';
 
 interface SetUpPlugin {
   readonly plugin: Plugin;
@@ -66,9 +62,16 @@ export class PluginRunner {
     await this.#runEach(this.#plugins, 'ready');
   }
 
-  /** Returns what the plugins add to the start message. */
+  /** Returns what the plugins add to the start message. Never throws: the endpoint runs by now. */
   describe(): string[] {
-    return this.#plugins.flatMap(({ lifecycle }) => lifecycle.describe?.() ?? []);
+    return this.#plugins.flatMap(({ plugin, lifecycle }) => {
+      try {
+        return lifecycle.describe?.() ?? [];
+      } catch (error) {
+        this.#logFailure(plugin, error);
+        return [];
+      }
+    });
   }
 
   /** Passes new values to the plugins whose settings differ. It checks all of them first. */
@@ -105,23 +108,21 @@ export class PluginRunner {
       try {
         await runStep(plugin, `run its step ${step}`, () => lifecycle[step]?.());
       } catch (error) {
-        this.#log.error({ err: error, plugin: plugin.name }, 'a plugin failed');
+        this.#logFailure(plugin, error);
       }
     }
   }
+
+  #logFailure({ name }: Plugin, error: unknown): void {
+    this.#log.error({ err: error, plugin: name }, 'a plugin failed');
+  }
 }
 
-/** Runs one step of a plugin within its time limit. */
+/** Runs one step of a plugin. Rejects with EndpointError `plugin-failed`. */
 async function runStep(
   { name }: Plugin,
   action: string,
   step: () => void | Promise<void>,
 ): Promise<void> {
-  const problem = `the plugin ${name} cannot ${action}`;
-  const running = callPlugin('plugin-failed', problem, step).then(() => true);
-  if (await within(systemTimers, MAX_STEP_MS, running)) return;
-  throw new EndpointError(
-    'plugin-failed',
-    `${problem}: it took more than ${MAX_STEP_MS / 1000} seconds`,
-  );
+  await callPlugin('plugin-failed', `the plugin ${name} cannot ${action}`, step);
 }

@@ -8,6 +8,7 @@ import {
   type Scope,
 } from '@aepkit/access';
 import { type Host, json, type UpgradeHandler } from '@aepkit/plugin';
+import { ignoreErrors } from '@aepkit/utils';
 import type { Context, Hono } from 'hono';
 
 import { createApp, type ErrorMapper, httpError } from './http-statuses.js';
@@ -43,7 +44,7 @@ export class Router {
   /** @param onError called with errors that no route expected */
   constructor(access: Access, onError: (error: unknown) => void) {
     this.#access = access;
-    this.app = createApp((error) => this.#mappers.map((map) => map(error)).find(Boolean), onError);
+    this.app = createApp(this.#mapError, onError);
     this.app.notFound(() =>
       json({ error: 'not-found', detail: 'nothing is served under this path' }, 404),
     );
@@ -70,12 +71,16 @@ export class Router {
     this.#mappers.push(map);
   };
 
+  /** Each mapper sees the errors of all routes, so one that throws must not hide the others. */
+  readonly #mapError: ErrorMapper = (error) =>
+    this.#mappers.map((map) => ignoreErrors(() => map(error))).find(Boolean);
+
   #addPath(path: string): Map<string, Handler> {
     const handlers = new Map<string, Handler>();
     this.#handlers.set(path, handlers);
     this.app.all(path, async (c) => {
       const handler = handlers.get(c.req.method);
-      if (handler !== undefined) return await handler(c);
+      if (handler !== undefined) return checkResponse(await handler(c), path);
       this.#access.checkOrigin(honoRequestInfo(c));
       const allowed = [...handlers.keys()].join(', ');
       throw httpError('method-not-allowed', `the methods here are ${allowed}`, { allow: allowed });
@@ -95,6 +100,12 @@ export class Router {
       'this token is restricted to some agents or sessions. Read them with aep tail, /stream or /socket',
     );
   }
+}
+
+/** A plugin in JavaScript can return anything. Hono would make a 404 of `undefined`. */
+function checkResponse(result: unknown, path: string): Response {
+  if (result instanceof Response) return result;
+  throw new TypeError(`the route ${path} must return a Response`);
 }
 
 /** What the health checks ask. */

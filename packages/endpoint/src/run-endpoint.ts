@@ -50,7 +50,15 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
   for (const warning of configuration.warnings) report(`warning: ${warning}`);
   log.debug({ settings: describeSettings(settings, configuration).split('\n') }, 'settings');
 
-  const starting = startConfigured(configuration, log);
+  // Listen before the start, so that an early signal also closes what has started.
+  const stop = new AbortController();
+  const stopped = stopSignal().then(() => {
+    report('stopping');
+    stop.abort();
+    void stopSignal().then(() => process.exit(INTERRUPTED));
+  });
+
+  const starting = startConfigured(configuration, log, stop.signal);
   // Listen while the endpoint is still starting, because SIGHUP without a listener ends the
   // process.
   onReloadSignal(async () => {
@@ -63,14 +71,16 @@ export async function runEndpoint(options: RunOptions): Promise<number> {
       report(`keeps its old settings: ${errorMessage(error)}`);
     }
   });
-  const endpoint = await starting;
+  const endpoint = await starting.catch((error: unknown) => {
+    if (error !== stop.signal.reason) throw error;
+  });
+  if (endpoint === undefined) return 0;
+
   const summary = [`ready at ${endpoint.url}`, ...endpoint.describe(), options.description];
   if (greet === undefined) report(summary.filter(Boolean).join(', '));
   else process.stderr.write(await greet(endpoint));
 
-  await stopSignal();
-  report('stopping');
-  void stopSignal().then(() => process.exit(INTERRUPTED));
+  await stopped;
   try {
     await endpoint.close();
     return 0;

@@ -59,13 +59,21 @@ export async function startEndpoint(options: EndpointOptions): Promise<Endpoint>
   return await startConfigured(await loadConfiguration(options), options.log ?? SILENT_LOG);
 }
 
-/** Like {@link startEndpoint}, after the plugins and settings were loaded. */
-export async function startConfigured(configuration: Configuration, log: Log): Promise<Endpoint> {
+/**
+ * Like {@link startEndpoint}, after the plugins and settings were loaded.
+ *
+ * @param signal lets the start fail with its reason, before work begins that cannot be undone
+ */
+export async function startConfigured(
+  configuration: Configuration,
+  log: Log,
+  signal?: AbortSignal,
+): Promise<Endpoint> {
   const prepared = await prepare(configuration, log);
   const store = await configuration.store.open(configuration.values, log);
   const server = new Server({ ...prepared, configuration, store, log });
   try {
-    return await server.start();
+    return await server.start(signal);
   } catch (error) {
     await server.close();
     throw error;
@@ -111,7 +119,7 @@ class Server {
     this.#upkeep = createUpkeep({ ...parts, hub: this.#hub, listening: () => this.#listening });
   }
 
-  async start(): Promise<Endpoint> {
+  async start(signal: AbortSignal | undefined): Promise<Endpoint> {
     const { configuration, store, watermarks } = this.#parts;
     await watermarks.measure();
     const host = this.#createHost();
@@ -124,6 +132,7 @@ class Server {
     const { url, port } = await this.#listen();
     await this.#writeOwnerToken(url);
     await this.#plugins.start(url);
+    signal?.throwIfAborted();
 
     this.#hub.state = 'running';
     this.#unwatch = this.#settings.watch();

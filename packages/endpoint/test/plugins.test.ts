@@ -11,6 +11,7 @@ import {
   type Lifecycle,
   optional,
   type Plugin,
+  RouteError,
 } from '@aepkit/plugin';
 import { ReplayBuffer } from '@aepkit/replay-buffer';
 import { rawClient, tempDir, upgradeRequest, watchLog } from '@aepkit/testkit';
@@ -108,6 +109,15 @@ describe('the lifecycle', () => {
     });
   });
 
+  it('a plugin that cannot describe itself is left out of the start message', async () => {
+    const { plugin } = createJournal();
+    const endpoint = await start([
+      plugin('a', { describe: fail }),
+      plugin('b', { describe: () => 'fine' }),
+    ]);
+    expect(endpoint.describe()).toEqual(['fine']);
+  });
+
   it('a plugin that throws at the end does not keep the others open', async () => {
     const { calls, plugin, options } = createJournal();
     const endpoint = await startEndpoint(
@@ -151,6 +161,11 @@ describe('checks before the start', () => {
       'has plain values as settings',
       [{ name: 'a', setup, settings: { size: 1 } }],
       /settings must be/,
+    ],
+    [
+      'has a setting for a flag of the program',
+      [{ name: 'a', setup, settings: { version: port } }],
+      /setting version, but/,
     ],
     ['needs a list', [{ name: 'a', setup, needs: [COUNT] }], /needs must be/],
     ['has the name of another', [{ name: 'http', setup }], /two plugins have the name http/],
@@ -198,6 +213,18 @@ describe('checks before the start', () => {
     expect(calls).toEqual([]);
   });
 
+  it('the check rejects a plugin whose check never finishes', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const check = () => {
+      setImmediate(() => vi.runOnlyPendingTimers());
+      return new Promise<void>(() => {});
+    };
+    await expect(
+      checkEndpoint(createJournal().options([{ name: 'a', setup, check }])),
+    ).rejects.toMatchObject({ code: 'config-unreadable' });
+  });
+
   it('the check rejects an address of another machine', async () => {
     const values = { host: '192.0.2.1', token: 'secret-0123456789', 'tls-proxy': true };
     await expect(checkEndpoint(createJournal().options([], values))).rejects.toMatchObject({
@@ -225,6 +252,7 @@ describe('the host', () => {
         host.route('/fine', ['GET'], 'open', () => json({}));
         host.upgrade('/socket', 'websocket', async () => fail());
         host.metric({ name: 'broken', help: 'Fails.', read: fail });
+        host.metric({ name: 'negative_total', help: 'Is invalid.', read: () => -1 });
         host.metric({ name: 'fine_total', help: 'Works.', read: () => 3 });
       },
     });
@@ -240,6 +268,39 @@ describe('the host', () => {
     await until(/a request failed/, 2);
     expect((await get('/fine')).status).toBe(200);
     expect(await (await get('/metrics')).text()).toContain('\nfine_total 3');
+  });
+
+  it('a route that returns no Response gives 500', async () => {
+    const { get } = await start([
+      {
+        name: 'a',
+        setup: (host) => void host.route('/a', ['GET'], 'open', () => undefined as never),
+      },
+    ]);
+    expect((await get('/a')).status).toBe(500);
+  });
+
+  it('a broken announcement or error mapper does not harm those of other plugins', async () => {
+    const broken = definePlugin({
+      name: 'broken',
+      setup(host) {
+        host.announce('broken', fail);
+        host.mapErrors(fail);
+      },
+    });
+    const fine = definePlugin({
+      name: 'fine',
+      setup(host) {
+        host.announce('fine', () => true);
+        host.mapErrors(() => new RouteError(409, 'known', 'a known error'));
+        host.route('/known', ['GET'], 'open', fail);
+      },
+    });
+    const { get } = await start([httpPlugin, broken, fine]);
+    expect((await get('/known')).status).toBe(409);
+    expect(await (await get('/.well-known/aep')).json()).toMatchObject({
+      capabilities: { experimental: { fine: true } },
+    });
   });
 
   it('a plugin gets a changed live setting, unless its check rejects it', async () => {

@@ -62,6 +62,7 @@ export interface Host {
   endpoints(): Readonly<Record<string, string>>;
   /**
    * Adds a member to `capabilities.experimental`, in discovery and in `hello` (AEP-0003 §3.4, §4).
+   * If `read` throws, the member is left out.
    */
   announce(name: string, read: () => JsonValue): void;
 
