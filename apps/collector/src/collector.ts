@@ -102,9 +102,10 @@ export async function startCollector(
 /** Returns the collector with a first plugin that tells the others about the program. */
 export function withProgram({ sources, hookCommand, main }: CollectorProgram): EndpointDefinition {
   // Flags and variables of this run are not part of the command with which hooks start the next.
+  // It always names the settings file. Otherwise XDG_CONFIG_HOME of an agent could choose another
+  // file, and so load a plugin from its project.
   const file = configPath(sources);
-  const flags =
-    file === undefined || file === sources.userConfig ? [] : ['--config', resolve(file)];
+  const flags = file === undefined ? [] : ['--config', resolve(file)];
   const installation = definePlugin({
     name: 'installation',
     provides: [INSTALLATION],
