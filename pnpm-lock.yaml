@@ -181,9 +181,6 @@ importers:
       '@aepkit/agents':
         specifier: workspace:^
         version: link:../../packages/agents
-      '@aepkit/api':
-        specifier: workspace:^
-        version: link:../../packages/api
       '@aepkit/binding-http':
         specifier: workspace:^
         version: link:../../packages/binding-http
@@ -202,9 +199,6 @@ importers:
       '@aepkit/endpoint':
         specifier: workspace:^
         version: link:../../packages/endpoint
-      '@aepkit/history':
-        specifier: workspace:^
-        version: link:../../packages/history
       '@aepkit/plugin':
         specifier: workspace:^
         version: link:../../packages/plugin
@@ -254,12 +248,18 @@ importers:
       '@aepkit/adapter-kit':
         specifier: workspace:*
         version: link:../../packages/adapter-kit
+      '@aepkit/api':
+        specifier: workspace:*
+        version: link:../../packages/api
       '@aepkit/control':
         specifier: workspace:*
         version: link:../../packages/control
       '@aepkit/envelope':
         specifier: workspace:*
         version: link:../../packages/envelope
+      '@aepkit/history':
+        specifier: workspace:*
+        version: link:../../packages/history
       '@aepkit/hook-client':
         specifier: workspace:*
         version: link:../../packages/hook-client
@@ -1253,6 +1253,10 @@ importers:
       hono:
         specifier: 4.13.19
         version: 4.13.19
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../tools/testkit
 
   packages/plugins/hooks:
     dependencies:
@@ -1371,6 +1375,10 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../utils
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../tools/testkit
 
   packages/plugins/page:
     dependencies:
@@ -1458,6 +1466,10 @@ importers:
       '@aepkit/utils':
         specifier: workspace:^
         version: link:../../utils
+    devDependencies:
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../../../tools/testkit
 
   packages/plugins/upstream:
     dependencies:

@@ -68,11 +68,12 @@ function events(session, from, count, time) {
             ? { args_redacted: { command: `make part-${seq}` } }
             : { duration_ms: seq % 900, result_redacted: { stdout: 'ok' } }),
         };
+    const toolType = isStart ? 'tool.requested' : 'tool.completed';
     lines.push(
       JSON.stringify({
         aep: '0.1',
         id: `${session}-${seq}`,
-        type: isPrompt ? 'run.started' : isStart ? 'tool.requested' : 'tool.completed',
+        type: isPrompt ? 'run.started' : toolType,
         source: `aep://bench/${session}`,
         agent: 'codex',
         session,

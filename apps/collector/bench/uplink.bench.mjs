@@ -1,5 +1,5 @@
-// The uplink under faults. It throws if the centre differs from the laptops. Arguments: kills, and
-// Events of each of the many laptops.
+// The uplink under faults. It throws if the central collector differs from the laptops. Arguments:
+// kills, and Events of each of the many laptops.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -68,8 +68,8 @@ async function read(name, map) {
   return await Array.fromAsync(stored.events(), map).finally(() => stored.close());
 }
 
-let centre = await start('centre');
-let laptop = await start('laptop', { uplink: centre.url });
+let central = await start('central');
+let laptop = await start('laptop', { uplink: central.url });
 
 // Either side is killed in a flood.
 let [acknowledged, kills] = [0, 0];
@@ -91,26 +91,29 @@ for (; kills < KILLS; kills += 1) {
   while ((await waiting()).error !== null) await sleep(100);
   await sleep(300 + Math.random() * 500);
   if (kills % 2 === 0) {
-    centre = await centre.stop().then(() => start('centre', { port: centre.port }));
-  } else laptop = await laptop.stop().then(() => start('laptop', { uplink: centre.url }));
+    central = await central.stop().then(() => start('central', { port: central.port }));
+  } else laptop = await laptop.stop().then(() => start('laptop', { uplink: central.url }));
 }
 await flood;
 while ((await waiting()).waiting > 0) await sleep(100);
 const [sent, received] = [
   await read('laptop', (event) => gate(event, 'metadata').json),
-  await read('centre', ({ json }) => json),
+  await read('central', ({ json }) => json),
 ];
 if (
   sent.length < acknowledged ||
   sent.join() !== received.join() ||
   received.join().includes('private')
 ) {
-  throw new Error('the centre differs from the laptop');
+  throw new Error('the central collector differs from the laptop');
 }
-row(`equal at laptop and centre after ${KILLS} kills`, received.length, { unit: 'Events' });
+row(`equal at laptop and central collector after ${KILLS} kills`, received.length, {
+  unit: 'Events',
+});
 
-// The laptop works for a week without the centre, and then starts with a retention of one day.
-await centre.stop();
+// The laptop works for a week without the central collector, and then starts with a retention of
+// one day.
+await central.stop();
 for (let day = 7; day > 0; day -= 1) {
   const time = new Date(Date.now() - day * 86_400_000).toISOString();
   await post(
@@ -121,7 +124,7 @@ for (let day = 7; day > 0; day -= 1) {
     ),
   );
 }
-laptop = await laptop.stop().then(() => start('laptop', { uplink: centre.url, 'keep-days': '1' }));
+laptop = await laptop.stop().then(() => start('laptop', { uplink: central.url, 'keep-days': '1' }));
 const { token } = await readOwnerToken(ownerTokenFile(join(folder, 'laptop')));
 if (
   !(
@@ -134,7 +137,7 @@ if (
 ) {
   throw new Error('the retention did not run');
 }
-centre = await start('centre', { port: centre.port });
+central = await start('central', { port: central.port });
 
 // It returns together with many other laptops. Their uplinks are real, and their histories are made
 // up.
@@ -153,7 +156,7 @@ const senders = Array.from({ length: LAPTOPS }, (_, index) => {
     },
   };
   return new UplinkSender({
-    settings: { url: `${centre.url}/`, capture: 'metadata' },
+    settings: { url: `${central.url}/`, capture: 'metadata' },
     id: createId(),
     history,
     log: SILENT_LOG,
@@ -175,21 +178,23 @@ do {
     times.push(performance.now() - begin);
     await sleep(50);
   }
-  const metrics = await (await request(`${centre.url}/metrics`)).text();
+  const metrics = await (await request(`${central.url}/metrics`)).text();
   memory = Math.max(memory, Number(/^process_resident_memory_bytes (\d+)/m.exec(metrics)[1]));
 } while (senders.some(({ state }) => state.waiting > 0));
 while ((await waiting()).waiting > 0) await sleep(100);
 await Promise.all([
   ...senders.map((sender) => sender.close()),
-  centre.stop(),
+  central.stop(),
   laptop.stop(),
   alone.stop(),
 ]);
 const arrived = (
-  await read('centre', ({ json }) => /"(?:laptop|week)-/.test(json) && !json.includes('private'))
+  await read('central', ({ json }) => /"(?:laptop|week)-/.test(json) && !json.includes('private'))
 ).filter(Boolean).length;
 if (arrived !== LAPTOPS * BACKLOG + 7 * DAY_EVENTS) throw new Error(`${arrived} Events arrived`);
-row(`memory of the centre while ${LAPTOPS} laptops return together`, memory / 1e6, { unit: 'MB' });
+row(`memory of the central collector while ${LAPTOPS} laptops return together`, memory / 1e6, {
+  unit: 'MB',
+});
 row(
   'hook call meanwhile, against a collector without an uplink',
   median(hookMs.get(laptop)) / median(hookMs.get(alone)),

@@ -29,7 +29,7 @@ const browser = await launchBrowser();
 const data = mkdtempSync(join(tmpdir(), 'aepkit-'));
 // Set-up must show made-up agents, not those of this machine.
 for (const name of Object.keys(process.env)) {
-  if (/^(?:AEP|XDG|CLAUDE|CODEX|GEMINI)_/.test(name)) delete process.env[name];
+  if (/^(?:AEP|XDG|CLAUDE|CODEX|GEMINI)_/.test(name)) Reflect.deleteProperty(process.env, name);
 }
 process.env.HOME = data;
 for (const agent of ['.claude', '.codex', '.gemini']) mkdirSync(join(data, agent));

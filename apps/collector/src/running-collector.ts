@@ -11,7 +11,7 @@ import { ignoreErrors, ownString } from '@aepkit/utils';
 import { errorCode } from '@aepkit/utils/files';
 import { bearer, responseObject } from '@aepkit/utils/http';
 
-/** Longest wait for the answer of a collector, in milliseconds. */
+/** Longest wait for the response of a collector, in milliseconds. */
 const MAX_ANSWER_MS = 5000;
 /** Longest wait for the start or the end of a collector, in milliseconds. */
 const MAX_CHANGE_MS = 30_000;
@@ -47,9 +47,9 @@ export async function findCollector(
   // another program.
   const socket = await socketState(join(hookFolder(data), 'socket'));
   if (socket === 'abandoned') return undefined;
-  const version = await versionOf(owner.url);
+  const version = await fetchVersion(owner.url);
   // Only this user can create the socket, so an open one proves that the collector runs, even if it
-  // hangs. An answer on the port also needs the token as proof, because the port may belong to
+  // hangs. A response on the port also needs the token as proof, because the port may belong to
   // another collector by now.
   const isRunning = socket === 'open' || (version !== undefined && (await acceptsToken(owner)));
   if (!isRunning) return undefined;
@@ -144,7 +144,7 @@ function get(url: URL, headers: Record<string, string> = {}): Promise<Response> 
   return fetch(url, { headers, signal: AbortSignal.timeout(MAX_ANSWER_MS), redirect: 'error' });
 }
 
-async function versionOf(url: string): Promise<string | undefined> {
+async function fetchVersion(url: string): Promise<string | undefined> {
   const health = await get(new URL('/healthz', url))
     .then((response) => responseObject(response))
     .catch(() => undefined);

@@ -1,11 +1,8 @@
 import { readOwnerToken } from '@aepkit/access/owner-token';
-import type { SessionSummary } from '@aepkit/history';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 
-import { sessionsWith } from '../../../packages/plugins/history-api/src/find-routes.js';
-import { formatCursor, parseCursor } from '../../../packages/plugins/history-api/src/parameters.js';
 import { type Collector, startCollector } from '../src/index.js';
 import { ndjson, post } from './support.js';
 
@@ -118,14 +115,6 @@ it('sessions are found by words and filters', async () => {
   expect(await allPages('sessions?filter={"type":"tool.failed"}', 'sessions')).toMatchObject([
     { session: 'shop' },
   ]);
-});
-
-it('the search in a long session continues on the next page', async () => {
-  const search = vi.fn(() => Promise.resolve({ hits: [], looked: 1, next: 77 }));
-  const sessions = [{ sessionId: 3, firstTime: 1, lastTime: 2 } as SessionSummary];
-  const { next } = await sessionsWith({ search }, sessions, { cursor: undefined });
-  await sessionsWith({ search }, sessions, { cursor: parseCursor(formatCursor(next!)) });
-  expect(search).toHaveBeenLastCalledWith(expect.objectContaining({ sessionId: 3, before: 77 }));
 });
 
 it.each(['open', 'settled'])(

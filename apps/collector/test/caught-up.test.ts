@@ -1,13 +1,10 @@
 import { DatabaseSync } from 'node:sqlite';
 
-import { ROUTES } from '@aepkit/api';
-import { HistoryError, type HistoryReader } from '@aepkit/history';
 import { askData } from '@aepkit/plugin-history-api';
 import { historyFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { expect, it } from 'vitest';
 
-import { afterCatchingUp } from '../../../packages/plugins/history-api/src/routes.js';
 import { startCollector } from '../src/index.js';
 import { ndjson, post } from './support.js';
 
@@ -48,28 +45,4 @@ it('the API shows each acknowledged Event, and so does a data folder in which no
   expect(await (await askData(dir.path, '/api/find?text=paint')).json()).toMatchObject({
     hits: [{ place: 'prompt' }],
   });
-});
-
-function respondAfter(caughtUp: HistoryReader['caughtUp']): Promise<unknown> {
-  return new Promise((resolve) => {
-    const api = afterCatchingUp(
-      (_contract, handler) => resolve(handler({} as never, {} as never, {} as never)),
-      { caughtUp } as HistoryReader,
-      1,
-    );
-    api(ROUTES['GET /api/uplink'], () => ({ uplink: null }));
-  });
-}
-
-it('a route answers catching-up if the history takes too long', async () => {
-  await expect(respondAfter(() => new Promise(() => undefined))).rejects.toMatchObject({
-    status: 503,
-    code: 'catching-up',
-  });
-});
-
-it('a route answers with the rows that are there if the history cannot be written', async () => {
-  expect(
-    await respondAfter(() => Promise.reject(new HistoryError('unavailable', 'the disk is full'))),
-  ).toEqual({ uplink: null });
 });

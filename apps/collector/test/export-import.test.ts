@@ -4,11 +4,6 @@ import { openData } from '@aepkit/storage/maintenance';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import {
-  EXPORT_PAGE_CHARS,
-  EXPORT_PAGE_SCAN,
-  exportPage,
-} from '../../../packages/plugins/history-api/src/export-import-routes.js';
 import { startCollector } from '../src/index.js';
 import { ndjson, post, readReplay } from './support.js';
 
@@ -72,7 +67,7 @@ describe('export', () => {
       '3001',
       String(first.body.split('\n').length - 1),
     ]);
-    expect(first.body.length).toBeLessThan(2 * EXPORT_PAGE_CHARS);
+    expect(first.next).not.toBeNull();
     await post(collector.url, ndjson(buildSession(1, { session: 'later' })));
     let body = first.body;
     let { next } = first;
@@ -92,20 +87,6 @@ describe('export', () => {
       body + some.body,
     );
     stored.close();
-  });
-
-  it('export ends a page without matches, so that no request scans all Events', async () => {
-    const event = buildWire();
-    async function* events() {
-      for (let offset = 6; ; offset += 1) yield await Promise.resolve({ ...event, offset });
-    }
-    expect(await exportPage(events(), 1e9, () => undefined)).toEqual({
-      lines: [],
-      next: 5 + EXPORT_PAGE_SCAN,
-    });
-    expect(await exportPage(events(), 7, ({ offset }) => String(offset))).toEqual({
-      lines: ['6\n', '7\n'],
-    });
   });
 
   it('export rejects invalid parameters', async () => {

@@ -3,9 +3,8 @@ import { createServer, type IncomingHttpHeaders, type ServerResponse } from 'nod
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 
+import type { Message } from '@aepkit/plugin-notify';
 import { vi } from 'vitest';
-
-import type { Message } from '../../../packages/plugins/notify/src/message.js';
 
 /** A POST, as a webhook or an ntfy server gets it. */
 interface Received {

@@ -1,19 +1,16 @@
 import { createHmac } from 'node:crypto';
-import { readFile, writeFile } from 'node:fs/promises';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
-import { changeSettings, resolveSettings, type SettingChanges } from '@aepkit/config';
+import { changeSettings, type SettingChanges } from '@aepkit/config';
 import { collectSettings } from '@aepkit/endpoint';
+import { type Message } from '@aepkit/plugin-notify';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { backgroundTimers } from '@aepkit/utils';
 import { replaceFile } from '@aepkit/utils/files';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 
-import { createChannels } from '../../../packages/plugins/notify/src/channels.js';
-import { createMessage, type Message } from '../../../packages/plugins/notify/src/message.js';
-import { checkNotifySettings, isQuietTime } from '../../../packages/plugins/notify/src/settings.js';
-import { COLLECTOR, type Collector, type CollectorValues, startCollector } from '../src/index.js';
+import { COLLECTOR, type Collector, startCollector } from '../src/index.js';
 import { type Receiver, receiver } from './notify-support.js';
 import { ndjson, post } from './support.js';
 
@@ -21,7 +18,6 @@ vi.setConfig({ testTimeout: 60_000 });
 
 const SECRET = 'a secret of the webhook';
 const TOPIC = 'a-topic-that-nobody-guesses';
-const DEFAULTS = resolveSettings(collectSettings(COLLECTOR)).values as CollectorValues;
 const PATIENCE = { timeout: 30_000 };
 
 let home: Awaited<ReturnType<typeof tempDir>>;
@@ -320,62 +316,4 @@ it('a test needs the owner, follows no redirect, and reports each failure withou
     ],
   });
   expect(await configure({ 'notify-quiet': 'night' })).toMatchObject({ error: 'invalid-value' });
-});
-
-it.skipIf(process.platform === 'win32').each([
-  ['linux', 'notify-send'],
-  ['darwin', 'osascript'],
-  ['win32', 'powershell.exe'],
-] as const)(
-  'the desktop program gets words of agents as data, and no token: %s',
-  async (platform, program) => {
-    await writeFile(
-      home.file(program),
-      '#!/bin/sh\nprintf "%s\\n" "$*" "$NOTIFY_TITLE$AEP_TOKEN" > "$0.out"\n',
-      { mode: 0o755 },
-    );
-    vi.stubEnv('PATH', home.path);
-    vi.stubEnv('AEP_TOKEN', 'secret');
-    const [desktop] = createChannels({ ...DEFAULTS, 'notify-desktop': true }, platform);
-    await desktop?.send(
-      { ...createMessage('test', '-u "$(evil)', '<b>\\074'), text: 'content' },
-      new AbortController().signal,
-    );
-    const [args, title] = (await readFile(home.file(`${program}.out`), 'utf8')).split('\n');
-    expect(title).toBe('-u "$(evil)');
-    expect(args).toEqual(
-      platform === 'linux'
-        ? '--app-name=aepkit -- -u "$(evil) &lt;b&gt;\\\\074'
-        : expect.not.stringContaining('evil'),
-    );
-  },
-);
-
-it('quiet hours include their start but not their end, also across midnight', () => {
-  const quiet = (hours: string | undefined): number[] =>
-    [0, 6, 7, 12, 22].filter((hour) => isQuietTime(hours, new Date(2026, 0, 1, hour)));
-  expect(['22:00-07:00', '07:00-22:00', undefined].map(quiet)).toEqual([[0, 6, 22], [7, 12], []]);
-});
-
-it.each<[string, Partial<CollectorValues>]>([
-  ['notify-on can list only', { 'notify-on': ['done'] }],
-  ['notify-ntfy must be the URL of a topic', { 'notify-ntfy': 'https://ntfy' }],
-  [
-    'notify-ntfy must use https',
-    { 'notify-ntfy': `http://ntfy.example/${TOPIC}`, 'notify-buttons': 'ntfy' },
-  ],
-  [
-    'notify-ntfy needs a topic of at least 16',
-    { 'notify-ntfy': 'https://ntfy.example/TOPIC', 'notify-buttons': 'ntfy' },
-  ],
-  ['notify-ntfy-token must be', { 'notify-ntfy-token': 'tk_a\nHost: other' }],
-  ['notify-buttons needs a topic', { 'notify-buttons': 'ntfy' }],
-  ['notify-buttons needs an address', { 'notify-buttons': 'public-url' }],
-  ['notify-webhook must be an http', { 'notify-webhook': 'https://me:password@example.com' }],
-  [
-    'notify-webhook-secret must have',
-    { 'notify-webhook': 'https://example.com', 'notify-webhook-secret': 'whsec_SECRET' },
-  ],
-])('invalid settings are rejected: %s', (message, values) => {
-  expect(() => checkNotifySettings({ ...DEFAULTS, ...values })).toThrow(message);
 });

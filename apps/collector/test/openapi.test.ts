@@ -166,18 +166,21 @@ it('the description is valid OpenAPI', async () => {
 
 it('each route answers as the description says', async () => {
   const asked = new Set<string>();
-  const get = async (name: string, query?: string, path?: Asked['path']): Promise<Answer> => (
-    asked.add(`GET /api/${name}`),
-    ask(`GET /api/${name}`, { ...(path && { path }), ...(query === undefined ? {} : { query }) })
-  );
+  const get = async (name: string, query?: string, path?: Asked['path']): Promise<Answer> => {
+    asked.add(`GET /api/${name}`);
+    return ask(`GET /api/${name}`, {
+      ...(path && { path }),
+      ...(query === undefined ? {} : { query }),
+    });
+  };
   const change = async (
     name: string,
     body?: Asked['body'],
     path?: Asked['path'],
-  ): Promise<Answer> => (
-    asked.add(name),
-    ask(name, { ...(path && { path }), ...(body && { body }) })
-  );
+  ): Promise<Answer> => {
+    asked.add(name);
+    return ask(name, { ...(path && { path }), ...(body && { body }) });
+  };
 
   const start = Date.now() - 3_000_000;
   const later = new Date(start + 1_000_000).toISOString();

@@ -40,7 +40,8 @@ async function listenAs(port: number): Promise<{ server: Server; sent: string[] 
         'content-type': script ? 'text/javascript' : 'text/html',
         'service-worker-allowed': '/',
       });
-      response.end(api ? '{}' : script ? WORKER : PAGE);
+      const file = script ? WORKER : PAGE;
+      response.end(api ? '{}' : file);
     });
   });
   await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));

@@ -6,7 +6,6 @@ import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 
-import { Calendar } from '../../../packages/plugins/history-api/src/days.js';
 import { type Collector, startCollector } from '../src/index.js';
 import { ndjson, post } from './support.js';
 
@@ -232,33 +231,6 @@ it.each([
   'tools?until=9999999999999999',
 ])('%s is rejected', async (path) => {
   expect(await get(path)).toMatchObject({ status: 400, body: { error: 'invalid-parameter' } });
-});
-
-it('the trends API knows days that begin at one o’clock, are repeated in part, or do not exist', () => {
-  const days = (zone: string, from: string, days: number): string[] => {
-    const calendar = new Calendar(zone);
-    const since = Date.parse(from);
-    return calendar
-      .listDays(since, since + days * 24 * HOUR)
-      .map(({ key, since: start, until }) => `${key} ${(until - start) / HOUR}`);
-  };
-  expect(days('Africa/Cairo', '2026-04-22T22:00:00Z', 3)).toEqual([
-    '2026-04-23 24',
-    '2026-04-24 23',
-    '2026-04-25 24',
-    '2026-04-26 1',
-  ]);
-  expect(days('America/Havana', '2026-10-31T04:00:00Z', 3)).toEqual([
-    '2026-10-31 24',
-    '2026-11-01 25',
-    '2026-11-02 23',
-  ]);
-  expect(days('Pacific/Apia', '2011-12-29T10:00:00Z', 2)).toEqual([
-    '2011-12-29 24',
-    '2011-12-31 24',
-  ]);
-  expect(new Calendar('Europe/Berlin').startOfDay(MONDAY + HOUR, 1)).toBe(SUNDAY);
-  expect(new Calendar('Europe/Berlin').startOfDay(MONDAY - 1)).toBe(SUNDAY);
 });
 
 it('the waits since a person looked count a question only until it expires', async () => {

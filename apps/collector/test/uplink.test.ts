@@ -1,20 +1,14 @@
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import type { WireEvent } from '@aepkit/envelope';
-import { openHistory } from '@aepkit/history';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { backupData, openData, restoreData } from '@aepkit/storage/maintenance';
 import { gate } from '@aepkit/taxonomy';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
-import { systemTimers } from '@aepkit/utils';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
-import { UplinkSender } from '../../../packages/plugins/uplink/src/sender.js';
 import { type Collector, type CollectorValues, startCollector } from '../src/index.js';
 import { ndjson, post } from './support.js';
 
@@ -47,8 +41,8 @@ async function start(name: string, values: Partial<CollectorValues>): Promise<Co
   return collector;
 }
 
-const startCentre = (values: Partial<CollectorValues> = {}) =>
-  start('centre', { 'token-file': dir.file('tokens'), ...values });
+const startCentral = (values: Partial<CollectorValues> = {}) =>
+  start('central', { 'token-file': dir.file('tokens'), ...values });
 const startLaptop = (uplink: string, values: Partial<CollectorValues> = {}) =>
   start('laptop', { uplink, 'uplink-token-file': dir.file('token'), ...values });
 
@@ -64,8 +58,8 @@ async function ask<Answer>({ url, data }: Collector, path: string, body?: object
   ).json()) as Answer;
 }
 
-async function atCentre(): Promise<string[]> {
-  const stored = openData(dir.file('centre'));
+async function atCentral(): Promise<string[]> {
+  const stored = openData(dir.file('central'));
   return await Array.fromAsync(stored.events(), ({ json }) => json).finally(() => stored.close());
 }
 
@@ -87,21 +81,21 @@ function prompt(seq: number, text = 'private words'): WireEvent {
   });
 }
 
-it('the centre has all Events in order when the laptop has stopped, without text and without commands', async () => {
-  const laptop = await startLaptop((await startCentre()).url, { 'shutdown-ms': 20_000 });
+it('the central collector has all Events in order when the laptop has stopped, without text and without commands', async () => {
+  const laptop = await startLaptop((await startCentral()).url, { 'shutdown-ms': 20_000 });
   const events = Array.from({ length: 700 }, (_, seq) => prompt(seq));
   await post(
     `${laptop.url}/api/import`,
     ndjson([buildWire({ type: 'control.cancel', seq: undefined, data: undefined }), ...events]),
   );
   await laptop.close();
-  expect(await atCentre()).toEqual(events.map(withoutText));
-  expect(String(await atCentre())).not.toContain('private');
+  expect(await atCentral()).toEqual(events.map(withoutText));
+  expect(String(await atCentral())).not.toContain('private');
 });
 
 it('an uplink with a wrong token says so, and retention waits until the Events are sent', async () => {
-  const centre = await startCentre();
-  let laptop = await startLaptop(centre.url, { 'keep-days': 1, 'uplink-token': 'wrong' });
+  const central = await startCentral();
+  let laptop = await startLaptop(central.url, { 'keep-days': 1, 'uplink-token': 'wrong' });
   await post(laptop.url, ndjson([prompt(0)]));
   await expect
     .poll(() => ask(laptop, 'uplink'), PATIENT)
@@ -110,41 +104,41 @@ it('an uplink with a wrong token says so, and retention waits until the Events a
     });
   expect(await ask(laptop, 'prune', {})).toMatchObject({ sessions: 0 });
   await laptop.close();
-  laptop = await startLaptop(centre.url, { 'keep-days': 1 });
+  laptop = await startLaptop(central.url, { 'keep-days': 1 });
   await allSent(laptop);
   await ask(laptop, 'prune', {});
   expect(await ask(laptop, 'sessions')).toMatchObject({ sessions: [] });
-  expect(await atCentre()).toHaveLength(1);
+  expect(await atCentral()).toHaveLength(1);
 });
 
-it('the uplink sends again what the centre has lost by restoring a backup', async () => {
-  const centre = await startCentre();
-  const laptop = await startLaptop(centre.url);
+it('the uplink sends again what the central collector has lost by restoring a backup', async () => {
+  const central = await startCentral();
+  const laptop = await startLaptop(central.url);
   const send = (seq: number) => post(laptop.url, ndjson([prompt(seq)])).then(() => allSent(laptop));
   await send(0);
-  await backupData(centre.data, dir.file('backup'));
+  await backupData(central.data, dir.file('backup'));
   await send(1);
-  await centre.close();
-  restoreData(centre.data, dir.file('backup'));
-  await startCentre({ port: centre.port });
+  await central.close();
+  restoreData(central.data, dir.file('backup'));
+  await startCentral({ port: central.port });
   await send(2);
-  expect(await atCentre()).toEqual([prompt(0), prompt(1), prompt(2)].map(withoutText));
+  expect(await atCentral()).toEqual([prompt(0), prompt(1), prompt(2)].map(withoutText));
 });
 
-it('an Event that is too large for the centre arrives without its text, and the others with theirs', async () => {
-  const centre = await startCentre({ 'max-event-bytes': 1024, 'max-batch': 2 });
-  const laptop = await startLaptop(centre.url, { 'uplink-capture': 'redacted' });
+it('an Event that is too large for the central collector arrives without its text, and the others with theirs', async () => {
+  const central = await startCentral({ 'max-event-bytes': 1024, 'max-batch': 2 });
+  const laptop = await startLaptop(central.url, { 'uplink-capture': 'redacted' });
   const large = prompt(1, 'long '.repeat(500));
   await post(laptop.url, ndjson([prompt(0), large, prompt(2)]));
   await allSent(laptop);
-  expect(await atCentre()).toEqual([prompt(0).json, withoutText(large), prompt(2).json]);
+  expect(await atCentral()).toEqual([prompt(0).json, withoutText(large), prompt(2).json]);
 });
 
 it.each([true, false])(
-  'a person at the centre can answer a permission prompt only if uplink-answers is on (%s)',
+  'a person at the central collector can answer a permission prompt only if uplink-answers is on (%s)',
   async (answers) => {
-    let centre = await startCentre();
-    const laptop = await startLaptop(centre.url, {
+    let central = await startCentral();
+    const laptop = await startLaptop(central.url, {
       'uplink-capture': 'redacted',
       'uplink-answers': answers,
     });
@@ -163,14 +157,14 @@ it.each([true, false])(
       () => '',
     );
     const { event } = await vi.waitUntil(
-      async () => (await ask<{ requests: { event: string }[] }>(centre, 'requests')).requests[0],
+      async () => (await ask<{ requests: { event: string }[] }>(central, 'requests')).requests[0],
       PATIENT,
     );
     // The question is claimed again after a break.
-    await centre.close();
-    centre = await startCentre({ port: centre.port });
+    await central.close();
+    central = await startCentral({ port: central.port });
     const answer = () =>
-      ask(centre, `sessions/1/requests/${event}/decision`, { decision: { option: 'allow' } });
+      ask(central, `sessions/1/requests/${event}/decision`, { decision: { option: 'allow' } });
     await expect
       .poll(answer, PATIENT)
       .toMatchObject({ outcome: { type: answers ? 'accepted' : 'refused' } });
@@ -179,11 +173,11 @@ it.each([true, false])(
   },
 );
 
-it('a laptop warns if the centre rejects its WebSocket for answers', async () => {
-  const centre = await startCentre();
+it('a laptop warns if the central collector rejects its WebSocket for answers', async () => {
+  const central = await startCentral();
   const warn = vi.fn();
   const uplink = {
-    uplink: centre.url,
+    uplink: central.url,
     'uplink-token': `wrong-${TOKEN}`,
     'uplink-capture': 'redacted',
     'uplink-answers': true,
@@ -204,9 +198,9 @@ it('a laptop warns if the centre rejects its WebSocket for answers', async () =>
   );
 });
 
-it('the centre can answer a readable permission prompt, but not one that arrived without its text', async () => {
-  const centre = await startCentre();
-  const laptop = await startLaptop(centre.url, {
+it('the central collector can answer a readable permission prompt, but not one that arrived without its text', async () => {
+  const central = await startCentral();
+  const laptop = await startLaptop(central.url, {
     capture: 'full',
     'uplink-capture': 'redacted',
     'uplink-answers': true,
@@ -225,14 +219,14 @@ it('the centre can answer a readable permission prompt, but not one that arrived
       headers: { 'content-type': 'application/json', 'aep-hold': '60000', 'aep-capture': level },
     }).catch(() => undefined);
     const requests = async () =>
-      (await ask<{ requests: { event: string; sessionId: number }[] }>(centre, 'requests'))
+      (await ask<{ requests: { event: string; sessionId: number }[] }>(central, 'requests'))
         .requests;
     const { event, sessionId } = await vi.waitUntil(
       async () => (await requests()).find((each) => each.sessionId === index + 1),
       PATIENT,
     );
     outcomes.push(() =>
-      ask(centre, `sessions/${sessionId}/requests/${event}/decision`, {
+      ask(central, `sessions/${sessionId}/requests/${event}/decision`, {
         decision: { option: 'allow' },
       }),
     );
@@ -242,33 +236,6 @@ it('the centre can answer a readable permission prompt, but not one that arrived
   expect(await hidden!()).toMatchObject({ outcome: { type: 'refused' } });
 });
 
-it.each([429, 503])(
-  'after a %i the uplink waits as long as the centre asks, and a random time more',
-  async (status) => {
-    await using server = createServer((_request, response) =>
-      response.writeHead(status, { 'retry-after': '120' }).end(),
-    );
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    const settings = {
-      url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
-      token: undefined,
-      capture: 'metadata',
-      answers: false,
-    } as const;
-    const history = await openHistory({ path: dir.file('history') });
-    using timers = vi.spyOn(systemTimers, 'setTimeout');
-    const delays = () => timers.mock.calls.map(([, ms]) => ms).filter((ms) => ms > 120_000);
-    const senders = Array.from(
-      { length: 5 },
-      () => new UplinkSender({ settings, id: 'laptop', history, log: SILENT_LOG }),
-    );
-    await expect.poll(delays, PATIENT).toHaveLength(5);
-    expect(new Set(delays()).size).toBeGreaterThan(1);
-    await Promise.all(senders.map((sender) => sender.close()));
-    await history.close();
-  },
-);
-
 it.each([
   ['http://team.example', {}, 'Use https'],
   ['https://me:secret@team.example', {}, 'Use token instead'],
@@ -277,11 +244,11 @@ it.each([
   await expect(startLaptop(url, values)).rejects.toThrow(advice);
 });
 
-it('a check notices that the centre is down, although nothing waits', async () => {
-  const centre = await startCentre();
-  const laptop = await startLaptop(centre.url);
+it('a check notices that the central collector is down, although nothing waits', async () => {
+  const central = await startCentral();
+  const laptop = await startLaptop(central.url);
   expect(await ask(laptop, 'uplink?check=now')).toMatchObject({ uplink: { error: null } });
-  await centre.close();
+  await central.close();
   expect(await ask(laptop, 'uplink?check=now')).toMatchObject({
     uplink: { error: expect.any(String) as string },
   });

@@ -1,12 +1,12 @@
 // Entry `@aepkit/binding-ws/plugin`: the binding as a plugin of an endpoint.
-import { type Plugin, RouteError } from '@aepkit/plugin';
+import { type Empty, type Plugin, RouteError } from '@aepkit/plugin';
 
 import { webSocketBinding } from './web-socket-binding.js';
 
 const PATH = '/socket';
 
 /** Serves the WebSocket at `/socket` (AEP-0003 §3.5). */
-export const webSocketPlugin: Plugin<Record<never, never>> = {
+export const webSocketPlugin: Plugin<Empty> = {
   name: 'websocket',
   setup(host, values) {
     const binding = webSocketBinding({

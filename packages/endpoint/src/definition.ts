@@ -2,7 +2,7 @@
 import type { EndpointValues, Settings, SettingSources, Values } from '@aepkit/config';
 import type { RouterOptions } from '@aepkit/control';
 import type { Commands, EventLog } from '@aepkit/hub';
-import type { Log, Plugin, PluginValues, Service, StoredSession } from '@aepkit/plugin';
+import type { Empty, Log, Plugin, PluginValues, Service, StoredSession } from '@aepkit/plugin';
 
 /** A kind of endpoint, such as the collector. */
 export interface EndpointDefinition {
@@ -75,7 +75,7 @@ export interface OpenStore {
 }
 
 /** Returns the store unchanged. It lets TypeScript infer the type of `values`. */
-export function defineStore<S extends Settings = Record<never, never>>(store: Store<S>): Store<S> {
+export function defineStore<S extends Settings = Empty>(store: Store<S>): Store<S> {
   return store;
 }
 

@@ -69,7 +69,7 @@ export function errorMessage(error: unknown): string {
  * Errors whose message already names the setting and the remedy. A plugin may have its own copy of
  * their class.
  */
-const EXPLAINED: ReadonlySet<string> = new Set([
+const READABLE_ERRORS: ReadonlySet<string> = new Set([
   'EndpointError',
   'ConfigError',
   'AccessConfigError',
@@ -95,7 +95,7 @@ export async function callPlugin<T>(
     if (finished === undefined) throw new Error(`it took more than ${MAX_STEP_MS / 1000} seconds`);
     return finished.result;
   } catch (error) {
-    if (error instanceof Error && EXPLAINED.has(error.name)) throw error;
+    if (error instanceof Error && READABLE_ERRORS.has(error.name)) throw error;
     const [firstLine = ''] = errorMessage(error).trim().split('\n', 1);
     throw new EndpointError(code, `${problem}: ${firstLine}`, { cause: error });
   }

@@ -24,11 +24,11 @@ const COLLECT_MS = 10_000;
  */
 export class RateLimits {
   readonly #buckets = new BoundedMap<{ readonly left: number; readonly at: number }>(MAX_TOKENS);
-  readonly #rateOf: (tokenId: string) => number;
+  readonly #readRate: (tokenId: string) => number;
 
-  /** @param rateOf returns the allowance per second, or 0 for no limit */
-  constructor(rateOf: (tokenId: string) => number) {
-    this.#rateOf = rateOf;
+  /** @param readRate returns the allowance per second, or 0 for no limit */
+  constructor(readRate: (tokenId: string) => number) {
+    this.#readRate = readRate;
   }
 
   /** @throws RouteError `rate-limited` */
@@ -44,7 +44,8 @@ export class RateLimits {
   countEvents(count: number, { principal, via }: Ingress): void {
     // `countRequest` has counted the first Event of a request already.
     const isRequest = via !== 'connection';
-    // `needed: 0` accepts a batch of any size, unless an earlier one has left the allowance below 0.
+    // `needed: 0` accepts a batch of any size, unless an earlier one has left the allowance below
+    // 0.
     const seconds = this.#take(principal, {
       cost: isRequest ? Math.max(0, count - 1) : count,
       needed: 0,
@@ -65,7 +66,7 @@ export class RateLimits {
     { cost, needed }: { readonly cost: number; readonly needed: number },
   ): number {
     if (tokenId === undefined) return 0;
-    const rate = this.#rateOf(tokenId);
+    const rate = this.#readRate(tokenId);
     if (rate === 0) return 0;
     const at = performance.now();
     const before = this.#buckets.get(tokenId) ?? { left: Infinity, at };

@@ -131,12 +131,30 @@ describe('the lifecycle', () => {
     ['throws', { setup: fail }],
     ['returns something else', { setup: () => ({ start: 1 }) as never }],
     ['forgets a service', { provides: [COUNT] }],
-    ['provides an undeclared service', { setup: (host) => void host.provide(COUNT, 1) }],
+    [
+      'provides an undeclared service',
+      {
+        setup: (host) => {
+          host.provide(COUNT, 1);
+        },
+      },
+    ],
     [
       'takes a route of the endpoint',
-      { setup: (host) => void host.route('/livez', ['GET'], 'open', fail) },
+      {
+        setup: (host) => {
+          host.route('/livez', ['GET'], 'open', fail);
+        },
+      },
     ],
-    ['advertises a relative reference', { setup: (host) => void host.advertise('x', 'x') }],
+    [
+      'advertises a relative reference',
+      {
+        setup: (host) => {
+          host.advertise('x', 'x');
+        },
+      },
+    ],
   ])('a setup that %s stops the start', async (_fault, parts) => {
     const { calls, plugin, options } = createJournal();
     await expect(
@@ -237,7 +255,13 @@ describe('the host', () => {
   it('a plugin gets the services of earlier plugins, and undefined for a missing optional one', async () => {
     const setup = vi.fn();
     const endpoint = await start([
-      { name: 'a', provides: [COUNT], setup: (host) => void host.provide(COUNT, 7) },
+      {
+        name: 'a',
+        provides: [COUNT],
+        setup: (host) => {
+          host.provide(COUNT, 7);
+        },
+      },
       { name: 'b', needs: { count: COUNT, other: optional(defineService('other')) }, setup },
     ]);
     expect(setup.mock.calls[0]![2]).toEqual({ count: 7, other: undefined });

@@ -75,7 +75,7 @@ describe('connections', () => {
     hub.connect({ sink: new TestSink(), principal: EVERYTHING });
   });
 
-  it('hub reports peers and their end to the command plug-in', () => {
+  it('hub reports peers and their end to the command plugin', () => {
     const calls: string[] = [];
     const { hub } = testEndpoint({ commands: commandsOf(calls) });
     const connection = hub.connect({
@@ -94,7 +94,7 @@ describe('connections', () => {
     expect(calls).toEqual(['hello p1', 'closed p1']);
   });
 
-  it('hub keeps a connection although the command plug-in fails', () => {
+  it('hub keeps a connection although the command plugin fails', () => {
     const boom = (): never => {
       throw new Error('boom');
     };
@@ -109,7 +109,7 @@ describe('connections', () => {
     expect(hub.stats()).toMatchObject({ connections: 0, incidents: 2 });
   });
 
-  it('hub returns the roster to connections that may subscribe, and undefined without a command plug-in [B-081]', () => {
+  it('hub returns the roster to connections that may subscribe, and undefined without a command plugin [B-081]', () => {
     const watch = (hub: Hub) =>
       hub.connect({ sink: new TestSink(), principal: EVERYTHING }).roster();
     expect(watch(testEndpoint({ commands: commandsOf() }).hub)).toEqual([

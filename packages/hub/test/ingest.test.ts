@@ -237,7 +237,7 @@ describe('commands', () => {
     expect(commands.calls).toEqual([]);
   });
 
-  it('hub answers no-route if it has no command plug-in', () => {
+  it('hub answers no-route if it has no command plugin', () => {
     const { hub } = testEndpoint();
     const error = rejectionOf(() => hub.ingest([buildWire(COMMAND)], overConnection()));
     expect(error).toMatchObject({

@@ -27,7 +27,8 @@ export interface Host {
    * Adds a route. `scope` is the right that callers need, or `open` for anyone whose Host and
    * Origin are accepted. Other methods get 405.
    *
-   * If `handle` throws a `RouteError`, that is the response. Any other error is logged, and gives 500.
+   * If `handle` throws a `RouteError`, that is the response. Any other error is logged, and gives
+   * 500.
    * A token that is restricted to some agents or sessions can only use routes with the scope
    * `emit`, where the hub checks each Event.
    *

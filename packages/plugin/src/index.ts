@@ -11,6 +11,7 @@ export { json } from './json.js';
 export {
   definePlugin,
   type DoctorContext,
+  type Empty,
   type Finding,
   type Lifecycle,
   type Plugin,

@@ -3,6 +3,10 @@ import type { EndpointValues, Settings, Values } from '@aepkit/config';
 import type { Host } from './host.js';
 import type { Needs, Service, Services } from './service.js';
 
+/** The settings or needs of a plugin that has none. */
+// eslint-disable-next-line @typescript-eslint/no-generated-empty-object-type -- it has no keys
+export type Empty = Record<never, never>;
+
 /** The values of the settings of a plugin, and of those that every plugin can read. */
 export type PluginValues<S extends Settings> = Values<S> & EndpointValues;
 
@@ -107,9 +111,8 @@ export interface Finding {
  *   },
  * });
  */
-export function definePlugin<
-  S extends Settings = Record<never, never>,
-  N extends Needs = Record<never, never>,
->(plugin: Plugin<S, N>): Plugin<S, N> {
+export function definePlugin<S extends Settings = Empty, N extends Needs = Empty>(
+  plugin: Plugin<S, N>,
+): Plugin<S, N> {
   return plugin;
 }

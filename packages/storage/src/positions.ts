@@ -10,16 +10,23 @@ export async function readPositions(history: HistoryReader): Promise<StoredSessi
   let before: SessionSummary | undefined;
   do {
     const page = await history.sessions({ limit: PAGE_SESSIONS, before });
-    for (const { source, session } of page) {
-      for await (const { event } of history.events({ source, session, order: 'descending' })) {
-        const position = positionOf(event);
-        // Events without a position can follow the last one that has one.
-        if (position === undefined) continue;
-        positions.push({ source, ...position });
-        break;
-      }
+    for (const summary of page) {
+      const position = await readLastPosition(history, summary);
+      if (position !== undefined) positions.push(position);
     }
     before = page[PAGE_SESSIONS - 1];
   } while (before !== undefined);
   return positions;
+}
+
+async function readLastPosition(
+  history: HistoryReader,
+  { source, session }: SessionSummary,
+): Promise<StoredSession | undefined> {
+  for await (const { event } of history.events({ source, session, order: 'descending' })) {
+    const position = positionOf(event);
+    // Events without a position can follow the last one that has one.
+    if (position !== undefined) return { source, ...position };
+  }
+  return undefined;
 }

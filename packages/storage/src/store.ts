@@ -117,7 +117,7 @@ async function openData(values: StoreValues, log: Log): Promise<{ id: string; hi
     return { id: history.id, history };
   }
 
-  const id = await endpointId(data);
+  const id = await loadEndpointId(data);
   const synchronous = values.synchronous === 'full' ? 'FULL' : 'NORMAL';
   const history = await openHistory({
     path: historyFile(data),
@@ -155,7 +155,7 @@ async function readPassword({
  * Returns the id of the endpoint with this data folder, a ULID. It is created once and stored, so
  * that other endpoints recognise it.
  */
-async function endpointId(folder: string): Promise<string> {
+async function loadEndpointId(folder: string): Promise<string> {
   const file = join(folder, 'endpoint-id');
   const stored = (await orMissing(readFile(file, 'utf8')))?.trim() ?? '';
   if (/^[0-9A-HJKMNP-TV-Z]{26}$/.test(stored)) return stored;

@@ -118,10 +118,10 @@ export interface Explanation {
 
 /** Returns the results of all fields. */
 export function explainClauses(clauses: readonly FilterClause[], event: Routable): Explanation {
-  const explained = clauses.map((clause) => explainClause(clause, event));
+  const explanations = clauses.map((clause) => explainClause(clause, event));
   return {
-    matches: explained.length > 0 && explained.every(({ matches }) => matches),
-    clauses: explained,
+    matches: explanations.length > 0 && explanations.every(({ matches }) => matches),
+    clauses: explanations,
   };
 }
 

@@ -4,7 +4,8 @@ import { createApp } from '@aepkit/endpoint';
 import { mapHistoryError } from '@aepkit/storage';
 import { openData } from '@aepkit/storage/maintenance';
 
-import { afterCatchingUp, readingRoutes } from './routes.js';
+import { afterCatchingUp } from './catch-up.js';
+import { readingRoutes } from './plugin.js';
 
 /**
  * Longest wait for the search index and the rebuilds that a collector has not finished, in

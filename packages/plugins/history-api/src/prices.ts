@@ -52,7 +52,7 @@ export async function loadPrices(): Promise<EstimateCost> {
   const remembered = new BoundedMap<PriceCalculation | null>(MAX_REMEMBERED);
   /**
    * Returns the prices at the start of the period that contains `time`. The library is slow, so it
-   * gets no tokens and `costOf` does the sums.
+   * gets no tokens and `computeCost` does the sums.
    */
   const lookUp = (model: string, time: number, periodMs: number): PriceCalculation | null => {
     const period = Math.floor(time / periodMs);
@@ -73,7 +73,7 @@ export async function loadPrices(): Promise<EstimateCost> {
     if (found !== null && dependsOnTimeOfDay(found.model)) {
       found = lookUp(usage.model, usage.time, HALF_HOUR_MS);
     }
-    return found === null ? undefined : costOf(usage, found.model_price);
+    return found === null ? undefined : computeCost(usage, found.model_price);
   };
 }
 
@@ -84,7 +84,7 @@ function dependsOnTimeOfDay({ prices }: ModelInfo): boolean {
   );
 }
 
-function costOf(usage: TokenUsage, prices: ModelPrice): number {
+function computeCost(usage: TokenUsage, prices: ModelPrice): number {
   const {
     inputTokens,
     outputTokens,

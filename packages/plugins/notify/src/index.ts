@@ -8,6 +8,8 @@ import { HISTORY } from '@aepkit/storage';
 import { Notifier } from './notifier.js';
 import { checkNotifySettings, settings } from './settings.js';
 
+export type { Message } from './message.js';
+
 /** Notifies a person when an agent needs them, and adds the routes under `/api/notifications`. */
 export const notifyPlugin = definePlugin({
   name: 'notify',

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { localUrl } from '@aepkit/access/owner-token';
-import { definePlugin, type Plugin, RouteError } from '@aepkit/plugin';
+import { definePlugin, type Empty, type Plugin, RouteError } from '@aepkit/plugin';
 import type { Context } from 'hono';
 import { getMimeType } from 'hono/utils/mime';
 
@@ -43,20 +43,20 @@ const FILE_NAME = /^(?:assets\/)?[\w-]+\.\w+$/;
 const METHODS = ['GET', 'HEAD'];
 
 /** Creates the plugin that serves the built page in a folder. Its routes need no token. */
-export function createPagePlugin(folder: string): Plugin<Record<never, never>> {
+export function createPagePlugin(folder: string): Plugin<Empty> {
   return definePlugin({
     name: 'page',
-    setup({ route }) {
+    setup(host) {
       let own: URL | undefined;
       for (const path of VIEWS) {
-        route(
+        host.route(
           path,
           METHODS,
           'open',
           (c) => redirectToAddress(c, own) ?? serveFile(c, folder, 'index.html'),
         );
       }
-      route('/assets/:name', METHODS, 'open', (c) =>
+      host.route('/assets/:name', METHODS, 'open', (c) =>
         serveFile(c, folder, `assets/${c.req.param('name') ?? ''}`),
       );
       return {

@@ -213,7 +213,7 @@ export class UplinkSender {
     }
   }
 
-  /** Halving goes on until the rejected Event is alone. */
+  /** Halving continues until the rejected Event is alone. */
   async #sendInHalves(batch: readonly Outgoing[], through: number): Promise<void> {
     const half = batch.slice(0, Math.floor(batch.length / 2));
     await this.#send(half, half.at(-1)?.offset ?? this.#sent);

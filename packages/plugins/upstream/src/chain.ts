@@ -26,9 +26,8 @@ export class OwnChain implements Chain {
   }
 
   get from(): readonly string[] {
-    return [
-      ...new Set([...this.upstreams.values()].flatMap(({ id, from }) => [id, ...from])),
-    ].slice(0, MAX_CHAIN);
+    const ids = [...this.upstreams.values()].flatMap(({ id, from }) => [id, ...from]);
+    return [...new Set(ids)].slice(0, MAX_CHAIN);
   }
 }
 

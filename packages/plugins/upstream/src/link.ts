@@ -1,17 +1,15 @@
-import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 
-import type { Principal } from '@aepkit/access';
 import type { Discovery } from '@aepkit/binding-http/client';
 import type { SavedPosition } from '@aepkit/binding-sse/client';
 import { EndpointError, errorMessage } from '@aepkit/endpoint';
-import type { WireEvent } from '@aepkit/envelope';
-import { type Hub, HubError } from '@aepkit/hub';
+import { type Hub } from '@aepkit/hub';
 import type { Log } from '@aepkit/plugin';
-import { coalesced, delay, systemTimers } from '@aepkit/utils';
+import { delay, systemTimers } from '@aepkit/utils';
 import { backoffMs } from '@aepkit/utils/http';
 
 import type { OwnChain } from './chain.js';
+import { LinkIngest } from './link-ingest.js';
 import { unusable, type Upstream, withOwnerToken } from './load-upstreams.js';
 import {
   inspectUpstream,
@@ -81,12 +79,18 @@ export class Link {
   }
 
   async #run(): Promise<void> {
-    do await this.#connect().catch((error: unknown) => this.#failed(error));
-    while (
-      await delay(systemTimers, backoffMs(this.#counts.attempts++, BACKOFF), this.#stop.signal)
-    );
+    do {
+      await this.#connect().catch((error: unknown) => this.#reportFailure(error));
+    } while (await this.#waitForNextAttempt());
     this.#options.chain.upstreams.delete(this.url);
     await this.#ingest.flush();
+  }
+
+  /** Returns false if the link was closed meanwhile. */
+  #waitForNextAttempt(): Promise<boolean> {
+    const waitMs = backoffMs(this.#counts.attempts, BACKOFF);
+    this.#counts.attempts += 1;
+    return delay(systemTimers, waitMs, this.#stop.signal);
   }
 
   /** Reads until the stream ends, or until a check rejects the upstream. */
@@ -97,9 +101,10 @@ export class Link {
     const check = (): Promise<unknown> =>
       inspect().catch((error: unknown) => {
         // An EndpointError means that the upstream is unusable. Other errors mean that it does not
-        // answer, and the stream reports that itself.
+        // respond, and the stream reports that itself.
         if (error instanceof EndpointError) throw error;
       });
+
     const stream = openUpstream(await inspect(), {
       token: upstream.token,
       id: chain.id,
@@ -162,7 +167,7 @@ export class Link {
         await check();
         this.#opened(upstream);
       } else if (item.type === 'gap') {
-        await this.#gap(item);
+        await this.#reportGap(item);
       } else if (item.type === 'closed') {
         this.state = 'connecting';
         this.#log('warn', 'lost the connection to the upstream; trying again', {
@@ -172,7 +177,9 @@ export class Link {
         throw unusable(
           `it rejects the connection: ${item.code}: ${item.detail}`.slice(0, MAX_LOGGED_CHARS),
         );
-      } else if (item.type === 'invalid' && this.#counts.invalid++ === 0) {
+      } else if (item.type === 'invalid') {
+        this.#counts.invalid += 1;
+        if (this.#counts.invalid > 1) continue;
         this.#log('warn', 'the upstream sent something that is not an Event', { code: item.code });
       }
     }
@@ -190,15 +197,16 @@ export class Link {
     );
   }
 
-  async #gap({
-    reason: cause,
+  async #reportGap({
+    reason,
     session,
     earliest,
   }: Extract<UpstreamItem, { type: 'gap' }>): Promise<void> {
-    const count = ++this.#counts.gaps;
+    this.#counts.gaps += 1;
+    const count = this.#counts.gaps;
     if (count <= MAX_LOGGED_GAPS) {
       this.#log('warn', 'Events are missing, because the upstream has dropped them', {
-        reason: cause,
+        reason,
         session: session?.slice(0, MAX_LOGGED_CHARS),
         earliest,
       });
@@ -211,7 +219,7 @@ export class Link {
     this.#options.hub.missed({ session, epoch: earliest.epoch, seq: earliest.seq });
   }
 
-  #failed(error: unknown): void {
+  #reportFailure(error: unknown): void {
     this.state = error instanceof EndpointError ? 'rejected' : 'connecting';
     if (this.#stop.signal.aborted || this.#reported === errorMessage(error)) return;
     this.#reported = errorMessage(error);
@@ -226,75 +234,5 @@ export class Link {
 
   #log(level: keyof Log, message: string, info: object = {}): void {
     this.#options.log[level]({ upstream: this.url, ...info }, message);
-  }
-}
-
-/** Limits of one batch. The Event that reaches `MAX_BATCH_CHARS` still belongs to the batch. */
-const MAX_BATCH_EVENTS = 512;
-const MAX_BATCH_CHARS = 256 * 1024;
-/** Pause if the hub is overloaded, in milliseconds. */
-const OVERLOAD_WAIT_MS = 50;
-
-/**
- * The upstream has authorised these Events. Commands among them are stored, but not sent to agents.
- */
-const LINK: Principal = {
-  name: 'upstream',
-  scopes: new Set(['emit'] as const),
-  authenticated: true,
-};
-
-/**
- * Passes Events of an upstream to the hub in their order. Events that arrive during a commit form
- * the next batch.
- */
-export class LinkIngest {
-  readonly #hub: Pick<Hub, 'ingest'>;
-  readonly #onError: (error: unknown) => void;
-  readonly #batch: WireEvent[] = [];
-  #chars = 0;
-
-  /** Resolves when the hub has taken all Events. Never rejects. */
-  readonly flush: () => Promise<void> = coalesced(async () => {
-    await setImmediate();
-    this.#chars = 0;
-    if (this.#batch.length > 0) await this.#ingest(this.#batch.splice(0));
-  });
-
-  /** @param onError called with the reason why Events are dropped */
-  constructor(hub: Pick<Hub, 'ingest'>, onError: (error: unknown) => void) {
-    this.#hub = hub;
-    this.#onError = onError;
-  }
-
-  /**
-   * Adds an Event. If that fills the batch, it resolves after the commit. Wait for it before you
-   * add the next one.
-   */
-  async add(event: WireEvent): Promise<void> {
-    this.#batch.push(event);
-    this.#chars += event.json.length;
-    const stored = this.flush();
-    if (this.#batch.length >= MAX_BATCH_EVENTS || this.#chars >= MAX_BATCH_CHARS) await stored;
-  }
-
-  async #ingest(events: readonly WireEvent[]): Promise<void> {
-    while (!(await this.#attempt(events))) await sleep(OVERLOAD_WAIT_MS);
-  }
-
-  /**
-   * Returns false if the Events have to be tried again. A hub that is closing will never take them,
-   * so they are dropped.
-   */
-  async #attempt(events: readonly WireEvent[]): Promise<boolean> {
-    try {
-      await this.#hub.ingest(events, { principal: LINK, via: 'link' });
-    } catch (error) {
-      if (error instanceof HubError && error.status === 503) return error.code === 'closing';
-      if (events.length === 1) this.#onError(error);
-      // One bad Event must not cost the others.
-      else for (const event of events) await this.#ingest([event]);
-    }
-    return true;
   }
 }

@@ -24,6 +24,7 @@ export async function loadUpstreams(values: Values<typeof settings>): Promise<re
   const urls = values.upstream.map(baseUrl);
   const duplicate = urls.find((url, index) => urls.indexOf(url) !== index);
   if (duplicate !== undefined) throw unusable(`the upstream ${duplicate} is given twice`);
+
   const tokens = new Map<string, string>();
   // Error messages name only the place, and never quote `token` or `url`: even `url` may be a
   // misplaced token.
@@ -41,8 +42,10 @@ export async function loadUpstreams(values: Values<typeof settings>): Promise<re
     if (upstream === undefined) throw unusable(`the URL in ${place} is not one of the upstreams`);
     tokens.set(upstream, token);
   };
+
   const file = values['upstream-token-file'];
-  for (const [index, line] of (await readTokenFile(file)).split(/\r?\n/).entries()) {
+  const lines = (await readTokenFile(file)).split(/\r?\n/);
+  for (const [index, line] of lines.entries()) {
     const [first = '', second, ...others] = line.trim().split(/[ \t]+/);
     const place = `line ${index + 1} of ${file}`;
     if (first === '' || first.startsWith('#')) continue;
@@ -72,8 +75,8 @@ export async function withOwnerToken(upstream: Upstream): Promise<Upstream> {
 }
 
 function baseUrl(text: string): string {
-  const url = URL.canParse(text) ? new URL(text) : undefined;
-  if (url === undefined || !/^https?:$/.test(url.protocol)) {
+  const url = URL.parse(text);
+  if (url === null || !/^https?:$/.test(url.protocol)) {
     // `localhost:8787` parses as a scheme and a path. The message quotes only such a host and port,
     // because other text may contain a password.
     const suggestion = /^[\w.-]+:\d{1,5}\/?$/.test(text)

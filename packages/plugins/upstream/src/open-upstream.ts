@@ -11,7 +11,7 @@ import { connectSocket, type SocketItem } from '@aepkit/binding-ws/client';
 import { SUPPORTED_VERSIONS } from '@aepkit/envelope';
 import { defined } from '@aepkit/utils';
 
-import { type OwnChain, readChain } from './chain.js';
+import { type Chain, type OwnChain, readChain } from './chain.js';
 import { unusable, type Upstream } from './load-upstreams.js';
 
 /**
@@ -35,6 +35,14 @@ export async function inspectUpstream(
         : error;
     },
   );
+  const theirs = checkChain(url, found, chain);
+  checkVersionAndAddresses(url, found);
+  if (theirs !== undefined) chain.upstreams.set(url, theirs);
+  return found;
+}
+
+/** Returns the chain that an upstream states, if it creates no loop with `chain`. */
+function checkChain(url: string, found: Discovery, chain: OwnChain): Chain | undefined {
   const theirs = readChain(found.capabilities);
   if (theirs === 'invalid') {
     throw unusable(
@@ -50,11 +58,16 @@ export async function inspectUpstream(
         : 'the link would create a loop: that endpoint already reads from this one',
     );
   }
+  return theirs;
+}
+
+function checkVersionAndAddresses(url: string, found: Discovery): void {
   if (!found.versions.some((version) => SUPPORTED_VERSIONS.includes(version))) {
     throw unusable(
       `it speaks AEP ${found.versions.join(', ')}, and this program AEP ${SUPPORTED_VERSIONS.join(', ')}`,
     );
   }
+
   const { socket, stream } = found.endpoints;
   const elsewhere = [socket, stream].find(
     (each) =>
@@ -66,8 +79,6 @@ export async function inspectUpstream(
       `it sends clients to another address, ${new URL(elsewhere).origin}; use that as the upstream`,
     );
   }
-  if (theirs !== undefined) chain.upstreams.set(url, theirs);
-  return found;
 }
 
 /** Shortest and longest wait before the next attempt to connect, in milliseconds. */

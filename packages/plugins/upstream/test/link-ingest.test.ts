@@ -2,7 +2,7 @@ import { type Hub, HubError, type Ingress } from '@aepkit/hub';
 import { buildSession, tick } from '@aepkit/testkit';
 import { describe, expect, it } from 'vitest';
 
-import { LinkIngest } from '../src/link.js';
+import { LinkIngest } from '../src/link-ingest.js';
 
 /** A hub that remembers its calls, and fails on demand. */
 function linkTo(

@@ -1,4 +1,4 @@
-// Exports and imports Events as NDJSON, for `aep export`, `aep import FILE` and uplinks. For the
+// Imports Events as NDJSON, for `aep import FILE` and uplinks. For the
 // past sessions of agents, see `@aepkit/plugin-hooks`. An uplink sends the history of another
 // collector to this one. We store the offset that it has reached in a checkpoint.
 import { AsyncLocalStorage } from 'node:async_hooks';
@@ -9,86 +9,17 @@ import { type AddRoute, invalidParameter } from '@aepkit/api/server';
 import type { HttpLimits } from '@aepkit/binding-http/plugin';
 import { httpBinding } from '@aepkit/binding-http/server';
 import { isCommand, type WireEvent } from '@aepkit/envelope';
-import type { History, StoredEvent } from '@aepkit/history';
+import type { History } from '@aepkit/history';
 import { type Hub, HubError } from '@aepkit/hub';
 import type { Host } from '@aepkit/plugin';
-import { defined } from '@aepkit/utils';
 import { RouteError } from '@aepkit/utils/http';
 import { Hono } from 'hono';
-
-import { readFilter } from './parameters.js';
-import { viewEvent } from './views.js';
 
 /**
  * Request header of an uplink: `<id> <after> <through>`. The request has the Events of collector
  * `id` after the offset `after`, up to and including `through`.
  */
 export const UPLINK_HEADER = 'aep-uplink';
-
-/** Maximum size of a page in characters. Its last Event can exceed it. */
-export const EXPORT_PAGE_CHARS = 1_048_576;
-/** Maximum number of Events that are read for one page, including those that do not match. */
-export const EXPORT_PAGE_SCAN = 20_000;
-
-/**
- * Adds `GET /api/export`. If its Events are imported into an empty history in this order, both
- * histories give the same replay.
- */
-export function exportRoute(api: AddRoute, history: History): void {
-  const contract = ROUTES['GET /api/export'];
-  api(contract, async (input, caller) => {
-    const filter = readFilter(input.filter);
-    const toJson = (stored: StoredEvent): string | undefined =>
-      filter?.matches(stored.event) === false ? undefined : viewEvent(stored, caller).json;
-
-    // In a shared database, this waits for the Events that other collectors have acknowledged.
-    await history.sync?.();
-    const through = Math.min(input.through ?? Infinity, history.offset());
-    const events = history.events({ since: input.since, until: input.until, after: input.after });
-    const { lines, next } = await exportPage(events, through, toJson);
-
-    const headers = defined({
-      'content-type': contract.contentType,
-      'cache-control': 'no-store',
-      'x-content-type-options': 'nosniff',
-      // Lets a client notice an incomplete page. A proxy may change `content-length`.
-      'aep-count': String(lines.length),
-      'aep-through': String(through),
-      'aep-next': next?.toString(),
-    });
-    return new Response(lines.join(''), { headers });
-  });
-}
-
-/**
- * Returns the lines of one page, and the offset after which the next page begins, if there is one.
- *
- * @param through offset of the last Event that belongs to the export
- * @param toJson returns undefined for an Event that is not wanted
- */
-export async function exportPage(
-  events: AsyncIterable<StoredEvent>,
-  through: number,
-  toJson: (event: StoredEvent) => string | undefined,
-): Promise<{ lines: string[]; next?: number }> {
-  const lines: string[] = [];
-  let chars = 0;
-  let looked = 0;
-  for await (const stored of events) {
-    if (stored.offset > through) break;
-
-    const json = toJson(stored);
-    looked += 1;
-    if (json !== undefined) {
-      lines.push(`${json}\n`);
-      chars += json.length;
-    }
-
-    const isFull = chars >= EXPORT_PAGE_CHARS || looked >= EXPORT_PAGE_SCAN;
-    if (isFull && stored.offset < through) return { lines, next: stored.offset };
-  }
-  return { lines };
-}
 
 /** What passes between an HTTP request and the ingest of its Events. */
 interface ImportRequest {
@@ -141,7 +72,8 @@ export function importRoutes(
     endpoints: () => host.endpoints(),
     onRejection: (rejection) => host.log.debug({ rejection }, 'a request was rejected'),
   });
-  host.mount('/api/import', app.route('/', binding));
+  app.route('/', binding);
+  host.mount('/api/import', app);
 
   api(ROUTES['GET /api/uplinks/{id}'], async ({ id }, caller) => {
     if (id === host.id) {

@@ -1,18 +1,18 @@
 import type { AddRoute } from '@aepkit/api/server';
 import { HTTP_LIMITS } from '@aepkit/binding-http/plugin';
-import { HistoryError, type HistoryReader } from '@aepkit/history';
+import { type HistoryReader } from '@aepkit/history';
 import { definePlugin, defineService } from '@aepkit/plugin';
 import { API } from '@aepkit/plugin-api';
 import { HISTORY, mapHistoryError } from '@aepkit/storage';
-import { backgroundTimers, within } from '@aepkit/utils';
-import { RouteError } from '@aepkit/utils/http';
 
+import { afterCatchingUp } from './catch-up.js';
 import { changeRoutes } from './change-routes.js';
 import { chartRoutes } from './chart-routes.js';
 import { decideRequest, type GivenDecision } from './decisions.js';
 import { deletionRoutes } from './deletion-routes.js';
-import { exportRoute, importRoutes } from './export-import-routes.js';
+import { exportRoute } from './export-route.js';
 import { findRoutes } from './find-routes.js';
+import { importRoutes } from './import-routes.js';
 import { marksRoutes, seenRoute } from './marks-routes.js';
 import { requestRoutes } from './request-routes.js';
 import { rowRoutes } from './row-routes.js';
@@ -63,42 +63,4 @@ export function readingRoutes(api: AddRoute, history: HistoryReader): void {
   trendRoutes(api, history);
   chartRoutes(api, history);
   seenRoute(api, history);
-}
-
-/**
- * Returns a function that adds routes whose responses have every Event that was acknowledged before
- * the request. The search index and rebuilds of turns and calls follow after a commit, so these
- * routes wait for them. After `maxWaitMs`, they respond with 503 `catching-up`.
- */
-export function afterCatchingUp(
-  api: AddRoute,
-  history: HistoryReader,
-  maxWaitMs: number,
-): AddRoute {
-  return (contract, handler) => {
-    api(contract, async (input, caller, c) => {
-      // `text` has the words of a search. Other requests need only sessions, turns and calls.
-      const part = 'text' in input ? 'search' : 'rows';
-      const isReady = await within(backgroundTimers, maxWaitMs, catchUp(history, part));
-      if (isReady) return handler(input, caller, c);
-
-      throw new RouteError(
-        503,
-        'catching-up',
-        'the history still reads many new Events, as after an import or an upgrade. Try again in a moment',
-        { 'retry-after': '1' },
-      );
-    });
-  };
-}
-
-async function catchUp(history: HistoryReader, part: 'search' | 'rows'): Promise<true> {
-  try {
-    await history.caughtUp(part);
-  } catch (error) {
-    // If the history cannot catch up, respond with older rows. A full disk is such a case, and
-    // people then need the list of sessions to delete some.
-    if (!(error instanceof HistoryError)) throw error;
-  }
-  return true;
 }

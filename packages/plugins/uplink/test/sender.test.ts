@@ -1,0 +1,39 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+
+import { SILENT_LOG } from '@aepkit/endpoint';
+import { openHistory } from '@aepkit/history';
+import { tempDir } from '@aepkit/testkit';
+import { systemTimers } from '@aepkit/utils';
+import { expect, it, vi } from 'vitest';
+
+import { UplinkSender } from '../src/sender.js';
+
+it.each([429, 503])(
+  'after a %i the uplink waits as long as the central collector asks, and a random time more',
+  async (status) => {
+    await using server = createServer((_request, response) =>
+      response.writeHead(status, { 'retry-after': '120' }).end(),
+    );
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const settings = {
+      url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
+      token: undefined,
+      capture: 'metadata',
+      acceptsDecisions: false,
+    } as const;
+    await using dir = await tempDir();
+    const history = await openHistory({ path: dir.file('history') });
+    using timers = vi.spyOn(systemTimers, 'setTimeout');
+    const delays = () => timers.mock.calls.map(([, ms]) => ms).filter((ms) => ms > 120_000);
+    const senders = Array.from(
+      { length: 5 },
+      () => new UplinkSender({ settings, id: 'laptop', history, log: SILENT_LOG }),
+    );
+    await expect.poll(delays).toHaveLength(5);
+    expect(new Set(delays()).size).toBeGreaterThan(1);
+    await Promise.all(senders.map((sender) => sender.close()));
+    await history.close();
+  },
+);
