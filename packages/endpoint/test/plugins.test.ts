@@ -298,7 +298,9 @@ describe('the host', () => {
     const { get } = await start([
       {
         name: 'a',
-        setup: (host) => void host.route('/a', ['GET'], 'open', () => undefined as never),
+        setup: (host) => {
+          host.route('/a', ['GET'], 'open', () => undefined as never);
+        },
       },
     ]);
     expect((await get('/a')).status).toBe(500);
