@@ -239,12 +239,6 @@ importers:
       '@aepkit/adapter-claude-code':
         specifier: workspace:*
         version: link:../../packages/adapters/claude-code
-      '@aepkit/adapter-codex':
-        specifier: workspace:*
-        version: link:../../packages/adapters/codex
-      '@aepkit/adapter-gemini-cli':
-        specifier: workspace:*
-        version: link:../../packages/adapters/gemini-cli
       '@aepkit/adapter-kit':
         specifier: workspace:*
         version: link:../../packages/adapter-kit
@@ -263,9 +257,6 @@ importers:
       '@aepkit/hook-client':
         specifier: workspace:*
         version: link:../../packages/hook-client
-      '@aepkit/hub':
-        specifier: workspace:*
-        version: link:../../packages/hub
       '@aepkit/redaction':
         specifier: workspace:*
         version: link:../../packages/redaction

@@ -44,9 +44,8 @@ describe('resolveOptions', () => {
   it.each([['/p/events'], ['https://h/events'], ['wss://h/socket'], ['/events?x=1']])(
     'resolveOptions accepts %j as an endpoint',
     (reference) => {
-      expect(resolveOptions({ ...base, endpoints: { socket: reference } }).endpoints.socket).toBe(
-        reference,
-      );
+      const { endpoints } = resolveOptions({ ...base, endpoints: { socket: reference } });
+      expect(endpoints).toHaveProperty('socket', reference);
     },
   );
 });
