@@ -23,7 +23,8 @@ export const ssePlugin: Plugin<typeof settings> = {
     const { sync } = host.store;
     if (sync !== undefined) {
       // A replay has to contain what another process on the same store has just acknowledged.
-      const synchronizer = new Hono().use(async (_c, next) => {
+      const synchronizer = new Hono();
+      synchronizer.use(async (_c, next) => {
         await sync();
         await next();
       });
