@@ -181,6 +181,9 @@ importers:
       '@aepkit/agents':
         specifier: workspace:^
         version: link:../../packages/agents
+      '@aepkit/api':
+        specifier: workspace:^
+        version: link:../../packages/api
       '@aepkit/binding-http':
         specifier: workspace:^
         version: link:../../packages/binding-http
@@ -199,6 +202,9 @@ importers:
       '@aepkit/endpoint':
         specifier: workspace:^
         version: link:../../packages/endpoint
+      '@aepkit/history':
+        specifier: workspace:^
+        version: link:../../packages/history
       '@aepkit/plugin':
         specifier: workspace:^
         version: link:../../packages/plugin
@@ -242,18 +248,12 @@ importers:
       '@aepkit/adapter-kit':
         specifier: workspace:*
         version: link:../../packages/adapter-kit
-      '@aepkit/api':
-        specifier: workspace:*
-        version: link:../../packages/api
       '@aepkit/control':
         specifier: workspace:*
         version: link:../../packages/control
       '@aepkit/envelope':
         specifier: workspace:*
         version: link:../../packages/envelope
-      '@aepkit/history':
-        specifier: workspace:*
-        version: link:../../packages/history
       '@aepkit/hook-client':
         specifier: workspace:*
         version: link:../../packages/hook-client

@@ -9,11 +9,11 @@ import { gzipSync } from 'node:zlib';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
 import { consoleFolder } from '@aepkit/console';
+import { pageAddress } from '@aepkit/plugin-browser-keys';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { hasChromium, launchBrowser } from '@aepkit/testkit/browser';
 
 import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
-import { pageAddress } from '../dist/console.js';
-import { ownerTokenFile } from '../dist/data-folder.js';
 import { startCollector } from '../dist/index.js';
 
 const { row, say, done } = openBench('page');

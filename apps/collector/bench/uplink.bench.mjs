@@ -9,12 +9,12 @@ import { fileURLToPath } from 'node:url';
 import { ownerTokenFile, readOwnerToken } from '@aepkit/access/owner-token';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import { createId } from '@aepkit/envelope';
+import { openData } from '@aepkit/storage/maintenance';
 import { gate } from '@aepkit/taxonomy';
 import { buildWire, launchNode } from '@aepkit/testkit';
 
+import { UplinkSender } from '../../../packages/plugins/uplink/dist/sender.js';
 import { args, median, openBench, size } from '../../../tools/bench/lib/bench.mjs';
-import { openData } from '../dist/stored-events.js';
-import { UplinkSender } from '../dist/uplink/sender.js';
 
 const { row, done } = openBench('uplink');
 const KILLS = Number(args[0] ?? size(40, 0));

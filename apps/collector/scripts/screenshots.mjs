@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { readOwnerToken } from '@aepkit/access/owner-token';
+import { pageAddress } from '@aepkit/plugin-browser-keys';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { launchBrowser } from '@aepkit/testkit/browser';
 
-import { pageAddress } from '../dist/console.js';
-import { ownerTokenFile } from '../dist/data-folder.js';
 import { startCollector } from '../dist/index.js';
 import { events, withoutText } from './sample-work.mjs';
 
