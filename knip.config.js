@@ -36,7 +36,7 @@ export default {
   ],
   rules: { cycles: 'error' },
   cycles: { dynamicImports: true },
-  ignoreBinaries: ['mount', 'nats-server', 'umount', 'unshare'],
+  ignoreBinaries: ['mount', 'nats-server', 'ps', 'tmux', 'umount', 'unshare'],
   workspaces: {
     // The dependency gives contributors `npx aep`.
     '.': { project: ['*.{js,ts}'], ignoreDependencies: ['@aepkit/cli'] },
@@ -54,6 +54,10 @@ export default {
       ignoreDependencies: ['koffi', '@nats-io/transport-node', 'zeromq'],
     }),
     'tools/bench': workspace({ entry: ['*.mjs', 'lib/{ingest-server,sse-reader}.mjs'] }),
+    'tools/e2e': {
+      entry: ['run.mjs', 'scenarios/*.mjs'],
+      project: ['**/*.mjs'],
+    },
     'tools/packaging': workspace({ entry: ['drivers/*.mjs', 'src/global-setup.ts'] }),
     'tools/scripts': workspace({ entry: ['*.mjs'] }),
   },

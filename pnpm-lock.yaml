@@ -1756,6 +1756,21 @@ importers:
         specifier: 4.6.7
         version: 4.6.7
 
+  tools/e2e:
+    devDependencies:
+      '@aepkit/access':
+        specifier: workspace:*
+        version: link:../../packages/access
+      '@aepkit/api':
+        specifier: workspace:*
+        version: link:../../packages/api
+      '@aepkit/cli':
+        specifier: workspace:*
+        version: link:../../apps/cli
+      '@aepkit/storage':
+        specifier: workspace:*
+        version: link:../../packages/storage
+
   tools/eslint-config:
     dependencies:
       '@eslint/js':

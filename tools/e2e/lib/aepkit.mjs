@@ -1,0 +1,105 @@
+// The product under test, through its commands and its API only.
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+import { readOwnerToken } from '@aepkit/access/owner-token';
+import { createClient } from '@aepkit/api/client';
+import { ownerTokenFile } from '@aepkit/storage/data-folder';
+
+import { AGENT_PATIENCE_MS, poll } from './wait.mjs';
+
+const AEP = fileURLToPath(new URL('bin/aep.js', import.meta.resolve('@aepkit/cli/package.json')));
+const COMMAND_MS = 60_000;
+
+/** Creates the collector and the `aep` command of a case. They share `env` with the agent. */
+export function createAepkit({ env, cwd, log }) {
+  const data = join(env.HOME, '.local/share/aepkit');
+  let collector;
+  let client;
+
+  /** Runs a command, and returns `{ code, stdout, stderr }`. Never rejects. */
+  const run = (...words) =>
+    new Promise((resolve) => {
+      const options = { env, cwd, timeout: COMMAND_MS };
+      execFile(process.execPath, [AEP, ...words], options, (error, stdout, stderr) => {
+        resolve({ code: error ? (error.code ?? 1) : 0, stdout, stderr });
+      }).stdin.end();
+    });
+
+  /** Runs a command with `--json`, and returns the values that it prints. */
+  async function rows(...words) {
+    const { code, stdout, stderr } = await run(...words, '--json');
+    if (code !== 0) throw new Error(`aep ${words[0]}: ${stderr.trim()}`);
+    const lines = stdout.split('\n').filter(Boolean);
+    return lines.map((line) => JSON.parse(line));
+  }
+
+  const aep = {
+    /** Address of the running collector. */
+    url: undefined,
+    run,
+    rows,
+
+    /** Calls a route as the owner. That is far cheaper than a command, so use it for polling. */
+    call: (route, input) => client.call(route, input),
+
+    /** All sessions, the one that started last first. */
+    async sessions() {
+      const { sessions } = await aep.call('GET /api/sessions');
+      return sessions.sort((a, b) => b.startedAt - a.startedAt);
+    },
+
+    /** The Events that `aep inbox` lists. The reminder of an idle agent is left out. */
+    async inbox() {
+      const all = await rows('inbox');
+      return all.filter(({ subject }) => subject !== 'idle_prompt');
+    },
+
+    /** Answers with `aep respond`. Returns `accepted` or `refused`. */
+    async respond(question, ...flags) {
+      log(`aep respond ${flags.join(' ')}`);
+      const { code, stdout, stderr } = await run('respond', question.id, ...flags);
+      log(`${stdout}${stderr}`.trim());
+      return code === 0 ? 'accepted' : 'refused';
+    },
+
+    /** Starts the collector, with further flags if there are any. */
+    async start(...flags) {
+      const words = [AEP, 'collector', '--port', '0', '--capture', 'redacted', ...flags];
+      const child = spawn(process.execPath, words, { env, cwd, stdio: ['ignore', 'pipe', 'pipe'] });
+      collector = { child, exited: once(child, 'exit') };
+      let output = '';
+      for (const stream of [child.stdout, child.stderr]) {
+        stream.setEncoding('utf8').on('data', (part) => {
+          output += part;
+          log(`collector: ${part.trim()}`);
+        });
+      }
+      const isReady = () => output.includes('http://127.0.0.1:');
+      await poll(() => isReady() || child.exitCode !== null, AGENT_PATIENCE_MS);
+      if (!isReady()) throw new Error(`the collector does not start: ${output}`);
+
+      const { url, token } = await readOwnerToken(ownerTokenFile(data), {});
+      aep.url = url;
+      client = createClient({ url, token });
+    },
+
+    /** Keeps the collector from running during `action`, as a busy machine does. */
+    async stallDuring(action) {
+      collector.child.kill('SIGSTOP');
+      log('collector stalls');
+      await action().finally(() => collector.child.kill('SIGCONT'));
+      log('collector goes on');
+    },
+
+    /** Ends the collector. */
+    async stop(signal = 'SIGTERM') {
+      collector.child.kill(signal);
+      await collector.exited;
+      log(`collector stopped with ${signal}`);
+    },
+  };
+  return aep;
+}

@@ -1,0 +1,58 @@
+import { join } from 'node:path';
+
+import { writeJson } from '../files.mjs';
+
+/** Claude Code. */
+export const claude = {
+  name: 'claude',
+  aepName: 'claude-code',
+  package: '@anthropic-ai/claude-code',
+  version: '2.1.332',
+  hooksFile: '.claude/settings.json',
+  flagsForAnswers: [],
+  program: /claude$/,
+
+  configure({ home, project, modelUrl }) {
+    const permissions = { allow: ['Bash(sh build.sh)', 'Bash(echo *)'] };
+    writeJson(join(home, '.claude/settings.json'), { permissions, spinnerTipsEnabled: false });
+    writeJson(join(home, '.claude.json'), {
+      hasCompletedOnboarding: true,
+      theme: 'dark',
+      customApiKeyResponses: { approved: ['test-key'], rejected: [] },
+      projects: { [project]: { hasTrustDialogAccepted: true } },
+    });
+    return {
+      ANTHROPIC_API_KEY: 'test-key',
+      ANTHROPIC_BASE_URL: modelUrl,
+      CLAUDE_CODE_TMPDIR: join(home, 'tmp'),
+      CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC: '1',
+      CLAUDE_CODE_DISABLE_OFFICIAL_MARKETPLACE_AUTOINSTALL: '1',
+      DISABLE_AUTOUPDATER: '1',
+      DISABLE_ERROR_REPORTING: '1',
+      DISABLE_TELEMETRY: '1',
+    };
+  },
+
+  command: ({ resume, mode = 'default' }) => [
+    'claude',
+    '--permission-mode',
+    mode,
+    ...(resume ? ['--resume', resume] : []),
+  ],
+
+  run: (command) => ({ name: 'Bash', input: { command, description: 'Run a step' } }),
+  // The settings decide which commands need permission, not the call.
+  runAsking: (command) => claude.run(command),
+
+  screen: {
+    ready: /for shortcuts|mode on/,
+    busy: /esc to interrupt/i,
+    asks: /Do you want to /,
+    waits: /Do you want to /,
+    interrupted: /Interrupted/,
+    compacted: /Compacted/,
+    renamed: /renamed to/i,
+    no: /(\d)\. No\b/,
+  },
+  quit: '/exit',
+};

@@ -1,0 +1,19 @@
+// All that differs between the agents: version, settings, tools, and the words on their screens.
+//
+// An agent has:
+//   name             its name in scenarios
+//   aepName          its name in `aep hooks install`
+//   package, version what is installed from npm
+//   program          matches the file of its process
+//   hooksFile        where the hooks of the user are, below HOME
+//   flagsForAnswers  flags of `aep hooks install` that let aepkit answer its prompts
+//   configure        writes settings that answer the questions of a first start. Returns variables
+//   command          returns its command line
+//   run, runAsking   return the call of a shell command that needs no permission, or needs it
+//   screen           patterns for what its terminal shows
+//   quit             the command that ends it
+import { claude } from './claude.mjs';
+import { codex } from './codex.mjs';
+
+/** The agents that scenarios can name. */
+export const AGENTS = [claude, codex];

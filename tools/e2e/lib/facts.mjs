@@ -1,0 +1,36 @@
+// What aepkit says about a session, in the form that scenarios compare.
+
+/**
+ * Returns the facts about the session with the id `id`, by default the one that started last.
+ * `calls` are those of the latest turn.
+ */
+export async function readFacts(aep, id) {
+  const sessions = await aep.sessions();
+  const session = sessions.find((each) => id === undefined || each.session === id);
+  if (session === undefined) return { state: 'no session' };
+
+  const { sessionId } = session;
+  const [{ rows: turns }, { rows: allCalls }, { requests }] = await Promise.all([
+    aep.call('GET /api/sessions/{sessionId}/turns', { sessionId }),
+    aep.call('GET /api/sessions/{sessionId}/calls', { sessionId }),
+    aep.call('GET /api/requests'),
+  ]);
+  turns.sort((a, b) => a.startedAt - b.startedAt);
+  const latest = turns.at(-1);
+  const calls = allCalls.filter(({ turn }) => turn === latest?.number);
+  return {
+    sessions: sessions.length,
+    state: session.state,
+    name: session.name,
+    title: session.turn?.prompt ?? null,
+    doing: session.doing?.text ?? null,
+    questions: requests.filter((each) => each.sessionId === sessionId).length,
+    turns: turns.map(({ outcome }) => outcome),
+    prompts: turns.map(({ prompt }) => prompt),
+    answer: latest?.answer,
+    error: latest?.error,
+    calls: calls.map(({ outcome }) => outcome),
+    running: calls.filter(({ outcome }) => outcome === 'running').length,
+    outputTokens: session.outputTokens,
+  };
+}

@@ -1,0 +1,42 @@
+// Installs agents from npm, each version in a folder of its own.
+import { execFile } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { promisify } from 'node:util';
+
+import { writeJson } from './files.mjs';
+
+const { AEPKIT_AGENTS, XDG_CACHE_HOME = join(homedir(), '.cache') } = process.env;
+const CACHE = resolve(AEPKIT_AGENTS ?? join(XDG_CACHE_HOME, 'aepkit-e2e'));
+const NPM_MS = 600_000;
+
+async function npm(words, cwd) {
+  const { stdout } = await promisify(execFile)('npm', words, { cwd, timeout: NPM_MS });
+  return stdout.trim();
+}
+
+/** Returns the newest version of a package. */
+export const findLatest = (name) => npm(['view', name, 'version']);
+
+/** Installs a version of a package unless the cache has it. Returns the folder for PATH. */
+export async function install(name, version) {
+  const folder = join(CACHE, `${name.replace('@', '').replace('/', '-')}-${version}`);
+  if (!existsSync(folder)) await installInto(folder, `${name}@${version}`);
+  return join(folder, 'node_modules/.bin');
+}
+
+/** The folder appears only when it is complete, so that several runs can share the cache. */
+async function installInto(folder, spec) {
+  console.log(`installing ${spec} in ${CACHE}`);
+  mkdirSync(CACHE, { recursive: true });
+  const draft = mkdtempSync(`${folder}.draft-`);
+  try {
+    writeJson(join(draft, 'package.json'), { private: true });
+    // The install scripts of the agents put their native programs in place.
+    await npm(['install', '--no-fund', '--no-audit', '--ignore-scripts=false', spec], draft);
+    if (!existsSync(folder)) renameSync(draft, folder);
+  } finally {
+    rmSync(draft, { recursive: true, force: true });
+  }
+}

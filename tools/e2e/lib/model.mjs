@@ -1,0 +1,244 @@
+// A scripted model that speaks the Anthropic Messages API and the OpenAI Responses API.
+//
+// A script is a list of steps for one prompt, one step for each request. The conversation in the
+// request decides which step is next, so a repeated request gets the same answer. A step has:
+//
+//   text      what the model says
+//   thinking  what it thinks before that
+//   calls     [{ name, input }]. `input` can be a function of the request's text.
+//             For OpenAI, a string as `input` makes the call of a custom tool (apply_patch).
+//   hold      a gate(): the answer waits until the scenario opens it
+//   error     { status, type, message } instead of an answer
+//   usage     { input, cached, output } in tokens
+//   limits    { fiveHours, week } in percent, for the rate-limit headers
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { text as readText } from 'node:stream/consumers';
+
+/** Use this as the prompt of a script that answers the agent's request for a summary. */
+export const COMPACTION = Symbol('compaction');
+
+const COMPACTION_REQUEST = /detailed summary of (the|this) conversation|CHECKPOINT COMPACTION/i;
+const USAGE = { input: 1000, cached: 0, output: 100 };
+const LIMITS = { fiveHours: 42, week: 17 };
+const FIVE_HOURS_S = 5 * 3600;
+const WEEK_S = 7 * 24 * 3600;
+
+/** Holds a step back. `isReached` says that the agent waits for this step. */
+export function gate() {
+  const self = { isReached: false };
+  self.opened = new Promise((resolve) => {
+    self.open = resolve;
+  });
+  return self;
+}
+
+/** Starts the model on a free port of the loopback interface. */
+export async function startModel() {
+  const scripts = new Map();
+  const requests = [];
+  let count = 0;
+  const newId = (prefix) => `${prefix}_mock${String(++count).padStart(4, '0')}`;
+
+  async function answer(request, response) {
+    const { pathname } = new URL(request.url, 'http://model');
+    const raw = await readText(request);
+    const api = APIS.find(({ path }) => pathname.endsWith(path));
+    if (pathname.endsWith('/count_tokens')) return sendJson(response, 200, { input_tokens: 12 });
+    if (!api) return sendJson(response, request.method === 'HEAD' ? 200 : 404, {});
+
+    const body = JSON.parse(raw);
+    const isSideRequest = !body.tools?.length || body.text?.format !== undefined;
+    if (!isSideRequest) requests.push(raw);
+    const step = nextStep(scripts, api.conversation(body), isSideRequest);
+    if (step.hold) {
+      step.hold.isReached = true;
+      await step.hold.opened;
+    }
+    if (step.error) {
+      const { status, ...error } = step.error;
+      return sendJson(response, status, { type: 'error', error }, { 'x-should-retry': 'false' });
+    }
+    const calls = (step.calls ?? []).map(({ name, input }) => ({
+      name,
+      input: typeof input === 'function' ? input(raw) : input,
+    }));
+    const usage = { ...USAGE, ...step.usage };
+    const headers = api.limitHeaders({ ...LIMITS, ...step.limits }, Math.floor(Date.now() / 1000));
+    api.send(response, headers, { ...step, calls, usage }, body, newId);
+  }
+
+  const server = createServer((request, response) => {
+    answer(request, response).catch((error) => response.destroy(error));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return {
+    url: `http://127.0.0.1:${server.address().port}`,
+    /** Sets the steps that answer a prompt. */
+    script: (prompt, steps) => void scripts.set(prompt, steps),
+    /** Whether the agent has sent this text to the model. */
+    hasRead: (text) => requests.some((raw) => raw.includes(text)),
+    close() {
+      server.close();
+      server.closeAllConnections();
+    },
+  };
+}
+
+/** Finds the latest prompt that has a script, and counts the model's answers since. */
+function nextStep(scripts, conversation, isSideRequest) {
+  const lastWords = conversation.findLast(({ isModel, text }) => !isModel && text)?.text ?? '';
+  if (COMPACTION_REQUEST.test(lastWords)) {
+    return scripts.get(COMPACTION)?.[0] ?? { text: '<summary>Some work was done.</summary>' };
+  }
+  if (isSideRequest) return { text: '{"title":"Some work"}', usage: { input: 0, output: 0 } };
+  const prompts = [...scripts.keys()].filter((prompt) => prompt !== COMPACTION);
+  let steps = [];
+  let answers = 0;
+  for (const [index, { isModel, text }] of conversation.entries()) {
+    // One answer can consist of several items.
+    if (isModel && !conversation[index - 1]?.isModel) answers++;
+    const prompt = isModel ? undefined : prompts.findLast((each) => text.includes(each));
+    if (prompt !== undefined) {
+      steps = scripts.get(prompt);
+      answers = 0;
+    }
+  }
+  return steps[answers] ?? { text: 'The script has ended.' };
+}
+
+const anthropic = {
+  path: '/v1/messages',
+
+  conversation: ({ messages }) =>
+    messages.map(({ role, content }) => ({ isModel: role === 'assistant', text: textOf(content) })),
+
+  limitHeaders: ({ fiveHours, week }, now) => ({
+    'anthropic-ratelimit-unified-status': 'allowed',
+    'anthropic-ratelimit-unified-reset': now + FIVE_HOURS_S,
+    'anthropic-ratelimit-unified-5h-utilization': fiveHours / 100,
+    'anthropic-ratelimit-unified-5h-reset': now + FIVE_HOURS_S,
+    'anthropic-ratelimit-unified-7d-utilization': week / 100,
+    'anthropic-ratelimit-unified-7d-reset': now + WEEK_S,
+  }),
+
+  send(response, headers, { thinking, text, calls, usage }, body, newId) {
+    const content = [
+      ...(thinking ? [{ type: 'thinking', thinking, signature: 'bW9jaw==' }] : []),
+      ...(text ? [{ type: 'text', text }] : []),
+      ...calls.map((call) => ({ type: 'tool_use', id: newId('toolu'), ...call })),
+    ];
+    const end = { stop_reason: calls.length > 0 ? 'tool_use' : 'end_turn', stop_sequence: null };
+    const message = {
+      id: newId('msg'),
+      type: 'message',
+      role: 'assistant',
+      model: body.model,
+      usage: {
+        input_tokens: usage.input - usage.cached,
+        cache_read_input_tokens: usage.cached,
+        cache_creation_input_tokens: 0,
+        output_tokens: usage.output,
+      },
+    };
+    if (!body.stream) return sendJson(response, 200, { ...message, content, ...end }, headers);
+
+    const emit = startStream(response, { ...headers, 'request-id': newId('req') });
+    emit('message_start', { message: { ...message, content: [], stop_reason: null } });
+    content.forEach((block, index) => {
+      const [empty, ...deltas] = inParts(block);
+      emit('content_block_start', { index, content_block: { ...block, ...empty } });
+      for (const delta of deltas) emit('content_block_delta', { index, delta });
+      emit('content_block_stop', { index });
+    });
+    emit('message_delta', { delta: end, usage: { output_tokens: usage.output } });
+    emit('message_stop', {});
+    response.end();
+  },
+};
+
+/** Returns the members with which a streamed block starts, and then its deltas. */
+function inParts({ type, text, thinking, signature, input }) {
+  if (type === 'text') return [{ text: '' }, { type: 'text_delta', text }];
+  if (type === 'tool_use') {
+    return [{ input: {} }, { type: 'input_json_delta', partial_json: JSON.stringify(input) }];
+  }
+  return [
+    { thinking: '', signature: '' },
+    { type: 'thinking_delta', thinking },
+    { type: 'signature_delta', signature },
+  ];
+}
+
+const openai = {
+  path: '/responses',
+
+  conversation: ({ input }) =>
+    input.map(({ type = '', role, content }) => ({
+      isModel: role === 'assistant' || type === 'reasoning' || type.endsWith('_call'),
+      text: textOf(content),
+    })),
+
+  limitHeaders: ({ fiveHours, week }, now) => ({
+    'x-codex-primary-used-percent': fiveHours,
+    'x-codex-primary-window-minutes': FIVE_HOURS_S / 60,
+    'x-codex-primary-reset-at': now + FIVE_HOURS_S,
+    'x-codex-secondary-used-percent': week,
+    'x-codex-secondary-window-minutes': WEEK_S / 60,
+    'x-codex-secondary-reset-at': now + WEEK_S,
+  }),
+
+  send(response, headers, { thinking, text, calls, usage }, body, newId) {
+    const output = [];
+    if (thinking) {
+      const summary = [{ type: 'summary_text', text: thinking }];
+      output.push({ type: 'reasoning', id: newId('rs'), summary });
+    }
+    if (text) {
+      const content = [{ type: 'output_text', text, annotations: [] }];
+      const phase = calls.length > 0 ? 'commentary' : 'final_answer';
+      output.push({ type: 'message', id: newId('msg'), role: 'assistant', phase, content });
+    }
+    for (const { name, input } of calls) {
+      const call = { id: newId('fc'), call_id: newId('call'), name, status: 'completed' };
+      if (typeof input === 'string') output.push({ type: 'custom_tool_call', ...call, input });
+      else output.push({ type: 'function_call', ...call, arguments: JSON.stringify(input) });
+    }
+    const tokens = {
+      input_tokens: usage.input,
+      input_tokens_details: { cached_tokens: usage.cached },
+      output_tokens: usage.output,
+      output_tokens_details: { reasoning_tokens: 0 },
+      total_tokens: usage.input + usage.output,
+    };
+    const about = { id: newId('resp'), object: 'response', model: body.model };
+    const emit = startStream(response, headers);
+    emit('response.created', { response: { ...about, status: 'in_progress', output: [] } });
+    output.forEach((item, output_index) => {
+      emit('response.output_item.done', { output_index, item });
+    });
+    const result = { ...about, status: 'completed', output, usage: tokens };
+    emit('response.completed', { response: result });
+    response.end();
+  },
+};
+
+const APIS = [anthropic, openai];
+
+/** The text of a message, without the results of tools. */
+function textOf(content) {
+  if (typeof content === 'string') return content;
+  return (content ?? []).map((block) => block.text ?? '').join('');
+}
+
+function sendJson(response, status, value, headers = {}) {
+  response.writeHead(status, { 'content-type': 'application/json', ...headers });
+  response.end(JSON.stringify(value));
+}
+
+function startStream(response, headers) {
+  response.writeHead(200, { 'content-type': 'text/event-stream', ...headers });
+  return (type, data) => {
+    response.write(`event: ${type}\ndata: ${JSON.stringify({ type, ...data })}\n\n`);
+  };
+}

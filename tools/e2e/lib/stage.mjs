@@ -1,0 +1,207 @@
+// What a scenario works with: a new HOME with a model, a collector, and an agent in a terminal.
+//
+// Two kinds of waiting must not be mixed up:
+// - `terminal.waitFor` and `until` wait for the agent. If that fails, the scenario is BROKEN.
+// - `agree`, `keeps` and `expect` make demands on aepkit. If one is not met, the scenario FAILS.
+//   It goes on nevertheless, so that one run shows all faults and checks the whole oracle.
+import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { createAepkit } from './aepkit.mjs';
+import { readFacts } from './facts.mjs';
+import { write } from './files.mjs';
+import { describeDifference, matches } from './match.mjs';
+import { startModel } from './model.mjs';
+import { endProcesses } from './processes.mjs';
+import { openTerminal } from './terminal.mjs';
+import { createTrace } from './trace.mjs';
+import { addHook } from './user-hooks.mjs';
+import { PATIENCE_MS, poll, until } from './wait.mjs';
+
+/** Patience with a known failure, which would otherwise use all of it in every run. */
+const SHORT_PATIENCE_MS = 3000;
+/** How long a state has to last to count as kept. */
+const KEEP_MS = 3000;
+
+/** A command that runs until the scenario ends it, or removes its folder. */
+const SLOW_SCRIPT = `touch "$0.started"
+while [ -e "$0" ] && [ ! -e "$0.finish" ]; do sleep 0.3; done`;
+
+/** Creates the stage. Nothing runs before `open`. `close` ends and removes everything. */
+export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) {
+  // The name is short, because the path of a socket has a limit of about 100 bytes.
+  const home = realpathSync(mkdtempSync(join(tmpdir(), 'e2e-')));
+  const project = join(home, 'shop');
+  const temporary = join(home, 'tmp');
+  const env = {
+    HOME: home,
+    TMPDIR: temporary,
+    XDG_RUNTIME_DIR: temporary,
+    PATH: path,
+    USER: 'dev',
+    SHELL: '/bin/bash',
+    TERM: 'xterm-256color',
+    LANG: 'C.UTF-8',
+  };
+  const trace = createTrace(home, isTraced);
+  const { log } = trace;
+  const aep = createAepkit({ env, cwd: project, log });
+  const patienceMs = isKnownToFail ? SHORT_PATIENCE_MS : PATIENCE_MS;
+  let terminals = 0;
+  let agentEnv;
+
+  /** Notes whether a demand is met. A known failure ends at its first fault. */
+  function note(when, expected, seen) {
+    if (matches(seen, expected)) {
+      log(`ok ${when}`);
+      return true;
+    }
+    const fault = `${when}: ${describeDifference(seen, expected)}`;
+    log(`FAULT ${fault}`);
+    if (isKnownToFail) throw new Error(fault);
+    t.faults.push(fault);
+    return false;
+  }
+
+  const t = {
+    agent,
+    aep,
+    trace,
+    faults: [],
+    model: undefined,
+    terminal: undefined,
+
+    async open() {
+      mkdirSync(temporary, { mode: 0o700 });
+      for (const name of ['build.sh', 'deploy.sh']) write(join(project, name), SLOW_SCRIPT);
+      t.model = await startModel();
+      const ownEnv = agent.configure({ home, project, modelUrl: t.model.url });
+      agentEnv = { ...env, ...ownEnv };
+      await aep.start();
+      const flags = scenario.answersFromElsewhere ? agent.flagsForAnswers : [];
+      const { code, stderr } = await aep.run('hooks', 'install', agent.aepName, ...flags);
+      if (code !== 0) throw new Error(`aep hooks install: ${stderr}`);
+      trace.start(agent);
+      await scenario.prepare?.(t);
+      await t.startAgent({ mode: scenario.mode });
+    },
+
+    async close() {
+      trace.stop();
+      await endProcesses(home);
+      t.model?.close();
+      rmSync(home, { recursive: true, force: true, maxRetries: 5 });
+    },
+
+    // The project folder.
+
+    path: (name) => join(project, name),
+    exists: (name) => existsSync(t.path(name)),
+    write: (name, text = '') => write(t.path(name), text),
+    addHook: (event, command) => addHook(agent, home, event, command),
+    /** Waits until `sh build.sh` or `sh deploy.sh` runs. */
+    started: (script) => until(`${script} runs`, () => t.exists(`${script}.started`)),
+    finish: (script) => t.write(`${script}.finish`),
+
+    // What a person does and sees in the terminal.
+
+    async startAgent(options = {}) {
+      const command = agent.command(options);
+      const socket = join(home, `tmux${terminals++}`);
+      t.terminal = await openTerminal({ command, cwd: project, env: agentEnv, socket, log });
+      trace.follow(t.terminal.pid);
+      await t.terminal.waitFor(agent.screen.ready);
+    },
+
+    /** Sends a prompt or a command. `steps` is the script of the model for it. */
+    async say(text, steps) {
+      if (steps) t.model.script(text, steps);
+      await t.terminal.type(text);
+      await t.terminal.press('Enter');
+    },
+
+    /** Waits until the terminal shows `text`, and the agent waits for a prompt. */
+    async idle(text) {
+      await t.terminal.waitFor(text);
+      await t.terminal.waitForNo(agent.screen.busy);
+      log('terminal is idle');
+    },
+
+    async dialog(text = agent.screen.asks) {
+      await t.terminal.waitFor(text);
+      log('terminal asks');
+    },
+
+    /** Presses a key in the dialog that shows `text`, until that is gone. */
+    choose: (key, text = agent.screen.asks) =>
+      t.terminal.pressUntil(key, async () => !(await t.terminal.has(text))),
+
+    yes: (text) => t.choose('1', text),
+    no: async (text) => t.choose((await t.terminal.screen()).match(agent.screen.no)[1], text),
+
+    async escape() {
+      await t.terminal.press('Escape');
+      await t.terminal.waitForNo(agent.screen.busy);
+      log('terminal is idle');
+    },
+
+    // Demands on aepkit. Each returns whether it was met.
+
+    /** Soon, `look` returns `expected`: a value, a pattern, `oneOf`, or a list or record. */
+    async expect(when, look, expected) {
+      let seen;
+      await poll(async () => {
+        seen = await look();
+        return matches(seen, expected);
+      }, patienceMs);
+      return note(when, expected, seen);
+    },
+
+    /** A demand on something that happens only once. */
+    expectNow: (when, seen, expected) => note(when, expected, seen),
+
+    /** Soon, aepkit says this about the session. facts.mjs lists what can be demanded. */
+    agree: (when, expected, session) => t.expect(when, () => readFacts(aep, session), expected),
+
+    /** As `agree`, and it stays so for a while. */
+    async keeps(when, expected) {
+      if (!(await t.agree(when, expected))) return false;
+      let seen;
+      await poll(async () => {
+        seen = await readFacts(aep);
+        return !matches(seen, expected);
+      }, KEEP_MS);
+      return note(`${when}, a moment later`, expected, seen);
+    },
+
+    /** Soon, the search has exactly one result for a word. */
+    finds(text) {
+      const count = async () => (await aep.call('GET /api/find', { text })).hits.length;
+      return t.expect(`results of the search for ${text}`, count, 1);
+    },
+
+    /** Returns the Event in `aep inbox` that mentions `text`. Without one, the scenario ends. */
+    async question(text = '') {
+      const mentions = (question) => JSON.stringify(question).includes(text);
+      // The command is costly, so wait for the API first.
+      await poll(
+        async () => (await aep.call('GET /api/requests')).requests.some(mentions),
+        patienceMs,
+      );
+      const found = (await aep.inbox()).find(mentions);
+      if (!found) throw new Error(`expected a question in aep inbox ${text}, saw none`);
+      return found;
+    },
+
+    /** Answers a question from elsewhere. aepkit has to accept that. */
+    respond: async (question, ...flags) =>
+      note('aep respond', 'accepted', await aep.respond(question, ...flags)),
+
+    /** Soon after an answer from elsewhere, the terminal shows `text`. */
+    goesOn: (when, text) => t.expect(when, () => t.terminal.has(text), true),
+
+    sessionId: async () => (await aep.sessions())[0].session,
+  };
+  return t;
+}

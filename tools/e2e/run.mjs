@@ -1,0 +1,113 @@
+// Runs real agents against a scripted model, and checks that aepkit agrees with their terminal.
+import { spawnSync } from 'node:child_process';
+import { availableParallelism } from 'node:os';
+import { dirname, join } from 'node:path';
+import { parseArgs } from 'node:util';
+
+import { loadCases, selectCases } from './lib/cases.mjs';
+import { write } from './lib/files.mjs';
+import { findLatest, install } from './lib/install.mjs';
+import { play } from './lib/play.mjs';
+import { interruption } from './lib/wait.mjs';
+
+const USAGE = `Usage: npm run test:agents -- [OPTION…] [NAME…]
+
+A NAME is a scenario (rename), a file in scenarios (commands), an agent (codex), or an agent with
+one of the others (codex/clear). Without a name, all cases run.
+
+  --list        list the cases, and run none
+  --latest      use the newest agents in place of the pinned ones
+  --jobs N      run N cases together (default: JOBS, or the number of cores)
+  --logs DIR    write the steps and the last screen of each case into this folder
+  --trace       add hooks, transcript lines, status file and processes to the logs
+
+For the verdicts and more variables, see tools/e2e/README.md.`;
+
+const OPTIONS = {
+  help: { type: 'boolean' },
+  list: { type: 'boolean' },
+  latest: { type: 'boolean' },
+  jobs: { type: 'string', default: process.env.JOBS ?? String(availableParallelism()) },
+  logs: { type: 'string' },
+  trace: { type: 'boolean' },
+};
+
+try {
+  await main();
+} catch (error) {
+  console.error(error.message);
+  process.exitCode = 2;
+}
+
+async function main() {
+  const { values: flags, positionals } = parseArgs({ options: OPTIONS, allowPositionals: true });
+  if (flags.help) return console.log(USAGE);
+  if (!/^[1-9]\d*$/.test(flags.jobs)) throw new Error('--jobs must be a positive integer');
+  const cases = selectCases(await loadCases(), positionals);
+  if (flags.list) {
+    for (const { name, scenario } of cases) console.log(`${name.padEnd(48)} ${scenario.expects}`);
+    return;
+  }
+  if (spawnSync('tmux', ['-V']).status !== 0) throw new Error('the agents run in tmux. Install it');
+
+  const paths = await installAgents(cases, flags);
+  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => interruption.abort());
+  const verdicts = await playAll(cases, paths, flags);
+  if (interruption.signal.aborted) throw new Error('interrupted');
+  summarize(verdicts);
+}
+
+/** Returns the PATH for each package that the cases need. */
+async function installAgents(cases, { latest }) {
+  const pinned = new Map(cases.map(({ agent }) => [agent.package, agent.version]));
+  const paths = new Map();
+  for (const [name, pinnedVersion] of pinned) {
+    const version = latest ? await findLatest(name) : pinnedVersion;
+    const folder = await install(name, version);
+    console.log(`${name} ${version}`);
+    paths.set(name, [dirname(process.execPath), folder, process.env.PATH].join(':'));
+  }
+  return paths;
+}
+
+async function playAll(cases, paths, flags) {
+  const verdicts = [];
+  const queue = cases.values();
+  async function work() {
+    for (const next of queue) {
+      const start = performance.now();
+      const path = paths.get(next.agent.package);
+      const result = await play(next, { path, isTraced: flags.trace });
+      if (interruption.signal.aborted) return;
+      verdicts.push(result.verdict);
+      report(next, result, performance.now() - start, flags);
+    }
+  }
+  await Promise.all(Array.from({ length: Number(flags.jobs) }, work));
+  return verdicts;
+}
+
+function report({ name, scenario, knownFailure }, { verdict, faults, log }, ms, { logs }) {
+  const notes = {
+    pass: [],
+    known: [knownFailure],
+    FIXED: ['It passes. Take it off tools/e2e/known-failures.txt.'],
+  };
+  console.log(`${verdict.padEnd(6)} ${name} (${Math.round(ms / 1000)} s)  ${scenario.expects}`);
+  for (const line of notes[verdict] ?? faults) console.log(`       ${line}`);
+  if (logs !== undefined) write(join(logs, `${name.replace('/', '.')}.txt`), log);
+  // In CI, the output is all that remains of a failure.
+  else if (process.env.CI && !(verdict in notes)) console.log(log);
+}
+
+/** Known failures count as skipped: they neither pass nor fail the run. */
+function summarize(verdicts) {
+  const count = (wanted) => verdicts.filter((verdict) => verdict === wanted).length;
+  const passed = count('pass');
+  const skipped = count('known');
+  const failed = verdicts.length - passed - skipped;
+  const counts = [`${passed} passed`, `${failed} failed`];
+  if (skipped > 0) counts.push(`${skipped} skipped`);
+  console.log(`tests: ${counts.join(', ')}`);
+  process.exitCode = failed > 0 ? 1 : 0;
+}

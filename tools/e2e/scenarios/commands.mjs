@@ -1,0 +1,67 @@
+import { COMPACTION, gate } from '../lib/model.mjs';
+import * as steps from '../lib/steps.mjs';
+import { FINISHED, IDLE, WORKING } from '../lib/steps.mjs';
+
+/** Commands of the agent, such as /clear. */
+export const scenarios = [
+  {
+    name: 'compact',
+    agents: ['claude', 'codex'],
+    expects: 'The session works during /compact, and waits afterwards.',
+    async run(t) {
+      await steps.firstTurn(t);
+      const hold = gate();
+      t.model.script(COMPACTION, [{ text: '<summary>Twelve orders.</summary>', hold }]);
+      await t.say('/compact');
+      await steps.reached(hold);
+      await t.agree('during /compact', WORKING);
+      hold.open();
+      await t.idle(t.agent.screen.compacted);
+      await t.keeps('after /compact', IDLE);
+    },
+  },
+  {
+    name: 'clear',
+    agents: ['claude', 'codex'],
+    expects: '/clear ends the session. The next prompt belongs to a new one.',
+    async run(t) {
+      await steps.firstTurn(t);
+      const first = await t.sessionId();
+      await t.say('/clear');
+      await t.terminal.waitForNo('There are twelve.');
+      await t.terminal.waitFor(t.agent.screen.ready);
+      await t.say('Count the returns', [{ text: 'There are three.' }]);
+      await t.idle('There are three.');
+      await t.agree('the new session', { ...FINISHED, prompts: ['Count the returns'] });
+      await t.agree('the old session', { state: 'ended', turns: ['finished'] }, first);
+    },
+  },
+  {
+    name: 'rename',
+    agents: ['claude'],
+    expects: '/rename names the session.',
+    async run(t) {
+      await steps.firstTurn(t);
+      await t.say('/rename billing-fix');
+      await t.terminal.waitFor(t.agent.screen.renamed);
+      await t.agree('after /rename', { ...FINISHED, name: /billing-fix/ });
+    },
+  },
+  {
+    name: 'resume',
+    agents: ['claude', 'codex'],
+    expects: 'A session ends with its agent, and goes on when it is resumed.',
+    async run(t) {
+      await steps.firstTurn(t);
+      const session = await t.sessionId();
+      await t.say(t.agent.quit);
+      await t.terminal.waitForExit();
+      await t.agree('after the exit', { state: 'ended' }, session);
+      await t.startAgent({ resume: session });
+      await t.terminal.waitFor('There are twelve.');
+      await t.say('Count the returns', [{ text: 'There are three.' }]);
+      await t.idle('There are three.');
+      await t.keeps('after the resume', { ...IDLE, sessions: 1, turns: ['finished', 'finished'] });
+    },
+  },
+];

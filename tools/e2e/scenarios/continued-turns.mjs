@@ -1,0 +1,72 @@
+import { gate } from '../lib/model.mjs';
+import * as steps from '../lib/steps.mjs';
+import { IDLE, WORKING } from '../lib/steps.mjs';
+import { until } from '../lib/wait.mjs';
+
+/** Work that goes on after the turn seemed to end. */
+export const scenarios = [
+  {
+    name: 'prompt-during-call',
+    agents: ['claude'],
+    expects: 'A prompt that is typed during a turn is stored once.',
+    async run(t) {
+      await steps.startBuilding(t);
+      await t.say('Also feed the zebra');
+      await t.terminal.waitFor(/queued|submitted after|send now/i);
+      t.finish('build.sh');
+      await t.idle('The build is over.');
+      await until('the model has the second prompt', () => t.model.hasRead('feed the zebra'));
+      await t.agree('at the end', IDLE);
+      await t.finds('zebra');
+    },
+  },
+  {
+    name: 'stop-hook-continues',
+    agents: ['claude'],
+    expects: 'If another Stop hook continues the turn, it works on, and the last answer counts.',
+    prepare(t) {
+      t.write(
+        'stop.sh',
+        `cat > /dev/null
+[ -e "$0.done" ] && exit
+touch "$0.done"
+echo '{"decision":"block","reason":"Run the tests first."}'`,
+      );
+      t.addHook('Stop', `sh '${t.path('stop.sh')}'`);
+    },
+    async run(t) {
+      const hold = gate();
+      await t.say('Fix the cart', [
+        { text: 'I think it works.' },
+        { text: 'Tested, papaya.', hold },
+      ]);
+      await steps.reached(hold);
+      await t.keeps('while the agent goes on', WORKING);
+      hold.open();
+      await t.idle('Tested, papaya.');
+      await t.agree('at the end', { ...IDLE, answer: 'Tested, papaya.' });
+    },
+  },
+  {
+    name: 'background-subagent',
+    agents: ['claude'],
+    expects: 'The session works while its subagent does, and the notice is not a prompt.',
+    async run(t) {
+      const hold = gate();
+      const prompt = 'Look at all invoices';
+      const input = { description: 'Audit', prompt, run_in_background: true };
+      t.model.script(prompt, [{ text: 'They are fine.', hold }]);
+      await t.say('Start an audit', [
+        { calls: [{ name: 'Agent', input }] },
+        { text: 'The audit has started.' },
+        { text: 'The audit is back.' },
+      ]);
+      await steps.reached(hold);
+      await t.terminal.waitFor(/Waiting for 1 background agent/);
+      await t.keeps('while the subagent works', { state: steps.NOT_FOR_THE_PERSON });
+      hold.open();
+      await t.idle('The audit is back.');
+      await t.agree('at the end', { ...IDLE, answer: 'The audit is back.', title: steps.NO_TAG });
+    },
+  },
+];

@@ -1,0 +1,38 @@
+import * as steps from '../lib/steps.mjs';
+import { CANCELLED, DEAD, WORKING } from '../lib/steps.mjs';
+
+/** Turns that the person or a crash ends early. */
+export const scenarios = [
+  {
+    name: 'esc-while-thinking',
+    agents: ['claude', 'codex'],
+    expects: 'Esc before the first word of the model cancels the turn.',
+    async run(t) {
+      await steps.startThinking(t, 'Think it over', { text: 'Too late.' });
+      await t.agree('while the model thinks', WORKING);
+      await t.escape();
+      await t.agree('after Esc', CANCELLED);
+    },
+  },
+  {
+    name: 'esc-during-call',
+    agents: ['claude', 'codex'],
+    expects: 'Esc during a command cancels the turn.',
+    async run(t) {
+      await steps.startBuilding(t);
+      await t.escape();
+      await t.terminal.waitFor(t.agent.screen.interrupted);
+      await t.agree('after Esc', CANCELLED);
+    },
+  },
+  {
+    name: 'killed-while-working',
+    agents: ['claude', 'codex'],
+    expects: 'A killed agent no longer works.',
+    async run(t) {
+      await steps.startBuilding(t);
+      await t.terminal.kill(t.agent.program);
+      await t.agree('after kill -9', DEAD);
+    },
+  },
+];
