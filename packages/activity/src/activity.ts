@@ -50,7 +50,7 @@ export interface SessionActivity extends Tokens {
   openCalls: Call[];
   /** Latest calls that ended, but whose agent cannot say whether they failed. */
   unclearCalls: UnclearCall[];
-  /** Requests without an answer, oldest first. */
+  /** Requests that the agent has not closed, oldest first. Their outcome is `open` or `sent`. */
   openRequests: Request[];
   /** Inputs of the latest calls, oldest first. */
   recentInputs: RecentInput[];

@@ -11,7 +11,7 @@ import {
   stringAt,
 } from './activity.js';
 import { endCall, failCall, startCall } from './calls.js';
-import { endRequest, settleRequest, startRequest } from './requests.js';
+import { endRequest, sendAnswer, settleRequest, startRequest } from './requests.js';
 import { continueTurn, endOpenTurns, endTurn, findTurn, startTurn } from './turns.js';
 import { addUsage } from './usage.js';
 
@@ -116,8 +116,8 @@ const READERS = new Map<string, (step: Step) => void>([
   ['session.ended', endSession],
   ['run.started', startRun],
   ['run.finished', finishRun],
-  ['run.failed', (step) => endRun(step, 'failed')],
-  ['run.cancelled', (step) => endRun(step, 'cancelled')],
+  ['run.failed', (step) => endTurn(step, 'failed')],
+  ['run.cancelled', (step) => endTurn(step, 'cancelled')],
   ['run.error', correctEnd],
   ['run.usage', addUsage],
   ['tool.requested', useTool],
@@ -127,6 +127,7 @@ const READERS = new Map<string, (step: Step) => void>([
   ['tool.unfinished', (step) => endCall(step, 'unfinished')],
   ['tool.status', failCall],
   ['attention.requested', ask],
+  ['control.accepted', sendAnswer],
   ['attention.answered', endRequest],
   ['attention.resolved', endRequest],
   ['attention.timeout', endRequest],
@@ -156,7 +157,7 @@ function startRun(step: Step): void {
 }
 
 function finishRun(step: Step): void {
-  endRun(step, 'finished');
+  endTurn(step, 'finished');
   addUsage(step);
 }
 
@@ -179,14 +180,6 @@ function resume({ activity, time }: Step): void {
   if (activity.endedAt !== null && time >= activity.endedAt) activity.endedAt = null;
 }
 
-function endRun(step: Step, outcome: 'finished' | 'failed' | 'cancelled'): void {
-  const turn = endTurn(step, outcome);
-  if (turn === undefined) return;
-  for (const request of step.activity.openRequests) {
-    if (request.turn === turn.number) settleRequest(step, request, 'dismissed');
-  }
-}
-
 /**
  * A transcript says that a turn has failed. Hooks have reported no end of it, or have assumed that
  * it was cancelled.
@@ -196,7 +189,7 @@ function correctEnd(step: Step): void {
   if (turn === undefined || turn.outcome === 'failed') return;
   // `endTurn` ignores a turn that already has an end.
   turn.endEvent = null;
-  endRun(step, 'failed');
+  endTurn(step, 'failed');
 }
 
 /** A session that has ended can be resumed under its old name. */

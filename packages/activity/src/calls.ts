@@ -37,7 +37,10 @@ export function endCall(
   step.changed({ kind: 'call', row: call });
 
   const status = stringAt(data, 'status') ?? '';
-  call.outcome = outcome === 'completed' && /^(?:error|fail)/.test(status) ? 'failed' : outcome;
+  const isFailure = outcome === 'completed' && /^(?:error|fail)/.test(status);
+  const reported = isFailure ? 'failed' : outcome;
+  // Agents report the denial by a person as a failure, or not at all.
+  if (call.outcome !== 'denied' || reported === 'completed') call.outcome = reported;
   // The call stays open, because its real end may still come.
   if (outcome === 'unfinished') return;
 
@@ -49,10 +52,22 @@ export function endCall(
   readResult(step, call);
 
   // A denied call has not run.
-  if (outcome !== 'denied') setLastDuration(activity.recentInputs, call.inputDigest, call.ms);
+  if (call.outcome !== 'denied') setLastDuration(activity.recentInputs, call.inputDigest, call.ms);
   if (status === 'unknown') rememberUnclear(step, call);
   addToTotal(step, call.turn, 'toolMs', call.ms ?? 0);
   if (call.outcome === 'failed') addToTotal(step, call.turn, 'failedCalls', 1);
+}
+
+/**
+ * Marks a call as denied by a person. No Event of the call says so, because `tool.denied` is only
+ * for rules (AEP-0002 §4.1). The call stays open, because the agent may still report its end.
+ */
+export function denyCall(step: Step, number: number | null): void {
+  const call = step.activity.openCalls.find((open) => open.number === number);
+  if (call === undefined) return;
+  call.outcome = 'denied';
+  call.endedAt = step.time;
+  step.changed({ kind: 'call', row: call });
 }
 
 /** Returns the call that an Event ends: by its cause, or else by the agent's id of the call. */

@@ -8,6 +8,7 @@ export {
   STATE_NAMES,
   visibleText,
 } from './words.js';
+export { computeOutcome, CONFIRM_WITHIN_MS, findWaitingRequests } from './request-outcome.js';
 export { readPermission } from './requests.js';
 export { toOverview, QUIET_AFTER_MS, computeStatus } from './status.js';
 export { findSearchText } from './texts.js';

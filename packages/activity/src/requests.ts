@@ -4,6 +4,7 @@ import { timeMs } from '@aepkit/envelope';
 import { elementsOf } from '@aepkit/utils';
 
 import { type Step, stringAt } from './activity.js';
+import { denyCall } from './calls.js';
 import type { Request } from './rows.js';
 import { addToTotal, findTurn } from './turns.js';
 
@@ -22,6 +23,8 @@ export function startRequest(step: Step): void {
   const request: Request = {
     number: activity.requests,
     turn: findTurn(step)?.number ?? null,
+    call:
+      activity.openCalls.findLast(({ startEvent }) => startEvent === event.cause)?.number ?? null,
     event: event.id,
     kind: stringAt(data, 'kind') ?? 'other',
     tool: event.subject ?? null,
@@ -63,6 +66,21 @@ export function readPermission(prompt: string): {
     : { what: lines.join('\n'), why: details ?? null };
 }
 
+/**
+ * Handles `control.accepted`. With a request as its subject, it says that an answer is on its way
+ * to the agent. An ack never says that a command has taken effect (AEP-0004 §1).
+ */
+export function sendAnswer(step: Step): void {
+  const { activity, event, data } = step;
+  const request = activity.openRequests.find((open) => open.event === event.subject);
+  if (request?.outcome !== 'open') return;
+  request.answer = stringAt(data, 'option');
+  request.answeredBy = stringAt(data, 'by');
+  request.answeredVia = 'control';
+  request.outcome = 'sent';
+  endWait(step, request);
+}
+
 /** Handles `attention.answered`, `attention.resolved`, `attention.timeout`. */
 export function endRequest(step: Step): void {
   const { activity, event, data } = step;
@@ -75,6 +93,7 @@ export function endRequest(step: Step): void {
     request.answeredBy = stringAt(data, 'by');
     request.answeredVia = stringAt(data, 'via');
     settleRequest(step, request, 'answered');
+    if (stringAt(data, 'answer', 'option') === 'deny') denyCall(step, request.call);
   } else if (event.type === 'attention.timeout') {
     settleRequest(step, request, 'expired');
   } else {
@@ -93,10 +112,19 @@ export function settleRequest(
   request: Request,
   outcome: 'answered' | 'dismissed' | 'auto' | 'expired',
 ): void {
-  const { activity, time } = step;
+  const { activity } = step;
   activity.openRequests = activity.openRequests.filter((open) => open !== request);
-  request.outcome = outcome;
-  request.settledAt = time;
+  if (request.outcome === 'sent') {
+    request.outcome = outcome === 'answered' ? outcome : 'unconfirmed';
+    step.changed({ kind: 'request', row: request });
+  } else {
+    request.outcome = outcome;
+    endWait(step, request);
+  }
+}
+
+function endWait(step: Step, request: Request): void {
+  request.settledAt = step.time;
   step.changed({ kind: 'request', row: request });
-  addToTotal(step, request.turn, 'waitedMs', Math.max(0, time - request.askedAt));
+  addToTotal(step, request.turn, 'waitedMs', Math.max(0, step.time - request.askedAt));
 }

@@ -57,7 +57,10 @@ export interface Call {
   endedAt: number | null;
   /** Duration as the agent states it, or else from start to end. Null if neither is known. */
   ms: number | null;
-  /** `unfinished`: no end was reported, and the turn has ended. */
+  /**
+   * `denied`: a person or a rule of the agent kept it from running. `unfinished`: no end was
+   * reported, and the turn has ended.
+   */
   outcome: 'running' | 'completed' | 'failed' | 'denied' | 'unfinished';
   error: string | null;
   /** Exit code of a command that failed. Null unless the stored output says it. */
@@ -86,6 +89,8 @@ export interface Call {
 export interface Request {
   readonly number: number;
   readonly turn: number | null;
+  /** Number in `Call` of the call that it is about. Null if the agent names none. */
+  readonly call: number | null;
   /** Id of the Event that has the whole question. An answer refers to this id. */
   readonly event: string;
   /** `permission`, `input`, `auth`, `review`, `form` or `other`. */
@@ -99,9 +104,15 @@ export interface Request {
   readonly askedAt: number;
   /** When the agent stops waiting for an answer from elsewhere. */
   readonly expiresAt: number | null;
+  /** When it stopped waiting for a person. For an answer from elsewhere: when that was sent. */
   settledAt: number | null;
-  /** `auto`: the agent continued without an answer. `expired`: nobody answered in time. */
-  outcome: 'open' | 'answered' | 'dismissed' | 'auto' | 'expired';
+  /**
+   * - `sent`: an answer is on its way, and the agent has not confirmed it yet.
+   * - `unconfirmed`: the request has ended, and the agent never confirmed that answer.
+   * - `auto`: the agent continued without an answer.
+   * - `expired`: nobody answered in time.
+   */
+  outcome: 'open' | 'sent' | 'answered' | 'unconfirmed' | 'dismissed' | 'auto' | 'expired';
   /** Id of the option that was chosen, or the text that was given. */
   answer: string | null;
   answeredBy: string | null;

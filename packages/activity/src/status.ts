@@ -1,5 +1,6 @@
 import type { SessionActivity } from './activity.js';
 import { findLastDuration } from './recent-inputs.js';
+import { findWaitingRequests } from './request-outcome.js';
 import type { Call, Request, Tokens, Turn } from './rows.js';
 
 /** State of a session, for the person who runs the agent. */
@@ -35,7 +36,7 @@ export const QUIET_AFTER_MS = 1_800_000;
 export function computeStatus(activity: SessionActivity, now: number, seenAt = 0): SessionStatus {
   const { endedAt, lastAt, recentTurns } = activity;
   if (endedAt !== null) return { state: 'ended', since: endedAt, inferred: false };
-  const open = findWaitingRequest(activity, now);
+  const [open] = findWaitingRequests(activity, now);
   if (open !== undefined) return { state: 'asks-you', since: open.askedAt, inferred: false };
 
   const isSilent = now - lastAt >= QUIET_AFTER_MS;
@@ -62,14 +63,6 @@ function findOpenWork({ recentTurns, openCalls }: SessionActivity): Turn | Call 
   );
 }
 
-/**
- * Returns the oldest request that has not expired. An agent does not always report that it has
- * stopped waiting.
- */
-function findWaitingRequest({ openRequests }: SessionActivity, now: number): Request | undefined {
-  return openRequests.find(({ expiresAt }) => expiresAt === null || expiresAt > now);
-}
-
 type Identity = Pick<
   SessionActivity,
   'source' | 'session' | 'agent' | 'folder' | 'branch' | 'model' | 'startedAt' | 'lastAt'
@@ -90,7 +83,7 @@ export interface SessionOverview extends SessionStatus, Readonly<Identity>, Read
     (Pick<Call, 'tool' | 'text' | 'startedAt'> & { readonly usualMs: number | null }) | null;
   /** The oldest request that waits for an answer. */
   readonly asks: Pick<Request, 'tool' | 'text'> | null;
-  /** Number of requests without a reported end, including expired ones. */
+  /** Number of requests without a reported end, including expired ones and sent answers. */
   readonly openRequests: number;
 }
 
@@ -99,7 +92,7 @@ const SHORT_ID_LENGTH = 8;
 
 /** Returns what a list of sessions shows. For the parameters see {@link computeStatus}. */
 export function toOverview(activity: SessionActivity, now: number, seenAt = 0): SessionOverview {
-  const request = findWaitingRequest(activity, now);
+  const [request] = findWaitingRequests(activity, now);
   return {
     source: activity.source,
     session: activity.session,

@@ -56,22 +56,18 @@ export function continueTurn(step: Step): void {
 }
 
 /**
- * Handles `run.finished`, `run.failed`, `run.cancelled`. Returns the turn, unless it had ended
- * before.
+ * Handles `run.finished`, `run.failed`, `run.cancelled`. Requests stay open: a subagent in the
+ * background can still ask, and only the agent closes a request (AEP-0002 §7.2).
  */
-export function endTurn(
-  step: Step,
-  outcome: 'finished' | 'failed' | 'cancelled',
-): Turn | undefined {
+export function endTurn(step: Step, outcome: 'finished' | 'failed' | 'cancelled'): void {
   const { event, data, time } = step;
   const turn = findTurn(step) ?? addTurn(step, time - (numberAt(data, 'duration_ms') ?? 0));
-  if (turn.endEvent !== null) return undefined;
+  if (turn.endEvent !== null) return;
   turn.endEvent = event.id;
   turn.answer = stringAt(data, 'summary');
   turn.error =
     outcome === 'failed' ? (stringAt(data, 'error', 'message') ?? stringAt(data, 'reason')) : null;
   setOutcome(step, turn, outcome);
-  return turn;
 }
 
 /**

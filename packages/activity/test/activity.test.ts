@@ -280,14 +280,14 @@ describe('requests', () => {
     ).toMatchObject([{ outcome }]);
   });
 
-  it('end with their turn', () => {
+  it('stay open after their turn, until the agent closes them', () => {
     const event = writer();
     const events = [
       event('run.started', { run: 'r' }),
       event('attention.requested', { run: 'r', ...ask }),
       event('run.finished', { run: 'r' }),
     ];
-    expect(read(events).requests).toMatchObject([{ outcome: 'dismissed' }]);
+    expect(read(events).requests).toMatchObject([{ outcome: 'open' }]);
   });
 });
 

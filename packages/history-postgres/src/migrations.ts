@@ -14,6 +14,12 @@ const VERSION_3_TO_4 = `
   UPDATE activities SET json = replace(json, ',"helper":', ',"subagent":');
 `;
 
+/** Only the requests in an activity have the member `event`. */
+const VERSION_4_TO_5 = `
+  UPDATE facts SET data = data || '{"call":null}' WHERE kind = 'requests';
+  UPDATE activities SET json = replace(json, ',"event":', ',"call":null,"event":');
+`;
+
 /** Changes a schema from one version to a later one. */
 export interface Migration {
   /** 0: an empty database. */
@@ -32,6 +38,7 @@ export interface Migration {
 export const MIGRATIONS: readonly Migration[] = [
   { from: 0, to: 4, sql: SCHEMA, isBreaking: true },
   { from: 3, to: 4, sql: VERSION_3_TO_4, isBreaking: true },
+  { from: 4, to: 5, sql: VERSION_4_TO_5, isBreaking: true },
 ];
 
 /**

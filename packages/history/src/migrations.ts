@@ -15,6 +15,12 @@ const VERSION_4_TO_5 = `
   UPDATE activities SET json = replace(json, ',"helper":', ',"subagent":');
 `;
 
+/** Only the requests in an activity have the member `event`. */
+const VERSION_5_TO_6 = `
+  ALTER TABLE requests ADD COLUMN call INTEGER;
+  UPDATE activities SET json = replace(json, ',"event":', ',"call":null,"event":');
+`;
+
 /** Changes a schema from one version to a later one. */
 export interface Migration {
   /** 0: an empty file. */
@@ -30,6 +36,7 @@ export interface Migration {
 export const MIGRATIONS: readonly Migration[] = [
   { from: 0, to: 5, sql: TABLES },
   { from: 4, to: 5, sql: VERSION_4_TO_5 },
+  { from: 5, to: 6, sql: VERSION_5_TO_6 },
 ];
 
 /** The version that this package writes. */

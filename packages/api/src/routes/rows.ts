@@ -85,6 +85,7 @@ export const REQUEST = Type.Object(
     sessionId: NUMBER,
     number: NUMBER,
     turn: NUMBER_OR_NULL,
+    call: NUMBER_OR_NULL,
     event: METADATA,
     kind: METADATA,
     tool: nullable(METADATA),
@@ -93,14 +94,17 @@ export const REQUEST = Type.Object(
     askedAt: NUMBER,
     expiresAt: NUMBER_OR_NULL,
     settledAt: NUMBER_OR_NULL,
-    outcome: Type.Enum(['open', 'answered', 'dismissed', 'auto', 'expired']),
+    outcome: Type.Enum(['open', 'sent', 'answered', 'unconfirmed', 'dismissed', 'auto', 'expired']),
     decision: CONTENT,
     decidedBy: nullable(METADATA),
     decidedVia: nullable(METADATA),
   },
   { title: 'Request' },
 );
-/** A question of an agent, with the beginning of its text. */
+/**
+ * A question of an agent, with the beginning of its text. A decision is `sent` until the agent
+ * confirms it, and then `answered`. After 30 seconds without that, it is `unconfirmed`.
+ */
 export type Request = Data<typeof REQUEST>;
 
 /** Schema of {@link Usage}. */

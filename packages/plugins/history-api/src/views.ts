@@ -2,7 +2,7 @@
 // caller may not see, by the schema of the route. Only Events and the names of sessions are reduced
 // here, and their schemas say so with `gated`.
 import type { Principal } from '@aepkit/access';
-import { toOverview } from '@aepkit/activity';
+import { computeOutcome, toOverview } from '@aepkit/activity';
 import type { Request, Session } from '@aepkit/api';
 import { mayReadContent } from '@aepkit/api/server';
 import type { WireEvent } from '@aepkit/envelope';
@@ -11,7 +11,14 @@ import { gate } from '@aepkit/taxonomy';
 import { RouteError } from '@aepkit/utils/http';
 
 /** Outcomes of questions that no longer wait. */
-export const SETTLED: readonly string[] = ['answered', 'dismissed', 'auto', 'expired'];
+export const SETTLED: readonly string[] = [
+  'sent',
+  'answered',
+  'unconfirmed',
+  'dismissed',
+  'auto',
+  'expired',
+];
 
 /**
  * Throws RouteError `key-needed` unless a caller may read content. For queries by word or folder,
@@ -34,7 +41,13 @@ export function viewEvent(event: WireEvent, { ceiling = 'full' }: Principal): Wi
 /** Returns a request for the API. */
 export function viewRequest(row: StoredRow<'requests'>): Request {
   const { answer, answeredBy, answeredVia, ...request } = row;
-  return { ...request, decision: answer, decidedBy: answeredBy, decidedVia: answeredVia };
+  return {
+    ...request,
+    outcome: computeOutcome(row, Date.now()),
+    decision: answer,
+    decidedBy: answeredBy,
+    decidedVia: answeredVia,
+  };
 }
 
 /**
