@@ -1770,6 +1770,9 @@ importers:
       '@aepkit/storage':
         specifier: workspace:*
         version: link:../../packages/storage
+      '@aepkit/testkit':
+        specifier: workspace:*
+        version: link:../testkit
 
   tools/eslint-config:
     dependencies:

@@ -7,6 +7,7 @@ import { parseArgs } from 'node:util';
 import { loadCases, selectCases } from './lib/cases.mjs';
 import { write } from './lib/files.mjs';
 import { findLatest, install } from './lib/install.mjs';
+import { closeBrowser } from './lib/page.mjs';
 import { play } from './lib/play.mjs';
 import { interruption } from './lib/wait.mjs';
 
@@ -52,7 +53,7 @@ async function main() {
 
   const paths = await installAgents(cases, flags);
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => interruption.abort());
-  const verdicts = await playAll(cases, paths, flags);
+  const verdicts = await playAll(cases, paths, flags).finally(closeBrowser);
   if (interruption.signal.aborted) throw new Error('interrupted');
   summarize(verdicts);
 }
@@ -90,6 +91,7 @@ async function playAll(cases, paths, flags) {
 function report({ name, scenario, knownFailure }, { verdict, faults, log }, ms, { logs }) {
   const notes = {
     pass: [],
+    skip: faults,
     known: [knownFailure],
     FIXED: ['It passes. Take it off tools/e2e/known-failures.txt.'],
   };
@@ -104,7 +106,7 @@ function report({ name, scenario, knownFailure }, { verdict, faults, log }, ms, 
 function summarize(verdicts) {
   const count = (wanted) => verdicts.filter((verdict) => verdict === wanted).length;
   const passed = count('pass');
-  const skipped = count('known');
+  const skipped = count('known') + count('skip');
   const failed = verdicts.length - passed - skipped;
   const counts = [`${passed} passed`, `${failed} failed`];
   if (skipped > 0) counts.push(`${skipped} skipped`);

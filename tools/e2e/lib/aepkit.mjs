@@ -8,6 +8,7 @@ import { readOwnerToken } from '@aepkit/access/owner-token';
 import { createClient } from '@aepkit/api/client';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 
+import { write } from './files.mjs';
 import { AGENT_PATIENCE_MS, poll } from './wait.mjs';
 
 const AEP = fileURLToPath(new URL('bin/aep.js', import.meta.resolve('@aepkit/cli/package.json')));
@@ -65,9 +66,19 @@ export function createAepkit({ env, cwd, log }) {
       return code === 0 ? 'accepted' : 'refused';
     },
 
+    /** Replaces the settings file. Values are strings, numbers, booleans or lists of those. */
+    configure(settings) {
+      const lines = Object.entries(settings).map(
+        ([key, value]) => `${key} = ${JSON.stringify(value)}`,
+      );
+      write(join(env.HOME, '.config/aepkit/config.toml'), lines.join('\n'));
+    },
+
     /** Starts the collector, with further flags if there are any. */
     async start(...flags) {
-      const words = [AEP, 'collector', '--port', '0', '--capture', 'redacted', ...flags];
+      // After a restart, an open page has to find the collector again.
+      const port = aep.url === undefined ? '0' : new URL(aep.url).port;
+      const words = [AEP, 'collector', '--port', port, '--capture', 'redacted', ...flags];
       const child = spawn(process.execPath, words, { env, cwd, stdio: ['ignore', 'pipe', 'pipe'] });
       collector = { child, exited: once(child, 'exit') };
       let output = '';

@@ -19,6 +19,7 @@ import { text as readText } from 'node:stream/consumers';
 export const COMPACTION = Symbol('compaction');
 
 const COMPACTION_REQUEST = /detailed summary of (the|this) conversation|CHECKPOINT COMPACTION/i;
+const TITLE = 'Some work';
 const USAGE = { input: 1000, cached: 0, output: 100 };
 const LIMITS = { fiveHours: 42, week: 17 };
 const FIVE_HOURS_S = 5 * 3600;
@@ -50,7 +51,11 @@ export async function startModel() {
     const body = JSON.parse(raw);
     const isSideRequest = !body.tools?.length || body.text?.format !== undefined;
     if (!isSideRequest) requests.push(raw);
-    const step = nextStep(scripts, api.conversation(body), isSideRequest);
+    const step = nextStep(
+      scripts,
+      api.conversation(body),
+      isSideRequest ? titleFor(raw) : undefined,
+    );
     if (step.hold) {
       step.hold.isReached = true;
       await step.hold.opened;
@@ -85,13 +90,18 @@ export async function startModel() {
   };
 }
 
+/** Agents ask for the title of a session in a request without tools. */
+function titleFor(request) {
+  return request.includes('You are a title generator') ? TITLE : JSON.stringify({ title: TITLE });
+}
+
 /** Finds the latest prompt that has a script, and counts the model's answers since. */
-function nextStep(scripts, conversation, isSideRequest) {
+function nextStep(scripts, conversation, title) {
   const lastWords = conversation.findLast(({ isModel, text }) => !isModel && text)?.text ?? '';
   if (COMPACTION_REQUEST.test(lastWords)) {
     return scripts.get(COMPACTION)?.[0] ?? { text: '<summary>Some work was done.</summary>' };
   }
-  if (isSideRequest) return { text: '{"title":"Some work"}', usage: { input: 0, output: 0 } };
+  if (title !== undefined) return { text: title, usage: { input: 0, output: 0 } };
   const prompts = [...scripts.keys()].filter((prompt) => prompt !== COMPACTION);
   let steps = [];
   let answers = 0;

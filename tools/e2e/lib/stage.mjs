@@ -4,7 +4,15 @@
 // - `terminal.waitFor` and `until` wait for the agent. If that fails, the scenario is BROKEN.
 // - `agree`, `keeps` and `expect` make demands on aepkit. If one is not met, the scenario FAILS.
 //   It goes on nevertheless, so that one run shows all faults and checks the whole oracle.
-import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -13,6 +21,7 @@ import { readFacts } from './facts.mjs';
 import { write } from './files.mjs';
 import { describeDifference, matches } from './match.mjs';
 import { startModel } from './model.mjs';
+import { openWindow } from './page.mjs';
 import { endProcesses } from './processes.mjs';
 import { openTerminal } from './terminal.mjs';
 import { createTrace } from './trace.mjs';
@@ -48,6 +57,7 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
   const { log } = trace;
   const aep = createAepkit({ env, cwd: project, log });
   const patienceMs = isKnownToFail ? SHORT_PATIENCE_MS : PATIENCE_MS;
+  const notifications = join(home, 'notifications.jsonl');
   let terminals = 0;
   let agentEnv;
 
@@ -71,6 +81,7 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
     faults: [],
     model: undefined,
     terminal: undefined,
+    page: undefined,
 
     async open() {
       mkdirSync(temporary, { mode: 0o700 });
@@ -78,6 +89,11 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
       t.model = await startModel();
       const ownEnv = agent.configure({ home, project, modelUrl: t.model.url });
       agentEnv = { ...env, ...ownEnv };
+      writeFileSync(notifications, '');
+      aep.configure({
+        'notify-command': ['sh', '-c', 'cat >> "$0"', notifications],
+        ...scenario.settings,
+      });
       await aep.start();
       const flags = scenario.answersFromElsewhere ? agent.flagsForAnswers : [];
       const { code, stderr } = await aep.run('hooks', 'install', agent.aepName, ...flags);
@@ -89,6 +105,7 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
 
     async close() {
       trace.stop();
+      await t.page?.close();
       await endProcesses(home);
       t.model?.close();
       rmSync(home, { recursive: true, force: true, maxRetries: 5 });
@@ -111,6 +128,7 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
       const socket = join(home, `tmux${terminals++}`);
       t.terminal = await openTerminal({ command, cwd: project, env: agentEnv, socket, log });
       trace.follow(t.terminal.pid);
+      if (terminals === 1) await agent.greet?.(t.terminal);
       await t.terminal.waitFor(agent.screen.ready);
     },
 
@@ -137,13 +155,32 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
     choose: (key, text = agent.screen.asks) =>
       t.terminal.pressUntil(key, async () => !(await t.terminal.has(text))),
 
-    yes: (text) => t.choose('1', text),
-    no: async (text) => t.choose((await t.terminal.screen()).match(agent.screen.no)[1], text),
+    yes: async (text) => t.choose(agent.keys.yes(await t.terminal.screen()), text),
+    no: async (text) => t.choose(agent.keys.no(await t.terminal.screen()), text),
 
+    /** Interrupts the turn, as a person does with Esc. */
     async escape() {
-      await t.terminal.press('Escape');
+      await agent.keys.interrupt(t.terminal);
       await t.terminal.waitForNo(agent.screen.busy);
       log('terminal is idle');
+    },
+
+    // What a person sees elsewhere.
+
+    /** Opens the page at the address that `aep console` prints. Returns a page of Playwright. */
+    async openPage() {
+      t.page = await openWindow();
+      const { code, stdout, stderr } = await aep.run('console');
+      if (code !== 0) throw new Error(`aep console: ${stderr}`);
+      await t.page.goto(stdout.trim());
+      return t.page;
+    },
+
+    /** Returns all notifications so far, as `notify-command` gets them. */
+    notifications() {
+      // The last part is empty, or still being written.
+      const lines = readFileSync(notifications, 'utf8').split('\n').slice(0, -1);
+      return lines.map((line) => JSON.parse(line));
     },
 
     // Demands on aepkit. Each returns whether it was met.
@@ -174,6 +211,13 @@ export function createStage({ agent, scenario, path, isTraced, isKnownToFail }) 
       }, KEEP_MS);
       return note(`${when}, a moment later`, expected, seen);
     },
+
+    /** Soon, the elements of the open page that match `selector` have this list of texts. */
+    shows: (when, selector, texts) =>
+      t.expect(`the page, ${when}`, () => t.page.locator(selector).allInnerTexts(), texts),
+
+    /** Soon, this is the list of all notifications, such as `[{ reason: 'asks-you' }]`. */
+    notified: (when, expected) => t.expect(`notifications ${when}`, t.notifications, expected),
 
     /** Soon, the search has exactly one result for a word. */
     finds(text) {

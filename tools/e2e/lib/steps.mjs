@@ -30,10 +30,17 @@ export async function firstTurn(t) {
   await t.agree('after the first turn', FINISHED);
 }
 
+/** One turn that an error of the API ends. */
+export async function failTurn(t) {
+  const error = { status: 400, type: 'invalid_request_error', message: 'The model is tired.' };
+  await t.say('Count the invoices', [{ error }]);
+  await t.idle('The model is tired.');
+}
+
 /** Sends a prompt, and returns the gate that holds the model's answer back. */
-export async function startThinking(t, prompt, step) {
+export async function startThinking(t, prompt, step, ...then) {
   const hold = gate();
-  await t.say(prompt, [{ ...step, hold }]);
+  await t.say(prompt, [{ ...step, hold }, ...then]);
   await reached(hold);
   await t.terminal.waitFor(t.agent.screen.busy);
   return hold;

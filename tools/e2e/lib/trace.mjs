@@ -86,6 +86,13 @@ export function createTrace(home, isOn) {
     living = now;
   }
 
+  function addRecordingHooks(agent) {
+    const { hooks } = JSON.parse(read(join(home, agent.hooksFile)));
+    for (const event of new Set([...Object.keys(hooks), 'PreCompact'])) {
+      addHook(agent, home, event, `printf '%s\\n' "$(cat)" >> '${hookLog}'`);
+    }
+  }
+
   /** Looks must not overlap: on a busy machine they would pile up. */
   async function repeat(look, everyMs) {
     while (!isStopped) {
@@ -108,10 +115,8 @@ export function createTrace(home, isOn) {
 
     start(agent) {
       if (!isOn) return;
-      const { hooks } = JSON.parse(read(join(home, agent.hooksFile)));
-      for (const event of new Set([...Object.keys(hooks), 'PreCompact'])) {
-        addHook(agent, home, event, `printf '%s\\n' "$(cat)" >> '${hookLog}'`);
-      }
+      if (agent.addRecorder) agent.addRecorder(home);
+      else addRecordingHooks(agent);
       void repeat(lookAtFiles, FILES_EVERY_MS);
       void repeat(lookAtProcesses, PROCESSES_EVERY_MS);
     },

@@ -11,6 +11,9 @@ export const AGENT_PATIENCE_MS = seconds('AGENT_PATIENCE', 90);
 /** The agent did not do what the scenario assumes. That says nothing about aepkit. */
 export class BrokenScenario extends Error {}
 
+/** This machine lacks a program that the scenario needs. */
+export class SkippedScenario extends Error {}
+
 /** Abort this to make all waiting fail, so that each scenario cleans up as usual. */
 export const interruption = new AbortController();
 

@@ -39,9 +39,7 @@ export const scenarios = [
     agents: ['claude', 'codex'],
     expects: 'An error of the API fails the turn, and the next turn works.',
     async run(t) {
-      const error = { status: 400, type: 'invalid_request_error', message: 'The model is tired.' };
-      await t.say('Count the orders', [{ error }]);
-      await t.idle('The model is tired.');
+      await steps.failTurn(t);
       await t.agree('after the error', { state: 'failed', turns: ['failed'], error: /tired/ });
       await t.say('Try once more', [{ text: 'There are twelve.' }]);
       await t.idle('There are twelve.');

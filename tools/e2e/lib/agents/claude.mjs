@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 
 import { writeJson } from '../files.mjs';
+import { NUMBERED_KEYS } from './keys.mjs';
 
 /** Claude Code. */
 export const claude = {
@@ -52,7 +53,7 @@ export const claude = {
     interrupted: /Interrupted/,
     compacted: /Compacted/,
     renamed: /renamed to/i,
-    no: /(\d)\. No\b/,
   },
+  keys: NUMBERED_KEYS,
   quit: '/exit',
 };

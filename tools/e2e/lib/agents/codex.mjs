@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 
 import { write } from '../files.mjs';
+import { NUMBERED_KEYS } from './keys.mjs';
 
 /** Codex, with its turns in the process of the terminal. */
 export const codex = {
@@ -26,7 +27,7 @@ export const codex = {
         'tui.animations = false',
         'tui.screen_reader_detection_done = true',
         '[features]',
-        ...['plugins', 'remote_plugin', 'apps', 'daemon_auto_start'].map((key) => `${key} = false`),
+        ...['plugins', 'remote_plugin', 'apps'].map((key) => `${key} = false`),
         '[model_providers.mock]',
         'name = "mock"',
         `base_url = "${modelUrl}/v1"`,
@@ -68,7 +69,22 @@ export const codex = {
     interrupted: /interrupted/i,
     compacted: /Context compacted/,
     renamed: /· billing-fix|renamed to/i,
-    no: /(\d)\. No\b/,
   },
+  keys: NUMBERED_KEYS,
   quit: '/quit',
+};
+
+/** Codex with its default: turns and hooks run in a shared server, which outlives the terminal. */
+export const sharedCodex = {
+  ...codex,
+  name: 'codex-shared',
+  command: ({ resume }) => (resume ? ['codex', 'resume', resume] : ['codex']),
+
+  // The flag that skips this question does not reach the server.
+  async greet(terminal) {
+    const question = /Trust all and continue/;
+    await terminal.waitFor(question);
+    await terminal.pressUntil('2', async () => !(await terminal.has(/› 1\. Review hooks/)));
+    if (await terminal.has(question)) await terminal.press('Enter');
+  },
 };

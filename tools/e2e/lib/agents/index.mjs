@@ -11,9 +11,13 @@
 //   command          returns its command line
 //   run, runAsking   return the call of a shell command that needs no permission, or needs it
 //   screen           patterns for what its terminal shows
+//   keys             `yes` and `no` return the key for a dialog on a screen. `interrupt` presses Esc
+//   greet            optional: answers the questions of a first start in the terminal
+//   addRecorder      for `--trace`, if it has plugins in place of `hooksFile`
 //   quit             the command that ends it
 import { claude } from './claude.mjs';
-import { codex } from './codex.mjs';
+import { codex, sharedCodex } from './codex.mjs';
+import { opencode, opencode2 } from './opencode.mjs';
 
 /** The agents that scenarios can name. */
-export const AGENTS = [claude, codex];
+export const AGENTS = [claude, codex, sharedCodex, opencode, opencode2];

@@ -1,0 +1,46 @@
+import * as steps from '../lib/steps.mjs';
+
+const STATE = '.strip .state p';
+
+/** The page and the notifications, beside the terminal. */
+export const scenarios = [
+  {
+    name: 'page-follows-a-turn',
+    agents: ['claude'],
+    answersFromElsewhere: true,
+    expects: 'The page shows each state of a turn, and its Allow lets the command run.',
+    async run(t) {
+      const page = await t.openPage();
+      const calls = [t.agent.runAsking('sh deploy.sh')];
+      const hold = await steps.startThinking(t, 'Release the shop', { calls }, { text: 'Done.' });
+      await t.shows('while the model thinks', STATE, ['Working']);
+      hold.open();
+      await t.shows('at the prompt', STATE, ['Asks you']);
+      await t.shows('the card', '.card', [/sh deploy\.sh/]);
+      await page.getByRole('button', { name: 'Allow', exact: true }).click();
+      await t.expect('the command runs', () => t.exists('deploy.sh.started'), true);
+      await t.shows('while the command runs', STATE, ['Working']);
+      t.finish('deploy.sh');
+      await t.idle('Done.');
+      await t.shows('at the end', STATE, ['Your turn']);
+      await t.shows('the answers of today', '.answered li', [/Allowed[^]*sh deploy\.sh/]);
+    },
+  },
+  {
+    name: 'notifications-follow-a-turn',
+    agents: ['claude', 'codex'],
+    settings: { 'notify-delay-ms': 0, 'notify-text': true },
+    expects: 'A prompt, the end of a turn and a failure each send one notification.',
+    async run(t) {
+      const asks = { reason: 'asks-you', text: /touch released\.txt/ };
+      await steps.startAsking(t);
+      await t.notified('at the prompt', [asks]);
+      await t.yes();
+      await t.idle('That was all.');
+      const finished = { reason: 'your-turn', text: /finished/ };
+      await t.notified('after the turn', [asks, finished]);
+      await steps.failTurn(t);
+      await t.notified('after the error', [asks, finished, { reason: 'failed', text: /tired/ }]);
+    },
+  },
+];
