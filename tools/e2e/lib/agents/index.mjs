@@ -11,7 +11,7 @@
 //   command          returns its command line
 //   run, runAsking   return the call of a shell command that needs no permission, or needs it
 //   screen           patterns for what its terminal shows
-//   keys             `yes` and `no` return the key for a dialog on a screen. `interrupt` presses Esc
+//   keys             `yes` and `no` return the key for a dialog on a screen. `interrupt` is Esc
 //   greet            optional: answers the questions of a first start in the terminal
 //   addRecorder      for `--trace`, if it has plugins in place of `hooksFile`
 //   quit             the command that ends it
