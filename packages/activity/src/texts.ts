@@ -22,6 +22,12 @@ export interface EventText {
 const MAX_CHARS = 4000;
 
 /**
+ * Vendor types with text: the error of a turn that only a transcript reports, and a prompt that was
+ * typed during a turn. `MEMBERS` has them without the prefix.
+ */
+const VENDOR = /^x\.[^.]+\.(run\.error|message\.submitted)$/;
+
+/**
  * By Event type: the place, and the paths to text in `data`. Only the first path with text counts,
  * since `args` has the same content as `args_redacted`.
  */
@@ -29,8 +35,10 @@ const MEMBERS: Readonly<
   Record<string, readonly [place: TextPlace, ...paths: readonly (readonly string[])[]]>
 > = {
   'run.started': ['prompt', ['prompt']],
+  'message.submitted': ['prompt', ['text']],
   'run.finished': ['answer', ['summary']],
   'run.failed': ['error', ['error', 'message']],
+  'run.error': ['error', ['error', 'message']],
   'tool.requested': ['command', ['args'], ['args_redacted']],
   'tool.completed': ['output', ['result'], ['result_redacted']],
   'tool.failed': ['error', ['error', 'message']],
@@ -55,9 +63,8 @@ export const FILE_MEMBERS: readonly string[] = [
  * capture level `redacted`.
  */
 export function findSearchText({ type, data }: AepEvent): EventText | undefined {
-  // Codex and Gemini CLI report a failed turn only in their transcripts, as `x.{agent}.run.error`.
-  const coreType = type.endsWith('.run.error') ? 'run.failed' : type;
-  const members = Object.hasOwn(MEMBERS, coreType) ? MEMBERS[coreType] : undefined;
+  const name = VENDOR.exec(type)?.[1] ?? type;
+  const members = Object.hasOwn(MEMBERS, name) ? MEMBERS[name] : undefined;
   if (members === undefined) return undefined;
   const [place, ...paths] = members;
   for (const path of paths) {

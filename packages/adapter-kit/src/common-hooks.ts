@@ -4,6 +4,7 @@ import type { AdapterSpec, HookMapping } from './define-adapter.js';
 import type { Decision } from './hook-adapter.js';
 import type { HookCall } from './hook-call.js';
 import type { HookEvent, ToolCall } from './hook-event.js';
+import { promptEvent } from './prompts.js';
 import { usageEvent } from './transcript.js';
 
 /**
@@ -52,10 +53,7 @@ export function commonSpec(agent: string): CommonSpec {
         type: 'session.compacted',
         data: { trigger: call.token('trigger') },
       }),
-      UserPromptSubmit: (call) => ({
-        type: 'run.started',
-        data: { trigger: 'user', prompt: call.text('prompt') },
-      }),
+      UserPromptSubmit: (call) => promptEvent(call.text('prompt')),
       Stop: (call) => ({
         type: 'run.finished',
         data: { summary: call.text('last_assistant_message') },

@@ -15,9 +15,10 @@ import {
   SessionState,
   startsUnit,
 } from '@aepkit/taxonomy/producer';
-import { defined } from '@aepkit/utils';
+import { defined, ownString } from '@aepkit/utils';
 
 import type { RecordedEvent } from './hook-event.js';
+import { ADDED_PROMPT } from './prompts.js';
 
 /** Maximum number of open calls and ended runs that are remembered for each session. */
 const MAX_REMEMBERED = 1000;
@@ -53,6 +54,8 @@ export class HookSession extends SessionState {
   readonly #names: SessionNames;
   /** The last `session.started`, until a run or the session ends. */
   #start: { readonly time: number; readonly digest: string } | undefined;
+  /** Digest of the latest prompt. */
+  #prompt: string | undefined;
   #epoch = 0;
   #nextSeq = 0;
 
@@ -83,9 +86,15 @@ export class HookSession extends SessionState {
     const time = Date.parse(event.time);
     this.#trackLifecycle(event, time);
     this.#trackRun(event, time);
+    this.#trackPrompt(event);
     if (event.type === 'attention.answered' && this.request(event.subject)?.kind === 'permission') {
       this.permissionAnsweredAt = time;
     }
+  }
+
+  #trackPrompt({ type, data }: AepEvent): void {
+    if (type === 'run.started') this.#prompt = digest(ownString(data, 'prompt') ?? '');
+    if (type.endsWith(`.${ADDED_PROMPT}`)) this.#prompt = digest(ownString(data, 'text') ?? '');
   }
 
   #trackLifecycle(event: AepEvent, time: number): void {
@@ -198,6 +207,11 @@ export class HookSession extends SessionState {
       ? alive.find(({ id }) => this.requestsAbout(id).length === 0)
       : undefined;
     return unasked ?? alive[0] ?? alike[0];
+  }
+
+  /** Returns whether the latest prompt had this text. */
+  isLatestPrompt(text: string): boolean {
+    return this.#prompt === digest(text);
   }
 
   /** Returns the open requests about a tool call. */

@@ -5,6 +5,7 @@ export { defineAdapter } from './define-adapter.js';
 export { isExpendable, mayBeSilent, RECORD_VERSION } from './hook-record.js';
 export { isToken, MAX_PAYLOAD_DEPTH } from './hook-call.js';
 export { parsePayload } from './parse-payload.js';
+export { promptEvent } from './prompts.js';
 export { deriveIdempotencyKey, isIdempotencyKey } from './idempotency-key.js';
 export {
   formAnswers,

@@ -2,7 +2,7 @@
 // earlier Events. This file fills in `run` and `cause`, drops duplicates, and adds the missing
 // ends. A run is a turn. A call is a tool call. A request is a question to a person. `none` is the
 // capture level without any `data`.
-import { digest, type JsonObject, type WireEvent } from '@aepkit/envelope';
+import { captureRank, digest, type JsonObject, type WireEvent } from '@aepkit/envelope';
 import { gateData } from '@aepkit/taxonomy';
 import {
   ceilingOf,
@@ -21,6 +21,7 @@ import type { RecordedEvent } from './hook-event.js';
 import type { HookRecord } from './hook-record.js';
 import type { HookSession } from './hook-session.js';
 import { idAfter } from './idempotency-key.js';
+import { ADDED_PROMPT } from './prompts.js';
 
 /**
  * A reminder of a permission prompt can arrive this long after the answer, in milliseconds. A later
@@ -141,7 +142,10 @@ class Linker {
     // The user's prompt starts no run if it adds to the open run, was reported twice, or names a
     // run that has ended.
     if (run !== undefined) {
-      if (run === this.#session.run?.id) return;
+      if (run === this.#session.run?.id) {
+        this.#addPrompt(event, run);
+        return;
+      }
       if (this.#options.namedRuns && this.#session.hasEnded(run)) return;
     }
 
@@ -159,6 +163,18 @@ class Linker {
     this.#emit(event, {
       run: this.#namedRunUnlessEnded() ?? this.#record.key ?? this.#options.createId(),
     });
+  }
+
+  /** Stores a prompt that a person has typed during a run. It is content as a whole. */
+  #addPrompt({ data, capture }: RecordedEvent, run: string): void {
+    const text = ownString(data, 'prompt');
+    if (text === undefined || data?.trigger !== 'user') return;
+    // Hooks that are installed twice report each prompt twice.
+    if (this.#session.isLatestPrompt(text)) return;
+
+    const type = `x.${this.#record.agent}.${ADDED_PROMPT}`;
+    if (captureRank(ceilingOf(this.#record, type)) < captureRank(capture)) return;
+    this.#emit({ type, capture, data: { text } }, { run });
   }
 
   #endRun(event: RecordedEvent): void {

@@ -118,6 +118,8 @@ export const hookSettings: HookSettings = {
 
 /** The tool whose permission dialog is a list of questions. */
 const QUESTION_TOOL = 'AskUserQuestion';
+/** The tool whose permission dialog asks to approve a plan. */
+const PLAN_TOOL = 'ExitPlanMode';
 
 /**
  * The hooks of Claude Code as Events (AEP-0002 Annex A.1 and the published adapter guidance).
@@ -230,9 +232,13 @@ export const adapter: AdapterDefinition = defineAdapter({
  */
 function replyToPermission(call: HookCall, decision: Decision): string | undefined {
   const { behavior, values } = decision;
-  if (call.required('tool_name') !== QUESTION_TOOL || behavior === 'deny') {
-    return permissionOutput(call, decision);
+  const tool = call.required('tool_name');
+  if (tool === PLAN_TOOL && behavior === 'allow') {
+    // Without `updatedInput`, Claude Code ignores the approval of a plan, and its dialog stays.
+    const updatedInput = call.object('tool_input') ?? {};
+    return hookOutput(call, { decision: { behavior, updatedInput } });
   }
+  if (tool !== QUESTION_TOOL || behavior === 'deny') return permissionOutput(call, decision);
   if (values === undefined) return undefined;
   const input = call.object('tool_input');
   const updatedInput = { ...input, answers: questionReplies(input, values) };

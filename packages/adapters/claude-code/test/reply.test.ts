@@ -154,3 +154,20 @@ it.each([
 ])('a hook with the environment %j has a person at the terminal: %s', (env, attended) => {
   expect(hookSettings.isAttended?.(env)).toBe(attended);
 });
+
+it('the approval of a plan returns its input unchanged, and a denial does not', () => {
+  const tool_input = { plan: '# Move the shop' };
+  const call = {
+    session_id: 's1',
+    hook_event_name: 'PermissionRequest',
+    tool_name: 'ExitPlanMode',
+    tool_input,
+  };
+  const reply = (behavior: 'allow' | 'deny'): unknown =>
+    JSON.parse(testAdapter().reply(call, { behavior }));
+  expect(reply('allow')).toHaveProperty('hookSpecificOutput.decision', {
+    behavior: 'allow',
+    updatedInput: tool_input,
+  });
+  expect(reply('deny')).toHaveProperty('hookSpecificOutput.decision', { behavior: 'deny' });
+});

@@ -139,7 +139,11 @@ export const adapter: AdapterDefinition = defineAdapter({
       'PostCompact',
     ),
     // No hook reports the end of a denied call, so `endsCalls` ends it here.
-    Stop: () => ({ type: 'run.finished', data: {}, endsCalls: true }),
+    Stop: (call) => ({
+      type: 'run.finished',
+      data: { summary: call.text('last_assistant_message') },
+      endsCalls: true,
+    }),
     Interrupt: () => ({ type: 'run.cancelled', data: { by: 'user' } }),
     PostToolUse: (call) => ({
       type: 'tool.completed',

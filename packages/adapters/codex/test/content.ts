@@ -15,7 +15,13 @@ const STRUCTURAL = new Set([
 ]);
 
 /** Members whose content is allowed from `redacted` on, after redaction. */
-const REDACTED = new Set(['cwd', 'prompt', 'tool_input', 'tool_response']);
+const REDACTED = new Set([
+  'cwd',
+  'prompt',
+  'last_assistant_message',
+  'tool_input',
+  'tool_response',
+]);
 
 export interface Content {
   readonly text: string;

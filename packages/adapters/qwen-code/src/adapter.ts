@@ -14,6 +14,7 @@ import {
   permissionAnswer,
   permissionOutput,
   permissionRequest,
+  promptEvent,
   questionFields,
 } from '@aepkit/adapter-kit';
 
@@ -112,9 +113,7 @@ export const adapter: AdapterDefinition = defineAdapter({
  */
 function startTurn(call: HookCall): HookEvent | undefined {
   const prompt = call.text('submitted_prompt') ?? call.text('prompt');
-  return prompt === undefined
-    ? undefined
-    : { type: 'run.started', data: { trigger: 'user', prompt } };
+  return prompt === undefined ? undefined : promptEvent(prompt);
 }
 
 function request(call: HookCall): HookEvent {

@@ -1,0 +1,55 @@
+// Agents report more than the words of a person as a prompt. This file tells the two apart.
+import type { HookEvent } from './hook-event.js';
+
+/** End of the type `x.{agent}.message.submitted`: a prompt that was typed during a turn. */
+export const ADDED_PROMPT = 'message.submitted';
+
+/** Tags in which an editor tells the agent about open files and selected lines. */
+const EDITOR_TAGS = ['ide_opened_file', 'ide_selection'];
+
+/** The editor extension of Codex puts its context between these two headings. */
+const EDITOR_HEADING = '# Context from my IDE setup:';
+const REQUEST_HEADING = '\n## My request for Codex:';
+
+/**
+ * Returns the start of a turn. Context that an editor has put before the prompt is left out. If the
+ * prompt is the notice of a background task, `trigger` is `agent`, and the text says so.
+ */
+export function promptEvent(text: string | undefined): HookEvent {
+  if (text?.trimStart().startsWith('<task-notification>') === true) {
+    return { type: 'run.started', data: { trigger: 'agent', prompt: describeNotice(text) } };
+  }
+  const prompt = text === undefined ? undefined : removeEditorContext(text);
+  return { type: 'run.started', data: { trigger: 'user', prompt } };
+}
+
+function describeNotice(notice: string): string {
+  const summary = /<summary>([^<]*)<\/summary>/.exec(notice)?.[1]?.trim() ?? '';
+  const heading = 'Notice from a background task';
+  return summary === '' ? heading : `${heading}: ${summary}`;
+}
+
+/** If nothing follows the context, or its end is missing, the text stays as it is. */
+function removeEditorContext(text: string): string {
+  const typed = text.startsWith(EDITOR_HEADING) ? cutHeadings(text) : cutTags(text);
+  return typed === text || typed.trim() === '' ? text : typed.trim();
+}
+
+function cutHeadings(text: string): string {
+  const at = text.indexOf(REQUEST_HEADING);
+  return at < 0 ? text : text.slice(at + REQUEST_HEADING.length);
+}
+
+function cutTags(text: string): string {
+  let rest = text;
+  for (;;) {
+    const block = rest.trimStart();
+    const tag = EDITOR_TAGS.find((name) => block.startsWith(`<${name}>`));
+    if (tag === undefined) return rest;
+
+    const end = `</${tag}>`;
+    const at = block.indexOf(end);
+    if (at < 0) return rest;
+    rest = block.slice(at + end.length);
+  }
+}

@@ -1,0 +1,69 @@
+import { expect, it } from 'vitest';
+
+import { type AdapterOptions, commonSpec, defineAdapter, promptEvent } from '../src/index.js';
+
+const OPENED = '<ide_opened_file>The file cart.ts is open.</ide_opened_file>';
+const NOTICE =
+  '<task-notification>\n<task-id>a1</task-id>\n<summary>Agent "Review" finished</summary>\n</task-notification>';
+
+it.each([
+  `${OPENED}\nFix the cart.`,
+  `${OPENED}\n<ide_selection>a < b</ide_selection>\nFix the cart.`,
+  '# Context from my IDE setup:\n\n## Active file: cart.ts\n\n## My request for Codex:\nFix the cart.\n',
+])('a prompt leaves out the context that an editor has put before it: %j', (text) => {
+  expect(promptEvent(text).data).toEqual({ trigger: 'user', prompt: 'Fix the cart.' });
+});
+
+it.each([
+  '  indented\n',
+  `What does ${OPENED} mean?`,
+  `Why do I see ${NOTICE}?`,
+  '<ide_selection>without an end',
+  '# Context from my IDE setup:\nwithout a request',
+  OPENED,
+])('a prompt stays as it is unless whole context comes before the words: %j', (prompt) => {
+  expect(promptEvent(prompt).data).toEqual({ trigger: 'user', prompt });
+});
+
+it('the notice of a background task starts a turn of the agent, without markup', () => {
+  expect(promptEvent(NOTICE).data).toEqual({
+    trigger: 'agent',
+    prompt: 'Notice from a background task: Agent "Review" finished',
+  });
+});
+
+/** Starts a turn. The returned function sends another prompt in that turn. */
+function startTurn(options: Partial<AdapterOptions>) {
+  const adapter = defineAdapter(commonSpec('demo')).create({ host: 'box', ...options });
+  const submit = (prompt: string) =>
+    adapter
+      .handle({ session_id: 's1', hook_event_name: 'UserPromptSubmit', turn_id: 't1', prompt })
+      .map(({ event }) => event);
+  submit('Build the shop');
+  return submit;
+}
+
+it('a prompt that is typed during a turn is stored once, in that turn', () => {
+  const submit = startTurn({ ceiling: 'redacted' });
+  expect(submit('Build the shop')).toEqual([]);
+  expect(submit('Feed the zebra')).toMatchObject([
+    { type: 'x.demo.message.submitted', run: 't1', data: { text: 'Feed the zebra' } },
+  ]);
+  expect(submit('Feed the zebra')).toEqual([]);
+});
+
+it('a prompt that is typed during a turn is redacted', () => {
+  const secret = `ghp_${'a1B2'.repeat(9)}`;
+  const events = startTurn({ ceiling: 'redacted' })(`Use ${secret}`);
+  expect(events).toMatchObject([{ capture: 'redacted' }]);
+  expect(JSON.stringify(events)).not.toContain(secret);
+});
+
+it('a prompt that is typed during a turn is not stored if prompts are not', () => {
+  expect(startTurn({ ceiling: 'metadata' })('Feed the zebra')).toEqual([]);
+  expect(startTurn({ ceiling: 'full', ceilings: { run: 'metadata' } })('Feed it')).toEqual([]);
+});
+
+it('a notice during a turn is not stored as a prompt', () => {
+  expect(startTurn({ ceiling: 'full' })(NOTICE)).toEqual([]);
+});
