@@ -92,5 +92,7 @@ function describeFailure(sender: string, error: ApiError, missing: string | unde
 
   const parts = ['error', 'detail'].flatMap((name) => ownString(body, name) ?? []);
   const detail = parts.length === 0 ? 'check that this is a collector' : parts.join(': ');
-  return `${sender} answered ${status}: ${detail}${ADVICE[status] ?? ''}`;
+  // This error names its own remedy, which has nothing to do with AEP_TOKEN.
+  const advice = code === 'proof-needed' ? undefined : ADVICE[status];
+  return `${sender} answered ${status}: ${detail}${advice ?? ''}`;
 }

@@ -1,7 +1,8 @@
 // Finds the endpoint of a command, which is a collector or a relay, and explains why it cannot be
-// reached. A collector writes the owner token into its data folder at each start. It has all
-// rights.
-import { readOwnerToken } from '@aepkit/access/owner-token';
+// reached. A collector writes the owner token into its data folder at each start. It can read
+// and send Events. For all other rights, a command proves that it can write in that folder.
+import { proveOwner, readOwnerToken } from '@aepkit/access/owner-token';
+import { nodeFetch } from '@aepkit/api/node';
 import type { HttpEmitError } from '@aepkit/binding-http/client';
 import { isLoopback } from '@aepkit/spool/place';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
@@ -67,22 +68,34 @@ export async function findEndpoint({ url, tokenFile }: EndpointFlags): Promise<E
   if (isExposed && (tokenFile ?? endpoint.token) !== undefined) {
     sayOnce(`aep: warning: the token is sent to ${hostname} without encryption. Use https`);
   }
-  if (tokenFile !== undefined) return { url: endpoint.url, token: await readToken(tokenFile) };
+  if (tokenFile !== undefined) {
+    const token = await readToken(tokenFile);
+    // The file may be that of the owner of a relay.
+    return await withAllRights({ url: endpoint.url, token }, tokenFile);
+  }
 
   // If the user names no address, take that of the running collector. A flag may have given it
   // another port than its settings.
   const isNamed = (url ?? variable('AEP_URL') ?? variable('AEP_PORT')) !== undefined;
-  const owner = await readOwnerToken(
-    ownerTokenFile(userSettings().data),
-    isNamed ? { url: endpoint.url } : {},
-  );
+  const file = ownerTokenFile(userSettings().data);
+  const owner = await readOwnerToken(file, isNamed ? { url: endpoint.url } : {});
   if (owner === undefined) return endpoint;
 
-  // A script with a read-only token must not get the rights of the owner.
-  const token = isCreatedToken(endpoint.token) ? endpoint.token : owner.token;
   // With TLS, keep the host name that the user gave: the certificate may be for that name only.
   const keepsName = isNamed && owner.url.startsWith('https:');
-  return { url: keepsName ? endpoint.url : new URL(owner.url).href, token };
+  const ownUrl = keepsName ? endpoint.url : new URL(owner.url).href;
+  // A script with a read-only token must not get the rights of the owner.
+  if (isCreatedToken(endpoint.token)) return { url: ownUrl, token: endpoint.token };
+  return await withAllRights({ url: ownUrl, token: owner.token }, file);
+}
+
+/**
+ * Trades the token from the file of an owner for the one with all rights. If that fails, as in a
+ * sandbox, the command can still read. The collector explains what else it rejects.
+ */
+async function withAllRights({ url, token }: Endpoint, file: string): Promise<Endpoint> {
+  const owner = await proveOwner(file, { url, fetch: nodeFetch });
+  return { url, token: owner?.token ?? token };
 }
 
 async function readToken(path: string): Promise<string> {

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { connectSocket, type SocketClient } from '@aepkit/binding-ws/client';
 import { createSender, type Sender } from '@aepkit/control';
 import type { AepEvent } from '@aepkit/envelope';
@@ -37,7 +37,7 @@ interface Desk extends AsyncDisposable {
 }
 
 async function deskOf(data: string, url: string): Promise<Desk> {
-  const owner = await readOwnerToken(ownerTokenFile(data));
+  const owner = await proveOwner(ownerTokenFile(data));
   if (owner === undefined) throw new Error('no owner token');
   const client = connectSocket({
     url: `${url.replace('http', 'ws')}/socket`,

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { consoleFolder } from '@aepkit/console';
 import { pageAddress } from '@aepkit/plugin-browser-keys';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
@@ -99,7 +99,7 @@ async function send(lines) {
   }
 }
 
-const owner = await readOwnerToken(ownerTokenFile(data));
+const owner = await proveOwner(ownerTokenFile(data));
 const get = async (route) =>
   (
     await fetch(`${collector.url}/api/${route}`, {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
-import { ownerTokenFile, readOwnerToken } from '@aepkit/access/owner-token';
+import { ownerTokenFile, proveOwner } from '@aepkit/access/owner-token';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import { createId } from '@aepkit/envelope';
 import { openData } from '@aepkit/storage/maintenance';
@@ -125,7 +125,7 @@ for (let day = 7; day > 0; day -= 1) {
   );
 }
 laptop = await laptop.stop().then(() => start('laptop', { uplink: central.url, 'keep-days': '1' }));
-const { token } = await readOwnerToken(ownerTokenFile(join(folder, 'laptop')));
+const { token } = await proveOwner(ownerTokenFile(join(folder, 'laptop')));
 if (
   !(
     await fetch(`${laptop.url}/api/prune`, {

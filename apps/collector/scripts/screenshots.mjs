@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { pageAddress } from '@aepkit/plugin-browser-keys';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { launchBrowser } from '@aepkit/testkit/browser';
@@ -43,7 +43,7 @@ const collector = await startCollector(
   { port: 0, data, spool: 'off', 'shutdown-ms': 100 },
   { program },
 );
-const owner = await readOwnerToken(ownerTokenFile(data));
+const owner = await proveOwner(ownerTokenFile(data));
 // The time zone is chosen so that it is always 14:03 in the pictures. That is 843 minutes after
 // midnight.
 const page = await browser.newPage({

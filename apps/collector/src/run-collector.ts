@@ -1,7 +1,7 @@
 // The collector as a program: it takes over from an outdated one, and greets its user.
 import { resolve } from 'node:path';
 
-import { ownerTokenFile, readOwnerToken } from '@aepkit/access/owner-token';
+import { ownerTokenFile, proveOwner } from '@aepkit/access/owner-token';
 import { writeHookFolder } from '@aepkit/agents/hooks';
 import {
   configPath,
@@ -112,7 +112,7 @@ async function greeting(
   { data, url }: { data: string; url: string },
   sources: SettingSources,
 ): Promise<string> {
-  const owner = process.stderr.isTTY ? await readOwnerToken(ownerTokenFile(data)) : undefined;
+  const owner = process.stderr.isTTY ? await proveOwner(ownerTokenFile(data)) : undefined;
   const address = owner && (await pageAddress(owner).catch(() => undefined));
   if (address === undefined) return `${state} at ${url}. ${keyAdvice(data, sources)}\n`;
   return `\n${state}. Open this address to see your agents:\n\n  ${address}\n\n`;

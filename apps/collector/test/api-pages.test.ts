@@ -1,4 +1,4 @@
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
@@ -51,7 +51,7 @@ function eventsOf(
 beforeAll(async () => {
   dir = await tempDir();
   collector = await startCollector({ port: 0, data: dir.path });
-  authorization = `Bearer ${(await readOwnerToken(ownerTokenFile(dir.path)))?.token}`;
+  authorization = `Bearer ${(await proveOwner(ownerTokenFile(dir.path)))?.token}`;
   const tool = { name: 'Bash', call_id: 'c' };
   const questions = [4, 4, 5].map(
     (second) => [second, 'attention.requested', { kind: 'input' }] as const,

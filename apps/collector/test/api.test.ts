@@ -1,4 +1,4 @@
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -13,7 +13,7 @@ let token = '';
 beforeAll(async () => {
   dir = await tempDir();
   collector = await startCollector({ port: 0, data: dir.path });
-  token = (await readOwnerToken(ownerTokenFile(dir.path)))?.token ?? '';
+  token = (await proveOwner(ownerTokenFile(dir.path)))?.token ?? '';
   const time = new Date().toISOString();
   const event = (seq: number, type: string, data: object) =>
     buildWire({

@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { pageAddress } from '@aepkit/plugin-browser-keys';
 import { browserKeyFile, ownerTokenFile } from '@aepkit/storage/data-folder';
 import { tempDir } from '@aepkit/testkit';
@@ -96,7 +96,7 @@ async function codeOf(url: string, token: string): Promise<string> {
 }
 
 async function ownerOf(data: string): Promise<string> {
-  return (await readOwnerToken(ownerTokenFile(data)))?.token ?? '';
+  return (await proveOwner(ownerTokenFile(data)))?.token ?? '';
 }
 
 it('a browser trades a code for a key once, signs in after a restart, and loses rights and streams when its key is removed', async () => {

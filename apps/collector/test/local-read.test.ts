@@ -1,4 +1,4 @@
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { connectSocket } from '@aepkit/binding-ws/client';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
@@ -51,7 +51,7 @@ describe('a program on this machine without a token', () => {
     expect(seen.map((text) => [text.includes('s1'), text.includes(SECRET)])).toEqual(
       seen.map(() => [true, false]),
     );
-    const owner = await readOwnerToken(ownerTokenFile(dir.path));
+    const owner = await proveOwner(ownerTokenFile(dir.path));
     expect(
       (await readAll(collector.url, owner?.token)).map((text) => text.includes(SECRET)),
     ).toEqual([true, true, true, true, true]);

@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { changeSettings, type SettingChanges } from '@aepkit/config';
 import { collectSettings } from '@aepkit/endpoint';
 import { type Message } from '@aepkit/plugin-notify';
@@ -46,7 +46,7 @@ beforeAll(async () => {
     },
     { program },
   );
-  authorization = `Bearer ${(await readOwnerToken(ownerTokenFile(collector.data)))?.token}`;
+  authorization = `Bearer ${(await proveOwner(ownerTokenFile(collector.data)))?.token}`;
 });
 
 beforeEach(async () => {

@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, type TempDir, tempDir } from '@aepkit/testkit';
 import { Validator } from '@seriousme/openapi-schema-validator';
@@ -67,7 +67,7 @@ beforeAll(async () => {
     { port: 0, data: home.file('data'), 'keep-days': 3000, 'public-url': ['http://aep.localhost'] },
     { program },
   );
-  authorization = `Bearer ${(await readOwnerToken(ownerTokenFile(collector.data)))?.token ?? ''}`;
+  authorization = `Bearer ${(await proveOwner(ownerTokenFile(collector.data)))?.token ?? ''}`;
   document = (await (await fetch(`${collector.url}/api/openapi.json`)).json()) as typeof document;
   operations = new Map(
     Object.entries(document.paths).flatMap(([path, methods]) =>

@@ -1,6 +1,6 @@
 import { mkdir, readdir, rmdir, stat } from 'node:fs/promises';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { connectSocket } from '@aepkit/binding-ws/client';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildSession, buildWire, tempDir } from '@aepkit/testkit';
@@ -13,7 +13,7 @@ describe('a collector without configured tokens', () => {
   it('only the owner can control, and other users of this machine can still emit [C-026, B-212]', async () => {
     await using dir = await tempDir();
     const collector = await startCollector({ port: 0, data: dir.path, spool: 'off' });
-    const owner = await readOwnerToken(ownerTokenFile(dir.path), { url: collector.url });
+    const owner = await proveOwner(ownerTokenFile(dir.path), { url: collector.url });
     expect((await stat(ownerTokenFile(dir.path))).mode & 0o777).toBe(0o600);
     expect(await post(collector.url, `${buildWire().json}\n`).then(({ status }) => status)).toBe(
       202,
@@ -71,11 +71,11 @@ describe('a collector without configured tokens', () => {
   it('collector creates a new token at each start, also after a kill', async () => {
     await using dir = await tempDir();
     const first = await launchCollector({ data: dir.path, spool: 'off' });
-    const old = await readOwnerToken(ownerTokenFile(dir.path));
+    const old = await proveOwner(ownerTokenFile(dir.path));
     await first.process.stop('SIGKILL');
-    expect(await readOwnerToken(ownerTokenFile(dir.path))).toBeUndefined();
+    expect(await proveOwner(ownerTokenFile(dir.path))).toBeUndefined();
     const second = await launchCollector({ data: dir.path, spool: 'off' });
-    const fresh = await readOwnerToken(ownerTokenFile(dir.path), { url: second.url });
+    const fresh = await proveOwner(ownerTokenFile(dir.path), { url: second.url });
     expect(fresh?.token).not.toBe(old?.token);
     const at = async (token = ''): Promise<number> =>
       (await fetch(`${second.url}/api/sessions`, { headers: { authorization: `Bearer ${token}` } }))

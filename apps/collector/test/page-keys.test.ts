@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { pageAddress } from '@aepkit/plugin-browser-keys';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
@@ -57,7 +57,7 @@ it.skipIf(!hasChromium)(
     const browser = await launchBrowser();
     let collector = await start(0);
     const { url, port } = collector;
-    const owner = async () => (await readOwnerToken(ownerTokenFile(dir.path)))!;
+    const owner = async () => (await proveOwner(ownerTokenFile(dir.path)))!;
     const page = await browser.newPage();
     await page.goto(await pageAddress(await owner()));
     await page.getByText('Live').waitFor();

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { pageAddress } from '@aepkit/plugin-browser-keys';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
@@ -83,7 +83,7 @@ export class PageTest {
   }
 
   async token(): Promise<string> {
-    return (await readOwnerToken(ownerTokenFile(this.dir.path)))?.token ?? '';
+    return (await proveOwner(ownerTokenFile(this.dir.path)))?.token ?? '';
   }
 
   /**

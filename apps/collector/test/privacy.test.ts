@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import type { AepEvent } from '@aepkit/envelope';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { tempDir } from '@aepkit/testkit';
@@ -57,7 +57,7 @@ it(
       });
       const headers = {
         'content-type': 'application/json',
-        authorization: `Bearer ${(await readOwnerToken(ownerTokenFile(dir.path)))?.token}`,
+        authorization: `Bearer ${(await proveOwner(ownerTokenFile(dir.path)))?.token}`,
       };
       const post = (path: string, body: object) =>
         fetch(collector.url + path, { method: 'POST', headers, body: JSON.stringify(body) });

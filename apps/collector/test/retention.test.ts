@@ -1,4 +1,4 @@
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { definePlugin } from '@aepkit/plugin';
 import { askData } from '@aepkit/plugin-history-api';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
@@ -11,7 +11,7 @@ import { ndjson, post } from './support.js';
 it('collector deletes sessions that are older than the settings allow, but no pinned ones', async () => {
   await using dir = await tempDir();
   const collector = await startCollector({ port: 0, data: dir.path, 'keep-days': 30 });
-  const { token = '' } = (await readOwnerToken(ownerTokenFile(dir.path))) ?? {};
+  const { token = '' } = (await proveOwner(ownerTokenFile(dir.path))) ?? {};
   const send = async (path: string, method: string, body: object = {}): Promise<unknown> => {
     const response = await fetch(`${collector.url}/api/${path}`, {
       method,

@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import { inspect } from 'node:util';
 import { gzipSync } from 'node:zlib';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { afterAll, expect, it, vi } from 'vitest';
@@ -52,7 +52,7 @@ const collector = await startCollector(
   { port: 0, data: home.file('data'), capture: 'full', 'max-body-bytes': 100_000 },
   { log: { debug: logged, info: logged, warn: logged, error: logged } },
 );
-const key = (await readOwnerToken(ownerTokenFile(collector.data)))?.token ?? '';
+const key = (await proveOwner(ownerTokenFile(collector.data)))?.token ?? '';
 const owner = { authorization: `Bearer ${key}` };
 afterAll(async () => {
   await collector.close();

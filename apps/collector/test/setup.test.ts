@@ -1,6 +1,6 @@
 import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { type TempDir, tempDir } from '@aepkit/testkit';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
@@ -19,7 +19,7 @@ async function start(sources: CollectorProgram['sources'] = {}): Promise<void> {
     main: '/aep.js',
   };
   collector = await startCollector({ port: 0, data: home.file('data') }, { program });
-  key = (await readOwnerToken(ownerTokenFile(collector.data)))?.token ?? '';
+  key = (await proveOwner(ownerTokenFile(collector.data)))?.token ?? '';
 }
 
 beforeEach(async () => {

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import type { ImportProgress } from '@aepkit/api';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { tempDir } from '@aepkit/testkit';
@@ -37,7 +37,7 @@ it('an import after kill -9 of the collector stores the rest, and nothing twice'
   writeFileSync(dir.file('projects', 'blog', 's.jsonl'), turns.join(''));
   const data = dir.file('data');
   const ask = async (path: string, init?: RequestInit) => {
-    const { url = '', token = '' } = (await readOwnerToken(ownerTokenFile(data))) ?? {};
+    const { url = '', token = '' } = (await proveOwner(ownerTokenFile(data))) ?? {};
     const response = await fetch(new URL(`api/${path}`, url), {
       ...init,
       headers: { authorization: `Bearer ${token}` },

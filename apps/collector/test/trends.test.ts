@@ -1,7 +1,7 @@
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 import { buildWire, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
@@ -51,7 +51,7 @@ const answer = (model: string, input: number, output: number, cacheRead = 0): ob
 beforeAll(async () => {
   dir = await tempDir();
   collector = await startCollector({ port: 0, data: dir.path });
-  token = (await readOwnerToken(ownerTokenFile(dir.path)))?.token ?? '';
+  token = (await proveOwner(ownerTokenFile(dir.path)))?.token ?? '';
   const events = [
     // One second before midnight.
     ...session('shop', 'claude-code', MONDAY - 5000, [

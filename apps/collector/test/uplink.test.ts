@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { SILENT_LOG } from '@aepkit/endpoint';
 import type { WireEvent } from '@aepkit/envelope';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
@@ -48,7 +48,7 @@ const startLaptop = (uplink: string, values: Partial<CollectorValues> = {}) =>
 
 async function ask<Answer>({ url, data }: Collector, path: string, body?: object): Promise<Answer> {
   const headers = {
-    authorization: `Bearer ${(await readOwnerToken(ownerTokenFile(data)))?.token}`,
+    authorization: `Bearer ${(await proveOwner(ownerTokenFile(data)))?.token}`,
   };
   return (await (
     await fetch(`${url}/api/${path}`, {

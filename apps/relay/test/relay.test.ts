@@ -1,6 +1,6 @@
 import { mkdir, readdir, stat } from 'node:fs/promises';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { connectSocket } from '@aepkit/binding-ws/client';
 import { runEndpoint } from '@aepkit/endpoint';
 import { buildSession, buildWire, tempDir, tick } from '@aepkit/testkit';
@@ -102,7 +102,7 @@ describe('relay', () => {
     const file = dir.file('owner');
     const relay = await startRelay({ port: 0, 'owner-token': file });
     expect((await stat(file)).mode & 0o777).toBe(0o600);
-    const { token = '' } = (await readOwnerToken(file, { url: relay.url })) ?? {};
+    const { token = '' } = (await proveOwner(file, { url: relay.url })) ?? {};
     const { capabilities } = (await (await fetch(`${relay.url}/events`)).json()) as {
       capabilities: object;
     };
@@ -146,7 +146,7 @@ describe('relay', () => {
   it('relay does not deliver a command while two clients claim the session, and later delivers to the remaining one [C-040, C-046, E-125]', async () => {
     await using dir = await tempDir();
     const relay = await startRelay({ port: 0, 'owner-token': dir.file('owner') });
-    const { token = '' } = (await readOwnerToken(dir.file('owner'))) ?? {};
+    const { token = '' } = (await proveOwner(dir.file('owner'))) ?? {};
     const handed: string[] = [];
     const target = (name: string) =>
       connectSocket({

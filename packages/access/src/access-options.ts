@@ -29,6 +29,11 @@ export interface AccessOptions {
    */
   readonly ownerToken?: string | undefined;
   /**
+   * Token of the same person that can only emit and observe. It is the one to put into a file,
+   * because agents can read the files of their user. Default: none.
+   */
+  readonly limitedOwnerToken?: string | undefined;
+  /**
    * Scopes of callers on this machine that send no token: `emit`, `observe` or both, never
    * `control` (AEP-0004 §4.1). A wrong token is still rejected. An endpoint with such callers
    * accepts no requests from other machines. Default: none if there are tokens, otherwise `emit`

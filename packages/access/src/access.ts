@@ -1,13 +1,13 @@
 import { type AccessOptions, resolveAccess, type ResolvedAccess } from './access-options.js';
-import { AccessError } from './errors.js';
+import { AccessError, proofNeeded } from './errors.js';
 import { originKey } from './host.js';
 import { hasRightsOf, type Principal, type Scope } from './principal.js';
 import type { RequestInfo } from './request-info.js';
 import { checkHostAndOrigin, headerOf, isLocal } from './request-rules.js';
 import {
   ANONYMOUS,
-  hashToken,
   isTokenText,
+  type OwnerTokens,
   parseBearer,
   type TokenEntry,
   TokenTable,
@@ -38,7 +38,7 @@ export interface AdmitOptions {
 export class Access {
   #access: ResolvedAccess;
   #tokens: TokenTable;
-  readonly #ownerHash: string | undefined;
+  readonly #owner: OwnerTokens;
   readonly #anonymous: Principal;
   #findToken: (token: string) => Principal | undefined = () => undefined;
   /** Finds the current rights of callers whose token came from {@link Access.addTokens}. */
@@ -46,9 +46,8 @@ export class Access {
 
   constructor(options: AccessOptions) {
     this.#access = resolveAccess(options);
-    this.#ownerHash =
-      options.ownerToken === undefined ? undefined : hashToken(options.ownerToken, 'ownerToken');
-    this.#tokens = new TokenTable(options.tokens ?? [], this.#ownerHash);
+    this.#owner = { ownerToken: options.ownerToken, limitedOwnerToken: options.limitedOwnerToken };
+    this.#tokens = new TokenTable(options.tokens ?? [], this.#owner);
     this.#anonymous = Object.freeze({
       name: ANONYMOUS,
       scopes: new Set(this.#access.anonymous),
@@ -74,7 +73,7 @@ export class Access {
    * @throws AccessConfigError. Then the old tokens stay.
    */
   setTokens(tokens: readonly TokenEntry[]): void {
-    this.#tokens = new TokenTable(tokens, this.#ownerHash);
+    this.#tokens = new TokenTable(tokens, this.#owner);
     if (tokens.length > 0) this.#access = { ...this.#access, anonymous: [], servesOthers: true };
   }
 
@@ -104,6 +103,7 @@ export class Access {
     if (principal.scopes.has(scope) || (scope === 'metrics' && principal.scopes.has('observe'))) {
       return principal;
     }
+    if (principal.needsProof === true) throw proofNeeded();
     if (scope === 'owner') {
       throw new AccessError(
         'insufficient-scope',

@@ -9,6 +9,7 @@ import { RouteError } from '@aepkit/utils/http';
  *   unknown or has expired (401).
  * - `query-token-not-allowed`: this route does not accept a token in the URL (401).
  * - `insufficient-scope`: the caller does not have the required scope (403).
+ * - `proof-needed`: the token from the file of the owner can only emit and observe (403).
  * - `host-not-allowed`: the `Host` header is missing, invalid or unknown (421).
  * - `origin-not-allowed`: a page of another website sent the request (403).
  * - `proxied-without-token`: the endpoint accepts callers without a token, so it serves only this
@@ -24,6 +25,7 @@ const STATUS = {
   'invalid-token': 401,
   'query-token-not-allowed': 401,
   'insufficient-scope': 403,
+  'proof-needed': 403,
   'host-not-allowed': 421,
   'origin-not-allowed': 403,
   'proxied-without-token': 403,
@@ -50,6 +52,14 @@ export class AccessError extends CodedError<AccessErrorCode> {
   static override [Symbol.hasInstance](value: unknown): value is AccessError {
     return isStatusError(value, 'AccessError');
   }
+}
+
+/** Returns the error for a caller with the limited owner token who wants to do more. */
+export function proofNeeded(): AccessError {
+  return new AccessError(
+    'proof-needed',
+    'the token from the file owner-token can only read and send Events, because agents can read that file. Use the page, or run aep in a terminal of your own, outside of any sandbox',
+  );
 }
 
 /**

@@ -6,6 +6,7 @@ export {
   AccessError,
   type AccessErrorCode,
   type AccessStatus,
+  proofNeeded,
   streamRejection,
 } from './errors.js';
 export { isLoopbackHost } from './host.js';

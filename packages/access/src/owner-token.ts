@@ -1,21 +1,30 @@
-import { randomBytes } from 'node:crypto';
-import { rm } from 'node:fs/promises';
+import { hash, randomBytes } from 'node:crypto';
+import { lstat, rm, unlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { ignoreErrors } from '@aepkit/utils';
-import { orMissing, readPrivateFile, replaceFile } from '@aepkit/utils/files';
+import { ignoreErrors, ownString } from '@aepkit/utils';
+import { isPrivate, orMissing, readPrivateFile, replaceFile } from '@aepkit/utils/files';
 
 /** Token of the owner of a running endpoint. */
 export interface OwnerToken {
   /** Base URL of the endpoint. Send the token to this address only. */
   readonly url: string;
-  /** Has all rights. Each start of the endpoint creates a new one. */
+  /**
+   * The token in the file can emit and observe. That of {@link proveOwner} has all rights. Each
+   * start of the endpoint creates new ones.
+   */
   readonly token: string;
   /** Process of the endpoint. */
   readonly pid: number;
 }
 
+/** Path at which an endpoint trades a write proof for the token with all rights. */
+export const WRITE_PROOF_PATH = '/write-proof';
+/** Header with the secret of a write proof. */
+export const WRITE_PROOF_HEADER = 'aep-write-proof';
+
 const MAX_BYTES = 4096;
+const PROOF_TIMEOUT_MS = 10_000;
 
 /** Returns the file with the owner's token in the data folder of a collector. */
 export function ownerTokenFile(folder: string): string {
@@ -82,6 +91,75 @@ export async function readOwnerToken(
   // has this pid. In both cases the endpoint has ended.
   if (owner === undefined || !ignoreErrors(() => process.kill(owner.pid, 0))) return undefined;
   return url === undefined || isSameEndpoint(url, owner.url) ? owner : undefined;
+}
+
+/** Options of {@link proveOwner}. */
+export interface ProveOwnerOptions {
+  /** The address to ask, if the certificate of the endpoint is for that name only. */
+  readonly url?: string | undefined;
+  /** Sends the request, and follows no redirect. Default: the global `fetch`. */
+  readonly fetch?: (
+    address: string,
+    init: { method: 'POST'; headers: Record<string, string>; signal: AbortSignal },
+  ) => Promise<{ json(): Promise<unknown> }>;
+}
+
+/**
+ * Like {@link readOwnerToken}, but returns the token with all rights, which is in no file. For
+ * that, it proves to the endpoint that this process can write beside `file`. The sandboxes of
+ * agents allow reading there, but not writing.
+ *
+ * Returns `undefined` if no endpoint runs, if this process cannot write there, or if the endpoint
+ * does not accept the proof within 10 seconds. Never rejects.
+ */
+export async function proveOwner(
+  file: string,
+  { url, fetch = fetchDirectly }: ProveOwnerOptions = {},
+): Promise<OwnerToken | undefined> {
+  const owner = await readOwnerToken(file, url === undefined ? {} : { url });
+  if (owner === undefined) return undefined;
+
+  const secret = createOwnerToken();
+  const proof = proofFile(file, secret);
+  try {
+    // An empty file also fits on a full disk, where the owner has to be able to delete.
+    await writeFile(proof, '', { flag: 'wx', mode: 0o600 });
+    const response = await fetch(new URL(WRITE_PROOF_PATH, url ?? owner.url).href, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${owner.token}`, [WRITE_PROOF_HEADER]: secret },
+      signal: AbortSignal.timeout(PROOF_TIMEOUT_MS),
+    });
+    const token = ownString(await response.json(), 'token');
+    return token === undefined ? undefined : { ...owner, token };
+  } catch {
+    return undefined;
+  } finally {
+    await rm(proof, { force: true }).catch(() => undefined);
+  }
+}
+
+const fetchDirectly: NonNullable<ProveOwnerOptions['fetch']> = (address, init) =>
+  fetch(address, { ...init, redirect: 'error' });
+
+/**
+ * Returns whether the sender of a secret has created its proof beside `file`. It removes the proof,
+ * so that each counts once. Never rejects.
+ */
+export async function takeWriteProof(file: string, secret: string): Promise<boolean> {
+  const proof = proofFile(file, secret);
+  try {
+    const stats = await lstat(proof);
+    if (!stats.isFile() || stats.size > 0 || !isPrivate(stats)) return false;
+    await unlink(proof);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** The name has only the hash of the secret. So watching the folder is of no use to a reader. */
+function proofFile(file: string, secret: string): string {
+  return `${file}.${hash('sha256', secret)}`;
 }
 
 function parse(text: string): OwnerToken | undefined {

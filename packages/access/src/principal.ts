@@ -39,6 +39,8 @@ export interface Principal {
   readonly tokenId?: string;
   /** Events or requests per second that this token may send. Default: the limit of the endpoint. */
   readonly rate?: number | undefined;
+  /** Set for the limited owner token. Its holder gets all rights with `proveOwner`. */
+  readonly needsProof?: true;
 }
 
 /**

@@ -174,6 +174,27 @@ export function checkUnique(
   }
 }
 
+/** The two tokens of the owner. */
+export interface OwnerTokens {
+  readonly ownerToken?: string | undefined;
+  readonly limitedOwnerToken?: string | undefined;
+}
+
+function storedOwnerTokens({ ownerToken, limitedOwnerToken }: OwnerTokens): StoredToken[] {
+  const owner = { name: 'owner', authenticated: true };
+  const stored: StoredToken[] = [];
+  if (ownerToken !== undefined) {
+    const scopes = new Set<Scope>([...SCOPES, 'owner']);
+    stored.push(storedToken(hashToken(ownerToken, 'ownerToken'), { ...owner, scopes }));
+  }
+  if (limitedOwnerToken !== undefined) {
+    const hashed = hashToken(limitedOwnerToken, 'limitedOwnerToken');
+    const scopes = new Set<Scope>(['emit', 'observe']);
+    stored.push(storedToken(hashed, { ...owner, scopes, needsProof: true }));
+  }
+  return stored;
+}
+
 /** Tokens of an endpoint. It stores only their hashes. */
 export class TokenTable {
   /** Hashes of the configured tokens. */
@@ -181,7 +202,7 @@ export class TokenTable {
   readonly #byId = new Map<string, StoredToken>();
   readonly #all: StoredToken[];
 
-  constructor(entries: readonly TokenEntry[], ownerHash?: string) {
+  constructor(entries: readonly TokenEntry[], owner: OwnerTokens = {}) {
     const checked = entries.map((entry, index) => checkEntry(entry, `tokens[${index}]`));
     checkUnique(checked, (index) => `tokens[${index}]`);
     this.hashes = checked.map(({ token }) => token);
@@ -192,17 +213,8 @@ export class TokenTable {
       const principal = { name, scopes: new Set(scopes), authenticated: true, only, tokenId, rate };
       this.#byId.set(tokenId, storedToken(token, principal, expiresAt));
     }
-    this.#all = [...this.#byId.values()];
     // Added after the check for unique names, because a token may have the name `owner`, too.
-    if (ownerHash !== undefined) {
-      this.#all.push(
-        storedToken(ownerHash, {
-          name: 'owner',
-          scopes: new Set([...SCOPES, 'owner']),
-          authenticated: true,
-        }),
-      );
-    }
+    this.#all = [...this.#byId.values(), ...storedOwnerTokens(owner)];
   }
 
   get size(): number {

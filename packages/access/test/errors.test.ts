@@ -8,6 +8,7 @@ it('AccessError has these codes and statuses', () => {
     'invalid-token': 401,
     'query-token-not-allowed': 401,
     'insufficient-scope': 403,
+    'proof-needed': 403,
     'host-not-allowed': 421,
     'origin-not-allowed': 403,
     'proxied-without-token': 403,

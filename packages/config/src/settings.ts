@@ -15,7 +15,7 @@ export const endpointSettings = {
   token: string({
     secret: true,
     flag: false,
-    help: 'One access token that may emit, observe and control. It has no flag, because other users can see command lines.',
+    help: 'One access token that may emit, observe and control. It has no flag, because other users can see command lines. The settings file takes only its hash: `sha256:` and 64 hex digits.',
   }),
   'local-read': choice({
     values: ['off', 'metadata', 'full'],

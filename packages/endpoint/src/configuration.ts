@@ -5,7 +5,6 @@ import { access, constants } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { dirname } from 'node:path';
 
-import { createOwnerToken } from '@aepkit/access/owner-token';
 import {
   endpointSettings,
   type EndpointValues,
@@ -21,11 +20,17 @@ import type { Log } from '@aepkit/plugin';
 
 import { checkComposition } from './check-plugins.js';
 import type { EndpointDefinition, EndpointOptions } from './definition.js';
-import { EndpointAccess, parseTokens, readTokenFile } from './endpoint-access.js';
+import {
+  checkTokenSetting,
+  EndpointAccess,
+  parseTokens,
+  readTokenFile,
+} from './endpoint-access.js';
 import { callPlugin, EndpointError, wrapErrors } from './errors.js';
 import { Watermarks } from './limits.js';
 import { loadPlugins } from './load-plugins.js';
 import { SILENT_LOG } from './log.js';
+import { createOwner, type Owner } from './owner.js';
 import { loadTls, type TlsPair } from './tls.js';
 
 /** The values of all settings of an endpoint and its plugins. */
@@ -115,8 +120,7 @@ export interface Prepared {
   /** The file of tokens that counts, and its content. */
   readonly tokenFile: string | undefined;
   readonly tokenText: string;
-  /** The owner token, and the file for it. */
-  readonly owner: { readonly token: string; readonly file: string } | undefined;
+  readonly owner: Owner | undefined;
   readonly watermarks: Watermarks;
   readonly access: EndpointAccess;
 }
@@ -125,6 +129,7 @@ export interface Prepared {
 export async function prepare(configuration: Configuration, log: Log): Promise<Prepared> {
   const { store, plugins } = configuration;
   const values = { ...configuration.values };
+  checkTokenSetting(configuration);
   const tls = await loadTls(values['tls-cert'], values['tls-key']);
 
   const files = store.tokenFiles?.(values) ?? {};
@@ -132,15 +137,12 @@ export async function prepare(configuration: Configuration, log: Log): Promise<P
   const tokenText = await readTokenFile(tokenFile, {
     mayBeMissing: values['token-file'] === undefined,
   });
-  const owner =
-    files.ownerToken === undefined
-      ? undefined
-      : { token: createOwnerToken(), file: files.ownerToken };
+  const owner = files.ownerToken === undefined ? undefined : createOwner(files.ownerToken);
   const watermarks = new Watermarks(values, log);
   const access = new EndpointAccess(
     values,
     parseTokens(tokenText, values.token),
-    owner?.token,
+    owner,
     watermarks,
   );
 

@@ -44,8 +44,8 @@ interface TokenFiles {
   /** File of tokens if the setting `token-file` names none. It may be missing. */
   readonly tokens?: string;
   /**
-   * File for the owner token, which has all rights. The endpoint creates a new one at each start.
-   * If no other tokens are configured, only this one can send commands.
+   * File for the owner token, which can emit and observe. The endpoint creates a new one at each
+   * start. A caller who can also write beside this file gets all rights: see `proveOwner`.
    */
   readonly ownerToken?: string | undefined;
 }

@@ -8,12 +8,13 @@ import {
   singleToken,
   type TokenEntry,
 } from '@aepkit/access';
-import type { EndpointValues } from '@aepkit/config';
+import { ConfigError, type EndpointValues, type Resolved, type Settings } from '@aepkit/config';
 import { errorCode, readPrivateFile } from '@aepkit/utils/files';
 
 import { EndpointError, errorMessage } from './errors.js';
 import { httpError } from './http-statuses.js';
 import { RateLimits, type Watermarks } from './limits.js';
+import type { Owner } from './owner.js';
 
 const ADMITTED = Symbol('admitted');
 
@@ -35,13 +36,12 @@ export class EndpointAccess extends Access {
   readonly #watermarks: Watermarks;
 
   /**
-   * @param ownerToken token that gives all scopes, `owner` included
    * @throws AccessConfigError
    */
   constructor(
     values: EndpointValues,
     tokens: readonly TokenEntry[],
-    ownerToken: string | undefined,
+    owner: Owner | undefined,
     watermarks: Watermarks,
   ) {
     super({
@@ -49,7 +49,8 @@ export class EndpointAccess extends Access {
       // Error messages name the port, but 0 only asks for a free one.
       ...(values.port === 0 ? {} : { port: values.port }),
       tokens,
-      ownerToken,
+      ownerToken: owner?.token,
+      limitedOwnerToken: owner?.limitedToken,
       // Without tokens, local callers may emit and read by default. With tokens they may do
       // neither, so `off` has nothing to take away.
       ...(values['local-read'] === 'off' && tokens.length === 0 ? { anonymous: ['emit'] } : {}),
@@ -106,6 +107,23 @@ export class EndpointAccess extends Access {
  */
 export function parseTokens(text: string, token: string | undefined): readonly TokenEntry[] {
   return [...parseTokenFile(text), ...(token === undefined ? [] : [singleToken(token)])];
+}
+
+/**
+ * Rejects a token that the settings file has in plain text. It may control, and agents can read
+ * that file.
+ *
+ * @throws ConfigError `invalid-value`
+ */
+export function checkTokenSetting({ values, origins }: Resolved<Settings>): void {
+  const { token } = values;
+  if (origins.token !== 'file' || typeof token !== 'string' || token.startsWith('sha256:')) return;
+  throw new ConfigError(
+    'invalid-value',
+    'token',
+    'file',
+    'token in the settings file must be sha256: and the hash of the token, because agents can read that file. Or remove it, and run: aep token create',
+  );
 }
 
 /** Reads a file of tokens. @throws EndpointError `token-file-unusable`. */

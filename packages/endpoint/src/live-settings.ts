@@ -5,6 +5,7 @@ import type { Log } from '@aepkit/plugin';
 import { serial } from '@aepkit/utils';
 
 import type { AllValues, Configuration } from './configuration.js';
+import { checkTokenSetting } from './endpoint-access.js';
 import type { PluginRunner } from './plugin-runner.js';
 
 /** How often the endpoint looks whether the settings file has changed, in milliseconds. */
@@ -35,7 +36,9 @@ export class LiveSettings {
   reload(): Promise<AllValues> {
     return this.#inOrder(async () => {
       const { settings, sources } = this.#configuration;
-      const read = loadSettings(settings, sources).values as AllValues;
+      const loaded = loadSettings(settings, sources);
+      checkTokenSetting(loaded);
+      const read = loaded.values as AllValues;
       const live = Object.fromEntries(this.#keys.map((key) => [key, read[key]]));
       const next = { ...this.#values, ...live };
       await this.#plugins.reload(this.#values, next);

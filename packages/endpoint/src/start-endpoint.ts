@@ -14,6 +14,7 @@ import { listen, type Listening } from './listen.js';
 import { LiveSettings } from './live-settings.js';
 import { SILENT_LOG } from './log.js';
 import { Metrics } from './metrics.js';
+import { addWriteProofRoute } from './owner.js';
 import { PluginRunner } from './plugin-runner.js';
 import { addHealthRoutes, Router } from './router.js';
 import { createUpkeep } from './upkeep.js';
@@ -157,7 +158,7 @@ class Server {
 
   /** Adds the routes that every endpoint has, and returns what plugins can use. */
   #createHost(): Omit<Host, 'provide'> {
-    const { configuration, store, access, watermarks, log } = this.#parts;
+    const { configuration, store, access, watermarks, owner, log } = this.#parts;
     const hub = this.#hub;
     const { route, mount, upgrade, mapErrors } = this.#router;
     const { advertise, endpoints, announce } = this.#advertised;
@@ -166,6 +167,7 @@ class Server {
     addHealthRoutes(this.#router, { check: store.checkHealth, problem: () => hub.problem });
     route('/metrics', ['GET'], 'metrics', () => metrics.respond());
     route('/reload', ['POST'], 'owner', async () => json({ problems: await this.#upkeep() }));
+    if (owner !== undefined) addWriteProofRoute(this.#router, owner);
 
     return {
       id: store.id,
@@ -209,10 +211,10 @@ class Server {
     return this.#listening;
   }
 
-  /** Puts the owner token where the other programs of the owner find it. */
+  /** Puts the limited token where the other programs of the owner find it. */
   async #writeOwnerToken(url: string): Promise<void> {
     if (this.#parts.owner === undefined) return;
-    const { file, token } = this.#parts.owner;
+    const { file, limitedToken: token } = this.#parts.owner;
     const write = () => writeOwnerToken(file, { url: localUrl(url), token, pid: process.pid });
     await wrapErrors(
       'owner-token-unusable',
@@ -244,7 +246,7 @@ class Server {
     this.#hub.state = 'stopping';
     this.#unwatch?.();
     await this.#plugins.stop();
-    if (owner !== undefined) await removeOwnerToken(owner.file, owner.token);
+    if (owner !== undefined) await removeOwnerToken(owner.file, owner.limitedToken);
     clearInterval(this.#upkeepTimer);
 
     const drained = this.#listening?.drain();

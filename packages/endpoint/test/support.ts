@@ -1,6 +1,6 @@
 import { on, once } from 'node:events';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { httpPlugin } from '@aepkit/binding-http/plugin';
 import { ssePlugin } from '@aepkit/binding-sse/plugin';
 import { webSocketPlugin } from '@aepkit/binding-ws/plugin';
@@ -48,7 +48,7 @@ export async function serve(
     ...endpoint,
     ...watched,
     tokenFile,
-    ownerToken: (await readOwnerToken(ownerTokenFile))?.token ?? '',
+    ownerToken: (await proveOwner(ownerTokenFile))?.token ?? '',
     get: (path: string, name?: string) =>
       fetch(`${endpoint.url}${path}`, { headers: bearer(name) }),
     post(name?: string, batch = [buildWire()]) {

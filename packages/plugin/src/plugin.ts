@@ -85,7 +85,7 @@ export interface Lifecycle<S extends Settings = Settings> {
 
 /** What {@link Plugin.doctor} knows about the collector. */
 export interface DoctorContext {
-  /** Address and owner token of the collector. Undefined if it does not answer. */
+  /** Address of the collector, and a token that can read. Undefined if it does not answer. */
   readonly collector: { readonly url: string; readonly token: string } | undefined;
 }
 

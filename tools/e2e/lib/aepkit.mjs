@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { createClient } from '@aepkit/api/client';
 import { ownerTokenFile } from '@aepkit/storage/data-folder';
 
@@ -92,7 +92,7 @@ export function createAepkit({ env, cwd, log }) {
       await poll(() => isReady() || child.exitCode !== null, AGENT_PATIENCE_MS);
       if (!isReady()) throw new Error(`the collector does not start: ${output}`);
 
-      const { url, token } = await readOwnerToken(ownerTokenFile(data), {});
+      const { url, token } = await proveOwner(ownerTokenFile(data), {});
       aep.url = url;
       client = createClient({ url, token });
     },

@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { TokenEntry } from '@aepkit/access';
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner, readOwnerToken } from '@aepkit/access/owner-token';
 import {
   addToken,
   createToken,
@@ -192,13 +192,17 @@ async function changeTokens(
 
   // A script may use the token in its next line, so the collector has to know it before this
   // command ends.
-  const owner = await readOwnerToken(ownerTokenFile(found.data));
-  if (owner !== undefined) {
-    await request(owner, 'reload', { method: 'POST', timeoutMs: WAIT_MS }).catch(() =>
-      sleep(NOTICE_MS),
-    );
-  }
+  await reloadTokens(ownerTokenFile(found.data));
   return { file, count };
+}
+
+/** Resolves when the collector, if one runs, has read its tokens. */
+async function reloadTokens(ownerFile: string): Promise<void> {
+  const owner = (await proveOwner(ownerFile)) ?? (await readOwnerToken(ownerFile));
+  if (owner === undefined) return;
+  await request(owner, 'reload', { method: 'POST', timeoutMs: WAIT_MS }).catch(() =>
+    sleep(NOTICE_MS),
+  );
 }
 
 /**

@@ -1,4 +1,4 @@
-import { readOwnerToken } from '@aepkit/access/owner-token';
+import { proveOwner } from '@aepkit/access/owner-token';
 import { connectSocket, type SocketClient } from '@aepkit/binding-ws/client';
 import { buildWire, type Launched, type TempDir, tempDir } from '@aepkit/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -56,7 +56,7 @@ async function claim(
   accepts: readonly string[],
   name: string,
 ): Promise<SocketClient> {
-  const owner = await readOwnerToken(home.file('data/owner-token'));
+  const owner = await proveOwner(home.file('data/owner-token'));
   const client = connectSocket({
     url: new URL('/socket', collector.url),
     token: owner?.token ?? '',

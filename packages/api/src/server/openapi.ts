@@ -16,6 +16,7 @@ const SECURITY_SCHEMES = {
     scheme: 'bearer',
     description:
       'The token in the file `owner-token` of the data folder, or a configured token. ' +
+      'For the scopes `control` and `owner`, trade the first at `POST /write-proof`. ' +
       'Without one, programs on the same machine can read names and numbers.',
   },
 };

@@ -1,6 +1,13 @@
 // A page trades the code in its address for a browser key, and signs in with that key. The owner
 // lists and removes browser keys.
-import { type Access, isLoopbackHost, type Principal, type Scope, SCOPES } from '@aepkit/access';
+import {
+  type Access,
+  isLoopbackHost,
+  type Principal,
+  proofNeeded,
+  type Scope,
+  SCOPES,
+} from '@aepkit/access';
 import { localUrl } from '@aepkit/access/owner-token';
 import { type BrowserKeyInfo, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
@@ -97,6 +104,7 @@ class PageOrigins {
 
 function codeRoute(api: AddRoute, browserKeys: BrowserKeys, publicUrl: string | null): void {
   api(ROUTES['POST /api/browser-keys/codes'], (_input, caller) => {
+    if (caller.needsProof === true) throw proofNeeded();
     // A browser may not create codes. Otherwise it could get a second browser key, and keep its
     // rights after the owner has removed the first.
     if (!caller.authenticated || caller.name.startsWith(BROWSER)) {
