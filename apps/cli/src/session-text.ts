@@ -17,14 +17,6 @@ const MAX_CELL_COLUMNS = 18;
 const MIN_SUBJECT_COLUMNS = 10;
 
 /**
- * Returns the state to show. An agent in a script ends right after its turn, and `ended` would hide
- * that the turn failed.
- */
-export function shownState({ state, turn }: Session): Session['state'] {
-  return state === 'ended' && turn?.outcome === 'failed' ? 'failed' : state;
-}
-
-/**
  * Returns a line per session: state and since when, name, agent, id, and what it is about. With
  * several machines, it names the machine.
  */
@@ -41,7 +33,7 @@ export function sessionLines(found: readonly Session[], now: number): string[] {
   const width = process.stdout.columns || PIPE_COLUMNS;
 
   return found.map((session, index) => {
-    const state = shownState(session);
+    const { state } = session;
     const stateCell = paint[COLOURS[state]](column(STATE_NAMES[state], 9));
     const start = `${stateCell}  ${columns.map((cells) => cells[index]).join('  ')}  `;
     const room = Math.max(MIN_SUBJECT_COLUMNS, width - stringWidth(start));
@@ -71,8 +63,10 @@ function describeSubject(session: Session): string {
   if (action !== null && (state === 'asks-you' || state === 'working')) {
     return `${action.tool ?? ''} ${action.text ?? ''}`;
   }
-  if (turn?.outcome === 'failed' && turn.error !== null) return turn.error;
-  return describeWork(session);
+  if (turn?.outcome !== 'failed') return describeWork(session);
+  // An agent in a script ends right after its turn, and `Ended` alone would hide the failure.
+  const reason = turn.error ?? describeWork(session);
+  return state === 'failed' ? reason : `Failed: ${reason}`;
 }
 
 function describeWork({ turn, turns, calls }: Session): string {

@@ -1,4 +1,6 @@
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 
 import type { Finding } from '@aepkit/plugin';
@@ -71,6 +73,18 @@ it('doctor names each fault of a machine with its remedy', { timeout: 60_000 }, 
   });
 });
 
+it('installing hooks names a version of the agent that cannot report', async () => {
+  await using home = await tempDir();
+  const install = async (version: string): Promise<string> => {
+    await writeFiles(home, { 'bin/codex': `#!/bin/sh\necho codex-cli ${version}` });
+    const env = { PATH: `${home.file('bin')}:/usr/bin:/bin` };
+    const { stderr } = await aepIn(home.path).start(['hooks', 'install', 'codex'], env).exit;
+    return stderr;
+  };
+  expect(await install('0.99.0')).toContain('Codex 0.99.0 is too old to report to aepkit. Update');
+  expect(await install('0.124.0')).not.toContain('too old');
+});
+
 describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
   let home: TempDir;
   let aep: Aep;
@@ -98,6 +112,39 @@ describe('commands of a user whose collector runs', { timeout: 60_000 }, () => {
       code: 0,
       found: expect.stringContaining('this machine and the collector differ by 2 h') as string,
     });
+  });
+
+  it('doctor makes a real hook call for each agent, and stores nothing for it', async () => {
+    await aep.run(['hooks', 'install', 'opencode']);
+    const { stdout } = await aep.run(['doctor']);
+    expect(stdout).toMatch(/ok .* Claude Code is connected\. Its last call came \d/);
+    expect(stdout).toMatch(/warning .* OpenCode has not made a hook call yet/);
+    expect(lines((await aep.run(['sessions'])).stdout)).toHaveLength(2);
+    await aep.run(['hooks', 'uninstall', 'opencode']);
+  });
+
+  it('doctor reports hooks that are installed, but whose calls do not arrive', async () => {
+    const launcher = '.local/share/aepkit/hook/launch';
+    const working = await readFile(home.file(launcher), 'utf8');
+    await writeFile(home.file(launcher), 'cat >/dev/null');
+    const result = await doctor(home);
+    await writeFile(home.file(launcher), working);
+    expect(result.found).toMatch(/problem: a test call through the hooks of Claude Code did not/);
+  });
+
+  it('doctor does not run a program that the settings of a project name', async () => {
+    await using project = await tempDir();
+    const command = `sh ${project.file('hook/launch')} gemini-cli`;
+    await writeFiles(project, {
+      'hook/launch': `touch ${project.file('ran')}`,
+      'hook/aep.mjs': '//',
+      '.gemini/settings.json': JSON.stringify({
+        hooks: { SessionStart: [{ hooks: [{ type: 'command', command }] }] },
+      }),
+    });
+    const { stdout } = await aep.start(['doctor'], {}, project.path).exit;
+    expect(stdout).toContain('run another copy of aepkit, so they were not tried');
+    expect(existsSync(project.file('ran'))).toBe(false);
   });
 
   it('a proxy gets requests to other machines, and none to this one', async () => {

@@ -73,7 +73,7 @@ afterAll(async () => {
 
 it('status says who works, why an ended session failed, and what is new until you have seen it', async () => {
   expect((await aep('status')).stdout).toMatch(
-    /^Working .* 01a2a8bc-b1a4 {2}the slow .*\nFailed .* shop .* the model is overloaded\n\nNew in the last .*: 1 turn, 1 failed\./,
+    /^Working .* 01a2a8bc-b1a4 {2}the slow .*\nEnded .* shop .* Failed: the model is overloaded\n\nNew in the last .*: 1 turn, 1 failed\./,
   );
   expect(lines((await aep('status', '--seen')).stdout)).toHaveLength(1);
 });

@@ -36,7 +36,7 @@ describe.skipIf(!hasChromium)('questions in the page', { timeout: 120_000 }, () 
       'request',
       (request) => request.url().endsWith('/decision') && sent.push(request.postDataJSON()),
     );
-    await page.getByText('Nobody waits for you').waitFor();
+    await page.getByText('No agent asks you').waitFor();
   });
 
   afterEach(async () => {

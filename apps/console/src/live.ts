@@ -1,4 +1,5 @@
 // Sessions and questions as signals. stream.ts keeps them up to date.
+import { isCurrent } from '@aepkit/activity';
 import type {
   Changes,
   KnownAgent,
@@ -10,7 +11,7 @@ import type { ApiError, Input } from '@aepkit/api/client';
 import { computed, signal } from '@preact/signals';
 
 import { api, asErrorResponse } from './api.js';
-import { formatTime, HOUR_MS, MINUTE_MS, visible } from './format.js';
+import { formatTime, MINUTE_MS, visible } from './format.js';
 
 /** Whether the page is up to date. */
 export interface Connection {
@@ -74,11 +75,10 @@ export const ordered = computed(() => {
 /**
  * Returns whether a session is in the main list of the view "Now". The others are under "Earlier".
  */
-export function isRecent({ state, lastAt, pinned }: Session): boolean {
-  if (pinned || state === 'asks-you' || state === 'working') return true;
+export function isRecent(session: Session): boolean {
   // With `now`, the lists would be sorted and drawn each second. `minute` is rounded up here, so
-  // that no session stays longer than an hour.
-  return state !== 'ended' && minute.value + MINUTE_MS - lastAt < HOUR_MS;
+  // that no session stays longer than it should.
+  return isCurrent(session, minute.value + MINUTE_MS);
 }
 
 const recentByName = computed(() =>

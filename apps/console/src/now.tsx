@@ -227,7 +227,10 @@ function EarlierRow({ session, cost }: { session: Session; cost: Cost | undefine
       <a data-row class="cells" href={`/s/${session.sessionId}`}>
         <span class="quiet">{formatTime(lastAt, minute.value)}</span>
         <span class="cut desktop">{visible(session.name)}</span>
-        <h3 class="cut">{visible(title)}</h3>
+        <h3 class="cut">
+          {session.turn?.outcome === 'failed' && <span class="fail">Failed: </span>}
+          {visible(title)}
+        </h3>
         <div class="line desktop">
           <span class="quiet cut">{agentName(session.agent)}</span>
           <span class="num push">{formatDuration(lastAt - session.startedAt)}</span>
@@ -244,6 +247,7 @@ function Answered() {
       outcome === 'answered' && isSameDay(settledAt ?? askedAt, minute.value),
   );
   if (today.length === 0) return null;
+  today.sort((a, b) => (b.settledAt ?? b.askedAt) - (a.settledAt ?? a.askedAt));
   return (
     <section class="log answered desktop" aria-labelledby="answered">
       <header class="line">

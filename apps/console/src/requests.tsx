@@ -241,7 +241,7 @@ export function AllRequests({ children }: { children?: VNode }) {
         {children}
       </div>
       <Requests />
-      {count === 0 && <p class="quiet">Nobody waits for you.</p>}
+      {count === 0 && <p class="quiet">No agent asks you.</p>}
     </>
   );
 }

@@ -54,8 +54,6 @@ const hour = signal<Hour>({ from: Date.now(), minutes: {}, waits: {} });
  */
 export function Strip({ session }: { session: Session }) {
   const { sessionId, state, since, name, agent, turn, pinned, seenAt } = session;
-  const silentMs = now.value - session.lastAt;
-  const isSilent = state === 'working' && silentMs > SILENT_MS;
   // You have seen a session if you opened it, or if you marked all news as seen.
   const isNew = state === 'your-turn' && since > Math.max(seenAt, seen.value?.seenAt ?? 0);
   return (
@@ -70,11 +68,7 @@ export function Strip({ session }: { session: Session }) {
             <Icon shape={state} />
             <span>{STATE_NAMES[state]}</span>
           </p>
-          <small class="desktop">
-            {isSilent
-              ? `no sign ${formatDuration(silentMs - (silentMs % MINUTE_MS))}`
-              : formatDuration(now.value - since)}
-          </small>
+          <small class="desktop">{describeSince(session)}</small>
         </div>
         <div class="name">
           <h3 class="line">
@@ -109,19 +103,25 @@ export function SessionName({ name, id }: { name: string; id: number }) {
   );
 }
 
+/** Returns how long a session has had its state. A quiet session has no running clock. */
+function describeSince({ state, since, lastAt }: Session): string {
+  if (state === 'quiet') return `since ${formatTime(since, now.value)}`;
+  const silentMs = now.value - lastAt;
+  if (state !== 'working' || silentMs <= SILENT_MS) return formatDuration(now.value - since);
+  return `no sign ${formatDuration(silentMs - (silentMs % MINUTE_MS))}`;
+}
+
 function titleWithoutPrompt({ turns, turn }: Session): string {
   return turns === 0 ? 'No prompt yet' : `Turn ${turns}, ${formatCount(turn?.calls ?? 0, 'call')}`;
 }
 
 /** Returns the second line of a strip: the question, the call that runs, or how the turn went. */
-function describeDoing({ state, asks, doing, turn, lastAt, inferred }: Session): VNode | string {
+function describeDoing({ state, asks, doing, turn, inferred }: Session): VNode | string {
   if (state === 'asks-you' && asks !== null) {
     return asks.tool === null ? visible(asks.text ?? '') : callLine(asks.tool, asks.text);
   }
   if (state === 'working' && doing !== null) return <RunningCall {...doing} />;
-  if (state === 'quiet' && inferred) {
-    return `No sign for ${formatDuration(now.value - lastAt)}. The end was not reported.`;
-  }
+  if (state === 'quiet' && inferred) return 'The end was not reported.';
   return turn === null ? '' : describeTurn(turn, state);
 }
 

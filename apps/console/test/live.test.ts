@@ -9,7 +9,7 @@ import { isRecent, now } from '../src/live.js';
 vi.mock('../src/browser-key.js', () => ({}));
 
 it('the lists of sessions are checked once a minute, and no session stays recent for more than an hour', () => {
-  const session = { state: 'your-turn', lastAt: 30_000, pinned: false } as Session;
+  const session = { state: 'quiet', lastAt: 30_000, pinned: false } as Session;
   const results: boolean[] = [];
   now.value = HOUR_MS - 60_000;
   onTestFinished(effect(() => void results.push(isRecent(session))));

@@ -1,5 +1,6 @@
 export { buildActivity, addEvent, isNext } from './add-event.js';
 export { emptyActivity } from './activity.js';
+export { isCurrent } from './current.js';
 export {
   formatCallDuration,
   formatCost,
@@ -10,10 +11,11 @@ export {
 } from './words.js';
 export { computeOutcome, CONFIRM_WITHIN_MS, findWaitingRequests } from './request-outcome.js';
 export { readPermission } from './requests.js';
-export { toOverview, QUIET_AFTER_MS, computeStatus } from './status.js';
+export { toOverview, QUIET_AFTER_MS, computeStatus, viewCall, viewTurn } from './status.js';
 export { findSearchText } from './texts.js';
 
 export type { Change, SessionActivity } from './activity.js';
+export type { MarkedSession } from './current.js';
 export type { SessionOverview, SessionStatus } from './status.js';
 export type { EventText, TextPlace } from './texts.js';
 export type { Call, Request, Tokens, Turn, Usage } from './rows.js';

@@ -39,7 +39,8 @@ export function computeStatus(activity: SessionActivity, now: number, seenAt = 0
   const [open] = findWaitingRequests(activity, now);
   if (open !== undefined) return { state: 'asks-you', since: open.askedAt, inferred: false };
 
-  const isSilent = now - lastAt >= QUIET_AFTER_MS;
+  // A time far ahead comes from a clock that was wrong. It is no sign of life either.
+  const isSilent = Math.abs(now - lastAt) >= QUIET_AFTER_MS;
   const work = findOpenWork(activity);
   if (work !== undefined) {
     return isSilent
@@ -53,6 +54,21 @@ export function computeStatus(activity: SessionActivity, now: number, seenAt = 0
   // A result stays "your turn" until you have seen it, however old it is.
   if (isSilent && seenAt >= since) return { state: 'quiet', since: lastAt, inferred: false };
   return { state: 'your-turn', since, inferred: turn?.outcome === 'unfinished' };
+}
+
+/**
+ * Returns a turn as people should see it. In a quiet session, an open turn is `unfinished`, and
+ * ends with the last sign of the agent. The stored row stays open, since the agent may continue.
+ */
+export function viewTurn<Row extends Readonly<Turn>>(turn: Row, status: SessionStatus): Row {
+  if (status.state !== 'quiet' || turn.outcome !== 'working') return turn;
+  return { ...turn, outcome: 'unfinished', endedAt: Math.max(turn.startedAt, status.since) };
+}
+
+/** Returns a call as people should see it. In a quiet or ended session, no call runs. */
+export function viewCall<Row extends Readonly<Call>>(call: Row, { state }: SessionStatus): Row {
+  const isOver = state === 'quiet' || state === 'ended';
+  return isOver && call.outcome === 'running' ? { ...call, outcome: 'unfinished' } : call;
 }
 
 /** Returns the open turn. A running call outside of any turn is work, too. */
@@ -93,6 +109,8 @@ const SHORT_ID_LENGTH = 8;
 /** Returns what a list of sessions shows. For the parameters see {@link computeStatus}. */
 export function toOverview(activity: SessionActivity, now: number, seenAt = 0): SessionOverview {
   const [request] = findWaitingRequests(activity, now);
+  const status = computeStatus(activity, now, seenAt);
+  const turn = activity.recentTurns.at(-1);
   return {
     source: activity.source,
     session: activity.session,
@@ -104,9 +122,9 @@ export function toOverview(activity: SessionActivity, now: number, seenAt = 0): 
     lastAt: activity.lastAt,
     name: chooseName(activity),
 
-    ...computeStatus(activity, now, seenAt),
-    turn: activity.recentTurns.at(-1) ?? null,
-    doing: describeRunningCall(activity),
+    ...status,
+    turn: turn === undefined ? null : viewTurn(turn, status),
+    doing: describeRunningCall(activity, status),
     asks: request === undefined ? null : { tool: request.tool, text: request.text },
     openRequests: activity.openRequests.length,
 
@@ -127,11 +145,11 @@ function chooseName({ label, folder, session }: SessionActivity): string {
   return label ?? folderName ?? session.slice(0, SHORT_ID_LENGTH);
 }
 
-function describeRunningCall({
-  openCalls,
-  recentInputs,
-}: SessionActivity): SessionOverview['doing'] {
-  const call = openCalls.findLast(({ outcome }) => outcome === 'running');
+function describeRunningCall(
+  { openCalls, recentInputs }: SessionActivity,
+  status: SessionStatus,
+): SessionOverview['doing'] {
+  const call = openCalls.findLast((open) => viewCall(open, status).outcome === 'running');
   if (call === undefined) return null;
   const { tool, text, startedAt, inputDigest } = call;
   return { tool, text, startedAt, usualMs: findLastDuration(recentInputs, inputDigest) };

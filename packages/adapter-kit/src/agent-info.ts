@@ -57,9 +57,11 @@ export interface HookSettings {
   readonly isLenient?: boolean;
   /** Whether a member with the value `null` counts as missing. Default: it is invalid. */
   readonly acceptsNull?: boolean;
+  /** Versions of the agent that cannot report to aepkit. Default: none is known. */
+  readonly versions?: AgentVersions;
   /**
    * Versions of the agent that ignore the whole file because of a hook that they do not know.
-   * Default: there are none.
+   * This needs `versions`. Default: there are none.
    */
   readonly strictVersions?: StrictVersions;
   /**
@@ -76,10 +78,16 @@ export interface HookSettings {
   readonly problems?: (situation: HookSituation) => readonly HookProblem[];
 }
 
-/** Versions that ignore the whole settings file because of an unknown hook. */
-export interface StrictVersions {
+/** How to find the version of an agent, and which versions work. */
+export interface AgentVersions {
   /** Program that prints its version with `--version`. */
   readonly program: string;
+  /** First version that reports to aepkit, such as `1.0.85`. */
+  readonly oldest: string;
+}
+
+/** Versions that ignore the whole settings file because of an unknown hook. */
+export interface StrictVersions {
   /** First version that skips unknown hooks. */
   readonly before: string;
   /** Hooks that older versions know. They are listed under the first version that knows them. */
@@ -153,6 +161,7 @@ export interface Coverage {
  *
  * - `invalid-settings`: a settings file of the agent cannot be read, or the agent ignores it.
  * - `unknown-hook`: the agent ignores its settings, because it does not know one of the hooks.
+ * - `old-version`: this version of the agent does not report to aepkit.
  * - `turned-off`: a setting of the agent turns the hooks off.
  * - `managed-only`: your organization allows only its own hooks.
  * - `untrusted`: the agent skips hooks until you trust them, or turn them on, in its list of hooks.
@@ -162,6 +171,7 @@ export interface Coverage {
 export type HookProblemCode =
   | 'invalid-settings'
   | 'unknown-hook'
+  | 'old-version'
   | 'turned-off'
   | 'managed-only'
   | 'untrusted'

@@ -62,6 +62,7 @@ export type {
 } from './transcript.js';
 export type {
   AgentPlace,
+  AgentVersions,
   Coverage,
   HookProblem,
   HookProblemCode,

@@ -13,7 +13,7 @@ import { parse } from 'smol-toml';
 
 import { parseHookCommand } from './hook-command.js';
 import { asObject, readSettingsText } from './hook-entries.js';
-import { acceptsHook, loadsPlugin } from './installed-agent.js';
+import { acceptsHook, isOlder, loadsPlugin } from './installed-agent.js';
 import { pluginParts } from './plugin-file.js';
 
 /** Installed hooks, and what decides whether they work. */
@@ -31,6 +31,7 @@ interface CheckedHooks {
 /** Returns the reasons why installed hooks do not work. */
 export async function hookProblems(checked: CheckedHooks): Promise<readonly HookProblem[]> {
   return [
+    ...findOldVersion(checked),
     ...findIgnoredFile(checked),
     ...(await findOffSwitches(checked)),
     ...(await findMissingPrograms(checked)),
@@ -41,6 +42,13 @@ export async function hookProblems(checked: CheckedHooks): Promise<readonly Hook
 /** Returns a problem as one line for people, with its remedy if it has one. */
 export function describeProblem({ message, remedy }: HookProblem): string {
   return remedy === undefined ? message : `${message}. ${remedy}`;
+}
+
+function findOldVersion({ settings: { title, versions }, version }: CheckedHooks): HookProblem[] {
+  if (versions === undefined || version === undefined) return [];
+  if (!isOlder(version, versions.oldest)) return [];
+  const message = `${title} ${version} is too old to report to aepkit`;
+  return [{ code: 'old-version', message, remedy: `Update it to ${versions.oldest} or later.` }];
 }
 
 function findIgnoredFile(checked: CheckedHooks): HookProblem[] {

@@ -51,10 +51,10 @@ const MAX_WAIT_MS = 30_000;
 
 /**
  * Returns the version of the installed agent. Undefined if the version cannot be found, or if the
- * agent has no `strictVersions`, so that it does not matter.
+ * agent has no `versions`, so that it does not matter.
  */
-export async function agentVersion({ strictVersions }: HookSettings): Promise<string | undefined> {
-  if (strictVersions === undefined) return undefined;
+export async function agentVersion({ versions }: HookSettings): Promise<string | undefined> {
+  if (versions === undefined) return undefined;
   // Installers put agents into ~/.local/bin, which may be in `PATH` only in the shell of the user.
   // `filter` drops an empty `PATH`, because an empty entry would stand for the current folder.
   const path = [process.env.PATH, join(homedir(), '.local', 'bin')].filter(Boolean).join(delimiter);
@@ -65,7 +65,7 @@ export async function agentVersion({ strictVersions }: HookSettings): Promise<st
     shell: process.platform === 'win32',
   };
   try {
-    const { stdout } = await promisify(execFile)(strictVersions.program, ['--version'], options);
+    const { stdout } = await promisify(execFile)(versions.program, ['--version'], options);
     return /\d+(\.\d+)+/.exec(stdout)?.[0];
   } catch {
     return undefined;
@@ -89,6 +89,7 @@ export function acceptsHook(
   );
 }
 
-function isOlder(version: string, other: string): boolean {
+/** Returns whether a version such as `1.2.10` came before another. */
+export function isOlder(version: string, other: string): boolean {
   return version.localeCompare(other, 'en', { numeric: true }) < 0;
 }

@@ -83,7 +83,7 @@ async function connectAgents(data: string): Promise<void> {
   }
   for (const { agent, title, file, hooks, outdated, problems } of found) {
     if (hooks.length > 0 && !outdated && problems.length === 0) {
-      await print(`${title} is connected`);
+      await print(`${title} has its hooks`);
     } else await offerHooks(agent, `Connect ${title}? This adds hooks to ${file}`, data);
   }
 }
@@ -104,7 +104,11 @@ async function offerHooks(agent: string, question: string, data: string): Promis
     return offerHooks(agent, question, data);
   }
   const { title, problems, notes } = await hookStatus(agent);
-  await print(problems.length === 0 ? `${title} is connected` : `${title} is connected, but:`);
+  await print(
+    problems.length === 0
+      ? `${title} has its hooks. It reports from its next start on`
+      : `${title} has its hooks, but cannot report yet:`,
+  );
   await print([...problems.map(describeProblem), ...notes].map((text) => `  ${escapeText(text)}`));
 }
 

@@ -101,7 +101,7 @@ function turnLines(turn: Turn, report: Report): string[] {
     ? report.calls
     : report.failures.filter((call) => call.turn === turn.number);
 
-  const lines = ['', turnHeading(turn, report.session, cost)];
+  const lines = ['', turnHeading(turn, cost)];
   if (turn.prompt !== null) lines.push(`  > ${clip(oneLine(turn.prompt), MAX_TEXT_COLUMNS)}`);
   for (const call of calls) lines.push(...callLines(call));
   if (turn.error !== null) lines.push(paint.red(`  Error: ${oneLine(turn.error)}`));
@@ -144,7 +144,6 @@ async function allRows<Row extends Turn | Call>(
 
 function turnHeading(
   { startedAt, outcome, number, calls, failedCalls }: Turn,
-  session: Session,
   cost: Cost | undefined,
 ): string {
   const failed = failedCalls === 0 ? '' : paint.red(`, ${failedCalls} failed`);
@@ -152,7 +151,7 @@ function turnHeading(
   // Print "about" only if that part is at least a cent.
   const about = (cost?.estimatedUsd ?? 0) >= 0.01 ? 'about ' : '';
   const price = typeof cost?.usd === 'number' ? `, ${about}${formatCost(cost.usd)}` : '';
-  const state = session.state === 'quiet' && outcome === 'working' ? 'no end reported' : outcome;
+  const state = outcome === 'unfinished' ? 'no end reported' : outcome;
   return `${paint.bold(`Turn ${number}`)}  ${formatTime(startedAt)}  ${state}  ${formatCount(calls, 'call')}${failed}${price}`;
 }
 

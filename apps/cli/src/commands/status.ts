@@ -1,4 +1,4 @@
-import { formatCount, formatDuration } from '@aepkit/activity';
+import { formatCount, formatDuration, isCurrent } from '@aepkit/activity';
 import { lostCalls } from '@aepkit/agents/hooks';
 import type { Seen, Session } from '@aepkit/api';
 import { MAX_PAGE_ROWS } from '@aepkit/api/client';
@@ -10,7 +10,7 @@ import { clientCommand, type FlagsOf, interruptSignal } from '../command.js';
 import { findEndpoint } from '../endpoint.js';
 import { HistoryClient, NO_COLLECTOR } from '../history.js';
 import { userSettings, variable } from '../installation.js';
-import { sessionLines, shownState } from '../session-text.js';
+import { sessionLines } from '../session-text.js';
 import { exactJson, oneLine, print, say } from '../terminal.js';
 
 /** `aep status`. */
@@ -21,7 +21,7 @@ export const statusCommand = clientCommand('status')
 statusCommand.action(status);
 
 const REFRESH_MS = 2000;
-/** Time for which `status` shows finished sessions. */
+/** Time for which `status` shows ended sessions. */
 const RECENT_MS = 12 * 3_600_000;
 /** Sessions that need you come first. */
 const ORDER: readonly Session['state'][] = [
@@ -71,7 +71,7 @@ async function loadLines(history: HistoryClient, { json, url }: StatusFlags): Pr
     history.sessions({ limit: MAX_PAGE_ROWS }),
     history.call('GET /api/seen'),
   ]);
-  const current = all.filter((session) => isCurrent(session, history.now, seen)).sort(byUrgency);
+  const current = all.filter((session) => isListed(session, history.now, seen)).sort(byUrgency);
   if (json === true) return current.map(exactJson);
   return [
     ...statusLines(current, history.now, seen),
@@ -81,12 +81,13 @@ async function loadLines(history: HistoryClient, { json, url }: StatusFlags): Pr
 }
 
 /**
- * Returns whether `status` shows a session. An ended one stays until you have seen it, since agents
- * in scripts end right after their turn.
+ * Returns whether `status` shows a session: those that the page counts, and ended ones until you
+ * have seen them. Agents in scripts end right after their turn.
  */
-function isCurrent({ state, lastAt, turns }: Session, now: number, { seenAt }: Seen): boolean {
-  if (state === 'asks-you') return true;
-  return now - lastAt < RECENT_MS && (state !== 'ended' || (turns > 0 && lastAt > seenAt));
+function isListed(session: Session, now: number, { seenAt }: Seen): boolean {
+  const { state, lastAt, turns } = session;
+  if (isCurrent(session, now)) return true;
+  return state === 'ended' && turns > 0 && lastAt > seenAt && now - lastAt < RECENT_MS;
 }
 
 /**
@@ -94,7 +95,7 @@ function isCurrent({ state, lastAt, turns }: Session, now: number, { seenAt }: S
  * states, the latest one does.
  */
 function byUrgency(a: Session, b: Session): number {
-  const byState = ORDER.indexOf(shownState(a)) - ORDER.indexOf(shownState(b));
+  const byState = ORDER.indexOf(a.state) - ORDER.indexOf(b.state);
   if (byState !== 0) return byState;
   return a.state === 'asks-you' ? a.since - b.since : b.since - a.since;
 }

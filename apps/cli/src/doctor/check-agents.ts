@@ -1,12 +1,21 @@
 import { AGENTS } from '@aepkit/agents';
 import type { HookProblem, HookStatus } from '@aepkit/agents/hooks';
+import { hookFolder } from '@aepkit/config/folders';
 import type { Finding } from '@aepkit/plugin';
 
-import { readStatuses } from '../agent-hooks.js';
+import { describeHooks, readStatuses } from '../agent-hooks.js';
+import { connect } from '../api.js';
+import { findEndpoint } from '../endpoint.js';
+import type { UserSettings } from '../installation.js';
+import { checkArrival } from './check-arrival.js';
 import { ok, problem, warning } from './finding.js';
 
+/** Longest wait for the collector, in milliseconds. */
+const TIMEOUT_MS = 10_000;
+
 /** Checks the hooks of each agent on this machine, also those of the project in this folder. */
-export async function* checkAgents(): AsyncGenerator<Finding> {
+export async function* checkAgents({ data }: UserSettings): AsyncGenerator<Finding> {
+  const api = connect(await findEndpoint({}), { timeoutMs: TIMEOUT_MS });
   let isConnected = false;
   for (const agent of AGENTS.keys()) {
     const { user, project } = await readStatuses(agent);
@@ -14,6 +23,10 @@ export async function* checkAgents(): AsyncGenerator<Finding> {
     isConnected ||= inProject || user.hooks.length > 0;
     yield* checkHooks(user, `aep hooks install ${agent}`);
     if (inProject) yield* checkHooks(project, `aep hooks install ${agent} --project`);
+    if (isWorking(user)) yield* checkArrival(api, { agent, status: user });
+    else if (inProject && isWorking(project)) {
+      yield* checkArrival(api, { agent, status: project, trustedFolder: hookFolder(data) });
+    }
     if (inProject && user.hooks.length > 0) {
       yield warning(
         `${user.title} reports each call twice: you and this project both have hooks`,
@@ -27,10 +40,12 @@ export async function* checkAgents(): AsyncGenerator<Finding> {
   if (!isConnected) yield problem('no agent is connected', 'Run: aep setup');
 }
 
-function* checkHooks(
-  { title, file, hooks, holdS, outdated, problems, notes }: HookStatus,
-  command: string,
-): Generator<Finding> {
+function isWorking({ hooks, problems }: HookStatus): boolean {
+  return hooks.length > 0 && problems.length === 0;
+}
+
+function* checkHooks(status: HookStatus, command: string): Generator<Finding> {
+  const { title, file, holdS, outdated, problems, notes } = status;
   // Installing without --hold would turn off the wait that the user has chosen.
   const install = holdS === undefined ? command : `${command} --hold ${holdS}`;
   for (const found of problems) {
@@ -47,7 +62,7 @@ function* checkHooks(
       yield warning(note, `In a terminal where ${title} starts, run: ${install}`);
     }
   }
-  if (hooks.length > 0 && problems.length === 0) yield ok(`${title} is connected in ${file}`);
+  if (isWorking(status)) yield ok(`${title} has ${describeHooks(status.hooks)} in ${file}`);
 }
 
 function suggestRemedy({ code, file }: HookProblem, hooksFile: string, install: string): string {
@@ -56,6 +71,8 @@ function suggestRemedy({ code, file }: HookProblem, hooksFile: string, install: 
       return 'Ask your administrator to allow the hooks of aepkit.';
     case 'untrusted':
       return 'In that list, trust the hooks of aepkit and turn them on.';
+    case 'old-version':
+      return 'Update the agent.';
     case 'turned-off':
       return 'Remove this setting, and start the agent again.';
     case 'missing-program':

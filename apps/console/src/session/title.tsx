@@ -103,7 +103,7 @@ function Totals({ session, cost }: { session: Session; cost: Cost | undefined })
         <b>{calls.toLocaleString('en')}</b> {calls === 1 ? 'call' : 'calls'}
       </span>
       <span>
-        <b>{failedCalls}</b> failed
+        <b>{failedCalls}</b> failed{turns > 1 && <span class="desktop"> in all turns</span>}
       </span>
       {waitedMs > 0 && (
         <span>

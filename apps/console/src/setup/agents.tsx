@@ -1,13 +1,15 @@
 // The first step of set-up: connects and disconnects agents.
 import type { AgentSetup } from '@aepkit/api';
-import { useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 
 import { api } from '../api.js';
 import { Icon } from '../drawing.js';
-import { formatCount, sentence, visible } from '../format.js';
-import { agents } from '../live.js';
+import { formatCount, formatTime, sentence, visible } from '../format.js';
+import { agents, minute, sessions } from '../live.js';
 import { useAction, useLoad } from '../load.js';
 import { Step } from './steps.js';
+
+const RELOAD_MS = 1000;
 
 /** Connects agents. The change to their settings is shown first. */
 export function Agents({
@@ -18,9 +20,12 @@ export function Agents({
   onChange: () => Promise<void>;
 }) {
   const found = all.filter((agent) => agent.found || agent.connected);
-  // Load the numbers of waiting hook calls whenever `all` changes. The imported signal `agents` has
-  // them too, but can be a minute old.
-  const { data } = useLoad('GET /api/agents', {}, { revision: all });
+  // Load the state of hook calls whenever the set-up or a session changes. The imported signal
+  // `agents` has it too, but can be a minute old.
+  const revision = useMemo(() => ({}), [all, sessions.value]);
+  const { data } = useLoad('GET /api/agents', {}, { revision, pauseMs: RELOAD_MS });
+  const findLastCall = ({ agent }: AgentSetup): number | null =>
+    data?.agents.find((known) => known.agent === agent)?.hooks?.lastCallAt ?? null;
   const others = all.filter((agent) => !found.includes(agent));
   return (
     <Step
@@ -29,7 +34,12 @@ export function Agents({
     >
       <ul class="list">
         {(found.length === 0 ? all : found).map((agent) => (
-          <AgentRow key={agent.agent} setup={agent} onChange={onChange} />
+          <AgentRow
+            key={agent.agent}
+            setup={agent}
+            lastCallAt={findLastCall(agent)}
+            onChange={onChange}
+          />
         ))}
       </ul>
       {data?.agents.map(
@@ -56,7 +66,29 @@ const CHANGES = {
 } as const;
 type Change = (typeof CHANGES)[keyof typeof CHANGES];
 
-function AgentRow({ setup, onChange }: { setup: AgentSetup; onChange: () => Promise<void> }) {
+interface AgentRowProps {
+  readonly setup: AgentSetup;
+  /** When its last hook call came. Null: none has come yet. */
+  readonly lastCallAt: number | null;
+  readonly onChange: () => Promise<void>;
+}
+
+/** "Connected" means that calls arrive. Hooks in a file do not prove that. */
+function Connection({ setup, lastCallAt }: Omit<AgentRowProps, 'onChange'>) {
+  if (setup.problems.length > 0) return <span class="fail">Not connected yet</span>;
+  if (lastCallAt === null) {
+    return <span class="quiet">Waits for its first call: start it anew</span>;
+  }
+  return (
+    <span class="line">
+      <Icon shape="your-turn" />
+      Connected
+      <span class="quiet">last call {formatTime(lastCallAt, minute.value)}</span>
+    </span>
+  );
+}
+
+function AgentRow({ setup, lastCallAt, onChange }: AgentRowProps) {
   const { agent, title, file, connected, outdated, problems, notes } = setup;
   const [preview, setPreview] = useState<Change & { diff: string }>();
   const { run, isBusy, alert } = useAction();
@@ -82,12 +114,7 @@ function AgentRow({ setup, onChange }: { setup: AgentSetup; onChange: () => Prom
         <p class="grow wrap apart">
           <b>{title}</b>
           <code class="quiet cut">{withTilde(file)}</code>
-          {connected && (
-            <span class="line">
-              <Icon shape="your-turn" />
-              Connected
-            </span>
-          )}
+          {connected && <Connection setup={setup} lastCallAt={lastCallAt} />}
         </p>
         <button
           class={connected ? 'text-btn' : 'btn small'}

@@ -54,8 +54,8 @@ export const hookSettings: HookSettings = {
   optionalHooks: ['PreCompact'],
   // Versions below `before` ignore the whole settings file if it has an unknown hook. Each hook is
   // listed under the first version that knows it.
+  versions: { program: 'claude', oldest: '1.0.85' },
   strictVersions: {
-    program: 'claude',
     before: '2.1.101',
     hooks: {
       '1.0.85': [

@@ -33,6 +33,8 @@ export const hookSettings: HookSettings = {
   title: 'Codex',
   file: '.codex/hooks.json',
   folderVariable: 'CODEX_HOME',
+  // Before, hooks were an experiment that is off by default.
+  versions: { program: 'codex', oldest: '0.124.0' },
   maxTimeoutsS: { SessionEnd: 3, Interrupt: 3 },
   // `PostCompact` reports the same compaction.
   optionalHooks: ['PreCompact'],

@@ -29,6 +29,7 @@ export const hookSettings: HookSettings = {
   folderVariable: 'PI_CODING_AGENT_DIR',
   file: '.pi/agent/extensions/aepkit.js',
   projectFile: '.pi/extensions/aepkit.js',
+  versions: { program: 'pi', oldest: '0.52.10' },
   // JavaScript for a plugin that does nothing. The installed `aepkit.js` exports this plugin if
   // aepkit was removed.
   emptyPlugin: '(() => {})',

@@ -8,6 +8,7 @@ import { string } from './parameters.js';
 /** Schema of {@link HookState}. */
 export const HOOK_STATE = Type.Object({
   lastCallAt: NUMBER_OR_NULL,
+  lastProbe: Type.Optional(METADATA),
   refused: NUMBER,
   waiting: Type.Optional(NUMBER),
   holdMs: NUMBER,
@@ -17,7 +18,7 @@ export const HOOK_STATE = Type.Object({
 /**
  * Hook calls of one agent. `refused` counts rejected ones, `waiting` those on disk. `holdMs` is how
  * long a permission prompt waits for a decision. `categories` is the setting `capture-category`,
- * with entries such as `tool=redacted`.
+ * with entries such as `tool=redacted`. `lastProbe` names the latest test call of `aep doctor`.
  */
 export type HookState = Data<typeof HOOK_STATE>;
 

@@ -1,6 +1,6 @@
 import type { Principal } from '@aepkit/access';
-import { findSearchText } from '@aepkit/activity';
-import { type Hit, type HitCounts, ROUTES, type SearchConditions } from '@aepkit/api';
+import { findSearchText, viewCall, viewTurn } from '@aepkit/activity';
+import { type Hit, type HitCounts, ROUTES, type SearchConditions, type Session } from '@aepkit/api';
 import { type AddRoute, invalidParameter } from '@aepkit/api/server';
 import { withTilde } from '@aepkit/config/folders';
 import type { AepEvent } from '@aepkit/envelope';
@@ -25,7 +25,7 @@ export function findRoutes(api: AddRoute, history: HistoryReader): void {
 
     // The history orders hits by the hour of their time, and within an hour by arrival. `next`
     // follows that order, so hits are sorted by time only within a page.
-    const newestFirst = hits.map(viewHit).sort((a, b) => b.time - a.time);
+    const newestFirst = hits.map((hit) => viewHit(hit, sessions)).sort((a, b) => b.time - a.time);
     return { now: Date.now(), looked, hits: newestFirst, sessions, next };
   });
 
@@ -59,15 +59,16 @@ async function search(
   }
 }
 
-function viewHit(hit: SearchHit): Hit {
+function viewHit(hit: SearchHit, sessions: readonly Session[]): Hit {
   const { event } = hit.event;
+  const session = sessions.find(({ sessionId }) => sessionId === hit.sessionId);
   return {
     time: Date.parse(event.time),
     type: event.type,
     event: event.id,
     sessionId: hit.sessionId,
-    turn: hit.turn,
-    call: hit.call,
+    turn: hit.turn && session ? viewTurn(hit.turn, session) : hit.turn,
+    call: hit.call && session ? viewCall(hit.call, session) : hit.call,
     place: hit.found?.place,
     text: hit.found?.text,
     matches: hit.found?.matches,

@@ -11,12 +11,11 @@ import type { Hub } from '@aepkit/hub';
 import { BoundedMap } from '@aepkit/utils';
 
 import { decideRequest, type GivenDecision, MAX_PER_MILLISECOND } from './decisions.js';
+import { findFailureBefore } from './failure-before.js';
 import { SETTLED, viewEvent, viewRequest, viewSessions } from './views.js';
 
 /** Decisions with an idempotency key that are remembered. */
 const MAX_REMEMBERED = 1000;
-/** Number of calls before a question that `findFailureBefore` checks. */
-const RECENT_CALLS = 20;
 
 /** Adds the routes that list the questions of agents, and take a person's decision. */
 export function requestRoutes(api: AddRoute, history: History, hub: Hub): void {
@@ -118,31 +117,4 @@ function findPermission(event: AepEvent | undefined) {
   if (event?.capture !== 'redacted' && event?.capture !== 'full') return undefined;
   const prompt = event.data?.prompt;
   return typeof prompt === 'string' ? readPermission(prompt) : undefined;
-}
-
-/**
- * Returns the last failure shortly before a question, which often explains why the agent asks.
- * Earlier turns do not count.
- */
-async function findFailureBefore(
-  history: History,
-  { sessionId, turn, askedAt }: StoredRow<'requests'>,
-): Promise<Question['failedBefore']> {
-  // Filter here, not in the query. In search of enough failed calls of this turn, the query could
-  // read a long session back to its start.
-  const calls = await history.rows('calls', {
-    sessionId,
-    until: askedAt + 1,
-    order: 'descending',
-    limit: RECENT_CALLS,
-  });
-  const failed = calls.filter((call) => call.turn === turn && call.outcome === 'failed');
-  const [last, ...earlier] = failed;
-  if (last === undefined) return null;
-
-  const same = earlier.filter(
-    ({ tool, inputDigest }) =>
-      inputDigest !== null && inputDigest === last.inputDigest && tool === last.tool,
-  );
-  return { tool: last.tool, text: last.text, times: same.length + 1 };
 }

@@ -1,4 +1,5 @@
 import type { Principal } from '@aepkit/access';
+import { viewCall, viewTurn } from '@aepkit/activity';
 import { type CallDetails, ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 import type { AepEvent } from '@aepkit/envelope';
@@ -15,7 +16,7 @@ import {
   indexOfRow,
   withCalls,
 } from './turn-rows.js';
-import { findEvent, findSummary, viewEvent, viewRequest } from './views.js';
+import { findEvent, findStatus, findSummary, viewEvent, viewRequest } from './views.js';
 
 /** Turns whose calls stay in memory. */
 const MAX_OUTLINES = 8;
@@ -31,21 +32,21 @@ function tableRoutes(api: AddRoute, history: HistoryReader): void {
   api(ROUTES['GET /api/sessions/{sessionId}/turns'], async (input) => {
     const { sessionId, turn, outcome, ...page } = input;
     const query = { sessionId, outcomes: outcome };
-    if (turn === undefined) {
-      const rows = await history.rows('turns', { ...query, ...page });
-      return { rows };
-    }
+    const status = findStatus(await findSummary(history, sessionId));
 
     // The table of turns has no column `turn`, and the row after `turn - 1` can be a later turn.
-    const rows = await history.rows('turns', { ...query, after: turn - 1, limit: 1 });
-    return { rows: rows.filter(({ number }) => number === turn) };
+    const range = turn === undefined ? page : { after: turn - 1, limit: 1 };
+    const rows = await history.rows('turns', { ...query, ...range });
+    const wanted = rows.filter(({ number }) => turn === undefined || number === turn);
+    return { rows: wanted.map((row) => viewTurn(row, status)) };
   });
 
   api(ROUTES['GET /api/sessions/{sessionId}/calls'], async (parameters) => {
     const { sessionId, outcome, input, ...page } = parameters;
     const query = { ...page, sessionId, outcomes: outcome, inputDigest: input };
+    const status = findStatus(await findSummary(history, sessionId));
     const rows = await history.rows('calls', query);
-    return { rows };
+    return { rows: rows.map((row) => viewCall(row, status)) };
   });
 
   api(ROUTES['GET /api/sessions/{sessionId}/requests'], async ({ sessionId, outcome, ...page }) => {
@@ -79,7 +80,7 @@ function turnRowsRoute(api: AddRoute, history: HistoryReader): void {
     return {
       total: rows.length,
       from,
-      rows: await withCalls(history, shown, { sessionId, outline }),
+      rows: await withCalls(history, shown, { sessionId, outline, status: findStatus(summary) }),
       counts: countRows(outline.calls),
     };
   });
@@ -101,7 +102,7 @@ function callRoute(api: AddRoute, history: HistoryReader): void {
     if (input === null) missing.push('input');
     if (result === undefined && end?.type === 'tool.completed') missing.push('output');
     return {
-      call: call,
+      call: viewCall(call, findStatus(await findSummary(history, sessionId))),
       capture: (end ?? start)?.capture ?? 'metadata',
       input,
       error: end?.data?.error ?? null,

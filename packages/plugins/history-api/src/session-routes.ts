@@ -1,3 +1,4 @@
+import { viewTurn } from '@aepkit/activity';
 import { ROUTES } from '@aepkit/api';
 import type { AddRoute } from '@aepkit/api/server';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
@@ -37,7 +38,7 @@ export function sessionRoutes(api: AddRoute, history: HistoryReader): void {
     // Turns are numbered in the order of arrival, and an import can add past turns after newer
     // ones.
     const turns = rows.toSorted((a, b) => b.startedAt - a.startedAt || b.number - a.number);
-    return { now: Date.now(), session, turns };
+    return { now: Date.now(), session, turns: turns.map((turn) => viewTurn(turn, session)) };
   });
 
   api(ROUTES['GET /api/sessions/{sessionId}/overview'], ({ sessionId }) =>

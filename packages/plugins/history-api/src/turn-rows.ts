@@ -1,4 +1,5 @@
 // The rows of a turn in the page. Only the rows in sight get their whole calls.
+import { type SessionStatus, viewCall } from '@aepkit/activity';
 import type { RowFilter, TurnRow, TurnRows } from '@aepkit/api';
 import type { HistoryReader, SessionSummary } from '@aepkit/history';
 
@@ -237,11 +238,17 @@ export function indexOfRow(
   return Math.max(0, last);
 }
 
+interface RowSource {
+  readonly sessionId: number;
+  readonly outline: TurnOutline;
+  readonly status: SessionStatus;
+}
+
 /** Returns rows with their calls: one, or the first ones of a fold. */
 export async function withCalls(
   history: HistoryReader,
   rows: readonly TurnRow[],
-  { sessionId, outline }: { readonly sessionId: number; readonly outline: TurnOutline },
+  { sessionId, outline, status }: RowSource,
 ): Promise<TurnRow[]> {
   const calls = await readCalls(history, sessionId, rows.flatMap(listCallNumbers));
 
@@ -253,7 +260,8 @@ export async function withCalls(
 
     const call = calls.get(row.number);
     const first = call && outline.firsts.get(inputKey(call));
-    return { ...row, call, sameAs: first?.number === row.number ? undefined : first?.startedAt };
+    const sameAs = first?.number === row.number ? undefined : first?.startedAt;
+    return { ...row, call: call && viewCall(call, status), sameAs };
   });
 }
 

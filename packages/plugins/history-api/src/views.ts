@@ -2,7 +2,7 @@
 // caller may not see, by the schema of the route. Only Events and the names of sessions are reduced
 // here, and their schemas say so with `gated`.
 import type { Principal } from '@aepkit/access';
-import { computeOutcome, toOverview } from '@aepkit/activity';
+import { computeOutcome, computeStatus, type SessionStatus, toOverview } from '@aepkit/activity';
 import type { Request, Session } from '@aepkit/api';
 import { mayReadContent } from '@aepkit/api/server';
 import type { WireEvent } from '@aepkit/envelope';
@@ -81,6 +81,12 @@ export async function findSummary(
 ): Promise<SessionSummary | undefined> {
   const [summary] = await history.sessions({ sessionId });
   return summary;
+}
+
+/** Returns the state of a session. Until the history has derived it, its rows count as they are. */
+export function findStatus(summary: SessionSummary | undefined): SessionStatus {
+  if (summary?.activity === undefined) return { state: 'working', since: 0, inferred: true };
+  return computeStatus(summary.activity, Date.now());
 }
 
 /** Returns sessions for the API. Unknown session ids are left out. */

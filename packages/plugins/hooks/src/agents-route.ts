@@ -3,7 +3,7 @@ import { type HookState, ROUTES } from '@aepkit/api';
 import { type AddRoute } from '@aepkit/api/server';
 
 /** Returns the state of the hook calls of an agent. */
-type FindHookState = (agent: string) => HookState | undefined;
+type FindHookState = (agent: string) => Promise<HookState>;
 
 /**
  * Adds `GET /api/agents`.
@@ -23,7 +23,7 @@ export function agentsRoute(api: AddRoute, readHookStates?: () => Promise<FindHo
         // `afterwards`: the agent shows its own prompt only after the hook has ended. So it waits
         // for aepkit only if its hooks were installed with `--hold`.
         needsHold: adapter.questions.PermissionRequest === 'afterwards',
-        hooks: findHookState?.(agent),
+        hooks: await findHookState?.(agent),
       };
     });
     return { agents: await Promise.all(agents) };

@@ -21,6 +21,7 @@ import { type Approvals, createApprovals } from './approvals.js';
 import { createHookProofs, type HookProofs } from './hook-proofs.js';
 import { createHookIngest } from './ingest.js';
 import { LargeCalls } from './large-calls.js';
+import { LastCalls } from './last-calls.js';
 import { hookRoute } from './route.js';
 import { approvalTimes, captureVariables, loadCapture } from './setting-values.js';
 import type { HookValues } from './settings.js';
@@ -51,7 +52,9 @@ export class HookServer {
   readonly #adapters = new Map<string, HookAdapter>();
   /** How long a permission prompt of each agent may wait for a decision, in milliseconds. */
   readonly #approvalTimes: ReadonlyMap<string, number>;
-  readonly #lastCalls = new Map<string, number>();
+  readonly #lastCalls: LastCalls;
+  /** Session of the latest probe of each agent. */
+  readonly #lastProbes = new Map<string, string>();
   readonly #rejectedCalls = new Map<string, number>();
   readonly #spools: HookSpools;
   readonly #approvals: Approvals;
@@ -70,14 +73,16 @@ export class HookServer {
     this.values = values;
     this.#adapterOptions = loadAdapterOptions(values);
     this.#createAdapters();
+    this.#lastCalls = new LastCalls(history);
 
     const hookIngest = createHookIngest({
       adapters,
       history,
       hub,
       onRejected: (agent) => this.#countRejected(agent),
-      onStored: ({ agent }) => {
-        this.#lastCalls.set(agent, Date.now());
+      onStored: ({ agent }) => this.#lastCalls.add(agent),
+      onProbe: ({ agent, session }) => {
+        this.#lastProbes.set(agent, session);
       },
     });
     this.#spools = new HookSpools({
@@ -140,11 +145,12 @@ export class HookServer {
   }
 
   /** Returns a function that tells the state of the hook calls of an agent. */
-  async readStates(): Promise<(agent: string) => HookState> {
+  async readStates(): Promise<(agent: string) => Promise<HookState>> {
     const { capture, 'capture-category': categories } = this.values;
     const spooled = await this.#spools.waiting().catch(() => undefined);
-    return (agent) => ({
-      lastCallAt: this.#lastCalls.get(agent) ?? null,
+    return async (agent) => ({
+      lastCallAt: await this.#lastCalls.find(agent),
+      lastProbe: this.#lastProbes.get(agent),
       refused: this.#rejectedCalls.get(agent) ?? 0,
       holdMs: this.#approvalTimes.get(agent) ?? 0,
       capture,
@@ -213,6 +219,7 @@ export class HookServer {
     await closed;
     await this.#proofs.removeHookKey();
     await Promise.all([this.#spools.close(), this.#largeCalls.close()]);
+    await this.#lastCalls.close();
   }
 
   #createAdapters(): void {

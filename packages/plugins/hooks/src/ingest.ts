@@ -1,4 +1,5 @@
 import { AdapterError, type HookAdapter, type HookRecord, mayBeSilent } from '@aepkit/adapter-kit';
+import { isProbe } from '@aepkit/agents/hooks';
 import { type AepEvent, EnvelopeError, type WireEvent } from '@aepkit/envelope';
 import type { History } from '@aepkit/history';
 import { type Hub, HubError, type Ingress, type PeerConnection } from '@aepkit/hub';
@@ -49,6 +50,8 @@ export interface HookIngestParts {
   readonly hub: Pick<Hub, 'ingest'>;
   /** Called for each call that was stored. */
   readonly onStored?: (record: HookRecord) => void;
+  /** Called for each probe of `aep doctor`. It is not stored. */
+  readonly onProbe?: (record: HookRecord) => void;
   /** Called for each record that `takeAll` rejects. The agent can be any string. */
   readonly onRejected?: (agent: string) => void;
 }
@@ -67,6 +70,7 @@ export function createHookIngest({
   history,
   hub,
   onStored,
+  onProbe,
   onRejected,
 }: HookIngestParts) {
   const queues = new Map<string, Promise<unknown>>();
@@ -207,6 +211,10 @@ export function createHookIngest({
     // Calls of one session that follow each other need only one commit.
     for (const group of groupAdjacent(calls, isSameSession)) {
       const { agent, session } = group[0].record;
+      if (isProbe(session)) {
+        onProbe?.(group[0].record);
+        continue;
+      }
       const adapter = findAdapter(agent);
       await inOrder(session, async () => {
         // Which calls are known depends on the source of the session.

@@ -1,0 +1,60 @@
+import { formatDuration } from '@aepkit/activity';
+import { type HookStatus, sendProbe } from '@aepkit/agents/hooks';
+import type { HookState } from '@aepkit/api';
+import type { Client } from '@aepkit/api/client';
+import type { Finding } from '@aepkit/plugin';
+
+import { ok, problem, warning } from './finding.js';
+
+/** Installed hooks of an agent that have no known problem. */
+export interface WorkingHooks {
+  readonly agent: string;
+  readonly status: HookStatus;
+  /** For the hooks of a project: the only hook folder whose program may run. */
+  readonly trustedFolder?: string;
+}
+
+/**
+ * Checks that calls arrive: makes one real hook call, and says when the agent made its last. Finds
+ * nothing if the collector does not answer, or takes no hook calls.
+ */
+export async function* checkArrival(
+  api: Pick<Client, 'call'>,
+  { agent, status: { title, hooks }, trustedFolder }: WorkingHooks,
+): AsyncGenerator<Finding> {
+  const [hook] = hooks;
+  if (hook === undefined || (await readState(api, agent)) === undefined) return;
+
+  const probe = await sendProbe(agent, hook, { trustedFolder });
+  const state = await readState(api, agent);
+  if (state === undefined) return;
+
+  if (probe === undefined) {
+    yield warning(
+      `the hooks of ${title} in this project run another copy of aepkit, so they were not tried`,
+      `Run: aep hooks install ${agent} --project`,
+    );
+  } else if (state.lastProbe !== probe) {
+    yield problem(
+      `a test call through the hooks of ${title} did not reach the collector`,
+      `Run: aep hooks install ${agent}. If that does not help, check the variables AEP_URL and AEP_DATA.`,
+    );
+    return;
+  }
+
+  if (state.lastCallAt === null) {
+    yield warning(
+      `${title} has not made a hook call yet, although its hooks work`,
+      `Start ${title} anew, and send a prompt. If this stays, it does not run the hooks: see aep hooks status ${agent}`,
+    );
+    return;
+  }
+  const age = formatDuration(Date.now() - state.lastCallAt);
+  yield ok(`${title} is connected. Its last call came ${age} ago`);
+}
+
+async function readState(api: Pick<Client, 'call'>, agent: string): Promise<HookState | undefined> {
+  // The check of the collector reports why it does not answer.
+  const known = await api.call('GET /api/agents').catch(() => undefined);
+  return known?.agents.find((each) => each.agent === agent)?.hooks;
+}

@@ -1,0 +1,79 @@
+// A probe is a hook call that shows whether calls arrive. It takes the way of a real one, but the
+// collector stores nothing for it.
+import { execFile } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+import type { InstalledHook } from '@aepkit/adapter-kit';
+
+import { parseHookCommand } from './hook-command.js';
+import { PROGRAM_NAME } from './hook-folder.js';
+import { loadsPlugin } from './installed-agent.js';
+import { loadAgent } from './list.js';
+
+const PROBE_PREFIX = 'aepkit-probe-';
+/** Time limit for the hook command, long enough for a busy machine. */
+const MAX_WAIT_MS = 30_000;
+
+/** Returns whether the session of a hook call is that of a probe. */
+export function isProbe(session: string): boolean {
+  return session.startsWith(PROBE_PREFIX);
+}
+
+/** Options of {@link sendProbe}. */
+export interface ProbeOptions {
+  /**
+   * The hook folder that the hook has to use. Set it for the hooks of a project: anybody can write
+   * such a file, and name a program of their own in it. Default: any.
+   */
+  readonly trustedFolder?: string | undefined;
+}
+
+/**
+ * Runs an installed hook with a probe, as its agent would. Returns the session of the probe, which
+ * the collector reports as `lastProbe` once it has arrived. Undefined if the hook is not trusted.
+ */
+export async function sendProbe(
+  agent: string,
+  { command }: InstalledHook,
+  { trustedFolder }: ProbeOptions = {},
+): Promise<string | undefined> {
+  const { hookSettings } = await loadAgent(agent);
+  const isPlugin = loadsPlugin(hookSettings);
+  const folder = isPlugin ? dirname(command) : parseHookCommand(command, agent)?.folder;
+  if (trustedFolder !== undefined && folder !== trustedFolder) return undefined;
+
+  const session = PROBE_PREFIX + randomUUID();
+  const call = JSON.stringify({ session_id: session, hook_event_name: 'Probe' });
+  // The command of a project is written anew, so that nothing else on its line runs.
+  if (isPlugin || trustedFolder !== undefined) await runInFolder(agent, String(folder), call);
+  else await run(command, [], { input: call, shell: true });
+  return session;
+}
+
+/** Runs the hook command of a hook folder, as a plugin does. */
+function runInFolder(agent: string, folder: string, call: string): Promise<void> {
+  const ownNode = join(folder, 'node');
+  const node = existsSync(ownNode) ? ownNode : 'node';
+  const env = { ...process.env, AEP_DATA: dirname(folder) };
+  return run(node, [join(folder, PROGRAM_NAME), 'hook', agent], { input: call, env });
+}
+
+interface RunOptions {
+  readonly input: string;
+  readonly shell?: boolean;
+  readonly env?: NodeJS.ProcessEnv;
+}
+
+/** Never rejects: hooks hide their errors from agents, so only the collector knows the result. */
+function run(
+  program: string,
+  args: readonly string[],
+  { input, ...options }: RunOptions,
+): Promise<void> {
+  return new Promise((resolve) => {
+    const child = execFile(program, args, { ...options, timeout: MAX_WAIT_MS }, () => resolve());
+    child.stdin?.on('error', () => undefined).end(input);
+  });
+}
