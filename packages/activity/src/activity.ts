@@ -48,6 +48,8 @@ export interface SessionActivity extends Tokens {
   recentTurns: Turn[];
   /** Calls without a reported end, oldest first. */
   openCalls: Call[];
+  /** How long open calls have waited for a person, by the number of the call. */
+  callWaits: { readonly call: number; readonly ms: number }[];
   /** Latest calls that ended, but whose agent cannot say whether they failed. */
   unclearCalls: UnclearCall[];
   /** Requests that the agent has not closed, oldest first. Their outcome is `open` or `sent`. */
@@ -99,6 +101,7 @@ export function emptyActivity(source: string, session: string): SessionActivity 
     ...NO_TOKENS,
     recentTurns: [],
     openCalls: [],
+    callWaits: [],
     unclearCalls: [],
     openRequests: [],
     recentInputs: [],

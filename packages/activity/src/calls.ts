@@ -2,6 +2,7 @@
 // that it changes: the state of its session.
 import { memberAt, numberAt, type Step, stringAt } from './activity.js';
 import { countChangedLines, describeInput, findExitCode } from './call-details.js';
+import { setDuration } from './call-time.js';
 import { countInput, setLastDuration } from './recent-inputs.js';
 import type { Call } from './rows.js';
 import { addToTotal, findTurn } from './turns.js';
@@ -47,8 +48,8 @@ export function endCall(
   activity.openCalls = activity.openCalls.filter((other) => other !== call);
   call.endedAt = time;
   call.endEvent = event.id;
-  const measuredMs = open === undefined ? null : Math.max(0, time - open.startedAt);
-  call.ms = statedMs ?? measuredMs;
+  if (open === undefined) call.ms = statedMs;
+  else setDuration(step, call, statedMs);
   readResult(step, call);
 
   // A denied call has not run.

@@ -4,6 +4,7 @@ import { timeMs } from '@aepkit/envelope';
 import { elementsOf } from '@aepkit/utils';
 
 import { type Step, stringAt } from './activity.js';
+import { skipWait } from './call-time.js';
 import { denyCall } from './calls.js';
 import type { Request } from './rows.js';
 import { addToTotal, findTurn } from './turns.js';
@@ -125,6 +126,7 @@ export function settleRequest(
 
 function endWait(step: Step, request: Request): void {
   request.settledAt = step.time;
+  skipWait(step, request);
   step.changed({ kind: 'request', row: request });
   addToTotal(step, request.turn, 'waitedMs', Math.max(0, step.time - request.askedAt));
 }

@@ -52,10 +52,11 @@ export interface Call {
   readonly subagent: string | null;
   /** The agent's own id of the call. */
   readonly callId: string | null;
+  /** When it began to run. A wait for a person moves this, so that waiting is not tool time. */
   startedAt: number;
   /** Null if no end was reported. */
   endedAt: number | null;
-  /** Duration as the agent states it, or else from start to end. Null if neither is known. */
+  /** Duration without waits for a person: as the agent states it, or else measured. Or null. */
   ms: number | null;
   /**
    * `denied`: a person or a rule of the agent kept it from running. `unfinished`: no end was
