@@ -169,6 +169,12 @@ function findSecrets(rule: Rule, text: string, starts: readonly number[]): Span[
   for (let match = nextMatch(0); match !== null; match = nextMatch(pattern.lastIndex)) {
     const matchEnd = pattern.lastIndex;
     if (rule.command?.test(commandBefore(text, match.index)) === false) continue;
+    if (rule.read !== undefined) {
+      const { secrets, end } = rule.read(text, matchEnd, match[0]);
+      for (const span of secrets) if (isAccepted(rule, match, span)) found.push(span);
+      pattern.lastIndex = Math.max(matchEnd, end);
+      continue;
+    }
 
     const values =
       rule.match === undefined
@@ -202,6 +208,7 @@ function isAccepted(rule: Rule, match: RegExpExecArray, { start, end }: Span): b
     match: match[0],
     before: text.slice(Math.max(0, index - CONTEXT_CHARS), index),
     after: text.slice(end, end + CONTEXT_CHARS),
+    isQuoted: /["'`“‘«]/.test(text.charAt(start - 1)),
   });
 }
 

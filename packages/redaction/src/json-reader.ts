@@ -47,7 +47,7 @@ export class JsonReader {
       const parts = this.#parts(first === '{' ? '}' : ']', depth + 1);
       if (parts === undefined) return undefined;
       const kind = first === '{' ? this.#redactObject(parts) : this.#redactList(parts, depth + 1);
-      return { kind, name, text: '', start, end: this.at };
+      return { kind, name, text: '', parts, start, end: this.at };
     }
 
     const kind = first === '"' ? 'string' : 'other';

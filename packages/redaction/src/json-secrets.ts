@@ -1,5 +1,5 @@
 // Decides which values of a JSON object or list are secret because of their names or neighbours.
-import { credentialName, isVagueSecret } from './names.js';
+import { credentialName, isNestedSecret, isVagueSecret } from './names.js';
 import type { Span } from './rule.js';
 
 /** A value in a JSON text. */
@@ -10,6 +10,8 @@ export interface JsonPart extends Span {
   readonly name: string;
   /** The decoded string, or the source of a number, boolean or null. */
   readonly text: string;
+  /** The members of an object, or the items of a list. */
+  readonly parts?: readonly JsonPart[];
 }
 
 /** Members of a pair such as `{ "name": "DB_PASSWORD", "value": "…" }`. */
@@ -18,27 +20,71 @@ const PAIR_VALUE = /^(?:value|val|content|default|secretValue|SecretString)$/i;
 /** Private members of a JSON Web Key (RFC 7518 §6). */
 const WEB_KEY = /^(?:[dpqk]|d[pq]|qi|oth)$/;
 const KUBERNETES_DATA = /^(?:data|stringData)$/;
-const FLAG_OR_HEADER = /^-|^(?:proxy-)?authorization$|cookie$|^x-/i;
+const FLAG_OR_HEADER = /^-|^(?:proxy-)?authorization$|^(?:set-)?cookie$|^x-/i;
+/** Members with which Terraform, GitLab and others mark the `value` beside them. */
+const SECRET_FLAG = /^(?:is_?)?(?:sensitive|secret|secured?|masked)$/i;
+const ENVIRONMENT = /^env(?:ironment)?$/i;
 
-/** Returns the members of an object that are secret because of their name or of other members. */
+/** Returns the values in an object that are secret because of their name or of other members. */
 export function secretMembers(members: readonly JsonPart[]): readonly JsonPart[] {
   const strings = members.filter(({ kind }) => kind === 'string');
   const has = (name: string): boolean => strings.some((member) => member.name === name);
   const isWebKey = has('kty');
   const isKubernetesSecret = strings.some(({ name, text }) => name === 'kind' && text === 'Secret');
   const isAzureStorageKey = has('keyName') && has('permissions');
+  const isMarked = members.some(
+    ({ name, text }) => (text === 'true' && SECRET_FLAG.test(name)) || text === 'SecureString',
+  );
   const isPair =
     isAzureStorageKey ||
     strings.some(({ name, text }) => PAIR_NAME.test(name) && isClearName(text));
 
-  return members.filter((member) => {
+  const isSecret = (member: JsonPart): boolean => {
     const { name, kind } = member;
-    if (isEmpty(member)) return false;
+    if (isMarked && PAIR_VALUE.test(name)) return true;
     if (isPair && kind === 'string' && PAIR_VALUE.test(name)) return true;
     if (isWebKey && WEB_KEY.test(name)) return true;
     if (isKubernetesSecret && KUBERNETES_DATA.test(name)) return true;
     return isSecretByName(member);
+  };
+  return members.flatMap((member) => {
+    if (isEmpty(member)) return [];
+    return isSecret(member) ? member : secretsInside(member);
   });
+}
+
+/** Returns the secrets in an object or a list that its name shows. */
+function secretsInside(member: JsonPart): readonly JsonPart[] {
+  const { name, kind, parts } = member;
+  if (parts === undefined) return [];
+  if (kind === 'strings' && ENVIRONMENT.test(name)) return parts.flatMap(secretOfVariable);
+  return holdsSecrets(name) ? nestedSecrets(name, '', parts) : [];
+}
+
+/** A name with a slash is a path, such as `node_modules/jsonwebtoken`. */
+function holdsSecrets(name: string): boolean {
+  return (isClearName(name) || /tokens$/i.test(name)) && !name.includes('/');
+}
+
+function nestedSecrets(parent: string, listName: string, parts: readonly JsonPart[]): JsonPart[] {
+  return parts.flatMap((part) => {
+    const name = part.name === '' ? listName : part.name;
+    if (part.parts === undefined) {
+      const isString = part.kind === 'string' && !isEmpty(part);
+      return isString && isNestedSecret(parent, name, part.text) ? part : [];
+    }
+    // A member with such a name was searched when its own object was read.
+    return holdsSecrets(part.name) ? [] : nestedSecrets(parent, name, part.parts);
+  });
+}
+
+/** Returns all of `NAME=value` after the name, if that is the name of a credential. */
+function secretOfVariable(item: JsonPart): JsonPart[] {
+  const [, name = ''] = /^(\w+)=\S+\s/.exec(item.text) ?? [];
+  if (!isClearName(name)) return [];
+  // With an escape in the string, the name may have another length in the source.
+  const hasEscapes = item.end - item.start - 2 !== item.text.length;
+  return [hasEscapes ? item : { ...item, start: item.start + name.length + 1 }];
 }
 
 /**
@@ -63,9 +109,10 @@ function isSecretByName({ name, kind, text }: JsonPart): boolean {
     case 'all':
       return true;
     case 'strings':
-      return kind === 'string' || kind === 'strings';
+      // A number under `eos_token` is an id.
+      return kind === 'string' || kind === 'strings' || (/^\d{4}/.test(text) && /pass/i.test(name));
     case 'vague':
-      return kind === 'string' && isVagueSecret(name, text, { assigned: true });
+      return text !== '' && isVagueSecret(name, text, { assigned: kind === 'string' });
     case undefined:
       return false;
   }

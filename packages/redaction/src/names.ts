@@ -14,7 +14,7 @@ export const SUFFIX: string = String.raw`(?:[-_]?(?:key|base|value|val|string|ha
  * Names that can also mean something harmless. `isVagueSecret` decides whether their value is a
  * secret.
  */
-export const VAGUE = '(?:pass|pwd|pw|psk|pin|seed|pk|otp|totp|auth|jwt|sig|creds|key)';
+export const VAGUE = '(?:pass|pwd|pw|psk|pin|seed|pk|otp|totp|auth|jwt|sig|creds|key|salt|pepper)';
 
 const WHOLE_NAME = new RegExp(
   `^(?:x-)?(?:${CREDENTIAL}|credentials|(?:proxy-)?authorization|(?:set-)?cookies?)$`,
@@ -43,7 +43,7 @@ export function credentialName(name: string): 'all' | 'strings' | 'vague' | unde
 
 /** Ordinary values of settings, test results and types. */
 const SETTING =
-  /^(?:true|false|yes|no|on|off|null|none|nil|undefined|all|any|ok|fail(?:ed)?|pass(?:ed)?|skip(?:ped)?|include|omit|same-origin|required|optional|string|str|bool(?:ean)?|\d{1,5}%?)$/i;
+  /^(?:true|false|yes|no|on|off|null|none|nil|undefined|all|any|ok|fail(?:ed)?|pass(?:ed)?|skip(?:ped)?|include|omit|same-origin|required|optional|(?:en|dis)abled|basic|bearer|digest|oauth2?|oidc|ldap|saml|string|str|bool(?:ean)?|\d{1,5}%?)$/i;
 /** A call or an index in code: `getpass()`, `auth[0]`. */
 const CODE = /^[\w.$]+[([]/;
 
@@ -52,7 +52,7 @@ const CODE = /^[\w.$]+[([]/;
  * `SESSION_KEY`, `TOTP_SEED`.
  */
 const CLEAR =
-  /(?:SECRET|SESSION|OTP|MFA|2FA|WALLET|LOGIN|LICEN[CS]E|DEPLOY|CLIENT|SERVICE|AUTH|JWT)S?_[A-Z]+$/;
+  /(?:SECRET|SESSION|OTP|MFA|2FA|WALLET|LOGIN|LICEN[CS]E|DEPLOY|CLIENT|SERVICE|AUTH|JWT)S?_[A-Z]+$|[A-Z]_(?:AUTH|SALT|PEPPER)$/;
 /** Paths, addresses and variables. */
 const REFERENCE = /^(?:[~./\\$<{%]|[A-Za-z]:[\\/]|[a-z][a-z0-9+.-]*:\/\/)/;
 /** Files with keys, certificates or settings. */
@@ -71,11 +71,33 @@ export function isVagueSecret(
   { assigned }: { readonly assigned: boolean },
 ): boolean {
   const word = lastWord(name);
-  if (word === 'pin' && /^\d{4,12}$/.test(value)) return true;
+  if (/^(?:pin|t?otp)$/.test(word) && /^\d{4,12}$/.test(value)) return true;
   if (word === '' || SETTING.test(value) || CODE.test(value)) return false;
   if (CLEAR.test(name)) return !REFERENCE.test(value) && !KEY_FILE.test(value);
   if (word === 'key') return isSecretKey(name, value);
   return isSecretAfterWord(word, value, assigned);
+}
+
+/** Names of members that describe a credential, and are not the credential. */
+const DESCRIPTION =
+  /(?:name|type|kind|description|title|label|format|pattern|version|path|file|ur[il]|ref|region|provider|source|mode|scopes?|status|message|user|environment|required|enum|[-_]at)$|^(?:id|in)$|^expir/i;
+
+/**
+ * Whether a string is a secret because it is nested below the name of a credential.
+ *
+ * @param parent that name, such as `passwords`
+ * @param name name of the string's own member. Empty for an item of a list
+ */
+export function isNestedSecret(parent: string, name: string, value: string): boolean {
+  if (DESCRIPTION.test(name) || /[a-z]At$/.test(name)) return false;
+  if (SETTING.test(value) || /^(?:[~.]{0,2}\/|\$\{|\{\{|[A-Z_]*\$[A-Z_]+$)/.test(value)) {
+    return false;
+  }
+  // Parsers and models have tokens too, and a list of `secrets` usually has their names.
+  const isDoubtful = /tokens$/i.test(parent) || (name === '' && /^secrets$/i.test(parent));
+  if (isDoubtful) return looksSecret(value, 8);
+  // A list in prose has sentences.
+  return name !== '' || !/\s\S+\s/.test(value);
 }
 
 /** Returns the last word of a name in lower case: `pass` for `DB_PASS`, but not for `compass`. */

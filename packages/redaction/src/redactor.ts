@@ -2,17 +2,30 @@ import type { JsonValue } from '@aepkit/envelope';
 
 import { applyEdits, HOME, PII, SECRET } from './edit.js';
 import { findEdits, type Pipeline, type Step } from './find-edits.js';
-import { JsonReader } from './json-reader.js';
+import { JsonReader, MAX_DEPTH } from './json-reader.js';
 import type { Rule } from './rule.js';
 import { ADDRESSES } from './rules/addresses.js';
+import { BLOCKS } from './rules/blocks.js';
 import { COMMANDS } from './rules/commands.js';
 import { NAMED_VALUES } from './rules/named.js';
+import { OWN_SECRETS } from './rules/own.js';
 import { HOMES, PATH_START, PERSONAL } from './rules/personal.js';
 import { FORMS, tokenRule, TOKENS } from './rules/tokens.js';
 
 /** All rules and their replacements, in the order of AEP-0003 §9.4. */
 export const RULES: readonly { readonly replacement: string; readonly rules: readonly Rule[] }[] = [
-  { replacement: SECRET, rules: [...TOKENS, ...FORMS, ...NAMED_VALUES, ...ADDRESSES, ...COMMANDS] },
+  {
+    replacement: SECRET,
+    rules: [
+      ...TOKENS,
+      ...FORMS,
+      ...NAMED_VALUES,
+      ...BLOCKS,
+      ...ADDRESSES,
+      ...COMMANDS,
+      ...OWN_SECRETS,
+    ],
+  },
   { replacement: HOME, rules: HOMES },
   { replacement: PII, rules: PERSONAL },
 ];
@@ -49,8 +62,9 @@ export interface Redactor {
   /** Redacts a string. JSON in it stays valid JSON. */
   text(text: string): string;
   /**
-   * Redacts the strings of a JSON value, and every value whose name is that of a credential. Throws
-   * TypeError if the value is not JSON, and RangeError if it is nested deeper than 500 levels.
+   * Returns a copy of a JSON value with its strings redacted, and every value whose name is that of
+   * a credential. Throws TypeError if anything in it is not JSON, such as an `Error`, a `Map`, a
+   * `Date` or a function. Throws RangeError if it has a cycle, or more than 500 levels.
    */
   value(value: JsonValue): JsonValue;
 }
@@ -71,6 +85,7 @@ export function createRedactor(options: RedactorOptions = {}): Redactor {
 }
 
 function redactValue(value: JsonValue, pipeline: Pipeline): JsonValue {
+  checkJson(value, 0);
   const source = JSON.stringify(value) as string | undefined;
   if (source === undefined) throw new TypeError('the value must be JSON');
 
@@ -78,8 +93,26 @@ function redactValue(value: JsonValue, pipeline: Pipeline): JsonValue {
   // The source is valid JSON, so only its depth can stop the reader.
   if (reader.read(0) === undefined) throw new RangeError('the value is nested too deeply');
 
-  if (reader.edits.length === 0) return value;
+  // Never return the value itself: JSON leaves out hidden properties, so no rule has seen them.
   return JSON.parse(applyEdits(source, reader.edits)) as JsonValue;
+}
+
+/** Throws for everything whose content `JSON.stringify` would lose. A member may be undefined. */
+function checkJson(value: unknown, depth: number): void {
+  if (typeof value === 'function' || typeof value === 'symbol') {
+    throw new TypeError(`the value must be JSON, but has a ${typeof value}`);
+  }
+  if (typeof value !== 'object' || value === null) return;
+  if (depth > MAX_DEPTH) throw new RangeError('the value is nested too deeply, or has a cycle');
+
+  // An object from another realm, such as a frame, has another `Object.prototype`.
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  if (!Array.isArray(value) && prototype !== null && Object.getPrototypeOf(prototype) !== null) {
+    throw new TypeError(
+      `the value must be JSON, but has an instance of ${prototype.constructor.name}. Convert that to a string, a list or a plain object`,
+    );
+  }
+  for (const item of Object.values(value)) checkJson(item, depth + 1);
 }
 
 /** Fills in the defaults. Throws TypeError or RangeError for invalid options. */
@@ -148,10 +181,22 @@ function homeRules(homes: readonly string[]): Rule[] {
     .map((home) => home.replace(/[\\/]+$/, ''))
     .filter((home) => home.length > 1 && !/^[A-Za-z]:$/.test(home));
   const spellings = folders.flatMap((home) => [home, home.replaceAll('\\', '/')]);
-  return rulesFor('configured home folders', spellings, {
-    before: PATH_START,
-    after: String.raw`(?![\w-]|\.\w)`,
-  });
+  const after = String.raw`(?![\w-]|\.\w)`;
+
+  // `/root` may also be the end of another path, or a flag. `/home/kim` names its user anywhere.
+  const personal = spellings.filter((home) => /[^\\/][\\/]+[^\\/]/.test(home));
+  const paths = personal.flatMap((home) => [home, home.replaceAll('/', '\\')]);
+  const tildes = personal.map((home) => home.replace(/^.*[\\/]/, '~'));
+  // Agents name the folder of a project after its path, with a dash for each other character.
+  const dashed = personal.map((home) => home.replace(/[^A-Za-z0-9]/g, '-').replace(/^-+/, ''));
+  return [
+    ...rulesFor('configured home folders', spellings, { before: PATH_START, after }),
+    ...rulesFor('their other spellings', [...paths, ...tildes], { after }),
+    ...rulesFor('their names with dashes', dashed, {
+      before: String.raw`(?<![\w-])-{0,2}`,
+      after: '(?![A-Za-z0-9])',
+    }),
+  ];
 }
 
 /**

@@ -1,5 +1,5 @@
 /** A kind of secret or of personal data: how to find it, and examples that the tests run. */
-export type Rule = RuleBase & (Matched | Followed);
+export type Rule = RuleBase & (Matched | Followed | Nested);
 
 interface RuleBase {
   /**
@@ -26,6 +26,7 @@ interface Matched {
   /** Matches the secret itself. Global. */
   readonly match: RegExp;
   readonly before?: undefined;
+  readonly read?: undefined;
 }
 
 interface Followed {
@@ -37,14 +38,32 @@ interface Followed {
   /** Matches the secret. Sticky. Default: a value as shells, code and settings files write it. */
   readonly value?: RegExp;
   readonly match?: undefined;
+  readonly read?: undefined;
+}
+
+interface Nested {
+  /** Matches the start of a block. Global or sticky, as for other rules. */
+  readonly before: RegExp;
+  /** Finds the secrets of the block. `before` has matched the text `match`, which ends at `at`. */
+  readonly read: (text: string, at: number, match: string) => Block;
+  readonly match?: undefined;
+}
+
+/** Text that can have several secrets, such as a table. */
+export interface Block {
+  readonly secrets: readonly Span[];
+  /** The offset up to which the text was read. */
+  readonly end: number;
 }
 
 /** The text around a value, up to 400 characters on each side. */
-interface Context {
+export interface Context {
   /** The text that `match` or `before` matched. */
   readonly match: string;
   readonly before: string;
   readonly after: string;
+  /** Whether a quotation mark comes directly before the value. */
+  readonly isQuoted: boolean;
 }
 
 /** The place of a value in a string. */

@@ -183,6 +183,72 @@ describe('a JSON value', () => {
     expect(input).toEqual({ a: ['token=x'] });
   });
 
+  it('loses the strings that are nested below the name of a credential, but not their descriptions', () => {
+    const nested = (secret: string): JsonValue => ({
+      db_password: { type: 'string', current: secret, earlier: [{ at: 5, text: secret }] },
+      apiKeys: [{ name: 'maps', live: secret, createdAt: '2026-01-05' }],
+      tokens: { github: secret, model: 'small' },
+      'node_modules/jsonwebtoken': { dependencies: { jws: '^3.2.2' } },
+    });
+    expect(value(nested('swordfish7'))).toEqual(nested(R));
+  });
+
+  it('loses numbers that are a PIN or a password', () => {
+    expect(value({ pin: 48151623, db_password: 731942, led_pin: 13, key: 12345 })).toEqual({
+      pin: R,
+      db_password: R,
+      led_pin: 13,
+      key: 12345,
+    });
+  });
+
+  it('loses values that a neighbour marks as sensitive', () => {
+    const outputs = (secret: JsonValue): JsonValue => [
+      { sensitive: true, type: 'object', value: secret },
+      { key: 'DEPLOY', masked: true, value: secret },
+      { Type: 'SecureString', Value: secret },
+      { sensitive: false, value: 'eu' },
+    ];
+    expect(value(outputs({ a: 'swordfish' }))).toEqual(outputs(R));
+  });
+
+  it('loses all words of a variable in the environment of a container', () => {
+    expect(value({ Env: ['DB_PASSWORD=two words', 'TITLE=two words'] })).toEqual({
+      Env: [`DB_PASSWORD=${R}`, 'TITLE=two words'],
+    });
+  });
+
+  it.each([
+    new Error('token=x'),
+    new Map([['password', 'x']]),
+    new Set(['token=x']),
+    new Headers({ authorization: 'x' }),
+    new URLSearchParams('token=x'),
+    new URL('https://me:pw@h'),
+    Buffer.from('token=x'),
+    new Date(0),
+    new (class Login {
+      password = 'x';
+    })(),
+    Symbol('token=x'),
+    () => 'token=x',
+  ])('is an error if it has anything that is not JSON: %#', (held) => {
+    for (const wrong of [held, { a: [held] }]) {
+      expect(() => value(wrong as never)).toThrow(TypeError);
+    }
+  });
+
+  it('is an error if it has a cycle', () => {
+    const cycle: unknown[] = [];
+    cycle.push(cycle, cycle);
+    expect(() => value(cycle as never)).toThrow(RangeError);
+  });
+
+  it('loses properties that JSON does not show', () => {
+    const input = Object.assign(['a'], { password: 'x', [Symbol('s')]: 'token=x' });
+    expect(Reflect.ownKeys(value(input) as object)).toEqual(['0', 'length']);
+  });
+
   it('must be JSON with at most 500 levels', () => {
     const nested = (levels: number): JsonValue => (levels === 0 ? 'x' : [nested(levels - 1)]);
     expect(value(nested(500))).toEqual(nested(500));

@@ -85,6 +85,12 @@ describe('a redacted string', () => {
     }
   });
 
+  it('has no code after those key words either [B-197]', () => {
+    expect(text('const token = await read();')).toBe(`const token = ${R} read();`);
+    expect(text('function login(password: string) {')).toBe(`function login(password: ${R}) {`);
+    expect(text('GH_TOKEN: ${{ secrets.TOKEN }}')).toBe(`GH_TOKEN: ${R} secrets.TOKEN }}`);
+  });
+
   it('has no JSON Web Token [B-198]', () => {
     expect(text(example('see eyJhbGci.eyJzdWIi.c2ln.').text)).toBe(`see ${R}.`);
     expect(text('xeyJa.b.c')).toBe(`x${R}`);
@@ -114,6 +120,26 @@ describe('a redacted string', () => {
       own.text('/srv/people/al/x /srv/people/alice /root/.ssh /rootfs x/root /srv/people/al.'),
     ).toBe('~/x /srv/people/alice ~/.ssh /rootfs x/root ~.');
     expect(text('/home/bob/x and /Users/Eve/y and C:\\Users\\Ann\\z')).toBe('~/x and ~/y and ~\\z');
+  });
+
+  it('has ~ for other spellings of a configured home folder', () => {
+    const own = createRedactor({ homes: ['/srv/kim.lee', '/root'] });
+    for (const [input, output] of [
+      ['projects/-srv-kim-lee-shop', 'projects/~-shop'],
+      ['projects/srv-kim-lee-shop', 'projects/~-shop'],
+      ['cc -I/srv/kim.lee/include', 'cc -I~/include'],
+      ['vscode://file/srv/kim.lee/a', 'vscode://file~/a'],
+      ['Z:\\srv\\kim.lee\\a', 'Z:~\\a'],
+      ['cd ~kim.lee/shop', 'cd ~/shop'],
+      ['x --root srv-kim-leeds', 'x --root srv-kim-leeds'],
+    ] as const) {
+      expect(own.text(input)).toBe(output);
+    }
+  });
+
+  it('has no secret of a process whose arguments are separated by NUL', () => {
+    expect(text('mysql\0-uroot\0-ptoor\0shop')).toBe(`mysql\0-uroot\0-p${R}\0shop`);
+    expect(text('sync^@--token^@abc^@-v')).toBe(`sync^@--token^@${R}^@-v`);
   });
 
   it('has no e-mail address or telephone number unless `pii` is false [B-201, B-202]', () => {

@@ -1,35 +1,70 @@
 // `before` matches the text before a secret, and `value` or `match` the secret. ../rule.ts
-// describes all properties of a rule. `accepts` checks a found value. `isLiteral` rules out
-// variables, flags and prose. `isStrong` means that it looks secret even without a name. `secret`
-// and `harmless` are examples that the tests run. `⟦…⟧` marks the secret, and `{a20}` stands for 20
-// characters of a token.
+// describes all properties of a rule. `accepts` checks a found value. `isStrong` means that it
+// looks secret even without a name. `secret` and `harmless` are examples that the tests run. `⟦…⟧`
+// marks the secret, and `{a20}` stands for 20 characters of a token.
 import { looksSecret } from '../names.js';
 import type { Rule } from '../rule.js';
-import { isLiteral, isStrong } from './named.js';
+import { isStrong } from './named.js';
 
 const CHAT_WEBHOOK =
   /hooks\.slack(?:-gov)?\.com\/(?:services|workflows|triggers)|discord(?:app)?\.com\/api\/webhooks|webhook\.office\.com\/webhookb2|chat\.googleapis\.com\/v1\/spaces/;
 
+/** A variable or a word that stands for a password. `$ecret` is neither. */
+const PLACEHOLDER =
+  /^(?:\$[A-Z][A-Z0-9_]*|\$\w*(?:pass(?:w(?:or)?d)?|pwd?|token|secret)|\$\(.*|[$#]?\{.*\}|%\w+%|%s|%\(\w+\)s|[A-Z_]*(?:PASS(?:WORD)?|TOKEN|SECRET|KEY)|…)$/;
+
 /** Secrets in addresses and connection strings. */
 export const ADDRESSES: readonly Rule[] = [
   {
-    finds: 'passwords in web addresses',
-    before: /(?<=https?):\/\/[^\s/:@"'`<>]{0,256}:(?=[^\s"'`<>/?#@]{1,400}@)/g,
-    value: /[^\s"'`<>/?#]+(?=@)/y,
-    accepts: isLiteral,
+    finds: 'passwords in addresses',
+    // People do not escape what they paste, so the user may have `@`, and the password anything.
+    // It lasts up to the last `@` before a host. Digits or a variable before a path are a port.
+    before:
+      /:\/\/(?!git@)[^\s/:"'`<>[\\]{0,256}:(?!(?:\d{1,5}|\$?\{\w{1,64}\}|\$[A-Z_]{1,64})[/?#])/g,
+    value: /[^\s"'`<>]{1,400}(?<!\/)(?=@(?!sha256:)[\w[${%/])/y,
+    accepts: (value) => !PLACEHOLDER.test(value) && !/^[.*]+$/.test(value),
     // The second example matches because the rules also run on the decoded text (../find-edits.ts).
-    secret: ['https://me:⟦pw⟧@h/x', 'https%3A%2F%2Fme%3A⟦pw⟧%40h'],
-    harmless: ['http://localhost:5173/@vite/client', 'https://u:${PASS}@h', 'https://h/@scope/pkg'],
+    secret: [
+      'https://me:⟦pw⟧@h/x',
+      'https%3A%2F%2Fme%3A⟦pw⟧%40h',
+      'postgres://app:⟦p@s/s?x⟧@db:5432/x',
+      'redis://:⟦pw⟧@h',
+      'https://me:⟦a#b/c?d⟧@h/@scope/pkg',
+      'amqp://me:⟦$ecret⟧@h',
+      'mysql://me:⟦-pw⟧@h',
+      'smtp://me@corp:⟦pw⟧@h:587',
+    ],
+    harmless: [
+      'http://localhost:5173/@vite/client',
+      'http://localhost:${port}/react@18',
+      'https://u:${PASS}@h',
+      'https://u:$DB_PASS@h',
+      'postgres://{user}:{password}@h',
+      'https://h/@scope/pkg',
+      'ssh://git@host:22/x',
+      'git+ssh://git@host:org/x@main',
+      'docker://node:alpine@sha256:1a',
+      'redis://h:6379/0',
+    ],
   },
   {
-    finds: 'passwords in addresses of databases',
-    // Unlike in a web address, the password may contain `/`. Digits directly before a path are a
-    // port.
-    before: /(?<!https?):\/\/[^\s/:@"'`<>]{0,256}:(?!\d{1,5}[/?#])/g,
-    value: /[^\s"'`<>?]{1,400}(?=@)/y,
-    accepts: isLiteral,
-    secret: ['postgres://app:⟦p@s/s⟧@db:5432/x', 'redis://:⟦pw⟧@h'],
-    harmless: ['ssh://git@host:22/x', 'redis://h:6379/0'],
+    finds: 'keys in the path of an address',
+    needs: /:\/\//,
+    before:
+      /(?<=\/)(?:v\d|api|(?:api[-_]?)?keys?|tokens?|secrets?|(?:web)?hooks?)\/(?<=:\/\/[^\s"'`<>]{1,200})/g,
+    value: /[\w-]{20,}(?![\w-]|\.\w)/y,
+    accepts: (value) => /^[0-9a-f]{32,}$/.test(value) || isStrong(value),
+    secret: [
+      'https://mainnet.example/v3/⟦{x32}⟧',
+      'wss://eth.example/v2/⟦{a32}⟧?x=1',
+      'https://h/api/hooks/⟦{a24}⟧/send',
+    ],
+    harmless: [
+      'https://h/v1/organization-memberships',
+      'https://h/api/0f8fad5b-d9cb-469f-a165-70867728950e',
+      'https://h/docs/hooks/use-sync-external-store',
+      'src/v1/{a32}',
+    ],
   },
   {
     finds: 'tokens before the host of an address',
@@ -50,7 +85,7 @@ export const ADDRESSES: readonly Rule[] = [
   {
     finds: 'webhook addresses',
     before: new RegExp(
-      String.raw`(?:${CHAT_WEBHOOK.source}|outlook\.office(?:365)?\.com/webhook|hooks\.zapier\.com/hooks/catch|maker\.ifttt\.com/trigger)/`,
+      String.raw`(?:${CHAT_WEBHOOK.source}|outlook\.office(?:365)?\.com/webhook|hooks\.zapier\.com/hooks/catch|maker\.ifttt\.com/trigger|hc-ping\.com|\.quiknode\.pro|/api/webhook)/`,
       'g',
     ),
     value: /[\w/@.=&?%+-]{16,}/y,

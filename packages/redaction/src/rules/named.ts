@@ -2,6 +2,7 @@
 // describes all properties of a rule. `secret` and `harmless` are examples that the tests run.
 // `⟦…⟧` marks the secret, and `{a20}` stands for 20 characters of a token. "Such a name" is the
 // name of a credential, such as `password`. ../names.ts lists them.
+import { isCode } from '../code.js';
 import {
   CREDENTIAL,
   decodeBase64,
@@ -11,7 +12,7 @@ import {
   SUFFIX,
   VAGUE,
 } from '../names.js';
-import type { Rule } from '../rule.js';
+import type { Context, Rule } from '../rule.js';
 
 const { raw } = String;
 const QUOTE = '["\'`“”’»]';
@@ -25,12 +26,21 @@ const ASSIGNS = raw`\s*(?:[?|+]{0,2}={1,3}[>~]?|:{1,3}=?|：)\s*(?:\*{1,2}\s*|</
 /** The text between a flag and its argument, in shells and in lists of strings. */
 const ARGUMENT = raw`(?:${QUOTE}?(?:,\s*|[ \t]+)(?:\\\r?\n\s*)?|=)`;
 const NAMED = new RegExp(CREDENTIAL, 'gi');
+/**
+ * The names after which the specification removes every value (AEP-0003 §9.4a). The operand of
+ * `token === x` or `token := x` is not among these values.
+ */
+const FLOOR = raw`(?:passw(?:or)?d|secret|api[_-]?key|token)(?=["']?\s*[=:](?![=>~]+\s))`;
+/** Programs that often follow a variable in a command: `TOKEN=x npm test`. */
+const PROGRAM =
+  /^\S+ (?:npm|npx|pnpm|yarn|node|bun|deno|python3?|uv|pytest|go|cargo|make|docker|git|gh|gpg|ssh|curl|psql|mysql|aws|terraform|kubectl|bash|sh|sudo|aep)(?: |$)/;
+const WORDS = /[^\s"'`$=;&|<>#][^\s"'`=;&|<>]*(?: [^\s"'`$=;&|<>#./~\\-][^\s"`=;&|<>]*){1,30}$/my;
 
 /**
  * Returns the patterns of a rule for values after the name of a credential. `start` and `end` match
  * the text around the name.
  */
-function afterName(
+export function afterName(
   start: string,
   end: string,
 ): { readonly needs: RegExp; readonly before: RegExp } {
@@ -69,12 +79,23 @@ export const isStrong = (value: string): boolean =>
   /\d/.test(value) &&
   (/[!@#$%^&*+=?~]/.test(value) || hasBothCases(value));
 
+/** Returns a whole name. The match has only its end, so its start is in the text before. */
+function findName({ match, before }: Context): string {
+  const start = /[\w.-]{0,64}$/.exec(before.slice(-64))?.[0] ?? '';
+  return start + (/^\w+/.exec(match)?.[0] ?? '');
+}
+
+/** Whether a line `NAME=…` has another such line above or below it. */
+const isInEnvironment = ({ before, after }: Context): boolean =>
+  /^\r?\n(?:export )?\w+=/.test(after) || /(?:^|\n)(?:export )?\w+=.*\r?\n[^\n]*$/.test(before);
+
 /** Secrets that are known by a name before them. */
 export const NAMED_VALUES: readonly Rule[] = [
   {
-    finds: 'values of names such as password, secret, api_key and token',
-    // The specification removes every such value, even a type such as `string` (AEP-0003 §9.4).
-    ...afterName('', `${MARKS}${ASSIGNS}`),
+    finds: 'values of password, secret, api_key and token',
+    // The specification removes every such value, even code or a type such as `string`.
+    needs: NAMED,
+    before: new RegExp(`${FLOOR}${MARKS}${ASSIGNS}`, 'yi'),
     secret: [
       'password=⟦hunter2⟧',
       'PASSWORD : ⟦a,b;c⟧',
@@ -87,8 +108,7 @@ export const NAMED_VALUES: readonly Rule[] = [
       'password: |\n  ⟦one\n  two⟧\nnext: 1',
       '-d "{\\"token\\":\\"⟦a b⟧\\",\\"n\\":1}"',
       '<b>Password:</b> ⟦pw⟧',
-      '“password”: “⟦a b⟧”',
-      '["password"]=>\n  string(2) "⟦pw⟧"',
+      'const token = ⟦await⟧ read();',
       'grep: password=⟦pw⟧',
     ],
     harmless: [
@@ -101,21 +121,77 @@ export const NAMED_VALUES: readonly Rule[] = [
     ],
   },
   {
+    finds: 'values of other such names, and after other signs, unless they are code',
+    ...afterName('', `${MARKS}${ASSIGNS}`),
+    // In "`token`: the …", a manual explains the name.
+    accepts: (value, context) =>
+      !isCode(value, context) && !(context.match.endsWith('`: ') && PROSE.test(value)),
+    secret: [
+      '“password”: “⟦a b⟧”',
+      '["password"]=>\n  string(2) "⟦pw⟧"',
+      'secret_key = ⟦tiger.lily⟧',
+      'SECRET_KEY=⟦my.pass(word⟧)',
+      'passcode: ⟦swordfish⟧, user: bob',
+      'AccountKey=⟦abc⟧;\nnext',
+      'const secretKey = ⟦Buffer.from("abc"⟧);',
+      'const secretKey = process.env.KEY ?? "⟦abc⟧";',
+      'if (password === "⟦a b⟧") return;',
+      '[ $PASSWORD == ⟦swordfish⟧ ]',
+      'SECRET_KEY=⟦${KEY:-abc⟧}',
+    ],
+    harmless: [
+      'if (token === undefined) return;',
+      'data.password === data.confirm,',
+      'typeof token === "string"',
+      'const tokenText = await readFile(path);',
+      'this.secretKey = message.secretKey',
+      'function sign(signingKey: Buffer): string {',
+      '{ privateKey: pair.privateKey }',
+      'secret_key = os.environ["SECRET_KEY"]',
+      'access_key = load_key(path)',
+      'SECRET_KEY=$DJANGO_KEY',
+      '- `missing-token`: the request has none',
+    ],
+  },
+  {
     finds: 'values of the same names in the plural that look like a secret',
     ...afterName('', `s${MARKS}${ASSIGNS}`),
-    accepts: (value) => looksSecret(value, 6),
-    secret: ['passwords: ⟦hunter2⟧'],
-    harmless: ['secrets: inherit', 'const tokens = tokenize(source);'],
+    // U+E000 stands for JSON, of which `[]` and `{}` are empty.
+    accepts: (value, context) =>
+      value.startsWith('\uE000'.repeat(3))
+        ? !/^tokens/i.test(context.match)
+        : looksSecret(value, 6) && !/^[[{]/.test(value) && !isCode(value, context),
+    secret: ['passwords: ⟦hunter2⟧', 'passwords = ⟦["a", "b"]⟧'],
+    harmless: [
+      'secrets: inherit',
+      'const tokens = tokenize(source);',
+      'const inputTokens = result.usage?.inputTokens ?? 0;',
+    ],
+  },
+  {
+    finds: 'values with spaces in a list of environment variables',
+    ...afterName('', raw`(?<=(?:^|\n)(?:export )?\w{1,128})=`),
+    value: WORDS,
+    accepts: (value, context) => isInEnvironment(context) && !PROGRAM.test(value),
+    secret: ['LANG=C\nDB_PASSWORD=⟦four words, and more⟧', 'API_TOKEN=⟦a b⟧\r\nLANG=C'],
+    harmless: ['LANG=C\nSECRET_KEY=$KEY npm test'],
+  },
+  {
+    finds: 'passphrases of several words',
+    needs: NAMED,
+    before: /(?:pass[-_ ]?phrase|mnemonic|(?:seed|recovery)[-_ ]?phrase)[ \t]*[=:][ \t]*/iy,
+    value: WORDS,
+    accepts: (value) =>
+      !PROGRAM.test(value) && !/phrase|mnemonic|[(){}]|^(?:await|str)/i.test(value),
+    secret: ['GPG_PASSPHRASE=⟦four words are enough⟧', 'passphrase: ⟦tiger lily⟧\nuser: bob'],
+    harmless: ['const passphrase = await prompt'],
   },
   {
     finds: 'values of names such as pass, pin and key that look like a secret',
     before: new RegExp(`${VAGUE}${MARKS}${ASSIGNS}`, 'gi'),
-    accepts: (value, { match, before }) => {
-      // The match has only the end of the name, so take its start from the text before.
-      const nameStart = /[\w.-]{0,64}$/.exec(before)?.[0] ?? '';
-      const nameEnd = /^\w+/.exec(match)?.[0] ?? '';
-      return isVagueSecret(nameStart + nameEnd, value, { assigned: /[='"]/.test(match) });
-    },
+    accepts: (value, context) =>
+      isVagueSecret(findName(context), value, { assigned: /[='"]/.test(context.match) }) &&
+      !isCode(value, context),
     secret: [
       'SECRETS_PIN=⟦483920⟧ openssl enc',
       'TOTP_SEED=⟦JBSWY3DPEHPK3PXP⟧',
@@ -124,6 +200,8 @@ export const NAMED_VALUES: readonly Rule[] = [
       'STRIPE_KEY=⟦{a24}⟧',
       'SESSION_KEY=⟦correcthorse⟧',
       '\tpsk="⟦pw pw⟧"',
+      'REDISCLI_AUTH=⟦swordfish⟧ redis-cli',
+      'HASH_SALT=⟦swordfish⟧',
     ],
     harmless: [
       'PWD=/srv/app',
@@ -137,7 +215,17 @@ export const NAMED_VALUES: readonly Rule[] = [
       'key: 01ARZ3NDEKTSV4RRFFQ69G5FAV',
       'sessionKey: string',
       'CLIENT_KEY=certs/client.pem',
+      'HTTP_AUTH=basic',
+      'pwd = self.password',
     ],
+  },
+  {
+    finds: 'arguments of flags such as --pass and --key that look like a secret',
+    before: new RegExp(raw`${VAGUE}(?<=[\s"']--[\w-]{1,64})${ARGUMENT}`, 'g'),
+    accepts: (value, context) =>
+      isLiteral(value) && isVagueSecret(findName(context), value, { assigned: true }),
+    secret: ['kim 412 0.0 sync --db-pass ⟦swordfish⟧ -v', 'x --auth-key ⟦{a24}⟧'],
+    harmless: ['x --pass 2', 'x --bypass cache', 'x --key server.pem', 'the --pass flag'],
   },
   {
     finds: 'phrases of words, and passwords in groups of four letters',
@@ -161,8 +249,10 @@ export const NAMED_VALUES: readonly Rule[] = [
       '',
       raw`${QUOTE}?,?\s{1,64}${QUOTE}?(?:value|val|default|content)${QUOTE}?\s*[:=]\s*`,
     ),
+    // Python unpacks a pair with `token, value = …`.
+    accepts: (value, context) => !/^\w+, \w+ = $/.test(context.match) && !isCode(value, context),
     secret: ['- name: DB_PASSWORD\n  value: "⟦x y⟧"', '<add key="passwd" value="⟦x⟧" />'],
-    harmless: ['- name: PORT\n  value: "80"'],
+    harmless: ['- name: PORT\n  value: "80"', 'token, value = split(line)'],
   },
   {
     finds: 'contents of XML elements with such a name',
@@ -279,7 +369,7 @@ export const NAMED_VALUES: readonly Rule[] = [
   {
     finds: 'passwords without a separator in SQL, netrc files and settings of Redis',
     before:
-      /\b(?:(?:password|identified(?: with \w{1,40})? by)[ \t(]+(?=')|login[ \t]+\S{1,128}\s+password[ \t]+|(?:requirepass|masterauth)[ \t]+)/gi,
+      /\b(?:(?:password|identified(?: with \w{1,40})? by)[ \t(]+(?=')|login[ \t]+\S{1,128}\s+password[ \t]+|(?:requirepass|masterauth)(?:[ \t]+|["'],\s*))/gi,
     accepts: isLiteral,
     secret: [
       "ALTER USER x WITH PASSWORD '⟦a1⟧'",
@@ -287,6 +377,7 @@ export const NAMED_VALUES: readonly Rule[] = [
       "SELECT PASSWORD('⟦a b⟧')",
       'machine h login me password ⟦pw⟧',
       'requirepass ⟦pw⟧',
+      '"Cmd": [\n  "--requirepass",\n  "⟦pw⟧"\n]',
     ],
     harmless: ['login and password are required'],
   },

@@ -11,6 +11,10 @@ const USER = raw`[^\s/\\:"'${'`'}<>|*?,;()[\]{}!#$&=%]`;
 const SECOND = raw`(?: [A-Z]${USER}{0,48}(?=[\\/]))?`;
 const FOLDER = raw`${USER}{1,128}${SECOND}(?<!\.)`;
 
+/** Text before a path that makes it a route of a website, such as `/home/settings`. */
+const ROUTE =
+  /(?:\b(?:app|router|routes?|server|fastify|bp)\.(?:get|post|put|patch|delete|all|use|route|push)\(|\b(?:navigate|redirect)\(|\b(?:href|to|action)=)["'`]$|\b(?:GET|POST|PUT|PATCH|DELETE) $/;
+
 /** Home folders (AEP-0003 §9.4c). */
 export const HOMES: readonly Rule[] = [
   {
@@ -20,6 +24,7 @@ export const HOMES: readonly Rule[] = [
       raw`${PATH_START}(?:(?:/mnt|/cygdrive|/host)?/[a-z]|/(?:var|export|usr|data|srv|private|host|nfs|System/Volumes/Data))?/(?:home|Users)/${FOLDER}`,
       'g',
     ),
+    accepts: (_, { before }) => !ROUTE.test(before.slice(-32)),
     secret: ['cd ⟦/home/alice⟧/src', '⟦/Users/Bob⟧', 'file://⟦/home/al⟧/x', '⟦/mnt/c/Users/al⟧/x'],
     harmless: [
       'https://example.com/home/about',
@@ -27,14 +32,46 @@ export const HOMES: readonly Rule[] = [
       '/homes/alice',
       '/homeassistant/x',
       'a/Users/b',
+      "app.get('/home/settings', show)",
+      '<a href="/home/about">',
     ],
   },
   {
     finds: 'home folders of Windows',
     needs: /Users/i,
-    match: new RegExp(raw`(?<![\w\\/~\]-])[a-z]:[\\/]{1,8}Users[\\/]{1,8}${FOLDER}`, 'gi'),
-    secret: ['⟦C:\\Users\\John Smith⟧\\x', '"⟦C:\\\\Users\\\\al⟧\\\\x"'],
+    match: new RegExp(
+      raw`(?:(?<![\w\\/~\]-])|(?<=(?:^|[\s"'/]|file)/|\?\\))[a-z]:[\\/]{1,8}Users[\\/]{1,8}${FOLDER}`,
+      'gi',
+    ),
+    secret: [
+      '⟦C:\\Users\\John Smith⟧\\x',
+      '"⟦C:\\\\Users\\\\al⟧\\\\x"',
+      'file:///⟦c%3A/Users/al⟧/x',
+    ],
     harmless: ['C:\\Windows\\System32'],
+  },
+  {
+    finds: 'home folders of WSL, as Windows writes them',
+    needs: /\\wsl/,
+    match: new RegExp(
+      raw`\\{2,4}wsl(?:\$|\.localhost)\\{1,2}[\w.-]{1,64}\\{1,2}home\\{1,2}${FOLDER}`,
+      'g',
+    ),
+    secret: ['⟦\\\\wsl.localhost\\Ubuntu\\home\\al⟧\\x'],
+    harmless: ['\\\\wsl$\\Ubuntu\\etc'],
+  },
+  {
+    finds: 'home folders in the names that agents give to the folders of projects',
+    // Agents replace each slash by a dash. After a space, two dashes begin a flag.
+    needs: /-(?:home|Users)-/,
+    match:
+      /(?:(?<=[\\/])--?|(?<![\w-])(?:[A-Za-z]--|-(?=\w{4,5}-\w{1,64}-)))(?:home|Users)-\w{1,64}/g,
+    secret: [
+      '.claude/projects/⟦-Users-kimberly⟧-blog/notes.md',
+      'sessions/⟦--home-al⟧-blog--',
+      'ls\n⟦C--Users-al⟧-blog',
+    ],
+    harmless: ['x --home-dir-mode 700', 'my-home-page-title', 'x -home-dir /srv'],
   },
 ];
 

@@ -57,8 +57,8 @@ export const TOKENS: readonly Rule[] = [
   ),
   token(
     'keys of Stripe',
-    /[sr]k_(?:live|test|prod|org)_[A-Za-z0-9]{16,}|whsec_[A-Za-z0-9]{24,}/,
-    ['sk_live_{a24}', 'whsec_{a32}'],
+    /[sr]k_(?:live|test|prod|org)_[A-Za-z0-9]{16,}/,
+    ['sk_live_{a24}'],
     ['sk_live_', 'task_live_reload_is_on'],
   ),
   token(
@@ -84,6 +84,12 @@ export const TOKENS: readonly Rule[] = [
     /(?:do[opr]_v1_|shp(?:at|ss|ca|pa)_|dapi|dose|dkea|sbp_|aep_)[0-9a-f]{32,}|pat[A-Za-z0-9]{14}\.[0-9a-f]{40,}/,
     ['dop_v1_{x64}', 'aep_{x64}', 'shpat_{x32}', 'dapi{x32}', 'pat{a14}.{x64}'],
     ['dapi{x8}', 'sbp_x', 'patch.diff'],
+  ),
+  token(
+    'keys of aepkit, tokens of ntfy, and secrets of Standard Webhooks',
+    /aepk_[\w-]{20,}|tk_[a-z0-9]{29}(?!\w)|whsec_[\w+/=]{20,}/,
+    ['aepk_{a22}', '/#code=⟦aepk_{a20}-_⟧', 'tk_{x29}', 'whsec_{a10}+/{a10}=='],
+    ['aepk_short', 'tk_messageBox'],
   ),
   token(
     'tokens of other hosts and tools',

@@ -1,0 +1,189 @@
+// Readers of text that has several secrets: nested values, tables, and the lines of a key. Each
+// returns where it has stopped. The search continues there, so that the work stays linear.
+import { credentialName, hasBothCases, isNestedSecret, looksSecret } from './names.js';
+import { type Block, matchAt, type Span, writtenValue } from './rule.js';
+
+/** Decides about a value in a block. `name` is empty for an item of a list. */
+type IsSecret = (name: string, value: string) => boolean;
+
+/** Returns the start of the line that has the offset `at`. */
+function lineStart(text: string, at: number): number {
+  return at === 0 ? 0 : text.lastIndexOf('\n', at - 1) + 1;
+}
+
+/** Returns the offset of the next line break, or the end of the text. */
+function lineEnd(text: string, at: number): number {
+  const end = text.indexOf('\n', at);
+  if (end < 0) return text.length;
+  return text[end - 1] === '\r' ? end - 1 : end;
+}
+
+/** Returns the place of a value without the spaces and the quotes around it. */
+function trim(text: string, { start, end }: Span): Span {
+  const source = text.slice(start, end);
+  const value = source.trim();
+  const from = start + source.length - source.trimStart().length;
+  const quotes = /^(["']).*\1$/.test(value) ? 1 : 0;
+  return { start: from + quotes, end: from + value.length - quotes };
+}
+
+/** A line of YAML that has only a name. */
+const YAML_PARENT = /^(?<indent>[ \t-]*)["']?[\w.-]+["']?:[ \t]*$/;
+/** The start of the next line of YAML that is not empty, up to its value. */
+const YAML_LINE =
+  /(?:\r?\n){1,8}(?<indent>[ \t]*)(?<dash>-[ \t]+)?(?:["']?(?<name>[\w.@/-]{1,128})["']?:(?:[ \t]+|(?=\r?\n|$))|(?<comment>#))?/y;
+
+/** Reads the lines of YAML below a name. `at` is the end of the line of that name. */
+export function readYamlBlock(text: string, at: number, isSecret: IsSecret): Block {
+  const secrets: Span[] = [];
+  const depth = YAML_PARENT.exec(text.slice(lineStart(text, at), at))?.groups?.indent?.length;
+  let end = at;
+  while (depth !== undefined) {
+    const { indent = '', dash, name, comment } = matchAt(YAML_LINE, text, end)?.groups ?? {};
+    // The items of a list may have the indentation of their name.
+    const isBelow = indent.length + (dash === undefined ? 0 : 1) > depth;
+    if (!isBelow || (dash ?? name ?? comment) === undefined) break;
+
+    const value = readYamlValue(text, YAML_LINE.lastIndex);
+    const isValue = comment === undefined && value.start < value.end;
+    if (isValue && isSecret(name ?? '', text.slice(value.start, value.end))) secrets.push(value);
+    end = lineEnd(text, value.end);
+  }
+  return { secrets, end };
+}
+
+function readYamlValue(text: string, at: number): Span {
+  const hasLines = text[at] === '|' || text[at] === '>';
+  const [lines] = hasLines ? writtenValue(text, at) : [];
+  return lines ?? trim(text, { start: at, end: lineEnd(text, at) });
+}
+
+/** Maximum length of a list or an object in code. */
+const MAX_LITERAL_CHARS = 8000;
+/** A bracket, or a string, a word or masked JSON with the `:` or `=` that makes it a name. */
+const LITERAL_PART =
+  /(?<open>[[{(])|(?<close>[\]})])|(?:(?<quote>["'])(?<string>(?:\\.|(?!\k<quote>)[^\\\n]){0,500})\k<quote>|(?<word>[\w$-]+)|(?<json>\uE000+))(?<colon>[ \t]*[:=])?/g;
+
+/** Reads a list or an object of a programming language. `at` is its opening bracket. */
+export function readLiteral(text: string, at: number, isSecret: IsSecret): Block {
+  const secrets: Span[] = [];
+  // For each open bracket: whether it holds data. Arguments of a call and an index do not.
+  const brackets: boolean[] = [];
+  let name = '';
+  const source = text.slice(at, at + MAX_LITERAL_CHARS);
+  for (const { 0: part, index, groups = {} } of source.matchAll(LITERAL_PART)) {
+    const { open, close, string, word, json, colon } = groups;
+    const span = { start: at + index, end: at + index + part.length };
+    const value = string ?? json;
+    if (open !== undefined) {
+      const isArgument = open === '(' || /[\w)\]]/.test(source.charAt(index - 1));
+      brackets.push(!isArgument && brackets.at(-1) !== false);
+    } else if (close !== undefined) {
+      brackets.pop();
+      if (brackets.length === 0) return { secrets, end: span.end };
+    } else if (colon !== undefined) {
+      name = `${string ?? word}`;
+    } else if (value !== undefined && brackets.at(-1) === true && isSecret(name, value)) {
+      secrets.push(trim(text, span));
+    }
+  }
+  return { secrets, end: at + source.length };
+}
+
+/** Cells of a row, by the separator of the table. The first separator that a heading has counts. */
+const CELLS: readonly (readonly [separator: RegExp, cell: RegExp])[] = [
+  [/[|│]/, /(?<=^|[|│])[^|│]*/g],
+  [/\t/, /(?<=^|\t)[^\t]*/g],
+  // With a space after it, a comma belongs to a sentence or to code.
+  [/,(?=\S)/, /(?<=^|,)(?:"(?:[^"]|"")*"|[^,]*)/g],
+  [/;(?=\S)/, /(?<=^|;)(?:"(?:[^"]|"")*"|[^;]*)/g],
+  [/\S {2}/, /\S+(?: \S+)*/g],
+];
+const HEADING = /^[\w "|│,;\t.-]{1,1000}$/;
+/** A line between rows. */
+const BORDER = /^[ |│+:=─┼├┤-]+$/;
+const NO_VALUE = /^(?:null|\\N|\*+|-+)$/i;
+
+/** Reads a table of SQL or CSV output. `at` is a place in its heading. */
+export function readTable(text: string, at: number): Block {
+  const secrets: Span[] = [];
+  let end = lineEnd(text, at);
+  const heading = text.slice(lineStart(text, at), end);
+  const cell = HEADING.test(heading) ? CELLS.find(([mark]) => mark.test(heading))?.[1] : undefined;
+  if (cell === undefined) return { secrets, end };
+
+  const checks = (heading.match(cell) ?? []).map(checkOfColumn);
+  while (end < text.length && checks.some((check) => check !== undefined)) {
+    const start = text.indexOf('\n', end) + 1;
+    const row = text.slice(start, lineEnd(text, start));
+    const cells = BORDER.test(row) ? undefined : Array.from(row.matchAll(cell));
+    if (cells !== undefined && cells.length < checks.length) break;
+
+    for (const [column, { 0: source, index }] of (cells ?? []).entries()) {
+      const span = trim(text, { start: start + index, end: start + index + source.length });
+      if (checks[column]?.(text.slice(span.start, span.end)) === true) secrets.push(span);
+    }
+    end = start + row.length;
+  }
+  return { secrets, end };
+}
+
+/** Returns what decides about the values of a column. Undefined if it has no secrets. */
+function checkOfColumn(heading: string): ((value: string) => boolean) | undefined {
+  const name = heading.trim().replace(/^["`]|["`]$/g, '');
+  const marks = credentialName(name);
+  if (marks !== 'all' && marks !== 'strings') return undefined;
+  // Manuals and parsers also have tables of tokens, and Kubernetes counts its secrets.
+  return /pass/i.test(name) ? (value) => !NO_VALUE.test(value) : (value) => looksSecret(value, 6);
+}
+
+const COLUMNS = /(?<names>[\w\s,"`]{1,2000})\)\s*values\s*/iy;
+const ROW_PART = /\s*(?:'(?<string>(?:''|\\.|[^'\\]){0,4000})'|(?<mark>[(),])|[^\s'(),;]+)/y;
+
+/** Reads the columns and rows of an INSERT statement. `at` is the start of its first column. */
+export function readInsert(text: string, at: number): Block {
+  const secrets: Span[] = [];
+  const checks = matchAt(COLUMNS, text, at)?.groups?.names?.split(',').map(checkOfColumn);
+  if (checks === undefined) return { secrets, end: at };
+
+  let end = COLUMNS.lastIndex;
+  let depth = 0;
+  let column = 0;
+  for (let part = matchAt(ROW_PART, text, end); part !== null; part = ROW_PART.exec(text)) {
+    const { string, mark } = part.groups ?? {};
+    if (depth === 0 && mark === undefined) break;
+    end = ROW_PART.lastIndex;
+    if (depth === 0) column = 0;
+    if (mark === '(') depth += 1;
+    else if (mark === ')') depth -= 1;
+    else if (mark === ',' && depth === 1) column += 1;
+    else if (string !== undefined && checks[column]?.(string) === true) {
+      secrets.push({ start: end - 1 - string.length, end: end - 1 });
+    }
+  }
+  return { secrets, end };
+}
+
+const BASE64_LINE = /^[ \t]*[A-Za-z0-9+/]+={0,2}\r?\n$/;
+
+/** Reads the lines of base64 before the last line of a private key, which ends at `end`. */
+export function readKeyEnd(text: string, end: number): Block {
+  const marker = text.lastIndexOf('-----END', end - 1);
+  // A key in YAML is indented.
+  const indent = /[ \t]*$/.exec(text.slice(Math.max(0, marker - 64), marker))?.[0] ?? '';
+  let start = marker - indent.length;
+  let lines = 0;
+  while (text[start - 1] === '\n') {
+    const line = text.slice(lineStart(text, start - 1), start);
+    // Only the last line of a key is short.
+    if (!BASE64_LINE.test(line) || (lines > 0 && !hasBothCases(line))) break;
+    start -= line.length;
+    lines += 1;
+  }
+  return { secrets: lines === 0 ? [] : [trim(text, { start, end })], end };
+}
+
+/** Returns what decides about the values below a name, such as `passwords`. */
+export function checkBelow(parent: string): IsSecret {
+  return (name, value) => isNestedSecret(parent, name, value);
+}

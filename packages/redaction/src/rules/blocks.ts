@@ -1,0 +1,102 @@
+// `before` matches the start of a block, and `read` finds the secrets in it. ../rule.ts describes
+// all properties of a rule. `secret` and `harmless` are examples that the tests run. `⟦…⟧` marks
+// the secret, and `{a20}` stands for 20 characters of a token.
+import {
+  checkBelow,
+  readInsert,
+  readKeyEnd,
+  readLiteral,
+  readTable,
+  readYamlBlock,
+} from '../blocks.js';
+import { hasBothCases } from '../names.js';
+import type { Rule } from '../rule.js';
+import { afterName } from './named.js';
+
+const { raw } = String;
+const nameOf = (match: string): string => /^[\w-]*/.exec(match)?.[0] ?? '';
+
+/** Secrets that are known by the block around them. */
+export const BLOCKS: readonly Rule[] = [
+  {
+    finds: 'values of YAML below such a name',
+    ...afterName('', raw`s?["']?:[ \t]*(?=\r?\n)`),
+    read: (text: string, at: number, match: string) =>
+      readYamlBlock(text, at, checkBelow(nameOf(match))),
+    secret: [
+      'passwords:\n  admin: ⟦swordfish⟧\n  # the others\n  guests:\n    - "⟦a b⟧"\nport: x',
+      'api_keys:\n- ⟦{a12}⟧\n- ⟦{x12}⟧',
+      'secrets:\r\n  db: |\r\n    ⟦one\r\n    two⟧',
+    ],
+    harmless: [
+      'secrets:\n  db:\n    file: ./db.txt\n    external: true',
+      'secrets:\n  - certificate',
+      'Passwords:\n- must be long',
+      'tokens:\n  input: 1200\n  model: small',
+      'for item in secrets:\n    total: Sum',
+    ],
+  },
+  {
+    finds: 'strings in a list or an object under such a name',
+    ...afterName('', raw`s?["']?\]?[ \t]*(?::|=>?)\s{0,64}(?=[[{])`),
+    read: (text: string, at: number, match: string) =>
+      readLiteral(text, at, checkBelow(nameOf(match))),
+    secret: [
+      "passwords = {'admin': '⟦swordfish⟧', 'guests': ['⟦a⟧', '⟦b⟧']}; x = 'y'",
+      "apiKeys: { type: 'live', maps: '⟦abc⟧' }",
+    ],
+    harmless: [
+      "secrets = { db: read('db'), mail: env['MAIL'] }",
+      "tokens = ['if', 'else']",
+      'secrets = []',
+    ],
+  },
+  {
+    finds: 'plain entries of Kubernetes secrets',
+    before: /stringData:[ \t]*(?=\r?\n)/g,
+    read: (text: string, at: number) => readYamlBlock(text, at, () => true),
+    secret: ['stringData:\n  url: ⟦a b⟧\n  app.conf: |\n    ⟦one\n    two⟧\ntype: Opaque'],
+    harmless: ['stringData:\ntype: Opaque'],
+  },
+  {
+    finds: 'columns with such a name in SQL and CSV output',
+    ...afterName('', raw`(?="?(?: ?[|│,;\t]|  | ?\r?\n))`),
+    read: readTable,
+    secret: [
+      ' id | password \n----+----------\n  1 | ⟦swordfish⟧\n  2 | NULL\n  3 | ⟦a b⟧\n(3 rows)',
+      '| name | api_key |\n+------+---------+\n| bob  | ⟦abc123x⟧ |',
+      'name,password,role\r\n"Lee, Kim","⟦a,b⟧",admin\r\nbob,⟦tiger⟧,guest',
+      'password\tuser\n⟦tiger⟧\tscott',
+      'user   password\n-----  --------\nscott  ⟦tiger⟧',
+    ],
+    harmless: [
+      '| Token | Meaning |\n|---|---|\n| if | a condition |',
+      '  user, password, host,\n  port, name, options,',
+      'NAME      SECRETS   AGE\ndefault   1         12d',
+    ],
+  },
+  {
+    finds: 'columns with such a name in INSERT statements',
+    before: /insert into [\w."`]{1,128}\s{0,8}\(/gi,
+    read: readInsert,
+    secret: [
+      "INSERT INTO users (name, password) VALUES ('a, b', '⟦it''s⟧'), (f(1, 2), crypt('⟦pw⟧'));",
+    ],
+    harmless: ["INSERT INTO users (name, password) VALUES ('bob', $1)"],
+  },
+  {
+    finds: 'ends of private keys',
+    before: /-----END [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)?-----/g,
+    read: readKeyEnd,
+    secret: ['$ tail -3 key\n⟦{a64}\nAbc=\n-----END RSA PRIVATE KEY-----⟧\nok'],
+    harmless: ['it ends with -----END PRIVATE KEY-----'],
+  },
+  {
+    finds: 'middles of private keys',
+    // The lines of PEM have 64 characters, and those of OpenSSH 70.
+    match: /^(?:[A-Za-z0-9+/]{64}(?:[A-Za-z0-9+/]{6})?\r?\n){2,2000}[A-Za-z0-9+/=]{1,70}$/gm,
+    accepts: hasBothCases,
+    secret: ['$ sed -n 2,4p key\n⟦{a64}\n{a64}\n{a64}⟧'],
+    harmless: ['{x64}\n{x64}\n{x64}'],
+  },
+];

@@ -1,0 +1,36 @@
+// `secret` and `harmless` are examples that the tests run. `⟦…⟧` marks the secret, and `{a20}`
+// stands for 20 characters of a token. ../rule.ts describes all properties of a rule.
+import type { Rule } from '../rule.js';
+
+/**
+ * Secrets that aepkit creates or asks for, and that no other rule finds. Its tokens and keys have
+ * a prefix, and are in ./tokens.ts.
+ */
+export const OWN_SECRETS: readonly Rule[] = [
+  {
+    finds: 'settings of aepkit whose URL is a secret',
+    before: /notify[-_](?:ntfy|webhook)["']?[ \t]*[=: ][ \t]*["']?(?=https?:)/gi,
+    value: /[^\s"'`]+/y,
+    secret: ['notify-ntfy = "⟦https://push.example/a⟧"', 'AEP_NOTIFY_WEBHOOK=⟦http://h/x⟧ aep'],
+    harmless: ['set notify-ntfy first'],
+  },
+  {
+    finds: 'topics of ntfy',
+    before: /\bntfy(?:\.[\w-]{1,63}){1,6}(?::\d{1,5})?\//g,
+    value: /[\w-]+/y,
+    accepts: (value) => !/^(?:docs|app|install|publish|subscribe|config|TOPIC)$/.test(value),
+    secret: ['curl -d hi ntfy.sh/⟦kims-agents⟧', 'https://ntfy.home.example/⟦{a20}-answers⟧/json'],
+    harmless: ['https://ntfy.sh/docs', 'https://ntfy.sh/TOPIC'],
+  },
+  {
+    finds: 'lines of the token file of aepkit',
+    // The hash of a token is a secret too: it is the key with which hook commands prove the token.
+    before: /\S[ \t]+(?:all|(?:(?:emit|observe|control|metrics),?){1,4})[ \t]+(?=\S{16})/g,
+    needs: /\b(?:emit|observe|control|metrics|all)[ \t]+\S{16}/,
+    value: /(?:sha256:)?[\w.~+/=-]{16,}(?=\s|$)/y,
+    accepts: (value, { before }) =>
+      /(?:^|\n)[\w.-]*$/.test(before) && /^sha256:|^(?=.*\d)[^./]+$/.test(value),
+    secret: ['laptop emit,observe ⟦sha256:{x64}⟧ rate=5', '# tokens\nci all ⟦{a24}⟧'],
+    harmless: ['we emit notifications-for-all', 'make all build/x86_64/program'],
+  },
+];
