@@ -7,7 +7,13 @@ import {
   type JsonValue,
   type Severity,
 } from '@aepkit/envelope';
-import { type FieldSpec, gateData, lowerData, type Redactor } from '@aepkit/taxonomy';
+import {
+  type FieldSpec,
+  gateData,
+  lowerData,
+  mayHaveSecret,
+  type Redactor,
+} from '@aepkit/taxonomy';
 import {
   type AgentType,
   ceilingOf,
@@ -81,7 +87,7 @@ export interface RecordedEvent extends Omit<HookEvent, 'type' | 'data' | 'tool' 
   readonly type: string;
   readonly capture: Capture;
   readonly data?: JsonObject;
-  /** The tool call: `input` is a digest. */
+  /** The tool call: `input` is a digest, and is missing if the input has a secret. */
   readonly tool?: { readonly name: string; readonly call?: string; readonly input?: string };
   /**
    * Short digests of the answers to a form. They identify a choice without revealing free text. See
@@ -152,7 +158,7 @@ export function recordEvent(
     severity: event.severity ?? DEFAULT_SEVERITIES[type],
     ...payload,
     // `tool` serves to find an earlier call, so `tool.requested`, which starts a call, has none.
-    tool: type === 'tool.requested' ? undefined : recordTool(tool, level),
+    tool: type === 'tool.requested' ? undefined : recordTool(tool, level, options),
     ...hints,
     unless: event.unless,
     endsCalls: onlyTrue(event.endsCalls),
@@ -172,10 +178,15 @@ function withoutContent(fields: readonly JsonObject[]): readonly JsonObject[] {
 }
 
 /** At `none` there is no digest and no id of a call. */
-function recordTool(tool: ToolCall | undefined, level: Capture): RecordedEvent['tool'] {
+function recordTool(
+  tool: ToolCall | undefined,
+  level: Capture,
+  { redactor }: LowerOptions,
+): RecordedEvent['tool'] {
   if (tool === undefined) return undefined;
   const { name, call, input } = tool;
-  return level === 'none' ? { name } : defined({ name, call, input: digest(input) });
+  if (level === 'none') return { name };
+  return defined({ name, call, input: mayHaveSecret(input, redactor) ? undefined : digest(input) });
 }
 
 /** Only an answer that comes without the fields of its form needs marks. */

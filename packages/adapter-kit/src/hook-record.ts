@@ -1,6 +1,7 @@
 // A record is a hook call in the form that the hook command sends to the collector, or stores in a
 // spool.
 import { type Capture, CAPTURES, type JsonObject, SEVERITIES } from '@aepkit/envelope';
+import { mayHaveSecret } from '@aepkit/taxonomy';
 import { ceilingOf, type Ceilings, lowerCeilings, lowerLevel } from '@aepkit/taxonomy/producer';
 import { defined } from '@aepkit/utils';
 
@@ -198,7 +199,15 @@ function lowerAgain(input: LowerInput, capture: Capture, options: LowerOptions):
   const digests = Object.entries(data).filter(
     ([name, value]) => name.endsWith('_digest') && typeof value === 'string' && DIGEST.test(value),
   );
-  return { ...shown, data: { ...shown.data, ...Object.fromEntries(digests) } };
+  if (digests.length === 0) return shown;
+
+  // The sender may not have known a secret that is in the content.
+  const redacted = level === 'redacted' ? shown.data : undefined;
+  const all = Object.entries({ ...shown.data, ...Object.fromEntries(digests) });
+  const kept = mayHaveSecret(data, options.redactor, redacted)
+    ? all.filter(([name]) => !name.endsWith('_digest'))
+    : all;
+  return { ...shown, data: Object.fromEntries(kept) };
 }
 
 function parseLevel(members: MemberReader, name: string, path: string): Capture {

@@ -199,9 +199,12 @@ export class HookSession extends SessionState {
     // At capture `none` an Event has no digest, so the name has to do.
     const agree = (one?: string, other?: string): boolean =>
       one === undefined || other === undefined || one === other;
-    const alike = open.filter(
+    const possible = open.filter(
       (other) => other.name === name && agree(other.callId, call) && agree(other.digest, input),
     );
+    // An input with a secret has no digest either. That tells its call from those that have one.
+    const exact = possible.filter((other) => other.digest === input);
+    const alike = exact.length > 0 ? exact : possible;
     const alive = alike.filter(({ unfinished }) => !unfinished);
     const unasked = preferUnasked
       ? alive.find(({ id }) => this.requestsAbout(id).length === 0)

@@ -37,7 +37,6 @@ describe('the default pipeline', () => {
     expect(event.capture).toBe('redacted');
     expect(event.data).toEqual({
       tool: { name: 'Bash' },
-      args_digest: digest(args),
       args_redacted: {
         command: `curl -H "Authorization: Bearer ${R}"`,
         env: { DB_PASSWORD: R, PORT: 80 },
@@ -48,7 +47,7 @@ describe('the default pipeline', () => {
   });
 
   it('the digest is that of the original at every ceiling [B-191, B-192]', async () => {
-    const args = { password: 'hunter2x', path: '/home/alice' };
+    const args = { to: 'bob@example.com', path: '/home/alice' };
     for (const ceiling of ['metadata', 'redacted', 'full'] as const) {
       expect(
         (await emitted('tool.requested', { tool: { name: 'x' }, args }, { ceiling })).data,

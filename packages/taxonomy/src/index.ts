@@ -3,6 +3,7 @@ export { GateError } from './errors.js';
 export { parseChoices, parseForm } from './form.js';
 export { gateData } from './gate-data.js';
 export { gate } from './gate.js';
+export { mayHaveSecret } from './digests.js';
 export { lowerData } from './lower-data.js';
 export { registry, typeEntry } from './registry.js';
 export { StreamValidator } from './stream/stream-validator.js';

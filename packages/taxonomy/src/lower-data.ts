@@ -3,6 +3,7 @@
 import { type Capture, digest, type JsonObject } from '@aepkit/envelope';
 import { elementsOf, isObject, own } from '@aepkit/utils';
 
+import { mayHaveSecret } from './digests.js';
 import { type GateContext, gateData } from './gate-data.js';
 import { buildPrompt } from './gate-tree.js';
 import { fitContent, redactContent, type Redactor } from './redactor.js';
@@ -34,7 +35,7 @@ export interface LoweredData {
  * Lowers a full payload to a capture level, for emitters (AEP-0003 §9.1 to §9.5). Adds digests of
  * the original content and removes members above the level. At `redacted`, the rest of the content
  * goes through the redaction pipeline. At `metadata`, prompts and labels are built from names and
- * ids.
+ * ids. If the pipeline finds a secret in content, the digest of that is left out at every level.
  *
  * Throws {@link GateError} `unknown-level`.
  *
@@ -51,6 +52,25 @@ export function lowerData(
 ): LoweredData {
   if (level === 'none') return { capture: 'none', data: undefined };
 
+  const lowered = lowerContent(type, original, level, context);
+  const name = DIGESTED_MEMBERS.get(type);
+  const content = name === undefined ? undefined : own(original, name);
+  const { redactor } = context;
+  if (content === undefined || redactor === undefined) return lowered;
+
+  const { [`${name}_digest`]: _digest, ...others } = lowered.data ?? {};
+  // A caller may have redacted a copy itself. That says nothing about the original.
+  const isRedacted = lowered.capture === 'redacted' && !Object.hasOwn(original, `${name}_redacted`);
+  const redacted = isRedacted ? others[`${name}_redacted`] : undefined;
+  return mayHaveSecret(content, redactor, redacted) ? { ...lowered, data: others } : lowered;
+}
+
+function lowerContent(
+  type: string,
+  original: JsonObject,
+  level: Capture,
+  context: LowerContext,
+): LoweredData {
   const { redactor, maxBytes } = context;
   const data = withDerived(type, original, context);
   const fallback: LoweredData = {

@@ -102,7 +102,8 @@ const LENGTHS = [Infinity, 65_536, 16_384, 4096, 1024, 256];
  * a secret, which no pipeline recognises.
  */
 const SAFETY_MARGIN = 16_384;
-const ELLIPSIS = '…';
+/** Marks the place where content was cut. */
+export const ELLIPSIS = '…';
 
 /**
  * Redacts and shortens the content of a payload until it fits: the longest strings are cut first,
