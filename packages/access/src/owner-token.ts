@@ -1,9 +1,11 @@
-import { hash, randomBytes } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { lstat, rm, unlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { ignoreErrors, ownString } from '@aepkit/utils';
 import { isPrivate, orMissing, readPrivateFile, replaceFile } from '@aepkit/utils/files';
+
+import { createSecret } from './secrets.js';
 
 /** Token of the owner of a running endpoint. */
 export interface OwnerToken {
@@ -40,7 +42,7 @@ export function localUrl(url: string): string {
 
 /** Returns a new token with 256 random bits. */
 export function createOwnerToken(): string {
-  return randomBytes(32).toString('base64url');
+  return createSecret();
 }
 
 /**
@@ -168,8 +170,8 @@ function parse(text: string): OwnerToken | undefined {
   if (typeof url !== 'string' || !URL.canParse(url) || !/^https?:$/.test(new URL(url).protocol)) {
     return undefined;
   }
-  // 256 bits are 43 characters in base64url.
-  if (typeof token !== 'string' || !/^[\w-]{43}$/.test(token)) return undefined;
+  // 256 bits are 43 characters in base64url. Earlier versions wrote no prefix.
+  if (typeof token !== 'string' || !/^(?:aepk_)?[\w-]{43}$/.test(token)) return undefined;
   if (typeof pid !== 'number' || !Number.isSafeInteger(pid) || pid < 1) return undefined;
   return { url, token, pid };
 }

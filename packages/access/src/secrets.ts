@@ -3,6 +3,14 @@ import { hash, randomBytes } from 'node:crypto';
 import { BoundedMap } from '@aepkit/utils';
 
 /**
+ * Returns random bytes in base64url, after `aepk_`. Redaction and secret scanners know a secret by
+ * that prefix, wherever it appears.
+ */
+export function createSecret(bytes = 32): string {
+  return `aepk_${randomBytes(bytes).toString('base64url')}`;
+}
+
+/**
  * Random strings that each stand for a value, for a limited time. They are in memory only, so they
  * end with the collector.
  */
@@ -22,9 +30,9 @@ export class Secrets<T> {
     this.#lifetimeMs = lifetimeMs;
   }
 
-  /** Returns a new secret for a value: random bytes in base64url. */
+  /** Returns a new secret for a value, from {@link createSecret}. */
   create(value: T, bytes = 32): string {
-    const secret = randomBytes(bytes).toString('base64url');
+    const secret = createSecret(bytes);
     this.#entries.set(hash('sha256', secret), { value, expiresAt: Date.now() + this.#lifetimeMs });
     return secret;
   }

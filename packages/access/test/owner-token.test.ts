@@ -165,6 +165,6 @@ describe('a client of the owner', () => {
   it('createOwnerToken returns a token that cannot be guessed', () => {
     const tokens = new Set(Array.from({ length: 100 }, createOwnerToken));
     expect(tokens.size).toBe(100);
-    for (const token of tokens) expect(token).toMatch(/^[\w-]{43}$/);
+    for (const token of tokens) expect(token).toMatch(/^aepk_[\w-]{43}$/);
   });
 });

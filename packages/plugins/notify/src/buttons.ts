@@ -18,7 +18,7 @@ const RECONNECT_MS = 5000;
  * Body of a button, as it arrives in the topic for decisions. 43 characters are 32 bytes in
  * base64url.
  */
-const TOKEN = /\{"token":"([\w-]{43})"\}/g;
+const TOKEN = /\{"token":"(aepk_[\w-]{43})"\}/g;
 /**
  * Number of characters at the end of a chunk that are searched again with the next chunk, because
  * the body of a button can span both.

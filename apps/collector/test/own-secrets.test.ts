@@ -1,0 +1,33 @@
+import { Secrets, tokenLine } from '@aepkit/access';
+import { createOwnerToken } from '@aepkit/access/owner-token';
+import { variableName } from '@aepkit/config';
+import { collectSettings } from '@aepkit/endpoint';
+import { createRedactor } from '@aepkit/redaction';
+import { expect, it } from 'vitest';
+
+import { COLLECTOR } from '../src/collector.js';
+
+const { text } = createRedactor();
+
+it('redaction removes the keys that a collector creates, wherever they appear', () => {
+  // Sign-in codes are the shortest.
+  for (const secret of [createOwnerToken(), new Secrets(1, 1).create(true, 16)]) {
+    expect(text(`try ${secret} now`)).toBe('try [REDACTED:secret] now');
+  }
+});
+
+it('redaction removes the hash in a token file, with which a hook command proves its token', () => {
+  const token = `sha256:${'4f9a'.repeat(16)}`;
+  const line = tokenLine({ name: 'laptop', scopes: ['emit', 'observe'], token });
+  expect(text(line)).not.toContain(token.slice(-16));
+});
+
+it('redaction removes the value of every secret setting, in the file and in the environment', () => {
+  const secrets = Object.entries(collectSettings(COLLECTOR)).filter(([, { secret }]) => secret);
+  expect(secrets).not.toEqual([]);
+  const value = 'https://push.example/swordfish';
+  for (const [name] of secrets) {
+    expect(text(`${name} = "${value}"`), name).not.toContain('swordfish');
+    expect(text(`${variableName(name)}=${value} aep collector`), name).not.toContain('swordfish');
+  }
+});
