@@ -98,6 +98,17 @@ it(
   },
 );
 
+it('aep setup stores everything only if the user chooses that, and then preselects it', async () => {
+  await using home = await tempDir();
+  const chosen = async (input: string): Promise<string> => {
+    await aepIn(home.path).run(['setup'], { input, env: { PATH: '' } });
+    return await readFile(home.file('.config/aepkit/config.toml'), 'utf8');
+  };
+  expect(await chosen('3\n')).toBe('capture = "full"\n');
+  expect(await chosen('\n')).toBe('capture = "full"\n');
+  expect(await chosen('2\n')).toBe('capture = "default"\n');
+});
+
 it('aep setup says what is in force if the input ends early', async () => {
   await using home = await tempDir();
   expect(await aepIn(home.path).run(['setup'], { input: '' })).toMatchObject({

@@ -84,6 +84,11 @@ describe.skipIf(!hasChromium)('the page', { timeout: 120_000 }, () => {
     await page.getByText('Until you choose').waitFor({ state: 'detached' });
     await prompt('Say hello');
     await page.getByText('Say hello').waitFor();
+    const saved = page.waitForResponse((response) => response.request().method() !== 'GET');
+    await page.getByText('Everything, unchanged').click();
+    await saved;
+    await prompt('Use token=abc');
+    await page.getByText('Use token=abc').waitFor();
     await page.getByRole('link', { name: 'See all sessions' }).click();
     expect(await page.getByRole('link', { name: /Working/ }).count()).toBe(1);
     const key = await test.token();

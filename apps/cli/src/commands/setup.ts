@@ -32,24 +32,7 @@ async function setup(): Promise<void> {
   const { values, origins } = loadSomeSettings({ ...dataSettings, ...hookSettings }, USER_SOURCES);
   await connectAgents(values.data);
 
-  // If the user has not chosen a capture level yet, readable text is preselected.
-  const wasReadable =
-    origins.capture === 'default' || values.capture === 'redacted' || values.capture === 'full';
-  const levels = {
-    1: 'Readable prompts, commands and answers (recommended)',
-    2: 'Names and numbers only',
-  };
-  const isReadable =
-    (await choose(
-      'What should aepkit store? It removes the keys, tokens and passwords that it recognises.',
-      levels,
-      wasReadable ? '1' : '2',
-    )) === '1';
-  // Answer 2 keeps a stricter level, such as `none`. Answer 1 turns `full` into `redacted`, since
-  // the question promises to remove secrets.
-  if (isReadable || wasReadable) {
-    await saveChoices(SETTINGS_FILE, { capture: isReadable ? 'redacted' : 'default' });
-  }
+  await chooseCapture(origins.capture === 'default' ? undefined : values.capture);
 
   const autostart =
     (await choose(
@@ -74,6 +57,24 @@ async function setup(): Promise<void> {
   await offerImport();
   await print('aepkit runs. Open this address to see your agents:');
   await printConsoleAddress({});
+}
+
+/** @param current the setting `capture`. Undefined if the user has not chosen yet */
+async function chooseCapture(current: string | undefined): Promise<void> {
+  const preselected = { redacted: '1', full: '3' }[current ?? 'redacted'] ?? '2';
+  const answer = await choose(
+    'What should aepkit store?',
+    {
+      1: 'Readable prompts, commands and answers, without the secrets that it recognises (recommended)',
+      2: 'Names and numbers only',
+      3: 'Everything, unchanged: also keys, tokens and passwords',
+    },
+    preselected,
+  );
+  // Answer 2 keeps a stricter level, such as `none`.
+  if (answer === '2' && preselected === '2') return;
+  const capture = { 1: 'redacted', 2: 'default', 3: 'full' }[answer] ?? 'default';
+  await saveChoices(SETTINGS_FILE, { capture });
 }
 
 async function connectAgents(data: string): Promise<void> {

@@ -89,6 +89,12 @@ const LEVELS = [
     hint: 'questions for you stay readable',
     sample: null,
   },
+  {
+    value: 'full',
+    title: 'Everything, unchanged',
+    hint: 'also keys, tokens and passwords',
+    sample: 'curl -H "Authorization: k7Gw2Zt" api.test/refunds',
+  },
 ] as const;
 
 /** Asks what to keep. Nothing readable is stored before a click. */
@@ -109,7 +115,7 @@ export function CaptureLevel({ choice, save }: SettingProps<'capture'>) {
   return (
     <Step
       title="What to keep"
-      text="Keys, tokens and passwords are removed before anything is written. You can change this later."
+      text="Whatever you leave out is removed before anything is written. You can change this later."
     >
       <div class="list" aria-busy={isBusy}>
         {LEVELS.map(({ value, title, hint, sample }) => (
