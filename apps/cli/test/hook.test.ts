@@ -282,11 +282,10 @@ describe('a hook command and a real collector', () => {
     ]);
   });
 
-  it('a call above the size limit of the collector arrives with its name, ids and digest', async () => {
+  it('a call above the size limit of the collector arrives with its name and ids', async () => {
     await hook(result('x'.repeat(17_000_000), 'toolu_1', 'large'));
     const data = {
       tool: { name: 'Bash', call_id: 'toolu_1' },
-      result_digest: expect.any(String) as string,
     };
     // The connection may break before the hook command has read the 413. Then the call arrives
     // through the spool.

@@ -37,19 +37,26 @@ const YAML_LINE =
 export function readYamlBlock(text: string, at: number, isSecret: IsSecret): Block {
   const secrets: Span[] = [];
   const depth = YAML_PARENT.exec(text.slice(lineStart(text, at), at))?.groups?.indent?.length;
+  if (depth === undefined) return { secrets, end: at };
+
   let end = at;
-  while (depth !== undefined) {
-    const { indent = '', dash, name, comment } = matchAt(YAML_LINE, text, end)?.groups ?? {};
-    // The items of a list may have the indentation of their name.
-    const isBelow = indent.length + (dash === undefined ? 0 : 1) > depth;
-    if (!isBelow || (dash ?? name ?? comment) === undefined) break;
+  for (;;) {
+    const line = matchAt(YAML_LINE, text, end)?.groups;
+    if (line === undefined || !isBelow(line, depth)) return { secrets, end };
 
     const value = readYamlValue(text, YAML_LINE.lastIndex);
-    const isValue = comment === undefined && value.start < value.end;
-    if (isValue && isSecret(name ?? '', text.slice(value.start, value.end))) secrets.push(value);
+    const source = line.comment === undefined ? text.slice(value.start, value.end) : '';
+    if (source !== '' && isSecret(line.name ?? '', source)) secrets.push(value);
     end = lineEnd(text, value.end);
   }
-  return { secrets, end };
+}
+
+/** Whether a match of `YAML_LINE` belongs to the name with this indentation. */
+function isBelow(line: Readonly<Record<string, string | undefined>>, depth: number): boolean {
+  const { indent = '', dash, name, comment } = line;
+  // The items of a list may have the indentation of their name.
+  if (dash !== undefined) return indent.length >= depth;
+  return (name ?? comment) !== undefined && indent.length > depth;
 }
 
 function readYamlValue(text: string, at: number): Span {
@@ -128,8 +135,10 @@ export function readTable(text: string, at: number): Block {
   return { secrets, end };
 }
 
-/** Returns what decides about the values of a column. Undefined if it has no secrets. */
-function checkOfColumn(heading: string): ((value: string) => boolean) | undefined {
+/** Decides about the values of a column. Undefined if it has no secrets. */
+type ColumnCheck = ((value: string) => boolean) | undefined;
+
+function checkOfColumn(heading: string): ColumnCheck {
   const name = heading.trim().replace(/^["`]|["`]$/g, '');
   const marks = credentialName(name);
   if (marks !== 'all' && marks !== 'strings') return undefined;
@@ -142,11 +151,15 @@ const ROW_PART = /\s*(?:'(?<string>(?:''|\\.|[^'\\]){0,4000})'|(?<mark>[(),])|[^
 
 /** Reads the columns and rows of an INSERT statement. `at` is the start of its first column. */
 export function readInsert(text: string, at: number): Block {
-  const secrets: Span[] = [];
   const checks = matchAt(COLUMNS, text, at)?.groups?.names?.split(',').map(checkOfColumn);
-  if (checks === undefined) return { secrets, end: at };
+  return checks === undefined
+    ? { secrets: [], end: at }
+    : readRows(text, COLUMNS.lastIndex, checks);
+}
 
-  let end = COLUMNS.lastIndex;
+function readRows(text: string, at: number, checks: readonly ColumnCheck[]): Block {
+  const secrets: Span[] = [];
+  let end = at;
   let depth = 0;
   let column = 0;
   for (let part = matchAt(ROW_PART, text, end); part !== null; part = ROW_PART.exec(text)) {
